@@ -10,9 +10,10 @@ use alert_bench::{
     counting, floor,
     growing::{self, GrowOptions},
     loading::{self, Level, LoadOptions, Mix},
-    searching::{self, SearchesOptions, Stored},
+    searching::{self, SearchesOptions},
     target::Target,
 };
+use alert_synth::kinds::Stored;
 use clap::{Args, Parser, Subcommand};
 
 /// Measures the alert store. Each command prints a table and writes NAME.json and NAME.html.

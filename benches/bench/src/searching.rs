@@ -1,37 +1,19 @@
 //! `alert-bench searches`: what each kind of search costs among so many alerts, alone and while others are written.
 
-use std::{path::Path, str::FromStr, time::Duration};
+use std::{path::Path, time::Duration};
 
 use alert_proto::v1 as pb;
-use alert_synth::{Generator, query_for};
+use alert_synth::kinds::{Kind, Stored};
 
 use crate::{
     floor::{self, Floor},
     load::closed,
     loading::{Beside, measured_of},
-    mix::{Passengers, Questions, Searches},
+    mix::{Passengers, Searches},
     report::{Cell, Report, Table},
     row,
     target::{Records, Target},
 };
-
-/// How many alerts of each kind are stored.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Stored {
-    pub persons: u64,
-    pub objects: u64,
-}
-
-impl FromStr for Stored {
-    type Err = String;
-
-    /// `PERSONS+OBJECTS`, or persons alone.
-    fn from_str(text: &str) -> Result<Self, String> {
-        let number = |part: &str| part.parse().map_err(|error| format!("'{part}' is no number of alerts: {error}"));
-        let (persons, objects) = text.split_once('+').unwrap_or((text, "0"));
-        Ok(Self { persons: number(persons)?, objects: number(objects)? })
-    }
-}
 
 /// What is asked, and among how many.
 #[derive(Debug, Clone)]
@@ -47,11 +29,7 @@ pub struct SearchesOptions {
     pub time: Duration,
 }
 
-/// Different questions of each kind, at most.
-const ASKED: u64 = 4096;
 const WARM_UP: Duration = Duration::from_secs(1);
-/// The kind that is asked as a passenger list is.
-const LIST: &str = "300 such zones in one batch, one list at a time";
 
 /// Fills the store step by step and asks each kind of question at every size; the floors are those of the disk below `directory`.
 ///
@@ -83,13 +61,14 @@ pub async fn run(target: &Target, directory: &Path, options: &SearchesOptions) -
             sizes.push(row![persons, objects, rate, state as f64 / (persons + objects).max(1) as f64]);
             before = stored;
         }
-        for (name, queries) in kinds(&records, stored) {
+        for kind in Kind::ALL {
+            let (name, queries) = (kind.name(), kind.queries(records.generator(), stored));
             if queries.is_empty() {
                 continue;
             }
-            let (work, clients) = match name {
+            let (work, clients) = match kind {
                 // The node works on several passengers of a list at once.
-                LIST => (Passengers::of(target, queries, 1)?.work(), 1),
+                Kind::PassengerList => (Passengers::of(target, queries, 1)?.work(), 1),
                 _ => {
                     let searches = Searches::new(target, queries, pb::ReadLevel::Bounded, options.connections, None)?;
                     (searches.work(), options.clients)
@@ -123,70 +102,4 @@ pub async fn run(target: &Target, directory: &Path, options: &SearchesOptions) -
     });
     report.note("How many lists, postings and records each kind costs is measured by `alert-quality`.");
     Ok(report)
-}
-
-/// What is asked: first about subjects that no alert is about, whom nearly every search is for, then about others.
-fn kinds(records: &Records, stored: Stored) -> Vec<(&'static str, Vec<pb::Query>)> {
-    let strangers =
-        |is_asked: fn(&pb::Query) -> bool| Questions::new(records.generator(), 0, 11).only(is_asked).into_strangers();
-    let others = Generator::new(0x57a6);
-    let nobody = persons(&others, ASKED, 1);
-    let zones = strangers(|query| !query.mrz.is_empty());
-    let known = persons(records.generator(), stored.persons, stored.persons.div_ceil(ASKED));
-    let objects = (0..stored.objects).step_by(stored.objects.div_ceil(ASKED).max(1) as usize);
-    let objects = objects.filter_map(|number| query_for(&records.object(number)));
-    vec![
-        ("nobody's plate, VIN or other number", strangers(|query| query.person.is_none() && query.mrz.is_empty())),
-        ("a stranger's passport zone", zones.clone()),
-        (LIST, zones),
-        ("a stranger's name and date", nobody.clone()),
-        ("a stranger's name alone", undated(nobody)),
-        ("an object's number", objects.collect()),
-        ("a person's name and date", known.clone()),
-        ("a person's name alone", undated(known)),
-    ]
-}
-
-/// Who has a name and a whole date, by these, gender and nationality.
-fn persons(generator: &Generator, count: u64, step: u64) -> Vec<pb::Query> {
-    let queries = (0..count).step_by(step.max(1) as usize).filter_map(|number| query_for(&generator.person(number)));
-    let is_dated = |query: &pb::Query| {
-        query.person.as_ref().is_some_and(|person| person.birth_date.is_some_and(|date| date.day.is_some()))
-    };
-    queries.filter(is_dated).collect()
-}
-
-fn undated(mut queries: Vec<pb::Query>) -> Vec<pb::Query> {
-    queries.iter_mut().filter_map(|query| query.person.as_mut()).for_each(|person| person.birth_date = None);
-    queries
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_size_is_persons_and_objects() {
-        assert_eq!("20+100".parse(), Ok(Stored { persons: 20, objects: 100 }));
-        assert_eq!("20".parse(), Ok(Stored { persons: 20, objects: 0 }));
-        assert!("20+x".parse::<Stored>().unwrap_err().contains("'x' is no number of alerts"));
-    }
-
-    #[test]
-    fn every_kind_is_asked_and_those_of_strangers_without_a_date_have_none() {
-        let kinds = kinds(&Records::new(1), Stored { persons: 50, objects: 50 });
-        for (name, queries) in &kinds {
-            assert!(queries.len() > 20, "{name}: {}", queries.len());
-        }
-        let dated = |at: usize| kinds[at].1.iter().filter(|query| query.person.as_ref().unwrap().birth_date.is_some());
-        assert_eq!((dated(3).count(), dated(4).count()), (kinds[3].1.len(), 0));
-    }
-
-    #[test]
-    fn a_passenger_list_stands_below_its_passengers_asked_for_one_by_one() {
-        let kinds = kinds(&Records::new(1), Stored { persons: 0, objects: 0 });
-        let list = kinds.iter().position(|(name, _)| *name == LIST).unwrap();
-        assert_eq!(kinds[list].1, kinds[list - 1].1);
-        assert!(kinds[list].1.iter().all(|query| !query.mrz.is_empty()));
-    }
 }

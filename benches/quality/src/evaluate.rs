@@ -14,7 +14,7 @@ use alert_core::{
     state::View,
 };
 use alert_synth::{
-    Origin,
+    Origin, kinds,
     perturb::{Fault, Perturb},
     rng::Rng,
 };
@@ -145,7 +145,7 @@ pub fn tasks(population: &Population, linked: &Linked, each: u64, each_origin: u
             script: question.script,
         }));
     }
-    let commonest = commonest_names(population, each.min(COMMONEST));
+    let commonest = commonest_names(population, each);
     for (series, dated) in [(Series::Commonest, true), (Series::CommonestUndated, false)] {
         tasks.extend(commonest.iter().map(|question| Task {
             series,
@@ -197,21 +197,13 @@ fn of_each_origin(population: &Population, perturb: &Perturb, each: u64, seed: u
     tasks.into_iter().map(|(_, task)| task).collect()
 }
 
-/// Most names that are asked as the commonest ones.
-const COMMONEST: u64 = 100;
-/// Persons, none of them in the store, whose names are counted for that.
-const COUNTED: u64 = 100_000;
-
 /// The names that most persons bear, the commonest first, each as somebody asks who is not in the store.
 fn commonest_names(population: &Population, count: u64) -> Vec<Question> {
-    let mut bearers: BTreeMap<String, (u64, Question)> = BTreeMap::new();
     let first = population.generated();
-    for question in (first..first + COUNTED).filter_map(|number| population.question(number)) {
-        bearers.entry(question.asked.names.join(" ")).or_insert((0, question)).0 += 1;
-    }
-    let mut names: Vec<(u64, Question)> = bearers.into_values().collect();
-    names.sort_by_key(|(bearers, _)| std::cmp::Reverse(*bearers));
-    names.into_iter().take(count as usize).map(|(_, question)| question).collect()
+    let strangers = (first..first + kinds::COUNTED).filter_map(|number| population.question(number));
+    let mut commonest = kinds::commonest(strangers, |question| question.asked.names.join(" "));
+    commonest.truncate(count as usize);
+    commonest
 }
 
 /// What came out.

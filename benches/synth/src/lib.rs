@@ -17,6 +17,7 @@
 //! * `plain`: one plain person, numbered, for tests.
 //! * `known`: a few fixed records that the demo and tests look for.
 //! * `query`, `perturb`: what somebody would ask to find a record, and how they would get it wrong.
+//! * `questions`, `kinds`: what a border asks, and the kinds of search whose speed is measured.
 //! * `json`: the protobuf JSON mapping, one record a line.
 
 mod birth;
@@ -24,6 +25,7 @@ mod case;
 pub mod checks;
 pub mod codes;
 pub mod json;
+pub mod kinds;
 pub mod known;
 pub mod names;
 mod numbers;
@@ -32,6 +34,7 @@ mod person;
 pub mod perturb;
 pub mod plain;
 pub mod query;
+mod questions;
 pub mod rng;
 mod vehicle;
 
@@ -40,6 +43,7 @@ use alert_proto::v1 as pb;
 pub use names::Origin;
 pub use numbers::Zone;
 pub use query::query_for;
+pub use questions::Questions;
 
 use names::NameBook;
 use rng::Rng;

@@ -18,9 +18,10 @@ use alert_core::{
     state::command::{Batch, Proposal},
 };
 use alert_proto::v1 as pb;
+use alert_synth::Questions;
 use alert_synth::query_for;
 
-use crate::{mix::Questions, target::Records};
+use crate::target::Records;
 
 pub use store::MemoryStore;
 

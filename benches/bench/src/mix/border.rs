@@ -6,9 +6,10 @@ use alert_chaos::demo::partner_name;
 use alert_client::AlertClient;
 use alert_cluster_config::identity::roles;
 use alert_proto::v1 as pb;
+use alert_synth::Questions;
 use futures::future::BoxFuture;
 
-use super::{Questions, Write, searches::ask};
+use super::{Write, searches::ask};
 use crate::{
     load::{Done, Work},
     target::{Records, Target},

@@ -11,7 +11,6 @@ mod border;
 mod feed;
 mod import;
 mod passengers;
-mod questions;
 mod searches;
 mod write;
 
@@ -19,6 +18,5 @@ pub use border::Border;
 pub use feed::Feed;
 pub use import::Import;
 pub use passengers::{PASSENGERS, Passengers};
-pub use questions::Questions;
 pub use searches::Searches;
 pub use write::{Subjects, Write};

@@ -5,9 +5,9 @@ use std::sync::Arc;
 use alert_client::{AlertClient, BatchOptions};
 use alert_cluster_config::identity::roles;
 use alert_proto::v1 as pb;
+use alert_synth::Questions;
 use futures::future::BoxFuture;
 
-use super::Questions;
 use crate::{
     load::{Done, Work},
     target::{Records, Target},

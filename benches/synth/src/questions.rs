@@ -2,7 +2,8 @@
 //! machine-readable zone (document and holder), 15 % name and date of birth, 5 % another number.
 
 use alert_proto::v1 as pb;
-use alert_synth::{Generator, Zone, query_for, rng::Rng};
+
+use crate::{Generator, Zone, codes, names::Gender, query_for, rng::Rng};
 
 /// Questions made ahead: the generator must not cost what is measured.
 const MADE: usize = 8192;
@@ -54,7 +55,7 @@ fn question(others: &Generator, number: u64, rng: &mut Rng) -> pb::Query {
     let fallback = || pb::Query { any_number: format!("X{number:07}"), ..Default::default() };
     match rng.weighted(&[(0, 20), (1, 20), (2, 40), (3, 15), (4, 5)]) {
         0 => {
-            let plate = pb::NumberPlate { number: uk_plate(rng), country: alert_synth::codes::party("GB") };
+            let plate = pb::NumberPlate { number: uk_plate(rng), country: codes::party("GB") };
             let vehicle = pb::VehicleQuery { plate: Some(plate), ..Default::default() };
             pb::Query { vehicle: Some(vehicle), ..Default::default() }
         }
@@ -75,7 +76,7 @@ fn uk_plate(rng: &mut Rng) -> String {
 fn zone(others: &Generator, rng: &mut Rng) -> String {
     let names = others.names();
     let culture = names.draw_culture(rng);
-    let gender = if rng.chance(500) { alert_synth::names::Gender::Male } else { alert_synth::names::Gender::Female };
+    let gender = if rng.chance(500) { Gender::Male } else { Gender::Female };
     let name = names.draw_name(culture, gender, rng);
     let nationality = names.draw_nationality(culture, rng);
     Zone {
