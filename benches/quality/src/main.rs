@@ -4,10 +4,12 @@
 //! ```text
 //! cargo run --release -p alert-quality -- --persons 100000
 //! cargo run --release -p alert-quality -- --persons 2000000 --febrl febrl --baseline exact
+//! cargo run --release -p alert-quality -- --speed 100000,1000000
 //! ```
 //!
 //! * `population`: who is in the store, what is asked; `linked`, `febrl`: records that are put among them; `store`: sorted arrays, or RocksDB;
-//! * `evaluate`: the searches by name, `documents`: those by number; `tally`, `report`: counts and tables; `baseline`: what it is compared with.
+//! * `evaluate`: the searches by name, `documents`: those by number; `tally`, `report`: counts and tables; `baseline`: what it is compared with;
+//! * `speed`: rate and latency of each kind of search, by the size of the store.
 
 mod baseline;
 mod documents;
@@ -16,6 +18,7 @@ mod febrl;
 mod linked;
 mod population;
 mod report;
+mod speed;
 mod store;
 mod tally;
 
@@ -24,16 +27,17 @@ use std::{path::PathBuf, sync::Arc, time::Instant};
 use alert_core::{
     alert::RuleSet,
     pb,
-    search::normalise::variants,
-    state::{MemoryView, View, Write, family::Family},
+    search::{NORMALISER_VERSION, normalise::variants},
+    state::View,
 };
+use alert_synth::kinds::{Kind, Stored};
 use anyhow::Result;
 use clap::Parser;
 
 use crate::{
     linked::Linked,
     population::Population,
-    store::{Fill, FillRocks, Packer, Sizes},
+    store::{Database, Packer},
 };
 
 /// As in a node.
@@ -46,6 +50,9 @@ struct Arguments {
     /// Generated persons in the store.
     #[arg(long, default_value_t = 100_000)]
     persons: u64,
+    /// Generated objects beside them.
+    #[arg(long, default_value_t = 0)]
+    objects: u64,
     /// Searches of each kind; four times as many for strangers.
     #[arg(long, default_value_t = 1_000)]
     queries: u64,
@@ -94,37 +101,73 @@ struct Arguments {
     /// Leave out the store itself.
     #[arg(long)]
     only_baselines: bool,
+    /// Keep each database of RocksDB in this folder, and take it from there in later runs: filling takes far longer than asking.
+    #[arg(long, conflicts_with_all = ["febrl", "pairs"])]
+    keep: Option<PathBuf>,
+    /// Instead of how well: how fast each kind of search is in RocksDB, at these sizes (PERSONS or PERSONS+OBJECTS, separated
+    /// by commas). `--only` chooses among the kinds.
+    #[arg(long, value_delimiter = ',', conflicts_with_all = ["persons", "objects", "febrl", "pairs", "baseline"])]
+    speed: Vec<Stored>,
+    /// With `--speed`: persons a second that are written while each kind is measured once more; 0 = it is not.
+    #[arg(long, default_value_t = 2_000)]
+    writing: u32,
+}
+
+impl Arguments {
+    /// `--only` lets a series or a kind of this name pass.
+    fn asks_for(&self, name: &str) -> bool {
+        self.only.is_empty() || self.only.iter().any(|part| name.contains(part.as_str()))
+    }
+
+    fn database(&self, population: &Population) -> Result<Database> {
+        let (persons, objects) = (population.len(), population.alerts() - population.len());
+        let name = format!("{persons}+{objects}-seed-{}-normaliser-{NORMALISER_VERSION}", self.seed);
+        let kept = self.keep.as_ref().map(|folder| folder.join(name));
+        Database::of(population, kept.as_deref(), self.cache_mib << 20)
+    }
+}
+
+fn measure_speed(arguments: &Arguments) -> Result<()> {
+    let kinds: Vec<Kind> = Kind::ALL.into_iter().filter(|kind| arguments.asks_for(kind.name())).collect();
+    speed::print_head();
+    for stored in &arguments.speed {
+        let population = Population::new(arguments.seed, stored.persons, Arc::default()).with_objects(stored.objects);
+        speed::measure(&arguments.database(&population)?, &population, &kinds, arguments.writing)?;
+    }
+    Ok(())
 }
 
 fn main() -> Result<()> {
     let arguments = Arguments::parse();
+    // As a node does before it serves.
+    variants::groups("");
+    if !arguments.speed.is_empty() {
+        return measure_speed(&arguments);
+    }
     let mut linked = arguments.febrl.as_deref().map(febrl::read).transpose()?.unwrap_or_default();
     if let Some(path) = &arguments.pairs {
         linked.read_pairs(path)?;
     }
     let linked: Arc<Linked> = linked.into();
-    let population = Population::new(arguments.seed, arguments.persons, Arc::clone(&linked));
+    let population =
+        Population::new(arguments.seed, arguments.persons, Arc::clone(&linked)).with_objects(arguments.objects);
     let mut tasks =
         evaluate::tasks(&population, &linked, arguments.queries, arguments.each_origin, arguments.fault_seed);
-    if !arguments.only.is_empty() {
-        tasks.retain(|task| arguments.only.iter().any(|part| task.series.name().contains(part.as_str())));
-    }
+    tasks.retain(|task| arguments.asks_for(&task.series.name()));
     println!("{} persons ({} linked), {} searches", population.len(), linked.stored.len(), tasks.len());
     if !arguments.only_baselines {
         let rules = RuleSet::defaults();
         let started = Instant::now();
-        let view: Box<dyn View> = if arguments.on_rocksdb {
-            let mut database = FillRocks::new(arguments.cache_mib << 20)?;
-            fill(&population, &mut database)?;
-            Box::new(database.finish()?)
-        } else {
-            let mut packer = Packer::default();
-            fill(&population, &mut packer)?;
-            Box::new(packer.finish())
+        let database = arguments.on_rocksdb.then(|| arguments.database(&population)).transpose()?;
+        let view: Box<dyn View> = match &database {
+            Some(database) => Box::new(database.view()?),
+            None => {
+                let mut packer = Packer::default();
+                store::fill(&population, &mut packer)?;
+                Box::new(packer.finish())
+            }
         };
         let view = &*view;
-        // As a node does before it serves.
-        variants::groups("");
         eprintln!("the store was ready after {:.1} s", started.elapsed().as_secs_f64());
         let shipped = *rules.search_profile();
         let outcome = evaluate::evaluate(view, &population, &tasks, &shipped)?;
@@ -135,7 +178,7 @@ fn main() -> Result<()> {
         report::print_reasons(&outcome);
         report::print_cuts(&outcome);
         report::print_slowest(&outcome, arguments.slowest);
-        if arguments.only.is_empty() || arguments.only.iter().any(|part| "document".contains(part.as_str())) {
+        if arguments.asks_for("document") {
             documents::measure(view, &population, arguments.queries, arguments.fault_seed, &shipped)?;
         }
         report::print_examples(&outcome, arguments.examples);
@@ -151,32 +194,5 @@ fn main() -> Result<()> {
         report::print_baseline(kind.name(), &outcome);
         report::print_examples(&outcome, arguments.examples);
     }
-    Ok(())
-}
-
-/// Puts the population into `store`. Two threads derive; the lexicon counts, so one of them keeps it.
-fn fill(population: &Population, store: &mut impl Fill) -> Result<()> {
-    let mut sizes = Sizes::default();
-    let mut add = |writes: Vec<Write>| {
-        sizes.count(&writes);
-        store.add(writes)
-    };
-    std::thread::scope(|scope| -> Result<()> {
-        let lexicon = scope.spawn(|| -> Result<MemoryView> {
-            let mut view = MemoryView::default();
-            for number in 0..population.len() {
-                let writes = store::lexicon(&view, number, &population.alert(number))?;
-                view.write(writes);
-            }
-            Ok(view)
-        });
-        for number in 0..population.len() {
-            add(store::writes(number, &population.alert(number)))?;
-        }
-        let lexicon = lexicon.join().map_err(|_| anyhow::anyhow!("the thread of the lexicon panicked"))??;
-        let family = Family::Lexicon;
-        lexicon.entries(family).try_for_each(|(key, value)| add(vec![(family, key.to_vec(), Some(value.to_vec()))]))
-    })?;
-    sizes.print(population.len());
     Ok(())
 }

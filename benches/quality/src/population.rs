@@ -12,6 +12,8 @@ pub struct Population {
     generator: Generator,
     generated: u64,
     linked: Arc<Linked>,
+    /// Alerts on objects, numbered behind all persons.
+    objects: u64,
 }
 
 /// One question with what is known of the person it is about.
@@ -44,10 +46,25 @@ const NATIVE_ONLY_ONE_IN: u64 = 20;
 impl Population {
     /// `generated` persons of one seed, and the linked records that are put among them.
     pub fn new(seed: u64, generated: u64, linked: Arc<Linked>) -> Self {
-        Self { generator: Generator::new(seed), generated, linked }
+        Self { generator: Generator::new(seed), generated, linked, objects: 0 }
     }
 
-    /// How many records the store holds.
+    /// The same with so many alerts on objects beside them.
+    pub fn with_objects(self, objects: u64) -> Self {
+        Self { objects, ..self }
+    }
+
+    /// Who makes its alerts.
+    pub fn generator(&self) -> &Generator {
+        &self.generator
+    }
+
+    /// Persons and objects together: no alert of the store has this number or a higher one.
+    pub fn alerts(&self) -> u64 {
+        self.len() + self.objects
+    }
+
+    /// How many persons the store holds.
     pub fn len(&self) -> u64 {
         self.generated + self.linked.stored.len() as u64
     }
@@ -57,7 +74,7 @@ impl Population {
         self.generated
     }
 
-    /// The alert with this number, as it is stored.
+    /// The person with this number, as it is stored.
     pub fn alert(&self, number: u64) -> pb::Alert {
         if number >= self.generated
             && let Some(record) = self.linked.stored.get((number - self.generated) as usize)
@@ -75,6 +92,12 @@ impl Population {
             }
         }
         alert
+    }
+
+    /// Every alert of the store with its number: the persons, then the objects.
+    pub fn all(&self) -> impl Iterator<Item = (u64, pb::Alert)> {
+        let persons = (0..self.len()).map(|number| self.alert(number));
+        (0..).zip(persons.chain((0..self.objects).map(|number| self.generator.object(number))))
     }
 
     /// Where the name of person `number` comes from.

@@ -1,8 +1,11 @@
 //! The persons in a database of RocksDB, with the options that a node gives it: what a search costs there.
 
-use std::sync::Arc;
+use std::{path::Path, sync::Arc};
 
-use alert_core::state::{Cursor, View, ViewError, Write, family::Family};
+use alert_core::{
+    pb,
+    state::{Cursor, View, ViewError, Write, family::Family},
+};
 use alert_node::storage::{
     engine::{
         Access, Change, Engine, EngineCursor, EngineError, EngineSnapshot, Engines, WriteBatch,
@@ -10,72 +13,77 @@ use alert_node::storage::{
     },
     state::{family_index, spec},
 };
-use anyhow::Result;
+use anyhow::{Context, Result};
 
-use super::Fill;
+use super::{Fill, fill, lexicon, writes};
+use crate::population::Population;
 
-/// Alerts written together, as in an import.
-const TOGETHER: usize = 40;
-
-/// A database that is being filled.
-pub struct FillRocks {
+/// A filled database. What is written to it is gone with this.
+pub struct Database {
     engine: Arc<dyn Engine>,
-    directory: tempfile::TempDir,
-    /// Alerts that wait to be written together, and what they write.
-    waiting: usize,
-    changes: Vec<Change>,
+    _directory: tempfile::TempDir,
 }
 
-impl FillRocks {
-    /// An empty one in the system's folder for temporary files.
-    pub fn new(cache_bytes: usize) -> Result<Self> {
-        let directory = tempfile::tempdir()?;
-        let settings = RocksSettings {
-            block_cache_bytes: cache_bytes,
-            // No log's fsyncs wait behind it here, and all is merged at the end.
-            background_bytes_per_second: 0,
-            background_jobs: 4,
-            is_merged: false,
-            ..RocksSettings::default()
-        };
-        let engine = RocksEngines::new(settings).open(directory.path(), &spec(), Access::ReadWrite)?;
-        Ok(Self { engine, directory, waiting: 0, changes: Vec::new() })
+impl Database {
+    /// The population, merged as in a node that has had time for it, with an empty cache of `cache_bytes`. It is filled in the
+    /// system's folder for temporary files, or once for all runs in `kept`.
+    pub fn of(population: &Population, kept: Option<&Path>, cache_bytes: usize) -> Result<Self> {
+        let parent = kept.and_then(Path::parent).map_or_else(std::env::temp_dir, Path::to_path_buf);
+        std::fs::create_dir_all(&parent).with_context(|| format!("cannot make {}", parent.display()))?;
+        let directory = tempfile::tempdir_in(&parent)?;
+        let open = |path: &Path, settings| RocksEngines::new(settings).open(path, &spec(), Access::ReadWrite);
+        // No log's fsyncs wait behind it here, and all is merged at the end.
+        let for_filling = || RocksSettings { background_bytes_per_second: 0, is_merged: false, ..Default::default() };
+        let mut filled = directory.path().join("filled");
+        if !kept.is_some_and(Path::exists) {
+            let mut engine = open(&filled, for_filling())?;
+            fill(population, &mut engine)?;
+            // The first alert once more: tables that do not overlap would be moved instead of merged, and rewritten beside the searches.
+            engine.add(writes(0, &population.alert(0)))?;
+            (0..spec().families.len()).try_for_each(|family| engine.compact(family, None, None))?;
+            drop(engine);
+            // Under its name only when it is whole.
+            kept.map(|kept| std::fs::rename(&filled, kept)).transpose()?;
+        }
+        if let Some(kept) = kept {
+            filled = directory.path().join("linked");
+            open(kept, for_filling())?.checkpoint(&filled)?;
+        }
+        let engine = open(&filled, RocksSettings { block_cache_bytes: cache_bytes, ..Default::default() })?;
+        Ok(Self { engine, _directory: directory })
     }
 
-    fn write(&mut self) -> Result<()> {
-        self.waiting = 0;
-        Ok(self.engine.write(WriteBatch { changes: std::mem::take(&mut self.changes) })?)
+    /// As of its last write.
+    pub fn view(&self) -> Result<OnRocks> {
+        Ok(OnRocks { snapshot: self.engine.snapshot()? })
     }
 
-    /// All that was added, merged as in a node that has had time for it.
-    pub fn finish(mut self) -> Result<OnRocks> {
-        self.write()?;
-        let engine = &self.engine;
-        std::thread::scope(|scope| {
-            let families = 0..spec().families.len();
-            let merged: Vec<_> =
-                families.map(|family| scope.spawn(move || engine.compact(family, None, None))).collect();
-            merged.into_iter().try_for_each(|thread| thread.join().expect("compacting does not panic"))
-        })?;
-        Ok(OnRocks { snapshot: self.engine.snapshot()?, _directory: self.directory })
+    /// One more alert, in one batch with its index entries.
+    pub fn put(&self, number: u64, alert: &pb::Alert) -> Result<()> {
+        let mut all = writes(number, alert);
+        all.extend(lexicon(&self.view()?, number, alert)?);
+        Arc::clone(&self.engine).add(all)
+    }
+
+    /// Of its tables.
+    pub fn bytes_on_disk(&self) -> u64 {
+        self.engine.figures().disk_bytes
     }
 }
 
-impl Fill for FillRocks {
+impl Fill for Arc<dyn Engine> {
     fn add(&mut self, writes: Vec<Write>) -> Result<()> {
-        self.changes.extend(writes.into_iter().map(|(family, key, value)| match value {
+        let changes = writes.into_iter().map(|(family, key, value)| match value {
             Some(value) => Change::Put(family_index(family), key, value),
             None => Change::Delete(family_index(family), key),
-        }));
-        self.waiting += 1;
-        if self.waiting == TOGETHER { self.write() } else { Ok(()) }
+        });
+        Ok(self.write(WriteBatch { changes: changes.collect() })?)
     }
 }
 
-/// The database as of its last write. It is gone with this.
+/// A [`Database`] at one moment.
 pub struct OnRocks {
     snapshot: Arc<dyn EngineSnapshot>,
-    _directory: tempfile::TempDir,
 }
 
 impl View for OnRocks {

@@ -3,7 +3,10 @@
 mod engine;
 mod packed;
 
-use std::{collections::BTreeMap, sync::Arc};
+use std::{
+    collections::BTreeMap,
+    sync::{Arc, mpsc},
+};
 
 use alert_core::{
     alert::{Header, Label, LabelId, Partition, StoredAlert},
@@ -12,29 +15,61 @@ use alert_core::{
         LabelSource, Normaliser,
         index::{self, IndexInput},
     },
-    state::{View, ViewError, Write, family::Family},
+    state::{MemoryView, View, ViewError, Write, family::Family},
 };
 use anyhow::Result;
 use prost::Message;
 
-pub use engine::FillRocks;
+pub use engine::Database;
 pub use packed::Packer;
 
-use crate::population::id;
+use crate::population::{Population, id};
 
 /// A store that takes what alerts write.
 pub trait Fill {
-    /// All writes of one alert, or one entry of the lexicon.
+    /// All writes of some alerts, or some entries of the lexicon.
     fn add(&mut self, writes: Vec<Write>) -> Result<()>;
+}
+
+/// Writes that go to a store together: those of some forty persons, as in an import.
+const TOGETHER: usize = 800;
+
+/// Puts the population into `store`, and prints what it takes. One thread makes the writes, another stores them.
+pub fn fill(population: &Population, store: &mut impl Fill) -> Result<()> {
+    let mut sizes = Sizes::default();
+    std::thread::scope(|scope| -> Result<()> {
+        let (sender, receiver) = mpsc::sync_channel(64);
+        let maker = scope.spawn(move || -> Result<()> {
+            // The lexicon counts: it is written when all are counted.
+            let (mut counted, mut waiting) = (MemoryView::default(), Vec::new());
+            for (number, alert) in population.all() {
+                counted.write(lexicon(&counted, number, &alert)?);
+                waiting.extend(writes(number, &alert));
+                if waiting.len() >= TOGETHER {
+                    sender.send(std::mem::take(&mut waiting))?;
+                }
+            }
+            let family = Family::Lexicon;
+            waiting.extend(counted.entries(family).map(|(key, value)| (family, key.to_vec(), Some(value.to_vec()))));
+            Ok(sender.send(waiting)?)
+        });
+        for writes in receiver {
+            sizes.count(&writes);
+            store.add(writes)?;
+        }
+        maker.join().map_err(|_| anyhow::anyhow!("the thread that makes alerts panicked"))?
+    })?;
+    sizes.print(population.alerts());
+    Ok(())
 }
 
 /// Entries of each family, and bytes of their keys and values.
 #[derive(Default)]
-pub struct Sizes(BTreeMap<Family, (u64, usize)>);
+struct Sizes(BTreeMap<Family, (u64, usize)>);
 
 impl Sizes {
     /// Counts what is written.
-    pub fn count(&mut self, writes: &[Write]) {
+    fn count(&mut self, writes: &[Write]) {
         for (family, key, value) in writes {
             let (entries, bytes) = self.0.entry(*family).or_default();
             *entries += 1;
@@ -42,12 +77,12 @@ impl Sizes {
         }
     }
 
-    /// A table, by person.
-    pub fn print(&self, persons: u64) {
-        println!("\n| family | entries a person | bytes a person |\n|---|--:|--:|");
+    /// A table, by alert.
+    fn print(&self, alerts: u64) {
+        eprintln!("\n| family | entries an alert | bytes an alert |\n|---|--:|--:|");
         for (family, (entries, bytes)) in &self.0 {
-            let each = |sum: f64| sum / persons as f64;
-            println!("| {} | {:.2} | {:.0} |", family.name(), each(*entries as f64), each(*bytes as f64));
+            let each = |sum: f64| sum / alerts as f64;
+            eprintln!("| {} | {:.2} | {:.0} |", family.name(), each(*entries as f64), each(*bytes as f64));
         }
     }
 }

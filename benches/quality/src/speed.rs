@@ -1,0 +1,159 @@
+//! What each kind of search costs in RocksDB, by the clock: one thread takes a snapshot, reads the query, searches and makes the
+//! candidates, as a node does between the call's arrival and its audit record.
+
+use std::{
+    sync::atomic::{AtomicBool, Ordering},
+    time::{Duration, Instant},
+};
+
+use alert_core::{
+    alert::RuleSet,
+    pb,
+    search::{
+        Batch, Normaliser, SearchLimits,
+        candidate::{self, CandidateScope},
+        query,
+    },
+};
+use alert_synth::kinds::{Kind, Stored};
+use anyhow::{Result, anyhow};
+
+use crate::{
+    evaluate::{self, YEAR},
+    population::Population,
+    store::{Database, OneLabel},
+    tally::Tally,
+};
+
+/// So often each query is asked with its blocks in the cache; the round with the median rate is shown.
+const ROUNDS: usize = 3;
+/// Queries that a node answers from one snapshot, of a batch.
+const SLICE: usize = 16;
+/// Alerts are written for so long before anything is measured beside them: tables in memory are then full, and merging has begun.
+const WRITTEN_BEFORE: Duration = Duration::from_secs(20);
+
+/// The searches of one kind, each asked once.
+#[derive(Default, Clone)]
+struct Round {
+    all: Tally,
+    /// Those that show nobody.
+    without_hit: Tally,
+}
+
+/// Prints the head of the table that [`measure`] continues.
+pub fn print_head() {
+    println!(
+        "| persons + objects, bytes an alert | search | n | a second | p50 ms | p99 ms | not in the cache: p50 | p99 | beside writes: a second | p50 | p99 | candidates | cut % | records read | seeks | postings |"
+    );
+    println!("|---|---|{}", "--:|".repeat(14));
+}
+
+/// Prints a row for each of `kinds`, and one more for those of its searches that show nobody where some do. All are asked once
+/// more while `writing` persons a second are written, unless that is 0.
+pub fn measure(database: &Database, population: &Population, kinds: &[Kind], writing: u32) -> Result<()> {
+    let stored = Stored { persons: population.len(), objects: population.alerts() - population.len() };
+    let bytes = database.bytes_on_disk() / population.alerts().max(1);
+    let asked = kinds.iter().map(|kind| (*kind, kind.queries(population.generator(), stored)));
+    let asked: Vec<_> = asked.filter(|(_, queries)| !queries.is_empty()).collect();
+    let mut measured = Vec::new();
+    for (kind, queries) in &asked {
+        let first = round(database, *kind, queries)?;
+        measured.push((first, median_round(database, *kind, queries)?));
+    }
+    let rounds = || asked.iter().map(|(kind, queries)| median_round(database, *kind, queries)).collect();
+    let beside: Vec<Round> =
+        if writing == 0 { Vec::new() } else { beside_writes(database, population, writing, rounds)? };
+    let mut size = format!("{} + {}, {bytes}", stored.persons, stored.objects);
+    for (at, ((kind, _), (first, again))) in asked.iter().zip(&measured).enumerate() {
+        let beside = beside.get(at);
+        print_row(&std::mem::take(&mut size), kind.name(), &again.all, &first.all, beside.map(|round| &round.all));
+        let is_for_strangers = matches!(kind, Kind::StrangersZone | Kind::StrangersNameAndDate | Kind::StrangersName);
+        if is_for_strangers && again.without_hit.asked > 0 {
+            let beside = beside.map(|round| &round.without_hit);
+            print_row("", "of these, no hit", &again.without_hit, &first.without_hit, beside);
+        }
+    }
+    Ok(())
+}
+
+fn print_row(size: &str, name: &str, cached: &Tally, first: &Tally, beside: Option<&Tally>) {
+    let times = |tally: &Tally| {
+        let mut tally = tally.clone();
+        let [p50, p99] = [500, 990].map(|per_mille| f64::from(tally.micros_at(per_mille)) / 1e3);
+        format!("{p50:.3} | {p99:.2}")
+    };
+    let with_rate = |tally: &Tally| format!("{:.0} | {}", tally.each_second(), times(tally));
+    println!(
+        "| {size} | {name} | {} | {} | {} | {} | {:.2} | {:.2} | {:.1} | {:.0} | {:.0} |",
+        cached.asked,
+        with_rate(cached),
+        times(first),
+        beside.map_or("- | - | -".into(), with_rate),
+        cached.mean(cached.others),
+        100.0 * cached.mean(cached.truncated),
+        cached.mean(cached.scored),
+        cached.mean(cached.seeks),
+        cached.mean(cached.postings),
+    );
+}
+
+fn median_round(database: &Database, kind: Kind, queries: &[pb::Query]) -> Result<Round> {
+    let mut rounds = (0..ROUNDS).map(|_| round(database, kind, queries)).collect::<Result<Vec<_>>>()?;
+    rounds.sort_by(|a, b| a.all.each_second().total_cmp(&b.all.each_second()));
+    Ok(rounds.swap_remove(ROUNDS / 2))
+}
+
+fn round(database: &Database, kind: Kind, queries: &[pb::Query]) -> Result<Round> {
+    let (rules, labels, viewer) = (RuleSet::defaults(), OneLabel::new(), evaluate::viewer());
+    let scope = CandidateScope { viewer: &viewer, rules: &rules, now_ms: 0, may_have: &|_| true };
+    let mut round = Round::default();
+    for slice in queries.chunks(if kind == Kind::PassengerList { SLICE } else { 1 }) {
+        let mut started = Instant::now();
+        let view = database.view()?;
+        let mut batch = Batch::new(&view, Normaliser::default(), &viewer, &labels, rules.search_profile())?;
+        for query in slice {
+            let parsed = query::parse(query, YEAR, Normaliser::default());
+            let parsed = parsed.map_err(|faults| anyhow!("{query:?} is refused: {faults:?}"))?;
+            let answer = batch.search(&parsed, SearchLimits::default())?;
+            for found in &answer.found {
+                std::hint::black_box(candidate::to_proto(found, &scope)?);
+            }
+            let took = started.elapsed();
+            round.all.add(&answer, None, took);
+            if answer.found.is_empty() {
+                round.without_hit.add(&answer, None, took);
+            }
+            started = Instant::now();
+        }
+    }
+    Ok(round)
+}
+
+/// Does `work` while another thread writes `rate` new persons a second, and says how many it did write.
+fn beside_writes<T>(
+    database: &Database,
+    population: &Population,
+    rate: u32,
+    work: impl FnOnce() -> Result<T>,
+) -> Result<T> {
+    let (is_done, started) = (AtomicBool::new(false), Instant::now());
+    std::thread::scope(|scope| {
+        let writer = scope.spawn(|| -> Result<u32> {
+            let mut written = 0;
+            while !is_done.load(Ordering::Relaxed) {
+                let number = population.alerts() + u64::from(written);
+                database.put(number, &population.alert(number))?;
+                written += 1;
+                // Whoever is behind catches up.
+                std::thread::sleep((Duration::from_secs(1) * written / rate).saturating_sub(started.elapsed()));
+            }
+            Ok(written)
+        });
+        std::thread::sleep(WRITTEN_BEFORE);
+        let done = work();
+        is_done.store(true, Ordering::Relaxed);
+        let written = writer.join().map_err(|_| anyhow!("the thread that writes panicked"))??;
+        eprintln!("{:.0} persons a second were written", f64::from(written) / started.elapsed().as_secs_f64());
+        done
+    })
+}
