@@ -7,7 +7,10 @@
 //! difference. Welch's t between the times of searches *about* a hidden alert and the others: from 4.5 on it tells
 //! (ISO/IEC 17825), and the program fails.
 //!
-//! `cargo run --release -p alert-chaos --example partner_timing -- [searches]`, with a release build of `alertd`.
+//! With `national` an officer asks instead, the hidden alerts are for counter-terrorism units only, and the nodes have
+//! `national_answers_in_steps`.
+//!
+//! `cargo run --release -p alert-chaos --example partner_timing -- [searches [national]]`, with a release build of `alertd`.
 
 use std::{
     process::ExitCode,
@@ -36,7 +39,12 @@ const HIDDEN: &str = "missing";
 
 fn main() -> anyhow::Result<ExitCode> {
     let searches = std::env::args().nth(1).map_or(Ok(100_000), |text| text.parse())?;
-    let told = block_on(measure(searches))?;
+    let is_national = match std::env::args().nth(2).as_deref() {
+        None => false,
+        Some("national") => true,
+        Some(other) => anyhow::bail!("'{other}' is nobody to ask as: 'national', or nothing for a partner"),
+    };
+    let told = block_on(measure(searches, is_national))?;
     Ok(if told.abs() < T_MAX { ExitCode::SUCCESS } else { ExitCode::FAILURE })
 }
 
@@ -44,10 +52,13 @@ fn category(alert: &pb::Alert) -> &str {
     alert.core.as_ref().and_then(|core| core.category.as_ref()).map_or("", |category| &category.value)
 }
 
-async fn node(alerts: Vec<pb::Alert>) -> anyhow::Result<LocalCluster> {
+async fn node(alerts: Vec<pb::Alert>, is_national: bool) -> anyhow::Result<LocalCluster> {
     let cluster = LocalCluster::builder()
         .nodes(1)
-        .configure(|config| config.limits.caller_calls_per_s = 1_000_000)
+        .configure(move |config| {
+            config.limits.caller_calls_per_s = 1_000_000;
+            config.policy.national_answers_in_steps = is_national;
+        })
         .start()
         .await?;
     let mut agreement = partner_agreement(&cluster)?;
@@ -66,12 +77,15 @@ async fn node(alerts: Vec<pb::Alert>) -> anyhow::Result<LocalCluster> {
 }
 
 /// Gives Welch's t.
-async fn measure(searches: u64) -> anyhow::Result<f64> {
+async fn measure(searches: u64, is_national: bool) -> anyhow::Result<f64> {
     let generator = Generator::new(8);
     let mut persons = (0..).map(|number| {
         let mut alert = generator.person(number);
         let core = alert.core.get_or_insert_default();
         core.owner.get_or_insert_default().authority = Some(code("authority", "nca"));
+        if is_national && core.category == Some(code("category", HIDDEN)) {
+            core.handling.push(code("handling", "counter-terrorism"));
+        }
         alert
     });
     let (mut seen, mut hidden) = (Vec::new(), Vec::new());
@@ -81,15 +95,16 @@ async fn measure(searches: u64) -> anyhow::Result<f64> {
         of_kind.push(alert);
     }
     let groups = [&hidden[..GROUP], &hidden[GROUP..2 * GROUP]];
-    let nodes = try_join_all(groups.map(|group| node([&seen[..SEEN], group].concat()))).await?;
-    let partners: Vec<AlertClient> = nodes
+    let nodes = try_join_all(groups.map(|group| node([&seen[..SEEN], group].concat(), is_national))).await?;
+    let asker = if is_national { "search" } else { "partner-fr" };
+    let askers: Vec<AlertClient> = nodes
         .iter()
-        .map(|cluster| Ok(cluster.client("partner-fr")?.at_node(cluster.nodes()[0].client_address()?)))
+        .map(|cluster| Ok(cluster.client(asker)?.at_node(cluster.nodes()[0].client_address()?)))
         .collect::<anyhow::Result<_>>()?;
     let questions = groups.map(|group| group.iter().filter_map(query_for).collect::<Vec<_>>());
 
     let callers = (0..CALLERS).map(|caller| {
-        let (partners, questions) = (&partners, &questions);
+        let (askers, questions) = (&askers, &questions);
         async move {
             let mut rng = Rng::new(1, "order", caller);
             let mut times = [Vec::new(), Vec::new()];
@@ -98,7 +113,7 @@ async fn measure(searches: u64) -> anyhow::Result<f64> {
                 let query = questions[group][rng.below(questions[group].len() as u64) as usize].clone();
                 let began = Instant::now();
                 let request = pb::SearchRequest { query: Some(query), ..Default::default() };
-                partners[at].search(request).await?;
+                askers[at].search(request).await?;
                 // The first ones warm the caches.
                 if round >= searches / CALLERS / 10 {
                     times[usize::from(at == group)].push(began.elapsed());

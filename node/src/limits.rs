@@ -52,9 +52,9 @@ pub const LEADER_POLL: Duration = Duration::from_millis(50);
 /// A call gives up this long before its caller does, so that its typed error still arrives.
 pub const ANSWER_MARGIN: Duration = Duration::from_millis(20);
 
-/// Answers to partners go to the audit log, and then out, so long after their call came, or twice, three times as long. An alert
-/// that a partner may not see costs its search some 40 us more (`hidden_timing`), which a search that ends within a step does not show.
-pub const PARTNER_ANSWER_STEP: Duration = Duration::from_millis(5);
+/// Answers to partners, and by policy all, go to the audit log and then out so long after their call came, or twice, three times as long.
+/// An open alert that a caller may not see costs its search some 40 us more (`hidden_timing`), which a search that ends within a step does not show.
+pub const ANSWER_STEP: Duration = Duration::from_millis(5);
 
 /// Longest text of a field of the call's context, in bytes.
 pub const CONTEXT_TEXT_BYTES_MAX: usize = 1024;

@@ -161,6 +161,10 @@ settings! {
         /// While no quorum can be reached, United Kingdom callers who name no read level, or ask for a session, get
         /// answers from whatever this node holds, marked as such, instead of none. Partners never do.
         local_without_quorum: bool = false;
+        /// Answers to United Kingdom callers leave at whole steps of 5 ms, as those to partners always do. Their time
+        /// then tells nothing of open alerts that are for other authorities, suspended or blocked; each read takes 5 ms
+        /// at least. Covert alerts change no time either way.
+        national_answers_in_steps: bool = false;
         /// How old the answer to a search may be when the caller does not say, in milliseconds.
         bounded_default_ms: u64 = 1_000, 10 to 1_000;
     }

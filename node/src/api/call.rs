@@ -17,7 +17,7 @@ use super::{
     operations::Operation,
     peer::Peer,
 };
-use crate::limits::PARTNER_ANSWER_STEP;
+use crate::limits::ANSWER_STEP;
 
 /// A call that was let in: its role opens the operation and its context is complete.
 #[derive(Debug)]
@@ -104,13 +104,10 @@ impl Call {
         self.caller().role == Role::Partner
     }
 
-    /// Waits for the next [`PARTNER_ANSWER_STEP`] once an answer to a partner is found, so that its time does not tell what it
-    /// leaves out.
-    pub async fn keep_step(&self) {
-        if self.is_partner() {
-            let steps = self.came.elapsed().as_micros() / PARTNER_ANSWER_STEP.as_micros() + 1;
-            tokio::time::sleep_until(self.came + PARTNER_ANSWER_STEP * steps as u32).await;
-        }
+    /// When the next whole [`ANSWER_STEP`] since it came is over.
+    pub fn next_step(&self) -> Deadline {
+        let steps = self.came.elapsed().as_micros() / ANSWER_STEP.as_micros() + 1;
+        self.came + ANSWER_STEP * steps as u32
     }
 
     /// Makes a retry of this change have one effect: the request id with a hash of the method and of what was asked.

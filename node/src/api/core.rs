@@ -28,6 +28,8 @@ pub struct ApiOptions {
     /// National callers who named no read level are answered from the local state, marked as such, when no quorum can
     /// be reached: rather an old answer than a dead border.
     pub local_without_quorum: bool,
+    /// Answers to national callers leave at whole steps, as those to partners do.
+    pub national_answers_in_steps: bool,
     /// Bound of a search that names none.
     pub bounded_default: Duration,
     /// Longest deadline of a unary call; a longer one is cut to this.
@@ -45,6 +47,7 @@ impl ApiOptions {
     pub fn of(limits: &LimitsSection, policy: &PolicySection) -> Self {
         Self {
             local_without_quorum: policy.local_without_quorum,
+            national_answers_in_steps: policy.national_answers_in_steps,
             bounded_default: Duration::from_millis(policy.bounded_default_ms),
             deadline_max: Duration::from_millis(limits.deadline_max_ms),
             admission: limits.into(),
@@ -220,12 +223,19 @@ impl Api {
         }
     }
 
+    /// Waits for the next step once an answer is found, where the caller is not to tell by its time what it leaves out.
+    pub(super) async fn keep_step(&self, call: &Call) {
+        if call.is_partner() || self.options().national_answers_in_steps {
+            tokio::time::sleep_until(call.next_step()).await;
+        }
+    }
+
     /// The last step of a call that failed here: the attempt goes into the audit log. Not so a call that was turned away
     /// because there are too many: it was not looked at, and a record for each would be work without a bound.
     pub(super) async fn refuse(&self, call: &Call, error: Box<ApiError>) -> Box<ApiError> {
         observe::refused(call.operation, &error);
         if !matches!(error.code, ErrorCode::AuditUnavailable | ErrorCode::Overloaded | ErrorCode::QuotaExceeded) {
-            call.keep_step().await;
+            self.keep_step(call).await;
             // A refusal gives nothing out: it waits for its record while its caller waits, and no longer.
             let until = call.deadline.max(Deadline::now() + ANSWER_MARGIN / 2);
             if tokio::time::timeout_at(until, self.audit_refusal(call, &error)).await.is_err() {

@@ -242,7 +242,7 @@ impl Api {
             self.check_leaves(reading)?;
         }
         // What it took so far may tell; how long the audit log takes does not.
-        call.keep_step().await;
+        self.keep_step(call).await;
         let receipt = self.audit(call, disclosed, reading.handle.meta.revision, tonic::Code::Ok).await?;
         if shows {
             self.check_leaves(reading)?;

@@ -207,7 +207,7 @@ impl Watching {
         };
         let answer = if disclosed.is_empty() {
             // Nothing is given out, so nothing is logged.
-            call.keep_step().await;
+            api.keep_step(&call).await;
             api.context_of(&call, &reading, Receipt(String::new()))
         } else {
             api.step(&call, api.disclose(&call, &reading, disclosed)).await?

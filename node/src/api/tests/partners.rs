@@ -15,7 +15,7 @@ use super::{
     under,
     world::{START_MS, agreement},
 };
-use crate::limits::PARTNER_ANSWER_STEP;
+use crate::{api::ApiOptions, limits::ANSWER_STEP};
 
 fn get(agreement: &str, id: &str) -> pb::GetRequest {
     pb::GetRequest { context: under(agreement), alert_id: id.into(), ..Default::default() }
@@ -92,16 +92,25 @@ async fn answers_and_refusals_to_partners_leave_at_whole_steps() {
     let began = Instant::now();
     client.search(search(under("fr-1"))).await.unwrap();
     let answered = began.elapsed();
-    assert!((PARTNER_ANSWER_STEP..PARTNER_ANSWER_STEP * 2).contains(&answered), "{answered:?}");
+    assert!((ANSWER_STEP..ANSWER_STEP * 2).contains(&answered), "{answered:?}");
     let began = Instant::now();
     client.search(search(under("fr-2"))).await.unwrap_err();
     let refused = began.elapsed();
-    assert!((PARTNER_ANSWER_STEP..PARTNER_ANSWER_STEP * 2).contains(&refused), "{refused:?}");
+    assert!((ANSWER_STEP..ANSWER_STEP * 2).contains(&refused), "{refused:?}");
 
     let mut national = world.search(caller(Role::Search, "met")).await;
     let began = Instant::now();
     national.search(search(context())).await.unwrap();
-    assert!(began.elapsed() < PARTNER_ANSWER_STEP);
+    assert!(began.elapsed() < ANSWER_STEP);
+}
+
+#[tokio::test(start_paused = true)]
+async fn answers_to_national_callers_leave_at_whole_steps_where_the_policy_says_so() {
+    let world = World::with(ApiOptions { national_answers_in_steps: true, ..ApiOptions::default() });
+    let mut national = world.search(caller(Role::Search, "met")).await;
+    let began = Instant::now();
+    national.search(search(context())).await.unwrap();
+    assert!((ANSWER_STEP..ANSWER_STEP * 2).contains(&began.elapsed()), "{:?}", began.elapsed());
 }
 
 #[tokio::test]
