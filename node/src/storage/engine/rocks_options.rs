@@ -1,8 +1,8 @@
 //! The options of RocksDB, each with its reason.
 
 use rocksdb::{
-    BlockBasedOptions, BlockBasedTablePinningTier, Cache, DBCompressionType, DBRecoveryMode, InfoLogger, LogLevel,
-    Options, SliceTransform, WriteBufferManager,
+    BlockBasedOptions, BlockBasedTablePinningTier, Cache, DBCompressionType, DBRecoveryMode, DataBlockIndexType,
+    InfoLogger, LogLevel, Options, SliceTransform, WriteBufferManager,
 };
 
 use super::{Access, EngineSpec, FamilySpec, Recovery, Tuning};
@@ -162,6 +162,9 @@ pub(super) fn family(spec: &FamilySpec, shared: &Shared) -> Options {
         }
         Tuning::Records => {
             table.set_block_size(16 * 1024);
+            // A record is found in its block by a hash: going past each one before it would miss the processor's cache.
+            table.set_block_restart_interval(1);
+            table.set_data_block_index_type(DataBlockIndexType::BinaryAndHash);
             table.set_bloom_filter(10.0, false);
             options.set_memtable_whole_key_filtering(true);
             options.set_memtable_prefix_bloom_ratio(0.02);
