@@ -5,7 +5,8 @@ use std::{collections::BTreeSet, ops::Range};
 use crate::search::{
     normalise::{
         name::{Class, Role, Token},
-        script, skeleton,
+        script::{self, Script},
+        skeleton,
         sketch::Sketch,
         variants, wade_giles, written,
     },
@@ -42,7 +43,7 @@ pub struct PlannedToken {
     pub splits: Vec<(Class, Class)>,
     /// Of the half that says more, for each place where two names may have been joined.
     pub halves: BTreeSet<Class>,
-    /// Of tokens in use one typing error away, without the classes above. Filled in by partition, where lists are sought under them.
+    /// Of tokens in use one typing error away, without `class` and `alternates`. Filled in by partition, where lists are sought under them.
     pub expansions: BTreeSet<Class>,
     /// Words that answer it under the classes of `variants` and `expansions`, sorted.
     pub words: Vec<Sketch>,
@@ -77,6 +78,8 @@ pub fn plan(query: &PersonQuery) -> Plan {
             words.extend(in_taiwan.iter().map(|spelling| Sketch::of(spelling)));
             let in_taiwan: Vec<Class> = in_taiwan.iter().map(|spelling| class_of_word(spelling)).collect();
             variants.extend(&in_taiwan);
+            // No word is given with it: it leads to those of scripts without vowels alone.
+            variants.extend(skeleton::without_repeats(token.skeleton()).as_deref().map(Class::of_skeleton));
             variants.retain(|variant| *variant != class && !alternates.contains(variant));
             words.sort_unstable();
             words.dedup();
@@ -108,6 +111,7 @@ fn is_vowel(letter: char) -> bool {
 fn alternates(token: &Token, class: Class) -> Vec<Class> {
     let mut classes: Vec<Class> = Vec::new();
     let others = token.skeletons().skip(1).map(str::to_owned).chain(skeleton::alternates(&token.base));
+    let others = others.chain(token.script.is_voiceless().then(|| skeleton::with_repeats(&token.base)).flatten());
     for other in others.map(|skeleton| Class::of_skeleton(&skeleton)) {
         if other != class && !classes.contains(&other) {
             classes.push(other);
@@ -124,8 +128,17 @@ fn splits(token: &Token) -> Vec<(Class, Class)> {
         for (a, b) in in_two(token, SPLIT_LETTERS_MIN) {
             let (a, b) = (Token::new(&a), Token::new(&b));
             splits.push(class_of_both(a.expanded(), b.expanded()));
+            if token.script == Script::Hangul {
+                // Passports have SOO as often as SU.
+                let spellings = |half: &Token| [half.base.clone(), half.base.replace('U', "OO")];
+                for (a, b) in spellings(&a).iter().flat_map(|a| spellings(&b).map(|b| (a, b))) {
+                    splits.push(class_of_both(a, &b));
+                }
+            }
             splits.extend(a.wade_giles().zip(b.wade_giles()).map(|(a, b)| class_of_both(a, b)));
         }
+        splits.sort_unstable();
+        splits.dedup();
     }
     splits
 }

@@ -133,7 +133,7 @@ impl Date {
 }
 
 /// A date of birth of a record: one date, or a span of years.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct BirthDate {
     /// The date, or the first year of the span.
     pub date: Date,

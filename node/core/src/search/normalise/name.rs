@@ -1,6 +1,9 @@
 //! Names to tokens: words in one form, with the role that each plays.
 
-use std::sync::{Arc, OnceLock};
+use std::{
+    ops::Deref,
+    sync::{Arc, OnceLock},
+};
 
 use foldhash::HashMap;
 use unicode_normalization::{UnicodeNormalization, char::is_combining_mark};
@@ -61,27 +64,38 @@ impl Class {
     }
 }
 
-/// One word of a name.
+/// One word of a name, in the role that it has there. Copies share the word and all that is known of it.
 #[derive(Debug, Clone)]
 pub struct Token {
+    /// What it is good for.
+    pub role: Role,
+    word: Arc<ReadWord>,
+}
+
+/// A word, wherever it stands.
+#[derive(Debug)]
+pub struct ReadWord {
     /// Upper case and composed, in its own script.
     pub original: String,
     /// Romanised, marks dropped.
     pub base: String,
     /// The script it is written in.
     pub script: Script,
-    /// What it is good for.
-    pub role: Role,
-    /// Shared by copies of the token.
-    readings: Arc<Readings>,
+    /// Where they are others than `base`.
+    expanded: Option<String>,
+    letters: Option<String>,
+    // Worked out when first asked for: most words of candidates are the query's own letters, or never looked at.
+    spellings: OnceLock<Spellings>,
+    classes: OnceLock<(Class, Option<Class>)>,
+    groups: OnceLock<&'static [(u64, u32)]>,
 }
 
-/// What follows from a word. Worked out when first asked for: most tokens of candidates are the query's own letters, or never
-/// looked at.
-#[derive(Debug, Default)]
-struct Readings {
-    spellings: OnceLock<Spellings>,
-    groups: OnceLock<&'static [(u64, u32)]>,
+impl Deref for Token {
+    type Target = ReadWord;
+
+    fn deref(&self) -> &ReadWord {
+        &self.word
+    }
 }
 
 /// Words that candidates of a search have had: most share theirs with others, and what a word can be read as is worked out
@@ -90,6 +104,11 @@ struct Readings {
 pub struct KnownWords(HashMap<String, Token>);
 
 impl KnownWords {
+    /// How many there are.
+    pub fn count(&self) -> usize {
+        self.0.len()
+    }
+
     /// The token of a word, as [`Token::new`] makes it.
     pub fn token(&mut self, word: &str) -> Token {
         if let Some(known) = self.0.get(word) {
@@ -104,10 +123,8 @@ impl KnownWords {
 /// What a token's letters can be read as.
 #[derive(Debug, Clone)]
 struct Spellings {
-    expanded: String,
-    letters: String,
     loose: String,
-    sounds: String,
+    sounds: OnceLock<String>,
     skeleton: String,
     other_skeleton: Option<String>,
     wade_giles: Option<String>,
@@ -125,12 +142,7 @@ impl Eq for Token {}
 impl Token {
     /// From one word as [`text::words`] gives it.
     pub fn new(word: &str) -> Self {
-        let (script, base) = if word.bytes().all(|letter| letter.is_ascii_uppercase()) {
-            (Script::Latin, word.to_owned())
-        } else {
-            let romanised = script::romanise(word);
-            (romanised.script, romanised.base)
-        };
+        let script::Romanised { base, expanded, letters, script } = script::romanise(word);
         let is_syllabic = script.is_syllabic();
         let is_particle = [PARTICLES, TITLES].iter().any(|words| words.contains(&base.as_str()));
         let role = if is_particle && !is_syllabic {
@@ -140,30 +152,31 @@ impl Token {
         } else {
             Role::Name
         };
-        Self { original: word.to_owned(), base, script, role, readings: Arc::default() }
+        let [expanded, letters] = [expanded, letters].map(|other| Some(other).filter(|other| *other != base));
+        let (spellings, classes, groups) = Default::default();
+        let word = ReadWord { original: word.to_owned(), base, script, expanded, letters, spellings, classes, groups };
+        Self { role, word: Arc::new(word) }
     }
 
     fn spellings(&self) -> &Spellings {
-        self.readings.spellings.get_or_init(|| {
-            let script::Romanised { base, expanded, letters, .. } = script::romanise(&self.original);
-            let skeleton = skeleton::skeleton(&base);
-            let other_reading =
-                if expanded == base { skeleton::behind_article(&base) } else { Some(expanded.as_str()) };
+        self.spellings.get_or_init(|| {
+            let base = &self.base;
+            let skeleton = skeleton::skeleton(base);
+            let other_reading = self.expanded.as_deref().or_else(|| skeleton::behind_article(base));
             let other_skeleton = other_reading.map(skeleton::skeleton).filter(|other| *other != skeleton);
-            let (loose, sounds) = (skeleton::loose(&base), skeleton::sounds(&base));
             let wade_giles = (self.script == Script::Han).then(|| wade_giles::of_han(&self.original));
-            Spellings { expanded, letters, loose, sounds, skeleton, other_skeleton, wade_giles }
+            Spellings { loose: skeleton::loose(base), sounds: OnceLock::new(), skeleton, other_skeleton, wade_giles }
         })
     }
 
     /// The groups of the table of variants that `base` is in.
     pub fn groups(&self) -> &'static [(u64, u32)] {
-        self.readings.groups.get_or_init(|| variants::groups(&self.base))
+        self.groups.get_or_init(|| variants::groups(&self.base))
     }
 
     /// Romanised, marks spelt out.
     pub fn expanded(&self) -> &str {
-        &self.spellings().expanded
+        self.expanded.as_ref().unwrap_or(&self.base)
     }
 
     /// Chinese characters as Taiwan's passports write them.
@@ -178,7 +191,7 @@ impl Token {
 
     /// The letters that somebody types; typing errors are counted in them.
     pub fn letters(&self) -> &str {
-        &self.spellings().letters
+        self.letters.as_ref().unwrap_or(&self.base)
     }
 
     /// `base` with doubled letters and spelt-out marks reduced.
@@ -188,7 +201,7 @@ impl Token {
 
     /// `base` as it sounds.
     pub fn sounds(&self) -> &str {
-        &self.spellings().sounds
+        self.spellings().sounds.get_or_init(|| skeleton::sounds(&self.base))
     }
 
     /// The consonant skeleton of `base`.
@@ -203,7 +216,7 @@ impl Token {
 
     /// Its class in index keys.
     pub fn class(&self) -> Class {
-        Class::of_skeleton(self.skeleton())
+        self.both_classes().0
     }
 
     /// Its skeletons: one, or two where its letters can be read in two ways.
@@ -213,10 +226,17 @@ impl Token {
 
     /// The classes it is indexed under, two at most: its own, and that of its other reading or of the first half of a joined name.
     pub fn classes(&self) -> impl Iterator<Item = Class> + '_ {
-        let own = self.class();
-        let of_half = || skeleton::first_half(&self.base).map(|half| Class::of_skeleton(&skeleton::skeleton(half)));
-        let other = self.other_skeleton().map(Class::of_skeleton).or_else(of_half);
-        std::iter::once(own).chain(other.filter(|other| *other != own))
+        let (own, other) = self.both_classes();
+        std::iter::once(own).chain(other)
+    }
+
+    fn both_classes(&self) -> (Class, Option<Class>) {
+        *self.classes.get_or_init(|| {
+            let own = Class::of_skeleton(self.skeleton());
+            let of_half = || skeleton::first_half(&self.base).map(|half| Class::of_skeleton(&skeleton::skeleton(half)));
+            let other = self.other_skeleton().map(Class::of_skeleton).or_else(of_half);
+            (own, other.filter(|other| *other != own))
+        })
     }
 
     /// One letter, which may stand for a name that begins with it: also the E of JOHN E SMITH, a particle like the Y of
@@ -343,7 +363,7 @@ mod tests {
     use super::*;
 
     fn roles(name: &str) -> Vec<(String, Role)> {
-        tokens([name]).into_iter().map(|token| (token.base, token.role)).collect()
+        tokens([name]).into_iter().map(|token| (token.base.clone(), token.role)).collect()
     }
 
     #[test]

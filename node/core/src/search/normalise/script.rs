@@ -56,7 +56,10 @@ impl Script {
 
     /// By the first letter.
     pub fn of(word: &str) -> Self {
-        match word.chars().find(|character| character.is_alphabetic()) {
+        // Asking Unicode whether these are letters takes long.
+        let is_letter =
+            |character: &char| matches!(character, 'А'..='я' | 'ء'..='غ' | 'ف'..='ي') || character.is_alphabetic();
+        match word.chars().find(is_letter) {
             Some(character) => match u32::from(character) {
                 0x0000..=0x02af | 0x1e00..=0x1eff => Self::Latin,
                 0x0370..=0x03ff | 0x1f00..=0x1fff => Self::Greek,
@@ -88,6 +91,10 @@ pub fn ascii_digit(character: char) -> Option<char> {
 
 /// Romanises one word: upper case, composed (NFKC), without separators.
 pub fn romanise(word: &str) -> Romanised {
+    if is_plain(word) {
+        let [base, expanded, letters] = [word; 3].map(str::to_owned);
+        return Romanised { base, expanded: with_y(expanded), letters, script: Script::Latin };
+    }
     let script = Script::of(word);
     let (base, expanded) = match script {
         Script::Latin => {
@@ -123,10 +130,12 @@ pub fn romanise(word: &str) -> Romanised {
 
 /// The Latin letters of a word alone. There are dozens of halves and joins in a query, nearly all of them Latin already.
 pub fn base(word: &str) -> Cow<'_, str> {
-    if word.bytes().all(|letter| letter.is_ascii_uppercase()) {
-        return word.into();
-    }
-    romanise(word).base.into()
+    if is_plain(word) { word.into() } else { romanise(word).base.into() }
+}
+
+/// It is of A to Z alone, as most words are.
+fn is_plain(word: &str) -> bool {
+    word.bytes().all(|letter| letter.is_ascii_uppercase())
 }
 
 /// A machine that reads print takes O for 0, I for 1, S for 5, B for 8: in a word with letters, such digits are letters.
@@ -403,7 +412,10 @@ fn other_reading(word: &str, rule: Reading) -> String {
 }
 
 fn unmarked(word: &str) -> impl Iterator<Item = char> {
-    word.nfd().filter(|character| !is_combining_mark(*character) && *character != 'ـ')
+    // Most letters of Arabic and Hebrew are neither marks nor have any.
+    let is_bare = |letter: char| matches!(letter, 'א'..='ת' | 'ا'..='غ' | 'ف'..='ي');
+    let (bare, marked) = word.split_at(word.find(|letter| !is_bare(letter)).unwrap_or(word.len()));
+    bare.chars().chain(marked.nfd().filter(|character| !is_combining_mark(*character) && *character != 'ـ'))
 }
 
 fn read(letters: impl Iterator<Item = char>, rule: impl Fn(char, bool) -> Option<&'static str>) -> String {

@@ -156,7 +156,7 @@ const RESPELT: &[(&str, &str)] =
 
 /// The same behind the first letter.
 const RESPELT_INSIDE: &[(&str, &str)] =
-    &[("W", "U"), ("J", "I"), ("J", "ZH"), ("J", "G"), ("GG", "JJ"), ("Q", "G"), ("H", "KH"), ("H", "")];
+    &[("W", "U"), ("J", "I"), ("J", "ZH"), ("J", "G"), ("GG", "JJ"), ("Q", "G"), ("H", "KH"), ("H", ""), ("Z", "TS")];
 
 /// Skeletons of other spellings of the same name, for the query side only: sounds that one language writes with letters
 /// which another gives to a different sound. Without the token's own skeleton, each once.
@@ -223,6 +223,25 @@ pub fn alternates(word: &str) -> Vec<String> {
         add(format!("{first}{}", tail.replace(letters, instead)));
     }
     found
+}
+
+/// A skeleton as a script without vowels has it, where that is another: HADAD is חדד, whose two last letters are taken for one sound.
+pub fn without_repeats(skeleton: &str) -> Option<String> {
+    let mut signs: Vec<char> = skeleton.chars().collect();
+    signs.dedup();
+    (signs.len() >= 2 && signs.len() < skeleton.chars().count()).then(|| signs.into_iter().collect())
+}
+
+/// The other way about: the skeleton of a word of such a script with a vowel between each two letters that are the same.
+pub fn with_repeats(word: &str) -> Option<String> {
+    let mut voiced = String::with_capacity(word.len() + 1);
+    for letter in word.chars() {
+        if voiced.ends_with(letter) {
+            voiced.push('A');
+        }
+        voiced.push(letter);
+    }
+    (voiced != word).then(|| skeleton(&voiced))
 }
 
 /// What stands behind the Arabic article where that is written as one word with its name: ELSHAMY. Of ALBERT it is BERT.

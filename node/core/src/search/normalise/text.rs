@@ -26,6 +26,20 @@ pub fn words(text: &str) -> Vec<String> {
     if text.is_ascii() {
         return ascii_words(text);
     }
+    // Most other names are in their one form already, and tables of Unicode need not be asked for each letter four times.
+    if text.chars().all(|character| character == ' ' || is_settled(character)) {
+        return text.split(' ').filter(|word| !word.is_empty()).map(str::to_uppercase).collect();
+    }
+    composed_words(text)
+}
+
+/// A letter of Russian, Arabic, Persian, Urdu, Hebrew, Chinese or Korean that no normalisation changes, alone or beside another.
+fn is_settled(character: char) -> bool {
+    matches!(u32::from(character),
+        0x0410..=0x044f | 0x05d0..=0x05ea | 0x0621..=0x064a | 0x0679..=0x06d3 | 0x4e00..=0x9fff | 0xac00..=0xd7a3)
+}
+
+fn composed_words(text: &str) -> Vec<String> {
     let mut words = Vec::new();
     let mut word = String::new();
     // A vowel of Kurdish, in an old way to write it.
@@ -87,6 +101,16 @@ mod tests {
         assert_eq!(words("Mu\u{308}ller"), words("MÜLLER"));
         assert_eq!(words("ﬁona ＬＩ"), ["FIONA", "LI"]);
         assert!(words(" - . ").is_empty());
+    }
+
+    #[test]
+    fn letters_that_take_the_short_way_are_read_as_by_the_long_one() {
+        let settled: Vec<char> = ('\0'..='\u{ffff}').filter(|character| is_settled(*character)).collect();
+        let alphabets = &settled[..settled.partition_point(|letter| *letter < '\u{4e00}')];
+        let pairs = alphabets.iter().flat_map(|first| alphabets.iter().map(move |second| format!("{first}{second}")));
+        for text in pairs.chain(settled.iter().map(|letter| format!(" {letter}{letter}  {letter}"))) {
+            assert_eq!(words(&text), composed_words(&text));
+        }
     }
 
     #[test]

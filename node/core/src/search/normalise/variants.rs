@@ -16,9 +16,12 @@ pub const CLASSES_MAX: usize = 24;
 static TABLE: LazyLock<Table> = LazyLock::new(|| Table::read(COMPRESSED));
 
 /// The groups of names.
+#[derive(Default)]
 struct Table {
     /// (hash of a romanised name, the group it is in), sorted.
     names: Vec<(u64, u32)>,
+    /// Where the names end whose hashes have each of the first sixteen bits: a search among all would miss the cache a dozen times.
+    name_ends: Vec<u32>,
     /// Where the classes of each group end.
     ends: Vec<u32>,
     /// Classes of the names of each group, each once.
@@ -35,8 +38,7 @@ impl Table {
         flate2::read::GzDecoder::new(compressed)
             .read_to_string(&mut text)
             .expect("the table is part of the program, and a test reads it");
-        let mut table =
-            Self { names: Vec::new(), ends: Vec::new(), classes: Vec::new(), word_ends: Vec::new(), words: Vec::new() };
+        let mut table = Self::default();
         for (group, line) in text.lines().enumerate() {
             let first = table.classes.len();
             for name in line.split(' ') {
@@ -51,14 +53,17 @@ impl Table {
             table.word_ends.push(table.words.len() as u32);
         }
         table.names.sort_unstable();
+        let end = |first| table.names.partition_point(|(hash, _)| first_bits(*hash) <= first) as u32;
+        table.name_ends = (0..=u16::MAX.into()).map(end).collect();
         table
     }
 
     fn groups(&self, name: &str) -> &[(u64, u32)] {
         let hash = hash(name);
-        let first = self.names.partition_point(|(known, _)| *known < hash);
-        let count = self.names[first..].iter().take_while(|(known, _)| *known == hash).count();
-        &self.names[first..first + count]
+        let near = &self.names[range(&self.name_ends, first_bits(hash))];
+        let first = near.iter().take_while(|(known, _)| *known < hash).count();
+        let count = near[first..].iter().take_while(|(known, _)| *known == hash).count();
+        &near[first..first + count]
     }
 
     fn classes(&self, group: u32) -> &[Class] {
@@ -74,6 +79,10 @@ impl Table {
 fn range(ends: &[u32], group: u32) -> Range<usize> {
     let start = group.checked_sub(1).map_or(0, |before| ends[before as usize] as usize);
     start..ends[group as usize] as usize
+}
+
+fn first_bits(hash: u64) -> u32 {
+    (hash >> 48) as u32
 }
 
 fn hash(name: &str) -> u64 {

@@ -2,8 +2,14 @@
 
 /// True when at most one typing error lies between the two.
 pub fn within_one(a: &str, b: &str) -> bool {
-    let (a, b): (Vec<char>, Vec<char>) = (a.chars().collect(), b.chars().collect());
-    let front = a.iter().zip(&b).take_while(|(x, y)| x == y).count();
+    if a.is_ascii() && b.is_ascii() {
+        return letters_within_one(a.as_bytes(), b.as_bytes());
+    }
+    letters_within_one(&Vec::from_iter(a.chars()), &Vec::from_iter(b.chars()))
+}
+
+fn letters_within_one<Letter: Eq>(a: &[Letter], b: &[Letter]) -> bool {
+    let front = a.iter().zip(b).take_while(|(x, y)| x == y).count();
     let (a, b) = (&a[front..], &b[front..]);
     match (a, b) {
         ([], []) => true,
@@ -32,17 +38,17 @@ pub fn errors(a: &str, b: &str, limit: usize) -> usize {
     let (a, b) = (&a[front..], &b[front..]);
     let back = a.iter().rev().zip(b.iter().rev()).take_while(|(x, y)| x == y).count();
     let (a, b) = (&a[..a.len() - back], &b[..b.len() - back]);
-    let mut rows = [[0_usize; LETTERS_MAX + 1]; 3];
+    let mut rows = [[0_u8; LETTERS_MAX + 1]; 3];
     let [two_back, previous, current] = &mut rows;
     let (mut two_back, mut previous, mut current) = (two_back, previous, current);
     for (j, cell) in previous.iter_mut().enumerate().take(b.len() + 1) {
-        *cell = j;
+        *cell = j as u8;
     }
     for i in 1..=a.len() {
-        current[0] = i;
-        let mut least = i;
+        current[0] = i as u8;
+        let mut least = current[0];
         for j in 1..=b.len() {
-            let substituted = previous[j - 1] + usize::from(a[i - 1] != b[j - 1]);
+            let substituted = previous[j - 1] + u8::from(a[i - 1] != b[j - 1]);
             let mut cell = substituted.min(previous[j] + 1).min(current[j - 1] + 1);
             if i > 1 && j > 1 && a[i - 1] == b[j - 2] && a[i - 2] == b[j - 1] {
                 cell = cell.min(two_back[j - 2] + 1);
@@ -50,13 +56,13 @@ pub fn errors(a: &str, b: &str, limit: usize) -> usize {
             current[j] = cell;
             least = least.min(cell);
         }
-        if least > limit {
+        if usize::from(least) > limit {
             return limit + 1;
         }
         std::mem::swap(&mut two_back, &mut previous);
         std::mem::swap(&mut previous, &mut current);
     }
-    previous[b.len()].min(limit + 1)
+    usize::from(previous[b.len()]).min(limit + 1)
 }
 
 /// The letters of a word in a place that is there already: this is the innermost loop of a search.

@@ -162,6 +162,14 @@ pub fn may_begin_alike(a: u8, b: u8) -> bool {
     loosely(one.consonants) & other.consonants != 0 || may_be_vowel(one) && may_be_vowel(other)
 }
 
+/// Which of L, M and N are in a word, one bit each. No language writes them otherwise: words that differ in this are not heard alike.
+pub fn firm(letters: &str) -> u8 {
+    letters.bytes().fold(0, |firm, letter| match letter {
+        b'L'..=b'N' => firm | 1 << (letter - b'L'),
+        _ => firm,
+    })
+}
+
 /// A word as it may be heard.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Hearing {

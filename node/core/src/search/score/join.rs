@@ -8,10 +8,17 @@ use std::{
 
 use foldhash::HashMap;
 
-use super::{FULL, distance, hearing::Hearing};
+use super::{
+    FULL, distance,
+    hearing::{Hearing, firm},
+};
 use crate::{
     pb,
-    search::normalise::{name::Token, script::Script, skeleton, written},
+    search::normalise::{
+        name::{Token, effective},
+        script::Script,
+        skeleton, written,
+    },
 };
 
 /// Joined names agree a little less than equal ones.
@@ -36,12 +43,14 @@ impl SpellingBook {
 pub struct Spelling {
     letters: String,
     loose: String,
+    /// What [`firm`] says of it.
+    firm: u8,
     hearing: OnceCell<Hearing>,
 }
 
 impl Spelling {
     fn new(letters: String) -> Self {
-        Self { loose: skeleton::loose(&letters), letters, hearing: OnceCell::new() }
+        Self { loose: skeleton::loose(&letters), firm: firm(&letters), letters, hearing: OnceCell::new() }
     }
 
     fn hearing(&self) -> &Hearing {
@@ -69,6 +78,11 @@ pub fn joins(tokens: &[Token], free: &[bool]) -> Vec<Join> {
         if free[range.clone()].contains(&false) || length > 2 && run[length - 1].is_article() {
             continue;
         }
+        // Nobody writes a name in our letters and one in others as one word.
+        let in_latin = |is_latin: bool| effective(run).any(|token| (token.script == Script::Latin) == is_latin);
+        if in_latin(true) && in_latin(false) {
+            continue;
+        }
         let mut join = |letters: String| {
             let (spelling, ends_in_article) = (Spelling::new(letters), run[length - 1].is_article());
             joins.push(Join { run: range.clone(), ends_in_article, script: run[0].script, spelling });
@@ -88,14 +102,6 @@ pub fn joins(tokens: &[Token], free: &[bool]) -> Vec<Join> {
         }
     }
     joins
-}
-
-/// Which of L, M and N are in a word, one bit each.
-fn firm(letters: &str) -> u8 {
-    letters.bytes().fold(0, |firm, letter| match letter {
-        b'L'..=b'N' => firm | 1 << (letter - b'L'),
-        _ => firm,
-    })
 }
 
 /// The words of a run as one, each as `letters` gives it.
@@ -143,9 +149,8 @@ impl Join {
         if near && distance::within_one(joined, spelt) {
             return Some(FULL.saturating_sub(profile.typing_error_points));
         }
-        // No language writes these otherwise, and most joins end here.
-        let is_other = |letters: &str| firm(letters) != firm(&self.spelling.letters);
-        if is_other(&whole.letters) && is_other(word.expanded()) {
+        // Most joins end here.
+        if self.spelling.firm != whole.firm && self.spelling.firm != firm(word.expanded()) {
             return None;
         }
         // Joined and spelt otherwise: HYUN MIN and HYEONMIN.

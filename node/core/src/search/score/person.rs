@@ -86,6 +86,9 @@ impl<'a> Scorer<'a> {
         let mut best: Option<(Points, &NameForm)> = None;
         let mut is_doubted = false;
         for (at, form) in forms.iter().enumerate() {
+            if best.as_ref().is_some_and(|(best, _)| best.score == FULL) {
+                break;
+            }
             let Some(points) = self.points(form) else { continue };
             if best.as_ref().is_some_and(|(best, _)| points.score <= best.score) {
                 continue;

@@ -4,7 +4,10 @@ use std::cell::{OnceCell, RefCell};
 
 use foldhash::HashMap;
 
-use super::{FULL, distance, hearing::Hearing};
+use super::{
+    FULL, distance,
+    hearing::{Hearing, firm},
+};
 use crate::{
     pb,
     search::{
@@ -49,6 +52,8 @@ pub const TWO_ERRORS_LETTERS_MIN: usize = 7;
 pub struct AskedToken<'a> {
     token: &'a Token,
     hearings: OnceCell<Vec<(Hearing, bool)>>,
+    /// A bit for what [`firm`] says of each of its readings.
+    firm: u8,
     /// Words of records that it was compared with, initials apart: candidates share most of theirs.
     compared: RefCell<HashMap<String, Option<Likeness>>>,
 }
@@ -56,7 +61,8 @@ pub struct AskedToken<'a> {
 impl<'a> AskedToken<'a> {
     /// One token.
     pub fn new(token: &'a Token) -> Self {
-        Self { token, hearings: OnceCell::new(), compared: RefCell::default() }
+        let firm = readings(token).fold(0, |all, (word, _)| all | 1 << firm(word));
+        Self { token, hearings: OnceCell::new(), firm, compared: RefCell::default() }
     }
 
     /// How it and `record` agree, if they do, as [`compare`] says. All words of one query are compared with the same
@@ -96,9 +102,12 @@ impl<'a> AskedToken<'a> {
                 consonants => query.vowels_apart(known, scripts, consonants - 2),
             }
         };
-        let readings = self.hearings.get_or_init(|| hearings(self.token));
-        let known = hearings(record);
-        readings.iter().flat_map(|query| known.iter().filter_map(|known| heard(query, known))).min()
+        let hear = |(word, is_part)| (Hearing::of(word), is_part);
+        // Most words end here.
+        let may_be_heard = |(word, _): &(&str, bool)| self.firm & 1 << firm(word) != 0;
+        let known = readings(record).filter(may_be_heard).map(hear);
+        let asked = || self.hearings.get_or_init(|| readings(self.token).map(hear).collect());
+        known.filter_map(|known| asked().iter().filter_map(|query| heard(query, &known)).min()).min()
     }
 }
 
@@ -189,7 +198,8 @@ pub fn compare(
         (Some(spelling), Some(typed)) if typed > spelling => like(typed, explain::TYPING_ERROR),
         (Some(spelling), _) => like(spelling, explain::VARIANT),
         (None, Some(typed)) => like(typed, explain::TYPING_ERROR),
-        (None, None) if are_han => None,
+        // What is heard of these in our letters says less than their own, which were compared: سامي is not حازم.
+        (None, None) if are_han || query.script == record.script && query.script.is_voiceless() => None,
         (None, None) => asked
             .heard_as(record)
             .map(|apart| variant.saturating_sub(PER_LETTER * (2 + apart as u32)))
@@ -216,11 +226,11 @@ pub fn by_first_half(query: &Token, record: &Token, profile: &pb::SearchProfile)
 
 /// What a word can be heard as, and whether that is a part of it: its letters, their other reading, what stands behind an
 /// article and before an ending.
-fn hearings(token: &Token) -> Vec<(Hearing, bool)> {
+fn readings(token: &Token) -> impl Iterator<Item = (&str, bool)> {
     let other = Some(token.expanded()).filter(|other| *other != token.base);
-    let whole = [Some(token.letters()), other].into_iter().flatten().map(|word| (Hearing::of(word), false));
+    let whole = [Some(token.letters()), other].into_iter().flatten().map(|word| (word, false));
     let parts = [skeleton::behind_joined_article(&token.base), skeleton::stem(&token.base)];
-    whole.chain(parts.into_iter().flatten().map(|word| (Hearing::of(word), true))).collect()
+    whole.chain(parts.into_iter().flatten().map(|word| (word, true)))
 }
 
 /// Its letters are not those of the romanised word, and each is a sound and not a syllable or a word.
@@ -277,6 +287,7 @@ mod tests {
             ("J", "John", "initial"),
             ("John", "J", "initial"),
             ("J", "Peter", "-"),
+            ("سامي", "حازم", "-"),
             ("Li", "Lu", "-"),
             ("Maria", "Moire", "-"),
             ("Smith", "Jones", "-"),
