@@ -1,5 +1,7 @@
 //! What a caller is shown of an alert that answers.
 
+use prost::Message;
+
 use super::{explain, run::Found};
 use crate::{
     alert::{
@@ -46,15 +48,40 @@ impl CandidateScope<'_> {
     }
 }
 
+/// What a candidate needs of `pb::Alert`, under the same field numbers: identities are most of a record, and an answer has hundreds.
+#[derive(Message)]
+struct Shown {
+    #[prost(message, optional, tag = "2")]
+    core: Option<pb::Core>,
+    #[prost(message, optional, tag = "3")]
+    identities: Option<MarkersOnly>,
+    #[prost(message, optional, tag = "5")]
+    objects: Option<pb::ObjectSection>,
+    #[prost(message, optional, tag = "6")]
+    action: Option<pb::ActionSection>,
+    #[prost(message, optional, tag = "8")]
+    attachments: Option<pb::AttachmentSection>,
+    #[prost(message, optional, tag = "9")]
+    lifecycle: Option<pb::Lifecycle>,
+}
+
+/// The same of `pb::IdentitySection`.
+#[derive(Message)]
+struct MarkersOnly {
+    #[prost(message, repeated, tag = "2")]
+    markers: Vec<pb::Marker>,
+}
+
 /// Makes the candidate of one found alert.
 pub fn to_proto(found: &Found, scope: &CandidateScope<'_>) -> Result<pb::Candidate, RecordError> {
-    let alert = found.stored.to_alert()?;
+    let Shown { core, identities, objects, action, attachments, lifecycle } =
+        Shown::decode(found.stored.alert.as_slice())?;
+    let alert = pb::Alert { core, action, lifecycle, ..Default::default() };
     let shown = action_for(&alert, scope.viewer.territories(), scope.rules, scope.now_ms);
     let core = alert.core.unwrap_or_default();
-    let identities = alert.identities.unwrap_or_default();
-    let attachments = alert.attachments.unwrap_or_default().attachments;
-    let object_class =
-        alert.objects.iter().flat_map(|section| &section.objects).find_map(|object| object.class.clone());
+    let identities = identities.unwrap_or_default();
+    let attachments = attachments.unwrap_or_default().attachments;
+    let object_class = objects.into_iter().flat_map(|section| section.objects).find_map(|object| object.class);
     let may = scope.may_have;
     // Generated names never go to partners.
     let source_title = found.source_title.as_ref().filter(|_| scope.viewer.agreement().is_some());

@@ -2,8 +2,11 @@
 
 use std::{
     cmp::Reverse,
-    collections::{BTreeMap, BTreeSet},
+    collections::{BTreeSet, BinaryHeap},
+    sync::Arc,
 };
+
+use foldhash::HashMap;
 
 use super::{
     Normaliser, explain,
@@ -53,7 +56,7 @@ pub struct Found {
     /// Where that is a generated name: the closest one that the source gave.
     pub source_title: Option<String>,
     /// The record.
-    pub stored: StoredAlert,
+    pub stored: Arc<StoredAlert>,
     tail: Tail,
 }
 
@@ -126,14 +129,14 @@ fn search(
     limits: SearchLimits,
     most: usize,
 ) -> Result<SearchAnswer, ViewError> {
-    let mut found: BTreeMap<AlertId, Found> = BTreeMap::new();
+    let mut found: HashMap<AlertId, Found> = HashMap::default();
     numbers(session, query, limits, &mut found)?;
     let doubted = persons(session, query, limits, most, &mut found)?;
     let coincidences = doubted.iter().filter(|id| !found.contains_key(id)).count() as u32;
     let mut found: Vec<Found> = found.into_values().collect();
     // Of those with the number, whoever has the name too comes first.
     let is_nameless = |found: &Found| found.explanation.tokens.is_empty();
-    found.sort_by_key(|found| (!found.by_number, Reverse(found.score), is_nameless(found), found.tail.order()));
+    found.sort_by_cached_key(|found| (!found.by_number, Reverse(found.score), is_nameless(found), found.tail.order()));
     if found.len() > most {
         session.cut(explain::LIMIT_CANDIDATES, most as u64);
         // Half of the places are for whom a name leads to: a number that stands in many alerts hides nobody.
@@ -154,7 +157,7 @@ fn numbers(
     session: &mut Session<'_>,
     query: &ParsedQuery,
     limits: SearchLimits,
-    found: &mut BTreeMap<AlertId, Found>,
+    found: &mut HashMap<AlertId, Found>,
 ) -> Result<(), ViewError> {
     // Numbers have equal shares, and persons half of all.
     let parts = query.numbers.len() * if query.persons.is_empty() { 1 } else { 2 };
@@ -181,7 +184,7 @@ fn numbers(
                 identity_kind: scored.identity_kind,
                 title: scored.title,
                 source_title: None,
-                stored: StoredAlert::clone(&record),
+                stored: record,
                 tail,
             };
             match found.get_mut(&tail.id) {
@@ -201,19 +204,20 @@ fn persons(
     query: &ParsedQuery,
     limits: SearchLimits,
     most: usize,
-    found: &mut BTreeMap<AlertId, Found>,
+    found: &mut HashMap<AlertId, Found>,
 ) -> Result<BTreeSet<AlertId>, ViewError> {
     session.share = (1, 1);
     let mut doubted = BTreeSet::new();
     for person in &query.persons {
         let profile = session.profile;
         let scorer = Scorer::new(person, profile);
-        let mut scores = Vec::new();
+        // The best so far, one more than can be shown; the last of them on top.
+        let mut best = BinaryHeap::new();
         let mut candidates = leg::person::gather(session, person, &scorer)?;
         while let Some(possible) = candidates.next(session, person, &scorer) {
             let tail = possible.tail;
-            // More than can be shown score what the rest promise at best: the answer is cut, whatever the rest are.
-            if scores.iter().filter(|score| **score >= possible.estimate).count() > most {
+            // More than can be shown come before what the rest promise at best: the answer is cut, whatever the rest are.
+            if best.len() > most && best.peek() < Some(&(Reverse(possible.estimate), tail.order())) {
                 break;
             }
             if limits.except == Some(tail.id) {
@@ -259,7 +263,10 @@ fn persons(
                 Best::None => None,
             };
             let Some(mut scored) = scored else { continue };
-            scores.push(scored.score);
+            best.push((Reverse(scored.score), tail.order()));
+            if best.len() > most + 1 {
+                best.pop();
+            }
             scored.explanation.notes = person.notes.clone();
             match found.get_mut(&tail.id) {
                 // Found by number as well: one candidate, both reasons.
@@ -280,7 +287,7 @@ fn persons(
                         identity_kind: scored.identity_kind,
                         title: scored.title,
                         source_title: scored.source_title,
-                        stored: StoredAlert::clone(&record),
+                        stored: record,
                         tail,
                     };
                     found.insert(tail.id, answer);

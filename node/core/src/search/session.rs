@@ -1,8 +1,10 @@
 //! A search under way: its cursors, its budgets, what it may see. Searches of a batch share all but the budgets.
 
 use std::{
+    cell::RefCell,
     collections::BTreeMap,
     ops::{ControlFlow, RangeInclusive},
+    rc::Rc,
     sync::Arc,
 };
 
@@ -16,7 +18,6 @@ use super::{
         lexicon::{self, Word},
         signature,
     },
-    normalise::name::Token,
 };
 use crate::{
     alert::{AlertId, Label, LabelId, Partition, Sight, StoredAlert, Viewer, sections},
@@ -75,8 +76,9 @@ pub struct Session<'a> {
     cursors: BTreeMap<Family, Box<dyn Cursor + 'a>>,
     /// By label: they are numbered one after the other. `None` = not decided yet.
     sights: Vec<Option<Sight>>,
-    records: BTreeMap<AlertId, Option<Arc<StoredAlert>>>,
-    names: KnownNames,
+    records: HashMap<AlertId, Option<Arc<StoredAlert>>>,
+    /// Names and words that were met, in postings and in records.
+    pub names: Rc<RefCell<KnownNames>>,
     /// In how many visible alerts a word stands.
     words: HashMap<Word, u64>,
     /// The years of a list that were read last, if they were read to their end.
@@ -116,8 +118,8 @@ impl<'a> Session<'a> {
             profile,
             cursors: BTreeMap::new(),
             sights: Vec::new(),
-            records: BTreeMap::new(),
-            names: KnownNames::default(),
+            records: HashMap::new(),
+            names: Rc::default(),
             words: HashMap::new(),
             read: None,
             scores_max: u64::from(profile.budget_scores),
@@ -137,8 +139,8 @@ impl<'a> Session<'a> {
         if self.records.len() > BATCH_RECORDS_KEPT_MAX {
             self.records.clear();
         }
-        if self.names.count() > BATCH_NAMES_KEPT_MAX {
-            self.names = KnownNames::default();
+        if self.names.borrow().count() > BATCH_NAMES_KEPT_MAX {
+            self.names = Rc::default();
             self.words.clear();
         }
     }
@@ -270,12 +272,7 @@ impl<'a> Session<'a> {
         normaliser: Normaliser,
     ) -> Result<Vec<NameForm>, ViewError> {
         let section: NamesOnly = record.section(sections::IDENTITIES).map_err(|error| unreadable(id, error))?;
-        self.names.forms(&section, normaliser).map_err(|error| unreadable(id, error))
-    }
-
-    /// The tokens of a name that a posting spells; `None` for bytes that are none.
-    pub fn spelt_name(&mut self, spelt: &[u8]) -> Option<Arc<[Token]>> {
-        self.names.spelt(spelt)
+        self.names.borrow_mut().forms(&section, normaliser).map_err(|error| unreadable(id, error))
     }
 
     /// In how many visible alerts `word` stands.

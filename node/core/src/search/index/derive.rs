@@ -154,9 +154,11 @@ impl Entries {
                 vec![date.date]
             };
             for date in dates {
+                // 1 January has no list of its own, and so many have it that their records cannot be read to tell them apart.
+                let of_day = if date.is_new_year() { &spelt } else { &signature };
                 for class in names.iter().flatten() {
                     let day = key::with_year(self.head.name_day(*class, date), date.year);
-                    self.set_name(Family::NameDay, day, &signature);
+                    self.set_name(Family::NameDay, day, of_day);
                 }
                 if date.is_a_birthday() {
                     let mut key = key::with_tail(self.head.born(date), self.tail);

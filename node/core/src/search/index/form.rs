@@ -126,9 +126,9 @@ pub struct KnownNames {
 }
 
 impl KnownNames {
-    /// How many names there are.
+    /// How many names and words there are.
     pub fn count(&self) -> usize {
-        self.names.len() + self.spelt.len()
+        self.names.len() + self.spelt.len() + self.words.count()
     }
 
     /// All names of a section, as [`name_forms`] has them.
@@ -147,6 +147,11 @@ impl KnownNames {
         let organisations =
             section.organisations.iter().map(|organisation| (&organisation.kind, &organisation.names[..]));
         forms(&persons, organisations, |name| self.read(name, normaliser))
+    }
+
+    /// The token of a word.
+    pub fn token(&mut self, word: &str) -> Token {
+        self.words.token(word)
     }
 
     /// The tokens of a name as postings spell it; `None` for bytes that are none.
@@ -281,6 +286,6 @@ mod tests {
             }
             names += whole.len();
         }
-        assert!(known.count() < names, "some names came twice");
+        assert!(known.names.len() < names, "some names came twice");
     }
 }

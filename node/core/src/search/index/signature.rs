@@ -266,6 +266,11 @@ impl TokenSign {
         })
     }
 
+    /// All of it in one number.
+    pub fn to_bits(self) -> u64 {
+        u64::from(self.letter) << 48 | u64::from(self.class) << 32 | u64::from(u32::from_be_bytes(self.word.to_bytes()))
+    }
+
     /// The first letter; 0 for scripts without one.
     pub fn first_letter(self) -> u8 {
         self.letter & !(Self::WEAK | Self::PARTICLE)

@@ -1,5 +1,9 @@
 //! What a posting's signature promises: a score that the record will hardly exceed. Most candidates end here, unread.
 
+use std::cell::RefCell;
+
+use foldhash::HashMap;
+
 use super::{lists, plan::Plan, words::Words};
 use crate::{
     pb,
@@ -164,6 +168,9 @@ pub struct Promise {
     pub lacks: Lacks,
 }
 
+/// The words that a search has met and the posting that spells more; `None` where signs alone are looked at.
+type Spelt<'a, 'p> = Option<(&'a Words<'a>, NameView<'p>)>;
+
 /// Estimates postings of one person query.
 pub struct Estimator<'a> {
     query: &'a PersonQuery,
@@ -172,6 +179,20 @@ pub struct Estimator<'a> {
     words: Option<&'a Words<'a>>,
     asked: Vec<Asked>,
     ties: Ties,
+    /// What names promised before: those in one list mostly differ in words alone that are nothing to the query.
+    promised: RefCell<HashMap<Met, NamePromise>>,
+}
+
+/// All that decides what a name promises, where few of its words are tied to the query: their signs, and the rest in one number.
+type Met = ([u64; 3], u32);
+
+/// What a name has beside the words that are tied to the query.
+#[derive(Clone, Copy, Default)]
+struct Rest {
+    /// Names.
+    left: u8,
+    /// Those of them that few leave out.
+    stated: u8,
 }
 
 /// What a word of a record must have, one of them at least, to be worth anything to a query: most words end here.
@@ -200,8 +221,8 @@ impl Ties {
         1 << (letter % 32)
     }
 
-    fn has(&self, token: TokenSign) -> bool {
-        self.classes.may_have(token.class) || self.letters & Self::letter(token.first_letter()) != 0
+    fn has_letter(&self, token: TokenSign) -> bool {
+        self.letters & Self::letter(token.first_letter()) != 0
     }
 }
 
@@ -263,19 +284,34 @@ impl<'a> Estimator<'a> {
                 asked[at].joined.add([*class]);
             }
         }
-        Self { query, profile, words, ties: Ties::new(&asked), asked }
+        Self { query, profile, words, ties: Ties::new(&asked), asked, promised: RefCell::default() }
     }
 
     /// The same without what its letters are merely near: names are counted by it, for among names without vowels, or of few
     /// letters, much is near.
     pub fn by_class(&self) -> Self {
         let asked = self.asked.iter().map(|asked| Asked { nears: false, ..asked.clone() }).collect();
-        Self { words: None, asked, ties: self.ties.clone(), ..*self }
+        Self { words: None, asked, ties: self.ties.clone(), promised: RefCell::default(), ..*self }
     }
 
-    /// The word may be worth something to a token of the query, beside what is merely heard like one.
+    /// The word may answer a token of the query, or a part of one, by its class or as a typing error.
     fn may_be_asked_for(&self, token: TokenSign) -> bool {
-        self.ties.has(token) || self.asked.iter().any(|asked| asked.nears && asked.word.is_near(token.word))
+        self.ties.classes.may_have(token.class)
+            || self.asked.iter().any(|asked| asked.nears && asked.word.is_near(token.word))
+    }
+
+    /// The signs of a name that may be worth something to the query, beside what is merely heard like a word of it: a bit for each.
+    fn tied(&self, name: NameTokens<'_>) -> u32 {
+        let has_half = |asked: &Asked| {
+            name.iter().any(|token| self.ties.classes.may_have(token.class) && asked.has_half(token.class))
+        };
+        let by_letter = |token: TokenSign| {
+            let mut alike = self.asked.iter().filter(|asked| asked.letter == token.first_letter());
+            alike.any(|asked| asked.points(token, false, self) > 0 || has_half(asked))
+        };
+        let is_tied = |token| self.may_be_asked_for(token) || self.ties.has_letter(token) && by_letter(token);
+        let signs = name.iter().take(signature::TOKENS_MAX).enumerate();
+        signs.fold(0, |all, (place, token)| all | u32::from(is_tied(token)) << place)
     }
 
     /// One of the names may be one of the query's, or there were too many to keep.
@@ -285,7 +321,8 @@ impl<'a> Estimator<'a> {
             asked.joined.has(token.class)
                 || asked.role == Role::Name && (asked.answers(token) || asked.has_half(token.class))
         };
-        tokens.peek().is_none() || tokens.any(|token| self.asked.iter().any(|asked| leads(asked, token)))
+        tokens.peek().is_none()
+            || tokens.any(|token| self.may_be_asked_for(token) && self.asked.iter().any(|asked| leads(asked, token)))
     }
 
     /// What the posting promises; `None` when it cannot reach the threshold.
@@ -314,7 +351,7 @@ impl<'a> Estimator<'a> {
         signature: NameView<'_>,
         date: DateMatch,
         contradicts: bool,
-        words: Option<&Words<'_>>,
+        words: Option<&'a Words<'a>>,
     ) -> Option<Promise> {
         let name = self.name_beside(signature, date == DateMatch::Exact, words);
         let least = if name.has_all && date.is_all_asked() { self.profile.threshold } else { 0 };
@@ -348,7 +385,7 @@ impl<'a> Estimator<'a> {
         self.name_beside(signature, false, None)
     }
 
-    fn name_beside(&self, signature: NameView<'_>, is_dated: bool, words: Option<&Words<'_>>) -> NamePromise {
+    fn name_beside(&self, signature: NameView<'_>, is_dated: bool, words: Option<&'a Words<'a>>) -> NamePromise {
         let lacks = Lacks::default();
         let unknown = NamePromise { parts: FULL, points: FULL, margin: MARGIN, has_all: true, lacks };
         signature
@@ -358,31 +395,59 @@ impl<'a> Estimator<'a> {
             .unwrap_or(unknown)
     }
 
-    /// What a name promises. Never less than the record's own name would earn by its classes: tokens are
-    /// assigned so that as many as can be agree, or ROBERT, whose nicknames sound like BELL, would take BELL from itself.
-    fn one_name(&self, name: NameTokens<'_>, is_dated: bool, words: Option<(&Words<'_>, NameView<'_>)>) -> NamePromise {
-        let exact = |at: usize, token: TokenSign| {
-            let (words, signature) = words.filter(|_| self.asked[at].role == Role::Name && !token.is_particle())?;
-            words.points(at, token, signature)
-        };
-        let (mut known, mut count) = ([TokenSign::NONE; signature::TOKENS_MAX], 0);
-        let (mut record_left, mut record_stated) = (0, 0);
-        let is_asked_for = |token: TokenSign| is_dated || self.may_be_asked_for(token);
-        // Two signs of one word stay together: one may be met by the other.
-        let is_of_one_word = |token: TokenSign| name.iter().any(|sign| sign.word == token.word && is_asked_for(sign));
-        for token in name.iter().take(signature::TOKENS_MAX) {
-            if is_asked_for(token) || is_of_one_word(token) {
+    /// What a name promises.
+    fn one_name(&self, name: NameTokens<'_>, is_dated: bool, words: Spelt<'a, '_>) -> NamePromise {
+        let signs = || name.iter().take(signature::TOKENS_MAX);
+        let tied = if is_dated { u32::MAX } else { self.tied(name) };
+        if tied == 0 {
+            return NamePromise::NOTHING;
+        }
+        let (mut known, mut count, mut rest) = ([TokenSign::NONE; signature::TOKENS_MAX], 0, Rest::default());
+        for (place, token) in signs().enumerate() {
+            // Two signs of one word stay together: one may be met by the other.
+            let is_of_its_word = |(place, sign): (usize, TokenSign)| sign.word == token.word && tied >> place & 1 == 1;
+            if tied >> place & 1 == 1 || signs().enumerate().any(is_of_its_word) {
                 known[count] = token;
                 count += 1;
             } else if token.identifies() {
-                record_left += 1;
-                record_stated += u32::from(!token.word.is_customary());
+                rest.left += 1;
+                rest.stated += u8::from(!token.word.is_customary());
             }
         }
-        if count == 0 {
-            return NamePromise::NOTHING;
+        let weigh = || self.weigh(&known[..count], rest, is_dated, words);
+        let mut promise = match known.first_chunk().filter(|few| count <= few.len() && !is_dated) {
+            Some(few) => {
+                let rest = u32::from_be_bytes([count as u8, rest.left, rest.stated, words.is_some().into()]);
+                *self.promised.borrow_mut().entry((few.map(TokenSign::to_bits), rest)).or_insert_with(weigh)
+            }
+            None => weigh(),
+        };
+        if !promise.lacks.is_nothing() {
+            let mut others = name.iter().filter(|token| !known[..count].contains(token));
+            if others.any(|token| self.may_be_lacking(promise.lacks.names, token, words)) {
+                promise.lacks = Lacks::default();
+            }
         }
-        let known = &known[..count];
+        promise
+    }
+
+    /// What the word is worth to the query's token `at`, where the posting spells it and words are to be looked at.
+    fn word_points(&self, at: usize, token: TokenSign, words: Spelt<'a, '_>) -> Option<u32> {
+        let (words, signature) = words.filter(|_| self.asked[at].role == Role::Name && !token.is_particle())?;
+        words.points(at, token, signature)
+    }
+
+    /// The word may yet be one of the `lacking` names, spelt in a way that no posting tells.
+    fn may_be_lacking(&self, lacking: u32, token: TokenSign, words: Spelt<'a, '_>) -> bool {
+        let mut missing = self.asked.iter().enumerate().filter(|(at, _)| lacking >> at & 1 == 1);
+        missing.any(|(at, asked)| asked.may_be_heard_as(token) && self.word_points(at, token, words) != Some(0))
+    }
+
+    /// What a name promises of which `known` are tied to the query. Never less than the record's own name would earn by its classes: tokens are
+    /// assigned so that as many as can be agree, or ROBERT, whose nicknames sound like BELL, would take BELL from itself.
+    fn weigh(&self, known: &[TokenSign], rest: Rest, is_dated: bool, words: Spelt<'a, '_>) -> NamePromise {
+        let exact = |at, token| self.word_points(at, token, words);
+        let (count, mut record_left, mut record_stated) = (known.len(), u32::from(rest.left), u32::from(rest.stated));
         let mut taken = [None; signature::TOKENS_MAX];
         // Each pair is looked at once: most postings have nothing of the query.
         let mut suit = [[0_u32; BONDS.len()]; signature::TOKENS_MAX];
@@ -460,7 +525,7 @@ impl<'a> Estimator<'a> {
                 .any(|(sign, holder)| holder.is_some() && !sign.identifies() && sign.word == token.word);
             record_stated += u32::from(!is_met && !token.word.is_customary());
         }
-        if matched == 1 && self.is_mononym(name) {
+        if matched == 1 && rest.left == 0 && self.is_mononym(known) {
             (query_left, query_stated, record_left, record_stated, lacking) = (0, 0, 0, 0, 0);
         }
         let conflicts = query_stated.min(record_stated);
@@ -476,25 +541,15 @@ impl<'a> Estimator<'a> {
             missing_points(missing, self.profile)
         };
         let margin = if is_weak { 0 } else { MARGIN };
-        // What is left over may yet be one of the missing names, spelt in a way that no posting tells.
-        let may_be_heard = |at: usize, asked: &Asked| {
-            let mut left = known.iter().enumerate().filter(is_left).map(|(_, token)| *token);
-            let mut others = name.iter().filter(|token| !known.contains(token));
-            let may_be = |token: TokenSign| asked.may_be_heard_as(token) && exact(at, token) != Some(0);
-            left.any(may_be) || others.any(may_be)
-        };
         let is_undated = lacking != 0 && !self.query.birth_date.is_known();
-        let mut missing_names = self.asked.iter().enumerate().filter(|(at, _)| lacking >> at & 1 == 1);
-        let lacks = if is_undated && !missing_names.any(|(at, asked)| may_be_heard(at, asked)) {
-            Lacks::new(lacking, record_left)
-        } else {
-            Lacks::default()
-        };
+        let mut left = known.iter().enumerate().filter(is_left);
+        let is_certain = is_undated && !left.any(|(_, token)| self.may_be_lacking(lacking, *token, words));
+        let lacks = if is_certain { Lacks::new(lacking, record_left) } else { Lacks::default() };
         NamePromise { parts, points: points.saturating_sub(taken), margin, has_all: query_left == 0, lacks }
     }
 
     /// The query has one name and the record has one, which either may have twice.
-    fn is_mononym(&self, name: NameTokens<'_>) -> bool {
+    fn is_mononym(&self, name: &[TokenSign]) -> bool {
         let asked = self.asked.iter().filter(|asked| asked.role != Role::Particle).map(|asked| asked.word);
         let known = name.iter().filter(|token| token.identifies()).map(|token| token.word);
         written::is_mononym(asked) && written::is_mononym(known)
@@ -612,8 +667,11 @@ impl Asked {
                     .word
                     .respelt(token.word)
                     .is_some_and(|apart| apart <= HEARD_ANYHOW_MAX || apart <= HEARD_LETTERS_APART_MAX && begin_alike())
-        } else {
+        } else if self.word.is_word() || token.word.is_word() {
             begin_alike()
+        } else {
+            // Two of a script without vowels are compared by their letters.
+            self.word.is_near(token.word) || self.is_long && self.word.is_near_twice(token.word)
         };
         self.role == Role::Name && token.identifies() && may_be
     }

@@ -2,6 +2,8 @@
 
 use std::{cmp::Reverse, collections::BTreeSet, ops::RangeInclusive};
 
+use foldhash::HashSet;
+
 use super::plan::{Plan, PlannedToken};
 use crate::{
     pb,
@@ -52,7 +54,8 @@ pub(super) fn lists(head: Head, query: &PersonQuery, plan: &Plan, profile: &pb::
     if let [token] = plan.tokens.as_slice() {
         of_whole_name.push(head.name_one(token.class));
     }
-    let mut lists = Lists { head, is_all_asked, is_by_three, of_whole_name, seen: BTreeSet::new(), lists: Vec::new() };
+    let mut lists =
+        Lists { head, is_all_asked, is_by_three, of_whole_name, seen: HashSet::default(), lists: Vec::new() };
     if date.is_known() {
         lists.by_date(date, plan);
     }
@@ -201,15 +204,16 @@ struct Lists {
     /// Prefixes of the lists that have everybody of the whole name.
     of_whole_name: Vec<Vec<u8>>,
     /// Families and prefixes with the first year of the window; `None` = all years.
-    seen: BTreeSet<(Family, Vec<u8>, Option<u16>)>,
+    seen: HashSet<(Family, u128, Option<u16>)>,
     lists: Vec<List>,
 }
 
 impl Lists {
     fn add(&mut self, family: Family, prefix: Vec<u8>, years: Window, planned: bool) {
         let first = years.as_ref().map(|years| *years.start());
-        let is_covered = self.seen.contains(&(family, prefix.clone(), None));
-        if !is_covered && self.seen.insert((family, prefix.clone(), first)) {
+        // The prefixes of a family have one length, below sixteen bytes.
+        let list = prefix.iter().fold(0, |list, byte| list << 8 | u128::from(*byte));
+        if !self.seen.contains(&(family, list, None)) && self.seen.insert((family, list, first)) {
             let kind = if !planned {
                 ListKind::Neighbours
             } else if years.is_none() && self.of_whole_name.contains(&prefix) {

@@ -1,9 +1,11 @@
 //! Persons: goes through the lists of a query, and keeps what can reach the threshold.
 
 use std::{
-    cmp::Reverse,
-    collections::{BTreeMap, BTreeSet},
+    cell::RefCell,
+    cmp::{Ordering, Reverse},
+    collections::{BTreeMap, BTreeSet, BinaryHeap},
     ops::{ControlFlow, RangeInclusive},
+    rc::Rc,
     sync::Arc,
 };
 
@@ -21,10 +23,10 @@ use crate::{
     search::{
         explain,
         index::{
-            form::NameForm,
+            form::{KnownNames, NameForm},
             key::{Head, Tail},
             lexicon::{self, Word},
-            signature::{self, NameView, Nationality},
+            signature::{NameView, Nationality},
         },
         normalise::{
             date::{BirthDate, Date},
@@ -114,13 +116,39 @@ impl Possible {
     }
 }
 
-/// What it promises, then as postings are ordered.
-type Turn = (Reverse<u32>, (u8, u64, AlertId));
+/// Who is to be read first is the greatest: by what it promises, then as postings are ordered.
+struct Turn(Possible);
+
+impl Turn {
+    fn key(&self) -> (u32, Reverse<(u8, u64, AlertId)>) {
+        (self.0.estimate, Reverse(self.0.tail.order()))
+    }
+}
+
+impl Ord for Turn {
+    fn cmp(&self, other: &Self) -> Ordering {
+        self.key().cmp(&other.key())
+    }
+}
+
+impl PartialOrd for Turn {
+    fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
+        Some(self.cmp(other))
+    }
+}
+
+impl PartialEq for Turn {
+    fn eq(&self, other: &Self) -> bool {
+        self.key() == other.key()
+    }
+}
+
+impl Eq for Turn {}
 
 /// Alerts whose postings promise enough.
 pub struct Candidates {
     /// Best promise first, then priority, newest, id.
-    waiting: BTreeMap<Turn, Possible>,
+    waiting: BinaryHeap<Turn>,
     /// How many lack the same of the query's names.
     lacking: BTreeMap<Lacks, u32>,
     /// How many names the query has.
@@ -131,7 +159,7 @@ impl Candidates {
     /// The one that promises most. Names that postings spell are judged before: half of them are not worth what they
     /// promise, and a record is read for none of these.
     pub fn next(&mut self, session: &mut Session<'_>, query: &PersonQuery, scorer: &Scorer<'_>) -> Option<Possible> {
-        while let Some((_, mut first)) = self.waiting.pop_first() {
+        while let Some(Turn(mut first)) = self.waiting.pop() {
             if first.spelt.is_none() || !first.may_be_believed(session.profile) {
                 return Some(first);
             }
@@ -140,7 +168,7 @@ impl Candidates {
             }
             self.judge(&mut first, session, query, scorer);
             if first.estimate >= scorer.threshold() {
-                self.add(first);
+                self.waiting.push(Turn(first));
             }
         }
         None
@@ -151,7 +179,7 @@ impl Candidates {
         let names = possible.spelt.take().unwrap_or_default();
         let is_of_many = possible.is_of_many;
         let forms = names.iter().filter_map(|name| {
-            let tokens = session.spelt_name(&name.name)?;
+            let tokens = session.names.borrow_mut().spelt(&name.name)?;
             Some(form_of(tokens, query, name.gender, name.nationality))
         });
         let judge = |form: NameForm| {
@@ -162,10 +190,6 @@ impl Candidates {
         let reaches = |promise: &(Promise, u32)| promise.0.estimate >= scorer.threshold();
         possible.promises = forms.map(judge).filter(reaches).collect();
         possible.estimate = possible.promises.iter().map(|(promise, _)| promise.estimate).max().unwrap_or(0);
-    }
-
-    fn add(&mut self, possible: Possible) {
-        self.waiting.insert((Reverse(possible.estimate), possible.tail.order()), possible);
     }
 
     /// Counts who lacks what, each by the name that promises most.
@@ -194,30 +218,14 @@ impl Candidates {
     }
 }
 
-/// The last posting of each alert: most stand in several lists of a search with the same, which says nothing new.
-#[derive(Default)]
-struct Postings(HashMap<AlertId, Vec<u8>>);
-
-impl Postings {
-    /// The alert's last one was the same.
-    fn repeats(&mut self, id: AlertId, posting: &[u8]) -> bool {
-        let last = self.0.entry(id).or_default();
-        if last == posting {
-            return true;
-        }
-        last.clear();
-        last.extend_from_slice(posting);
-        false
-    }
-}
-
 /// Gathers them.
 pub fn gather(session: &mut Session<'_>, query: &PersonQuery, scorer: &Scorer<'_>) -> Result<Candidates, ViewError> {
-    let mut found: BTreeMap<AlertId, Possible> = BTreeMap::new();
+    let (mut found, mut places) = (Vec::<Possible>::new(), HashMap::<AlertId, usize>::default());
     let planned = plan::plan(query);
     // Whoever was born on the day is judged in the list of the day, and passed over in the others.
     let is_by_day = !lists::are_of_neighbours(query, &planned);
-    let words = Words::new(scorer);
+    let known = Rc::clone(&session.names);
+    let words = Words::new(scorer, &known);
     let mut estimators = Vec::new();
     for head in session.heads() {
         let mut plan = planned.clone();
@@ -226,29 +234,27 @@ pub fn gather(session: &mut Session<'_>, query: &PersonQuery, scorer: &Scorer<'_
         }
         let words = Some(&words).filter(|_| !query.birth_date.is_known());
         let estimator = Estimator::new(query, &plan, session.profile, words);
-        let mut postings = Postings::default();
         for list in lists::lists(head, query, &plan, session.profile) {
             let mut left = list.postings_max;
             let mut met = Vec::new();
             session.scan(list.family, &list.prefix, list.years, list.kind, &mut |tail, value| {
-                let is_repeated = !query.birth_date.is_known() && postings.repeats(tail.id, value);
-                let promise = |signature| match list.family {
-                    Family::Born => Some(signature)
-                        .filter(|signature| estimator.is_led_to(*signature))
-                        .and_then(|signature| estimator.promise(signature))
-                        .filter(|_| keeps_its_promise(query, signature, scorer)),
-                    _ if is_by_day && is_born_on(query.birth_date, signature) => None,
-                    _ => estimator.promise(signature),
+                let promise = |signature| {
+                    let is_passed_over = match list.family {
+                        Family::Born => !estimator.is_led_to(signature),
+                        _ => is_by_day && is_born_on(query.birth_date, signature),
+                    };
+                    let promise = if is_passed_over { None } else { estimator.promise(signature) }?;
+                    (promise.date != DateMatch::Exact || keeps_its_promise(query, signature, scorer, &known))
+                        .then_some(promise)
                 };
-                if is_repeated {
-                    met.extend(found.contains_key(&tail.id).then_some(tail.id));
-                } else if let Some((signature, promise)) =
-                    NameView::new(value).and_then(|name| Some((name, promise(name)?)))
-                {
-                    let spelt = (!query.birth_date.is_known()).then(Vec::new);
-                    let nothing = || Possible { tail, estimate: 0, promises: Vec::new(), is_of_many: false, spelt };
-                    let possible = found.entry(tail.id).or_insert_with(nothing);
-                    met.push(tail.id);
+                if let Some((signature, promise)) = NameView::new(value).and_then(|name| Some((name, promise(name)?))) {
+                    let place = *places.entry(tail.id).or_insert_with(|| {
+                        let spelt = (!query.birth_date.is_known()).then(Vec::new);
+                        found.push(Possible { tail, estimate: 0, promises: Vec::new(), is_of_many: false, spelt });
+                        found.len() - 1
+                    });
+                    let possible = &mut found[place];
+                    met.push(place);
                     possible.spell(signature);
                     possible.estimate = possible.estimate.max(promise.estimate);
                     if !possible.promises.iter().any(|(known, _)| *known == promise) {
@@ -259,21 +265,18 @@ pub fn gather(session: &mut Session<'_>, query: &PersonQuery, scorer: &Scorer<'_
                 if left == 0 { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
             })?;
             if left == 0 {
-                for id in &met {
-                    found.entry(*id).and_modify(|possible| possible.is_of_many = true);
-                }
+                met.into_iter().for_each(|place| found[place].is_of_many = true);
             }
         }
         estimators.push((head, estimator.by_class()));
     }
-    let mut possible: Vec<Possible> = found.into_values().collect();
     let names = planned.tokens.len() as u32;
-    let mut candidates = Candidates { waiting: BTreeMap::new(), lacking: BTreeMap::new(), names };
+    let mut candidates = Candidates { waiting: BinaryHeap::new(), lacking: BTreeMap::new(), names };
     if !query.with_coincidences {
-        count_bearers(session, &planned, &estimators, &mut possible)?;
-        candidates.count_lacking(&mut possible);
+        count_bearers(session, &planned, &estimators, &mut found)?;
+        candidates.count_lacking(&mut found);
     }
-    possible.into_iter().for_each(|possible| candidates.add(possible));
+    candidates.waiting = found.into_iter().map(Turn).collect();
     Ok(candidates)
 }
 
@@ -283,13 +286,19 @@ fn is_born_on(day: Date, signature: NameView<'_>) -> bool {
     dates.next().is_some_and(|birth| birth.date == day) && dates.next().is_none()
 }
 
-/// Whether a name of the list of a day is worth what it promises. It is spelt there, so that the many who merely might be heard alike
-/// are not read.
-fn keeps_its_promise(query: &PersonQuery, signature: NameView<'_>, scorer: &Scorer<'_>) -> bool {
-    let score =
-        |tokens: Vec<Token>| scorer.score(&form_of(tokens.into(), query, signature.gender(), signature.nationality()));
-    let tokens = signature.spelt().next().and_then(|name| signature::tokens(name, Token::new));
-    tokens.is_none_or(|tokens| score(tokens) >= scorer.threshold())
+/// Whether one of the names that go with the very date is worth what it promises, where the posting spells them: the many who merely might
+/// be heard alike are not read.
+fn keeps_its_promise(
+    query: &PersonQuery,
+    signature: NameView<'_>,
+    scorer: &Scorer<'_>,
+    known: &RefCell<KnownNames>,
+) -> bool {
+    let reaches = |tokens| {
+        scorer.score(&form_of(tokens, query, signature.gender(), signature.nationality())) >= scorer.threshold()
+    };
+    let mut names = signature.spelt().peekable();
+    names.peek().is_none() || names.any(|name| known.borrow_mut().spelt(name).is_none_or(reaches))
 }
 
 /// A name of somebody who was born when the query says.
@@ -421,7 +430,8 @@ fn expand(session: &mut Session<'_>, head: Head, query: &PersonQuery, plan: &mut
             session.cut(explain::LIMIT_EXPANSIONS, budget);
             break;
         }
-        let known: BTreeSet<Class> = planned.classes().chain(planned.variants.iter().copied()).collect();
+        // Not its variants: some lists are sought under misspellings and not under these.
+        let known: Vec<Class> = planned.classes().collect();
         let mut seeks = 0;
         let mut sees = |label| Ok(session.sight(label)? != Sight::Hidden);
         let near = lexicon::neighbours(cursor.as_mut(), head, token.letters(), &mut sees, &mut seeks)?;
@@ -460,7 +470,7 @@ impl Bearer {
 
 /// Whom an alert is about, as far as bearers of one name go: whoever is called so and was born on the same day is taken
 /// for the same person. Somebody sought by three authorities would be a coincidence of himself otherwise.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 enum Subject {
     Born(BirthDate),
     /// The posting does not say when.
@@ -476,8 +486,8 @@ impl Subject {
 /// How many persons promise how much by their names alone.
 #[derive(Default)]
 struct Bearers {
-    alerts: BTreeMap<AlertId, Subject>,
-    persons: BTreeMap<Subject, Bearer>,
+    alerts: HashMap<AlertId, Subject>,
+    persons: HashMap<Subject, Bearer>,
 }
 
 impl Bearers {

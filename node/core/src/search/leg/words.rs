@@ -8,24 +8,25 @@ use std::cell::RefCell;
 use foldhash::HashMap;
 
 use crate::search::{
-    index::signature::{self, NameView, TokenSign},
-    normalise::name::Token,
+    index::{
+        form::KnownNames,
+        signature::{self, NameView, TokenSign},
+    },
     score::person::Scorer,
 };
 
 /// Words that one query has met in postings.
 pub struct Words<'a> {
     scorer: &'a Scorer<'a>,
-    /// With all signs that stand for them.
-    known: RefCell<HashMap<String, (Token, Vec<TokenSign>)>>,
+    known: &'a RefCell<KnownNames>,
     /// By the query's token; `None` where no posting spelt the word.
     points: RefCell<HashMap<(usize, TokenSign), Option<u32>>>,
 }
 
 impl<'a> Words<'a> {
     /// For one query.
-    pub fn new(scorer: &'a Scorer<'a>) -> Self {
-        Self { scorer, known: RefCell::default(), points: RefCell::default() }
+    pub fn new(scorer: &'a Scorer<'a>, known: &'a RefCell<KnownNames>) -> Self {
+        Self { scorer, known, points: RefCell::default() }
     }
 
     /// What the word of `sign` is worth to the query's token `at`: 0 to 10000. `None` where the posting does not spell it.
@@ -44,14 +45,8 @@ impl<'a> Words<'a> {
         if word.is_ascii() && word.as_bytes().first() != Some(&sign.first_letter()) {
             return None;
         }
-        let mut known = self.known.borrow_mut();
-        if !known.contains_key(word) {
-            let token = Token::new(word);
-            let signs = TokenSign::of(&token).collect();
-            known.insert(word.to_owned(), (token, signs));
-        }
-        let (token, signs) = &known[word];
-        signs.iter().any(|own| own.is_of(sign)).then(|| self.scorer.likeness(at, token))
+        let token = self.known.borrow_mut().token(word);
+        TokenSign::of(&token).any(|own| own.is_of(sign)).then(|| self.scorer.likeness(at, &token))
     }
 }
 
@@ -64,7 +59,10 @@ mod tests {
     use super::*;
     use crate::{
         alert::RuleSet,
-        search::{normalise::name, score::name::AskedName},
+        search::{
+            normalise::name::{self, Token},
+            score::name::AskedName,
+        },
     };
 
     /// Or the first word of a sign would hide whoever bears another.
@@ -73,8 +71,10 @@ mod tests {
         let (generator, rules) = (Generator::new(801), RuleSet::defaults());
         let persons = (0..40_000).filter_map(|number| generator.person(number).identities);
         let names = persons.flat_map(|section| section.identities).flat_map(|identity| identity.names);
-        let words: BTreeSet<String> =
-            names.flat_map(|name| name::tokens([name.full_text.as_str()])).map(|token| token.original).collect();
+        let words: BTreeSet<String> = names
+            .flat_map(|name| name::tokens([name.full_text.as_str()]))
+            .map(|token| token.original.clone())
+            .collect();
         let mut by_sign: BTreeMap<TokenSign, Vec<Token>> = BTreeMap::new();
         for token in words.iter().map(|word| Token::new(word)) {
             TokenSign::of(&token).for_each(|sign| by_sign.entry(sign).or_default().push(token.clone()));

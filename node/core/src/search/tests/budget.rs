@@ -57,6 +57,18 @@ fn a_search_for_a_stranger_seeks_some_forty_lists_and_reads_next_to_no_record() 
 }
 
 #[test]
+fn of_those_born_on_new_years_day_no_record_is_read_that_merely_might_be_heard_alike() {
+    let born = Some(date(1985, 1, 1));
+    let mut store = Store::new();
+    for (number, surname) in (0..).zip(["Shaban", "Sudan", "Safwan", "Sabuni", "Shibani", "Chahine"]) {
+        store.add(number, person(&format!("Mohammed {surname}"), born));
+    }
+    let person = Some(by_name("Mohammed Shaheen", born));
+    let answer = store.search(&officer(), &pb::Query { person, ..Default::default() });
+    assert_eq!((answer.found.len(), answer.found[0].id, answer.counters.scored), (1, id(5), 1));
+}
+
+#[test]
 fn each_budget_stops_the_search_and_is_named() {
     let mut store = Store::new();
     for number in 0..60 {

@@ -42,9 +42,10 @@ fn golden(file: &str) -> String {
     std::fs::read_to_string(path(file)).unwrap()
 }
 
-/// [`hash_of`] a person of this name.
+/// [`hash_of`] a person of this name, with a birthday and with the day that registries make up.
 fn hash(text: &str) -> String {
-    hash_of(&person(text, Some(date(1974, 8, 12))))
+    let dates = [date(1974, 8, 12), date(1975, 1, 1)];
+    hash_of(&person_alert(dates.map(|born| identity("confirmed", text, Some(born))).into()))
 }
 
 /// A hash of all index entries of an alert, the lexicon's too.
@@ -99,9 +100,10 @@ fn hashed_now() -> String {
     hashed_names(&golden(HASHED)).map(|name| hashed(name) + "\n").collect()
 }
 
-/// The names that were chosen once, and as many generated ones as are missing, of every culture and script.
+/// The names that were chosen once, some of scripts that the generator lacks, and as many generated ones as are missing.
 fn names_to_hash() -> BTreeSet<String> {
     let mut names: BTreeSet<String> = hashed_names(&golden(HASHED)).map(str::to_owned).collect();
+    names.extend(["Hebrew", "Thai"].into_iter().flat_map(|language| listed(language).take(30)).map(|(name, _)| name));
     let generator = Generator::new(5_000);
     let mut number = 0;
     while names.len() < HASHED_NAMES {

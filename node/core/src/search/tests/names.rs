@@ -345,6 +345,16 @@ fn signs_for_the_son_or_daughter_of_somebody_are_no_names() {
 }
 
 #[test]
+fn a_name_is_found_without_a_date_whose_skeleton_is_another_in_its_own_script() {
+    for (known, asked) in [("תמר חדד", "Tamar Hadad"), ("Tamar Hadad", "תמר חדד"), ("Song Soo-hoo", "송 수후")]
+    {
+        let mut store = Store::new();
+        let wanted = store.add(1, person(known, None));
+        assert!(store.score(wanted, by_name(asked, None)) > 0, "{known} as {asked}");
+    }
+}
+
+#[test]
 fn a_wrong_first_letter_still_finds() {
     same_person(&[
         ("Martin Keller", "Nartin Keller"),

@@ -256,3 +256,19 @@ pub fn by_name(name: &str, born: Option<pb::PartialDate>) -> pb::PersonQuery {
 pub fn any(number: &str) -> pb::Query {
     pb::Query { any_number: number.into(), ..Default::default() }
 }
+
+/// Names of a language that the generator has none of, in its script and in their usual Latin spelling: each given name of the
+/// evaluation's list beside each surname, so that neighbours share neither.
+pub fn listed(language: &str) -> impl Iterator<Item = (String, String)> {
+    let of_part = |part: &str| -> Vec<(&str, &str)> {
+        let lines = include_str!("../../../../../benches/quality/spellings.txt").lines();
+        let spellings = lines.filter_map(|line| line.strip_prefix(&format!("{language} {part} ")));
+        spellings.map(|line| line.split(", ")).filter_map(|mut all| all.next().zip(all.next())).collect()
+    };
+    let (given, surnames) = (of_part("given"), of_part("surname"));
+    (0..given.len() * surnames.len()).map(move |at| {
+        let (round, at) = (at / given.len(), at % given.len());
+        let (given, surname) = (given[at], surnames[(at + round) % surnames.len()]);
+        (format!("{} {}", given.0, surname.0), format!("{} {}", given.1, surname.1))
+    })
+}

@@ -253,6 +253,27 @@ fn a_cut_list_keeps_the_highest_priority_and_the_newest_and_says_what_would_narr
 }
 
 #[test]
+fn a_cut_list_keeps_the_most_urgent_of_equal_scores_whatever_their_postings_promised() {
+    let born = Some(date(1974, 8, 12));
+    let mut store = Store::new();
+    // A posting hopes that one of several nationalities agrees: these promise more than they score, and are read first.
+    for number in 0..20 {
+        let mut alert = person("Maria Ana Silva", born);
+        alert.identities.as_mut().unwrap().identities[0].nationalities =
+            ["FR", "ES"].into_iter().filter_map(party).collect();
+        store.add(number, alert);
+    }
+    let mut alert = person("Maria Ana Silva", born);
+    alert.identities.as_mut().unwrap().identities[0].nationalities = party("FR").into_iter().collect();
+    let urgent = store.put(id(200), Some(Entry { priority: 0, ..open(alert) }));
+    let person =
+        pb::PersonQuery { nationalities: party("PT").into_iter().collect(), ..by_name("Maria Ana Silva", born) };
+    let profile = pb::SearchProfile { max_candidates: 10, ..*store.rules.search_profile() };
+    let answer = store.search_within(&officer(), &pb::Query { person: Some(person), ..Default::default() }, &profile);
+    assert_eq!((answer.found[0].id, answer.found[0].score), (urgent, answer.found[9].score));
+}
+
+#[test]
 fn equal_scores_are_ordered_by_priority_then_newest_then_id() {
     let mut store = Store::new();
     let put = |store: &mut Store, number: u8, priority: u8, created_at_ms: u64| {
