@@ -12,20 +12,48 @@ use alert_core::{
         index::{self, IndexInput},
         mrz, query, run,
     },
-    state::{MemoryView, ViewError},
+    state::{
+        self, Caches, MemoryView, ViewError,
+        command::{Batch, Command, Proposal},
+        founding, read_label,
+    },
 };
-use alert_synth::Generator;
+use alert_synth::{Generator, query_for};
 use proptest::{collection::vec, option, prelude::*};
 use prost::Message;
 
 static RULES: LazyLock<RuleSet> = LazyLock::new(RuleSet::defaults);
+static GENERATOR: LazyLock<Generator> = LazyLock::new(|| Generator::new(6));
 const YEAR: u32 = 2026;
+const NOW_MS: u64 = 1_790_000_000_000;
 
-struct NoLabels;
+/// A few hundred generated alerts, for fuzzed queries to be compared with.
+struct Store {
+    view: MemoryView,
+}
 
-impl LabelSource for NoLabels {
+/// Persons in it, and objects.
+const STORED: u64 = 300;
+
+static STORE: LazyLock<Store> = LazyLock::new(|| {
+    let (generator, mut view, mut caches) = (&*GENERATOR, MemoryView::default(), Caches::default());
+    let alerts = (0..STORED).flat_map(|number| [generator.person(number), generator.object(number)]);
+    let created = (0..).zip(alerts).map(|(number, mut alert)| {
+        let id = AlertId::from_time_and_random(NOW_MS + number, [7; 10]);
+        alert.id = id.to_string();
+        Command::Create { id, alert: alert.encode_to_vec(), as_draft: false }
+    });
+    for command in std::iter::once(founding()).chain(created) {
+        let proposals = vec![Proposal { caller: None, request: None, rules_revision: 0, command }];
+        let effects = state::apply(&view, &mut caches, &[Batch { proposed_at_ms: NOW_MS, proposals }]).unwrap();
+        view.write(effects.writes);
+    }
+    Store { view }
+});
+
+impl LabelSource for Store {
     fn label(&self, id: LabelId) -> Result<Arc<Label>, ViewError> {
-        Err(ViewError(format!("an empty store has no label {id}")))
+        read_label(&self.view, id)
     }
 }
 
@@ -109,10 +137,11 @@ fn check_query(asked: &pb::Query) -> Result<(), TestCaseError> {
             prop_assert!(parsed.warnings.iter().all(|warning| warning.warning));
             let caller =
                 Caller { country: "GB".into(), authority: "met".into(), system: "t".into(), role: Role::Search };
-            let (view, viewer) = (MemoryView::default(), Viewer::new(caller, None));
-            let answer =
-                run(&view, &parsed, &viewer, &NoLabels, RULES.search_profile(), SearchLimits::default()).unwrap();
-            prop_assert!(answer.found.is_empty());
+            let (viewer, profile) = (Viewer::new(caller, None), RULES.search_profile());
+            let answer = run(&STORE.view, &parsed, &viewer, &*STORE, profile, SearchLimits::default()).unwrap();
+            for found in &answer.found {
+                prop_assert!(found.score <= 10_000 && (found.by_number || found.score >= profile.threshold));
+            }
             prop_assert!(answer.counters.seeks <= u64::from(RULES.search_profile().budget_seeks));
         }
     }
@@ -121,7 +150,7 @@ fn check_query(asked: &pb::Query) -> Result<(), TestCaseError> {
 
 /// A record is refused with faults, or its index entries can be made: each key once, in order.
 fn check_record(alert: &pb::Alert) -> Result<(), TestCaseError> {
-    let faults = validate(alert, &RULES, 1_790_000_000_000);
+    let faults = validate(alert, &RULES, NOW_MS);
     prop_assert!(faults.iter().all(|fault| !fault.code.is_empty() && !fault.message.is_empty()));
     let input = IndexInput {
         id: AlertId::from_bytes([7; 16]),
@@ -160,6 +189,22 @@ proptest! {
     #[test]
     fn no_query_panics_and_every_accepted_one_can_be_searched(asked in asked()) {
         check_query(&asked)?;
+    }
+
+    #[test]
+    fn no_query_panics_that_has_some_of_a_stored_persons_names(
+        number in 0..STORED,
+        kept in vec(any::<prop::sample::Index>(), 1..4),
+        others in vec(text(), 0..3),
+        other_date in option::of(date()),
+        names_may_be_cut in any::<bool>(),
+    ) {
+        if let Some(known) = query_for(&GENERATOR.person(number)).and_then(|query| query.person) {
+            let names = kept.iter().map(|at| at.get(&known.names).clone()).chain(others).collect();
+            let birth_date = other_date.unwrap_or(known.birth_date);
+            let person = Some(pb::PersonQuery { names, birth_date, names_may_be_cut, ..known });
+            check_query(&pb::Query { person, ..Default::default() })?;
+        }
     }
 
     #[test]
@@ -210,7 +255,9 @@ proptest! {
             // One digit cannot change a date and keep its check digit. (A filler can: it counts as a zero.)
             prop_assert!(!read.failed_checks.is_empty() || !read.notes.is_empty(), "{damaged}: {read:?}");
         }
-        check_query(&pb::Query { mrz: damaged, ..Default::default() })?;
+        let asked = pb::Query { mrz: damaged, ..Default::default() };
+        prop_assert!(query::parse(&asked, YEAR, Normaliser::default()).is_ok(), "{} is refused", asked.mrz);
+        check_query(&asked)?;
     }
 
     #[test]
@@ -226,7 +273,7 @@ proptest! {
         flips in vec((any::<prop::sample::Index>(), any::<u8>()), 0..6),
         cut in option::of(any::<prop::sample::Index>()),
     ) {
-        let generator = Generator::new(6);
+        let generator = &*GENERATOR;
         let alert = if number % 2 == 0 { generator.person(number) } else { generator.object(number) };
         let mut bytes = alert.encode_to_vec();
         for (at, byte) in flips {
@@ -248,7 +295,7 @@ proptest! {
         range_to in text(),
         serial in text(),
     ) {
-        let mut alert = Generator::new(6).person(1);
+        let mut alert = GENERATOR.person(1);
         let identities = &mut alert.identities.as_mut().unwrap().identities;
         identities[0].names = names
             .into_iter()

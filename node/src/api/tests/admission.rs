@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use alert_core::{alert::Role, pb};
-use futures::StreamExt;
+use futures::{FutureExt, StreamExt};
 use tonic::{Code, Status};
 
 use super::{World, caller, change_under, context, hit, nca, partner, search, under};
@@ -271,4 +271,26 @@ async fn streams_of_the_feed_are_bounded_and_one_that_ends_makes_room() {
         tokio::time::sleep(Duration::from_millis(5)).await;
     }
     panic!("the stream that ended keeps its place");
+}
+
+#[tokio::test]
+async fn batches_get_half_of_the_threads_and_keep_no_single_search_waiting() {
+    let world = with(AdmissionLimits { threads: 4, ..AdmissionLimits::default() });
+    world.create(1, "arrest");
+    let (admission, soon) = (world.api.admission(), Deadline::now() + Duration::from_secs(60));
+    let border = CallerKey::from(&caller(Role::Search, "border-force"));
+    let mut at_work = Vec::new();
+    while let Some(turn) = admission.turn(Class::Batch, border, soon).now_or_never() {
+        at_work.push(turn.unwrap());
+    }
+    assert_eq!(at_work.len(), 2);
+    let mut client = world.search(caller(Role::Search, "met")).await;
+    let keyed = pb::KeyedQuery { key: "a".into(), query: search_by_name().query };
+    let list = pb::SearchBatchRequest { queries: vec![keyed], ..passengers(&[]) };
+    let mut answers = client.search_batch(tokio_stream::iter([list])).await.unwrap().into_inner();
+    let single = client.search(search_by_name()).await.unwrap().into_inner();
+    assert_eq!(single.sources[0].candidates.len(), 1);
+    assert_eq!(world.audit.entries.lock().len(), 1, "the batch came first, and still waits");
+    drop(at_work);
+    assert_eq!(answers.message().await.unwrap().unwrap().answers.len(), 1);
 }

@@ -1,7 +1,7 @@
 //! Every refusal has its code and one clear sentence.
 
 use alert_core::{
-    alert::Role,
+    alert::{Role, RuleSet},
     pb::{
         self, audit_service_client::AuditServiceClient, cluster_service_client::ClusterServiceClient,
         feed_service_client::FeedServiceClient, rule_service_client::RuleServiceClient,
@@ -266,4 +266,34 @@ async fn rules_are_kept_by_the_policy_role_and_read_by_national_callers() {
     let mut foreign = RuleServiceClient::new(world.channel(partner()).await);
     let get = pb::GetRulesRequest { context: under("fr-1"), ..get };
     assert_eq!(refusal_code(foreign.get(get).await), "NOT_PERMITTED");
+}
+
+#[tokio::test]
+async fn another_weight_or_threshold_is_in_force_on_every_node_with_its_version() {
+    let world = World::new();
+    world.create(1, "arrest");
+    let other = world.second_node();
+    let mut officer = other.search(caller(Role::Search, "met")).await;
+    let mut ask = async || {
+        let person = Some(pb::PersonQuery { names: vec!["Exampke Syntheticb".into()], ..Default::default() });
+        let request =
+            pb::SearchRequest { query: Some(pb::Query { person, ..Default::default() }), ..search(context()) };
+        let answer = officer.search(request).await.unwrap().into_inner();
+        let scores: Vec<u32> = answer.sources[0].candidates.iter().map(|candidate| candidate.score).collect();
+        (answer.answer.unwrap().rules.unwrap().search_profile, scores)
+    };
+    assert_eq!(ask().await, (1, vec![9_400]));
+    let mut policy = RuleServiceClient::new(world.channel(caller(Role::Policy, "x")).await);
+    let shipped = *RuleSet::defaults().search_profile();
+    for (version, profile, scores) in [
+        (2, pb::SearchProfile { typing_error_points: 2_000, ..shipped }, vec![9_000]),
+        (3, pb::SearchProfile { threshold: 9_500, ..shipped }, vec![]),
+    ] {
+        let rules = Some(pb::Rules { rules: Some(pb::rules::Rules::SearchProfile(profile)), ..Default::default() });
+        policy
+            .put(pb::PutRulesRequest { context: change(version), rules, expected_version: version - 1 })
+            .await
+            .unwrap();
+        assert_eq!(ask().await, (version, scores));
+    }
 }

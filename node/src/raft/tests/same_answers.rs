@@ -57,7 +57,7 @@ async fn nodes_answer_alike_also_after_a_snapshot_install_and_a_change_of_normal
     world.start(4).await;
     world.join(1, 4).await.unwrap();
     world.until_status(4, "it has a snapshot", |status| status.snapshot_index > 0).await;
-    let installed = ask_all(&world, &[1, 4]).await;
+    let installed = ask_all(&world, &[1, 2, 4]).await;
     all_equal(&installed);
     assert_eq!(installed[0].hash, at_first[0].hash, "other records have changed, no person");
 

@@ -1,6 +1,6 @@
 //! Queries of a batch share their work and nothing else.
 
-use super::store::*;
+use super::{counted::Counted, store::*};
 use crate::{
     pb,
     search::{Batch, Normaliser, SearchLimits},
@@ -57,4 +57,20 @@ fn queries_that_seek_the_same_keys_lie_beside_each_other() {
     assert_eq!(place("Maria Silva", born), place("MARIA Costa", born));
     assert!(place("Maria", born) < place("Maria", Some(date(1974, 8, 13))));
     assert_eq!(parse(&any("AB 12")).unwrap().place_in_index(), parse(&any("ab12")).unwrap().place_in_index());
+}
+
+#[test]
+fn a_batch_reads_a_record_and_opens_a_cursor_once_for_all_its_queries() {
+    let mut store = Store::new();
+    let born = Some(date(1974, 8, 12));
+    let wanted = store.add(1, person("Maria Silva", born));
+    let (view, viewer) = (Counted::new(&store.view), officer());
+    let mut batch = Batch::new(&view, Normaliser::default(), &viewer, &store, store.rules.search_profile()).unwrap();
+    let mut cost = |name| {
+        let query = parse(&pb::Query { person: Some(by_name(name, born)), ..Default::default() }).unwrap();
+        assert_eq!(batch.search(&query, SearchLimits::default()).unwrap().found[0].id, wanted);
+        (view.gets.take(), view.cursors.take())
+    };
+    assert!(matches!(cost("Maria Silva"), (1, 1..)));
+    assert_eq!([cost("Mariya Silva"), cost("Sylva Maria")], [(0, 0); 2]);
 }

@@ -16,6 +16,64 @@ fn told(faults: &[pb::Fault]) -> Vec<String> {
 }
 
 #[test]
+fn a_zone_of_each_format_finds_its_document_or_its_holder_whichever_character_is_misread() {
+    let visa = "V<UTOERIKSSON<<ANNA<MARIA<<<<<<<<<<<";
+    for (format, zone, number) in [
+        (
+            "TD1",
+            "I<UTOD231458907<<<<<<<<<<<<<<<\n7408122F1204159UTO<<<<<<<<<<<6\nERIKSSON<<ANNA<MARIA<<<<<<<<<<".to_owned(),
+            "D23145890",
+        ),
+        ("TD2", "I<UTOERIKSSON<<ANNA<MARIA<<<<<<<<<<<\nD231458907UTO7408122F1204159<<<<<<<6".to_owned(), "D23145890"),
+        ("TD3", format!("{NAMES}\n{NUMBERS}"), "L898902C3"),
+        ("MRV-A", format!("{visa}<<<<<<<<\nL8988901C4XXX7408122F96121096ZE184226B<<<<<<"), "L8988901C"),
+        ("MRV-B", format!("{visa}\nL8988901C4XXX7408122F9612109<<<<<<<<"), "L8988901C"),
+    ] {
+        let mut store = Store::new();
+        let holder = store.add(1, person("Anna Maria Eriksson", Some(date(1974, 8, 12))));
+        let stolen = store.add(2, passport(number, "UTO"));
+        assert_eq!(store.ids(&by_zone(&zone)), [stolen, holder], "{format}");
+        assert_eq!(told(&parse(&by_zone(&zone)).unwrap().warnings), [""; 0], "{format}");
+        let within =
+            |part: &str, at: usize| zone.find(part).is_some_and(|from| (from..from + part.len()).contains(&at));
+        for (at, printed) in zone.char_indices().filter(|(_, printed)| *printed != '\n') {
+            let misread = if printed == '3' {
+                "6"
+            } else if printed.is_ascii_digit() {
+                "3"
+            } else {
+                "K"
+            };
+            let mut read = zone.clone();
+            read.replace_range(at..=at, misread);
+            let found = store.ids(&by_zone(&read));
+            assert!(
+                found.contains(&stolen) || within(number, at) || within("UTO", at),
+                "{format}: no document by\n{read}"
+            );
+            assert!(found.contains(&holder), "{format}: no holder by\n{read}");
+            if within(number, at) || within("7408122", at) {
+                let warnings = told(&parse(&by_zone(&read)).unwrap().warnings);
+                assert!(
+                    warnings.iter().any(|warning| warning.ends_with("CHECK_DIGIT")),
+                    "{format}: {warnings:?} of\n{read}"
+                );
+            }
+        }
+    }
+}
+
+#[test]
+fn a_chassis_number_whose_check_digit_fails_is_searched_and_reported() {
+    let mut store = Store::new();
+    let stolen = store.add(1, vehicle("1M8GDM9A3KP042788", "", ""));
+    let vehicle = Some(pb::VehicleQuery { vin: "1M8GDM9A3KP042788".into(), ..Default::default() });
+    let query = pb::Query { vehicle, ..Default::default() };
+    assert_eq!(store.ids(&query), [stolen]);
+    assert_eq!(told(&parse(&query).unwrap().warnings), ["warning: query.vehicle.vin CHECK_DIGIT"]);
+}
+
+#[test]
 fn a_wrong_digit_anywhere_in_a_zones_date_of_birth_still_finds_the_holder() {
     // Another digit of the year can mean another century: 74 read as 04, and 04 as 74.
     for (born, printed) in [(date(1974, 8, 12), "7408122"), (date(2004, 8, 12), "0408123")] {

@@ -3,6 +3,7 @@
 use alert_synth::{
     Generator,
     names::{FullName, Gender, Spelling, script::without_diacritics},
+    perturb::{Fault, Perturb},
     rng::Rng,
 };
 
@@ -154,19 +155,26 @@ fn hyphens_and_apostrophes_cost_little() {
 
 /// Least share of names, in per cent, that keep the true record above the threshold when they are asked for in the other
 /// script. Below 100 is what is not yet good enough.
-const OTHER_SCRIPT_SHARES: [(&str, usize); 5] =
-    [("Cyrl", 100), ("Grek", 100), ("Hang", 87), ("Arab", 97), ("Hani", 100)];
+const OTHER_SCRIPT_SHARES: [(&str, usize); 6] =
+    [("Cyrl", 100), ("Grek", 100), ("Hang", 100), ("Arab", 97), ("Hani", 100), ("Hebr", 96)];
+
+/// Forty names in a script, each with its usual Latin spelling.
+fn in_both(script: &str) -> Vec<(String, String)> {
+    if script == "Hebr" {
+        return listed("Hebrew").take(40).collect();
+    }
+    let names = generated(4_000).into_iter().filter(|name| name.script == script && name.has_native()).take(40);
+    names.map(|name| (spelt(&name, Spelling::Native), spelt(&name, Spelling::Usual))).collect()
+}
 
 #[test]
 fn the_same_name_in_another_script_keeps_the_record_in_sight() {
     let mut too_few = Vec::new();
     for (script, least) in OTHER_SCRIPT_SHARES {
-        let names: Vec<FullName> =
-            generated(4_000).into_iter().filter(|name| name.script == script && name.has_native()).take(40).collect();
+        let names = in_both(script);
         let mut lost = Vec::new();
-        for name in &names {
-            let (native, latin) = (spelt(name, Spelling::Native), spelt(name, Spelling::Usual));
-            for (known, asked) in [(&native, &latin), (&latin, &native)] {
+        for (native, latin) in &names {
+            for (known, asked) in [(native, latin), (latin, native)] {
                 let one = One::new(known);
                 let points = [true, false].map(|dated| one.score(asked, dated));
                 if points.iter().any(|points| points + LOST_BY_SCRIPT < 10_000) {
@@ -224,23 +232,34 @@ fn look_alike_characters_keep_the_record_in_sight() {
 #[test]
 fn an_added_alias_never_lowers_a_score() {
     let aliases = ["Berit Lindqvist", "Li", "Anna", "Юрий Щербаков", "J Smith", "Maria Anna Cruz de la Silva"];
-    for name in NAMES {
-        for asked in NAMES {
-            let alone = person(name, BORN);
-            let ask = |alert: pb::Alert| {
+    let (perturb, mut in_doubt) = (Perturb::new(SEED), 0);
+    for (number, name) in (0..).zip(NAMES) {
+        let names = name.split(' ').map(str::to_owned).collect();
+        let right = pb::PersonQuery { names, gender: code("gender", "female"), ..by_name("", BORN) };
+        let wrong = Fault::ALL.into_iter().filter_map(|fault| perturb.apply(fault, number, &right));
+        // A mononym has no part to spare.
+        for asked in wrong
+            .filter(|asked| parse(&pb::Query { person: Some(asked.clone()), ..Default::default() }).is_ok())
+            .chain([right.clone()])
+        {
+            let score = |alias: Option<&str>| {
+                let alias = alias.map(|alias| pb::Identity {
+                    gender: code("gender", "male"),
+                    ..identity("alias-low", alias, Some(date(1960, 1, 1)))
+                });
                 let mut store = Store::new();
-                let id = store.add(1, alert);
-                let query = pb::PersonQuery { gender: code("gender", "female"), ..by_name(asked, BORN) };
-                store.score(id, query)
+                let id =
+                    store.add(1, person_alert([identity("confirmed", name, BORN)].into_iter().chain(alias).collect()));
+                store.score(id, asked.clone())
             };
-            let before = ask(alone.clone());
-            for alias in aliases {
-                let mut with_alias = alone.clone();
-                let mut alias = identity("alias-low", alias, Some(date(1960, 1, 1)));
-                alias.gender = code("gender", "male");
-                with_alias.identities.as_mut().unwrap().identities.push(alias);
-                assert!(ask(with_alias) >= before, "{name} by {asked}");
+            let before = score(None);
+            in_doubt += usize::from((1..10_000).contains(&before));
+            // Aliases that share keys with the name change its postings.
+            let (first, longer) = (name.split(' ').next().unwrap(), format!("{name} Lindqvist"));
+            for alias in aliases.into_iter().chain([name, first, &longer, &asked.names.join(" ")]) {
+                assert!(score(Some(alias)) >= before, "{name} alias {alias} by {asked:?}");
             }
         }
     }
+    assert!(in_doubt >= 40, "{in_doubt} scores were neither whole nor nothing");
 }

@@ -3,6 +3,7 @@
 mod batch;
 mod budget;
 mod coincidence;
+mod counted;
 mod damaged;
 mod golden;
 mod metamorphic;

@@ -121,6 +121,9 @@ const STORIES: usize = 8;
 /// Changes between two searches.
 const CHANGES_PER_SEARCH: usize = 10;
 
+/// Whoever scores so much above the threshold is never missed.
+const SEVERAL_MISTAKES: u32 = 250;
+
 /// What the searches of one story came to.
 #[derive(Default)]
 struct Told {
@@ -168,10 +171,11 @@ fn story(seed: u64) -> Told {
                 .iter()
                 .map(|form| (form.tokens.iter().map(|token| &*token.original).collect::<Vec<_>>(), &form.dates))
                 .collect();
-            told.missed.push(format!(
-                "seed {seed}, step {step}: {score} {:?} {:?} is {known:?}",
-                person.names, person.birth_date
-            ));
+            let missed =
+                format!("seed {seed}, step {step}: {score} {:?} {:?} is {known:?}", person.names, person.birth_date);
+            // Lists by name are sought for one mistake at a time; reading all forgives several, just above the threshold.
+            assert!(*score < profile.threshold + SEVERAL_MISTAKES, "{missed}");
+            told.missed.push(missed);
         }
         told.by_index += found.len();
         told.by_reading += expected.len();
@@ -194,6 +198,5 @@ fn after_100_000_random_changes_searches_find_what_reading_every_alert_finds() {
     let (by_index, by_reading) = told.iter().fold((0, 0), |sum, told| (sum.0 + told.by_index, sum.1 + told.by_reading));
     println!("seeds 1 to {STORIES}, {CHANGES} changes: {by_index} of {by_reading} found");
     let missed: Vec<_> = told.iter().flat_map(|told| &told.missed).take(40).collect();
-    // Lists by name are sought for one mistake at a time; reading all forgives more.
-    assert!(by_reading > 1_500 && by_index * 100 >= by_reading * 98, "{by_index} of {by_reading}: {missed:#?}");
+    assert!(by_reading > 1_500 && by_index * 1_000 >= by_reading * 999, "{by_index} of {by_reading}: {missed:#?}");
 }

@@ -68,6 +68,20 @@ fn at_most_two_look_alikes_may_differ_and_an_exact_number_ranks_first() {
     assert_eq!(answer.found[1].explanation.number_how, explain::NUMBER_LOOK_ALIKE);
 }
 
+#[test]
+fn each_character_of_a_plate_is_found_as_each_of_its_look_alikes() {
+    for class in ["0ODQ", "1I", "2Z", "5S", "8B", "6G"] {
+        for known in class.chars() {
+            let mut store = Store::new();
+            let stolen = store.add(1, vehicle("", &format!("KX{known}4 MRT"), "GB"));
+            for read in ('0'..='9').chain('A'..='Z') {
+                let found = store.ids(&by_plate(&format!("KX{read}4 MRT"), ""));
+                assert_eq!(found == [stolen], class.contains(read), "{known} read as {read}");
+            }
+        }
+    }
+}
+
 /// With its first such character, but for the very first, taken for its like.
 fn misread(number: &str) -> Option<String> {
     let alike = ["0O", "1I", "5S", "8B"].into_iter().flat_map(|pair| [pair.to_owned(), pair.chars().rev().collect()]);

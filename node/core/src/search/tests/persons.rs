@@ -630,3 +630,41 @@ fn a_name_that_stands_in_two_orders_is_found_joined_as_either() {
         [wanted]
     );
 }
+
+#[test]
+fn a_candidate_says_which_word_met_which_and_what_the_date_and_the_rest_added_or_took() {
+    let mut alert = person("William Jürgen Peter Eriksson Lind", Some(date(1974, 8, 12)));
+    let identity = &mut alert.identities.as_mut().unwrap().identities[0];
+    (identity.gender, identity.nationalities) = (code("gender", "male"), party("SE").into_iter().collect());
+    let mut store = Store::new();
+    store.add(1, alert);
+    let found = |name: &str, born, gender: &str, country: &str| {
+        let (gender, nationalities) = (code("gender", gender), party(country).into_iter().collect());
+        let person = Some(pb::PersonQuery { gender, nationalities, ..by_name(name, Some(born)) });
+        store.search(&officer(), &pb::Query { person, ..Default::default() }).found.remove(0)
+    };
+    let adjustments = |explanation: &pb::Explanation| {
+        explanation.adjustments.iter().map(|it| format!("{} {}", it.what, it.points)).collect::<Vec<_>>()
+    };
+
+    let misspelt = found("Bill Juergen P Erikssob Lind", date(1974, 8, 12), "female", "SE");
+    let tokens = misspelt.explanation.tokens.iter();
+    assert_eq!(
+        tokens.map(|token| (&*token.query, &*token.matched, &*token.how, token.points)).collect::<Vec<_>>(),
+        [
+            ("BILL", "WILLIAM", explain::VARIANT, 9_000),
+            ("JUERGEN", "JÜRGEN", explain::TRANSLITERATION, 9_700),
+            ("P", "PETER", explain::INITIAL, 7_500),
+            ("ERIKSSOB", "ERIKSSON", explain::TYPING_ERROR, 8_800),
+            ("LIND", "LIND", explain::EXACT, 10_000),
+        ]
+    );
+    assert_eq!((&*misspelt.explanation.date, misspelt.explanation.date_points), (explain::DATE_EXACT, 300));
+    assert_eq!(adjustments(&misspelt.explanation), ["gender -800", "nationality 200"]);
+    assert_eq!(misspelt.score, 45_000 / 5 + 300 - 800 + 200);
+
+    let shorter = found("William Jürgen Eriksson Lind", date(1974, 12, 8), "male", "NO");
+    assert_eq!((&*shorter.explanation.date, shorter.explanation.date_points), (explain::DATE_SWAPPED, -1_050));
+    assert_eq!(adjustments(&shorter.explanation), ["missing-part -500", "nationality -300"]);
+    assert_eq!(shorter.score, 10_000 - 500 - 1_050 - 300);
+}

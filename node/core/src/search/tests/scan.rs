@@ -1,8 +1,6 @@
 //! Lists are sought no more often than they must be.
 
-use std::cell::Cell;
-
-use super::store::*;
+use super::{counted::Counted, store::*};
 use crate::{
     alert::AlertId,
     search::{
@@ -10,44 +8,8 @@ use crate::{
         normalise::name::{Class, effective},
         session::{ListKind, Session},
     },
-    state::{Cursor, MemoryView, View, ViewError, family::Family},
+    state::family::Family,
 };
-
-/// Counts how often any list is sought.
-struct Counted<'a> {
-    view: &'a MemoryView,
-    seeks: Cell<u32>,
-}
-
-struct CountedCursor<'a> {
-    cursor: Box<dyn Cursor + 'a>,
-    seeks: &'a Cell<u32>,
-}
-
-impl View for Counted<'_> {
-    fn get(&self, family: Family, key: &[u8]) -> Result<Option<Vec<u8>>, ViewError> {
-        self.view.get(family, key)
-    }
-
-    fn cursor(&self, family: Family) -> Box<dyn Cursor + '_> {
-        Box::new(CountedCursor { cursor: self.view.cursor(family), seeks: &self.seeks })
-    }
-}
-
-impl Cursor for CountedCursor<'_> {
-    fn seek(&mut self, key: &[u8], prefix: &[u8]) -> Result<(), ViewError> {
-        self.seeks.set(self.seeks.get() + 1);
-        self.cursor.seek(key, prefix)
-    }
-
-    fn entry(&self) -> Option<(&[u8], &[u8])> {
-        self.cursor.entry()
-    }
-
-    fn next(&mut self) -> Result<(), ViewError> {
-        self.cursor.next()
-    }
-}
 
 #[test]
 fn years_that_follow_each_other_in_a_list_are_not_sought_anew() {
@@ -56,7 +18,7 @@ fn years_that_follow_each_other_in_a_list_are_not_sought_anew() {
         store.add(number, person("Maria Silva", year.map(|year| date(year, 3, 4))));
     }
     let class = |name: &str| -> Class { effective(&Normaliser::default().tokens(&[name])).next().unwrap().class() };
-    let (view, viewer) = (Counted { view: &store.view, seeks: Cell::new(0) }, officer());
+    let (view, viewer) = (Counted::new(&store.view), officer());
     let profile = store.rules.search_profile();
     let mut session = Session::new(&view, Normaliser::default(), &viewer, &store, profile).unwrap();
     let head = session.heads().next().unwrap();
