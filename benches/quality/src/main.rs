@@ -53,7 +53,7 @@ struct Arguments {
     /// Generated objects beside them.
     #[arg(long, default_value_t = 0)]
     objects: u64,
-    /// Searches of each kind; four times as many for strangers.
+    /// Searches of each kind; four times as many for strangers, but with `--speed`.
     #[arg(long, default_value_t = 1_000)]
     queries: u64,
     /// Beside them so many dated searches with one fault for each origin of names, in the table by origin alone: it says as
@@ -102,6 +102,7 @@ struct Arguments {
     #[arg(long)]
     only_baselines: bool,
     /// Keep each database of RocksDB in this folder, and take it from there in later runs: filling takes far longer than asking.
+    /// They are known by size, seed and normaliser: empty the folder when the generator or the options of tables have changed.
     #[arg(long, conflicts_with_all = ["febrl", "pairs"])]
     keep: Option<PathBuf>,
     /// Instead of how well: how fast each kind of search is in RocksDB, at these sizes (PERSONS or PERSONS+OBJECTS, separated
@@ -132,7 +133,7 @@ fn measure_speed(arguments: &Arguments) -> Result<()> {
     speed::print_head();
     for stored in &arguments.speed {
         let population = Population::new(arguments.seed, stored.persons, Arc::default()).with_objects(stored.objects);
-        speed::measure(&arguments.database(&population)?, &population, &kinds, arguments.writing)?;
+        speed::measure(arguments.database(&population)?, &population, &kinds, arguments.queries, arguments.writing)?;
     }
     Ok(())
 }

@@ -2,7 +2,7 @@
 //! candidates, as a node does between the call's arrival and its audit record.
 
 use std::{
-    sync::atomic::{AtomicBool, Ordering},
+    sync::mpsc::{self, RecvTimeoutError},
     time::{Duration, Instant},
 };
 
@@ -48,21 +48,26 @@ pub fn print_head() {
     println!("|---|---|{}", "--:|".repeat(14));
 }
 
-/// Prints a row for each of `kinds`, and one more for those of its searches that show nobody where some do. All are asked once
+/// Prints a row for each of `kinds`, of at most `each` queries, and one more for those of its searches that show nobody where some do. All are asked once
 /// more while `writing` persons a second are written, unless that is 0.
-pub fn measure(database: &Database, population: &Population, kinds: &[Kind], writing: u32) -> Result<()> {
+pub fn measure(mut database: Database, population: &Population, kinds: &[Kind], each: u64, writing: u32) -> Result<()> {
     let stored = Stored { persons: population.len(), objects: population.alerts() - population.len() };
     let bytes = database.bytes_on_disk() / population.alerts().max(1);
-    let asked = kinds.iter().map(|kind| (*kind, kind.queries(population.generator(), stored)));
+    let asked = kinds.iter().map(|kind| {
+        let queries = kind.queries(population.generator(), stored);
+        let step = queries.len().div_ceil(each.max(1) as usize).max(1);
+        (*kind, queries.into_iter().step_by(step).collect::<Vec<_>>())
+    });
     let asked: Vec<_> = asked.filter(|(_, queries)| !queries.is_empty()).collect();
     let mut measured = Vec::new();
     for (kind, queries) in &asked {
-        let first = round(database, *kind, queries)?;
-        measured.push((first, median_round(database, *kind, queries)?));
+        database = database.with_empty_cache()?;
+        let first = round(&database, *kind, queries)?;
+        measured.push((first, median_round(&database, *kind, queries)?));
     }
-    let rounds = || asked.iter().map(|(kind, queries)| median_round(database, *kind, queries)).collect();
+    let rounds = || asked.iter().map(|(kind, queries)| median_round(&database, *kind, queries)).collect();
     let beside: Vec<Round> =
-        if writing == 0 { Vec::new() } else { beside_writes(database, population, writing, rounds)? };
+        if writing == 0 { Vec::new() } else { beside_writes(&database, population, writing, rounds)? };
     let mut size = format!("{} + {}, {bytes}", stored.persons, stored.objects);
     for (at, ((kind, _), (first, again))) in asked.iter().zip(&measured).enumerate() {
         let beside = beside.get(at);
@@ -109,21 +114,30 @@ fn round(database: &Database, kind: Kind, queries: &[pb::Query]) -> Result<Round
     let mut round = Round::default();
     for slice in queries.chunks(if kind == Kind::PassengerList { SLICE } else { 1 }) {
         let mut started = Instant::now();
-        let view = database.view()?;
-        let mut batch = Batch::new(&view, Normaliser::default(), &viewer, &labels, rules.search_profile())?;
-        for query in slice {
-            let parsed = query::parse(query, YEAR, Normaliser::default());
-            let parsed = parsed.map_err(|faults| anyhow!("{query:?} is refused: {faults:?}"))?;
-            let answer = batch.search(&parsed, SearchLimits::default())?;
-            for found in &answer.found {
-                std::hint::black_box(candidate::to_proto(found, &scope)?);
+        let mut answers = Vec::with_capacity(slice.len());
+        {
+            let view = database.view()?;
+            let mut batch = Batch::new(&view, Normaliser::default(), &viewer, &labels, rules.search_profile())?;
+            for query in slice {
+                let parsed = query::parse(query, YEAR, Normaliser::default());
+                let parsed = parsed.map_err(|faults| anyhow!("{query:?} is refused: {faults:?}"))?;
+                let mut answer = batch.search(&parsed, SearchLimits::default())?;
+                let mut shown = Vec::new();
+                for found in answer.found.drain(..) {
+                    std::hint::black_box(candidate::to_proto(&found, &scope)?);
+                    shown.push(found.id);
+                }
+                answers.push((answer, shown, std::mem::replace(&mut started, Instant::now()).elapsed()));
             }
-            let took = started.elapsed();
-            round.all.add(&answer, None, took);
-            if answer.found.is_empty() {
-                round.without_hit.add(&answer, None, took);
+        }
+        // Giving up the snapshot, its cursors and all that was read counts for the last.
+        answers.last_mut().into_iter().for_each(|(.., took)| *took += started.elapsed());
+        for (answer, shown, took) in answers {
+            let tallies = [Some(&mut round.all), shown.is_empty().then_some(&mut round.without_hit)];
+            for tally in tallies.into_iter().flatten() {
+                tally.add_ids(&shown, None, took);
+                tally.add_cost(&answer);
             }
-            started = Instant::now();
         }
     }
     Ok(round)
@@ -136,22 +150,24 @@ fn beside_writes<T>(
     rate: u32,
     work: impl FnOnce() -> Result<T>,
 ) -> Result<T> {
-    let (is_done, started) = (AtomicBool::new(false), Instant::now());
+    let started = Instant::now();
     std::thread::scope(|scope| {
-        let writer = scope.spawn(|| -> Result<u32> {
+        // The writer ends when the sender is gone, however `work` ends.
+        let (is_working, ended) = mpsc::channel::<()>();
+        let writer = scope.spawn(move || -> Result<u32> {
             let mut written = 0;
-            while !is_done.load(Ordering::Relaxed) {
+            // Whoever is behind catches up.
+            let until_due = |written| (Duration::from_secs(1) * written / rate).saturating_sub(started.elapsed());
+            while ended.recv_timeout(until_due(written)) == Err(RecvTimeoutError::Timeout) {
                 let number = population.alerts() + u64::from(written);
                 database.put(number, &population.alert(number))?;
                 written += 1;
-                // Whoever is behind catches up.
-                std::thread::sleep((Duration::from_secs(1) * written / rate).saturating_sub(started.elapsed()));
             }
             Ok(written)
         });
         std::thread::sleep(WRITTEN_BEFORE);
         let done = work();
-        is_done.store(true, Ordering::Relaxed);
+        drop(is_working);
         let written = writer.join().map_err(|_| anyhow!("the thread that writes panicked"))??;
         eprintln!("{:.0} persons a second were written", f64::from(written) / started.elapsed().as_secs_f64());
         done

@@ -33,6 +33,11 @@ impl Tally {
     pub fn add(&mut self, answer: &SearchAnswer, wanted: Option<AlertId>, took: Duration) {
         let ids: Vec<AlertId> = answer.found.iter().map(|found| found.id).collect();
         self.add_ids(&ids, wanted, took);
+        self.add_cost(answer);
+    }
+
+    /// What a search of the store spent, whose candidates are counted by [`Self::add_ids`].
+    pub fn add_cost(&mut self, answer: &SearchAnswer) {
         self.truncated += u64::from(answer.truncation.is_some());
         self.seeks += answer.counters.seeks;
         self.postings += answer.counters.postings;

@@ -1,6 +1,9 @@
 //! The persons in a database of RocksDB, with the options that a node gives it: what a search costs there.
 
-use std::{path::Path, sync::Arc};
+use std::{
+    path::{Path, PathBuf},
+    sync::Arc,
+};
 
 use alert_core::{
     pb,
@@ -21,7 +24,13 @@ use crate::population::Population;
 /// A filled database. What is written to it is gone with this.
 pub struct Database {
     engine: Arc<dyn Engine>,
-    _directory: tempfile::TempDir,
+    path: PathBuf,
+    cache_bytes: usize,
+    directory: tempfile::TempDir,
+}
+
+fn open(path: &Path, settings: RocksSettings) -> Result<Arc<dyn Engine>> {
+    Ok(RocksEngines::new(settings).open(path, &spec(), Access::ReadWrite)?)
 }
 
 impl Database {
@@ -31,7 +40,6 @@ impl Database {
         let parent = kept.and_then(Path::parent).map_or_else(std::env::temp_dir, Path::to_path_buf);
         std::fs::create_dir_all(&parent).with_context(|| format!("cannot make {}", parent.display()))?;
         let directory = tempfile::tempdir_in(&parent)?;
-        let open = |path: &Path, settings| RocksEngines::new(settings).open(path, &spec(), Access::ReadWrite);
         // No log's fsyncs wait behind it here, and all is merged at the end.
         let for_filling = || RocksSettings { background_bytes_per_second: 0, is_merged: false, ..Default::default() };
         let mut filled = directory.path().join("filled");
@@ -49,8 +57,18 @@ impl Database {
             filled = directory.path().join("linked");
             open(kept, for_filling())?.checkpoint(&filled)?;
         }
-        let engine = open(&filled, RocksSettings { block_cache_bytes: cache_bytes, ..Default::default() })?;
-        Ok(Self { engine, _directory: directory })
+        Self::at(filled, cache_bytes, directory)
+    }
+
+    fn at(path: PathBuf, cache_bytes: usize, directory: tempfile::TempDir) -> Result<Self> {
+        let engine = open(&path, RocksSettings { block_cache_bytes: cache_bytes, ..Default::default() })?;
+        Ok(Self { engine, path, cache_bytes, directory })
+    }
+
+    /// Opened anew: RocksDB's cache is empty. The operating system keeps what it has read.
+    pub fn with_empty_cache(self) -> Result<Self> {
+        drop(self.engine);
+        Self::at(self.path, self.cache_bytes, self.directory)
     }
 
     /// As of its last write.

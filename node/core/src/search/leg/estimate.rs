@@ -667,11 +667,8 @@ impl Asked {
                     .word
                     .respelt(token.word)
                     .is_some_and(|apart| apart <= HEARD_ANYHOW_MAX || apart <= HEARD_LETTERS_APART_MAX && begin_alike())
-        } else if self.word.is_word() || token.word.is_word() {
-            begin_alike()
         } else {
-            // Two of a script without vowels are compared by their letters.
-            self.word.is_near(token.word) || self.is_long && self.word.is_near_twice(token.word)
+            begin_alike()
         };
         self.role == Role::Name && token.identifies() && may_be
     }

@@ -244,8 +244,9 @@ pub fn gather(session: &mut Session<'_>, query: &PersonQuery, scorer: &Scorer<'_
                         _ => is_by_day && is_born_on(query.birth_date, signature),
                     };
                     let promise = if is_passed_over { None } else { estimator.promise(signature) }?;
-                    (promise.date != DateMatch::Exact || keeps_its_promise(query, signature, scorer, &known))
-                        .then_some(promise)
+                    // A posting that does not say all dates, as an organisation's, promises an exact one beside any.
+                    let is_of_the_day = promise.date == DateMatch::Exact && query.birth_date.is_full();
+                    (!is_of_the_day || keeps_its_promise(query, signature, scorer, &known)).then_some(promise)
                 };
                 if let Some((signature, promise)) = NameView::new(value).and_then(|name| Some((name, promise(name)?))) {
                     let place = *places.entry(tail.id).or_insert_with(|| {

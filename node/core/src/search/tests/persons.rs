@@ -668,3 +668,14 @@ fn a_candidate_says_which_word_met_which_and_what_the_date_and_the_rest_added_or
     assert_eq!(adjustments(&shorter.explanation), ["missing-part -500", "nationality -300"]);
     assert_eq!(shorter.score, 10_000 - 500 - 1_050 - 300);
 }
+
+#[test]
+fn a_year_that_is_asked_for_takes_nothing_from_an_organisation() {
+    let name = pb::NameForm { full_text: "Northern Star Shipping Trading".into(), ..Default::default() };
+    let organisations = vec![pb::OrganisationIdentity { names: vec![name], ..Default::default() }];
+    let identities = Some(pb::IdentitySection { organisations, ..Default::default() });
+    let mut store = Store::new();
+    let wanted = store.add(1, pb::Alert { identities, ..Default::default() });
+    let score = |born| store.score(wanted, by_name("Northern Star Shipping Holdings", born));
+    assert_eq!([score(None), score(Some(year(1990))), score(Some(date(1990, 3, 4)))], [7_500; 3]);
+}
