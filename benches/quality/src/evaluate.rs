@@ -368,7 +368,8 @@ impl Outcome {
     }
 }
 
-fn text(asked: &pb::PersonQuery) -> String {
+/// Names and date of birth.
+pub fn text(asked: &pb::PersonQuery) -> String {
     let date = asked.birth_date.unwrap_or_default();
     let part = |part: Option<u32>| part.map_or("-".into(), |part| part.to_string());
     format!("{} {}/{}/{}", asked.names.join(" "), part(date.year), part(date.month), part(date.day))

@@ -79,7 +79,7 @@ struct Arguments {
     /// Print so many missed and wrongly shown persons of each kind.
     #[arg(long, default_value_t = 0)]
     examples: usize,
-    /// Print so many of the searches that took longest.
+    /// Print so many of the searches that took longest; with `--speed` instead of the table, each by the median of several rounds.
     #[arg(long, default_value_t = 0)]
     slowest: usize,
     /// Only the series whose names contain one of these, separated by commas.
@@ -130,10 +130,16 @@ impl Arguments {
 
 fn measure_speed(arguments: &Arguments) -> Result<()> {
     let kinds: Vec<Kind> = Kind::ALL.into_iter().filter(|kind| arguments.asks_for(kind.name())).collect();
-    speed::print_head();
+    if arguments.slowest == 0 {
+        speed::print_head();
+    }
     for stored in &arguments.speed {
         let population = Population::new(arguments.seed, stored.persons, Arc::default()).with_objects(stored.objects);
-        speed::measure(arguments.database(&population)?, &population, &kinds, arguments.queries, arguments.writing)?;
+        let database = arguments.database(&population)?;
+        match arguments.slowest {
+            0 => speed::measure(database, &population, &kinds, arguments.queries, arguments.writing)?,
+            count => speed::print_slowest(&database, &population, &kinds, arguments.queries, count)?,
+        }
     }
     Ok(())
 }

@@ -2,6 +2,7 @@
 //! candidates, as a node does between the call's arrival and its audit record.
 
 use std::{
+    cmp::Reverse,
     sync::mpsc::{self, RecvTimeoutError},
     time::{Duration, Instant},
 };
@@ -27,6 +28,8 @@ use crate::{
 
 /// So often each query is asked with its blocks in the cache; the round with the median rate is shown.
 const ROUNDS: usize = 3;
+/// The same where single queries are timed: one round in a few meets a pause of the machine's.
+const ROUNDS_OF_EACH: usize = 9;
 /// Queries that a node answers from one snapshot, of a batch.
 const SLICE: usize = 16;
 /// Alerts are written for so long before anything is measured beside them: tables in memory are then full, and merging has begun.
@@ -38,6 +41,8 @@ struct Round {
     all: Tally,
     /// Those that show nobody.
     without_hit: Tally,
+    /// What each took, in the order of the queries.
+    times: Vec<Duration>,
 }
 
 /// Prints the head of the table that [`measure`] continues.
@@ -51,14 +56,8 @@ pub fn print_head() {
 /// Prints a row for each of `kinds`, of at most `each` queries, and one more for those of its searches that show nobody where some do. All are asked once
 /// more while `writing` persons a second are written, unless that is 0.
 pub fn measure(mut database: Database, population: &Population, kinds: &[Kind], each: u64, writing: u32) -> Result<()> {
-    let stored = Stored { persons: population.len(), objects: population.alerts() - population.len() };
     let bytes = database.bytes_on_disk() / population.alerts().max(1);
-    let asked = kinds.iter().map(|kind| {
-        let queries = kind.queries(population.generator(), stored);
-        let step = queries.len().div_ceil(each.max(1) as usize).max(1);
-        (*kind, queries.into_iter().step_by(step).collect::<Vec<_>>())
-    });
-    let asked: Vec<_> = asked.filter(|(_, queries)| !queries.is_empty()).collect();
+    let (stored, asked) = (stored(population), asked(population, kinds, each));
     let mut measured = Vec::new();
     for (kind, queries) in &asked {
         database = database.with_empty_cache()?;
@@ -79,6 +78,45 @@ pub fn measure(mut database: Database, population: &Population, kinds: &[Kind], 
         }
     }
     Ok(())
+}
+
+/// Prints what the queries of each kind take one by one, by the median of several rounds: all in a line, then the `count` slowest.
+pub fn print_slowest(
+    database: &Database,
+    population: &Population,
+    kinds: &[Kind],
+    each: u64,
+    count: usize,
+) -> Result<()> {
+    for (kind, queries) in asked(population, kinds, each) {
+        let rounds = (0..ROUNDS_OF_EACH).map(|_| round(database, kind, &queries)).collect::<Result<Vec<_>>>()?;
+        let median = |at: usize| {
+            let mut times: Vec<Duration> = rounds.iter().map(|round| round.times[at]).collect();
+            *times.select_nth_unstable(ROUNDS_OF_EACH / 2).1
+        };
+        let mut slowest: Vec<_> = queries.iter().enumerate().map(|(at, query)| (median(at), query)).collect();
+        slowest.sort_by_key(|(took, _)| Reverse(*took));
+        let [p50, p90, p99] = [2, 10, 100].map(|part| slowest[slowest.len() / part].0);
+        println!("{}, {} of them: p50 {p50:.2?}, p90 {p90:.2?}, p99 {p99:.2?}", kind.name(), slowest.len());
+        for (took, query) in slowest.into_iter().take(count) {
+            println!("{took:>10.2?} {}", query.person.as_ref().map_or_else(|| format!("{query:?}"), evaluate::text));
+        }
+    }
+    Ok(())
+}
+
+fn stored(population: &Population) -> Stored {
+    Stored { persons: population.len(), objects: population.alerts() - population.len() }
+}
+
+/// At most `each` queries of those kinds that have any.
+fn asked(population: &Population, kinds: &[Kind], each: u64) -> Vec<(Kind, Vec<pb::Query>)> {
+    let asked = kinds.iter().map(|kind| {
+        let queries = kind.queries(population.generator(), stored(population));
+        let step = queries.len().div_ceil(each.max(1) as usize).max(1);
+        (*kind, queries.into_iter().step_by(step).collect::<Vec<_>>())
+    });
+    asked.filter(|(_, queries)| !queries.is_empty()).collect()
 }
 
 fn print_row(size: &str, name: &str, cached: &Tally, first: &Tally, beside: Option<&Tally>) {
@@ -133,6 +171,7 @@ fn round(database: &Database, kind: Kind, queries: &[pb::Query]) -> Result<Round
         // Giving up the snapshot, its cursors and all that was read counts for the last.
         answers.last_mut().into_iter().for_each(|(.., took)| *took += started.elapsed());
         for (answer, shown, took) in answers {
+            round.times.push(took);
             let tallies = [Some(&mut round.all), shown.is_empty().then_some(&mut round.without_hit)];
             for tally in tallies.into_iter().flatten() {
                 tally.add_ids(&shown, None, took);
