@@ -30,6 +30,7 @@ mod visibility;
 pub use caller::{Caller, Role};
 pub use id::{AlertId, InvalidId};
 pub use label::{Label, LabelId, Partition, is_urgent, priority};
+pub(crate) use record::fields;
 pub use record::{Header, RecordError, Section, StoredAlert, retain_fields, sections, with_section};
 pub use redact::{Redacted, redact, shown_action};
 pub use rules::RuleSet;

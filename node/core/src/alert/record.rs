@@ -164,7 +164,7 @@ pub fn retain_fields(alert: &[u8], mut keep: impl FnMut(u32) -> bool) -> Result<
 }
 
 /// The top-level fields of an encoded message: (number, whole field with its key, content of a length-delimited one).
-fn fields(message: &[u8]) -> impl Iterator<Item = Result<(u32, &[u8], &[u8]), RecordError>> {
+pub(crate) fn fields(message: &[u8]) -> impl Iterator<Item = Result<(u32, &[u8], &[u8]), RecordError>> {
     let mut rest = message;
     std::iter::from_fn(move || {
         if rest.is_empty() {
@@ -175,6 +175,7 @@ fn fields(message: &[u8]) -> impl Iterator<Item = Result<(u32, &[u8], &[u8]), Re
     .fuse()
 }
 
+#[inline]
 fn next_field<'a>(rest: &mut &'a [u8]) -> Result<(u32, &'a [u8], &'a [u8]), RecordError> {
     let start = *rest;
     let outcome = (|| {

@@ -52,7 +52,7 @@ impl CandidateScope<'_> {
 #[derive(Message)]
 struct Shown {
     #[prost(message, optional, tag = "2")]
-    core: Option<pb::Core>,
+    core: Option<ShownCore>,
     #[prost(message, optional, tag = "3")]
     identities: Option<MarkersOnly>,
     #[prost(message, optional, tag = "5")]
@@ -63,6 +63,21 @@ struct Shown {
     attachments: Option<pb::AttachmentSection>,
     #[prost(message, optional, tag = "9")]
     lifecycle: Option<pb::Lifecycle>,
+}
+
+/// The same of `pb::Core`.
+#[derive(Message)]
+struct ShownCore {
+    #[prost(message, optional, tag = "1")]
+    owner: Option<pb::Owner>,
+    #[prost(message, optional, tag = "2")]
+    source: Option<pb::Source>,
+    #[prost(enumeration = "pb::SubjectKind", tag = "3")]
+    subject_kind: i32,
+    #[prost(message, optional, tag = "4")]
+    category: Option<pb::Code>,
+    #[prost(message, optional, tag = "17")]
+    urgency: Option<pb::Code>,
 }
 
 /// The same of `pb::IdentitySection`.
@@ -76,6 +91,8 @@ struct MarkersOnly {
 pub fn to_proto(found: &Found, scope: &CandidateScope<'_>) -> Result<pb::Candidate, RecordError> {
     let Shown { core, identities, objects, action, attachments, lifecycle } =
         Shown::decode(found.stored.alert.as_slice())?;
+    let ShownCore { owner, source, subject_kind, category, urgency } = core.unwrap_or_default();
+    let core = Some(pb::Core { owner, source, subject_kind, category, urgency, ..Default::default() });
     let alert = pb::Alert { core, action, lifecycle, ..Default::default() };
     let shown = action_for(&alert, scope.viewer.territories(), scope.rules, scope.now_ms);
     let core = alert.core.unwrap_or_default();

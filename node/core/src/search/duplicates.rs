@@ -93,7 +93,7 @@ fn person(form: NameForm) -> PersonQuery {
         birth_date,
         other_birth_date: Date::UNKNOWN,
         gender: form.gender,
-        nationalities: form.nationalities,
+        nationalities: form.nationalities.into_vec(),
         strict: false,
         names_may_be_cut: false,
         with_coincidences: false,

@@ -1,22 +1,16 @@
 //! The whole search: every leg, one ranked list.
 
-use std::{
-    cmp::Reverse,
-    collections::{BTreeSet, BinaryHeap},
-    sync::Arc,
-};
+use std::{cmp::Reverse, collections::BinaryHeap, rc::Rc, sync::Arc};
 
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
 
 use super::{
     Normaliser, explain,
-    index::key::Tail,
-    leg,
-    normalise::name::effective,
+    index::{key::Tail, record_names::RecordNames},
+    leg::{self, person::Rank},
+    normalise::name::Token,
     query::ParsedQuery,
     score::{
-        coincidence,
-        date::DateMatch,
         name::NameScore,
         person::{Best, Scorer},
     },
@@ -129,11 +123,11 @@ fn search(
     limits: SearchLimits,
     most: usize,
 ) -> Result<SearchAnswer, ViewError> {
-    let mut found: HashMap<AlertId, Found> = HashMap::default();
+    let mut found: HashMap<AlertId, Box<Found>> = HashMap::default();
     numbers(session, query, limits, &mut found)?;
     let doubted = persons(session, query, limits, most, &mut found)?;
     let coincidences = doubted.iter().filter(|id| !found.contains_key(id)).count() as u32;
-    let mut found: Vec<Found> = found.into_values().collect();
+    let mut found: Vec<Box<Found>> = found.into_values().collect();
     // Of those with the number, whoever has the name too comes first.
     let is_nameless = |found: &Found| found.explanation.tokens.is_empty();
     found.sort_by_cached_key(|found| (!found.by_number, Reverse(found.score), is_nameless(found), found.tail.order()));
@@ -150,14 +144,19 @@ fn search(
         limit_value,
         narrow_by: query.narrow_by(limit).into(),
     });
-    Ok(SearchAnswer { found, coincidences, truncation, counters: session.counters })
+    Ok(SearchAnswer {
+        found: found.into_iter().map(|found| *found).collect(),
+        coincidences,
+        truncation,
+        counters: session.counters,
+    })
 }
 
 fn numbers(
     session: &mut Session<'_>,
     query: &ParsedQuery,
     limits: SearchLimits,
-    found: &mut HashMap<AlertId, Found>,
+    found: &mut HashMap<AlertId, Box<Found>>,
 ) -> Result<(), ViewError> {
     // Numbers have equal shares, and persons half of all.
     let parts = query.numbers.len() * if query.persons.is_empty() { 1 } else { 2 };
@@ -190,7 +189,7 @@ fn numbers(
             match found.get_mut(&tail.id) {
                 Some(present) if present.score >= answer.score => {}
                 _ => {
-                    found.insert(tail.id, answer);
+                    found.insert(tail.id, Box::new(answer));
                 }
             }
         }
@@ -204,57 +203,44 @@ fn persons(
     query: &ParsedQuery,
     limits: SearchLimits,
     most: usize,
-    found: &mut HashMap<AlertId, Found>,
-) -> Result<BTreeSet<AlertId>, ViewError> {
+    found: &mut HashMap<AlertId, Box<Found>>,
+) -> Result<HashSet<AlertId>, ViewError> {
     session.share = (1, 1);
-    let mut doubted = BTreeSet::new();
+    let mut doubted = HashSet::default();
     for person in &query.persons {
-        let profile = session.profile;
-        let scorer = Scorer::new(person, profile);
+        let scorer = Scorer::new(person, session.profile);
         // The best so far, one more than can be shown; the last of them on top.
         let mut best = BinaryHeap::new();
+        let mut scored_before = HashSet::default();
         let mut candidates = leg::person::gather(session, person, &scorer)?;
-        while let Some(possible) = candidates.next(session, person, &scorer) {
+        // Once more than can be shown come before what the rest promise at best, the answer is cut, whatever the rest are.
+        while let Some(possible) = candidates.next(session, best.peek().copied().filter(|_| best.len() > most)) {
             let tail = possible.tail;
-            // More than can be shown come before what the rest promise at best: the answer is cut, whatever the rest are.
-            if best.len() > most && best.peek() < Some(&(Reverse(possible.estimate), tail.order())) {
-                break;
-            }
             if limits.except == Some(tail.id) {
                 continue;
             }
             // Whose number is in the alert as well is met by no coincidence.
-            let by_number = found.get(&tail.id).is_some_and(|present| present.by_number);
-            let all = by_number || person.with_coincidences;
-            if !all && !possible.may_be_believed(session.profile) {
+            let all = person.with_coincidences || found.get(&tail.id).is_some_and(|present| present.by_number);
+            if possible.is_coincidence && !all {
                 if possible.estimate >= session.profile.threshold {
                     doubted.insert(tail.id);
                 }
+                continue;
+            }
+            if !scored_before.insert(tail.id) {
                 continue;
             }
             let Some(record) = session.record(tail.id)? else { continue };
             if !session.may_score() {
                 break;
             }
-            let forms = session.name_forms(tail.id, &record, query.normaliser)?;
-            let asked = effective(&person.tokens).count();
-            let mut believed = |date, score: &NameScore, at: usize| {
-                if all {
-                    return Ok(true);
-                }
-                let naming = score.naming;
-                let is_likely = |bearers| coincidence::is_likely(date, naming, bearers, profile);
-                if date == DateMatch::NotAsked {
-                    return Ok(!is_likely(candidates.others_lacking(possible.is_of_many, score.lacks)));
-                }
-                if date != DateMatch::Unknown || is_likely(possible.bearers(date)) {
-                    return Ok(!is_likely(possible.bearers(date)));
-                }
-                let name = &forms[at].tokens;
-                let rarest = leg::person::rarest_part(session, name)?;
-                Ok(!is_likely(coincidence::expected_others(rarest, asked.min(effective(name).count()), naming)))
-            };
-            let scored = match scorer.best(&forms, &mut believed)? {
+            let known = Rc::clone(&session.names);
+            let names = RecordNames::new(&record.alert).map_err(|error| unreadable(tail.id, error))?;
+            let forms =
+                names.forms(&known, query.normaliser).map(|form| form.map_err(|error| unreadable(tail.id, error)));
+            let mut believed =
+                |date, score: &NameScore, name: &[Token]| Ok(all || candidates.believes(session, date, score, name)?);
+            let scored = match scorer.best(forms, &mut believed)? {
                 Best::Believed(scored) => Some(*scored),
                 Best::Doubted => {
                     doubted.insert(tail.id);
@@ -263,7 +249,7 @@ fn persons(
                 Best::None => None,
             };
             let Some(mut scored) = scored else { continue };
-            best.push((Reverse(scored.score), tail.order()));
+            best.push(Rank::new(scored.score, tail));
             if best.len() > most + 1 {
                 best.pop();
             }
@@ -287,10 +273,10 @@ fn persons(
                         identity_kind: scored.identity_kind,
                         title: scored.title,
                         source_title: scored.source_title,
-                        stored: record,
+                        stored: Arc::clone(&record),
                         tail,
                     };
-                    found.insert(tail.id, answer);
+                    found.insert(tail.id, Box::new(answer));
                 }
             }
         }

@@ -13,20 +13,20 @@ use foldhash::{HashMap, HashMapExt};
 use super::{
     Normaliser, explain,
     index::{
-        form::{KnownNames, NameForm, NamesOnly},
+        form::KnownNames,
         key::{self, Head, Tail},
         lexicon::{self, Word},
         signature,
     },
 };
 use crate::{
-    alert::{AlertId, Label, LabelId, Partition, Sight, StoredAlert, Viewer, sections},
+    alert::{AlertId, Label, LabelId, Partition, Sight, StoredAlert, Viewer},
     limits::{BATCH_NAMES_KEPT_MAX, BATCH_RECORDS_KEPT_MAX},
     pb,
     state::{Cursor, View, ViewError, family::Family},
 };
 
-/// The names of so many candidates are judged from postings in the time that one record takes.
+/// The names of so many postings are judged in the time that one record takes.
 const JUDGED_PER_SCORE: u64 = 4;
 
 /// So many postings of each year of birth are read in a list that has everybody of the whole name, whatever the budget.
@@ -60,7 +60,7 @@ pub struct Counters {
     pub postings: u64,
     /// Records read and scored.
     pub scored: u64,
-    /// Candidates whose names were judged from postings.
+    /// Postings whose names were judged; names that came before in the search do not count.
     pub judged: u64,
     /// Spellings tried beside the query's own.
     pub expansions: u64,
@@ -264,17 +264,6 @@ impl<'a> Session<'a> {
         Ok(record)
     }
 
-    /// The names of a record's subject.
-    pub fn name_forms(
-        &mut self,
-        id: AlertId,
-        record: &StoredAlert,
-        normaliser: Normaliser,
-    ) -> Result<Vec<NameForm>, ViewError> {
-        let section: NamesOnly = record.section(sections::IDENTITIES).map_err(|error| unreadable(id, error))?;
-        self.names.borrow_mut().forms(&section, normaliser).map_err(|error| unreadable(id, error))
-    }
-
     /// In how many visible alerts `word` stands.
     pub fn alerts_with(&mut self, word: Word) -> Result<u64, ViewError> {
         if let Some(count) = self.words.get(&word) {
@@ -291,7 +280,7 @@ impl<'a> Session<'a> {
         Ok(count)
     }
 
-    /// Takes the names of one posting from the budget of scores, at a quarter of a record; `false` when it is used up.
+    /// Takes the names of one posting, which are new to this search, from the budget of scores, at a quarter of a record; `false` when it is used up.
     pub fn may_judge(&mut self) -> bool {
         let budget = self.scores_max;
         if self.counters.judged >= JUDGED_PER_SCORE * budget {

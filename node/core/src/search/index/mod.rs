@@ -1,7 +1,8 @@
 //! What an alert is found by: composite keys in the families of the state, written in the batch that changes the alert.
 //!
 //! * [`key`]: the layout; * [`signature`]: the values, which kill most candidates without a read;
-//! * [`form`]: an alert's names with the dates that go with them; * [`derive()`]: all entries of one alert;
+//! * [`form`]: an alert's names with the dates that go with them; * [`record_names`]: the same out of a stored record;
+//! * [`derive()`]: all entries of one alert;
 //! * [`range`]: ranges of numbers; * [`lexicon`]: which names are in use, for typing errors.
 //!
 //! Every key begins with the normaliser's version and the visibility partition, goes on with a prefix of fixed length
@@ -12,6 +13,7 @@ pub mod form;
 pub mod key;
 pub mod lexicon;
 pub mod range;
+pub mod record_names;
 pub mod signature;
 
 pub use derive::{IndexInput, derive};

@@ -304,7 +304,8 @@ const SPELT: u8 = 0xff;
 /// A name as it is spelt: a mark, then of each token its role, its length in bytes and its word. Nothing when a word is too
 /// long for that.
 pub fn spelt(tokens: &[Token]) -> Vec<u8> {
-    let mut bytes = vec![SPELT];
+    let mut bytes = Vec::with_capacity(1 + tokens.iter().map(|token| 2 + token.original.len()).sum::<usize>());
+    bytes.push(SPELT);
     for token in tokens {
         let Ok(length) = u8::try_from(token.original.len()) else { return Vec::new() };
         bytes.extend_from_slice(&[token.role as u8, length]);
@@ -407,7 +408,7 @@ impl<'a> NameView<'a> {
     }
 }
 
-/// The tokens of one name, read in place.
+/// The tokens of one name, read in place: [`TOKENS_MAX`] at most.
 #[derive(Debug, Clone, Copy)]
 pub struct NameTokens<'a>(&'a [[u8; TOKEN_BYTES]]);
 
@@ -424,7 +425,7 @@ impl<'a> NameTokens<'a> {
 
 /// The first name, and what follows it.
 fn split_name(names: &[u8]) -> Option<(&[[u8; TOKEN_BYTES]], &[u8])> {
-    let (count, rest) = names.split_first()?;
+    let (count, rest) = names.split_first().filter(|(count, _)| usize::from(**count) <= TOKENS_MAX)?;
     let (name, rest) = rest.split_at_checked(TOKEN_BYTES * usize::from(*count))?;
     Some((name.as_chunks::<TOKEN_BYTES>().0, rest))
 }

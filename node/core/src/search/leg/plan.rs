@@ -167,7 +167,7 @@ fn class_of_word(word: &str) -> Class {
 /// Of these as one word. An article that was taken off a word of another script is in Latin letters.
 fn class_of_join(run: &[&Token]) -> Class {
     let is_of_one_script = run.iter().all(|token| token.script == run[0].script);
-    let letters = |token: &&Token| if is_of_one_script { token.original.clone() } else { token.base.clone() };
+    let letters = |token: &&Token| if is_of_one_script { token.original.to_string() } else { token.base.clone() };
     class_of_word(&run.iter().map(letters).collect::<String>())
 }
 

@@ -1,9 +1,9 @@
 //! What words of records are worth to the query's, letter by letter.
 //!
-//! Postings tell a word by its sign, which only spellings of one name share. The first posting that has a sign spells its word too, and
-//! what that is worth is kept for all of them: most words of candidates are the same few.
+//! Postings tell a word by its sign, which in one script only spellings of one name share. The first posting that has a sign spells its
+//! word too, and what that is worth is kept for all of them that are written alike: most words of candidates are the same few.
 
-use std::cell::RefCell;
+use std::{cell::RefCell, rc::Rc};
 
 use foldhash::HashMap;
 
@@ -12,41 +12,85 @@ use crate::search::{
         form::KnownNames,
         signature::{self, NameView, TokenSign},
     },
+    normalise::script::Script,
     score::person::Scorer,
 };
+
+/// What beside a sign decides how much its word is worth. РОХАН may be REHAN, for vowels change on the way from one script to another, and ROHAN is
+/// another name; 王 is WONG in Cantonese, and 望 with the same sign need not be.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Hash)]
+pub struct Writing {
+    /// A bit for each script of a posting's words.
+    scripts: u16,
+    /// A hash of those words whose signs a Latin word may have too.
+    characters: u32,
+}
+
+impl Writing {
+    fn of(posting: NameView<'_>) -> Self {
+        let mut writing = Self::default();
+        for name in posting.spelt() {
+            if name.is_ascii() {
+                writing.scripts |= 1 << Script::Latin as u8;
+                continue;
+            }
+            for word in signature::words(name) {
+                let script = Script::of(word);
+                writing.scripts |= 1 << script as u8;
+                if script != Script::Latin && !script.is_voiceless() {
+                    let add = |hash: u32, character| (hash ^ u32::from(character)).wrapping_mul(0x0100_0193);
+                    writing.characters = word.chars().fold(writing.characters, add);
+                }
+            }
+        }
+        writing
+    }
+}
 
 /// Words that one query has met in postings.
 pub struct Words<'a> {
     scorer: &'a Scorer<'a>,
-    known: &'a RefCell<KnownNames>,
+    known: Rc<RefCell<KnownNames>>,
     /// By the query's token; `None` where no posting spelt the word.
-    points: RefCell<HashMap<(usize, TokenSign), Option<u32>>>,
+    points: RefCell<HashMap<(usize, u64, Writing), Option<u32>>>,
+}
+
+/// Those of one posting.
+#[derive(Clone, Copy)]
+pub struct Spelt<'a> {
+    words: &'a Words<'a>,
+    posting: NameView<'a>,
+    /// Postings with the same signs and writing promise the same.
+    pub writing: Writing,
 }
 
 impl<'a> Words<'a> {
     /// For one query.
-    pub fn new(scorer: &'a Scorer<'a>, known: &'a RefCell<KnownNames>) -> Self {
+    pub fn new(scorer: &'a Scorer<'a>, known: Rc<RefCell<KnownNames>>) -> Self {
         Self { scorer, known, points: RefCell::default() }
     }
 
-    /// What the word of `sign` is worth to the query's token `at`: 0 to 10000. `None` where the posting does not spell it.
-    pub fn points(&self, at: usize, sign: TokenSign, posting: NameView<'_>) -> Option<u32> {
-        if let Some(known) = self.points.borrow().get(&(at, sign)) {
-            return *known;
-        }
-        let mut words = posting.spelt().flat_map(signature::words);
-        let points = words.find_map(|word| self.points_of_word(at, sign, word));
-        self.points.borrow_mut().insert((at, sign), points);
-        points
+    /// Those that `posting` spells.
+    pub fn of(&'a self, posting: NameView<'a>) -> Spelt<'a> {
+        Spelt { words: self, posting, writing: Writing::of(posting) }
     }
 
-    /// The same, if `sign` stands for `word`.
+    /// What `word` is worth to the query's token `at`, if `sign` stands for it.
     fn points_of_word(&self, at: usize, sign: TokenSign, word: &str) -> Option<u32> {
         if word.is_ascii() && word.as_bytes().first() != Some(&sign.first_letter()) {
             return None;
         }
         let token = self.known.borrow_mut().token(word);
         TokenSign::of(&token).any(|own| own.is_of(sign)).then(|| self.scorer.likeness(at, &token))
+    }
+}
+
+impl Spelt<'_> {
+    /// What the best word of `sign` is worth to the query's token `at`: 0 to 10000. `None` where the posting does not spell it.
+    pub fn points(&self, at: usize, sign: TokenSign) -> Option<u32> {
+        let words = self.posting.spelt().flat_map(signature::words);
+        let best = || words.filter_map(|word| self.words.points_of_word(at, sign, word)).max();
+        *self.words.points.borrow_mut().entry((at, sign.to_bits(), self.writing)).or_insert_with(best)
     }
 }
 
@@ -73,7 +117,7 @@ mod tests {
         let names = persons.flat_map(|section| section.identities).flat_map(|identity| identity.names);
         let words: BTreeSet<String> = names
             .flat_map(|name| name::tokens([name.full_text.as_str()]))
-            .map(|token| token.original.clone())
+            .map(|token| token.original.to_string())
             .collect();
         let mut by_sign: BTreeMap<TokenSign, Vec<Token>> = BTreeMap::new();
         for token in words.iter().map(|word| Token::new(word)) {

@@ -5,13 +5,14 @@ use std::{
     sync::{Arc, OnceLock},
 };
 
+use compact_str::CompactString;
 use foldhash::HashMap;
 use unicode_normalization::{UnicodeNormalization, char::is_combining_mark};
 
 use super::{
     east,
     script::{self, Script},
-    skeleton, text, variants, wade_giles, written,
+    skeleton, text, wade_giles, written,
 };
 
 /// Most tokens of one name that are looked at.
@@ -76,7 +77,7 @@ pub struct Token {
 #[derive(Debug)]
 pub struct ReadWord {
     /// Upper case and composed, in its own script.
-    pub original: String,
+    pub original: CompactString,
     /// Romanised, marks dropped.
     pub base: String,
     /// The script it is written in.
@@ -87,7 +88,6 @@ pub struct ReadWord {
     // Worked out when first asked for: most words of candidates are the query's own letters, or never looked at.
     spellings: OnceLock<Spellings>,
     classes: OnceLock<(Class, Option<Class>)>,
-    groups: OnceLock<&'static [(u64, u32)]>,
 }
 
 impl Deref for Token {
@@ -101,7 +101,7 @@ impl Deref for Token {
 /// Words that candidates of a search have had: most share theirs with others, and what a word can be read as is worked out
 /// once.
 #[derive(Debug, Default)]
-pub struct KnownWords(HashMap<String, Token>);
+pub struct KnownWords(HashMap<CompactString, Token>);
 
 impl KnownWords {
     /// How many there are.
@@ -115,7 +115,7 @@ impl KnownWords {
             return known.clone();
         }
         let token = Token::new(word);
-        self.0.insert(word.to_owned(), token.clone());
+        self.0.insert(word.into(), token.clone());
         token
     }
 }
@@ -153,8 +153,8 @@ impl Token {
             Role::Name
         };
         let [expanded, letters] = [expanded, letters].map(|other| Some(other).filter(|other| *other != base));
-        let (spellings, classes, groups) = Default::default();
-        let word = ReadWord { original: word.to_owned(), base, script, expanded, letters, spellings, classes, groups };
+        let (spellings, classes) = Default::default();
+        let word = ReadWord { original: word.into(), base, script, expanded, letters, spellings, classes };
         Self { role, word: Arc::new(word) }
     }
 
@@ -167,11 +167,6 @@ impl Token {
             let wade_giles = (self.script == Script::Han).then(|| wade_giles::of_han(&self.original));
             Spellings { loose: skeleton::loose(base), sounds: OnceLock::new(), skeleton, other_skeleton, wade_giles }
         })
-    }
-
-    /// The groups of the table of variants that `base` is in.
-    pub fn groups(&self) -> &'static [(u64, u32)] {
-        self.groups.get_or_init(|| variants::groups(&self.base))
     }
 
     /// Romanised, marks spelt out.

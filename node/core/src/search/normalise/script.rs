@@ -57,8 +57,10 @@ impl Script {
     /// By the first letter.
     pub fn of(word: &str) -> Self {
         // Asking Unicode whether these are letters takes long.
-        let is_letter =
-            |character: &char| matches!(character, 'А'..='я' | 'ء'..='غ' | 'ف'..='ي') || character.is_alphabetic();
+        let is_letter = |character: &char| {
+            matches!(character, 'Ø'..='ö' | 'ø'..='ɏ' | 'А'..='я' | 'ء'..='غ' | 'ف'..='ي' | 'ٹ'..='ۓ' | '一'..='鿿' | '가'..='힣')
+                || character.is_alphabetic()
+        };
         match word.chars().find(is_letter) {
             Some(character) => match u32::from(character) {
                 0x0000..=0x02af | 0x1e00..=0x1eff => Self::Latin,

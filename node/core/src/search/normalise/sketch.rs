@@ -27,13 +27,23 @@ impl Sketch {
 
     /// Of a word.
     pub fn of(letters: &str) -> Self {
+        let [hash, ..] = Class::of_word(letters).0;
+        Self(Self::of_letters(letters).0 | IS_WORD | u32::from(hash) << HASH)
+    }
+
+    /// Of its letters and length alone: no hash is worked out.
+    pub fn of_letters(letters: &str) -> Self {
         let (mut odd, mut length) = (0_u32, 0);
         for letter in letters.chars() {
             odd ^= 1 << (u32::from(letter).wrapping_sub(u32::from('A')) % KINDS);
             length += 1;
         }
-        let [hash, ..] = Class::of_word(letters).0;
-        Self(odd | (length & 3) << LENGTH | IS_WORD | u32::from(hash) << HASH)
+        Self(odd | (length & 3) << LENGTH)
+    }
+
+    /// What [`Self::of_letters`] has of it.
+    pub fn letters(self) -> Self {
+        Self(self.0 & (IS_WORD - 1))
     }
 
     /// Of letters that other words have too: scripts that leave vowels out.

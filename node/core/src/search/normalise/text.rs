@@ -27,7 +27,8 @@ pub fn words(text: &str) -> Vec<String> {
         return ascii_words(text);
     }
     // Most other names are in their one form already, and tables of Unicode need not be asked for each letter four times.
-    if text.chars().all(|character| character == ' ' || is_settled(character)) {
+    let is_of = |letters: fn(char) -> bool| text.chars().all(|character| character == ' ' || letters(character));
+    if is_of(is_settled) || is_of(is_settled_latin) {
         return text.split(' ').filter(|word| !word.is_empty()).map(str::to_uppercase).collect();
     }
     composed_words(text)
@@ -37,6 +38,11 @@ pub fn words(text: &str) -> Vec<String> {
 fn is_settled(character: char) -> bool {
     matches!(u32::from(character),
         0x0410..=0x044f | 0x05d0..=0x05ea | 0x0621..=0x064a | 0x0679..=0x06d3 | 0x4e00..=0x9fff | 0xac00..=0xd7a3)
+}
+
+/// The same of Latin letters, with the marks of Europe and Vietnam.
+fn is_settled_latin(character: char) -> bool {
+    matches!(character, 'A'..='Z' | 'a'..='z' | 'À'..='Ö' | 'Ø'..='ö' | 'ø'..='ı' | 'Ł'..='ň' | 'Ŋ'..='ž' | 'Ơ' | 'ơ' | 'Ư' | 'ư' | 'Ș'..='ț' | 'Ạ'..='ỹ')
 }
 
 fn composed_words(text: &str) -> Vec<String> {
@@ -77,11 +83,12 @@ fn without_twins(word: String) -> String {
 /// The same where nothing has to be composed, which is most names.
 fn ascii_words(text: &str) -> Vec<String> {
     let is_part = |letter: char| letter.is_ascii_alphanumeric() || is_apostrophe(letter);
-    text.split(|letter| !is_part(letter))
-        .map(|word| word.chars().filter(|letter| !is_apostrophe(*letter)).map(|letter| letter.to_ascii_uppercase()))
-        .map(String::from_iter)
-        .filter(|word| !word.is_empty())
-        .collect()
+    let mut words: Vec<String> = text.split(|letter| !is_part(letter)).map(str::to_ascii_uppercase).collect();
+    words.retain_mut(|word| {
+        word.retain(|letter| !is_apostrophe(letter));
+        !word.is_empty()
+    });
+    words
 }
 
 #[cfg(test)]
@@ -105,11 +112,14 @@ mod tests {
 
     #[test]
     fn letters_that_take_the_short_way_are_read_as_by_the_long_one() {
-        let settled: Vec<char> = ('\0'..='\u{ffff}').filter(|character| is_settled(*character)).collect();
-        let alphabets = &settled[..settled.partition_point(|letter| *letter < '\u{4e00}')];
-        let pairs = alphabets.iter().flat_map(|first| alphabets.iter().map(move |second| format!("{first}{second}")));
-        for text in pairs.chain(settled.iter().map(|letter| format!(" {letter}{letter}  {letter}"))) {
-            assert_eq!(words(&text), composed_words(&text));
+        for is_settled in [is_settled, is_settled_latin] {
+            let settled: Vec<char> = ('\0'..='\u{ffff}').filter(|character| is_settled(*character)).collect();
+            let alphabets = &settled[..settled.partition_point(|letter| *letter < '\u{4e00}')];
+            let pairs =
+                alphabets.iter().flat_map(|first| alphabets.iter().map(move |second| format!("{first}{second}")));
+            for text in pairs.chain(settled.iter().map(|letter| format!(" {letter}{letter}  {letter}"))) {
+                assert_eq!(words(&text), composed_words(&text));
+            }
         }
     }
 

@@ -114,8 +114,9 @@ pub fn groups(name: &str) -> &'static [(u64, u32)] {
     TABLE.groups(name)
 }
 
-/// True when the two have a group in common: they are one name.
-pub fn share_a_group(a: &[(u64, u32)], b: &[(u64, u32)]) -> bool {
+/// True when the two (romanised) have a group in common: they are one name.
+pub fn share_a_group(a: &str, b: &str) -> bool {
+    let (a, b) = (groups(a), groups(b));
     a.iter().any(|(_, group)| b.iter().any(|(_, other)| other == group))
 }
 
@@ -124,7 +125,7 @@ mod tests {
     use super::*;
 
     fn are_the_same(a: &str, b: &str) -> bool {
-        share_a_group(groups(a), groups(b))
+        share_a_group(a, b)
     }
 
     #[test]

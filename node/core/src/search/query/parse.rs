@@ -274,7 +274,7 @@ impl Parser {
                 tokens,
                 birth_date: person.birth_date.as_ref().map(Date::from_partial).unwrap_or_default(),
                 other_birth_date: Date::UNKNOWN,
-                gender: form::gender(person.gender.as_ref()),
+                gender: person.gender.as_ref().map_or(0, |code| form::gender(&code.value)),
                 nationalities,
                 strict: person.strict,
                 names_may_be_cut: person.names_may_be_cut,

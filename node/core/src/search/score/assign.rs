@@ -2,6 +2,8 @@
 
 use std::ops::Range;
 
+use smallvec::{SmallVec, smallvec};
+
 use super::token::Likeness;
 
 /// One possible assignment: a run of the query's tokens with a run of the record's.
@@ -13,16 +15,19 @@ pub struct Pairing {
     pub record: Range<usize>,
 }
 
+/// Some of them; most names have few.
+pub type Pairings = SmallVec<[Pairing; 4]>;
+
 /// Which tokens have found each other, and which are left.
 pub struct Assignment {
-    pub query_free: Vec<bool>,
-    pub record_free: Vec<bool>,
-    pub chosen: Vec<Pairing>,
+    pub query_free: SmallVec<[bool; 16]>,
+    pub record_free: SmallVec<[bool; 16]>,
+    pub chosen: Pairings,
 }
 
 impl Assignment {
     pub fn new(query: usize, record: usize) -> Self {
-        Self { query_free: vec![true; query], record_free: vec![true; record], chosen: Vec::new() }
+        Self { query_free: smallvec![true; query], record_free: smallvec![true; record], chosen: Pairings::new() }
     }
 
     /// Both sides have tokens left.
@@ -31,8 +36,8 @@ impl Assignment {
     }
 
     /// Every two tokens that are left over and alike.
-    pub fn alike(&self, likeness: impl Fn(usize, usize) -> Option<Likeness>) -> Vec<Pairing> {
-        let mut pairings = Vec::new();
+    pub fn alike(&self, likeness: impl Fn(usize, usize) -> Option<Likeness>) -> Pairings {
+        let mut pairings = Pairings::new();
         for query in (0..self.query_free.len()).filter(|at| self.query_free[*at]) {
             for record in (0..self.record_free.len()).filter(|at| self.record_free[*at]) {
                 pairings.extend(likeness(query, record).map(|alike| Pairing::one_to_one(alike, query, record)));
@@ -43,7 +48,7 @@ impl Assignment {
 
     /// Takes what is free, best first; between equals joined names before single ones, and of these the shorter (of عبد الله
     /// الزهراني, ALZAHRANI is the last two words and not three), then in the order of the names: the same on every node.
-    pub fn take(&mut self, mut pairings: Vec<Pairing>) {
+    pub fn take(&mut self, mut pairings: Pairings) {
         pairings.sort_by_key(|pairing| {
             let covers = pairing.query.len() + pairing.record.len();
             (std::cmp::Reverse(pairing.points), covers == 2, covers, pairing.query.start, pairing.record.start)

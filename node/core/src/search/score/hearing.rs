@@ -109,6 +109,16 @@ const GROUPS: &[(&str, &[Heard])] = &[
     ("EE", &[vowel('I')]),
 ];
 
+/// A bit for each letter that one of them begins with.
+const BEGIN_GROUPS: u32 = {
+    let (mut letters, mut at) = (0, 0);
+    while at < GROUPS.len() {
+        letters |= 1 << (GROUPS[at].0.as_bytes()[0] - b'A');
+        at += 1;
+    }
+    letters
+};
+
 fn letter(letter: char) -> Option<Heard> {
     Some(match letter {
         'A' | 'E' | 'O' => vowel(letter),
@@ -189,9 +199,13 @@ impl Hearing {
         let mut sounds: Vec<Heard> = Vec::with_capacity(word.len());
         let mut rest = word;
         while let Some(first) = rest.chars().next() {
-            // Most letters begin no group: one byte tells.
-            let may_begin = |letters: &str| letters.as_bytes()[0] == rest.as_bytes()[0];
-            let group = GROUPS.iter().find(|(letters, _)| may_begin(letters) && rest.starts_with(letters));
+            // Most letters begin no group: one bit tells.
+            let may_begin = first.is_ascii_uppercase() && BEGIN_GROUPS >> (first as u8 - b'A') & 1 == 1;
+            let groups = if may_begin { GROUPS } else { &[] };
+            let begins = |letters: &str| {
+                letters.as_bytes().first_chunk::<2>() == rest.as_bytes().first_chunk() && rest.starts_with(letters)
+            };
+            let group = groups.iter().find(|(letters, _)| begins(letters));
             let (heard, used): (&[Heard], usize) = match (group, first, letter(first)) {
                 (Some((letters, heard)), ..) => (heard, letters.len()),
                 // ELENA is YELENA.

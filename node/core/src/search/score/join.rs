@@ -6,6 +6,7 @@ use std::{
     rc::Rc,
 };
 
+use compact_str::CompactString;
 use foldhash::HashMap;
 
 use super::{
@@ -25,7 +26,7 @@ use crate::{
 const JOINED: u32 = 9_700;
 /// Words that one query has met: candidates share most of theirs. Joins are not kept: few come twice.
 #[derive(Default)]
-pub struct SpellingBook(RefCell<HashMap<String, Rc<Spelling>>>);
+pub struct SpellingBook(RefCell<HashMap<CompactString, Rc<Spelling>>>);
 
 impl SpellingBook {
     /// The spelling of these letters.
@@ -34,7 +35,7 @@ impl SpellingBook {
             return Rc::clone(known);
         }
         let spelling = Rc::new(Spelling::new(letters.to_owned()));
-        self.0.borrow_mut().insert(spelling.letters.clone(), Rc::clone(&spelling));
+        self.0.borrow_mut().insert(letters.into(), Rc::clone(&spelling));
         spelling
     }
 }

@@ -2,9 +2,11 @@
 
 use std::rc::Rc;
 
+use smallvec::SmallVec;
+
 use super::{
     FULL,
-    assign::{Assignment, Pairing},
+    assign::{Assignment, Pairing, Pairings},
     join::{JOINED_OTHERWISE, Join, Spelling, SpellingBook, joins},
     token::{self, AskedToken},
 };
@@ -35,7 +37,7 @@ pub struct NameScore {
     /// What it lacks.
     pub lacks: Lacks,
     /// Which tokens matched which, in the query's order.
-    pairings: Vec<Pairing>,
+    pairings: Pairings,
 }
 
 /// What a name lacks of those that were asked for.
@@ -136,7 +138,7 @@ impl<'a> AskedName<'a> {
         let is_of_names = |pairing: &Pairing| {
             self.tokens[pairing.query.clone()].iter().any(is_name) && record[pairing.record.clone()].iter().any(is_name)
         };
-        let (names, mut particles): (Vec<_>, Vec<_>) = self.same(record).into_iter().partition(is_of_names);
+        let (names, mut particles): (Pairings, Pairings) = self.same(record).into_iter().partition(is_of_names);
         assignment.take(names);
         let has_names =
             |tokens: &[Token], free: &[bool]| tokens.iter().zip(free).any(|(token, free)| *free && is_name(token));
@@ -154,8 +156,8 @@ impl<'a> AskedName<'a> {
         self.judge(record, assignment, profile)
     }
 
-    fn same(&self, record: &[Token]) -> Vec<Pairing> {
-        let mut pairings = Vec::with_capacity(self.tokens.len());
+    fn same(&self, record: &[Token]) -> Pairings {
+        let mut pairings = Pairings::new();
         for (q, asked) in self.tokens.iter().enumerate() {
             for (r, known) in record.iter().enumerate() {
                 if let Some(likeness) = token::same(asked, known) {
@@ -166,13 +168,13 @@ impl<'a> AskedName<'a> {
         pairings
     }
 
-    fn like(&self, record: &[Token], left: &Assignment, may_be_cut: bool, profile: &pb::SearchProfile) -> Vec<Pairing> {
-        let query_left: Vec<usize> = (0..self.tokens.len()).filter(|at| left.query_free[*at]).collect();
-        let record_left: Vec<usize> = (0..record.len()).filter(|at| left.record_free[*at]).collect();
+    fn like(&self, record: &[Token], left: &Assignment, may_be_cut: bool, profile: &pb::SearchProfile) -> Pairings {
+        let query_left: SmallVec<[usize; 8]> = (0..self.tokens.len()).filter(|at| left.query_free[*at]).collect();
+        let record_left: SmallVec<[usize; 8]> = (0..record.len()).filter(|at| left.record_free[*at]).collect();
         let mut pairings = left.alike(|q, r| self.asked[q].likeness(&record[r], may_be_cut, profile));
         let joined = |points, query, record| Pairing { points, how: explain::JOINED, query, record };
         if query_left.len() > 1 {
-            let joins: Vec<&Join> =
+            let joins: SmallVec<[&Join; 8]> =
                 self.joins.iter().filter(|join| left.query_free[join.run.clone()].iter().all(|free| *free)).collect();
             for &r in record_left.iter().filter(|_| !joins.is_empty()) {
                 let whole = self.book.of(record[r].letters());
@@ -283,8 +285,9 @@ impl<'a> AskedName<'a> {
     }
 }
 
-fn text(tokens: &[Token]) -> String {
-    tokens.iter().map(|token| token.original.as_str()).collect::<Vec<_>>().join(" ")
+/// The words of a name, with spaces between them.
+pub fn text(tokens: &[Token]) -> String {
+    tokens.iter().map(|token| token.original.as_str()).collect::<SmallVec<[_; 8]>>().join(" ")
 }
 
 #[cfg(test)]

@@ -1,13 +1,14 @@
 //! A person query against everything an alert says of its subject.
 
-use std::{cell::RefCell, rc::Rc, sync::Arc};
+use std::{cell::RefCell, cmp::Reverse, rc::Rc, sync::Arc};
 
 use foldhash::HashMap;
+use smallvec::SmallVec;
 
 use super::{
     FULL,
     date::{self, DateMatch},
-    name::{AskedName, Lacks, NameScore, Naming},
+    name::{self, AskedName, Lacks, NameScore, Naming},
 };
 use crate::{
     pb,
@@ -64,7 +65,7 @@ struct Compared {
 /// Scores each name and keeps the best; `None` when none reaches the threshold, or a strict query excludes all.
 /// An added name can only raise the score.
 pub fn score(query: &PersonQuery, forms: &[NameForm], profile: &pb::SearchProfile) -> Option<PersonScore> {
-    match Scorer::new(query, profile).best(forms, &mut |_, _, _| Ok(true)) {
+    match Scorer::new(query, profile).best(forms.iter().cloned().map(Ok), &mut |_, _, _| Ok(true)) {
         Ok(Best::Believed(scored)) => Some(*scored),
         _ => None,
     }
@@ -76,37 +77,39 @@ impl<'a> Scorer<'a> {
         Self { query, name: AskedName::new(&query.tokens), profile, compared: RefCell::default() }
     }
 
-    /// Scores each name and keeps the best that is `believed`, by its date, how it agrees and its place among `forms`: a name that many bear, and whose date agrees in part, must
-    /// not stand before another name of the same alert that agrees with its whole date.
+    /// The best name that is `believed`, by its date, how it agrees and its tokens; of equals the first. A name that many bear, and whose date agrees in
+    /// part, must not stand before another name of the same alert that agrees with its whole date. No name is read behind one that none can outdo.
     pub fn best(
         &self,
-        forms: &[NameForm],
-        believed: &mut dyn FnMut(DateMatch, &NameScore, usize) -> Result<bool, ViewError>,
+        mut forms: impl Iterator<Item = Result<NameForm, ViewError>>,
+        believed: &mut dyn FnMut(DateMatch, &NameScore, &[Token]) -> Result<bool, ViewError>,
     ) -> Result<Best, ViewError> {
-        let mut best: Option<(Points, &NameForm)> = None;
-        let mut is_doubted = false;
-        for (at, form) in forms.iter().enumerate() {
-            if best.as_ref().is_some_and(|(best, _)| best.score == FULL) {
+        let (mut read, mut reaching) = (SmallVec::<[NameForm; 4]>::new(), SmallVec::<[(Points, usize); 4]>::new());
+        for form in forms.by_ref() {
+            let form = form?;
+            let points = self.points(&form).filter(|points| points.score >= self.profile.threshold);
+            let is_last = match &points {
+                Some(points) if points.score == FULL => believed(points.date, &points.name, &form.tokens)?,
+                _ => false,
+            };
+            reaching.extend(points.map(|points| (points, read.len())));
+            read.push(form);
+            if is_last {
                 break;
             }
-            let Some(points) = self.points(form) else { continue };
-            if best.as_ref().is_some_and(|(best, _)| points.score <= best.score) {
-                continue;
-            }
-            if believed(points.date, &points.name, at)? {
-                best = Some((points, form));
-            } else {
-                is_doubted |= points.score >= self.profile.threshold;
+        }
+        reaching.sort_by_key(|(points, _)| Reverse(points.score));
+        for (points, at) in &reaching {
+            if believed(points.date, &points.name, &read[*at].tokens)? {
+                let mut best = self.explain(points, &read[*at]);
+                if read[*at].is_generated {
+                    read.extend(forms.collect::<Result<Vec<_>, _>>()?);
+                    best.source_title = Some(self.source_title(&read[*at], &read));
+                }
+                return Ok(Best::Believed(Box::new(best)));
             }
         }
-        Ok(match best {
-            Some((points, form)) if points.score >= self.profile.threshold => {
-                let source_title = form.is_generated.then(|| self.source_title(form, forms));
-                Best::Believed(Box::new(PersonScore { source_title, ..self.explain(points, form) }))
-            }
-            _ if is_doubted => Best::Doubted,
-            _ => Best::None,
-        })
+        Ok(if reaching.is_empty() { Best::None } else { Best::Doubted })
     }
 
     /// What the name is worth: 0 to 10000.
@@ -119,9 +122,14 @@ impl<'a> Scorer<'a> {
         self.name.likeness(at, word, self.query.names_may_be_cut, self.profile)
     }
 
-    /// What a name must be worth to be shown.
-    pub fn threshold(&self) -> u32 {
-        self.profile.threshold
+    /// Weights and threshold.
+    pub fn profile(&self) -> &'a pb::SearchProfile {
+        self.profile
+    }
+
+    /// The name has come before: scoring it costs next to nothing.
+    pub fn has_compared(&self, form: &NameForm) -> bool {
+        self.compared.borrow().contains_key(&form.tokens.as_ptr())
     }
 
     /// What the name lacks of the query's.
@@ -190,7 +198,7 @@ impl<'a> Scorer<'a> {
     }
 
     /// The score in words; worked out for the best name alone.
-    fn explain(&self, points: Points, form: &NameForm) -> PersonScore {
+    fn explain(&self, points: &Points, form: &NameForm) -> PersonScore {
         let missing = (points.missing > 0).then_some((explain::MISSING_PART, -(points.missing as i32)));
         let gender = points.gender.map(|taken| (explain::GENDER, taken));
         let nationality = points.nationality.map(|added| (explain::NATIONALITY, added));
@@ -202,7 +210,7 @@ impl<'a> Scorer<'a> {
         PersonScore {
             score: points.score,
             date: points.date,
-            identity_kind: form.identity_kind.clone(),
+            identity_kind: form.identity_kind.to_string(),
             explanation: pb::Explanation {
                 tokens: self.name.explain(&points.name, &form.tokens),
                 date: points.date.how().into(),
@@ -217,7 +225,7 @@ impl<'a> Scorer<'a> {
 }
 
 fn title(form: &NameForm) -> String {
-    form.tokens.iter().map(|token| token.original.as_str()).collect::<Vec<_>>().join(" ")
+    name::text(&form.tokens)
 }
 
 /// What one name of an alert is worth, before it is put into words.

@@ -2,6 +2,7 @@
 
 use std::cell::{OnceCell, RefCell};
 
+use compact_str::CompactString;
 use foldhash::HashMap;
 
 use super::{
@@ -15,7 +16,9 @@ use crate::{
         normalise::{
             name::{Role, Token},
             script::Script,
-            skeleton, variants,
+            skeleton,
+            sketch::Sketch,
+            variants,
         },
     },
 };
@@ -52,17 +55,19 @@ pub const TWO_ERRORS_LETTERS_MIN: usize = 7;
 pub struct AskedToken<'a> {
     token: &'a Token,
     hearings: OnceCell<Vec<(Hearing, bool)>>,
+    /// The letters of the words that the table of variants has for it, sorted.
+    listed: OnceCell<Vec<Sketch>>,
     /// A bit for what [`firm`] says of each of its readings.
     firm: u8,
     /// Words of records that it was compared with, initials apart: candidates share most of theirs.
-    compared: RefCell<HashMap<String, Option<Likeness>>>,
+    compared: RefCell<HashMap<CompactString, Option<Likeness>>>,
 }
 
 impl<'a> AskedToken<'a> {
     /// One token.
     pub fn new(token: &'a Token) -> Self {
         let firm = readings(token).fold(0, |all, (word, _)| all | 1 << firm(word));
-        Self { token, hearings: OnceCell::new(), firm, compared: RefCell::default() }
+        Self { token, hearings: OnceCell::new(), listed: OnceCell::new(), firm, compared: RefCell::default() }
     }
 
     /// How it and `record` agree, if they do, as [`compare`] says. All words of one query are compared with the same
@@ -82,12 +87,18 @@ impl<'a> AskedToken<'a> {
 
     /// The table of variants has the two as one name.
     fn is_listed_with(&self, record: &Token) -> bool {
-        let groups = self.token.groups();
+        let listed = self.listed.get_or_init(|| {
+            let mut letters: Vec<Sketch> = variants::words(&self.token.base).map(Sketch::letters).collect();
+            letters.sort_unstable();
+            letters
+        });
+        // Most words end at their letters: looking one up in the table misses the processor's cache twice.
+        let is_listed = |word: &str| {
+            listed.binary_search(&Sketch::of_letters(word)).is_ok() && variants::share_a_group(&self.token.base, word)
+        };
         // Scripts of consonants write a long vowel twice where no Latin spelling does.
-        !groups.is_empty()
-            && (variants::share_a_group(groups, record.groups())
-                || self.token.script != record.script
-                    && variants::share_a_group(groups, variants::groups(record.loose())))
+        !listed.is_empty()
+            && (is_listed(&record.base) || self.token.script != record.script && is_listed(record.loose()))
     }
 
     /// The two are heard alike, spelt as two languages spell their sounds: in how many vowels they differ.

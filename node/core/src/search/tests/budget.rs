@@ -114,3 +114,40 @@ fn a_name_of_many_parts_is_searched_in_full_without_a_date() {
         assert_eq!(answer.found.iter().map(|found| found.id).collect::<Vec<_>>(), [wanted], "{count} names");
     }
 }
+
+#[test]
+fn of_many_who_bear_a_name_no_more_are_looked_at_closely_than_can_be_shown() {
+    let mut store = Store::new();
+    let second_names =
+        (b'B'..=b'Z').flat_map(|first| (b'B'..=b'Z').map(move |last| format!("{}a{}o", first as char, last as char)));
+    let names = second_names.map(|second| format!("John {second} Smith")).chain(vec!["John Smith".to_owned(); 400]);
+    for (number, name) in (0..).zip(names) {
+        store.put(AlertId::from_time_and_random(number, [0; 10]), Some(open(person(&name, None))));
+    }
+    let answer =
+        store.search(&officer(), &pb::Query { person: Some(by_name("John Smith", None)), ..Default::default() });
+    let shown = u64::from(store.rules.search_profile().max_candidates);
+    assert_eq!(
+        (answer.found.len() as u64, answer.truncation.unwrap().limit.as_str()),
+        (shown, explain::LIMIT_CANDIDATES)
+    );
+    assert!(answer.found.iter().all(|found| found.title == "JOHN SMITH"));
+    assert!(answer.counters.postings > 1_000, "{:?}", answer.counters);
+    assert_eq!(answer.counters.scored, shown + 1, "one more than is shown tells that the answer is cut");
+    assert!(
+        answer.counters.judged < 10,
+        "of 625 names with a part more hardly any had its turn: {:?}",
+        answer.counters
+    );
+}
+
+#[test]
+fn a_record_is_scored_once_however_many_of_its_postings_are_met() {
+    let mut store = Store::new();
+    let aliases = [("confirmed", "John Smith", 1970), ("alias", "Jon Smith", 1975), ("alias", "Johnny Smith", 1980)];
+    store.add(1, person_alert(aliases.map(|(kind, name, year)| identity(kind, name, Some(date(year, 3, 20)))).into()));
+    let answer =
+        store.search(&officer(), &pb::Query { person: Some(by_name("John Smith", None)), ..Default::default() });
+    assert!(answer.counters.postings >= 3, "{:?}", answer.counters);
+    assert_eq!((answer.found.len(), answer.counters.scored, answer.coincidences), (1, 1, 0));
+}

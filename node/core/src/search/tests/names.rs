@@ -465,3 +465,19 @@ fn a_letter_left_out_of_a_short_name_is_forgiven_beside_a_whole_date_alone() {
         assert!(!finds(known, born, asked, born), "{known} is not {asked}");
     }
 }
+
+#[test]
+fn a_word_that_is_another_name_does_not_hide_its_like_in_another_script() {
+    for (asked, meant, another) in
+        [("Rehan Ahmed", "Рохан Ахмед", "Rohan Ahmed"), ("Wong Taiman", "王 大文", "望 大文")]
+    {
+        let query = pb::Query { person: Some(by_name(asked, None)), ..Default::default() };
+        // Whichever of them is met first, and whichever has its turn first.
+        for (number, year) in [(1, 1960), (1, 1990), (3, 1960), (3, 1990)] {
+            let mut store = Store::new();
+            let wanted = store.add(2, person(meant, Some(date(1975, 3, 20))));
+            store.add(number, person(another, Some(date(year, 3, 20))));
+            assert!(store.ids(&query).contains(&wanted), "{asked}: {another} has number {number}, born {year}");
+        }
+    }
+}

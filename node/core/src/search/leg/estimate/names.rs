@@ -1,0 +1,362 @@
+//! The query's name against the names of a posting, sign by sign.
+
+use std::cell::RefCell;
+
+use foldhash::HashMap;
+
+use super::{
+    MARGIN,
+    asked::{Asked, BONDS, Bond, FIRST_LETTER_POINTS, HEARD_POINTS, Taken},
+    classes::ClassBits,
+};
+use crate::{
+    pb,
+    search::{
+        index::signature::{self, NameTokens, NameView, TokenSign},
+        leg::{
+            plan::Plan,
+            words::{Spelt, Words, Writing},
+        },
+        normalise::{name::Role, sketch::Sketch, written},
+        query::PersonQuery,
+        score::{
+            FULL,
+            name::{Lacks, missing_points, weak_points},
+        },
+    },
+};
+
+/// What the name of one posting promises.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct NamePromise {
+    /// Its parts: 0 to 10000. Bearers of a name are counted by it.
+    pub parts: u32,
+    /// What the score will make of it, or more.
+    pub points: u32,
+    /// How far the score may yet exceed that.
+    pub margin: u32,
+    /// Nothing that was asked for is missing.
+    pub has_all: bool,
+    /// Where no date is asked for, what it lacks for certain.
+    pub lacks: Lacks,
+}
+
+impl NamePromise {
+    /// Nothing of the name was asked for.
+    const NOTHING: Self =
+        Self { parts: 0, points: 0, margin: MARGIN, has_all: false, lacks: Lacks { names: 0, has_another: false } };
+
+    /// Of an alert that has either name.
+    fn or(self, other: Self) -> Self {
+        let points = self.points.max(other.points);
+        let most = (self.points + self.margin).max(other.points + other.margin);
+        let has_all = self.has_all || other.has_all;
+        let rank = |name: &Self| (name.lacks.is_nothing(), name.points);
+        let lacks = if rank(&other) > rank(&self) { other.lacks } else { self.lacks };
+        Self { parts: self.parts.max(other.parts), points, margin: most - points, has_all, lacks }
+    }
+}
+
+/// The name of one query, as postings can answer it.
+pub struct Names<'a> {
+    profile: &'a pb::SearchProfile,
+    is_undated: bool,
+    asked: Vec<Asked>,
+    ties: Ties,
+    /// What names promised before: those in one list mostly differ in words alone that are nothing to the query.
+    promised: RefCell<HashMap<Met, NamePromise>>,
+}
+
+/// All that decides what a name promises, where few of its words are tied to the query: their signs, the rest in one number, and the
+/// writing where words are looked at.
+type Met = (u64, u64, u64, u32, Option<Writing>);
+
+/// What a name has beside the words that are tied to the query.
+#[derive(Clone, Copy, Default)]
+struct Rest {
+    /// Names.
+    left: u8,
+    /// Those of them that few leave out.
+    stated: u8,
+}
+
+/// What a word of a record must have, one of them at least, to be worth anything to a query: most words end here.
+struct Ties {
+    classes: ClassBits<64>,
+    /// A bit for each first letter.
+    letters: u32,
+    /// Words that whatever is one typing error away may answer.
+    nears: Vec<Sketch>,
+}
+
+impl Ties {
+    fn new(asked: &[Asked]) -> Self {
+        let nears = asked.iter().filter(|asked| asked.nears).map(|asked| asked.word).collect();
+        let mut ties = Self { classes: ClassBits::NONE, letters: 0, nears };
+        for asked in asked {
+            asked.classes().for_each(|class| ties.classes.add(class));
+            ties.letters |= Self::letter(asked.letter);
+        }
+        ties
+    }
+
+    fn letter(letter: u8) -> u32 {
+        1 << (letter % 32)
+    }
+
+    fn has_letter(&self, token: TokenSign) -> bool {
+        self.letters & Self::letter(token.first_letter()) != 0
+    }
+}
+
+impl<'a> Names<'a> {
+    /// For a plan with its expansions filled in, where it has any.
+    pub fn new(query: &PersonQuery, plan: &Plan, profile: &'a pb::SearchProfile) -> Self {
+        let (asked, is_undated) = (Asked::all(query, plan, profile), !query.birth_date.is_known());
+        Self { profile, is_undated, ties: Ties::new(&asked), asked, promised: RefCell::default() }
+    }
+
+    /// The same without what its letters are merely near: names are counted by it, for among names without vowels, or of few
+    /// letters, much is near.
+    pub fn by_class(&self) -> Self {
+        let asked: Vec<Asked> = self.asked.iter().map(Asked::by_class).collect();
+        Self { ties: Ties::new(&asked), asked, promised: RefCell::default(), ..*self }
+    }
+
+    /// The word may answer a token of the query, or a part of one, by its class or as a typing error.
+    fn may_be_asked_for(&self, token: TokenSign) -> bool {
+        self.ties.classes.may_have(token.class) || self.ties.nears.iter().any(|word| word.is_near(token.word))
+    }
+
+    /// The sign may be worth something to the query, beside what is merely heard like a word of it.
+    fn is_tied(&self, token: TokenSign, name: NameTokens<'_>) -> bool {
+        let has_half = |asked: &Asked| {
+            name.iter().any(|token| self.ties.classes.may_have(token.class) && asked.has_half(token.class))
+        };
+        let by_letter = || {
+            let mut alike = self.asked.iter().filter(|asked| asked.letter == token.first_letter());
+            alike.any(|asked| asked.points(token, false) > 0 || has_half(asked))
+        };
+        self.may_be_asked_for(token) || self.ties.has_letter(token) && by_letter()
+    }
+
+    /// The signs of a name that are [tied](Self::is_tied), a bit for each. Two signs of one word stay together: one may be met by the other.
+    fn tied(&self, name: NameTokens<'_>) -> u32 {
+        let signs = || name.iter().enumerate();
+        let (mut tied, mut seconds) = (0, false);
+        for (place, token) in signs() {
+            tied |= u32::from(self.is_tied(token, name)) << place;
+            seconds |= !token.identifies();
+        }
+        if seconds && tied != 0 {
+            let is_of_tied =
+                |token: TokenSign| signs().any(|(place, sign)| sign.word == token.word && tied >> place & 1 == 1);
+            tied = signs().fold(0, |all, (place, token)| all | u32::from(is_of_tied(token)) << place);
+        }
+        tied
+    }
+
+    /// One of the names may be one of the query's, or there were too many to keep.
+    pub fn is_led_to(&self, signature: NameView<'_>) -> bool {
+        let mut tokens = signature.names().flat_map(NameTokens::iter).peekable();
+        let leads = |asked: &Asked, token: TokenSign| {
+            asked.joined.has(token.class)
+                || asked.role == Role::Name && (asked.answers(token) || asked.has_half(token.class))
+        };
+        tokens.peek().is_none()
+            || tokens.any(|token| self.may_be_asked_for(token) && self.asked.iter().any(|asked| leads(asked, token)))
+    }
+
+    /// What the best of a posting's names promises. `is_dated`: its whole date agrees. `words`: it is to promise no more than these are worth.
+    pub fn best(&self, signature: NameView<'_>, is_dated: bool, words: Option<&Words<'_>>) -> NamePromise {
+        let lacks = Lacks::default();
+        let unknown = NamePromise { parts: FULL, points: FULL, margin: MARGIN, has_all: true, lacks };
+        let words = words.map(|words| words.of(signature));
+        signature.names().map(|name| self.one_name(name, is_dated, words)).reduce(NamePromise::or).unwrap_or(unknown)
+    }
+
+    /// What a name promises.
+    fn one_name(&self, name: NameTokens<'_>, is_dated: bool, words: Option<Spelt<'_>>) -> NamePromise {
+        let tied = if is_dated { u32::MAX } else { self.tied(name) };
+        if tied == 0 {
+            return NamePromise::NOTHING;
+        }
+        let (mut known, mut count, mut rest) = ([TokenSign::NONE; signature::TOKENS_MAX], 0, Rest::default());
+        for (place, token) in name.iter().enumerate() {
+            if tied >> place & 1 == 1 {
+                known[count] = token;
+                count += 1;
+            } else if token.identifies() {
+                rest.left += 1;
+                rest.stated += u8::from(!token.word.is_customary());
+            }
+        }
+        let weigh = || self.weigh(&known[..count], rest, is_dated, words);
+        let mut promise = match known.first_chunk().filter(|few| count <= few.len() && !is_dated) {
+            Some(few) => {
+                let [first, second, third] = few.map(TokenSign::to_bits);
+                let rest = u32::from_be_bytes([0, count as u8, rest.left, rest.stated]);
+                let met = (first, second, third, rest, words.map(|words| words.writing));
+                *self.promised.borrow_mut().entry(met).or_insert_with(weigh)
+            }
+            None => weigh(),
+        };
+        if !promise.lacks.is_nothing() {
+            let mut others = name.iter().filter(|token| !known[..count].contains(token));
+            if others.any(|token| self.may_be_lacking(promise.lacks.names, token, words)) {
+                promise.lacks = Lacks::default();
+            }
+        }
+        promise
+    }
+
+    /// What the word is worth to the query's token `at`, where the posting spells it and words are to be looked at.
+    fn word_points(&self, at: usize, token: TokenSign, words: Option<Spelt<'_>>) -> Option<u32> {
+        words.filter(|_| self.asked[at].role == Role::Name && !token.is_particle())?.points(at, token)
+    }
+
+    /// The word may yet be one of the `lacking` names, spelt in a way that no posting tells.
+    fn may_be_lacking(&self, lacking: u32, token: TokenSign, words: Option<Spelt<'_>>) -> bool {
+        let mut missing = self.asked.iter().enumerate().filter(|(at, _)| lacking >> at & 1 == 1);
+        missing.any(|(at, asked)| asked.may_be_heard_as(token) && self.word_points(at, token, words) != Some(0))
+    }
+
+    /// What a name promises of which `known` are tied to the query. Never less than the record's own name would earn by its classes: tokens are
+    /// assigned so that as many as can be agree, or ROBERT, whose nicknames sound like BELL, would take BELL from itself.
+    fn weigh(&self, known: &[TokenSign], rest: Rest, is_dated: bool, words: Option<Spelt<'_>>) -> NamePromise {
+        let exact = |at, token| self.word_points(at, token, words);
+        let (count, mut record_left, mut record_stated) = (known.len(), u32::from(rest.left), u32::from(rest.stated));
+        let mut taken = [None; signature::TOKENS_MAX];
+        // Each pair is looked at once: most postings have nothing of the query.
+        let mut suit = [[0_u32; BONDS.len()]; signature::TOKENS_MAX];
+        for (at, (asked, suit)) in
+            self.asked.iter().zip(&mut suit).enumerate().filter(|(_, (asked, _))| asked.role == Role::Name)
+        {
+            for (place, token) in known.iter().enumerate() {
+                if let Some(bond) = asked.bond(*token).filter(|_| exact(at, *token) != Some(0)) {
+                    suit[bond as usize..].iter_mut().for_each(|places| *places |= 1 << place);
+                }
+            }
+        }
+        // What sounds like a name has it before what may be read so, and that before what is merely near: of SIMON and MASON,
+        // MASON is MASON.
+        for bond in BONDS {
+            for at in 0..self.asked.len() {
+                if suit[at][bond as usize] != 0 && !taken[..count].contains(&Some(at)) {
+                    assign(at, bond, &suit, &mut taken, &mut 0);
+                }
+            }
+        }
+        // One name of the query may be two of the record, where both are there and nobody else's.
+        let mut is_by_parts = false;
+        for (at, asked) in self.asked.iter().enumerate().filter(|(_, asked)| asked.role == Role::Name) {
+            if let Some((first, second)) = asked.both_halves(known, &taken, at) {
+                taken[first] = Some(at);
+                taken[second] = Some(at);
+                is_by_parts = true;
+            }
+        }
+        let (mut earned, mut matched, mut query_left, mut query_stated) = (0, 0, 0, 0);
+        let mut lacking = 0_u32;
+        // Beside a whole date and a name that agrees, another may be spelt in a way that no posting tells.
+        let mut may_be_heard = is_dated && taken.iter().any(Option::is_some);
+        for (at, asked) in self.asked.iter().enumerate() {
+            let points = |(place, token): (usize, &TokenSign)| match taken[place] {
+                // What it answers by its halves is nothing by itself.
+                Some(holder) if holder == at => {
+                    let exact = exact(at, *token).filter(|points| *points > 0);
+                    (exact.unwrap_or_else(|| asked.own_points(*token)), place)
+                }
+                None if may_be_heard && asked.may_be_heard_as(*token) => {
+                    (asked.points(*token, false).max(HEARD_POINTS), place)
+                }
+                holder => match asked.points(*token, holder.is_some()) {
+                    FIRST_LETTER_POINTS => (exact(at, *token).unwrap_or(FIRST_LETTER_POINTS), place),
+                    points => (points, place),
+                },
+            };
+            match known.iter().enumerate().map(points).max() {
+                None | Some((0, _)) => {
+                    let is_stated = asked.role == Role::Name && !asked.word.is_customary();
+                    query_left += u32::from(asked.role == Role::Name);
+                    query_stated += u32::from(is_stated);
+                    lacking |= u32::from(is_stated) << at;
+                }
+                Some((points, place)) => {
+                    may_be_heard &= taken[place].is_some() || asked.role != Role::Name;
+                    taken[place].get_or_insert(at);
+                    earned += points;
+                    matched += 1;
+                }
+            }
+        }
+        if matched == 0 {
+            return NamePromise::NOTHING;
+        }
+        let is_left = |(place, token): &(usize, &TokenSign)| taken[*place].is_none() && token.identifies();
+        for (_, token) in known.iter().enumerate().filter(is_left) {
+            record_left += 1;
+            // Met by its first half or its other reading, it contradicts no name.
+            let is_met = known
+                .iter()
+                .zip(&taken)
+                .any(|(sign, holder)| holder.is_some() && !sign.identifies() && sign.word == token.word);
+            record_stated += u32::from(!is_met && !token.word.is_customary());
+        }
+        if matched == 1 && rest.left == 0 && self.is_mononym(known) {
+            (query_left, query_stated, record_left, record_stated, lacking) = (0, 0, 0, 0, 0);
+        }
+        let conflicts = query_stated.min(record_stated);
+        let missing = query_left.max(record_left) - conflicts;
+        let points = earned / (matched + conflicts);
+        let parts = points.saturating_sub(missing * self.profile.missing_part_points);
+        // One name alone agrees, by a word and not by halves or neighbours as one: nothing is left on one side that the
+        // signature does not see.
+        let is_weak = matched == 1 && missing > 0 && !is_by_parts && self.is_met_by_a_word(known);
+        let taken = if is_weak {
+            weak_points(points, missing, query_left > record_left, self.profile)
+        } else {
+            missing_points(missing, self.profile)
+        };
+        let margin = if is_weak { 0 } else { MARGIN };
+        let is_undated = lacking != 0 && self.is_undated;
+        let mut left = known.iter().enumerate().filter(is_left);
+        let is_certain = is_undated && !left.any(|(_, token)| self.may_be_lacking(lacking, *token, words));
+        let lacks = if is_certain { Lacks::new(lacking, record_left) } else { Lacks::default() };
+        NamePromise { parts, points: points.saturating_sub(taken), margin, has_all: query_left == 0, lacks }
+    }
+
+    /// The query has one name and the record has one, which either may have twice.
+    fn is_mononym(&self, name: &[TokenSign]) -> bool {
+        let asked = self.asked.iter().filter(|asked| asked.role != Role::Particle).map(|asked| asked.word);
+        let known = name.iter().filter(|token| token.identifies()).map(|token| token.word);
+        written::is_mononym(asked) && written::is_mononym(known)
+    }
+
+    /// One of the query's tokens is one of these names, and none is several as one.
+    fn is_met_by_a_word(&self, known: &[TokenSign]) -> bool {
+        let pairs = || self.asked.iter().flat_map(|asked| known.iter().map(move |token| (asked, token)));
+        pairs().any(|(asked, token)| asked.answers(*token))
+            && !pairs().any(|(asked, token)| asked.joined.has(token.class))
+    }
+}
+
+/// For each token of the query and each bond, a bit for each name of the record that is bound to it so closely.
+type Suit = [[u32; BONDS.len()]; signature::TOKENS_MAX];
+
+/// Gives the query's token a name of the record, moving others to names that suit them too (an augmenting path).
+/// `seen` has a bit for each name that was tried.
+fn assign(at: usize, bond: Bond, suit: &Suit, taken: &mut Taken, seen: &mut u32) -> bool {
+    loop {
+        let left = suit[at][bond as usize] & !*seen;
+        if left == 0 {
+            return false;
+        }
+        let place = left.trailing_zeros() as usize;
+        *seen |= 1 << place;
+        if taken[place].is_none_or(|other| assign(other, bond, suit, taken, seen)) {
+            taken[place] = Some(at);
+            return true;
+        }
+    }
+}

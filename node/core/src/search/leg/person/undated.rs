@@ -1,0 +1,234 @@
+//! Candidates of a query without a date of birth: thousands of postings may promise enough, and a few hundred are shown.
+//!
+//! So a posting is looked at no closer than its turn asks for: by its signs when it is met, by its words and then by its whole
+//! names only while it promises more than all others.
+
+use std::{
+    cell::OnceCell,
+    cmp::Reverse,
+    collections::{BTreeMap, BinaryHeap, binary_heap::PeekMut},
+    ops::{ControlFlow, Range},
+    rc::Rc,
+};
+
+use foldhash::HashMap;
+use smallvec::SmallVec;
+
+use super::{Candidates, Possible, Rank, form_of, plan_for, read};
+use crate::{
+    alert::AlertId,
+    search::{
+        index::{key::Tail, signature::NameView},
+        leg::{
+            estimate::{Estimator, Promise},
+            lists, plan,
+            words::Words,
+        },
+        normalise::name::Token,
+        query::PersonQuery,
+        score::{
+            coincidence,
+            date::DateMatch,
+            name::{Lacks, NameScore, Naming},
+            person::Scorer,
+        },
+        session::Session,
+    },
+    state::ViewError,
+};
+
+/// A posting whose signs promise enough.
+struct Posting {
+    tail: Tail,
+    /// Where its value is kept.
+    value: Range<usize>,
+    /// That of its partition.
+    estimator: usize,
+    /// Its list was not read to its end: who has no third name of the query is one of more than were counted.
+    is_of_many: bool,
+    /// What its words promise.
+    by_words: OnceCell<Option<Promise>>,
+}
+
+/// How closely a posting was looked at.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Look {
+    Signs,
+    Words,
+    /// As closely as can be without its record.
+    Last {
+        is_coincidence: bool,
+    },
+}
+
+/// Alerts whose postings promise enough.
+pub struct Undated<'a> {
+    postings: Postings<'a>,
+    /// The best promise first; with each the place of its posting.
+    waiting: BinaryHeap<Reverse<(Rank, Look, u32)>>,
+    /// The alert that was given last.
+    given: Option<AlertId>,
+}
+
+/// The postings that were kept, and all that tells what they are worth.
+struct Postings<'a> {
+    query: &'a PersonQuery,
+    scorer: &'a Scorer<'a>,
+    words: Words<'a>,
+    estimators: Vec<Estimator<'a>>,
+    /// How many names the query has.
+    names: u32,
+    kept: Vec<Posting>,
+    values: Vec<u8>,
+    /// Counted when the first who lacks a name is next: of the commonest names, nobody ever is.
+    lacking: OnceCell<Lacking>,
+}
+
+/// Who lacks which of the query's names.
+#[derive(Default)]
+struct Lacking {
+    /// Of each alert, the name that promises most, and whether some posting [is of many](Posting::is_of_many).
+    alerts: HashMap<AlertId, (Promise, bool)>,
+    /// How many lack the same.
+    counts: BTreeMap<Lacks, u32>,
+}
+
+impl<'a> Undated<'a> {
+    /// Goes through the lists of `query`.
+    pub fn gather(
+        session: &mut Session<'_>,
+        query: &'a PersonQuery,
+        scorer: &'a Scorer<'a>,
+    ) -> Result<Self, ViewError> {
+        let planned = plan::plan(query);
+        let (mut estimators, mut kept, mut values, mut waiting) = (Vec::new(), Vec::new(), Vec::new(), Vec::new());
+        for head in session.heads() {
+            let plan = plan_for(session, head, query, &planned)?;
+            let estimator = Estimator::new(query, &plan, scorer.profile());
+            for list in lists::lists(head, query, &plan, session.profile) {
+                let first = kept.len();
+                let is_whole = read(session, &list, |tail, value| {
+                    let Some(promise) = NameView::new(value).and_then(|name| estimator.promise(name, None)) else {
+                        return;
+                    };
+                    waiting.push(Reverse((Rank::new(promise.estimate, tail), Look::Signs, kept.len() as u32)));
+                    values.extend_from_slice(value);
+                    let value = values.len() - value.len()..values.len();
+                    kept.push(Posting {
+                        tail,
+                        value,
+                        estimator: estimators.len(),
+                        is_of_many: false,
+                        by_words: OnceCell::new(),
+                    });
+                })?;
+                if !is_whole {
+                    kept[first..].iter_mut().for_each(|posting| posting.is_of_many = true);
+                }
+            }
+            estimators.push(estimator);
+        }
+        let (words, names) = (Words::new(scorer, Rc::clone(&session.names)), planned.tokens.len() as u32);
+        let postings = Postings { query, scorer, words, estimators, names, kept, values, lacking: OnceCell::new() };
+        Ok(Self { postings, waiting: waiting.into(), given: None })
+    }
+}
+
+impl Candidates for Undated<'_> {
+    fn next(&mut self, session: &mut Session<'_>, last: Option<Rank>) -> Option<Possible> {
+        loop {
+            let mut first = self.waiting.peek_mut().filter(|first| last.is_none_or(|last| first.0.0 <= last))?;
+            let Reverse((rank, look, at)) = *first;
+            let posting = &self.postings.kept[at as usize];
+            let closer = match look {
+                Look::Signs => self.postings.by_words(posting).map(|promise| (promise.estimate, Look::Words)),
+                Look::Words => self.postings.by_names(session, posting).continue_value()?,
+                Look::Last { is_coincidence } => {
+                    PeekMut::pop(first);
+                    self.given = Some(posting.tail.id);
+                    return Some(Possible { tail: posting.tail, estimate: rank.score(), is_coincidence });
+                }
+            };
+            match closer {
+                Some((estimate, look)) => *first = Reverse((Rank::new(estimate, posting.tail), look, at)),
+                None => drop(PeekMut::pop(first)),
+            }
+        }
+    }
+
+    fn believes(&self, _: &mut Session<'_>, _: DateMatch, score: &NameScore, _: &[Token]) -> Result<bool, ViewError> {
+        let is_coincidence = |id| self.postings.is_coincidence(id, score.lacks);
+        Ok(score.naming != Naming::SomeOfSeveral || !self.given.is_some_and(is_coincidence))
+    }
+}
+
+impl Postings<'_> {
+    fn signature(&self, posting: &Posting) -> NameView<'_> {
+        NameView::new(&self.values[posting.value.clone()]).expect("it was a signature when it was kept")
+    }
+
+    /// What the words of the posting promise, if that is enough.
+    fn by_words(&self, posting: &Posting) -> Option<Promise> {
+        let promise = || self.estimators[posting.estimator].promise(self.signature(posting), Some(&self.words));
+        *posting.by_words.get_or_init(promise)
+    }
+
+    /// What the names of the posting are worth, if that is enough: half of them are not worth what their words promise, and a record is read for none
+    /// of these. Breaks off when the budget is used up.
+    fn by_names(&self, session: &mut Session<'_>, posting: &Posting) -> ControlFlow<(), Option<(u32, Look)>> {
+        let (id, signature, scorer) = (posting.tail.id, self.signature(posting), self.scorer);
+        let Some(promise) = self.by_words(posting) else { return ControlFlow::Continue(None) };
+        // Where another of its postings may be believed, this one is judged too: a name may turn out to lack nothing.
+        let best = || self.lacking().alerts.get(&id).map_or(promise.lacks, |(best, _)| best.lacks);
+        let is_coincidence = self.is_coincidence(id, promise.lacks) && self.is_coincidence(id, best());
+        if is_coincidence || signature.spelt().next().is_none() {
+            return ControlFlow::Continue(Some((promise.estimate, Look::Last { is_coincidence })));
+        }
+        let names = signature.spelt().filter_map(|name| session.names.borrow_mut().spelt(name));
+        let forms: SmallVec<[_; 2]> = names.map(|name| form_of(name, self.query, signature)).collect();
+        if !forms.iter().all(|form| scorer.has_compared(form)) && !session.may_judge() {
+            return ControlFlow::Break(());
+        }
+        let scores = forms.iter().map(|form| (scorer.score(form), form));
+        let reaching = scores.filter(|(score, _)| *score >= scorer.profile().threshold);
+        let best = reaching.fold(None, |best, (score, form)| {
+            let (most, are_coincidences) = best.unwrap_or((0, true));
+            Some((score.max(most), are_coincidences && self.is_coincidence(id, scorer.lacks(form))))
+        });
+        ControlFlow::Continue(best.map(|(score, is_coincidence)| (score, Look::Last { is_coincidence })))
+    }
+
+    /// Many others lack the same as this name of the alert.
+    fn is_coincidence(&self, id: AlertId, lacks: Lacks) -> bool {
+        if lacks.is_nothing() || self.query.with_coincidences {
+            return false;
+        }
+        let lacking = self.lacking();
+        let has = self.names.saturating_sub(lacks.names.count_ones());
+        let others = match lacking.alerts.get(&id) {
+            Some((_, true)) if has <= 2 => u32::MAX,
+            _ => lacking.counts.get(&lacks).map_or(0, |count| count - 1),
+        };
+        coincidence::is_likely(DateMatch::NotAsked, Naming::SomeOfSeveral, others, self.scorer.profile())
+    }
+
+    fn lacking(&self) -> &Lacking {
+        self.lacking.get_or_init(|| self.count_lacking())
+    }
+
+    fn count_lacking(&self) -> Lacking {
+        let mut lacking = Lacking::default();
+        lacking.alerts.reserve(self.kept.len());
+        let rank = |promise: &Promise| (promise.lacks.is_nothing(), promise.estimate);
+        for posting in &self.kept {
+            let Some(promise) = self.by_words(posting) else { continue };
+            let (best, is_of_many) = lacking.alerts.entry(posting.tail.id).or_insert((promise, false));
+            *best = std::cmp::max_by_key(*best, promise, rank);
+            *is_of_many |= posting.is_of_many;
+        }
+        for (best, _) in lacking.alerts.values().filter(|(best, _)| !best.lacks.is_nothing()) {
+            *lacking.counts.entry(best.lacks).or_default() += 1;
+        }
+        lacking
+    }
+}
