@@ -26,6 +26,7 @@ use crate::{
 /// How far an estimate may stay below the record's true score: a nationality that agrees adds to that, and signatures do not see
 /// joined names in full.
 const MARGIN: u32 = 300;
+
 /// What one posting promises.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Promise {

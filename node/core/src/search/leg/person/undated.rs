@@ -80,7 +80,7 @@ struct Postings<'a> {
     names: u32,
     kept: Vec<Posting>,
     values: Vec<u8>,
-    /// Counted when the first who lacks a name is next: of the commonest names, nobody ever is.
+    /// Counted when the first who lacks a name is next: often more than can be shown come before.
     lacking: OnceCell<Lacking>,
 }
 
