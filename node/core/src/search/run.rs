@@ -238,9 +238,9 @@ fn persons(
             let names = RecordNames::new(&record.alert).map_err(|error| unreadable(tail.id, error))?;
             let forms =
                 names.forms(&known, query.normaliser).map(|form| form.map_err(|error| unreadable(tail.id, error)));
-            let mut believed =
+            let believed =
                 |date, score: &NameScore, name: &[Token]| Ok(all || candidates.believes(session, date, score, name)?);
-            let scored = match scorer.best(forms, &mut believed)? {
+            let scored = match scorer.best(forms, believed)? {
                 Best::Believed(scored) => Some(*scored),
                 Best::Doubted => {
                     doubted.insert(tail.id);

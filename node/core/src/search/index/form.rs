@@ -121,13 +121,16 @@ pub fn name_forms(section: &pb::IdentitySection, normaliser: Normaliser) -> Vec<
     forms
 }
 
+/// The tokens of a record's name, and whether it is generated.
+pub(super) type ReadName = (Arc<[Token]>, bool);
+
 /// Names that candidates of a search have had, and the words they consist of.
 #[derive(Debug, Default)]
 pub struct KnownNames {
     /// By their bytes in postings.
     spelt: HashMap<SmallVec<[u8; 32]>, Arc<[Token]>>,
-    /// By their bytes in records, each with whether it is generated.
-    pub(super) recorded: HashMap<Box<[u8]>, (Arc<[Token]>, bool)>,
+    /// By their bytes in records.
+    pub(super) recorded: HashMap<Box<[u8]>, ReadName>,
     words: KnownWords,
 }
 

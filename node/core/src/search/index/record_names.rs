@@ -1,18 +1,18 @@
 //! The names of a stored alert, read in place and one by one: a search scores hundreds of records, most of them by their first name.
 //! Decoding their identities would copy every word of them.
 
-use std::{cell::RefCell, sync::Arc};
+use std::cell::RefCell;
 
 use prost::Message;
 use smallvec::SmallVec;
 
-use super::form::{self, Identity, KnownNames, NameForm};
+use super::form::{self, Identity, KnownNames, NameForm, ReadName};
 use crate::{
     alert::{RecordError, fields, sections},
     pb,
     search::{
         Normaliser,
-        normalise::{country::Country, date::BirthDate, name::Token},
+        normalise::{country::Country, date::BirthDate},
     },
 };
 
@@ -108,8 +108,7 @@ fn form_of(
     Ok((!tokens.is_empty()).then(|| identity.form(tokens, is_generated)))
 }
 
-/// The tokens of a name, and whether it is generated.
-fn read(name: &[u8], known: &mut KnownNames, normaliser: Normaliser) -> Result<(Arc<[Token]>, bool), RecordError> {
+fn read(name: &[u8], known: &mut KnownNames, normaliser: Normaliser) -> Result<ReadName, RecordError> {
     let (mut parts, mut full_text, mut said) = (SmallVec::<[_; 8]>::new(), "", pb::NameForm::default());
     for field in fields(name) {
         match field? {

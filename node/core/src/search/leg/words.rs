@@ -16,8 +16,8 @@ use crate::search::{
     score::person::Scorer,
 };
 
-/// What beside a sign decides how much its word is worth. РОХАН may be REHAN, for vowels change on the way from one script to another, and ROHAN is
-/// another name; 王 is WONG in Cantonese, and 望 with the same sign need not be.
+/// What beside a sign decides how much its word is worth: words of two scripts are compared more loosely than those of one, and two Chinese
+/// characters with one sign may be read otherwise in Cantonese.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Hash)]
 pub struct Writing {
     /// A bit for each script of a posting's words.

@@ -65,7 +65,7 @@ struct Compared {
 /// Scores each name and keeps the best; `None` when none reaches the threshold, or a strict query excludes all.
 /// An added name can only raise the score.
 pub fn score(query: &PersonQuery, forms: &[NameForm], profile: &pb::SearchProfile) -> Option<PersonScore> {
-    match Scorer::new(query, profile).best(forms.iter().cloned().map(Ok), &mut |_, _, _| Ok(true)) {
+    match Scorer::new(query, profile).best(forms.iter().cloned().map(Ok), |_, _, _| Ok(true)) {
         Ok(Best::Believed(scored)) => Some(*scored),
         _ => None,
     }
@@ -82,7 +82,7 @@ impl<'a> Scorer<'a> {
     pub fn best(
         &self,
         mut forms: impl Iterator<Item = Result<NameForm, ViewError>>,
-        believed: &mut dyn FnMut(DateMatch, &NameScore, &[Token]) -> Result<bool, ViewError>,
+        mut believed: impl FnMut(DateMatch, &NameScore, &[Token]) -> Result<bool, ViewError>,
     ) -> Result<Best, ViewError> {
         let (mut read, mut reaching) = (SmallVec::<[NameForm; 4]>::new(), SmallVec::<[(Points, usize); 4]>::new());
         for form in forms.by_ref() {

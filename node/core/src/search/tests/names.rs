@@ -468,16 +468,14 @@ fn a_letter_left_out_of_a_short_name_is_forgiven_beside_a_whole_date_alone() {
 
 #[test]
 fn a_word_that_is_another_name_does_not_hide_its_like_in_another_script() {
-    for (asked, meant, another) in
-        [("Rehan Ahmed", "Рохан Ахмед", "Rohan Ahmed"), ("Wong Taiman", "王 大文", "望 大文")]
-    {
-        let query = pb::Query { person: Some(by_name(asked, None)), ..Default::default() };
-        // Whichever of them is met first, and whichever has its turn first.
-        for (number, year) in [(1, 1960), (1, 1990), (3, 1960), (3, 1990)] {
-            let mut store = Store::new();
-            let wanted = store.add(2, person(meant, Some(date(1975, 3, 20))));
-            store.add(number, person(another, Some(date(year, 3, 20))));
-            assert!(store.ids(&query).contains(&wanted), "{asked}: {another} has number {number}, born {year}");
-        }
+    // 明冠 is MINGGUAN letter by letter, and only the latter is compared with what 明仁 is in Cantonese.
+    let query = pb::Query { person: Some(by_name("陈 明仁", None)), ..Default::default() };
+    // Whichever of them is met first, and whichever has its turn first.
+    for (number, year) in [(1, 1960), (1, 1990), (3, 1960), (3, 1990)] {
+        let mut store = Store::new();
+        store.add(2, person("Chen Mingguan", Some(date(1975, 3, 20))));
+        assert_eq!(store.ids(&query), [id(2)]);
+        store.add(number, person("陈 明冠", Some(date(year, 3, 20))));
+        assert_eq!(store.ids(&query), [id(2)], "the other has number {number}, and was born in {year}");
     }
 }
