@@ -7,13 +7,18 @@ use std::{
 };
 
 use alert_core::search::normalise::{
-    script::{self, Script},
+    name::Token,
+    script::Script,
     skeleton::skeleton,
     text,
+    variants::{self, READINGS_APART},
+    vietnamese,
 };
 
 /// Larger groups mix different names.
 const NAMES_MAX: usize = 120;
+/// Written behind a Chinese surname, they say that it is one.
+const FAMILY: [char; 2] = ['姓', '氏'];
 
 fn main() {
     let [rigour, nicknames, more, target] =
@@ -34,7 +39,7 @@ fn main() {
     for line in read(&more).lines().filter(|line| !line.starts_with('#')) {
         groups.extend(group(line.split(' ')));
     }
-    let groups = without_those_inside_others(groups);
+    let groups = without_those_inside_others(with_characters(groups));
     let file = std::fs::File::create(&target).expect("the file can be written");
     // No name, no time: the same bytes each time.
     let mut compressed = flate2::GzBuilder::new().write(file, flate2::Compression::best());
@@ -46,27 +51,53 @@ fn main() {
     eprintln!("{} groups, {} names", groups.len(), groups.iter().map(BTreeSet::len).sum::<usize>());
 }
 
-/// The names of one line in one form, where they are worth keeping: single words in scripts that searches read.
+/// The names of one line, where they are worth keeping: single words in scripts that searches read, romanised, and the keys of those
+/// that are not looked up so.
 fn group<'a>(names: impl Iterator<Item = &'a str>) -> Option<BTreeSet<String>> {
-    let mut kept = BTreeSet::new();
+    let (mut kept, mut keys) = (BTreeSet::new(), BTreeSet::new());
     for name in names {
         let words = text::words(name);
         let [word] = words.as_slice() else { continue };
-        let romanised = script::romanise(word);
-        let letters = romanised.base.chars().count();
-        let is_read = match romanised.script {
+        if !word.chars().all(char::is_alphabetic) || word.ends_with(FAMILY) {
+            continue;
+        }
+        let token = Token::new(word);
+        let key = variants::key(&token, vietnamese::is_syllable(&token));
+        keys.extend((!key.is_ascii() && token.base.is_ascii()).then(|| key.into_owned()));
+        let is_read = match token.script {
             Script::Tamil | Script::Other => false,
-            _ => letters >= 2,
+            // One character is read otherwise in each language: Japan's BEN is MIAN in Mandarin, which is another name. Where
+            // Mandarin is meant, the line has that in our letters too.
+            Script::Han => word.chars().count() > 1,
+            _ => token.base.len() >= 2,
         };
-        if is_read && word.chars().all(char::is_alphabetic) {
-            kept.insert(romanised.base);
+        if is_read && token.base.is_ascii() {
+            kept.insert(token.base.clone());
         }
     }
-    (2..=NAMES_MAX).contains(&kept.len()).then_some(kept)
+    (2..=NAMES_MAX).contains(&kept.len()).then(|| &kept | &keys)
 }
 
 fn has_two_skeletons(names: &BTreeSet<String>) -> bool {
-    names.iter().map(|name| skeleton(name)).collect::<BTreeSet<String>>().len() >= 2
+    names.iter().filter(|name| name.is_ascii()).map(|name| skeleton(name)).collect::<BTreeSet<String>>().len() >= 2
+}
+
+/// A group that names no Chinese character may be of any that is read as one of its names: CHENG, TAY and ZHENG are 郑.
+fn with_characters(groups: BTreeSet<BTreeSet<String>>) -> BTreeSet<BTreeSet<String>> {
+    let mut by_mandarin: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
+    for key in groups.iter().flatten() {
+        if let Some((mandarin, _)) = key.split_once(READINGS_APART) {
+            by_mandarin.entry(mandarin.to_owned()).or_default().insert(key.clone());
+        }
+    }
+    let with_keys = |mut group: BTreeSet<String>| {
+        if !group.iter().any(|name| name.contains(READINGS_APART)) {
+            let keys: Vec<&String> = group.iter().filter_map(|name| by_mandarin.get(name)).flatten().collect();
+            group.extend(keys.into_iter().cloned());
+        }
+        group
+    };
+    groups.into_iter().map(with_keys).collect()
 }
 
 /// A group that lies within another says nothing more.

@@ -4,7 +4,7 @@ use std::{cmp::Reverse, collections::BTreeSet, ops::RangeInclusive};
 
 use foldhash::HashSet;
 
-use super::plan::{Plan, PlannedToken};
+use super::plan::{Plan, PlannedToken, Split};
 use crate::{
     pb,
     search::{
@@ -31,6 +31,13 @@ pub(super) struct List {
     pub kind: ListKind,
 }
 
+impl List {
+    /// Without a date, whoever is found by it alone has a misspelt name, or one name of several.
+    pub fn is_lesser(&self) -> bool {
+        self.kind == ListKind::Neighbours || self.family == Family::NameOne
+    }
+}
+
 /// Most postings of one name and year that are read beside a date.
 const DOUBTFUL_MAX: u64 = 100;
 /// The same of one name without a date of birth: of these nothing but the other name tells who is meant.
@@ -39,6 +46,10 @@ const UNDATED_MAX: u64 = 1_000;
 /// Most postings of two names where three and more are asked for, and no year: whoever has a third is in a list of three, and whoever
 /// has not is one of many.
 const PAIR_MAX: u64 = 50;
+
+/// Most postings of BEN or ABDUL beside another name, as the first half of a joined one. Who has the second half too is in its lists: left are those
+/// who have a typing error in that, besides writing the name in two.
+const FIRST_HALF_MAX: u64 = 200;
 
 /// The lists of a query, the most selective first.
 pub(super) fn lists(head: Head, query: &PersonQuery, plan: &Plan, profile: &pb::SearchProfile) -> Vec<List> {
@@ -285,7 +296,7 @@ impl Lists {
         }
         // Neighbours as one, and halves of one, beside two others.
         let joins = plan.joins.iter().map(|(run, class)| (*class, run.clone()));
-        let halves = tokens.iter().flat_map(|token| token.splits.iter().map(|(a, b)| (token.at, [*a, *b])));
+        let halves = tokens.iter().flat_map(|token| token.splits.iter().map(|split| (token.at, split.halves)));
         let halves = halves.flat_map(|(at, halves)| halves.map(|half| (half, at..at + 1)));
         for (class, run) in joins.chain(halves) {
             let others: Vec<&PlannedToken> = tokens.iter().filter(|other| !run.contains(&other.at)).collect();
@@ -322,7 +333,7 @@ impl Lists {
             for class in token.classes().chain(token.variants.iter().copied()) {
                 self.date(date, class, true);
             }
-            for class in token.splits.iter().flat_map(|(a, b)| [*a, *b]) {
+            for class in token.splits.iter().flat_map(|split| split.halves) {
                 self.date(date, class, true);
             }
             for class in &token.expansions {
@@ -404,19 +415,19 @@ impl Lists {
         let is_alone_enough =
             query.birth_date.is_known() || written::is_mononym(tokens.iter().map(|token| token.class));
         let alone: &[Class] = if is_alone_enough { &[Class::NO_NAME, Class::NONE] } else { &[Class::NO_NAME] };
+        let mut first_halves = Vec::new();
         for token in tokens {
             // Whoever has one name only, beside initials and particles: J SMITH, DAS AMIT.
             for (class, none) in token.classes().flat_map(|class| alone.iter().map(move |none| (class, *none))) {
                 self.pair(class, none, windows, true);
             }
-            for (a, b) in &token.splits {
-                self.pair(*a, *b, windows, true);
-                for other in tokens.iter().filter(|other| other.at != token.at) {
-                    // Korean surnames are seldom spelt as their letters read.
-                    for class in std::iter::once(other.class).chain(other.other_reading) {
-                        self.two_of_several(*a, class, windows);
-                        self.two_of_several(*b, class, windows);
+            for Split { halves: [a, b], respelt } in &token.splits {
+                for class in beside(plan, token) {
+                    match respelt {
+                        Some(_) => first_halves.push((*a, class)),
+                        None => self.two_of_several(*a, class, windows),
                     }
+                    respelt.iter().flatten().chain([b]).for_each(|b| self.two_of_several(*b, class, windows));
                 }
             }
         }
@@ -447,5 +458,23 @@ impl Lists {
                 others.iter().chain(alone).for_each(|beside| self.pair(*class, *beside, windows, false));
             }
         }
+        // Both halves, whatever stands beside them. So many are called MOHAMMAD HOSSEIN that the budget may end here.
+        for Split { halves: [a, b], .. } in tokens.iter().flat_map(|token| &token.splits) {
+            self.pair(*a, *b, windows, true);
+        }
+        // Last: a list that is there for another reason too is not cut.
+        for (a, b) in first_halves {
+            let before = self.lists.len();
+            self.two_of_several(a, b, windows);
+            for list in self.lists[before..].iter_mut().filter(|_| !self.is_all_asked) {
+                list.postings_max = list.postings_max.min(FIRST_HALF_MAX);
+            }
+        }
     }
+}
+
+/// The classes of the names beside `token`. Korean surnames are seldom spelt as their letters read.
+fn beside<'a>(plan: &'a Plan, token: &'a PlannedToken) -> impl Iterator<Item = Class> + 'a {
+    let others = plan.tokens.iter().filter(|other| other.at != token.at);
+    others.flat_map(|other| std::iter::once(other.class).chain(other.other_reading))
 }

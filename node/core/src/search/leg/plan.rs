@@ -8,7 +8,7 @@ use crate::search::{
         script::{self, Script},
         skeleton,
         sketch::Sketch,
-        variants, wade_giles, written,
+        variants, vietnamese, wade_giles, written,
     },
     query::PersonQuery,
 };
@@ -21,6 +21,9 @@ const HALF_LETTERS_MIN: usize = 3;
 
 /// Letters of a name that is looked up in the table of variants, at least.
 const VARIANT_LETTERS_MIN: usize = 3;
+
+/// The skeletons of ABD, ABDUL, BEN and MOHAMMAD.
+const COMMON_FIRST_HALVES: [&str; 4] = ["aBD", "aBDL", "BN", "MHMD"];
 
 /// One identifying token of a query with the classes it is sought under.
 #[derive(Debug, Clone)]
@@ -40,13 +43,23 @@ pub struct PlannedToken {
     /// Of Chinese characters in Wade-Giles, and of what may be Wade-Giles in pinyin; among `variants` too.
     pub in_taiwan: Vec<Class>,
     /// The two halves, for each place where it may be two names in the alert.
-    pub splits: Vec<(Class, Class)>,
+    pub splits: Vec<Split>,
     /// Of the half that says more, for each place where two names may have been joined.
     pub halves: BTreeSet<Class>,
     /// Of tokens in use one typing error away, without `class` and `alternates`. Filled in by partition, where lists are sought under them.
     pub expansions: BTreeSet<Class>,
     /// Words that answer it under the classes of `variants` and `expansions`, sorted.
     pub words: Vec<Sketch>,
+}
+
+/// A token as two names.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Split {
+    /// Their classes.
+    pub halves: [Class; 2],
+    /// Where thousands bear the first, and the second has consonants enough to be sought by: its other spellings. So of BENHACHEM and of
+    /// ABDULMAJID, and not of ABDULLAH.
+    pub respelt: Option<Vec<Class>>,
 }
 
 /// A person query as lists.
@@ -67,12 +80,17 @@ pub fn plan(query: &PersonQuery) -> Plan {
         .filter(|(_, token)| token.role == Role::Name)
         .map(|(at, token)| {
             let class = token.class();
-            let alternates = alternates(token, class);
+            let is_vietnamese = vietnamese::is_word_of(&query.tokens, token);
+            let alternates = if is_vietnamese { Vec::new() } else { alternates(token, class) };
             let other_reading = token.other_skeleton().map(Class::of_skeleton);
-            // Names of two letters are the same as too many, but not what is cut short: MD is MOHAMMED.
-            let is_long = token.base.chars().count() >= VARIANT_LETTERS_MIN || !token.base.contains(is_vowel);
-            let mut variants = if is_long { variants::classes(&token.base) } else { Vec::new() };
-            let mut words: Vec<Sketch> = if is_long { variants::words(&token.base).collect() } else { Vec::new() };
+            // Names of two letters are the same as too many, but not what is cut short: MD is MOHAMMED. Beside a birthday no list is
+            // sought for them, and YI is LEE.
+            let has_variants = token.base.chars().count() >= VARIANT_LETTERS_MIN
+                || !token.base.contains(is_vowel)
+                || query.birth_date.is_a_birthday();
+            let key = variants::key(token, is_vietnamese);
+            let mut variants = if has_variants { variants::classes(&key) } else { Vec::new() };
+            let mut words: Vec<Sketch> = if has_variants { variants::words(&key).collect() } else { Vec::new() };
             let mut in_taiwan = wade_giles::in_pinyin([&*token.original]);
             in_taiwan.extend(token.wade_giles().map(str::to_owned));
             words.extend(in_taiwan.iter().map(|spelling| Sketch::of(spelling)));
@@ -121,8 +139,17 @@ fn alternates(token: &Token, class: Class) -> Vec<Class> {
 }
 
 /// The token as two, in its own script: ANNAMARIA as ANNA and MARIA, 민준 as 민 and 준.
-fn splits(token: &Token) -> Vec<(Class, Class)> {
-    let class_of_both = |a: &str, b: &str| (class_of_word(a), class_of_word(b));
+fn splits(token: &Token) -> Vec<Split> {
+    let class_of_both = |a: &str, b: &str| {
+        let b = script::base(b);
+        let [first, second] = [&script::base(a), &b].map(|half| skeleton::skeleton(half));
+        let is_by_second = COMMON_FIRST_HALVES.contains(&first.as_str())
+            && !token.script.is_syllabic()
+            && !skeleton::is_whole(&second);
+        let respelt =
+            is_by_second.then(|| skeleton::alternates(&b).iter().map(|other| Class::of_skeleton(other)).collect());
+        Split { halves: [first, second].map(|half| Class::of_skeleton(&half)), respelt }
+    };
     let mut splits: Vec<_> = in_two(token, SPLIT_LETTERS_MIN).map(|(a, b)| class_of_both(&a, &b)).collect();
     if token.script.is_syllabic() {
         for (a, b) in in_two(token, SPLIT_LETTERS_MIN) {
@@ -180,6 +207,10 @@ fn joins(tokens: &[Token]) -> Vec<(Range<usize>, Class)> {
         join(class_of_join(&run.iter().collect::<Vec<_>>()));
         for word in written::in_full(run).into_iter().flatten() {
             join(class_of_word(&word));
+        }
+        // ABDEL MAGID is ABDELMAJID.
+        if let Some([word, _]) = written::in_full(run).filter(|_| run[1].script == Script::Latin) {
+            skeleton::alternates(&word).iter().for_each(|other| join(Class::of_skeleton(other)));
         }
         // Our letters do not tell whether an H behind a consonant is heard, and one word of another script may: ABDUL
         // HAMID is عبدالحمید.

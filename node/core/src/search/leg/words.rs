@@ -12,7 +12,7 @@ use crate::search::{
         form::KnownNames,
         signature::{self, NameView, TokenSign},
     },
-    normalise::script::Script,
+    normalise::{name::Token, script::Script},
     score::person::Scorer,
 };
 
@@ -47,12 +47,17 @@ impl Writing {
     }
 }
 
+/// What is known of words, by the query's token, their sign and writing; `None` where no posting spelt the word.
+type Known<T> = RefCell<HashMap<(usize, u64, Writing), Option<T>>>;
+
 /// Words that one query has met in postings.
 pub struct Words<'a> {
     scorer: &'a Scorer<'a>,
     known: Rc<RefCell<KnownNames>>,
-    /// By the query's token; `None` where no posting spelt the word.
-    points: RefCell<HashMap<(usize, u64, Writing), Option<u32>>>,
+    /// What it is worth to the token alone.
+    points: Known<u32>,
+    /// Whether the token and its neighbours are the word as one.
+    joined: Known<bool>,
 }
 
 /// Those of one posting.
@@ -67,7 +72,7 @@ pub struct Spelt<'a> {
 impl<'a> Words<'a> {
     /// For one query.
     pub fn new(scorer: &'a Scorer<'a>, known: Rc<RefCell<KnownNames>>) -> Self {
-        Self { scorer, known, points: RefCell::default() }
+        Self { scorer, known, points: RefCell::default(), joined: RefCell::default() }
     }
 
     /// Those that `posting` spells.
@@ -75,22 +80,38 @@ impl<'a> Words<'a> {
         Spelt { words: self, posting, writing: Writing::of(posting) }
     }
 
-    /// What `word` is worth to the query's token `at`, if `sign` stands for it.
-    fn points_of_word(&self, at: usize, sign: TokenSign, word: &str) -> Option<u32> {
+    /// The token of `word`, if `sign` stands for it.
+    fn token(&self, sign: TokenSign, word: &str) -> Option<Token> {
         if word.is_ascii() && word.as_bytes().first() != Some(&sign.first_letter()) {
             return None;
         }
         let token = self.known.borrow_mut().token(word);
-        TokenSign::of(&token).any(|own| own.is_of(sign)).then(|| self.scorer.likeness(at, &token))
+        let is_it = TokenSign::of(&token).any(|own| own.is_of(sign));
+        is_it.then_some(token)
     }
 }
 
 impl Spelt<'_> {
     /// What the best word of `sign` is worth to the query's token `at`: 0 to 10000. `None` where the posting does not spell it.
     pub fn points(&self, at: usize, sign: TokenSign) -> Option<u32> {
+        self.best(&self.words.points, at, sign, |word| self.words.scorer.likeness(at, word))
+    }
+
+    /// Whether the query's token `at` and its neighbours are a word of `sign` as one. `None` where the posting does not spell it.
+    pub fn is_joined(&self, at: usize, sign: TokenSign) -> Option<bool> {
+        self.best(&self.words.joined, at, sign, |word| self.words.scorer.is_joined(at, word))
+    }
+
+    fn best<T: Ord + Copy>(
+        &self,
+        known: &Known<T>,
+        at: usize,
+        sign: TokenSign,
+        worth: impl Fn(&Token) -> T,
+    ) -> Option<T> {
         let words = self.posting.spelt().flat_map(signature::words);
-        let best = || words.filter_map(|word| self.words.points_of_word(at, sign, word)).max();
-        *self.words.points.borrow_mut().entry((at, sign.to_bits(), self.writing)).or_insert_with(best)
+        let best = || words.filter_map(|word| self.words.token(sign, word)).map(|word| worth(&word)).max();
+        *known.borrow_mut().entry((at, sign.to_bits(), self.writing)).or_insert_with(best)
     }
 }
 
@@ -103,10 +124,7 @@ mod tests {
     use super::*;
     use crate::{
         alert::RuleSet,
-        search::{
-            normalise::name::{self, Token},
-            score::name::AskedName,
-        },
+        search::{normalise::name, score::name::AskedName},
     };
 
     /// Or the first word of a sign would hide whoever bears another.

@@ -18,5 +18,6 @@ mod tamil;
 pub mod text;
 mod thai;
 pub mod variants;
+pub mod vietnamese;
 pub mod wade_giles;
 pub mod written;

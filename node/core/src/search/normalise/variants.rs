@@ -3,9 +3,13 @@
 //! The table is a filtered copy of two public collections (`data/NOTICE` says which, and how it is made again). It is asked
 //! on the query's side alone and is no part of index keys: another table needs no new index.
 
-use std::{io::Read, ops::Range, sync::LazyLock};
+use std::{borrow::Cow, io::Read, ops::Range, sync::LazyLock};
 
-use super::{name::Class, sketch::Sketch};
+use super::{
+    name::{Class, Token},
+    script::Script,
+    sketch::Sketch,
+};
 
 /// Names a line, the groups of one name apart; made by `examples/name_variants.rs`.
 const COMPRESSED: &[u8] = include_bytes!("../../../data/name-variants.gz");
@@ -13,12 +17,15 @@ const COMPRESSED: &[u8] = include_bytes!("../../../data/name-variants.gz");
 /// Most other classes that one name is sought under; the groups with the fewest names come first.
 pub const CLASSES_MAX: usize = 24;
 
+/// Stands between the readings of a Chinese character in its [`key`].
+pub const READINGS_APART: char = '·';
+
 static TABLE: LazyLock<Table> = LazyLock::new(|| Table::read(COMPRESSED));
 
 /// The groups of names.
 #[derive(Default)]
 struct Table {
-    /// (hash of a romanised name, the group it is in), sorted.
+    /// (hash of a name, the group it is in), sorted.
     names: Vec<(u64, u32)>,
     /// Where the names end whose hashes have each of the first sixteen bits: a search among all would miss the cache a dozen times.
     name_ends: Vec<u32>,
@@ -43,6 +50,10 @@ impl Table {
             let first = table.classes.len();
             for name in line.split(' ') {
                 table.names.push((hash(name), group as u32));
+                // A key that is no Latin spelling: it leads to the group, and nothing to it.
+                if !name.is_ascii() {
+                    continue;
+                }
                 table.words.push(Sketch::of(name));
                 let class = Class::of_skeleton(&super::skeleton::skeleton(name));
                 if !table.classes[first..].contains(&class) {
@@ -89,13 +100,26 @@ fn hash(name: &str) -> u64 {
     u64::from_be_bytes(Class::of_word(name).0)
 }
 
-/// Every name that is the same as `name` (romanised), as signatures have them.
-pub fn words(name: &str) -> impl Iterator<Item = Sketch> {
+/// What a word is looked up by: its Latin letters, unless these say less than it does. `is_vietnamese`: it is a syllable of such a name, and
+/// keeps its marks, for TIEN is a way to write 张 and TIẾN is none. A Chinese character goes by both its readings, which its simplified form
+/// shares: 陈 is TAN in Hokkien and 谈 in Mandarin, but 谈 is not CHEN.
+pub fn key(word: &Token, is_vietnamese: bool) -> Cow<'_, str> {
+    match word.script {
+        Script::Han if word.original.chars().count() == 1 => {
+            format!("{}{READINGS_APART}{}", word.base, word.expanded()).into()
+        }
+        _ if is_vietnamese => word.original.as_str().into(),
+        _ => word.base.as_str().into(),
+    }
+}
+
+/// Every name that is the same as `name` (a [`key`]), as signatures have them.
+pub fn words(name: &str) -> impl Iterator<Item = Sketch> + use<> {
     let table = &*TABLE;
     table.groups(name).iter().flat_map(|(_, group)| table.words(*group)).copied()
 }
 
-/// Classes of other names that are the same as `name` (romanised), its own included where it is in the table.
+/// Classes of other names that are the same as `name` (a [`key`]), its own included where it is in the table.
 pub fn classes(name: &str) -> Vec<Class> {
     let table = &*TABLE;
     let mut groups: Vec<&[Class]> = table.groups(name).iter().map(|(_, group)| table.classes(*group)).collect();
@@ -109,12 +133,12 @@ pub fn classes(name: &str) -> Vec<Class> {
     found
 }
 
-/// The groups that a name (romanised) is in; none for most.
+/// The groups that a name (a [`key`]) is in; none for most.
 pub fn groups(name: &str) -> &'static [(u64, u32)] {
     TABLE.groups(name)
 }
 
-/// True when the two (romanised) have a group in common: they are one name.
+/// True when the two (each a [`key`]) have a group in common: they are one name.
 pub fn share_a_group(a: &str, b: &str) -> bool {
     let (a, b) = (groups(a), groups(b));
     a.iter().any(|(_, group)| b.iter().any(|(_, other)| other == group))
@@ -123,10 +147,6 @@ pub fn share_a_group(a: &str, b: &str) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    fn are_the_same(a: &str, b: &str) -> bool {
-        share_a_group(a, b)
-    }
 
     #[test]
     fn nicknames_and_names_of_other_languages_are_the_same_name() {
@@ -143,10 +163,17 @@ mod tests {
             ("MD", "MUHAMMED"),
             ("KEOGH", "KEHOE"),
         ] {
-            assert!(are_the_same(a, b) && are_the_same(b, a), "{a} {b}");
+            assert!(share_a_group(a, b) && share_a_group(b, a), "{a} {b}");
         }
-        for (a, b) in [("PETER", "ANNA"), ("RON", "ERIN"), ("", ""), ("NOBODYSNAME", "NOBODYSNAME")] {
-            assert!(!are_the_same(a, b), "{a} {b}");
+        for (a, b) in [
+            ("PETER", "ANNA"),
+            ("RON", "ERIN"),
+            ("BEN", "MIAN"),
+            ("TIẾN", "ZHANG"),
+            ("", ""),
+            ("NOBODYSNAME", "NOBODYSNAME"),
+        ] {
+            assert!(!share_a_group(a, b), "{a} {b}");
         }
     }
 

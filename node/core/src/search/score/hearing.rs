@@ -192,6 +192,19 @@ pub struct Hearing {
 
 /// Words of more sounds are not compared.
 const SOUNDS_MAX: usize = 32;
+/// A vowel that a script of consonants does write is in every spelling: to lack it counts as so many others. عابد علي is not ABDUL.
+const LONG_VOWEL: usize = 3;
+
+/// In how many vowels a word of so many `letters` of `script` and its Latin spellings differ at most, however many consonants they share. Syllables have
+/// few consonants and are told apart by their vowels: 张 is ZHANG or CHEUNG, and not SUNG. Koreans spell each syllable in a way of its own.
+pub fn vowels_in_doubt(script: Script, letters: usize) -> usize {
+    match script {
+        Script::Han | Script::Hangul if letters == 1 => 0,
+        Script::Han => letters.saturating_sub(1),
+        Script::Hangul => letters,
+        _ => SOUNDS_MAX,
+    }
+}
 
 impl Hearing {
     /// Of a word in Latin capitals; nothing is heard in one that has other letters.
@@ -255,19 +268,23 @@ impl Hearing {
             return None;
         }
         let a_vowel = usize::from(!scripts.iter().any(|script| script.is_voiceless()));
-        let left_out = |heard: Heard| match heard {
+        let left_out = |at: usize, heard: &Heard, script: Script| match heard {
             Heard { is_mute: true, .. } => 0,
             Heard { vowel: ' ', .. } => far,
+            // An E stands for those that it does not write; one at the front is often dropped: BRAHIM.
+            _ if script.is_voiceless() && heard.vowel != 'E' && at > 0 => LONG_VOWEL,
             _ => a_vowel,
         };
+        let mut theirs_left_out = [0; SOUNDS_MAX];
         let mut row = [0; SOUNDS_MAX + 1];
         for (at, heard) in other.sounds.iter().enumerate() {
-            row[at + 1] = (row[at] + left_out(*heard)).min(far);
+            theirs_left_out[at] = left_out(at, heard, scripts[1]);
+            row[at + 1] = (row[at] + theirs_left_out[at]).min(far);
         }
-        for mine in &self.sounds {
-            let mine_alike = consonants(mine);
+        for (at, mine) in self.sounds.iter().enumerate() {
+            let (mine_alike, mine_left_out) = (consonants(mine), left_out(at, mine, scripts[0]));
             let mut before = row[0];
-            row[0] = (row[0] + left_out(*mine)).min(far);
+            row[0] = (row[0] + mine_left_out).min(far);
             let mut nearest = row[0];
             for (at, theirs) in other.sounds.iter().enumerate() {
                 let replaced = match (mine_alike & theirs.consonants != 0, mine.vowel, theirs.vowel) {
@@ -276,7 +293,7 @@ impl Hearing {
                     (_, a, b) if a == b => 0,
                     _ => a_vowel,
                 };
-                let best = (before + replaced).min(row[at + 1] + left_out(*mine)).min(row[at] + left_out(*theirs));
+                let best = (before + replaced).min(row[at + 1] + mine_left_out).min(row[at] + theirs_left_out[at]);
                 before = std::mem::replace(&mut row[at + 1], best.min(far));
                 nearest = nearest.min(best);
             }

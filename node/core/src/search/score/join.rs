@@ -11,7 +11,8 @@ use foldhash::HashMap;
 
 use super::{
     FULL, distance,
-    hearing::{Hearing, firm},
+    hearing::{Hearing, firm, vowels_in_doubt},
+    token::in_doubt,
 };
 use crate::{
     pb,
@@ -66,11 +67,13 @@ pub struct Join {
     /// Of these, the last is an article: ABDUL.
     ends_in_article: bool,
     script: Script,
+    /// See [`vowels_in_doubt`].
+    in_doubt: usize,
     spelling: Spelling,
 }
 
-/// The joins of those neighbours that are free.
-pub fn joins(tokens: &[Token], free: &[bool]) -> Vec<Join> {
+/// The joins of those neighbours that are free, and of which `is_wanted` says so.
+pub fn joins(tokens: &[Token], free: &[bool], is_wanted: impl Fn(&[Token]) -> bool) -> Vec<Join> {
     let mut joins = Vec::new();
     for range in written::runs(tokens.len()) {
         let run = &tokens[range.clone()];
@@ -79,14 +82,18 @@ pub fn joins(tokens: &[Token], free: &[bool]) -> Vec<Join> {
         if free[range.clone()].contains(&false) || length > 2 && run[length - 1].is_article() {
             continue;
         }
+        if !is_wanted(run) {
+            continue;
+        }
         // Nobody writes a name in our letters and one in others as one word.
         let in_latin = |is_latin: bool| effective(run).any(|token| (token.script == Script::Latin) == is_latin);
         if in_latin(true) && in_latin(false) {
             continue;
         }
+        let (script, in_doubt) = (run[0].script, vowels_in_doubt(run[0].script, length));
         let mut join = |letters: String| {
             let (spelling, ends_in_article) = (Spelling::new(letters), run[length - 1].is_article());
-            joins.push(Join { run: range.clone(), ends_in_article, script: run[0].script, spelling });
+            joins.push(Join { run: range.clone(), ends_in_article, script, in_doubt, spelling });
         };
         join(concat(run, Token::letters));
         written::in_full(run).into_iter().flatten().for_each(&mut join);
@@ -103,6 +110,16 @@ pub fn joins(tokens: &[Token], free: &[bool]) -> Vec<Join> {
         }
     }
     joins
+}
+
+/// `false` where no join of `run` is `word`, by their letters alone: it has two that the word lacks, and one of these is an L, M or N.
+pub fn may_be(run: &[Token], word: &Token) -> bool {
+    let bits = |word: &str| word.bytes().fold(0_u32, |bits, letter| bits | 1 << (letter % 32));
+    // An article may be left out, ABDEL is respelt, and the E of OE is none.
+    let kept = run.iter().filter(|token| !token.is_article() && !token.base.starts_with("ABD"));
+    let sure = kept.fold(0, |sure, token| sure | bits(token.letters()) & bits(token.expanded()));
+    let lacking = sure & !(bits(word.letters()) | bits(word.expanded()) | bits("E"));
+    lacking.count_ones() <= 1 || lacking & bits("LMN") == 0
 }
 
 /// The words of a run as one, each as `letters` gives it.
@@ -131,8 +148,15 @@ const JOIN_BYTES_APART_MAX: usize = 8;
 pub const JOINED_OTHERWISE: u32 = 9_000;
 
 impl Join {
-    /// What the join is worth as `word`, spelt `whole`.
-    pub fn likeness(&self, word: &Token, whole: &Spelling, profile: &pb::SearchProfile) -> Option<u32> {
+    /// What the join is worth as `word`, spelt `whole`. `by_letters`: no other spelling counts, as among syllables of Vietnamese, where TUẤN is not
+    /// THỊ ANH.
+    pub fn likeness(
+        &self,
+        word: &Token,
+        whole: &Spelling,
+        by_letters: bool,
+        profile: &pb::SearchProfile,
+    ) -> Option<u32> {
         let (joined, spelt) = (self.spelling.loose.as_str(), whole.loose.as_str());
         if joined == spelt || self.script != word.script && word.is_also_read(&self.spelling.letters) {
             return Some(JOINED);
@@ -140,7 +164,7 @@ impl Join {
         // ABDULLAH is more than ABD AL.
         let may_end_so =
             || spelt.ends_with("SH") || spelt.ends_with(|last| last == 'L' || skeleton::SUN_LETTERS.contains(last));
-        if self.ends_in_article && !may_end_so() {
+        if by_letters || self.ends_in_article && !may_end_so() {
             return None;
         }
         if joined.len().abs_diff(spelt.len()) > JOIN_BYTES_APART_MAX {
@@ -160,20 +184,58 @@ impl Join {
             let consonants = [joined.consonants(scripts[0]), spelt.consonants(scripts[1])];
             // The more consonants agree, the more vowels may not: MOHAMMADHOSSEIN is MUHAMMAD HUSSAIN.
             let vowels_max = consonants[0].min(consonants[1]).saturating_sub(3).max(JOIN_VOWELS_APART_MAX);
+            let vowels_max = vowels_max.min(self.in_doubt).min(in_doubt(word));
             consonants[0].max(consonants[1]) >= consonants_min
                 && joined.vowels_apart(spelt, scripts, vowels_max).is_some()
         };
-        let is_heard_across = || {
-            let scripts = [self.script, word.script];
-            let is_syllabic = scripts.iter().any(|script| script.is_syllabic());
-            // Scripts without vowels say less with as many consonants.
-            let consonants_min = if is_syllabic { JOIN_CONSONANTS_MIN - 1 } else { JOIN_CONSONANTS_MIN + 1 };
-            self.script != word.script
-                && (is_heard(whole.hearing(), scripts, consonants_min)
-                    || word.expanded() != whole.letters
-                        && is_heard(&Hearing::of(word.expanded()), scripts, consonants_min))
+        let scripts = [self.script, word.script];
+        let is_heard_across = |consonants_min| {
+            is_heard(whole.hearing(), scripts, consonants_min)
+                || word.expanded() != whole.letters && is_heard(&Hearing::of(word.expanded()), scripts, consonants_min)
         };
-        let is_alike = is_heard(whole.hearing(), [Script::Latin; 2], JOIN_CONSONANTS_MIN) || is_heard_across();
+        let is_heard_letter_by_letter = || is_heard(whole.hearing(), [Script::Latin; 2], JOIN_CONSONANTS_MIN);
+        let is_alike = if self.script == word.script {
+            is_heard_letter_by_letter()
+        } else if scripts.iter().any(|script| script.is_syllabic()) {
+            is_heard_across(JOIN_CONSONANTS_MIN - 1)
+        } else {
+            // Scripts without vowels say less with as many consonants.
+            is_heard_across(JOIN_CONSONANTS_MIN + 1) || is_heard_letter_by_letter() && is_heard_across(0)
+        };
         is_alike.then_some(JOINED_OTHERWISE)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use alert_synth::Generator;
+
+    use super::*;
+    use crate::{
+        alert::RuleSet,
+        search::{Normaliser, index::form},
+    };
+
+    /// Each name of a person against the others: these are the same in other scripts and spellings.
+    #[test]
+    fn no_join_that_is_worth_anything_is_passed_over_by_its_letters() {
+        let (generator, rules, book) = (Generator::new(5), RuleSet::defaults(), SpellingBook::default());
+        let (mut alike, mut passed_over) = (0, 0);
+        for section in (0..20_000).filter_map(|number| generator.person(number).identities) {
+            let forms = form::name_forms(&section, Normaliser::default());
+            for name in forms.iter().map(|form| &form.tokens) {
+                for join in joins(name, &vec![true; name.len()], |_| true) {
+                    for word in forms.iter().flat_map(|form| form.tokens.iter()) {
+                        let is_alike =
+                            join.likeness(word, &book.of(word.letters()), false, rules.search_profile()).is_some();
+                        let is_kept = may_be(&name[join.run.clone()], word);
+                        assert!(is_kept || !is_alike, "{} and {}", join.spelling.letters, word.original);
+                        alike += u32::from(is_alike);
+                        passed_over += u32::from(!is_kept);
+                    }
+                }
+            }
+        }
+        assert!(alike > 500 && passed_over > 100_000, "{alike} were alike, {passed_over} passed over");
     }
 }

@@ -7,7 +7,7 @@ use smallvec::SmallVec;
 use super::{
     FULL,
     assign::{Assignment, Pairing, Pairings},
-    join::{JOINED_OTHERWISE, Join, Spelling, SpellingBook, joins},
+    join::{JOINED_OTHERWISE, Join, Spelling, SpellingBook, joins, may_be},
     token::{self, AskedToken},
 };
 use crate::{
@@ -16,6 +16,7 @@ use crate::{
         explain,
         normalise::{
             name::{Role, Token},
+            script::Script,
             written,
         },
     },
@@ -107,9 +108,9 @@ impl<'a> AskedName<'a> {
     /// One name.
     pub fn new(tokens: &'a [Token]) -> Self {
         let book = SpellingBook::default();
-        let asked = tokens.iter().map(AskedToken::new).collect();
+        let asked = tokens.iter().map(|token| AskedToken::new(tokens, token)).collect();
         let whole = tokens.iter().map(|token| book.of(token.letters())).collect();
-        let joins = joins(tokens, &vec![true; tokens.len()]);
+        let joins = joins(tokens, &vec![true; tokens.len()], |_| true);
         Self { tokens, asked, joins, whole, book }
     }
 
@@ -123,9 +124,32 @@ impl<'a> AskedName<'a> {
         let alike = self.asked[at].likeness(word, may_be_cut, profile);
         match alike.or_else(|| token::by_first_half(asked, word, profile)) {
             Some(alike) => alike.points,
+            None if self.are_syllables(at, word) => 0,
             None if begins(asked, word) || begins(word, asked) => JOINED_OTHERWISE,
             None => 0,
         }
+    }
+
+    /// Its token `at` and neighbours of it are `word` as one, and none of them has a better claim to it alone.
+    pub fn is_joined(&self, at: usize, word: &Token, may_be_cut: bool, profile: &pb::SearchProfile) -> bool {
+        let whole = self.book.of(word.letters());
+        self.joins.iter().filter(|join| join.run.contains(&at)).any(|join| {
+            let names = join.run.clone().filter(|at| self.tokens[*at].role != Role::Particle);
+            let alone = names.filter_map(|at| self.asked[at].likeness(word, may_be_cut, profile));
+            let alone = alone.map(|alike| alike.points).max();
+            self.joined(join, word, &whole, profile).is_some_and(|points| Some(points) >= alone)
+        })
+    }
+
+    /// What one of its joins is worth as `word`, spelt `whole`.
+    fn joined(&self, join: &Join, word: &Token, whole: &Spelling, profile: &pb::SearchProfile) -> Option<u32> {
+        let are_syllables = join.run.clone().all(|at| self.are_syllables(at, word));
+        join.likeness(word, whole, are_syllables, profile)
+    }
+
+    /// Its token `at` and `word` are syllables of Vietnamese.
+    fn are_syllables(&self, at: usize, word: &Token) -> bool {
+        word.script == Script::Latin && self.asked[at].is_written_like(word)
     }
 
     /// Compares it with a name of a record. `None` when no token agrees.
@@ -179,16 +203,18 @@ impl<'a> AskedName<'a> {
             for &r in record_left.iter().filter(|_| !joins.is_empty()) {
                 let whole = self.book.of(record[r].letters());
                 for join in &joins {
-                    if let Some(points) = join.likeness(&record[r], &whole, profile) {
+                    if let Some(points) = self.joined(join, &record[r], &whole, profile) {
                         pairings.push(joined(points, join.run.clone(), r..r + 1));
                     }
                 }
             }
         }
         if record_left.len() > 1 {
-            for join in joins(record, &left.record_free) {
+            let is_wanted = |run: &[Token]| query_left.iter().any(|q| may_be(run, &self.tokens[*q]));
+            for join in joins(record, &left.record_free, is_wanted) {
                 for &q in &query_left {
-                    if let Some(points) = join.likeness(&self.tokens[q], &self.whole[q], profile) {
+                    let are_syllables = record[join.run.clone()].iter().all(|word| self.are_syllables(q, word));
+                    if let Some(points) = join.likeness(&self.tokens[q], &self.whole[q], are_syllables, profile) {
                         pairings.push(joined(points, q..q + 1, join.run.clone()));
                     }
                 }

@@ -78,26 +78,29 @@ impl<'a> Scorer<'a> {
     }
 
     /// The best name that is `believed`, by its date, how it agrees and its tokens; of equals the first. A name that many bear, and whose date agrees in
-    /// part, must not stand before another name of the same alert that agrees with its whole date. No name is read behind one that none can outdo.
+    /// part, must not stand before another name of the same alert that agrees with its whole date. The very name that was asked for, with the
+    /// full score, comes before all: none is compared before it, nor read behind it.
     pub fn best(
         &self,
         mut forms: impl Iterator<Item = Result<NameForm, ViewError>>,
         mut believed: impl FnMut(DateMatch, &NameScore, &[Token]) -> Result<bool, ViewError>,
     ) -> Result<Best, ViewError> {
-        let (mut read, mut reaching) = (SmallVec::<[NameForm; 4]>::new(), SmallVec::<[(Points, usize); 4]>::new());
+        let (mut read, mut first) = (SmallVec::<[NameForm; 4]>::new(), 0);
         for form in forms.by_ref() {
             let form = form?;
-            let points = self.points(&form).filter(|points| points.score >= self.profile.threshold);
-            let is_last = match &points {
+            let is_last = match self.is_very_name(&form).then(|| self.points(&form)).flatten() {
                 Some(points) if points.score == FULL => believed(points.date, &points.name, &form.tokens)?,
                 _ => false,
             };
-            reaching.extend(points.map(|points| (points, read.len())));
             read.push(form);
             if is_last {
+                first = read.len() - 1;
                 break;
             }
         }
+        let scored = (first..read.len()).filter_map(|at| Some((self.points(&read[at])?, at)));
+        let mut reaching: SmallVec<[_; 4]> =
+            scored.filter(|(points, _)| points.score >= self.profile.threshold).collect();
         reaching.sort_by_key(|(points, _)| Reverse(points.score));
         for (points, at) in &reaching {
             if believed(points.date, &points.name, &read[*at].tokens)? {
@@ -112,6 +115,14 @@ impl<'a> Scorer<'a> {
         Ok(if reaching.is_empty() { Best::None } else { Best::Doubted })
     }
 
+    /// The name has the query's letters word by word, in any order, and no others.
+    pub fn is_very_name(&self, form: &NameForm) -> bool {
+        let has_all =
+            |one: &[Token], other: &[Token]| one.iter().all(|word| other.iter().any(|same| same.base == word.base));
+        let (asked, known) = (&self.query.tokens[..], &form.tokens[..]);
+        asked.len() == known.len() && has_all(asked, known) && has_all(known, asked)
+    }
+
     /// What the name is worth: 0 to 10000.
     pub fn score(&self, form: &NameForm) -> u32 {
         self.points(form).map_or(0, |points| points.score)
@@ -120,6 +131,11 @@ impl<'a> Scorer<'a> {
     /// What a name of a record is worth to the query's token `at`; 0 for nothing.
     pub fn likeness(&self, at: usize, word: &Token) -> u32 {
         self.name.likeness(at, word, self.query.names_may_be_cut, self.profile)
+    }
+
+    /// The query's token `at` and its neighbours are this word of a record as one.
+    pub fn is_joined(&self, at: usize, word: &Token) -> bool {
+        self.name.is_joined(at, word, self.query.names_may_be_cut, self.profile)
     }
 
     /// Weights and threshold.

@@ -7,7 +7,7 @@ use foldhash::HashMap;
 
 use super::{
     FULL, distance,
-    hearing::{Hearing, firm},
+    hearing::{Hearing, firm, vowels_in_doubt},
 };
 use crate::{
     pb,
@@ -18,7 +18,7 @@ use crate::{
             script::Script,
             skeleton,
             sketch::Sketch,
-            variants,
+            variants, vietnamese,
         },
     },
 };
@@ -55,19 +55,28 @@ pub const TWO_ERRORS_LETTERS_MIN: usize = 7;
 pub struct AskedToken<'a> {
     token: &'a Token,
     hearings: OnceCell<Vec<(Hearing, bool)>>,
-    /// The letters of the words that the table of variants has for it, sorted.
-    listed: OnceCell<Vec<Sketch>>,
+    /// Its key in the table of variants, and the letters of the words that are there for it, sorted.
+    listed: OnceCell<(CompactString, Vec<Sketch>)>,
     /// A bit for what [`firm`] says of each of its readings.
     firm: u8,
+    /// It is a syllable of a Vietnamese name.
+    is_vietnamese: bool,
     /// Words of records that it was compared with, initials apart: candidates share most of theirs.
     compared: RefCell<HashMap<CompactString, Option<Likeness>>>,
 }
 
 impl<'a> AskedToken<'a> {
-    /// One token.
-    pub fn new(token: &'a Token) -> Self {
+    /// One token of `name`.
+    pub fn new(name: &[Token], token: &'a Token) -> Self {
         let firm = readings(token).fold(0, |all, (word, _)| all | 1 << firm(word));
-        Self { token, hearings: OnceCell::new(), listed: OnceCell::new(), firm, compared: RefCell::default() }
+        let (hearings, listed, compared) = Default::default();
+        Self { token, hearings, listed, firm, is_vietnamese: vietnamese::is_word_of(name, token), compared }
+    }
+
+    /// Both are written as their own language writes them, which has one spelling for a name: they differ by mistake, or are two names.
+    pub fn is_written_like(&self, record: &Token) -> bool {
+        self.token.script.is_syllabic() && self.token.script == record.script
+            || self.is_vietnamese && vietnamese::is_syllable(record)
     }
 
     /// How it and `record` agree, if they do, as [`compare`] says. All words of one query are compared with the same
@@ -87,31 +96,34 @@ impl<'a> AskedToken<'a> {
 
     /// The table of variants has the two as one name.
     fn is_listed_with(&self, record: &Token) -> bool {
-        let listed = self.listed.get_or_init(|| {
-            let mut letters: Vec<Sketch> = variants::words(&self.token.base).map(Sketch::letters).collect();
+        let (key, listed) = self.listed.get_or_init(|| {
+            let key = variants::key(self.token, self.is_vietnamese);
+            let mut letters: Vec<Sketch> = variants::words(&key).map(Sketch::letters).collect();
             letters.sort_unstable();
-            letters
+            (key.into(), letters)
         });
         // Most words end at their letters: looking one up in the table misses the processor's cache twice.
-        let is_listed = |word: &str| {
-            listed.binary_search(&Sketch::of_letters(word)).is_ok() && variants::share_a_group(&self.token.base, word)
-        };
+        let has = |letters: &str| listed.binary_search(&Sketch::of_letters(letters)).is_ok();
         // Scripts of consonants write a long vowel twice where no Latin spelling does.
+        let may_be_loose = self.token.script != record.script && record.script != Script::Han;
         !listed.is_empty()
-            && (is_listed(&record.base) || self.token.script != record.script && is_listed(record.loose()))
+            && (has(&record.base) && variants::share_a_group(key, &variants::key(record, false))
+                || may_be_loose && has(record.loose()) && variants::share_a_group(key, record.loose()))
     }
 
     /// The two are heard alike, spelt as two languages spell their sounds: in how many vowels they differ.
     fn heard_as(&self, record: &Token) -> Option<usize> {
         let scripts = [self.token.script, record.script];
+        let [most, their_most] = [self.token, record].map(in_doubt);
         let heard = |(query, query_is_part): &(Hearing, bool), (known, known_is_part): &(Hearing, bool)| {
-            match query.consonants(scripts[0]).min(known.consonants(scripts[1])) {
-                0 | 1 => None,
+            let (scripts, vowels) = match query.consonants(scripts[0]).min(known.consonants(scripts[1])) {
+                0 | 1 => return None,
                 // Two consonants say little: their vowels must be there.
-                2 => query.vowels_apart(known, [Script::Latin; 2], usize::from(scripts[0] != scripts[1])),
-                _ if *query_is_part || *known_is_part => query.vowels_apart(known, scripts, 0),
-                consonants => query.vowels_apart(known, scripts, consonants - 2),
-            }
+                2 => ([Script::Latin; 2], usize::from(scripts[0] != scripts[1])),
+                _ if *query_is_part || *known_is_part => (scripts, 0),
+                consonants => (scripts, consonants - 2),
+            };
+            query.vowels_apart(known, scripts, vowels.min(most).min(their_most))
         };
         let hear = |(word, is_part)| (Hearing::of(word), is_part);
         // Most words end here.
@@ -120,6 +132,11 @@ impl<'a> AskedToken<'a> {
         let asked = || self.hearings.get_or_init(|| readings(self.token).map(hear).collect());
         known.filter_map(|known| asked().iter().filter_map(|query| heard(query, &known)).min()).min()
     }
+}
+
+/// See [`vowels_in_doubt`].
+pub fn in_doubt(word: &Token) -> usize {
+    vowels_in_doubt(word.script, word.original.chars().count())
 }
 
 /// How two tokens agree whose letters are the same.
@@ -145,7 +162,10 @@ pub fn compare(
     // Two of Chinese characters are compared as Mandarin: in Cantonese 王 and 黃 are both WONG.
     let are_han = [query, record].iter().all(|token| token.script == Script::Han);
     let is_read_alike = || query.is_also_read(&record.base) || record.is_also_read(&query.base);
-    if query.loose() == record.loose() || !are_han && is_read_alike() {
+    // The North writes 리 where the South writes 이, and both LEE.
+    let is_spelt_alike =
+        || [query.script, record.script] == [Script::Hangul; 2] && query.expanded() == record.expanded();
+    if query.loose() == record.loose() || !are_han && is_read_alike() || is_spelt_alike() {
         return like(SAME_LOOSELY, explain::TRANSLITERATION);
     }
     if query.may_be_initial() || record.may_be_initial() {
@@ -155,14 +175,23 @@ pub fn compare(
     if may_be_cut && record.base.starts_with(&query.base) {
         return like(PREFIX, explain::PREFIX);
     }
-    let same_skeleton = !are_han
-        && query.skeletons().any(|asked| !skeleton::is_whole(asked) && record.skeletons().any(|known| known == asked));
+    let are_written_alike = asked.is_written_like(record);
+    let has_syllables = query.script.is_syllabic() || record.script.is_syllabic();
+    let same_skeleton = !are_written_alike
+        && query.skeletons().any(|asked| !skeleton::is_whole(asked) && record.skeletons().any(|known| known == asked))
+        && (!has_syllables || asked.heard_as(record).is_some());
     // Scripts of consonants have short names: BUTT is two letters there. They write all vowels of some: ROYA.
     let is_written_in_full = || {
         [query, record].iter().any(|token| token.script.is_voiceless())
             && skeleton::with_long_vowels(query.letters()) == skeleton::with_long_vowels(record.letters())
     };
-    if query.script != record.script && (same_skeleton || is_written_in_full()) {
+    let is_korean = |korean: &Token, other: &Token| {
+        let is_it = |reading| skeleton::with_korean_vowels(reading) == skeleton::with_korean_vowels(&other.base);
+        korean.script == Script::Hangul && (is_it(&korean.base) || is_it(korean.expanded()))
+    };
+    let is_transliterated =
+        || same_skeleton || is_written_in_full() || is_korean(query, record) || is_korean(record, query);
+    if query.script != record.script && is_transliterated() {
         return like(SAME_ACROSS_SCRIPTS, explain::TRANSLITERATION);
     }
     let (letters, known) = (query.letters().chars().count(), record.letters().chars().count());
@@ -209,7 +238,11 @@ pub fn compare(
         (Some(spelling), Some(typed)) if typed > spelling => like(typed, explain::TYPING_ERROR),
         (Some(spelling), _) => like(spelling, explain::VARIANT),
         (None, Some(typed)) => like(typed, explain::TYPING_ERROR),
-        (None, None) if are_han => None,
+        (None, None) if are_written_alike => None,
+        // No language lies between two words of one script without vowels: حديجه is خديجة, but يوسف is not آصف.
+        (None, None) if query.script == record.script && query.script.is_voiceless() && (errors > 2 || shorter < 5) => {
+            None
+        }
         (None, None) => asked
             .heard_as(record)
             .map(|apart| variant.saturating_sub(PER_LETTER * (2 + apart as u32)))
@@ -267,8 +300,9 @@ mod tests {
 
     fn how(query: &str, record: &str) -> &'static str {
         let token = |word: &str| Token::new(&text::words(word)[0]);
-        let rules = RuleSet::defaults();
-        let likeness = compare(&AskedToken::new(&token(query)), &token(record), false, rules.search_profile());
+        let (rules, query, record) = (RuleSet::defaults(), token(query), token(record));
+        let likeness =
+            compare(&AskedToken::new(std::slice::from_ref(&query), &query), &record, false, rules.search_profile());
         likeness.map_or("-", |likeness| likeness.how)
     }
 
@@ -309,7 +343,7 @@ mod tests {
     #[test]
     fn a_cut_token_is_a_beginning_only_where_names_may_be_cut() {
         let (asked, known) = (Token::new("ALEXAN"), Token::new("ALEXANDROS"));
-        let asked = AskedToken::new(&asked);
+        let asked = AskedToken::new(&[], &asked);
         let rules = RuleSet::defaults();
         let profile = rules.search_profile();
         let cut = compare(&asked, &known, true, profile).unwrap();

@@ -151,3 +151,74 @@ fn a_record_is_scored_once_however_many_of_its_postings_are_met() {
     assert!(answer.counters.postings >= 3, "{:?}", answer.counters);
     assert_eq!((answer.found.len(), answer.counters.scored, answer.coincidences), (1, 1, 0));
 }
+
+/// So many alerts, each called as `name` says by a word of its own.
+fn many(store: &mut Store, count: u64, name: impl Fn(&str) -> String) {
+    let first = store.alerts.len() as u64;
+    for number in 0..count {
+        let word: String = [400, 20, 1]
+            .map(|by| format!("{}o", b"BCDFGHJKLMNPQRSTVWXZ"[(number / by % 20) as usize] as char))
+            .concat();
+        store.put(AlertId::from_time_and_random(first + number, [0; 10]), Some(open(person(&name(&word), None))));
+    }
+}
+
+fn undated(store: &Store, name: &str) -> SearchAnswer {
+    store.search(&officer(), &pb::Query { person: Some(by_name(name, None)), ..Default::default() })
+}
+
+#[test]
+fn misspellings_are_sought_until_more_bear_the_very_name_than_can_be_shown() {
+    let mut store = Store::new();
+    let shown = u64::from(store.rules.search_profile().max_candidates);
+    many(&mut store, 50, |_| "John Snith".into());
+    many(&mut store, shown - 1, |_| "John Smith".into());
+    let answer = undated(&store, "John Smith");
+    assert_eq!(answer.found.last().unwrap().title, "JOHN SNITH");
+    many(&mut store, 3, |_| "John Smith".into());
+    let answer = undated(&store, "John Smith");
+    assert_eq!(
+        (answer.counters.postings, answer.truncation.unwrap().limit.as_str()),
+        (shown + 2, explain::LIMIT_CANDIDATES)
+    );
+}
+
+#[test]
+fn those_with_half_of_a_joined_name_hide_nobody_who_has_it_all() {
+    for (asked, known, others, is_cut) in [
+        ("Mohamed Benhachem", "Mohamed Ben Hachem", "Mohamed Ben", false),
+        ("Mohammadhossein Saeedkhani", "Mohammad Hossein Saeedkhani", "Mohammad Hossein", true),
+        ("Abdulmajid Hassan", "Abdul Magid Hassan", "Hassan Abdul", false),
+    ] {
+        let mut store = Store::new();
+        many(&mut store, 1_500, |word| format!("{others} {word}"));
+        let wanted = store.add(1, person(known, Some(date(1990, 3, 20))));
+        let profile = pb::SearchProfile { budget_postings: 1_000, ..*store.rules.search_profile() };
+        let query = pb::Query { person: Some(by_name(asked, None)), ..Default::default() };
+        let answer = store.search_within(&officer(), &query, &profile);
+        assert_eq!(
+            (answer.found.first().map(|found| found.id), answer.truncation.is_some()),
+            (Some(wanted), is_cut),
+            "{asked}"
+        );
+    }
+}
+
+#[test]
+fn who_has_the_consonants_of_a_whole_name_in_one_word_is_not_judged_for_it() {
+    let mut store = Store::new();
+    many(&mut store, 100, |word| format!("Michael {word}"));
+    many(&mut store, 100, |word| format!("Mitchell {word}"));
+    let wanted = store.add(1, person("John Michaellee", None));
+    let answer = undated(&store, "Michael Lee");
+    assert_eq!(answer.found.iter().map(|found| found.id).collect::<Vec<_>>(), [wanted]);
+    assert!(answer.counters.postings > 200 && answer.counters.judged < 10, "{:?}", answer.counters);
+}
+
+#[test]
+fn many_who_have_a_surname_alone_hide_nobody_with_the_initial_that_is_asked_for() {
+    let mut store = Store::new();
+    many(&mut store, 300, |_| "Khan".into());
+    let wanted = store.add(1, person("Mohammed Khan", None));
+    assert_eq!(undated(&store, "M Khan").found.first().map(|found| found.id), Some(wanted));
+}

@@ -1,6 +1,7 @@
 //! Many bear a common name: who is left out because of that, and who never is.
 
 use super::store::*;
+use crate::search::SearchAnswer;
 use crate::{
     alert::{AlertId, Role, Viewer},
     pb,
@@ -35,6 +36,12 @@ fn one_of_many(number: u32) -> AlertId {
 
 fn ids(store: &Store, asked: pb::PersonQuery) -> Vec<AlertId> {
     store.ids(&pb::Query { person: Some(asked), ..Default::default() })
+}
+
+/// An answer with room for all who bear a name.
+fn uncut(store: &Store, person: pb::PersonQuery) -> SearchAnswer {
+    let profile = pb::SearchProfile { max_candidates: 2 * u32::from(BEARERS), ..*store.rules.search_profile() };
+    store.search_within(&officer(), &pb::Query { person: Some(person), ..Default::default() }, &profile)
 }
 
 #[test]
@@ -286,7 +293,7 @@ fn who_lacks_a_name_is_shown_without_a_date_while_few_lack_the_same() {
     let whole = store.add(3, person("John James Behagan", None));
     assert_eq!(ids(&store, asked.clone())[0], whole);
     let all = pb::PersonQuery { with_coincidences: true, ..asked };
-    assert_eq!(ids(&store, all).len(), usize::from(BEARERS) + few.len() + 1, "and shown when asked for");
+    assert_eq!(uncut(&store, all).found.len(), usize::from(BEARERS) + few.len() + 1, "and shown when asked for");
     let two = store.search(&officer(), &pb::Query { person: Some(by_name("John James", None)), ..Default::default() });
     assert_eq!(two.coincidences, 0, "whoever has all that was asked for is none");
 }
@@ -304,7 +311,7 @@ fn whoever_has_the_initial_of_a_name_does_not_lack_it() {
 fn a_title_is_no_name_that_anybody_lacks() {
     let store = crowd();
     for asked in ["Miss John Smith", "SMITH JOHN MSTR", "Dr. John Smith", "Prof. John Smith"] {
-        let answer = store.search(&officer(), &pb::Query { person: Some(by_name(asked, None)), ..Default::default() });
+        let answer = uncut(&store, by_name(asked, None));
         assert_eq!((answer.found.len(), answer.coincidences), (usize::from(BEARERS), 0), "{asked}");
     }
 }

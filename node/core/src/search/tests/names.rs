@@ -468,14 +468,97 @@ fn a_letter_left_out_of_a_short_name_is_forgiven_beside_a_whole_date_alone() {
 
 #[test]
 fn a_word_that_is_another_name_does_not_hide_its_like_in_another_script() {
-    // 明冠 is MINGGUAN letter by letter, and only the latter is compared with what 明仁 is in Cantonese.
-    let query = pb::Query { person: Some(by_name("陈 明仁", None)), ..Default::default() };
+    // 唐 is TANG letter by letter, and only the latter is compared with what 邓 is in Cantonese.
+    let query = pb::Query { person: Some(by_name("邓 明", None)), ..Default::default() };
     // Whichever of them is met first, and whichever has its turn first.
     for (number, year) in [(1, 1960), (1, 1990), (3, 1960), (3, 1990)] {
         let mut store = Store::new();
-        store.add(2, person("Chen Mingguan", Some(date(1975, 3, 20))));
+        store.add(2, person("Tang Ming", Some(date(1975, 3, 20))));
         assert_eq!(store.ids(&query), [id(2)]);
-        store.add(number, person("陈 明冠", Some(date(year, 3, 20))));
+        store.add(number, person("唐 明", Some(date(year, 3, 20))));
         assert_eq!(store.ids(&query), [id(2)], "the other has number {number}, and was born in {year}");
     }
+}
+
+/// No pair finds, either way, with a date of birth or without.
+fn other_persons(pairs: &[(&str, &str)]) {
+    for born in [Some(date(1974, 8, 12)), None] {
+        for (a, b) in pairs {
+            assert!(!finds(a, born, b, born), "{a} by {b}, born {born:?}");
+            assert!(!finds(b, born, a, born), "{b} by {a}, born {born:?}");
+        }
+    }
+}
+
+#[test]
+fn syllables_are_told_apart_by_their_vowels() {
+    other_persons(&[
+        ("王 金凯", "Wang Kim"),
+        ("王 珍华", "Wang Sun"),
+        ("王 建梓", "Wang Jones"),
+        ("孙 明", "Saini Ming"),
+        ("조 훈회", "Cho Hye Eun"),
+        ("박 정경", "박 영용"),
+    ]);
+    same_person(&[
+        ("孙 志明", "Soon Chee Ming"),
+        ("陳 嘉欣", "Chan Ka Yan"),
+        ("박 성영", "Park Seong Young"),
+        ("김서연", "Kim Seoyun"),
+        ("정 현우", "Chung Hyun Woo"),
+        ("이 민준", "리 민준"),
+    ]);
+}
+
+#[test]
+fn a_chinese_character_has_its_own_spellings_and_not_those_of_all_that_are_read_like_it() {
+    same_person(&[
+        ("陈 志明", "Tan Zhiming"),
+        ("鄭偉明", "Tay Wei Ming"),
+        ("苏 志明", "Soh Zhiming"),
+        ("梁 志明", "Neo Zhiming"),
+        ("Donna Lee", "Donna Yi"),
+        ("黄 志明", "Ng Zhiming"),
+        ("张 志明", "Teo Zhiming"),
+    ]);
+    other_persons(&[("谈 志明", "Chen Zhiming"), ("佟 志明", "Li Zhiming"), ("张 志明", "陈 志明")]);
+}
+
+#[test]
+fn vietnamese_has_no_spellings_but_its_own_and_what_is_written_by_ear() {
+    other_persons(&[("Nguyễn Tuấn", "Nguyễn Thành"), ("Nguyễn Thị Anh", "Nguyễn Văn Tuấn"), ("Lê Tiến", "Lê Trưởng")]);
+    same_person(&[
+        ("Nguyễn Văn Tuấn", "Nguyen Van Twan"),
+        ("Phạm Văn Tuấn", "Fam Van Tuan"),
+        ("Hoàng Văn Tuấn", "Huỳnh Văn Tuấn"),
+        ("Vũ Thị Hằng", "Vo Thi Hang"),
+        ("Nguyễn Văn Tuấn", "Nguyen Vantuan"),
+        ("Nguyễn Hải Yến", "NGUYEN HAIYEN"),
+        ("Lê Thị Anh", "Lê ThịAnh"),
+        ("Nguyễn Văn Tuấn", "Nguyễn Văn Toàn"),
+    ]);
+}
+
+#[test]
+fn the_vowels_that_arabic_writes_are_in_every_spelling() {
+    other_persons(&[("سعيد بن مجيد", "Said Benhamedi"), ("آصف علي", "يوسف علي"), ("میاں حسن", "بن حسن")]);
+    same_person(&[("إبراهيم حجازي", "Brahim Hegazy"), ("حديجه علي", "خديجة علي")]);
+}
+
+#[test]
+fn a_korean_name_is_the_very_name_however_each_of_its_vowels_is_spelt() {
+    for (known, asked) in [("김서현", "Kim Seohyun"), ("김서영", "Kim Seoyoung")] {
+        assert!(finds(known, Some(date(1974, 8, 12)), asked, Some(date(1974, 8, 13))), "{known} by {asked}");
+    }
+}
+
+#[test]
+fn two_names_that_agree_are_not_taken_for_one_that_has_the_consonants_of_both() {
+    assert!(finds("Micheal Lee", None, "James Michael Lee", None));
+    assert!(finds("Micheal James Lee", Some(date(1974, 8, 12)), "Michael Lee", Some(date(1974, 12, 8))));
+}
+
+#[test]
+fn a_name_in_two_is_found_by_the_day_however_its_second_half_is_spelt() {
+    same_person(&[("Abdel Magid El Sayed", "Abdelmajid El Sayed"), ("Abdel Magid Sayed", "Abdelmajid Sayed")]);
 }

@@ -8,7 +8,10 @@ use crate::{
             lexicon,
             signature::{self, TokenSign},
         },
-        leg::{lists, plan::Plan},
+        leg::{
+            lists,
+            plan::{Plan, Split},
+        },
         normalise::{
             name::{Class, Role},
             skeleton,
@@ -129,7 +132,11 @@ impl Asked {
         for token in &plan.tokens {
             let asked = &mut asked[token.at];
             asked.classes.add(token.alternates.iter().copied());
-            asked.halves.extend(token.splits.iter().map(|(a, b)| (a.short(), b.short())));
+            for Split { halves: [first, second], respelt } in &token.splits {
+                asked
+                    .halves
+                    .extend(respelt.iter().flatten().chain([second]).map(|second| (first.short(), second.short())));
+            }
             asked.others.add(token.variants.iter().copied());
             asked.misspelt.add(token.expansions.iter().copied());
             asked.words.clone_from(&token.words);
@@ -187,6 +194,10 @@ impl Asked {
             let is_free = |place: usize| taken[place].is_none_or(|holder| holder == at);
             (0..known.len()).find(|place| is_half(&known[*place]) && Some(*place) != but && is_free(*place))
         };
+        // NGUYEN, which has its very word, does not take the YEN of somebody else.
+        if known.iter().zip(taken).any(|(token, holder)| *holder == Some(at) && token.word == self.word) {
+            return None;
+        }
         self.halves.iter().find_map(|(first, second)| {
             let second = find(&|token| token.class == *second, None)?;
             let begins = |token: &TokenSign| self.letter != 0 && token.first_letter() == self.letter;
@@ -227,11 +238,16 @@ impl Asked {
         self.role == Role::Name && token.identifies() && may_be
     }
 
-    /// What one name of the record is worth to a token that did not get it: to neighbours joined, particles and initials
+    /// It may be this word and the next, spelt otherwise: ABDELMAJID is ABDEL MAGID.
+    pub fn may_begin_with(&self, token: TokenSign) -> bool {
+        self.is_long && token.identifies() && self.halves.iter().any(|(first, _)| *first == token.class)
+    }
+
+    /// What one name of the record is worth to a token that did not get it: to particles and initials
     /// whatever else it answers; by its first letter while no other token has it.
     pub fn points(&self, token: TokenSign, is_taken: bool) -> u32 {
         let shares = self.role != Role::Name;
-        if self.joined.has(token.class) || shares && self.answers(token) {
+        if shares && self.answers(token) {
             return FULL;
         }
         let letter = token.first_letter();

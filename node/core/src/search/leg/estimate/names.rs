@@ -156,6 +156,15 @@ impl<'a> Names<'a> {
         tied
     }
 
+    /// One of the names has every name of the query, letter by letter. Never where that has an initial.
+    pub fn is_borne(&self, signature: NameView<'_>) -> bool {
+        let has =
+            |name: NameTokens<'_>, word| name.iter().filter(|token| token.word == word && token.identifies()).count();
+        let words = || self.asked.iter().filter(|asked| asked.role != Role::Particle).map(|asked| asked.word);
+        let asked = |word| words().filter(|other| *other == word).count();
+        signature.names().any(|name| words().all(|word| has(name, word) >= asked(word)))
+    }
+
     /// One of the names may be one of the query's, or there were too many to keep.
     pub fn is_led_to(&self, signature: NameView<'_>) -> bool {
         let mut tokens = signature.names().flat_map(NameTokens::iter).peekable();
@@ -212,7 +221,7 @@ impl<'a> Names<'a> {
 
     /// What the word is worth to the query's token `at`, where the posting spells it and words are to be looked at.
     fn word_points(&self, at: usize, token: TokenSign, words: Option<Spelt<'_>>) -> Option<u32> {
-        words.filter(|_| self.asked[at].role == Role::Name && !token.is_particle())?.points(at, token)
+        words.filter(|_| self.asked[at].role == Role::Name)?.points(at, token)
     }
 
     /// The word may yet be one of the `lacking` names, spelt in a way that no posting tells.
@@ -257,9 +266,12 @@ impl<'a> Names<'a> {
             }
         }
         let (mut earned, mut matched, mut query_left, mut query_stated) = (0, 0, 0, 0);
-        let mut lacking = 0_u32;
+        // Which of the query's tokens are lacking; which words are several of them as one, and how many beyond the first.
+        let (mut lacking, mut joins, mut joined) = (0_u32, 0_u32, 0);
         // Beside a whole date and a name that agrees, another may be spelt in a way that no posting tells.
         let mut may_be_heard = is_dated && taken.iter().any(Option::is_some);
+        let has_two_left =
+            known.iter().zip(&taken).filter(|(token, holder)| token.identifies() && holder.is_none()).count() > 1;
         for (at, asked) in self.asked.iter().enumerate() {
             let points = |(place, token): (usize, &TokenSign)| match taken[place] {
                 // What it answers by its halves is nothing by itself.
@@ -267,7 +279,10 @@ impl<'a> Names<'a> {
                     let exact = exact(at, *token).filter(|points| *points > 0);
                     (exact.unwrap_or_else(|| asked.own_points(*token)), place)
                 }
-                None if may_be_heard && asked.may_be_heard_as(*token) => {
+                _ if self.is_joined(at, *token, words) => (FULL, place),
+                None if may_be_heard
+                    && (asked.may_be_heard_as(*token) || has_two_left && asked.may_begin_with(*token)) =>
+                {
                     (asked.points(*token, false).max(HEARD_POINTS), place)
                 }
                 holder => match asked.points(*token, holder.is_some()) {
@@ -282,9 +297,16 @@ impl<'a> Names<'a> {
                     query_stated += u32::from(is_stated);
                     lacking |= u32::from(is_stated) << at;
                 }
+                // Particles agree by chance, and count for nothing.
+                Some((_, place)) if asked.role == Role::Particle && known[place].is_particle() => {}
                 Some((points, place)) => {
                     may_be_heard &= taken[place].is_some() || asked.role != Role::Name;
                     taken[place].get_or_insert(at);
+                    let has_its_own = (0..count).any(|other| other != place && taken[other] == Some(at));
+                    if !has_its_own && self.is_joined(at, known[place], words) {
+                        joined += joins >> place & 1;
+                        joins |= 1 << place;
+                    }
                     earned += points;
                     matched += 1;
                 }
@@ -310,9 +332,11 @@ impl<'a> Names<'a> {
         let missing = query_left.max(record_left) - conflicts;
         let points = earned / (matched + conflicts);
         let parts = points.saturating_sub(missing * self.profile.missing_part_points);
-        // One name alone agrees, by a word and not by halves or neighbours as one: nothing is left on one side that the
-        // signature does not see.
-        let is_weak = matched == 1 && missing > 0 && !is_by_parts && self.is_met_by_a_word(known);
+        // One word alone agrees, and not by its halves: nothing is left on one side that the signature does not see.
+        let is_met = || joins != 0 || self.asked.iter().any(|asked| known.iter().any(|token| asked.answers(*token)));
+        let is_weak = matched - joined == 1 && missing > 0 && !is_by_parts && is_met();
+        // The join may be worth more than the word is to any one of its tokens.
+        let points = if is_weak && joins != 0 { FULL / (1 + conflicts) } else { points };
         let taken = if is_weak {
             weak_points(points, missing, query_left > record_left, self.profile)
         } else {
@@ -333,11 +357,13 @@ impl<'a> Names<'a> {
         written::is_mononym(asked) && written::is_mononym(known)
     }
 
-    /// One of the query's tokens is one of these names, and none is several as one.
-    fn is_met_by_a_word(&self, known: &[TokenSign]) -> bool {
-        let pairs = || self.asked.iter().flat_map(|asked| known.iter().map(move |token| (asked, token)));
-        pairs().any(|(asked, token)| asked.answers(*token))
-            && !pairs().any(|(asked, token)| asked.joined.has(token.class))
+    /// The word may be the query's token `at` and its neighbours as one. MICHAEL LEE has the consonants of MICHAEL, and is not whoever
+    /// is called so.
+    fn is_joined(&self, at: usize, token: TokenSign, words: Option<Spelt<'_>>) -> bool {
+        let is_one_of_them = |asked: &Asked| asked.word == token.word && asked.role == Role::Name;
+        self.asked[at].joined.has(token.class)
+            && !self.asked.iter().any(is_one_of_them)
+            && words.and_then(|words| words.is_joined(at, token)) != Some(false)
     }
 }
 

@@ -11,7 +11,7 @@ use std::{
     rc::Rc,
 };
 
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
 use smallvec::SmallVec;
 
 use super::{Candidates, Possible, Rank, form_of, plan_for, read};
@@ -27,7 +27,7 @@ use crate::{
         normalise::name::Token,
         query::PersonQuery,
         score::{
-            coincidence,
+            FULL, coincidence,
             date::DateMatch,
             name::{Lacks, NameScore, Naming},
             person::Scorer,
@@ -68,6 +68,8 @@ pub struct Undated<'a> {
     waiting: BinaryHeap<Reverse<(Rank, Look, u32)>>,
     /// The alert that was given last.
     given: Option<AlertId>,
+    /// Those that were given to be scored: their other postings tell nothing new.
+    settled: HashSet<AlertId>,
 }
 
 /// The postings that were kept, and all that tells what they are worth.
@@ -102,15 +104,29 @@ impl<'a> Undated<'a> {
     ) -> Result<Self, ViewError> {
         let planned = plan::plan(query);
         let (mut estimators, mut kept, mut values, mut waiting) = (Vec::new(), Vec::new(), Vec::new(), Vec::new());
+        // One more than can be shown, and one for an alert that asks for its duplicates.
+        let enough = session.candidates_max.max(session.profile.max_candidates) as usize + 2;
+        let mut bearers = HashSet::default();
+        let misspelt = FULL.saturating_sub(scorer.profile().typing_error_points);
         for head in session.heads() {
             let plan = plan_for(session, head, query, &planned)?;
             let estimator = Estimator::new(query, &plan, scorer.profile());
             for list in lists::lists(head, query, &plan, session.profile) {
+                // More bear the very name than can be shown: the answer is cut, and better without those who bear another.
+                if list.is_lesser() && bearers.len() >= enough {
+                    continue;
+                }
                 let first = kept.len();
                 let is_whole = read(session, &list, |tail, value| {
-                    let Some(promise) = NameView::new(value).and_then(|name| estimator.promise(name, None)) else {
-                        return;
-                    };
+                    let Some(name) = NameView::new(value) else { return };
+                    let Some(promise) = estimator.promise(name, None) else { return };
+                    if bearers.len() < enough
+                        && !list.is_lesser()
+                        && promise.estimate >= misspelt
+                        && estimator.names.is_borne(name)
+                    {
+                        bearers.insert(tail.id);
+                    }
                     waiting.push(Reverse((Rank::new(promise.estimate, tail), Look::Signs, kept.len() as u32)));
                     values.extend_from_slice(value);
                     let value = values.len() - value.len()..values.len();
@@ -130,7 +146,7 @@ impl<'a> Undated<'a> {
         }
         let (words, names) = (Words::new(scorer, Rc::clone(&session.names)), planned.tokens.len() as u32);
         let postings = Postings { query, scorer, words, estimators, names, kept, values, lacking: OnceCell::new() };
-        Ok(Self { postings, waiting: waiting.into(), given: None })
+        Ok(Self { postings, waiting: waiting.into(), given: None, settled: HashSet::default() })
     }
 }
 
@@ -141,11 +157,13 @@ impl Candidates for Undated<'_> {
             let Reverse((rank, look, at)) = *first;
             let posting = &self.postings.kept[at as usize];
             let closer = match look {
+                _ if self.settled.contains(&posting.tail.id) => None,
                 Look::Signs => self.postings.by_words(posting).map(|promise| (promise.estimate, Look::Words)),
                 Look::Words => self.postings.by_names(session, posting).continue_value()?,
                 Look::Last { is_coincidence } => {
                     PeekMut::pop(first);
                     self.given = Some(posting.tail.id);
+                    self.settled.extend(self.given.filter(|_| !is_coincidence));
                     return Some(Possible { tail: posting.tail, estimate: rank.score(), is_coincidence });
                 }
             };
@@ -186,6 +204,9 @@ impl Postings<'_> {
         }
         let names = signature.spelt().filter_map(|name| session.names.borrow_mut().spelt(name));
         let forms: SmallVec<[_; 2]> = names.map(|name| form_of(name, self.query, signature)).collect();
+        if forms.iter().any(|form| scorer.is_very_name(form) && scorer.score(form) == FULL) {
+            return ControlFlow::Continue(Some((FULL, Look::Last { is_coincidence: false })));
+        }
         if !forms.iter().all(|form| scorer.has_compared(form)) && !session.may_judge() {
             return ControlFlow::Break(());
         }
