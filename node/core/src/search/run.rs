@@ -112,15 +112,20 @@ impl<'a> Batch<'a> {
             asked => asked.min(SEARCH_CANDIDATES_MAX),
         };
         self.session.begin(most);
-        search(&mut self.session, query, limits)
+        search(&mut self.session, query, limits, most as usize)
     }
 }
 
-fn search(session: &mut Session<'_>, query: &ParsedQuery, limits: SearchLimits) -> Result<SearchAnswer, ViewError> {
-    let most = session.candidates_max as usize;
+/// `most`: so many candidates are shown.
+fn search(
+    session: &mut Session<'_>,
+    query: &ParsedQuery,
+    limits: SearchLimits,
+    most: usize,
+) -> Result<SearchAnswer, ViewError> {
     let mut found: HashMap<AlertId, Box<Found>> = HashMap::default();
     numbers(session, query, limits, &mut found)?;
-    let doubted = persons(session, query, limits, &mut found)?;
+    let doubted = persons(session, query, limits, most, &mut found)?;
     let coincidences = doubted.iter().filter(|id| !found.contains_key(id)).count() as u32;
     let mut found: Vec<Box<Found>> = found.into_values().collect();
     // Of those with the number, whoever has the name too comes first.
@@ -197,9 +202,9 @@ fn persons(
     session: &mut Session<'_>,
     query: &ParsedQuery,
     limits: SearchLimits,
+    most: usize,
     found: &mut HashMap<AlertId, Box<Found>>,
 ) -> Result<HashSet<AlertId>, ViewError> {
-    let most = session.candidates_max as usize;
     session.share = (1, 1);
     let mut doubted = HashSet::default();
     for person in &query.persons {
@@ -209,7 +214,7 @@ fn persons(
         let mut scored_before = HashSet::default();
         let mut candidates = leg::person::gather(session, person, &scorer)?;
         // Once more than can be shown come before what the rest promise at best, the answer is cut, whatever the rest are.
-        while let Some(possible) = candidates.next(session, best.peek().copied().filter(|_| best.len() > most)) {
+        while let Some(possible) = candidates.next(session, best.peek().copied().filter(|_| best.len() > most))? {
             let tail = possible.tail;
             if limits.except == Some(tail.id) {
                 continue;

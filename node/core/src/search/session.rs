@@ -83,8 +83,6 @@ pub struct Session<'a> {
     words: HashMap<Word, u64>,
     /// The years of a list that were read last, if they were read to their end.
     read: Option<Read>,
-    /// So many candidates are shown.
-    pub candidates_max: u32,
     /// So many records may be scored: the profile's budget, and in proportion more where the caller asks for more candidates than it
     /// gives.
     scores_max: u64,
@@ -124,7 +122,6 @@ impl<'a> Session<'a> {
             names: Rc::default(),
             words: HashMap::new(),
             read: None,
-            candidates_max: profile.max_candidates,
             scores_max: u64::from(profile.budget_scores),
             share: (1, 1),
             counters: Counters::default(),
@@ -137,7 +134,6 @@ impl<'a> Session<'a> {
     pub fn begin(&mut self, candidates: u32) {
         let usual = self.profile.max_candidates.max(1);
         self.scores_max = u64::from(self.profile.budget_scores) * u64::from(candidates.max(usual)) / u64::from(usual);
-        self.candidates_max = candidates;
         self.counters = Counters::default();
         self.limit = None;
         if self.records.len() > BATCH_RECORDS_KEPT_MAX {

@@ -30,7 +30,7 @@ impl Writing {
     fn of(posting: NameView<'_>) -> Self {
         let mut writing = Self::default();
         for name in posting.spelt() {
-            if name.is_ascii() {
+            if is_latin(name) {
                 writing.scripts |= 1 << Script::Latin as u8;
                 continue;
             }
@@ -45,6 +45,13 @@ impl Writing {
         }
         writing
     }
+}
+
+/// A name that a posting spells is in our letters, by the bytes that these begin with; those of Vietnamese too.
+pub fn is_latin(spelt: &[u8]) -> bool {
+    let is_ours =
+        |(at, byte): (usize, &u8)| *byte < 0xca || *byte == 0xe1 && matches!(spelt.get(at + 1), Some(0xb8..=0xbb));
+    spelt.is_ascii() || spelt.iter().enumerate().all(is_ours)
 }
 
 /// What is known of words, by the query's token, their sign and writing; `None` where no posting spelt the word.

@@ -24,7 +24,7 @@ use crate::{
 };
 
 /// Joined names agree a little less than equal ones.
-const JOINED: u32 = 9_700;
+pub const JOINED: u32 = 9_700;
 /// Words that one query has met: candidates share most of theirs. Joins are not kept: few come twice.
 #[derive(Default)]
 pub struct SpellingBook(RefCell<HashMap<CompactString, Rc<Spelling>>>);

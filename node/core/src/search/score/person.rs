@@ -8,11 +8,20 @@ use smallvec::SmallVec;
 use super::{
     FULL,
     date::{self, DateMatch},
+    join::JOINED,
     name::{self, AskedName, Lacks, NameScore, Naming},
 };
 use crate::{
     pb,
-    search::{explain, index::form::NameForm, normalise::name::Token, query::PersonQuery},
+    search::{
+        explain,
+        index::form::NameForm,
+        normalise::{
+            name::{Token, effective},
+            written,
+        },
+        query::PersonQuery,
+    },
     state::ViewError,
 };
 
@@ -98,10 +107,21 @@ impl<'a> Scorer<'a> {
                 break;
             }
         }
-        let scored = (first..read.len()).filter_map(|at| Some((self.points(&read[at])?, at)));
-        let mut reaching: SmallVec<[_; 4]> =
-            scored.filter(|(points, _)| points.score >= self.profile.threshold).collect();
-        reaching.sort_by_key(|(points, _)| Reverse(points.score));
+        // Longer names are compared last: most cannot outdo a short one that agrees.
+        let mut order: SmallVec<[usize; 8]> = (first..read.len()).collect();
+        order.sort_by_key(|at| self.most(&read[*at]) < FULL);
+        let mut reaching = SmallVec::<[(Points, usize); 4]>::new();
+        for at in order {
+            let is_outdone = |(points, _): &(Points, usize)| points.name.has_all && points.score > self.most(&read[at]);
+            if !reaching.iter().any(is_outdone) {
+                reaching.extend(
+                    self.points(&read[at])
+                        .filter(|points| points.score >= self.profile.threshold)
+                        .map(|points| (points, at)),
+                );
+            }
+        }
+        reaching.sort_by_key(|(points, at)| (Reverse(points.score), *at));
         for (points, at) in &reaching {
             if believed(points.date, &points.name, &read[*at].tokens)? {
                 let mut best = self.explain(points, &read[*at]);
@@ -113,6 +133,28 @@ impl<'a> Scorer<'a> {
             }
         }
         Ok(if reaching.is_empty() { Best::None } else { Best::Doubted })
+    }
+
+    /// What the name is worth at most. Without a date, one with more names than the query has words has a part more, or two that are joined.
+    fn most(&self, form: &NameForm) -> u32 {
+        let (query, names) = (self.query, || effective(&form.tokens).map(|token| &token.base));
+        if query.birth_date.is_known() || names().count() <= query.tokens.len() || written::is_mononym(names()) {
+            return FULL;
+        }
+        let taken = ((FULL - JOINED) / query.tokens.len() as u32).min(self.profile.missing_part_points);
+        adjusted((FULL - taken) as i32, self.nationality_points(form).unwrap_or(0), self.profile)
+    }
+
+    /// What a nationality that agrees or contradicts adds or takes; `None` where one side has none.
+    fn nationality_points(&self, form: &NameForm) -> Option<i32> {
+        let agrees = self.has_nationality(form)?;
+        Some(if agrees { self.profile.nationality_match_points } else { self.profile.nationality_conflict_points })
+    }
+
+    fn has_nationality(&self, form: &NameForm) -> Option<bool> {
+        let (asked, known) = (&self.query.nationalities, &form.nationalities);
+        let agrees = asked.iter().any(|asked| known.iter().any(|known| asked.is_one_with(*known)));
+        (!asked.is_empty() && !known.is_empty()).then_some(agrees)
     }
 
     /// The name has the query's letters word by word, in any order, and no others.
@@ -167,11 +209,7 @@ impl<'a> Scorer<'a> {
     fn points(&self, form: &NameForm) -> Option<Points> {
         let (query, profile) = (self.query, self.profile);
         let gender_conflicts = query.gender != 0 && form.gender != 0 && query.gender != form.gender;
-        let nationality_matches =
-            query.nationalities.iter().any(|asked| form.nationalities.iter().any(|known| asked.is_one_with(*known)));
-        let nationality_conflicts =
-            !query.nationalities.is_empty() && !form.nationalities.is_empty() && !nationality_matches;
-        if query.strict && (gender_conflicts || nationality_conflicts) {
+        if query.strict && (gender_conflicts || self.has_nationality(form) == Some(false)) {
             return None;
         }
         let name = self.compare(&form.tokens)?;
@@ -197,11 +235,7 @@ impl<'a> Scorer<'a> {
             taken = profile.missing_part_points as i32;
         }
         let gender = if gender_conflicts { profile.gender_conflict_points } else { 0 };
-        let nationality = match (nationality_matches, nationality_conflicts) {
-            (true, _) => Some(profile.nationality_match_points),
-            (_, true) => Some(profile.nationality_conflict_points),
-            _ => None,
-        };
+        let nationality = self.nationality_points(form);
         let score = adjusted(base as i32 - taken + gender, nationality.unwrap_or(0), profile);
         let gender = gender_conflicts.then_some(gender);
         Some(Points { score, date, base, missing, gender, nationality, name })

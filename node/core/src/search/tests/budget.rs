@@ -175,11 +175,11 @@ fn misspellings_are_sought_until_more_bear_the_very_name_than_can_be_shown() {
     many(&mut store, shown - 1, |_| "John Smith".into());
     let answer = undated(&store, "John Smith");
     assert_eq!(answer.found.last().unwrap().title, "JOHN SNITH");
-    many(&mut store, 3, |_| "John Smith".into());
+    many(&mut store, 2, |_| "John Smith".into());
     let answer = undated(&store, "John Smith");
     assert_eq!(
         (answer.counters.postings, answer.truncation.unwrap().limit.as_str()),
-        (shown + 2, explain::LIMIT_CANDIDATES)
+        (shown + 1, explain::LIMIT_CANDIDATES)
     );
 }
 

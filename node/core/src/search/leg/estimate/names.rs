@@ -156,15 +156,6 @@ impl<'a> Names<'a> {
         tied
     }
 
-    /// One of the names has every name of the query, letter by letter. Never where that has an initial.
-    pub fn is_borne(&self, signature: NameView<'_>) -> bool {
-        let has =
-            |name: NameTokens<'_>, word| name.iter().filter(|token| token.word == word && token.identifies()).count();
-        let words = || self.asked.iter().filter(|asked| asked.role != Role::Particle).map(|asked| asked.word);
-        let asked = |word| words().filter(|other| *other == word).count();
-        signature.names().any(|name| words().all(|word| has(name, word) >= asked(word)))
-    }
-
     /// One of the names may be one of the query's, or there were too many to keep.
     pub fn is_led_to(&self, signature: NameView<'_>) -> bool {
         let mut tokens = signature.names().flat_map(NameTokens::iter).peekable();

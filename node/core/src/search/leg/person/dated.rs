@@ -123,14 +123,14 @@ impl Dated {
 }
 
 impl Candidates for Dated {
-    fn next(&mut self, session: &mut Session<'_>, last: Option<Rank>) -> Option<Possible> {
-        let alert = self.alerts.get(self.given).filter(|alert| last.is_none_or(|last| alert.rank() <= last))?;
-        self.given += 1;
-        Some(Possible {
+    fn next(&mut self, session: &mut Session<'_>, last: Option<Rank>) -> Result<Option<Possible>, ViewError> {
+        let next = self.alerts.get(self.given).filter(|alert| last.is_none_or(|last| alert.rank() <= last));
+        self.given += usize::from(next.is_some());
+        Ok(next.map(|alert| Possible {
             tail: alert.tail,
             estimate: alert.estimate(),
             is_coincidence: alert.is_coincidence(session.profile),
-        })
+        }))
     }
 
     fn believes(

@@ -46,6 +46,11 @@ impl Rank {
         Self(Reverse(score), tail.order())
     }
 
+    /// Behind all who have this score.
+    fn last_of(score: u32) -> Self {
+        Self(Reverse(score), (u8::MAX, u64::MAX, AlertId::from_slice(&[u8::MAX; 16]).expect("sixteen bytes are an id")))
+    }
+
     fn score(self) -> u32 {
         self.0.0
     }
@@ -65,7 +70,7 @@ pub struct Possible {
 /// Alerts whose postings promise enough.
 pub trait Candidates {
     /// The one that promises most, unless that ranks behind `last`. An alert may come again, by another of its postings.
-    fn next(&mut self, session: &mut Session<'_>, last: Option<Rank>) -> Option<Possible>;
+    fn next(&mut self, session: &mut Session<'_>, last: Option<Rank>) -> Result<Option<Possible>, ViewError>;
 
     /// `name` is no coincidence, which the alert that was given last has in its record, and which agrees like this.
     fn believes(

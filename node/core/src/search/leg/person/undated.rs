@@ -1,7 +1,7 @@
 //! Candidates of a query without a date of birth: thousands of postings may promise enough, and a few hundred are shown.
 //!
 //! So a posting is looked at no closer than its turn asks for: by its signs when it is met, by its words and then by its whole
-//! names only while it promises more than all others.
+//! names only while it promises more than all others. Lists of misspellings have a turn too.
 
 use std::{
     cell::OnceCell,
@@ -21,10 +21,11 @@ use crate::{
         index::{key::Tail, signature::NameView},
         leg::{
             estimate::{Estimator, Promise},
-            lists, plan,
-            words::Words,
+            lists::{self, List},
+            plan,
+            words::{self, Words},
         },
-        normalise::name::Token,
+        normalise::{name::Token, script::Script},
         query::PersonQuery,
         score::{
             FULL, coincidence,
@@ -66,6 +67,8 @@ pub struct Undated<'a> {
     postings: Postings<'a>,
     /// The best promise first; with each the place of its posting.
     waiting: BinaryHeap<Reverse<(Rank, Look, u32)>>,
+    /// Lists that were not read yet, each with its estimator: see [`List::is_lesser`].
+    lesser: Vec<(List, usize)>,
     /// The alert that was given last.
     given: Option<AlertId>,
     /// Those that were given to be scored: their other postings tell nothing new.
@@ -103,68 +106,77 @@ impl<'a> Undated<'a> {
         scorer: &'a Scorer<'a>,
     ) -> Result<Self, ViewError> {
         let planned = plan::plan(query);
-        let (mut estimators, mut kept, mut values, mut waiting) = (Vec::new(), Vec::new(), Vec::new(), Vec::new());
-        // One more than can be shown, and one for an alert that asks for its duplicates.
-        let enough = session.candidates_max.max(session.profile.max_candidates) as usize + 2;
-        let mut bearers = HashSet::default();
-        let misspelt = FULL.saturating_sub(scorer.profile().typing_error_points);
-        for head in session.heads() {
+        let postings = Postings {
+            query,
+            scorer,
+            words: Words::new(scorer, Rc::clone(&session.names)),
+            estimators: Vec::new(),
+            names: planned.tokens.len() as u32,
+            kept: Vec::new(),
+            values: Vec::new(),
+            lacking: OnceCell::new(),
+        };
+        let (waiting, lesser, given, settled) = Default::default();
+        let mut undated = Self { postings, waiting, lesser, given, settled };
+        for (at, head) in session.heads().enumerate() {
             let plan = plan_for(session, head, query, &planned)?;
-            let estimator = Estimator::new(query, &plan, scorer.profile());
-            for list in lists::lists(head, query, &plan, session.profile) {
-                // More bear the very name than can be shown: the answer is cut, and better without those who bear another.
-                if list.is_lesser() && bearers.len() >= enough {
-                    continue;
-                }
-                let first = kept.len();
-                let is_whole = read(session, &list, |tail, value| {
-                    let Some(name) = NameView::new(value) else { return };
-                    let Some(promise) = estimator.promise(name, None) else { return };
-                    if bearers.len() < enough
-                        && !list.is_lesser()
-                        && promise.estimate >= misspelt
-                        && estimator.names.is_borne(name)
-                    {
-                        bearers.insert(tail.id);
-                    }
-                    waiting.push(Reverse((Rank::new(promise.estimate, tail), Look::Signs, kept.len() as u32)));
-                    values.extend_from_slice(value);
-                    let value = values.len() - value.len()..values.len();
-                    kept.push(Posting {
-                        tail,
-                        value,
-                        estimator: estimators.len(),
-                        is_of_many: false,
-                        by_words: OnceCell::new(),
-                    });
-                })?;
-                if !is_whole {
-                    kept[first..].iter_mut().for_each(|posting| posting.is_of_many = true);
-                }
-            }
-            estimators.push(estimator);
+            undated.postings.estimators.push(Estimator::new(query, &plan, scorer.profile()));
+            let lists = lists::lists(head, query, &plan, session.profile).into_iter().map(|list| (list, at));
+            let (lesser, first): (Vec<_>, _) = lists.partition(|(list, _)| list.is_lesser());
+            undated.lesser.extend(lesser);
+            undated.read(session, first)?;
         }
-        let (words, names) = (Words::new(scorer, Rc::clone(&session.names)), planned.tokens.len() as u32);
-        let postings = Postings { query, scorer, words, estimators, names, kept, values, lacking: OnceCell::new() };
-        Ok(Self { postings, waiting: waiting.into(), given: None, settled: HashSet::default() })
+        Ok(undated)
     }
-}
 
-impl Candidates for Undated<'_> {
-    fn next(&mut self, session: &mut Session<'_>, last: Option<Rank>) -> Option<Possible> {
-        loop {
-            let mut first = self.waiting.peek_mut().filter(|first| last.is_none_or(|last| first.0.0 <= last))?;
+    /// Keeps the postings of `lists` that promise enough.
+    fn read(&mut self, session: &mut Session<'_>, lists: Vec<(List, usize)>) -> Result<(), ViewError> {
+        let Postings { query, words, estimators, kept, values, lacking, .. } = &mut self.postings;
+        let is_asked_in_latin = query.tokens.iter().all(|token| token.script == Script::Latin);
+        let mut waiting = std::mem::take(&mut self.waiting).into_vec();
+        for (list, estimator) in lists {
+            let first = kept.len();
+            let is_whole = read(session, &list, |tail, value| {
+                let Some(name) = NameView::new(value) else { return };
+                // In our letters words are looked at here: the signs of most promise too much, and few words are new.
+                let words = (is_asked_in_latin && name.spelt().all(words::is_latin)).then_some(&*words);
+                let Some(promise) = estimators[estimator].promise(name, words) else { return };
+                let (look, by_words) = match words {
+                    Some(_) => (Look::Words, Some(promise).into()),
+                    None => (Look::Signs, OnceCell::new()),
+                };
+                waiting.push(Reverse((Rank::new(promise.estimate, tail), look, kept.len() as u32)));
+                values.extend_from_slice(value);
+                let value = values.len() - value.len()..values.len();
+                kept.push(Posting { tail, value, estimator, is_of_many: false, by_words });
+            })?;
+            if !is_whole {
+                kept[first..].iter_mut().for_each(|posting| posting.is_of_many = true);
+            }
+        }
+        lacking.take();
+        self.waiting = waiting.into();
+        Ok(())
+    }
+
+    /// The next of those that are waiting, down to `last`; breaks off when the budget is used up.
+    fn next_waiting(&mut self, session: &mut Session<'_>, last: Option<Rank>) -> ControlFlow<(), Option<Possible>> {
+        while let Some(mut first) = self.waiting.peek_mut().filter(|first| last.is_none_or(|last| first.0.0 <= last)) {
             let Reverse((rank, look, at)) = *first;
             let posting = &self.postings.kept[at as usize];
             let closer = match look {
                 _ if self.settled.contains(&posting.tail.id) => None,
                 Look::Signs => self.postings.by_words(posting).map(|promise| (promise.estimate, Look::Words)),
-                Look::Words => self.postings.by_names(session, posting).continue_value()?,
+                Look::Words => self.postings.by_names(session, posting)?,
                 Look::Last { is_coincidence } => {
                     PeekMut::pop(first);
                     self.given = Some(posting.tail.id);
                     self.settled.extend(self.given.filter(|_| !is_coincidence));
-                    return Some(Possible { tail: posting.tail, estimate: rank.score(), is_coincidence });
+                    return ControlFlow::Continue(Some(Possible {
+                        tail: posting.tail,
+                        estimate: rank.score(),
+                        is_coincidence,
+                    }));
                 }
             };
             match closer {
@@ -172,6 +184,26 @@ impl Candidates for Undated<'_> {
                 None => drop(PeekMut::pop(first)),
             }
         }
+        ControlFlow::Continue(None)
+    }
+}
+
+impl Candidates for Undated<'_> {
+    fn next(&mut self, session: &mut Session<'_>, last: Option<Rank>) -> Result<Option<Possible>, ViewError> {
+        if !self.lesser.is_empty() {
+            let good = Rank::last_of(FULL.saturating_sub(session.profile.typing_error_points));
+            match self.next_waiting(session, Some(last.map_or(good, |last| last.min(good)))) {
+                ControlFlow::Continue(None) => {}
+                next => return Ok(next.continue_value().flatten()),
+            }
+            // More than can be shown have the name well enough: the answer is cut, and no better for those who bear another.
+            if last.is_some_and(|last| last <= good) && self.settled.len() > session.profile.max_candidates as usize {
+                return Ok(None);
+            }
+            let lesser = std::mem::take(&mut self.lesser);
+            self.read(session, lesser)?;
+        }
+        Ok(self.next_waiting(session, last).continue_value().flatten())
     }
 
     fn believes(&self, _: &mut Session<'_>, _: DateMatch, score: &NameScore, _: &[Token]) -> Result<bool, ViewError> {
