@@ -141,8 +141,10 @@ impl<'a> Scorer<'a> {
         if query.birth_date.is_known() || names().count() <= query.tokens.len() || written::is_mononym(names()) {
             return FULL;
         }
-        let taken = ((FULL - JOINED) / query.tokens.len() as u32).min(self.profile.missing_part_points);
-        adjusted((FULL - taken) as i32, self.nationality_points(form).unwrap_or(0), self.profile)
+        let profile = self.profile;
+        let joined = (FULL - JOINED).min(profile.typing_error_points) / query.tokens.len() as u32;
+        let points = (FULL - joined.min(profile.missing_part_points)).max(profile.threshold) as i32;
+        adjusted(points + profile.gender_conflict_points.max(0), self.nationality_points(form).unwrap_or(0), profile)
     }
 
     /// What a nationality that agrees or contradicts adds or takes; `None` where one side has none.

@@ -222,3 +222,11 @@ fn many_who_have_a_surname_alone_hide_nobody_with_the_initial_that_is_asked_for(
     let wanted = store.add(1, person("Mohammed Khan", None));
     assert_eq!(undated(&store, "M Khan").found.first().map(|found| found.id), Some(wanted));
 }
+
+#[test]
+fn a_misspelt_name_comes_first_however_many_have_a_nickname_and_a_name_more() {
+    let mut store = Store::new();
+    many(&mut store, 300, |word| format!("Bill {word} Smith"));
+    let wanted = store.add(1, person("William Snith", None));
+    assert_eq!(undated(&store, "William Smith").found[0].id, wanted);
+}

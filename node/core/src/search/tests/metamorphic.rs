@@ -8,7 +8,14 @@ use alert_synth::{
 };
 
 use super::store::*;
-use crate::pb;
+use crate::{
+    pb,
+    search::{
+        Normaliser,
+        index::form::name_forms,
+        score::person::{Scorer, score},
+    },
+};
 
 const NAMES: [&str; 10] = [
     "Anna Maria Eriksson",
@@ -262,4 +269,30 @@ fn an_added_alias_never_lowers_a_score() {
         }
     }
     assert!(in_doubt >= 40, "{in_doubt} scores were neither whole nor nothing");
+}
+
+/// Not every name of an alert is compared: see `Scorer::best`.
+#[test]
+fn an_alert_has_the_score_of_its_best_name() {
+    let (generator, store) = (Generator::new(5), Store::new());
+    let profile = store.rules.search_profile();
+    let mut with_a_longer_name = 0;
+    for alert in (0..3_000).map(|number| generator.person(number)) {
+        let Some(asked) = alert_synth::query_for(&alert).and_then(|query| query.person) else { continue };
+        let forms = name_forms(&alert.identities.unwrap_or_default(), Normaliser::default());
+        for form in &forms {
+            // A particle more: the name agrees, and not in full.
+            let words = form.tokens.iter().map(|token| token.original.as_str()).chain(["Mr"]);
+            for names in [words.clone().take(form.tokens.len()).collect::<Vec<_>>(), words.collect()] {
+                let person = pb::PersonQuery { names: vec![names.join(" ")], birth_date: None, ..asked.clone() };
+                let Ok(parsed) = parse(&pb::Query { person: Some(person), ..Default::default() }) else { continue };
+                let query = &parsed.persons[0];
+                let scorer = Scorer::new(query, profile);
+                let best = forms.iter().map(|form| scorer.score(form)).max().filter(|best| *best >= profile.threshold);
+                assert_eq!(score(query, &forms, profile).map(|scored| scored.score), best, "{names:?}");
+                with_a_longer_name += u32::from(forms.iter().any(|other| other.tokens.len() > query.tokens.len()));
+            }
+        }
+    }
+    assert!(with_a_longer_name > 500, "{with_a_longer_name}");
 }

@@ -38,6 +38,9 @@ use crate::{
     state::ViewError,
 };
 
+/// Nobody with a misspelt name is left out of an answer that is cut unless so many come before any such.
+const BETTER_MIN: usize = 20;
+
 /// A posting whose signs promise enough.
 struct Posting {
     tail: Tail,
@@ -73,6 +76,8 @@ pub struct Undated<'a> {
     given: Option<AlertId>,
     /// Those that were given to be scored: their other postings tell nothing new.
     settled: HashSet<AlertId>,
+    /// So many of them have more than one misspelt name leaves.
+    better: usize,
 }
 
 /// The postings that were kept, and all that tells what they are worth.
@@ -117,7 +122,7 @@ impl<'a> Undated<'a> {
             lacking: OnceCell::new(),
         };
         let (waiting, lesser, given, settled) = Default::default();
-        let mut undated = Self { postings, waiting, lesser, given, settled };
+        let mut undated = Self { postings, waiting, lesser, given, settled, better: 0 };
         for (at, head) in session.heads().enumerate() {
             let plan = plan_for(session, head, query, &planned)?;
             undated.postings.estimators.push(Estimator::new(query, &plan, scorer.profile()));
@@ -172,6 +177,7 @@ impl<'a> Undated<'a> {
                     PeekMut::pop(first);
                     self.given = Some(posting.tail.id);
                     self.settled.extend(self.given.filter(|_| !is_coincidence));
+                    self.better += usize::from(!is_coincidence && rank.score() > self.postings.misspelt());
                     return ControlFlow::Continue(Some(Possible {
                         tail: posting.tail,
                         estimate: rank.score(),
@@ -196,8 +202,10 @@ impl Candidates for Undated<'_> {
                 ControlFlow::Continue(None) => {}
                 next => return Ok(next.continue_value().flatten()),
             }
-            // More than can be shown have the name well enough: the answer is cut, and no better for those who bear another.
-            if last.is_some_and(|last| last <= good) && self.settled.len() > session.profile.max_candidates as usize {
+            // More than can be shown have the name well enough: the answer is cut, and who bears another would stand far down in it.
+            let is_full =
+                last.is_some_and(|last| last <= good) && self.settled.len() > session.profile.max_candidates as usize;
+            if is_full && self.better >= BETTER_MIN {
                 return Ok(None);
             }
             let lesser = std::mem::take(&mut self.lesser);
@@ -213,6 +221,15 @@ impl Candidates for Undated<'_> {
 }
 
 impl Postings<'_> {
+    /// The score of who has all names, one with a typing error, and the nationality that is asked for.
+    fn misspelt(&self) -> u32 {
+        let profile = self.scorer.profile();
+        let nationality = if self.query.nationalities.is_empty() { 0 } else { profile.nationality_match_points };
+        let score =
+            FULL.saturating_sub(profile.typing_error_points / self.names.max(1)).saturating_add_signed(nationality);
+        score.min(FULL - 1)
+    }
+
     fn signature(&self, posting: &Posting) -> NameView<'_> {
         NameView::new(&self.values[posting.value.clone()]).expect("it was a signature when it was kept")
     }
