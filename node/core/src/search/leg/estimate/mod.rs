@@ -17,7 +17,7 @@ use crate::{
         score::{
             FULL,
             date::{self, DateMatch},
-            name::Lacks,
+            name::{Lacks, missing_points},
             person::{adjusted, combine},
         },
     },
@@ -83,6 +83,14 @@ impl<'a> Estimator<'a> {
         let estimate = adjusted(points, self.nationality_points(signature), self.profile);
         let reaches = estimate + name.margin >= self.profile.threshold;
         reaches.then_some(Promise { estimate, name: name.parts, date, contradicts, lacks: name.lacks })
+    }
+
+    /// What the posting promises without a date if it has every name of the query, by the names that it has beside them.
+    pub fn by_length(&self, signature: NameView<'_>) -> u32 {
+        let names = signature.names().map(|name| name.iter().filter(|token| token.identifies()).count()).min();
+        let more = names.unwrap_or(0).saturating_sub(self.query.tokens.len());
+        let points = FULL.saturating_sub(missing_points(more as u32, self.profile));
+        adjusted(points as i32, self.nationality_points(signature), self.profile)
     }
 
     /// Both sides say which gender, or which nationality, and not the same.

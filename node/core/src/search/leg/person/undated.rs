@@ -33,7 +33,7 @@ use crate::{
             name::{Lacks, NameScore, Naming},
             person::Scorer,
         },
-        session::Session,
+        session::{ListKind, Session},
     },
     state::ViewError,
 };
@@ -140,17 +140,20 @@ impl<'a> Undated<'a> {
         let is_asked_in_latin = query.tokens.iter().all(|token| token.script == Script::Latin);
         let mut waiting = std::mem::take(&mut self.waiting).into_vec();
         for (list, estimator) in lists {
-            let first = kept.len();
+            let (first, has_all_names) = (kept.len(), list.kind == ListKind::OfWholeName && !list.is_lesser());
             let is_whole = read(session, &list, |tail, value| {
                 let Some(name) = NameView::new(value) else { return };
                 // In our letters words are looked at here: the signs of most promise too much, and few words are new.
                 let words = (is_asked_in_latin && name.spelt().all(words::is_latin)).then_some(&*words);
-                let Some(promise) = estimators[estimator].promise(name, words) else { return };
-                let (look, by_words) = match words {
-                    Some(_) => (Look::Words, Some(promise).into()),
-                    None => (Look::Signs, OnceCell::new()),
+                let (estimate, by_words) = if words.is_none() && has_all_names {
+                    // Their signs would tell no more.
+                    (estimators[estimator].by_length(name), OnceCell::new())
+                } else {
+                    let Some(promise) = estimators[estimator].promise(name, words) else { return };
+                    (promise.estimate, words.map_or_else(OnceCell::new, |_| Some(promise).into()))
                 };
-                waiting.push(Reverse((Rank::new(promise.estimate, tail), look, kept.len() as u32)));
+                let look = if words.is_some() { Look::Words } else { Look::Signs };
+                waiting.push(Reverse((Rank::new(estimate, tail), look, kept.len() as u32)));
                 values.extend_from_slice(value);
                 let value = values.len() - value.len()..values.len();
                 kept.push(Posting { tail, value, estimator, is_of_many: false, by_words });
