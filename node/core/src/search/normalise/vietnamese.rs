@@ -1,4 +1,4 @@
-//! Vietnamese is written in our letters, and so has no transliterations: TUẤN is TUAN everywhere, and THÀNH, TOÀN and TIẾN, which have its
+//! Vietnamese is written in our letters, and so has no transliterations: TUẤN is TUAN everywhere, and THÀNH and TIẾN, which have its
 //! consonants, are other names.
 
 use super::{name::Token, script::Script};
