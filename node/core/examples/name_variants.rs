@@ -12,7 +12,6 @@ use alert_core::search::normalise::{
     skeleton::skeleton,
     text,
     variants::{self, READINGS_APART},
-    vietnamese,
 };
 
 /// Larger groups mix different names.
@@ -62,7 +61,7 @@ fn group<'a>(names: impl Iterator<Item = &'a str>) -> Option<BTreeSet<String>> {
             continue;
         }
         let token = Token::new(word);
-        let key = variants::key(&token, vietnamese::is_syllable(&token));
+        let key = variants::key(&token, token.is_vietnamese_syllable());
         keys.extend((!key.is_ascii() && token.base.is_ascii()).then(|| key.into_owned()));
         let is_read = match token.script {
             Script::Tamil | Script::Other => false,

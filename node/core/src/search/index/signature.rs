@@ -258,7 +258,7 @@ impl TokenSign {
 
     /// The signs of a token: one for each class, of which the first counts.
     pub fn of(token: &Token) -> impl Iterator<Item = Self> + '_ {
-        let word = word(token);
+        let word = token.sketch();
         token.classes().enumerate().map(move |(at, class)| {
             let weak = if token.role == Role::Name && at == 0 { 0 } else { Self::WEAK };
             let particle = if token.role == Role::Particle { Self::PARTICLE } else { 0 };
@@ -290,12 +290,6 @@ impl TokenSign {
     pub fn identifies(self) -> bool {
         self.letter & Self::WEAK == 0
     }
-}
-
-/// The word of a token, as signatures have it: scripts that leave vowels out do not tell a word from its like.
-pub fn word(token: &Token) -> Sketch {
-    let letters = token.letters();
-    if letters == token.base { Sketch::of(letters) } else { Sketch::of_like(letters) }
 }
 
 /// Stands before a name that is spelt, where the number of another name's tokens would.

@@ -1,8 +1,9 @@
 //! The lists that a person query goes through: by day of birth, by class and day, by pairs of classes and year, by one class.
 
-use std::{cmp::Reverse, collections::BTreeSet, ops::RangeInclusive};
+use std::{cmp::Reverse, collections::BTreeSet, iter::once, ops::RangeInclusive};
 
 use foldhash::HashSet;
+use smallvec::SmallVec;
 
 use super::plan::{Plan, PlannedToken, Split};
 use crate::{
@@ -94,13 +95,13 @@ pub(super) fn lists(head: Head, query: &PersonQuery, plan: &Plan, profile: &pb::
     lists.lists
 }
 
-/// Longer names have more threes than lists may be sought: they are sought by two.
-const BY_THREE_MAX: usize = 5;
+/// Longer names have so many threes that these are sought without nicknames, misspellings and halves: three are left that need none.
+const RESPELT_THREES_MAX: usize = 5;
 
 /// It has three names at least that few leave out, as SINGH and BEGUM are.
 fn has_three_names(query: &PersonQuery, plan: &Plan) -> bool {
     let stated = plan.tokens.iter().filter(|token| !query.tokens[token.at].is_customary());
-    plan.tokens.len() <= BY_THREE_MAX && stated.count() >= 3
+    stated.count() >= 3
 }
 
 /// The lists that have everybody of the whole name, where it has three parts and more.
@@ -281,13 +282,17 @@ impl Lists {
             self.add(Family::NamePair, self.head.name_three(names), None, planned);
         };
         let tokens = &plan.tokens;
+        let is_long = tokens.len() > RESPELT_THREES_MAX;
+        let classes = |token: &PlannedToken| -> SmallVec<[Class; 8]> {
+            if is_long { once(token.class).chain(token.other_reading).collect() } else { token.classes().collect() }
+        };
         for (at, a) in tokens.iter().enumerate() {
             for (next, b) in tokens.iter().enumerate().skip(at + 1) {
                 for c in &tokens[next + 1..] {
-                    for (x, y) in a.classes().flat_map(|x| b.classes().map(move |y| (x, y))) {
-                        c.classes().for_each(|z| three([x, y, z], true));
+                    for (x, y) in classes(a).into_iter().flat_map(|x| classes(b).into_iter().map(move |y| (x, y))) {
+                        classes(c).into_iter().for_each(|z| three([x, y, z], true));
                     }
-                    for [one, x, y] in [[a, b, c], [b, a, c], [c, a, b]] {
+                    for [one, x, y] in [[a, b, c], [b, a, c], [c, a, b]].into_iter().filter(|_| !is_long) {
                         one.variants.iter().for_each(|class| three([*class, x.class, y.class], true));
                         one.expansions.iter().for_each(|class| three([*class, x.class, y.class], false));
                     }
@@ -298,7 +303,7 @@ impl Lists {
         let joins = plan.joins.iter().map(|(run, class)| (*class, run.clone()));
         let halves = tokens.iter().flat_map(|token| token.splits.iter().map(|split| (token.at, split.halves)));
         let halves = halves.flat_map(|(at, halves)| halves.map(|half| (half, at..at + 1)));
-        for (class, run) in joins.chain(halves) {
+        for (class, run) in joins.chain(halves.filter(|_| !is_long)) {
             let others: Vec<&PlannedToken> = tokens.iter().filter(|other| !run.contains(&other.at)).collect();
             for (at, x) in others.iter().enumerate() {
                 others[at + 1..].iter().for_each(|y| three([class, x.class, y.class], true));
@@ -436,7 +441,7 @@ impl Lists {
         for (run, class) in &plan.joins {
             let others: Vec<&PlannedToken> = tokens.iter().filter(|other| !run.contains(&other.at)).collect();
             self.pair(*class, Class::NO_NAME, windows, true);
-            for beside in others.iter().flat_map(|other| std::iter::once(&other.class).chain(&other.in_taiwan)) {
+            for beside in others.iter().flat_map(|other| once(&other.class).chain(&other.in_taiwan)) {
                 match others.len() {
                     1 => self.pair(*class, *beside, windows, true),
                     _ => self.two_of_several(*class, *beside, windows),
@@ -476,5 +481,5 @@ impl Lists {
 /// The classes of the names beside `token`. Korean surnames are seldom spelt as their letters read.
 fn beside<'a>(plan: &'a Plan, token: &'a PlannedToken) -> impl Iterator<Item = Class> + 'a {
     let others = plan.tokens.iter().filter(|other| other.at != token.at);
-    others.flat_map(|other| std::iter::once(other.class).chain(other.other_reading))
+    others.flat_map(|other| once(other.class).chain(other.other_reading))
 }

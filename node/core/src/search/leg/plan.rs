@@ -101,7 +101,9 @@ pub fn plan(query: &PersonQuery) -> Plan {
             variants.retain(|variant| *variant != class && !alternates.contains(variant));
             words.sort_unstable();
             words.dedup();
-            let (splits, halves, expansions) = (splits(token), halves(token), BTreeSet::new());
+            // A syllable is no two names.
+            let splits = if is_vietnamese { Vec::new() } else { splits(token) };
+            let (halves, expansions) = (halves(token), BTreeSet::new());
             // Fewer than two consonants say little: ALI beside HEGAZY.
             let signs = if skeleton::is_whole(token.skeleton()) { 1 } else { token.skeleton().chars().count() };
             PlannedToken {
@@ -205,12 +207,12 @@ fn joins(tokens: &[Token]) -> Vec<(Range<usize>, Class)> {
         let run = &tokens[range.clone()];
         let mut join = |class: Class| joins.push((range.clone(), class));
         join(class_of_join(&run.iter().collect::<Vec<_>>()));
-        for word in written::in_full(run).into_iter().flatten() {
-            join(class_of_word(&word));
-        }
-        // ABDEL MAGID is ABDELMAJID.
-        if let Some([word, _]) = written::in_full(run).filter(|_| run[1].script == Script::Latin) {
-            skeleton::alternates(&word).iter().for_each(|other| join(Class::of_skeleton(other)));
+        if let Some(words) = written::in_full(run) {
+            words.iter().for_each(|word| join(class_of_word(word)));
+            // ABDEL MAGID is ABDELMAJID.
+            if run[1].script == Script::Latin {
+                skeleton::alternates(&words[0]).iter().for_each(|other| join(Class::of_skeleton(other)));
+            }
         }
         // Our letters do not tell whether an H behind a consonant is heard, and one word of another script may: ABDUL
         // HAMID is عبدالحمید.

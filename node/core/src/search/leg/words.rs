@@ -48,7 +48,7 @@ impl Writing {
 }
 
 /// A name that a posting spells is in our letters, by the bytes that these begin with; those of Vietnamese too.
-pub fn is_latin(spelt: &[u8]) -> bool {
+fn is_latin(spelt: &[u8]) -> bool {
     let is_ours =
         |(at, byte): (usize, &u8)| *byte < 0xca || *byte == 0xe1 && matches!(spelt.get(at + 1), Some(0xb8..=0xbb));
     spelt.is_ascii() || spelt.iter().enumerate().all(is_ours)
@@ -85,6 +85,12 @@ impl<'a> Words<'a> {
     /// Those that `posting` spells.
     pub fn of(&'a self, posting: NameView<'a>) -> Spelt<'a> {
         Spelt { words: self, posting, writing: Writing::of(posting) }
+    }
+
+    /// The same where all are in our letters.
+    pub fn in_latin(&'a self, posting: NameView<'a>) -> Option<Spelt<'a>> {
+        let writing = Writing { scripts: 1 << Script::Latin as u8, characters: 0 };
+        posting.spelt().all(is_latin).then_some(Spelt { words: self, posting, writing })
     }
 
     /// The token of `word`, if `sign` stands for it.

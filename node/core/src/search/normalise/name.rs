@@ -12,7 +12,9 @@ use unicode_normalization::{UnicodeNormalization, char::is_combining_mark};
 use super::{
     east,
     script::{self, Script},
-    skeleton, text, wade_giles, written,
+    skeleton,
+    sketch::Sketch,
+    text, vietnamese, wade_giles, written,
 };
 
 /// Most tokens of one name that are looked at.
@@ -88,6 +90,8 @@ pub struct ReadWord {
     // Worked out when first asked for: most words of candidates are the query's own letters, or never looked at.
     spellings: OnceLock<Spellings>,
     classes: OnceLock<(Class, Option<Class>)>,
+    sketch: OnceLock<Sketch>,
+    is_syllable: OnceLock<bool>,
 }
 
 impl Deref for Token {
@@ -153,8 +157,8 @@ impl Token {
             Role::Name
         };
         let [expanded, letters] = [expanded, letters].map(|other| Some(other).filter(|other| *other != base));
-        let (spellings, classes) = Default::default();
-        let word = ReadWord { original: word.into(), base, script, expanded, letters, spellings, classes };
+        let (original, (spellings, classes, sketch, is_syllable)) = (word.into(), Default::default());
+        let word = ReadWord { original, base, script, expanded, letters, spellings, classes, sketch, is_syllable };
         Self { role, word: Arc::new(word) }
     }
 
@@ -232,6 +236,16 @@ impl Token {
             let other = self.other_skeleton().map(Class::of_skeleton).or_else(of_half);
             (own, other.filter(|other| *other != own))
         })
+    }
+
+    /// The word as signatures have it: scripts that leave vowels out do not tell a word from its like.
+    pub fn sketch(&self) -> Sketch {
+        *self.sketch.get_or_init(|| self.letters.as_deref().map_or_else(|| Sketch::of(&self.base), Sketch::of_like))
+    }
+
+    /// It is in our letters, and spelt as a syllable of Vietnamese.
+    pub fn is_vietnamese_syllable(&self) -> bool {
+        self.script == Script::Latin && *self.is_syllable.get_or_init(|| vietnamese::is_syllable(&self.base))
     }
 
     /// One letter, which may stand for a name that begins with it: also the E of JOHN E SMITH, a particle like the Y of

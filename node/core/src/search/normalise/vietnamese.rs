@@ -1,7 +1,7 @@
 //! Vietnamese is written in our letters, and so has no transliterations: TUẤN is TUAN everywhere, and THÀNH and TIẾN, which have its
 //! consonants, are other names.
 
-use super::{name::Token, script::Script};
+use super::name::Token;
 
 /// What a syllable begins with.
 const ONSETS: [&str; 27] = [
@@ -17,21 +17,22 @@ const NUCLEI: [&str; 38] = [
 /// What it ends in.
 const CODAS: [&str; 9] = ["", "C", "CH", "M", "N", "NG", "NH", "P", "T"];
 
-/// It is spelt as a syllable of Vietnamese, with or without marks. What somebody wrote by ear seldom is: TWAN, FAM.
-pub fn is_syllable(word: &Token) -> bool {
+/// These letters, without their marks, are a syllable of Vietnamese. What somebody wrote by ear seldom is: TWAN, FAM.
+pub fn is_syllable(letters: &str) -> bool {
     let is_rime = |rime: &str| {
         let (nucleus, coda) = rime.split_at(rime.find(|letter| !"AEIOUY".contains(letter)).unwrap_or(rime.len()));
         NUCLEI.contains(&nucleus) && CODAS.contains(&coda)
     };
-    word.script == Script::Latin && ONSETS.iter().filter_map(|onset| word.base.strip_prefix(onset)).any(is_rime)
+    ONSETS.iter().filter_map(|onset| letters.strip_prefix(onset)).any(is_rime)
 }
 
 /// `word` is a syllable of a `name` that was written by somebody who knows the language: one of its syllables has a letter that no other
 /// language has in such a word, or is the VĂN of most men.
 pub fn is_word_of(name: &[Token], word: &Token) -> bool {
     let is_theirs = |letter| matches!(letter, 'Ơ' | 'Ư' | 'Ạ'..='Ỹ');
-    let tells = |other: &Token| other.original == "VĂN" || other.original.contains(is_theirs) && is_syllable(other);
-    name.iter().any(tells) && is_syllable(word)
+    let tells =
+        |other: &Token| other.original == "VĂN" || other.original.contains(is_theirs) && other.is_vietnamese_syllable();
+    name.iter().any(tells) && word.is_vietnamese_syllable()
 }
 
 #[cfg(test)]

@@ -80,7 +80,7 @@ const MISSING_PARTS_MAX: u32 = 2;
 /// One name alone agrees, and one side has more: counts as so many missing parts more.
 pub const WEAK_PARTS: u32 = 4;
 /// What a particle on one side only takes.
-const PARTICLE_POINTS: u32 = 50;
+pub const PARTICLE_POINTS: u32 = 50;
 
 /// What so many parts take that one side lacks.
 pub fn missing_points(missing: u32, profile: &pb::SearchProfile) -> u32 {

@@ -76,7 +76,7 @@ impl<'a> AskedToken<'a> {
     /// Both are written as their own language writes them, which has one spelling for a name: they differ by mistake, or are two names.
     pub fn is_written_like(&self, record: &Token) -> bool {
         self.token.script.is_syllabic() && self.token.script == record.script
-            || self.is_vietnamese && vietnamese::is_syllable(record)
+            || self.is_vietnamese && record.is_vietnamese_syllable()
     }
 
     /// How it and `record` agree, if they do, as [`compare`] says. All words of one query are compared with the same

@@ -230,3 +230,35 @@ fn a_misspelt_name_comes_first_however_many_have_a_nickname_and_a_name_more() {
     let wanted = store.add(1, person("William Snith", None));
     assert_eq!(undated(&store, "William Smith").found[0].id, wanted);
 }
+
+#[test]
+fn of_many_who_have_two_of_six_names_few_are_read() {
+    let mut store = Store::new();
+    many(&mut store, 1_000, |_| "عبد القادر سعيد".into());
+    let whole = store.add(1, person("عبد القادر محمد كريم بن مالك", Some(date(1990, 3, 20))));
+    let without_two = store.add(2, person("عبد القادر محمد كريم", Some(date(1990, 3, 20))));
+    let answer = undated(&store, "عبد القادر محمد كريم بن مالك");
+    assert_eq!(answer.found.iter().map(|found| found.id).collect::<Vec<_>>(), [whole, without_two]);
+    assert!(answer.counters.postings < 300, "{:?}", answer.counters);
+}
+
+#[test]
+fn who_lacks_a_particle_is_not_judged_before_those_who_have_it() {
+    let mut store = Store::new();
+    let shown = u64::from(store.rules.search_profile().max_candidates);
+    many(&mut store, shown + 1, |_| "Jan Peter van Dijk".into());
+    many(&mut store, 300, |word| format!("Jan {word} Dijk"));
+    let answer = undated(&store, "Jan van Dijk");
+    assert!(answer.found.iter().all(|found| found.title == "JAN PETER VAN DIJK"));
+    assert!(answer.counters.judged < 10, "{:?}", answer.counters);
+}
+
+#[test]
+fn a_syllable_of_vietnamese_is_not_taken_for_two_names() {
+    let mut store = Store::new();
+    many(&mut store, 100, |word| format!("Nguyễn Văn Thành {word}"));
+    let wanted = store.add(1, person("Nguyễn Văn Thuận", None));
+    let answer = undated(&store, "Nguyễn Văn Thuận");
+    assert_eq!(answer.found.iter().map(|found| found.id).collect::<Vec<_>>(), [wanted]);
+    assert!(answer.counters.judged < 10, "{:?}", answer.counters);
+}

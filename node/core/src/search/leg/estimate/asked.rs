@@ -104,7 +104,7 @@ impl Asked {
                 let letter = token.first_letter();
                 let [others, misspelt, joined] = [Classes::NONE; 3];
                 let (words, halves) = (Vec::new(), Vec::new());
-                let word = signature::word(token);
+                let word = token.sketch();
                 let letters = token.letters().chars().count();
                 let (is_short, is_long) = (letters < TYPING_LETTERS_MIN, letters >= TWO_ERRORS_LETTERS_MIN);
                 let is_spelt_otherwise = token::is_spelt_otherwise(token.script);

@@ -8,7 +8,7 @@ mod names;
 
 pub use names::Names;
 
-use super::{plan::Plan, words::Words};
+use super::{plan::Plan, words::Spelt};
 use crate::{
     pb,
     search::{
@@ -62,7 +62,7 @@ impl<'a> Estimator<'a> {
     }
 
     /// What the posting promises by its signs, and with `words` by those that it spells; `None` when it cannot reach the threshold.
-    pub fn promise(&self, signature: NameView<'_>, words: Option<&Words<'_>>) -> Option<Promise> {
+    pub fn promise(&self, signature: NameView<'_>, words: Option<Spelt<'_>>) -> Option<Promise> {
         let contradicts = self.contradicts(signature);
         if self.query.strict && contradicts {
             return None;

@@ -15,13 +15,13 @@ use crate::{
         index::signature::{self, NameTokens, NameView, TokenSign},
         leg::{
             plan::Plan,
-            words::{Spelt, Words, Writing},
+            words::{Spelt, Writing},
         },
         normalise::{name::Role, sketch::Sketch, written},
         query::PersonQuery,
         score::{
             FULL,
-            name::{Lacks, missing_points, weak_points},
+            name::{Lacks, PARTICLE_POINTS, missing_points, weak_points},
         },
     },
 };
@@ -78,6 +78,7 @@ struct Rest {
     left: u8,
     /// Those of them that few leave out.
     stated: u8,
+    particles: u8,
 }
 
 /// What a word of a record must have, one of them at least, to be worth anything to a query: most words end here.
@@ -168,10 +169,9 @@ impl<'a> Names<'a> {
     }
 
     /// What the best of a posting's names promises. `is_dated`: its whole date agrees. `words`: it is to promise no more than these are worth.
-    pub fn best(&self, signature: NameView<'_>, is_dated: bool, words: Option<&Words<'_>>) -> NamePromise {
+    pub fn best(&self, signature: NameView<'_>, is_dated: bool, words: Option<Spelt<'_>>) -> NamePromise {
         let lacks = Lacks::default();
         let unknown = NamePromise { parts: FULL, points: FULL, margin: MARGIN, has_all: true, lacks };
-        let words = words.map(|words| words.of(signature));
         signature.names().map(|name| self.one_name(name, is_dated, words)).reduce(NamePromise::or).unwrap_or(unknown)
     }
 
@@ -189,13 +189,15 @@ impl<'a> Names<'a> {
             } else if token.identifies() {
                 rest.left += 1;
                 rest.stated += u8::from(!token.word.is_customary());
+            } else {
+                rest.particles += u8::from(token.is_particle());
             }
         }
         let weigh = || self.weigh(&known[..count], rest, is_dated, words);
         let mut promise = match known.first_chunk().filter(|few| count <= few.len() && !is_dated) {
             Some(few) => {
                 let [first, second, third] = few.map(TokenSign::to_bits);
-                let rest = u32::from_be_bytes([0, count as u8, rest.left, rest.stated]);
+                let rest = u32::from_be_bytes([count as u8, rest.left, rest.stated, rest.particles]);
                 let met = (first, second, third, rest, words.map(|words| words.writing));
                 *self.promised.borrow_mut().entry(met).or_insert_with(weigh)
             }
@@ -257,6 +259,7 @@ impl<'a> Names<'a> {
             }
         }
         let (mut earned, mut matched, mut query_left, mut query_stated) = (0, 0, 0, 0);
+        let mut particles = u32::from(rest.particles);
         // Which of the query's tokens are lacking; which words are several of them as one, and how many beyond the first.
         let (mut lacking, mut joins, mut joined) = (0_u32, 0_u32, 0);
         // Beside a whole date and a name that agrees, another may be spelt in a way that no posting tells.
@@ -286,6 +289,7 @@ impl<'a> Names<'a> {
                     let is_stated = asked.role == Role::Name && !asked.word.is_customary();
                     query_left += u32::from(asked.role == Role::Name);
                     query_stated += u32::from(is_stated);
+                    particles += u32::from(asked.role == Role::Particle);
                     lacking |= u32::from(is_stated) << at;
                 }
                 // Particles agree by chance, and count for nothing.
@@ -317,6 +321,7 @@ impl<'a> Names<'a> {
             record_stated += u32::from(!is_met && !token.word.is_customary());
         }
         if matched == 1 && rest.left == 0 && self.is_mononym(known) {
+            particles += query_left + record_left;
             (query_left, query_stated, record_left, record_stated, lacking) = (0, 0, 0, 0, 0);
         }
         let conflicts = query_stated.min(record_stated);
@@ -334,6 +339,9 @@ impl<'a> Names<'a> {
             missing_points(missing, self.profile)
         };
         let margin = if is_weak { 0 } else { MARGIN };
+        // Hundreds may have the score at which an answer is cut: whoever promises a particle more would be judged before all of them.
+        let by_particles = if words.is_some() && !is_weak { particles * PARTICLE_POINTS } else { 0 };
+        let (taken, margin) = (taken + by_particles, margin + by_particles);
         let is_undated = lacking != 0 && self.is_undated;
         let mut left = known.iter().enumerate().filter(is_left);
         let is_certain = is_undated && !left.any(|(_, token)| self.may_be_lacking(lacking, *token, words));

@@ -23,7 +23,7 @@ use crate::{
             estimate::{Estimator, Promise},
             lists::{self, List},
             plan,
-            words::{self, Words},
+            words::Words,
         },
         normalise::{name::Token, script::Script},
         query::PersonQuery,
@@ -144,7 +144,7 @@ impl<'a> Undated<'a> {
             let is_whole = read(session, &list, |tail, value| {
                 let Some(name) = NameView::new(value) else { return };
                 // In our letters words are looked at here: the signs of most promise too much, and few words are new.
-                let words = (is_asked_in_latin && name.spelt().all(words::is_latin)).then_some(&*words);
+                let words = is_asked_in_latin.then(|| words.in_latin(name)).flatten();
                 let (estimate, by_words) = if words.is_none() && has_all_names {
                     // Their signs would tell no more.
                     (estimators[estimator].by_length(name), OnceCell::new())
@@ -239,8 +239,10 @@ impl Postings<'_> {
 
     /// What the words of the posting promise, if that is enough.
     fn by_words(&self, posting: &Posting) -> Option<Promise> {
-        let promise = || self.estimators[posting.estimator].promise(self.signature(posting), Some(&self.words));
-        *posting.by_words.get_or_init(promise)
+        *posting.by_words.get_or_init(|| {
+            let signature = self.signature(posting);
+            self.estimators[posting.estimator].promise(signature, Some(self.words.of(signature)))
+        })
     }
 
     /// What the names of the posting are worth, if that is enough: half of them are not worth what their words promise, and a record is read for none
