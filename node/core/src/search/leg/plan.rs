@@ -153,6 +153,10 @@ fn splits(token: &Token) -> Vec<Split> {
         Split { halves: [first, second].map(|half| Class::of_skeleton(&half)), respelt }
     };
     let mut splits: Vec<_> = in_two(token, SPLIT_LETTERS_MIN).map(|(a, b)| class_of_both(&a, &b)).collect();
+    // Arabic letters make an article of the beginning of ILYAS and ELNAZ.
+    if let [b'E' | b'I', b'L', _, _, _, ..] = token.original.as_bytes() {
+        splits.push(class_of_both("AL", &token.original[2..]));
+    }
     if token.script.is_syllabic() {
         for (a, b) in in_two(token, SPLIT_LETTERS_MIN) {
             let (a, b) = (Token::new(&a), Token::new(&b));
@@ -228,6 +232,12 @@ fn joins(tokens: &[Token]) -> Vec<(Range<usize>, Class)> {
             && let Some(soft) = softened(&first.base)
         {
             join(class_of_word(&format!("{soft}{}", second.base)));
+        }
+        // Hangul has no W in SUNG WOONG.
+        if let [first, second] = run
+            && let Some(rest) = second.base.strip_prefix("WOO").filter(|_| is_syllable(&second.base))
+        {
+            join(class_of_word(&format!("{}U{rest}", first.base)));
         }
         if let [first, second] = run {
             let given_name = wade_giles::in_pinyin([&*first.original, &*second.original]);

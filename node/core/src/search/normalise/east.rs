@@ -72,6 +72,33 @@ const HAN_SURNAMES: &[(&str, &str, &str)] = &[
     ("古", "GU", "KOO"),
 ];
 
+/// Common surnames that have two of our letters, each as Mandarin, Cantonese, Korean and Vietnamese spell it. The table of variants makes nearly any
+/// two such words one name.
+const SHORT_SURNAMES: &[&[&str]] = &[
+    &["WU", "NG"],
+    &["WU", "VU", "VO"],
+    &["HU", "WU", "HO"],
+    &["HE", "HO", "HA"],
+    &["LI", "YI", "I", "RI", "LY"],
+    &["LU", "LO"],
+    &["DU", "TO", "DO"],
+    &["SU", "SO", "TO"],
+    &["GU", "KU"],
+    &["YE", "IP"],
+    &["OU", "AU"],
+    &["KO", "GO"],
+];
+
+/// These two letters are a whole name, and not one that lacks a third.
+pub fn is_short_surname(letters: &str) -> bool {
+    are_one_short_surname(letters, letters)
+}
+
+/// Both are spellings of one surname of two letters: NG and WU, but not LI and LU.
+pub fn are_one_short_surname(one: &str, other: &str) -> bool {
+    SHORT_SURNAMES.iter().any(|spellings| spellings.contains(&one) && spellings.contains(&other))
+}
+
 /// Surnames of two characters.
 const HAN_LONG_SURNAMES: &[&str] = &[
     "欧阳", "歐陽", "司马", "司馬", "上官", "诸葛", "諸葛", "司徒", "夏侯", "皇甫", "尉迟", "尉遲", "公孙", "公孫",

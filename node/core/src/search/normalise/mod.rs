@@ -5,7 +5,7 @@
 
 pub mod country;
 pub mod date;
-mod east;
+pub mod east;
 mod indic;
 mod kurdish;
 pub mod name;
@@ -14,6 +14,7 @@ pub mod number_forms;
 pub mod script;
 pub mod skeleton;
 pub mod sketch;
+mod spoken;
 mod tamil;
 pub mod text;
 mod thai;

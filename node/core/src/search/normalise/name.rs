@@ -14,7 +14,7 @@ use super::{
     script::{self, Script},
     skeleton,
     sketch::Sketch,
-    text, vietnamese, wade_giles, written,
+    spoken, text, vietnamese, wade_giles, written,
 };
 
 /// Most tokens of one name that are looked at.
@@ -92,6 +92,7 @@ pub struct ReadWord {
     classes: OnceLock<(Class, Option<Class>)>,
     sketch: OnceLock<Sketch>,
     is_syllable: OnceLock<bool>,
+    spoken: OnceLock<Option<Token>>,
 }
 
 impl Deref for Token {
@@ -157,8 +158,9 @@ impl Token {
             Role::Name
         };
         let [expanded, letters] = [expanded, letters].map(|other| Some(other).filter(|other| *other != base));
-        let (original, (spellings, classes, sketch, is_syllable)) = (word.into(), Default::default());
-        let word = ReadWord { original, base, script, expanded, letters, spellings, classes, sketch, is_syllable };
+        let (original, (spellings, classes, sketch, is_syllable, spoken)) = (word.into(), Default::default());
+        let word =
+            ReadWord { original, base, script, expanded, letters, spellings, classes, sketch, is_syllable, spoken };
         Self { role, word: Arc::new(word) }
     }
 
@@ -241,6 +243,11 @@ impl Token {
     /// The word as signatures have it: scripts that leave vowels out do not tell a word from its like.
     pub fn sketch(&self) -> Sketch {
         *self.sketch.get_or_init(|| self.letters.as_deref().map_or_else(|| Sketch::of(&self.base), Sketch::of_like))
+    }
+
+    /// The word that has the letters which are spoken in this one, where these are others.
+    pub fn spoken(&self) -> Option<&Token> {
+        self.spoken.get_or_init(|| spoken::of(&self.original).map(|word| Token::new(&word))).as_ref()
     }
 
     /// It is in our letters, and spelt as a syllable of Vietnamese.

@@ -6,6 +6,7 @@
 
 use std::borrow::Cow;
 
+use smallvec::SmallVec;
 use unicode_normalization::{UnicodeNormalization, char::is_combining_mark};
 
 use super::{east, indic, kurdish, thai};
@@ -106,28 +107,28 @@ pub fn romanise(word: &str) -> Romanised {
         Script::Cyrillic => spell(word, |character| cyrillic(character).map(|text| (text, text))),
         Script::Greek => greek(word),
         Script::Arabic if kurdish::is_kurdish(word) => {
-            let mut kurdish = String::with_capacity(word.len());
-            kurdish::read(word).into_iter().for_each(|text| voice(&mut kurdish, text));
-            let other = if kurdish::may_be_persian(word) { first_reading(word, persian) } else { kurdish.clone() };
-            (kurdish, other)
+            let (mut base, read) = (String::with_capacity(word.len()), kurdish::read(word));
+            read.iter().for_each(|text| voice(&mut base, text));
+            let in_persian = || first_reading(&Vec::from_iter(unmarked(word)), persian);
+            let other = if kurdish::may_be_persian(word) { in_persian() } else { base.clone() };
+            return Romanised { base, expanded: other, letters: read.concat(), script };
         }
-        Script::Arabic if is_persian(word) => (first_reading(word, persian), other_reading(word, persian)),
-        Script::Arabic => (first_reading(word, arabic), other_reading(word, arabic)),
-        Script::Hebrew => (first_reading(word, hebrew), other_reading(word, hebrew)),
+        Script::Arabic => return of_consonants(word, script, if is_persian(word) { persian } else { arabic }),
+        Script::Hebrew => return of_consonants(word, script, hebrew),
         Script::Hangul => east::hangul(word),
         Script::Han => east::han(word),
         Script::Tamil | Script::Other => {
             indic::romanise(word).or_else(|| thai::romanise(word)).unwrap_or_else(|| others(word))
         }
     };
-    let letters = match script {
-        Script::Arabic if kurdish::is_kurdish(word) => kurdish::read(word).concat(),
-        Script::Arabic if is_persian(word) => consonants(word, persian),
-        Script::Arabic => consonants(word, arabic),
-        Script::Hebrew => consonants(word, hebrew),
-        _ => base.clone(),
-    };
-    Romanised { base, expanded, letters, script }
+    Romanised { letters: base.clone(), base, expanded, script }
+}
+
+/// A word of a script of consonants.
+fn of_consonants(word: &str, script: Script, rule: Reading) -> Romanised {
+    let unmarked: SmallVec<[char; 16]> = unmarked(word).collect();
+    let (base, expanded) = (first_reading(&unmarked, rule), other_reading(&unmarked, word, rule));
+    Romanised { base, expanded, letters: consonants(&unmarked, rule), script }
 }
 
 /// The Latin letters of a word alone. There are dozens of halves and joins in a query, nearly all of them Latin already.
@@ -382,15 +383,14 @@ fn greek_letter(letter: char) -> &'static str {
 type Reading = fn(char, bool) -> Option<(&'static str, &'static str)>;
 
 /// A word of a script of consonants. Between two of them stands a vowel that nobody wrote: an E here, which skeletons drop.
-fn first_reading(word: &str, rule: Reading) -> String {
-    read(unmarked(word), |letter, begins| rule(letter, begins).map(|(first, _)| first))
+fn first_reading(letters: &[char], rule: Reading) -> String {
+    read(letters.iter().copied(), |letter, begins| rule(letter, begins).map(|(first, _)| first))
 }
 
 /// The same in its other reading. A word with letters that Persian and Urdu sound otherwise than Arabic is read as theirs:
 /// ثاقب is SAQIB, not SAGIB. An article inside a word takes the sound of the letter that follows: فضل‌الدین is FAZLUDDIN.
-fn other_reading(word: &str, rule: Reading) -> String {
-    let letters: Vec<char> = unmarked(word).collect();
-    let is_theirs = letters.iter().any(|letter| "ثذض".contains(*letter));
+fn other_reading(letters: &[char], word: &str, rule: Reading) -> String {
+    let is_theirs = letters.iter().any(|letter| matches!(letter, 'ث' | 'ذ' | 'ض'));
     let is_article = |at: usize| {
         let (before, after) = (at.checked_sub(1).map(|before| letters[before]), letters.get(at + 1));
         at > 2
@@ -399,7 +399,7 @@ fn other_reading(word: &str, rule: Reading) -> String {
             && after.is_some_and(|after| "تثدذرزسشصضطظن".contains(*after))
     };
     // حفيظ is HAFID in the Maghreb, and ظواهري is ZAWAHIRI everywhere.
-    let has_d = word.contains('ظ') && !word.contains("ظو");
+    let has_d = letters.contains(&'ظ') && !word.contains("ظو");
     let heard = letters.iter().enumerate().filter(|(at, _)| !is_article(*at)).map(|(_, letter)| *letter);
     read(heard, |letter, begins| {
         let (first, other) = rule(letter, begins)?;
@@ -421,7 +421,7 @@ fn unmarked(word: &str) -> impl Iterator<Item = char> {
 }
 
 fn read(letters: impl Iterator<Item = char>, rule: impl Fn(char, bool) -> Option<&'static str>) -> String {
-    let mut latin = String::new();
+    let mut latin = String::with_capacity(16);
     for letter in letters {
         match rule(letter, latin.is_empty()) {
             Some(text) => voice(&mut latin, text),
@@ -432,9 +432,9 @@ fn read(letters: impl Iterator<Item = char>, rule: impl Fn(char, bool) -> Option
 }
 
 /// What is written, nothing put between.
-fn consonants(word: &str, rule: Reading) -> String {
-    let mut letters = String::new();
-    for character in unmarked(word) {
+fn consonants(word: &[char], rule: Reading) -> String {
+    let mut letters = String::with_capacity(2 * word.len());
+    for &character in word {
         match rule(character, letters.is_empty()) {
             Some((first, _)) => letters.push_str(first),
             None => letters.push(character),
@@ -444,7 +444,8 @@ fn consonants(word: &str, rule: Reading) -> String {
 }
 
 fn voice(word: &mut String, letters: &str) {
-    let is_consonant = |letter: char| letter.is_ascii_uppercase() && !"AEIOUY".contains(letter);
+    let is_consonant =
+        |letter: char| letter.is_ascii_uppercase() && !matches!(letter, 'A' | 'E' | 'I' | 'O' | 'U' | 'Y');
     let (last, next) = (word.chars().next_back(), letters.chars().next());
     // A doubled letter is one sound: ALLAH, not ALELAH.
     if last != next && last.is_some_and(is_consonant) && next.is_some_and(is_consonant) {
@@ -455,7 +456,8 @@ fn voice(word: &mut String, letters: &str) {
 
 /// Letters that Persian, Urdu and Pashto have and Arabic has not.
 fn is_persian(word: &str) -> bool {
-    word.chars().any(|letter| "پچژگکیےٹڈڑںہھټډړڼښږځڅګېۍ".contains(letter))
+    // Those of Arabic come before all of them.
+    word.chars().any(|letter| letter > 'ي' && "پچژگکیےٹڈڑںہھټډړڼښږځڅګېۍ".contains(letter))
 }
 
 /// As [`arabic`], with the sounds that its letters have in Persian and Urdu.

@@ -255,6 +255,11 @@ pub fn behind_joined_article(word: &str) -> Option<&str> {
     word.strip_prefix("AL").or_else(|| word.strip_prefix("EL")).filter(|rest| rest.len() >= 4)
 }
 
+/// What stands before the article that belongs to the next name, as South Asia writes it: NURUL HAQUE is NUR AL-HAQ.
+pub fn before_joined_article(word: &str) -> Option<&str> {
+    word.strip_suffix("UL").filter(|rest| rest.len() >= 3 && *rest != "ABD")
+}
+
 /// Endings of surnames that say whether a woman bears them, and whether as a wife or a daughter, in Czech, Slovak and
 /// Lithuanian, with the letters that stand before them at least. Others, as in KOWALSKA, differ by a letter.
 const ENDINGS: &[(&str, usize)] =

@@ -23,11 +23,14 @@ pub struct Assignment {
     pub query_free: SmallVec<[bool; 16]>,
     pub record_free: SmallVec<[bool; 16]>,
     pub chosen: Pairings,
+    /// Those that came too late.
+    passed_over: Pairings,
 }
 
 impl Assignment {
     pub fn new(query: usize, record: usize) -> Self {
-        Self { query_free: smallvec![true; query], record_free: smallvec![true; record], chosen: Pairings::new() }
+        let (chosen, passed_over) = Default::default();
+        Self { query_free: smallvec![true; query], record_free: smallvec![true; record], chosen, passed_over }
     }
 
     /// Both sides have tokens left.
@@ -60,12 +63,28 @@ impl Assignment {
                 query.fill(false);
                 record.fill(false);
                 self.chosen.push(pairing);
+            } else {
+                self.passed_over.push(pairing);
             }
         }
+    }
+
+    /// Joins that were passed over, and what was passed over for a join, where a token of theirs has found no other.
+    pub fn rivals_of_joins(&self) -> Pairings {
+        let has_join = self.chosen.iter().any(Pairing::is_join);
+        let is_rival = |pairing: &&Pairing| {
+            let free = [&self.query_free[pairing.query.clone()], &self.record_free[pairing.record.clone()]];
+            (has_join || pairing.is_join()) && free.iter().any(|free| free.contains(&true))
+        };
+        self.passed_over.iter().filter(is_rival).cloned().collect()
     }
 }
 
 impl Pairing {
+    fn is_join(&self) -> bool {
+        self.query.len() + self.record.len() > 2
+    }
+
     pub fn one_to_one(likeness: Likeness, query: usize, record: usize) -> Self {
         let Likeness { points, how } = likeness;
         Self { points, how, query: query..query + 1, record: record..record + 1 }

@@ -172,12 +172,11 @@ pub fn may_begin_alike(a: u8, b: u8) -> bool {
     loosely(one.consonants) & other.consonants != 0 || may_be_vowel(one) && may_be_vowel(other)
 }
 
-/// Which of L, M and N are in a word, one bit each. No language writes them otherwise: words that differ in this are not heard alike.
-pub fn firm(letters: &str) -> u8 {
-    letters.bytes().fold(0, |firm, letter| match letter {
-        b'L'..=b'N' => firm | 1 << (letter - b'L'),
-        _ => firm,
-    })
+/// The L, M and N of a word in their order, two bits each, and once where one follows itself. No language writes them otherwise: words that
+/// differ in this are not heard alike.
+pub fn firm(letters: &str) -> u32 {
+    let firm = letters.bytes().filter(|letter| matches!(letter, b'L'..=b'N')).map(|letter| u32::from(letter - b'K'));
+    firm.fold(0, |all, letter| if all & 3 == letter { all } else { all << 2 | letter })
 }
 
 /// A word as it may be heard.

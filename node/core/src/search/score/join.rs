@@ -46,7 +46,7 @@ pub struct Spelling {
     letters: String,
     loose: String,
     /// What [`firm`] says of it.
-    firm: u8,
+    firm: u32,
     hearing: OnceCell<Hearing>,
 }
 
@@ -102,11 +102,15 @@ pub fn joins(tokens: &[Token], free: &[bool], is_wanted: impl Fn(&[Token]) -> bo
         {
             join(format!("{}{article}", run[0].letters()));
         }
-        if run.iter().any(|token| token.script.is_voiceless() && token.expanded() != token.base) {
+        let has_two_readings = run.iter().any(|token| token.script.is_voiceless() && token.expanded() != token.base);
+        if has_two_readings {
             join(concat(run, Token::expanded));
         }
         if length == 3 && run[1].is_article() {
             join(format!("{}{}", run[0].letters(), run[2].letters()));
+            if has_two_readings {
+                join(format!("{}{}", run[0].expanded(), run[2].expanded()));
+            }
         }
     }
     joins
@@ -129,10 +133,10 @@ fn concat(run: &[Token], letters: fn(&Token) -> &str) -> String {
     joined
 }
 
-/// The Arabic article as it is heard at the end of the word before it: SHAMSUR RASHID is SHAMS AL RASHID.
+/// The Arabic article as it is heard at the end of the word before it: SHAMSUR RASHID is SHAMS AL RASHID, ZIAUL ALAM is ZIA AL ALAM.
 fn article_before(article: &Token, next: &Token) -> Option<String> {
-    let first = next.letters().chars().next().filter(|first| skeleton::SUN_LETTERS.contains(*first))?;
-    article.is_article().then(|| format!("U{first}"))
+    let first = next.letters().chars().next().filter(|first| skeleton::SUN_LETTERS.contains(*first));
+    article.is_article().then(|| format!("U{}", first.unwrap_or('L')))
 }
 
 /// A join that is spelt otherwise needs so many consonants; so many vowels may differ whatever its length.

@@ -9,6 +9,7 @@ pub mod hearing;
 pub mod join;
 pub mod name;
 pub mod person;
+mod spacing;
 pub mod token;
 
 /// The best score there is, and the best a single token or date can earn.

@@ -8,6 +8,7 @@ use super::{
     FULL,
     assign::{Assignment, Pairing, Pairings},
     join::{JOINED_OTHERWISE, Join, Spelling, SpellingBook, joins, may_be},
+    spacing,
     token::{self, AskedToken},
 };
 use crate::{
@@ -154,7 +155,25 @@ impl<'a> AskedName<'a> {
 
     /// Compares it with a name of a record. `None` when no token agrees.
     pub fn compare(&self, record: &[Token], may_be_cut: bool, profile: &pb::SearchProfile) -> Option<NameScore> {
+        let by_words = self.assign(Pairings::new(), record, may_be_cut, profile);
+        // Word by word and the best first, one may be taken from the neighbour that it is joined with: of IVAN GEORGIEV GEORGIEV the first
+        // GEORGIEV. Such names are few, and are compared again.
+        let others = [
+            spacing::respaced(self.tokens, record).collect(),
+            spacing::a_syllable_off(self.tokens, record).into_iter().collect(),
+            by_words.rivals_of_joins(),
+        ];
+        let others = others.into_iter().filter(|first| !first.is_empty());
+        let others = others.map(|first| self.judge(record, self.assign(first, record, may_be_cut, profile), profile));
+        others.fold(self.judge(record, by_words, profile), |best, other| {
+            std::cmp::max_by_key(other, best, |score| score.as_ref().map(|score| score.points))
+        })
+    }
+
+    /// Which of its tokens has which of the record's, where the `first` pairings go before all others.
+    fn assign(&self, first: Pairings, record: &[Token], may_be_cut: bool, profile: &pb::SearchProfile) -> Assignment {
         let mut assignment = Assignment::new(self.tokens.len(), record.len());
+        assignment.take(first);
         // The same letters first: nothing is worth more, and most tokens of most candidates end here. Spellings, errors
         // and joins are worked out for those alone that are left over. Particles wait for them: an article must not be
         // taken from the name that it is joined with, as in ABDULRAHMAN AL-ZAHRANI and عبد الرحمن الزهراني.
@@ -177,7 +196,7 @@ impl<'a> AskedName<'a> {
             particles = others;
         }
         assignment.take(particles);
-        self.judge(record, assignment, profile)
+        assignment
     }
 
     fn same(&self, record: &[Token]) -> Pairings {
@@ -225,7 +244,7 @@ impl<'a> AskedName<'a> {
 
     fn judge(&self, record: &[Token], assignment: Assignment, profile: &pb::SearchProfile) -> Option<NameScore> {
         let query = self.tokens;
-        let Assignment { mut query_free, mut record_free, mut chosen } = assignment;
+        let Assignment { mut query_free, mut record_free, mut chosen, .. } = assignment;
         chosen.sort_by_key(|pairing| pairing.query.start);
         let identifies = |token: &Token| token.role == Role::Name;
         let strong = |pairing: &Pairing| {

@@ -4,6 +4,7 @@ use std::cell::{OnceCell, RefCell};
 
 use compact_str::CompactString;
 use foldhash::HashMap;
+use smallvec::SmallVec;
 
 use super::{
     FULL, distance,
@@ -14,6 +15,7 @@ use crate::{
     search::{
         explain,
         normalise::{
+            east,
             name::{Role, Token},
             script::Script,
             skeleton,
@@ -57,10 +59,12 @@ pub struct AskedToken<'a> {
     hearings: OnceCell<Vec<(Hearing, bool)>>,
     /// Its key in the table of variants, and the letters of the words that are there for it, sorted.
     listed: OnceCell<(CompactString, Vec<Sketch>)>,
-    /// A bit for what [`firm`] says of each of its readings.
-    firm: u8,
+    /// What [`firm`] says of each of its readings.
+    firm: SmallVec<[u32; 4]>,
     /// It is a syllable of a Vietnamese name.
     is_vietnamese: bool,
+    /// The same of [`Token::spoken`].
+    spoken: Option<Box<Self>>,
     /// Words of records that it was compared with, initials apart: candidates share most of theirs.
     compared: RefCell<HashMap<CompactString, Option<Likeness>>>,
 }
@@ -68,9 +72,10 @@ pub struct AskedToken<'a> {
 impl<'a> AskedToken<'a> {
     /// One token of `name`.
     pub fn new(name: &[Token], token: &'a Token) -> Self {
-        let firm = readings(token).fold(0, |all, (word, _)| all | 1 << firm(word));
+        let firm = readings(token).map(|(word, _)| firm(word)).collect();
         let (hearings, listed, compared) = Default::default();
-        Self { token, hearings, listed, firm, is_vietnamese: vietnamese::is_word_of(name, token), compared }
+        let spoken = token.spoken().map(|spoken| Box::new(Self::new(&[], spoken)));
+        Self { token, hearings, listed, firm, is_vietnamese: vietnamese::is_word_of(name, token), spoken, compared }
     }
 
     /// Both are written as their own language writes them, which has one spelling for a name: they differ by mistake, or are two names.
@@ -89,9 +94,20 @@ impl<'a> AskedToken<'a> {
         if let Some(known) = self.compared.borrow().get(&record.original) {
             return *known;
         }
-        let likeness = compare(self, record, may_be_cut, profile);
+        let likeness = compare(self, record, may_be_cut, profile).or_else(|| self.as_spoken(record, profile));
         self.compared.borrow_mut().insert(record.original.clone(), likeness);
         likeness
+    }
+
+    /// How the two agree where one is in our letters, and the other is read as it is spoken.
+    fn as_spoken(&self, record: &Token, profile: &pb::SearchProfile) -> Option<Likeness> {
+        let likeness = match (self.token.script, record.script) {
+            (Script::Latin, _) => compare(self, record.spoken()?, false, profile),
+            (_, Script::Latin) => compare(self.spoken.as_ref()?, record, false, profile),
+            _ => None,
+        };
+        let points = FULL.saturating_sub(profile.variant_points + LISTED);
+        likeness.filter(|likeness| likeness.points >= points).map(|_| Likeness { points, how: explain::VARIANT })
     }
 
     /// The table of variants has the two as one name.
@@ -127,7 +143,7 @@ impl<'a> AskedToken<'a> {
         };
         let hear = |(word, is_part)| (Hearing::of(word), is_part);
         // Most words end here.
-        let may_be_heard = |(word, _): &(&str, bool)| self.firm & 1 << firm(word) != 0;
+        let may_be_heard = |(word, _): &(&str, bool)| self.firm.contains(&firm(word));
         let known = readings(record).filter(may_be_heard).map(hear);
         let asked = || self.hearings.get_or_init(|| readings(self.token).map(hear).collect());
         known.filter_map(|known| asked().iter().filter_map(|query| heard(query, &known)).min()).min()
@@ -169,7 +185,11 @@ pub fn compare(
         return like(SAME_LOOSELY, explain::TRANSLITERATION);
     }
     if query.may_be_initial() || record.may_be_initial() {
-        let same = query.base.starts_with(&record.base) || record.base.starts_with(&query.base);
+        // ث is TH by itself, and S in a word of Urdu.
+        let begins = |word: &Token, initial: &Token| {
+            word.base.starts_with(&initial.base) || word.original.starts_with(initial.original.as_str())
+        };
+        let same = begins(query, record) || begins(record, query);
         return if same { like(FULL.saturating_sub(profile.initial_points), explain::INITIAL) } else { None };
     }
     if may_be_cut && record.base.starts_with(&query.base) {
@@ -201,21 +221,22 @@ pub fn compare(
     if shorter < TYPING_LETTERS_MIN {
         // LI is not LU, but it is LEE.
         if letters.max(known) < TYPING_LETTERS_MIN {
-            return None;
+            let is_one = east::are_one_short_surname(query.letters(), record.letters()) && !are_written_alike;
+            return if is_one { like(BRIEF, explain::VARIANT) } else { None };
         }
         if asked.is_listed_with(record) {
             return like(listed_points, explain::VARIANT);
         }
-        // LI and YU are whole names, IV is none.
         let may_be_brief = |token: &Token| {
-            let letters: Vec<char> = token.letters().chars().collect();
-            let is_vowel = |letter: char| "AEIOUY".contains(letter);
-            let is_syllable = matches!(letters[..], [first, last] if !is_vowel(first) && is_vowel(last));
-            token.role == Role::Name && !token.script.is_syllabic() && letters.len() > 1 && !is_syllable
+            let is_whole = token.script == Script::Latin && east::is_short_surname(token.letters());
+            token.role == Role::Name && !token.script.is_syllabic() && token.letters().len() > 1 && !is_whole
         };
         let is_typed =
             may_be_brief(query) && may_be_brief(record) && distance::errors(query.letters(), record.letters(), 1) == 1;
         return if is_typed { like(BRIEF, explain::TYPING_ERROR) } else { None };
+    }
+    if is_y_for_ie(&query.base, &record.base) || is_y_for_ie(&record.base, &query.base) {
+        return like(variant, explain::VARIANT);
     }
     let mut errors = distance::errors(query.letters(), record.letters(), LETTERS_APART_MAX);
     if errors > 1 && query.script == record.script && is_spelt_otherwise(query.script) {
@@ -255,6 +276,11 @@ pub fn compare(
     listed.or(found)
 }
 
+/// ANNY is ANNIE, though it has too few consonants to be told by them.
+fn is_y_for_ie(word: &str, other: &str) -> bool {
+    word.strip_suffix('Y').is_some_and(|stem| other.strip_suffix("IE") == Some(stem))
+}
+
 /// How two names agree of which one lacks its second half: JIGNESH is JIGNESHKUMAR as BILL is WILLIAM.
 pub fn by_first_half(query: &Token, record: &Token, profile: &pb::SearchProfile) -> Option<Likeness> {
     let (first, alone) = match (skeleton::first_half(&query.base), skeleton::first_half(&record.base)) {
@@ -267,12 +293,16 @@ pub fn by_first_half(query: &Token, record: &Token, profile: &pb::SearchProfile)
     (are_names && skeleton::loose(first) == alone.loose()).then_some(Likeness { points, how: explain::VARIANT })
 }
 
-/// What a word can be heard as, and whether that is a part of it: its letters, their other reading, what stands behind an
+/// What a word can be heard as, and whether that is a part of it: its letters, their other reading, what stands beside an
 /// article and before an ending.
 fn readings(token: &Token) -> impl Iterator<Item = (&str, bool)> {
     let other = Some(token.expanded()).filter(|other| *other != token.base);
     let whole = [Some(token.letters()), other].into_iter().flatten().map(|word| (word, false));
-    let parts = [skeleton::behind_joined_article(&token.base), skeleton::stem(&token.base)];
+    let parts = [
+        skeleton::behind_joined_article(&token.base),
+        skeleton::stem(&token.base),
+        skeleton::before_joined_article(&token.base),
+    ];
     whole.chain(parts.into_iter().flatten().map(|word| (word, true)))
 }
 

@@ -458,7 +458,7 @@ fn a_surname_is_heard_in_the_spelling_of_another_language() {
 
 #[test]
 fn a_letter_left_out_of_a_short_name_is_forgiven_beside_a_whole_date_alone() {
-    same_person(&[("Iva Tichá", "Iv Ticha"), ("Luc Hervé", "Uc Herve")]);
+    same_person(&[("Iva Tichá", "Iv Ticha"), ("Luc Hervé", "Uc Herve"), ("Orçun Can", "Orçun Ca")]);
     assert!(!finds("Iva Tichá", None, "Iv Ticha", None));
     let born = Some(date(1974, 8, 12));
     for (known, asked) in [("Li Wei", "Lu Wei"), ("Li Wei", "Lin Wei"), ("Ali Khan", "Li Khan")] {
@@ -561,4 +561,89 @@ fn two_names_that_agree_are_not_taken_for_one_that_has_the_consonants_of_both() 
 #[test]
 fn a_name_in_two_is_found_by_the_day_however_its_second_half_is_spelt() {
     same_person(&[("Abdel Magid El Sayed", "Abdelmajid El Sayed"), ("Abdel Magid Sayed", "Abdelmajid Sayed")]);
+}
+
+#[test]
+fn a_word_that_stands_twice_is_not_taken_from_its_join() {
+    let pairs = [
+        ("Ivan Georgiev Georgiev", "IvanGeorgiev Georgiev"),
+        ("Иван Георгиев Георгиев", "IvanGeorgiev Georgiev"),
+        ("Bùi Long Long", "BùiLong Long"),
+        ("أحمد حسن حسن", "أحمدحسن حسن"),
+    ];
+    same_person(&pairs);
+    same_person(&[("王 宁旺", "宁旺")]);
+    assert!(finds(pairs[0].0, None, pairs[0].1, None));
+}
+
+#[test]
+fn a_space_may_be_lacking_or_stand_elsewhere_whatever_that_makes_of_the_letters_beside_it() {
+    same_person(&[("Μάρκος Μποτσάρης", "ΜάρκοςΜποτσάρης"), ("Lê Thị Oanh", "LêT hị Oanh")]);
+}
+
+#[test]
+fn a_mistyped_syllable_is_forgiven_beside_a_whole_date_alone() {
+    let pairs = [
+        ("项倩蕾", "项蕾倩"),
+        ("김현경", "김경현"),
+        ("汪珊诗", "汪珊诘"),
+        ("张景雨", "张景"),
+        ("周馨璐", "周馩馨璐"),
+        ("刘俭嘉", "则刘俭嘉"),
+        ("정진희", "정정진희"),
+        ("황보 순애", "황 순애"),
+    ];
+    same_person(&pairs);
+    for (known, asked) in [("项倩蕾", "项蕾倩"), ("汪珊诗", "汪珊诘")] {
+        assert!(!finds(known, None, asked, None), "{known} by {asked} without a date");
+        assert!(!finds(known, Some(date(1974, 8, 12)), asked, Some(date(1974, 12, 8))), "{known} by {asked}");
+    }
+    other_persons(&[("张景", "张德"), ("项倩蕾", "项德福")]);
+}
+
+#[test]
+fn a_mistyped_letter_that_is_two_of_ours_is_one_mistake() {
+    same_person(&[("عدنان علی", "عدنان غلی"), ("شريف خلاف", "شريف لاف"), ("عباس فتحی", "غعباس فتحی")]);
+}
+
+#[test]
+fn an_initial_is_that_of_its_word_however_the_letter_is_read_there() {
+    same_person(&[("ثمینہ بیگم", "ث بیگم"), ("ذیشان باجوہ", "ذ باجوہ")]);
+}
+
+#[test]
+fn names_of_few_letters_have_other_spellings_too() {
+    same_person(&[("Wu Yanlan", "Ng Yanlan"), ("He Minggen", "Ho Minggen"), ("Ilie Creteanu", "Ily Creteanu")]);
+    other_persons(&[("Wu Yanlan", "Xu Yanlan"), ("Hồ Thảo", "Hà Thảo")]);
+}
+#[test]
+fn letters_are_read_as_they_are_spoken_too() {
+    same_person(&[
+        ("عنبرین رانا", "Ambreen Rana"),
+        ("حسن کھوسہ", "Hasan Khosa"),
+        ("हरीश लकड़ा", "Harish Lakra"),
+        ("संदीप राठौड़", "Sandip Rathor"),
+        ("缪 平林", "Miao Pinglin"),
+        ("이 성웅", "Lee Sung-woong"),
+    ]);
+}
+
+#[test]
+fn an_article_may_be_written_with_either_neighbour_or_be_none() {
+    same_person(&[
+        ("شمس الحق احمد", "Shamsul Haque Ahmed"),
+        ("ممتاز ضیاء الہدیٰ", "Mumtaz Ziaul Huda"),
+        ("علی فضل الزماں", "Ali Fazluzzaman"),
+        ("فاروق الیاس", "Farooq Ilyas"),
+    ]);
+}
+
+#[test]
+fn neither_a_join_nor_a_single_word_keeps_the_other_from_its_name() {
+    same_person(&[
+        ("عبد العزيز عمر العبيدي", "Abdelaziz Omar Al-Obaidi"),
+        ("محمدحسین حسن حسینی", "Mohammad Hossein Hassan Hosseini"),
+        ("يحيى شريف", "Yahia Cherif"),
+        ("عبدالمجید بھٹی", "Abdul Majid Bhatti"),
+    ]);
 }

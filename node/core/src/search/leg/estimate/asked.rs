@@ -38,6 +38,9 @@ const HEARD_ANYHOW_MAX: u32 = 4;
 /// A word of another script and its like in ours differ in so many letters, at most.
 const OTHERWISE_LETTERS_APART_MAX: u32 = 6;
 
+/// One letter of another alphabet, mistyped or spoken otherwise, changes so many of ours at most.
+const OTHER_LETTER_APART_MAX: u32 = 5;
+
 /// One token of the query.
 #[derive(Clone)]
 pub struct Asked {
@@ -60,6 +63,8 @@ pub struct Asked {
     is_short: bool,
     /// Its script is not ours, and has letters for sounds.
     is_spelt_otherwise: bool,
+    /// Each of its letters is a syllable.
+    is_syllabic: bool,
     /// Of itself and its neighbours as one word: one name of the record then answers them all.
     pub joined: Classes,
     /// Of its two halves, for each place where it may be two names of the record.
@@ -119,6 +124,7 @@ impl Asked {
                     is_short,
                     is_long,
                     is_spelt_otherwise,
+                    is_syllabic: token.script.is_syllabic(),
                     joined,
                     halves,
                     letter,
@@ -235,6 +241,13 @@ impl Asked {
         } else {
             begin_alike()
         };
+        self.role == Role::Name && token.identifies() && may_be
+    }
+
+    /// The two may differ in one letter of another script, which is several of ours: غ is GH, and a syllable is any letters at all.
+    pub fn may_be_a_letter_off(&self, token: TokenSign) -> bool {
+        let is_near = || self.word.letters_apart(token.word) <= OTHER_LETTER_APART_MAX;
+        let may_be = self.is_syllabic || (self.is_spelt_otherwise || self.letter == token.first_letter()) && is_near();
         self.role == Role::Name && token.identifies() && may_be
     }
 

@@ -263,7 +263,8 @@ impl<'a> Names<'a> {
         // Which of the query's tokens are lacking; which words are several of them as one, and how many beyond the first.
         let (mut lacking, mut joins, mut joined) = (0_u32, 0_u32, 0);
         // Beside a whole date and a name that agrees, another may be spelt in a way that no posting tells.
-        let mut may_be_heard = is_dated && taken.iter().any(Option::is_some);
+        let is_a_join = |token: &TokenSign| self.asked.iter().any(|asked| asked.joined.has(token.class));
+        let mut may_be_heard = is_dated && (taken.iter().any(Option::is_some) || known.iter().any(is_a_join));
         let has_two_left =
             known.iter().zip(&taken).filter(|(token, holder)| token.identifies() && holder.is_none()).count() > 1;
         for (at, asked) in self.asked.iter().enumerate() {
@@ -275,7 +276,9 @@ impl<'a> Names<'a> {
                 }
                 _ if self.is_joined(at, *token, words) => (FULL, place),
                 None if may_be_heard
-                    && (asked.may_be_heard_as(*token) || has_two_left && asked.may_begin_with(*token)) =>
+                    && (asked.may_be_heard_as(*token)
+                        || asked.may_be_a_letter_off(*token)
+                        || has_two_left && asked.may_begin_with(*token)) =>
                 {
                     (asked.points(*token, false).max(HEARD_POINTS), place)
                 }
@@ -295,7 +298,7 @@ impl<'a> Names<'a> {
                 // Particles agree by chance, and count for nothing.
                 Some((_, place)) if asked.role == Role::Particle && known[place].is_particle() => {}
                 Some((points, place)) => {
-                    may_be_heard &= taken[place].is_some() || asked.role != Role::Name;
+                    may_be_heard &= taken[place].is_some() || asked.role != Role::Name || is_a_join(&known[place]);
                     taken[place].get_or_insert(at);
                     let has_its_own = (0..count).any(|other| other != place && taken[other] == Some(at));
                     if !has_its_own && self.is_joined(at, known[place], words) {

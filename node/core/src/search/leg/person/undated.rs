@@ -41,6 +41,10 @@ use crate::{
 /// Nobody with a misspelt name is left out of an answer that is cut unless so many come before any such.
 const BETTER_MIN: usize = 20;
 
+/// Room is made for so many postings, of so many bytes each: what is not used is not touched, and growing would copy a megabyte.
+const KEPT_AT_FIRST: usize = 12_000;
+const VALUE_BYTES: usize = 160;
+
 /// A posting whose signs promise enough.
 struct Posting {
     tail: Tail,
@@ -117,8 +121,8 @@ impl<'a> Undated<'a> {
             words: Words::new(scorer, Rc::clone(&session.names)),
             estimators: Vec::new(),
             names: planned.tokens.len() as u32,
-            kept: Vec::new(),
-            values: Vec::new(),
+            kept: Vec::with_capacity(KEPT_AT_FIRST),
+            values: Vec::with_capacity(KEPT_AT_FIRST * VALUE_BYTES),
             lacking: OnceCell::new(),
         };
         let (waiting, lesser, given, settled) = Default::default();
