@@ -27,7 +27,7 @@ pub const FORMS_MAX: usize = u8::MAX as usize + 1;
 /// Most identifying tokens of one name that make pairs.
 pub const PAIR_TOKENS_MAX: usize = 8;
 /// Most of them that are looked up by three.
-const THREE_TOKENS_MAX: usize = 5;
+pub const THREE_TOKENS_MAX: usize = 5;
 /// Most dates of birth that one name is indexed under.
 pub const DATES_MAX: usize = 16;
 

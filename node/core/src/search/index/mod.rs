@@ -16,5 +16,5 @@ pub mod range;
 pub mod record_names;
 pub mod signature;
 
-pub use derive::{IndexInput, derive};
+pub use derive::{IndexInput, THREE_TOKENS_MAX, derive};
 pub use key::prefix_length;

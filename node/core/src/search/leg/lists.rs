@@ -1,6 +1,11 @@
 //! The lists that a person query goes through: by day of birth, by class and day, by pairs of classes and year, by one class.
 
-use std::{cmp::Reverse, collections::BTreeSet, iter::once, ops::RangeInclusive};
+use std::{
+    cmp::Reverse,
+    collections::BTreeSet,
+    iter::once,
+    ops::{Range, RangeInclusive},
+};
 
 use foldhash::HashSet;
 use smallvec::SmallVec;
@@ -9,7 +14,7 @@ use super::plan::{Plan, PlannedToken, Split};
 use crate::{
     pb,
     search::{
-        index::key::Head,
+        index::{THREE_TOKENS_MAX, key::Head},
         normalise::{
             date::Date,
             name::{Class, Role},
@@ -95,18 +100,26 @@ pub(super) fn lists(head: Head, query: &PersonQuery, plan: &Plan, profile: &pb::
     lists.lists
 }
 
-/// Longer names have so many threes that these are sought without nicknames, misspellings and halves: three are left that need none.
-const RESPELT_THREES_MAX: usize = 5;
+/// Longer names have more threes than lists may be sought: they are sought by two.
+const BY_THREE_MAX: usize = 8;
+
+/// It has names that its own record has no lists of three for. Of its many threes, none is sought under a nickname, a misspelling or a half.
+fn is_long(plan: &Plan) -> bool {
+    plan.tokens.len() > THREE_TOKENS_MAX
+}
 
 /// It has three names at least that few leave out, as SINGH and BEGUM are.
 fn has_three_names(query: &PersonQuery, plan: &Plan) -> bool {
     let stated = plan.tokens.iter().filter(|token| !query.tokens[token.at].is_customary());
-    stated.count() >= 3
+    plan.tokens.len() <= BY_THREE_MAX && stated.count() >= 3
 }
 
 /// The lists that have everybody of the whole name, where it has three parts and more.
 fn of_three_telling(head: Head, plan: &Plan) -> Vec<Vec<u8>> {
-    let [a, b, c] = plan.most_telling(3)[..] else { return Vec::new() };
+    let end = plan.tokens.get(THREE_TOKENS_MAX).map_or(usize::MAX, |token| token.at);
+    let mut telling = plan.most_telling(plan.tokens.len());
+    telling.retain(|token| token.at < end);
+    let [a, b, c, ..] = telling[..] else { return Vec::new() };
     let other = |token: &PlannedToken| token.other_reading.unwrap_or(token.class);
     vec![head.name_three([a, b, c].map(|token| token.class)), head.name_three([a, b, c].map(other))]
 }
@@ -282,7 +295,7 @@ impl Lists {
             self.add(Family::NamePair, self.head.name_three(names), None, planned);
         };
         let tokens = &plan.tokens;
-        let is_long = tokens.len() > RESPELT_THREES_MAX;
+        let is_long = is_long(plan);
         let classes = |token: &PlannedToken| -> SmallVec<[Class; 8]> {
             if is_long { once(token.class).chain(token.other_reading).collect() } else { token.classes().collect() }
         };
@@ -397,6 +410,12 @@ impl Lists {
 
     fn by_pair(&mut self, query: &PersonQuery, plan: &Plan, windows: &[Window]) {
         let tokens = &plan.tokens;
+        // Where the record has the first names in halves, no three leads to it.
+        if let [.., a, b] = &tokens[..]
+            && is_long(plan)
+        {
+            self.pair(a.class, b.class, windows, true);
+        }
         for (a, b) in pairs(plan) {
             self.two_of_several(a, b, windows);
         }
@@ -454,6 +473,13 @@ impl Lists {
                     self.windows(Family::NameOne, self.head.name_one(*class), windows, true);
                 }
             }
+        }
+        // Nor does a three hold two joins: ABDUL RAHMAN ABDUL AZIZ SALEH is ABDULRAHMAN ABDULAZIZ SALEH.
+        let is_of_two = |run: &Range<usize>| tokens.iter().filter(|token| run.contains(&token.at)).count() == 2;
+        let of_two: Vec<_> = plan.joins.iter().filter(|(run, _)| self.is_by_three && is_of_two(run)).collect();
+        for (run, a) in &of_two {
+            let later = of_two.iter().filter(|(later, _)| later.start >= run.end);
+            later.for_each(|(_, b)| self.pair(*a, *b, windows, true));
         }
         // One misspelt name beside one that is not. Where a third is missing, that is a doubt too many.
         for token in tokens {

@@ -101,9 +101,7 @@ pub fn plan(query: &PersonQuery) -> Plan {
             variants.retain(|variant| *variant != class && !alternates.contains(variant));
             words.sort_unstable();
             words.dedup();
-            // A syllable is no two names.
-            let splits = if is_vietnamese { Vec::new() } else { splits(token) };
-            let (halves, expansions) = (halves(token), BTreeSet::new());
+            let (splits, halves, expansions) = (splits(token, is_vietnamese), halves(token), BTreeSet::new());
             // Fewer than two consonants say little: ALI beside HEGAZY.
             let signs = if skeleton::is_whole(token.skeleton()) { 1 } else { token.skeleton().chars().count() };
             PlannedToken {
@@ -140,8 +138,8 @@ fn alternates(token: &Token, class: Class) -> Vec<Class> {
     classes
 }
 
-/// The token as two, in its own script: ANNAMARIA as ANNA and MARIA, 민준 as 민 and 준.
-fn splits(token: &Token) -> Vec<Split> {
+/// The token as two, in its own script: ANNAMARIA as ANNA and MARIA, 민준 as 민 and 준. A syllable of Vietnamese is two syllables, or one name.
+fn splits(token: &Token, is_vietnamese: bool) -> Vec<Split> {
     let class_of_both = |a: &str, b: &str| {
         let b = script::base(b);
         let [first, second] = [&script::base(a), &b].map(|half| skeleton::skeleton(half));
@@ -152,7 +150,9 @@ fn splits(token: &Token) -> Vec<Split> {
             is_by_second.then(|| skeleton::alternates(&b).iter().map(|other| Class::of_skeleton(other)).collect());
         Split { halves: [first, second].map(|half| Class::of_skeleton(&half)), respelt }
     };
-    let mut splits: Vec<_> = in_two(token, SPLIT_LETTERS_MIN).map(|(a, b)| class_of_both(&a, &b)).collect();
+    let is_name = |half: &str| !is_vietnamese || vietnamese::is_syllable(&script::base(half));
+    let halves = in_two(token, SPLIT_LETTERS_MIN).filter(|(a, b)| is_name(a) && is_name(b));
+    let mut splits: Vec<_> = halves.map(|(a, b)| class_of_both(&a, &b)).collect();
     // Arabic letters make an article of the beginning of ILYAS and ELNAZ.
     if let [b'E' | b'I', b'L', _, _, _, ..] = token.original.as_bytes() {
         splits.push(class_of_both("AL", &token.original[2..]));

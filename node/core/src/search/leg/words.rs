@@ -87,10 +87,11 @@ impl<'a> Words<'a> {
         Spelt { words: self, posting, writing: Writing::of(posting) }
     }
 
-    /// The same where all are in our letters.
+    /// The same where there are some, and all in our letters.
     pub fn in_latin(&'a self, posting: NameView<'a>) -> Option<Spelt<'a>> {
         let writing = Writing { scripts: 1 << Script::Latin as u8, characters: 0 };
-        posting.spelt().all(is_latin).then_some(Spelt { words: self, posting, writing })
+        let mut names = posting.spelt().peekable();
+        (names.peek().is_some() && names.all(is_latin)).then_some(Spelt { words: self, posting, writing })
     }
 
     /// The token of `word`, if `sign` stands for it.

@@ -5,8 +5,16 @@
 const SPOKEN: &[(&str, &str)] = &[
     // An N before B is an M: AMBREEN.
     ("نب", "مب"),
-    // In Urdu it is the breath of the letter before, and no sound of its own: KHOSA, CHATTHA.
-    ("ھ", ""),
+    // Urdu writes the breath behind a consonant as an H: KHOSA, CHATTHA.
+    ("کھ", "ک"),
+    ("گھ", "گ"),
+    ("تھ", "ت"),
+    ("ٹھ", "ٹ"),
+    ("دھ", "د"),
+    ("ڈھ", "ڈ"),
+    ("بھ", "ب"),
+    // Too short for its article to be taken off: HAQUE.
+    ("الحق", "حق"),
     // Between D and R: RATHOD and RATHOR.
     ("ड\u{93c}", "र"),
     // NARASIMHA, beside SINGH.
@@ -18,14 +26,11 @@ const SPOKEN: &[(&str, &str)] = &[
     ("繆", "苗"),
 ];
 
-/// The word as it may be spoken, where that is another. Arabic keeps an article before two letters in one word with them: الحق is HAQ.
+/// The word as it may be spoken, where that is another.
 pub fn of(word: &str) -> Option<String> {
     if word.is_ascii() {
         return None;
     }
-    if let Some(rest) = word.strip_prefix("ال").filter(|rest| rest.chars().count() == 2 && !rest.starts_with('ل')) {
-        return Some(rest.to_owned());
-    }
     let spoken = SPOKEN.iter().find(|(letters, _)| word.contains(letters));
-    spoken.map(|(letters, instead)| word.replace(letters, instead)).filter(|word| !word.is_empty())
+    spoken.map(|(letters, instead)| word.replace(letters, instead))
 }

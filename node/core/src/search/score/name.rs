@@ -159,14 +159,16 @@ impl<'a> AskedName<'a> {
         // Word by word and the best first, one may be taken from the neighbour that it is joined with: of IVAN GEORGIEV GEORGIEV the first
         // GEORGIEV. Such names are few, and are compared again.
         let others = [
-            spacing::respaced(self.tokens, record).collect(),
+            spacing::respaced(self.tokens, record, profile),
             spacing::a_syllable_off(self.tokens, record).into_iter().collect(),
             by_words.rivals_of_joins(),
         ];
         let others = others.into_iter().filter(|first| !first.is_empty());
-        let others = others.map(|first| self.judge(record, self.assign(first, record, may_be_cut, profile), profile));
-        others.fold(self.judge(record, by_words, profile), |best, other| {
-            std::cmp::max_by_key(other, best, |score| score.as_ref().map(|score| score.points))
+        let judge = |first| self.judge(record, self.assign(first, record, may_be_cut, profile), profile);
+        others.filter_map(judge).fold(self.judge(record, by_words, profile), |best, other| {
+            let Some(best) = best else { return Some(other) };
+            let has_all = best.has_all || other.has_all;
+            Some(NameScore { has_all, ..if other.points > best.points { other } else { best } })
         })
     }
 

@@ -262,3 +262,21 @@ fn a_syllable_of_vietnamese_is_not_taken_for_two_names() {
     assert_eq!(answer.found.iter().map(|found| found.id).collect::<Vec<_>>(), [wanted]);
     assert!(answer.counters.judged < 10, "{:?}", answer.counters);
 }
+
+#[test]
+fn many_who_have_two_names_of_a_long_one_hide_nobody_who_has_it_joined_otherwise() {
+    for (asked, known) in [
+        ("Abdul Rahman Abdul Aziz Saleh", "Abdulrahman Abdulaziz Saleh"),
+        ("Abdul Rahman Abdul Aziz Abdul Karim Saleh", "Abdulrahman Abdulaziz Abdulkarim Saleh"),
+        ("Abdulrahman Abdulaziz Mohammed Saleh Ahmed Tariq", "عبد الرحمن عبد العزيز محمد صالح أحمد طارق"),
+    ] {
+        let mut store = Store::new();
+        // Who has no date stands first in a list.
+        let names: Vec<&str> = known.split(' ').collect();
+        for (at, one) in names.iter().enumerate() {
+            names[at + 1..].iter().for_each(|other| many(&mut store, 60, |_| format!("{one} {other}")));
+        }
+        let wanted = store.add(1, person(known, Some(date(1990, 3, 20))));
+        assert_eq!(undated(&store, asked).found.first().map(|found| found.id), Some(wanted), "{asked}");
+    }
+}

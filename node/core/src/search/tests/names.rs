@@ -573,12 +573,16 @@ fn a_word_that_stands_twice_is_not_taken_from_its_join() {
     ];
     same_person(&pairs);
     same_person(&[("王 宁旺", "宁旺")]);
+    let year = Some(pb::PartialDate { month: None, day: None, ..date(1974, 8, 12) });
+    assert!(finds("王 宁旺", year, "宁旺", year), "all that was asked for counts more than a syllable that lacks");
     assert!(finds(pairs[0].0, None, pairs[0].1, None));
 }
 
 #[test]
 fn a_space_may_be_lacking_or_stand_elsewhere_whatever_that_makes_of_the_letters_beside_it() {
     same_person(&[("Μάρκος Μποτσάρης", "ΜάρκοςΜποτσάρης"), ("Lê Thị Oanh", "LêT hị Oanh")]);
+    assert!(!finds("陈刚", Some(date(1974, 8, 12)), "程昂", Some(date(1974, 8, 13))), "these are not the very name");
+    assert!(finds("Nguyễn Thị Ánh", None, "Nguyễn ThịÁnh", None));
 }
 
 #[test]

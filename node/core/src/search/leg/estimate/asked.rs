@@ -16,6 +16,7 @@ use crate::{
             name::{Class, Role},
             skeleton,
             sketch::Sketch,
+            vietnamese,
         },
         query::PersonQuery,
         score::{
@@ -65,6 +66,8 @@ pub struct Asked {
     is_spelt_otherwise: bool,
     /// Each of its letters is a syllable.
     is_syllabic: bool,
+    /// It is a syllable of a Vietnamese name: too short for three.
+    is_vietnamese: bool,
     /// Of itself and its neighbours as one word: one name of the record then answers them all.
     pub joined: Classes,
     /// Of its two halves, for each place where it may be two names of the record.
@@ -125,6 +128,7 @@ impl Asked {
                     is_long,
                     is_spelt_otherwise,
                     is_syllabic: token.script.is_syllabic(),
+                    is_vietnamese: vietnamese::is_word_of(&query.tokens, token),
                     joined,
                     halves,
                     letter,
@@ -206,7 +210,8 @@ impl Asked {
         }
         self.halves.iter().find_map(|(first, second)| {
             let second = find(&|token| token.class == *second, None)?;
-            let begins = |token: &TokenSign| self.letter != 0 && token.first_letter() == self.letter;
+            let begins =
+                |token: &TokenSign| !self.is_vietnamese && self.letter != 0 && token.first_letter() == self.letter;
             Some((find(&|token| token.class == *first || begins(token), Some(second))?, second))
         })
     }
