@@ -302,6 +302,11 @@ impl<'a> Session<'a> {
         true
     }
 
+    /// How many more postings may be read before the search is cut.
+    pub fn postings_left(&self) -> u64 {
+        self.share_of(self.profile.budget_postings.into()).saturating_sub(self.counters.postings)
+    }
+
     fn share_of(&self, budget: u64) -> u64 {
         let (part, parts) = self.share;
         (budget * part).div_ceil(parts)

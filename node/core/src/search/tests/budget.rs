@@ -280,3 +280,19 @@ fn many_who_have_two_names_of_a_long_one_hide_nobody_who_has_it_joined_otherwise
         assert_eq!(undated(&store, asked).found.first().map(|found| found.id), Some(wanted), "{asked}");
     }
 }
+
+#[test]
+fn a_search_is_not_cut_where_the_budget_ends_while_bearers_are_counted() {
+    let mut store = Store::new();
+    for number in 0..250 {
+        let born = Some(date(1930 + number / 25, 3, 1 + number % 25));
+        store.put(AlertId::from_time_and_random(number.into(), [0; 10]), Some(open(person("John Smith", born))));
+    }
+    let wanted = store.add(1, person("John Smith", Some(date(1974, 8, 12))));
+    let query = pb::Query { person: Some(by_name("John Smith", Some(date(1974, 8, 13)))), ..Default::default() };
+    let answer = store.search(&officer(), &query);
+    assert_eq!((answer.found.len(), answer.coincidences), (0, 1));
+    let profile = pb::SearchProfile { budget_postings: 100, ..*store.rules.search_profile() };
+    let answer = store.search_within(&officer(), &query, &profile);
+    assert_eq!((answer.found[0].id, answer.counters.postings, answer.truncation), (wanted, 100, None));
+}

@@ -26,7 +26,7 @@ use crate::{
 
 /// Bearers of a name are counted among so many of each list. Where that does not settle whether a candidate is a coincidence,
 /// it is shown: of the many who sound like it, few are called so, or few have its gender and nationality.
-const BEARERS_READ_MAX: u32 = 300;
+const BEARERS_READ_MAX: u64 = 300;
 
 /// Bearers are counted by their dates of birth: whoever has none may be any of the others. Those stand first in each
 /// list, and of a common name nobody else would be counted.
@@ -55,10 +55,11 @@ pub fn count(
     let mut bearers = Bearers::default();
     let mut read = BTreeSet::new();
     let mut count = |list: lists::BearersList, estimator: &Estimator<'_>, doubts: &mut Doubts| {
-        if !doubts.are_open(list.name_max) || !read.insert(list.prefix.clone()) {
+        // Where the budget ends here, more are shown and nobody is missed: the search is not cut.
+        let mut left = BEARERS_READ_MAX.min(session.postings_left());
+        if left == 0 || !doubts.are_open(list.name_max) || !read.insert(list.prefix.clone()) {
             return Ok(());
         }
-        let mut left = BEARERS_READ_MAX;
         session.scan(Family::NamePair, &list.prefix, Some(DATED), ListKind::Planned, &mut |tail, value| {
             left -= 1;
             let Some(signature) = NameView::new(value) else { return ControlFlow::Continue(()) };
