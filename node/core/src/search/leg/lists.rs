@@ -103,18 +103,22 @@ pub(super) fn lists(head: Head, query: &PersonQuery, plan: &Plan, profile: &pb::
 /// Longer names have more threes than lists may be sought: they are sought by two.
 const BY_THREE_MAX: usize = 8;
 
-/// It has names that its own record has no lists of three for. Of its many threes, none is sought under a nickname, a misspelling or a half.
+/// It has names that its own record has no lists of three for. Its many threes are sought with one name in another spelling at most, and none under a nickname, a
+/// misspelling or a half.
 fn is_long(plan: &Plan) -> bool {
     plan.tokens.len() > THREE_TOKENS_MAX
 }
 
-/// It has three names at least that few leave out, as SINGH and BEGUM are.
+/// It has three names at least that few leave out, as SINGH and BEGUM are, and lists of three lead to whoever has all.
 fn has_three_names(query: &PersonQuery, plan: &Plan) -> bool {
     let stated = plan.tokens.iter().filter(|token| !query.tokens[token.at].is_customary());
-    plan.tokens.len() <= BY_THREE_MAX && stated.count() >= 3
+    // Where its record has ABDULRAHMAN and ABDULAZIZ in halves, none of its threes may be the query's.
+    let has_joined = || plan.tokens.iter().flat_map(|token| &token.splits).any(|split| split.respelt.is_some());
+    let is_too_long = plan.tokens.len() > BY_THREE_MAX || is_long(plan) && has_joined();
+    !is_too_long && stated.count() >= 3
 }
 
-/// The lists that have everybody of the whole name, where it has three parts and more.
+/// The lists that have everybody of the whole name, where it has three parts and more; of a long one, those who have it in the same order.
 fn of_three_telling(head: Head, plan: &Plan) -> Vec<Vec<u8>> {
     let end = plan.tokens.get(THREE_TOKENS_MAX).map_or(usize::MAX, |token| token.at);
     let mut telling = plan.most_telling(plan.tokens.len());
@@ -305,9 +309,11 @@ impl Lists {
                     for (x, y) in classes(a).into_iter().flat_map(|x| classes(b).into_iter().map(move |y| (x, y))) {
                         classes(c).into_iter().for_each(|z| three([x, y, z], true));
                     }
-                    for [one, x, y] in [[a, b, c], [b, a, c], [c, a, b]].into_iter().filter(|_| !is_long) {
-                        one.variants.iter().for_each(|class| three([*class, x.class, y.class], true));
-                        one.expansions.iter().for_each(|class| three([*class, x.class, y.class], false));
+                    for [one, x, y] in [[a, b, c], [b, a, c], [c, a, b]] {
+                        let (spellings, misspelt) =
+                            if is_long { (&one.alternates, None) } else { (&one.variants, Some(&one.expansions)) };
+                        spellings.iter().for_each(|class| three([*class, x.class, y.class], true));
+                        misspelt.into_iter().flatten().for_each(|class| three([*class, x.class, y.class], false));
                     }
                 }
             }
@@ -410,12 +416,6 @@ impl Lists {
 
     fn by_pair(&mut self, query: &PersonQuery, plan: &Plan, windows: &[Window]) {
         let tokens = &plan.tokens;
-        // Where the record has the first names in halves, no three leads to it.
-        if let [.., a, b] = &tokens[..]
-            && is_long(plan)
-        {
-            self.pair(a.class, b.class, windows, true);
-        }
         for (a, b) in pairs(plan) {
             self.two_of_several(a, b, windows);
         }

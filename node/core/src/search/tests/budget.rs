@@ -264,11 +264,12 @@ fn a_syllable_of_vietnamese_is_not_taken_for_two_names() {
 }
 
 #[test]
-fn many_who_have_two_names_of_a_long_one_hide_nobody_who_has_it_joined_otherwise() {
+fn many_who_have_two_names_of_a_long_one_hide_nobody_who_has_it_written_otherwise() {
     for (asked, known) in [
         ("Abdul Rahman Abdul Aziz Saleh", "Abdulrahman Abdulaziz Saleh"),
         ("Abdul Rahman Abdul Aziz Abdul Karim Saleh", "Abdulrahman Abdulaziz Abdulkarim Saleh"),
-        ("Abdulrahman Abdulaziz Mohammed Saleh Ahmed Tariq", "عبد الرحمن عبد العزيز محمد صالح أحمد طارق"),
+        ("Mohammed Saleh Ahmed Tariq Abdulrahman Abdulaziz", "عبد الرحمن عبد العزيز محمد صالح أحمد طارق"),
+        ("Hisham Rashid Saleh Karim Sharif Tariq", "Hicham Rachid Saleh Karim Charif Tariq"),
     ] {
         let mut store = Store::new();
         // Who has no date stands first in a list.
