@@ -62,11 +62,12 @@ pub fn count(
         }
         session.scan(Family::NamePair, &list.prefix, Some(DATED), ListKind::Planned, &mut |tail, value| {
             left -= 1;
-            let Some(signature) = NameView::new(value) else { return ControlFlow::Continue(()) };
-            let name = estimator.names.best(signature, false, None).parts;
-            let bearer = Bearer { name, contradicts: estimator.contradicts(signature) };
-            if bearers.count(tail.id, Subject::of(tail.id, signature), bearer) {
-                doubts.settle(&bearer);
+            if let Some(signature) = NameView::new(value) {
+                let name = estimator.names.best(signature, false, None).parts;
+                let bearer = Bearer { name, contradicts: estimator.contradicts(signature) };
+                if bearers.count(tail.id, Subject::of(tail.id, signature), bearer) {
+                    doubts.settle(&bearer);
+                }
             }
             if left > 0 && doubts.are_open(list.name_max) { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
         })
