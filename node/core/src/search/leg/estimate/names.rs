@@ -223,11 +223,9 @@ impl<'a> Names<'a> {
         missing.any(|(at, asked)| asked.may_be_heard_as(token) && self.word_points(at, token, words) != Some(0))
     }
 
-    /// What a name promises of which `known` are tied to the query. Never less than the record's own name would earn by its classes: tokens are
-    /// assigned so that as many as can be agree, or ROBERT, whose nicknames sound like BELL, would take BELL from itself.
-    fn weigh(&self, known: &[TokenSign], rest: Rest, is_dated: bool, words: Option<Spelt<'_>>) -> NamePromise {
-        let exact = |at, token| self.word_points(at, token, words);
-        let (count, mut record_left, mut record_stated) = (known.len(), u32::from(rest.left), u32::from(rest.stated));
+    /// Which of the query's tokens has each of the `known` words, and whether one has two as its halves. As many agree as can: or ROBERT, whose nicknames
+    /// sound like BELL, would take BELL from itself.
+    fn assign(&self, known: &[TokenSign], words: Option<Spelt<'_>>) -> (Taken, bool) {
         let mut taken = [None; signature::TOKENS_MAX];
         // Each pair is looked at once: most postings have nothing of the query.
         let mut suit = [[0_u32; BONDS.len()]; signature::TOKENS_MAX];
@@ -235,7 +233,7 @@ impl<'a> Names<'a> {
             self.asked.iter().zip(&mut suit).enumerate().filter(|(_, (asked, _))| asked.role == Role::Name)
         {
             for (place, token) in known.iter().enumerate() {
-                if let Some(bond) = asked.bond(*token).filter(|_| exact(at, *token) != Some(0)) {
+                if let Some(bond) = asked.bond(*token).filter(|_| self.word_points(at, *token, words) != Some(0)) {
                     suit[bond as usize..].iter_mut().for_each(|places| *places |= 1 << place);
                 }
             }
@@ -244,8 +242,8 @@ impl<'a> Names<'a> {
         // MASON is MASON.
         for bond in BONDS {
             for at in 0..self.asked.len() {
-                if suit[at][bond as usize] != 0 && !taken[..count].contains(&Some(at)) {
-                    assign(at, bond, &suit, &mut taken, &mut 0);
+                if suit[at][bond as usize] != 0 && !taken[..known.len()].contains(&Some(at)) {
+                    augment(at, bond, &suit, &mut taken, &mut 0);
                 }
             }
         }
@@ -258,6 +256,14 @@ impl<'a> Names<'a> {
                 is_by_parts = true;
             }
         }
+        (taken, is_by_parts)
+    }
+
+    /// What a name promises of which `known` are tied to the query: never less than the record's own name would earn by its classes.
+    fn weigh(&self, known: &[TokenSign], rest: Rest, is_dated: bool, words: Option<Spelt<'_>>) -> NamePromise {
+        let exact = |at, token| self.word_points(at, token, words);
+        let (count, mut record_left, mut record_stated) = (known.len(), u32::from(rest.left), u32::from(rest.stated));
+        let (mut taken, is_by_parts) = self.assign(known, words);
         let (mut earned, mut matched, mut query_left, mut query_stated) = (0, 0, 0, 0);
         let mut particles = u32::from(rest.particles);
         // Which of the query's tokens are lacking; which words are several of them as one, and how many beyond the first.
@@ -374,7 +380,7 @@ type Suit = [[u32; BONDS.len()]; signature::TOKENS_MAX];
 
 /// Gives the query's token a name of the record, moving others to names that suit them too (an augmenting path).
 /// `seen` has a bit for each name that was tried.
-fn assign(at: usize, bond: Bond, suit: &Suit, taken: &mut Taken, seen: &mut u32) -> bool {
+fn augment(at: usize, bond: Bond, suit: &Suit, taken: &mut Taken, seen: &mut u32) -> bool {
     loop {
         let left = suit[at][bond as usize] & !*seen;
         if left == 0 {
@@ -382,7 +388,7 @@ fn assign(at: usize, bond: Bond, suit: &Suit, taken: &mut Taken, seen: &mut u32)
         }
         let place = left.trailing_zeros() as usize;
         *seen |= 1 << place;
-        if taken[place].is_none_or(|other| assign(other, bond, suit, taken, seen)) {
+        if taken[place].is_none_or(|other| augment(other, bond, suit, taken, seen)) {
             taken[place] = Some(at);
             return true;
         }
