@@ -65,6 +65,8 @@ pub struct Words<'a> {
     points: Known<u32>,
     /// Whether the token and its neighbours are the word as one.
     joined: Known<bool>,
+    /// Whether the token may begin with the word.
+    begins: Known<bool>,
 }
 
 /// Those of one posting.
@@ -79,7 +81,8 @@ pub struct Spelt<'a> {
 impl<'a> Words<'a> {
     /// For one query.
     pub fn new(scorer: &'a Scorer<'a>, known: Rc<RefCell<KnownNames>>) -> Self {
-        Self { scorer, known, points: RefCell::default(), joined: RefCell::default() }
+        let (points, joined, begins) = Default::default();
+        Self { scorer, known, points, joined, begins }
     }
 
     /// Those that `posting` spells.
@@ -114,6 +117,11 @@ impl Spelt<'_> {
     /// Whether the query's token `at` and its neighbours are a word of `sign` as one. `None` where the posting does not spell it.
     pub fn is_joined(&self, at: usize, sign: TokenSign) -> Option<bool> {
         self.best(&self.words.joined, at, sign, |word| self.words.scorer.is_joined(at, word))
+    }
+
+    /// Whether the query's token `at` may be a word of `sign` and what follows it as one. `None` where the posting does not spell it.
+    pub fn begins(&self, at: usize, sign: TokenSign) -> Option<bool> {
+        self.best(&self.words.begins, at, sign, |word| self.words.scorer.may_begin_with(at, word))
     }
 
     fn best<T: Ord + Copy>(

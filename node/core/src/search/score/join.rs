@@ -12,7 +12,7 @@ use foldhash::HashMap;
 use super::{
     FULL, distance,
     hearing::{Hearing, firm, vowels_in_doubt},
-    token::in_doubt,
+    token::{TYPING_LETTERS_MIN, in_doubt},
 };
 use crate::{
     pb,
@@ -124,6 +124,19 @@ pub fn may_be(run: &[Token], word: &Token) -> bool {
     let sure = kept.fold(0, |sure, token| sure | bits(token.letters()) & bits(token.expanded()));
     let lacking = sure & !(bits(word.letters()) | bits(word.expanded()) | bits("E"));
     lacking.count_ones() <= 1 || lacking & bits("LMN") == 0
+}
+
+/// `whole` begins with the consonants of `first`, or with its letters but for a typing error.
+pub fn may_begin_with(whole: &Token, first: &Token) -> bool {
+    let is_consonant = |letter: &char| !"AEIOUY".contains(*letter);
+    let mut consonants = whole.sounds().chars().filter(is_consonant);
+    // An article at its end may have taken the next sound: ABDUL RAHMAN is ABDIRAHMAN.
+    let sounds =
+        first.sounds().strip_suffix('L').filter(|rest| rest.len() > TYPING_LETTERS_MIN).unwrap_or(first.sounds());
+    let is_heard = sounds.chars().filter(is_consonant).all(|consonant| consonants.next() == Some(consonant));
+    let (letters, length) = (first.letters(), first.letters().len());
+    let is_typed = |end| whole.letters().get(..end).is_some_and(|beginning| distance::within_one(beginning, letters));
+    is_heard || length >= TYPING_LETTERS_MIN && (length - 1..=length + 1).any(is_typed)
 }
 
 /// The words of a run as one, each as `letters` gives it.

@@ -8,7 +8,7 @@ use smallvec::SmallVec;
 use super::{
     FULL,
     date::{self, DateMatch},
-    join::JOINED,
+    join::{self, JOINED},
     name::{self, AskedName, Lacks, NameScore, Naming},
 };
 use crate::{
@@ -180,6 +180,11 @@ impl<'a> Scorer<'a> {
     /// The query's token `at` and its neighbours are this word of a record as one.
     pub fn is_joined(&self, at: usize, word: &Token) -> bool {
         self.name.is_joined(at, word, self.query.names_may_be_cut, self.profile)
+    }
+
+    /// The query's token `at` may be this word of a record and what follows it as one.
+    pub fn may_begin_with(&self, at: usize, word: &Token) -> bool {
+        join::may_begin_with(&self.query.tokens[at], word)
     }
 
     /// Weights and threshold.

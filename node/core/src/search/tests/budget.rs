@@ -297,3 +297,17 @@ fn a_search_is_not_cut_where_the_budget_ends_while_bearers_are_counted() {
     let answer = store.search_within(&officer(), &query, &profile);
     assert_eq!((answer.found[0].id, answer.counters.postings, answer.truncation), (wanted, 100, None));
 }
+
+#[test]
+fn who_has_the_end_of_a_name_and_a_word_with_its_first_letter_is_not_judged_for_its_halves() {
+    let mut store = Store::new();
+    many(&mut store, 100, |word| format!("Hussain Ahmed Said {word}"));
+    let wanted = store.add(1, person("Arshad Hussain", None));
+    let answer = undated(&store, "Arshad Hussain");
+    assert_eq!(answer.found.iter().map(|found| found.id).collect::<Vec<_>>(), [wanted]);
+    assert!(answer.counters.postings > 100 && answer.counters.judged < 10, "{:?}", answer.counters);
+    for (known, asked) in [("Kim Soo Jin", "Kim Sujin"), ("Anma Maria Berg", "Annamaria Berg")] {
+        let wanted = store.add(2, person(known, None));
+        assert_eq!(undated(&store, asked).found.first().map(|found| found.id), Some(wanted), "{asked}");
+    }
+}

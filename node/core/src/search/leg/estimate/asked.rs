@@ -11,6 +11,7 @@ use crate::{
         leg::{
             lists,
             plan::{Plan, Split},
+            words::Spelt,
         },
         normalise::{
             name::{Class, Role},
@@ -199,7 +200,13 @@ impl Asked {
 
     /// Where its two halves stand, if no other token has either: ANNAMARIA as ANNA and MARIA. The first may be several names itself, of
     /// which one begins as the whole does: DELACRUZ as DE LA CRUZ, NOURELDIN as NOUR EL DIN.
-    pub fn both_halves(&self, known: &[TokenSign], taken: &Taken, at: usize) -> Option<(usize, usize)> {
+    pub fn both_halves(
+        &self,
+        known: &[TokenSign],
+        taken: &Taken,
+        at: usize,
+        words: Option<Spelt<'_>>,
+    ) -> Option<(usize, usize)> {
         let find = |is_half: &dyn Fn(&TokenSign) -> bool, but: Option<usize>| {
             let is_free = |place: usize| taken[place].is_none_or(|holder| holder == at);
             (0..known.len()).find(|place| is_half(&known[*place]) && Some(*place) != but && is_free(*place))
@@ -210,8 +217,10 @@ impl Asked {
         }
         self.halves.iter().find_map(|(first, second)| {
             let second = find(&|token| token.class == *second, None)?;
-            let begins =
-                |token: &TokenSign| !self.is_vietnamese && self.letter != 0 && token.first_letter() == self.letter;
+            let begins = |token: &TokenSign| {
+                let has_letter = self.letter != 0 && token.first_letter() == self.letter;
+                has_letter && !self.is_vietnamese && words.and_then(|words| words.begins(at, *token)) != Some(false)
+            };
             Some((find(&|token| token.class == *first || begins(token), Some(second))?, second))
         })
     }

@@ -250,7 +250,7 @@ impl<'a> Names<'a> {
         // One name of the query may be two of the record, where both are there and nobody else's.
         let mut is_by_parts = false;
         for (at, asked) in self.asked.iter().enumerate().filter(|(_, asked)| asked.role == Role::Name) {
-            if let Some((first, second)) = asked.both_halves(known, &taken, at) {
+            if let Some((first, second)) = asked.both_halves(known, &taken, at, words) {
                 taken[first] = Some(at);
                 taken[second] = Some(at);
                 is_by_parts = true;
