@@ -445,7 +445,7 @@ impl Lists {
             for (class, none) in token.classes().flat_map(|class| alone.iter().map(move |none| (class, *none))) {
                 self.pair(class, none, windows, true);
             }
-            for Split { halves: [a, b], respelt } in &token.splits {
+            for Split { halves: [a, b], respelt, .. } in &token.splits {
                 for class in beside(plan, token) {
                     match respelt {
                         Some(_) => first_halves.push((*a, class)),
@@ -489,9 +489,16 @@ impl Lists {
                 others.iter().chain(alone).for_each(|beside| self.pair(*class, *beside, windows, false));
             }
         }
-        // Both halves, whatever stands beside them. So many are called MOHAMMAD HOSSEIN that the budget may end here.
-        for Split { halves: [a, b], .. } in tokens.iter().flat_map(|token| &token.splits) {
-            self.pair(*a, *b, windows, true);
+        // Both halves, whatever stands beside them. So many are called MOHAMMAD HOSSEIN that the budget may end here: of three names, one more is asked for.
+        for (token, split) in tokens.iter().flat_map(|token| token.splits.iter().map(move |split| (token, split))) {
+            let [a, b] = split.halves;
+            if split.is_common && self.is_by_three && !is_long(plan) {
+                beside(plan, token)
+                    .for_each(|c| self.add(Family::NamePair, self.head.name_three([a, b, c]), None, true));
+                self.two_of_several(a, b, windows);
+            } else {
+                self.pair(a, b, windows, true);
+            }
         }
         // Last: a list that is there for another reason too is not cut.
         for (a, b) in first_halves {

@@ -57,7 +57,9 @@ pub struct PlannedToken {
 pub struct Split {
     /// Their classes.
     pub halves: [Class; 2],
-    /// Where thousands bear the first, and the second has consonants enough to be sought by: its other spellings. So of BENHACHEM and of
+    /// Thousands bear the first.
+    pub is_common: bool,
+    /// Where they do, and the second has consonants enough to be sought by: its other spellings. So of BENHACHEM and of
     /// ABDULMAJID, and not of ABDULLAH.
     pub respelt: Option<Vec<Class>>,
 }
@@ -143,12 +145,11 @@ fn splits(token: &Token, is_vietnamese: bool) -> Vec<Split> {
     let class_of_both = |a: &str, b: &str| {
         let b = script::base(b);
         let [first, second] = [&script::base(a), &b].map(|half| skeleton::skeleton(half));
-        let is_by_second = COMMON_FIRST_HALVES.contains(&first.as_str())
-            && !token.script.is_syllabic()
-            && !skeleton::is_whole(&second);
+        let is_common = COMMON_FIRST_HALVES.contains(&first.as_str()) && !token.script.is_syllabic();
+        let is_by_second = is_common && !skeleton::is_whole(&second);
         let respelt =
             is_by_second.then(|| skeleton::alternates(&b).iter().map(|other| Class::of_skeleton(other)).collect());
-        Split { halves: [first, second].map(|half| Class::of_skeleton(&half)), respelt }
+        Split { halves: [first, second].map(|half| Class::of_skeleton(&half)), is_common, respelt }
     };
     let is_name = |half: &str| !is_vietnamese || vietnamese::is_syllable(&script::base(half));
     let halves = in_two(token, SPLIT_LETTERS_MIN).filter(|(a, b)| is_name(a) && is_name(b));

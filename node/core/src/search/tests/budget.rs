@@ -232,13 +232,16 @@ fn a_misspelt_name_comes_first_however_many_have_a_nickname_and_a_name_more() {
 }
 
 #[test]
-fn of_many_who_have_two_of_six_names_few_are_read() {
+fn of_many_who_have_two_words_of_a_longer_name_few_are_read() {
     let mut store = Store::new();
     many(&mut store, 1_000, |_| "عبد القادر سعيد".into());
     let whole = store.add(1, person("عبد القادر محمد كريم بن مالك", Some(date(1990, 3, 20))));
     let without_two = store.add(2, person("عبد القادر محمد كريم", Some(date(1990, 3, 20))));
     let answer = undated(&store, "عبد القادر محمد كريم بن مالك");
     assert_eq!(answer.found.iter().map(|found| found.id).collect::<Vec<_>>(), [whole, without_two]);
+    assert!(answer.counters.postings < 300, "{:?}", answer.counters);
+    let answer = undated(&store, "عبدالقادر محمد كريم");
+    assert_eq!(answer.found[0].id, without_two);
     assert!(answer.counters.postings < 300, "{:?}", answer.counters);
 }
 
@@ -269,6 +272,7 @@ fn many_who_have_two_names_of_a_long_one_hide_nobody_who_has_it_written_otherwis
         ("Abdul Rahman Abdul Aziz Saleh", "Abdulrahman Abdulaziz Saleh"),
         ("Abdul Rahman Abdul Aziz Abdul Karim Saleh", "Abdulrahman Abdulaziz Abdulkarim Saleh"),
         ("Mohammed Saleh Ahmed Tariq Abdulrahman Abdulaziz", "عبد الرحمن عبد العزيز محمد صالح أحمد طارق"),
+        ("عبدالله عبدالعزيز صالح", "عبد الله عبد العزيز صالح"),
         ("Hisham Rashid Saleh Karim Sharif Tariq", "Hicham Rachid Saleh Karim Charif Tariq"),
     ] {
         let mut store = Store::new();

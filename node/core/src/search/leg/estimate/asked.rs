@@ -143,7 +143,7 @@ impl Asked {
         for token in &plan.tokens {
             let asked = &mut asked[token.at];
             asked.classes.add(token.alternates.iter().copied());
-            for Split { halves: [first, second], respelt } in &token.splits {
+            for Split { halves: [first, second], respelt, .. } in &token.splits {
                 asked
                     .halves
                     .extend(respelt.iter().flatten().chain([second]).map(|second| (first.short(), second.short())));
