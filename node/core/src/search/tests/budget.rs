@@ -249,8 +249,9 @@ fn of_many_who_have_two_words_of_a_longer_name_few_are_read() {
 fn who_lacks_a_particle_is_not_judged_before_those_who_have_it() {
     let mut store = Store::new();
     let shown = u64::from(store.rules.search_profile().max_candidates);
-    many(&mut store, shown + 1, |_| "Jan Peter van Dijk".into());
+    // Between equals the lower ids come first.
     many(&mut store, 300, |word| format!("Jan {word} Dijk"));
+    many(&mut store, shown + 1, |_| "Jan Peter van Dijk".into());
     let answer = undated(&store, "Jan van Dijk");
     assert!(answer.found.iter().all(|found| found.title == "JAN PETER VAN DIJK"));
     assert!(answer.counters.judged < 10, "{:?}", answer.counters);
