@@ -6,7 +6,7 @@ use crate::search::{
     normalise::{
         name::{Class, Role, Token},
         script::{self, Script},
-        skeleton,
+        skeleton::{self, is_vowel},
         sketch::Sketch,
         variants, vietnamese, wade_giles, written,
     },
@@ -122,10 +122,6 @@ pub fn plan(query: &PersonQuery) -> Plan {
         })
         .collect();
     Plan { tokens, joins: joins(&query.tokens) }
-}
-
-fn is_vowel(letter: char) -> bool {
-    "AEIOUY".contains(letter)
 }
 
 fn alternates(token: &Token, class: Class) -> Vec<Class> {

@@ -121,7 +121,7 @@ impl Spelt<'_> {
 
     /// Whether the query's token `at` may be a word of `sign` and what follows it as one. `None` where the posting does not spell it.
     pub fn begins(&self, at: usize, sign: TokenSign) -> Option<bool> {
-        self.best(&self.words.begins, at, sign, |word| self.words.scorer.may_begin_with(at, word))
+        self.best(&self.words.begins, at, sign, |word| self.words.scorer.may_be_first_half(at, word))
     }
 
     fn best<T: Ord + Copy>(

@@ -9,7 +9,7 @@ use std::borrow::Cow;
 use smallvec::SmallVec;
 use unicode_normalization::{UnicodeNormalization, char::is_combining_mark};
 
-use super::{east, indic, kurdish, thai};
+use super::{east, indic, kurdish, skeleton, thai};
 
 /// The script a word is written in, as far as rules differ.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -444,8 +444,7 @@ fn consonants(word: &[char], rule: Reading) -> String {
 }
 
 fn voice(word: &mut String, letters: &str) {
-    let is_consonant =
-        |letter: char| letter.is_ascii_uppercase() && !matches!(letter, 'A' | 'E' | 'I' | 'O' | 'U' | 'Y');
+    let is_consonant = |letter: char| letter.is_ascii_uppercase() && !skeleton::is_vowel(letter);
     let (last, next) = (word.chars().next_back(), letters.chars().next());
     // A doubled letter is one sound: ALLAH, not ALELAH.
     if last != next && last.is_some_and(is_consonant) && next.is_some_and(is_consonant) {

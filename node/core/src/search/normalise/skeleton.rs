@@ -71,7 +71,8 @@ pub fn is_whole(skeleton: &str) -> bool {
     skeleton.starts_with(WHOLE)
 }
 
-fn is_vowel(letter: char) -> bool {
+/// Of our capitals; Y is one.
+pub fn is_vowel(letter: char) -> bool {
     matches!(letter, 'A' | 'E' | 'I' | 'O' | 'U' | 'Y')
 }
 

@@ -126,13 +126,16 @@ pub fn may_be(run: &[Token], word: &Token) -> bool {
     lacking.count_ones() <= 1 || lacking & bits("LMN") == 0
 }
 
+/// So many letters stand before an L that may be the end of an article: ABDUL has one, and PAUL has not.
+const BEFORE_ARTICLE_MIN: usize = 4;
+
 /// `whole` begins with the consonants of `first`, or with its letters but for a typing error.
-pub fn may_begin_with(whole: &Token, first: &Token) -> bool {
-    let is_consonant = |letter: &char| !"AEIOUY".contains(*letter);
+pub fn may_be_first_half(whole: &Token, first: &Token) -> bool {
+    let is_consonant = |letter: &char| !skeleton::is_vowel(*letter);
     let mut consonants = whole.sounds().chars().filter(is_consonant);
     // An article at its end may have taken the next sound: ABDUL RAHMAN is ABDIRAHMAN.
     let sounds =
-        first.sounds().strip_suffix('L').filter(|rest| rest.len() > TYPING_LETTERS_MIN).unwrap_or(first.sounds());
+        first.sounds().strip_suffix('L').filter(|rest| rest.len() >= BEFORE_ARTICLE_MIN).unwrap_or(first.sounds());
     let is_heard = sounds.chars().filter(is_consonant).all(|consonant| consonants.next() == Some(consonant));
     let (letters, length) = (first.letters(), first.letters().len());
     let is_typed = |end| whole.letters().get(..end).is_some_and(|beginning| distance::within_one(beginning, letters));

@@ -183,8 +183,8 @@ impl<'a> Scorer<'a> {
     }
 
     /// The query's token `at` may be this word of a record and what follows it as one.
-    pub fn may_begin_with(&self, at: usize, word: &Token) -> bool {
-        join::may_begin_with(&self.query.tokens[at], word)
+    pub fn may_be_first_half(&self, at: usize, word: &Token) -> bool {
+        join::may_be_first_half(&self.query.tokens[at], word)
     }
 
     /// Weights and threshold.
