@@ -347,7 +347,8 @@ impl Outcome {
                 .map(|form| alert_synth::query::name_parts(form).join(" "))
                 .collect();
             let doubted = if answer.coincidences > 0 { " (coincidences left out)" } else { "" };
-            self.missed.push((task.series, asked.clone(), known.join(" | ") + doubted));
+            let origin = task.origin.map(|origin| format!(" [{origin:?}]")).unwrap_or_default();
+            self.missed.push((task.series, asked.clone(), known.join(" | ") + doubted + &origin));
         }
         if let (Some(cut), Some(last)) = (&answer.truncation, answer.found.last()) {
             let name = Reason::of(&task.asked, &last.explanation).name;
