@@ -99,6 +99,23 @@ pub fn are_one_short_surname(one: &str, other: &str) -> bool {
     SHORT_SURNAMES.iter().any(|spellings| spellings.contains(&one) && spellings.contains(&other))
 }
 
+/// The four hundred or so commonest surnames of China, the traditional forms of those that have another, and those of Korea.
+const SURNAMES: &str = "\
+    王李张刘陈杨黄赵吴周徐孙马朱胡郭何林高罗郑梁谢宋唐许邓韩冯曹彭曾肖萧田董潘袁蔡蒋余于杜叶程魏苏吕丁任卢姚沈钟姜崔谭陆范汪廖石金韦贾夏付傅方邹熊白孟秦\
+    邱侯江尹薛闫阎段雷龙黎史陶贺毛郝顾龚邵万覃武钱戴严莫孔常汤赖康易乔文施洪辛柯庄向温樊兰殷牛葛伍倪俞章鲁聂齐邢安颜岳翟詹申欧耿关焦左柳甘祝包宁尚符舒阮\
+    纪梅童凌毕单季裴霍涂成苗谷盛曲翁冉骆蓝路游靳管柴蒙鲍华喻祁蒲房滕屈饶解牟艾尤阳时穆农司卓古吉缪简车项连芦麦褚娄窦戚岑景党宫费卜冷晏席卫米柏宗瞿桂全佟\
+    应臧闵苟邬边卞姬师和仇栾隋商刁沙荣巫寇桑郎甄丛仲虞敖巩明佘池查麻苑迟邝官封谈匡鞠惠荆乐冀郁胥南班储原栗燕楚鄢劳谌奚皮粟冼蔺楼盘满闻位厉伊仝区郜海阚花\
+    权强帅屠豆朴盖练廉禹井祖漆巴丰支卿国狄平计索宣晋相初门云容敬来扈晁芮都普阙浦戈伏鹿薄邸雍辜羊乌母裘亓修邰赫杭况那宿鲜印逯隆茹诸战慕危玉银亢嵇公哈湛丘庞代\
+    張劉陳楊黃趙吳孫馬羅鄭謝許鄧韓馮蕭蔣葉蘇呂盧鍾譚陸韋賈鄒閻龍賀顧龔萬錢嚴湯賴喬莊溫蘭魯聶齊顏歐關寧紀畢單駱藍鮑華饒陽時農繆簡車項連蘆麥婁竇黨宮費衛應\
+    閔鄔邊師欒榮叢鞏遲鄺談荊樂儲勞諶藺樓盤滿聞厲區闞權強帥蓋練豐國計晉門雲來闕烏況鮮諸戰銀龐閆鐘塗遊\
+    가간갈감강견경계고공곽구국권금기길김나남노단담당도돈동두라량려로류리림마맹명모목묵문민박반방배백범변복봉부빈빙사상서석선설성소손송순승시신심안양어엄여\
+    연염예오옥온옹왕용우원위유육윤은음이인임장전정제조좌주지진차창채천최추탁태판팽편평표피하한함허현형호홍화황";
+
+/// This one character or syllable is a surname that many bear.
+pub fn is_surname(word: &str) -> bool {
+    word.chars().count() == 1 && !word.is_ascii() && SURNAMES.contains(word)
+}
+
 /// Surnames of two characters.
 const HAN_LONG_SURNAMES: &[&str] = &[
     "欧阳", "歐陽", "司马", "司馬", "上官", "诸葛", "諸葛", "司徒", "夏侯", "皇甫", "尉迟", "尉遲", "公孙", "公孫",
@@ -106,10 +123,13 @@ const HAN_LONG_SURNAMES: &[&str] = &[
     "赫連", "澹台", "申屠", "淳于", "闻人", "聞人", "钟离", "鍾離", "濮阳", "濮陽",
 ];
 
+/// Of a whole Korean name.
+const HANGUL_SYLLABLES_MAX: usize = 5;
+
 /// Surname and given name of a whole name written as one word: two to four characters, or two to five Korean syllables.
 pub(super) fn parts(word: &str) -> Option<(&str, &str)> {
     let (long, most) = match Script::of(word) {
-        Script::Hangul => (HANGUL_LONG_SURNAMES, 5),
+        Script::Hangul => (HANGUL_LONG_SURNAMES, HANGUL_SYLLABLES_MAX),
         Script::Han => (HAN_LONG_SURNAMES, 4),
         _ => return None,
     };
@@ -121,6 +141,62 @@ pub(super) fn parts(word: &str) -> Option<(&str, &str)> {
         None => word.chars().next()?.len_utf8(),
     };
     Some(word.split_at(surname))
+}
+
+/// The places of a Korean syllable's initial, vowel and final among their like, in the order of Unicode.
+fn jamo(character: char) -> Option<[usize; 3]> {
+    let syllable = u32::from(character).checked_sub(0xac00)? as usize;
+    (syllable < 19 * 21 * 28).then_some([syllable / (21 * 28), syllable / 28 % 21, syllable % 28])
+}
+
+/// How a syllable is heard to end.
+const FINALS: [&str; 28] = [
+    "", "K", "K", "K", "N", "N", "N", "T", "L", "K", "M", "L", "L", "L", "P", "L", "M", "P", "P", "T", "T", "NG", "T",
+    "T", "K", "T", "P", "T",
+];
+
+/// `latin` is one of the ways to write `hangul`. Passports choose syllable by syllable, among the Revised Romanisation, that of McCune and Reischauer and
+/// what looks English: SEOHYEON, SUHYUN and SEOHYUN.
+pub fn is_spelling_of(hangul: &str, latin: &str) -> bool {
+    const INITIALS: [&str; 19] = [
+        "G K", "KK GG K", "N", "D T", "TT DD T", "R L", "M", "B P", "PP BB P", "S SH", "SS S", "", "J CH", "JJ TCH J",
+        "CH", "K", "T", "P", "H",
+    ];
+    const VOWELS: [&str; 21] = [
+        "A AH",
+        "AE AI AY",
+        "YA",
+        "YAE",
+        "EO U O OU UH",
+        "E AE",
+        "YEO YU YO YOU YUH",
+        "YE AE",
+        "O OH",
+        "WA",
+        "WAE",
+        "OE OI",
+        "YO",
+        "U OO OU WOO WU",
+        "WO WEO",
+        "WE",
+        "WI WEE",
+        "YU YOO YOU",
+        "EU U",
+        "UI EUI EE I",
+        "I EE YI",
+    ];
+    /// `latin` is one spelling of each of the letters.
+    fn spells(mut letters: impl Iterator<Item = &'static str> + Clone, latin: &str) -> bool {
+        let Some(spellings) = letters.next() else { return latin.is_empty() };
+        spellings
+            .split(' ')
+            .filter_map(|spelling| latin.strip_prefix(spelling))
+            .any(|rest| spells(letters.clone(), rest))
+    }
+    let letters = hangul.chars().filter_map(jamo);
+    let letters = letters.flat_map(|[initial, vowel, last]| [INITIALS[initial], VOWELS[vowel], FINALS[last]]);
+    let syllables = hangul.chars().try_fold(0, |count, character| jamo(character).map(|_| count + 1));
+    syllables.is_some_and(|count| (1..=HANGUL_SYLLABLES_MAX).contains(&count)) && spells(letters, latin)
 }
 
 /// Revised Romanisation, syllable by syllable; the other reading spells given names as most passports do.
@@ -137,21 +213,16 @@ pub(super) fn hangul(word: &str) -> (String, String) {
         "A", "AE", "YA", "YAE", "U", "E", "YU", "YE", "O", "WA", "WAE", "OI", "YO", "U", "WO", "WE", "WI", "YU", "EU",
         "EE", "I",
     ];
-    const FINALS: [&str; 28] = [
-        "", "K", "K", "K", "N", "N", "N", "T", "L", "K", "M", "L", "L", "L", "P", "L", "M", "P", "P", "T", "T", "NG",
-        "T", "T", "K", "T", "P", "T",
-    ];
     let (mut base, mut expanded) = (String::new(), String::new());
     let usual = HANGUL_SURNAMES.iter().find(|(surname, _)| *surname == word).map(|(_, usual)| *usual);
     for character in word.chars() {
-        match u32::from(character).checked_sub(0xac00).map(|offset| offset as usize) {
-            Some(syllable) if syllable < 19 * 21 * 28 => {
-                let (initial, vowel, last) = (syllable / (21 * 28), syllable / 28 % 21, syllable % 28);
+        match jamo(character) {
+            Some([initial, vowel, last]) => {
                 base.extend([INITIALS[initial], VOWELS[vowel], FINALS[last]]);
                 let usual = if character == '우' { "WOO" } else { USUAL_VOWELS[vowel] };
                 expanded.extend([USUAL_INITIALS[initial], usual, FINALS[last]]);
             }
-            _ => {
+            None => {
                 base.push(character);
                 expanded.push(character);
             }
@@ -221,6 +292,17 @@ mod tests {
             ("欧阳", "OUYANG", "AUYEUNG"),
         ] {
             assert_eq!(han(word), (mandarin.into(), cantonese.into()), "{word}");
+        }
+    }
+
+    #[test]
+    fn hangul_has_many_spellings_and_other_names_are_none() {
+        for latin in ["SEOHYEON", "SUHYUN", "SEOHYUN", "SOHYON"] {
+            assert!(is_spelling_of("서현", latin), "{latin}");
+        }
+        for (hangul, latin) in [("서현", "SAHYUN"), ("서현", "SEOHYUNG"), ("서현", "SEO"), ("서X", "SEO"), ("", "")]
+        {
+            assert!(!is_spelling_of(hangul, latin), "{hangul} {latin}");
         }
     }
 

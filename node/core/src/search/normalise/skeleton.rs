@@ -148,12 +148,6 @@ pub fn with_long_vowels(word: &str) -> String {
     letters.into_iter().collect()
 }
 
-/// A Korean name with one spelling for each vowel. Passports choose syllable by syllable: SEOHYEON, SUHYUN and SEOHYUN.
-pub fn with_korean_vowels(word: &str) -> String {
-    let respelt = [("EO", "U"), ("OU", "U"), ("OO", "U"), ("EE", "I"), ("UI", "I")];
-    respelt.into_iter().fold(word.to_owned(), |word, (letters, instead)| word.replace(letters, instead))
-}
-
 /// Most other skeletons that one token is searched under.
 pub const ALTERNATES_MAX: usize = 8;
 

@@ -24,6 +24,7 @@ const SPOKEN: &[(&str, &str)] = &[
     // As surnames.
     ("缪", "苗"),
     ("繆", "苗"),
+    ("卜", "补"),
 ];
 
 /// The word as it may be spoken, where that is another.

@@ -17,9 +17,10 @@ use super::{
 use crate::{
     pb,
     search::normalise::{
+        east,
         name::{Token, effective},
         script::Script,
-        skeleton, written,
+        skeleton, variants, written,
     },
 };
 
@@ -69,6 +70,8 @@ pub struct Join {
     script: Script,
     /// See [`vowels_in_doubt`].
     in_doubt: usize,
+    /// The words as one, where they are in Hangul.
+    hangul: CompactString,
     spelling: Spelling,
 }
 
@@ -93,7 +96,9 @@ pub fn joins(tokens: &[Token], free: &[bool], is_wanted: impl Fn(&[Token]) -> bo
         let (script, in_doubt) = (run[0].script, vowels_in_doubt(run[0].script, length));
         let mut join = |letters: String| {
             let (spelling, ends_in_article) = (Spelling::new(letters), run[length - 1].is_article());
-            joins.push(Join { run: range.clone(), ends_in_article, script, in_doubt, spelling });
+            let hangul =
+                run.iter().filter(|word| word.script == Script::Hangul).map(|word| word.original.as_str()).collect();
+            joins.push(Join { run: range.clone(), ends_in_article, script, in_doubt, hangul, spelling });
         };
         join(concat(run, Token::letters));
         written::in_full(run).into_iter().flatten().for_each(&mut join);
@@ -116,14 +121,15 @@ pub fn joins(tokens: &[Token], free: &[bool], is_wanted: impl Fn(&[Token]) -> bo
     joins
 }
 
-/// `false` where no join of `run` is `word`, by their letters alone: it has two that the word lacks, and one of these is an L, M or N.
+/// `false` where no join of `run` is `word`, by their letters alone: it has two that the word lacks, one of these is an L, M or N, and it is no variant.
 pub fn may_be(run: &[Token], word: &Token) -> bool {
     let bits = |word: &str| word.bytes().fold(0_u32, |bits, letter| bits | 1 << (letter % 32));
     // An article may be left out, ABDEL is respelt, and the E of OE is none.
     let kept = run.iter().filter(|token| !token.is_article() && !token.base.starts_with("ABD"));
     let sure = kept.fold(0, |sure, token| sure | bits(token.letters()) & bits(token.expanded()));
     let lacking = sure & !(bits(word.letters()) | bits(word.expanded()) | bits("E"));
-    lacking.count_ones() <= 1 || lacking & bits("LMN") == 0
+    let is_listed = || matches!(run, [first, second] if is_listed_with([first.letters(), second.letters()], word));
+    lacking.count_ones() <= 1 || lacking & bits("LMN") == 0 || is_listed()
 }
 
 /// So many letters stand before an L that may be the end of an article: ABDUL has one, and PAUL has not.
@@ -166,6 +172,8 @@ const JOIN_BYTES_APART_MAX: usize = 8;
 
 /// What a join earns that is heard as the word and spelt otherwise.
 pub const JOINED_OTHERWISE: u32 = 9_000;
+/// What one earns that the table of variants has for the word: less, for it is not the very name.
+const JOINED_LISTED: u32 = 8_900;
 
 impl Join {
     /// What the join is worth as `word`, spelt `whole`. `by_letters`: no other spelling counts, as among syllables of Vietnamese, where TUẤN is not
@@ -194,11 +202,25 @@ impl Join {
         if near && distance::within_one(joined, spelt) {
             return Some(FULL.saturating_sub(profile.typing_error_points));
         }
+        let is_korean = match (self.script, word.script) {
+            (Script::Latin, Script::Hangul) => east::is_spelling_of(&word.original, &self.spelling.letters),
+            (Script::Hangul, Script::Latin) => east::is_spelling_of(&self.hangul, &word.base),
+            _ => false,
+        };
+        if is_korean || self.is_heard_as(word, whole) {
+            return Some(JOINED_OTHERWISE);
+        }
+        let are_latin = [self.script, word.script] == [Script::Latin; 2];
+        (are_latin && self.run.len() == 2 && is_listed_with([&self.spelling.letters, ""], word))
+            .then_some(JOINED_LISTED)
+    }
+
+    /// Joined and spelt otherwise: HYUN MIN and HYEONMIN.
+    fn is_heard_as(&self, word: &Token, whole: &Spelling) -> bool {
         // Most joins end here.
         if self.spelling.firm != whole.firm && self.spelling.firm != firm(word.expanded()) {
-            return None;
+            return false;
         }
-        // Joined and spelt otherwise: HYUN MIN and HYEONMIN.
         let joined = self.spelling.hearing();
         let is_heard = |spelt: &Hearing, scripts: [Script; 2], consonants_min: usize| {
             let consonants = [joined.consonants(scripts[0]), spelt.consonants(scripts[1])];
@@ -214,16 +236,24 @@ impl Join {
                 || word.expanded() != whole.letters && is_heard(&Hearing::of(word.expanded()), scripts, consonants_min)
         };
         let is_heard_letter_by_letter = || is_heard(whole.hearing(), [Script::Latin; 2], JOIN_CONSONANTS_MIN);
-        let is_alike = if self.script == word.script {
+        if self.script == word.script {
             is_heard_letter_by_letter()
         } else if scripts.iter().any(|script| script.is_syllabic()) {
             is_heard_across(JOIN_CONSONANTS_MIN - 1)
         } else {
             // Scripts without vowels say less with as many consonants.
             is_heard_across(JOIN_CONSONANTS_MIN + 1) || is_heard_letter_by_letter() && is_heard_across(0)
-        };
-        is_alike.then_some(JOINED_OTHERWISE)
+        }
     }
+}
+
+/// The table of variants has the `halves` as one word, and `word` for it: JUAN JOSE is JUANJO, OUYANG is AU YEUNG.
+fn is_listed_with(halves: [&str; 2], word: &Token) -> bool {
+    let starts_with_vowel = |word: &str| word.starts_with(skeleton::is_vowel);
+    // Looking names up is slow.
+    let begin_alike =
+        halves[0].get(..2) == word.base.get(..2) || starts_with_vowel(halves[0]) && starts_with_vowel(&word.base);
+    begin_alike && variants::share_a_group(&halves.concat(), &word.base)
 }
 
 #[cfg(test)]

@@ -158,14 +158,13 @@ impl<'a> AskedName<'a> {
         let by_words = self.assign(Pairings::new(), record, may_be_cut, profile);
         // Word by word and the best first, one may be taken from the neighbour that it is joined with: of IVAN GEORGIEV GEORGIEV the first
         // GEORGIEV. Such names are few, and are compared again.
-        let others = [
-            spacing::respaced(self.tokens, record, profile),
-            spacing::a_syllable_off(self.tokens, record).into_iter().collect(),
-            by_words.rivals_of_joins(),
-        ];
-        let others = others.into_iter().filter(|first| !first.is_empty());
+        let (respaced, rivals) = (spacing::respaced(self.tokens, record, profile), by_words.rivals_of_joins());
+        let by_words = self.judge(record, by_words, profile);
+        let is_poor = by_words.as_ref().is_none_or(|score| score.points < spacing::A_LETTER_OFF);
+        let mistyped = is_poor.then(|| spacing::a_letter_off(self.tokens, record)).flatten();
+        let others = [respaced, mistyped.into_iter().collect(), rivals].into_iter().filter(|first| !first.is_empty());
         let judge = |first| self.judge(record, self.assign(first, record, may_be_cut, profile), profile);
-        others.filter_map(judge).fold(self.judge(record, by_words, profile), |best, other| {
+        others.filter_map(judge).fold(by_words, |best, other| {
             let Some(best) = best else { return Some(other) };
             let has_all = best.has_all || other.has_all;
             Some(NameScore { has_all, ..if other.points > best.points { other } else { best } })

@@ -1,5 +1,7 @@
 //! Names as a row of letters, wherever their spaces stand: what word by word cannot be seen.
 
+use smallvec::SmallVec;
+
 use super::{
     FULL,
     assign::{Pairing, Pairings},
@@ -8,14 +10,18 @@ use super::{
 };
 use crate::{
     pb,
-    search::{explain, normalise::name::Token},
+    search::{
+        explain,
+        normalise::{
+            east,
+            name::{Token, effective},
+            script::Script,
+        },
+    },
 };
 
-/// A name of syllables of which one is wrong, lacking, too many or in its neighbour's place: enough beside a whole date alone. Brothers and
-/// sisters differ so.
-const SYLLABLE_OFF: u32 = 7_200;
-/// So many syllables the longer name has at least.
-const SYLLABLES_MIN: usize = 3;
+/// A whole name with one typing error that no word of it is forgiven: enough beside a whole date alone. Brothers and sisters differ so.
+pub const A_LETTER_OFF: u32 = 7_200;
 
 /// Runs of words that have the same letters and other spaces: IVANGEORGIEV and IVAN GEORGIEV. In their own script too, for ΜΠ is a B at the beginning
 /// of a word alone. A space in another place, as in LET HI and LE THI, is a typing error, and none where it parts other characters: 林安 and 李楠.
@@ -53,17 +59,68 @@ fn same_letters(one: &[Token], other: &[Token], letters: impl Fn(&Token) -> &str
     Some(words)
 }
 
-/// Two whole names in Han, or in Hangul, one typing error apart: 项蕾倩 and 项倩蕾. In our letters that is several, and it moves the place where a
-/// name without spaces is divided. Who has another in place of the first is of another family.
-pub fn a_syllable_off(query: &[Token], record: &[Token]) -> Option<Pairing> {
-    let script = query.first().map(|word| word.script).filter(|script| script.is_syllabic())?;
-    if query.iter().chain(record).any(|word| word.script != script) {
+/// Two whole names one typing error apart, in the characters that were typed: GU KUNSHI and GUO KUNSHI, ثاقب ان and ثاقب خان, 项蕾倩 and 项倩蕾. Word by
+/// word that may be too much: the word is short, or the character is several of our letters, or it moves the place where the name is divided.
+pub fn a_letter_off(query: &[Token], record: &[Token]) -> Option<Pairing> {
+    let script = effective(record).next()?.script;
+    let (length, their_length) = (characters(query), characters(record));
+    // Most end here.
+    if length.abs_diff(their_length) > 1 || length.max(their_length) < characters_min(script) {
         return None;
     }
-    let [asked, known] = [query, record].map(|name| name.iter().map(|word| word.original.as_str()).collect::<String>());
-    let is_long = asked.chars().count().max(known.chars().count()) >= SYLLABLES_MIN;
-    let is_another_family = asked.chars().skip(1).eq(known.chars().skip(1));
+    let (asked, known) = (beside(query, record), beside(record, query));
+    match (&asked[..], &known[..]) {
+        ([], _) | (_, []) => return None,
+        // J is not K, and WU is not XU.
+        ([one], [other]) if is_brief(one) && is_brief(other) => return None,
+        ([one], [other]) if are_two_surnames([one, other], [query, record]) => return None,
+        _ => {}
+    }
+    let are_near = |text: &dyn Fn(&Token) -> &str| {
+        let [asked, known] = [&asked, &known].map(|words| words.iter().map(|word| text(word)).collect::<String>());
+        distance::within_one(&asked, &known)
+    };
+    let is_off = are_near(&|word| if word.is_article() && script == Script::Arabic { "ال" } else { &word.original })
+        || script == Script::Latin && are_near(&Token::letters);
     let (query, record) = (0..query.len(), 0..record.len());
-    let pairing = Pairing { points: SYLLABLE_OFF, how: explain::TYPING_ERROR, query, record };
-    (is_long && !is_another_family && distance::within_one(&asked, &known)).then_some(pairing)
+    is_off.then_some(Pairing { points: A_LETTER_OFF, how: explain::TYPING_ERROR, query, record })
+}
+
+fn characters(name: &[Token]) -> usize {
+    name.iter().map(|word| word.original.chars().count()).sum()
+}
+
+fn is_brief(word: &Token) -> bool {
+    !word.script.is_syllabic() && word.original.chars().count() <= 2
+}
+
+/// The `words` that two `names` differ in are one syllable each, and the first. 张志明 is not of the family of 陈志明, but 则 is no surname, and so 刘
+/// misread. Longer names are mostly Japanese, whose surnames no list here has.
+fn are_two_surnames(words: [&Token; 2], names: [&[Token]; 2]) -> bool {
+    let is_syllable = |word: &&Token| word.script.is_syllabic() && word.original.chars().count() == 1;
+    let is_first = words.iter().zip(names).any(|(word, name)| name.first() == Some(word));
+    let are_known = || words.iter().all(|word| east::is_surname(&word.original));
+    words.iter().all(is_syllable) && is_first && (characters(names[0]) > 3 || are_known())
+}
+
+/// The words of `name` that `other` lacks, or has less often.
+fn beside<'a>(name: &'a [Token], other: &[Token]) -> SmallVec<[&'a Token; 4]> {
+    let mut left: SmallVec<[&Token; 4]> = name.iter().collect();
+    for word in other {
+        let is_same =
+            |own: &&Token| own.original == word.original || own.script == Script::Latin && own.base == word.base;
+        if let Some(at) = left.iter().position(is_same) {
+            left.remove(at);
+        }
+    }
+    left
+}
+
+/// So many characters a name has of which one may be wrong: LI WEI is not LIN WEI. The more a script says with one, the fewer.
+fn characters_min(script: Script) -> usize {
+    match script {
+        Script::Han | Script::Hangul => 3,
+        Script::Latin | Script::Cyrillic | Script::Greek => 8,
+        Script::Arabic | Script::Hebrew | Script::Tamil | Script::Other => 6,
+    }
 }

@@ -190,7 +190,12 @@ pub fn compare(
             word.base.starts_with(&initial.base) || word.original.starts_with(initial.original.as_str())
         };
         let same = begins(query, record) || begins(record, query);
-        return if same { like(FULL.saturating_sub(profile.initial_points), explain::INITIAL) } else { None };
+        if same {
+            return like(FULL.saturating_sub(profile.initial_points), explain::INITIAL);
+        }
+        // Korea and Taiwan have a name of one letter.
+        let is_name = |letter: &Token, name: &Token| letter.original == "I" && matches!(&*name.original, "YI" | "LEE");
+        return if is_name(query, record) || is_name(record, query) { like(BRIEF, explain::VARIANT) } else { None };
     }
     if may_be_cut && record.base.starts_with(&query.base) {
         return like(PREFIX, explain::PREFIX);
@@ -205,10 +210,7 @@ pub fn compare(
         [query, record].iter().any(|token| token.script.is_voiceless())
             && skeleton::with_long_vowels(query.letters()) == skeleton::with_long_vowels(record.letters())
     };
-    let is_korean = |korean: &Token, other: &Token| {
-        let is_it = |reading| skeleton::with_korean_vowels(reading) == skeleton::with_korean_vowels(&other.base);
-        korean.script == Script::Hangul && (is_it(&korean.base) || is_it(korean.expanded()))
-    };
+    let is_korean = |korean: &Token, other: &Token| east::is_spelling_of(&korean.original, &other.base);
     let is_transliterated =
         || same_skeleton || is_written_in_full() || is_korean(query, record) || is_korean(record, query);
     if query.script != record.script && is_transliterated() {

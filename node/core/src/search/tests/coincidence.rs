@@ -55,6 +55,16 @@ fn the_whole_date_finds_the_bearer_of_the_commonest_name_with_any_one_mistake_in
 }
 
 #[test]
+fn whoever_is_called_by_one_name_does_not_bear_that_name_twice() {
+    let mut store = Store::new();
+    for number in 0..BEARERS {
+        store.add(number + 2, person("Nguyễn", some_day(number)));
+    }
+    let wanted = store.add(1, person("Nguyễn Văn Nguyên", Some(date(1974, 8, 12))));
+    assert_eq!(ids(&store, by_name("Nguyễn Văn Nguyên", Some(date(1974, 8, 13)))), [wanted]);
+}
+
+#[test]
 fn a_year_or_no_date_at_all_leaves_out_nobody_who_has_the_whole_name() {
     let mut store = crowd();
     let wanted = store.add(1, person(NAME, Some(date(1974, 8, 12))));

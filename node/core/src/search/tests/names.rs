@@ -651,3 +651,74 @@ fn neither_a_join_nor_a_single_word_keeps_the_other_from_its_name() {
         ("عبدالمجید بھٹی", "Abdul Majid Bhatti"),
     ]);
 }
+
+/// Word by word these are too much: the word is short, or one character is several of our letters.
+#[test]
+fn one_typing_error_in_a_whole_name_is_forgiven_in_every_script_beside_a_whole_date() {
+    let pairs = [
+        ("Guo Kunshi", "Kunshi Gu"),
+        ("Nguyễn Văn Duy", "Nguyen Van Du"),
+        ("Ali Ghanbaryar", "Li Ghanbaryar"),
+        ("Abubakari Kwame", "Abubakari Kwamr"),
+        ("Άρτεμις Κατσαρού", "eΆρτεμις Κατσαρού"),
+        ("ثاقب خان", "ثاقب ان"),
+        ("أحمد الزعبي", "أحمد لازعبي"),
+        ("अजय शर्मा", "अय शर्मा"),
+        ("贾兴进", "兴贾进"),
+        ("刘春立", "则春立"),
+        ("欧阳明", "欧阳华"),
+        ("정린재", "젖린재"),
+    ];
+    same_person(&pairs);
+    let (born, wrong) = (Some(date(1974, 8, 12)), Some(date(1974, 8, 13)));
+    for (known, asked) in pairs {
+        assert!(!finds(known, born, asked, None) && !finds(known, born, asked, wrong), "{known} by {asked}");
+    }
+    for (known, asked) in [
+        ("J Smithson", "K Smithson"),
+        ("김민준", "이민준"),
+        ("張志明", "陳志明"),
+        ("佐藤太郎", "加藤太郎"),
+        ("Ву Сяомин", "Су Сяомин"),
+    ] {
+        assert!(!finds(known, born, asked, born), "{known} is not {asked}");
+    }
+}
+
+#[test]
+fn a_mistyped_mononym_is_found_in_a_script_of_consonants() {
+    same_person(&[("شبانہ", "بشانہ"), ("واجد", "ىواجد")]);
+}
+
+#[test]
+fn each_korean_syllable_may_be_spelt_in_a_way_of_its_own() {
+    same_person(&[
+        ("김 렬희", "Kim Ryul-hee"),
+        ("김 이경", "Kim Yi-kyung"),
+        ("김 주애", "Kim Joo-ae"),
+        ("홍 나이", "Hong Nayi"),
+        ("Lee Bum-chun", "I Bumchun"),
+    ]);
+}
+
+#[test]
+fn two_names_may_have_one_short_form() {
+    same_person(&[
+        ("Juan José García", "Juanjo Garcia"),
+        ("María Teresa García", "Maite Garcia"),
+        ("José Manuel García", "Josema Garcia"),
+    ]);
+}
+
+#[test]
+fn a_surname_alone_is_not_taken_for_a_given_name_that_sounds_like_it() {
+    let born = Some(date(1974, 8, 12));
+    for (known, asked) in [("Kang Chang-ok", "Kang"), ("Jeon Jin-eun", "Jeon"), ("Mohammad Mohammadi", "Mohammadi")] {
+        assert!(finds(known, born, asked, born), "{known} by {asked}");
+    }
+}
+
+#[test]
+fn a_name_is_heard_beside_a_whole_date_and_another_that_is_mistyped() {
+    same_person(&[("Xhevdet Krasniqi", "Jevdet Krasmiqi")]);
+}

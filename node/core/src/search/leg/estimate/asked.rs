@@ -15,6 +15,7 @@ use crate::{
         },
         normalise::{
             name::{Class, Role},
+            script::Script,
             skeleton,
             sketch::Sketch,
             vietnamese,
@@ -31,17 +32,12 @@ use crate::{
 const OTHER_WORD_POINTS: u32 = 9_700;
 /// What a token may still earn when only its first letter agrees: two typing errors in a long name.
 pub const FIRST_LETTER_POINTS: u32 = 7_600;
-/// What a token may still earn beside a whole date that agrees: SHAHEEN is heard as CHAHINE.
-pub const HEARD_POINTS: u32 = 9_000;
 /// Two spellings of one name differ in so many letters, at most.
 const HEARD_LETTERS_APART_MAX: u32 = 7;
 /// The same for two that begin otherwise, with an article or an H that is not heard.
 const HEARD_ANYHOW_MAX: u32 = 4;
 /// A word of another script and its like in ours differ in so many letters, at most.
 const OTHERWISE_LETTERS_APART_MAX: u32 = 6;
-
-/// One letter of another alphabet, mistyped or spoken otherwise, changes so many of ours at most.
-const OTHER_LETTER_APART_MAX: u32 = 5;
 
 /// One token of the query.
 #[derive(Clone)]
@@ -65,8 +61,8 @@ pub struct Asked {
     is_short: bool,
     /// Its script is not ours, and has letters for sounds.
     is_spelt_otherwise: bool,
-    /// Each of its letters is a syllable.
-    is_syllabic: bool,
+    /// It is in our letters.
+    is_latin: bool,
     /// It is a syllable of a Vietnamese name: too short for three.
     is_vietnamese: bool,
     /// Of itself and its neighbours as one word: one name of the record then answers them all.
@@ -84,6 +80,8 @@ pub struct Asked {
 /// How closely a name of the record is bound to the query's, each including those before it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Bond {
+    /// It is the very word.
+    Word,
     /// It has the same class.
     Sound,
     /// It is another reading, another spelling, a nickname.
@@ -93,7 +91,7 @@ pub enum Bond {
 }
 
 /// The closest first.
-pub const BONDS: [Bond; 3] = [Bond::Sound, Bond::Reading, Bond::Near];
+pub const BONDS: [Bond; 4] = [Bond::Word, Bond::Sound, Bond::Reading, Bond::Near];
 
 /// Which of the query's tokens has each name of the record.
 pub type Taken = [Option<usize>; signature::TOKENS_MAX];
@@ -128,7 +126,7 @@ impl Asked {
                     is_short,
                     is_long,
                     is_spelt_otherwise,
-                    is_syllabic: token.script.is_syllabic(),
+                    is_latin: token.script == Script::Latin,
                     is_vietnamese: vietnamese::is_word_of(&query.tokens, token),
                     joined,
                     halves,
@@ -186,7 +184,7 @@ impl Asked {
         let is_misspelt = || if is_word { is_led() } else { self.word.is_near(token.word) };
         let is_another = || self.others.has(token.class) && is_led() || self.misspelt.has(token.class) && is_misspelt();
         if token.class == self.class {
-            Some(Bond::Sound)
+            Some(if token.word == self.word { Bond::Word } else { Bond::Sound })
         } else if self.classes.has(token.class) || !token.is_particle() && is_another() {
             Some(Bond::Reading)
         } else {
@@ -258,16 +256,12 @@ impl Asked {
         self.role == Role::Name && token.identifies() && may_be
     }
 
-    /// The two may differ in one letter of another script, which is several of ours: غ is GH, and a syllable is any letters at all.
-    pub fn may_be_a_letter_off(&self, token: TokenSign) -> bool {
-        let is_near = || self.word.letters_apart(token.word) <= OTHER_LETTER_APART_MAX;
-        let may_be = self.is_syllabic || (self.is_spelt_otherwise || self.letter == token.first_letter()) && is_near();
-        self.role == Role::Name && token.identifies() && may_be
-    }
-
-    /// It may be this word and the next, spelt otherwise: ABDELMAJID is ABDEL MAGID.
-    pub fn may_begin_with(&self, token: TokenSign) -> bool {
-        self.is_long && token.identifies() && self.halves.iter().any(|(first, _)| *first == token.class)
+    /// The word has its class or another of its readings, or is it and its neighbours as one. In another script than ours, where a typing error moves the
+    /// place at which a name is divided, a half of it will do.
+    pub fn agrees_with(&self, token: TokenSign) -> bool {
+        let is_bound = || self.bond(token).is_some_and(|bond| bond != Bond::Near);
+        self.joined.has(token.class)
+            || self.role == Role::Name && (is_bound() || !self.is_latin && self.has_half(token.class))
     }
 
     /// What one name of the record is worth to a token that did not get it: to particles and initials

@@ -76,13 +76,24 @@ impl<'a> Estimator<'a> {
         if combine(FULL, date, self.profile) + MARGIN < self.profile.threshold {
             return None;
         }
-        let name = self.names.best(signature, date == DateMatch::Exact, words);
+        let name = self.names.best(signature, words);
         let least = if name.has_all && date.is_all_asked() { self.profile.threshold } else { 0 };
         let gender = if self.has_other_gender(signature) { self.profile.gender_conflict_points } else { 0 };
         let points = combine(name.points, date, self.profile).max(least) as i32 + gender;
         let estimate = adjusted(points, self.nationality_points(signature), self.profile);
         let reaches = estimate + name.margin >= self.profile.threshold;
         reaches.then_some(Promise { estimate, name: name.parts, date, contradicts, lacks: name.lacks })
+    }
+
+    /// The same of a posting that has the very date, and whose names were compared in full and earned `score`.
+    pub fn promise_of(&self, score: u32, signature: NameView<'_>) -> Option<Promise> {
+        (score >= self.profile.threshold).then(|| Promise {
+            estimate: score,
+            name: self.names.best(signature, None).parts,
+            date: DateMatch::Exact,
+            contradicts: self.contradicts(signature),
+            lacks: Lacks::default(),
+        })
     }
 
     /// What the posting promises without a date if it has every name of the query, by the names that it has beside them.

@@ -6,7 +6,7 @@ use foldhash::HashMap;
 
 use super::{
     MARGIN,
-    asked::{Asked, BONDS, Bond, FIRST_LETTER_POINTS, HEARD_POINTS, Taken},
+    asked::{Asked, BONDS, Bond, FIRST_LETTER_POINTS, Taken},
     classes::ClassBits,
 };
 use crate::{
@@ -168,16 +168,35 @@ impl<'a> Names<'a> {
             || tokens.any(|token| self.may_be_asked_for(token) && self.asked.iter().any(|asked| leads(asked, token)))
     }
 
-    /// What the best of a posting's names promises. `is_dated`: its whole date agrees. `words`: it is to promise no more than these are worth.
-    pub fn best(&self, signature: NameView<'_>, is_dated: bool, words: Option<Spelt<'_>>) -> NamePromise {
+    /// Beside a whole date the name may be the query's, whatever its other signs say: names are spelt and mistyped in more ways than signs tell. One word
+    /// agrees; or one is near and another may be heard alike; or each side has one alone.
+    pub fn is_worth_comparing(&self, signature: NameView<'_>) -> bool {
+        let asks_for_one = self.asked.iter().filter(|asked| asked.role == Role::Name).count() == 1;
+        signature.names().any(|name| {
+            let is_heard_beside = |at: usize, near: TokenSign| {
+                let mut others = self.asked.iter().enumerate().filter(|(other, _)| *other != at);
+                others
+                    .any(|(_, asked)| name.iter().any(|token| token.word != near.word && asked.may_be_heard_as(token)))
+            };
+            let leads = |token: TokenSign| {
+                let mut asked = self.asked.iter().enumerate();
+                asked.any(|(at, asked)| asked.agrees_with(token) || asked.answers(token) && is_heard_beside(at, token))
+            };
+            name.iter().any(|token| self.may_be_asked_for(token) && leads(token))
+                || asks_for_one && name.iter().filter(|token| token.identifies()).count() == 1
+        })
+    }
+
+    /// What the best of a posting's names promises. `words`: it is to promise no more than these are worth.
+    pub fn best(&self, signature: NameView<'_>, words: Option<Spelt<'_>>) -> NamePromise {
         let lacks = Lacks::default();
         let unknown = NamePromise { parts: FULL, points: FULL, margin: MARGIN, has_all: true, lacks };
-        signature.names().map(|name| self.one_name(name, is_dated, words)).reduce(NamePromise::or).unwrap_or(unknown)
+        signature.names().map(|name| self.one_name(name, words)).reduce(NamePromise::or).unwrap_or(unknown)
     }
 
     /// What a name promises.
-    fn one_name(&self, name: NameTokens<'_>, is_dated: bool, words: Option<Spelt<'_>>) -> NamePromise {
-        let tied = if is_dated { u32::MAX } else { self.tied(name) };
+    fn one_name(&self, name: NameTokens<'_>, words: Option<Spelt<'_>>) -> NamePromise {
+        let tied = self.tied(name);
         if tied == 0 {
             return NamePromise::NOTHING;
         }
@@ -193,8 +212,8 @@ impl<'a> Names<'a> {
                 rest.particles += u8::from(token.is_particle());
             }
         }
-        let weigh = || self.weigh(&known[..count], rest, is_dated, words);
-        let mut promise = match known.first_chunk().filter(|few| count <= few.len() && !is_dated) {
+        let weigh = || self.weigh(&known[..count], rest, words);
+        let mut promise = match known.first_chunk().filter(|few| count <= few.len()) {
             Some(few) => {
                 let [first, second, third] = few.map(TokenSign::to_bits);
                 let rest = u32::from_be_bytes([count as u8, rest.left, rest.stated, rest.particles]);
@@ -238,8 +257,7 @@ impl<'a> Names<'a> {
                 }
             }
         }
-        // What sounds like a name has it before what may be read so, and that before what is merely near: of SIMON and MASON,
-        // MASON is MASON.
+        // The closest bond first: of SIMON and MASON, MASON is MASON, and of CHANG and KANG, KANG is KANG.
         for bond in BONDS {
             for at in 0..self.asked.len() {
                 if suit[at][bond as usize] != 0 && !taken[..known.len()].contains(&Some(at)) {
@@ -260,7 +278,7 @@ impl<'a> Names<'a> {
     }
 
     /// What a name promises of which `known` are tied to the query: never less than the record's own name would earn by its classes.
-    fn weigh(&self, known: &[TokenSign], rest: Rest, is_dated: bool, words: Option<Spelt<'_>>) -> NamePromise {
+    fn weigh(&self, known: &[TokenSign], rest: Rest, words: Option<Spelt<'_>>) -> NamePromise {
         let exact = |at, token| self.word_points(at, token, words);
         let (count, mut record_left, mut record_stated) = (known.len(), u32::from(rest.left), u32::from(rest.stated));
         let (mut taken, is_by_parts) = self.assign(known, words);
@@ -268,11 +286,6 @@ impl<'a> Names<'a> {
         let mut particles = u32::from(rest.particles);
         // Which of the query's tokens are lacking; which words are several of them as one, and how many beyond the first.
         let (mut lacking, mut joins, mut joined) = (0_u32, 0_u32, 0);
-        // Beside a whole date and a name that agrees, another may be spelt in a way that no posting tells.
-        let is_a_join = |token: &TokenSign| self.asked.iter().any(|asked| asked.joined.has(token.class));
-        let mut may_be_heard = is_dated && (taken.iter().any(Option::is_some) || known.iter().any(is_a_join));
-        let has_two_left =
-            known.iter().zip(&taken).filter(|(token, holder)| token.identifies() && holder.is_none()).count() > 1;
         for (at, asked) in self.asked.iter().enumerate() {
             let points = |(place, token): (usize, &TokenSign)| match taken[place] {
                 // What it answers by its halves is nothing by itself.
@@ -281,13 +294,6 @@ impl<'a> Names<'a> {
                     (exact.unwrap_or_else(|| asked.own_points(*token)), place)
                 }
                 _ if self.is_joined(at, *token, words) => (FULL, place),
-                None if may_be_heard
-                    && (asked.may_be_heard_as(*token)
-                        || asked.may_be_a_letter_off(*token)
-                        || has_two_left && asked.may_begin_with(*token)) =>
-                {
-                    (asked.points(*token, false).max(HEARD_POINTS), place)
-                }
                 holder => match asked.points(*token, holder.is_some()) {
                     FIRST_LETTER_POINTS => (exact(at, *token).unwrap_or(FIRST_LETTER_POINTS), place),
                     points => (points, place),
@@ -304,7 +310,6 @@ impl<'a> Names<'a> {
                 // Particles agree by chance, and count for nothing.
                 Some((_, place)) if asked.role == Role::Particle && known[place].is_particle() => {}
                 Some((points, place)) => {
-                    may_be_heard &= taken[place].is_some() || asked.role != Role::Name || is_a_join(&known[place]);
                     taken[place].get_or_insert(at);
                     let has_its_own = (0..count).any(|other| other != place && taken[other] == Some(at));
                     if !has_its_own && self.is_joined(at, known[place], words) {
@@ -329,14 +334,17 @@ impl<'a> Names<'a> {
                 .any(|(sign, holder)| holder.is_some() && !sign.identifies() && sign.word == token.word);
             record_stated += u32::from(!is_met && !token.word.is_customary());
         }
+        let mut repeated = 0;
         if matched == 1 && rest.left == 0 && self.is_mononym(known) {
-            particles += query_left + record_left;
+            repeated = query_left + record_left;
+            particles += repeated;
             (query_left, query_stated, record_left, record_stated, lacking) = (0, 0, 0, 0, 0);
         }
         let conflicts = query_stated.min(record_stated);
         let missing = query_left.max(record_left) - conflicts;
         let points = earned / (matched + conflicts);
-        let parts = points.saturating_sub(missing * self.profile.missing_part_points);
+        // Whoever is called NGUYEN alone is no bearer of NGUYEN VAN NGUYEN.
+        let parts = points.saturating_sub(missing * self.profile.missing_part_points + repeated * PARTICLE_POINTS);
         // One word alone agrees, and not by its halves: nothing is left on one side that the signature does not see.
         let is_met = || joins != 0 || self.asked.iter().any(|asked| known.iter().any(|token| asked.answers(*token)));
         let is_weak = matched - joined == 1 && missing > 0 && !is_by_parts && is_met();

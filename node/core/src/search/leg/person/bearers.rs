@@ -63,7 +63,7 @@ pub fn count(
         session.scan(Family::NamePair, &list.prefix, Some(DATED), ListKind::Planned, &mut |tail, value| {
             left -= 1;
             if let Some(signature) = NameView::new(value) {
-                let name = estimator.names.best(signature, false, None).parts;
+                let name = estimator.names.best(signature, None).parts;
                 let bearer = Bearer { name, contradicts: estimator.contradicts(signature) };
                 if bearers.count(tail.id, Subject::of(tail.id, signature), bearer) {
                     doubts.settle(&bearer);

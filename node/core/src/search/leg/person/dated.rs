@@ -21,7 +21,7 @@ use crate::{
         },
         query::PersonQuery,
         score::{
-            coincidence,
+            FULL, coincidence,
             date::DateMatch,
             name::{NameScore, Naming},
             person::Scorer,
@@ -90,15 +90,13 @@ impl Dated {
             let plan = plan_for(session, head, query, &planned)?;
             let estimator = Estimator::new(query, &plan, session.profile);
             for list in lists::lists(head, query, &plan, session.profile) {
-                let promise = |signature: NameView<'_>| {
-                    let is_passed_over = match list.family {
-                        Family::Born => !estimator.names.is_led_to(signature),
-                        _ => is_by_day && is_born_on(query.birth_date, signature),
-                    };
-                    let promise = if is_passed_over { None } else { estimator.promise(signature, None) }?;
-                    // A posting that does not say all dates, as an organisation's, promises an exact one beside any.
-                    let is_of_the_day = promise.date == DateMatch::Exact && query.birth_date.is_full();
-                    (!is_of_the_day || keeps_its_promise(query, signature, scorer, &known)).then_some(promise)
+                let promise = |signature: NameView<'_>| match list.family {
+                    Family::Born => on_the_day(query, signature, &estimator, scorer, &known),
+                    _ if is_by_day && is_born_on(query.birth_date, signature) => None,
+                    _ if may_have_the_date(query, signature) => {
+                        on_the_day(query, signature, &estimator, scorer, &known)
+                    }
+                    _ => estimator.promise(signature, None),
                 };
                 read(session, &list, |tail, value| {
                     let Some(promise) = NameView::new(value).and_then(promise) else { return };
@@ -161,17 +159,29 @@ fn is_born_on(day: Date, signature: NameView<'_>) -> bool {
     dates.next().is_some_and(|birth| birth.date == day) && dates.next().is_none()
 }
 
-/// Whether one of the names that go with the very date is worth what it promises, where the posting spells them: the many who merely might
-/// be heard alike are not read.
-fn keeps_its_promise(
+/// The query's date is whole, and the posting has it in either century, or does not say all of its own, as an organisation's.
+fn may_have_the_date(query: &PersonQuery, signature: NameView<'_>) -> bool {
+    let is_asked = |date: Date| date.is_full() && [query.birth_date, query.other_birth_date].contains(&date);
+    query.birth_date.is_full() && signature.dates().is_none_or(|mut dates| dates.any(|birth| is_asked(birth.date)))
+}
+
+/// What a posting with the very date promises. The names that it spells are compared in full, as in the record: a few for most searches, and some
+/// hundreds for a common name on the first of January.
+fn on_the_day(
     query: &PersonQuery,
     signature: NameView<'_>,
+    estimator: &Estimator<'_>,
     scorer: &Scorer<'_>,
     known: &RefCell<KnownNames>,
-) -> bool {
-    let reaches = |tokens| scorer.score(&form_of(tokens, query, signature)) >= scorer.profile().threshold;
-    let mut names = signature.spelt().peekable();
-    names.peek().is_none() || names.any(|name| known.borrow_mut().spelt(name).is_none_or(reaches))
+) -> Option<Promise> {
+    let by_signs = || estimator.names.is_led_to(signature).then(|| estimator.promise(signature, None)).flatten();
+    if !estimator.names.is_worth_comparing(signature) {
+        by_signs()?;
+    }
+    let score = |tokens| scorer.score(&form_of(tokens, query, signature));
+    // The record tells what a name is worth that cannot be read here.
+    let best = signature.spelt().map(|name| known.borrow_mut().spelt(name).map_or(FULL, score)).max();
+    best.map_or_else(by_signs, |score| estimator.promise_of(score, signature))
 }
 
 /// In how many visible alerts the rarest of a name's parts stands.
