@@ -42,7 +42,7 @@ impl Engines for RocksEngines {
         let families = spec
             .families
             .iter()
-            .map(|family| ColumnFamilyDescriptor::new(family.name, rocks_options::family(family, &self.shared)))
+            .map(|family| ColumnFamilyDescriptor::new(family.name, rocks_options::family(family, access, &self.shared)))
             .chain([ColumnFamilyDescriptor::new(DEFAULT_FAMILY, Options::default())]);
         let opened = match access {
             Access::ReadWrite => {
@@ -503,6 +503,11 @@ mod tests {
             // What searches read by the dozen is to be opened fast.
             let at_the_bottom = if *tuning == Tuning::Index { "kLZ4Compression" } else { "kZSTD" };
             assert!(options.contains(&format!("bottommost_compression={at_the_bottom}")), "{name}");
+            let is_kept_in_cache = options.contains("prepopulate_block_cache=kFlushAndCompaction");
+            assert_eq!(is_kept_in_cache, *tuning == Tuning::Index, "{name}");
+            // The other options of its tables stay.
+            assert_eq!(options.contains("block_size=8192"), *tuning == Tuning::Index, "{name}");
+            assert!(options.contains("cache_index_and_filter_blocks=true"), "{name}");
             assert_eq!(options.contains("periodic_compaction_seconds=86400"), *personal_data, "{name}");
             assert_eq!(options.contains("ttl=86400"), *personal_data, "{name}");
             let extractor = prefix_length.map(|length| format!("prefix_extractor=rocksdb.FixedPrefix.{length}"));

@@ -22,6 +22,12 @@ const MANIFEST_GROWTH_PERCENT: u32 = 25;
 /// Smaller than any manifest, so that the growth alone decides.
 const MANIFEST_BYTES_MIN: usize = 4096;
 
+/// A table's blocks go into the cache as it is written, and leave it when the table is gone. Otherwise each merge leaves searches
+/// to read their lists from files again, one block at a time, and the cache fills with blocks of tables that are no more. Not for a
+/// checkpoint, which shares its tables with the store and would take their blocks out when it is closed.
+const KEPT_IN_CACHE: &str =
+    "block_based_table_factory={prepopulate_block_cache=kFlushAndCompaction};uncache_aggressiveness=300";
+
 /// What the machine grants to RocksDB, over all databases of the process.
 #[derive(Debug, Clone)]
 pub struct RocksSettings {
@@ -73,11 +79,14 @@ impl Shared {
     }
 }
 
+/// The same with further `settings`, for which the crate has no function.
+fn with(mut options: Options, settings: &str) -> Options {
+    options.get_options_from_string(settings).expect("options of the release that is linked in")
+}
+
 /// Options of a whole database.
 pub(super) fn database(spec: &EngineSpec, access: Access, shared: &Shared) -> Options {
-    let mut options = Options::default()
-        .get_options_from_string(format!("max_manifest_space_amp_pct={MANIFEST_GROWTH_PERCENT}"))
-        .expect("an option of the release that is linked in; the crate has no function for it");
+    let mut options = with(Options::default(), &format!("max_manifest_space_amp_pct={MANIFEST_GROWTH_PERCENT}"));
     options.set_max_manifest_file_size(MANIFEST_BYTES_MIN);
     options.create_if_missing(access == Access::ReadWrite);
     options.create_missing_column_families(access == Access::ReadWrite);
@@ -130,7 +139,7 @@ pub(super) fn database(spec: &EngineSpec, access: Access, shared: &Shared) -> Op
 }
 
 /// Options of one family.
-pub(super) fn family(spec: &FamilySpec, shared: &Shared) -> Options {
+pub(super) fn family(spec: &FamilySpec, access: Access, shared: &Shared) -> Options {
     let mut options = Options::default();
     let mut table = BlockBasedOptions::default();
     table.set_block_cache(&shared.cache);
@@ -193,5 +202,8 @@ pub(super) fn family(spec: &FamilySpec, shared: &Shared) -> Options {
         options.set_prefix_extractor(SliceTransform::create_fixed_prefix(length));
     }
     options.set_block_based_table_factory(&table);
+    if spec.tuning == Tuning::Index && access == Access::ReadWrite {
+        options = with(options, KEPT_IN_CACHE);
+    }
     options
 }
