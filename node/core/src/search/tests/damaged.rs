@@ -91,6 +91,14 @@ fn a_wrong_digit_anywhere_in_a_zones_date_of_birth_still_finds_the_holder() {
 }
 
 #[test]
+fn a_name_is_heard_in_another_spelling_beside_a_date_in_the_other_century() {
+    let mut store = Store::new();
+    let wanted = store.add(1, person("Xhevdet Krasniqi", Some(date(1924, 8, 12))));
+    let names = NAMES.replace("ERIKSSON<<ANNA<MARIA", "KRASNIQI<<JEVDET<<<<");
+    assert_eq!(store.ids(&by_zone(&format!("{names}\n{}", NUMBERS.replace("7408122", "2408120")))), [wanted]);
+}
+
+#[test]
 fn a_character_left_out_or_doubled_in_a_zones_line_of_numbers_hides_no_holder() {
     let mut store = Store::new();
     let wanted = store.add(1, person("Anna Maria Eriksson", Some(date(1974, 8, 12))));
