@@ -80,8 +80,6 @@ pub struct Asked {
 /// How closely a name of the record is bound to the query's, each including those before it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Bond {
-    /// It is the very word.
-    Word,
     /// It has the same class.
     Sound,
     /// It is another reading, another spelling, a nickname.
@@ -91,7 +89,7 @@ pub enum Bond {
 }
 
 /// The closest first.
-pub const BONDS: [Bond; 4] = [Bond::Word, Bond::Sound, Bond::Reading, Bond::Near];
+pub const BONDS: [Bond; 3] = [Bond::Sound, Bond::Reading, Bond::Near];
 
 /// Which of the query's tokens has each name of the record.
 pub type Taken = [Option<usize>; signature::TOKENS_MAX];
@@ -184,7 +182,7 @@ impl Asked {
         let is_misspelt = || if is_word { is_led() } else { self.word.is_near(token.word) };
         let is_another = || self.others.has(token.class) && is_led() || self.misspelt.has(token.class) && is_misspelt();
         if token.class == self.class {
-            Some(if token.word == self.word { Bond::Word } else { Bond::Sound })
+            Some(Bond::Sound)
         } else if self.classes.has(token.class) || !token.is_particle() && is_another() {
             Some(Bond::Reading)
         } else {

@@ -257,7 +257,8 @@ impl<'a> Names<'a> {
                 }
             }
         }
-        // The closest bond first: of SIMON and MASON, MASON is MASON, and of CHANG and KANG, KANG is KANG.
+        // What sounds like a name has it before what may be read so, and that before what is merely near: of SIMON and MASON,
+        // MASON is MASON.
         for bond in BONDS {
             for at in 0..self.asked.len() {
                 if suit[at][bond as usize] != 0 && !taken[..known.len()].contains(&Some(at)) {
