@@ -179,9 +179,12 @@ fn on_the_day(
         by_signs()?;
     }
     let score = |tokens| scorer.score(&form_of(tokens, query, signature));
-    // The record tells what a name is worth that cannot be read here.
+    // The record tells what a name is worth that is not spelt here, or cannot be read.
     let best = signature.spelt().map(|name| known.borrow_mut().spelt(name).map_or(FULL, score)).max();
-    best.map_or_else(by_signs, |score| estimator.promise_of(score, signature))
+    match best {
+        Some(score) => estimator.promise_of(score, signature),
+        None => by_signs().or_else(|| estimator.promise_of(scorer.profile().threshold, signature)),
+    }
 }
 
 /// In how many visible alerts the rarest of a name's parts stands.
