@@ -7,8 +7,9 @@ use alert_core::pb;
 use thiserror::Error;
 
 use crate::{
-    api::{Api, ApiOptions, ApiParts, BoxFuture, TokenSealer},
+    api::{Api, ApiOptions, ApiParts, TokenSealer},
     audit::{self, AuditLog, AuditOptions},
+    backend::BoxFuture,
     limits,
     raft::{ForwardHandler, RaftNode, RaftOptions, StartError},
     seam::{Connector, Host, Lane, run},

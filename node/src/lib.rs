@@ -14,8 +14,10 @@
 pub mod api;
 pub mod assembly;
 pub mod audit;
+pub mod backend;
 pub mod formation;
 pub mod limits;
+pub mod monitor;
 pub mod net;
 pub mod ops;
 pub mod preflight;

@@ -19,15 +19,17 @@ use crate::{
     api::{self, Api, ApiOptions, TokenSealer},
     assembly::{Assembly, AssemblyError, Blueprint},
     audit::AuditOptions,
+    monitor::{watch_machine, watch_node},
     net::{Port, TcpConnector, TcpServer, Transport},
-    ops::{Health, OpsServer, watch_machine, watch_node},
+    ops::{Health, OpsServer},
     preflight::{self, Obstacle},
-    raft::{RaftNode, RaftOptions, types::Node},
+    raft::{RaftNode, RaftOptions},
     seam::{Blocking, Host, Lane, run},
     storage::{
         Storage,
         data_directory::DirectoryOptions,
         engine::rocks::{RocksEngines, RocksSettings},
+        types::Node,
     },
 };
 

@@ -4,7 +4,6 @@
 use std::{sync::Arc, time::Duration};
 
 use alert_node::{
-    raft::types::{EncodedBatch, Entry, Payload, log_id},
     seam::Host,
     storage::{
         data_directory::{DataDirectory, DirectoryOptions},
@@ -13,6 +12,7 @@ use alert_node::{
             rocks::{RocksEngines, RocksSettings},
         },
         log::LogStore,
+        types::{EncodedBatch, Entry, Payload, log_id},
     },
 };
 use criterion::{Criterion, Throughput, criterion_group, criterion_main};

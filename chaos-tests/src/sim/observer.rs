@@ -15,12 +15,12 @@ use alert_core::{
     state::{View, family::Family},
 };
 use alert_node::{
-    api::backend::AdminBackend,
     assembly::Assembly,
-    raft::types::Entry,
+    backend::AdminBackend,
     storage::{
         inspect::{entries, fingerprint},
         state::StateStore,
+        types::Entry,
     },
 };
 use parking_lot::Mutex;

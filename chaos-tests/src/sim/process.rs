@@ -6,8 +6,8 @@ use alert_node::{
     api::{self, AdmissionLimits, ApiOptions, TokenSealer},
     assembly::{Assembly, Blueprint},
     audit::AuditOptions,
-    raft::{RaftOptions, Timings, options::LogBounds, types::Node},
-    storage::{data_directory::DirectoryOptions, engine::memory::MemoryEngines},
+    raft::{RaftOptions, Timings, options::LogBounds},
+    storage::{data_directory::DirectoryOptions, engine::memory::MemoryEngines, types::Node},
 };
 use tokio::time::sleep;
 

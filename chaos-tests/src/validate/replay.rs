@@ -14,7 +14,7 @@ use alert_core::{
         full_hash, read_agreement, read_label,
     },
 };
-use alert_node::{raft::types::Entry, storage::inspect::batch_of};
+use alert_node::storage::{inspect::batch_of, types::Entry};
 
 use super::{Findings, expiry::Expiries, feed::judge_feed, sight::judge_search, young};
 use crate::model::{Acknowledged, Followed, Searched};

@@ -11,14 +11,16 @@ use tonic::{Request, Response, Status};
 
 use super::{
     alerts::Page,
-    backend::{AuditPage, AuditQuestion, Level},
     call::Call,
     core::{Api, Operate},
     errors::{ApiError, ApiResult},
     operations::{self, Operation},
     records::{parse_id, time_ms},
 };
-use crate::limits::ANSWER_BYTES_MAX;
+use crate::{
+    backend::{AuditPage, AuditQuestion, Level},
+    limits::ANSWER_BYTES_MAX,
+};
 
 /// Bytes of an anchor in an answer, at most.
 const ANCHOR_BYTES: usize = 80;

@@ -17,7 +17,6 @@ use tonic::Status;
 
 use super::{
     admission::Class,
-    backend::Deadline,
     call::Call,
     core::Api,
     errors::{ApiError, ApiResult},
@@ -26,7 +25,10 @@ use super::{
     stream::{StreamCall, over},
     work::Gone,
 };
-use crate::limits::{ANSWER_BYTES_MAX, BATCH_SLICE_QUERIES, PAGE_SCAN_TIME_MAX, RETRY_AFTER_MIN};
+use crate::{
+    backend::Deadline,
+    limits::{ANSWER_BYTES_MAX, BATCH_SLICE_QUERIES, PAGE_SCAN_TIME_MAX, RETRY_AFTER_MIN},
+};
 
 /// One message of a batch on its way.
 pub(super) struct Message {

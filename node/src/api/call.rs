@@ -11,13 +11,15 @@ use tracing::Span;
 
 use super::{
     admission::CallerKey,
-    backend::{Deadline, ForwardedCaller},
     context::{Context, PublicRequest},
     errors::{ApiError, ApiResult, ErrorCode},
     operations::Operation,
     peer::Peer,
 };
-use crate::limits::ANSWER_STEP;
+use crate::{
+    backend::{Deadline, ForwardedCaller},
+    limits::ANSWER_STEP,
+};
 
 /// A call that was let in: its role opens the operation and its context is complete.
 #[derive(Debug)]

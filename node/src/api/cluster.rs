@@ -8,7 +8,6 @@ use tonic::{Request, Response, Status};
 use tracing::Instrument;
 
 use super::{
-    backend::{AdminBackend, AdminError, Deadline, Level, Receipt},
     call::{Call, peer_of},
     context::PublicRequest,
     core::{Api, Change, Refusal},
@@ -17,7 +16,10 @@ use super::{
     observe,
     operations::{self, Kind, Operation},
 };
-use crate::limits::CALL_DEADLINE_MAX;
+use crate::{
+    backend::{AdminBackend, AdminError, Deadline, Level, Receipt},
+    limits::CALL_DEADLINE_MAX,
+};
 
 #[tonic::async_trait]
 impl TopologyService for Api {

@@ -10,7 +10,6 @@ use tracing::Instrument;
 
 use super::{
     admission::{Admission, AdmissionLimits, Class, Now, Ticket},
-    backend::{AdminBackend, AuditBackend, AuditSink, Deadline, ForwardedCaller, Store},
     caches::Caches,
     call::{Call, peer_of},
     context::PublicRequest,
@@ -20,7 +19,11 @@ use super::{
     operations::{Kind, Operation},
     tokens::TokenSealer,
 };
-use crate::{limits::ANSWER_MARGIN, seam::Host};
+use crate::{
+    backend::{AdminBackend, AuditBackend, AuditSink, Deadline, ForwardedCaller, Store},
+    limits::ANSWER_MARGIN,
+    seam::Host,
+};
 
 /// Choices of the node's configuration that the services follow.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -4,11 +4,11 @@ use std::time::Duration;
 
 use tonic::metadata::MetadataMap;
 
-use super::{
+use super::errors::{ApiError, ApiResult, ErrorCode};
+use crate::{
     backend::Deadline,
-    errors::{ApiError, ApiResult, ErrorCode},
+    limits::{ANSWER_MARGIN, CALL_DEADLINE_DEFAULT},
 };
-use crate::limits::{ANSWER_MARGIN, CALL_DEADLINE_DEFAULT};
 
 /// The header's value as a duration; `None` when it is absent or no timeout.
 fn timeout(metadata: &MetadataMap) -> Option<Duration> {

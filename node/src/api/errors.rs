@@ -12,8 +12,10 @@ use alert_core::{
 use prost::Message;
 use tonic::{Code, Status};
 
-use super::backend::{AdminError, AuditError, ProposeError, ReadError};
-use crate::limits::REFUSAL_FAULTS_BYTES_MAX;
+use crate::{
+    backend::{AdminError, AuditError, ProposeError, ReadError},
+    limits::REFUSAL_FAULTS_BYTES_MAX,
+};
 
 /// One row of the table: what a code means and what a caller does about it.
 #[derive(Debug, Clone, Copy)]

@@ -6,37 +6,16 @@ use std::time::Duration;
 use alert_core::{codec, pb};
 use bytes::Bytes;
 use prost::Message;
-use tonic::{Code, Status};
+use tonic::Status;
 
 use super::{
-    backend::{Deadline, ForwardedCaller, Leadership},
     core::{Api, Operate, Route},
     errors::{ApiError, ErrorCode},
 };
-use crate::limits::CALL_DEADLINE_MAX;
-
-/// The message that carries a call to the leader.
-pub fn forward_request(
-    method: &'static str,
-    message: Bytes,
-    caller: &ForwardedCaller,
-    deadline: Deadline,
-) -> pb::ForwardRequest {
-    pb::ForwardRequest {
-        method: method.into(),
-        message,
-        caller: codec::encode(caller).into(),
-        deadline_ms: i64::try_from(deadline.saturating_duration_since(Deadline::now()).as_millis()).unwrap_or(i64::MAX),
-    }
-}
-
-/// What the leader answered, on the node that sent the call on.
-pub fn forward_answer(response: pb::ForwardResponse) -> Result<Bytes, Status> {
-    match Code::from(i32::try_from(response.code).unwrap_or(Code::Unknown as i32)) {
-        Code::Ok => Ok(response.message),
-        code => Err(Status::with_details(code, response.error, response.error_details)),
-    }
-}
+use crate::{
+    backend::{Deadline, ForwardedCaller, Leadership},
+    limits::CALL_DEADLINE_MAX,
+};
 
 macro_rules! dispatch {
     ($api:ident, $request:ident, $peer:ident, $deadline:ident: $($message:ident)*) => {
@@ -100,6 +79,7 @@ mod tests {
     use alert_core::alert::{Caller, Role};
 
     use super::*;
+    use crate::backend::forward_request;
 
     #[test]
     fn bytes_of_a_forwarded_call_do_not_change() {

@@ -12,7 +12,6 @@ use tonic::{Request, Response, Status};
 use super::{
     admission::Class,
     alerts::{Page, Room},
-    backend::{Level, Receipt},
     call::Call,
     core::{Api, Operate},
     errors::{ApiError, ApiResult, ErrorCode},
@@ -22,6 +21,7 @@ use super::{
     work::Gone,
     writing::Judged,
 };
+use crate::backend::{Level, Receipt};
 
 #[tonic::async_trait]
 impl HitService for Api {

@@ -16,7 +16,6 @@ mod admission;
 mod agreements;
 mod alerts;
 mod auditing;
-pub mod backend;
 mod batch;
 mod caches;
 mod call;
@@ -47,14 +46,8 @@ mod work;
 mod writing;
 
 pub use admission::AdmissionLimits;
-pub use backend::{
-    AdminBackend, AdminError, Applied, AuditBackend, AuditEntry, AuditError, AuditPage, AuditQuestion, AuditSink,
-    AuditVerdict, BoxFuture, ClusterAbout, Deadline, ForwardError, ForwardedCaller, Leadership, Level, NodeAbout,
-    ProposeError, ReadError, ReadHandle, Receipt, Store,
-};
 pub use core::{Api, ApiOptions, ApiParts};
 pub use errors::{ApiError, CodeRow, ErrorCode, detail_of};
-pub use forwarded::{forward_answer, forward_request};
 pub use peer::Peer;
 pub use server::serve;
 pub use tokens::{TokenKind, TokenSealer};

@@ -13,7 +13,6 @@ use futures::FutureExt;
 
 use super::{
     admission::Class,
-    backend::{AuditEntry, Leadership, Level, ReadHandle, Receipt},
     call::Call,
     core::Api,
     errors::{ApiError, ApiResult, ErrorCode, duration},
@@ -21,7 +20,10 @@ use super::{
     records::known,
     tokens::TokenKind,
 };
-use crate::limits::{BOUND_MAX, SERVED_STALENESS_MAX, WORK_STALENESS_MAX};
+use crate::{
+    backend::{AuditEntry, Leadership, Level, ReadHandle, Receipt},
+    limits::{BOUND_MAX, SERVED_STALENESS_MAX, WORK_STALENESS_MAX},
+};
 
 /// A state to answer from, and who looks at it.
 #[derive(Clone)]

@@ -4,12 +4,12 @@
 use data_encoding::{BASE32_DNSSEC, Encoding};
 
 use super::{
-    backend::Receipt,
     call::Call,
     core::Api,
     errors::{ApiError, ApiResult},
     tokens::TokenKind,
 };
+use crate::backend::Receipt;
 
 /// Every receipt is sealed at this length, in bytes, that of the longest: a name of 63 letters, a sequence of 20 digits
 /// and 8 of the hash. What comes of it fits where a hit holds a receipt.

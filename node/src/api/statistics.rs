@@ -12,7 +12,6 @@ use tonic::{Request, Response, Status};
 
 use super::{
     admission::Class,
-    backend::Deadline,
     call::Call,
     core::{Api, Operate},
     errors::{ApiError, ApiResult},
@@ -21,7 +20,10 @@ use super::{
     records::{scan_alerts, time_ms},
     work::Gone,
 };
-use crate::limits::{PAGE_SCAN_TIME_MAX, SCAN_ENTRIES_PER_CHECK};
+use crate::{
+    backend::Deadline,
+    limits::{PAGE_SCAN_TIME_MAX, SCAN_ENTRIES_PER_CHECK},
+};
 
 #[tonic::async_trait]
 impl StatisticsService for Api {
@@ -194,12 +196,10 @@ mod tests {
     use prost::Message;
 
     use super::{
-        super::{
-            backend::ForwardedCaller,
-            tests::{World, context, nca, person},
-        },
+        super::tests::{World, context, nca, person},
         *,
     };
+    use crate::backend::ForwardedCaller;
 
     #[tokio::test]
     async fn a_count_of_many_turns_counts_everything_once() {

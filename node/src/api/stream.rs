@@ -9,7 +9,6 @@ use tracing::Instrument;
 
 use super::{
     admission::Ticket,
-    backend::Deadline,
     call::{Call, peer_of},
     context::PublicRequest,
     core::Api,
@@ -18,6 +17,7 @@ use super::{
     observe,
     operations::Operation,
 };
+use crate::backend::Deadline;
 
 /// A stream of answers.
 pub type AnswerStream<T> = Pin<Box<dyn Stream<Item = Result<T, Status>> + Send>>;

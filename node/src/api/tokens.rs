@@ -13,11 +13,8 @@ use arc_swap::ArcSwap;
 use ring::aead::{Aad, CHACHA20_POLY1305, LessSafeKey, Nonce, UnboundKey};
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 
-use super::{
-    backend::ClusterAbout,
-    errors::{ApiError, ApiResult, ErrorCode},
-};
-use crate::seam::Random;
+use super::errors::{ApiError, ApiResult, ErrorCode};
+use crate::{backend::ClusterAbout, seam::Random};
 
 /// Format byte of the tokens of this version.
 const FORMAT: u8 = 1;

@@ -16,13 +16,15 @@ use prost::Message;
 use tonic::Status;
 
 use super::{
-    backend::{Deadline, ForwardError, Leadership, Level},
     call::Call,
     core::{Api, Operate, Refusal, too_late_for_a_change},
     errors::{ApiError, ApiResult, ErrorCode, detail_of},
     reading::Reading,
 };
-use crate::limits::LEADER_POLL;
+use crate::{
+    backend::{Deadline, ForwardError, Leadership, Level},
+    limits::LEADER_POLL,
+};
 
 /// A change as the rules here see it: the command, and what is to be said of it; or why it is refused.
 pub(super) type Judged = ApiResult<(Command, Vec<pb::Fault>)>;

@@ -15,7 +15,7 @@ use parking_lot::Mutex;
 use thiserror::Error;
 
 use crate::{
-    api::backend::Receipt,
+    backend::Receipt,
     seam::{FileInfo, FileSystem},
 };
 

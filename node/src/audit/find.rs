@@ -16,7 +16,7 @@ use prost::Message;
 
 use super::files::{self, Beginnings};
 use crate::{
-    api::backend::{AuditPage, AuditQuestion},
+    backend::{AuditPage, AuditQuestion},
     limits::{ANSWER_BYTES_MAX, AUDIT_ATTEMPTS_WITHIN, AUDIT_RECENT_QUESTIONS},
     seam::{FileInfo, FileSystem},
 };

@@ -20,7 +20,7 @@ use super::{
     find::{Finder, Page},
 };
 use crate::{
-    api::backend::{
+    backend::{
         AuditBackend, AuditEntry, AuditError, AuditPage, AuditQuestion, AuditSink, AuditVerdict, BoxFuture, Receipt,
     },
     limits,

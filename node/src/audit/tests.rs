@@ -22,7 +22,7 @@ use tokio::{sync::mpsc, time::timeout};
 
 use super::{AuditLog, AuditOptions, OpenError};
 use crate::{
-    api::backend::{AuditBackend, AuditEntry, AuditPage, AuditQuestion, AuditSink, Receipt},
+    backend::{AuditBackend, AuditEntry, AuditPage, AuditQuestion, AuditSink, Receipt},
     limits,
     raft::tests::filler::{Filler, fields_of, fields_set},
     seam::{Blocking, Clock, Host, Lane, SystemClock, Threads},

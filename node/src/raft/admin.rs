@@ -10,11 +10,11 @@ use openraft::{
 };
 use tokio::time::{Instant, sleep, sleep_until, timeout_at};
 
-use super::{
-    node::Inner,
-    types::{LogId, NodeId},
+use super::node::Inner;
+use crate::{
+    backend::{AdminBackend, AdminError, BoxFuture, Deadline},
+    storage::types::{LogId, NodeId},
 };
-use crate::api::backend::{AdminBackend, AdminError, BoxFuture, Deadline};
 
 /// Between two looks at whether an action has come to its end.
 const LOOK: Duration = Duration::from_millis(5);

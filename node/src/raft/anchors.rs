@@ -15,10 +15,9 @@ use super::{
     leadership::ClusterView,
     peers::{ConnectionKind, Peers},
     propose::Proposer,
-    types::NodeId,
     wire,
 };
-use crate::api::backend::Deadline;
+use crate::{backend::Deadline, storage::types::NodeId};
 
 /// Sequence and hash of the last durable record of an audit log.
 pub type AuditHead = (u64, [u8; 32]);

@@ -11,8 +11,7 @@ use std::{
 
 use alert_core::mutants::Mutant;
 
-use super::types::NodeId;
-use crate::seam::Clock;
+use crate::{seam::Clock, storage::types::NodeId};
 
 /// A clock not heard of for so long counts as unknown: what a node that is gone said last must not vouch for the wrong clock
 /// of another. Many heartbeats, and many questions for a read index, each of which brings the voter's clock.

@@ -11,7 +11,7 @@ use tokio_util::sync::CancellationToken;
 
 use super::{leadership::ClusterView, propose::Proposer, reads::Reads};
 use crate::{
-    api::backend::{Leadership, ProposeError},
+    backend::{Leadership, ProposeError},
     seam::{Host, Lane, run},
 };
 

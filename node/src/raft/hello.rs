@@ -23,11 +23,8 @@ use arc_swap::{ArcSwap, ArcSwapOption};
 use thiserror::Error;
 use tokio::{sync::watch, time::Instant};
 
-use super::{
-    clocks::VoterClocks,
-    types::{LogId, Membership, Node, NodeId},
-    wire::WIRE_VERSION,
-};
+use super::{clocks::VoterClocks, wire::WIRE_VERSION};
+use crate::storage::types::{LogId, Membership, Node, NodeId};
 
 /// Why two nodes do not talk.
 #[derive(Debug, Clone, PartialEq, Eq, Error)]

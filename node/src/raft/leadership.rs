@@ -15,14 +15,11 @@ use openraft::{ServerState, async_runtime::WatchReceiver, raft::ReadPolicy};
 use tokio::{sync::watch, time::sleep};
 use tokio_util::sync::CancellationToken;
 
-use super::{
-    Consensus,
-    clocks::VoterClocks,
-    hello::Hello,
-    peers::Peers,
-    types::{Membership, Node, NodeId, StoredMembership},
+use super::{Consensus, clocks::VoterClocks, hello::Hello, peers::Peers};
+use crate::{
+    backend::Leadership,
+    storage::types::{Membership, Node, NodeId, StoredMembership},
 };
-use crate::api::backend::Leadership;
 
 /// Between two looks at whether a new leader has its quorum.
 const QUORUM_RETRY: Duration = Duration::from_millis(2);

@@ -27,10 +27,14 @@ use super::{
     leadership::ClusterView,
     peers::Peers,
     reads::Reads,
-    state_machine::read_used_node_ids,
-    types::{LogId, Node, NodeId, TypeConfig},
 };
-use crate::api::backend::{AdminError, Deadline, Level};
+use crate::{
+    backend::{AdminError, Deadline, Level},
+    storage::{
+        node_ids::read_used_node_ids,
+        types::{LogId, Node, NodeId, TypeConfig},
+    },
+};
 
 /// Between two looks at a member's lag.
 const LAG_LOOK: Duration = Duration::from_millis(50);

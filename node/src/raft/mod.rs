@@ -46,7 +46,6 @@ pub mod stuck_disk;
 pub(crate) mod tests;
 pub mod tick;
 pub mod transfer;
-pub mod types;
 pub mod wire;
 
 pub use node::{RaftNode, StartError};
@@ -54,4 +53,4 @@ pub use options::{RaftOptions, Timings};
 pub use service::ForwardHandler;
 
 /// openraft's handle.
-pub type Consensus = openraft::Raft<types::TypeConfig, state_machine::StateMachine>;
+pub type Consensus = openraft::Raft<crate::storage::types::TypeConfig, state_machine::StateMachine>;

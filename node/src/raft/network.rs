@@ -32,10 +32,12 @@ use super::{
     peers::{ConnectionKind, PeerError, Peers},
     snapshot_send::SnapshotSender,
     state_machine::Snapshot,
-    types::{Node, NodeId, TypeConfig, Vote},
     wire,
 };
-use crate::storage::checkpoint::Checkpoint;
+use crate::storage::{
+    checkpoint::Checkpoint,
+    types::{Node, NodeId, TypeConfig, Vote},
+};
 
 type Error = RPCError<TypeConfig>;
 
@@ -162,7 +164,7 @@ impl PeerHandle {
     }
 }
 
-type Id = super::types::LogId;
+type Id = crate::storage::types::LogId;
 
 /// Log ids that a reply speaks about: before the request's entries, and at their end.
 fn ends(request: &AppendEntriesRequest<TypeConfig>) -> (Option<Id>, Option<Id>) {
@@ -342,7 +344,7 @@ impl RaftNetworkV2<TypeConfig> for PeerHandle {
 mod tests {
     use openraft::raft::StreamAppendError;
 
-    use super::super::types::log_id;
+    use crate::storage::types::log_id;
 
     use super::*;
 

@@ -19,13 +19,15 @@ use super::{
     leadership::ClusterView,
     peers::{ConnectionKind, Peers},
     propose::Proposer,
-    types::NodeId,
     wire,
 };
 use crate::{
-    api::backend::Leadership,
+    backend::Leadership,
     seam::{Host, Lane, run},
-    storage::state::{StateError, StateStore, Worked},
+    storage::{
+        state::{StateError, StateStore, Worked},
+        types::NodeId,
+    },
 };
 
 /// Between two looks for work.

@@ -46,22 +46,24 @@ use super::{
     snapshot_policy::SnapshotPolicy,
     snapshot_receive::SnapshotReceiver,
     snapshot_send::SnapshotSender,
-    state_machine::{StateMachine, read_removed_node_ids},
+    state_machine::StateMachine,
     stuck_disk::StuckDisk,
     tick::Tick,
     transfer::Transfers,
-    types::{LogId, NodeId},
 };
 use crate::{
-    api::{
-        backend::{
-            Applied, BoxFuture, ClusterAbout, Deadline, ForwardError, ForwardedCaller, Leadership, Level, NodeAbout,
-            ProposeError, ReadError, ReadHandle, Store,
-        },
-        forward_answer, forward_request,
+    backend::{
+        Applied, BoxFuture, ClusterAbout, Deadline, ForwardError, ForwardedCaller, Leadership, Level, NodeAbout,
+        ProposeError, ReadError, ReadHandle, Store, forward_answer, forward_request,
     },
     seam::{self, Connector, Host, Listener},
-    storage::{DiskWork, Storage, engine::EngineFigures, log::LogFigures},
+    storage::{
+        DiskWork, Storage,
+        engine::EngineFigures,
+        log::LogFigures,
+        node_ids::read_removed_node_ids,
+        types::{LogId, NodeId},
+    },
 };
 
 /// Why a node cannot take part.

@@ -7,10 +7,8 @@ use alert_core::mutants::Mutant;
 use openraft::{Config, SnapshotPolicy};
 use thiserror::Error;
 
-use super::{
-    limits::{DIAL_PAUSE, FORM_PATIENCE, SENDING_LOG_BYTES},
-    types::{Node, NodeId},
-};
+use super::limits::{DIAL_PAUSE, FORM_PATIENCE, SENDING_LOG_BYTES};
+use crate::storage::types::{Node, NodeId};
 
 /// Times of consensus. All derive from the round trip between the farthest voters; see [`RaftTimes`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -23,9 +23,11 @@ use super::{
     hello::Hello,
     limits::{DIAL_PAUSE, RAFT_MESSAGE_BYTES_MAX},
     options::Timings,
-    types::{Node, NodeId},
 };
-use crate::seam::{Connector, PeerTarget};
+use crate::{
+    seam::{Connector, PeerTarget},
+    storage::types::{Node, NodeId},
+};
 
 /// What a connection is for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

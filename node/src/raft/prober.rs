@@ -12,9 +12,9 @@ use super::{
     leadership::ClusterView,
     peers::{ConnectionKind, Peers},
     read_pump::Prober,
-    types::NodeId,
     wire,
 };
+use crate::storage::types::NodeId;
 
 /// Asks consensus.
 pub struct RaftProber {

@@ -31,13 +31,11 @@ use tokio::{
 };
 use tokio_util::sync::CancellationToken;
 
-use super::{
-    Consensus,
-    leadership::ClusterView,
-    options::ProposalBounds,
-    types::{EncodedBatch, TypeConfig},
+use super::{Consensus, leadership::ClusterView, options::ProposalBounds};
+use crate::{
+    backend::{Deadline, Leadership, ProposeError},
+    storage::types::{EncodedBatch, TypeConfig},
 };
-use crate::api::backend::{Deadline, Leadership, ProposeError};
 
 /// Room in an entry for what stands before the proposals.
 const ENTRY_HEAD_BYTES: usize = 32;
@@ -309,10 +307,7 @@ mod tests {
     };
 
     use super::*;
-    use crate::{
-        raft::{clocks::VoterClocks, types::StoredMembership},
-        seam::SystemClock,
-    };
+    use crate::{raft::clocks::VoterClocks, seam::SystemClock, storage::types::StoredMembership};
 
     #[tokio::test(start_paused = true)]
     async fn few_entries_leave_at_once_and_the_next_gathers_until_it_is_full_or_has_waited() {

@@ -23,7 +23,7 @@ use super::{
     proofs::{Proof, Proofs},
 };
 use crate::{
-    api::backend::{Deadline, ReadError},
+    backend::{Deadline, ReadError},
     ops::metric,
     seam::Clock,
 };

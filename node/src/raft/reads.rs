@@ -10,7 +10,7 @@ use tokio::{
 
 use super::{options::ReadBounds, read_pump::ReadPump};
 use crate::{
-    api::backend::{Deadline, Level, ReadError, ReadHandle},
+    backend::{Deadline, Level, ReadError, ReadHandle},
     seam::Clock,
     storage::state::{Position, StateStore},
 };

@@ -13,9 +13,11 @@ use tonic::transport::{Server, server::Connected};
 use super::{
     limits::{CONNECTION_STREAMS_MAX, CONNECTION_WINDOW_BYTES, RAFT_MESSAGE_BYTES_MAX, STREAM_WINDOW_BYTES},
     service::RaftRpc,
-    types::NodeId,
 };
-use crate::seam::{Accepted, Listener, PeerIdentity, Ridden, Rider};
+use crate::{
+    seam::{Accepted, Listener, PeerIdentity, Ridden, Rider},
+    storage::types::NodeId,
+};
 
 /// What a peer said in its hello on one connection.
 #[derive(Debug, Clone, PartialEq, Eq)]

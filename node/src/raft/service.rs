@@ -20,8 +20,7 @@ use tonic::{Request, Response, Status, Streaming};
 use super::{
     Consensus,
     admin::Admin,
-    anchors,
-    anchors::AuditHead,
+    anchors::{self, AuditHead},
     clocks::VoterClocks,
     hello::{Hello, HelloError},
     history,
@@ -32,12 +31,11 @@ use super::{
     read_pump::ReadPump,
     server::{ConnectionInfo, SaidHello},
     snapshot_receive::SnapshotReceiver,
-    types::TypeConfig,
     wire,
 };
 use crate::{
-    api::backend::{AdminBackend, ReadError},
-    storage::DiskWork,
+    backend::{AdminBackend, ReadError},
+    storage::{DiskWork, types::TypeConfig},
 };
 
 /// Looks at a disk that stands still, within the time after which it counts as such.

@@ -14,14 +14,12 @@ use openraft::async_runtime::WatchReceiver;
 use tokio::{sync::watch, time::sleep};
 use tokio_util::sync::CancellationToken;
 
-use super::{
-    Consensus,
-    leadership::ClusterView,
-    options::LogBounds,
-    peers::Peers,
+use super::{Consensus, leadership::ClusterView, options::LogBounds, peers::Peers};
+use crate::storage::{
+    checkpoint::CheckpointStore,
+    log::LogMarks,
     types::{LogId, NodeId},
 };
-use crate::storage::{checkpoint::CheckpointStore, log::LogMarks};
 
 /// Between two looks.
 const LOOK_INTERVAL: Duration = Duration::from_secs(1);

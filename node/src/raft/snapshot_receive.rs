@@ -17,12 +17,12 @@ use tonic::Status;
 use super::{
     Consensus,
     state_machine::{Snapshot, snapshot_meta},
-    types::{NodeId, Vote},
     wire,
 };
 use crate::storage::{
     checkpoint::{CheckpointStore, Manifest, Receiver},
     records::VoteRecord,
+    types::{NodeId, Vote},
 };
 
 struct Transfer {

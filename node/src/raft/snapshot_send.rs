@@ -14,10 +14,14 @@ use super::{
     limits::SNAPSHOT_CHUNKS_QUEUED,
     peers::{ConnectionKind, Peers},
     state_machine::Snapshot,
-    types::{NodeId, Vote},
     wire,
 };
-use crate::storage::{checkpoint::Checkpoint, data_directory::WAY_OUT, records::VoteRecord};
+use crate::storage::{
+    checkpoint::Checkpoint,
+    data_directory::WAY_OUT,
+    records::VoteRecord,
+    types::{NodeId, Vote},
+};
 
 /// A receiver reads, hashes and syncs at least so fast.
 const VERIFY_BYTES_PER_SECOND_MIN: u64 = 10 << 20;

@@ -1,18 +1,10 @@
 //! The state machine as openraft sees it: hands committed entries to the state store in chunks, and sends the answers.
 
 use std::{
-    collections::{BTreeMap, BTreeSet},
     io,
     sync::{Arc, Mutex},
 };
 
-use alert_core::{
-    codec,
-    state::{
-        View, ViewError, Write,
-        family::{Family, sys},
-    },
-};
 use futures::{Stream, StreamExt};
 use openraft::{
     OptionalSend,
@@ -20,14 +12,12 @@ use openraft::{
 };
 use tokio::sync::watch;
 
-use super::{
-    limits::{APPLY_CHUNK_BYTES, APPLY_CHUNK_ENTRIES},
-    types::{EncodedBatch, Entry, LogId, Membership, NodeId, Payload, SnapshotMeta, StoredMembership, TypeConfig},
-};
+use super::limits::{APPLY_CHUNK_BYTES, APPLY_CHUNK_ENTRIES};
 use crate::storage::{
     Storage,
     checkpoint::{Checkpoint, CheckpointStore},
     log::{LogMarks, entry},
+    types::{EncodedBatch, Entry, LogId, Payload, SnapshotMeta, StoredMembership, TypeConfig},
 };
 
 /// A snapshot with what it covers.
@@ -171,36 +161,4 @@ pub fn snapshot_meta(checkpoint: &Checkpoint) -> io::Result<SnapshotMeta> {
 
 fn as_snapshot(checkpoint: Checkpoint) -> io::Result<Snapshot> {
     Ok(Snapshot { meta: snapshot_meta(&checkpoint)?, snapshot: checkpoint })
-}
-
-/// Remembers each node that ever was a member, so that no id is used twice: written with each membership.
-pub fn used_node_ids(membership: &Membership) -> Vec<Write> {
-    let write = |(id, node): (&NodeId, &super::types::Node)| {
-        (Family::Sys, sys::used_node_id(*id), Some(codec::encode(&node.incarnation)))
-    };
-    membership.nodes().map(write).collect()
-}
-
-/// Nodes that were members and are no longer.
-///
-/// # Errors
-/// The state cannot be read.
-pub fn read_removed_node_ids(view: &dyn View, members: &Membership) -> Result<BTreeSet<NodeId>, ViewError> {
-    let used = read_used_node_ids(view)?;
-    Ok(used.into_keys().filter(|id| members.get_node(id).is_none()).collect())
-}
-
-/// Every node that ever was a member: its id, and its data directory's incarnation.
-///
-/// # Errors
-/// The state cannot be read.
-pub fn read_used_node_ids(view: &dyn View) -> Result<BTreeMap<NodeId, String>, ViewError> {
-    let mut used = BTreeMap::new();
-    alert_core::state::scan_prefix(view, Family::Sys, sys::USED_NODE_ID, |key, value| {
-        let id = key.get(sys::USED_NODE_ID.len()..).and_then(|id| id.try_into().ok()).map(u64::from_be_bytes);
-        let id = id.ok_or_else(|| ViewError("a key of a used node id has another length".into()))?;
-        used.insert(id, codec::decode(value)?);
-        Ok(true)
-    })?;
-    Ok(used)
 }

@@ -10,8 +10,11 @@ use tokio::{
     time::{Instant, sleep, timeout_at},
 };
 
-use super::{Consensus, leadership::ClusterView, peers::Peers, types::NodeId};
-use crate::api::backend::{AdminError, Deadline, Leadership};
+use super::{Consensus, leadership::ClusterView, peers::Peers};
+use crate::{
+    backend::{AdminError, Deadline, Leadership},
+    storage::types::NodeId,
+};
 
 /// Between two looks at how far the voters are.
 const LOOK: Duration = Duration::from_millis(2);

@@ -9,8 +9,10 @@ use openraft::raft::{
 };
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 
-use super::types::{EncodedBatch, Entry, LogId, NodeId, Payload, TypeConfig};
-use crate::storage::records::{LogIdRecord, MembershipRecord, VoteRecord};
+use crate::storage::{
+    records::{LogIdRecord, MembershipRecord, VoteRecord},
+    types::{EncodedBatch, Entry, LogId, NodeId, Payload, TypeConfig},
+};
 
 /// Version of the bodies below. Grows when one of them changes; a node tells its peers in the hello.
 pub const WIRE_VERSION: u32 = 1;

@@ -21,8 +21,8 @@ use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
 use crate::{
-    raft::types::NodeId,
     seam::{FileSystem, Host},
+    storage::types::NodeId,
 };
 
 const IDENTITY: &str = "identity.json";

@@ -6,7 +6,7 @@ use super::{
     log::{LogError, LogStore},
     state::{Position, StateError, StateStore, StateView},
 };
-use crate::raft::types::{Entry, Payload};
+use crate::storage::types::{Entry, Payload};
 
 /// A state's position and hash.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

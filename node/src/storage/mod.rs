@@ -17,6 +17,7 @@ pub mod engine;
 pub mod inspect;
 pub mod limits;
 pub mod log;
+pub mod node_ids;
 mod open;
 pub mod records;
 pub mod state;
@@ -24,6 +25,7 @@ pub mod state;
 mod suite;
 #[cfg(test)]
 pub(crate) mod testing;
+pub mod types;
 
 pub use disk_work::DiskWork;
 pub use open::{OpenError, Storage};

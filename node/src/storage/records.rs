@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use alert_core::codec::{self, CodecError};
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 
-use crate::raft::types::{self, LeaderId, LogId, Membership, Node, NodeId, StoredMembership, Vote};
+use crate::storage::types::{self, LeaderId, LogId, Membership, Node, NodeId, StoredMembership, Vote};
 
 /// Bytes of the checksum at the end of a sealed record.
 const CHECKSUM_BYTES: usize = 32;

@@ -17,9 +17,11 @@ use super::{
     testing::{Bench, kinds},
 };
 use crate::{
-    raft::types::{LogId, StoredMembership, TypeConfig},
     seam::Host,
-    storage::engine::Engines,
+    storage::{
+        engine::Engines,
+        types::{LogId, StoredMembership, TypeConfig},
+    },
 };
 
 type Meta = openraft::type_config::alias::SnapshotMetaOf<TypeConfig>;

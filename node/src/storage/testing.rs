@@ -32,8 +32,8 @@ use super::{
     records::VoteRecord,
 };
 use crate::{
-    raft::types::{EncodedBatch, Entry, log_id},
     seam::Host,
+    storage::types::{EncodedBatch, Entry, log_id},
 };
 
 /// Makes one kind of engines.

@@ -4,7 +4,8 @@ use std::sync::Arc;
 
 use alert_client::pb;
 use alert_node::{
-    api::{ClusterAbout, TokenKind, TokenSealer},
+    api::{TokenKind, TokenSealer},
+    backend::ClusterAbout,
     seam::Random,
 };
 

@@ -27,11 +27,8 @@ use self::{
     quota::{Quotas, Rate},
     turns::Turns,
 };
-use super::{
-    backend::Deadline,
-    errors::{ApiError, ApiResult, ErrorCode},
-};
-use crate::{limits, ops::metric};
+use super::errors::{ApiError, ApiResult, ErrorCode};
+use crate::{backend::Deadline, limits, ops::metric};
 
 /// Kinds of work that do not crowd each other out.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

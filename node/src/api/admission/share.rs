@@ -6,10 +6,7 @@ use std::{collections::HashMap, sync::Arc, time::Duration};
 use parking_lot::Mutex;
 
 use super::{CallerKey, Class, overloaded};
-use crate::{
-    api::{backend::Deadline, errors::ApiResult},
-    ops::metric,
-};
+use crate::{api::errors::ApiResult, backend::Deadline, ops::metric};
 
 struct Counts {
     all: usize,

@@ -12,10 +12,8 @@ use tokio::{sync::oneshot, time::timeout_at};
 
 use super::{CallerKey, Class, overloaded};
 use crate::{
-    api::{
-        backend::Deadline,
-        errors::{ApiError, ApiResult, ErrorCode},
-    },
+    api::errors::{ApiError, ApiResult, ErrorCode},
+    backend::Deadline,
     ops::metric,
 };
 

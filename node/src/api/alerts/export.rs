@@ -12,7 +12,6 @@ use super::Filter;
 use crate::{
     api::{
         admission::Class,
-        backend::Level,
         call::Call,
         core::Api,
         errors::{ApiError, ApiResult, ErrorCode},
@@ -22,6 +21,7 @@ use crate::{
         stream::{AnswerStream, StreamCall, over},
         tokens::TokenKind,
     },
+    backend::Level,
     limits::EXPORT_RECORDS_PER_MESSAGE,
 };
 

@@ -5,13 +5,13 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     api::{
-        backend::Deadline,
         call::Call,
         core::Api,
         errors::{ApiError, ApiResult, ErrorCode},
         tokens::TokenKind,
         work::Gone,
     },
+    backend::Deadline,
     limits::{ANSWER_BYTES_MAX, PAGE_RECORDS_DEFAULT, PAGE_SCAN_TIME_MAX, SCAN_ENTRIES_PER_CHECK},
 };
 

@@ -20,13 +20,13 @@ use super::cursor::{Scope, feed_cursor};
 use crate::{
     api::{
         alerts::Filter,
-        backend::Deadline,
         core::Api,
         errors::ApiResult,
         reading::Reading,
         records::{Seen, given_record, size},
         work::Gone,
     },
+    backend::Deadline,
     limits::{ANSWER_BYTES_MAX, PAGE_SCAN_TIME_MAX, SCAN_ENTRIES_PER_CHECK, WATCH_EVENTS_PER_MESSAGE},
 };
 

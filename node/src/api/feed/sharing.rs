@@ -15,7 +15,6 @@ use super::{
 use crate::{
     api::{
         admission::Class,
-        backend::{Deadline, Level},
         call::Call,
         core::{Api, Operate},
         errors::{ApiError, ApiResult, ErrorCode, duration},
@@ -23,6 +22,7 @@ use crate::{
         reading::Reading,
         work::Gone,
     },
+    backend::{Deadline, Level},
     limits::{PAGE_SCAN_TIME_MAX, SCAN_ENTRIES_PER_CHECK},
 };
 

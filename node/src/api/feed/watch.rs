@@ -14,7 +14,6 @@ use crate::{
     api::{
         admission::Class,
         alerts::Filter,
-        backend::{Deadline, Level, Receipt},
         call::Call,
         core::Api,
         errors::{ApiError, ApiResult, ErrorCode},
@@ -23,6 +22,7 @@ use crate::{
         stream::{AnswerStream, StreamCall, over},
         work::Gone,
     },
+    backend::{Deadline, Level, Receipt},
     limits::{RETRY_AFTER_MIN, WATCH_PROGRESS_INTERVAL, WORK_STALENESS_MAX},
 };
 

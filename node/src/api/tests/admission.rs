@@ -7,10 +7,13 @@ use futures::{FutureExt, StreamExt};
 use tonic::{Code, Status};
 
 use super::{World, caller, change_under, context, hit, nca, partner, search, under};
-use crate::api::{
-    AdmissionLimits, ApiOptions, Deadline,
-    admission::{CallerKey, Class},
-    detail_of,
+use crate::{
+    api::{
+        AdmissionLimits, ApiOptions,
+        admission::{CallerKey, Class},
+        detail_of,
+    },
+    backend::Deadline,
 };
 
 fn with(admission: AdmissionLimits) -> World {

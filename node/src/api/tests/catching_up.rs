@@ -15,7 +15,8 @@ use super::{
     world::agreement,
 };
 use crate::{
-    api::{AdminBackend, ApiOptions, Store, stream::AnswerStream},
+    api::{ApiOptions, stream::AnswerStream},
+    backend::{AdminBackend, Store},
     raft::tests::world::{World, soon},
     seam::Lane,
 };

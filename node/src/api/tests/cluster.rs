@@ -20,9 +20,10 @@ use tonic_prost::ProstCodec;
 
 use super::{attachments::reference, nca, person};
 use crate::{
-    api::{
-        Api, ApiOptions, ApiParts, AuditBackend, AuditEntry, AuditError, AuditPage, AuditQuestion, AuditSink,
-        AuditVerdict, BoxFuture, Peer, Receipt, Store, TokenSealer,
+    api::{Api, ApiOptions, ApiParts, Peer, TokenSealer},
+    backend::{
+        AuditBackend, AuditEntry, AuditError, AuditPage, AuditQuestion, AuditSink, AuditVerdict, BoxFuture, Receipt,
+        Store,
     },
     raft::{
         ForwardHandler, RaftNode,

@@ -24,10 +24,11 @@ use tokio::sync::watch;
 use tonic::Status;
 
 use crate::{
-    api::{
-        AdminBackend, AdminError, Api, Applied, AuditBackend, AuditEntry, AuditError, AuditPage, AuditQuestion,
-        AuditSink, AuditVerdict, BoxFuture, ClusterAbout, Deadline, ForwardError, ForwardedCaller, Leadership, Level,
-        NodeAbout, ProposeError, ReadError, ReadHandle, Receipt, Store, forward_answer, forward_request,
+    api::Api,
+    backend::{
+        AdminBackend, AdminError, Applied, AuditBackend, AuditEntry, AuditError, AuditPage, AuditQuestion, AuditSink,
+        AuditVerdict, BoxFuture, ClusterAbout, Deadline, ForwardError, ForwardedCaller, Leadership, Level, NodeAbout,
+        ProposeError, ReadError, ReadHandle, Receipt, Store, forward_answer, forward_request,
     },
     seam::Clock,
 };

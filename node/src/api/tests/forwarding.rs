@@ -6,7 +6,10 @@ use alert_core::{alert::Role, pb};
 use tonic::{Code, Request};
 
 use super::{World, caller, create, nca, person, refusal_code};
-use crate::api::{Deadline, ForwardedCaller, Leadership, errors::detail_of, forward_answer, forward_request};
+use crate::{
+    api::errors::detail_of,
+    backend::{Deadline, ForwardedCaller, Leadership, forward_answer, forward_request},
+};
 
 /// A leader, and a follower that knows it.
 fn two_nodes() -> (World, World) {

@@ -10,7 +10,7 @@ use alert_core::{
 use prost::Message;
 
 use super::{World, caller, code, context, nca, partner, person, under};
-use crate::{api::ProposeError, limits::EXPORT_RECORDS_PER_MESSAGE};
+use crate::{backend::ProposeError, limits::EXPORT_RECORDS_PER_MESSAGE};
 
 fn line(line: u64, alert: pb::Alert) -> pb::ImportLine {
     pb::ImportLine { line, alert: Some(alert) }

@@ -16,7 +16,8 @@ use tonic::{Code, Response};
 
 use super::{World, caller, code, context, nca, person, refusal, refusal_code, search, world::START_MS};
 use crate::{
-    api::{ApiOptions, AuditEntry, Level},
+    api::ApiOptions,
+    backend::{AuditEntry, Level},
     limits::ANSWER_BYTES_MAX,
 };
 

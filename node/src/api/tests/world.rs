@@ -31,7 +31,8 @@ use super::{
     nca, partner, person,
 };
 use crate::{
-    api::{Api, ApiOptions, ApiParts, Leadership, TokenSealer, serve, tokens::TokenKind},
+    api::{Api, ApiOptions, ApiParts, TokenSealer, serve, tokens::TokenKind},
+    backend::Leadership,
     seam::{Accepted, Host, Listener, OsRandom, PeerIdentity},
 };
 
@@ -52,7 +53,7 @@ pub(in crate::api) struct World {
 struct MemoryListener(mpsc::UnboundedReceiver<Accepted>);
 
 impl Listener for MemoryListener {
-    fn accept(&mut self) -> crate::api::BoxFuture<'_, io::Result<Accepted>> {
+    fn accept(&mut self) -> crate::backend::BoxFuture<'_, io::Result<Accepted>> {
         Box::pin(async {
             match self.0.recv().await {
                 Some(accepted) => Ok(accepted),

@@ -15,7 +15,8 @@ use super::{
     World, caller, change, change_under, code, context, create, hit, nca, partner, person, refusal, refusal_code, under,
 };
 use crate::{
-    api::{Leadership, ProposeError, errors::detail_of},
+    api::errors::detail_of,
+    backend::{Leadership, ProposeError},
     seam::Clock,
 };
 

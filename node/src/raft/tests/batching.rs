@@ -21,9 +21,9 @@ use tokio::sync::{Semaphore, mpsc, oneshot};
 
 use super::world::{World, soon};
 use crate::{
-    api::backend::{AdminBackend, Store},
-    raft::{Consensus, options::ProposalBounds, types::EncodedBatch},
-    storage::testing::creation,
+    backend::{AdminBackend, Store},
+    raft::{Consensus, options::ProposalBounds},
+    storage::{testing::creation, types::EncodedBatch},
 };
 
 const CALLERS: u64 = 256;

@@ -10,9 +10,9 @@ use tokio::time::sleep;
 
 use super::world::{World, soon};
 use crate::{
-    api::backend::{AdminBackend, Store},
-    raft::{duty::store_proposal, types::NodeId},
-    storage::state::Release,
+    backend::{AdminBackend, Store},
+    raft::duty::store_proposal,
+    storage::{state::Release, types::NodeId},
 };
 
 /// `Tick` plays the new command: it came with the first level.

@@ -17,7 +17,7 @@ use rand::{Rng, SeedableRng, rngs::StdRng};
 
 use super::world::{World, soon};
 use crate::{
-    api::backend::{AdminBackend, Store},
+    backend::{AdminBackend, Store},
     storage::{
         engine::rocks::{RocksEngines, RocksSettings},
         testing::holds_bytes,

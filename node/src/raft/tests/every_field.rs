@@ -31,11 +31,8 @@ use super::{
     world::{World, soon},
 };
 use crate::{
-    api::{
-        Api, ForwardedCaller, Peer,
-        backend::{AdminBackend, Store},
-        forward_answer, forward_request,
-    },
+    api::{Api, Peer},
+    backend::{AdminBackend, ForwardedCaller, Store, forward_answer, forward_request},
     raft::options::LogBounds,
     seam::PeerIdentity,
     storage::testing::kinds,

@@ -14,14 +14,10 @@ use tonic::Code;
 
 use super::world::{World, soon};
 use crate::{
-    api::backend::{AdminBackend, AdminError, Level, Store},
-    raft::{
-        channel::Channel,
-        limits::RAFT_MESSAGE_BYTES_MAX,
-        types::{Membership, NodeId, Payload},
-        wire::WIRE_VERSION,
-    },
+    backend::{AdminBackend, AdminError, Level, Store},
+    raft::{channel::Channel, limits::RAFT_MESSAGE_BYTES_MAX, wire::WIRE_VERSION},
     seam::{Lane, PeerTarget},
+    storage::types::{Membership, NodeId, Payload},
 };
 
 fn refusal(error: AdminError) -> String {

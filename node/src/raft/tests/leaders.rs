@@ -11,10 +11,9 @@ use tokio::time::{Instant, sleep};
 
 use super::world::{World, proposal, soon};
 use crate::{
-    api::backend::{AdminBackend, Leadership, Level, ProposeError, Store},
-    raft::types::NodeId,
+    backend::{AdminBackend, Leadership, Level, ProposeError, Store},
     seam::Lane,
-    storage::{DiskWork, testing::write_ahead_log},
+    storage::{DiskWork, testing::write_ahead_log, types::NodeId},
 };
 
 #[tokio::test(start_paused = true)]

@@ -28,7 +28,7 @@ use tower::Service;
 
 use super::world::{World, proposal, soon};
 use crate::{
-    api::backend::{AdminBackend, Level, Store},
+    backend::{AdminBackend, Level, Store},
     raft::{
         Timings,
         append_link::{AppendLink, LinkError},
@@ -40,9 +40,9 @@ use crate::{
         options::LogBounds,
         peers::Peers,
         snapshot_send::SnapshotSender,
-        types::Node,
     },
     seam::{Connector, Io, Lane, PeerTarget, SystemClock},
+    storage::types::Node,
 };
 
 const NO_PROGRESS: Duration = Duration::from_secs(2);

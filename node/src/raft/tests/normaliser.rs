@@ -14,8 +14,8 @@ use super::{
     world::World,
 };
 use crate::{
-    api::backend::{AdminBackend, Store},
-    raft::types::NodeId,
+    backend::{AdminBackend, Store},
+    storage::types::NodeId,
 };
 
 const PERSONS: u64 = 150;

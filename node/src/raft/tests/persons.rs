@@ -25,7 +25,10 @@ use futures::{StreamExt, stream};
 use prost::Message;
 
 use super::world::{World, soon};
-use crate::{api::backend::Store, raft::types::NodeId, storage::state::Release};
+use crate::{
+    backend::Store,
+    storage::{state::Release, types::NodeId},
+};
 
 /// The version in force at first, and the one that a change brings.
 pub const OLD: u32 = NORMALISER_VERSION;

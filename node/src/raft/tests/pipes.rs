@@ -20,8 +20,8 @@ use tokio_util::{
 };
 
 use crate::{
-    raft::types::NodeId,
     seam::{Accepted, Connector, Io, Listener, PeerIdentity, PeerTarget, Ridden, Rider},
+    storage::types::NodeId,
 };
 
 const PIPE_BYTES: usize = 256 << 10;

@@ -1,7 +1,7 @@
 //! What a disk that was put back does to the nodes whose disks were not.
 
 use super::world::World;
-use crate::{api::backend::Store, storage::data_directory::WAY_OUT};
+use crate::{backend::Store, storage::data_directory::WAY_OUT};
 
 #[tokio::test(start_paused = true)]
 async fn a_sound_node_does_not_follow_a_leader_that_lacks_what_it_has_applied() {

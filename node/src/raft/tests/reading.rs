@@ -17,7 +17,7 @@ use tokio::time::{Instant, sleep};
 
 use super::world::{START_MS, World, proposal, soon, value_of};
 use crate::{
-    api::backend::{AdminBackend, Level, ReadError, ReadHandle, Store},
+    backend::{AdminBackend, Level, ReadError, ReadHandle, Store},
     raft::clocks::SAMPLE_AGE_MAX,
     seam::Lane,
     storage::testing::{alert_id, creation},

@@ -5,8 +5,8 @@ use super::{
     world::{World, soon},
 };
 use crate::{
-    api::backend::{AdminBackend, Store},
-    raft::types::NodeId,
+    backend::{AdminBackend, Store},
+    storage::types::NodeId,
 };
 
 const PERSONS: u64 = 1_000;

@@ -5,7 +5,7 @@ use std::time::Duration;
 use tokio::time::sleep;
 
 use super::world::{World, soon};
-use crate::{api::backend::AdminBackend, seam::Lane};
+use crate::{backend::AdminBackend, seam::Lane};
 
 #[tokio::test(start_paused = true)]
 async fn a_snapshot_of_a_node_that_lags_holds_all_that_was_acknowledged_before_it_was_asked_for() {

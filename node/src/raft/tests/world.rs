@@ -22,16 +22,10 @@ use tokio::time::{Instant, sleep};
 
 use super::pipes::Pipes;
 use crate::{
-    api::{
-        Api, ApiOptions, ApiParts, TokenSealer,
-        backend::{AdminBackend, Leadership, Level, ProposeError, ReadError, ReadHandle, Store},
-    },
+    api::{Api, ApiOptions, ApiParts, TokenSealer},
     audit::{AuditLog, AuditOptions},
-    raft::{
-        RaftNode, RaftOptions, Timings,
-        options::LogBounds,
-        types::{Node, NodeId},
-    },
+    backend::{AdminBackend, Leadership, Level, ProposeError, ReadError, ReadHandle, Store},
+    raft::{RaftNode, RaftOptions, Timings, options::LogBounds},
     seam::{Blocking, Clock, Host, Lane, OsRandom, RealFiles, Threads},
     storage::{
         OpenError, Storage,
@@ -39,6 +33,7 @@ use crate::{
         engine::{Engines, memory::MemoryEngines},
         state::Release,
         testing::copy_tree,
+        types::{Node, NodeId},
     },
 };
 
@@ -214,7 +209,7 @@ impl World {
         }
     }
 
-    pub async fn join(&self, leader: NodeId, id: NodeId) -> Result<(), crate::api::backend::AdminError> {
+    pub async fn join(&self, leader: NodeId, id: NodeId) -> Result<(), crate::backend::AdminError> {
         self.node(leader).admin().add_learner(Self::join_request(id), soon(10)).await.map(drop)
     }
 

@@ -7,11 +7,12 @@ use serde::{Deserialize, Serialize};
 
 use super::{BackupError, ERASURES};
 use crate::{
-    raft::{state_machine::read_used_node_ids, types::NodeId},
     seam::FileSystem,
     storage::{
+        node_ids::read_used_node_ids,
         records::{seal, unseal},
         state::{Database, StateError},
+        types::NodeId,
     },
 };
 

@@ -8,9 +8,8 @@ use std::{
 use alert_core::alert::time::iso_text;
 use thiserror::Error;
 
-use crate::{
-    raft::types::NodeId,
-    storage::{checkpoint::CheckpointError, data_directory::DirectoryError, log::LogError, state::StateError},
+use crate::storage::{
+    checkpoint::CheckpointError, data_directory::DirectoryError, log::LogError, state::StateError, types::NodeId,
 };
 
 /// Why a backup was not taken, or not restored.

@@ -28,10 +28,6 @@ use alert_core::{
 
 use super::{BackupError, ErasureList, MANIFEST, STATE, renew::renew_index};
 use crate::{
-    raft::{
-        state_machine::used_node_ids,
-        types::{Membership, Node, NodeId, StoredMembership, log_id},
-    },
     seam::{FileSystem, Host},
     storage::{
         checkpoint::{CheckpointError, CheckpointStore, Manifest, begin_with},
@@ -39,8 +35,10 @@ use crate::{
         engine::Engines,
         limits,
         log::LogStore,
+        node_ids::used_node_ids,
         records::RaftMeta,
         state::{Release, StateError},
+        types::{Membership, Node, NodeId, StoredMembership, log_id},
     },
 };
 

@@ -13,19 +13,17 @@ use alert_core::{
 
 use super::{BackupError, RestoreOptions, renew::change_normaliser, restore, take, take::with_newest, take_erasures};
 use crate::{
-    raft::{
-        state_machine::read_used_node_ids,
-        types::{Entry, Node, Payload, log_id},
-    },
     seam::{Clock, FileSystem, Host, RealFiles, SystemClock},
     storage::{
         Storage,
         checkpoint::{Manifest, copy_checked},
         data_directory::DirectoryOptions,
         inspect,
+        node_ids::read_used_node_ids,
         records::tests::membership,
         state::Release,
         testing::{Bench, alert_id, create, erase, kinds, on_every_engine},
+        types::{Entry, Node, Payload, log_id},
     },
 };
 

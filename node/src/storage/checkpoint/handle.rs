@@ -10,9 +10,8 @@ use std::{
 
 use super::{CheckpointError, Manifest};
 use crate::{
-    raft::types::LogId,
     seam::{self, Host, Lane},
-    storage::limits,
+    storage::{limits, types::LogId},
 };
 
 /// A checkpoint on this node's disk. Cheap to clone; its files stay as long as a clone is held, even after a newer one

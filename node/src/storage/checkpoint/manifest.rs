@@ -6,9 +6,9 @@ use alert_core::{codec::CodecError, state::family::LAYOUT_VERSION};
 use serde::{Deserialize, Serialize};
 
 use super::CheckpointError;
-use crate::{
-    raft::types::{LogId, StoredMembership},
-    storage::records::{self, LogIdRecord, StoredMembershipRecord},
+use crate::storage::{
+    records::{self, LogIdRecord, StoredMembershipRecord},
+    types::{LogId, StoredMembership},
 };
 
 /// Most files of one checkpoint: 64 MiB each, that is 6 TB.

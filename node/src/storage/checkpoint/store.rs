@@ -18,12 +18,12 @@ use super::{
     install, receive,
 };
 use crate::{
-    raft::types::LogId,
     seam::{self, FileSystem, Host, Lane},
     storage::{
         data_directory::DataDirectory,
         engine::{Access, Engines},
         state::{Database, Release, StateStore},
+        types::LogId,
     },
 };
 

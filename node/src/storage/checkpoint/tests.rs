@@ -26,7 +26,6 @@ use parking_lot::Mutex;
 
 use super::{Checkpoint, CheckpointError, Manifest, ManifestFile, MissingPart, Receiver, Step};
 use crate::{
-    raft::types::{Entry, TypeConfig, log_id},
     seam::{AppendFile, Clock, FileInfo, FileSystem, Host, Lane, RealFiles, SystemClock},
     storage::{
         OpenError, Storage,
@@ -36,6 +35,7 @@ use crate::{
         records::tests::membership,
         state::{Release, StateError},
         testing::{Bench, alert_id, batch, create, kinds, on_every_engine, until, vote},
+        types::{Entry, TypeConfig, log_id},
     },
 };
 

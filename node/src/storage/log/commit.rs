@@ -19,7 +19,6 @@ use tokio::sync::{Notify, oneshot};
 use super::{COMMITTED, END, ENTRIES, LogError, LogMarks, MARKS, PURGED, VOTE, entry};
 use crate::{
     ops::metric::LOG_SYNC_SECONDS,
-    raft::types::{Entry, LogId, TypeConfig, Vote},
     seam::{Host, Lane},
     storage::{
         DiskWork,
@@ -27,6 +26,7 @@ use crate::{
         engine::{Engine, EngineError, WriteBatch},
         limits,
         records::{LogIdRecord, VoteRecord},
+        types::{Entry, LogId, TypeConfig, Vote},
     },
 };
 

@@ -19,9 +19,9 @@ use bytes::Bytes;
 use openraft::EntryPayload;
 use thiserror::Error;
 
-use crate::{
-    raft::types::{EncodedBatch, Entry, log_id},
-    storage::records::MembershipRecord,
+use crate::storage::{
+    records::MembershipRecord,
+    types::{EncodedBatch, Entry, log_id},
 };
 
 const FORMAT: u8 = 1;

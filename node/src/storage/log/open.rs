@@ -13,13 +13,11 @@ use super::{
     commit::{Log, TailEntry},
     entry,
 };
-use crate::{
-    raft::types::{LogId, Vote},
-    storage::{
-        engine::Engine,
-        limits,
-        records::{LogIdRecord, VoteRecord},
-    },
+use crate::storage::{
+    engine::Engine,
+    limits,
+    records::{LogIdRecord, VoteRecord},
+    types::{LogId, Vote},
 };
 
 /// Reads marks and all entries of `engine`, and keeps the newest entries in memory.

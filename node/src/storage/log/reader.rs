@@ -12,11 +12,11 @@ use openraft::{OptionalSend, RaftLogReader};
 
 use super::{ENTRIES, LogError, commit::Shared, entry};
 use crate::{
-    raft::types::{Entry, TypeConfig, Vote},
     seam::{self, Lane},
     storage::{
         engine::{EngineError, EngineSnapshot},
         limits,
+        types::{Entry, TypeConfig, Vote},
     },
 };
 

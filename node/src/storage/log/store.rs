@@ -15,13 +15,13 @@ use super::{
     entry, open, spec,
 };
 use crate::{
-    raft::types::{Entry, LogId, NodeId, TypeConfig, Vote},
     seam::{self, Host, Lane},
     storage::{
         DiskWork,
         data_directory::DataDirectory,
         engine::{Access, EngineError, Engines},
         records::VoteRecord,
+        types::{Entry, LogId, NodeId, TypeConfig, Vote},
     },
 };
 

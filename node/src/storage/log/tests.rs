@@ -13,13 +13,13 @@ use openraft::{
 
 use super::{ENTRIES, LogError, LogStore, MARKS, VOTE, entry, spec};
 use crate::{
-    raft::types::{EncodedBatch, Entry, LeaderId, TypeConfig, Vote, log_id},
     seam::Host,
     storage::{
         data_directory::WAY_OUT,
         engine::{Access, EngineError, Engines, WriteBatch},
         limits,
         testing::{Bench, kinds, on_every_engine, until, write_ahead_log},
+        types::{EncodedBatch, Entry, LeaderId, TypeConfig, Vote, log_id},
     },
 };
 

@@ -26,15 +26,13 @@ use tokio::sync::watch;
 
 use super::{Database, Position, Release, StateError, StateView, families};
 use crate::{
-    raft::{
-        state_machine::used_node_ids,
-        types::{Applied, Entry, StoredMembership},
-    },
     seam::{self, Host, Lane},
     storage::{
         DiskWork,
         engine::{Access, EngineError, EngineFigures, Engines, WriteBatch},
+        node_ids::used_node_ids,
         records::RaftMeta,
+        types::{Applied, Entry, StoredMembership},
     },
 };
 

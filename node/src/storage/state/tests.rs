@@ -5,14 +5,12 @@ use std::sync::Arc;
 use alert_core::state::{View, family::Family, scan_prefix};
 use openraft::EntryPayload;
 
-use crate::{
-    raft::types::{EncodedBatch, Entry, StoredMembership, log_id},
-    storage::{
-        inspect,
-        records::tests::membership,
-        state::{StateError, StateStore, StateView},
-        testing::{Bench, alert_id, create, kinds, on_every_engine},
-    },
+use crate::storage::{
+    inspect,
+    records::tests::membership,
+    state::{StateError, StateStore, StateView},
+    testing::{Bench, alert_id, create, kinds, on_every_engine},
+    types::{EncodedBatch, Entry, StoredMembership, log_id},
 };
 
 fn open(bench: &Bench, name: &str) -> StateStore {

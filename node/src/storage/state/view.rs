@@ -11,13 +11,11 @@ use alert_core::{
 };
 
 use super::{Database, StateError, families};
-use crate::{
-    raft::types::LogId,
-    storage::{
-        engine::{EngineCursor, EngineError, EngineSnapshot},
-        limits,
-        records::LogIdRecord,
-    },
+use crate::storage::{
+    engine::{EngineCursor, EngineError, EngineSnapshot},
+    limits,
+    records::LogIdRecord,
+    types::LogId,
 };
 
 /// How far a state is.

@@ -13,7 +13,8 @@ use alert_core::{
 
 use super::keeper::{Copy, Keeper, keepers};
 use crate::{
-    api::{Api, ForwardedCaller, Level, alerts::Filter, call::Call, operations},
+    api::{Api, alerts::Filter, call::Call, operations},
+    backend::{ForwardedCaller, Level},
     raft::tests::world::soon,
 };
 

@@ -7,7 +7,8 @@ use tokio::time::{sleep, timeout};
 
 use super::{LEARNER, VOTERS};
 use crate::{
-    api::{Leadership, Store, backend::AdminBackend, tests::cluster::Cluster},
+    api::tests::cluster::Cluster,
+    backend::{AdminBackend, Leadership, Store},
     raft::tests::world::soon,
 };
 

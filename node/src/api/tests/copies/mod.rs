@@ -38,7 +38,8 @@ use super::{
     world::agreement,
 };
 use crate::{
-    api::{Api, ApiOptions, Level, Store},
+    api::{Api, ApiOptions},
+    backend::{Level, Store},
     raft::{
         options::LogBounds,
         tests::world::{World, soon},

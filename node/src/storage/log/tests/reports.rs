@@ -14,10 +14,7 @@ use openraft::{
 use parking_lot::Mutex;
 
 use super::{Waiting, on_every_engine, open, queue, small, until};
-use crate::{
-    raft::types::TypeConfig,
-    storage::{engine::EngineError, log::LogStore},
-};
+use crate::storage::{engine::EngineError, log::LogStore, types::TypeConfig};
 
 /// Notes the moment at which the callback of one append is called.
 struct Noted {

@@ -7,9 +7,9 @@ use metrics::{counter, gauge};
 use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
 
-use super::{Health, metric};
 use crate::{
-    api::{Deadline, Leadership, Level, Store},
+    backend::{Deadline, Leadership, Level, Store},
+    ops::{Health, metric},
     raft::RaftNode,
 };
 
@@ -121,7 +121,7 @@ async fn look(node: &RaftNode, health: &Health, serves_without_quorum: bool, mem
 mod tests {
     use super::*;
     use crate::{
-        api::backend::AdminBackend,
+        backend::AdminBackend,
         raft::tests::world::{World, soon},
     };
 

@@ -6,7 +6,7 @@ use std::{sync::Arc, time::Duration};
 use alert_core::{
     alert::{AlertId, Caller},
     audit::{Anchor, Chain},
-    pb,
+    codec, pb,
     search::Normalisers,
     state::{
         Meta, View,
@@ -19,7 +19,7 @@ pub use futures::future::BoxFuture;
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 use tokio::sync::watch;
-use tonic::Status;
+use tonic::{Code, Status};
 
 /// When a call gives up. Virtual time under the simulator.
 pub type Deadline = tokio::time::Instant;
@@ -181,7 +181,7 @@ pub trait Store: Send + Sync + 'static {
     /// The cluster.
     fn cluster(&self) -> ClusterAbout;
 
-    /// Sends a call on to the leader, once. `Ok` is what the leader's [`super::Api::handle_forwarded`] answered.
+    /// Sends a call on to the leader, once. `Ok` is what the leader's [`crate::api::Api::handle_forwarded`] answered.
     ///
     /// # Errors
     /// [`ForwardError`] says whether the call may have reached the leader.
@@ -385,4 +385,27 @@ pub trait AdminBackend: Send + Sync + 'static {
         deadline: Deadline,
     ) -> BoxFuture<'_, Result<pb::TransferLeaderResponse, AdminError>>;
     fn trigger_snapshot(&self, deadline: Deadline) -> BoxFuture<'_, Result<pb::TriggerSnapshotResponse, AdminError>>;
+}
+
+/// The message that carries a call to the leader.
+pub fn forward_request(
+    method: &'static str,
+    message: Bytes,
+    caller: &ForwardedCaller,
+    deadline: Deadline,
+) -> pb::ForwardRequest {
+    pb::ForwardRequest {
+        method: method.into(),
+        message,
+        caller: codec::encode(caller).into(),
+        deadline_ms: i64::try_from(deadline.saturating_duration_since(Deadline::now()).as_millis()).unwrap_or(i64::MAX),
+    }
+}
+
+/// What the leader answered, on the node that sent the call on.
+pub fn forward_answer(response: pb::ForwardResponse) -> Result<Bytes, Status> {
+    match Code::from(i32::try_from(response.code).unwrap_or(Code::Unknown as i32)) {
+        Code::Ok => Ok(response.message),
+        code => Err(Status::with_details(code, response.error, response.error_details)),
+    }
 }

@@ -5,9 +5,9 @@ use std::{path::PathBuf, sync::Arc, time::Duration};
 use metrics::gauge;
 use tokio_util::sync::CancellationToken;
 
-use super::metric;
 use crate::{
     net::Transport,
+    ops::metric,
     raft::RaftNode,
     seam::{Host, Lane, run},
 };

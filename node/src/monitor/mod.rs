@@ -1,0 +1,7 @@
+//! Background tasks that turn the state of the node and its machine into health checks and metrics.
+
+mod machine;
+mod node;
+
+pub use machine::watch_machine;
+pub use node::watch_node;

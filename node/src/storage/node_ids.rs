@@ -1,0 +1,45 @@
+//! The ids of all nodes that were ever members. An id is never used twice.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use alert_core::{
+    codec,
+    state::{
+        View, ViewError, Write,
+        family::{Family, sys},
+    },
+};
+
+use super::types::{Membership, NodeId};
+
+/// Remembers each node that ever was a member, so that no id is used twice: written with each membership.
+pub fn used_node_ids(membership: &Membership) -> Vec<Write> {
+    let write = |(id, node): (&NodeId, &super::types::Node)| {
+        (Family::Sys, sys::used_node_id(*id), Some(codec::encode(&node.incarnation)))
+    };
+    membership.nodes().map(write).collect()
+}
+
+/// Nodes that were members and are no longer.
+///
+/// # Errors
+/// The state cannot be read.
+pub fn read_removed_node_ids(view: &dyn View, members: &Membership) -> Result<BTreeSet<NodeId>, ViewError> {
+    let used = read_used_node_ids(view)?;
+    Ok(used.into_keys().filter(|id| members.get_node(id).is_none()).collect())
+}
+
+/// Every node that ever was a member: its id, and its data directory's incarnation.
+///
+/// # Errors
+/// The state cannot be read.
+pub fn read_used_node_ids(view: &dyn View) -> Result<BTreeMap<NodeId, String>, ViewError> {
+    let mut used = BTreeMap::new();
+    alert_core::state::scan_prefix(view, Family::Sys, sys::USED_NODE_ID, |key, value| {
+        let id = key.get(sys::USED_NODE_ID.len()..).and_then(|id| id.try_into().ok()).map(u64::from_be_bytes);
+        let id = id.ok_or_else(|| ViewError("a key of a used node id has another length".into()))?;
+        used.insert(id, codec::decode(value)?);
+        Ok(true)
+    })?;
+    Ok(used)
+}
