@@ -11,7 +11,7 @@ use tonic::Request;
 
 use crate::{
     net::{TcpConnector, Transport},
-    raft::{Timings, channel::Channel},
+    raft::{Timings, transport::channel::Channel},
     seam::{Connector, PeerTarget},
 };
 

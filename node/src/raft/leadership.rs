@@ -15,7 +15,10 @@ use openraft::{ServerState, async_runtime::WatchReceiver, raft::ReadPolicy};
 use tokio::{sync::watch, time::sleep};
 use tokio_util::sync::CancellationToken;
 
-use super::{Consensus, clocks::VoterClocks, hello::Hello, peers::Peers};
+use super::{
+    Consensus,
+    transport::{clocks::VoterClocks, handshake::Hello, peers::Peers},
+};
 use crate::{
     backend::Leadership,
     storage::types::{Membership, Node, NodeId, StoredMembership},

@@ -23,10 +23,10 @@ use tokio::{
 
 use super::{
     Consensus,
-    duty::{Duty, Leader},
     leadership::ClusterView,
-    peers::Peers,
-    reads::Reads,
+    read::Reads,
+    tasks::{Duty, Leader},
+    transport::peers::Peers,
 };
 use crate::{
     backend::{AdminError, Deadline, Level},

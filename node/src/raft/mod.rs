@@ -12,41 +12,24 @@
 //! * [`membership`], [`transfer`], [`admin`]: for operators; [`stuck_disk`]: a transfer that no operator has to ask for
 
 pub mod admin;
-pub mod anchors;
-pub mod append_link;
-pub mod channel;
-pub mod clocks;
-pub mod command_level;
-pub mod due;
-pub mod duty;
-pub mod feed_compaction;
-pub mod hello;
-pub mod history;
+pub mod divergence;
 pub mod leadership;
 pub mod limits;
 pub mod membership;
 pub mod network;
-pub mod next_index;
 pub mod node;
 pub mod options;
-pub mod peers;
-pub mod prober;
-pub mod proofs;
 pub mod propose;
-pub mod read_pump;
-pub mod reads;
+pub mod read;
 pub mod server;
 pub mod service;
-pub mod snapshot_policy;
-pub mod snapshot_receive;
-pub mod snapshot_send;
+pub mod snapshot;
 pub mod state_machine;
-pub mod stuck_disk;
+pub mod tasks;
 #[cfg(test)]
 pub(crate) mod tests;
-pub mod tick;
 pub mod transfer;
-pub mod wire;
+pub mod transport;
 
 pub use node::{RaftNode, StartError};
 pub use options::{RaftOptions, Timings};

@@ -26,13 +26,15 @@ use tokio::time::timeout;
 use tonic::{Code, Status};
 
 use super::{
-    append_link::LinkError,
-    clocks::VoterClocks,
     limits::APPEND_WINDOW,
-    peers::{ConnectionKind, PeerError, Peers},
-    snapshot_send::SnapshotSender,
+    snapshot::send::SnapshotSender,
     state_machine::Snapshot,
-    wire,
+    transport::{
+        append_stream::LinkError,
+        clocks::VoterClocks,
+        peers::{ConnectionKind, PeerError, Peers},
+        wire,
+    },
 };
 use crate::storage::{
     checkpoint::Checkpoint,

@@ -307,7 +307,7 @@ mod tests {
     };
 
     use super::*;
-    use crate::{raft::clocks::VoterClocks, seam::SystemClock, storage::types::StoredMembership};
+    use crate::{raft::transport::clocks::VoterClocks, seam::SystemClock, storage::types::StoredMembership};
 
     #[tokio::test(start_paused = true)]
     async fn few_entries_leave_at_once_and_the_next_gathers_until_it_is_full_or_has_waited() {

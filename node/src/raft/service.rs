@@ -20,18 +20,22 @@ use tonic::{Request, Response, Status, Streaming};
 use super::{
     Consensus,
     admin::Admin,
-    anchors::{self, AuditHead},
-    clocks::VoterClocks,
-    hello::{Hello, HelloError},
-    history,
+    divergence,
     leadership::ClusterView,
     limits::{ANCHOR_PATIENCE, APPEND_WORK_WINDOW},
-    next_index::NextIndex,
     propose::Proposer,
-    read_pump::ReadPump,
+    read::read_index::ReadPump,
     server::{ConnectionInfo, SaidHello},
-    snapshot_receive::SnapshotReceiver,
-    wire,
+    snapshot::receive::SnapshotReceiver,
+    tasks::{
+        audit_anchor::{self, AuditHead},
+        reindex::NextIndex,
+    },
+    transport::{
+        clocks::VoterClocks,
+        handshake::{Hello, HelloError},
+        wire,
+    },
 };
 use crate::{
     backend::{AdminBackend, ReadError},
@@ -152,7 +156,7 @@ impl RaftRpc {
             now.local_committed.filter(|_| is_followed)
         };
         let Some(ours) = committed else { return Ok(()) };
-        let Some(theirs) = history::contradiction(request, ours.into()) else { return Ok(()) };
+        let Some(theirs) = divergence::contradiction(request, ours.into()) else { return Ok(()) };
         let (node_id, leader, theirs) = (self.hello.node_id(), leader.node_id, theirs.into());
         let error = HelloError::OtherLog { node_id, ours, leader, theirs };
         self.hello.leave(&error);
@@ -288,7 +292,7 @@ impl RaftService for RaftRpc {
         let said = self.member(&request)?;
         let head: AuditHead = decode(request.get_ref())?;
         let deadline = Instant::now() + ANCHOR_PATIENCE;
-        anchors::propose(&self.proposer, said.node_id, head, deadline).await.map_err(Status::unavailable)?;
+        audit_anchor::propose(&self.proposer, said.node_id, head, deadline).await.map_err(Status::unavailable)?;
         Ok(Response::new(frame(&())))
     }
 

@@ -10,7 +10,7 @@ use tokio::{
     time::{Instant, sleep, timeout_at},
 };
 
-use super::{Consensus, leadership::ClusterView, peers::Peers};
+use super::{Consensus, leadership::ClusterView, transport::peers::Peers};
 use crate::{
     backend::{AdminError, Deadline, Leadership},
     storage::types::NodeId,

@@ -11,7 +11,7 @@ use tokio::time::sleep;
 use super::world::{World, soon};
 use crate::{
     backend::{AdminBackend, Store},
-    raft::duty::store_proposal,
+    raft::tasks::store_proposal,
     storage::{state::Release, types::NodeId},
 };
 

@@ -15,7 +15,10 @@ use tonic::Code;
 use super::world::{World, soon};
 use crate::{
     backend::{AdminBackend, AdminError, Level, Store},
-    raft::{channel::Channel, limits::RAFT_MESSAGE_BYTES_MAX, wire::WIRE_VERSION},
+    raft::{
+        limits::RAFT_MESSAGE_BYTES_MAX,
+        transport::{channel::Channel, wire::WIRE_VERSION},
+    },
     seam::{Lane, PeerTarget},
     storage::types::{Membership, NodeId, Payload},
 };

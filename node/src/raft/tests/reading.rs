@@ -18,7 +18,7 @@ use tokio::time::{Instant, sleep};
 use super::world::{START_MS, World, proposal, soon, value_of};
 use crate::{
     backend::{AdminBackend, Level, ReadError, ReadHandle, Store},
-    raft::clocks::SAMPLE_AGE_MAX,
+    raft::transport::clocks::SAMPLE_AGE_MAX,
     seam::Lane,
     storage::testing::{alert_id, creation},
 };

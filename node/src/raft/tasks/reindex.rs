@@ -14,15 +14,17 @@ use futures::future::join_all;
 use tokio::time::{Instant, sleep, timeout};
 use tokio_util::sync::CancellationToken;
 
-use super::{
-    duty::store_proposal,
-    leadership::ClusterView,
-    peers::{ConnectionKind, Peers},
-    propose::Proposer,
-    wire,
-};
+use super::store_proposal;
 use crate::{
     backend::Leadership,
+    raft::{
+        leadership::ClusterView,
+        propose::Proposer,
+        transport::{
+            peers::{ConnectionKind, Peers},
+            wire,
+        },
+    },
     seam::{Host, Lane, run},
     storage::{
         state::{StateError, StateStore, Worked},

@@ -5,7 +5,7 @@
 //! place up to the last committed entry for equal and does not look: a node that had applied the old entries would go on
 //! beside the others with another state, for ever. One that is given a snapshot has their state again.
 
-use super::wire::AppendRequest;
+use super::transport::wire::AppendRequest;
 use crate::storage::records::LogIdRecord;
 
 /// The entry of the leader's log that does not go with this node's, which is committed up to `committed`.
@@ -20,7 +20,7 @@ pub fn contradiction(request: &AppendRequest, committed: LogIdRecord) -> Option<
 mod tests {
     use super::*;
     use crate::{
-        raft::wire::{WireEntry, WirePayload},
+        raft::transport::wire::{WireEntry, WirePayload},
         storage::records::VoteRecord,
     };
 

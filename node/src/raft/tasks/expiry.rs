@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use alert_core::state::{command::Command, founding, is_founded, next_due_ms};
 
-use super::duty::{Duty, Leader};
+use super::{Duty, Leader};
 
 /// Longest time between two looks.
 const LOOK_INTERVAL: Duration = Duration::from_millis(250);

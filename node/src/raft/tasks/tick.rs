@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use alert_core::state::{Meta, command::Command};
 
-use super::duty::{Duty, Leader};
+use super::{Duty, Leader};
 
 /// Longest time without an entry, in replicated time.
 const QUIET_MAX: Duration = Duration::from_secs(3600);

@@ -7,7 +7,7 @@
 //! A disk that was put back to an earlier state has the right incarnation. The leader knows it by what is missing: an
 //! entry that the node acknowledged and that is committed is never cut from a log. A leader elected since knows nothing
 //! of what the others held before it; until it meets one that does, such a node is taken for what it was. A node that
-//! still has what is lost by that finds out by [`super::history`].
+//! still has what is lost by that finds out by [`crate::raft::divergence`].
 
 use std::{
     collections::{BTreeMap, BTreeSet},

@@ -1,5 +1,13 @@
 //! What the leader does by itself: it looks at the state again and again, and proposes commands of the store's own.
 
+pub mod audit_anchor;
+pub mod disk_stall;
+pub mod expiry;
+pub mod feature_gate;
+pub mod feed_compaction;
+pub mod reindex;
+pub mod tick;
+
 use std::{future::Future, sync::Arc, time::Duration};
 
 use alert_core::state::{
@@ -9,7 +17,7 @@ use alert_core::state::{
 use tokio::time::{Instant, sleep};
 use tokio_util::sync::CancellationToken;
 
-use super::{leadership::ClusterView, propose::Proposer, reads::Reads};
+use super::{leadership::ClusterView, propose::Proposer, read::Reads};
 use crate::{
     backend::{Leadership, ProposeError},
     seam::{Host, Lane, run},

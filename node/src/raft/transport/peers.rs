@@ -17,14 +17,12 @@ use tokio::{
     time::{Instant, sleep, timeout},
 };
 
-use super::{
-    append_link::AppendLink,
-    channel::Channel,
-    hello::Hello,
-    limits::{DIAL_PAUSE, RAFT_MESSAGE_BYTES_MAX},
-    options::Timings,
-};
+use super::{append_stream::AppendLink, channel::Channel, handshake::Hello};
 use crate::{
+    raft::{
+        limits::{DIAL_PAUSE, RAFT_MESSAGE_BYTES_MAX},
+        options::Timings,
+    },
     seam::{Connector, PeerTarget},
     storage::types::{Node, NodeId},
 };

@@ -6,22 +6,26 @@ use alert_core::pb::RaftFrame;
 use futures::{FutureExt, future::BoxFuture};
 use openraft::raft::ReadPolicy;
 
-use super::{
-    Consensus,
-    clocks::VoterClocks,
-    leadership::ClusterView,
-    peers::{ConnectionKind, Peers},
-    read_pump::Prober,
-    wire,
+use super::read_index::Prober;
+use crate::{
+    raft::{
+        Consensus,
+        leadership::ClusterView,
+        transport::{
+            clocks::VoterClocks,
+            peers::{ConnectionKind, Peers},
+            wire,
+        },
+    },
+    storage::types::NodeId,
 };
-use crate::storage::types::NodeId;
 
 /// Asks consensus.
 pub struct RaftProber {
-    pub(super) raft: Consensus,
-    pub(super) cluster: Arc<ClusterView>,
-    pub(super) peers: Peers,
-    pub(super) clocks: Arc<VoterClocks>,
+    pub(crate) raft: Consensus,
+    pub(crate) cluster: Arc<ClusterView>,
+    pub(crate) peers: Peers,
+    pub(crate) clocks: Arc<VoterClocks>,
 }
 
 impl Prober for RaftProber {

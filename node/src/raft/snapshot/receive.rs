@@ -14,15 +14,17 @@ use futures::{Stream, StreamExt};
 use tokio::{sync::watch, time::sleep};
 use tonic::Status;
 
-use super::{
-    Consensus,
-    state_machine::{Snapshot, snapshot_meta},
-    wire,
-};
-use crate::storage::{
-    checkpoint::{CheckpointStore, Manifest, Receiver},
-    records::VoteRecord,
-    types::{NodeId, Vote},
+use crate::{
+    raft::{
+        Consensus,
+        state_machine::{Snapshot, snapshot_meta},
+        transport::wire,
+    },
+    storage::{
+        checkpoint::{CheckpointStore, Manifest, Receiver},
+        records::VoteRecord,
+        types::{NodeId, Vote},
+    },
 };
 
 struct Transfer {

@@ -5,10 +5,8 @@ use std::time::Duration;
 use alert_core::state::{command::Command, read_command_level};
 use futures::future::join_all;
 
-use super::{
-    duty::{Duty, Leader},
-    peers::{ConnectionKind, Peers},
-};
+use super::{Duty, Leader};
+use crate::raft::transport::peers::{ConnectionKind, Peers};
 
 /// Between two looks.
 const LOOK_INTERVAL: Duration = Duration::from_secs(1);

@@ -1,5 +1,9 @@
 //! Reads at each level, from this node's own state, on leader, follower and learner alike.
 
+pub mod freshness;
+pub mod prober;
+pub mod read_index;
+
 use std::{sync::Arc, time::Duration};
 
 use alert_core::mutants::Mutant;
@@ -8,12 +12,13 @@ use tokio::{
     time::{Instant, timeout_at},
 };
 
-use super::{options::ReadBounds, read_pump::ReadPump};
+use super::options::ReadBounds;
 use crate::{
     backend::{Deadline, Level, ReadError, ReadHandle},
     seam::Clock,
     storage::state::{Position, StateStore},
 };
+use read_index::ReadPump;
 
 /// Serves reads. Clones share everything.
 #[derive(Clone)]

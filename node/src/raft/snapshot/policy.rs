@@ -14,11 +14,13 @@ use openraft::async_runtime::WatchReceiver;
 use tokio::{sync::watch, time::sleep};
 use tokio_util::sync::CancellationToken;
 
-use super::{Consensus, leadership::ClusterView, options::LogBounds, peers::Peers};
-use crate::storage::{
-    checkpoint::CheckpointStore,
-    log::LogMarks,
-    types::{LogId, NodeId},
+use crate::{
+    raft::{Consensus, leadership::ClusterView, options::LogBounds, transport::peers::Peers},
+    storage::{
+        checkpoint::CheckpointStore,
+        log::LogMarks,
+        types::{LogId, NodeId},
+    },
 };
 
 /// Between two looks.
@@ -49,13 +51,13 @@ struct Look {
 
 /// Builds checkpoints and cuts the log.
 pub struct SnapshotPolicy {
-    pub(super) raft: Consensus,
-    pub(super) bounds: LogBounds,
-    pub(super) cluster: Arc<ClusterView>,
-    pub(super) peers: Peers,
-    pub(super) marks: Arc<Mutex<LogMarks>>,
-    pub(super) checkpoints: CheckpointStore,
-    pub(super) installing: watch::Receiver<bool>,
+    pub(crate) raft: Consensus,
+    pub(crate) bounds: LogBounds,
+    pub(crate) cluster: Arc<ClusterView>,
+    pub(crate) peers: Peers,
+    pub(crate) marks: Arc<Mutex<LogMarks>>,
+    pub(crate) checkpoints: CheckpointStore,
+    pub(crate) installing: watch::Receiver<bool>,
 }
 
 impl SnapshotPolicy {

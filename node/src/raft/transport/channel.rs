@@ -18,8 +18,10 @@ use tokio::{sync::watch, task::AbortHandle};
 use tonic::body::Body;
 use tower::Service;
 
-use super::limits::{CONNECTION_WINDOW_BYTES, STREAM_WINDOW_BYTES};
-use crate::seam::Io;
+use crate::{
+    raft::limits::{CONNECTION_WINDOW_BYTES, STREAM_WINDOW_BYTES},
+    seam::Io,
+};
 
 /// A connection. Clones share it; it closes when the last one is dropped, or when the peer does not answer pings.
 #[derive(Clone)]

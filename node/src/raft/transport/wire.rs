@@ -307,7 +307,7 @@ pub enum IndexReply {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::raft::anchors::AuditHead;
+    use crate::raft::tasks::audit_anchor::AuditHead;
 
     const VOTE: VoteRecord = VoteRecord { term: 300, node_id: 2, committed: true };
 

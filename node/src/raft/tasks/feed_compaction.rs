@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use alert_core::state::{Meta, RuleCache, View, ViewError, command::Command, compactable_before};
 
-use super::duty::{Duty, Leader};
+use super::{Duty, Leader};
 
 /// Time between two looks when nothing is old.
 const LOOK_INTERVAL: Duration = Duration::from_secs(60);

@@ -18,13 +18,11 @@ use tokio::{
 };
 use tokio_util::sync::CancellationToken;
 
-use super::{
-    options::ReadBounds,
-    proofs::{Proof, Proofs},
-};
+use super::freshness::{Proof, Proofs};
 use crate::{
     backend::{Deadline, ReadError},
     ops::metric,
+    raft::options::ReadBounds,
     seam::Clock,
 };
 
@@ -273,7 +271,7 @@ mod tests {
     use super::*;
 
     fn pump() -> ReadPump {
-        let bounds = ReadBounds::for_timings(&super::super::Timings::for_election_timeout(SECOND));
+        let bounds = ReadBounds::for_timings(&crate::raft::Timings::for_election_timeout(SECOND));
         ReadPump::new(bounds, Arc::new(crate::seam::SystemClock))
     }
 

@@ -10,17 +10,21 @@ use tokio::{
 };
 use tokio_stream::wrappers::ReceiverStream;
 
-use super::{
-    limits::SNAPSHOT_CHUNKS_QUEUED,
-    peers::{ConnectionKind, Peers},
-    state_machine::Snapshot,
-    wire,
-};
-use crate::storage::{
-    checkpoint::Checkpoint,
-    data_directory::WAY_OUT,
-    records::VoteRecord,
-    types::{NodeId, Vote},
+use crate::{
+    raft::{
+        limits::SNAPSHOT_CHUNKS_QUEUED,
+        state_machine::Snapshot,
+        transport::{
+            peers::{ConnectionKind, Peers},
+            wire,
+        },
+    },
+    storage::{
+        checkpoint::Checkpoint,
+        data_directory::WAY_OUT,
+        records::VoteRecord,
+        types::{NodeId, Vote},
+    },
 };
 
 /// A receiver reads, hashes and syncs at least so fast.

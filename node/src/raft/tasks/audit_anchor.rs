@@ -10,20 +10,25 @@ use tokio::{
 };
 use tokio_util::sync::CancellationToken;
 
-use super::{
-    duty::store_proposal,
-    leadership::ClusterView,
-    peers::{ConnectionKind, Peers},
-    propose::Proposer,
-    wire,
+use super::store_proposal;
+use crate::{
+    backend::Deadline,
+    raft::{
+        leadership::ClusterView,
+        propose::Proposer,
+        transport::{
+            peers::{ConnectionKind, Peers},
+            wire,
+        },
+    },
+    storage::types::NodeId,
 };
-use crate::{backend::Deadline, storage::types::NodeId};
 
 /// Sequence and hash of the last durable record of an audit log.
 pub type AuditHead = (u64, [u8; 32]);
 
 /// Proposes heads.
-pub(super) struct Anchors {
+pub(crate) struct Anchors {
     pub cluster: Arc<ClusterView>,
     pub peers: Peers,
     pub proposer: Proposer,
@@ -82,7 +87,7 @@ impl Anchors {
 ///
 /// # Errors
 /// Why it was not, in words.
-pub(super) async fn propose(
+pub(crate) async fn propose(
     proposer: &Proposer,
     node_id: NodeId,
     (sequence, head): AuditHead,

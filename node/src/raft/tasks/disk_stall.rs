@@ -7,20 +7,23 @@ use metrics::gauge;
 use tokio::time::{Instant, sleep};
 use tokio_util::sync::CancellationToken;
 
-use super::{leadership::ClusterView, transfer::Transfers};
-use crate::{ops::metric::DISK_WAIT, storage::DiskWork};
+use crate::{
+    ops::metric::DISK_WAIT,
+    raft::{leadership::ClusterView, transfer::Transfers},
+    storage::DiskWork,
+};
 
 /// Looks within the limit.
 const LOOKS: u32 = 8;
 
 /// Watches the disks that a leader's answers wait for.
 pub struct StuckDisk {
-    pub(super) cluster: Arc<ClusterView>,
-    pub(super) transfers: Transfers,
+    pub(crate) cluster: Arc<ClusterView>,
+    pub(crate) transfers: Transfers,
     /// The work of each log, by the name of its directory.
-    pub(super) logs: Vec<(&'static str, DiskWork)>,
+    pub(crate) logs: Vec<(&'static str, DiskWork)>,
     /// A disk that is at one piece of work for so long stands still.
-    pub(super) limit: Duration,
+    pub(crate) limit: Duration,
 }
 
 impl StuckDisk {

@@ -1,0 +1,8 @@
+//! Connections between nodes: handshake, known peers, the append stream, the wire format and clock samples.
+
+pub mod append_stream;
+pub mod channel;
+pub mod clocks;
+pub mod handshake;
+pub mod peers;
+pub mod wire;
