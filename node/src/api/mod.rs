@@ -13,41 +13,19 @@
 //! * `server`: the port; `places`: how many connections it takes, and of one caller
 
 mod admission;
-mod agreements;
-mod alerts;
-mod auditing;
-mod batch;
-mod caches;
-mod call;
-mod cluster;
-mod context;
-mod core;
-mod deadline;
 mod errors;
-mod feed;
-mod forwarded;
-mod hits;
-mod observe;
-mod operations;
-mod peer;
-mod places;
-mod reading;
+mod pipeline;
 mod receipts;
-mod records;
-mod rules;
-mod search;
+mod request;
 mod server;
-mod statistics;
-mod stream;
+mod services;
 #[cfg(test)]
 mod tests;
 mod tokens;
-mod work;
-mod writing;
 
 pub use admission::AdmissionLimits;
-pub use core::{Api, ApiOptions, ApiParts};
 pub use errors::{ApiError, CodeRow, ErrorCode, detail_of};
-pub use peer::Peer;
+pub use pipeline::unary::{Api, ApiOptions, ApiParts};
+pub use request::peer::Peer;
 pub use server::serve;
 pub use tokens::{TokenKind, TokenSealer};

@@ -4,9 +4,9 @@
 use data_encoding::{BASE32_DNSSEC, Encoding};
 
 use super::{
-    call::Call,
-    core::Api,
     errors::{ApiError, ApiResult},
+    pipeline::unary::Api,
+    request::call::Call,
     tokens::TokenKind,
 };
 use crate::backend::Receipt;

@@ -12,7 +12,11 @@ use tokio::sync::watch;
 use tonic::{service::Routes, transport::Server};
 use tonic_health::{ServingStatus, server::HealthReporter};
 
-use super::{admission::CallerKey, core::Api, peer::peer_stream, places::Places};
+use super::{
+    admission::{CallerKey, connections::Places},
+    pipeline::unary::Api,
+    request::peer::peer_stream,
+};
 use crate::{
     limits::{
         CONNECTION_WINDOW_BYTES, KEEPALIVE_INTERVAL, KEEPALIVE_TIMEOUT, MESSAGE_BYTES_MAX, SHUTDOWN_GRACE,

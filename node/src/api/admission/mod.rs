@@ -7,9 +7,10 @@
 //!
 //! All of it is this node's own: what a partner is owed is counted at each node that it calls.
 
+pub(super) mod connections;
+mod fair_queue;
 mod quota;
 mod share;
-mod turns;
 
 use std::{
     hash::{DefaultHasher, Hash, Hasher},
@@ -19,13 +20,13 @@ use std::{
 use alert_cluster_config::node::LimitsSection;
 use alert_core::{alert::Caller, pb};
 
+pub(super) use fair_queue::Turn;
 use share::Share;
 pub(super) use share::Ticket;
-pub(super) use turns::Turn;
 
 use self::{
+    fair_queue::Turns,
     quota::{Quotas, Rate},
-    turns::Turns,
 };
 use super::errors::{ApiError, ApiResult, ErrorCode};
 use crate::{backend::Deadline, limits, ops::metric};

@@ -19,7 +19,7 @@ use super::{
     code, context, nca, partner, person, refusal_code, under,
     world::agreement_with_photos,
 };
-use crate::api::stream::AnswerStream;
+use crate::api::pipeline::stream::AnswerStream;
 
 fn photo() -> Vec<u8> {
     (0..ATTACHMENT_CHUNK_BYTES * 2 + 100).map(|byte| (byte / 7) as u8).collect()

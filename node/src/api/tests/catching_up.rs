@@ -15,7 +15,7 @@ use super::{
     world::agreement,
 };
 use crate::{
-    api::{ApiOptions, stream::AnswerStream},
+    api::{ApiOptions, pipeline::stream::AnswerStream},
     backend::{AdminBackend, Store},
     raft::tests::world::{World, soon},
     seam::Lane,

@@ -13,7 +13,7 @@ use tonic::{Code, Request, Status, transport::Channel};
 use tonic_prost::ProstCodec;
 
 use super::{World, caller, change, code, context, create, nca, partner, person, refusal, refusal_code, search, under};
-use crate::api::{errors::detail_of, operations::ALL};
+use crate::api::{errors::detail_of, request::operations::ALL};
 
 const ALERT: &str = "0190b0a2-7c3d-7000-8000-00000000000a";
 

@@ -13,7 +13,11 @@ use alert_core::{
 
 use super::keeper::{Copy, Keeper, keepers};
 use crate::{
-    api::{Api, alerts::Filter, call::Call, operations},
+    api::{
+        Api,
+        request::{call::Call, operations},
+        services::alerts::Filter,
+    },
     backend::{ForwardedCaller, Level},
     raft::tests::world::soon,
 };

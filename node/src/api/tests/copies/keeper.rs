@@ -21,7 +21,7 @@ use tokio::time::{Instant, sleep, timeout};
 use super::AGREEMENT;
 use crate::api::{
     Api, detail_of,
-    feed::revision_of_cursor,
+    services::feed::revision_of_cursor,
     tests::{
         caller,
         cluster::{Alive, answered, call, stream},

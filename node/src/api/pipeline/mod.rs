@@ -1,0 +1,10 @@
+//! The steps that all services share: unary and streaming calls, reads, writes, redaction and forwarding.
+
+pub(super) mod caches;
+pub(super) mod forward;
+pub(super) mod read;
+pub(super) mod redact;
+pub(super) mod stream;
+pub(super) mod unary;
+pub(super) mod worker;
+pub(super) mod write;

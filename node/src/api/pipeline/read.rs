@@ -1,0 +1,376 @@
+//! A read on its way: the level, the agreement, the viewer, and the context of the answer.
+
+use std::{sync::Arc, task::Poll, time::Duration};
+
+use alert_core::{
+    alert::{Agreement, Role, RuleSet, Viewer, rules::lists},
+    mutants::Mutant,
+    pb,
+    search::Normaliser,
+    state::{normaliser_in_force, read_agreement},
+};
+use futures::FutureExt;
+
+use super::{redact::known, unary::Api};
+use crate::{
+    api::{
+        admission::Class,
+        errors::{ApiError, ApiResult, ErrorCode, duration},
+        request::{
+            call::Call,
+            operations::{DefaultLevel, Kind},
+        },
+        tokens::TokenKind,
+    },
+    backend::{AuditEntry, Leadership, Level, ReadHandle, Receipt},
+    limits::{BOUND_MAX, SERVED_STALENESS_MAX, WORK_STALENESS_MAX},
+};
+
+/// A state to answer from, and who looks at it.
+#[derive(Clone)]
+pub struct Reading {
+    pub handle: ReadHandle,
+    /// As it was served.
+    pub level: pb::ReadLevel,
+    /// Outside the promise of one second: for national callers who asked for whatever is here, or whom policy rather gives
+    /// an old answer than none.
+    may_be_old: bool,
+    pub viewer: Viewer,
+    /// Present for partners.
+    pub agreement: Option<pb::Agreement>,
+    pub rules: Arc<RuleSet>,
+    /// The one in force in this state: queries are read by it, and no other.
+    pub normaliser: Normaliser,
+    /// The later of the replicated time and this node's clock, milliseconds since 1970: for checks of what callers write. What is
+    /// shown goes by the replicated time, which is the same on every node.
+    pub now_ms: u64,
+    /// From when the state is, milliseconds since 1970: the time of the newest proof, or where there is none the last
+    /// replicated time.
+    pub as_of_ms: u64,
+}
+
+/// What a caller asks for.
+#[derive(Debug, Clone, Copy)]
+struct Asked {
+    level: Level,
+    /// It named a level that needs a quorum: it gets that or is refused.
+    insists: bool,
+}
+
+impl Api {
+    /// Waits for the read level, then finds out who looks.
+    pub(crate) async fn reading(&self, call: &Call, options: Option<&pb::ReadOptions>) -> ApiResult<Reading> {
+        let asked = self.level(call, options)?;
+        self.reading_or_old(call, asked.level, asked).await
+    }
+
+    /// The state for one more piece of an answer that comes in pieces: a new one each time, so that what was cancelled or
+    /// suspended meanwhile is not given out.
+    pub(crate) async fn reading_on(&self, call: &Call, options: Option<&pb::ReadOptions>) -> ApiResult<Reading> {
+        let asked = self.level(call, options)?;
+        let level = match asked.level {
+            Level::Local => Level::Local,
+            _ => Level::Bounded(WORK_STALENESS_MAX),
+        };
+        self.reading_or_old(call, level, asked).await
+    }
+
+    async fn reading_or_old(&self, call: &Call, level: Level, asked: Asked) -> ApiResult<Reading> {
+        match self.reading_at(call, level).await {
+            Err(error) if error.code == ErrorCode::NoQuorum && !asked.insists && self.old_is_allowed(call) => {
+                let level = match asked.level {
+                    Level::Session { .. } => asked.level,
+                    _ => Level::Local,
+                };
+                let mut reading = self.look(call, self.state(call, level).await?, level)?;
+                (reading.may_be_old, reading.handle.without_quorum) = (true, true);
+                Ok(reading)
+            }
+            other => other,
+        }
+    }
+
+    /// The same at a level that is given. Whatever the level, the state is proven young: for all but national callers who
+    /// ask for the local one.
+    pub(crate) async fn reading_at(&self, call: &Call, level: Level) -> ApiResult<Reading> {
+        let level = match level {
+            Level::Bounded(bound) => Level::Bounded(bound.min(SERVED_STALENESS_MAX)),
+            level => level,
+        };
+        let mut handle = self.state(call, level).await?;
+        if matches!(level, Level::Session { .. }) && !self.is_young(&handle) {
+            handle = self.state(call, Level::Bounded(SERVED_STALENESS_MAX)).await?;
+        }
+        self.look(call, handle, level)
+    }
+
+    /// A state at `level`. A read that has to wait for one counts among those that wait.
+    async fn state(&self, call: &Call, level: Level) -> ApiResult<ReadHandle> {
+        let mut read = self.store().read(level, call.deadline);
+        match futures::poll!(&mut read) {
+            Poll::Ready(read) => Ok(read?),
+            Poll::Pending => {
+                let _waits = self.admission().enter(Class::Linearizable, call.caller_key())?;
+                Ok(read.await?)
+            }
+        }
+    }
+
+    /// Proven young enough to be served under the promise of one second.
+    fn is_young(&self, handle: &ReadHandle) -> bool {
+        handle.age_at(self.host().clock.boot()).is_some_and(|age| age <= SERVED_STALENESS_MAX)
+    }
+
+    /// The newest state of this node in place of one that has grown too old to begin work on. Where there is none at once, or queries
+    /// are read otherwise in it, the old one may yet be in time.
+    pub(crate) fn renewed(&self, call: &Call, reading: Reading) -> ApiResult<Reading> {
+        let age = reading.handle.age_at(self.host().clock.boot());
+        if reading.may_be_old || age.is_some_and(|age| age <= WORK_STALENESS_MAX) {
+            return Ok(reading);
+        }
+        let level = Level::Bounded(WORK_STALENESS_MAX);
+        let Some(Ok(handle)) = self.store().read(level, call.deadline).now_or_never() else { return Ok(reading) };
+        let newer = self.look(call, handle, level)?;
+        let may_replace =
+            newer.handle.meta.revision >= reading.handle.meta.revision && newer.normaliser == reading.normaliser;
+        Ok(if may_replace { Reading { level: reading.level, ..newer } } else { reading })
+    }
+
+    /// Without a quorum, national callers may be given what is here, by policy.
+    fn old_is_allowed(&self, call: &Call) -> bool {
+        self.options().local_without_quorum && !call.is_partner()
+    }
+
+    /// What the caller asks for.
+    fn level(&self, call: &Call, options: Option<&pb::ReadOptions>) -> ApiResult<Asked> {
+        let none = pb::ReadOptions::default();
+        let options = options.unwrap_or(&none);
+        let asked = pb::ReadLevel::try_from(options.level)
+            .map_err(|_| ApiError::field("read.level", "OUT_OF_RANGE", "no such read level"))?;
+        let level = match asked {
+            pb::ReadLevel::Unspecified => match call.operation.kind {
+                Kind::Read(DefaultLevel::Bounded) => Level::Bounded(self.options().bounded_default),
+                _ => Level::Linearizable,
+            },
+            pb::ReadLevel::Linearizable => Level::Linearizable,
+            pb::ReadLevel::Session => {
+                let revision = self.sealer().open(TokenKind::Session, &self.store().cluster(), &options.token)?;
+                Level::Session { revision }
+            }
+            pb::ReadLevel::Bounded => Level::Bounded(match options.bound.as_ref() {
+                None => self.options().bounded_default,
+                Some(asked) => bound(asked)?,
+            }),
+            pb::ReadLevel::Local if call.is_partner() => {
+                return Err(ApiError::new(ErrorCode::LevelNotAllowed, "partners may not ask for the local level"));
+            }
+            pb::ReadLevel::Local => Level::Local,
+        };
+        let insists = matches!(asked, pb::ReadLevel::Linearizable | pb::ReadLevel::Bounded);
+        Ok(Asked { level, insists })
+    }
+
+    /// Who looks at `handle`: for a partner, under which agreement, if it is in force.
+    pub(crate) fn look(&self, call: &Call, handle: ReadHandle, level: Level) -> ApiResult<Reading> {
+        let meta = &handle.meta;
+        let clock = &self.host().clock;
+        let now_ms = meta.time_ms.max(clock.wall_ms());
+        let age = handle.age_at(clock.boot());
+        let as_of_ms = age.map_or(meta.time_ms, |age| now_ms.saturating_sub(age.as_millis() as u64));
+        let rules = self.caches().rules(&*handle.view, meta)?;
+        let normaliser = normaliser_in_force(&rules, self.store().normalisers())?;
+        // Whoever keeps the lists must be able to mend them.
+        if call.caller().role != Role::Policy {
+            known("context.purpose", lists::PURPOSE, call.context.purpose(), &rules)?;
+        }
+        let agreement = if call.is_partner() {
+            // An agreement's suspension counts everywhere within a second of its acknowledgement.
+            if !self.is_young(&handle) {
+                let message = "this node cannot prove its state young enough to serve a partner";
+                return Err(ApiError::new(ErrorCode::NoQuorum, message));
+            }
+            let agreement = read_agreement(&*handle.view, &call.context.message.agreement_id)?;
+            let agreement = in_force(call, agreement, [meta.time_ms, now_ms])?;
+            if call.begin_count() {
+                self.admission().count_agreement(&agreement.0, call.counts_as, self.now())?;
+            }
+            Some(agreement)
+        } else {
+            None
+        };
+        let (agreement, seen) = agreement.unzip();
+        let mut caller = call.caller().clone();
+        if Mutant::FilterSkippedOnFollower.is_planted()
+            && !matches!(*self.store().leadership().borrow(), Leadership::Me { .. })
+        {
+            caller.role = Role::Search;
+        }
+        let viewer = Viewer::of_authority(caller, seen, &rules);
+        Ok(Reading {
+            handle,
+            level: served(level),
+            may_be_old: agreement.is_none() && level == Level::Local,
+            viewer,
+            agreement,
+            rules,
+            normaliser,
+            now_ms,
+            as_of_ms,
+        })
+    }
+
+    /// The one-second promise, kept to the last step: however long the work and the audit record took, an answer from a
+    /// state that may be older by now does not leave.
+    pub(crate) fn check_leaves(&self, reading: &Reading) -> ApiResult<()> {
+        if reading.may_be_old {
+            return Ok(());
+        }
+        if !self.is_young(&reading.handle) {
+            let message = "the answer took so long that the state behind it may be too old by now";
+            return Err(ApiError::new(ErrorCode::Behind, message));
+        }
+        Ok(())
+    }
+
+    /// Makes the audit record durable and gives the context of the answer, which may leave now.
+    pub(crate) async fn disclose(
+        &self,
+        call: &Call,
+        reading: &Reading,
+        disclosed: Vec<pb::AuditDisclosure>,
+    ) -> ApiResult<pb::AnswerContext> {
+        // Counts and settings say nothing of an alert, and may take their time.
+        let shows = call.is_partner() || !disclosed.is_empty();
+        if shows {
+            self.check_leaves(reading)?;
+        }
+        // What it took so far may tell; how long the audit log takes does not.
+        self.keep_step(call).await;
+        let receipt = self.audit(call, disclosed, reading.handle.meta.revision, tonic::Code::Ok).await?;
+        if shows {
+            self.check_leaves(reading)?;
+        }
+        Ok(self.context_of(call, reading, receipt))
+    }
+
+    /// The whole context of an answer from `reading`.
+    pub(crate) fn context_of(&self, call: &Call, reading: &Reading, receipt: Receipt) -> pb::AnswerContext {
+        let versions = reading.rules.versions();
+        pb::AnswerContext {
+            level: reading.level as i32,
+            staleness_bound: match reading.level {
+                pb::ReadLevel::Local => None,
+                _ => reading.handle.age_at(self.host().clock.boot()).map(duration),
+            },
+            rules: Some(pb::RuleVersions {
+                search_profile: versions.search_profile,
+                normaliser: reading.normaliser.version().into(),
+                agreement: reading.agreement.as_ref().map_or(0, |agreement| agreement.version),
+                code_lists: versions.code_lists,
+            }),
+            without_quorum: reading.handle.without_quorum,
+            ..self.answer_context(call, reading.handle.meta.revision, receipt)
+        }
+    }
+
+    /// The part of the context that every answer has.
+    pub(crate) fn answer_context(&self, call: &Call, revision: u64, receipt: Receipt) -> pb::AnswerContext {
+        let (cluster, node) = (self.store().cluster(), self.store().node());
+        pb::AnswerContext {
+            token: self.sealer().seal(TokenKind::Session, &cluster, revision),
+            cluster: cluster.cluster_id,
+            epoch: cluster.epoch,
+            // Gaps would tell a partner of changes that it may not see.
+            revision: if call.is_partner() { 0 } else { revision },
+            node: node.name,
+            data_centre: node.data_centre,
+            receipt: self.receipt_for(call, &receipt),
+            ..Default::default()
+        }
+    }
+
+    /// One attempt in the audit log.
+    pub(crate) async fn audit(
+        &self,
+        call: &Call,
+        disclosed: Vec<pb::AuditDisclosure>,
+        revision: u64,
+        outcome: tonic::Code,
+    ) -> ApiResult<Receipt> {
+        call.begin_audit();
+        Ok(self.audit_sink().record(self.audit_entry(call, disclosed, revision, outcome)).await?)
+    }
+
+    /// What the audit log is told of a call.
+    pub(crate) fn audit_entry(
+        &self,
+        call: &Call,
+        disclosed: Vec<pb::AuditDisclosure>,
+        revision: u64,
+        outcome: tonic::Code,
+    ) -> AuditEntry {
+        AuditEntry {
+            search_id: call.context.search_id,
+            at_ms: self.host().clock.wall_ms(),
+            caller: call.caller().clone(),
+            certificate_serial: call.peer.certificate_serial.clone(),
+            context: call.context.message.clone(),
+            operation: call.operation.name,
+            asked: call.asked_for_audit.as_ref().unwrap_or(&call.asked).clone(),
+            disclosed,
+            revision,
+            outcome,
+            may_have_changed: call.operation.may_have_changed(),
+        }
+    }
+
+    /// A refused attempt. Nothing is disclosed, so a log that cannot be written keeps no error back.
+    pub(crate) async fn audit_refusal(&self, call: &Call, error: &ApiError) {
+        if call.begin_audit()
+            && let Err(error) = self.audit(call, Vec::new(), 0, error.code.row().grpc).await
+        {
+            tracing::error!(code = error.code.row().name, "a refused call is missing in the audit log");
+        }
+    }
+}
+
+fn served(level: Level) -> pb::ReadLevel {
+    match level {
+        Level::Linearizable => pb::ReadLevel::Linearizable,
+        Level::Session { .. } => pb::ReadLevel::Session,
+        Level::Bounded(_) => pb::ReadLevel::Bounded,
+        Level::Local => pb::ReadLevel::Local,
+    }
+}
+
+fn bound(bound: &prost_types::Duration) -> ApiResult<Duration> {
+    Duration::try_from(*bound)
+        .ok()
+        .filter(|bound| !bound.is_zero() && *bound <= BOUND_MAX)
+        .ok_or_else(|| ApiError::field("read.bound", "OUT_OF_RANGE", "above zero, at most one hour"))
+}
+
+/// The agreement a partner calls under, if it is this partner's, in force at each of the `times_ms`, and allows the purpose. By the
+/// replicated time it begins on every node alike; by this node's clock it ends in time where nothing is applied any more.
+fn in_force(call: &Call, stored: Option<pb::Agreement>, times_ms: [u64; 2]) -> ApiResult<(pb::Agreement, Agreement)> {
+    // An agreement that does not exist and one that is somebody else's answer alike.
+    let (stored, agreement) = stored
+        .map(|stored| (Agreement::new(&stored), stored))
+        .filter(|(agreement, _)| agreement.is_for(call.caller()))
+        .map(|(agreement, stored)| (stored, agreement))
+        .ok_or_else(|| ApiError::plain(ErrorCode::AgreementUnknown))?;
+    if !times_ms.into_iter().all(|at_ms| agreement.in_force(at_ms)) {
+        let why = match stored.state() {
+            pb::AgreementState::Active => "the agreement is outside its validity",
+            pb::AgreementState::Suspended => "the agreement is suspended",
+            pb::AgreementState::Ended => "the agreement has ended",
+            pb::AgreementState::Unspecified => "the agreement is not in force",
+        };
+        return Err(ApiError::new(ErrorCode::AgreementNotInForce, why));
+    }
+    let purpose = call.context.message.purpose.as_ref().map_or("", |purpose| purpose.value.as_str());
+    if !agreement.allows_purpose(purpose) {
+        return Err(ApiError::plain(ErrorCode::PurposeNotAllowed));
+    }
+    Ok((stored, agreement))
+}

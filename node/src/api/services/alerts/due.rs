@@ -1,0 +1,103 @@
+//! What the caller's bureau has to review before it ends: an alert that nobody extends is deleted without anyone acting.
+
+use alert_core::{
+    alert::{
+        Sight,
+        time::{add_months, field_ms, subtract_months},
+    },
+    pb,
+    state::family::{Due, Family, parse_due},
+};
+use prost::Message;
+
+use super::{Page, Room};
+use crate::api::{
+    admission::Class,
+    errors::ApiResult,
+    pipeline::{
+        read::Reading,
+        redact::{Seen, given_record, size, time_ms},
+        unary::{Api, Operate},
+        worker::Gone,
+    },
+    request::{
+        call::Call,
+        operations::{self, Operation},
+    },
+};
+
+impl Operate for pb::DueForReviewRequest {
+    const OPERATION: &'static Operation = &operations::DUE_FOR_REVIEW;
+    type Reply = pb::ListResponse;
+
+    async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
+        let before_ms = time_ms("before", &self.before)?;
+        let question = self.before.as_ref().map(Message::encode_to_vec).unwrap_or_default();
+        let page = Page::open(api, call, self.page_size, &self.page_token, &question)?;
+        let reading = api.reading(call, self.read.as_ref()).await?;
+
+        let (scanner, after, limit) = (api.clone(), page.after.clone(), page.size);
+        let work =
+            move |state: &Reading, gone: &Gone| scanner.scan_due(state, before_ms, after.as_deref(), limit, gone);
+        let (reading, (records, disclosed, last)) = api.work_on(call, Class::Batch, reading, work).await?;
+
+        let next_page_token = last.map(|last| page.next(api, &last)).unwrap_or_default();
+        let answer = Some(api.disclose(call, &reading, disclosed).await?);
+        Ok(pb::ListResponse { answer, records, next_page_token })
+    }
+}
+
+/// Records, what was disclosed, and the last key looked at when there may be more.
+type DueFound = (Vec<pb::AlertRecord>, Vec<pb::AuditDisclosure>, Option<Vec<u8>>);
+
+impl Api {
+    /// The viewer's own alerts by the time of their end. Without `before_ms`: those inside the warning time of their
+    /// retention rule.
+    fn scan_due(
+        &self,
+        reading: &Reading,
+        before_ms: Option<u64>,
+        after: Option<&[u8]>,
+        limit: usize,
+        gone: &Gone,
+    ) -> ApiResult<DueFound> {
+        // A month more than any rule warns before: months differ in length.
+        let latest_ms = before_ms.unwrap_or_else(|| add_months(reading.now_ms, reading.rules.warn_months_max() + 1));
+        let (mut records, mut disclosed, mut room) = (Vec::new(), Vec::new(), Room::new(limit, gone));
+        let mut cursor = reading.handle.view.cursor(Family::Expiry);
+        cursor.seek(after.unwrap_or_default(), b"")?;
+        while let Some((key, _)) = cursor.entry() {
+            let (at_ms, due, id) = parse_due(key)?;
+            if at_ms >= latest_ms {
+                break;
+            }
+            if after != Some(key)
+                && due == Due::Expire
+                && let Some(seen) = self.find(reading, id)?
+                && seen.sight == Sight::Owner
+                && (before_ms.is_some() || is_warned(reading, &seen)?)
+            {
+                let record = self.record(reading, &seen)?;
+                room.take(size(&record));
+                disclosed.extend(given_record(id, &record));
+                records.push(record);
+            }
+            if room.is_over() {
+                return Ok((records, disclosed, Some(key.to_vec())));
+            }
+            cursor.next()?;
+        }
+        Ok((records, disclosed, None))
+    }
+}
+
+/// True when the owner is to be warned of the alert's end by now.
+fn is_warned(reading: &Reading, seen: &Seen) -> ApiResult<bool> {
+    let alert = seen.stored.to_alert()?;
+    let core = alert.core.unwrap_or_default();
+    let category = core.category.map(|category| category.value).unwrap_or_default();
+    let source = core.source.map(|source| source.system).unwrap_or_default();
+    let months = reading.rules.retention(&category, &source).warn_months_before;
+    let expires_ms = alert.lifecycle.as_ref().and_then(|lifecycle| field_ms(&lifecycle.expires_at));
+    Ok(expires_ms.is_some_and(|expires| subtract_months(expires, months) <= reading.now_ms))
+}

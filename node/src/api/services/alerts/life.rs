@@ -1,0 +1,172 @@
+//! Changes of an alert's life that leave its content as it is.
+
+use alert_core::{
+    alert::{
+        rules::lists,
+        validate::{validate_owner, validate_restriction},
+    },
+    pb,
+    state::command::Command,
+};
+use prost::Message;
+
+use crate::api::{
+    errors::{ApiError, ApiResult, ErrorCode},
+    pipeline::{
+        redact::{free_text, known, parse_id, short_text, time_ms},
+        unary::{Api, Operate},
+    },
+    request::{
+        call::Call,
+        operations::{self, Operation},
+    },
+};
+
+/// A change of one alert: the id is checked, the command is made, proposed and answered.
+macro_rules! life {
+    ($($request:ident = $operation:ident, |$this:ident, $call:ident, $id:ident| $command:expr;)*) => {
+        $(impl Operate for pb::$request {
+            const OPERATION: &'static Operation = &operations::$operation;
+            type Reply = pb::WriteResponse;
+
+            async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
+                let ($this, $call) = (self, call);
+                let $id = parse_id("alert_id", &self.alert_id)?;
+                let command: Command = $command;
+                api.change(call, |_| Ok((command, Vec::new()))).await
+            }
+        })*
+    };
+}
+
+life! {
+    SubmitRequest = SUBMIT, |this, call, id| Command::Submit {
+        id,
+        expected_version: this.expected_version,
+        by: officer(call),
+        note: free_text("note", &this.note)?,
+    };
+    ApproveRequest = APPROVE, |this, call, id| Command::Approve {
+        id,
+        expected_version: this.expected_version,
+        by: officer(call),
+        note: free_text("note", &this.note)?,
+    };
+    RejectRequest = REJECT, |this, call, id| Command::Reject {
+        id,
+        expected_version: this.expected_version,
+        by: officer(call),
+        note: free_text("note", &this.note)?,
+    };
+    ExtendRequest = EXTEND, |this, call, id| Command::Extend {
+        id,
+        expected_version: this.expected_version,
+        until_ms: time_ms("until", &this.until)?,
+        reviewed_by: match this.reviewed_by.as_str() {
+            "" => officer(call),
+            reviewer => short_text("reviewed_by", reviewer)?,
+        },
+        assessment: assessment(this)?,
+    };
+    LiftRestrictionRequest = LIFT_RESTRICTION, |this, call, id| Command::LiftRestriction {
+        id,
+        expected_version: this.expected_version,
+        number: this.restriction_number,
+        by: officer(call),
+    };
+    EraseRequest = ERASE, |this, call, id| Command::Erase {
+        id,
+        ground: ground(this)?,
+        by: officer(call),
+    };
+    WithdrawConsentRequest = WITHDRAW_CONSENT, |this, _call, id| Command::WithdrawConsent {
+        id,
+        expected_version: this.expected_version,
+        victim_index: this.victim_index,
+        field_categories: this.field_categories.iter().map(|code| code.value.clone()).collect(),
+    };
+}
+
+impl Operate for pb::CancelRequest {
+    const OPERATION: &'static Operation = &operations::CANCEL;
+    type Reply = pb::WriteResponse;
+
+    async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
+        let id = parse_id("alert_id", &self.alert_id)?;
+        let reason = self.reason.as_ref().map_or("", |reason| reason.value.as_str());
+        if reason.is_empty() {
+            return Err(ApiError::field(
+                "reason",
+                "REQUIRED",
+                "why the alert ends: a code of the list 'deletion-reason'",
+            ));
+        }
+        let expected_version = self.expected_version;
+        let command = Command::Cancel { id, expected_version, reason: reason.into(), by: officer(call) };
+        api.change(call, |here| {
+            known("reason", lists::DELETION_REASON, reason, &here.rules).map(|()| (command, Vec::new()))
+        })
+        .await
+    }
+}
+
+impl Operate for pb::RestrictRequest {
+    const OPERATION: &'static Operation = &operations::RESTRICT;
+    type Reply = pb::WriteResponse;
+
+    async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
+        let id = parse_id("alert_id", &self.alert_id)?;
+        let mut restriction = self.restriction.clone().ok_or_else(|| {
+            ApiError::field("restriction", "REQUIRED", "suspended, blocked or flagged, where and why")
+        })?;
+        if restriction.requested_by.is_empty() {
+            restriction.requested_by = officer(call);
+        }
+        api.change(call, |here| {
+            let faults = validate_restriction(&restriction, &here.rules, here.now_ms);
+            let warnings = ApiError::unless_valid(ErrorCode::RequestInvalid, "restriction", faults)?;
+            let (expected_version, restriction) = (self.expected_version, restriction.encode_to_vec());
+            Ok((Command::Restrict { id, expected_version, restriction }, warnings))
+        })
+        .await
+    }
+}
+
+impl Operate for pb::TransferOwnerRequest {
+    const OPERATION: &'static Operation = &operations::TRANSFER_OWNER;
+    type Reply = pb::WriteResponse;
+
+    async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
+        let id = parse_id("alert_id", &self.alert_id)?;
+        let owner = self
+            .new_owner
+            .as_ref()
+            .ok_or_else(|| ApiError::field("new_owner", "REQUIRED", "party and authority of the new owner"))?;
+        api.change(call, |here| {
+            let faults = validate_owner(owner, &here.rules);
+            let warnings = ApiError::unless_valid(ErrorCode::RequestInvalid, "new_owner", faults)?;
+            let (expected_version, owner) = (self.expected_version, owner.encode_to_vec());
+            Ok((Command::TransferOwner { id, expected_version, owner }, warnings))
+        })
+        .await
+    }
+}
+
+/// Who stands behind the call, as the context says.
+pub(super) fn officer(call: &Call) -> String {
+    call.context.message.officer_ref.clone()
+}
+
+fn assessment(request: &pb::ExtendRequest) -> ApiResult<String> {
+    match request.assessment.trim() {
+        "" => Err(ApiError::field("assessment", "REQUIRED", "an alert is extended after an individual assessment")),
+        _ => free_text("assessment", &request.assessment),
+    }
+}
+
+fn ground(request: &pb::EraseRequest) -> ApiResult<String> {
+    match request.ground.trim() {
+        "" => Err(ApiError::field("ground", "REQUIRED", "why it is erased, without the data that is erased")),
+        _ => free_text("ground", &request.ground),
+    }
+}

@@ -1,0 +1,178 @@
+//! Where the nodes are, for every client; administration, for operators. Neither names an alert.
+
+use alert_core::{
+    alert::Role,
+    pb::{self, cluster_service_server::ClusterService, topology_service_server::TopologyService},
+};
+use tonic::{Request, Response, Status};
+use tracing::Instrument;
+
+use crate::{
+    api::{
+        errors::{ApiError, ErrorCode, duration},
+        pipeline::unary::{Api, Change, Refusal},
+        request::{
+            call::{Call, peer_of},
+            context::PublicRequest,
+            deadline, observe,
+            operations::{self, Kind, Operation},
+        },
+    },
+    backend::{AdminBackend, AdminError, Deadline, Level, Receipt},
+    limits::CALL_DEADLINE_MAX,
+};
+
+#[tonic::async_trait]
+impl TopologyService for Api {
+    async fn get(&self, request: Request<pb::TopologyRequest>) -> Result<Response<pb::Topology>, Status> {
+        let peer = peer_of(&request)?;
+        if peer.caller.role == Role::Node {
+            let message = "a node's certificate opens the Raft port and no client service";
+            return Err(ApiError::new(ErrorCode::NotPermitted, message).into());
+        }
+        let mut topology = self.store().topology();
+        // A client that asks where to read from learns how this node stands without having to try it.
+        let deadline = deadline::of_call(request.metadata(), self.options().deadline_max);
+        match self.store().read(Level::Local, deadline).await {
+            Ok(state) => topology.staleness = state.age_at(self.host().clock.boot()).map(duration),
+            Err(error) => topology.serves_no_reads_because = error.to_string(),
+        }
+        Ok(Response::new(topology))
+    }
+}
+
+/// An answer to an operator.
+trait AdminAnswer {
+    /// Says where it comes from. What was done without a quorum stays marked as such.
+    fn set_answer(&mut self, answer: pb::AnswerContext);
+}
+
+macro_rules! admin_answers {
+    ($($answer:ident)*) => {
+        $(impl AdminAnswer for pb::$answer {
+            fn set_answer(&mut self, mut answer: pb::AnswerContext) {
+                if self.answer.as_ref().is_some_and(|done| done.without_quorum) {
+                    answer.without_quorum = true;
+                    answer.set_level(pb::ReadLevel::Local);
+                }
+                self.answer = Some(answer);
+            }
+        })*
+    };
+}
+
+admin_answers! { InitResponse StatusResponse MembershipResponse TransferLeaderResponse TriggerSnapshotResponse }
+
+impl Api {
+    /// Lets an operator in, and keeps in the audit log who changed the cluster, and why. That its certificate is of the
+    /// cluster's own authority was checked with the connection: no client authority is bound to the role of operator.
+    async fn administer<'a, M, R, F>(
+        &'a self,
+        operation: &'static Operation,
+        request: Request<M>,
+        work: impl FnOnce(&'a dyn AdminBackend, M, Deadline) -> F,
+    ) -> Result<Response<R>, Status>
+    where
+        M: PublicRequest,
+        R: AdminAnswer,
+        F: Future<Output = Result<R, AdminError>>,
+    {
+        let deadline = deadline::of_call(request.metadata(), CALL_DEADLINE_MAX);
+        let peer = peer_of(&request)?;
+        let mut asked = request.into_inner();
+        let call = Call::enter(operation, peer, deadline, &mut asked)
+            .inspect_err(|error| observe::refused(operation, error))?;
+        // The cluster goes on with it whether or not the operator waits for the answer.
+        let change = Change::begin(self, &call);
+        let done = deadline::within(deadline, async {
+            let mut answer = work(self.admin(), asked, deadline).await?;
+            answer.set_answer(match operation.kind {
+                Kind::Read(_) => self.answer_context(&call, 0, Receipt(String::new())),
+                Kind::Write | Kind::KeyedWrite => {
+                    tracing::info!("the cluster was changed");
+                    self.written_all(&call, 0, Vec::new()).await?
+                }
+            });
+            Ok(answer)
+        });
+        let done = done.instrument(call.span()).await.map_err(|mut error| {
+            // The cluster may have been changed by then: only the audit record may be missing.
+            error.maybe_applied |=
+                error.code == ErrorCode::DeadlineExceeded && !matches!(operation.kind, Kind::Read(_));
+            tracing::info!(operation = operation.name, why = error.message, "an operator was refused");
+            Refusal::Here(error)
+        });
+        change.end(done).await.map(Response::new)
+    }
+}
+
+#[tonic::async_trait]
+impl ClusterService for Api {
+    async fn init(&self, request: Request<pb::InitRequest>) -> Result<Response<pb::InitResponse>, Status> {
+        self.administer(&operations::INIT_CLUSTER, request, |admin, _, deadline| admin.init(deadline)).await
+    }
+
+    async fn status(&self, request: Request<pb::StatusRequest>) -> Result<Response<pb::StatusResponse>, Status> {
+        self.administer(&operations::CLUSTER_STATUS, request, |admin, _, _| admin.status()).await
+    }
+
+    async fn add_learner(
+        &self,
+        request: Request<pb::AddLearnerRequest>,
+    ) -> Result<Response<pb::MembershipResponse>, Status> {
+        self.administer(&operations::ADD_LEARNER, request, |admin, node, deadline| admin.add_learner(node, deadline))
+            .await
+    }
+
+    async fn promote(&self, request: Request<pb::PromoteRequest>) -> Result<Response<pb::MembershipResponse>, Status> {
+        self.administer(&operations::PROMOTE, request, |admin, node, deadline| admin.promote(node.node_id, deadline))
+            .await
+    }
+
+    async fn remove(&self, request: Request<pb::RemoveRequest>) -> Result<Response<pb::MembershipResponse>, Status> {
+        self.administer(&operations::REMOVE_NODE, request, |admin, node, deadline| admin.remove(node.node_id, deadline))
+            .await
+    }
+
+    async fn transfer_leader(
+        &self,
+        request: Request<pb::TransferLeaderRequest>,
+    ) -> Result<Response<pb::TransferLeaderResponse>, Status> {
+        self.administer(&operations::TRANSFER_LEADER, request, |admin, to, deadline| {
+            admin.transfer_leader(to.to_node_id, deadline)
+        })
+        .await
+    }
+
+    async fn trigger_snapshot(
+        &self,
+        request: Request<pb::TriggerSnapshotRequest>,
+    ) -> Result<Response<pb::TriggerSnapshotResponse>, Status> {
+        self.administer(&operations::TRIGGER_SNAPSHOT, request, |admin, _, deadline| admin.trigger_snapshot(deadline))
+            .await
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::time::Duration;
+
+    use alert_core::pb::cluster_service_client::ClusterServiceClient;
+
+    use super::*;
+    use crate::api::{
+        errors::detail_of,
+        tests::{World, caller, context},
+    };
+
+    #[tokio::test(start_paused = true)]
+    async fn an_action_whose_audit_record_hangs_may_have_been_done() {
+        let world = World::new();
+        *world.audit.hangs.lock() = true;
+        let mut cluster = ClusterServiceClient::new(world.channel(caller(Role::Operator, "ops")).await);
+        let mut init = Request::new(pb::InitRequest { context: context() });
+        init.set_timeout(Duration::from_millis(300));
+        let detail = detail_of(&cluster.init(init).await.unwrap_err()).unwrap();
+        assert_eq!((detail.code.as_str(), detail.maybe_applied), ("DEADLINE_EXCEEDED", true));
+    }
+}

@@ -1,0 +1,154 @@
+//! What the changes of one stretch are for one caller.
+//!
+//! Each revision that gains or keeps an alert in the watch's sight is an upsert; one that loses it, by deletion,
+//! erasure, restriction or a change of label, is a removal, and these look alike. What was cancelled or suspended since
+//! is never shown: an older version whose alert is out of sight by now is told as a removal too. An attachment that came
+//! after its alert is an upsert of the version that there is, for whoever may have the attachment.
+
+use std::{collections::BTreeMap, sync::Arc};
+
+use alert_core::{
+    alert::{AlertId, LabelId, Sight, StoredAlert},
+    pb,
+    state::{
+        Change, FeedEntries,
+        family::{self, Family},
+    },
+};
+
+use super::cursor::{Scope, feed_cursor};
+use crate::{
+    api::{
+        errors::ApiResult,
+        pipeline::{
+            read::Reading,
+            redact::{Seen, given_record, size},
+            unary::Api,
+            worker::Gone,
+        },
+        services::alerts::Filter,
+    },
+    backend::Deadline,
+    limits::{ANSWER_BYTES_MAX, PAGE_SCAN_TIME_MAX, SCAN_ENTRIES_PER_CHECK, WATCH_EVENTS_PER_MESSAGE},
+};
+
+/// What was found among the changes of one stretch.
+#[derive(Default)]
+pub struct Stretch {
+    pub events: Vec<pb::FeedEvent>,
+    pub disclosed: Vec<pb::AuditDisclosure>,
+    /// Looked at up to here.
+    pub read: u64,
+}
+
+/// Somebody's look at a state.
+pub struct Look {
+    pub api: Api,
+    pub reading: Reading,
+    pub filter: Arc<Filter>,
+    pub scope: Scope,
+    /// What each label that was met is for this caller.
+    sights: BTreeMap<LabelId, Sight>,
+}
+
+impl Look {
+    /// At this state, with this filter.
+    pub fn new(api: Api, reading: Reading, filter: Arc<Filter>, scope: Scope) -> Self {
+        Self { api, reading, filter, scope, sights: BTreeMap::new() }
+    }
+
+    /// The changes after `after`, as far as one message takes: so many events, so many bytes or so much time. Not so many
+    /// changes, or the ends of messages would tell how many are hidden.
+    pub fn stretch(&mut self, after: u64, gone: &Gone) -> ApiResult<Stretch> {
+        let mut stretch = Stretch { read: after, ..Stretch::default() };
+        let reading = self.reading.clone();
+        let mut entries = FeedEntries::after(&*reading.handle.view, after)?;
+        let (mut looked_at, mut bytes) = (0usize, 0);
+        let until = Deadline::now() + PAGE_SCAN_TIME_MAX;
+        while stretch.events.len() < WATCH_EVENTS_PER_MESSAGE && bytes < ANSWER_BYTES_MAX {
+            gone.check()?;
+            let Some((revision, entry)) = entries.next_entry()? else {
+                // Nothing after it in this state: revisions without an entry of their own are behind us too.
+                stretch.read = self.reading.handle.meta.revision;
+                return Ok(stretch);
+            };
+            if let Change::Alert { id, version, before, after } = as_told(&self.api, &reading, revision, entry.change)?
+                && let Some(change) = self.event(id, version, before, after)?
+            {
+                if let pb::feed_event::Change::Upsert(record) = &change {
+                    bytes += size(record);
+                    stretch.disclosed.extend(given_record(id, record));
+                }
+                stretch.events.push(pb::FeedEvent {
+                    cursor: feed_cursor(&self.api, revision, self.scope),
+                    alert_id: id.to_string(),
+                    change: Some(change),
+                });
+            }
+            stretch.read = revision;
+            looked_at += 1;
+            if looked_at.is_multiple_of(SCAN_ENTRIES_PER_CHECK) && Deadline::now() >= until {
+                break;
+            }
+        }
+        Ok(stretch)
+    }
+
+    /// What one change of an alert is for this caller.
+    fn event(
+        &mut self,
+        id: AlertId,
+        version: u64,
+        before: Option<LabelId>,
+        after: Option<LabelId>,
+    ) -> ApiResult<Option<pb::feed_event::Change>> {
+        let removal = pb::feed_event::Change::Removal(pb::FeedRemoval {});
+        let (was_seen, sight) = (self.sight(before)? != Sight::Hidden, self.sight(after)?);
+        if sight == Sight::Hidden {
+            return Ok(was_seen.then_some(removal));
+        }
+        let Some(stored) = self.version(id, version)? else { return Ok(Some(removal)) };
+        let record = self.api.record(&self.reading, &Seen { id, sight, stored })?;
+        Ok(Some(pb::feed_event::Change::Upsert(record)))
+    }
+
+    /// What the caller sees of an alert under a label; nothing of one that the filter leaves out.
+    fn sight(&mut self, label: Option<LabelId>) -> ApiResult<Sight> {
+        let Some(label) = label else { return Ok(Sight::Hidden) };
+        if let Some(sight) = self.sights.get(&label) {
+            return Ok(*sight);
+        }
+        let value = self.api.labels(&self.reading).get(label)?;
+        let sight = if self.filter.takes(&value) { self.reading.viewer.sight(&value) } else { Sight::Hidden };
+        self.sights.insert(label, sight);
+        Ok(sight)
+    }
+
+    /// A version of an alert, unless the alert has gone out of the caller's sight since.
+    fn version(&self, id: AlertId, version: u64) -> ApiResult<Option<StoredAlert>> {
+        let Some(current) = self.api.find(&self.reading, id)? else { return Ok(None) };
+        if current.stored.header.version == version {
+            return Ok(Some(current.stored));
+        }
+        let bytes = self.reading.handle.view.get(Family::History, &family::history(id, version))?;
+        Ok(bytes.map(|bytes| StoredAlert::decode(&bytes)).transpose()?)
+    }
+}
+
+/// The change of `revision` as the feed tells it: an attachment that the viewer may fetch now as the version that its alert
+/// has, once more. Where the alert has changed since, the later change tells of both.
+pub fn as_told(api: &Api, reading: &Reading, revision: u64, change: Change) -> ApiResult<Change> {
+    let Change::Attachment { alert: id, hash } = change else { return Ok(change) };
+    let Some(seen) = api.find(reading, id)? else { return Ok(change) };
+    let header = &seen.stored.header;
+    if header.revision > revision || api.shown_attachment(reading, &seen, &hash)?.is_none() {
+        return Ok(change);
+    }
+    let label = Some(header.label);
+    Ok(Change::Alert { id, version: header.version, before: label, after: label })
+}
+
+/// True when changes after `revision` are no longer kept.
+pub fn is_compacted(reading: &Reading, revision: u64) -> bool {
+    revision + 1 < reading.handle.meta.feed_compacted_before
+}

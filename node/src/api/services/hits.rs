@@ -1,0 +1,263 @@
+//! Hits: what became of a candidate. Seen by the bureau that owns the alert and by whoever reported.
+
+use alert_core::{
+    alert::{AlertId, Label, Sight, StoredAlert, party, validate::validate_hit},
+    pb::{self, hit_service_server::HitService},
+    state::{Hits, command::Command, family::Family, read_hit, read_version, scan_hits},
+};
+use prost::Message;
+use std::sync::Arc;
+use tonic::{Request, Response, Status};
+
+use super::alerts::{Page, Room};
+use crate::{
+    api::{
+        admission::Class,
+        errors::{ApiError, ApiResult, ErrorCode},
+        pipeline::{
+            read::Reading,
+            redact::{free_text, given, parse_id},
+            unary::{Api, Operate},
+            worker::Gone,
+            write::Judged,
+        },
+        request::{
+            call::Call,
+            operations::{self, Operation},
+        },
+    },
+    backend::{Level, Receipt},
+};
+
+#[tonic::async_trait]
+impl HitService for Api {
+    async fn report(&self, request: Request<pb::ReportHitRequest>) -> Result<Response<pb::HitResponse>, Status> {
+        self.unary(request).await
+    }
+
+    async fn answer(&self, request: Request<pb::AnswerHitRequest>) -> Result<Response<pb::HitResponse>, Status> {
+        self.unary(request).await
+    }
+
+    async fn converse(&self, request: Request<pb::ConverseRequest>) -> Result<Response<pb::HitResponse>, Status> {
+        self.unary(request).await
+    }
+
+    async fn get(&self, request: Request<pb::GetHitRequest>) -> Result<Response<pb::HitResponse>, Status> {
+        self.unary(request).await
+    }
+
+    async fn list(&self, request: Request<pb::ListHitsRequest>) -> Result<Response<pb::ListHitsResponse>, Status> {
+        self.unary(request).await
+    }
+}
+
+/// What a caller is to a hit.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Part {
+    Owner,
+    Reporter,
+}
+
+impl Api {
+    /// The hit and the caller's part in it; a hit that is none of the caller's business answers as a missing one.
+    fn find_hit(&self, reading: &Reading, id: AlertId) -> ApiResult<Option<(pb::Hit, Part)>> {
+        let Some(hit) = read_hit(&*reading.handle.view, id)? else { return Ok(None) };
+        let part = self.part(reading, &hit)?;
+        Ok(part.map(|part| (hit, part)))
+    }
+
+    /// The owner goes by the alert as it is; a reporter by the version that the hit is about, whatever the alert has become
+    /// since. Its authority may have open desks, or other agreements, that knew of no such alert.
+    fn part(&self, reading: &Reading, hit: &pb::Hit) -> ApiResult<Option<Part>> {
+        let Some(label) = self.label_of(reading, hit)? else { return Ok(None) };
+        if reading.viewer.owns(&label) {
+            return Ok(Some(Part::Owner));
+        }
+        let caller = reading.viewer.caller();
+        let is_reporter = hit.reported_by.as_ref().is_some_and(|by| by.code == party::canonical(&caller.country))
+            && hit.reporting_authority.as_ref().is_some_and(|authority| authority.value == caller.authority);
+        if !is_reporter {
+            return Ok(None);
+        }
+        let seen = self.label_seen(reading, hit)?;
+        Ok(seen.is_some_and(|seen| reading.viewer.is_concerned(&seen)).then_some(Part::Reporter))
+    }
+
+    /// The label of the current version of the alert that a hit is on, seen or not.
+    pub(crate) fn label_of(&self, reading: &Reading, hit: &pb::Hit) -> ApiResult<Option<Arc<Label>>> {
+        let Ok(alert) = hit.alert_id.parse::<AlertId>() else { return Ok(None) };
+        let Some(bytes) = reading.handle.view.get(Family::Alerts, alert.as_bytes())? else { return Ok(None) };
+        Ok(Some(self.labels(reading).get(StoredAlert::decode_header(&bytes)?.label)?))
+    }
+
+    /// The label of the version that a hit is about, seen or not.
+    pub(crate) fn label_seen(&self, reading: &Reading, hit: &pb::Hit) -> ApiResult<Option<Arc<Label>>> {
+        let Ok(alert) = hit.alert_id.parse::<AlertId>() else { return Ok(None) };
+        let Some(seen) = read_version(&*reading.handle.view, alert, hit.version_seen)? else { return Ok(None) };
+        Ok(Some(self.labels(reading).get(seen.header.label)?))
+    }
+
+    /// Refuses who cannot see the version that the report names. An arrest may end the alert before it is reported, so the
+    /// version counts by its own label, as in the history.
+    fn check_seen(&self, reading: &Reading, alert: AlertId, version_seen: u64) -> ApiResult<()> {
+        let named = read_version(&*reading.handle.view, alert, version_seen)?;
+        let sight = named.map(|named| self.sight(reading, &named.header)).transpose()?;
+        match sight {
+            None | Some(Sight::Hidden) if self.find(reading, alert)?.is_none() => Err(ApiError::not_found("alert")),
+            Some(Sight::Hidden) => Err(ApiError::field("hit.version_seen", "INVALID", "the alert has no such version")),
+            // Where there is none the store says the same.
+            _ => Ok(()),
+        }
+    }
+
+    /// The hit as this caller gets it.
+    fn shown(&self, call: &Call, hit: pb::Hit) -> pb::Hit {
+        pb::Hit { receipt: self.receipt_for(call, &Receipt(hit.receipt.clone())), ..hit }
+    }
+
+    /// Adds a message to a hit's conversation.
+    async fn add_message(
+        &self,
+        call: &Call,
+        hit_id: &str,
+        text: &str,
+        may: impl Fn(Part) -> bool,
+        answers: bool,
+    ) -> ApiResult<pb::HitResponse> {
+        let id = parse_id("hit_id", hit_id)?;
+        if text.trim().is_empty() {
+            return Err(ApiError::field("text", "REQUIRED", "the message"));
+        }
+        let text = free_text("text", text)?;
+        let reading = self.reading_at(call, Level::Linearizable).await?;
+        let message = pb::HitMessage {
+            from: Some(pb::Party { code: party::canonical(&call.caller().country) }),
+            text,
+            sent_by: call.context.message.officer_ref.clone(),
+            sent_at: None,
+        };
+        let judged = match self.find_hit(&reading, id)? {
+            None => Err(ApiError::not_found("hit")),
+            Some((_, part)) if !may(part) => {
+                Err(ApiError::new(ErrorCode::NotOwner, "only the bureau that owns the alert answers a hit"))
+            }
+            Some(_) => Ok((Command::HitMessage { id, message: message.encode_to_vec(), answers }, Vec::new())),
+        };
+        self.change_hit(call, reading, judged).await
+    }
+
+    /// Proposes a change of a hit and reads it back.
+    async fn change_hit(&self, call: &Call, mut reading: Reading, judged: Judged) -> ApiResult<pb::HitResponse> {
+        let (done, _) = self.propose_judged(call, &reading, judged).await?;
+        reading.handle.view = self.applied_here(call).await?;
+        let hit = self.find_hit(&reading, done.id)?.map(|(hit, _)| hit);
+        let changed = hit.as_ref().and_then(|hit| Some(given(hit.alert_id.parse().ok()?, hit.version_seen)));
+        let answer = self.written_all(call, done.revision, changed.into_iter().collect()).await?;
+        Ok(pb::HitResponse { answer: Some(answer), hit: hit.map(|hit| self.shown(call, hit)) })
+    }
+}
+
+impl Operate for pb::ReportHitRequest {
+    const OPERATION: &'static Operation = &operations::REPORT_HIT;
+    type Reply = pb::HitResponse;
+
+    async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
+        // The store begins the conversation.
+        let hit = pb::Hit { conversation: Vec::new(), ..self.hit.clone().unwrap_or_default() };
+        let alert = parse_id("hit.alert_id", &hit.alert_id)?;
+        let reading = api.reading_at(call, Level::Linearizable).await?;
+        let seen = api.check_seen(&reading, alert, hit.version_seen);
+        let valid = seen.and_then(|()| {
+            let faults = validate_hit(&hit, &reading.rules, reading.now_ms);
+            ApiError::unless_valid(ErrorCode::RequestInvalid, "hit", faults)
+        });
+        let caller = call.caller();
+        let receipt = api.receipt_from(call, "hit.receipt", &hit.receipt)?.0;
+        let hit = pb::Hit {
+            id: String::new(),
+            receipt,
+            reported_by: Some(pb::Party { code: party::canonical(&caller.country) }),
+            reporting_authority: Some(pb::Code { list: "authority".into(), value: caller.authority.clone() }),
+            ..hit
+        };
+        let judged =
+            valid.map(|warnings| (Command::ReportHit { id: api.new_id(), hit: hit.encode_to_vec() }, warnings));
+        api.change_hit(call, reading, judged).await
+    }
+}
+
+impl Operate for pb::AnswerHitRequest {
+    const OPERATION: &'static Operation = &operations::ANSWER_HIT;
+    type Reply = pb::HitResponse;
+
+    async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
+        api.add_message(call, &self.hit_id, &self.text, |part| part == Part::Owner, true).await
+    }
+}
+
+impl Operate for pb::ConverseRequest {
+    const OPERATION: &'static Operation = &operations::CONVERSE;
+    type Reply = pb::HitResponse;
+
+    async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
+        api.add_message(call, &self.hit_id, &self.text, |_| true, false).await
+    }
+}
+
+impl Operate for pb::GetHitRequest {
+    const OPERATION: &'static Operation = &operations::GET_HIT;
+    type Reply = pb::HitResponse;
+
+    async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
+        let id = parse_id("hit_id", &self.hit_id)?;
+        let reading = api.reading(call, self.read.as_ref()).await?;
+        let (hit, _) = api.find_hit(&reading, id)?.ok_or_else(|| ApiError::not_found("hit"))?;
+        let disclosed = hit.alert_id.parse().map(|alert| given(alert, hit.version_seen));
+        let answer = api.disclose(call, &reading, disclosed.into_iter().collect()).await?;
+        Ok(pb::HitResponse { answer: Some(answer), hit: Some(api.shown(call, hit)) })
+    }
+}
+
+impl Operate for pb::ListHitsRequest {
+    const OPERATION: &'static Operation = &operations::LIST_HITS;
+    type Reply = pb::ListHitsResponse;
+
+    async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
+        let alert = match self.alert_id.as_str() {
+            "" => None,
+            id => Some(parse_id("alert_id", id)?),
+        };
+        let question = format!("{} {}", self.alert_id, self.unanswered_only);
+        let page = Page::open(api, call, self.page_size, &self.page_token, question.as_bytes())?;
+        let reading = api.reading(call, self.read.as_ref()).await?;
+        let after = page.after.as_deref().and_then(AlertId::from_slice);
+        let (finder, limit, unanswered_only) = (api.clone(), page.size, self.unanswered_only);
+        let work = move |state: &Reading, gone: &Gone| {
+            let (mut found, mut last) = (Vec::new(), None);
+            let mut room = Room::new(limit, gone);
+            let hits = match alert {
+                Some(alert) => Hits::Of(alert),
+                None if unanswered_only => Hits::Unanswered(&state.viewer),
+                None => Hits::All,
+            };
+            scan_hits(&*state.handle.view, hits, after, |id| -> ApiResult<bool> {
+                if let Some((hit, _)) = finder.find_hit(state, id)?
+                    && !(unanswered_only && hit.answered_at.is_some())
+                {
+                    room.take(hit.encoded_len());
+                    found.push(hit);
+                }
+                last = room.is_over().then_some(id);
+                Ok(last.is_none())
+            })?;
+            Ok((found, last))
+        };
+        let (reading, (hits, last)) = api.work_on(call, Class::Batch, reading, work).await?;
+        let disclosed = hits.iter().filter_map(|hit| Some(given(hit.alert_id.parse().ok()?, hit.version_seen)));
+        let next_page_token = last.map(|last| page.next(api, last.as_bytes())).unwrap_or_default();
+        let answer = Some(api.disclose(call, &reading, disclosed.collect()).await?);
+        let hits = hits.into_iter().map(|hit| api.shown(call, hit)).collect();
+        Ok(pb::ListHitsResponse { answer, hits, next_page_token })
+    }
+}

@@ -1,0 +1,12 @@
+//! The gRPC services, one module each.
+
+pub(super) mod agreements;
+pub(super) mod alerts;
+pub(super) mod audit;
+pub(super) mod cluster;
+pub(super) mod feed;
+pub(super) mod hits;
+pub(super) mod rules;
+pub(super) mod search;
+pub(super) mod search_batch;
+pub(super) mod statistics;
