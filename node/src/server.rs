@@ -9,7 +9,7 @@ use alert_cluster_config::{
     NodeConfig,
     tls::{Reload, TlsError},
 };
-use alert_core::search::normalise::{variants, wade_giles};
+use alert_core::search::normalise::{scripts::wade_giles, variants};
 use metrics_exporter_prometheus::PrometheusHandle;
 use thiserror::Error;
 use tokio::{sync::watch, task::JoinHandle};

@@ -8,8 +8,8 @@ use std::{
 
 use alert_core::search::normalise::{
     name::Token,
-    script::Script,
-    skeleton::skeleton,
+    phonetic::key::skeleton,
+    scripts::Script,
     text,
     variants::{self, READINGS_APART},
 };

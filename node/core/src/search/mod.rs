@@ -18,22 +18,22 @@ pub mod index;
 mod leg;
 pub mod mrz;
 pub mod normalise;
-mod normaliser;
 pub mod query;
 mod run;
 pub mod score;
 mod session;
 mod sharing;
+mod version;
 
 pub use duplicates::duplicates;
 pub use identifier::identifiers;
 // For micro-benchmarks alone.
 #[doc(hidden)]
-pub use leg::plan::plan;
-pub use normaliser::{Normaliser, Normalisers, NumberRules, UnknownNormaliser};
+pub use leg::person::plan::plan;
 pub use run::{Batch, Found, SearchAnswer, SearchLimits, run};
 pub use session::{Counters, LabelSource};
 pub use sharing::sharing_an_identifier;
+pub use version::{Normaliser, Normalisers, NumberRules, UnknownNormaliser};
 
 /// The version that a new store begins with: of everything that index keys depend on. It is part of each key; a change of
 /// the normaliser, the skeleton, the layout, or the rules for numbers and machine-readable zones is a new version.

@@ -8,11 +8,11 @@ use std::collections::BTreeMap;
 use prost::Message;
 
 use super::{
-    View, ViewError, Write, attachments,
+    View, ViewError, Write,
+    commands::{attachments, hits, upsert::parent_of},
     family::{self, Due, Family, Hanging, sys},
     feed::Change,
-    hits, indexing,
-    life::parent_of,
+    indexing,
     writer::Writer,
 };
 use crate::{

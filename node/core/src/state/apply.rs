@@ -3,9 +3,10 @@
 use super::{
     Meta, View, ViewError, Write, audit,
     command::{Answer, Batch, Command, Outcome, Proposal, Rejection},
+    commands::{hits, links, policy},
     context::{Applied, Context, answered},
     family::{Family, parse_due},
-    feed, hits, level, links, policy,
+    feed, level,
     requests::{self, Seen},
     rules, scan_prefix,
     writer::{Caches, Writer},

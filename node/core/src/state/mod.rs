@@ -4,49 +4,43 @@
 //! * [`command`]: what goes through the log; [`apply`]: what it does
 //! * [`read_agreement`] and its like: how the rest of the node reads what apply wrote
 
-mod additions;
 mod alerts;
-mod amend;
 mod apply;
-mod attachments;
 mod audit;
 pub mod command;
+mod commands;
 mod context;
-mod ending;
 mod erasures;
 pub mod family;
 mod feed;
-mod hits;
 mod indexing;
 mod level;
-mod life;
-mod links;
 mod meta;
-mod policy;
 mod requests;
 mod rules;
-mod subject;
 #[cfg(test)]
 mod tests;
 mod view;
 mod writer;
 
 pub use alerts::read_version;
-pub use amend::PARENT_EXTENDED;
 pub use apply::{Effects, apply, next_due_ms};
-pub use attachments::{read_attachment, read_attachment_chunk};
 pub use audit::{read_anchored_nodes, read_audit_anchors};
+pub use commands::{
+    amend::PARENT_EXTENDED,
+    attachments::{read_attachment, read_attachment_chunk},
+    hits::{Hits, read_hit, scan_hits},
+    links::read_links_of,
+    policy::{read_agreement, read_agreements},
+    upsert::read_source,
+};
 pub use erasures::{Erasure, erase_again, read_erasures};
 pub use feed::{
     Acknowledgement, Change, FeedEntries, FeedEntry, compactable_before, read_acknowledgement, read_acknowledgements,
 };
-pub use hits::{Hits, read_hit, scan_hits};
 pub use indexing::{IndexBuild, IndexWork, index_families, index_work, normaliser_in_force};
 pub use level::{COMMAND_LEVEL, read_command_level};
-pub use life::read_source;
-pub use links::read_links_of;
 pub use meta::Meta;
-pub use policy::{read_agreement, read_agreements};
 pub use requests::done_before;
 pub use rules::{
     RULE_KINDS, RuleCache, founding, is_founded, read_next_profile, read_rule_document, read_rules, rule_kind,

@@ -7,7 +7,7 @@ use crate::{
         date::{BirthDate, Date},
         name::{self, Role, Token},
         number::NumberKind,
-        sketch::Sketch,
+        phonetic::fingerprint::Sketch,
     },
 };
 

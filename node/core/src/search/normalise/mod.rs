@@ -5,20 +5,11 @@
 
 pub mod country;
 pub mod date;
-pub mod east;
-mod indic;
-mod kurdish;
 pub mod name;
 pub mod number;
 pub mod number_forms;
-pub mod script;
-pub mod skeleton;
-pub mod sketch;
-mod spoken;
-mod tamil;
+pub mod phonetic;
+pub mod scripts;
 pub mod text;
-mod thai;
 pub mod variants;
-pub mod vietnamese;
-pub mod wade_giles;
 pub mod written;

@@ -10,11 +10,9 @@ use foldhash::HashMap;
 use unicode_normalization::{UnicodeNormalization, char::is_combining_mark};
 
 use super::{
-    east,
-    script::{self, Script},
-    skeleton,
-    sketch::Sketch,
-    spoken, text, vietnamese, wade_giles, written,
+    phonetic::{fingerprint::Sketch, key},
+    scripts::{self, Script, cjk, spoken, vietnamese, wade_giles},
+    text, written,
 };
 
 /// Most tokens of one name that are looked at.
@@ -147,7 +145,7 @@ impl Eq for Token {}
 impl Token {
     /// From one word as [`text::words`] gives it.
     pub fn new(word: &str) -> Self {
-        let script::Romanised { base, expanded, letters, script } = script::romanise(word);
+        let scripts::Romanised { base, expanded, letters, script } = scripts::romanise(word);
         let is_syllabic = script.is_syllabic();
         let is_particle = [PARTICLES, TITLES].iter().any(|words| words.contains(&base.as_str()));
         let role = if is_particle && !is_syllabic {
@@ -167,11 +165,11 @@ impl Token {
     fn spellings(&self) -> &Spellings {
         self.spellings.get_or_init(|| {
             let base = &self.base;
-            let skeleton = skeleton::skeleton(base);
-            let other_reading = self.expanded.as_deref().or_else(|| skeleton::behind_article(base));
-            let other_skeleton = other_reading.map(skeleton::skeleton).filter(|other| *other != skeleton);
+            let skeleton = key::skeleton(base);
+            let other_reading = self.expanded.as_deref().or_else(|| key::behind_article(base));
+            let other_skeleton = other_reading.map(key::skeleton).filter(|other| *other != skeleton);
             let wade_giles = (self.script == Script::Han).then(|| wade_giles::of_han(&self.original));
-            Spellings { loose: skeleton::loose(base), sounds: OnceLock::new(), skeleton, other_skeleton, wade_giles }
+            Spellings { loose: key::loose(base), sounds: OnceLock::new(), skeleton, other_skeleton, wade_giles }
         })
     }
 
@@ -202,7 +200,7 @@ impl Token {
 
     /// `base` as it sounds.
     pub fn sounds(&self) -> &str {
-        self.spellings().sounds.get_or_init(|| skeleton::sounds(&self.base))
+        self.spellings().sounds.get_or_init(|| key::sounds(&self.base))
     }
 
     /// The consonant skeleton of `base`.
@@ -234,7 +232,7 @@ impl Token {
     fn both_classes(&self) -> (Class, Option<Class>) {
         *self.classes.get_or_init(|| {
             let own = Class::of_skeleton(self.skeleton());
-            let of_half = || skeleton::first_half(&self.base).map(|half| Class::of_skeleton(&skeleton::skeleton(half)));
+            let of_half = || key::first_half(&self.base).map(|half| Class::of_skeleton(&key::skeleton(half)));
             let other = self.other_skeleton().map(Class::of_skeleton).or_else(of_half);
             (own, other.filter(|other| *other != own))
         })
@@ -321,7 +319,7 @@ pub fn tokens_of(texts: &[&str], token: &mut dyn FnMut(&str) -> Token) -> Vec<To
     for word in &words {
         if let Some(rest) = article(word) {
             tokens.extend(["AL", rest].map(&mut *token));
-        } else if let Some((surname, given)) = east::parts(word).filter(|_| is_alone(word, &words)) {
+        } else if let Some((surname, given)) = cjk::parts(word).filter(|_| is_alone(word, &words)) {
             tokens.extend([surname, given].map(&mut *token));
         } else {
             tokens.push(token(word));

@@ -2,7 +2,7 @@
 
 use unicode_normalization::{UnicodeNormalization, char::is_combining_mark};
 
-use super::script;
+use super::scripts;
 
 /// At most so many characters may differ, each within its look-alike class.
 pub const LOOK_ALIKE_DIFFERENCES_MAX: usize = 2;
@@ -129,7 +129,7 @@ pub fn plain(text: &str) -> String {
         .filter(|character| !is_combining_mark(*character))
         .nfc()
         .flat_map(char::to_uppercase)
-        .map(|character| script::ascii_digit(character).unwrap_or(character))
+        .map(|character| scripts::ascii_digit(character).unwrap_or(character))
         .map(twin)
         .filter(|character| character.is_alphanumeric() && *character != TATWEEL)
         .take(NUMBER_CHARS_MAX)

@@ -2,7 +2,7 @@
 
 use unicode_normalization::UnicodeNormalization;
 
-use super::script::Script;
+use super::scripts::Script;
 
 /// Letters of Cyrillic and Greek that look like Latin ones, and these.
 const FOREIGN: &str = "АВЕКМНОРСТУХІЈЅΑΒΕΖΗΙΚΜΝΟΡΤΥΧ";

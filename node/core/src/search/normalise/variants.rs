@@ -7,8 +7,8 @@ use std::{borrow::Cow, io::Read, ops::Range, sync::LazyLock};
 
 use super::{
     name::{Class, Token},
-    script::Script,
-    sketch::Sketch,
+    phonetic::fingerprint::Sketch,
+    scripts::Script,
 };
 
 /// Names a line, the groups of one name apart; made by `examples/name_variants.rs`.
@@ -55,7 +55,7 @@ impl Table {
                     continue;
                 }
                 table.words.push(Sketch::of(name));
-                let class = Class::of_skeleton(&super::skeleton::skeleton(name));
+                let class = Class::of_skeleton(&super::phonetic::key::skeleton(name));
                 if !table.classes[first..].contains(&class) {
                     table.classes.push(class);
                 }
@@ -179,7 +179,7 @@ mod tests {
 
     #[test]
     fn a_name_is_sought_under_few_classes() {
-        let class = |name: &str| Class::of_skeleton(&crate::search::normalise::skeleton::skeleton(name));
+        let class = |name: &str| Class::of_skeleton(&crate::search::normalise::phonetic::key::skeleton(name));
         assert!(classes("BILL").contains(&class("WILLIAM")));
         for name in ["BILL", "JOHN", "MARIA", "MARGARET", "WANG"] {
             assert!((1..=CLASSES_MAX).contains(&classes(name).len()), "{name}");

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use super::{name::Token, skeleton, variants};
+use super::{name::Token, phonetic::key, variants};
 
 /// What they write for a name that is not known, beside rows of X.
 const PLACEHOLDERS: [&str; 8] = ["FNU", "LNU", "NFN", "NLN", "NMN", "NXX", "UNK", "UNKNOWN"];
@@ -101,7 +101,7 @@ pub fn in_full(names: &[Token]) -> Option<[String; 2]> {
     let before_name = first.strip_suffix(|last: char| name.starts_with(last));
     let is_abdul = match first {
         // Names of their own, but before a letter whose sound the article takes: ABDI ALI is not ABDULLAH.
-        "ABDI" | "ABDU" => name.starts_with(|letter: char| skeleton::SUN_LETTERS.contains(letter)),
+        "ABDI" | "ABDU" => name.starts_with(|letter: char| key::SUN_LETTERS.contains(letter)),
         _ => ABDUL.contains(&first) || matches!(before_name, Some("ABDU" | "ABDE" | "ABDI")),
     };
     (is_abdul && !second.is_article()).then(|| [format!("ABDUL{name}"), format!("ABDU{name}")])

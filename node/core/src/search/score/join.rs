@@ -11,16 +11,16 @@ use foldhash::HashMap;
 
 use super::{
     FULL, distance,
-    hearing::{Hearing, firm, vowels_in_doubt},
+    sounds_like::{Hearing, firm, vowels_in_doubt},
     token::{TYPING_LETTERS_MIN, in_doubt},
 };
 use crate::{
     pb,
     search::normalise::{
-        east,
         name::{Token, effective},
-        script::Script,
-        skeleton, variants, written,
+        phonetic::key,
+        scripts::{Script, cjk},
+        variants, written,
     },
 };
 
@@ -53,7 +53,7 @@ pub struct Spelling {
 
 impl Spelling {
     fn new(letters: String) -> Self {
-        Self { loose: skeleton::loose(&letters), firm: firm(&letters), letters, hearing: OnceCell::new() }
+        Self { loose: key::loose(&letters), firm: firm(&letters), letters, hearing: OnceCell::new() }
     }
 
     fn hearing(&self) -> &Hearing {
@@ -137,7 +137,7 @@ const BEFORE_ARTICLE_MIN: usize = 4;
 
 /// `whole` begins with the consonants of `first`, or with its letters but for a typing error.
 pub fn may_be_first_half(whole: &Token, first: &Token) -> bool {
-    let is_consonant = |letter: &char| !skeleton::is_vowel(*letter);
+    let is_consonant = |letter: &char| !key::is_vowel(*letter);
     let mut consonants = whole.sounds().chars().filter(is_consonant);
     // An article at its end may have taken the next sound: ABDUL RAHMAN is ABDIRAHMAN.
     let sounds =
@@ -157,7 +157,7 @@ fn concat(run: &[Token], letters: fn(&Token) -> &str) -> String {
 
 /// The Arabic article as it is heard at the end of the word before it: SHAMSUR RASHID is SHAMS AL RASHID, ZIAUL ALAM is ZIA AL ALAM.
 fn article_before(article: &Token, next: &Token) -> Option<String> {
-    let first = next.letters().chars().next().filter(|first| skeleton::SUN_LETTERS.contains(*first));
+    let first = next.letters().chars().next().filter(|first| key::SUN_LETTERS.contains(*first));
     article.is_article().then(|| format!("U{}", first.unwrap_or('L')))
 }
 
@@ -191,7 +191,7 @@ impl Join {
         }
         // ABDULLAH is more than ABD AL.
         let may_end_so =
-            || spelt.ends_with("SH") || spelt.ends_with(|last| last == 'L' || skeleton::SUN_LETTERS.contains(last));
+            || spelt.ends_with("SH") || spelt.ends_with(|last| last == 'L' || key::SUN_LETTERS.contains(last));
         if by_letters || self.ends_in_article && !may_end_so() {
             return None;
         }
@@ -203,8 +203,8 @@ impl Join {
             return Some(FULL.saturating_sub(profile.typing_error_points));
         }
         let is_korean = match (self.script, word.script) {
-            (Script::Latin, Script::Hangul) => east::is_spelling_of(&word.original, &self.spelling.letters),
-            (Script::Hangul, Script::Latin) => east::is_spelling_of(&self.hangul, &word.base),
+            (Script::Latin, Script::Hangul) => cjk::is_spelling_of(&word.original, &self.spelling.letters),
+            (Script::Hangul, Script::Latin) => cjk::is_spelling_of(&self.hangul, &word.base),
             _ => false,
         };
         if is_korean || self.is_heard_as(word, whole) {
@@ -249,7 +249,7 @@ impl Join {
 
 /// The table of variants has the `halves` as one word, and `word` for it: JUAN JOSE is JUANJO, OUYANG is AU YEUNG.
 fn is_listed_with(halves: [&str; 2], word: &Token) -> bool {
-    let starts_with_vowel = |word: &str| word.starts_with(skeleton::is_vowel);
+    let starts_with_vowel = |word: &str| word.starts_with(key::is_vowel);
     // Looking names up is slow.
     let begin_alike =
         halves[0].get(..2) == word.base.get(..2) || starts_with_vowel(halves[0]) && starts_with_vowel(&word.base);

@@ -5,10 +5,10 @@ pub mod assign;
 pub mod coincidence;
 pub mod date;
 pub mod distance;
-pub mod hearing;
 pub mod join;
 pub mod name;
 pub mod person;
+pub mod sounds_like;
 mod spacing;
 pub mod token;
 

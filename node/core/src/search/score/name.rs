@@ -17,7 +17,7 @@ use crate::{
         explain,
         normalise::{
             name::{Role, Token},
-            script::Script,
+            scripts::Script,
             written,
         },
     },

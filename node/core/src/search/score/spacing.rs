@@ -13,9 +13,8 @@ use crate::{
     search::{
         explain,
         normalise::{
-            east,
             name::{Token, effective},
-            script::Script,
+            scripts::{Script, cjk},
         },
     },
 };
@@ -99,7 +98,7 @@ fn is_brief(word: &Token) -> bool {
 fn are_two_surnames(words: [&Token; 2], names: [&[Token]; 2]) -> bool {
     let is_syllable = |word: &&Token| word.script.is_syllabic() && word.original.chars().count() == 1;
     let is_first = words.iter().zip(names).any(|(word, name)| name.first() == Some(word));
-    let are_known = || words.iter().all(|word| east::is_surname(&word.original));
+    let are_known = || words.iter().all(|word| cjk::is_surname(&word.original));
     words.iter().all(is_syllable) && is_first && (characters(names[0]) > 3 || are_known())
 }
 

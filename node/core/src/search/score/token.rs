@@ -8,19 +8,17 @@ use smallvec::SmallVec;
 
 use super::{
     FULL, distance,
-    hearing::{Hearing, firm, vowels_in_doubt},
+    sounds_like::{Hearing, firm, vowels_in_doubt},
 };
 use crate::{
     pb,
     search::{
         explain,
         normalise::{
-            east,
             name::{Role, Token},
-            script::Script,
-            skeleton,
-            sketch::Sketch,
-            variants, vietnamese,
+            phonetic::{fingerprint::Sketch, key},
+            scripts::{Script, cjk, vietnamese},
+            variants,
         },
     },
 };
@@ -203,14 +201,14 @@ pub fn compare(
     let are_written_alike = asked.is_written_like(record);
     let has_syllables = query.script.is_syllabic() || record.script.is_syllabic();
     let same_skeleton = !are_written_alike
-        && query.skeletons().any(|asked| !skeleton::is_whole(asked) && record.skeletons().any(|known| known == asked))
+        && query.skeletons().any(|asked| !key::is_whole(asked) && record.skeletons().any(|known| known == asked))
         && (!has_syllables || asked.heard_as(record).is_some());
     // Scripts of consonants have short names: BUTT is two letters there. They write all vowels of some: ROYA.
     let is_written_in_full = || {
         [query, record].iter().any(|token| token.script.is_voiceless())
-            && skeleton::with_long_vowels(query.letters()) == skeleton::with_long_vowels(record.letters())
+            && key::with_long_vowels(query.letters()) == key::with_long_vowels(record.letters())
     };
-    let is_korean = |korean: &Token, other: &Token| east::is_spelling_of(&korean.original, &other.base);
+    let is_korean = |korean: &Token, other: &Token| cjk::is_spelling_of(&korean.original, &other.base);
     let is_transliterated =
         || same_skeleton || is_written_in_full() || is_korean(query, record) || is_korean(record, query);
     if query.script != record.script && is_transliterated() {
@@ -223,14 +221,14 @@ pub fn compare(
     if shorter < TYPING_LETTERS_MIN {
         // LI is not LU, but it is LEE.
         if letters.max(known) < TYPING_LETTERS_MIN {
-            let is_one = east::are_one_short_surname(query.letters(), record.letters()) && !are_written_alike;
+            let is_one = cjk::are_one_short_surname(query.letters(), record.letters()) && !are_written_alike;
             return if is_one { like(BRIEF, explain::VARIANT) } else { None };
         }
         if asked.is_listed_with(record) {
             return like(listed_points, explain::VARIANT);
         }
         let may_be_brief = |token: &Token| {
-            let is_whole = token.script == Script::Latin && east::is_short_surname(token.letters());
+            let is_whole = token.script == Script::Latin && cjk::is_short_surname(token.letters());
             token.role == Role::Name && !token.script.is_syllabic() && token.letters().len() > 1 && !is_whole
         };
         let is_typed =
@@ -285,14 +283,14 @@ fn is_y_for_ie(word: &str, other: &str) -> bool {
 
 /// How two names agree of which one lacks its second half: JIGNESH is JIGNESHKUMAR as BILL is WILLIAM.
 pub fn by_first_half(query: &Token, record: &Token, profile: &pb::SearchProfile) -> Option<Likeness> {
-    let (first, alone) = match (skeleton::first_half(&query.base), skeleton::first_half(&record.base)) {
+    let (first, alone) = match (key::first_half(&query.base), key::first_half(&record.base)) {
         (Some(first), None) => (first, record),
         (None, Some(first)) => (first, query),
         _ => return None,
     };
     let are_names = [query, record].iter().all(|token| token.role == Role::Name);
     let points = FULL.saturating_sub(profile.variant_points + LISTED);
-    (are_names && skeleton::loose(first) == alone.loose()).then_some(Likeness { points, how: explain::VARIANT })
+    (are_names && key::loose(first) == alone.loose()).then_some(Likeness { points, how: explain::VARIANT })
 }
 
 /// What a word can be heard as, and whether that is a part of it: its letters, their other reading, what stands beside an
@@ -300,11 +298,8 @@ pub fn by_first_half(query: &Token, record: &Token, profile: &pb::SearchProfile)
 fn readings(token: &Token) -> impl Iterator<Item = (&str, bool)> {
     let other = Some(token.expanded()).filter(|other| *other != token.base);
     let whole = [Some(token.letters()), other].into_iter().flatten().map(|word| (word, false));
-    let parts = [
-        skeleton::behind_joined_article(&token.base),
-        skeleton::stem(&token.base),
-        skeleton::before_joined_article(&token.base),
-    ];
+    let parts =
+        [key::behind_joined_article(&token.base), key::stem(&token.base), key::before_joined_article(&token.base)];
     whole.chain(parts.into_iter().flatten().map(|word| (word, true)))
 }
 

@@ -5,13 +5,13 @@ use std::{cell::RefCell, rc::Rc};
 use foldhash::HashMap;
 use smallvec::SmallVec;
 
-use super::{Candidates, Possible, Rank, bearers, form_of, plan_for, read};
+use super::{Candidates, Possible, Rank, form_of, name_frequency, plan_for, read};
 use crate::{
     alert::AlertId,
     pb,
     search::{
         index::{form::KnownNames, key::Tail, lexicon::Word, signature::NameView},
-        leg::{
+        leg::person::{
             estimate::{Estimator, Promise},
             lists, plan,
         },
@@ -113,7 +113,7 @@ impl Dated {
             estimators.push((head, estimator));
         }
         if !query.with_coincidences {
-            bearers::count(session, &planned, &estimators, &mut alerts)?;
+            name_frequency::count(session, &planned, &estimators, &mut alerts)?;
         }
         alerts.sort_by_cached_key(Promised::rank);
         Ok(Self { alerts, given: 0, names: planned.tokens.len() })

@@ -1,19 +1,19 @@
 //! Persons: goes through the lists of a query, and keeps what can reach the threshold. `dated` does that for a query with a date of
 //! birth, `undated` for one without; `bearers` counts how common a name is.
 
-mod bearers;
 mod dated;
+pub mod estimate;
+mod lists;
+mod name_frequency;
+pub mod plan;
 mod undated;
+mod words;
 
 use std::{borrow::Cow, cmp::Reverse, ops::ControlFlow, sync::Arc};
 
 use smallvec::{SmallVec, smallvec};
 
 use self::{dated::Dated, undated::Undated};
-use super::{
-    lists::{self, List},
-    plan::Plan,
-};
 use crate::{
     alert::{AlertId, Sight},
     search::{
@@ -27,7 +27,7 @@ use crate::{
         normalise::{
             date::BirthDate,
             name::{Class, Token},
-            sketch::Sketch,
+            phonetic::fingerprint::Sketch,
         },
         query::PersonQuery,
         score::{date::DateMatch, name::NameScore, person::Scorer},
@@ -35,6 +35,8 @@ use crate::{
     },
     state::{ViewError, family::Family},
 };
+use lists::List;
+use plan::Plan;
 
 /// A place in an answer, the first being the least: by score, then priority, newest, id.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

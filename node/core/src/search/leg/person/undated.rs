@@ -19,13 +19,13 @@ use crate::{
     alert::AlertId,
     search::{
         index::{key::Tail, signature::NameView},
-        leg::{
+        leg::person::{
             estimate::{Estimator, Promise},
             lists::{self, List},
             plan,
             words::Words,
         },
-        normalise::{name::Token, script::Script},
+        normalise::{name::Token, scripts::Script},
         query::PersonQuery,
         score::{
             FULL, coincidence,

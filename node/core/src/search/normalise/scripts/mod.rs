@@ -4,12 +4,21 @@
 //! Hangul the Revised Romanisation, Han the readings of Mandarin (pinyin) and Cantonese. Arabic and Hebrew write consonants: their letters become the consonants that a
 //! skeleton keeps, so that a name meets its Latin spellings there. What has no rule stays as it is.
 
+pub mod cjk;
+pub(super) mod indic;
+pub(super) mod kurdish;
+pub(super) mod spoken;
+pub(super) mod tamil;
+pub(super) mod thai;
+pub mod vietnamese;
+pub mod wade_giles;
+
 use std::borrow::Cow;
 
 use smallvec::SmallVec;
 use unicode_normalization::{UnicodeNormalization, char::is_combining_mark};
 
-use super::{east, indic, kurdish, skeleton, thai};
+use super::phonetic::key;
 
 /// The script a word is written in, as far as rules differ.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -115,8 +124,8 @@ pub fn romanise(word: &str) -> Romanised {
         }
         Script::Arabic => return of_consonants(word, script, if is_persian(word) { persian } else { arabic }),
         Script::Hebrew => return of_consonants(word, script, hebrew),
-        Script::Hangul => east::hangul(word),
-        Script::Han => east::han(word),
+        Script::Hangul => cjk::hangul(word),
+        Script::Han => cjk::han(word),
         Script::Tamil | Script::Other => {
             indic::romanise(word).or_else(|| thai::romanise(word)).unwrap_or_else(|| others(word))
         }
@@ -444,7 +453,7 @@ fn consonants(word: &[char], rule: Reading) -> String {
 }
 
 fn voice(word: &mut String, letters: &str) {
-    let is_consonant = |letter: char| letter.is_ascii_uppercase() && !skeleton::is_vowel(letter);
+    let is_consonant = |letter: char| letter.is_ascii_uppercase() && !key::is_vowel(letter);
     let (last, next) = (word.chars().next_back(), letters.chars().next());
     // A doubled letter is one sound: ALLAH, not ALELAH.
     if last != next && last.is_some_and(is_consonant) && next.is_some_and(is_consonant) {

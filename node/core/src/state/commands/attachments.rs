@@ -1,15 +1,5 @@
 //! The content of attachments, in chunks beside the record that names them.
 
-use super::{
-    View, ViewError,
-    alerts::Loaded,
-    command::Outcome,
-    context::{Applied, Context, invalid},
-    family::{self, Family},
-    feed::Change,
-    scan_prefix,
-    writer::Writer,
-};
 use crate::{
     alert::{
         AlertId,
@@ -17,6 +7,16 @@ use crate::{
         lifecycle::Step,
     },
     codec, pb,
+    state::{
+        View, ViewError,
+        alerts::Loaded,
+        command::Outcome,
+        context::{Applied, Context, invalid},
+        family::{self, Family},
+        feed::Change,
+        scan_prefix,
+        writer::Writer,
+    },
 };
 
 impl Context<'_, '_> {
@@ -69,7 +69,7 @@ impl Context<'_, '_> {
 
 /// Removes the content that `before` names and `after` does not. What is no longer named is no longer kept, whatever
 /// the history still tells of it.
-pub(super) fn keep_referenced(
+pub(crate) fn keep_referenced(
     writer: &mut Writer<'_>,
     id: AlertId,
     before: &pb::Alert,

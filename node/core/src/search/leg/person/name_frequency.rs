@@ -12,7 +12,7 @@ use crate::{
     alert::AlertId,
     search::{
         index::{key::Head, signature::NameView},
-        leg::{
+        leg::person::{
             estimate::{Estimator, Promise},
             lists,
             plan::Plan,

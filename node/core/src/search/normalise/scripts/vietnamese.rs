@@ -1,7 +1,7 @@
 //! Vietnamese is written in our letters, and so has no transliterations: TUẤN is TUAN everywhere, and THÀNH and TIẾN, which have its
 //! consonants, are other names.
 
-use super::name::Token;
+use crate::search::normalise::name::Token;
 
 /// What a syllable begins with.
 const ONSETS: [&str; 27] = [

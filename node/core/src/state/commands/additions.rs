@@ -2,7 +2,7 @@
 
 use prost::Message;
 
-use super::{context::owner_of, life::source_version};
+use super::upsert::source_version;
 use crate::{
     alert::{
         RecordError, UNITED_KINGDOM,
@@ -13,14 +13,15 @@ use crate::{
         victim, with_section,
     },
     pb,
+    state::context::owner_of,
 };
 
 /// The change that a line of an import makes of an alert.
-pub(super) const IMPORTED: &str = "import";
+pub(crate) const IMPORTED: &str = "import";
 
 /// The life cycle of `before` as it goes on with the new content `alert`, whose end is still to be decided. `next`: where the new content
 /// leads; `change`: how it came.
-pub(super) fn keep_lifecycle(
+pub(crate) fn keep_lifecycle(
     before: &pb::Alert,
     alert: &pb::Alert,
     next: Next,
@@ -66,7 +67,7 @@ fn is_foreign(alert: &pb::Alert) -> bool {
 
 /// The new content of an import line, encoded (`content`) and decoded (`alert`), with what was decided here about `before`: consents
 /// that were withdrawn, and for an alert from abroad the local effects and notes of the gateway, where the line has none.
-pub(super) fn keep_additions(
+pub(crate) fn keep_additions(
     before: &pb::Alert,
     alert: &mut pb::Alert,
     mut content: Vec<u8>,
@@ -88,7 +89,7 @@ pub(super) fn keep_additions(
 
 /// New content, encoded and decoded, without the data of victims whose consent was withdrawn from `before`. `is_correction`: an officer
 /// made it out of `before`.
-pub(super) fn keep_withdrawals(
+pub(crate) fn keep_withdrawals(
     before: &pb::Alert,
     alert: &mut pb::Alert,
     content: Vec<u8>,

@@ -5,10 +5,10 @@ use std::sync::LazyLock;
 use foldhash::HashMap;
 use pinyin::ToPinyin;
 
-use super::script::Script;
+use super::Script;
 
 /// Characters by their Cantonese reading, one reading a line; made by `examples/cantonese.rs`.
-const CANTONESE: &str = include_str!("../../../data/cantonese.txt");
+const CANTONESE: &str = include_str!("../../../../data/cantonese.txt");
 
 static CANTONESE_READINGS: LazyLock<HashMap<char, &str>> = LazyLock::new(|| {
     let lines = CANTONESE.lines().filter_map(|line| line.split_once(' '));
@@ -17,7 +17,7 @@ static CANTONESE_READINGS: LazyLock<HashMap<char, &str>> = LazyLock::new(|| {
 
 /// Pinyin without tones, character by character; the other reading is Cantonese, as Hong Kong writes names. What has no reading
 /// stays.
-pub(super) fn han(word: &str) -> (String, String) {
+pub(crate) fn han(word: &str) -> (String, String) {
     if let Some((_, mandarin, cantonese)) =
         HAN_SURNAMES.iter().find(|(surnames, ..)| surnames.split(' ').any(|surname| surname == word))
     {
@@ -33,12 +33,12 @@ pub(super) fn han(word: &str) -> (String, String) {
 }
 
 /// Without its tone; a character that has no reading stays.
-pub(super) fn pinyin(character: char) -> String {
+pub(crate) fn pinyin(character: char) -> String {
     character.to_pinyin().map_or(character.into(), |reading| reading.plain().replace('ü', "u").to_ascii_uppercase())
 }
 
 /// Every syllable of pinyin, many times.
-pub(super) fn pinyin_syllables() -> impl Iterator<Item = String> {
+pub(crate) fn pinyin_syllables() -> impl Iterator<Item = String> {
     CANTONESE_READINGS.keys().map(|character| pinyin(*character))
 }
 
@@ -127,7 +127,7 @@ const HAN_LONG_SURNAMES: &[&str] = &[
 const HANGUL_SYLLABLES_MAX: usize = 5;
 
 /// Surname and given name of a whole name written as one word: two to four characters, or two to five Korean syllables.
-pub(super) fn parts(word: &str) -> Option<(&str, &str)> {
+pub(crate) fn parts(word: &str) -> Option<(&str, &str)> {
     let (long, most) = match Script::of(word) {
         Script::Hangul => (HANGUL_LONG_SURNAMES, HANGUL_SYLLABLES_MAX),
         Script::Han => (HAN_LONG_SURNAMES, 4),
@@ -200,7 +200,7 @@ pub fn is_spelling_of(hangul: &str, latin: &str) -> bool {
 }
 
 /// Revised Romanisation, syllable by syllable; the other reading spells given names as most passports do.
-pub(super) fn hangul(word: &str) -> (String, String) {
+pub(crate) fn hangul(word: &str) -> (String, String) {
     const INITIALS: [&str; 19] =
         ["G", "KK", "N", "D", "TT", "R", "M", "B", "PP", "S", "SS", "", "J", "JJ", "CH", "K", "T", "P", "H"];
     const USUAL_INITIALS: [&str; 19] =

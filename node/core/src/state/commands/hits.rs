@@ -2,23 +2,23 @@
 
 use prost::Message;
 
-use super::{
-    Cursor, View, ViewError,
-    alerts::{self, Loaded},
-    command::{Outcome, Rejection},
-    context::{Applied, Context, check_length, invalid, undecodable},
-    family::{self, Family},
-    feed::Change,
-    view::{read_ids, scan_prefix},
-    writer::Writer,
-};
 use crate::{
     alert::{AlertId, Label, UNITED_KINGDOM, Viewer, is_urgent, party, time::from_ms},
     limits, pb,
+    state::{
+        Cursor, View, ViewError,
+        alerts::{self, Loaded},
+        command::{Outcome, Rejection},
+        context::{Applied, Context, check_length, invalid, undecodable},
+        family::{self, Family},
+        feed::Change,
+        view::{read_ids, scan_prefix},
+        writer::Writer,
+    },
 };
 
 /// Whether the caller may see the version that it names was decided by the leader, under its agreement.
-pub(super) fn report(step: &mut Context<'_, '_>, id: AlertId, hit: &[u8]) -> Applied {
+pub(crate) fn report(step: &mut Context<'_, '_>, id: AlertId, hit: &[u8]) -> Applied {
     let mut hit = pb::Hit::decode(hit).map_err(undecodable)?;
     let (alert, loaded) = load_alert_of(step, &hit)?;
     let Some(seen) = alerts::read_version(step.writer.view(), alert, hit.version_seen)? else {
@@ -55,7 +55,7 @@ fn count_unanswered(view: &dyn View, alert: AlertId, country: &str) -> Result<us
     Ok(count)
 }
 
-pub(super) fn message(step: &mut Context<'_, '_>, id: AlertId, message: &[u8], answers: bool) -> Applied {
+pub(crate) fn message(step: &mut Context<'_, '_>, id: AlertId, message: &[u8], answers: bool) -> Applied {
     let mut message = pb::HitMessage::decode(message).map_err(undecodable)?;
     let mut hit = read_hit(step.writer.view(), id)?.ok_or(Rejection::NotFound)?;
     message.sent_at = Some(from_ms(step.now_ms()));
@@ -114,7 +114,7 @@ fn unanswered_abroad() -> Vec<u8> {
 }
 
 /// Unanswered hits wait for whoever owns their alert now.
-pub(super) fn follow_owner(
+pub(crate) fn follow_owner(
     writer: &mut Writer<'_>,
     alert: AlertId,
     before: &Label,
@@ -133,7 +133,7 @@ pub(super) fn follow_owner(
 }
 
 /// Removes the hits on one alert, with reports and conversations. `label` is the alert's last one.
-pub(super) fn remove_of_alert(writer: &mut Writer<'_>, alert: AlertId, label: &Label) -> Result<(), ViewError> {
+pub(crate) fn remove_of_alert(writer: &mut Writer<'_>, alert: AlertId, label: &Label) -> Result<(), ViewError> {
     for id in read_ids(writer.view(), Family::Hits, &of_alert(alert))? {
         if let Some(hit) = read_hit(writer.view(), id)? {
             set_unanswered(writer, id, &hit, label, false)?;

@@ -13,11 +13,11 @@ use crate::{
     pb,
     search::{
         index::signature::{self, NameTokens, NameView, TokenSign},
-        leg::{
+        leg::person::{
             plan::Plan,
             words::{Spelt, Writing},
         },
-        normalise::{name::Role, sketch::Sketch, written},
+        normalise::{name::Role, phonetic::fingerprint::Sketch, written},
         query::PersonQuery,
         score::{
             FULL,

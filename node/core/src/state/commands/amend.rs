@@ -2,12 +2,7 @@
 
 use prost::Message;
 
-use super::{
-    alerts::{self, Draft, Loaded},
-    command::{Outcome, Rejection},
-    context::{Applied, Context, check_length, invalid, undecodable},
-    life::Held,
-};
+use super::upsert::Held;
 use crate::{
     alert::{
         AlertId, Section,
@@ -18,6 +13,11 @@ use crate::{
         victim,
     },
     limits, pb,
+    state::{
+        alerts::{self, Draft, Loaded},
+        command::{Outcome, Rejection},
+        context::{Applied, Context, check_length, invalid, undecodable},
+    },
 };
 
 /// Changes that follow from the time, or from an alert on the same subject.

@@ -1,6 +1,5 @@
 //! Which other alerts are on the same subject, and how an alert stands beside them.
 
-use super::{Overlay, View, ViewError, family::Family};
 use crate::{
     alert::{
         AlertId, Label, RuleSet, StoredAlert,
@@ -9,12 +8,13 @@ use crate::{
     },
     pb,
     search::{self, Normaliser},
+    state::{Overlay, View, ViewError, family::Family},
 };
 
 /// How `alert` stands beside the other active alerts on its subject, and which these are: those of which the one of lower rank
 /// may wait for the other. Two alerts are on the same subject when they share a strong identifier: a document, a national
 /// number, a vehicle's or other serial number.
-pub(super) fn standing_of(
+pub(crate) fn standing_of(
     view: &Overlay<'_>,
     rules: &RuleSet,
     normaliser: Normaliser,

@@ -5,10 +5,12 @@ use std::{collections::BTreeSet, ops::Range};
 use crate::search::{
     normalise::{
         name::{Class, Role, Token},
-        script::{self, Script},
-        skeleton::{self, is_vowel},
-        sketch::Sketch,
-        variants, vietnamese, wade_giles, written,
+        phonetic::{
+            fingerprint::Sketch,
+            key::{self, is_vowel},
+        },
+        scripts::{self, Script, vietnamese, wade_giles},
+        variants, written,
     },
     query::PersonQuery,
 };
@@ -99,13 +101,13 @@ pub fn plan(query: &PersonQuery) -> Plan {
             let in_taiwan: Vec<Class> = in_taiwan.iter().map(|spelling| class_of_word(spelling)).collect();
             variants.extend(&in_taiwan);
             // No word is given with it: it leads to those of scripts without vowels alone.
-            variants.extend(skeleton::without_repeats(token.skeleton()).as_deref().map(Class::of_skeleton));
+            variants.extend(key::without_repeats(token.skeleton()).as_deref().map(Class::of_skeleton));
             variants.retain(|variant| *variant != class && !alternates.contains(variant));
             words.sort_unstable();
             words.dedup();
             let (splits, halves, expansions) = (splits(token, is_vietnamese), halves(token), BTreeSet::new());
             // Fewer than two consonants say little: ALI beside HEGAZY.
-            let signs = if skeleton::is_whole(token.skeleton()) { 1 } else { token.skeleton().chars().count() };
+            let signs = if key::is_whole(token.skeleton()) { 1 } else { token.skeleton().chars().count() };
             PlannedToken {
                 at,
                 class,
@@ -126,8 +128,8 @@ pub fn plan(query: &PersonQuery) -> Plan {
 
 fn alternates(token: &Token, class: Class) -> Vec<Class> {
     let mut classes: Vec<Class> = Vec::new();
-    let others = token.skeletons().skip(1).map(str::to_owned).chain(skeleton::alternates(&token.base));
-    let others = others.chain(token.script.is_voiceless().then(|| skeleton::with_repeats(&token.base)).flatten());
+    let others = token.skeletons().skip(1).map(str::to_owned).chain(key::alternates(&token.base));
+    let others = others.chain(token.script.is_voiceless().then(|| key::with_repeats(&token.base)).flatten());
     for other in others.map(|skeleton| Class::of_skeleton(&skeleton)) {
         if other != class && !classes.contains(&other) {
             classes.push(other);
@@ -139,15 +141,14 @@ fn alternates(token: &Token, class: Class) -> Vec<Class> {
 /// The token as two, in its own script: ANNAMARIA as ANNA and MARIA, 민준 as 민 and 준. A syllable of Vietnamese is two syllables, or one name.
 fn splits(token: &Token, is_vietnamese: bool) -> Vec<Split> {
     let class_of_both = |a: &str, b: &str| {
-        let b = script::base(b);
-        let [first, second] = [&script::base(a), &b].map(|half| skeleton::skeleton(half));
+        let b = scripts::base(b);
+        let [first, second] = [&scripts::base(a), &b].map(|half| key::skeleton(half));
         let is_common = COMMON_FIRST_HALVES.contains(&first.as_str()) && !token.script.is_syllabic();
-        let is_by_second = is_common && !skeleton::is_whole(&second);
-        let respelt =
-            is_by_second.then(|| skeleton::alternates(&b).iter().map(|other| Class::of_skeleton(other)).collect());
+        let is_by_second = is_common && !key::is_whole(&second);
+        let respelt = is_by_second.then(|| key::alternates(&b).iter().map(|other| Class::of_skeleton(other)).collect());
         Split { halves: [first, second].map(|half| Class::of_skeleton(&half)), is_common, respelt }
     };
-    let is_name = |half: &str| !is_vietnamese || vietnamese::is_syllable(&script::base(half));
+    let is_name = |half: &str| !is_vietnamese || vietnamese::is_syllable(&scripts::base(half));
     let halves = in_two(token, SPLIT_LETTERS_MIN).filter(|(a, b)| is_name(a) && is_name(b));
     let mut splits: Vec<_> = halves.map(|(a, b)| class_of_both(&a, &b)).collect();
     // Arabic letters make an article of the beginning of ILYAS and ELNAZ.
@@ -175,10 +176,10 @@ fn splits(token: &Token, is_vietnamese: bool) -> Vec<Split> {
 
 fn halves(token: &Token) -> BTreeSet<Class> {
     let telling = |(a, b): (String, String)| {
-        let [a, b] = [a, b].map(|half| skeleton::skeleton(&script::base(&half)));
+        let [a, b] = [a, b].map(|half| key::skeleton(&scripts::base(&half)));
         Class::of_skeleton(if b.len() > a.len() { &b } else { &a })
     };
-    let without_second = skeleton::first_half(&token.base).map(class_of_word);
+    let without_second = key::first_half(&token.base).map(class_of_word);
     in_two(token, HALF_LETTERS_MIN).map(telling).chain(without_second).collect()
 }
 
@@ -191,7 +192,7 @@ fn in_two(token: &Token, least: usize) -> impl Iterator<Item = (String, String)>
 }
 
 fn class_of_word(word: &str) -> Class {
-    Class::of_skeleton(&skeleton::skeleton(&script::base(word)))
+    Class::of_skeleton(&key::skeleton(&scripts::base(word)))
 }
 
 /// Of these as one word. An article that was taken off a word of another script is in Latin letters.
@@ -212,7 +213,7 @@ fn joins(tokens: &[Token]) -> Vec<(Range<usize>, Class)> {
             words.iter().for_each(|word| join(class_of_word(word)));
             // ABDEL MAGID is ABDELMAJID.
             if run[1].script == Script::Latin {
-                skeleton::alternates(&words[0]).iter().for_each(|other| join(Class::of_skeleton(other)));
+                key::alternates(&words[0]).iter().for_each(|other| join(Class::of_skeleton(other)));
             }
         }
         // Our letters do not tell whether an H behind a consonant is heard, and one word of another script may: ABDUL

@@ -6,7 +6,7 @@
 
 use std::sync::LazyLock;
 
-use crate::search::normalise::script::Script;
+use crate::search::normalise::scripts::Script;
 
 /// A set of sounds, one bit each. Sounds that names seldom tell apart are one.
 type Sounds = u32;

@@ -2,7 +2,7 @@
 
 use unicode_normalization::char::is_combining_mark;
 
-use super::script;
+use crate::search::normalise::scripts;
 
 /// Letters that Arabic, Persian and Urdu have not.
 const LETTERS: [char; 5] = ['ە', 'ۆ', 'ێ', 'ڵ', 'ڕ'];
@@ -12,17 +12,17 @@ const CARRIER: char = 'ئ';
 const VOWELS: [char; 4] = ['ا', 'ە', 'ۆ', 'ێ'];
 
 /// Whether a word of Arabic letters is Kurdish.
-pub(super) fn is_kurdish(word: &str) -> bool {
+pub(crate) fn is_kurdish(word: &str) -> bool {
     word.contains(LETTERS) || word.strip_prefix(CARRIER).is_some_and(|rest| rest.starts_with(['ا', 'و', 'ی', 'ي', 'ى']))
 }
 
 /// It may as well be Persian: an ە is also written as ه with a joiner behind it, which Persian has between two halves of a name.
-pub(super) fn may_be_persian(word: &str) -> bool {
+pub(crate) fn may_be_persian(word: &str) -> bool {
     !word.starts_with(CARRIER) && !word.contains(&LETTERS[1..]) && word.matches(LETTERS[0]).count() == 1
 }
 
 /// What each letter of a word reads as.
-pub(super) fn read(word: &str) -> Vec<&'static str> {
+pub(crate) fn read(word: &str) -> Vec<&'static str> {
     let letters: Vec<char> = word.chars().filter(|letter| !is_combining_mark(*letter) && *letter != 'ـ').collect();
     let mut latin: Vec<&str> = Vec::with_capacity(letters.len());
     for (at, letter) in letters.iter().enumerate() {
@@ -42,7 +42,7 @@ pub(super) fn read(word: &str) -> Vec<&'static str> {
             'ی' | 'ي' | 'ى' => "I",
             'ڵ' => "L",
             'ڕ' => "R",
-            _ => script::persian(*letter, false).map_or("", |(first, _)| first),
+            _ => scripts::persian(*letter, false).map_or("", |(first, _)| first),
         });
     }
     latin

@@ -7,7 +7,7 @@
 const PULLI: char = '்';
 
 /// One consonant of a word as it is spelt; `None` where it has one sound. `is_other`: in its other reading.
-pub(super) fn consonant(letters: &[char], at: usize, is_other: bool) -> Option<&'static str> {
+pub(crate) fn consonant(letters: &[char], at: usize, is_other: bool) -> Option<&'static str> {
     let letter = letters[at];
     let before = at.checked_sub(2).filter(|_| letters[at - 1] == PULLI).map(|before| letters[before]);
     let next = letters.get(at + 2).copied().filter(|_| letters[at + 1] == PULLI);
@@ -50,7 +50,7 @@ pub(super) fn consonant(letters: &[char], at: usize, is_other: bool) -> Option<&
 
 #[cfg(test)]
 mod tests {
-    use super::super::indic::romanise;
+    use crate::search::normalise::scripts::indic::romanise;
 
     #[test]
     fn a_letter_is_read_by_its_place() {

@@ -4,12 +4,12 @@ use std::{collections::BTreeSet, sync::LazyLock};
 
 use foldhash::HashMap;
 
-use super::east;
+use super::cjk;
 
 /// The syllables of pinyin, by how Wade-Giles writes them: CHIEN is JIAN or QIAN.
 static SYLLABLES: LazyLock<HashMap<String, Vec<String>>> = LazyLock::new(|| {
     let mut syllables: HashMap<String, Vec<String>> = HashMap::default();
-    for pinyin in east::pinyin_syllables().collect::<BTreeSet<String>>() {
+    for pinyin in cjk::pinyin_syllables().collect::<BTreeSet<String>>() {
         syllables.entry(from_pinyin(&pinyin)).or_default().push(pinyin);
     }
     syllables
@@ -35,8 +35,8 @@ pub fn in_pinyin<const WORDS: usize>(words: [&str; WORDS]) -> Vec<String> {
 pub fn of_han(word: &str) -> String {
     match word.chars().count() {
         // Surnames have readings of their own.
-        1 => from_pinyin(&east::han(word).0),
-        _ => word.chars().map(|character| from_pinyin(&east::pinyin(character))).collect(),
+        1 => from_pinyin(&cjk::han(word).0),
+        _ => word.chars().map(|character| from_pinyin(&cjk::pinyin(character))).collect(),
     }
 }
 

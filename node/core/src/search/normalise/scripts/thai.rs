@@ -9,7 +9,7 @@ const LETTERS: std::ops::RangeInclusive<char> = 'ก'..='๎';
 const SILENT: char = '์';
 
 /// The word in Latin capitals, and its other reading; `None` when a letter is not Thai.
-pub(super) fn romanise(word: &str) -> Option<(String, String)> {
+pub(crate) fn romanise(word: &str) -> Option<(String, String)> {
     let letters = in_order(word)?;
     Some((spell(&letters, false), spell(&letters, true))).filter(|(latin, _)| !latin.is_empty())
 }

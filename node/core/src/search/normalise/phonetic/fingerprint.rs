@@ -2,7 +2,7 @@
 
 use std::sync::LazyLock;
 
-use super::name::{CUSTOMARY, Class};
+use crate::search::normalise::name::{CUSTOMARY, Class};
 
 /// Letters are of so many kinds; rare ones share theirs with a common one.
 const KINDS: u32 = 21;
@@ -51,7 +51,7 @@ impl Sketch {
         Self(Self::of(letters).0 & !IS_WORD)
     }
 
-    /// See [`super::name::Token::is_customary`].
+    /// See [`crate::search::normalise::name::Token::is_customary`].
     pub fn is_customary(self) -> bool {
         static WORDS: LazyLock<[Sketch; CUSTOMARY.len()]> = LazyLock::new(|| CUSTOMARY.map(Sketch::of));
         WORDS.contains(&self)

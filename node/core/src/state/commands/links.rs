@@ -2,21 +2,21 @@
 
 use prost::Message;
 
-use super::{
-    View, ViewError, alerts,
-    command::{Outcome, Rejection},
-    context::{Applied, Context, invalid, undecodable},
-    family::{self, Family, Hanging},
-    feed::Change,
-    view::read_ids,
-    writer::Writer,
-};
 use crate::{
     alert::{AlertId, Sight, Viewer, time::from_ms},
     pb,
+    state::{
+        View, ViewError, alerts,
+        command::{Outcome, Rejection},
+        context::{Applied, Context, invalid, undecodable},
+        family::{self, Family, Hanging},
+        feed::Change,
+        view::read_ids,
+        writer::Writer,
+    },
 };
 
-pub(super) fn link(step: &mut Context<'_, '_>, id: AlertId, link: &[u8]) -> Applied {
+pub(crate) fn link(step: &mut Context<'_, '_>, id: AlertId, link: &[u8]) -> Applied {
     let mut link = pb::Link::decode(link).map_err(undecodable)?;
     let ends = ends(&link).ok_or(Rejection::NotFound)?;
     if ends.0 == ends.1 {
@@ -55,7 +55,7 @@ pub(super) fn link(step: &mut Context<'_, '_>, id: AlertId, link: &[u8]) -> Appl
     Ok(step.done(id, 1, 0, Outcome::Created))
 }
 
-pub(super) fn unlink(step: &mut Context<'_, '_>, id: AlertId) -> Applied {
+pub(crate) fn unlink(step: &mut Context<'_, '_>, id: AlertId) -> Applied {
     let link = read_link(step.writer.view(), id)?.ok_or(Rejection::NotFound)?;
     let ends = ends(&link).ok_or(Rejection::NotFound)?;
     step.load_owned(ends.0)?;
@@ -75,7 +75,7 @@ fn remove(writer: &mut Writer<'_>, id: AlertId, link: &pb::Link) -> Result<(), V
 }
 
 /// Removes every link of an alert that is erased.
-pub(super) fn remove_of_alert(writer: &mut Writer<'_>, alert: AlertId) -> Result<(), ViewError> {
+pub(crate) fn remove_of_alert(writer: &mut Writer<'_>, alert: AlertId) -> Result<(), ViewError> {
     for link in read_links_of(writer.view(), alert)? {
         if let Ok(id) = link.id.parse() {
             remove(writer, id, &link)?;

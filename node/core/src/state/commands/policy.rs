@@ -2,19 +2,19 @@
 
 use prost::Message;
 
-use super::{
-    Meta, View, ViewError,
-    command::{Outcome, Rejection},
-    context::{Applied, Context, undecodable},
-    family::{self, Family, sys},
-    feed::Change,
-    indexing::IndexBuild,
-    rules::rule_kind,
-    scan_prefix,
-};
 use crate::{
     alert::{AlertId, RuleSet, time::field_ms},
     pb,
+    state::{
+        Meta, View, ViewError,
+        command::{Outcome, Rejection},
+        context::{Applied, Context, undecodable},
+        family::{self, Family, sys},
+        feed::Change,
+        indexing::IndexBuild,
+        rules::rule_kind,
+        scan_prefix,
+    },
 };
 
 const NO_ID: AlertId = AlertId::from_bytes([0; 16]);
@@ -31,7 +31,7 @@ fn check_version(current: u64, expected: u64) -> Applied<()> {
     }
 }
 
-pub(super) fn put_agreement(step: &mut Context<'_, '_>, agreement: &[u8], expected_version: u64) -> Applied {
+pub(crate) fn put_agreement(step: &mut Context<'_, '_>, agreement: &[u8], expected_version: u64) -> Applied {
     let mut agreement = pb::Agreement::decode(agreement).map_err(undecodable)?;
     step.check_rules()?;
     let current = read_agreement(step.writer.view(), &agreement.id)?;
@@ -58,7 +58,7 @@ fn store_agreement(step: &mut Context<'_, '_>, mut agreement: pb::Agreement, ver
     Ok(step.done(NO_ID, version + 1, agreement.state, outcome))
 }
 
-pub(super) fn set_agreement_state(
+pub(crate) fn set_agreement_state(
     step: &mut Context<'_, '_>,
     id: &str,
     state: i32,
@@ -79,7 +79,7 @@ pub(super) fn set_agreement_state(
     store_agreement(step, agreement, version)
 }
 
-pub(super) fn put_rules(step: &mut Context<'_, '_>, rules: &[u8], expected_version: u64) -> Applied {
+pub(crate) fn put_rules(step: &mut Context<'_, '_>, rules: &[u8], expected_version: u64) -> Applied {
     let mut rules = pb::Rules::decode(rules).map_err(undecodable)?;
     let kind = rule_kind(&rules);
     step.check_rules()?;
@@ -108,7 +108,7 @@ pub(super) fn put_rules(step: &mut Context<'_, '_>, rules: &[u8], expected_versi
 }
 
 /// Puts the next search profile into force. A profile that was replaced or withdrawn meanwhile stays out.
-pub(super) fn switch_normaliser(step: &mut Context<'_, '_>, version: u32) -> Applied {
+pub(crate) fn switch_normaliser(step: &mut Context<'_, '_>, version: u32) -> Applied {
     let Some(next) = step.rules.next_profile().filter(|_| step.rules.next_normaliser() == Some(version)) else {
         return Ok(step.writer.done_without_id(Outcome::Unchanged));
     };
@@ -158,7 +158,7 @@ pub fn read_agreements(view: &dyn View) -> Result<Vec<pb::Agreement>, ViewError>
 }
 
 /// When the next agreement begins.
-pub(super) fn next_agreement_ms(view: &dyn View) -> Result<Option<u64>, ViewError> {
+pub(crate) fn next_agreement_ms(view: &dyn View) -> Result<Option<u64>, ViewError> {
     let now_ms = Meta::read(view)?.time_ms;
     let begin = read_agreements(view)?.into_iter().filter_map(|agreement| field_ms(&agreement.valid_from));
     Ok(begin.filter(|begins_ms| *begins_ms > now_ms).min())

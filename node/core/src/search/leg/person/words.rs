@@ -12,7 +12,7 @@ use crate::search::{
         form::KnownNames,
         signature::{self, NameView, TokenSign},
     },
-    normalise::{name::Token, script::Script},
+    normalise::{name::Token, scripts::Script},
     score::person::Scorer,
 };
 

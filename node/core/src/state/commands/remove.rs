@@ -3,12 +3,7 @@
 use prost::Message;
 
 use super::{
-    alerts::{self, Draft, Loaded},
     amend::{ACTIVATED, PARENT_EXTENDED},
-    command::Outcome,
-    context::{Applied, Context},
-    erasures::Erasure,
-    family::{Due, Family, Hanging, sys},
     hits, links,
 };
 use crate::{
@@ -19,6 +14,13 @@ use crate::{
         time::{field_ms, from_ms},
     },
     codec, pb,
+    state::{
+        alerts::{self, Draft, Loaded},
+        command::Outcome,
+        context::{Applied, Context},
+        erasures::Erasure,
+        family::{Due, Family, Hanging, sys},
+    },
 };
 
 impl Context<'_, '_> {

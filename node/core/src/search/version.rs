@@ -192,7 +192,7 @@ mod tests {
     #[test]
     fn versions_are_told_apart_and_an_unknown_one_is_refused_with_the_way_out() {
         let shipped = Normalisers::default();
-        assert_eq!(shipped.get(super::super::NORMALISER_VERSION), Some(Normaliser::default()));
+        assert_eq!(shipped.get(crate::search::NORMALISER_VERSION), Some(Normaliser::default()));
         let refused = shipped.require(999).unwrap_err().to_string();
         assert!(refused.contains("normaliser 999") && refused.contains("release"), "{refused}");
         let mut versions: Vec<u32> = shipped.versions().collect();

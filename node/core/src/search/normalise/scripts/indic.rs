@@ -26,7 +26,7 @@ enum Letter {
 }
 
 /// The word in Latin capitals, and its other reading; `None` when a letter is of no such script.
-pub(super) fn romanise(word: &str) -> Option<(String, String)> {
+pub(crate) fn romanise(word: &str) -> Option<(String, String)> {
     // KHATRI CHHETRI, one of the commonest surnames of Nepal, by its two letters.
     if word == "केसी" {
         return Some(("KESI".into(), "KC".into()));

@@ -28,7 +28,7 @@ use crate::{
 };
 
 /// One list to scan: the postings under `prefix`, from the first year of the window to its last.
-pub(super) struct List {
+pub(crate) struct List {
     pub family: Family,
     pub prefix: Vec<u8>,
     pub years: Window,
@@ -58,7 +58,7 @@ const PAIR_MAX: u64 = 50;
 const FIRST_HALF_MAX: u64 = 200;
 
 /// The lists of a query, the most selective first.
-pub(super) fn lists(head: Head, query: &PersonQuery, plan: &Plan, profile: &pb::SearchProfile) -> Vec<List> {
+pub(crate) fn lists(head: Head, query: &PersonQuery, plan: &Plan, profile: &pb::SearchProfile) -> Vec<List> {
     let is_all_asked = query.with_coincidences || profile.coincidence_ppm_max == 0 || plan.tokens.len() < 2;
     let date = query.birth_date;
     let is_by_three = !is_all_asked && !date.is_known() && has_three_names(query, plan);
@@ -130,7 +130,7 @@ fn of_three_telling(head: Head, plan: &Plan) -> Vec<Vec<u8>> {
 
 /// Some lists are those of names in use one typing error from the query's. By a birthday none is: whoever was born on it is gone
 /// through, whatever the name, and postings tell whose is near.
-pub(super) fn are_of_neighbours(query: &PersonQuery, plan: &Plan) -> bool {
+pub(crate) fn are_of_neighbours(query: &PersonQuery, plan: &Plan) -> bool {
     !query.birth_date.is_a_birthday() || plan.tokens.len() < 2
 }
 
@@ -138,14 +138,14 @@ pub(super) fn are_of_neighbours(query: &PersonQuery, plan: &Plan) -> bool {
 type Window = Option<RangeInclusive<u16>>;
 
 /// Everybody who bears some names of the query, whenever they were born.
-pub(super) struct BearersList {
+pub(crate) struct BearersList {
     pub prefix: Vec<u8>,
     /// What the names in it promise at most.
     pub name_max: u32,
 }
 
 /// The lists that have all who bear the query's whole name: the two parts that say most, each in its readings.
-pub(super) fn of_whole_bearers(head: Head, plan: &Plan) -> Vec<BearersList> {
+pub(crate) fn of_whole_bearers(head: Head, plan: &Plan) -> Vec<BearersList> {
     let pairs = match plan.most_telling(2).as_slice() {
         [a, b] => {
             // KHAN KHAN is also whoever is called KHAN alone.
@@ -161,7 +161,7 @@ pub(super) fn of_whole_bearers(head: Head, plan: &Plan) -> Vec<BearersList> {
 }
 
 /// The lists that say how common a part of the query's name is: who bears two of its parts, then who bears one and no other.
-pub(super) fn of_bearers(head: Head, plan: &Plan, profile: &pb::SearchProfile) -> Vec<BearersList> {
+pub(crate) fn of_bearers(head: Head, plan: &Plan, profile: &pb::SearchProfile) -> Vec<BearersList> {
     let missing = (plan.tokens.len() as u32).saturating_sub(1) * profile.missing_part_points;
     let pairs = pairs(plan).into_iter().map(|(a, b)| BearersList { prefix: head.name_pair(a, b), name_max: FULL });
     let alone = plan.tokens.iter().flat_map(|token| [Class::NONE, Class::NO_NAME].map(|none| (token.class, none)));

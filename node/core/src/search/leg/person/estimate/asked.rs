@@ -8,21 +8,19 @@ use crate::{
             lexicon,
             signature::{self, TokenSign},
         },
-        leg::{
+        leg::person::{
             lists,
             plan::{Plan, Split},
             words::Spelt,
         },
         normalise::{
             name::{Class, Role},
-            script::Script,
-            skeleton,
-            sketch::Sketch,
-            vietnamese,
+            phonetic::{fingerprint::Sketch, key},
+            scripts::{Script, vietnamese},
         },
         query::PersonQuery,
         score::{
-            FULL, hearing,
+            FULL, sounds_like,
             token::{self, TWO_ERRORS_LETTERS_MIN, TYPING_LETTERS_MIN},
         },
     },
@@ -104,7 +102,7 @@ impl Asked {
                 // The record may hold no more than the first letter.
                 let initial: String = token.base.chars().take(1).collect();
                 let (mut classes, class) = (Classes::NONE, token.class());
-                classes.add([class, Class::of_skeleton(&skeleton::skeleton(&initial))]);
+                classes.add([class, Class::of_skeleton(&key::skeleton(&initial))]);
                 let role = if token.may_be_initial() { Role::Initial } else { token.role };
                 let letter = token.first_letter();
                 let [others, misspelt, joined] = [Classes::NONE; 3];
@@ -241,7 +239,7 @@ impl Asked {
 
     /// The two may be spellings of one name in two languages, as far as a posting tells.
     pub fn may_be_heard_as(&self, token: TokenSign) -> bool {
-        let begin_alike = || hearing::may_begin_alike(self.letter, token.first_letter());
+        let begin_alike = || sounds_like::may_begin_alike(self.letter, token.first_letter());
         let may_be = if self.word.is_word() && token.word.is_word() {
             self.word.is_near(token.word)
                 || self

@@ -4,16 +4,9 @@ use prost::Message;
 use serde::{Deserialize, Serialize};
 
 use super::{
-    View, ViewError,
     additions::{IMPORTED, keep_additions, keep_lifecycle, keep_withdrawals},
-    alerts::{self, Draft, Loaded},
     amend::{ACTIVATED, OUTRANKED},
-    command::{Outcome, Rejection},
-    context::{Applied, Context, check_length, invalid, owner_of, undecodable},
-    family::{self, Family, Hanging},
-    indexing::normaliser_in_force,
     subject,
-    view::read_ids,
 };
 use crate::{
     alert::{
@@ -23,6 +16,15 @@ use crate::{
         time::{field_ms, from_ms},
     },
     codec, limits, pb,
+    state::{
+        View, ViewError,
+        alerts::{self, Draft, Loaded},
+        command::{Outcome, Rejection},
+        context::{Applied, Context, check_length, invalid, owner_of, undecodable},
+        family::{self, Family, Hanging},
+        indexing::normaliser_in_force,
+        view::read_ids,
+    },
 };
 
 /// What (owner, source system, reference) leads to. Stays after a deletion, so that an old file imported again revives
@@ -358,7 +360,7 @@ const ENDS_AT_ONCE: &str =
 
 /// Who waits for whom.
 #[derive(Debug, Default)]
-pub(super) struct Held {
+pub(crate) struct Held {
     /// This alert waits for these.
     by: Vec<AlertId>,
     /// These wait for this alert.
@@ -372,7 +374,7 @@ fn has_ended_by_itself(alert: &Loaded) -> bool {
 }
 
 /// The parent that an alert ends with.
-pub(super) fn parent_of(alert: &pb::Alert) -> Option<AlertId> {
+pub(crate) fn parent_of(alert: &pb::Alert) -> Option<AlertId> {
     alert.core.as_ref()?.parent_alert_id.parse().ok()
 }
 
@@ -390,6 +392,6 @@ fn source_key(alert: &pb::Alert) -> Option<Vec<u8>> {
 }
 
 /// 0 = of a source without versions.
-pub(super) fn source_version(alert: &pb::Alert) -> u64 {
+pub(crate) fn source_version(alert: &pb::Alert) -> u64 {
     alert.core.as_ref().and_then(|core| core.source.as_ref()).map_or(0, |source| source.source_version)
 }

@@ -1,0 +1,4 @@
+//! Phonetic keys and token fingerprints: the parts of a name that survive a change of spelling.
+
+pub mod fingerprint;
+pub mod key;

@@ -1,0 +1,11 @@
+//! The effect of each command on the state.
+
+pub(super) mod additions;
+pub(super) mod amend;
+pub(super) mod attachments;
+pub(super) mod hits;
+pub(super) mod links;
+pub(super) mod policy;
+pub(super) mod remove;
+pub(super) mod subject;
+pub(super) mod upsert;
