@@ -7,16 +7,13 @@
 //! * [`hot`], [`counting`]: hot paths in memory; instructions, allocations, fsyncs
 //! * [`target`], [`cpu`], [`machine`], [`report`]: the cluster under load, what it used, where, and how that is told
 
+pub mod commands;
 pub mod compare;
-pub mod counting;
 pub mod cpu;
 pub mod floor;
-pub mod growing;
 pub mod hot;
 pub mod load;
-pub mod loading;
 pub mod machine;
 pub mod mix;
 pub mod report;
-pub mod searching;
 pub mod target;

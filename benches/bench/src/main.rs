@@ -6,11 +6,14 @@ use std::{
 };
 
 use alert_bench::{
+    commands::{
+        counters,
+        grow::{self, GrowOptions},
+        load::{self, Level, LoadOptions, Mix},
+        searches::{self, SearchesOptions},
+    },
     compare::{self, Against, CompareOptions},
-    counting, floor,
-    growing::{self, GrowOptions},
-    loading::{self, Level, LoadOptions, Mix},
-    searching::{self, SearchesOptions},
+    floor,
     target::Target,
 };
 use alert_synth::kinds::Stored;
@@ -144,23 +147,23 @@ async fn main() -> anyhow::Result<()> {
         Command::Load { mix, levels, persons, objects, clients, rates, connections, importing, nodes, cluster } => {
             let target = target(cluster, nodes, &data).await?;
             let options = LoadOptions { mix, levels, persons, objects, clients, rates, connections, importing, time };
-            loading::run(&target, &data, &options).await?
+            load::run(&target, &data, &options).await?
         }
         Command::Searches { stored, clients, connections, importing, nodes, cluster } => {
             let is_filled = cluster.is_some();
             let target = target(cluster, nodes, &data).await?;
             let options = SearchesOptions { stored, is_filled, clients, connections, importing, time };
-            searching::run(&target, &data, &options).await?
+            searches::run(&target, &data, &options).await?
         }
         Command::Compare { against, clients, connections, rounds, persons, objects } => {
             let options = CompareOptions { against, clients, connections, rounds, time, persons, objects };
             compare::run(&data, &options).await?
         }
         Command::Grow { sizes, persons_per_hundred } => {
-            growing::run(&data, &GrowOptions { sizes, persons_per_hundred, time }).await?
+            grow::run(&data, &GrowOptions { sizes, persons_per_hundred, time }).await?
         }
-        Command::Counters => counting::counters(&data, time).await?,
-        Command::Instructions { check } => counting::instructions(check)?,
+        Command::Counters => counters::counters(&data, time).await?,
+        Command::Instructions { check } => counters::instructions(check)?,
     };
     report.write(&common.out)?;
     Ok(())

@@ -11,20 +11,20 @@
 
 mod bureaus;
 mod failover;
-mod farewell;
 mod load;
 mod proof;
 mod questions;
+mod shutdown;
 mod stage;
 
-pub use farewell::instructions;
 pub use load::{open_agreement, partner_agreement, partner_name};
+pub use shutdown::instructions;
 
 use anyhow::Context;
 
 use crate::process::{Keep, LocalCluster};
 use bureaus::Bureaus;
-use farewell::Guard;
+use shutdown::Guard;
 use stage::Stage;
 
 /// Data centres of the three nodes.
@@ -62,7 +62,7 @@ pub async fn run(options: Options) -> anyhow::Result<()> {
         .context("writing certificates and configuration")?;
     let cluster = Guard::new(cluster);
     match show(&cluster, options, &mut stage).await {
-        Ok(()) => farewell::end(cluster, options.keep, &mut stage).await,
+        Ok(()) => shutdown::end(cluster, options.keep, &mut stage).await,
         Err(error) => {
             for node in cluster.nodes() {
                 eprintln!("--- end of the log of node {} ---\n{}", node.id(), node.log_tail(LOG_LINES));

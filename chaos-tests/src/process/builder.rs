@@ -10,8 +10,8 @@ use anyhow::{Context, bail};
 
 use super::{
     binaries::Binaries,
+    cleanup::Keeper,
     cluster::LocalCluster,
-    keeper::Keeper,
     node::NodeSettings,
     ports::{PortBlock, check_address},
 };

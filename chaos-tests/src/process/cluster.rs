@@ -12,7 +12,7 @@ use anyhow::{Context, bail};
 
 use super::{
     builder::{Change, ClusterBuilder, Keep},
-    keeper::Keeper,
+    cleanup::Keeper,
     node::{NodeProcess, NodeSettings},
     ports::PortBlock,
 };

@@ -16,7 +16,7 @@ use std::{
 
 use anyhow::{Context, bail};
 
-use super::{keeper::Keeper, spawn::is_root, wait::wait_until};
+use super::{cleanup::Keeper, spawn::is_root, wait::wait_until};
 
 /// `_IOR('X', 125, __u32)`: ext4's and XFS' shutdown.
 const FS_IOC_SHUTDOWN: libc::c_ulong = 0x8004_587d;

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use super::{
     Findings,
-    search::{Answer, Interval, search},
+    wing_gong::{Answer, Interval, search},
 };
 use crate::model::{Call, Change, History, Level, Operation, Outcome};
 

@@ -8,9 +8,9 @@ mod feed;
 mod levels;
 mod linearizable;
 mod replay;
-mod search;
 mod sight;
-mod young;
+mod staleness;
+mod wing_gong;
 
 use std::fmt;
 

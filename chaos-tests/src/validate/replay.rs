@@ -16,7 +16,7 @@ use alert_core::{
 };
 use alert_node::storage::{inspect::batch_of, types::Entry};
 
-use super::{Findings, expiry::Expiries, feed::judge_feed, sight::judge_search, young};
+use super::{Findings, expiry::Expiries, feed::judge_feed, sight::judge_search, staleness};
 use crate::model::{Acknowledged, Followed, Searched};
 
 /// No clock but a minority's is further off than this share of the time that passed, in millionths, and this much more.
@@ -117,7 +117,7 @@ impl Replay<'_> {
             for (watcher, feed) in self.feeds.iter().enumerate() {
                 judge_feed(watcher, feed, &course, &mut findings);
             }
-            let young = young::Promise {
+            let young = staleness::Promise {
                 acknowledged: self.acknowledged,
                 agreement_changes: self.agreement_changes,
                 clock_error_us: self.clock_error_us,

@@ -3,9 +3,9 @@
 use std::{sync::Arc, time::Duration};
 
 use crate::{
+    commands::load::measured_of,
     floor::Floor,
     load::{Work, closed},
-    loading::measured_of,
     report::Table,
     row,
 };

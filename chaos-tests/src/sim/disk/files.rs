@@ -9,7 +9,7 @@ use alert_node::seam::{AppendFile, FileInfo, FileSystem};
 
 use super::{
     SimDisk,
-    platter::{Entry, NameChange, missing},
+    storage::{Entry, NameChange, missing},
 };
 
 struct Appending {

@@ -10,7 +10,7 @@
 //! * `files`: the node's seam for files
 
 mod files;
-mod platter;
+mod storage;
 #[cfg(test)]
 mod tests;
 
@@ -21,7 +21,7 @@ use std::{
 
 use parking_lot::Mutex;
 
-use platter::Disk;
+use storage::Disk;
 
 /// What faults did to a disk: a fault without an effect proves nothing.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]

@@ -7,10 +7,10 @@ use alert_proto::v1 as pb;
 use tokio::time::Instant;
 
 use crate::{
+    commands::load::measured,
     cpu,
     floor::{self, Floor},
     load::{Outcome, Work, closed},
-    loading::measured,
     mix::{Searches, Subjects, Write},
     report::{Plot, Report, Series, Table},
     row,

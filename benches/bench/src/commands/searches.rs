@@ -6,9 +6,9 @@ use alert_proto::v1 as pb;
 use alert_synth::kinds::{Kind, Stored};
 
 use crate::{
+    commands::load::{Beside, measured_of},
     floor::{self, Floor},
     load::closed,
-    loading::{Beside, measured_of},
     mix::{Passengers, Searches},
     report::{Cell, Report, Table},
     row,

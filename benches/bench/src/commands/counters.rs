@@ -21,7 +21,7 @@ const INSTALL_VALGRIND: &str = "apt-get install valgrind";
 /// Two runs of so many times; the difference is the going alone.
 const TIMES: (usize, usize) = (100, 300);
 /// What CI holds the instructions to.
-const BOUNDS: &str = include_str!("../instructions.toml");
+const BOUNDS: &str = include_str!("../../instructions.toml");
 /// A new bound is so much above what was counted: another C library copies and compares memory otherwise.
 const ROOM_PERCENT: u64 = 5;
 
