@@ -1,19 +1,15 @@
-//! Simulation, drills, integration tests and the demo of the alert store.
+//! The deterministic simulator and the history checkers. The harness for real processes is the crate `alert-harness`.
 //!
-//! * [`process`]: the one harness for real `alertd` processes
-//! * [`model`]: histories of calls, wherever they came from, and what an alert should have done
-//! * [`validate`]: judges histories
+//! * [`model`]: call histories and the specification of an alert
+//! * [`validate`]: checks histories
 //! * [`sim`]: whole clusters in one thread on virtual time, repeatable from a seed
-//! * [`traffic`]: streams of writes and searches; the clients of a simulated cluster
-//! * [`faults`]: what goes wrong meanwhile in a simulated cluster
-//! * [`report`]: what a run looked like
-//! * [`demo`]: what `make demo` shows
+//! * [`clients`]: the workload of a simulated cluster
+//! * [`faults`]: fault injection in a simulated cluster
+//! * [`report`]: timelines and HTML reports of a run
 
-pub mod demo;
+pub mod clients;
 pub mod faults;
 pub mod model;
-pub mod process;
 pub mod report;
 pub mod sim;
-pub mod traffic;
 pub mod validate;

@@ -6,12 +6,12 @@ use std::{
     time::Duration,
 };
 
-use alert_chaos::{
+use alert_client::{AlertClient, ClientConfig};
+use alert_cluster_config::{Config, NodeConfig, identity::roles, node::StorageSection, tls::ClientTls};
+use alert_harness::{
     demo::{open_agreement, partner_name},
     process::LocalCluster,
 };
-use alert_client::{AlertClient, ClientConfig};
-use alert_cluster_config::{Config, NodeConfig, identity::roles, node::StorageSection, tls::ClientTls};
 use alert_proto::v1 as pb;
 use alert_synth::{Generator, codes};
 use anyhow::{Context, bail};

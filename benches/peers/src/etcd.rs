@@ -7,7 +7,7 @@ use std::{
     time::{Duration, Instant},
 };
 
-use alert_chaos::process::spawn;
+use alert_harness::process::spawn;
 use http::uri::PathAndQuery;
 use tempfile::TempDir;
 use tonic::{

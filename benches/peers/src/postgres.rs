@@ -8,7 +8,7 @@ use std::{
     time::{Duration, Instant},
 };
 
-use alert_chaos::process::{signal, spawn};
+use alert_harness::process::{signal, spawn};
 use tempfile::TempDir;
 use tokio_postgres::{Client, NoTls};
 

@@ -70,10 +70,10 @@ fn escape(text: &str) -> String {
 mod tests {
     use super::*;
     use crate::{
+        clients::Recorder,
         model::{Call, Level, Operation, Outcome},
         report::Timeline,
         sim::SimTime,
-        traffic::clients::Recorder,
     };
 
     #[test]

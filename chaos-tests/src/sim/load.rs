@@ -3,8 +3,8 @@
 use alert_core::alert::Role;
 
 use crate::{
+    clients::Recorder,
     model::{Call, Followed, History, Level, Question, Searched},
-    traffic::clients::Recorder,
     validate::Findings,
 };
 

@@ -21,11 +21,11 @@ use super::{
     time::STEP_US,
 };
 use crate::{
+    clients::{Task, read_all},
     faults::{Kind, Nemesis, Order, Plan, Tally},
     model::History,
     report::{Note, Timeline},
     sim::Standing,
-    traffic::clients::{Task, read_all},
     validate::{AuditLog, CheckerBounds, Findings, Replay, Verdict, check_audit, check_levels, check_linearizable},
 };
 

@@ -19,9 +19,9 @@ use super::{
     time::{STEP_US, SimTime},
 };
 use crate::{
+    clients::{Alerts, Client, Recorder, Task},
     faults::{Kind, Operator, Plan},
     report::Timeline,
-    traffic::clients::{Alerts, Client, Recorder, Task},
 };
 
 /// How a node stands.

@@ -70,7 +70,7 @@ mod tests {
     use prost::Message;
 
     use super::*;
-    use crate::{traffic::clients::record, validate::Verdict};
+    use crate::{clients::record, validate::Verdict};
 
     const CREATED_MS: u64 = 1_790_000_000_000;
     const ENDS_MS: u64 = CREATED_MS + 3_000;

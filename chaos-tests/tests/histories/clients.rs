@@ -9,8 +9,8 @@ use std::{
 };
 
 use alert_chaos::{
+    clients::value_of,
     model::{Call, Change, Expects, History, Level, Operation, Outcome},
-    traffic::clients::value_of,
 };
 use alert_client::{AlertClient, Error, pb};
 use alert_synth::known;

@@ -2,11 +2,9 @@
 
 use std::time::Duration;
 
-use alert_chaos::{
-    model::Operation,
-    process::{LocalCluster, wait_until},
-};
+use alert_chaos::model::Operation;
 use alert_client::pb;
+use alert_harness::process::{LocalCluster, wait_until};
 use alert_synth::known;
 use futures::{StreamExt, stream};
 use rand::{Rng, SeedableRng, rngs::StdRng};

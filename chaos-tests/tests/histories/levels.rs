@@ -6,8 +6,8 @@ use crate::{
     clients::{Crew, Mix},
     stage::{PATIENCE, Stage, judge, seed, work_goes_on},
 };
-use alert_chaos::process::{LocalCluster, not_run, wait_until};
 use alert_client::pb;
+use alert_harness::process::{LocalCluster, not_run, wait_until};
 use alert_synth::known;
 
 const MIX: Mix = Mix { writes: 30, session_reads: 25, bounded_reads: 30 };

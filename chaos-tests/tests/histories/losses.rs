@@ -9,11 +9,11 @@ use std::{
     time::{Duration, Instant},
 };
 
-use alert_chaos::{
+use alert_client::{AlertClient, Trouble, pb};
+use alert_harness::{
     process::{CLIENTS, Standstill, wait_until},
     traffic::longest_gap,
 };
-use alert_client::{AlertClient, Trouble, pb};
 use alert_synth::known;
 use tokio::{sync::watch, task::JoinSet, time::sleep};
 

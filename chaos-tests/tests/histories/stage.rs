@@ -7,10 +7,10 @@ use std::{
 
 use alert_chaos::{
     model::History,
-    process::{ClusterBuilder, Links, LocalCluster, wait_until},
     validate::{CheckerBounds, Findings, Verdict, check_levels, check_linearizable},
 };
 use alert_client::{AlertClient, AlertClientBuilder};
+use alert_harness::process::{ClusterBuilder, Links, LocalCluster, wait_until};
 
 use crate::{
     clients::{CALLS_PER_ALERT, Notes},

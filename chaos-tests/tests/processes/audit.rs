@@ -6,8 +6,8 @@ use std::{
     path::PathBuf,
 };
 
-use alert_chaos::process::wait_until;
 use alert_core::audit::{first_sequence, read_frame};
+use alert_harness::process::wait_until;
 use alert_proto::v1 as pb;
 use alert_synth::known;
 use serde_json::Value;

@@ -2,7 +2,7 @@
 
 use std::{path::Path, sync::Arc};
 
-use alert_chaos::{
+use alert_harness::{
     process::{NodeProcess, wait_until},
     traffic,
 };

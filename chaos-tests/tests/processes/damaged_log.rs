@@ -6,7 +6,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use alert_chaos::{process::NodeProcess, traffic};
+use alert_harness::{process::NodeProcess, traffic};
 
 use crate::stage::{LIMIT, SOME, WRITE_EVERY, bureau, three};
 

@@ -6,14 +6,14 @@ use std::{
     process::{Command, Stdio},
 };
 
-use alert_chaos::process::find;
+use alert_harness::process::find;
 
 use crate::desk::Ran;
 
 #[test]
 fn the_demo_runs_to_its_end_tells_the_gaps_and_leaves_nothing_behind() {
     let arguments = ["--persons", "300", "--objects", "500"];
-    let program = find("alert-demo", "alert-chaos").unwrap();
+    let program = find("alert-demo", "alert-harness").unwrap();
     let output = Command::new(program).args(arguments).stdin(Stdio::null()).output().unwrap();
     let ran = Ran::new(&arguments, &output);
     assert_eq!(ran.code, 0, "{ran:?}");

@@ -5,7 +5,7 @@ use std::{
     process::{Command, Output, Stdio},
 };
 
-use alert_chaos::process::{LocalCluster, find};
+use alert_harness::process::{LocalCluster, find};
 use serde_json::Value;
 use tempfile::TempDir;
 

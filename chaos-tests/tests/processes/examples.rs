@@ -7,12 +7,12 @@ use std::{
     sync::{Arc, Mutex},
 };
 
-use alert_chaos::{
+use alert_client::{AlertClient, json};
+use alert_harness::{
     demo,
     process::{LocalCluster, find_example, wait_until},
     traffic::create,
 };
-use alert_client::{AlertClient, json};
 use alert_proto::v1 as pb;
 use alert_synth::known;
 use prost::Message;

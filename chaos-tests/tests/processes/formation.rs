@@ -2,7 +2,7 @@
 
 use std::{process::Output, sync::Arc};
 
-use alert_chaos::process::{LocalCluster, NodeProcess};
+use alert_harness::process::{LocalCluster, NodeProcess};
 
 /// `alertd init`, as an operator types it: whether it went well, and its one sentence.
 async fn init(node: &Arc<NodeProcess>) -> (bool, String) {

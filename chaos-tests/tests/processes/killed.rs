@@ -1,6 +1,6 @@
 //! SIGKILL.
 
-use alert_chaos::traffic;
+use alert_harness::traffic;
 
 use crate::stage::{LIMIT, SOME, WRITE_EVERY, alerts_at, bureau, searcher, three};
 

@@ -2,12 +2,12 @@
 
 use std::fs;
 
-use alert_chaos::{
+use alert_client::{Error, json};
+use alert_cluster_config::node::LogFormat;
+use alert_harness::{
     process::{LocalCluster, wait_until},
     traffic::create,
 };
-use alert_client::{Error, json};
-use alert_cluster_config::node::LogFormat;
 use alert_proto::v1 as pb;
 use alert_synth::{codes::some_code, known};
 use serde_json::Value;

@@ -2,11 +2,11 @@
 
 use std::{fs, path::Path};
 
-use alert_chaos::{
+use alert_client::Admin;
+use alert_harness::{
     process::{LocalCluster, wait_until},
     traffic,
 };
-use alert_client::Admin;
 
 use crate::stage::{LIMIT, SOME, WRITE_EVERY, bureau, three};
 

@@ -10,8 +10,8 @@ use std::{
     time::Duration,
 };
 
-use alert_chaos::{demo::partner_agreement, process::wait_until, traffic::create};
 use alert_client::{AlertClient, Error};
+use alert_harness::{demo::partner_agreement, process::wait_until, traffic::create};
 use alert_proto::v1::{self as pb, feed_event::Change, watch_response::Item};
 use alert_synth::known;
 use futures::StreamExt;

@@ -8,8 +8,8 @@ use std::{
     time::{Duration, Instant},
 };
 
-use alert_chaos::process::{LocalCluster, NodeProcess, wait_until};
 use alert_client::{ClientTls, Connector, TlsConnector};
+use alert_harness::process::{LocalCluster, NodeProcess, wait_until};
 use alert_proto::v1::{self as pb, search_service_client::SearchServiceClient};
 use alert_synth::known;
 use hyper_util::rt::TokioIo;

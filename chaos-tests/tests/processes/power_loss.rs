@@ -2,7 +2,7 @@
 
 use std::{collections::BTreeMap, fs::File, io::Write, path::PathBuf};
 
-use alert_chaos::{
+use alert_harness::{
     process::{ClusterBuilder, LocalCluster, LoopDisk, not_run, wait_until},
     traffic::{self, Answers, Stream},
 };

@@ -2,12 +2,12 @@
 
 use std::time::{Duration, SystemTime};
 
-use alert_chaos::process::{LocalCluster, NodeProcess};
 use alert_client::{AlertClient, Error, codes};
 use alert_cluster_config::{
     dev_ca::{DevCa, Holder},
     identity::{Subject, roles},
 };
+use alert_harness::process::{LocalCluster, NodeProcess};
 use alert_proto::v1 as pb;
 use alert_synth::known;
 
@@ -145,7 +145,7 @@ async fn another_token_key_counts_from_a_reload_on() {
 async fn an_operator_reads_no_alert_and_another_cluster_gets_no_answer() {
     let cluster = one().await;
     let port = cluster.node(1).unwrap().client_address().unwrap();
-    let written = alert_chaos::traffic::create(&bureau(&cluster), known::numbered("refused", 1)).await.unwrap();
+    let written = alert_harness::traffic::create(&bureau(&cluster), known::numbered("refused", 1)).await.unwrap();
 
     // Roles are separate: who runs the nodes reads no alert, and who reads alerts runs no node.
     let operator = at(&cluster.client("operator").unwrap(), &port);

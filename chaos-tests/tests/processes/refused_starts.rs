@@ -8,7 +8,7 @@ use std::{
     sync::Arc,
 };
 
-use alert_chaos::process::{LocalCluster, LoopDisk, NodeProcess, not_run};
+use alert_harness::process::{LocalCluster, LoopDisk, NodeProcess, not_run};
 
 use crate::stage::LIMIT;
 

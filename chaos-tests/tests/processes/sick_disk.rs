@@ -6,7 +6,7 @@ use std::{
     time::Instant,
 };
 
-use alert_chaos::{
+use alert_harness::{
     process::{Ailment, NodeProcess, SickDisk, not_run, wait_until},
     traffic,
 };

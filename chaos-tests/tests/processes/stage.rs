@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use alert_chaos::process::{ClusterBuilder, LocalCluster};
 use alert_client::AlertClient;
+use alert_harness::process::{ClusterBuilder, LocalCluster};
 use alert_proto::v1 as pb;
 use alert_synth::codes::some_code;
 

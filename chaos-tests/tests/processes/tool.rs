@@ -9,11 +9,11 @@ use std::{
     time::{Duration, SystemTime},
 };
 
-use alert_chaos::{
+use alert_client::json;
+use alert_harness::{
     demo,
     process::{LocalCluster, State, find, wait_until},
 };
-use alert_client::json;
 use alert_proto::v1 as pb;
 use alert_synth::{
     Generator,

@@ -2,12 +2,12 @@
 
 use std::time::{Duration, Instant};
 
-use alert_chaos::{
+use alert_client::AlertClient;
+use alert_harness::{
     demo::partner_agreement,
     process::{LocalCluster, Standstill, processor_time},
     traffic::{create, percentile},
 };
-use alert_client::AlertClient;
 use alert_proto::v1 as pb;
 use alert_synth::known;
 use futures::future::join_all;

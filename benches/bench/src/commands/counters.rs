@@ -2,7 +2,7 @@
 
 use std::{collections::BTreeMap, path::Path as FilePath, process::Command, time::Duration};
 
-use alert_chaos::process::find;
+use alert_harness::process::find;
 use alert_proto::v1 as pb;
 use anyhow::{Context, bail};
 

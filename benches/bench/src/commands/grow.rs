@@ -2,7 +2,7 @@
 
 use std::{path::Path, sync::Arc, time::Duration};
 
-use alert_chaos::process::wait_until;
+use alert_harness::process::wait_until;
 use alert_proto::v1 as pb;
 use tokio::time::Instant;
 

@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use alert_chaos::demo::partner_name;
 use alert_client::AlertClient;
 use alert_cluster_config::identity::roles;
+use alert_harness::demo::partner_name;
 use alert_proto::v1 as pb;
 use alert_synth::Questions;
 use futures::future::BoxFuture;

@@ -5,7 +5,7 @@ use std::{
     process::ExitCode,
 };
 
-use alert_chaos::demo::{self, Options};
+use alert_harness::demo::{self, Options};
 use clap::Parser;
 use tokio::signal::unix::{SignalKind, signal};
 

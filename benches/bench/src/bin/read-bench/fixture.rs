@@ -2,8 +2,8 @@
 
 use std::{sync::Arc, time::Duration};
 
-use alert_chaos::process::{Links, LocalCluster, NodeProcess};
 use alert_client::{AlertClient, AlertClientBuilder, pb};
+use alert_harness::process::{Links, LocalCluster, NodeProcess};
 use alert_synth::{Generator, known};
 use anyhow::{Context, bail};
 use futures::{StreamExt, stream};

@@ -12,7 +12,7 @@ use tokio::{
     time::{MissedTickBehavior, interval},
 };
 
-use crate::scene::Scene;
+use crate::fixture::Scene;
 
 /// What came of a run.
 #[derive(Debug, Default)]

@@ -2,22 +2,22 @@
 //! and what hedging does to the tail when one node is slow. Real processes on this machine; tables on stdout.
 //!
 //! ```text
-//! cargo build --release -p alert-node --bin alertd && cargo run --release -p alert-read-bench
+//! cargo build --release -p alert-node --bin alertd && cargo run --release --bin read-bench
 //! ```
 
+mod fixture;
 mod load;
-mod scene;
 
 use std::{collections::BTreeMap, time::Duration};
 
-use alert_chaos::process::CLIENTS;
 use alert_client::{AlertClient, pb};
+use alert_harness::process::CLIENTS;
 use clap::Parser;
 use comfy_table::{Table, presets::ASCII_MARKDOWN};
 
 use crate::{
+    fixture::Scene,
     load::{Outcome, closed, open},
-    scene::Scene,
 };
 
 /// Measures reads.

@@ -4,9 +4,7 @@
 //!   stops answering is asked all the same, so its silence is seen at its full length)
 //! * [`writes`], [`searches`]: the two streams that everybody uses
 //! * [`held_by_every_node`]: each acknowledged write, asked from each node
-//! * [`clients`]: what the clients of a simulated cluster do, noted for the checks
 
-pub mod clients;
 mod held;
 mod stream;
 

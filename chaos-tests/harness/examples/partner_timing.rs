@@ -10,19 +10,19 @@
 //! With `national` an officer asks instead, the hidden alerts are for counter-terrorism units only, and the nodes have
 //! `national_answers_in_steps`.
 //!
-//! `cargo run --release -p alert-chaos --example partner_timing -- [searches [national]]`, with a release build of `alertd`.
+//! `cargo run --release -p alert-harness --example partner_timing -- [searches [national]]`, with a release build of `alertd`.
 
 use std::{
     process::ExitCode,
     time::{Duration, Instant},
 };
 
-use alert_chaos::{
+use alert_client::AlertClient;
+use alert_harness::{
     demo::partner_agreement,
     process::{LocalCluster, block_on},
     traffic,
 };
-use alert_client::AlertClient;
 use alert_proto::v1 as pb;
 use alert_synth::{Generator, codes::code, query_for, rng::Rng};
 use futures::{StreamExt, TryStreamExt, future::try_join_all, stream};

@@ -14,7 +14,7 @@
 //!
 //! ```no_run
 //! # async fn example() -> anyhow::Result<()> {
-//! use alert_chaos::process::LocalCluster;
+//! use alert_harness::process::LocalCluster;
 //!
 //! let cluster = LocalCluster::builder().nodes(3).start().await?;
 //! let client = cluster.client("search")?;

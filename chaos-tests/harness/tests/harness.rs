@@ -9,7 +9,7 @@ use std::{
     time::Duration,
 };
 
-use alert_chaos::process::{
+use alert_harness::process::{
     Binaries, ClusterBuilder, Keep, LocalCluster, LoopDisk, State, block_on, not_run, wait_until,
 };
 

@@ -1,0 +1,9 @@
+//! Local clusters of real `alertd` processes, for tests, benchmarks and the demo. It does not link the node.
+//!
+//! * [`process`]: starts, kills, pauses and inspects nodes, and injects disk and network faults
+//! * [`traffic`]: open-loop streams of writes and searches
+//! * [`demo`]: the program behind `make demo`
+
+pub mod demo;
+pub mod process;
+pub mod traffic;
