@@ -458,7 +458,7 @@ async fn agreements_are_put_listed_and_suspended() {
 
 #[tokio::test]
 async fn an_audit_log_is_checked_on_running_nodes_and_in_files() {
-    use alert_core::audit::{Chain, file_name};
+    use alert_base::audit::{Chain, file_name};
     let desk = Desk::new().await;
     let nodes = desk.run(&["audit", "verify"]).await;
     assert_eq!(nodes.code, 1, "node 3 is damaged: {}", nodes.talk);

@@ -7,7 +7,7 @@
 
 use std::{future::Future, ops::ControlFlow, pin::Pin, sync::Arc, time::Duration};
 
-use alert_core::mutants::Mutant;
+use alert_base::mutants::Mutant;
 use alert_proto::v1 as pb;
 use futures::{StreamExt, stream::FuturesUnordered};
 use metrics::counter;

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use alert_core::alert::attachment::{hash_of, hash_text};
+use alert_base::attachment::{hash_of, hash_text};
 use alert_proto::v1::{self as pb, alert_service_client::AlertServiceClient};
 use bytes::Bytes;
 use tonic::{Request, Response, Status, transport::Channel};

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use alert_core::{alert::fault, limits::RECORD_BYTES_MAX};
+use alert_base::{fault, limits::RECORD_BYTES_MAX};
 use alert_proto::v1::{self as pb, alert_service_client::AlertServiceClient};
 use futures::Stream;
 use prost::Message;

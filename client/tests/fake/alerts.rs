@@ -1,6 +1,6 @@
 //! The alert service and the feed of a fake node.
 
-use alert_core::alert::attachment::{hash_of, hash_text};
+use alert_base::attachment::{hash_of, hash_text};
 use std::pin::Pin;
 
 use alert_client::pb::{self, alert_service_server::AlertService, feed_service_server::FeedService};

@@ -11,12 +11,11 @@
 //! * [`mutants`]: planted bugs, for the simulation to find
 
 pub mod alert;
-pub mod audit;
 pub mod codec;
-pub mod limits;
-pub mod mutants;
 pub mod search;
 pub mod state;
+
+pub use alert_base::{audit, limits, mutants};
 
 /// The generated contract types. A record's content *is* these messages: a second, hand-written copy of sixty message
 /// types would be a conversion layer with no other purpose. Everything derived from them is a type of our own.

@@ -8,8 +8,8 @@ use std::{
     time::{Duration, Instant},
 };
 
+use alert_base::fields::{CANDIDATE_FIELDS, RECORD_FIELDS};
 use alert_client::{Error, json};
-use alert_core::alert::validate::{CANDIDATE_FIELDS, RECORD_FIELDS};
 use alert_proto::v1 as pb;
 use alert_synth::{Generator, codes, json::JsonWriter, known};
 use anyhow::{Context, bail};

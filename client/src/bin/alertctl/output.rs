@@ -6,8 +6,8 @@ use std::{
     io::{self, Write},
 };
 
+use alert_base::text::is_forbidden;
 use alert_client::json::{self, JsonMessage};
-use alert_core::alert::validate::is_forbidden;
 use comfy_table::{ContentArrangement, Table, presets};
 
 use crate::{cli::Format, exit::Failure};

@@ -8,10 +8,8 @@
 //! * `attachment`: content that a record names;
 //! * `record`: the stored bytes; `party`, `time`: codes of parties, calendar
 
-pub mod attachment;
 mod caller;
 pub mod check_digit;
-pub mod fault;
 mod id;
 mod label;
 pub mod lifecycle;
@@ -22,11 +20,11 @@ pub mod retention;
 pub mod rules;
 #[cfg(test)]
 pub(crate) mod sample;
-pub mod time;
 pub mod validate;
 pub mod victim;
 mod visibility;
 
+pub use alert_base::{attachment, fault, time};
 pub use caller::{Caller, Role};
 pub use id::{AlertId, InvalidId};
 pub use label::{Label, LabelId, Partition, is_urgent, priority};

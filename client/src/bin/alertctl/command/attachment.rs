@@ -2,8 +2,8 @@
 
 use std::{fs, path::PathBuf};
 
+use alert_base::attachment::{hash_of, hash_text};
 use alert_client::{NewAttachment, pb};
-use alert_core::alert::attachment::{hash_of, hash_text};
 use clap::{Args, Subcommand};
 
 use crate::{

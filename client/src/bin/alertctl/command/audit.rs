@@ -5,11 +5,11 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use alert_client::{AlertClient, json, pb, present};
-use alert_core::{
-    alert::time::{field_ms, iso_text},
+use alert_base::{
     audit::{Anchor, End, Report, Verifier, first_sequence, merge_attempts},
+    time::{field_ms, iso_text},
 };
+use alert_client::{AlertClient, json, pb, present};
 use clap::{Args, Subcommand};
 use data_encoding::HEXLOWER;
 

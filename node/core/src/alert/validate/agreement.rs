@@ -9,23 +9,8 @@ use crate::{
     limits::LIST_ITEMS_MAX,
     pb,
 };
+use alert_base::fields::{CANDIDATE_FIELDS, RECORD_FIELDS};
 
-/// Sections that an agreement can give a right to; single kinds of attachment as "attachments.photo".
-pub const RECORD_FIELDS: [&str; 4] = ["identities", "objects", "action", "attachments"];
-/// Fields of a candidate that an agreement can give a right to. The id, version, score, category, kind of subject and how the query
-/// matched are always there.
-pub const CANDIDATE_FIELDS: [&str; 10] = [
-    "identity_kind",
-    "action",
-    "action_texts",
-    "markers",
-    "owner",
-    "has_photo",
-    "title",
-    "object_class",
-    "source",
-    "urgency",
-];
 const ATTACHMENT_KIND_PREFIX: &str = "attachments.";
 /// Searches per second that no partner reaches: one more digit than the largest member of the Schengen system makes.
 const PER_SECOND_MAX: u32 = 100_000;

@@ -1,5 +1,6 @@
 //! Walks a message, keeps the path of where it is, and collects faults.
 
+use alert_base::text::is_forbidden;
 use std::collections::BTreeSet;
 
 use prost_types::Timestamp;
@@ -331,16 +332,4 @@ impl<'a> Checker<'a> {
 pub fn bad_character(text: &str, is_free: bool) -> Option<&'static str> {
     let is_bad = text.chars().any(|character| is_forbidden(character, is_free));
     is_bad.then_some("a control character or one that changes the direction of text")
-}
-
-/// Control characters, which a terminal would obey, noncharacters, and the controls that reorder the text around them,
-/// with which one name can be made to look like another. A free text may have line feeds and tabs. Zero-width joiners
-/// stay: Persian and Indic scripts need them.
-pub fn is_forbidden(character: char, is_free: bool) -> bool {
-    match character {
-        '\n' | '\t' => !is_free,
-        '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}' => true,
-        '\u{fdd0}'..='\u{fdef}' | '\u{fffd}' => true,
-        _ => character.is_control() || (character as u32) & 0xfffe == 0xfffe,
-    }
 }

@@ -21,9 +21,13 @@ mod rules;
 
 use prost::Message;
 
-pub use agreement::{CANDIDATE_FIELDS, RECORD_FIELDS, validate_agreement};
+pub use agreement::validate_agreement;
+pub use alert_base::{
+    fields::{CANDIDATE_FIELDS, RECORD_FIELDS},
+    text::is_forbidden,
+};
 use checker::Checker;
-pub use checker::{bad_character, is_forbidden};
+pub use checker::bad_character;
 pub use hit::validate_hit;
 pub use minimum::{minimum_field_paths, quality_flags};
 use parts::{mrz, number, place, place_fields};

@@ -53,7 +53,7 @@ pub(super) fn mrz(check: &mut Checker, field: &str, mrz: &str) {
         let lines: Vec<&str> = mrz.lines().collect();
         let fits =
             |(count, length): &(usize, usize)| lines.len() == *count && lines.iter().all(|line| line.len() == *length);
-        if mrz.chars().any(|character| super::checker::is_forbidden(character, true)) {
+        if mrz.chars().any(|character| super::is_forbidden(character, true)) {
             check.fault(fault::BAD_CHARACTER, "a control character");
             return;
         }

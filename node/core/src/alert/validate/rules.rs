@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::{checker::is_forbidden, minimum};
+use super::{is_forbidden, minimum};
 use crate::{
     alert::{
         EVERYWHERE, RuleSet,

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::{Anchor, Chain, Frame, read_frame};
-use crate::alert::time::iso_text;
+use crate::time::iso_text;
 
 /// Follows a log from its first record and notes everything that is wrong.
 #[derive(Debug)]

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, HashSet};
 
 use prost::Message;
 
-use crate::{alert::time::field_ms, pb};
+use crate::{pb, time::field_ms};
 
 /// What makes two records attempts of one question: who asked what, for whom and why, under which id. The messages of a stream
 /// have one id, and each asks for something else. An attempt changes nothing of the call's context, a change's request id included.
@@ -88,7 +88,7 @@ fn attempts_of(record: &pb::AuditRecord) -> Vec<pb::AuditAttempt> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::alert::time::from_ms;
+    use crate::time::from_ms;
 
     fn record(node: &str, sequence: u64, search_id: &str, outcome: &str, shown: &[&str]) -> pb::AuditRecord {
         let disclosed = shown.iter().map(|id| pb::AuditDisclosure { alert_id: (*id).into(), ..Default::default() });

@@ -1,0 +1,20 @@
+//! Formats and limits that nodes and clients must agree on. `alert-core` re-exports them; the client depends on this crate
+//! so that it does not compile the search engine.
+//!
+//! * [`attachment`]: content hashes and chunk sizes
+//! * [`audit`]: the audit log's format and its verifier
+//! * [`fault`], [`limits`], [`text`]: validation error codes, size limits and forbidden characters
+//! * [`fields`]: field names in agreements
+//! * [`time`]: timestamps and calendar dates
+//! * [`mutants`]: planted bugs that the simulator must find
+
+pub mod attachment;
+pub mod audit;
+pub mod fault;
+pub mod fields;
+pub mod limits;
+pub mod mutants;
+pub mod text;
+pub mod time;
+
+use alert_proto::v1 as pb;
