@@ -21,6 +21,7 @@ mod refused_callers;
 mod refused_starts;
 mod request_ids;
 mod sick_disk;
+mod simulation;
 mod stage;
 mod tool;
 mod visibility;

@@ -1,7 +1,5 @@
 //! What a call leaves in traces and metrics: enough to find a slow or failing node, and nobody's data.
 
-mod fake;
-
 use std::{
     collections::BTreeMap,
     fmt::{Debug, Write},
@@ -10,7 +8,6 @@ use std::{
 };
 
 use alert_client::{BatchOptions, metric, pb};
-use fake::{FakeCluster, passport, refusal};
 use futures::stream;
 use metrics_util::debugging::{DebugValue, DebuggingRecorder};
 use tonic::Code;
@@ -20,6 +17,8 @@ use tracing::{
     span::{Attributes, Id, Record},
 };
 use tracing_subscriber::{Layer, layer::Context, layer::SubscriberExt, registry::LookupSpan};
+
+use crate::fake::{FakeCluster, passport, refusal};
 
 /// Fields of a span, by name.
 type Fields = BTreeMap<String, String>;
@@ -85,6 +84,8 @@ fn get(id: &str) -> pb::GetRequest {
 #[tokio::test(start_paused = true)]
 async fn a_call_is_told_in_one_span_and_counted_and_nobodys_data_is_in_either() {
     let recording = Recording::default();
+    // With a single dispatcher, `tracing` lets the first thread that reaches a callsite disable it for all threads.
+    let _second = tracing::Dispatch::new(tracing::subscriber::NoSubscriber::new());
     let _traced = tracing::subscriber::set_default(tracing_subscriber::registry().with(recording.clone()));
     let recorder = DebuggingRecorder::new();
     let snapshotter = recorder.snapshotter();

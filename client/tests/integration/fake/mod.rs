@@ -1,6 +1,5 @@
 //! A cluster in this process that does what it is told: it keeps alerts, request ids and sources as the real one
 //! promises, and each node can be told to be down, to hang, not to forward, or to lose its answers.
-#![allow(dead_code, reason = "each test file uses its own part")]
 
 mod alerts;
 mod cluster;

@@ -1,14 +1,13 @@
 //! The blocking client, as a program without `async` uses it, against nodes on loopback ports.
 
-mod fake;
-
 use alert_client::{
     AlertClient, BatchOptions,
     blocking::BlockingClient,
     pb::{self, watch_response::Item},
 };
-use fake::{FakeCluster, passport};
 use tokio::runtime::Runtime;
+
+use crate::fake::{FakeCluster, passport};
 
 #[test]
 fn a_program_without_async_writes_reads_searches_and_takes_streams_as_iterators() {

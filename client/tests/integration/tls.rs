@@ -1,7 +1,5 @@
 //! A client with certificates: it talks to nodes of its cluster, shows who it is, and trusts nobody else.
 
-mod fake;
-
 use std::{
     collections::BTreeMap,
     sync::{Arc, Mutex},
@@ -15,10 +13,11 @@ use alert_cluster_config::{
     dev_cluster::DevCluster,
     tls::NodeTls,
 };
-use fake::{FakeCluster, passport};
 use tempfile::TempDir;
 use tokio::{io::copy_bidirectional, net::TcpListener};
 use tokio_rustls::TlsAcceptor;
+
+use crate::fake::{FakeCluster, passport};
 
 /// A fake node behind the TLS of a real one's client port.
 struct Guarded {

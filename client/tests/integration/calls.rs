@@ -1,14 +1,13 @@
 //! Unary calls against a cluster that does what it is told, in virtual time.
 
-mod fake;
-
 use std::{collections::BTreeSet, time::Duration};
 
 use alert_client::{codes, limits, pb};
-use fake::{FakeCluster, passport, refusal};
 use futures::StreamExt;
 use tokio::time::Instant;
 use tonic::Code;
+
+use crate::fake::{FakeCluster, passport, refusal};
 
 fn create(reference: &str) -> pb::CreateRequest {
     pb::CreateRequest { alert: Some(passport(reference, 1)), ..Default::default() }

@@ -1,7 +1,5 @@
 //! The tool itself, as a process, against a cluster on loopback.
 
-mod fake;
-
 use std::{
     path::{Path, PathBuf},
     process::{Output, Stdio},
@@ -9,10 +7,11 @@ use std::{
 };
 
 use alert_client::{json, pb};
-use fake::{FakeCluster, passport};
 use serde_json::Value;
 use tempfile::TempDir;
 use tokio::process::Command;
+
+use crate::fake::{FakeCluster, passport};
 
 struct Desk {
     cluster: FakeCluster,

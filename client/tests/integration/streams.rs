@@ -1,7 +1,5 @@
 //! Streams against a cluster that breaks them, in virtual time.
 
-mod fake;
-
 use std::{
     collections::BTreeSet,
     sync::{
@@ -12,9 +10,10 @@ use std::{
 };
 
 use alert_client::{BatchAnswer, BatchOptions, NewAttachment, codes, limits, pb};
-use fake::{FakeCluster, passport, refusal};
 use futures::{StreamExt, stream};
 use tonic::Code;
+
+use crate::fake::{FakeCluster, passport, refusal};
 
 fn lines(count: u64) -> impl Iterator<Item = pb::ImportLine> {
     (1..=count).map(|line| pb::ImportLine { line, alert: Some(passport(&line.to_string(), 1)) })

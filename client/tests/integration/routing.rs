@@ -1,14 +1,13 @@
 //! Where reads go when nodes are slow, silent, behind or full: against a cluster that does what it is told, in virtual
 //! time.
 
-mod fake;
-
 use std::{collections::BTreeMap, time::Duration};
 
 use alert_client::{AlertClient, Trouble, limits, pb};
-use fake::{CALLS_PER_CONNECTION, FakeCluster, passport, refusal};
 use tokio::time::{Instant, sleep};
 use tonic::Code;
+
+use crate::fake::{CALLS_PER_CONNECTION, FakeCluster, passport, refusal};
 
 const TICK: Duration = Duration::from_millis(10);
 

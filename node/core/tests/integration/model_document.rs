@@ -6,7 +6,7 @@ use alert_core::alert::{RuleSet, validate::minimum_field_paths};
 use prost::Message;
 use prost_types::FileDescriptorSet;
 
-const DOCUMENT: &str = include_str!("../../../docs/model.md");
+const DOCUMENT: &str = include_str!("../../../../docs/model.md");
 
 /// Message -> its fields, of the whole package.
 fn contracts() -> BTreeMap<String, BTreeSet<String>> {

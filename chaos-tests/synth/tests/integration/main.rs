@@ -1,0 +1,5 @@
+//! Properties of the synthetic records.
+
+mod records;
+mod sound;
+mod validity;

@@ -1,0 +1,12 @@
+//! The client and `alertctl` against a fake cluster. One program, so that it is compiled and linked once.
+
+mod alertctl;
+mod blocking;
+mod calls;
+mod fake;
+mod fuzz_import;
+mod observed;
+mod present;
+mod routing;
+mod streams;
+mod tls;

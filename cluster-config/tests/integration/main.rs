@@ -1,0 +1,4 @@
+//! Configuration files, and certificates in real TLS handshakes.
+
+mod node_config;
+mod trust;
