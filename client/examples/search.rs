@@ -24,13 +24,13 @@ async fn main() -> anyhow::Result<()> {
     if words.is_empty() {
         words = ["Tamsin", "Quenthorpe", "1987-11-23"].map(str::to_owned).to_vec();
     }
-    let birth_date = words.last().and_then(|word| date(word));
+    let birth_date = words.last().and_then(|word| word.parse().ok());
     words.truncate(words.len() - usize::from(birth_date.is_some()));
 
     let client = AlertClient::builder().config(&ClientConfig::load(Path::new(&config))?).build()?;
     let person = pb::PersonQuery { names: words, birth_date, ..Default::default() };
     let query = pb::Query { person: Some(person), ..Default::default() };
-    let answer = client.search(pb::SearchRequest { query: Some(query), ..Default::default() }).await?;
+    let answer = client.search(pb::SearchRequest::new(query)).await?;
     print!("{}", present::search(&answer));
 
     // "No hit" is only said when every source was searched to its end.
@@ -39,19 +39,11 @@ async fn main() -> anyhow::Result<()> {
         anyhow::bail!("not fully searched: {verdict}");
     }
     let Some(best) = answer.sources.iter().flat_map(|source| &source.candidates).next() else { return Ok(()) };
-    let request = pb::GetRequest { alert_id: best.alert_id.clone(), ..Default::default() };
-    match client.get(request).await {
+    match client.get(pb::GetRequest::new(&best.alert_id)).await {
         Ok(found) => print!("\n{}", present::record(&found.record.unwrap_or_default())),
         Err(error) if error.is_not_found() => println!("\nEnded since the search: take no action."),
         Err(error) if error.retryable => println!("\nNo node can prove what holds now ({error}): ask again."),
         Err(error) => return Err(error.into()),
     }
     Ok(())
-}
-
-/// "1987-11-23", "1987-11" or "1987".
-fn date(text: &str) -> Option<pb::PartialDate> {
-    let numbers: Vec<u32> = text.split('-').map(|part| part.parse().ok()).collect::<Option<_>>()?;
-    let part = |index: usize| numbers.get(index).copied();
-    (numbers.len() <= 3).then(|| pb::PartialDate { year: part(0), month: part(1), day: part(2) })
 }

@@ -45,6 +45,7 @@ json_messages!(
     MembershipResponse,
     Rules,
     RulesResponse,
+    SearchRequest,
     SearchResponse,
     StatusResponse,
     Topology,

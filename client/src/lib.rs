@@ -2,8 +2,13 @@
 //!
 //! [`AlertClient`] finds the nodes from a few seeds, sends writes to the leader under request ids (a retry has one
 //! effect), spreads reads over healthy nodes and asks another when one fails, carries session tokens, and answers with
-//! typed errors. [`Admin`] runs the cluster. [`present`] prints answers as an officer wants to read them, [`json`] reads
-//! and writes records as JSON.
+//! typed errors. [`Admin`] runs the cluster. [`present`] prints answers as an officer wants to read them, `json` reads
+//! and writes records as JSON. The messages in [`pb`] have short constructors, such as [`pb::Query::person`].
+//!
+//! | Feature | Default | Adds |
+//! |---|---|---|
+//! | `json` | yes | the module `json` |
+//! | `cli` | yes | the program `alertctl` |
 //!
 //! - `call/`: one unary call: context, request ids, attempts, budgets.
 //! - `routing/`: which node a call goes to, and how each node stands.
@@ -20,6 +25,7 @@ mod certificates;
 mod client;
 mod connector;
 mod error;
+#[cfg(feature = "json")]
 pub mod json;
 pub mod limits;
 pub mod metric;
@@ -30,8 +36,20 @@ mod service;
 mod session;
 mod stream;
 
-pub use alert_cluster_config::{ClientConfig, Config, client::ClientTlsSection, tls::ClientTls};
-pub use alert_proto::v1 as pb;
+pub use alert_cluster_config::{
+    self as config, ClientConfig, Config, ConfigError, client::ClientTlsSection, tls::ClientTls,
+};
+pub use alert_proto::{InvalidDate, v1 as pb};
+// The crates whose types appear in this crate's signatures, so that callers need not match their versions.
+pub use bytes::{self, Bytes};
+pub use futures::{self, Stream, StreamExt};
+pub use prost;
+pub use prost_types::{self, Timestamp};
+#[cfg(feature = "json")]
+pub use serde_json;
+pub use tokio;
+pub use tokio_rustls::rustls;
+pub use tonic;
 
 pub use self::{
     admin::Admin,

@@ -4,7 +4,7 @@
 //! * [`sample`]: the sample files, made from the same field table as the types
 //! * [`identity`]: who a certificate's holder is, and which authority may say so
 //! * [`tls`]: TLS 1.3, both sides with certificates, on top of [`identity`]
-//! * [`dev_ca`] and [`dev_cluster`]: certificates and configuration for development, tests and the demo
+//! * `dev_ca` and `dev_cluster` (feature `dev`): certificates and configuration for development, tests and the demo
 //!
 //! The crate knows nothing of alerts: a role is a name here ([`identity::roles`]), and the node gives it its meaning.
 
@@ -12,7 +12,9 @@
 
 mod address;
 pub mod client;
+#[cfg(feature = "dev")]
 pub mod dev_ca;
+#[cfg(feature = "dev")]
 pub mod dev_cluster;
 mod fault;
 pub mod identity;

@@ -3,6 +3,9 @@
 #![warn(missing_docs)]
 
 mod codec;
+mod constructors;
+
+pub use constructors::InvalidDate;
 
 /// Package `alertstore.v1`: messages, clients and servers. What each field holds, in which unit, and when it is empty, is said
 /// in the contracts and stands here word for word.

@@ -21,6 +21,10 @@ use crate::BatchAnswer;
 /// Columns of the printed text.
 pub const WIDTH: usize = 100;
 
+/// The end of a shortened [`receipt`].
+pub const ELLIPSIS: &str = "...";
+const RECEIPT_CHARACTERS_SHOWN: usize = 16;
+
 /// What stands beside everything that was answered without a quorum.
 pub const CAUTION: &str = "CAUTION: answered without a quorum; newer alerts and cancellations may be missing.";
 
@@ -78,6 +82,15 @@ fn answers(sources: &[pb::SourceAnswer], warnings: &[pb::Fault], context: Option
     text
 }
 
+/// A receipt for display. A partner's sealed receipt is longer than a line, so only its start is shown, followed by
+/// [`ELLIPSIS`]. Other receipts are shown in full.
+pub fn receipt(receipt: &str) -> String {
+    if receipt.len() <= WIDTH {
+        return receipt.to_owned();
+    }
+    receipt.chars().take(RECEIPT_CHARACTERS_SHOWN).chain(ELLIPSIS.chars()).collect()
+}
+
 /// Which node answered, how fresh, and the receipt.
 fn provenance(context: &pb::AnswerContext) -> String {
     let mut parts = Vec::new();
@@ -94,7 +107,7 @@ fn provenance(context: &pb::AnswerContext) -> String {
         parts.push(format!("revision {}", context.revision));
     }
     if !context.receipt.is_empty() {
-        parts.push(format!("receipt {}", context.receipt));
+        parts.push(format!("receipt {}", receipt(&context.receipt)));
     }
     if parts.is_empty() { String::new() } else { format!("({})\n", parts.join(", ")) }
 }

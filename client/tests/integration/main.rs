@@ -3,6 +3,7 @@
 mod alertctl;
 mod blocking;
 mod calls;
+mod constructors;
 mod fake;
 mod fuzz_import;
 mod observed;

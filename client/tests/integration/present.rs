@@ -249,3 +249,14 @@ fn a_record_is_printed_with_what_restricts_it_and_what_was_withheld() {
     };
     golden("record.txt", &present::record(&record));
 }
+
+#[test]
+fn a_sealed_receipt_is_shortened_and_the_longest_plain_one_is_not() {
+    let shown = |receipt: String| {
+        let answer = Some(pb::AnswerContext { receipt, ..Default::default() });
+        present::search(&pb::SearchResponse { answer, ..Default::default() })
+    };
+    assert!(shown("0123456789abcdef".repeat(14)).ends_with("(receipt 0123456789abcdef...)\n"));
+    let plain = format!("{}-{}-0123abcd", "n".repeat(63), u64::MAX);
+    assert!(shown(plain.clone()).contains(&plain));
+}

@@ -2,7 +2,7 @@
 
 use std::{fs, io::Read, path::Path, time::Duration};
 
-use alert_client::pb;
+use alert_client::{pb, present};
 use alert_cluster_config::host_and_port;
 use jiff::{SignedDuration, Timestamp, civil::Date, tz::TimeZone};
 use prost_types::Timestamp as ProtoTime;
@@ -36,41 +36,17 @@ pub fn time(text: &str) -> Result<ProtoTime, String> {
     Ok(ProtoTime { seconds: time.as_second(), nanos: time.subsec_nanosecond() })
 }
 
-/// "1990-05-17", "1990-05", "1990", with "?" for what is not known: "1990-??-17".
-pub fn partial_date(text: &str) -> Result<pb::PartialDate, String> {
-    let wrong = || format!("'{text}' is no date of the form 1990-05-17, 1990-05 or 1990 ('?' for unknown parts)");
-    let mut parts = text.split('-').map(|part| {
-        if !part.is_empty() && part.chars().all(|letter| letter == '?') {
-            return Ok(None);
-        }
-        part.parse::<u32>().map(Some).map_err(|_| wrong())
-    });
-    let year = parts.next().ok_or_else(wrong)??;
-    let month = parts.next().transpose()?.flatten();
-    let day = parts.next().transpose()?.flatten();
-    let is_possible = year.is_none_or(|year| (1000..=9999).contains(&year))
-        && month.is_none_or(|month| (1..=12).contains(&month))
-        && day.is_none_or(|day| (1..=31).contains(&day))
-        && (year, month, day) != (None, None, None);
-    if parts.next().is_some() || !is_possible {
-        return Err(wrong());
+/// An audit receipt. Refuses one that was copied from table output in its shortened form.
+pub fn receipt(text: &str) -> Result<String, String> {
+    if text.ends_with(present::ELLIPSIS) {
+        return Err("this receipt is shortened: use the full one from the JSON output (-o json)".to_owned());
     }
-    Ok(pb::PartialDate { year, month, day })
-}
-
-/// A coded value of a list.
-pub fn code(list: &str, value: impl Into<String>) -> pb::Code {
-    pb::Code { list: list.to_owned(), value: value.into() }
+    Ok(text.to_owned())
 }
 
 /// A coded value, where one was given.
 pub fn code_if(list: &str, value: Option<String>) -> Option<pb::Code> {
-    value.map(|value| code(list, value))
-}
-
-/// A country or organisation.
-pub fn party(code: impl Into<String>) -> pb::Party {
-    pb::Party { code: code.into() }
+    value.map(|value| pb::Code::new(list, value))
 }
 
 /// The text of a file, or of standard input for "-".
@@ -95,14 +71,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn dates_may_lack_any_part_but_not_all() {
-        let date = |year, month, day| Ok(pb::PartialDate { year, month, day });
-        assert_eq!(partial_date("1990-05-17"), date(Some(1990), Some(5), Some(17)));
-        assert_eq!(partial_date("1990"), date(Some(1990), None, None));
-        assert_eq!(partial_date("1990-??-17"), date(Some(1990), None, Some(17)));
-        for wrong in ["", "90-05-17", "1990-13-01", "17.05.1990", "1990-05-17-1", "????-??-??", "1990-00-01"] {
-            assert!(partial_date(wrong).is_err(), "{wrong}");
-        }
+    fn a_shortened_receipt_is_refused_with_a_hint() {
+        assert_eq!(receipt("lon-1-42").unwrap(), "lon-1-42");
+        assert!(receipt("0123456789abcdef...").unwrap_err().contains("-o json"));
     }
 
     #[test]

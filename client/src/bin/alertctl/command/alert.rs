@@ -5,7 +5,7 @@ use clap::{Args, ValueEnum};
 
 use crate::{
     App,
-    arguments::{code, party, time},
+    arguments::time,
     exit::{Exit, Failure},
     output::table,
 };
@@ -74,7 +74,7 @@ enum State {
 
 impl Filter {
     pub fn to_pb(&self) -> pb::AlertFilter {
-        let codes = |list: &str, values: &[String]| values.iter().map(|value| code(list, value)).collect();
+        let codes = |list: &str, values: &[String]| values.iter().map(|value| pb::Code::new(list, value)).collect();
         let state = |state: &State| match state {
             State::Draft => pb::AlertState::Draft,
             State::PendingReview => pb::AlertState::PendingReview,
@@ -87,7 +87,7 @@ impl Filter {
         pb::AlertFilter {
             categories: codes("category", &self.categories),
             object_classes: codes("object-class", &self.classes),
-            owners: self.owners.iter().map(party).collect(),
+            owners: self.owners.iter().map(pb::Party::new).collect(),
             states: self.states.iter().map(|given| state(given) as i32).collect(),
             sources: self.sources.clone(),
             expires_before: self.expires_before,

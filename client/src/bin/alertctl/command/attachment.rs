@@ -70,7 +70,7 @@ pub fn offline(attachment: &Attachment, output: &crate::Output) -> Option<Result
     let Verb::Reference { file, kind, media_type, description } = &attachment.verb else { return None };
     Some(read(file).and_then(|content| {
         let reference = pb::AttachmentReference {
-            kind: Some(crate::arguments::code("attachment-kind", kind)),
+            kind: Some(pb::Code::new("attachment-kind", kind)),
             media_type: media_type.clone(),
             description: description.clone(),
             ..named(&content)

@@ -15,7 +15,7 @@ use data_encoding::HEXLOWER;
 
 use crate::{
     App,
-    arguments::{party, read_text, time},
+    arguments::{read_text, time},
     exit::{Exit, Failure},
     output::{Output, facts, say, table},
 };
@@ -65,6 +65,7 @@ enum Verb {
     /// The record behind a receipt, a partner's sealed one too.
     Receipt {
         /// As its holder has it.
+        #[arg(value_parser = crate::arguments::receipt)]
         receipt: String,
     },
     /// Everything that one caller asked.
@@ -126,8 +127,12 @@ pub async fn run(app: &App, audit: Audit) -> Result<Exit, Failure> {
             records(app, found.await?, |_| true)
         }
         Verb::Asked { country, authority, system, by, span } => {
-            let caller =
-                pb::AuditCaller { country: Some(party(country)), authority, system, ..pb::AuditCaller::default() };
+            let caller = pb::AuditCaller {
+                country: Some(pb::Party::new(country)),
+                authority,
+                system,
+                ..pb::AuditCaller::default()
+            };
             let request = pb::WhatDidAskRequest {
                 caller: Some(caller),
                 from: span.from,

@@ -8,7 +8,7 @@ use clap::{Args, ValueEnum};
 use super::alert::state_name;
 use crate::{
     App,
-    arguments::{code, code_if, party, read_text, time},
+    arguments::{code_if, read_text, time},
     exit::{Exit, Failure},
     output::{say, table},
 };
@@ -171,7 +171,7 @@ pub async fn restrict(app: &App, arguments: Restrict) -> Result<Exit, Failure> {
     };
     let restriction = pb::Restriction {
         kind: kind as i32,
-        territories: arguments.territories.into_iter().map(party).collect(),
+        territories: arguments.territories.into_iter().map(pb::Party::new).collect(),
         substitute_action: code_if("action", arguments.action),
         requested_by: arguments.requested_by,
         decision: arguments.decision,
@@ -226,7 +226,7 @@ pub async fn cancel(app: &App, arguments: Cancel) -> Result<Exit, Failure> {
     if count > 1 {
         app.confirm(&format!("This ends {count} alerts on every node, with reason '{}'.", arguments.reason))?;
     }
-    let reason = code("deletion-reason", arguments.reason);
+    let reason = pb::Code::new("deletion-reason", arguments.reason);
     each(app, arguments.ids, async |alert_id| {
         let request = pb::CancelRequest { alert_id, reason: Some(reason.clone()), ..Default::default() };
         app.client.cancel(request).await

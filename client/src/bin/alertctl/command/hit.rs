@@ -7,7 +7,7 @@ use clap::{Args, Subcommand};
 
 use crate::{
     App,
-    arguments::{code, code_if, party, read_text, time},
+    arguments::{code_if, read_text, time},
     exit::{Exit, Failure},
     output::{facts, table},
 };
@@ -77,7 +77,7 @@ struct Report {
     #[arg(long)]
     search_id: String,
     /// The receipt of its answer.
-    #[arg(long, default_value = "", hide_default_value = true)]
+    #[arg(long, default_value = "", hide_default_value = true, value_parser = crate::arguments::receipt)]
     receipt: String,
     /// With the outcome not-possible: why.
     #[arg(long, default_value = "", hide_default_value = true)]
@@ -113,7 +113,7 @@ impl Report {
                 Some(report.map_err(|error| Failure::usage(format!("{}: no report: {error}", file.display())))?)
             }
             None => {
-                let country = self.country.map(party);
+                let country = self.country.map(pb::Party::new);
                 let place = pb::Place { text: self.place, city: self.city, country, ..Default::default() };
                 let said = pb::HitReport {
                     place: Some(place).filter(|place| *place != pb::Place::default()),
@@ -133,7 +133,7 @@ impl Report {
             version_seen: self.version,
             search_id: self.search_id,
             receipt: self.receipt,
-            outcome: Some(code("hit-outcome", self.outcome)),
+            outcome: Some(pb::Code::new("hit-outcome", self.outcome)),
             reason_not_possible: self.reason,
             report,
             ..Default::default()
@@ -190,7 +190,7 @@ fn one(hit: &pb::Hit) -> String {
         ("answer due", moment(&hit.answer_due_at)),
         ("answered", moment(&hit.answered_at)),
         ("search", hit.search_id.clone()),
-        ("receipt", hit.receipt.clone()),
+        ("receipt", present::receipt(&hit.receipt)),
     ]);
     for message in &hit.conversation {
         let from = message.from.clone().unwrap_or_default().code;

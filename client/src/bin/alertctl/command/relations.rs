@@ -8,7 +8,7 @@ use clap::Args;
 use super::change::{version, written};
 use crate::{
     App,
-    arguments::{code, party, read_text},
+    arguments::read_text,
     exit::{Exit, Failure},
     output::facts,
 };
@@ -32,7 +32,7 @@ pub async fn link(app: &App, arguments: Link) -> Result<Exit, Failure> {
     let request = pb::LinkRequest {
         alert_a: arguments.id,
         alert_b: arguments.other,
-        kind: Some(code("link-kind", arguments.kind)),
+        kind: Some(pb::Code::new("link-kind", arguments.kind)),
         note: arguments.note,
         ..Default::default()
     };
@@ -101,8 +101,8 @@ pub async fn transfer_owner(app: &App, arguments: TransferOwner) -> Result<Exit,
         available_24h: arguments.available_24h,
     };
     let new_owner = pb::Owner {
-        party: Some(party(arguments.party)),
-        authority: Some(code("authority", arguments.authority)),
+        party: Some(pb::Party::new(arguments.party)),
+        authority: Some(pb::Code::new("authority", arguments.authority)),
         contact: (contact != pb::Contact::default()).then_some(contact),
     };
     let request = pb::TransferOwnerRequest {
@@ -135,7 +135,7 @@ pub async fn withdraw_consent(app: &App, arguments: WithdrawConsent) -> Result<E
         expected_version: version(app, &arguments.id, arguments.expected_version).await?,
         alert_id: arguments.id,
         victim_index: arguments.victim,
-        field_categories: arguments.fields.into_iter().map(|field| code("victim-field", field)).collect(),
+        field_categories: arguments.fields.into_iter().map(|field| pb::Code::new("victim-field", field)).collect(),
         ..Default::default()
     };
     written(app, &app.client.withdraw_consent(request).await?)

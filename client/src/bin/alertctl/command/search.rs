@@ -6,7 +6,7 @@ use uuid::Uuid;
 
 use crate::{
     App,
-    arguments::{code_if, partial_date, party},
+    arguments::code_if,
     exit::{Exit, Failure},
 };
 
@@ -31,7 +31,7 @@ enum What {
         #[arg(required = true)]
         names: Vec<String>,
         /// Date of birth: 1990-05-17, 1990-05, 1990, 1990-??-17.
-        #[arg(long, value_parser = partial_date)]
+        #[arg(long)]
         born: Option<pb::PartialDate>,
         /// A value of the code list "gender".
         #[arg(long)]
@@ -147,7 +147,7 @@ fn query(what: What) -> pb::Query {
                 names,
                 birth_date: born,
                 gender: code_if("gender", gender),
-                nationalities: nationalities.into_iter().map(party).collect(),
+                nationalities: nationalities.into_iter().map(pb::Party::new).collect(),
                 strict,
                 names_may_be_cut: cut,
                 with_coincidences,
@@ -159,7 +159,7 @@ fn query(what: What) -> pb::Query {
             document: Some(pb::DocumentQuery {
                 number,
                 r#type: code_if("document-type", kind),
-                issuing_country: country.map(party),
+                issuing_country: country.map(pb::Party::new),
             }),
             ..Default::default()
         },
@@ -169,7 +169,7 @@ fn query(what: What) -> pb::Query {
         What::Vehicle { vin, plate, country, engine, make, model } => pb::Query {
             vehicle: Some(pb::VehicleQuery {
                 vin: vin.unwrap_or_default(),
-                plate: plate.map(|number| pb::NumberPlate { number, country: country.map(party) }),
+                plate: plate.map(|number| pb::NumberPlate { number, country: country.map(pb::Party::new) }),
                 engine_number: engine.unwrap_or_default(),
                 make: code_if("vehicle-make", make),
                 model: model.unwrap_or_default(),

@@ -1,0 +1,23 @@
+//! Short constructors for the messages that callers write most. They validate nothing: the node does.
+
+mod alert;
+mod date;
+mod query;
+
+pub use date::InvalidDate;
+
+use crate::v1::{Code, Party};
+
+impl Code {
+    /// The value `value` of the code list `list`.
+    pub fn new(list: impl Into<String>, value: impl Into<String>) -> Self {
+        Self { list: list.into(), value: value.into() }
+    }
+}
+
+impl Party {
+    /// A country or organisation, such as "GB".
+    pub fn new(code: impl Into<String>) -> Self {
+        Self { code: code.into() }
+    }
+}

@@ -1,0 +1,57 @@
+//! Search queries.
+
+use crate::v1::{DocumentQuery, GetRequest, NumberPlate, PartialDate, PersonQuery, Query, SearchRequest, VehicleQuery};
+
+impl Query {
+    /// A person by name. The words may be in any order and script.
+    pub fn person(name: impl Into<String>) -> Self {
+        Self { person: Some(PersonQuery { names: vec![name.into()], ..Default::default() }), ..Default::default() }
+    }
+
+    /// Sets the person's date of birth.
+    #[must_use]
+    pub fn born(mut self, date: PartialDate) -> Self {
+        self.person.get_or_insert_default().birth_date = Some(date);
+        self
+    }
+
+    /// An identity document of any type and country, by its number.
+    pub fn document(number: impl Into<String>) -> Self {
+        Self { document: Some(DocumentQuery { number: number.into(), ..Default::default() }), ..Default::default() }
+    }
+
+    /// A document and its holder, by the machine-readable zone. Line feeds separate its lines.
+    pub fn mrz(zone: impl Into<String>) -> Self {
+        Self { mrz: zone.into(), ..Default::default() }
+    }
+
+    /// A vehicle by its VIN, or by the last eight characters of it.
+    pub fn vin(vin: impl Into<String>) -> Self {
+        Self { vehicle: Some(VehicleQuery { vin: vin.into(), ..Default::default() }), ..Default::default() }
+    }
+
+    /// A vehicle by its number plate, of any country.
+    pub fn plate(number: impl Into<String>) -> Self {
+        let plate = Some(NumberPlate { number: number.into(), country: None });
+        Self { vehicle: Some(VehicleQuery { plate, ..Default::default() }), ..Default::default() }
+    }
+
+    /// A number of any kind.
+    pub fn any_number(number: impl Into<String>) -> Self {
+        Self { any_number: number.into(), ..Default::default() }
+    }
+}
+
+impl SearchRequest {
+    /// A search with the client's default context and read level.
+    pub fn new(query: Query) -> Self {
+        Self { query: Some(query), ..Default::default() }
+    }
+}
+
+impl GetRequest {
+    /// A request for one alert, with the client's default context and read level.
+    pub fn new(alert_id: impl Into<String>) -> Self {
+        Self { alert_id: alert_id.into(), ..Default::default() }
+    }
+}
