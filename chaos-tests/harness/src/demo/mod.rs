@@ -5,9 +5,10 @@
 //! * `bureaus`: a client for each authority that owns alerts
 //! * `load`: the file of synthetic alerts, and its import
 //! * `questions`: the searches, and what each must find: the demo fails when one does not
+//! * `spread`: how many searches each node answers
 //! * `failover`: streams of writes and searches over the death of the leader
 //! * `proof`: every acknowledged write, asked from every node
-//! * `farewell`: stopping, or how to use what keeps running
+//! * `shutdown`: stopping, or how to use what keeps running
 
 mod bureaus;
 mod failover;
@@ -15,6 +16,7 @@ mod load;
 mod proof;
 mod questions;
 mod shutdown;
+mod spread;
 mod stage;
 
 pub use load::{open_agreement, partner_agreement, partner_name};
@@ -101,6 +103,7 @@ async fn show(cluster: &LocalCluster, options: Options, stage: &mut Stage) -> an
     // A search may miss what was written in the second before it, and a small import takes no longer.
     cluster.wait_same_state().await?;
     questions::ask(cluster, stage).await?;
+    spread::count_per_node(cluster, stage).await?;
     let run = failover::kill_the_leader(cluster, &bureaus, stage).await?;
     proof::nothing_is_lost(cluster, &bureaus, &run, stage).await
 }

@@ -58,8 +58,12 @@ pub(super) fn partner(cluster: &LocalCluster) -> anyhow::Result<AlertClient> {
     searcher(cluster, &partner_name())
 }
 
-fn searcher(cluster: &LocalCluster, name: &str) -> anyhow::Result<AlertClient> {
-    Ok(cluster.client(name)?.with_defaults(|defaults| defaults.purpose = PURPOSE.to_owned()))
+/// The client `name` of the cluster, ready to search.
+pub(super) fn searcher(cluster: &LocalCluster, name: &str) -> anyhow::Result<AlertClient> {
+    let mut config = cluster.client_config(name)?;
+    // The caller is in none of the nodes' data centres. Otherwise it would prefer the node beside it.
+    config.cluster.data_centre = None;
+    Ok(AlertClient::builder().config(&config).purpose(PURPOSE).build()?)
 }
 
 /// Asks all of them.
