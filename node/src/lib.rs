@@ -1,15 +1,12 @@
-//! The alert store's node: library and server (`alertd`).
+//! The alert store's node: the library and the server `alertd`. Each module imports only those listed after it.
 //!
-//! * [`seam`]: the world around the node (time, files, threads, connections) behind traits
-//! * [`storage`]: the only place that names RocksDB: engine, log store, state store, checkpoints
-//! * [`raft`]: the only place that names openraft (the log store apart)
-//! * [`api`]: gRPC services: thin; identity, context, deadlines, typed errors
-//! * [`audit`]: the search log
-//! * [`assembly`]: all of it put together, over any seams
-//! * [`ops`]: metrics, health, the ops port
-//! * [`formation`]: `alertd init`
-//! * `recovery`: `alertd backup` and `alertd restore`
-//! * [`preflight`]: what the machine must grant before anything is opened
+//! * `server`, `process`, `recovery`, [`formation`], [`preflight`]: the commands of `alertd`
+//! * [`assembly`]: a node put together over any seams; [`monitor`]: health checks and metrics of a running node
+//! * [`api`]: gRPC services; [`raft`]: consensus; [`audit`]: the audit log
+//! * [`backend`]: the traits that `api` calls and that `raft` and `audit` implement
+//! * [`storage`]: the engine, the Raft log, the state, checkpoints and backups
+//! * [`net`]: TLS connections; [`ops`]: logs, metrics and the ops port
+//! * [`seam`]: time, files, threads and connections behind traits; [`limits`]: constants
 
 pub mod api;
 pub mod assembly;

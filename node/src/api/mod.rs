@@ -1,16 +1,9 @@
-//! The gRPC services: thin. Who calls, why and until when; what the state and the domain answer; typed errors.
+//! The gRPC services. They reach the rest of the node only through the traits of [`crate::backend`].
 //!
-//! * [`backend`]: what the services ask of the rest of the node, as traits
-//! * `operations`: every call, who may make it, how fresh it reads; `context`, `deadline`, `call`: a call is let in
-//! * `core`: what all services share and the way of a unary call; `stream`: the way of a streaming one
-//! * `admission`: how much work is taken on; `work`: work on threads, in its turn and only while somebody waits for it
-//! * `reading`: level, agreement, viewer, answer context; `writing`: to the leader and through the log;
-//!   `forwarded`: calls that another node sent on
-//! * `receipts`: places in the audit log, as callers hold them
-//! * `errors`: the table of codes that docs/errors.md prints; `tokens`: sealed tokens and cursors
-//! * one file for each service: `alerts`, `search`, `feed`, `hits`, `agreements`, `rules`, `auditing`, `statistics`,
-//!   `cluster` (topology and administration)
-//! * `server`: the port; `places`: how many connections it takes, and of one caller
+//! * `server`: the client port
+//! * `request`: the caller, context and deadline of a call; `admission`: quotas, queues and connection slots
+//! * `pipeline`: the steps that all services share; `services`: one module for each service
+//! * `errors`: the error codes of docs/errors.md; `tokens`, `receipts`: encrypted tokens, cursors and audit receipts
 
 mod admission;
 mod errors;

@@ -1,15 +1,12 @@
-//! Consensus. The only place, the log store apart, that names openraft.
+//! Consensus, built on openraft.
 //!
-//! * [`node`]: everything together: [`RaftNode`] is the store, and its administration, to the rest of the node
-//! * [`types`], [`wire`], [`options`], [`limits`]: what consensus is made of, its bytes, what it is told
-//! * [`hello`], [`peers`], [`channel`], [`append_link`], [`network`]: to other nodes
-//! * [`server`], [`service`], [`history`]: from other nodes
-//! * [`state_machine`], [`snapshot_policy`], [`snapshot_send`], [`snapshot_receive`]: the state
-//! * [`propose`], [`anchors`]: changes; [`duty`]: those that the leader makes by itself: [`due`], [`feed_compaction`],
-//!   [`tick`], [`command_level`]; [`next_index`]: a change of normaliser
-//! * [`read_pump`], [`prober`], [`reads`]: reads
-//! * [`leadership`], [`clocks`]: who leads, and what time it is
-//! * [`membership`], [`transfer`], [`admin`]: for operators; [`stuck_disk`]: a transfer that no operator has to ask for
+//! * [`node`]: [`RaftNode`], the store and its administration as the rest of the node sees them
+//! * [`options`], [`limits`]: settings
+//! * [`transport`], [`network`]: calls to other nodes; [`server`], [`service`]: calls from other nodes
+//! * [`propose`]: writes; [`read`]: reads; [`state_machine`], [`snapshot`]: the applied state
+//! * [`tasks`]: background tasks, most of them on the leader
+//! * [`leadership`]: the current leader; [`divergence`]: the log divergence check
+//! * [`membership`], [`transfer`], [`admin`]: operator commands
 
 pub mod admin;
 pub mod divergence;
