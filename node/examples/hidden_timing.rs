@@ -1,11 +1,13 @@
-//! Does the time of a search tell whether there is a covert alert? A statistical test, on RocksDB.
+//! A statistical test, on RocksDB, of whether search latency reveals a covert alert.
 //!
-//! Two stores hold the same open alerts. Of two groups of persons who have no open alert, one store has covert alerts
-//! about the first group, the other about the second. Somebody who may not know of covert alerts searches for persons of
-//! both groups in both stores, in random order. Each name and each store occurs equally often on both sides, so neither
-//! makes a difference; only the covert alert can. Welch's t between the times of searches *about* a covert alert and the
-//! others: |t| < 4.5 says that no leak is found (the threshold of leakage assessment by test vectors, ISO/IEC 17825), and
-//! the program fails otherwise; for open alerts it only says so.
+//! Two stores hold the same open alerts. Two groups of persons have no open alert. One store has covert alerts about
+//! the first group, the other about the second. A caller without access to covert alerts searches for both groups in
+//! both stores, in random order. Each name and each store occurs equally often on both sides, so only the covert alert
+//! can make a difference.
+//!
+//! The test computes Welch's t between the latencies of searches that match a covert alert and the rest. |t| < 4.5
+//! means that no leak was found (the threshold of test vector leakage assessment, ISO/IEC 17825). Otherwise the program
+//! fails; for hidden open alerts it only reports the result.
 //!
 //! `cargo run --release -p alert-node --example hidden_timing -- [persons] [searches]`
 
@@ -128,7 +130,7 @@ fn main() -> ExitCode {
     };
     let partner = Caller { country: "FR".into(), ..caller(Role::Partner) };
     for (what, category, viewer) in [
-        ("covert, for an officer without the right", "discreet-check", Viewer::new(caller(Role::SearchOpen), None)),
+        ("covert, for an officer without access", "discreet-check", Viewer::new(caller(Role::SearchOpen), None)),
         ("covert, for a partner", "discreet-check", Viewer::new(partner.clone(), Some(Agreement::new(&agreement)))),
         ("open, of a category outside the agreement", OPEN, Viewer::new(partner, Some(Agreement::new(&agreement)))),
     ] {

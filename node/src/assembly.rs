@@ -1,5 +1,5 @@
-//! A node put together from its seams: storage, audit log, consensus, services. What listens, and what lies behind the
-//! connections, is the caller's: TLS over TCP in [`crate::server`], the simulated network in the simulator.
+//! Assembles a node from its seams: storage, audit log, consensus and services. The caller supplies the listeners and
+//! connections: TLS over TCP in [`crate::server`], a simulated network in the simulator.
 
 use std::sync::Arc;
 

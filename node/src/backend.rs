@@ -1,5 +1,5 @@
-//! What the services ask of the rest of the node. `raft/` implements [`Store`] and [`AdminBackend`], `audit/`
-//! implements [`AuditSink`] and [`AuditBackend`]; tests and the simulator bring their own.
+//! The traits through which the services reach the rest of the node. `raft/` implements [`Store`] and [`AdminBackend`].
+//! `audit/` implements [`AuditSink`] and [`AuditBackend`]. Tests and the simulator supply their own.
 
 use std::{sync::Arc, time::Duration};
 
@@ -70,7 +70,7 @@ pub enum ReadError {
     #[error("this node is {lag_entries} log entries behind")]
     Behind { lag_entries: u64 },
     /// The token names a revision that the cluster has not reached.
-    #[error("the token is from the future of this cluster")]
+    #[error("the token refers to a revision that this cluster has not reached")]
     TokenFromFuture,
     /// The level needs a quorum and there is none.
     #[error("no quorum can be reached")]
@@ -90,16 +90,16 @@ pub enum ProposeError {
     #[error("there is no leader at present")]
     NoLeader,
     /// Another node leads. Nothing was proposed.
-    #[error("another node leads")]
+    #[error("this node is not the leader")]
     NotLeader { hint: Option<pb::LeaderHint> },
     /// Proposed, and the outcome cannot be known here. Safe to repeat under the same request id only.
-    #[error("the outcome is not known: it may have been applied")]
+    #[error("the outcome is unknown: the write may have been applied; retry with the same request id")]
     MaybeApplied,
     /// The queue is full. Nothing was proposed.
     #[error("the proposal queue is full")]
     Overloaded { retry_after: Duration },
     /// The deadline came before the proposal left the queue. Nothing was proposed.
-    #[error("the deadline passed before the change was proposed")]
+    #[error("the deadline passed before the write was proposed")]
     DeadlineExceeded,
     /// The node is stopping. Nothing was proposed.
     #[error("this node is stopping")]
@@ -202,7 +202,7 @@ pub enum ForwardError {
     #[error("the leader cannot be reached: {0}")]
     Unreachable(String),
     /// Sent, and no answer came.
-    #[error("the connection to the leader broke while it worked")]
+    #[error("the connection to the leader was lost while the request was in flight")]
     Broken,
 }
 
@@ -266,7 +266,7 @@ pub enum AuditError {
     #[error("the audit log cannot be written: {0}")]
     Unwritable(String),
     /// Too many records wait to become durable.
-    #[error("the audit log is behind")]
+    #[error("the audit log's queue is full")]
     Overloaded,
     /// The log cannot be read.
     #[error("the audit log cannot be read: {0}")]
@@ -328,7 +328,7 @@ pub trait AuditBackend: Send + Sync + 'static {
 #[derive(Debug, Clone, PartialEq, Eq, Error)]
 pub enum AdminError {
     /// Only the leader does this.
-    #[error("only the leader does this")]
+    #[error("only the leader can perform this action")]
     NotLeader { hint: Option<pb::LeaderHint> },
     /// The node is not in a state for it: not formed yet, a change is under way, the learner lags...
     #[error("{0}")]
@@ -340,10 +340,10 @@ pub enum AdminError {
     #[error("{0}")]
     Invalid(String),
     /// The deadline came first; the action may still take effect.
-    #[error("the deadline passed; look at the status before trying again")]
+    #[error("the deadline passed; check the cluster status before retrying")]
     DeadlineExceeded,
     /// The action may still take effect, under another leader.
-    #[error("the leadership moved meanwhile; look at the status before trying again")]
+    #[error("leadership changed during the action; check the cluster status before retrying")]
     Unsettled,
     /// The node does not serve yet, or not now: the same call may succeed later.
     #[error("{0}")]

@@ -1,5 +1,5 @@
-//! `alertd init`: the node on this machine, which runs, is told to form the cluster. Its own certificate opens this one
-//! call of its own Raft port, so that whoever sets up the machine needs nobody else's.
+//! `alertd init`: asks the running node on this machine to initialise the cluster. A node's own certificate authorises
+//! this one call on its Raft port, so setup needs no operator certificate.
 
 use std::{io::ErrorKind, sync::Arc, time::Duration};
 
@@ -27,21 +27,22 @@ const AGAIN: Duration = Duration::from_millis(100);
 /// One sentence: the node does not answer, or would not.
 pub fn init(config: &NodeConfig) -> Result<String, String> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
-    let runtime = runtime.map_err(|error| format!("the runtime cannot start: {error}"))?;
+    let runtime = runtime.map_err(|error| format!("failed to start the async runtime: {error}"))?;
     let answer = runtime.block_on(ask(config))?;
     let (cluster, node) = (&answer.cluster_id, &config.node.name);
     Ok(if answer.formed_now {
-        format!("cluster '{cluster}' formed of node '{node}'; 'alertctl cluster add' adds the others")
+        format!("cluster '{cluster}' initialised with node '{node}'; add the other nodes with 'alertctl cluster add'")
     } else {
-        format!("node '{node}' belongs to cluster '{cluster}' already: nothing was changed")
+        format!("node '{node}' already belongs to cluster '{cluster}': nothing was changed")
     })
 }
 
 async fn ask(config: &NodeConfig) -> Result<InitResponse, String> {
     let transport = Arc::new(Transport::open(config).map_err(|error| error.to_string())?);
     let target = PeerTarget { node_id: config.node.id, address: config.raft_address() };
-    let unanswered =
-        |cause: &dyn std::fmt::Display| format!("no answer from the node at {}: {cause}; does it run?", target.address);
+    let unanswered = |cause: &dyn std::fmt::Display| {
+        format!("no response from the node at {}: {cause}; is it running?", target.address)
+    };
     let connector = TcpConnector::new(transport);
     let given_up = Instant::now() + STARTING;
     let stream = loop {
@@ -59,5 +60,5 @@ async fn ask(config: &NodeConfig) -> Result<InitResponse, String> {
     request.set_timeout(patience);
     let origin = Uri::try_from(format!("http://node-{}", config.node.id)).map_err(|error| error.to_string())?;
     let answer = RaftServiceClient::with_origin(channel, origin).form(request).await;
-    Ok(answer.map_err(|status| format!("the cluster was not formed: {}", status.message()))?.into_inner())
+    Ok(answer.map_err(|status| format!("failed to initialise the cluster: {}", status.message()))?.into_inner())
 }

@@ -1,5 +1,5 @@
-//! The limits of the node's services that nobody may set. Those that an operator may set stand, with their defaults, in
-//! `alert_cluster_config::node::LimitsSection`; the core's own (records, entries, queries) are in `alert_core::limits`.
+//! Fixed limits of the node's services. Configurable limits and their defaults are in
+//! `alert_cluster_config::node::LimitsSection`. Limits on records, entries and queries are in `alert_core::limits`.
 
 use std::time::Duration;
 

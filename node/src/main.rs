@@ -10,43 +10,45 @@ use clap::{CommandFactory, Parser, Subcommand, error::ErrorKind};
 #[global_allocator]
 static MEMORY: tikv_jemallocator::Jemalloc = tikv_jemallocator::Jemalloc;
 
-/// One node of the alert store. Stops in order on SIGTERM, reads its certificates again on SIGHUP.
+/// One node of the alert store. Shuts down gracefully on SIGTERM and reloads its certificates on SIGHUP.
 #[derive(Parser)]
 #[command(name = "alertd", version)]
 struct Arguments {
     #[command(subcommand)]
     verb: Option<Verb>,
-    /// The node's configuration (TOML). `alert-config sample node` prints one.
+    /// The node's configuration (TOML). `alert-config sample node` prints a sample.
     #[arg(long, global = true)]
     config: Option<PathBuf>,
-    /// Check the configuration, say what is wrong with it, and end.
+    /// Validate the configuration, report any errors, and exit.
     #[arg(long)]
     check: bool,
 }
 
 #[derive(Subcommand)]
 enum Verb {
-    /// Forms the cluster with this node, which runs: once, on the first node. Repeated, it says so and does nothing.
+    /// Initialise the cluster with this running node. Run it once, on the first node; repeating it changes nothing.
     Init,
-    /// Copies this node's newest snapshot to a directory; the node may run. 'alertctl cluster snapshot' makes a new one.
+    /// Copy this node's latest snapshot to a directory. The node may be running. Use 'alertctl cluster snapshot' to
+    /// create a new snapshot first.
     Backup {
-        /// The backup: a directory that is not there yet, on another disk.
+        /// The backup directory. It must not exist yet, and should be on another disk.
         #[arg(long, value_name = "PATH")]
         to: PathBuf,
-        /// Only the list of what was erased, as one small file.
+        /// Write only the erasure list, as one small file.
         #[arg(long)]
         erasures_only: bool,
     },
-    /// Makes a new cluster of this node alone out of a backup, when all nodes are lost. Its directories have to be empty,
-    /// and its id a new one.
+    /// Create a new single-node cluster from a backup, after all nodes are lost. The node needs empty directories and a
+    /// new id.
     Restore {
-        /// The backup.
+        /// The backup directory.
         #[arg(long, value_name = "DIRECTORY")]
         from: PathBuf,
-        /// What says what was erased since: a newer backup, or a list that 'backup --erasures-only' wrote. May be repeated.
+        /// The erasures made since the backup: a newer backup, or a list from 'backup --erasures-only'. May be
+        /// repeated.
         #[arg(long, value_name = "PATH", required_unless_present = "erased_may_come_back")]
         erasures: Vec<PathBuf>,
-        /// There is no such list: what was erased after the backup is served again.
+        /// Restore without an erasure list. Data erased after the backup will be served again.
         #[arg(long, conflicts_with = "erasures")]
         erased_may_come_back: bool,
     },
@@ -64,7 +66,7 @@ fn main() -> ExitCode {
         (Err(error), _) => Err(error.to_string()),
         (Ok(config), _) if arguments.check => {
             let checked = alert_node::process::check(&config);
-            checked.map(|()| Some(format!("{}: the configuration is in order", path.display())))
+            checked.map(|()| Some(format!("{}: the configuration is valid", path.display())))
         }
         (Ok(config), Some(Verb::Init)) => alert_node::formation::init(&config).map(Some),
         (Ok(config), Some(Verb::Backup { to, erasures_only })) => {

@@ -1,5 +1,5 @@
-//! What the machine must grant before a node opens anything, and what stands in the way, in words an operator can act
-//! on: the operating system's own name a cause and no remedy.
+//! Checks ports and directories before a node opens anything. Operating system errors give a cause but no remedy, so
+//! these errors add one.
 
 use std::{
     io::{self, ErrorKind},
@@ -40,9 +40,9 @@ pub fn check_directories(files: &dyn FileSystem, storage: &StorageSection) -> Re
 
 fn of_address(error: &io::Error) -> String {
     match error.kind() {
-        ErrorKind::AddrInUse => "another program listens there already, perhaps this node itself".to_owned(),
+        ErrorKind::AddrInUse => "the address is already in use; check whether this node is already running".to_owned(),
         ErrorKind::AddrNotAvailable => "this machine has no such address".to_owned(),
-        ErrorKind::PermissionDenied => "this user may not; ports below 1024 are for root".to_owned(),
+        ErrorKind::PermissionDenied => "permission denied; ports below 1024 need root".to_owned(),
         _ => error.to_string(),
     }
 }
@@ -50,13 +50,13 @@ fn of_address(error: &io::Error) -> String {
 fn of_path(error: &io::Error) -> String {
     match error.kind() {
         ErrorKind::AlreadyExists | ErrorKind::NotADirectory => {
-            "a file stands where a directory is needed; move it, or name another directory".to_owned()
+            "a file exists where a directory is needed; move it, or configure another directory".to_owned()
         }
         ErrorKind::PermissionDenied => {
-            "this user may not; make the directory and give it to the user that alertd runs as".to_owned()
+            "permission denied; create the directory and make the user that runs alertd its owner".to_owned()
         }
         ErrorKind::ReadOnlyFilesystem => {
-            "the file system is read-only; mount it for writing, or name it under ReadWritePaths in the systemd unit"
+            "the file system is read-only; mount it read-write, or add it to ReadWritePaths in the systemd unit"
                 .to_owned()
         }
         ErrorKind::StorageFull | ErrorKind::QuotaExceeded => "no space is left".to_owned(),
@@ -95,7 +95,8 @@ mod tests {
         let refused = Obstacle::Listen { field: "raft", address: ([127, 0, 0, 1], 7101).into(), error }.to_string();
         assert_eq!(
             refused,
-            "cannot listen on 127.0.0.1:7101 (listen.raft): another program listens there already, perhaps this node itself"
+            "cannot listen on 127.0.0.1:7101 (listen.raft): the address is already in use; check whether this node is \
+             already running"
         );
     }
 }

@@ -32,7 +32,7 @@ pub fn check(config: &NodeConfig) -> Result<(), String> {
 pub fn run(config: NodeConfig, path: &Path) -> Result<(), String> {
     ops::init_logging(config.log.format, &config.log.filter)?;
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build();
-    runtime.map_err(|error| format!("the runtime cannot start: {error}"))?.block_on(serve(config, path))
+    runtime.map_err(|error| format!("failed to start the async runtime: {error}"))?.block_on(serve(config, path))
 }
 
 async fn serve(config: NodeConfig, path: &Path) -> Result<(), String> {
@@ -48,7 +48,7 @@ async fn serve(config: NodeConfig, path: &Path) -> Result<(), String> {
             _ = interrupt.recv() => break Ok(()),
             _ = hangup.recv() => match NodeConfig::load(path) {
                 Ok(config) => server.reload(&config),
-                Err(error) => tracing::error!(%error, "configuration not read again"),
+                Err(error) => tracing::error!(%error, "failed to reload the configuration"),
             },
         }
     };
@@ -58,5 +58,5 @@ async fn serve(config: NodeConfig, path: &Path) -> Result<(), String> {
 }
 
 fn listen(kind: SignalKind) -> Result<Signal, String> {
-    signal(kind).map_err(|error| format!("signals cannot be received: {error}"))
+    signal(kind).map_err(|error| format!("failed to install a signal handler: {error}"))
 }

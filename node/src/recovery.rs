@@ -1,5 +1,5 @@
-//! `alertd backup` and `alertd restore`: what an operator does on a node's machine against the day when all nodes are
-//! lost. docs/backup.md says how and how often.
+//! `alertd backup` and `alertd restore`: disaster recovery after the loss of all nodes. Both run on a node's machine.
+//! docs/backup.md gives the procedure and schedule.
 
 use std::{
     path::{Path, PathBuf},
@@ -30,10 +30,10 @@ pub fn back_up(config: &NodeConfig, to: &Path, erasures_only: bool) -> Result<St
     let taken = take(&*host.files, &engines, &node, to).map_err(|error| error.to_string())?;
     let (at, erasures) = (iso_text(taken.at_ms), taken.erasures);
     if erasures_only {
-        return Ok(format!("{}: {erasures} erasures, all until {at}", to.display()));
+        return Ok(format!("{}: {erasures} erasures, complete up to {at}", to.display()));
     }
     Ok(format!(
-        "{}: the state of {at}, revision {}, log index {}, {} alerts, {erasures} erasures, {} bytes",
+        "{}: state as of {at}, revision {}, log index {}, {} alerts, {erasures} erasures, {} bytes",
         to.display(),
         taken.revision,
         taken.log_index,
@@ -57,7 +57,7 @@ pub fn restore(config: &NodeConfig, from: PathBuf, erasures: Vec<PathBuf>) -> Re
     };
     let engines: Arc<dyn Engines> = Arc::new(RocksEngines::new(rocks_settings(config)));
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build();
-    let runtime = runtime.map_err(|error| format!("the runtime cannot start: {error}"))?;
+    let runtime = runtime.map_err(|error| format!("failed to start the async runtime: {error}"))?;
     let restored = runtime.block_on(backup::restore(&Host::real(), &engines, &options));
     let restored = restored.map_err(|error| error.to_string())?;
     Ok(format!(

@@ -1,4 +1,4 @@
-//! A whole node put together from its configuration: storage, consensus, services, ports.
+//! Builds a complete node from its configuration: storage, consensus, services and ports.
 
 use std::{
     sync::{Arc, Mutex},
@@ -69,7 +69,7 @@ impl Server {
             .map_err(|error| Obstacle::Listen { field: "ops", address: config.listen.ops, error })?;
         health.set_ready("started", false, "opening the data directories");
         for later in ["leader", "quorum", "audit"] {
-            health.set_ready(later, false, "not looked at yet");
+            health.set_ready(later, false, "not checked yet");
         }
         tokio::spawn(ops.serve());
 
@@ -157,7 +157,7 @@ impl Server {
         let mut failure = self.failure.clone();
         match failure.wait_for(Option::is_some).await {
             Ok(failure) => failure.clone().unwrap_or_default(),
-            Err(_) => "the node's own watch ended".into(),
+            Err(_) => "the node's monitor task ended".into(),
         }
     }
 
@@ -165,13 +165,13 @@ impl Server {
     pub fn reload(&self, config: &NodeConfig) {
         match self.transport.reload(config) {
             Ok(Reload::Changed) => {
-                tracing::info!("certificates changed: new connections use the new ones");
+                tracing::info!("certificates reloaded: new connections use the new ones");
                 if self.sealer.exchange(self.transport.token_key(&config.node.cluster_id)) {
-                    tracing::info!("the key of tokens changed: what the old one sealed is refused");
+                    tracing::info!("the token key changed: tokens issued under the old key are now rejected");
                 }
             }
-            Ok(Reload::Unchanged) => tracing::info!("certificates are the same as before"),
-            Err(error) => tracing::error!(%error, "certificates not changed: those in use stay in use"),
+            Ok(Reload::Unchanged) => tracing::info!("certificates are unchanged"),
+            Err(error) => tracing::error!(%error, "failed to reload the certificates: the current ones stay in use"),
         }
     }
 
@@ -186,14 +186,14 @@ impl Server {
         let Some((client_port, raft_port)) = ports else { return };
         // Calls under way may still need the other nodes, so consensus stops after them.
         if tokio::time::timeout(PORTS_GRACE, client_port).await.is_err() {
-            tracing::warn!("calls were still under way after {PORTS_GRACE:?}");
+            tracing::warn!("requests were still in flight after {PORTS_GRACE:?}");
         }
         self.node.stop().await;
         if tokio::time::timeout(PORTS_GRACE, raft_port).await.is_err() {
-            tracing::warn!("other nodes still held their connections after {PORTS_GRACE:?}");
+            tracing::warn!("peer connections were still open after {PORTS_GRACE:?}");
         }
         if let Err(error) = self.storage.close().await {
-            tracing::warn!(%error, "storage did not close in order");
+            tracing::warn!(%error, "storage did not close cleanly");
         }
     }
 }

@@ -1,5 +1,5 @@
-//! The errors of the services: one table of codes, which docs/errors.md prints, and one type that becomes a gRPC status
-//! with a `pb::ErrorDetail` in its details.
+//! Service errors: the table of codes that docs/errors.md lists, and the error type that becomes a gRPC status with a
+//! `pb::ErrorDetail` in its details.
 
 use std::time::Duration;
 
@@ -68,124 +68,125 @@ macro_rules! codes {
 
 codes! {
     Unauthenticated = "UNAUTHENTICATED", Unauthenticated, final_, never,
-        "The connection has no client certificate that the node knows.",
-        "Connect with a certificate of an authority that is configured for clients.";
+        "The connection has no client certificate that the node trusts.",
+        "Connect with a certificate issued by a CA that is configured for clients.";
     ContextInvalid = "CONTEXT_INVALID", InvalidArgument, final_, never,
-        "The call context is missing or incomplete; `faults` names every field.",
-        "Fill the fields named and call again.";
+        "The call context is missing or incomplete; `faults` lists every invalid field.",
+        "Fill in the listed fields and retry.";
     RequestInvalid = "REQUEST_INVALID", InvalidArgument, final_, never,
-        "A field of the request is missing or wrong; `faults` names every field.",
-        "Mend the fields named and call again.";
+        "A request field is missing or invalid; `faults` lists every invalid field.",
+        "Fix the listed fields and retry.";
     RecordInvalid = "RECORD_INVALID", InvalidArgument, final_, never,
-        "The record breaks the rules in force; `faults` names every field.",
-        "Mend the record. `Validate` shows all faults without changing anything.";
+        "The record violates the current rules; `faults` lists every invalid field.",
+        "Fix the record. `Validate` reports all validation errors without writing anything.";
     QueryInvalid = "QUERY_INVALID", InvalidArgument, final_, never,
-        "The query cannot be searched; `faults` names every field.",
-        "Mend the query and search again.";
+        "The query is invalid; `faults` lists every invalid field.",
+        "Fix the query and search again.";
     UnknownCode = "UNKNOWN_CODE", InvalidArgument, final_, never,
-        "A code is not in the code lists in force, or was withdrawn.",
-        "Use a value of the current list (`RuleService.Get`).";
+        "A code is not in the current code lists, or was withdrawn.",
+        "Use a value from the current list (`RuleService.Get`).";
     NotPermitted = "NOT_PERMITTED", PermissionDenied, final_, never,
-        "The role of the caller's certificate does not open this call.",
-        "Call with a certificate of a role that does.";
+        "The role in the caller's certificate does not permit this call.",
+        "Use a certificate with a role that permits it.";
     AgreementUnknown = "AGREEMENT_UNKNOWN", PermissionDenied, final_, never,
-        "No agreement of that id covers this caller.",
-        "Name the agreement of the caller's own country and authority.";
+        "No agreement with that id covers this caller.",
+        "Use the agreement of the caller's own country and authority.";
     AgreementNotInForce = "AGREEMENT_NOT_IN_FORCE", PermissionDenied, final_, never,
-        "The agreement is suspended, ended, or outside its validity.",
-        "Stop calling under it; its keeper says when it is in force again.";
+        "The agreement is suspended, has ended, or is outside its validity period.",
+        "Stop using it. Ask the agreement administrator when it will be in force again.";
     PurposeNotAllowed = "PURPOSE_NOT_ALLOWED", PermissionDenied, final_, never,
         "The agreement does not allow the purpose of this call.",
-        "Call for a purpose that the agreement names.";
+        "Use a purpose that the agreement lists.";
     LevelNotAllowed = "LEVEL_NOT_ALLOWED", PermissionDenied, final_, never,
-        "The caller may not ask for this read level.",
-        "Leave the level out, or ask for linearizable, session or bounded.";
+        "The caller may not use this read level.",
+        "Omit the level, or request linearizable, session or bounded.";
     NotOwner = "NOT_OWNER", PermissionDenied, final_, never,
-        "The caller sees the alert but does not own it.",
-        "Ask the owner, whose contact is in the alert.";
+        "The caller can see the alert but does not own it.",
+        "Contact the owner; the alert has the contact details.";
     NotFound = "NOT_FOUND", NotFound, final_, never,
-        "There is no such record, or none that the caller may see.",
-        "Check the id. Both cases answer alike on purpose.";
+        "The record does not exist, or is not visible to the caller.",
+        "Check the id. Both cases deliberately return the same error.";
     AlreadyExists = "ALREADY_EXISTS", AlreadyExists, final_, never,
-        "The id is taken.",
-        "Read the record that has it.";
+        "The id is already in use.",
+        "Read the existing record.";
     DuplicateSource = "DUPLICATE_SOURCE", AlreadyExists, final_, never,
-        "The source system and reference belong to another alert of that owner, or to one that went to another owner.",
+        "The source system and reference belong to another alert of that owner, or to one that was transferred to \
+         another owner.",
         "Update that alert, or use another reference.";
     VersionConflict = "VERSION_CONFLICT", Aborted, final_, never,
-        "Another version is current than the one expected.",
-        "Get the record, look at what changed, and update again.";
+        "The current version is not the expected version.",
+        "Get the record, review what changed, and update again.";
     OlderSource = "OLDER_SOURCE", FailedPrecondition, final_, never,
         "The store holds a newer version from the same source.",
-        "Send the current source version, or nothing.";
+        "Send the current source version, or skip the record.";
     WrongState = "WRONG_STATE", FailedPrecondition, final_, never,
-        "The record is not in a state from which this is possible.",
-        "Get the record; its state says what is possible.";
+        "The record's state does not allow this operation.",
+        "Get the record and check its state.";
     LimitReached = "LIMIT_REACHED", FailedPrecondition, final_, never,
-        "A limit of the record is reached, or of the hits on it that wait for an answer.",
-        "Remove what is no longer needed from the record. Hits wait until its owner has answered some.";
+        "A limit on the record, or on its unanswered hits, has been reached.",
+        "Remove what is no longer needed from the record. For hits, wait until the owner has answered some.";
     RequestIdReused = "REQUEST_ID_REUSED", FailedPrecondition, final_, never,
-        "The same request id came before with other content.",
-        "Use a new sequence for each new request.";
+        "The request id was already used for a different request.",
+        "Use a new sequence number for each new request.";
     RequestExpired = "REQUEST_EXPIRED", FailedPrecondition, final_, maybe,
-        "The request id lies outside the window that is kept, so a first attempt may have taken effect.",
-        "Read the record to see whether it did, then call with a new id.";
+        "The request id is outside the deduplication window, so an earlier attempt may have been applied.",
+        "Read the record to check, then use a new request id if the write is still needed.";
     TokenInvalid = "TOKEN_INVALID", InvalidArgument, final_, never,
-        "A token or cursor was not made by this cluster for this use, or was altered.",
-        "Begin again without it.";
+        "A token or cursor was not issued by this cluster for this use, or was altered.",
+        "Start again without it.";
     TokenEpoch = "TOKEN_EPOCH", FailedPrecondition, final_, never,
-        "The token is from before the store was restored from a backup.",
-        "Begin again without it; what was read before the restore may be gone.";
+        "The token was issued before the store was restored from a backup.",
+        "Start again without it. Data read before the restore may be gone.";
     TokenFromFuture = "TOKEN_FROM_FUTURE", FailedPrecondition, final_, never,
-        "The token names a revision that the cluster has not reached.",
-        "Begin again without it.";
+        "The token refers to a revision that the cluster has not reached.",
+        "Start again without it.";
     NoLeader = "NO_LEADER", Unavailable, retry, never,
-        "No leader was found within the deadline. Nothing was changed.",
-        "Try again; any node will do.";
+        "No leader was found before the deadline. Nothing was written.",
+        "Retry on any node.";
     NotLeader = "NOT_LEADER", Unavailable, retry, never,
-        "Another node leads, and this one could not pass the call on. Nothing was changed.",
-        "Try again at the node in `leader`.";
+        "This node is not the leader and could not forward the request. Nothing was written.",
+        "Retry on the node in `leader`.";
     RulesChanged = "RULES_CHANGED", Unavailable, retry, never,
-        "The rules changed while the change was on its way, up to its deadline. Nothing was changed.",
-        "Try again.";
+        "The rules changed while the write was in flight, and the deadline left no time to retry. Nothing was written.",
+        "Retry.";
     MaybeApplied = "MAYBE_APPLIED", Unavailable, retry, maybe,
-        "The outcome of the change is not known.",
-        "Try again under the same request id: it has one effect.";
+        "The outcome of the write is unknown.",
+        "Retry with the same request id; the write is applied at most once.";
     DeadlineExceeded = "DEADLINE_EXCEEDED", DeadlineExceeded, retry, never,
-        "The deadline passed before the answer was ready. A change may have taken effect where \
-         `maybe_applied` says so.",
-        "Try again with a longer deadline, or at another node; repeat a change under the same request id.";
+        "The deadline passed before the response was ready. A write may have been applied if `maybe_applied` is set.",
+        "Retry with a longer deadline or on another node. Retry a write with the same request id.";
     Overloaded = "OVERLOADED", ResourceExhausted, retry, never,
-        "A queue of the node is full. Nothing was changed.",
-        "Wait for `retry_after`, then try again.";
+        "A queue on the node is full. Nothing was written.",
+        "Wait for `retry_after`, then retry.";
     QuotaExceeded = "QUOTA_EXCEEDED", ResourceExhausted, retry, never,
-        "The caller, or the agreement, has used up what it may ask for now. Nothing was changed.",
-        "Wait for `retry_after`. Another node is no way round it.";
+        "The quota of the caller or the agreement is exhausted. Nothing was written.",
+        "Wait for `retry_after`. Do not switch nodes to avoid the quota.";
     NodeNotReady = "NODE_NOT_READY", Unavailable, retry, never,
-        "The node does not serve yet: restarted and unconfirmed, installing a snapshot, or not part of a cluster.",
-        "Go to another node.";
+        "The node is not ready: no quorum has confirmed its state since it started, it is installing a snapshot, or it \
+         is not in a cluster.",
+        "Retry on another node.";
     Behind = "BEHIND", Unavailable, retry, never,
-        "The node is too far behind for the freshness asked.",
-        "Go to another node.";
+        "The node is too far behind for the requested freshness.",
+        "Retry on another node.";
     NoQuorum = "NO_QUORUM", Unavailable, retry, never,
-        "The freshness asked cannot be proven: no quorum is in reach.",
-        "Go to another node. National callers may ask for the local level.";
+        "The requested freshness cannot be confirmed because no quorum is reachable.",
+        "Retry on another node. National callers may request the local level.";
     Stopping = "STOPPING", Unavailable, retry, never,
-        "The node is stopping. Nothing was changed.",
-        "Go to another node.";
+        "The node is stopping. Nothing was written.",
+        "Retry on another node.";
     AuditUnavailable = "AUDIT_UNAVAILABLE", Unavailable, retry, never,
-        "The audit record could not be made durable, so the answer was withheld. A change may have taken effect where \
-         `maybe_applied` says so.",
-        "Go to another node; repeat a change under the same request id.";
+        "The audit record could not be made durable, so the response was withheld. A write may have been applied if \
+         `maybe_applied` is set.",
+        "Retry on another node. Retry a write with the same request id.";
     AdminRefused = "ADMIN_REFUSED", FailedPrecondition, final_, never,
-        "The cluster is not in a state for this administrative action.",
-        "Read the message; look at the cluster's status.";
+        "The cluster's state does not allow this administrative action.",
+        "Read the message and check the cluster status.";
     Unimplemented = "UNIMPLEMENTED", Unimplemented, final_, never,
-        "The leader's release does not know this call.",
-        "Do without it.";
+        "The leader's release does not support this call.",
+        "Avoid the call until the leader is upgraded.";
     Internal = "INTERNAL", Internal, final_, never,
-        "The node broke one of its own rules.",
-        "Report it with the search id; the node's log has the details.";
+        "The node had an internal error.",
+        "Report it with the search id. The node's log has the details.";
 }
 
 /// An error on its way to the caller. Its message is one sentence without personal data.
@@ -254,7 +255,7 @@ impl ApiError {
 
     /// The cluster is being formed.
     pub fn not_founded() -> Box<Self> {
-        Self::new(ErrorCode::NodeNotReady, "the cluster is being formed: it has no rules yet")
+        Self::new(ErrorCode::NodeNotReady, "the cluster is still being initialised and has no rules yet; retry shortly")
     }
 
     /// A broken rule of the node's own. The details go to the log, not to the caller.
@@ -308,7 +309,7 @@ fn fitting(mut faults: Vec<pb::Fault>) -> Vec<pb::Fault> {
     let left_out = faults.len() - kept;
     if left_out > 0 {
         faults.truncate(kept);
-        let message = format!("{left_out} more; Validate tells all faults of a record");
+        let message = format!("{left_out} more; call Validate to list all validation errors of a record");
         faults.push(fault::warning("", "MORE_FAULTS", message));
     }
     faults
@@ -360,7 +361,7 @@ impl From<AuditError> for Box<ApiError> {
         match error {
             AuditError::Overloaded => ApiError::new(ErrorCode::Overloaded, error.to_string()),
             AuditError::Unwritable(_) | AuditError::Unreadable(_) => {
-                tracing::error!(%error, "audit log");
+                tracing::error!(%error, "the audit log is unavailable");
                 ApiError::plain(ErrorCode::AuditUnavailable)
             }
         }
@@ -399,17 +400,21 @@ impl From<Rejection> for Box<ApiError> {
         match rejection {
             Rejection::NotFound => ApiError::not_found("record"),
             Rejection::AlreadyExists => ApiError::plain(ErrorCode::AlreadyExists),
-            Rejection::VersionConflict { current } => {
-                ApiError::new(ErrorCode::VersionConflict, format!("version {current} is current"))
-            }
+            Rejection::VersionConflict { current } => ApiError::new(
+                ErrorCode::VersionConflict,
+                format!("version conflict: the current version is {current}; get the record and update again"),
+            ),
             Rejection::DuplicateSource => ApiError::plain(ErrorCode::DuplicateSource),
-            Rejection::OlderSource { current } => {
-                ApiError::new(ErrorCode::OlderSource, format!("the store holds source version {current}"))
-            }
+            Rejection::OlderSource { current } => ApiError::new(
+                ErrorCode::OlderSource,
+                format!("the source version is too old: the store holds source version {current}"),
+            ),
             Rejection::WrongState { state } => ApiError::new(
                 ErrorCode::WrongState,
                 match pb::AlertState::try_from(state) {
-                    Ok(pb::AlertState::Unspecified) | Err(_) => "not possible in its present state".into(),
+                    Ok(pb::AlertState::Unspecified) | Err(_) => {
+                        "the record's current state does not allow this operation".into()
+                    }
                     Ok(state) => WrongState { state }.to_string(),
                 },
             ),

@@ -1,5 +1,5 @@
-//! Receipts as callers hold them. Inside the cluster a receipt tells the place of a record in a node's audit log; a
-//! partner could read others' volumes from the gaps, so it gets it sealed, each time differently and always as long.
+//! Audit receipts. A receipt is the position of a record in a node's audit log. Gaps between positions would reveal
+//! other callers' volumes, so partners get receipts that are encrypted, randomised and of constant length.
 
 use data_encoding::{BASE32_DNSSEC, Encoding};
 
@@ -38,13 +38,13 @@ impl Api {
             .ok()
             .and_then(|sealed| self.sealer().open::<String>(TokenKind::Receipt, &self.store().cluster(), &sealed).ok());
         let receipt = opened.map(|padded| Receipt(padded.trim_end().to_owned()));
-        receipt.ok_or_else(|| ApiError::field(field, "MALFORMED", "no receipt of this store"))
+        receipt.ok_or_else(|| ApiError::field(field, "MALFORMED", "not a receipt issued by this store"))
     }
 
     /// The same for a receipt that the caller says it was given: a partner's is sealed.
     pub(super) fn receipt_from(&self, call: &Call, field: &str, held: &str) -> ApiResult<Receipt> {
         if call.is_partner() && Receipt(held.to_owned()).sequence().is_some() {
-            return Err(ApiError::field(field, "MALFORMED", "no receipt of this store"));
+            return Err(ApiError::field(field, "MALFORMED", "not a receipt issued by this store"));
         }
         self.open_receipt(field, held)
     }

@@ -1,4 +1,4 @@
-//! The client port: all services, health and reflection over connections that know their peer.
+//! The client port: serves all services, health and reflection over authenticated connections.
 
 use alert_core::pb::{
     agreement_service_server::AgreementServiceServer, alert_service_server::AlertServiceServer,

@@ -1,10 +1,10 @@
-//! Tokens and cursors: {cluster, epoch, position}, sealed, so that what a caller hands back is what it was given and
-//! tells nothing. Gaps between revisions would tell a partner that something happened which it may not see; so would
-//! two equal tokens, hence the fresh nonce.
+//! Tokens and cursors: {cluster, epoch, position}, authenticated and encrypted, so that a caller can neither alter nor
+//! read them. Gaps between revisions would reveal hidden writes to a partner. So would comparing two tokens for
+//! equality, hence the fresh nonce.
 //!
 //! A token is `format byte, nonce (24 bytes), ChaCha20-Poly1305 of the body`. The key of each token is the cluster's
-//! token key hashed with the nonce (BLAKE3, keyed), so the cipher's own short nonce is never reused under one key. The
-//! kind of token and the cluster's id are authenticated with it.
+//! token key hashed with the nonce (keyed BLAKE3), so the cipher's own short nonce is never reused under one key. The
+//! token kind and the cluster id are authenticated with it.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! The files of the log: opening after a crash, reading back.
+//! The audit log's files: crash recovery and reading.
 
 use std::{
     collections::BTreeMap,
@@ -27,14 +27,14 @@ pub enum OpenError {
     Io { path: PathBuf, error: io::Error },
     /// A record that was durable is damaged: the log is evidence, so nothing is cut off silently.
     #[error(
-        "audit log {file} is damaged at byte {offset}: {what}. Keep the directory as evidence, \
-         and start the node with an empty audit directory"
+        "audit log {file} is corrupt at byte {offset}: {what}. Keep the directory as evidence, and start the node with \
+         an empty audit directory"
     )]
     Damaged { file: PathBuf, offset: usize, what: FrameError },
     /// The first record follows on the node's name: under another one the whole log would count as forged.
     #[error(
-        "audit log {file} was written by this node as '{found}', and node.name is '{wanted}': put the old name back, \
-         or keep the directory as evidence, and start the node with an empty one"
+        "audit log {file} was written by this node as '{found}', but node.name is '{wanted}': restore the old name, or \
+         keep the directory as evidence and start the node with an empty one"
     )]
     Renamed { file: PathBuf, found: String, wanted: String },
 }
@@ -114,7 +114,11 @@ fn keep_aside(files: &dyn FileSystem, file: &Path, offset: usize, cut: &[u8]) ->
     let mut name = file.as_os_str().to_owned();
     name.push(format!(".cut-at-{offset}"));
     let aside = PathBuf::from(name);
-    tracing::warn!(bytes = cut.len(), kept = %aside.display(), "the audit log ends in no whole record: cut");
+    tracing::warn!(
+        bytes = cut.len(),
+        kept = %aside.display(),
+        "truncated an incomplete record at the end of the audit log"
+    );
     files.write(&aside, cut)?;
     files.sync_file(&aside)?;
     files.sync_directory(file.parent().unwrap_or(Path::new(".")))
@@ -151,7 +155,10 @@ pub fn read_records(
     let mut offset = 0;
     while offset < bytes.len() {
         let Frame { mut record, hash, length } = read_frame(&bytes[offset..]).map_err(|what| {
-            io::Error::other(format!("{} at byte {offset}: {what}; verifying the log tells more", file.path.display()))
+            io::Error::other(format!(
+                "{} at byte {offset}: {what}; verify the audit log for details",
+                file.path.display()
+            ))
         })?;
         offset += length;
         record.receipt = Receipt::new(&record.node, record.sequence, &hash).0;

@@ -1,4 +1,4 @@
-//! An auditor's question to this node's log: one record for each question that was asked here, its attempts together.
+//! Queries this node's audit log. Returns one record per audited request, with its retries grouped together.
 
 use std::{
     collections::{BTreeMap, VecDeque},

@@ -1,4 +1,4 @@
-//! The log itself: a queue, and one task that writes and syncs whatever is in it.
+//! The audit log writer: a queue, and one task that writes and syncs the queued records.
 
 use std::{
     collections::{BTreeMap, VecDeque},
@@ -146,7 +146,7 @@ impl AuditBackend for AuditLog {
                 // What was written since the last anchor, this node alone knows of.
                 None if is_end && head.0 > 0 && head != (report.last_sequence, report.head) => {
                     format!(
-                        "the log does not end with record {} as this node wrote it: its end was cut or rewritten",
+                        "the log does not end with record {} as this node wrote it: its end was truncated or rewritten",
                         head.0
                     )
                 }

@@ -1,7 +1,7 @@
-//! The search log: one record for each question, durable before its answer leaves.
+//! The audit log: one record per request, durable before the response is sent.
 //!
-//! Records of all calls in flight share one fsync (group commit). The format and its check are in
-//! [`alert_core::audit`]; this is where the bytes meet the disk.
+//! The records of all in-flight requests share one fsync (group commit). [`alert_core::audit`] defines and verifies the
+//! format; this module does the I/O.
 
 mod files;
 mod find;

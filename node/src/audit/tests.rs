@@ -1,4 +1,4 @@
-//! The log over real files.
+//! Tests of the audit log on real files.
 
 use std::{
     collections::BTreeSet,
@@ -102,7 +102,7 @@ async fn a_torn_end_is_cut_and_damage_before_it_is_refused_with_the_way_out() {
     damaged[60] ^= 1;
     fs::write(&path, damaged).unwrap();
     let error = open(directory.path()).await.err().unwrap().to_string();
-    assert!(error.contains("damaged at byte 0") && error.contains("empty audit directory"), "{error}");
+    assert!(error.contains("corrupt at byte 0") && error.contains("empty audit directory"), "{error}");
 }
 
 #[tokio::test]
@@ -111,7 +111,7 @@ async fn a_node_keeps_the_name_that_its_log_was_begun_with() {
     open(directory.path()).await.unwrap().record(entry(1)).await.unwrap();
     let renamed = AuditOptions { node_name: "lon-9".into(), ..options(directory.path()) };
     let refused = AuditLog::open(Host::real(), renamed).await.err().unwrap().to_string();
-    assert!(refused.contains("as 'lon-1', and node.name is 'lon-9': put the old name back"), "{refused}");
+    assert!(refused.contains("as 'lon-1', but node.name is 'lon-9': restore the old name"), "{refused}");
     assert!(open(directory.path()).await.unwrap().verify(None, Vec::new()).await.unwrap().intact);
 }
 

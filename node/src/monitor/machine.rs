@@ -1,4 +1,4 @@
-//! What runs out slowly, and stops a node when nobody looks: disks and certificates.
+//! Monitors free disk space and certificate expiry. Either can stop an unattended node.
 
 use std::{path::PathBuf, sync::Arc, time::Duration};
 
@@ -37,7 +37,7 @@ pub async fn watch_machine(
             for (purpose, path) in &*directories {
                 match files.free_bytes(path) {
                     Ok(free) => gauge!(metric::DISK_FREE, "directory" => *purpose).set(free as f64),
-                    Err(error) => tracing::warn!(path = %path.display(), %error, "its free space cannot be read"),
+                    Err(error) => tracing::warn!(path = %path.display(), %error, "failed to read the free disk space"),
                 }
             }
         };

@@ -1,4 +1,4 @@
-//! Keeps checks and metrics at what the node says of itself.
+//! Updates health checks and metrics from the node's state.
 
 use std::{collections::BTreeSet, time::Duration};
 
@@ -40,7 +40,7 @@ pub async fn watch_node(
         if let Some(reason) = unwritable
             && !stopping.is_cancelled()
         {
-            tracing::error!(reason, "the audit log cannot be written: this node gives out no more answers");
+            tracing::error!(reason, "the audit log cannot be written: this node has stopped serving requests");
             failed.send_replace(Some(format!("the audit log cannot be written: {reason}")));
         }
         gauge!(metric::AUDIT_SEQUENCE).set(audit_head.borrow().0 as f64);
@@ -63,8 +63,8 @@ async fn look(node: &RaftNode, health: &Health, serves_without_quorum: bool, mem
     let leadership = node.leadership().borrow().clone();
     let leader = match &leadership {
         Leadership::Unknown => "no leader is known".to_owned(),
-        Leadership::Me { term } => format!("this node leads term {term}"),
-        Leadership::Other(hint) => format!("node {} leads term {}", hint.node_id, hint.term),
+        Leadership::Me { term } => format!("this node is the leader in term {term}"),
+        Leadership::Other(hint) => format!("node {} is the leader in term {}", hint.node_id, hint.term),
     };
     health.set_ready("leader", leadership != Leadership::Unknown, leader);
     let age = node.state_age();

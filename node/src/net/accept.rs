@@ -1,4 +1,4 @@
-//! A listening socket whose connections come with the identity of their other end.
+//! A listener that yields each connection with its peer's identity.
 
 use std::{collections::VecDeque, io, net::SocketAddr, sync::Arc, time::Duration};
 
@@ -38,7 +38,7 @@ impl TcpServer {
 
 impl Listener for TcpServer {
     fn accept(&mut self) -> std::pin::Pin<Box<dyn Future<Output = io::Result<Accepted>> + Send + '_>> {
-        Box::pin(async move { self.accepted.recv().await.ok_or_else(|| io::Error::other("the listener has ended")) })
+        Box::pin(async move { self.accepted.recv().await.ok_or_else(|| io::Error::other("the listener is closed")) })
     }
 }
 
@@ -58,7 +58,7 @@ async fn accept_loop(listener: TcpListener, transport: Arc<Transport>, port: Por
         let (stream, remote) = match connection {
             Ok(connection) => connection,
             Err(error) => {
-                tracing::warn!(%error, "a connection could not be accepted");
+                tracing::warn!(%error, "failed to accept a connection");
                 tokio::time::sleep(Duration::from_millis(100)).await;
                 continue;
             }
@@ -110,7 +110,10 @@ impl Handshakes {
             && let Some(oldest) = self.order.front()
             && timeout_at(oldest.began + HANDSHAKE_TIME_MIN, self.tasks.join_next()).await.is_err()
         {
-            tracing::warn!(remote = %oldest.remote, "connection closed: its handshake did not end, and others wait");
+            tracing::warn!(
+                remote = %oldest.remote,
+                "closed a connection with an unfinished handshake because others are waiting"
+            );
             oldest.task.abort();
         }
     }

@@ -1,4 +1,4 @@
-//! Connections that are open, looked at again: whose certificate was denied or has run out since does not keep its place.
+//! Revalidates open connections, and closes those whose certificate has since been denied or has expired.
 
 use std::{
     future::Future,
@@ -47,7 +47,11 @@ impl HeldConnections {
         };
         for held in all {
             if let Err(reason) = identity::peer_identity(&held.chain, anchors) {
-                tracing::warn!(remote = held.remote, %reason, "connection ended");
+                tracing::warn!(
+                    remote = held.remote,
+                    %reason,
+                    "closed a connection whose certificate is no longer valid"
+                );
                 held.revoked.cancel();
             }
         }
@@ -63,7 +67,7 @@ struct Revocable {
 impl Rider for Revocable {
     fn before_read(&mut self, context: &mut Context<'_>) -> io::Result<()> {
         match self.revoked.as_mut().poll(context) {
-            Poll::Ready(()) => Err(io::Error::other("the peer's certificate is no longer good")),
+            Poll::Ready(()) => Err(io::Error::other("the peer's certificate is no longer valid")),
             Poll::Pending => Ok(()),
         }
     }

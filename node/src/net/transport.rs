@@ -1,4 +1,4 @@
-//! TLS on both sides, or (development only) plain text on loopback; and who a connection's other end is.
+//! Mutual TLS, or plain text on loopback (development only), and the identity of a connection's peer.
 
 use std::{io, sync::Arc, time::Duration};
 
@@ -154,7 +154,7 @@ fn owned(chain: &[CertificateDer<'_>]) -> Vec<CertificateDer<'static>> {
 }
 
 async fn within<T>(handshake: impl Future<Output = io::Result<T>>) -> io::Result<T> {
-    let late = |_| io::Error::new(io::ErrorKind::TimedOut, "the handshake took too long");
+    let late = |_| io::Error::new(io::ErrorKind::TimedOut, "the handshake timed out");
     timeout(HANDSHAKE_TIMEOUT, handshake).await.map_err(late)?
 }
 

@@ -11,8 +11,8 @@ pub fn log_filter(filter: &str) -> Result<EnvFilter, String> {
     let is_no_level = |part: &&str| !part.contains('=') && part.parse::<LevelFilter>().is_err();
     if let Some(word) = filter.split(',').find(is_no_level) {
         return Err(format!(
-            "log filter '{filter}': '{word}' is no level; the levels are off, error, warn, info, debug and trace, \
-             and one module's is written alert_node=debug"
+            "log filter '{filter}': '{word}' is not a log level; use off, error, warn, info, debug or trace, or \
+             alert_node=debug for one module"
         ));
     }
     EnvFilter::try_new(filter).map_err(|error| format!("log filter '{filter}': {error}"))
@@ -26,7 +26,7 @@ pub fn init_logging(format: LogFormat, filter: &str) -> Result<(), String> {
         LogFormat::Text => registry.with(layer.with_ansi(false)).try_init(),
         LogFormat::Json => registry.with(layer.json().flatten_event(true)).try_init(),
     }
-    .map_err(|error| format!("logging cannot start: {error}"))
+    .map_err(|error| format!("failed to start logging: {error}"))
 }
 
 #[cfg(test)]
@@ -40,7 +40,7 @@ mod tests {
         }
         for (filter, word) in [("inof", "inof"), ("openraft=warn,verbose", "verbose"), ("warn, info", " info")] {
             let refused = log_filter(filter).unwrap_err();
-            assert!(refused.starts_with(&format!("log filter '{filter}': '{word}' is no level")), "{refused}");
+            assert!(refused.starts_with(&format!("log filter '{filter}': '{word}' is not a log level")), "{refused}");
         }
     }
 }

@@ -25,51 +25,51 @@ mod describe {
 metrics! {
     /// Public calls, by method and gRPC code.
     CALLS: counter = "alertstore_calls_total";
-    /// Time from a public call's arrival to its answer, in seconds, by method.
+    /// Latency of public calls, from arrival to response, in seconds, by method.
     CALL_SECONDS: histogram = "alertstore_call_seconds";
-    /// Public calls refused, by method and error code of docs/errors.md.
+    /// Public calls rejected, by method and error code (see docs/errors.md).
     REFUSALS: counter = "alertstore_refusals_total";
-    /// Limits of the configuration, by what they limit.
+    /// Configured limits, by name.
     LIMIT: gauge = "alertstore_limit";
-    /// Calls under way, by class.
+    /// Calls in flight, by class.
     UNDER_WAY: gauge = "alertstore_calls_under_way";
-    /// Pieces of work that wait for a thread, by class.
+    /// Jobs waiting for a thread, by class.
     WORK_WAITING: gauge = "alertstore_work_waiting";
-    /// Calls and connections refused because the node has enough to do, by class.
+    /// Calls and connections rejected because the node is overloaded, by class.
     OVERLOADS: counter = "alertstore_overloads_total";
-    /// Calls refused because a quota is used up, by whose ("caller" or "agreement").
+    /// Calls rejected because a quota is exhausted, by quota ("caller" or "agreement").
     QUOTA_REFUSALS: counter = "alertstore_quota_refusals_total";
-    /// Probes of the quorum sent for reads and for this node's own staleness; one serves all reads that wait for it.
+    /// ReadIndex requests sent for reads and to bound this node's staleness; one serves all waiting reads.
     READ_PROBES: counter = "alertstore_read_probes_total";
-    /// Log index applied here.
+    /// Last log index applied on this node.
     APPLIED_INDEX: gauge = "alertstore_applied_index";
     /// Revision of the state machine.
     REVISION: gauge = "alertstore_revision";
     /// Current term.
     TERM: gauge = "alertstore_term";
-    /// 1 while this node leads.
+    /// 1 while this node is the leader.
     IS_LEADER: gauge = "alertstore_is_leader";
     /// Records, by state.
     ALERTS: gauge = "alertstore_alerts";
-    /// Sequence of the last durable audit record.
+    /// Sequence number of the last durable audit record.
     AUDIT_SEQUENCE: gauge = "alertstore_audit_sequence";
-    /// How old this node's state may be, in seconds, as a quorum proved; infinite where nothing proves it.
+    /// Upper bound on the staleness of this node's state, in seconds; infinite if no quorum has confirmed it.
     STATE_AGE: gauge = "alertstore_state_age_seconds";
-    /// Log entries that a member lacks, by its name; 0 on a node that does not lead.
+    /// Replication lag in log entries, by member name; 0 on a node that is not the leader.
     MEMBER_LAG: gauge = "alertstore_member_lag_entries";
-    /// Time of an fsync of the Raft log, in seconds.
+    /// Duration of an fsync of the Raft log, in seconds.
     LOG_SYNC_SECONDS: histogram = "alertstore_log_sync_seconds";
-    /// Time of an fsync of the audit log, in seconds.
+    /// Duration of an fsync of the audit log, in seconds.
     AUDIT_SYNC_SECONDS: histogram = "alertstore_audit_sync_seconds";
-    /// For how long a log's disk has been at one piece of work, in seconds, by log ("log", "audit").
+    /// Time spent so far on the current disk operation, in seconds, by log ("log", "audit").
     DISK_WAIT: gauge = "alertstore_disk_wait_seconds";
-    /// Room left for this node's files, in bytes, by directory ("log", "state", "audit").
+    /// Free disk space, in bytes, by directory ("log", "state", "audit").
     DISK_FREE: gauge = "alertstore_disk_free_bytes";
     /// Size of the state's files, in bytes.
     STATE_BYTES: gauge = "alertstore_state_bytes";
     /// Bytes of the state that compaction has yet to rewrite.
     COMPACTION_PENDING: gauge = "alertstore_compaction_pending_bytes";
-    /// When this node's certificate runs out, in seconds since 1970.
+    /// Expiry time of this node's certificate, in seconds since the Unix epoch.
     CERTIFICATE_EXPIRES: gauge = "alertstore_certificate_expires_seconds";
     /// fsyncs of the Raft log.
     LOG_SYNCS: counter = "alertstore_log_syncs_total";
@@ -77,7 +77,7 @@ metrics! {
     LOG_ENTRIES: counter = "alertstore_log_entries_total";
     /// fsyncs of the audit log.
     AUDIT_SYNCS: counter = "alertstore_audit_syncs_total";
-    /// 1 while /readyz says ready.
+    /// 1 while /readyz reports ready.
     READY: gauge = "alertstore_ready";
 }
 

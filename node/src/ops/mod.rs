@@ -1,4 +1,4 @@
-//! What operators look at: logs, metrics, liveness and readiness. Never personal data.
+//! Observability: logs, metrics, liveness and readiness. None of them contains personal data.
 
 mod health;
 mod logging;

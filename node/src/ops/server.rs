@@ -59,7 +59,7 @@ impl OpsServer {
                 let mut connection = http1::Builder::new();
                 connection.timer(TokioTimer::new()).header_read_timeout(Duration::from_secs(10));
                 if let Err(error) = connection.serve_connection(TokioIo::new(stream), service).await {
-                    tracing::debug!(%error, "ops connection");
+                    tracing::debug!(%error, "ops connection failed");
                 }
                 drop(permit);
             });
@@ -72,7 +72,7 @@ fn respond(request: &Request<Incoming>, health: &Health, metrics: &PrometheusHan
         (&Method::GET, "/livez") => checks(health.live()),
         (&Method::GET, "/readyz") => checks(health.ready()),
         (&Method::GET, "/metrics") => (StatusCode::OK, metrics.render()),
-        (&Method::GET, _) => (StatusCode::NOT_FOUND, "here are /livez, /readyz and /metrics\n".into()),
+        (&Method::GET, _) => (StatusCode::NOT_FOUND, "not found; use /livez, /readyz or /metrics\n".into()),
         _ => (StatusCode::METHOD_NOT_ALLOWED, "GET only\n".into()),
     };
     let mut response = Response::new(body);

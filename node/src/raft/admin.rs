@@ -1,4 +1,4 @@
-//! Administration of the cluster: formation, members, leadership, snapshots, status.
+//! Cluster administration: initialisation, membership, leadership, snapshots and status.
 
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
@@ -55,7 +55,10 @@ impl Admin {
             Err(error) => return Err(failed(error)),
         }
         inner.hello.set_pristine(false);
-        tracing::info!(cluster_id = inner.options.cluster_id, "formed a cluster of this node");
+        tracing::info!(
+            cluster_id = inner.options.cluster_id,
+            "initialised a cluster with this node as its only member"
+        );
         // Formed means usable: the next change need not be tried twice.
         while !inner.cluster.leads() || inner.reads.check_ready().is_err() || !self.is_founded()? {
             if Instant::now() >= deadline {
@@ -86,7 +89,7 @@ impl Admin {
         let metrics = self.0.raft.data_metrics();
         let own = index(metrics.borrow_watched().last_applied);
         if own == 0 {
-            return Err(AdminError::Refused("there is nothing to make a snapshot of".into()));
+            return Err(AdminError::Refused("cannot build a snapshot: this node has applied no log entries".into()));
         }
         let acknowledged = self.acknowledged(deadline).await;
         let wanted = acknowledged.unwrap_or(own);
@@ -121,7 +124,10 @@ impl Admin {
                 Ok(index) => return Some(index),
                 Err(_) if Instant::now() + ASK_AGAIN < until => sleep(ASK_AGAIN).await,
                 Err(error) => {
-                    tracing::warn!(%error, "a snapshot is made of what this node has: later changes may be missing");
+                    tracing::warn!(
+                        %error,
+                        "building a snapshot from this node's state without a quorum: later writes may be missing"
+                    );
                     return None;
                 }
             }

@@ -1,9 +1,9 @@
-//! Whether a leader's log can be the one that this node's state came from.
+//! The log divergence check: whether this node's state can have come from the leader's log.
 //!
-//! Raft promises that a leader has all that is committed. A disk that was put back breaks the promise: its node and
-//! another that lacks the same entries elect a leader without them, and others take their places. openraft takes every
-//! place up to the last committed entry for equal and does not look: a node that had applied the old entries would go on
-//! beside the others with another state, for ever. One that is given a snapshot has their state again.
+//! Raft guarantees that a leader has every committed entry. A rolled-back disk breaks this: its node and another that
+//! lacks the same entries can elect a leader without them, and new entries reuse their indexes. openraft assumes that
+//! logs match up to the last committed entry and does not check. A node that had applied the old entries would keep a
+//! different state for ever. A node that installs a snapshot has the cluster's state again.
 
 use super::transport::wire::AppendRequest;
 use crate::storage::records::LogIdRecord;

@@ -1,4 +1,4 @@
-//! Who leads and who is a member, as far as this node knows; and the pause of proposals while the leadership moves.
+//! This node's view of the leader and the membership, and the pause of proposals during a leadership transfer.
 
 use std::{
     collections::BTreeSet,
@@ -127,7 +127,7 @@ impl ClusterView {
     fn set_known(&self, leadership: Leadership) {
         let before = std::mem::replace(&mut *self.known.lock().expect("held for this line only"), leadership.clone());
         if before != leadership {
-            tracing::info!(?leadership, "the leadership changed");
+            tracing::info!(?leadership, "leadership changed");
             self.publish();
         }
     }

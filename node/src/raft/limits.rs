@@ -1,4 +1,4 @@
-//! Limits of consensus in one place. Those of the record, the entry and the command are in `alert_core::limits`.
+//! Consensus limits. Limits on records, entries and commands are in `alert_core::limits`.
 
 use std::time::Duration;
 

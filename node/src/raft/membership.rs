@@ -1,7 +1,7 @@
-//! Changes of the membership: one at a time, each checked before it is proposed.
+//! Membership changes: one at a time, each validated before it is proposed.
 //!
-//! A node joins empty, as a learner, after it said who it is; it becomes a voter once it keeps up; an id is never used
-//! twice, not even after the node is gone.
+//! A node joins empty, as a learner, after a handshake. It can become a voter once it has caught up. A node id is never
+//! reused, even after the node is removed.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -83,7 +83,7 @@ impl MembershipChanges {
         let turn = self.turn()?;
         let id = request.node_id;
         if id == 0 || request.raft_address.is_empty() || request.client_address.is_empty() || request.name.is_empty() {
-            return Err(AdminError::Invalid("node id, name, raft address and client address are needed".into()));
+            return Err(AdminError::Invalid("node id, name, raft address and client address are required".into()));
         }
         if self.cluster.node(id).is_some() {
             return Err(AdminError::Refused(format!("node {id} is a member already")));
@@ -100,18 +100,23 @@ impl MembershipChanges {
         let read = self.reads.read(Level::Linearizable, deadline).await?;
         let used = read_used_node_ids(&*read.view).map_err(|error| AdminError::Failed(error.to_string()))?;
         if used.contains_key(&id) {
-            return Err(AdminError::Refused(format!("id {id} was used before; ids are never used twice")));
+            return Err(AdminError::Refused(format!(
+                "node id {id} was used before; ids are never reused, so choose a new one"
+            )));
         }
         let hello = self.peers.interview(id, &request.raft_address).await;
         let hello = hello.map_err(|error| AdminError::Refused(error.to_string()))?;
         if !hello.pristine {
             return Err(AdminError::Refused(format!(
-                "node {id} at {} holds data of a cluster already: a node joins empty",
+                "node {id} at {} already holds cluster data; a node must join with empty directories",
                 request.raft_address
             )));
         }
         if used.values().any(|incarnation| *incarnation == hello.incarnation) {
-            return Err(AdminError::Refused(format!("the data directory of node {id} was a member before")));
+            return Err(AdminError::Refused(format!(
+                "the data directory of node {id} belonged to an earlier member; a node must join with empty \
+                 directories"
+            )));
         }
         let node = Node {
             raft_address: request.raft_address.clone(),
@@ -153,7 +158,7 @@ impl MembershipChanges {
             return Err(AdminError::UnknownNode(id));
         }
         if id == self.cluster.own_id() {
-            return Err(AdminError::Refused(format!("node {id} leads: transfer the leadership first")));
+            return Err(AdminError::Refused(format!("node {id} is the leader: transfer leadership first")));
         }
         let voters: BTreeSet<NodeId> = membership.voter_ids().collect();
         if !voters.contains(&id) {
@@ -163,7 +168,7 @@ impl MembershipChanges {
         let up = self.count_keeping_up(&left, deadline).await;
         if up <= left.len() / 2 {
             return Err(AdminError::Refused(format!(
-                "without node {id}, {up} of {} voters can be reached and keep up: no quorum would be left",
+                "without node {id}, only {up} of {} voters are reachable and caught up: no quorum would be left",
                 left.len()
             )));
         }
@@ -177,7 +182,9 @@ impl MembershipChanges {
         }
         match self.free_turn() {
             Some(turn) if !self.is_half_changed() => Ok(turn),
-            _ => Err(AdminError::Refused("another change of the membership is under way".into())),
+            _ => {
+                Err(AdminError::Refused("another membership change is in progress; retry when it has finished".into()))
+            }
         }
     }
 
@@ -230,11 +237,10 @@ impl MembershipChanges {
                 return Err(AdminError::NotLeader { hint: self.cluster.hint() });
             }
             if Instant::now() + LAG_LOOK >= deadline {
-                let lag = self
-                    .lag(id)
-                    .map_or_else(|| "by an unknown number of entries".into(), |lag| format!("{lag} entries"));
+                let lag =
+                    self.lag(id).map_or_else(|| "an unknown number of entries".into(), |lag| format!("{lag} entries"));
                 return Err(AdminError::Refused(format!(
-                    "node {id} does not keep up yet: it lags {lag}; it must stay within {} for {:?}",
+                    "node {id} has not caught up: it lags by {lag}; it must stay within {} entries for {:?}",
                     self.promotion.lag_entries_max, self.promotion.stable_for
                 )));
             }
@@ -311,7 +317,7 @@ impl Duty for MembershipChanges {
             // Towards no other voters than those that the first half names.
             let rest = ChangeMembers::AddVoterIds(BTreeSet::new());
             if let Err(error) = self.change(turn, rest, false, Instant::now() + FINISH_PATIENCE).await {
-                tracing::warn!(%error, "a change of the membership is still half made");
+                tracing::warn!(%error, "failed to complete a joint-consensus membership change");
             }
         }
         FINISH_LOOK

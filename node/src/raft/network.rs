@@ -1,5 +1,5 @@
-//! What openraft sends: handles on the pool of warm connections. Making one connects nothing; openraft makes them
-//! inside its core, for each vote anew.
+//! openraft's network clients: handles on the pool of open connections. Creating one does not connect, because openraft
+//! creates them inside its core, again for each vote.
 
 use std::{
     collections::VecDeque,
@@ -212,7 +212,9 @@ fn into_result(
 ) -> Result<StreamAppendResult<TypeConfig>, Error> {
     if reply == wire::AppendReply::Conflict && previous.is_none() {
         // Nothing can conflict with the very beginning; openraft would panic on it.
-        return Err(RPCError::Network(NetworkError::from_string("a conflict with an empty log")));
+        return Err(RPCError::Network(NetworkError::from_string(
+            "the peer reported a conflict at the start of the log",
+        )));
     }
     Ok(AppendEntriesResponse::from(reply).into_stream_result(previous, last))
 }
@@ -323,7 +325,7 @@ impl RaftNetworkV2<TypeConfig> for PeerHandle {
             sent = sending => match sent {
                 Ok(vote) => Ok(SnapshotResponse::new(vote)),
                 Err(reason) => {
-                    tracing::warn!(target_node = self.target, reason, "a snapshot was not taken");
+                    tracing::warn!(target_node = self.target, reason, "failed to send a snapshot");
                     // Whatever it was: wait before the next attempt. A time-out would be tried again at once.
                     Err(StreamingError::Unreachable(Unreachable::from_string(reason)))
                 }

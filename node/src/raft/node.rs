@@ -1,4 +1,4 @@
-//! Everything together: one node's part in the cluster.
+//! One Raft node: starts, connects and stops the parts of consensus.
 
 use std::{
     sync::{Arc, Mutex, OnceLock},
@@ -69,9 +69,9 @@ use crate::{
 /// Why a node cannot take part.
 #[derive(Debug, Error)]
 pub enum StartError {
-    #[error("options of consensus: {0}")]
+    #[error("invalid consensus options: {0}")]
     Options(#[from] OptionsError),
-    #[error("consensus cannot start: {0}")]
+    #[error("failed to start consensus: {0}")]
     Consensus(String),
 }
 
@@ -377,7 +377,7 @@ impl RaftNode {
             let (stopped, ()) =
                 tokio::join!(self.0.raft.shutdown(), seam::run(&*host.blocking, seam::Lane::Snapshot, mark));
             if let Err(error) = stopped {
-                tracing::warn!(%error, "consensus did not end cleanly");
+                tracing::warn!(%error, "consensus did not shut down cleanly");
             }
         }
     }
@@ -392,10 +392,10 @@ impl RaftNode {
                 changed = damage.changed() => if changed.is_err() { return },
             }
             let reason = damage.borrow_and_update().clone().unwrap_or_default();
-            tracing::error!(reason, "handing the leadership over");
+            tracing::error!(reason, "transferring leadership because this node's snapshot is corrupt");
             let patience = Instant::now() + self.0.options.timings.election_max;
             if let Err(error) = self.0.transfers.transfer(0, patience).await {
-                tracing::warn!(%error, "no other node can send a snapshot yet");
+                tracing::warn!(%error, "failed to transfer leadership to a node that can send a snapshot");
             }
         }
     }
@@ -413,7 +413,7 @@ impl RaftNode {
         }
         let patience = Instant::now() + self.0.options.timings.election_max;
         if let Err(error) = self.0.transfers.transfer(0, patience).await {
-            tracing::info!(%error, "stopping as the leader");
+            tracing::info!(%error, "failed to transfer leadership before shutdown");
         }
     }
 
@@ -421,7 +421,7 @@ impl RaftNode {
     pub async fn stop(&self) {
         self.0.stopping.cancel();
         if let Err(error) = self.0.raft.shutdown().await {
-            tracing::warn!(%error, "consensus did not end cleanly");
+            tracing::warn!(%error, "consensus did not shut down cleanly");
         }
         self.0.peers.close();
         let tasks = std::mem::take(&mut *self.0.tasks.lock().expect("held for this line only"));
@@ -447,7 +447,7 @@ impl RaftNode {
                 *known = Some(changed_at);
             }
             // Tried again at the next look.
-            Err(error) => tracing::warn!(%error, "nodes that were removed cannot be read"),
+            Err(error) => tracing::warn!(%error, "failed to read the ids of removed nodes"),
         }
     }
 

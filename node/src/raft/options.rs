@@ -1,4 +1,4 @@
-//! What a node is told about consensus, and what openraft is told because of it.
+//! Consensus options, and the openraft configuration derived from them.
 
 use std::{sync::Arc, time::Duration};
 
@@ -248,7 +248,7 @@ pub enum OptionsError {
     #[error("heartbeat {heartbeat:?} must be at most half of election_min {election_min:?}")]
     Heartbeat { heartbeat: Duration, election_min: Duration },
     /// Erased data would stay in the log.
-    #[error("snapshot_after {0:?}: the log must not grow older than 24 hours")]
+    #[error("snapshot_after {0:?} is too long: log entries must be purged within 24 hours")]
     LogAge(Duration),
     /// openraft's own checks.
     #[error("{0}")]

@@ -1,10 +1,11 @@
-//! The proposal queue: commands of many callers become few log entries.
+//! The proposal queue: batches the commands of many callers into few log entries.
 //!
-//! The first few entries under way wait for nobody: with one caller that is one command at once. While they are under way
-//! the next commands gather, until the entry is full, an entry comes back, or the oldest has waited for so long: what an
-//! entry costs (two round trips through consensus on every node, an fsync, a batch) is shared by all commands in it,
-//! and where the round trip is long, the time bound keeps several entries in flight.
-//! Each command is encoded on its caller's task; an entry is their bytes one after the other.
+//! The first few in-flight entries are proposed without delay, so a single caller never waits. Further commands
+//! accumulate until the entry is full, an in-flight entry completes, or the oldest command reaches the batching delay.
+//! The commands of an entry share its cost: two passes through consensus on every node, an fsync and a write batch.
+//! With long round trips, the delay limit keeps several entries in flight.
+//!
+//! Each command is encoded on its caller's task. An entry is the concatenation of those bytes.
 
 use std::{
     collections::VecDeque,

@@ -1,4 +1,4 @@
-//! The Raft port: accepts connections of nodes and serves them.
+//! The Raft port: accepts and serves connections from other nodes.
 
 use std::{
     sync::{Arc, OnceLock},

@@ -1,5 +1,5 @@
-//! What a node answers other nodes. Only nodes get this far, only after their hello, and only for as long as the
-//! membership agrees with it.
+//! Handles requests from other nodes. A peer needs a node certificate and a completed handshake, and is served only
+//! while the handshake matches the membership.
 
 use std::{cmp::Ordering, pin::Pin, sync::Arc, time::Duration};
 
@@ -88,9 +88,11 @@ impl RaftRpc {
     /// Who calls, as its hello on this connection said.
     fn caller<T>(&self, request: &Request<T>) -> Result<SaidHello, Status> {
         let info = connection(request)?;
-        let said = info.hello.get().ok_or_else(|| Status::failed_precondition("say hello first"))?;
+        let said = info.hello.get().ok_or_else(|| Status::failed_precondition("the handshake must come first"))?;
         if !said.knows_us {
-            return Err(Status::failed_precondition("this connection asked who this node is; open another"));
+            return Err(Status::failed_precondition(
+                "this connection was opened only to identify the node; open a new connection",
+            ));
         }
         self.check(said)?;
         Ok(said.clone())
@@ -101,13 +103,15 @@ impl RaftRpc {
         let said = self.caller(request)?;
         match self.hello.member(said.node_id) {
             Some(_) => Ok(said),
-            None => Err(Status::permission_denied(format!("node {} is no member of this cluster", said.node_id))),
+            None => Err(Status::permission_denied(format!("node {} is not a member of this cluster", said.node_id))),
         }
     }
 
     fn check(&self, said: &SaidHello) -> Result<(), Status> {
         if self.hello.is_put_back() {
-            return Err(Status::failed_precondition("a disk was put back: this node takes no further part"));
+            return Err(Status::failed_precondition(
+                "a disk was rolled back: this node has stopped taking part in consensus",
+            ));
         }
         let checked = self.hello.check_member(said.node_id, &said.incarnation);
         checked.map_err(|error| Status::permission_denied(error.to_string()))
@@ -123,7 +127,7 @@ impl RaftRpc {
         while self.log_work.age() >= self.no_progress {
             sleep(self.no_progress / DISK_LOOKS).await;
         }
-        Err(Status::unavailable("the disk of this node's log stood still"))
+        Err(Status::unavailable("this node's Raft log disk has stalled"))
     }
 
     async fn append_one(self, said: SaidHello, frame_in: Result<RaftFrame, Status>) -> Result<RaftFrame, Status> {
@@ -165,7 +169,7 @@ impl RaftRpc {
 }
 
 fn connection<T>(request: &Request<T>) -> Result<&ConnectionInfo, Status> {
-    request.extensions().get::<ConnectionInfo>().ok_or_else(|| Status::internal("a connection without its peer"))
+    request.extensions().get::<ConnectionInfo>().ok_or_else(|| Status::internal("the connection has no peer identity"))
 }
 
 type FrameStream = Pin<Box<dyn Stream<Item = Result<RaftFrame, Status>> + Send>>;
@@ -177,11 +181,11 @@ impl RaftService for RaftRpc {
     async fn hello(&self, request: Request<RaftHello>) -> Result<Response<RaftHello>, Status> {
         let info = connection(&request)?.clone();
         let Some(certificate) = info.peer.node_id else {
-            return Err(Status::permission_denied("this port is for nodes"));
+            return Err(Status::permission_denied("this port accepts only node certificates"));
         };
         let hello = request.into_inner();
         if let Err(error) = self.hello.check_caller(&hello, certificate) {
-            tracing::warn!(remote = info.remote_address, %error, "a node is refused");
+            tracing::warn!(remote = info.remote_address, %error, "rejected a node's handshake");
             return Err(Status::permission_denied(error.to_string()));
         }
         let answer = self.hello.say(hello.node_id, &hello.incarnation);
@@ -191,7 +195,7 @@ impl RaftService for RaftRpc {
             knows_us: !hello.to_incarnation.is_empty(),
         };
         if info.hello.set(said).is_err() {
-            return Err(Status::failed_precondition("a connection says hello once"));
+            return Err(Status::failed_precondition("this connection has already completed its handshake"));
         }
         Ok(Response::new(answer))
     }
@@ -199,9 +203,9 @@ impl RaftService for RaftRpc {
     async fn form(&self, request: Request<InitRequest>) -> Result<Response<InitResponse>, Status> {
         let info = connection(&request)?;
         if info.peer.node_id != Some(self.hello.node_id()) {
-            return Err(Status::permission_denied("a node is told to form the cluster by itself or by an operator"));
+            return Err(Status::permission_denied("only the node itself or an operator may initialise the cluster"));
         }
-        tracing::info!(remote = info.remote_address, "asked to form the cluster");
+        tracing::info!(remote = info.remote_address, "received a request to initialise the cluster");
         let patience = self.admin.0.options.timings.form_patience();
         let formed = self.admin.init(Instant::now() + patience).await;
         formed.map(Response::new).map_err(|error| Status::failed_precondition(error.to_string()))

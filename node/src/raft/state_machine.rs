@@ -1,4 +1,4 @@
-//! The state machine as openraft sees it: hands committed entries to the state store in chunks, and sends the answers.
+//! openraft's state machine: applies committed entries to the state store in chunks, and sends the responses.
 
 use std::{
     io,
@@ -123,7 +123,7 @@ impl RaftStateMachine<TypeConfig> for StateMachine {
     async fn install_snapshot(&mut self, meta: &SnapshotMeta, snapshot: Checkpoint) -> Result<(), io::Error> {
         // What it says of itself is what was offered: nothing else may become the state.
         if snapshot_meta(&snapshot)? != *meta {
-            return Err(io::Error::other("the snapshot's own position and membership are not those offered"));
+            return Err(io::Error::other("the snapshot's log position or membership differs from the offer"));
         }
         self.installing.send_replace(true);
         // Flushes the log before anything else: the state must never be durable ahead of a log that contradicts it.

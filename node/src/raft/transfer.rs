@@ -1,5 +1,6 @@
-//! Handing the leadership over: to a live voter that has everything, with proposals held meanwhile, and only back when
-//! it leads. openraft only triggers; and a leader that has begun takes no more writes until another is elected.
+//! Leadership transfer. It picks a live, caught-up voter, holds proposals meanwhile, and returns only when that voter
+//! is the leader. openraft only triggers the transfer, and the old leader then accepts no writes until another is
+//! elected.
 
 use std::{cmp::Reverse, collections::BTreeSet, sync::Arc, time::Duration};
 
@@ -43,7 +44,7 @@ impl Transfers {
         }
         let own_id = self.cluster.own_id();
         if to == own_id {
-            return Err(AdminError::Refused(format!("node {to} leads already")));
+            return Err(AdminError::Refused(format!("node {to} is already the leader")));
         }
         let voters: BTreeSet<NodeId> = self.cluster.membership().voter_ids().collect();
         if to != 0 && !voters.contains(&to) {
@@ -52,7 +53,7 @@ impl Transfers {
         let candidates: Vec<NodeId> =
             voters.into_iter().filter(|id| *id != own_id && (to == 0 || *id == to) && self.alive(*id)).collect();
         if candidates.is_empty() {
-            return Err(AdminError::Refused("no other voter can be reached to take over".into()));
+            return Err(AdminError::Refused("no other voter is reachable to take over leadership".into()));
         }
         // From here on new proposals wait; they go to the new leader, or on here if the transfer fails.
         let _hold = self.cluster.hold();
@@ -61,7 +62,7 @@ impl Transfers {
         // Entries that are still under way then will be answered all the same, or as `MaybeApplied`.
         let _ = timeout_at(prepared.min(deadline), in_flight.wait_for(|in_flight| *in_flight == 0)).await;
         let chosen = self.best_caught_up(&candidates, prepared.min(deadline)).await?;
-        tracing::info!(to = chosen, "transferring the leadership");
+        tracing::info!(to = chosen, "transferring leadership");
         let triggered = self.raft.trigger().transfer_leader(chosen).await;
         triggered.map_err(|error| AdminError::Failed(error.to_string()))?;
         self.await_new_leader(deadline).await
@@ -105,7 +106,7 @@ impl Transfers {
             Ok(Ok(leadership)) => match &*leadership {
                 Leadership::Other(hint) => Ok((hint.node_id, hint.term)),
                 Leadership::Unknown | Leadership::Me { .. } => {
-                    Err(AdminError::Failed("the leadership changed again meanwhile".into()))
+                    Err(AdminError::Failed("leadership changed again during the transfer".into()))
                 }
             },
             Ok(Err(_)) => Err(AdminError::Failed("this node is stopping".into())),

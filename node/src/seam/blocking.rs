@@ -1,4 +1,4 @@
-//! Blocking work: disk writes, fsyncs, reads. On threads here; in the simulator, a task that takes simulated time.
+//! Blocking work: disk writes, fsyncs and reads. It runs on threads here, and on simulated time in the simulator.
 
 use std::{
     collections::HashMap,

@@ -1,4 +1,4 @@
-//! The one clock.
+//! The node's only clock.
 
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 

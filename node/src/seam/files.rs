@@ -1,4 +1,4 @@
-//! Files. All that makes bytes durable goes through here, so that the simulator can lose what was not synced.
+//! The file system seam. All durable writes go through it, so that the simulator can drop unsynced data.
 
 use std::{
     fs::{self, File, OpenOptions},

@@ -1,7 +1,7 @@
-//! Everything the node asks of the world around it, behind traits: time, randomness, files, threads, connections.
+//! The node's environment, behind traits: time, randomness, files, threads and connections.
 //!
-//! The simulator runs this very node with its own versions of these. So nothing else in the node calls
-//! `SystemTime::now`, opens a file, spawns a thread or opens a socket.
+//! The simulator runs the real node with its own implementations. So no other code in the node calls `SystemTime::now`,
+//! opens a file, spawns a thread or opens a socket.
 
 mod blocking;
 mod clock;

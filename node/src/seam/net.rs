@@ -1,5 +1,5 @@
-//! Connections: a listener that yields {stream, who is at its other end}, and a connector. TLS lies behind them, so
-//! that the simulator, which has none, can say who is who.
+//! The network seam: a listener that yields {stream, peer identity}, and a connector. TLS is behind the seam, so the
+//! simulator can supply identities without it.
 
 use std::{
     io,

@@ -1,14 +1,14 @@
-//! Who a data directory belongs to.
+//! The identity of a data directory.
 //!
-//! A node has two directories, that of the log and that of the state; they may lie on separate disks. Both carry the
-//! same identity, minted once: cluster, node, layout, and a random *incarnation*. Peers compare the incarnation with the
-//! membership, so a wiped or exchanged disk cannot vote under the old id. A directory of another cluster, node or layout
-//! is refused, and so is half a node: a log without its state, or the other way round.
+//! A node has a log directory and a state directory, which may be on separate disks. Both carry the same identity,
+//! generated once: cluster, node, layout and a random *incarnation*. Peers compare the incarnation with the membership,
+//! so a wiped or replaced disk cannot vote under the old id. A directory of another cluster, node or layout is
+//! rejected. So is a log without its state, or a state without its log.
 //!
-//! The directory of the audit log carries the identity too. It may be emptied at any time: then the log begins anew.
+//! The audit directory carries the identity too. It may be emptied at any time, which starts a new audit log.
 //!
-//! `SUSPECT` in a directory says why its node may not start with it again: a failed fsync, or a disk that was put back, here
-//! or elsewhere.
+//! A `SUSPECT` file in a directory records why the node must not start with it again: a failed fsync, or a rolled-back
+//! disk on this node or another.
 
 use std::{
     io,
@@ -31,7 +31,7 @@ const SUSPECT: &str = "SUSPECT";
 const LOST_AND_FOUND: &str = "lost+found";
 
 /// What to do with a node whose disk cannot be believed. Never: repair and go on, which could make it vote twice.
-pub const WAY_OUT: &str = "remove this node from the cluster and add it anew, with empty directories, under a new id";
+pub const WAY_OUT: &str = "remove this node from the cluster and add it again, with empty directories, under a new id";
 
 /// Who a directory belongs to.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -58,29 +58,33 @@ pub struct DirectoryOptions {
 /// Why a directory is refused. Each is one sentence that says what to do.
 #[derive(Debug, Clone, PartialEq, Eq, Error)]
 pub enum DirectoryError {
-    #[error("{} belongs to cluster '{found}', and the configuration says '{wanted}'", path.display())]
+    #[error("{} belongs to cluster '{found}', but the configuration says '{wanted}'", path.display())]
     OtherCluster { path: PathBuf, found: String, wanted: String },
-    #[error("{} belongs to node {found}, and the configuration says {wanted}", path.display())]
+    #[error("{} belongs to node {found}, but the configuration says {wanted}", path.display())]
     OtherNode { path: PathBuf, found: NodeId, wanted: NodeId },
     #[error(
-        "{} has layout version {found}, and this program knows {LAYOUT_VERSION}: run the version that wrote it",
+        "{} has layout version {found}, but this release supports {LAYOUT_VERSION}: run the release that wrote it",
         path.display()
     )]
     OtherLayout { path: PathBuf, found: u32 },
     #[error("{} and {} belong to different incarnations of the node: {WAY_OUT}", log.display(), state.display())]
     Mixed { log: PathBuf, state: PathBuf },
-    #[error("{} holds data of this node and {} is empty: one of the two was lost; {WAY_OUT}", kept.display(), lost.display())]
+    #[error(
+        "{} holds this node's data, but {} is empty: one of the two was lost; {WAY_OUT}",
+        kept.display(), lost.display()
+    )]
     Half { kept: PathBuf, lost: PathBuf },
     #[error(
-        "{} holds files and no identity: it is no data directory of this store, or a restore into it was broken off",
+        "{} contains files but no node identity: it is not a data directory of this store, or a restore into it was \
+         interrupted",
         .0.display()
     )]
     Foreign(PathBuf),
-    #[error("{} is not empty: a restore begins with empty directories; move away what is there", .0.display())]
+    #[error("{} is not empty: a restore needs empty directories; move its contents elsewhere", .0.display())]
     NotEmpty(PathBuf),
     #[error(
-        "{} is the audit directory of another node, or of this one before its data was lost ({IDENTITY} in it says whose): \
-         keep it as evidence, and start the node with its own or an empty one",
+        "{} is the audit directory of another node, or of this node before its data was lost (see its {IDENTITY} \
+         file): keep it as evidence, and start the node with its own or an empty one",
         .0.display()
     )]
     OtherAudit(PathBuf),
@@ -313,7 +317,7 @@ fn suspect_reason(files: &dyn FileSystem, path: &Path) -> Option<String> {
     let file = path.join(SUSPECT);
     files.exists(&file).then(|| match files.read(&file) {
         Ok(reason) => String::from_utf8_lossy(&reason).into_owned(),
-        Err(error) => format!("its mark cannot be read: {error}"),
+        Err(error) => format!("its marker file cannot be read: {error}"),
     })
 }
 
@@ -387,9 +391,9 @@ mod tests {
             DataDirectory::open(&bench.host, &options).unwrap_err().to_string()
         };
         let cluster = refused(&|options| options.cluster_id = "fr".into());
-        assert!(cluster.ends_with("belongs to cluster 'uk', and the configuration says 'fr'"), "{cluster}");
+        assert!(cluster.ends_with("belongs to cluster 'uk', but the configuration says 'fr'"), "{cluster}");
         let node = refused(&|options| options.node_id = 2);
-        assert!(node.ends_with("belongs to node 1, and the configuration says 2"), "{node}");
+        assert!(node.ends_with("belongs to node 1, but the configuration says 2"), "{node}");
 
         let file = bench.options().state.join(IDENTITY);
         let now = format!("\"layout_version\": {LAYOUT_VERSION}");

@@ -1,4 +1,4 @@
-//! How long a disk has been at one piece of work. A disk that stands still gives no error: only its silence tells.
+//! Measures how long the current disk operation has taken. A stalled disk returns no error, so only this reveals it.
 
 use std::{
     sync::{

@@ -1,4 +1,4 @@
-//! Read-only looks at a state, for tests and tools.
+//! Read-only inspection of a state, for tests and tools.
 
 use alert_core::state::{self, View, ViewError};
 
@@ -33,7 +33,7 @@ pub fn verified_fingerprint(store: &StateStore) -> Result<Fingerprint, StateErro
     let recomputed = recomputed_hash(&view)?;
     if kept.state_hash != recomputed {
         return Err(ViewError(format!(
-            "the kept state hash {:032x} differs from the recomputed one {recomputed:032x}",
+            "the stored state hash {:032x} differs from the recomputed one {recomputed:032x}",
             kept.state_hash
         ))
         .into());

@@ -1,4 +1,4 @@
-//! Limits of storage in one place.
+//! Storage limits.
 
 /// Decoded log entries kept in memory: apply and every follower read the newest ones again.
 pub const LOG_TAIL_BYTES_MAX: usize = 32 * 1024 * 1024;

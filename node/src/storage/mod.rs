@@ -1,13 +1,14 @@
-//! What the node keeps on disk, and the only place that names RocksDB.
+//! The node's on-disk storage. No other module uses RocksDB directly.
 //!
-//! * [`engine`]: the seam below all durable code: a key-value engine. RocksDB here, a plain one in memory beside it
-//! * [`log`]: the Raft log: own entry format, group commit, what is refused at open
-//! * [`state`]: the state database: one batch per chunk of entries, owned snapshots for readers
+//! * [`engine`]: the key-value engine seam, with a RocksDB and an in-memory implementation
+//! * [`log`]: the Raft log: entry format, group commit and validation at startup
+//! * [`state`]: the state database: one batch per chunk of entries, and owned snapshots for readers
 //! * [`checkpoint`]: snapshots as hard-linked checkpoints: build, send, receive, install
-//! * [`backup`]: a checkpoint taken away from the node, and a new cluster made out of it
-//! * [`data_directory`]: who a directory belongs to, and the mark of a disk that may lie
-//! * [`records`]: bytes on disk of what consensus keeps: votes, log ids, memberships
-//! * [`inspect`]: read-only looks at a store, for tests and tools
+//! * [`backup`]: copies a checkpoint off the node, and creates a new cluster from it
+//! * [`data_directory`]: the identity of a directory, and the marker of a suspect disk
+//! * [`records`]: the on-disk format of votes, log ids and memberships
+//! * `types`: the consensus types; `node_ids`: the ids of past and present members
+//! * [`inspect`]: read-only inspection of a store, for tests and tools
 
 pub mod backup;
 pub mod checkpoint;

@@ -1,4 +1,4 @@
-//! The ids of all nodes that were ever members. An id is never used twice.
+//! The ids of all nodes that were ever members. An id is never reused.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -37,7 +37,7 @@ pub fn read_used_node_ids(view: &dyn View) -> Result<BTreeMap<NodeId, String>, V
     let mut used = BTreeMap::new();
     alert_core::state::scan_prefix(view, Family::Sys, sys::USED_NODE_ID, |key, value| {
         let id = key.get(sys::USED_NODE_ID.len()..).and_then(|id| id.try_into().ok()).map(u64::from_be_bytes);
-        let id = id.ok_or_else(|| ViewError("a key of a used node id has another length".into()))?;
+        let id = id.ok_or_else(|| ViewError("the key of a used node id has an invalid length".into()))?;
         used.insert(id, codec::decode(value)?);
         Ok(true)
     })?;

@@ -1,4 +1,4 @@
-//! All of a node's storage, opened in the right order.
+//! Opens all of a node's storage in the right order.
 
 use std::sync::Arc;
 

@@ -1,5 +1,5 @@
-//! Bytes on disk of what consensus keeps. The types of the consensus library never reach the disk: its encodings are
-//! promised to nobody. Each record here is ours, behind the codec's format byte, with golden bytes in the tests.
+//! The on-disk format of consensus metadata. openraft's types are never stored, because their encodings are not stable.
+//! Each record here is this crate's own, starts with the codec's format byte, and has golden bytes in the tests.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,4 +1,4 @@
-//! The consensus library's own suite for log stores, with the state store behind the smallest possible state machine.
+//! Runs openraft's test suite for log stores, with the state store behind a minimal state machine.
 
 use std::io;
 

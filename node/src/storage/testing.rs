@@ -1,4 +1,4 @@
-//! For the tests of storage: directories, both engines, and an engine whose fsyncs can be counted, held and failed.
+//! Storage test fixtures: directories, both engines, and an engine whose fsyncs can be counted, blocked and failed.
 
 use std::{
     path::{Path, PathBuf},

@@ -1,6 +1,6 @@
-//! The types that consensus is made of: what a log entry carries, what applying it answers, who a node is.
+//! The consensus types: log entry payloads, apply responses and node descriptions.
 //!
-//! Nothing here is written to disk or wire as it stands: storage and network turn it into versioned bytes of our own.
+//! None of them is written directly to disk or to the wire. Storage and transport convert them to versioned formats.
 
 use std::fmt;
 

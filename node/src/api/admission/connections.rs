@@ -1,4 +1,4 @@
-//! Places of the client port's connections, counted once it is known who is at the other end: nobody takes them all.
+//! Connection slots of the client port. They are counted per authenticated caller, so no caller can take them all.
 
 use std::{collections::HashMap, sync::Arc};
 
@@ -13,7 +13,7 @@ use crate::limits::{CALLER_CONNECTIONS_MIN, CALLER_CONNECTIONS_PART};
 pub enum NoPlace {
     #[error("there are too many connections")]
     Port,
-    #[error("this caller has as many connections as one caller may")]
+    #[error("this caller has reached the connection limit per caller")]
     Caller,
 }
 

@@ -1,5 +1,5 @@
-//! Work on threads: a few pieces at a time, and of those that wait the next is another caller's. Work whose caller has
-//! gone is skipped; when too much waits, the caller with the most waiting loses its latest.
+//! A fair queue for thread work: a few jobs run at a time, and waiting jobs are served round-robin by caller. Cancelled
+//! jobs are skipped. When the queue is full, the caller with the most waiting jobs loses its newest one.
 
 use std::{
     collections::{BTreeMap, VecDeque},

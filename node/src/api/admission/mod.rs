@@ -1,11 +1,12 @@
-//! How much work the node takes on. What it cannot serve well it refuses at once, with the time to wait: a refusal costs
-//! microseconds, a queue without a bound costs everybody.
+//! Admission control. The node rejects excess load at once and says when to retry: a rejection costs microseconds,
+//! while an unbounded queue slows every caller.
 //!
-//! * `share`: how many calls of a kind may be under way; who has less than its fair share is let in all the same
-//! * `turns`: work on threads, a few at a time, each caller in its turn
-//! * `quota`: calls per second, burst and day, of a caller and of an agreement
+//! * `share`: limits on in-flight requests per class; a caller below its fair share is still admitted
+//! * `fair_queue`: thread work, a few jobs at a time, round-robin by caller
+//! * `quota`: rate, burst and daily quotas per caller and per agreement
+//! * `connections`: connection slots of the client port
 //!
-//! All of it is this node's own: what a partner is owed is counted at each node that it calls.
+//! All limits are local to this node: each node counts a partner's quota separately.
 
 pub(super) mod connections;
 mod fair_queue;
@@ -206,8 +207,8 @@ fn exceeded(spent: Result<(), Duration>, whose: &'static str) -> ApiResult<()> {
     spent.map_err(|retry_after| {
         metrics::counter!(metric::QUOTA_REFUSALS, "quota" => whose).increment(1);
         let message = match whose {
-            "agreement" => "the quota of the agreement is used up for now",
-            _ => "this caller has made more calls than one caller may",
+            "agreement" => "the agreement's quota is exhausted; retry later",
+            _ => "this caller has exceeded the rate limit per caller; retry later",
         };
         Box::new(ApiError { retry_after: Some(retry_after), ..*ApiError::new(ErrorCode::QuotaExceeded, message) })
     })

@@ -1,4 +1,4 @@
-//! Calls per second with a burst (a token bucket), and calls per day (of Coordinated Universal Time).
+//! Quotas: requests per second with a burst (a token bucket), and requests per UTC day.
 
 use std::{collections::HashMap, hash::Hash, time::Duration};
 

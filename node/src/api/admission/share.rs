@@ -1,5 +1,5 @@
-//! Calls under way, counted. Beyond the limit a caller is let in only while it has less than its fair share: whoever
-//! fills the node is the one that is refused.
+//! Counts in-flight requests. Above the limit, only callers below their fair share are admitted, so the caller that
+//! causes the overload is the one rejected.
 
 use std::{collections::HashMap, sync::Arc, time::Duration};
 

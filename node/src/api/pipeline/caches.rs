@@ -1,4 +1,4 @@
-//! What the services keep in memory between calls. All of it follows from the state and can be dropped at any time.
+//! In-memory caches shared between requests. All are derived from the state and can be dropped at any time.
 
 use std::{collections::BTreeMap, sync::Arc};
 

@@ -1,5 +1,5 @@
-//! Calls that another node sent on: authorised again, with the caller that the node vouches for. Believed only over a
-//! connection whose certificate is a node's; that check is the Raft port's.
+//! Requests forwarded by another node. They are authorised again, as the caller that the forwarding node reports. The
+//! Raft port accepts them only over a connection with a node certificate.
 
 use std::time::Duration;
 
@@ -22,10 +22,10 @@ macro_rules! dispatch {
                 match pb::$message::decode($request.message) {
                     Ok(message) => $api.unary_from(*$peer, $deadline, Box::new(message), Route::Forwarded).await
                         .map(|reply| Bytes::from(reply.encode_to_vec())),
-                    Err(_) => Err(ApiError::new(ErrorCode::RequestInvalid, "the request does not decode").into()),
+                    Err(_) => Err(ApiError::new(ErrorCode::RequestInvalid, "failed to decode the request").into()),
                 }
             })*
-            _ => Err(ApiError::new(ErrorCode::Unimplemented, "this call is not sent on").into()),
+            _ => Err(ApiError::new(ErrorCode::Unimplemented, "this call cannot be forwarded").into()),
         }
     };
 }
@@ -35,7 +35,10 @@ impl Api {
     /// the other node looks for the leader anew.
     pub async fn handle_forwarded(&self, request: pb::ForwardRequest) -> pb::ForwardResponse {
         let answer: Result<Bytes, Status> = match codec::decode::<ForwardedCaller>(&request.caller) {
-            Err(_) => Err(ApiError::new(ErrorCode::Unauthenticated, "the caller does not decode").into()),
+            Err(_) => {
+                Err(ApiError::new(ErrorCode::Unauthenticated, "failed to decode the caller of the forwarded request")
+                    .into())
+            }
             Ok(_) if !matches!(*self.store().leadership().borrow(), Leadership::Me { .. }) => {
                 Err(ApiError::plain(ErrorCode::NotLeader).into())
             }

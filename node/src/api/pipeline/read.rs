@@ -1,4 +1,4 @@
-//! A read on its way: the level, the agreement, the viewer, and the context of the answer.
+//! The read path: read level, agreement, viewer and response context.
 
 use std::{sync::Arc, task::Poll, time::Duration};
 
@@ -146,7 +146,7 @@ impl Api {
         let none = pb::ReadOptions::default();
         let options = options.unwrap_or(&none);
         let asked = pb::ReadLevel::try_from(options.level)
-            .map_err(|_| ApiError::field("read.level", "OUT_OF_RANGE", "no such read level"))?;
+            .map_err(|_| ApiError::field("read.level", "OUT_OF_RANGE", "unknown read level"))?;
         let level = match asked {
             pb::ReadLevel::Unspecified => match call.operation.kind {
                 Kind::Read(DefaultLevel::Bounded) => Level::Bounded(self.options().bounded_default),
@@ -162,7 +162,7 @@ impl Api {
                 Some(asked) => bound(asked)?,
             }),
             pb::ReadLevel::Local if call.is_partner() => {
-                return Err(ApiError::new(ErrorCode::LevelNotAllowed, "partners may not ask for the local level"));
+                return Err(ApiError::new(ErrorCode::LevelNotAllowed, "partners may not use the local read level"));
             }
             pb::ReadLevel::Local => Level::Local,
         };
@@ -186,7 +186,8 @@ impl Api {
         let agreement = if call.is_partner() {
             // An agreement's suspension counts everywhere within a second of its acknowledgement.
             if !self.is_young(&handle) {
-                let message = "this node cannot prove its state young enough to serve a partner";
+                let message =
+                    "this node cannot confirm that its state is fresh enough to serve a partner; retry on another node";
                 return Err(ApiError::new(ErrorCode::NoQuorum, message));
             }
             let agreement = read_agreement(&*handle.view, &call.context.message.agreement_id)?;
@@ -226,7 +227,7 @@ impl Api {
             return Ok(());
         }
         if !self.is_young(&reading.handle) {
-            let message = "the answer took so long that the state behind it may be too old by now";
+            let message = "the state became stale while the response was being prepared; retry";
             return Err(ApiError::new(ErrorCode::Behind, message));
         }
         Ok(())
@@ -329,7 +330,7 @@ impl Api {
         if call.begin_audit()
             && let Err(error) = self.audit(call, Vec::new(), 0, error.code.row().grpc).await
         {
-            tracing::error!(code = error.code.row().name, "a refused call is missing in the audit log");
+            tracing::error!(code = error.code.row().name, "failed to write the audit record of a rejected request");
         }
     }
 }
@@ -347,7 +348,7 @@ fn bound(bound: &prost_types::Duration) -> ApiResult<Duration> {
     Duration::try_from(*bound)
         .ok()
         .filter(|bound| !bound.is_zero() && *bound <= BOUND_MAX)
-        .ok_or_else(|| ApiError::field("read.bound", "OUT_OF_RANGE", "above zero, at most one hour"))
+        .ok_or_else(|| ApiError::field("read.bound", "OUT_OF_RANGE", "must be above zero and at most one hour"))
 }
 
 /// The agreement a partner calls under, if it is this partner's, in force at each of the `times_ms`, and allows the purpose. By the
@@ -361,7 +362,7 @@ fn in_force(call: &Call, stored: Option<pb::Agreement>, times_ms: [u64; 2]) -> A
         .ok_or_else(|| ApiError::plain(ErrorCode::AgreementUnknown))?;
     if !times_ms.into_iter().all(|at_ms| agreement.in_force(at_ms)) {
         let why = match stored.state() {
-            pb::AgreementState::Active => "the agreement is outside its validity",
+            pb::AgreementState::Active => "the agreement is outside its validity period",
             pb::AgreementState::Suspended => "the agreement is suspended",
             pb::AgreementState::Ended => "the agreement has ended",
             pb::AgreementState::Unspecified => "the agreement is not in force",

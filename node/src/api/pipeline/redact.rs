@@ -1,4 +1,4 @@
-//! Records on their way out: found, decided about by the one visibility function, cut down to the viewer's rights.
+//! Outgoing records: loaded, checked by the single visibility function, and redacted to the viewer's rights.
 
 use alert_core::{
     alert::{
@@ -33,15 +33,16 @@ pub struct Seen {
 /// The id of an alert in a request.
 pub fn parse_id(field: &str, text: &str) -> ApiResult<AlertId> {
     if text.is_empty() {
-        return Err(ApiError::field(field, "REQUIRED", "the id of the record"));
+        return Err(ApiError::field(field, "REQUIRED", "the record id is required"));
     }
-    text.parse().map_err(|_| ApiError::field(field, "MALFORMED", "not a hyphenated UUID"))
+    text.parse().map_err(|_| ApiError::field(field, "MALFORMED", "must be a hyphenated UUID"))
 }
 
 /// A time of a request in milliseconds since 1970; `None` where it is left out.
 pub fn time_ms(field: &str, time: &Option<prost_types::Timestamp>) -> ApiResult<Option<u64>> {
     let Some(time) = time else { return Ok(None) };
-    let ms = to_ms(time).ok_or_else(|| ApiError::field(field, "OUT_OF_RANGE", "a time from 1970 to 9999"))?;
+    let ms = to_ms(time)
+        .ok_or_else(|| ApiError::field(field, "OUT_OF_RANGE", "must be a time between the years 1970 and 9999"))?;
     Ok(Some(ms))
 }
 
@@ -57,7 +58,7 @@ pub fn short_text(field: &str, text: &str) -> ApiResult<String> {
 
 fn checked_text(field: &str, text: &str, bytes_max: usize, is_free: bool) -> ApiResult<String> {
     if text.len() > bytes_max {
-        return Err(ApiError::field(field, "TOO_LONG", format!("at most {bytes_max} bytes")));
+        return Err(ApiError::field(field, "TOO_LONG", format!("must be at most {bytes_max} bytes")));
     }
     match bad_character(text, is_free) {
         Some(message) => Err(ApiError::field(field, "BAD_CHARACTER", message)),
@@ -70,7 +71,7 @@ pub fn known(field: &str, list: &str, value: &str, rules: &RuleSet) -> ApiResult
     match rules.code(list, value) {
         CodeStatus::Known(_) | CodeStatus::Unknown { closed: false } => Ok(()),
         CodeStatus::Withdrawn(_) | CodeStatus::Unknown { closed: true } | CodeStatus::NoSuchList => {
-            let message = format!("not a value in force of the list '{list}'");
+            let message = format!("must be a current value of the list '{list}'");
             Err(ApiError::faulty(ErrorCode::UnknownCode, vec![fault(field, "UNKNOWN_CODE", message)]))
         }
     }
@@ -229,7 +230,8 @@ pub fn scan_alerts(
     let from = after.map(|after| after.as_bytes().to_vec()).unwrap_or_default();
     cursor.seek(&from, b"")?;
     while let Some((key, value)) = cursor.entry() {
-        let id = AlertId::from_slice(key).ok_or_else(|| ApiError::internal("a key of family 'alerts' is no id"))?;
+        let id = AlertId::from_slice(key)
+            .ok_or_else(|| ApiError::internal("a key in column family 'alerts' is not a valid id"))?;
         if Some(id) != after && !visit(id, value)? {
             break;
         }

@@ -1,5 +1,5 @@
-//! Streams of answers: made one message at a time as the caller takes them, so that a slow caller holds the work back
-//! and one that goes away ends it.
+//! Response streams. Messages are produced on demand, so a slow caller applies backpressure and a disconnect cancels
+//! the work.
 
 use std::pin::Pin;
 
@@ -83,7 +83,7 @@ impl Api {
             Status::from(error)
         })?;
         let Some(first) = messages.message().await? else {
-            let message = "the first message of the stream carries the context";
+            let message = "the first message of the stream must carry the context";
             return Err(ApiError::field("context", "REQUIRED", message).into());
         };
         let (call, first) = self.enter_stream(operation, Request::from_parts(metadata, extensions, first))?;

@@ -1,4 +1,4 @@
-//! What all services share: the store, the audit log, caches, and the way of a unary call through them.
+//! The state that all services share (store, audit log, caches), and the path of a unary call through it.
 
 use std::{sync::Arc, time::Duration};
 
@@ -245,7 +245,7 @@ impl Api {
             if tokio::time::timeout_at(until, self.audit_refusal(call, &error)).await.is_err() {
                 tracing::error!(
                     code = error.code.row().name,
-                    "a refused call left before its audit record was durable"
+                    "a request was rejected before its audit record was durable"
                 );
             }
         }
@@ -289,7 +289,7 @@ impl Drop for Change<'_> {
             let api = self.api.clone();
             runtime.spawn(async move {
                 if let Err(error) = api.audit_sink().record(entry).await {
-                    tracing::error!(%error, "a change whose caller hung up is missing in the audit log");
+                    tracing::error!(%error, "failed to write the audit record of a write whose caller disconnected");
                 }
             });
         }

@@ -1,4 +1,4 @@
-//! Work on threads: in its turn among its class and its callers, and only while somebody waits for it.
+//! Runs request work on threads, queued fairly by class and caller. Work is cancelled when its caller stops waiting.
 
 use std::sync::{
     Arc,
@@ -56,7 +56,7 @@ impl Gone {
     }
 
     fn check_view(&self) -> Result<(), ViewError> {
-        if self.is_gone() { Err(ViewError("nobody waits for the answer".into())) } else { Ok(()) }
+        if self.is_gone() { Err(ViewError("the request was cancelled".into())) } else { Ok(()) }
     }
 }
 

@@ -1,4 +1,4 @@
-//! A change on its way: to the leader, through the log, and back with a typed answer.
+//! The write path: forward to the leader, propose to the Raft log, and return a typed response.
 
 use std::{sync::Arc, time::Duration};
 

@@ -1,4 +1,4 @@
-//! One call on its way through the services: who, what, why, until when.
+//! One request in flight: its caller, operation, purpose and deadline.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 

@@ -1,4 +1,4 @@
-//! The context that every public call carries, checked whole: all faults at once.
+//! Validates the context of every public request and reports all validation errors at once.
 
 use alert_core::{
     alert::{
@@ -32,7 +32,11 @@ impl Context {
     /// Checks `context` for `caller` and `operation`.
     pub fn check(operation: &Operation, caller: &Caller, context: Option<pb::CallContext>) -> ApiResult<Self> {
         let Some(mut message) = context else {
-            let missing = fault("context", "REQUIRED", "every call carries a context: who asks, for whom, and why");
+            let missing = fault(
+                "context",
+                "REQUIRED",
+                "every request needs a context that identifies the officer and the purpose",
+            );
             return Err(ApiError::faulty(ErrorCode::ContextInvalid, vec![missing]));
         };
         // These stand beside others' words in lists. No search fails for a character that got into them.
@@ -49,35 +53,35 @@ impl Context {
 
         let search_id = message.search_id.parse::<AlertId>();
         if message.search_id.is_empty() {
-            required("search_id", "a UUID chosen by the caller, the same over retries of one question");
+            required("search_id", "a UUID chosen by the caller is required; keep it the same when retrying a request");
         }
         if message.officer_ref.trim().is_empty() {
-            required("officer_ref", "the officer or system behind the call");
+            required("officer_ref", "the officer or system making the request is required");
         }
         let purpose = message.purpose.clone().unwrap_or_default();
         if purpose.value.is_empty() {
-            required("purpose", "a code of the list 'purpose'");
+            required("purpose", "a code from the list 'purpose' is required");
         }
         if caller.role == Role::Partner && message.agreement_id.is_empty() {
-            required("agreement_id", "partners call under an agreement");
+            required("agreement_id", "partners must specify an agreement");
         }
         if operation.needs_request_id() && message.request_id.is_none() {
-            required("request_id", "a change carries a request id, so that a retry has one effect");
+            required("request_id", "a write needs a request id, so that a retry is applied at most once");
         }
 
         if !message.search_id.is_empty() && search_id.is_err() {
-            faults.push(fault("context.search_id", "MALFORMED", "not a hyphenated UUID"));
+            faults.push(fault("context.search_id", "MALFORMED", "must be a hyphenated UUID"));
         }
         if !purpose.value.is_empty() && !purpose.list.is_empty() && purpose.list != lists::PURPOSE {
-            faults.push(fault("context.purpose.list", "WRONG_LIST", "the purpose comes from the list 'purpose'"));
+            faults.push(fault("context.purpose.list", "WRONG_LIST", "the purpose must come from the list 'purpose'"));
         }
         let request = message.request_id.as_ref().map(|id| (<[u8; 16]>::try_from(id.session.as_slice()), id.sequence));
         if let Some((session, sequence)) = &request {
             if session.is_err() {
-                faults.push(fault("context.request_id.session", "MALFORMED", "16 random bytes"));
+                faults.push(fault("context.request_id.session", "MALFORMED", "must be 16 random bytes"));
             }
             if *sequence == 0 {
-                faults.push(fault("context.request_id.sequence", "OUT_OF_RANGE", "begins at 1"));
+                faults.push(fault("context.request_id.sequence", "OUT_OF_RANGE", "must be at least 1"));
             }
         }
         for (field, text) in [
@@ -89,7 +93,7 @@ impl Context {
             ("agreement_id", &message.agreement_id),
         ] {
             if text.len() > CONTEXT_TEXT_BYTES_MAX {
-                let limit = format!("at most {CONTEXT_TEXT_BYTES_MAX} bytes");
+                let limit = format!("must be at most {CONTEXT_TEXT_BYTES_MAX} bytes");
                 faults.push(fault(format!("context.{field}"), "TOO_LONG", limit));
             }
             // The justification is for the audit log alone, in the officer's words: no search fails for a character of it.

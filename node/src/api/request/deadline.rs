@@ -1,4 +1,4 @@
-//! Until when a caller waits: the `grpc-timeout` header.
+//! The request deadline, from the `grpc-timeout` header.
 
 use std::time::Duration;
 

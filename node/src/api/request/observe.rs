@@ -1,4 +1,4 @@
-//! What is seen of calls from outside: logs and metrics, without personal data.
+//! Request logs and metrics. They contain no personal data.
 
 use std::time::Duration;
 

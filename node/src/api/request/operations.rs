@@ -1,5 +1,5 @@
-//! Every public call: its path, its name in the audit log, who may make it, how fresh it reads. One table, asked before
-//! anything else is looked at.
+//! The table of public operations: gRPC path, audit log name, permitted roles and default read level. It is checked
+//! before anything else in a request.
 
 use alert_core::alert::{Caller, Role, UNITED_KINGDOM, party};
 
@@ -129,18 +129,20 @@ impl Operation {
     pub fn permit(&self, caller: &Caller) -> ApiResult<()> {
         let domestic_roles = [Role::Bureau, Role::Search, Role::SearchOpen];
         if domestic_roles.contains(&caller.role) && party::canonical(&caller.country) != UNITED_KINGDOM {
-            return Err(refusal("a caller from abroad calls with a certificate of role partner, under an agreement"));
+            return Err(refusal("a caller outside the UK needs a certificate with the partner role and an agreement"));
         }
         if self.roles.contains(&caller.role) {
             return Ok(());
         }
         Err(refusal(match caller.role {
-            Role::Node => "a node's certificate opens the Raft port and no client service".into(),
-            Role::Operator => "an operator runs nodes and reads no alert: this call needs another role".into(),
-            Role::Auditor => "an auditor reads the audit log and nothing else".into(),
-            Role::Policy => format!("the policy role keeps agreements and rules; '{}' is not open to it", self.name),
-            Role::Partner => format!("'{}' is not open to partners", self.name),
-            role => format!("'{}' is not open to the role {}", self.name, role.name()),
+            Role::Node => "a node certificate is valid only on the Raft port; use a client certificate".into(),
+            Role::Operator => {
+                "the operator role administers nodes and cannot read alerts; this call needs another role".into()
+            }
+            Role::Auditor => "the auditor role can only read the audit log".into(),
+            Role::Policy => format!("the policy role manages agreements and rules; it may not call '{}'", self.name),
+            Role::Partner => format!("partners may not call '{}'", self.name),
+            role => format!("'{}' is not permitted for the role {}", self.name, role.name()),
         }))
     }
 

@@ -1,4 +1,4 @@
-//! Connections as tonic wants them: a byte stream that knows who is at its other end.
+//! Adapts a connection for tonic: a byte stream with its peer's identity.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! Agreements: what a partner may see, ask and do. Kept by the policy role.
+//! The agreement service. An agreement defines a partner's rights. The policy role administers agreements.
 
 use alert_core::{
     alert::{time::from_ms, validate::validate_agreement},
@@ -88,7 +88,7 @@ impl Api {
 
 fn required_id(id: &str) -> ApiResult<()> {
     match id {
-        "" => Err(ApiError::field("agreement_id", "REQUIRED", "the id of the agreement")),
+        "" => Err(ApiError::field("agreement_id", "REQUIRED", "the agreement id is required")),
         _ => Ok(()),
     }
 }
@@ -98,8 +98,10 @@ impl Operate for pb::PutAgreementRequest {
     type Reply = pb::AgreementResponse;
 
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
-        let agreement =
-            self.agreement.as_ref().ok_or_else(|| ApiError::field("agreement", "REQUIRED", "the agreement"))?;
+        let agreement = self
+            .agreement
+            .as_ref()
+            .ok_or_else(|| ApiError::field("agreement", "REQUIRED", "the agreement is required"))?;
         api.change_agreement(call, &agreement.id, |here| {
             let faults = validate_agreement(agreement, &here.rules);
             let warnings = ApiError::unless_valid(ErrorCode::RecordInvalid, "agreement", faults)?;

@@ -1,4 +1,4 @@
-//! The audit log of this node, for auditors: each asks every node for its own part.
+//! The audit service. It serves this node's audit log only, so auditors query every node.
 
 use alert_core::{
     alert::time::from_ms,
@@ -110,7 +110,7 @@ impl Operate for pb::WhatDidAskRequest {
                 system: caller.system.clone(),
                 role: caller.role.clone(),
             },
-            (None, _) => return Err(ApiError::field("caller", "REQUIRED", "whose questions, or a receipt")),
+            (None, _) => return Err(ApiError::field("caller", "REQUIRED", "a caller or a receipt is required")),
         };
         let asked = Self { page_token: Vec::new(), page_size: 0, ..self.clone() }.encode_to_vec();
         let page = Page::open(api, call, self.page_size, &self.page_token, &asked)?;
@@ -124,7 +124,7 @@ fn begun(request: &pb::VerifyAuditRequest) -> ApiResult<Option<Chain>> {
         return Ok(None);
     }
     let head = request.after_hash.as_slice().try_into();
-    let head = head.map_err(|_| ApiError::field("after_hash", "MALFORMED", "the 32 bytes of a hash"))?;
+    let head = head.map_err(|_| ApiError::field("after_hash", "MALFORMED", "must be a hash of 32 bytes"))?;
     Ok(Some(Chain { next_sequence: request.after.saturating_add(1), head }))
 }
 

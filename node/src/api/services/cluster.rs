@@ -1,4 +1,4 @@
-//! Where the nodes are, for every client; administration, for operators. Neither names an alert.
+//! Node discovery for all clients, and cluster administration for operators. Neither exposes alerts.
 
 use alert_core::{
     alert::Role,
@@ -27,7 +27,7 @@ impl TopologyService for Api {
     async fn get(&self, request: Request<pb::TopologyRequest>) -> Result<Response<pb::Topology>, Status> {
         let peer = peer_of(&request)?;
         if peer.caller.role == Role::Node {
-            let message = "a node's certificate opens the Raft port and no client service";
+            let message = "a node certificate is valid only on the Raft port; use a client certificate";
             return Err(ApiError::new(ErrorCode::NotPermitted, message).into());
         }
         let mut topology = self.store().topology();
@@ -89,7 +89,7 @@ impl Api {
             answer.set_answer(match operation.kind {
                 Kind::Read(_) => self.answer_context(&call, 0, Receipt(String::new())),
                 Kind::Write | Kind::KeyedWrite => {
-                    tracing::info!("the cluster was changed");
+                    tracing::info!("administrative action completed");
                     self.written_all(&call, 0, Vec::new()).await?
                 }
             });
@@ -99,7 +99,7 @@ impl Api {
             // The cluster may have been changed by then: only the audit record may be missing.
             error.maybe_applied |=
                 error.code == ErrorCode::DeadlineExceeded && !matches!(operation.kind, Kind::Read(_));
-            tracing::info!(operation = operation.name, why = error.message, "an operator was refused");
+            tracing::info!(operation = operation.name, why = error.message, "administrative action rejected");
             Refusal::Here(error)
         });
         change.end(done).await.map(Response::new)

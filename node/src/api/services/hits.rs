@@ -1,4 +1,4 @@
-//! Hits: what became of a candidate. Seen by the bureau that owns the alert and by whoever reported.
+//! Hits: the reported outcome of a candidate. A hit is visible to the bureau that owns the alert and to the reporter.
 
 use alert_core::{
     alert::{AlertId, Label, Sight, StoredAlert, party, validate::validate_hit},
@@ -127,7 +127,7 @@ impl Api {
     ) -> ApiResult<pb::HitResponse> {
         let id = parse_id("hit_id", hit_id)?;
         if text.trim().is_empty() {
-            return Err(ApiError::field("text", "REQUIRED", "the message"));
+            return Err(ApiError::field("text", "REQUIRED", "the message text is required"));
         }
         let text = free_text("text", text)?;
         let reading = self.reading_at(call, Level::Linearizable).await?;
@@ -140,7 +140,7 @@ impl Api {
         let judged = match self.find_hit(&reading, id)? {
             None => Err(ApiError::not_found("hit")),
             Some((_, part)) if !may(part) => {
-                Err(ApiError::new(ErrorCode::NotOwner, "only the bureau that owns the alert answers a hit"))
+                Err(ApiError::new(ErrorCode::NotOwner, "only the bureau that owns the alert may answer a hit"))
             }
             Some(_) => Ok((Command::HitMessage { id, message: message.encode_to_vec(), answers }, Vec::new())),
         };

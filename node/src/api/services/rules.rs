@@ -31,7 +31,7 @@ impl RuleService for Api {
 /// The document of one kind that is in force.
 fn document(view: &dyn View, kind: pb::RuleKind) -> ApiResult<pb::Rules> {
     if kind == pb::RuleKind::Unspecified {
-        return Err(ApiError::field("kind", "REQUIRED", "which rules"));
+        return Err(ApiError::field("kind", "REQUIRED", "the kind of rules is required"));
     }
     read_rule_document(view, kind)?.ok_or_else(ApiError::not_founded)
 }
@@ -49,7 +49,8 @@ impl Operate for pb::PutRulesRequest {
     type Reply = pb::RulesResponse;
 
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
-        let rules = self.rules.as_ref().ok_or_else(|| ApiError::field("rules", "REQUIRED", "the rules"))?;
+        let rules =
+            self.rules.as_ref().ok_or_else(|| ApiError::field("rules", "REQUIRED", "the rules are required"))?;
         let here = api.here(call).await?;
         if let Some(pb::rules::Rules::SearchProfile(profile)) = &rules.rules
             && let Err(unknown) = api.store().normalisers().require(profile.normaliser_version)

@@ -1,5 +1,5 @@
-//! Search, step one of two: ranked candidates. Each answer says what each source said, so that "no hit" is never
-//! confused with "not fully searched".
+//! Search, the first of two steps: returns ranked candidates. The response gives the outcome for each source, so that
+//! "no hit" is never confused with "not fully searched".
 
 use std::sync::Arc;
 
@@ -90,7 +90,7 @@ impl Operate for pb::SearchRequest {
         }
         let most = limits::LIST_ITEMS_MAX;
         if self.sources.len() > most {
-            return Err(ApiError::field("sources", "TOO_MANY", format!("at most {most} sources")));
+            return Err(ApiError::field("sources", "TOO_MANY", format!("at most {most} sources are allowed")));
         }
         let reading = api.reading(call, self.read.as_ref()).await?;
         let parsed = parsed(&reading, self.query.as_ref())?;
@@ -115,7 +115,8 @@ impl Operate for pb::CheckDuplicatesRequest {
     type Reply = pb::CheckDuplicatesResponse;
 
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
-        let alert = self.alert.as_ref().ok_or_else(|| ApiError::field("alert", "REQUIRED", "the record"))?;
+        let alert =
+            self.alert.as_ref().ok_or_else(|| ApiError::field("alert", "REQUIRED", "the record is required"))?;
         let reading = api.reading(call, self.read.as_ref()).await?;
         // One beyond the limits of records could be compared for hours.
         let mut faults = validate(alert, &reading.rules, reading.now_ms);
@@ -148,7 +149,7 @@ impl Operate for pb::CheckDuplicatesRequest {
 
 /// The pivot of two-digit years is replicated time, so that every node reads a zone in the same way.
 pub(crate) fn parsed(reading: &Reading, query: Option<&pb::Query>) -> ApiResult<ParsedQuery> {
-    let query = query.ok_or_else(|| ApiError::field("query", "REQUIRED", "what is sought"))?;
+    let query = query.ok_or_else(|| ApiError::field("query", "REQUIRED", "the query is required"))?;
     let mut parsed = query::parse(query, civil_date(reading.handle.meta.time_ms).year, reading.normaliser)
         .map_err(|faults| ApiError::faulty(ErrorCode::QueryInvalid, faults))?;
     parsed.read_codes(&reading.rules);

@@ -1,9 +1,8 @@
-//! Batch searches: many queries of one caller, answered together and in any order.
+//! Batch search: many queries from one caller, processed together and answered in any order.
 //!
-//! A message is answered in slices, each from a state of its own, so that however long the message is no answer is old
-//! when it leaves. The queries of a slice share its state, its audit record and the work: decisions about labels, cursors,
-//! records, and the order in which keys are sought. Slices wait for their turn in their class, so that a passenger list
-//! does not keep an officer waiting, nor one list another.
+//! A message is processed in slices. Each slice reads a fresh state, so responses do not become stale in a long
+//! message. The queries of a slice share its state, audit record, label decisions, cursors, records and key lookup
+//! order. Slices wait in their class's fair queue, so a passenger list delays neither an officer nor another list.
 
 use std::sync::Arc;
 
@@ -95,11 +94,11 @@ impl Message {
         queries: Vec<pb::KeyedQuery>,
     ) -> ApiResult<(pb::SearchBatchResponse, Vec<pb::KeyedQuery>)> {
         if in_all > BATCH_QUERIES_PER_MESSAGE_MAX {
-            let message = format!("at most {BATCH_QUERIES_PER_MESSAGE_MAX} queries in one message");
+            let message = format!("a message may hold at most {BATCH_QUERIES_PER_MESSAGE_MAX} queries");
             return Err(ApiError::field("queries", "TOO_MANY", message));
         }
         if queries.iter().any(|keyed| keyed.key.len() > QUERY_TEXT_BYTES_MAX) {
-            let message = format!("at most {QUERY_TEXT_BYTES_MAX} bytes");
+            let message = format!("must be at most {QUERY_TEXT_BYTES_MAX} bytes");
             return Err(ApiError::field("queries.key", "TOO_LONG", message));
         }
         self.api.hold_back(call).await?;

@@ -1,5 +1,5 @@
-//! Counts, never personal data, of those alerts that the caller may know of: what there is now, or what happened over a
-//! stretch of time. Over a stretch: alerts created and ended, hits reported and answered, by category.
+//! Statistics: counts of the alerts visible to the caller, without personal data. They cover either the current state
+//! or a period. For a period they count alerts created and ended, and hits reported and answered, by category.
 
 use std::{collections::BTreeMap, ops::Range};
 
@@ -65,7 +65,7 @@ fn span(request: &pb::StatisticsRequest) -> ApiResult<Option<Range<u64>>> {
     let from = time_ms("from", &request.from)?.unwrap_or(0);
     let until = time_ms("until", &request.until)?.unwrap_or(u64::MAX);
     if until <= from {
-        return Err(ApiError::field("until", "INCONSISTENT", "ends before it begins"));
+        return Err(ApiError::field("until", "INCONSISTENT", "must be later than 'from'"));
     }
     Ok(Some(from..until))
 }

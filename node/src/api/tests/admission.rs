@@ -1,4 +1,4 @@
-//! Admission: what the node does not take on it refuses at once, with the time to wait, and never the wrong caller.
+//! Admission: excess load is rejected at once, with a retry delay, and only for the caller that causes it.
 
 use std::time::Duration;
 

@@ -1,4 +1,4 @@
-//! Photos and papers: stored in chunks, given out as the record's reader may have them.
+//! Attachments: stored in chunks, and returned according to the reader's rights.
 
 use alert_core::{
     alert::{

@@ -1,4 +1,4 @@
-//! A cursor that is ahead of the node it is taken to: the watch waits until the node gets there, whatever keeps it.
+//! A watch whose cursor is ahead of the node waits until the node catches up, whatever delays it.
 
 use std::time::Duration;
 

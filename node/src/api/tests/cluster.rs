@@ -1,4 +1,4 @@
-//! The services on real consensus: nodes of `raft`'s tests on virtual time, called without a connection in between.
+//! The services on real consensus: the nodes of `raft`'s tests on virtual time, called directly without a connection.
 
 use std::{
     collections::BTreeMap,

@@ -1,4 +1,4 @@
-//! Stand-ins for consensus, the audit log and the cluster's administration.
+//! Fakes for consensus, the audit log and cluster administration.
 
 use std::{
     collections::VecDeque,

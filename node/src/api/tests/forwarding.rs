@@ -1,4 +1,4 @@
-//! Calls that reach a node which does not lead.
+//! Requests that reach a node other than the leader.
 
 use std::time::Duration;
 

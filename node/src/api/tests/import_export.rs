@@ -1,4 +1,4 @@
-//! Many alerts at once, in and out.
+//! Bulk import and export.
 
 use std::collections::BTreeMap;
 

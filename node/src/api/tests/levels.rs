@@ -1,4 +1,4 @@
-//! Each read and search at each level, on leader, follower and learner: what it shows, and all that its context says.
+//! Every read and search at every read level, on leader, follower and learner: results and response context.
 
 use alert_core::{
     alert::{

@@ -1,5 +1,5 @@
-//! Stories of the services: real clients and servers of tonic over connections in memory, the real state machine behind
-//! them, no consensus.
+//! Service scenarios: real tonic clients and servers over in-memory connections, with the real state machine and no
+//! consensus.
 
 mod admission;
 mod attachments;

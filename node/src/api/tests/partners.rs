@@ -1,4 +1,4 @@
-//! Partners: under an agreement in force, from a node that knows it is, with sealed tokens and no revisions.
+//! Partners: they need an agreement in force and a node with fresh state. They get encrypted tokens and no revisions.
 
 use std::{sync::atomic::Ordering, time::Duration};
 
@@ -121,7 +121,7 @@ async fn partners_may_not_ask_for_the_local_level() {
     let refused = world.search(partner()).await.search(pb::SearchRequest { read, ..search(under("fr-1")) }).await;
     assert_eq!(
         refusal(refused),
-        (Code::PermissionDenied, "LEVEL_NOT_ALLOWED".into(), "partners may not ask for the local level".into())
+        (Code::PermissionDenied, "LEVEL_NOT_ALLOWED".into(), "partners may not use the local read level".into())
     );
 }
 

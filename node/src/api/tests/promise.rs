@@ -1,5 +1,5 @@
-//! The promise of one second: what was cancelled or suspended is served nowhere a second after its acknowledgement, also
-//! not by a node that was cut off at that very moment.
+//! The one-second guarantee: no node serves a cancelled or suspended alert one second after the acknowledgement, even
+//! if the node was partitioned at that moment.
 
 use std::{
     sync::{Arc, Mutex},

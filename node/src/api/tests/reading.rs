@@ -1,4 +1,4 @@
-//! Reads: levels and their defaults, tokens, pages, history, links, the audit record before the answer.
+//! Reads: levels and their defaults, tokens, pages, history, links, and auditing before the response.
 
 use std::{sync::atomic::Ordering, time::Duration};
 

@@ -1,4 +1,4 @@
-//! Every refusal has its code and one clear sentence.
+//! Every rejection has an error code and a clear message.
 
 use alert_core::{
     alert::{Role, RuleSet},
@@ -78,10 +78,10 @@ async fn no_call_at_all_is_answered_without_a_context() {
 async fn each_role_opens_its_own_calls_and_is_told_so_otherwise() {
     let world = World::new();
     for (role, sentence) in [
-        (Role::Operator, "an operator runs nodes and reads no alert: this call needs another role"),
-        (Role::Node, "a node's certificate opens the Raft port and no client service"),
-        (Role::Auditor, "an auditor reads the audit log and nothing else"),
-        (Role::Policy, "the policy role keeps agreements and rules; 'get' is not open to it"),
+        (Role::Operator, "the operator role administers nodes and cannot read alerts; this call needs another role"),
+        (Role::Node, "a node certificate is valid only on the Raft port; use a client certificate"),
+        (Role::Auditor, "the auditor role can only read the audit log"),
+        (Role::Policy, "the policy role manages agreements and rules; it may not call 'get'"),
     ] {
         let (code, name, message) = refusal(world.alerts(caller(role, "x")).await.get(get()).await);
         assert_eq!((code, name.as_str(), message.as_str()), (Code::PermissionDenied, "NOT_PERMITTED", sentence));
@@ -94,7 +94,7 @@ async fn each_role_opens_its_own_calls_and_is_told_so_otherwise() {
         assert_eq!(refusal_code(world.alerts(caller(role, "x")).await.create(create.clone()).await), "NOT_PERMITTED");
     }
     let (_, _, message) = refusal(world.alerts(partner()).await.create(create).await);
-    assert_eq!(message, "'create' is not open to partners");
+    assert_eq!(message, "partners may not call 'create'");
 
     let verify = pb::VerifyAuditRequest { context: context(), ..Default::default() };
     let mut audit = AuditServiceClient::new(world.channel(nca()).await);
@@ -109,7 +109,7 @@ async fn a_caller_from_abroad_is_a_partner_or_nothing() {
     let mut foreign = caller(Role::Bureau, "pjudiciaire");
     foreign.country = "FR".into();
     let (_, _, message) = refusal(world.alerts(foreign).await.get(get()).await);
-    assert_eq!(message, "a caller from abroad calls with a certificate of role partner, under an agreement");
+    assert_eq!(message, "a caller outside the UK needs a certificate with the partner role and an agreement");
 }
 
 #[tokio::test]
@@ -118,7 +118,7 @@ async fn administration_is_for_operators_and_topology_for_every_client() {
     let mut cluster = ClusterServiceClient::new(world.channel(nca()).await);
     let status = || pb::StatusRequest { context: context() };
     let (code, _, message) = refusal(cluster.status(status()).await);
-    let expected = (Code::PermissionDenied, "'cluster-status' is not open to the role bureau");
+    let expected = (Code::PermissionDenied, "'cluster-status' is not permitted for the role bureau");
     assert_eq!((code, message.as_str()), expected);
 
     let operator = || caller(Role::Operator, "ops");

@@ -1,4 +1,4 @@
-//! The port itself: health, reflection, who finds a place, the end of the server.
+//! The client port: health, reflection, connection slots and shutdown.
 
 use std::time::Duration;
 

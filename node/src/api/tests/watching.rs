@@ -1,4 +1,4 @@
-//! The feed: no gap, no duplicate, removals that look alike.
+//! The feed: no gaps, no duplicates, and indistinguishable removals.
 
 use std::time::Duration;
 

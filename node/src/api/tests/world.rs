@@ -1,4 +1,4 @@
-//! A node with its client port, and clients.
+//! Fixture: a node with its client port, and clients.
 
 use std::{
     io,

@@ -1,4 +1,4 @@
-//! Changes: one effect for each request id, typed answers, the caller's rights.
+//! Writes: deduplication by request id, typed responses and the caller's rights.
 
 use std::{sync::atomic::Ordering, time::Duration};
 
@@ -46,7 +46,11 @@ async fn an_alert_lives_from_creation_to_its_tombstone() {
     let (grpc, code_name, message) = refusal(alerts.update(pb::UpdateRequest { context: change(3), ..update }).await);
     assert_eq!(
         (grpc, code_name.as_str(), message.as_str()),
-        (Code::Aborted, "VERSION_CONFLICT", "version 2 is current")
+        (
+            Code::Aborted,
+            "VERSION_CONFLICT",
+            "version conflict: the current version is 2; get the record and update again"
+        )
     );
 
     let restriction = pb::Restriction {

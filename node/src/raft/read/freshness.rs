@@ -1,5 +1,5 @@
-//! What came of the probes: a state that has applied the index which a probe brought back is as fresh as the moment the
-//! probe left.
+//! Confirmed read indexes. A state that has applied a confirmed index is as fresh as the moment when the ReadIndex
+//! request was sent.
 
 use std::{collections::VecDeque, time::Duration};
 

@@ -1,4 +1,4 @@
-//! Reads at each level, from this node's own state, on leader, follower and learner alike.
+//! Serves reads at every level from this node's own state, on leader, follower and learner alike.
 
 pub mod freshness;
 pub mod prober;
@@ -91,7 +91,7 @@ impl Reads {
     /// The state cannot be read: the node is stopping, or broken.
     pub fn newest(&self) -> Result<ReadHandle, ReadError> {
         let view = self.store.read().map_err(|error| {
-            tracing::error!(%error, "the state cannot be read");
+            tracing::error!(%error, "failed to read the state");
             ReadError::NotReady { reason: "its state cannot be read".into() }
         })?;
         let position = view.position();
@@ -193,9 +193,9 @@ impl Reads {
 }
 
 fn receiving() -> ReadError {
-    ReadError::NotReady { reason: "it receives a snapshot".into() }
+    ReadError::NotReady { reason: "it is receiving a snapshot".into() }
 }
 
 fn installing() -> ReadError {
-    ReadError::NotReady { reason: "it installs a snapshot".into() }
+    ReadError::NotReady { reason: "it is installing a snapshot".into() }
 }

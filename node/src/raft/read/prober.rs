@@ -1,4 +1,4 @@
-//! How this node asks a read index: of its own quorum while it leads, of the leader otherwise.
+//! Sends a ReadIndex request: to the quorum if this node is the leader, otherwise to the leader.
 
 use std::{sync::Arc, time::Duration};
 
@@ -53,7 +53,7 @@ async fn ask(peers: Peers, leader: NodeId, patience: Duration, wall_clock_ms: u6
     peers.note_contact(leader);
     match wire::decode(&reply.into_inner().payload).map_err(|error| error.to_string())? {
         wire::ReadIndexReply::Index(index) => Ok(index),
-        wire::ReadIndexReply::NotLeader(other) => Err(format!("node {leader} does not lead; it follows {other:?}")),
-        wire::ReadIndexReply::NoQuorum => Err(format!("leader {leader} reaches no quorum")),
+        wire::ReadIndexReply::NotLeader(other) => Err(format!("node {leader} is not the leader; it follows {other:?}")),
+        wire::ReadIndexReply::NoQuorum => Err(format!("leader {leader} cannot reach a quorum")),
     }
 }

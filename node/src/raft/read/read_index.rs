@@ -1,9 +1,9 @@
-//! The read pump: one question to the leader's quorum serves every reader that came before it left.
+//! The ReadIndex batcher: one request serves every reader that arrived before it was sent.
 //!
-//! A *probe* asks how far the log is committed, with proof to a quorum that the answerer still leads; it runs on every
-//! node, the leader too. While readers wait a probe leaves every few milliseconds, at most a few under way, each with
-//! a short deadline, so that one lost answer delays nobody for long. A probe sent at t0 that came back with index c
-//! also proves that a state which has applied c is as fresh as t0: that bounds staleness without synchronised clocks.
+//! A ReadIndex request (a *probe*) returns the commit index after a quorum has confirmed the leader. Every node sends
+//! them, including the leader. While readers wait, one is sent every few milliseconds. Only a few are in flight, each
+//! with a short deadline, so a lost response causes little delay. If a request sent at t0 returns index c, a state that
+//! has applied c is as fresh as t0. This bounds staleness without synchronised clocks.
 
 use std::{
     sync::{Arc, Mutex},
@@ -168,7 +168,7 @@ impl ReadPump {
                 let answer = timeout(patience, prober.probe(patience));
                 under_way.push(Box::pin(async move {
                     let answer = answer.await;
-                    (probe, answer.unwrap_or_else(|_| Err(format!("no answer within {patience:?}"))))
+                    (probe, answer.unwrap_or_else(|_| Err(format!("no response within {patience:?}"))))
                 }));
                 continue;
             }

@@ -1,8 +1,7 @@
-//! When a checkpoint is built and how much of the log goes. Our own policy: openraft counts entries, but disks fill
-//! with bytes, and erased data must leave the log within a day.
+//! Decides when to build a checkpoint and how much of the log to purge. openraft's policy counts entries. This one uses
+//! bytes and age, because disks fill by bytes and erased data must leave the log within a day.
 //!
-//! Ages are those of the entries themselves, by the time that each was proposed at: a node that restarts every few hours
-//! keeps nothing longer than one that never does.
+//! An entry's age is measured from when it was proposed, so restarts do not extend its retention.
 
 use std::{
     collections::BTreeMap,
@@ -91,7 +90,7 @@ impl SnapshotPolicy {
                 }
             }
             if let Some(upto) = upto {
-                tracing::info!(upto, purged = look.purged, "cutting the log");
+                tracing::info!(upto, purged = look.purged, "purging the Raft log");
                 if self.raft.trigger().purge_log(upto).await.is_err() {
                     return;
                 }
@@ -99,7 +98,7 @@ impl SnapshotPolicy {
             if looks % CATCH_UP_LOOKS == 0 {
                 let upto = upto.filter(|_| sending.is_none());
                 for member in laggards.without_hope(&look, upto.unwrap_or(0)) {
-                    tracing::warn!(member, "falls back further than the log is kept: it will be given a snapshot");
+                    tracing::warn!(member, "a member lags behind the retained log and will be sent a snapshot");
                     self.peers.break_off_appends(member);
                 }
             }
@@ -110,7 +109,7 @@ impl SnapshotPolicy {
     /// state has rewritten as much again.
     async fn is_crowded(&self) -> bool {
         self.checkpoints.crowds_the_disk().await.unwrap_or_else(|error| {
-            tracing::warn!(%error, "the room that the newest snapshot takes cannot be told");
+            tracing::warn!(%error, "failed to measure the disk usage of the latest snapshot");
             false
         })
     }

@@ -1,4 +1,4 @@
-//! A snapshot from the leader: what is here already, what is missing, and then the short swap.
+//! Receives a snapshot from the leader: reuses local files, receives the missing ones, then swaps the state.
 
 use std::{
     collections::BTreeMap,
@@ -111,7 +111,7 @@ impl SnapshotReceiver {
             files = receiver.manifest().files.len(),
             missing = missing.len(),
             bytes = receiver.manifest().size_bytes(),
-            "a snapshot is offered"
+            "received a snapshot offer"
         );
         let transfer = Transfer { id: id.clone(), vote: vote.into(), receiver };
         self.transfers.lock().expect("held for this line only").insert(from, transfer);
@@ -137,7 +137,7 @@ impl SnapshotReceiver {
         chunks: impl Stream<Item = Result<SnapshotChunk, Status>>,
     ) -> Result<SnapshotInstalled, Status> {
         tokio::pin!(chunks);
-        let not_offered = || Status::failed_precondition("this transfer was not offered, or has ended");
+        let not_offered = || Status::failed_precondition("this snapshot transfer was not offered, or has ended");
         let head = chunks.next().await.ok_or_else(not_offered)??;
         let transfer = self.take(from).filter(|transfer| transfer.id == head.transfer_id).ok_or_else(not_offered)?;
         let Transfer { vote, mut receiver, .. } = transfer;

@@ -1,5 +1,5 @@
-//! A snapshot to one peer: the manifest, then what the peer lacks, windowed and at a bounded rate. Only standing still
-//! ends a transfer, never its length; the next attempt goes on where this one stopped.
+//! Sends a snapshot to one peer: the manifest, then the files that the peer lacks, windowed and rate-limited. A
+//! transfer times out only if it stalls, however long it takes. The next attempt resumes where this one stopped.
 
 use std::{sync::Arc, time::Duration};
 
@@ -56,7 +56,7 @@ impl SnapshotSender {
             vote: wire::encode(&VoteRecord::from(&vote)).to_vec(),
         };
         let offered = timeout(self.no_progress * 4, client.snapshot_offer(offer)).await;
-        let offered = offered.map_err(|_| "no answer to the offer".to_owned())?;
+        let offered = offered.map_err(|_| "no response to the snapshot offer".to_owned())?;
         let SnapshotWanted { missing, transfer_id } =
             offered.map_err(|status| status.message().to_owned())?.into_inner();
         let (chunks, queue) = mpsc::channel(SNAPSHOT_CHUNKS_QUEUED);
@@ -78,7 +78,9 @@ impl SnapshotSender {
             None => {
                 let bytes = pin.checkpoint().manifest().size_bytes();
                 let patience = self.no_progress * 4 + Duration::from_secs(bytes / VERIFY_BYTES_PER_SECOND_MIN);
-                timeout(patience, sending).await.map_err(|_| format!("not installed within {patience:?}"))?
+                timeout(patience, sending)
+                    .await
+                    .map_err(|_| format!("the snapshot was not installed within {patience:?}"))?
             }
         };
         let installed = answer.map_err(|status| status.message().to_owned())?.into_inner();
@@ -126,7 +128,7 @@ impl SnapshotSender {
             }
             let sent = &checkpoint.manifest().files[file as usize];
             if hasher.is_some_and(|hasher| hasher.finalize() != sent.checksum) {
-                return Err(self.damaged(&format!("file '{}' is not what was written", sent.name)));
+                return Err(self.damaged(&format!("file '{}' does not match its checksum", sent.name)));
             }
         }
         Ok(())
@@ -134,7 +136,7 @@ impl SnapshotSender {
 
     /// Tells of damage on this node's disk, and gives the words for it.
     fn damaged(&self, what: &str) -> String {
-        let reason = format!("this node's snapshot is damaged on its disk ({what}): {WAY_OUT}");
+        let reason = format!("this node's snapshot is corrupt on disk ({what}): {WAY_OUT}");
         self.damage.send_replace(Some(reason.clone()));
         reason
     }

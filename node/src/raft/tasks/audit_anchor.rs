@@ -1,5 +1,5 @@
-//! Anchors of this node's audit log: its head goes through the log, so that no node can cut the end of its own log, or
-//! write all of it anew, unseen. A follower hands its head to the leader.
+//! Anchors the head of this node's audit log in the Raft log, so that truncating or rewriting the audit log is
+//! detectable. A follower sends its head to the leader.
 
 use std::{sync::Arc, time::Duration};
 
@@ -53,7 +53,7 @@ impl Anchors {
             if now.0 > 0
                 && let Err(error) = self.anchor(now, Instant::now() + self.patience).await
             {
-                tracing::debug!(%error, "the audit log's head was not anchored");
+                tracing::debug!(%error, "failed to anchor the head of the audit log");
                 head.mark_changed();
             }
             tokio::select! {
@@ -76,7 +76,7 @@ impl Anchors {
                 let mut client = connection.map_err(|error| error.to_string())?.client();
                 let frame = RaftFrame { payload: wire::encode(&head) };
                 let sent = timeout_at(deadline, client.anchor_audit(frame)).await;
-                sent.map_err(|_| "no answer in time".to_owned())?.map_err(|status| status.message().to_owned())?;
+                sent.map_err(|_| "the request timed out".to_owned())?.map_err(|status| status.message().to_owned())?;
                 Ok(())
             }
         }

@@ -1,5 +1,5 @@
-//! A leader whose disk stands still gives no error and goes on sending heartbeats: nobody takes over, and no write is
-//! answered. It hands the lead over.
+//! Transfers leadership when the leader's disk stalls. A stalled disk returns no error and heartbeats continue, so
+//! otherwise no election would start and no write would complete.
 
 use std::{sync::Arc, time::Duration};
 
@@ -47,9 +47,9 @@ impl StuckDisk {
             hold = hold.filter(|_| stuck.is_some());
             if let Some((name, work)) = stuck.filter(|_| self.cluster.leads()) {
                 hold.get_or_insert_with(|| self.cluster.hold());
-                tracing::error!(log = name, age = ?work.age(), "the disk stands still: handing the leadership over");
+                tracing::error!(log = name, age = ?work.age(), "the disk has stalled: transferring leadership");
                 if let Err(error) = self.transfers.transfer(0, Instant::now() + self.limit).await {
-                    tracing::warn!(%error, "no successor has been heard of yet");
+                    tracing::warn!(%error, "failed to transfer leadership after a disk stall");
                 }
                 pause = self.limit;
             }

@@ -1,6 +1,6 @@
-//! What the leader proposes by itself. What falls due (activation, expiry, restrictions, the beginning of agreements) is a
-//! command like any other, proposed only when a majority of the voters' clocks have reached the time. A cluster without
-//! rules gets those that its first leader ships.
+//! Proposes time-driven transitions: activation, expiry, restrictions and the start of agreements. Each is an ordinary
+//! command, proposed only when a majority of the voters' clocks have reached its time. This task also proposes the
+//! first leader's built-in rules to a cluster that has none.
 
 use std::time::Duration;
 
@@ -37,9 +37,9 @@ async fn found(leader: &Leader) -> bool {
         Some(false) => {}
         None => return false,
     }
-    match leader.propose("the rules that a cluster begins with", founding()).await {
+    match leader.propose("the initial rules", founding()).await {
         Ok(Ok(done)) => {
-            tracing::info!(outcome = ?done.outcome, "the cluster has the rules that it begins with");
+            tracing::info!(outcome = ?done.outcome, "installed the cluster's initial rules");
             true
         }
         Ok(Err(_)) | Err(_) => false,
@@ -48,12 +48,12 @@ async fn found(leader: &Leader) -> bool {
 
 /// One look at what is due next.
 async fn look(leader: &Leader) -> Duration {
-    let Some(Some(due_ms)) = leader.read("what falls due", next_due_ms).await else { return LOOK_INTERVAL };
+    let Some(Some(due_ms)) = leader.read("the next due time", next_due_ms).await else { return LOOK_INTERVAL };
     let now_ms = leader.now_ms();
     if due_ms > now_ms {
         return Duration::from_millis(due_ms - now_ms).min(LOOK_INTERVAL);
     }
-    match leader.propose("what has fallen due", Command::Due).await {
+    match leader.propose("due state transitions", Command::Due).await {
         // At once: one command handles only so many items.
         Ok(Ok(_)) => Duration::ZERO,
         Ok(Err(_)) | Err(_) => LOOK_INTERVAL,

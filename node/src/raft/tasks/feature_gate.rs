@@ -1,4 +1,4 @@
-//! New commands wait until every member knows them: see `alert_core::state::level`.
+//! Raises the cluster feature version once every member supports it. See `alert_core::state::level`.
 
 use std::time::Duration;
 
@@ -23,13 +23,13 @@ pub struct CommandLevel {
 
 impl Duty for CommandLevel {
     async fn look(&mut self, leader: &Leader) -> Duration {
-        let enabled = leader.read("the level of commands", read_command_level).await;
+        let enabled = leader.read("the cluster feature version", read_command_level).await;
         if let Some(enabled) = enabled.filter(|enabled| *enabled < self.known)
             && let Some(level) = self.known_by_all(leader).await.filter(|level| *level > enabled)
         {
-            tracing::info!(level, "every member knows the commands of this level: enabling them");
+            tracing::info!(level, "every member supports this cluster feature version: enabling it");
             // Whatever comes of it: the next look tells.
-            let _ = leader.propose("a level of commands", Command::Enable { level }).await;
+            let _ = leader.propose("a new cluster feature version", Command::Enable { level }).await;
         }
         LOOK_INTERVAL
     }

@@ -1,6 +1,6 @@
-//! Old changes leave the feed: by age, as the retention rules say. The leader proposes it, by the median of the voters'
-//! clocks, so that one wrong clock drops nothing. How far somebody's copy is keeps nothing back: a partner that went away
-//! must not make the feed grow without end, and it is told to start again with an export.
+//! Compacts the feed by age, according to the retention rules. The leader uses the median of the voters' clocks, so one
+//! wrong clock drops nothing. A lagging copy does not delay compaction, because an absent partner must not make the
+//! feed grow without bound. Such a partner is told to start again with an export.
 
 use std::time::Duration;
 
@@ -17,11 +17,11 @@ pub struct FeedCompaction;
 impl Duty for FeedCompaction {
     async fn look(&mut self, leader: &Leader) -> Duration {
         let now_ms = leader.now_ms();
-        let old = leader.read("the oldest changes of the feed", move |view| old_before(view, now_ms)).await;
+        let old = leader.read("the oldest feed entries", move |view| old_before(view, now_ms)).await;
         let Some(Some(before_revision)) = old else { return LOOK_INTERVAL };
-        match leader.propose("a shorter feed", Command::CompactFeed { before_revision }).await {
+        match leader.propose("feed compaction", Command::CompactFeed { before_revision }).await {
             Ok(Ok(_)) => {
-                tracing::info!(before_revision, "old changes left the feed");
+                tracing::info!(before_revision, "compacted the feed");
                 // At once: one command drops only so many.
                 Duration::ZERO
             }

@@ -1,4 +1,4 @@
-//! What the leader does by itself: it looks at the state again and again, and proposes commands of the store's own.
+//! Background tasks. A leader task polls the state and proposes internal commands.
 
 pub mod audit_anchor;
 pub mod disk_stall;
@@ -77,7 +77,7 @@ impl Leader {
         match run(&*self.host.blocking, Lane::Read, move || read(&*handle.view)).await {
             Ok(value) => Some(value),
             Err(error) => {
-                tracing::error!(%error, what, "a duty of the leader: the state cannot be read");
+                tracing::error!(%error, what, "a leader background task failed to read the state");
                 None
             }
         }
@@ -91,8 +91,8 @@ impl Leader {
         let proposed = self.proposer.propose(store_proposal(command), Instant::now() + PATIENCE).await;
         match &proposed {
             Ok(Ok(_)) => {}
-            Ok(Err(rejection)) => tracing::error!(what, ?rejection, "the store refused a command of its own"),
-            Err(error) => tracing::debug!(what, %error, "a command of the store's own was not proposed"),
+            Ok(Err(rejection)) => tracing::error!(what, ?rejection, "the state machine rejected an internal command"),
+            Err(error) => tracing::debug!(what, %error, "failed to propose an internal command"),
         }
         proposed
     }

@@ -1,5 +1,5 @@
-//! The index of the next normaliser: each node builds its own in the background; the leader asks every member, learners
-//! too, and proposes the switch once all have it.
+//! Builds the next normaliser's index in the background on each node. The leader polls every member, including
+//! learners, and proposes the switch once all have the index.
 
 use std::{
     sync::{Arc, Mutex},
@@ -83,9 +83,9 @@ impl NextIndex {
     pub fn describe(&self) -> Option<String> {
         let version = self.wanted().ok()??;
         let here = match self.progress(version).ok()? {
-            wire::IndexReply::Complete => "complete here",
-            wire::IndexReply::Building => "being built here",
-            wire::IndexReply::Lacking => "not in this node's release, which must be replaced before the switch",
+            wire::IndexReply::Complete => "complete on this node",
+            wire::IndexReply::Building => "being built on this node",
+            wire::IndexReply::Lacking => "not in this node's release; upgrade this node before the switch",
         };
         let waiting_for = self.waiting_for.lock().expect("held for this line only").clone();
         Some(format!("the index of normaliser {version} is {here}{waiting_for}"))
@@ -104,7 +104,7 @@ impl NextIndex {
                 // Half of the time is left to those who apply and search.
                 Ok((Worked::Built | Worked::Dropped, spent)) => spent.max(PAUSE_MIN),
                 Err(error) => {
-                    tracing::error!(%error, "the next index cannot be built");
+                    tracing::error!(%error, "failed to build the next normaliser's index");
                     ERROR_PAUSE
                 }
             };
@@ -155,7 +155,7 @@ impl NextIndex {
                 Ok(wire::IndexReply::Complete) => None,
                 Ok(wire::IndexReply::Building) => Some(format!("node {id} is building it")),
                 Ok(wire::IndexReply::Lacking) => Some(format!("node {id} runs a release without it")),
-                Err(error) => Some(format!("node {id} does not answer: {error}")),
+                Err(error) => Some(format!("node {id} does not respond: {error}")),
             }
         });
         let missing: Vec<String> = join_all(asked).await.into_iter().flatten().collect();
@@ -164,7 +164,7 @@ impl NextIndex {
             tracing::info!(version, "every member has the index of the next normaliser: switching");
             let proposal = store_proposal(Command::SwitchNormaliser { version });
             if let Err(error) = proposer.propose(proposal, Instant::now() + SWITCH_PATIENCE).await {
-                tracing::debug!(%error, "the switch was not proposed");
+                tracing::debug!(%error, "failed to propose the normaliser switch");
             }
         }
         if missing.is_empty() { String::new() } else { format!("; waiting: {}", missing.join(", ")) }
@@ -182,5 +182,5 @@ async fn ask(peers: &Peers, node: NodeId, normaliser: u32) -> Result<wire::Index
         peers.note_contact(node);
         wire::decode(&reply.into_inner().payload).map_err(|error| error.to_string())
     };
-    timeout(2 * ANSWER_PATIENCE, answer).await.unwrap_or_else(|_| Err("no answer in time".into()))
+    timeout(2 * ANSWER_PATIENCE, answer).await.unwrap_or_else(|_| Err("the request timed out".into()))
 }

@@ -1,5 +1,6 @@
-//! Time goes on where nothing else does. Snapshots are renewed, and the log is cut, by the age of what was applied since:
-//! in a store that nobody changes that would be never, and what was erased last would stay in both for ever.
+//! Advances the replicated time in an idle cluster. Snapshots are rebuilt and the log is purged by the age of the
+//! entries applied since. Without ticks an idle store would do neither, and the last erased data would stay in both for
+//! ever.
 
 use std::time::Duration;
 
@@ -22,7 +23,7 @@ impl Duty for Tick {
         // Founding comes first.
         if quiet >= QUIET_MAX && meta.time_ms > 0 {
             // Whatever comes of it: the next look tells.
-            let _ = leader.propose("the time, after an hour without a change", Command::Tick).await;
+            let _ = leader.propose("a time tick after an hour without writes", Command::Tick).await;
         }
         LOOK_INTERVAL
     }

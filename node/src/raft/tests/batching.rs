@@ -1,5 +1,5 @@
-//! Why commands share entries: measured against openraft's own way to propose many at once. Not a test of speed: it asserts
-//! nothing about time, and prints.
+//! Compares batching commands into one entry with openraft's own batch proposals. It prints timings and asserts nothing
+//! about them.
 //!
 //! `cargo test --release -p alert-node --lib -- --ignored --nocapture entries_of_many_commands`
 

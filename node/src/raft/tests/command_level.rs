@@ -1,4 +1,4 @@
-//! A rolling upgrade to a release with a new command: nobody gets it before everybody can read it.
+//! A rolling upgrade to a release with a new command: the command is enabled only when every member supports it.
 
 use std::time::Duration;
 
@@ -59,7 +59,7 @@ async fn a_new_command_waits_until_every_member_knows_it_and_then_an_older_relea
     tick(&world).await.unwrap();
 
     let stays_out =
-        |why: &str| why.contains("commands of level 1") && why.contains("with the release that the other nodes run");
+        |why: &str| why.contains("feature version 1") && why.contains("with the release that the other nodes run");
     world.kill(3).await;
     world.releases.insert(3, release(0));
     let refused = world.try_start(3).await.unwrap_err().to_string();

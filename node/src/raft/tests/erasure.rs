@@ -1,4 +1,4 @@
-//! What was erased leaves every file of a node, on RocksDB.
+//! Erased data is removed from every file of a node, on RocksDB.
 
 use std::{collections::BTreeSet, path::Path, sync::Arc};
 

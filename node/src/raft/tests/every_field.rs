@@ -1,6 +1,5 @@
-//! Every field of every message that is stored comes back as it went in: through create, restart, snapshot, get, export
-//! and import, on RocksDB where the build has it. Messages are filled by reflection, so a field that is added later is in
-//! here by itself.
+//! Every field of every stored message survives create, restart, snapshot, get, export and import, on RocksDB if the
+//! build includes it. Messages are filled by reflection, so new fields are covered automatically.
 
 // One macro makes requests of one field and of many.
 #![allow(clippy::needless_update)]

@@ -1,5 +1,4 @@
-//! Fills messages of the contract by reflection: every field there is, with values that pass validation. A field that is
-//! added to the contract is filled, and tested, without a change here.
+//! Fills every field of an API message with valid values, by reflection. New fields need no change here.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,4 +1,4 @@
-//! A cluster comes to be, grows, shrinks, and lets nobody in who does not belong.
+//! A cluster is initialised, grows, shrinks, and rejects nodes that do not belong to it.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -153,15 +153,18 @@ async fn an_id_is_never_used_twice_and_a_node_joins_empty() {
     world.kill(3).await;
     // The same node again, and an empty one under its id.
     world.start(3).await;
-    assert!(refusal(world.join(1, 3).await.unwrap_err()).contains("never used twice"));
+    assert!(refusal(world.join(1, 3).await.unwrap_err()).contains("never reused"));
     world.kill(3).await;
     world.wipe(3);
     world.start(3).await;
-    assert!(refusal(world.join(1, 3).await.unwrap_err()).contains("never used twice"));
+    assert!(refusal(world.join(1, 3).await.unwrap_err()).contains("never reused"));
     // A node that holds another cluster's data.
     world.start(4).await;
     world.node(4).admin().init(soon(10)).await.unwrap();
-    assert!(refusal(world.join(1, 4).await.unwrap_err()).contains("joins empty"));
+    assert!(
+        refusal(world.join(1, 4).await.unwrap_err())
+            .contains("already holds cluster data; a node must join with empty")
+    );
     // A member, once more.
     assert!(refusal(world.join(1, 2).await.unwrap_err()).contains("already"));
     world.start(5).await;
@@ -239,7 +242,7 @@ async fn a_learner_that_does_not_keep_up_is_not_promoted() {
     world.join(1, 2).await.unwrap();
     world.kill(2).await;
     let refused = refusal(world.node(1).admin().promote(2, soon(5)).await.unwrap_err());
-    assert!(refused.contains("does not keep up"), "{refused}");
+    assert!(refused.contains("has not caught up"), "{refused}");
     world.start(2).await;
     world.node(1).admin().promote(2, soon(30)).await.unwrap();
 }
@@ -254,7 +257,7 @@ async fn the_membership_changes_one_change_at_a_time() {
     let admin = world.node(1).admin();
     let (first, second) = tokio::join!(admin.promote(2, soon(30)), admin.promote(3, soon(30)));
     first.unwrap();
-    assert!(refusal(second.unwrap_err()).contains("another change of the membership is under way"));
+    assert!(refusal(second.unwrap_err()).contains("another membership change is in progress"));
     let kinds = |status: pb::StatusResponse| status.members.into_iter().map(|one| one.kind).collect::<Vec<_>>();
     assert_eq!(kinds(admin.status().await.unwrap()), ["voter", "voter", "learner"]);
     admin.promote(3, soon(30)).await.unwrap();
@@ -315,7 +318,7 @@ async fn a_voter_that_has_not_caught_up_is_no_part_of_the_quorum_that_stays() {
     [1, 2].into_iter().for_each(|other| world.pipes.heal(3, other));
     world.until("node 3 is connected", |world| world.node(1).0.peers.reachable(3)).await;
     let refused = refusal(removal().await.unwrap_err());
-    assert!(refused.contains("1 of 2 voters can be reached and keep up"), "{refused}");
+    assert!(refused.contains("1 of 2 voters are reachable and caught up"), "{refused}");
     world.release(3, Lane::Snapshot);
     world.until("node 3 has all", has_all).await;
 
@@ -392,7 +395,7 @@ async fn only_a_member_speaks_for_callers_and_for_its_own_audit_log() {
     };
     client.hello(hello).await.unwrap();
     let refused = client.forward(pb::ForwardRequest::default()).await.unwrap_err();
-    assert_eq!((refused.code(), refused.message()), (Code::PermissionDenied, "node 2 is no member of this cluster"));
+    assert_eq!((refused.code(), refused.message()), (Code::PermissionDenied, "node 2 is not a member of this cluster"));
     let refused = client.anchor_audit(pb::RaftFrame::default()).await.unwrap_err();
-    assert_eq!((refused.code(), refused.message()), (Code::PermissionDenied, "node 2 is no member of this cluster"));
+    assert_eq!((refused.code(), refused.message()), (Code::PermissionDenied, "node 2 is not a member of this cluster"));
 }

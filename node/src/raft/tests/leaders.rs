@@ -1,4 +1,4 @@
-//! Leaders fall, hand over, and are cut off; what was acknowledged stays.
+//! Acknowledged writes survive leader crashes, leadership transfers and partitions.
 
 use std::{path::Path, time::Duration};
 
@@ -168,7 +168,7 @@ async fn a_damaged_snapshot(damage: impl Fn(&Path)) {
     assert_eq!(world.read(3, Level::Linearizable, 7).await, Ok(Some(50)));
     let status = world.node(1).admin().status().await.unwrap();
     let check = status.checks.iter().find(|check| check.name == "snapshot").unwrap();
-    assert!(!check.ok && check.detail.contains("is damaged on its disk"), "{check:?}");
+    assert!(!check.ok && check.detail.contains("is corrupt on disk"), "{check:?}");
 }
 
 #[tokio::test(start_paused = true)]

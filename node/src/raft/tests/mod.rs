@@ -1,4 +1,4 @@
-//! Clusters in one process: consensus over pipes, on virtual time, with the engine in memory.
+//! In-process clusters: consensus over pipes, on virtual time, with the in-memory engine.
 
 mod batching;
 mod command_level;

@@ -1,5 +1,5 @@
-//! How entries, heartbeats and snapshots get to another node: handles that wait for nothing, several appends under way,
-//! connections of their own, and patience that counts from the last progress.
+//! Transport of entries, heartbeats and snapshots: non-blocking handles, pipelined appends, separate connections, and
+//! timeouts that count from the last progress.
 
 use std::{
     collections::BTreeSet,

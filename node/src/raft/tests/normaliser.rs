@@ -1,4 +1,4 @@
-//! A change of normaliser in a cluster: everybody builds, then everybody switches at one entry of the log.
+//! A normaliser change in a cluster: every node builds the index, then all switch at the same log entry.
 
 use std::time::Duration;
 

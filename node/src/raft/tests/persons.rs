@@ -1,4 +1,4 @@
-//! Synthetic persons in a cluster, and what each node answers about them.
+//! Fixture: synthetic persons in a cluster, and each node's search results for them.
 
 use std::sync::Arc;
 

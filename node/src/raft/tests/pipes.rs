@@ -1,4 +1,4 @@
-//! A network in memory: streams are pipes, and a test says who reaches whom.
+//! An in-memory network: streams are pipes, and the test controls connectivity.
 
 use std::{
     collections::{BTreeMap, BTreeSet},

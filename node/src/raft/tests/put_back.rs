@@ -1,4 +1,4 @@
-//! What a disk that was put back does to the nodes whose disks were not.
+//! The effect of a rolled-back disk on the other nodes.
 
 use super::world::World;
 use crate::{backend::Store, storage::data_directory::WAY_OUT};
@@ -28,7 +28,7 @@ async fn a_sound_node_does_not_follow_a_leader_that_lacks_what_it_has_applied() 
 
         world.pipes.heal(3, 1);
         world.pipes.heal(3, 2);
-        let why = "which is of another log";
+        let why = "from a diverged log";
         world.until("it says so", |world| world.node(3).failure().is_some_and(|it| it.contains(why))).await;
         world.until_status(3, "it has stopped", |status| status.role == "shutdown").await;
         world.kill(3).await;

@@ -1,4 +1,4 @@
-//! What each read level promises, on every node, whatever happens.
+//! The guarantees of each read level, on every node and under faults.
 
 use std::time::Duration;
 
@@ -314,7 +314,7 @@ async fn while_a_snapshot_takes_the_place_of_its_state_a_node_serves_no_level() 
     [1, 2].into_iter().for_each(|other| world.pipes.heal(3, other));
     let is_installing = || {
         let refused = world.node(3).0.reads.check_ready();
-        matches!(refused, Err(ReadError::NotReady { reason }) if reason == "it installs a snapshot")
+        matches!(refused, Err(ReadError::NotReady { reason }) if reason == "it is installing a snapshot")
     };
     // Piece by piece, up to the swap.
     for _ in 0..10_000 {

@@ -1,4 +1,4 @@
-//! At one revision every node gives the same candidates and the same cut marks, byte for byte.
+//! At the same revision, every node returns the same candidates and truncation flags, byte for byte.
 
 use super::{
     persons::{Answers, NEW, NEW_RELEASE, ask, load, normalisers, questions, want},

@@ -1,4 +1,4 @@
-//! Snapshots that operators ask for, and those that a leader sends.
+//! Snapshots requested by operators, and snapshots sent by a leader.
 
 use std::time::Duration;
 

@@ -1,4 +1,4 @@
-//! A cluster in one process, on virtual time: nodes with disks that outlive them, pipes between them.
+//! Fixture: an in-process cluster on virtual time, connected by pipes, with disks that survive node restarts.
 
 use std::{
     collections::{BTreeMap, VecDeque},

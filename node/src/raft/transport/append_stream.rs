@@ -1,7 +1,7 @@
-//! Log entries to one peer: one long stream for the life of a connection, replies in the order of the requests.
+//! Sends log entries to one peer over one stream per connection. Replies arrive in request order.
 //!
-//! openraft opens and drops *sessions* of replication at will. Each session submits its requests here and awaits its
-//! own replies, so a dropped session leaves nothing behind that could steal the next one's requests.
+//! openraft opens and drops replication *sessions* at any time. Each session submits its requests here and awaits its
+//! own replies, so a dropped session leaves nothing behind that could take the next session's requests.
 
 use std::{
     collections::VecDeque,
@@ -74,7 +74,7 @@ impl AppendLink {
             let why = loop {
                 let reply = tokio::select! {
                     biased;
-                    _ = given_up.wait_for(|given_up| *given_up) => break "given up".to_owned(),
+                    _ = given_up.wait_for(|given_up| *given_up) => break "abandoned by this node".to_owned(),
                     reply = replies.message() => reply,
                 };
                 match reply {
@@ -82,7 +82,7 @@ impl AppendLink {
                         let mut state = state.lock().expect("held for these lines only");
                         state.progress_at = Instant::now();
                         let Some(owed) = state.owed.pop_front() else {
-                            break "a reply that nobody asked for".to_owned();
+                            break "received an unexpected reply".to_owned();
                         };
                         // A session that has ended no longer waits.
                         let _ = owed.send(frame.payload);

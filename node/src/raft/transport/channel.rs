@@ -1,5 +1,5 @@
-//! One HTTP/2 connection to one peer, as a channel for the generated client. No reconnecting, no queue, no balancing:
-//! whoever holds it knows at once when it is gone.
+//! One HTTP/2 connection to one peer, as a channel for the generated client. It has no reconnection, queue or load
+//! balancing, so its owner sees a failure at once.
 
 use std::{
     future::Future,

@@ -1,7 +1,7 @@
-//! The voters' wall clocks, as far as this node has heard of them, and the time that a leader may propose.
+//! Samples of the voters' wall clocks, and the time that a leader may propose.
 //!
-//! One wrong clock must expire nothing: a leader proposes at most the median of the voters' clocks, so a time is
-//! proposed only when a majority of the voters' clocks have reached it.
+//! One wrong clock must not expire anything. A leader proposes at most the median of the voters' clocks, so a time is
+//! proposed only when a majority of the clocks have reached it.
 
 use std::{
     collections::BTreeMap,

@@ -1,13 +1,13 @@
-//! Who a node says it is at the start of each connection, and whom it refuses.
+//! The handshake that starts each connection between nodes, and the checks that reject a peer.
 //!
-//! The incarnation is minted with the data directory and kept in the membership. A node whose disk was wiped comes back
-//! with its id, its certificate and another incarnation: it has forgotten its votes and its log, so it is refused both
-//! ways and has to join under a new id.
+//! The incarnation is generated with the data directory and stored in the membership. A node whose disk was wiped
+//! returns with the same id and certificate but a new incarnation. It has lost its votes and its log, so it is rejected
+//! in both directions and must join under a new id.
 //!
-//! A disk that was put back to an earlier state has the right incarnation. The leader knows it by what is missing: an
-//! entry that the node acknowledged and that is committed is never cut from a log. A leader elected since knows nothing
-//! of what the others held before it; until it meets one that does, such a node is taken for what it was. A node that
-//! still has what is lost by that finds out by [`crate::raft::divergence`].
+//! A rolled-back disk has the right incarnation. The leader detects it by missing entries, because an acknowledged and
+//! committed entry is never truncated. A leader elected after the rollback does not know what the node had
+//! acknowledged, and accepts it until it meets a leader that does. A node that still holds the lost entries detects
+//! this through [`crate::raft::divergence`].
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -29,34 +29,34 @@ use crate::storage::types::{LogId, Membership, Node, NodeId};
 /// Why two nodes do not talk.
 #[derive(Debug, Clone, PartialEq, Eq, Error)]
 pub enum HelloError {
-    #[error("node {node_id} is of cluster '{theirs}', this node of '{ours}'")]
+    #[error("node {node_id} belongs to cluster '{theirs}', but this node belongs to '{ours}'")]
     OtherCluster { node_id: NodeId, theirs: String, ours: String },
-    #[error("the certificate is of node {certificate}, the hello of node {hello}")]
+    #[error("the certificate is for node {certificate}, but the handshake is from node {hello}")]
     OtherCertificate { certificate: NodeId, hello: NodeId },
-    #[error("meant for node {meant}, reached node {reached}")]
+    #[error("expected node {meant}, but reached node {reached}; check the Raft address")]
     WrongNode { meant: NodeId, reached: NodeId },
     #[error(
-        "node {node_id} has data directory {theirs}, the membership says {expected}: its disk was wiped or replaced; \
-         remove it and join it again under a new id"
+        "node {node_id} has data directory {theirs}, but the membership expects {expected}: its disk was wiped or \
+         replaced; remove it and add it again under a new id"
     )]
     OtherIncarnation { node_id: NodeId, theirs: String, expected: String },
     #[error(
-        "node {node_id} was removed from this cluster; ids are never used twice: empty its directories and join it under \
-         a new id"
+        "node {node_id} was removed from this cluster, and ids are never reused: empty its directories and add it \
+         under a new id"
     )]
     Removed { node_id: NodeId },
     #[error(
-        "node {node_id} holds its log up to entry {holds} and had acknowledged entry {held}: its disk was put back to an \
-         earlier state, or lost what it was told to keep; remove it and join it again under a new id"
+        "node {node_id} has log entries up to {holds}, but had acknowledged entry {held}: its disk was rolled back or \
+         lost synced writes; remove it and add it again under a new id"
     )]
     PutBack { node_id: NodeId, holds: u64, held: u64 },
     #[error(
-        "node {node_id} holds entry {ours} as committed, and node {leader} leads with entry {theirs}, which is of another \
-         log: the disk of another node was put back to an earlier state, and what was acknowledged is lost there; keep a \
-         copy of this node's directories, remove it and join it again under a new id"
+        "node {node_id} has committed entry {ours}, but leader {leader} has entry {theirs} from a diverged log: \
+         another node's disk was rolled back and lost acknowledged writes; keep a copy of this node's directories, \
+         remove it and add it again under a new id"
     )]
     OtherLog { node_id: NodeId, ours: LogId, leader: NodeId, theirs: LogId },
-    #[error("node {node_id} speaks protocol {theirs}, this node {ours}")]
+    #[error("node {node_id} uses protocol version {theirs}, but this node uses {ours}")]
     OtherProtocol { node_id: NodeId, theirs: u32, ours: u32 },
 }
 

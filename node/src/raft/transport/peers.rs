@@ -1,5 +1,5 @@
-//! Warm connections to every other member. Four to each peer, so that heartbeats never wait behind entries, entries
-//! never behind a snapshot, and none of them behind a client's forwarded call.
+//! Keeps connections open to every other member. Each peer has four, so that heartbeats never wait behind entries,
+//! entries never wait behind a snapshot, and none of them waits behind a forwarded request.
 
 use std::{
     collections::BTreeMap,
@@ -327,7 +327,9 @@ impl Inner {
             let connection = Connection { channel, origin, append: None, command_level: answer.command_level };
             Ok((connection, driver, answer))
         };
-        timeout(self.timings.connect, attempt).await.unwrap_or_else(|_| Err(format!("{address}: no answer in time")))
+        timeout(self.timings.connect, attempt)
+            .await
+            .unwrap_or_else(|_| Err(format!("{address}: the connection attempt timed out")))
     }
 }
 

@@ -1,5 +1,6 @@
-//! Bytes between nodes: our own structs, like those on disk (`storage::records`, used inside), so that another version
-//! of openraft, or of this program, never changes what is on the wire unseen. Each message is the codec's format byte, the version of this file, and the body.
+//! The wire format between nodes. It uses this crate's own structs, including those of `storage::records`, so that a
+//! new version of openraft or of this program cannot change it unnoticed. Each message is the codec's format byte, the
+//! wire version and the body.
 
 use alert_core::codec::{self, CodecError};
 use bytes::Bytes;
@@ -29,7 +30,9 @@ pub fn encode<T: Serialize>(message: &T) -> Bytes {
 pub fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, CodecError> {
     let (version, _) = codec::decode_prefix::<u32>(bytes)?;
     if version != WIRE_VERSION {
-        return Err(CodecError::Malformed(format!("wire version {version}; this node speaks {WIRE_VERSION}")));
+        return Err(CodecError::Malformed(format!(
+            "unsupported wire version {version}; this node uses {WIRE_VERSION}"
+        )));
     }
     codec::decode::<(u32, T)>(bytes).map(|(_, message)| message)
 }

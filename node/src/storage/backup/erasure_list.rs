@@ -1,4 +1,4 @@
-//! What was erased, by a state that is newer than the backup.
+//! The erasure list: the erasures recorded by a state that is newer than the backup.
 
 use std::{collections::BTreeMap, path::Path, sync::Arc};
 

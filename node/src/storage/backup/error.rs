@@ -1,4 +1,4 @@
-//! What can go wrong with backups. Each is one sentence for whoever makes one, or needs one.
+//! Backup and restore errors. Each is one sentence for the operator.
 
 use std::{
     io,
@@ -15,25 +15,25 @@ use crate::storage::{
 /// Why a backup was not taken, or not restored.
 #[derive(Debug, Error)]
 pub enum BackupError {
-    #[error("{} exists already: every backup gets a name of its own", .0.display())]
+    #[error("{} already exists: choose a new name for each backup", .0.display())]
     Exists(PathBuf),
     #[error(
-        "there is no snapshot in {} yet: 'alertctl cluster snapshot --node ADDRESS' lets the node make one",
+        "there is no snapshot in {} yet: create one with 'alertctl cluster snapshot --node ADDRESS'",
         .0.display()
     )]
     NoSnapshot(PathBuf),
-    #[error("{} is no whole backup: {reason}", path.display())]
+    #[error("{} is not a complete backup: {reason}", path.display())]
     NotWhole { path: PathBuf, reason: String },
-    #[error("{} is of cluster '{found}', and the configuration says '{wanted}'", path.display())]
+    #[error("{} belongs to cluster '{found}', but the configuration says '{wanted}'", path.display())]
     OtherCluster { path: PathBuf, found: String, wanted: String },
     #[error(
-        "{} knows what was erased until {}, and the backup is of {}: a newer list is needed",
+        "{} lists erasures up to {}, but the backup is from {}: a newer list is needed",
         path.display(), iso_text(*until_ms), iso_text(*backup_ms)
     )]
     OldErasures { path: PathBuf, until_ms: u64, backup_ms: u64 },
     #[error(
-        "node {node_id} was a member of this cluster before, and ids are never used twice: give this node one above \
-         {highest}, in its configuration and its certificate"
+        "node {node_id} was a member of this cluster before, and ids are never reused: give this node an id above \
+         {highest} in its configuration and its certificate"
     )]
     UsedNode { node_id: NodeId, highest: NodeId },
     #[error("{}: {error}", path.display())]

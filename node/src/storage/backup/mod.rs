@@ -1,23 +1,23 @@
-//! Backup and restore: a checkpoint that is taken away from a node, and a new cluster that is made out of it.
+//! Backup and restore: copies a checkpoint off a node, and creates a new cluster from it.
 //!
-//! * [`take`]: copies the newest checkpoint, beside the node that made it
-//! * [`restore()`]: makes the data directories of a cluster's first node out of a backup; `renew`: its index, where an older release had
-//!   another
-//! * [`ErasureList`]: what was erased; newer than the backup, it says what must not come back
+//! * [`take`]: copies the latest checkpoint, while its node may be running
+//! * [`restore()`]: creates the data directories of a cluster's first node from a backup
+//! * `renew`: rebuilds the index of a backup from an older release
+//! * [`ErasureList`]: the erasures that a restore must apply again
 //!
 //! A backup is a directory:
 //!
-//! | name | what |
+//! | name | content |
 //! |---|---|
-//! | `manifest` | every file with its checksum; that of the checkpoint |
-//! | `erasures` | the erasure list of this state; any newer one does for a restore |
+//! | `manifest` | the checkpoint's manifest: every file with its checksum |
+//! | `erasures` | the erasure list of this state; a restore accepts any newer one |
 //! | `state/` | the files of the state database |
 //!
-//! It gets its name last: a copy that was broken off is called `NAME.partial` and lacks its manifest.
+//! The directory is renamed last. An interrupted copy is called `NAME.partial` and has no manifest.
 //!
-//! The log is no part of a backup. A restored cluster begins with an entry of its own, behind the last one of the backup
-//! and in a later term; and it has another epoch, since revisions count on from the backup and would otherwise mean two
-//! things.
+//! A backup does not include the Raft log. A restored cluster starts with its own entry, after the backup's last entry
+//! and in a later term. It also has a new epoch, because revisions continue from the backup and would otherwise be
+//! ambiguous.
 
 mod erasure_list;
 mod error;

@@ -1,7 +1,8 @@
-//! The index of a backup that an older release made.
+//! Rebuilds the index of a backup from an older release.
 //!
-//! That release may have kept it by a normaliser that this one lacks, and no node would start on it. A restore has the state to itself:
-//! it changes the normaliser as a cluster at work does, with nobody to wait for. Everything else stays as it was.
+//! That release may have used a normaliser that this one lacks, so no node could start on the backup. A restore has
+//! exclusive access to the state. It changes the normaliser as a running cluster does, without waiting for other
+//! members. Nothing else changes.
 
 use alert_core::{
     pb,
@@ -47,7 +48,7 @@ fn run(state: &StateStore, command: Command) -> Result<(), StateError> {
     let batch = Batch { proposed_at_ms: view.meta().time_ms, proposals: vec![proposal] };
     let effects = apply(&view, &mut Caches::new(state.normalisers()), &[batch])?;
     if let Some(refused) = effects.answers.into_iter().flatten().find_map(Result::err) {
-        return Err(ViewError(format!("its normaliser cannot be changed: {refused:?}")).into());
+        return Err(ViewError(format!("failed to change the backup's normaliser: {refused:?}")).into());
     }
     state.apply_batch(effects.writes, state.raft_meta())?;
     Ok(())

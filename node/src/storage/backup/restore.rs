@@ -1,15 +1,15 @@
-//! A new cluster of one node, made out of a backup.
+//! Creates a new single-node cluster from a backup.
 //!
-//! Nothing of the old cluster may get into it:
+//! The new cluster is isolated from the old one:
 //!
-//! * *Nodes* cannot talk to it. Its membership is this node alone, under an id and with a data directory that no node ever
-//!   had; every other node of old is one that was removed (`raft::hello`). One that joined after the backup and is known
-//!   to no list names data directories that are not here.
-//! * *Tokens and cursors* are of another epoch. It follows the clock, so that no two restores share one, not even of
-//!   the same backup: what is between them is nowhere written down.
-//! * *What was erased* after the backup is erased again, before any node starts.
+//! * *Old nodes* cannot connect. The only member is this node, with a new id and a new data directory. Every old node
+//!   counts as removed (`raft::transport::handshake`). A node that joined after the backup and is in no list expects
+//!   data directories that do not exist here.
+//! * *Old tokens and cursors* belong to another epoch. The epoch comes from the clock, so no two restores share one,
+//!   even from the same backup. Nothing records earlier restores.
+//! * *Erasures* made after the backup are applied again before any node starts.
 //!
-//! The backup may be of an older release: the index is made anew where this one cannot keep it up (`renew`).
+//! If the backup is from an older release whose index this one cannot maintain, `renew` rebuilds the index.
 
 use std::{
     collections::{BTreeMap, BTreeSet},

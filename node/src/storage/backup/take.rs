@@ -1,4 +1,4 @@
-//! Taking a backup, beside a node that may be running: it removes its checkpoints when it has newer ones.
+//! Takes a backup. The node may be running, and may delete a checkpoint when it has a newer one.
 
 use std::{
     collections::BTreeSet,

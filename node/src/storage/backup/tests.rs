@@ -1,4 +1,4 @@
-//! The promises of backups, on every engine.
+//! Tests of the backup guarantees, on every engine.
 
 use std::{
     path::{Path, PathBuf},
@@ -219,7 +219,7 @@ async fn a_state_that_does_not_make_its_hash_gives_no_backup_and_is_not_restored
         let lost = (Family::Alerts, alert_id(3).as_bytes().to_vec(), None);
         node.state.apply_batch(vec![lost], node.state.raft_meta()).unwrap();
         let unsound = node.checkpoints.build().await.unwrap();
-        let told = "the snapshot does not hold what its manifest says: entries that add up to the state hash";
+        let told = "the snapshot does not match its manifest: the state hash recomputed from its entries";
         assert_eq!(take_from(&bench, &bench.path("next")).unwrap_err().to_string(), told);
 
         // As an earlier release took it all the same.
@@ -264,7 +264,7 @@ async fn no_backup_holds_a_table_that_was_damaged_before_its_first_checksum() {
         manifest.files[number].checksum = *blake3::hash(&damaged).as_bytes();
         tell(&manifest);
         let refused = take_to("damaged").unwrap_err().to_string();
-        assert!(refused.contains("damaged data in "), "{}: {refused}", file.name);
+        assert!(refused.contains("corrupt data in "), "{}: {refused}", file.name);
         RealFiles.write(&path, &whole).unwrap();
         tables += 1;
     }
@@ -277,12 +277,12 @@ async fn no_backup_holds_a_table_that_was_damaged_before_its_first_checksum() {
 async fn nothing_is_restored_from_a_bad_backup_or_over_what_is_there() {
     on_every_engine(|bench| async move {
         let none = take_from(&bench, &bench.path("early")).unwrap_err().to_string();
-        assert!(none.contains("'alertctl cluster snapshot --node ADDRESS' lets the node make one"), "{none}");
+        assert!(none.contains("create one with 'alertctl cluster snapshot --node ADDRESS'"), "{none}");
         drop(node(&bench).await);
         let backup = bench.path("backup");
         take_from(&bench, &backup).unwrap();
         let twice = take_from(&bench, &backup).unwrap_err().to_string();
-        assert!(twice.ends_with("exists already: every backup gets a name of its own"), "{twice}");
+        assert!(twice.ends_with("already exists: choose a new name for each backup"), "{twice}");
 
         let refused = async |options: RestoreOptions| {
             let refused = restore(&bench.host, &bench.engines, &options).await.unwrap_err().to_string();
@@ -294,7 +294,7 @@ async fn nothing_is_restored_from_a_bad_backup_or_over_what_is_there() {
         assert!(used.starts_with("node 1 was a member of this cluster before") && used.contains("above 3"), "{used}");
         let elsewhere = DirectoryOptions { cluster_id: "fr".into(), ..new_node(&bench) };
         let cluster = refused(RestoreOptions { directories: elsewhere, ..sound.clone() }).await;
-        assert_eq!(cluster, "the snapshot is of cluster 'test', and this node of cluster 'fr'");
+        assert_eq!(cluster, "the snapshot has cluster 'test', but this node has cluster 'fr'");
         let old = refused(options(&bench, &backup, std::slice::from_ref(&backup))).await;
         assert!(old.ends_with("a newer list is needed"), "{old}");
 
@@ -303,13 +303,10 @@ async fn nothing_is_restored_from_a_bad_backup_or_over_what_is_there() {
         let other = Manifest { layout_version: 99, ..Manifest::decode(&whole).unwrap() };
         RealFiles.write(&manifest, &other.encode()).unwrap();
         let layout = refused(sound.clone()).await;
-        assert!(
-            layout.starts_with("the snapshot is of layout version 99, and this node of layout version"),
-            "{layout}"
-        );
+        assert!(layout.starts_with("the snapshot has layout version 99, but this node has layout version"), "{layout}");
         RealFiles.remove_file(&manifest).unwrap();
         let half = refused(sound.clone()).await;
-        assert!(half.ends_with("is no whole backup: it has no manifest"), "{half}");
+        assert!(half.ends_with("is not a complete backup: it has no manifest"), "{half}");
         RealFiles.write(&manifest, &whole).unwrap();
 
         let files = &Manifest::decode(&whole).unwrap().files;
@@ -320,13 +317,13 @@ async fn nothing_is_restored_from_a_bad_backup_or_over_what_is_there() {
         bytes[middle] ^= 1;
         RealFiles.write(&path, &bytes).unwrap();
         let damaged = refused(sound.clone()).await;
-        assert_eq!(damaged, format!("file '{}' of the snapshot is damaged", largest.name));
+        assert_eq!(damaged, format!("file '{}' of the snapshot is corrupt", largest.name));
         // What is left of that attempt stops both a node and the next attempt.
         let node = Storage::open(&bench.host, &bench.engines, &new_node(&bench)).err().unwrap().to_string();
-        assert!(node.ends_with("or a restore into it was broken off"), "{node}");
+        assert!(node.ends_with("or a restore into it was interrupted"), "{node}");
         let left = refused(sound).await;
         assert!(
-            left.ends_with("is not empty: a restore begins with empty directories; move away what is there"),
+            left.ends_with("is not empty: a restore needs empty directories; move its contents elsewhere"),
             "{left}"
         );
     })

@@ -1,4 +1,4 @@
-//! What can go wrong with checkpoints.
+//! Checkpoint errors.
 
 use std::{
     io,
@@ -29,7 +29,7 @@ pub enum CheckpointError {
     },
     /// The disk has no room for the new state beside the old one.
     #[error(
-        "a snapshot needs {needed_bytes} bytes in {} beside the present state, and {free_bytes} are free",
+        "a snapshot needs {needed_bytes} bytes in {} in addition to the current state, but only {free_bytes} are free",
         path.display()
     )]
     NoSpace {
@@ -44,7 +44,7 @@ pub enum CheckpointError {
     #[error("bad manifest: {0}")]
     Manifest(String),
     /// The checkpoint is of another cluster or layout.
-    #[error("the snapshot is of {found}, and this node of {wanted}")]
+    #[error("the snapshot has {found}, but this node has {wanted}")]
     Foreign {
         /// What the manifest says.
         found: String,
@@ -52,7 +52,7 @@ pub enum CheckpointError {
         wanted: String,
     },
     /// A piece does not continue what is there.
-    #[error("file {file} of the snapshot continues at byte {wanted}, not at {found}")]
+    #[error("file {file} of the snapshot must resume at byte {wanted}, not at {found}")]
     NotNext {
         /// Number of the file.
         file: usize,
@@ -63,13 +63,13 @@ pub enum CheckpointError {
     },
     /// A received file is not the one that was sent, or its disk does not keep it. It has been emptied: sending it again
     /// may help.
-    #[error("file '{0}' of the snapshot is damaged")]
+    #[error("file '{0}' of the snapshot is corrupt")]
     Damaged(String),
     /// Files are missing.
     #[error("{0} files of the snapshot are still incomplete")]
     Incomplete(usize),
     /// What the files say of themselves is not what the manifest says.
-    #[error("the snapshot does not hold what its manifest says: {0}")]
+    #[error("the snapshot does not match its manifest: {0}")]
     Contradiction(String),
     /// A test stopped here.
     #[error("stopped at {0:?}")]

@@ -1,4 +1,4 @@
-//! Work on the files of checkpoints. All of it blocks.
+//! File operations on checkpoints. All of them block.
 
 use std::path::Path;
 

@@ -37,7 +37,7 @@ impl Drop for Held {
             let remove = move || {
                 if let Err(error) = remove(&*files, &path) {
                     // Swept at the next start.
-                    tracing::warn!(path = %path.display(), %error, "a checkpoint could not be removed");
+                    tracing::warn!(path = %path.display(), %error, "failed to remove a checkpoint");
                 }
             };
             self.host.blocking.submit(Lane::Snapshot, Box::new(remove));

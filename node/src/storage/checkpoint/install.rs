@@ -1,4 +1,4 @@
-//! The database in use: which it is, how another takes its place.
+//! Tracks the current state database, and replaces it with another.
 
 use std::{
     path::{Path, PathBuf},
@@ -93,7 +93,7 @@ pub(super) fn in_use(files: &dyn FileSystem, root: &Path) -> Result<Option<PathB
     let name = text.strip_suffix('\n').unwrap_or_default();
     let path = number_of(name).map(|number| database_path(root, number)).filter(|path| files.exists(path));
     if path.is_none() {
-        let what = format!("{} says {text:?}, and there is no such database: {WAY_OUT}", pointer.display());
+        let what = format!("{} points to {text:?}, but there is no such database: {WAY_OUT}", pointer.display());
         return Err(StateError::Pointer(what).into());
     }
     Ok(path)
@@ -114,7 +114,7 @@ pub(super) fn open_current(
     let database = Database::open(engines, &path, Access::ReadWrite)?;
     if database.raft_meta()?.last_applied.is_some() {
         let pointer = root.join(CURRENT);
-        let what = format!("{} is missing beside a database that is in use: {WAY_OUT}", pointer.display());
+        let what = format!("{} is missing although a database is in use: {WAY_OUT}", pointer.display());
         return Err(StateError::Pointer(what).into());
     }
     point_to(files, root, &path)?;
@@ -259,7 +259,7 @@ pub(in crate::storage) fn check_all(database: &Arc<Database>, manifest: &Manifes
     check_content(database, manifest)?;
     let view = database.view()?.for_long_scans();
     if inspect::recomputed_hash(&view).map_err(StateError::from)? != manifest.state_hash {
-        return Err(CheckpointError::Contradiction("entries that add up to the state hash".into()));
+        return Err(CheckpointError::Contradiction("the state hash recomputed from its entries".into()));
     }
     // The others do not count in the hash.
     for family in Family::ALL.iter().filter(|family| !family.is_primary()) {
@@ -287,7 +287,7 @@ async fn retire(shared: Arc<Shared>, database: Arc<Database>) {
             .and_then(|()| files.remove_directory(&path).map_err(|error| error.to_string()))
         {
             // Swept at the next start.
-            tracing::warn!(path = %path.display(), %error, "a replaced database could not be removed");
+            tracing::warn!(path = %path.display(), %error, "failed to remove a replaced database");
         }
     };
     shared.host.blocking.submit(Lane::Snapshot, Box::new(work));

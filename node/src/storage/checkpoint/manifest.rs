@@ -1,4 +1,4 @@
-//! What a checkpoint holds.
+//! The manifest: describes the contents of a checkpoint.
 
 use std::collections::BTreeSet;
 
@@ -141,6 +141,6 @@ mod tests {
     #[test]
     fn a_state_of_another_cluster_is_refused() {
         let error = sample("a").check_origin("fr").unwrap_err().to_string();
-        assert_eq!(error, "the snapshot is of cluster 'uk', and this node of cluster 'fr'");
+        assert_eq!(error, "the snapshot has cluster 'uk', but this node has cluster 'fr'");
     }
 }

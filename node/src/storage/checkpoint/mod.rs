@@ -1,22 +1,23 @@
-//! Snapshots: checkpoints of the state database, made of hard links, never a copy in memory.
+//! Snapshots: checkpoints of the state database. They are made of hard links and never copied into memory.
 //!
-//! * [`Manifest`]: what a checkpoint holds: position, membership, state hash, files with checksums
-//! * [`Checkpoint`]: one on this node's disk; its files stay as long as anybody holds it
-//! * [`CheckpointStore`]: builds, receives, installs; knows the newest one and which are being sent
-//! * [`Receiver`]: files of another node's checkpoint as they come in
+//! * [`Manifest`]: a checkpoint's position, membership, state hash, and files with checksums
+//! * [`Checkpoint`]: a checkpoint on this node's disk; its files are kept while a handle exists
+//! * [`CheckpointStore`]: builds, receives and installs checkpoints; tracks the latest one and those being sent
+//! * [`Receiver`]: receives the files of another node's checkpoint
 //!
 //! In the state directory:
 //!
-//! | name | what |
+//! | name | content |
 //! |---|---|
-//! | `CURRENT` | names the database in use; moved by a rename |
-//! | `db-N/` | databases; all but the current one are swept at start, before anything is opened |
-//! | `checkpoints/NAME/`, `NAME.manifest` | a checkpoint; it counts once its manifest is there |
-//! | `staging/ID/` | files being received; `ID` follows from lineage and manifest, so that a transfer resumes |
-//! | `received/ID-N/` | complete and verified, waiting for its install |
+//! | `CURRENT` | the name of the database in use; replaced by a rename |
+//! | `db-N/` | databases; all but the current one are deleted at startup, before anything is opened |
+//! | `checkpoints/NAME/`, `NAME.manifest` | a checkpoint; valid once its manifest exists |
+//! | `staging/ID/` | files being received; `ID` is derived from lineage and manifest, so that a transfer can resume |
+//! | `received/ID-N/` | complete and verified, waiting to be installed |
 //!
-//! Stopped anywhere, a restart finds the old state or the new one, whole. A received checkpoint counts for a restart only
-//! once `install` has made the log durable: the state must never be ahead of a log that contradicts it.
+//! After a crash at any point, a restart finds either the complete old state or the complete new one. A restart uses a
+//! received checkpoint only after `install` has made the log durable: the state must never be ahead of a log that
+//! contradicts it.
 
 mod error;
 mod files;

@@ -1,4 +1,4 @@
-//! Files of another node's checkpoint, as they come in.
+//! Receives the files of another node's checkpoint.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -220,7 +220,7 @@ fn take_own(
         files::copy(files, source, target).map(drop)
     };
     let Err(error) = taken else { return Ok(true) };
-    tracing::warn!(%error, "a file of an own snapshot cannot be taken: it has to be sent");
+    tracing::warn!(%error, "failed to reuse a file from a local snapshot: it must be transferred");
     // A part of it, or all of it after a failed fsync, would pass for what has arrived.
     if files.exists(target) {
         files.remove_file(target).map_err(CheckpointError::io(target))?;
@@ -269,7 +269,7 @@ fn is_kept(files: &dyn seam::FileSystem, path: &Path, checksum: &[u8; 32]) -> Re
         Ok(found) if found != *checksum => return Ok(false),
         Ok(_) => {}
         Err(error) if error.is_unreadable() => {
-            tracing::warn!(%error, "a received file cannot be read");
+            tracing::warn!(%error, "failed to read a received file");
             return Ok(false);
         }
         Err(error) => return Err(error),
@@ -277,7 +277,7 @@ fn is_kept(files: &dyn seam::FileSystem, path: &Path, checksum: &[u8; 32]) -> Re
     // Never tried again: the system reports bytes that it could not write once, and takes them for written from then on.
     let synced = files.sync_file(path);
     if let Err(error) = &synced {
-        tracing::warn!(path = %path.display(), %error, "a received file did not become durable");
+        tracing::warn!(path = %path.display(), %error, "failed to sync a received file");
     }
     Ok(synced.is_ok())
 }

@@ -178,8 +178,8 @@ impl Shared {
     pub fn discard(&self, checkpoint: &Checkpoint) {
         drop(self.newest.lock().take_if(|newest| newest.path() == checkpoint.path()));
         match handle::remove(&*self.host.files, checkpoint.path()) {
-            Ok(()) => tracing::warn!(?checkpoint, "a snapshot that cannot be installed was removed"),
-            Err(error) => tracing::warn!(?checkpoint, %error, "a snapshot that cannot be installed was not removed"),
+            Ok(()) => tracing::warn!(?checkpoint, "removed a snapshot that cannot be installed"),
+            Err(error) => tracing::warn!(?checkpoint, %error, "failed to remove a snapshot that cannot be installed"),
         }
     }
 

@@ -1,5 +1,5 @@
-//! What a node that stopped half-way left behind. It goes before anything is opened: on a full disk it may be all that
-//! is in the way.
+//! Deletes files left by interrupted operations. This runs before anything is opened, because on a full disk it may
+//! free enough space to start.
 
 use std::path::Path;
 

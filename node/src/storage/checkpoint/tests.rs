@@ -1,4 +1,4 @@
-//! The promises of checkpoints, on every engine.
+//! Tests of the checkpoint guarantees, on every engine.
 
 use std::{
     io,
@@ -515,7 +515,7 @@ async fn a_pointer_that_leads_nowhere_is_refused_with_the_way_out() {
         }
         RealFiles.remove_file(&pointer).unwrap();
         let error = bench.storage("node").map(drop).unwrap_err().to_string();
-        assert!(error.contains("is missing beside a database that is in use"), "{error}");
+        assert!(error.contains("is missing although a database is in use"), "{error}");
         RealFiles.write(&pointer, b"db-000001\n").unwrap();
         bench.storage("node").map(drop).map_err(|error: OpenError| error.to_string()).unwrap();
     })
@@ -865,7 +865,7 @@ async fn a_disk_without_room_for_old_and_new_refuses_the_transfer() {
         assert_eq!(
             error.to_string(),
             format!(
-                "a snapshot needs {} bytes in {} beside the present state, and {} are free",
+                "a snapshot needs {} bytes in {} in addition to the current state, but only {} are free",
                 checkpoint.manifest().size_bytes() + limits::DISK_RESERVE_BYTES,
                 staging.display(),
                 limits::DISK_RESERVE_BYTES + 10

@@ -1,6 +1,6 @@
-//! What every engine must do, as one suite: RocksDB, the engine in memory and the simulator's all pass it.
+//! The conformance suite for engines. RocksDB, the in-memory engine and the simulator's engine all pass it.
 //!
-//! It panics with the promise that was broken, like any test.
+//! Like any test, it panics with the guarantee that was violated.
 
 use std::{collections::BTreeMap, path::Path, sync::Arc};
 

@@ -1,4 +1,4 @@
-//! What can go wrong below the seam.
+//! Storage engine errors.
 
 use std::{
     io,
@@ -14,7 +14,7 @@ pub enum EngineError {
     #[error("there is no database in {}", .0.display())]
     NotFound(PathBuf),
     /// Bytes on disk are not what was written.
-    #[error("damaged data in {place}: {what}")]
+    #[error("corrupt data in {place}: {what}")]
     Corrupt {
         /// What does not fit.
         what: String,
@@ -36,7 +36,7 @@ pub enum EngineError {
     #[error("no space left on the disk of {0}")]
     DiskFull(String),
     /// The process or its machine has run out of memory or of open files.
-    #[error("the machine has no more room for {place}: {reason}")]
+    #[error("out of memory or file descriptors for {place}: {reason}")]
     Exhausted {
         /// Which file or database.
         place: String,
@@ -63,7 +63,7 @@ pub enum EngineError {
         reason: String,
     },
     /// The database was closed, or opened for reading only.
-    #[error("{0} is closed for this")]
+    #[error("{0} is closed or read-only")]
     Closed(String),
 }
 

@@ -1,10 +1,10 @@
-//! A plain engine: everything in memory, every change in one append-only file.
+//! A simple engine: all data in memory, and every write in one append-only file.
 //!
-//! It lives wholly above the file-system seam, so whatever that loses at a crash, it loses. Tests use it where RocksDB's
-//! weight is of no interest, and it keeps the conformance suite from testing RocksDB's habits alone.
+//! It uses only the file system seam, so a crash loses whatever that seam loses. Tests use it when they do not need
+//! RocksDB. It also keeps the conformance suite from depending on RocksDB's behaviour.
 //!
-//! File `changes`: records of [length u32][CRC32C u32][payload], little endian. The first payload names the families;
-//! each other one is a batch.
+//! File `changes`: records of [length u32][CRC32C u32][payload], little endian. The first payload names the column
+//! families. Each later one is a batch.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -392,21 +392,22 @@ fn replay(bytes: &[u8], spec: &EngineSpec, path: &Path) -> Result<Replayed, Engi
         |what: &str| EngineError::Corrupt { what: what.to_owned(), place: path.join(FILE).display().to_string() };
     let (payload, mut good_bytes) = match next_record(bytes, 0) {
         Record::Whole(payload, end) => (payload, end),
-        _ => return Err(damaged("the file does not begin with the names of its families")),
+        _ => return Err(damaged("the file does not begin with its column family names")),
     };
-    let stored: Vec<&str> = std::str::from_utf8(payload).map_err(|_| damaged("family names"))?.split('\n').collect();
+    let stored: Vec<&str> =
+        std::str::from_utf8(payload).map_err(|_| damaged("invalid column family names"))?.split('\n').collect();
     let wanted: Vec<&str> = spec.families.iter().map(|family| family.name).collect();
     let mapping: Option<Vec<FamilyIndex>> =
         stored.iter().map(|name| wanted.iter().position(|other| other == name)).collect();
     let mapping = mapping.ok_or_else(|| EngineError::OtherVersion {
         path: path.to_path_buf(),
-        reason: format!("families on disk: {}", stored.join(", ")),
+        reason: format!("column families on disk: {}", stored.join(", ")),
     })?;
     let mut state = State { families: wanted.iter().map(|_| BTreeMap::new()).collect(), ..State::default() };
     loop {
         match next_record(bytes, good_bytes) {
             Record::Whole(payload, end) => {
-                state.apply(decode(payload, &mapping).ok_or_else(|| damaged("a batch that does not decode"))?);
+                state.apply(decode(payload, &mapping).ok_or_else(|| damaged("a batch cannot be decoded"))?);
                 good_bytes = end;
             }
             Record::Torn if is_torn_tail(&bytes[good_bytes..]) => break,

@@ -1,10 +1,10 @@
-//! The key-value engine below all durable code, behind a trait.
+//! The key-value engine trait, below all durability logic.
 //!
-//! Everything that makes the store durable (group commit, one batch per chunk, checkpoint install, pointer swap) lies
-//! above this seam, so the simulator runs that very code on an engine whose losses it controls. [`conformance`] says
-//! what every engine must do; RocksDB ([`rocks`]) and the engine in memory ([`memory`]) both pass it.
+//! Group commit, one batch per chunk, checkpoint installation and the pointer swap are all above this seam. So the
+//! simulator runs the real code on an engine whose data loss it controls. [`conformance`] defines the required
+//! behaviour; RocksDB ([`rocks`]) and the in-memory engine ([`memory`]) both pass it.
 //!
-//! Every call blocks: call it on a lane, or where a point read is short enough.
+//! Every call blocks. Run it on a worker queue (`Lane`), unless it is a short point read.
 
 pub mod conformance;
 mod error;

@@ -1,4 +1,4 @@
-//! RocksDB as an engine. With its options in `rocks_options`, the only code that names the crate.
+//! The RocksDB engine. Only this module and `rocks_options` use the RocksDB crate.
 
 use std::{
     fs::{File, TryLockError},
@@ -362,7 +362,12 @@ fn cut_torn_tail(file: &Path) -> std::io::Result<Result<(), rocks_wal::Damage>> 
         Err(damage) => return Ok(Err(damage)),
     };
     if whole < bytes.len() {
-        tracing::warn!(file = %file.display(), at = whole, bytes = bytes.len() - whole, "an unfinished write: cut");
+        tracing::warn!(
+            file = %file.display(),
+            at = whole,
+            bytes = bytes.len() - whole,
+            "truncated an incomplete write at the end of a RocksDB log file"
+        );
         let open = File::options().write(true).open(file)?;
         open.set_len(whole as u64)?;
         open.sync_all()?;

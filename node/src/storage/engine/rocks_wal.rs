@@ -1,18 +1,17 @@
-//! A second look at RocksDB's write-ahead log before RocksDB reads it.
+//! Validates RocksDB's write-ahead log before RocksDB reads it.
 //!
-//! RocksDB takes a record that seems to reach beyond the end of its file for one that was being written when the power
-//! went, and cuts it with all that follows in its block. One flipped bit in the length of a synced record looks just the
-//! same: what was acknowledged would vanish without a word. (One flipped bit in the type of a record even makes its
-//! reader run in circles.) So this reads the same records with less trust: an incomplete record is the torn tail only if
-//! its bytes do not make a whole record under any other length, and no other record begins after it.
+//! RocksDB treats a record that extends past the end of its file as a torn write, and drops it with the rest of its
+//! block. One flipped bit in the length of a synced record looks the same, so acknowledged data would be lost silently.
+//! (One flipped bit in a record's type can even make its reader loop for ever.) This check is stricter: an incomplete
+//! record is a torn tail only if no other length makes it a valid record, and no other record begins after it.
 //!
-//! The other way round RocksDB is too strict. A file system may note a file's new length before the blocks that it
-//! gained are written: after a power cut the last record then has its full length, and nothing but zeros from a block's
-//! border on. RocksDB calls that a wrong checksum and opens the database no more. So the torn tail is cut off here.
-//! Its MANIFEST has the same format and ends in the same way.
+//! In another case RocksDB is too strict. A file system may record a file's new length before it writes the new blocks.
+//! After a power cut, the last record then has its full length but only zeros from a block boundary on. RocksDB reports
+//! a checksum error and does not open the database. So this module truncates the torn tail. RocksDB's MANIFEST has the
+//! same format and can end in the same way.
 //!
-//! Format: blocks of 32 KiB; records of [masked CRC32C of type and content, 4 bytes][length, 2 bytes][type, 1 byte]
-//! and the content, none across a block's end; the last bytes of a block that hold no header are zero.
+//! Format: blocks of 32 KiB. A record is [masked CRC32C of type and content, 4 bytes][length, 2 bytes][type, 1 byte]
+//! and the content. No record crosses a block boundary. Trailing bytes of a block that cannot hold a header are zero.
 
 const BLOCK_BYTES: usize = 32 * 1024;
 const HEADER_BYTES: usize = 4 + 2 + 1;
@@ -53,7 +52,7 @@ pub(super) fn whole_bytes(bytes: &[u8]) -> Result<usize, Damage> {
             return if bytes.len() - at <= left_in_block {
                 check_torn(bytes, at)
             } else {
-                Err(Damage { at, what: "a record reaches beyond its block" })
+                Err(Damage { at, what: "a record extends beyond its block" })
             };
         }
         if crc32c::crc32c(&bytes[at + 6..end]) != header.crc {
@@ -94,7 +93,7 @@ fn check_torn(bytes: &[u8], at: usize) -> Result<usize, Damage> {
                 && bytes.get(later + 6..end).is_some_and(|covered| crc32c::crc32c(covered) == header.crc)
         });
         if begins_record {
-            return Err(Damage { at, what: "an unreadable record with a sound one after it" });
+            return Err(Damage { at, what: "an unreadable record is followed by a valid one" });
         }
     }
     Ok(at)
@@ -193,7 +192,7 @@ mod tests {
         let mut log = three();
         let second = record(1, b"first record").len();
         log[second..second + HEADER_BYTES].fill(0);
-        assert_eq!(whole_bytes(&log).unwrap_err().what, "an unreadable record with a sound one after it");
+        assert_eq!(whole_bytes(&log).unwrap_err().what, "an unreadable record is followed by a valid one");
     }
 
     #[test]
@@ -207,6 +206,6 @@ mod tests {
         assert!(whole_bytes(&log).is_err());
         let mut reaching = log.clone();
         reaching[4..6].copy_from_slice(&u16::MAX.to_le_bytes());
-        assert_eq!(whole_bytes(&reaching), Err(Damage { at: 0, what: "a record reaches beyond its block" }));
+        assert_eq!(whole_bytes(&reaching), Err(Damage { at: 0, what: "a record extends beyond its block" }));
     }
 }

@@ -1,7 +1,7 @@
-//! Group commit: one queue, one lane, one batch and one fsync for all that is queued.
+//! Group commit: one worker writes everything queued as one batch with one fsync.
 //!
-//! While the lane waits for the disk, the next group gathers. So the slower the disk, the larger the groups; nothing
-//! waits on purpose.
+//! The next group accumulates while the worker waits for the disk. A slower disk gives larger groups; there is no
+//! deliberate delay.
 
 use std::{
     collections::VecDeque,
@@ -356,7 +356,7 @@ impl Shared {
     /// Stops the store for good. The directory is marked before anybody hears of the failure: whoever restarts the node
     /// must find the mark. A full disk needs no mark, nor does a machine without memory: what was acknowledged is on it.
     fn stop(&self, group: Vec<Operation>, error: &EngineError) {
-        tracing::error!(%error, "the Raft log stops: it cannot be made durable");
+        tracing::error!(%error, "stopping the Raft log: it cannot be made durable");
         if !matches!(error, EngineError::DiskFull(_) | EngineError::Exhausted { .. } | EngineError::Closed(_)) {
             self.directory.mark_suspect(&*self.host.files, &error.to_string());
         }
@@ -382,7 +382,7 @@ impl Shared {
                 .and_then(|()| engine.compact(MARKS, None, None));
             match compacted {
                 Ok(()) | Err(EngineError::Closed(_)) => {}
-                Err(error) => tracing::warn!(%error, "purged log entries could not be compacted away"),
+                Err(error) => tracing::warn!(%error, "failed to compact purged log entries"),
             }
         };
         self.host.blocking.submit(Lane::Snapshot, Box::new(work));

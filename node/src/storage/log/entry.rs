@@ -2,17 +2,17 @@
 //!
 //! Key: the index, 8 bytes, big endian. Value:
 //!
-//! | bytes | what |
+//! | bytes | content |
 //! |---|---|
 //! | 1 | format: 1 |
-//! | 4 | CRC32C, little endian, over index and all that follows |
-//! | 4 | the previous entry's CRC, little endian; 0 where there is none |
+//! | 4 | CRC32C, little endian, over the index and all that follows |
+//! | 4 | the previous entry's CRC, little endian; 0 if there is none |
 //! | 8 | term, little endian |
 //! | 1 | kind: 0 blank, 1 batch, 2 membership |
-//! | rest | the batch's bytes as the leader made them, or an encoded membership |
+//! | rest | the batch as the leader encoded it, or an encoded membership |
 //!
-//! The CRC covers the index, so an entry under another's key is damage; the previous one's CRC chains the entries, so
-//! that a log put together from two histories is damage too.
+//! The CRC covers the index, so an entry under the wrong key is detected as corrupt. The previous CRC chains the
+//! entries, so a log spliced from two diverged logs is detected too.
 
 use alert_core::{codec, state::command::Batch};
 use bytes::Bytes;
@@ -48,7 +48,7 @@ pub enum EntryError {
     #[error("it does not follow the entry before it")]
     Chain,
     /// The body does not decode.
-    #[error("its content does not decode: {0}")]
+    #[error("its content cannot be decoded: {0}")]
     Content(String),
 }
 

@@ -1,4 +1,4 @@
-//! What can go wrong with the log.
+//! Raft log errors.
 
 use std::{io, path::PathBuf};
 
@@ -10,7 +10,7 @@ use crate::storage::{data_directory::WAY_OUT, engine::EngineError};
 #[derive(Debug, Clone, PartialEq, Eq, Error)]
 pub enum LogError {
     /// Entries or votes that were acknowledged may be missing: the node must not go on under its id.
-    #[error("the Raft log in {} is damaged: {what}. {WAY_OUT}", path.display())]
+    #[error("the Raft log in {} is corrupt: {what}. {WAY_OUT}", path.display())]
     Damaged {
         /// The database.
         path: PathBuf,
@@ -32,7 +32,7 @@ pub enum LogError {
         wanted: u64,
     },
     /// An entry beyond the limit was let through.
-    #[error("entry {index} has {bytes} bytes, more than an entry may have")]
+    #[error("entry {index} has {bytes} bytes, which exceeds the entry size limit")]
     TooLarge {
         /// Index of the entry.
         index: u64,

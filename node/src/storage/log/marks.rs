@@ -1,4 +1,4 @@
-//! How the log's bytes and times lie over its indexes: what says when a snapshot is due and how much of the log may go.
+//! Tracks the log's bytes and times by index. They determine when a snapshot is due and how much of the log to purge.
 
 use std::collections::VecDeque;
 

@@ -1,16 +1,17 @@
-//! The Raft log: entries, vote, commit and purge marks, in a database of their own.
+//! The Raft log: entries, vote, and commit and purge positions, in their own database.
 //!
-//! * [`LogStore`]: what consensus writes through. Everything it writes goes through one queue and one lane, in order
-//! * `commit`: the lane's work: one batch and one fsync for all that is queued (group commit)
-//! * [`LogReader`]: reads, from the decoded tail in memory or from the database
-//! * `open`: what is checked before a log is believed
-//! * [`entry`]: bytes of an entry
+//! * [`LogStore`]: the write interface for consensus; all writes go through one worker queue, in order
+//! * `commit`: group commit, with one batch and one fsync for everything queued
+//! * [`LogReader`]: reads from the decoded tail in memory or from the database
+//! * `open`: validation at startup
+//! * [`entry`]: the entry format
 //!
-//! The rules it keeps:
-//! * an entry is readable when `append` returns, and reported durable only after its fsync, in order, once;
-//! * a vote is durable before `save_vote` returns, and so is everything queued before it;
-//! * `truncate_after` returns only after fsync: a new entry can never be durable beside the one that it replaces;
-//! * an error of the disk stops the store for good. Nothing retries an fsync: the kernel may have dropped the pages.
+//! Invariants:
+//! * An entry is readable when `append` returns. It is reported durable only after its fsync, in order, once.
+//! * A vote is durable before `save_vote` returns, and so is everything queued before it.
+//! * `truncate_after` returns only after fsync, so a new entry is never durable beside the one that it replaces.
+//! * A disk error stops the store permanently. An fsync is never retried, because the kernel may have dropped the
+//!   pages.
 
 mod commit;
 pub mod entry;

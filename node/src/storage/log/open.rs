@@ -1,7 +1,7 @@
-//! What is checked before a log is believed.
+//! Validates the log at startup.
 //!
-//! The engine has already cut a torn record at the very end, which was never synced, and refused any other damage of its
-//! files. Here every entry is read: indexes without a hole, checksums, and each entry following the one before it.
+//! The engine has already truncated an unsynced torn record at the end, and rejected any other corruption of its files.
+//! This module reads every entry and checks for contiguous indexes, valid checksums and an unbroken CRC chain.
 
 use std::{collections::VecDeque, path::Path};
 

@@ -1,4 +1,4 @@
-//! Reads of the log: apply and replication, at once with all writes.
+//! Reads the log for apply and replication, concurrently with writes.
 
 use std::{
     fmt::Debug,

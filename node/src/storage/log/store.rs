@@ -1,4 +1,4 @@
-//! The log store: what consensus writes through.
+//! The log store: the write interface for consensus.
 
 use std::{io, sync::Arc};
 
@@ -130,7 +130,7 @@ impl LogStore {
     ) -> Result<(), LogError> {
         let (done, wait) = oneshot::channel();
         self.shared.submit(|log, _| change(log, done))?;
-        wait.await.unwrap_or_else(|_| Err(LogError::Stopped("the log's lane has ended".into())))
+        wait.await.unwrap_or_else(|_| Err(LogError::Stopped("the log's worker queue has stopped".into())))
     }
 
     fn queue_append(

@@ -1,4 +1,4 @@
-//! The promises of the log, on every engine.
+//! Tests of the log's guarantees, on every engine.
 
 mod reports;
 
@@ -502,7 +502,7 @@ async fn a_hole_and_an_entry_too_large_are_never_written() {
         }
         let large = batch(1, 2, vec![0; alert_core::limits::ENTRY_BYTES_MAX + 1]);
         let refused = store.append([large], IOFlushed::noop()).await.unwrap_err().to_string();
-        assert!(refused.contains("more than an entry may have"), "{refused}");
+        assert!(refused.contains("exceeds the entry size limit"), "{refused}");
         assert_eq!(indexes(&store).await, [0, 1]);
         append(&mut store, small(1, 2..=2)).await;
     })

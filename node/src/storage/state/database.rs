@@ -1,4 +1,4 @@
-//! One open state database, and what it says about itself.
+//! One open state database and its metadata.
 
 use std::{
     path::{Path, PathBuf},

@@ -1,4 +1,4 @@
-//! What can go wrong with the state.
+//! State store errors.
 
 use std::io;
 
@@ -26,8 +26,8 @@ pub enum StateError {
     },
     /// An older release cannot read what follows.
     #[error(
-        "the store uses commands of level {level}, and this release knows them up to {known}: start this node with the \
-         release that the other nodes run"
+        "the cluster uses feature version {level}, but this release supports only up to {known}: start this node with \
+         the release that the other nodes run"
     )]
     NewerCommands {
         /// In use.
@@ -47,7 +47,7 @@ pub enum StateError {
         applied: u64,
     },
     /// The pointer to the database in use is damaged.
-    #[error("the pointer to the state database does not parse: {0}")]
+    #[error("failed to parse the pointer to the state database: {0}")]
     Pointer(String),
 }
 

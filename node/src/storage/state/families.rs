@@ -1,4 +1,4 @@
-//! How each family of the state is used.
+//! The access pattern of each column family of the state.
 
 use alert_core::{search::index::prefix_length, state::family::Family};
 

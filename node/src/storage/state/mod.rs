@@ -1,12 +1,12 @@
-//! The state database: what the log has made of the store.
+//! The state database: the result of applying the Raft log.
 //!
-//! * [`StateStore`]: applies chunks of entries, one batch each, and says how far it is
-//! * [`StateView`]: what readers get: one moment, with its own position, that outlives swaps
-//! * `families`: how each family is used
+//! * [`StateStore`]: applies chunks of entries, one batch each, and reports the applied position
+//! * [`StateView`]: a point-in-time view for readers, with its own position; it outlives database swaps
+//! * `families`: the access pattern of each column family
 //!
-//! Its write-ahead log is not synced: the Raft log is the truth, and the last applied entry is in the same batch as what
-//! it changed, so a crash loses a suffix that is applied again. One batch holds data, every index, the feed and the
-//! position; a reader of one snapshot sees exactly one applied index.
+//! Its write-ahead log is not synced, because the Raft log is the source of truth. The last applied entry is recorded
+//! in the same batch as its writes, so a crash loses only a suffix, which is applied again. One batch holds the data,
+//! every index, the feed and the position, so a reader of one snapshot sees exactly one applied index.
 
 mod database;
 mod error;

@@ -1,4 +1,4 @@
-//! What one release knows. A store that uses more is not for its nodes: they say so in one sentence and stay out.
+//! The features that this release supports. A node does not start on a store that needs newer ones, and reports why.
 
 use alert_core::{
     search::Normalisers,

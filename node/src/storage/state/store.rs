@@ -1,4 +1,4 @@
-//! The state of the store: applies log entries, hands out views.
+//! The state store: applies log entries and provides views.
 
 use std::{
     path::Path,
@@ -242,7 +242,7 @@ impl Shared {
             steps += 1;
         }
         if steps > 0 {
-            tracing::warn!(steps, "the next index was completed while entries waited");
+            tracing::warn!(steps, "applying log entries was delayed to finish the next normaliser's index");
         }
         Ok(())
     }

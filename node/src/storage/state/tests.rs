@@ -1,4 +1,4 @@
-//! The promises of the state, on every engine.
+//! Tests of the state store's guarantees, on every engine.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! What readers get.
+//! A point-in-time view of the state, for readers.
 
 use std::sync::Arc;
 
@@ -82,7 +82,7 @@ impl StateView {
 
     fn check(&self) -> Result<(), ViewError> {
         if self.database.is_revoked() {
-            return Err(ViewError("another state was installed and this reader's time is over".into()));
+            return Err(ViewError("a snapshot replaced the state, and this reader's grace period has ended".into()));
         }
         Ok(())
     }

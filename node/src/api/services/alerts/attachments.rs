@@ -1,5 +1,5 @@
-//! Photos and papers: stored and fetched in chunks, each attachment on its own and logged on its own. What a caller may
-//! fetch is what the record, cut down to its rights, names.
+//! Attachments (photos and documents), stored and fetched in chunks. Each is transferred and audited separately. A
+//! caller may fetch only the attachments that its redacted view of the record lists.
 
 use alert_core::{
     alert::{
@@ -43,7 +43,7 @@ impl Upload {
         let reference = request.reference.clone().unwrap_or_default();
         let hash = content_hash("reference.content_hash", &reference.content_hash)?;
         if reference.size_bytes == 0 || reference.size_bytes > ATTACHMENT_BYTES_MAX {
-            let message = format!("1 to {ATTACHMENT_BYTES_MAX} bytes");
+            let message = format!("must be 1 to {ATTACHMENT_BYTES_MAX} bytes");
             return Err(ApiError::field("reference.size_bytes", "OUT_OF_RANGE", message));
         }
         Ok(Self { id, hash, size_bytes: reference.size_bytes })
@@ -55,7 +55,7 @@ impl Upload {
 }
 
 fn content_hash(field: &str, text: &str) -> ApiResult<ContentHash> {
-    let wrong = || ApiError::field(field, "MALFORMED", "a BLAKE3 hash of 64 lower-case hexadecimal digits");
+    let wrong = || ApiError::field(field, "MALFORMED", "must be a BLAKE3 hash of 64 lower-case hexadecimal digits");
     parse_hash(text).ok_or_else(wrong)
 }
 
@@ -78,7 +78,7 @@ impl Api {
             let message: pb::PutAttachmentRequest = message?;
             received += message.chunk.len() as u64;
             if received > upload.size_bytes {
-                let error = Upload::fault("more bytes than the reference says");
+                let error = Upload::fault("the upload is larger than the size in the reference");
                 return Err(self.refuse(&stream.call, error).await.into());
             }
             hasher.update(&message.chunk);
@@ -93,7 +93,7 @@ impl Api {
             }
         }
         if received != upload.size_bytes || hasher.finalize().as_bytes() != &upload.hash {
-            let error = Upload::fault("the content is not the one that the reference names: other size or hash");
+            let error = Upload::fault("the content does not match the size or hash in the reference");
             return Err(self.refuse(&stream.call, error).await.into());
         }
         self.send_chunk(&stream, &first, sent, waiting).await.map(Response::new)
@@ -124,7 +124,9 @@ impl Operate for pb::PutAttachmentRequest {
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let Upload { id, hash, size_bytes } = Upload::of(self)?;
         if !self.offset.is_multiple_of(ATTACHMENT_CHUNK_BYTES as u64) || self.offset >= size_bytes {
-            return Err(Upload::fault("no chunk begins there"));
+            return Err(Upload::fault(
+                "the offset must be a multiple of the chunk size and less than the attachment's size",
+            ));
         }
         let number = (self.offset / ATTACHMENT_CHUNK_BYTES as u64) as u32;
         let rules_revision = api.here(call).await?.handle.meta.rules_revision;
@@ -236,7 +238,7 @@ impl Fetch {
         self.hasher.update(&chunk);
         self.next += 1;
         if self.next == self.chunks && *self.hasher.finalize().as_bytes() != self.hash {
-            let broken = ApiError::internal(format!("attachment of {}: its content has another hash", self.id));
+            let broken = ApiError::internal(format!("attachment of {}: the content does not match its hash", self.id));
             return Err(self.api.refuse(&step, broken).await.into());
         }
         Ok(Some(chunk))

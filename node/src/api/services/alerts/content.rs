@@ -1,4 +1,4 @@
-//! Validate, create, update: calls that carry a record.
+//! Validate, create and update: the requests that carry a record.
 
 use alert_core::{
     alert::{
@@ -64,19 +64,19 @@ fn foreign_owner(alert: &pb::Alert, here: &Reading) -> Option<pb::Fault> {
         fault(
             "core.owner",
             "NOT_OWNER",
-            format!("{party}/{authority} owns it, and you are {own}: each brings in its own"),
+            format!("the owner is {party}/{authority}, but the caller is {own}; submit only your own alerts"),
         )
     })
 }
 
 fn required(alert: &Option<pb::Alert>) -> ApiResult<&pb::Alert> {
-    alert.as_ref().ok_or_else(|| ApiError::field("alert", "REQUIRED", "the record"))
+    alert.as_ref().ok_or_else(|| ApiError::field("alert", "REQUIRED", "the record is required"))
 }
 
 fn refuse(faults: Vec<pb::Fault>) -> Box<ApiError> {
     match ApiError::unless_valid(ErrorCode::RecordInvalid, "alert", faults) {
         Err(error) => error,
-        Ok(_) => ApiError::internal("a record was refused without a fault"),
+        Ok(_) => ApiError::internal("a record was rejected without a validation error"),
     }
 }
 
@@ -119,7 +119,11 @@ impl Operate for pb::CreateRequest {
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let alert = required(&self.alert)?;
         if !alert.id.is_empty() {
-            return Err(ApiError::field("alert.id", "INVALID", "the store gives a new record its id: leave it empty"));
+            return Err(ApiError::field(
+                "alert.id",
+                "INVALID",
+                "must be empty: the store assigns the id of a new record",
+            ));
         }
         api.change(call, |here| {
             let Prepared { content, warnings } = prepare(alert, None, here).map_err(refuse)?;
@@ -137,7 +141,11 @@ impl Operate for pb::UpdateRequest {
         let alert = required(&self.alert)?;
         let id = parse_id("alert.id", &alert.id)?;
         if self.expected_version == 0 {
-            return Err(ApiError::field("expected_version", "REQUIRED", "the version that the change was made from"));
+            return Err(ApiError::field(
+                "expected_version",
+                "REQUIRED",
+                "the version that the update is based on is required",
+            ));
         }
         api.change(call, |here| {
             let old = api.find(here, id)?.filter(|seen| seen.sight == Sight::Owner);

@@ -1,4 +1,5 @@
-//! What the caller's bureau has to review before it ends: an alert that nobody extends is deleted without anyone acting.
+//! Lists the alerts that the caller's bureau must review before they expire. An alert that is not extended is deleted
+//! automatically.
 
 use alert_core::{
     alert::{

@@ -1,5 +1,6 @@
-//! Export: every alert that the caller sees, by id. It begins at a revision and goes on over later ones; the feed from
-//! that revision makes it exact. A stream that breaks goes on after its last message, on any node.
+//! Export: every alert visible to the caller, in id order. An export starts at one revision and continues over later
+//! ones; replaying the feed from the starting revision makes the copy exact. A broken stream resumes after its last
+//! message, on any node.
 
 use std::sync::Arc;
 
@@ -104,7 +105,8 @@ impl Exporting {
         let start = position.start.unwrap_or((reading.handle.meta.revision, scope));
         if start.1 != scope {
             // What was given so far would not fit what is to come.
-            let message = "the agreement, filter, caller's place or code lists are not what the export began with";
+            let message = "the agreement, filter, caller's role or location, or code lists changed since the export \
+                           began; start a new export";
             return Err(ApiError::new(ErrorCode::TokenInvalid, message));
         }
         let next = found.last.map(|last| Position { start: Some(start), after: Some(last) });

@@ -1,4 +1,4 @@
-//! Which alerts a list, an export or a watch is about. All but the end of the alert is decided by its label alone.
+//! The alert filter of a list, export or watch. Every condition except expiry is evaluated on the label alone.
 
 use std::collections::BTreeSet;
 
@@ -30,7 +30,7 @@ impl Filter {
     pub fn new(filter: Option<&pb::AlertFilter>) -> ApiResult<Self> {
         let Some(filter) = filter else { return Ok(Self::default()) };
         if filter.encoded_len() > SEARCH_BYTES_MAX {
-            return Err(ApiError::field("filter", "TOO_LARGE", format!("at most {SEARCH_BYTES_MAX} bytes")));
+            return Err(ApiError::field("filter", "TOO_LARGE", format!("must be at most {SEARCH_BYTES_MAX} bytes")));
         }
         let values = |codes: &[pb::Code]| codes.iter().map(|code| code.value.clone()).collect();
         Ok(Self {
@@ -49,7 +49,7 @@ impl Filter {
         if sees_objects || self.object_classes.is_empty() {
             return Ok(());
         }
-        let message = "the agreement gives no right to the objects of an alert, and none to choose by them";
+        let message = "the agreement does not allow reading an alert's objects or filtering by them";
         Err(ApiError::field("filter.object_classes", "INVALID", message))
     }
 

@@ -1,4 +1,4 @@
-//! One full record, logged on its own.
+//! Returns one full record, with its own audit record.
 
 use alert_core::pb;
 

@@ -1,4 +1,4 @@
-//! The versions of one alert. A version that the viewer could not have seen in its time is left out.
+//! The versions of one alert. Versions that were not visible to the viewer at the time are omitted.
 
 use alert_core::{
     alert::{AlertId, Sight, StoredAlert},

@@ -1,5 +1,5 @@
-//! Import: a stream of lines, each answered, whatever becomes of the others. Lines are keyed by (owner, source, reference),
-//! so a line sent twice has one effect and needs no request id.
+//! Import: a stream of lines, each with its own independent outcome. Lines are keyed by (owner, source, reference), so
+//! they are idempotent and need no request id.
 
 use std::time::Duration;
 
@@ -69,7 +69,7 @@ impl Operate for pb::ImportRequest {
 
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         if self.lines.len() > IMPORT_LINES_PER_MESSAGE_MAX {
-            let message = format!("at most {IMPORT_LINES_PER_MESSAGE_MAX} lines in one message");
+            let message = format!("a message may hold at most {IMPORT_LINES_PER_MESSAGE_MAX} lines");
             return Err(ApiError::field("lines", "TOO_MANY", message));
         }
         let here = api.here(call).await?;
@@ -111,11 +111,11 @@ impl Checked {
     fn new(api: &Api, line: &pb::ImportLine, here: &Reading) -> ApiResult<Self> {
         let refused = |faults| Ok(Self { content: None, line_hash: 0, faults });
         let Some(alert) = &line.alert else {
-            return refused(vec![fault("alert", "REQUIRED", "the record")]);
+            return refused(vec![fault("alert", "REQUIRED", "the record is required")]);
         };
         let source = alert.core.as_ref().and_then(|core| core.source.as_ref());
         let Some(source) = source.filter(|source| !source.system.is_empty() && !source.reference.is_empty()) else {
-            let message = "an imported record is known by its source system and reference";
+            let message = "an imported record needs a source system and reference to identify it";
             return refused(vec![fault("core.source", "REQUIRED", message)]);
         };
         // New content of an own alert may hold the codes that it had before.

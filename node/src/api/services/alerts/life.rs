@@ -1,4 +1,4 @@
-//! Changes of an alert's life that leave its content as it is.
+//! Lifecycle writes: those that leave an alert's content unchanged.
 
 use alert_core::{
     alert::{
@@ -95,11 +95,7 @@ impl Operate for pb::CancelRequest {
         let id = parse_id("alert_id", &self.alert_id)?;
         let reason = self.reason.as_ref().map_or("", |reason| reason.value.as_str());
         if reason.is_empty() {
-            return Err(ApiError::field(
-                "reason",
-                "REQUIRED",
-                "why the alert ends: a code of the list 'deletion-reason'",
-            ));
+            return Err(ApiError::field("reason", "REQUIRED", "a code from the list 'deletion-reason' is required"));
         }
         let expected_version = self.expected_version;
         let command = Command::Cancel { id, expected_version, reason: reason.into(), by: officer(call) };
@@ -117,7 +113,11 @@ impl Operate for pb::RestrictRequest {
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let id = parse_id("alert_id", &self.alert_id)?;
         let mut restriction = self.restriction.clone().ok_or_else(|| {
-            ApiError::field("restriction", "REQUIRED", "suspended, blocked or flagged, where and why")
+            ApiError::field(
+                "restriction",
+                "REQUIRED",
+                "a restriction is required: its kind (suspended, blocked or flagged), where it applies and why",
+            )
         })?;
         if restriction.requested_by.is_empty() {
             restriction.requested_by = officer(call);
@@ -138,10 +138,9 @@ impl Operate for pb::TransferOwnerRequest {
 
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let id = parse_id("alert_id", &self.alert_id)?;
-        let owner = self
-            .new_owner
-            .as_ref()
-            .ok_or_else(|| ApiError::field("new_owner", "REQUIRED", "party and authority of the new owner"))?;
+        let owner = self.new_owner.as_ref().ok_or_else(|| {
+            ApiError::field("new_owner", "REQUIRED", "the party and authority of the new owner are required")
+        })?;
         api.change(call, |here| {
             let faults = validate_owner(owner, &here.rules);
             let warnings = ApiError::unless_valid(ErrorCode::RequestInvalid, "new_owner", faults)?;
@@ -159,14 +158,18 @@ pub(super) fn officer(call: &Call) -> String {
 
 fn assessment(request: &pb::ExtendRequest) -> ApiResult<String> {
     match request.assessment.trim() {
-        "" => Err(ApiError::field("assessment", "REQUIRED", "an alert is extended after an individual assessment")),
+        "" => Err(ApiError::field("assessment", "REQUIRED", "an individual assessment is required to extend an alert")),
         _ => free_text("assessment", &request.assessment),
     }
 }
 
 fn ground(request: &pb::EraseRequest) -> ApiResult<String> {
     match request.ground.trim() {
-        "" => Err(ApiError::field("ground", "REQUIRED", "why it is erased, without the data that is erased")),
+        "" => Err(ApiError::field(
+            "ground",
+            "REQUIRED",
+            "the ground for erasure is required; do not include the data to be erased",
+        )),
         _ => free_text("ground", &request.ground),
     }
 }

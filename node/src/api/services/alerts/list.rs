@@ -1,4 +1,4 @@
-//! Alerts by id, a page at a time. The scan behind it serves exports too.
+//! Lists alerts in id order, one page at a time. Exports use the same scan.
 
 use std::collections::BTreeMap;
 

@@ -1,7 +1,8 @@
-//! The life of an alert, for callers.
+//! The alert service.
 //!
-//! * `content`: create and update; `life`: everything that leaves the content as it is; `links`
-//! * `get`, `list`, `history`, `due`: reading; `import`, `export`: many at once
+//! * `content`: create and update; `life`: lifecycle writes that leave the content unchanged; `links`; `attachments`
+//! * `get`, `list`, `history`, `due`: reads; `import`, `export`: bulk transfer
+//! * `filter`, `page`: filters and pagination
 
 mod attachments;
 mod content;

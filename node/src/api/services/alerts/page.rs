@@ -1,4 +1,4 @@
-//! Pages: how many records, and where the next page begins. The token is sealed and good for the same question only.
+//! Pagination: page sizes and page tokens. A token is authenticated, encrypted and valid only for the same query.
 
 use alert_core::limits::PAGE_RECORDS_MAX;
 use serde::{Deserialize, Serialize};
@@ -53,7 +53,7 @@ impl Page {
         } else {
             let position: Position = api.sealer().open(TokenKind::Page, &api.store().cluster(), token)?;
             if position.question != question {
-                let message = "the page token belongs to another question";
+                let message = "the page token belongs to a different query; start again without it";
                 return Err(ApiError::new(ErrorCode::TokenInvalid, message));
             }
             Some(position.after)

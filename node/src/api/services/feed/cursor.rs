@@ -1,4 +1,4 @@
-//! Where a watch or an export goes on, sealed, and for whom.
+//! The cursor of a watch or export: an encrypted resume position, bound to the caller's scope.
 
 use alert_core::pb;
 use prost::Message;

@@ -1,9 +1,9 @@
-//! What the changes of one stretch are for one caller.
+//! Turns a range of feed entries into events for one caller.
 //!
-//! Each revision that gains or keeps an alert in the watch's sight is an upsert; one that loses it, by deletion,
-//! erasure, restriction or a change of label, is a removal, and these look alike. What was cancelled or suspended since
-//! is never shown: an older version whose alert is out of sight by now is told as a removal too. An attachment that came
-//! after its alert is an upsert of the version that there is, for whoever may have the attachment.
+//! A revision that makes or keeps an alert visible to the watch is an upsert. A revision that hides it (deletion,
+//! erasure, restriction or a label change) is a removal, and all removals look the same. An alert that has since been
+//! cancelled or suspended is never shown: an older version of an alert that is no longer visible is also reported as a
+//! removal. An attachment added after its alert is an upsert of the existing version, for callers that may fetch it.
 
 use std::{collections::BTreeMap, sync::Arc};
 

@@ -1,10 +1,10 @@
-//! The feed: changes from a cursor on, as far as the caller sees them. No gap, no duplicate, no reordering.
+//! The feed: the changes after a cursor that are visible to the caller, without gaps, duplicates or reordering.
 //!
-//! * `cursor`: where a watch goes on, and for whom
-//! * `watch`: the stream; `event`: what one change is for one caller
-//! * `sharing`: how far each caller's copy is: `Acknowledge`, and what it proves
+//! * `cursor`: the resume position and scope of a watch
+//! * `watch`: the stream; `event`: turns a change into an event for one caller
+//! * `sharing`: `Acknowledge`, and the progress of each caller's copy
 //!
-//! A national copy is an export and the feed from its cursor: docs/reads.md tells how, and why it is exact.
+//! A national copy is an export plus the feed from its cursor. docs/reads.md explains how, and why it is exact.
 
 mod cursor;
 mod event;

@@ -1,4 +1,4 @@
-//! How far each caller's copy is, as it acknowledges itself, and what that proves of an agreement's sharing timescale.
+//! Tracks the feed position that each caller acknowledges, and checks it against the agreement's sharing timescale.
 
 use std::time::Duration;
 

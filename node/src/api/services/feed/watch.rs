@@ -1,4 +1,4 @@
-//! The stream of a watch.
+//! The response stream of a watch.
 
 use std::sync::Arc;
 
@@ -66,7 +66,8 @@ impl Api {
     async fn begin_watch(&self, call: &Call, request: &pb::WatchRequest) -> ApiResult<(Filter, Position)> {
         let filter = Filter::new(request.filter.as_ref())?;
         if filter.needs_record() {
-            let message = "an alert moves towards its end without a change, so a feed cannot follow this filter";
+            let message =
+                "a watch cannot filter by expiry, because an alert approaches its expiry without a feed event";
             return Err(ApiError::field("filter.expires_before", "INVALID", message));
         }
         let position = match request.cursor.as_slice() {
@@ -260,10 +261,10 @@ const COMPACTED: &str = "COMPACTED";
 fn restart(code: &str) -> pb::FeedRestart {
     let how = match code {
         RESYNC => {
-            "the agreement, the filter, the caller's place or the code lists changed: export anew, then watch from the \
-             export's feed cursor"
+            "the agreement, filter, caller's role or location, or code lists changed: export again, then watch \
+             from the export's feed cursor"
         }
-        _ => "the changes after this cursor are no longer kept: export anew, then watch from the export's feed cursor",
+        _ => "the changes after this cursor are no longer kept: export again, then watch from the export's feed cursor",
     };
     pb::FeedRestart { code: code.into(), how: how.into() }
 }

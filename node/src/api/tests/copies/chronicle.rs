@@ -1,4 +1,4 @@
-//! The record of what the feed held, against which every copy is checked.
+//! The reference log of the feed, against which every copy is checked.
 
 use std::{
     collections::{BTreeMap, BTreeSet},

@@ -1,4 +1,4 @@
-//! What befalls the cluster meanwhile: one fault after the other, each with its end.
+//! Injects faults into the cluster one at a time, and heals each.
 
 use std::{collections::BTreeMap, time::Duration};
 

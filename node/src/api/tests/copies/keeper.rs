@@ -1,4 +1,4 @@
-//! A keeper of a national copy: it exports once, follows the feed, and begins anew when the feed says so.
+//! Maintains a national copy: exports once, follows the feed, and starts again when the feed requires it.
 
 use std::{
     collections::{BTreeMap, BTreeSet},

@@ -1,8 +1,8 @@
-//! National copies, kept by an export and the feed, through an hour of faults: nodes killed and cut off, snapshots
-//! installed, the feed compacted, agreements and rules changed. Every copy equals what its keeper may see, by the hash of
-//! its contents; every event comes once and in order.
+//! National copies, maintained by export and feed, through an hour of faults: nodes killed and partitioned, snapshots
+//! installed, the feed compacted, agreements and rules changed. Every copy must have the same content hash as the
+//! alerts visible to its caller. Every event must arrive once and in order.
 //!
-//! `ALERT_SEED=n` replays a run, `ALERT_COPY_MINUTES=m` makes it longer or shorter than it is by default.
+//! `ALERT_SEED=n` replays a run. `ALERT_COPY_MINUTES=m` sets its length.
 
 mod chronicle;
 mod faults;

@@ -1,4 +1,4 @@
-//! What consensus hears of its appends: each once, in the order in which they were queued, whatever becomes of the disk.
+//! Every append is reported to consensus once and in queue order, even if the disk fails.
 
 use std::{
     io,
