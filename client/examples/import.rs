@@ -1,6 +1,6 @@
-//! Imports a file of alerts, one JSON record a line, and says what became of each line.
+//! Imports a file with one JSON alert per line, and reports the outcomes.
 //!
-//! The National Crime Agency's bureau owns the plates that this example makes up when no file is named:
+//! Without a file, it imports synthetic number plate alerts owned by the National Crime Agency's bureau:
 //!
 //! ```text
 //! make demo KEEP=1 PERSONS=1000 OBJECTS=2000
@@ -8,9 +8,9 @@
 //! cargo run --release -p alert-client --example import -- /tmp/alertstore-XXXX/client-bureau.toml alerts.ndjson
 //! ```
 //!
-//! Run it twice: the second time every line comes back as unchanged, because lines are keyed by owner, source system and
-//! reference. That is also why it may be stopped and started again, and why a lost connection adds nothing twice. The
-//! file is read only as fast as the cluster answers, whatever its size.
+//! Lines are keyed by owner, source system and reference, so a second run reports every line as unchanged. For the same
+//! reason, a restart or a lost connection adds nothing twice. The file is read only as fast as the cluster responds, so
+//! it can be of any size.
 
 use std::{
     collections::BTreeMap,

@@ -1,18 +1,16 @@
-//! A partner's national copy of the alerts that its agreement lets it see: filled by an export, kept in step by the feed.
+//! A partner's national copy of the alerts under its agreement. An export fills it, and the feed keeps it current.
 //!
 //! ```text
 //! make demo KEEP=1 PERSONS=1000 OBJECTS=2000
 //! cargo run --release -p alert-client --example national_copy -- /tmp/alertstore-XXXX/client-partner-fr.toml
 //! ```
 //!
-//! In another terminal, change something: `--example import` adds alerts, `alertctl cancel` ends one. Each change arrives
-//! here. Kill nodes, let others lead: nothing is missed, nothing comes twice. With a number of seconds behind the file's
-//! name it ends after that time.
+//! To see changes arrive, run `--example import` or `alertctl cancel` in another terminal. If you kill nodes or
+//! transfer leadership, no change is missed or repeated. An optional second argument is the run time in seconds.
 //!
-//! The rules of a copy: apply the export, then the feed from the export's cursor; keep the cursor with the data, in one
-//! transaction; tell the store how far you are (`acknowledge`), which is your proof of the sharing timescale; begin again
-//! with an export when the feed says so; go on from the cursor after an outage; and stop when the agreement is no longer in
-//! force.
+//! A copy applies the export, then the feed from the export's cursor. It stores the cursor in the same transaction as
+//! the data, and resumes from it after an outage. It reports its position with `acknowledge`, as proof that the sharing
+//! timescale was met. It exports again when the feed restarts, and stops when the agreement is no longer in force.
 
 use std::{collections::BTreeMap, env, path::Path, time::Duration};
 
@@ -95,17 +93,17 @@ async fn keep(client: &AlertClient) -> anyhow::Result<()> {
                 copy.records.len()
             ),
             codes::TOKEN_EPOCH => {
-                println!("the store was restored from a backup: all of it is exported again");
+                println!("the store was restored from a backup: exporting everything again");
                 copy.cursor.clear();
             }
             codes::TOKEN_INVALID | codes::TOKEN_FROM_FUTURE => {
-                println!("this copy cannot go on ({error}); all of it is exported again in {PAUSE:?}");
+                println!("this copy cannot resume ({error}); exporting everything again in {PAUSE:?}");
                 copy.cursor.clear();
                 tokio::time::sleep(PAUSE).await;
             }
             // The client has tried every node, for a minute. What is here stays, and so does the place in the feed.
             _ if error.retryable => {
-                println!("no node serves the feed now ({error}); again in {PAUSE:?}");
+                println!("no node is serving the feed ({error}); retrying in {PAUSE:?}");
                 tokio::time::sleep(PAUSE).await;
             }
             _ => return Err(error.into()),
@@ -130,7 +128,7 @@ async fn follow(client: &AlertClient, copy: &mut Copy) -> Result<(), Error> {
             }
             Some(Item::Progress(progress)) => copy.cursor = progress.cursor,
             Some(Item::Restart(restart)) => {
-                println!("the feed begins anew ({}): {}", restart.code, restart.how);
+                println!("the feed restarted ({}): {}", restart.code, restart.how);
                 copy.cursor.clear();
                 return Ok(());
             }

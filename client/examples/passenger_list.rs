@@ -1,13 +1,13 @@
-//! Checks the 300 passengers of a flight in one stream, and tells the border who must be looked at.
+//! Searches for the 300 passengers of a flight in one stream, and lists those with candidates.
 //!
 //! ```text
 //! make demo KEEP=1 PERSONS=1000 OBJECTS=2000
 //! cargo run --release -p alert-client --example passenger_list -- /tmp/alertstore-XXXX/client-search.toml
 //! ```
 //!
-//! Answers come as they are ready, each with the key (here: the seat) of its passenger. The list is read only as fast as
-//! answers come. When a node is lost in the middle, the passengers that are still unanswered are asked again on another
-//! one, under the same search id: kill a node while it runs and nothing changes.
+//! Results arrive as they are ready, each with its passenger's key (here the seat). The list is read only as fast as
+//! results arrive. If a node fails, the unanswered queries are resent to another node under the same search id, so
+//! killing a node during the run does not change the result.
 
 use std::{collections::BTreeMap, env, path::Path, time::Instant};
 
@@ -57,11 +57,9 @@ async fn main() -> anyhow::Result<()> {
         first_answer.unwrap_or_default(),
         to_look_at.len()
     );
-    println!(
-        "{left_out} have namesakes in alerts whose date of birth agrees in part only: ask again with coincidences to see them"
-    );
+    println!("{left_out} have likely namesakes (partial date of birth match): search with coincidences to see them");
     if complete != PASSENGERS {
-        bail!("some were not fully searched: ask again before they are let in");
+        bail!("some were not fully searched: search again before admitting them");
     }
     Ok(())
 }

@@ -1,6 +1,6 @@
-//! Searches for a person as a border officer does, and gets the record of the best candidate before acting on it.
+//! Searches for a person as a border officer does, then fetches the record of the best candidate before acting on it.
 //!
-//! Leave the demo's cluster running; it prints the directory of its configuration. Then search:
+//! Start the demo cluster, which prints its configuration directory. Then search:
 //!
 //! ```text
 //! make demo KEEP=1 PERSONS=1000 OBJECTS=2000
@@ -8,8 +8,8 @@
 //! cargo run --release -p alert-client --example search -- /tmp/alertstore-XXXX/client-search.toml Wendlin Vostermann 1979-05-14
 //! ```
 //!
-//! The search asks for a state at most a second old, which any node can answer from its own disk. The get before an
-//! action asks for all that was acknowledged before the call: an alert may have been cancelled a moment ago.
+//! The search is a bounded read (at most a second stale), which any node can serve from its own disk. The get before an
+//! action is linearizable, because the alert may have just been cancelled.
 
 use std::{env, path::Path};
 
@@ -42,7 +42,7 @@ async fn main() -> anyhow::Result<()> {
     match client.get(pb::GetRequest::new(&best.alert_id)).await {
         Ok(found) => print!("\n{}", present::record(&found.record.unwrap_or_default())),
         Err(error) if error.is_not_found() => println!("\nEnded since the search: take no action."),
-        Err(error) if error.retryable => println!("\nNo node can prove what holds now ({error}): ask again."),
+        Err(error) if error.retryable => println!("\nNo node can confirm the current state ({error}): try again."),
         Err(error) => return Err(error.into()),
     }
     Ok(())

@@ -1,4 +1,4 @@
-//! Cluster administration: forming the cluster, its members, its leader. For operators' certificates.
+//! Cluster administration: bootstrap, membership and leadership. Requires an operator certificate.
 
 use std::sync::Arc;
 
@@ -11,9 +11,9 @@ use crate::{
     call::{Call, Kind, unary},
 };
 
-/// Administration of the cluster. Calls that change something go to the leader, or to the one node named with
-/// [`Admin::at`]; they are repeated only when nothing can have happened. Each stands in the audit log with the client's
-/// officer, purpose and justification.
+/// Cluster administration. Changes go to the leader, or to the node set with [`Admin::at`]. They are retried only if
+/// the earlier attempt cannot have taken effect. Each call is recorded in the audit log with the client's officer,
+/// purpose and justification.
 ///
 /// ```no_run
 /// # async fn example(client: alert_client::AlertClient) -> Result<(), alert_client::Error> {
@@ -32,25 +32,25 @@ impl Admin {
         Self { client }
     }
 
-    /// The same, with every call sent to the node at `address` (host:port of its client port).
+    /// Returns a handle that sends every call to the node at `address` (host:port of its client port).
     #[must_use]
     pub fn at(&self, address: impl Into<String>) -> Self {
         Self { client: self.client.at_node(address) }
     }
 
-    /// Forms the cluster. Name the node with [`Admin::at`]; on a cluster that is formed already it does nothing and says
-    /// so.
+    /// Bootstraps the cluster on the node set with [`Admin::at`]. If the cluster already exists, nothing changes and
+    /// the response says so.
     ///
     /// # Errors
-    /// [`Error`], when it was refused or unanswered.
+    /// [`Error`] if the call was rejected or got no response.
     pub async fn init(&self) -> Result<pb::InitResponse, Error> {
         self.client.call(pb::InitRequest::default()).await
     }
 
-    /// What one node knows of itself and, when it leads, of the others.
+    /// Returns one node's status. The leader also reports on the other members.
     ///
     /// # Errors
-    /// [`Error`], when it was refused or unanswered.
+    /// [`Error`] if the call was rejected or got no response.
     pub async fn status(&self) -> Result<pb::StatusResponse, Error> {
         self.client.call(pb::StatusRequest::default()).await
     }
@@ -58,48 +58,48 @@ impl Admin {
     /// Adds an empty node as a learner, after an identity check.
     ///
     /// # Errors
-    /// [`Error`], when it was refused or unanswered.
+    /// [`Error`] if the call was rejected or got no response.
     pub async fn add_learner(&self, node: pb::AddLearnerRequest) -> Result<pb::MembershipResponse, Error> {
         self.client.call(node).await
     }
 
-    /// Makes a caught-up learner a voter.
+    /// Promotes a caught-up learner to voter.
     ///
     /// # Errors
-    /// [`Error`], when it was refused or unanswered.
+    /// [`Error`] if the call was rejected or got no response.
     pub async fn promote(&self, node_id: u64) -> Result<pb::MembershipResponse, Error> {
         self.client.call(pb::PromoteRequest { node_id, context: None }).await
     }
 
-    /// Takes a node out of the cluster; its id is never used again.
+    /// Removes a node from the cluster. Its id can never be reused.
     ///
     /// # Errors
-    /// [`Error`], when it was refused or unanswered.
+    /// [`Error`] if the call was rejected or got no response.
     pub async fn remove(&self, node_id: u64) -> Result<pb::MembershipResponse, Error> {
         self.client.call(pb::RemoveRequest { node_id, context: None }).await
     }
 
-    /// Hands leadership over, to `to_node_id` or (0) to the best caught-up voter.
+    /// Transfers leadership to `to_node_id`, or to the most up-to-date voter if it is 0.
     ///
     /// # Errors
-    /// [`Error`], when it was refused or unanswered.
+    /// [`Error`] if the call was rejected or got no response.
     pub async fn transfer_leader(&self, to_node_id: u64) -> Result<pb::TransferLeaderResponse, Error> {
         self.client.call(pb::TransferLeaderRequest { to_node_id, context: None }).await
     }
 
-    /// Lets a node build a snapshot now.
+    /// Makes a node build a snapshot now.
     ///
     /// # Errors
-    /// [`Error`], when it was refused or unanswered.
+    /// [`Error`] if the call was rejected or got no response.
     pub async fn trigger_snapshot(&self) -> Result<pb::TriggerSnapshotResponse, Error> {
         self.client.call(pb::TriggerSnapshotRequest::default()).await
     }
 
-    /// Where the nodes are and which one leads; open to every certificate. It names no nodes when every node that the
-    /// client knows, or the one of [`Admin::at`], says that it belongs to no cluster.
+    /// Returns the node addresses and the leader. Any certificate may call it. The node list is empty if every known
+    /// node, or the one set with [`Admin::at`], reports that it belongs to no cluster.
     ///
     /// # Errors
-    /// [`Error`], when no node of the cluster answered, and not all said that they belong to none.
+    /// [`Error`] if no cluster member responded and at least one node could not be queried.
     pub async fn topology(&self) -> Result<pb::Topology, Error> {
         if self.client.defaults().only_node.is_some() {
             return self.client.call(pb::TopologyRequest {}).await;

@@ -1,4 +1,4 @@
-//! The same client for programs without `async`: each call waits on the calling thread, streams are iterators.
+//! The client for programs without `async`. Calls block the calling thread, and streams are iterators.
 //!
 //! ```no_run
 //! use alert_client::{AlertClient, blocking::BlockingClient, pb};
@@ -30,8 +30,8 @@ use tokio_stream::wrappers::ReceiverStream;
 
 use crate::{AlertClient, AlertClientBuilder, BatchAnswer, BatchOptions, Error, limits};
 
-/// A client whose calls block. Cheap to clone; the clones share everything, and a thread of their own that keeps the
-/// topology fresh. Not for use inside an async runtime: use [`AlertClient`] there.
+/// A blocking client. Cheap to clone: clones share all state and one background thread that refreshes the topology.
+/// Inside an async runtime, use [`AlertClient`] instead.
 #[derive(Clone)]
 pub struct BlockingClient {
     client: AlertClient,
@@ -51,33 +51,33 @@ impl Drop for Background {
 }
 
 impl BlockingClient {
-    /// Makes a client with a runtime of its own.
+    /// Creates a client with its own runtime.
     ///
     /// # Errors
-    /// `CONFIGURATION` for what [`AlertClientBuilder::build`] refuses, and when no thread can be started.
+    /// `CONFIGURATION` if [`AlertClientBuilder::build`] fails or the runtime cannot be started.
     pub fn new(builder: AlertClientBuilder) -> Result<Self, Error> {
         let runtime = Builder::new_multi_thread()
             .worker_threads(1)
             .thread_name("alert-client")
             .enable_all()
             .build()
-            .map_err(|error| Error::configuration(format!("no thread for the client: {error}")))?;
+            .map_err(|error| Error::configuration(format!("failed to start the client's runtime: {error}")))?;
         let client = runtime.block_on(async { builder.build() })?;
         Ok(Self { client, runtime: Arc::new(Background(Some(runtime))) })
     }
 
-    /// The client behind it, for settings (`with_deadline` and its neighbours) and for calls that have no blocking form.
+    /// The underlying async client, for settings such as `with_deadline` and for calls that have no blocking form.
     pub fn inner(&self) -> &AlertClient {
         &self.client
     }
 
-    /// The same client with what `change` makes of it, for example another deadline.
+    /// Returns a handle with the settings that `change` produces, for example another deadline.
     #[must_use]
     pub fn with(&self, change: impl FnOnce(&AlertClient) -> AlertClient) -> Self {
         Self { client: change(&self.client), runtime: self.runtime.clone() }
     }
 
-    /// Runs any call of the async client to its end.
+    /// Runs any call of the async client to completion.
     pub fn wait<F: Future>(&self, call: F) -> F::Output {
         self.handle().block_on(call)
     }
@@ -86,7 +86,7 @@ impl BlockingClient {
         self.runtime.0.as_ref().expect("taken by drop alone").handle()
     }
 
-    /// [`AlertClient::search_batch`], with `queries` read as fast as answers are taken.
+    /// Blocking [`AlertClient::search_batch`]. `queries` is read only as fast as the results are consumed.
     pub fn search_batch<I>(&self, options: BatchOptions, queries: I) -> impl Iterator<Item = Result<BatchAnswer, Error>>
     where
         I: IntoIterator<Item = pb::KeyedQuery, IntoIter: Send + 'static>,
@@ -96,7 +96,7 @@ impl BlockingClient {
         self.iterate(self.client.search_batch(options, queries)).chain(panic)
     }
 
-    /// [`AlertClient::import`], with `lines` read as fast as outcomes are taken.
+    /// Blocking [`AlertClient::import`]. `lines` is read only as fast as the outcomes are consumed.
     pub fn import<I>(&self, lines: I) -> impl Iterator<Item = Result<pb::ImportOutcome, Error>>
     where
         I: IntoIterator<Item = pb::ImportLine, IntoIter: Send + 'static>,
@@ -106,12 +106,12 @@ impl BlockingClient {
         self.iterate(self.client.import(lines)).chain(panic)
     }
 
-    /// [`AlertClient::export`].
+    /// Blocking [`AlertClient::export`].
     pub fn export(&self, request: pb::ExportRequest) -> impl Iterator<Item = Result<pb::ExportResponse, Error>> {
         self.iterate(self.client.export(request))
     }
 
-    /// [`AlertClient::watch`].
+    /// Blocking [`AlertClient::watch`].
     pub fn watch(&self, request: pb::WatchRequest) -> impl Iterator<Item = Result<pb::WatchResponse, Error>> {
         self.iterate(self.client.watch(request))
     }

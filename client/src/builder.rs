@@ -1,4 +1,4 @@
-//! The one way to make a client.
+//! The client builder.
 
 use std::{sync::Arc, time::Duration};
 
@@ -15,7 +15,8 @@ use crate::{
     routing::{Cluster, ConnectionSettings, Routing},
 };
 
-/// Settings of a client. Seeds and a way to connect are needed; everything else has a default.
+/// Builds an [`AlertClient`]. Seeds and a transport (TLS, plaintext or a custom connector) are required. Every other
+/// setting has a default.
 #[must_use]
 #[derive(Default)]
 pub struct AlertClientBuilder {
@@ -39,7 +40,7 @@ enum Security {
 }
 
 impl AlertClientBuilder {
-    /// All that a client's configuration file says: seeds, trust, place, caller.
+    /// Applies a configuration file: seeds, cluster id, data centre, TLS and caller.
     pub fn config(mut self, config: &ClientConfig) -> Self {
         self.seeds.clone_from(&config.cluster.seeds);
         self.data_centre.clone_from(&config.cluster.data_centre);
@@ -51,82 +52,81 @@ impl AlertClientBuilder {
         self.tls(config.tls.clone())
     }
 
-    /// Addresses (host:port) of some nodes; the others are learnt from them.
+    /// Addresses (host:port) of some nodes. The client discovers the other nodes from them.
     pub fn seeds<S: Into<String>>(mut self, seeds: impl IntoIterator<Item = S>) -> Self {
         self.seeds = seeds.into_iter().map(Into::into).collect();
         self
     }
 
-    /// Mutual TLS from PEM files, read when the client is built and looked at again every minute: certificates are
-    /// replaced by writing the new ones in their place.
+    /// Uses mutual TLS with PEM files. The files are read when the client is built and checked every minute. To rotate
+    /// a certificate, overwrite its files.
     pub fn tls(mut self, files: ClientTlsSection) -> Self {
         self.security = Security::Section(files);
         self
     }
 
-    /// The cluster's name: no call goes to another. Default: whichever the seeds belong to.
+    /// The expected cluster id. No call goes to another cluster. Default: the cluster that the seeds belong to.
     pub fn cluster_id(mut self, cluster_id: impl Into<String>) -> Self {
         self.cluster_id = Some(cluster_id.into());
         self
     }
 
-    /// No TLS; refuses to connect to anything but loopback addresses. Calls as a bureau of the United Kingdom; another
-    /// caller is [`PlaintextLoopback::calling_as`], with [`AlertClientBuilder::connector`].
+    /// Uses plaintext, which is allowed for loopback addresses only. The caller is a United Kingdom bureau. For another
+    /// caller, pass [`PlaintextLoopback::calling_as`] to [`AlertClientBuilder::connector`].
     pub fn plaintext_loopback(self) -> Self {
         self.connector(Arc::new(PlaintextLoopback::default()))
     }
 
-    /// A connector of one's own, for tests and simulation.
+    /// Uses a custom connector, for tests and simulation.
     pub fn connector(mut self, connector: Arc<dyn Connector>) -> Self {
         self.security = Security::Connector(connector);
         self
     }
 
-    /// Where this client is: reads prefer nodes of this data centre.
+    /// The client's data centre. Reads prefer nodes in it.
     pub fn data_centre(mut self, name: impl Into<String>) -> Self {
         self.data_centre = Some(name.into());
         self
     }
 
-    /// Connections to each node, 1 to 32; default 1. More help where one connection's flow control or its single
-    /// task is the limit.
+    /// Connections to each node, 1 to 32; default 1. Raise it if one connection's flow control or its single task
+    /// limits throughput.
     pub fn connections_per_node(mut self, connections: usize) -> Self {
         self.connections_per_node = Some(connections);
         self
     }
 
-    /// How long a connection may take to open, handshake included; default 2 s.
+    /// Timeout for opening a connection, including the handshake; default 2 s.
     pub fn connect_timeout(mut self, timeout: Duration) -> Self {
         self.connect_timeout = Some(timeout);
         self
     }
 
-    /// How often the certificate files are looked at; default 60 s.
+    /// How often the certificate files are checked for changes; default 60 s.
     pub fn look_at_certificates_every(mut self, interval: Duration) -> Self {
         self.look_at_certificates = Some(interval);
         self
     }
 
-    /// Asks no second node when a read is slow. Default: reads that take longer than usual are hedged, at most one in
-    /// ten.
+    /// Disables hedging. By default, a slow read is also sent to a second node, for at most one read in ten.
     pub fn without_hedges(mut self) -> Self {
         self.defaults.without_hedges = true;
         self
     }
 
-    /// The officer or system behind the calls.
+    /// The officer or system that makes the calls.
     pub fn officer_ref(mut self, officer: impl Into<String>) -> Self {
         self.defaults.officer_ref = officer.into();
         self
     }
 
-    /// A value of the code list "purpose".
+    /// The purpose of the calls: a value of the code list "purpose".
     pub fn purpose(mut self, purpose: impl Into<String>) -> Self {
         self.defaults.purpose = purpose.into();
         self
     }
 
-    /// Partners: the agreement that calls are made under.
+    /// For partners: the agreement that calls are made under.
     pub fn agreement_id(mut self, agreement: impl Into<String>) -> Self {
         self.defaults.agreement_id = agreement.into();
         self
@@ -139,19 +139,20 @@ impl AlertClientBuilder {
         self
     }
 
-    /// Seed of jitter, session and search ids, so that a simulated run repeats exactly; default: from the operating system.
-    /// Two clients with one seed share a session: never set it outside a simulation.
+    /// Seeds the random numbers for jitter, the session id and search ids, so that a simulation is repeatable. Default:
+    /// a seed from the operating system. Never set it outside a simulation: two clients with the same seed share a
+    /// session.
     pub fn seed(mut self, seed: u64) -> Self {
         self.seed = Some(seed);
         self
     }
 
-    /// Makes the client. Connections open at first use; a task that looks for the nodes starts at once on the current
+    /// Builds the client. Connections open on first use. Node discovery starts immediately, as a task on the current
     /// Tokio runtime.
     ///
     /// # Errors
-    /// `CONFIGURATION` when there are no seeds or an address is malformed, nothing says how to connect, a PEM file cannot
-    /// be used, a limit is exceeded, or there is no Tokio runtime.
+    /// `CONFIGURATION` if there are no seeds, an address is malformed, no transport is set, a PEM file is unusable, a
+    /// setting is out of range, or there is no Tokio runtime.
     ///
     /// ```
     /// use alert_client::{AlertClient, codes};
@@ -166,7 +167,7 @@ impl AlertClientBuilder {
     ///     .build()
     ///     .unwrap();
     /// assert_eq!(client.defaults().officer_ref, "officer-4711");
-    /// assert_eq!(client.nodes().len(), 2, "the seeds, until one of them has told of the others");
+    /// assert_eq!(client.nodes().len(), 2, "only the seeds are known before discovery");
     ///
     /// let Err(error) = AlertClient::builder().seeds(["no-port"]).plaintext_loopback().build() else { panic!() };
     /// assert_eq!(error.code, codes::CONFIGURATION);
@@ -183,21 +184,21 @@ impl AlertClientBuilder {
         let connections_per_node = self.connections_per_node.unwrap_or(1);
         if !(1..=limits::CONNECTIONS_PER_NODE_MAX).contains(&connections_per_node) {
             return Err(Error::configuration(format!(
-                "{connections_per_node} connections per node: 1 to {} are possible",
+                "connections per node must be 1 to {}, got {connections_per_node}",
                 limits::CONNECTIONS_PER_NODE_MAX
             )));
         }
         if self.defaults.deadline.is_some_and(|deadline| deadline.is_zero()) {
-            return Err(Error::configuration("a deadline of zero leaves no time for any call"));
+            return Err(Error::configuration("the deadline must be greater than zero"));
         }
         if Handle::try_current().is_err() {
-            return Err(Error::configuration("a client lives on a Tokio runtime, and there is none here"));
+            return Err(Error::configuration("no Tokio runtime: build the client inside one, or use BlockingClient"));
         }
         let mut tls = None;
         let connector: Arc<dyn Connector> = match self.security {
             Security::NotSaid => {
                 return Err(Error::configuration(
-                    "nothing says how to connect: give certificates, or ask for plain text",
+                    "no transport is configured: set TLS certificates or enable plaintext",
                 ));
             }
             Security::Section(section) if section.plaintext => {
@@ -219,7 +220,7 @@ impl AlertClientBuilder {
         let routing = Routing::new(settings, cluster, Random::new(self.seed));
         let look_at_certificates = self.look_at_certificates.unwrap_or(limits::CERTIFICATE_INTERVAL);
         if look_at_certificates.is_zero() {
-            return Err(Error::configuration("certificates cannot be looked at all the time: name an interval"));
+            return Err(Error::configuration("the certificate check interval must be greater than zero"));
         }
         Ok(AlertClient::start(routing, self.defaults, tls, look_at_certificates))
     }
@@ -240,7 +241,7 @@ mod tests {
     async fn a_client_says_in_one_sentence_what_is_wrong_with_its_settings() {
         let builder = AlertClient::builder;
         assert!(refusal(builder().plaintext_loopback()).contains("no seeds"));
-        assert!(refusal(builder().seeds(["127.0.0.1:1"])).contains("nothing says how to connect"));
+        assert!(refusal(builder().seeds(["127.0.0.1:1"])).contains("no transport is configured"));
         assert!(refusal(builder().seeds(["node-1"]).plaintext_loopback()).contains("'node-1'"));
         assert!(refusal(builder().seeds(["a b:1"]).plaintext_loopback()).contains("'a b:1'"));
         let missing = ClientTlsSection {

@@ -1,4 +1,4 @@
-//! Certificates that are read again while the client runs.
+//! Reloads certificates while the client runs.
 
 use std::{
     sync::{Arc, Weak},
@@ -37,7 +37,7 @@ impl Certificates {
         }
         *in_use = now;
         self.routing.renew_connections();
-        info!("certificates were read again; calls go over new connections from now on");
+        info!("reloaded the certificates; new calls use new connections");
         Ok(true)
     }
 }
@@ -53,7 +53,7 @@ impl Reloader {
                 sleep(every).await;
                 let certificates = certificates.clone();
                 if let Ok(Err(error)) = tokio::task::spawn_blocking(move || certificates.reload()).await {
-                    warn!(%error, "certificates stay as they were");
+                    warn!(%error, "failed to reload the certificates; keeping the previous ones");
                 }
             }
         }))

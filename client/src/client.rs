@@ -1,4 +1,4 @@
-//! The client's handle.
+//! The client handle.
 
 use std::{sync::Arc, time::Duration};
 
@@ -64,7 +64,7 @@ struct Shared {
 }
 
 impl AlertClient {
-    /// Begins the settings of a client.
+    /// Returns a builder with default settings.
     pub fn builder() -> AlertClientBuilder {
         AlertClientBuilder::default()
     }
@@ -92,7 +92,7 @@ impl AlertClient {
         Self { shared: Arc::new(shared), defaults: Arc::new(defaults) }
     }
 
-    /// The same client with other defaults for its calls.
+    /// Returns a handle with other call defaults. It shares this client's connections.
     ///
     /// ```
     /// # use alert_client::AlertClient;
@@ -112,36 +112,37 @@ impl AlertClient {
         Self { shared: self.shared.clone(), defaults: Arc::new(defaults) }
     }
 
-    /// The same client with one deadline for all its calls. A deadline of zero answers `DEADLINE_EXCEEDED` at once.
+    /// Returns a handle with one deadline for all calls. With a zero deadline, calls fail immediately with
+    /// `DEADLINE_EXCEEDED`.
     #[must_use]
     pub fn with_deadline(&self, deadline: Duration) -> Self {
         self.with_defaults(|defaults| defaults.deadline = Some(deadline))
     }
 
-    /// The same client with a read level for reads that name none.
+    /// Returns a handle with a default read level.
     #[must_use]
     pub fn with_read_level(&self, level: pb::ReadLevel) -> Self {
         self.with_defaults(|defaults| defaults.read_level = Some(level))
     }
 
-    /// The same client, all of whose calls go to the node at `address` and nowhere else: for tools and tests that want
-    /// to know what this one node says.
+    /// Returns a handle that sends every call to the node at `address` only. For tools and tests that query one node.
     #[must_use]
     pub fn at_node(&self, address: impl Into<String>) -> Self {
         self.with_defaults(|defaults| defaults.only_node = Some(address.into()))
     }
 
-    /// What calls carry unless their requests say otherwise.
+    /// The defaults for this handle's calls.
     pub fn defaults(&self) -> &CallDefaults {
         &self.defaults
     }
 
-    /// Cluster administration through this client's connections; needs an operator's certificate.
+    /// Cluster administration over this client's connections. Requires an operator certificate.
     pub fn admin(&self) -> Admin {
         Admin::new(self.clone())
     }
 
-    /// The newest state seen, to hand to another process; `None` before the first answer. Opaque.
+    /// The opaque session token of the newest state seen, for passing to another process. `None` before the first
+    /// response.
     ///
     /// ```
     /// # use alert_client::AlertClient;
@@ -159,30 +160,30 @@ impl AlertClient {
         self.shared.session.token()
     }
 
-    /// Goes on from a token of another process: session reads will not be older, neither than what it has seen nor than
-    /// what this client has. Tokens are sealed, so nobody here knows which of the two is newer: when this client has seen
-    /// something itself, its next session read asks for all that was acknowledged (it needs a quorum, once), and
-    /// [`last_token`](Self::last_token) is its own until then.
+    /// Adopts a session token from another process. Later session reads are at least as new as both that token and the
+    /// state this client has seen.
+    ///
+    /// Tokens are encrypted, so the client cannot compare them. If it already has a token, its next session read is
+    /// linearizable and needs a quorum. Until then, [`last_token`](Self::last_token) returns the client's own token.
     pub fn carry_token(&self, token: Vec<u8>) {
         self.shared.session.carry(token);
     }
 
-    /// What this client knows of the cluster now.
+    /// The client's current view of the cluster.
     pub fn topology_view(&self) -> Arc<TopologyView> {
         self.shared.routing.view()
     }
 
-    /// Every node as this client sees it now: where it is, whether calls go there, how fast it answers.
+    /// The client's current view of each node: address, health state and latency.
     pub fn nodes(&self) -> Vec<NodeView> {
         self.shared.routing.nodes_now()
     }
 
-    /// Reads the certificate files again. When they changed, calls from now on go over new connections, which show the
-    /// new certificate; calls under way end on the old ones. (The client does so by itself, once a minute.) True when
-    /// anything had changed.
+    /// Reloads the certificate files, and returns true if they changed. New calls then use new connections with the new
+    /// certificate. Calls in flight finish on the old connections. The client also does this once a minute.
     ///
     /// # Errors
-    /// `CONFIGURATION` when a file cannot be used; what was in use stays in use.
+    /// `CONFIGURATION` if a file is unusable. The previous certificates stay in use.
     pub fn reload_certificates(&self) -> Result<bool, Error> {
         self.shared.certificates.as_ref().map_or(Ok(false), |kept| kept.reload())
     }

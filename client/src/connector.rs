@@ -1,4 +1,4 @@
-//! How connections are made. TLS lies behind this seam, so that the simulator, which has none, can bring its own.
+//! Opens connections. TLS is behind this seam, so that the simulator can supply its own transport.
 
 use std::{
     future::Future,
@@ -21,25 +21,25 @@ use tokio::{
 use tokio_rustls::TlsConnector as RustlsConnector;
 use tonic::transport::Uri;
 
-/// A byte stream in both directions.
+/// A bidirectional byte stream.
 pub trait Io: AsyncRead + AsyncWrite + Send + Unpin + 'static {}
 
 impl<T: AsyncRead + AsyncWrite + Send + Unpin + 'static> Io for T {}
 
-/// A future behind a trait object.
+/// A boxed future.
 pub type BoxFuture<T> = Pin<Box<dyn Future<Output = T> + Send + 'static>>;
 
 /// Opens connections to nodes.
 pub trait Connector: Send + Sync + 'static {
-    /// Connects to `address` (host:port) and checks who is at its other end.
+    /// Connects to `address` (host:port) and authenticates the peer.
     ///
     /// # Errors
-    /// Whatever kept the connection from opening; the client then asks another node.
+    /// Any error that prevented the connection. The client then tries another node.
     fn connect(&self, address: &str) -> BoxFuture<io::Result<Box<dyn Io>>>;
 }
 
-/// TCP without TLS, to loopback addresses only: for tests and for a cluster on one's own machine. Each connection begins
-/// with a line that says who calls, and the node believes it.
+/// TCP without TLS, to loopback addresses only. For tests and local clusters. Each connection starts with a line that
+/// names the caller, which the node accepts without verification.
 #[derive(Debug, Clone)]
 pub struct PlaintextLoopback {
     line: String,
@@ -49,7 +49,7 @@ impl PlaintextLoopback {
     /// Calls as `country/authority/system/role`, for example "FR/dgpn/desk/partner".
     ///
     /// # Errors
-    /// One sentence on what is wrong with the text.
+    /// A message that says why `text` is invalid.
     pub fn calling_as(text: &str) -> Result<Self, String> {
         Ok(Self { line: plaintext::client_line(text)? })
     }
@@ -69,7 +69,7 @@ impl Connector for PlaintextLoopback {
             if !stream.peer_addr()?.ip().is_loopback() {
                 return Err(io::Error::new(
                     io::ErrorKind::PermissionDenied,
-                    format!("plain text is for loopback addresses only, and {address} is none"),
+                    format!("plaintext is allowed for loopback addresses only; use TLS for {address}"),
                 ));
             }
             stream.set_nodelay(true)?;
@@ -79,14 +79,15 @@ impl Connector for PlaintextLoopback {
     }
 }
 
-/// TCP with mutual TLS, from certificates that can be read again while connections are open.
+/// TCP with mutual TLS. The certificates can be reloaded while connections are open.
 #[derive(Clone)]
 pub struct TlsConnector {
     tls: Arc<ClientTls>,
 }
 
 impl TlsConnector {
-    /// The node's certificate must come from the cluster's authority and name the host part of the address.
+    /// Creates a connector. A node's certificate must be issued by the cluster CA and name the host part of its
+    /// address.
     pub fn new(tls: Arc<ClientTls>) -> Self {
         Self { tls }
     }
@@ -105,7 +106,10 @@ impl Connector for TlsConnector {
             // its settings once it has let us in.
             let mut stream = BufReader::new(rustls.connect(name, stream).await?);
             if stream.fill_buf().await?.is_empty() {
-                return Err(io::Error::new(io::ErrorKind::UnexpectedEof, "the node closed the connection at once"));
+                return Err(io::Error::new(
+                    io::ErrorKind::UnexpectedEof,
+                    "the node closed the connection after the TLS handshake",
+                ));
             }
             Ok(Box::new(stream) as Box<dyn Io>)
         })

@@ -1,4 +1,4 @@
-//! What can go wrong, and what a caller can do about it.
+//! The client's error type and error codes.
 
 use std::{
     fmt,
@@ -12,77 +12,78 @@ use tonic::{Code, Status};
 
 use crate::limits;
 
-/// Codes that the client itself gives, and the few of the cluster's that it acts on; `docs/errors.md` lists them all.
+/// The client's own error codes, and the cluster's codes that it acts on. `docs/errors.md` lists all codes.
 pub mod codes {
-    /// The deadline of the call came before a usable answer. [`ErrorInfo::cause`](super::ErrorInfo::cause) says what the last attempt met.
+    /// The deadline passed before a usable response arrived. [`ErrorInfo::cause`](super::ErrorInfo::cause) holds the
+    /// error of the last attempt.
     pub const DEADLINE_EXCEEDED: &str = "DEADLINE_EXCEEDED";
-    /// No connection, or a connection that broke.
+    /// The connection could not be opened, or it broke.
     pub const CONNECTION: &str = "CONNECTION";
-    /// Node and client do not trust each other's certificates: another try changes nothing.
+    /// The node or the client rejected the other's certificate. Retrying does not help.
     pub const CERTIFICATE: &str = "CERTIFICATE";
-    /// A node answered with a gRPC error that carries no detail.
+    /// A node returned a gRPC error without details.
     pub const STATUS: &str = "STATUS";
-    /// Every seed, or the node that the call names, belongs to another cluster than the one configured.
+    /// Every seed, or the node that the call names, belongs to a different cluster than the configured one.
     pub const OTHER_CLUSTER: &str = "OTHER_CLUSTER";
-    /// The client's own settings are wrong.
+    /// The client's settings are invalid.
     pub const CONFIGURATION: &str = "CONFIGURATION";
-    /// An answer that breaks the contract, for example a stream that ends in the middle of an attachment.
+    /// A response violates the protocol, for example a stream that ends early.
     pub const PROTOCOL: &str = "PROTOCOL";
-    /// The caller's request cannot be sent, for example an attachment that is too large.
+    /// The request cannot be sent, for example because an attachment is too large.
     pub const REQUEST: &str = "REQUEST";
-    /// A stream had work and saw no progress for too long.
+    /// A stream had pending work and made no progress for too long.
     pub const STALLED: &str = "STALLED";
-    /// The cluster's word for a node that is on its way out.
+    /// From the cluster: the node is shutting down.
     pub const STOPPING: &str = "STOPPING";
-    /// The cluster's word for a node that does not serve yet.
+    /// From the cluster: the node is not serving yet.
     pub const NODE_NOT_READY: &str = "NODE_NOT_READY";
-    /// The token was not made by this cluster for this use.
+    /// The token was not issued by this cluster for this use.
     pub const TOKEN_INVALID: &str = "TOKEN_INVALID";
-    /// The token names another epoch: the store was restored from a backup since.
+    /// The token is from another epoch: the store has since been restored from a backup.
     pub const TOKEN_EPOCH: &str = "TOKEN_EPOCH";
     /// The token names a revision that the cluster has not reached.
     pub const TOKEN_FROM_FUTURE: &str = "TOKEN_FROM_FUTURE";
-    /// The caller has used up what it may ask for, at every node alike.
+    /// The caller's quota is used up. This applies on every node.
     pub const QUOTA_EXCEEDED: &str = "QUOTA_EXCEEDED";
-    /// The answer to this request id is no longer kept.
+    /// The response to this request id is no longer in the deduplication table.
     pub const REQUEST_EXPIRED: &str = "REQUEST_EXPIRED";
 
-    /// Those that no node gives.
+    /// The codes that only the client produces.
     pub const OWN: [&str; 8] =
         [CONNECTION, CERTIFICATE, STATUS, OTHER_CLUSTER, CONFIGURATION, PROTOCOL, REQUEST, STALLED];
 }
 
-/// A call that failed: [`ErrorInfo`] by dereference. One pointer wide, because most calls succeed.
+/// A failed call. Dereferences to [`ErrorInfo`]. It is one pointer wide, to keep successful results small.
 #[derive(Clone)]
 pub struct Error(Box<ErrorInfo>);
 
-/// All of an [`Error`] that a caller can act on.
+/// The details of an [`Error`].
 #[derive(Debug, Clone)]
 pub struct ErrorInfo {
-    /// Stable and machine-readable: one of [`codes`], or a code of the cluster such as "VERSION_CONFLICT".
+    /// A stable, machine-readable code: one of [`codes`], or a cluster code such as "VERSION_CONFLICT".
     pub code: String,
-    /// For people; without personal data.
+    /// A human-readable message. It contains no personal data.
     pub message: String,
-    /// The gRPC code of the answer (`Unknown` where there was none).
+    /// The gRPC status code, or `Unknown` if there was none.
     pub grpc: Code,
     /// The same call may succeed later. The client has already retried until the deadline where that was safe.
     pub retryable: bool,
-    /// A write that may have taken effect. Repeat it only under the same request id
-    /// (put [`ErrorInfo::request_id`] into the context of the repeated request), or look before you repeat.
+    /// The write may have been applied. Retry it only under the same request id (put [`ErrorInfo::request_id`] into the
+    /// request's context), or check the current state first.
     pub maybe_applied: bool,
     /// How long the cluster asks callers to wait before the next attempt.
     pub retry_after: Option<Duration>,
-    /// Who leads, as the refusing node knows it.
+    /// The leader, as known to the node that rejected the call.
     pub leader: Option<pb::LeaderHint>,
-    /// Everything wrong with the record or request, with field paths.
+    /// The validation errors of the record or request, with field paths.
     pub faults: Vec<pb::Fault>,
-    /// How often the call was sent.
+    /// How many times the call was sent.
     pub attempts: u32,
-    /// Address of the node that gave the error; `None` where no node was reached.
+    /// Address of the node that returned the error, or `None` if no node was reached.
     pub node: Option<String>,
     /// The request id that a failed write was sent under.
     pub request_id: Option<pb::RequestId>,
-    /// What the last attempt met, when the deadline ended the call.
+    /// The error of the last attempt, if the deadline ended the call.
     pub cause: Option<Error>,
     /// No connection was there: nothing reached a node.
     pub(crate) never_sent: bool,
@@ -132,18 +133,18 @@ impl Error {
 
     /// An attempt that had no answer in its time.
     pub(crate) fn attempt_timeout(after: Duration) -> Self {
-        Self::unknown_outcome(format!("no answer within {}", in_words(after)))
+        Self::unknown_outcome(format!("no response within {}", in_words(after)))
             .with(|error| error.grpc = Code::DeadlineExceeded)
     }
 
     /// An attempt whose node fell silent for other calls too.
     pub(crate) fn node_lost() -> Self {
-        Self::unknown_outcome("the node gives no sign of life".to_owned())
+        Self::unknown_outcome("the node does not respond to health checks".to_owned())
     }
 
     /// A write at a node that leads no more.
     pub(crate) fn leader_moved() -> Self {
-        Self::unknown_outcome("another node has taken the lead".to_owned())
+        Self::unknown_outcome("leadership moved to another node".to_owned())
     }
 
     /// An answer that was not taken, because another node may know better.
@@ -165,8 +166,8 @@ impl Error {
     /// The end of a call whose deadline came; keeps what the last attempt met.
     pub(crate) fn deadline(after: Duration, last: Option<Error>) -> Self {
         let message = match &last {
-            Some(last) => format!("no answer within {}: {}", in_words(after), last.message),
-            None => format!("no answer within {}", in_words(after)),
+            Some(last) => format!("no response within {}: {}", in_words(after), last.message),
+            None => format!("no response within {}", in_words(after)),
         };
         Self::local(codes::DEADLINE_EXCEEDED, message).with(|error| {
             error.grpc = Code::DeadlineExceeded;
@@ -180,9 +181,9 @@ impl Error {
         })
     }
 
-    /// Reads the error that a node, or the connection to it, gave.
+    /// Converts a gRPC status from a node or from the transport.
     ///
-    /// `maybe_applied` is true wherever the request may have reached a node that then went silent.
+    /// `maybe_applied` is true whenever the request may have reached a node that then did not respond.
     pub fn from_status(status: &Status) -> Self {
         if let Ok(detail) = pb::ErrorDetail::decode(status.details())
             && !detail.code.is_empty()
@@ -219,7 +220,7 @@ impl Error {
         error
     }
 
-    /// Reads an error that a node told inside an answer (for example of one query of a batch).
+    /// Converts an error embedded in a response, for example for one query of a batch.
     pub fn from_detail(detail: pb::ErrorDetail, grpc: Code) -> Self {
         Self::local(&detail.code, detail.message).with(|error| {
             error.grpc = grpc;
@@ -232,12 +233,12 @@ impl Error {
         })
     }
 
-    /// Nothing of that name is there for this caller.
+    /// True if the item does not exist or is not visible to this caller.
     pub fn is_not_found(&self) -> bool {
         self.grpc == Code::NotFound
     }
 
-    /// No node could answer in time: the cluster is away, or has no quorum.
+    /// True if no node could respond in time: the cluster is unreachable, overloaded or without a quorum.
     pub fn is_unavailable(&self) -> bool {
         matches!(self.grpc, Code::Unavailable | Code::DeadlineExceeded | Code::ResourceExhausted)
             || self.code == codes::CONNECTION
@@ -310,16 +311,16 @@ fn certificate_trouble(status: &Status) -> Option<String> {
     let (_, alert) = text.split_once(REFUSED)?;
     let name: String = alert.chars().take_while(|letter| letter.is_ascii_alphanumeric()).collect();
     let why = match name.as_str() {
-        "UnknownCA" => "no authority that this port trusts has issued it",
-        "CertificateExpired" => "it is not valid now",
+        "UnknownCA" => "it was not issued by a CA that this port trusts",
+        "CertificateExpired" => "it has expired or is not yet valid",
         "CertificateRevoked" => "it was revoked",
-        "CertificateRequired" | "NoCertificate" => "none was shown",
-        "AccessDenied" | "CertificateUnknown" => "its authority may not vouch here for the role, country or name in it",
-        "BadCertificate" | "UnsupportedCertificate" => "it is not one that opens this port",
-        "DecryptError" => "its signature is not that of the authority which it names",
+        "CertificateRequired" | "NoCertificate" => "no certificate was presented",
+        "AccessDenied" | "CertificateUnknown" => "its CA may not certify this role, country or name on this port",
+        "BadCertificate" | "UnsupportedCertificate" => "it is not valid for this port",
+        "DecryptError" => "its signature does not match its issuing CA",
         _ => return None,
     };
-    Some(format!("the node refuses this client's certificate: {why} ({name}); the node's log says more"))
+    Some(format!("the node refuses this client's certificate: {why} ({name}); see the node's log for details"))
 }
 
 fn deepest_source(status: &Status) -> Option<String> {
@@ -444,7 +445,10 @@ mod tests {
         let told = |text: &str| Error::from_status(&Status::unknown(format!("transport error: {text}")));
         let refused = told("received fatal alert: CertificateExpired");
         assert_eq!(refused.code, codes::CERTIFICATE);
-        assert!(refused.message.contains("refuses this client's certificate: it is not valid now"), "{refused}");
+        assert!(
+            refused.message.contains("refuses this client's certificate: it has expired or is not yet valid"),
+            "{refused}"
+        );
         assert!(!refused.retryable && !refused.maybe_applied && !refused.is_unavailable());
         let untrusted = told("invalid peer certificate: UnknownIssuer");
         assert!(untrusted.message.starts_with("the node's certificate is not trusted: UnknownIssuer"), "{untrusted}");

@@ -1,5 +1,5 @@
-//! JSON by the canonical mapping of protobuf (lowerCamelCase names, enum names, RFC 3339 times, base64 bytes), over the
-//! descriptors of the contracts.
+//! Converts API messages to and from protobuf's canonical JSON: lowerCamelCase names, enum names, RFC 3339 times and
+//! base64 bytes.
 
 use std::sync::LazyLock;
 
@@ -14,14 +14,14 @@ static POOL: LazyLock<DescriptorPool> = LazyLock::new(|| {
         .expect("the descriptor set was made by the build from the contracts themselves")
 });
 
-/// Text that is no message of the wanted type.
+/// The text is not a valid message of the requested type.
 #[derive(Debug, Clone, Error, PartialEq, Eq)]
 #[error("{0}")]
 pub struct JsonError(String);
 
-/// A message that has a JSON form here.
+/// A message that this module can convert.
 pub trait JsonMessage: Message + Default {
-    /// Its name within the package.
+    /// The message's name within its protobuf package.
     const NAME: &'static str;
 }
 
@@ -71,10 +71,10 @@ fn descriptor<M: JsonMessage>() -> MessageDescriptor {
     POOL.get_message_by_name(&name).expect("every message named here is one of the contracts")
 }
 
-/// Reads one message. Unknown fields are errors, so that a typing error in a field's name is found.
+/// Parses one message. Unknown fields are errors, so that misspelt field names are caught.
 ///
 /// # Errors
-/// [`JsonError`] with the place, when the text is no JSON or no such message.
+/// [`JsonError`] with the position, if the text is not JSON or does not match the message type.
 pub fn from_str<M: JsonMessage>(text: &str) -> Result<M, JsonError> {
     let wrong = |error: &dyn std::fmt::Display| JsonError(error.to_string());
     let mut deserializer = serde_json::Deserializer::from_str(text);
@@ -94,25 +94,25 @@ fn dynamic<M: JsonMessage>(message: &M) -> DynamicMessage {
     dynamic
 }
 
-/// The message on one line, fields with default values left out.
+/// Serialises the message on one line, omitting fields with default values.
 pub fn to_string<M: JsonMessage>(message: &M) -> String {
     serde_json::to_string(&dynamic(message)).expect("strings as keys, and no writer that can fail")
 }
 
-/// The message as a JSON value, to be put into a larger one.
+/// Converts the message to a JSON value, for embedding in a larger one.
 pub fn to_value<M: JsonMessage>(message: &M) -> serde_json::Value {
     dynamic(message)
         .serialize_with_options(serde_json::value::Serializer, &SerializeOptions::new())
         .expect("strings as keys, and no writer that can fail")
 }
 
-/// The message over several lines, for people.
+/// Serialises the message as indented JSON.
 pub fn to_string_pretty<M: JsonMessage>(message: &M) -> String {
     serde_json::to_string_pretty(&Pretty(dynamic(message))).expect("strings as keys, and no writer that can fail")
 }
 
-/// What a record of the audit log says was asked, as a JSON value; `None` where it keeps a hash alone, or these contracts do not
-/// have the request.
+/// Returns the request stored in an audit record, as JSON. `None` if the record holds only a hash, or if this build
+/// does not know the request type.
 pub fn asked(record: &pb::AuditRecord) -> Option<serde_json::Value> {
     if record.asked.is_empty() && !record.asked_hash.is_empty() {
         return None;

@@ -1,9 +1,11 @@
-//! The client of the alert store, and the home of `alertctl`.
+//! The client library of the alert store. The crate also contains `alertctl`.
 //!
-//! [`AlertClient`] finds the nodes from a few seeds, sends writes to the leader under request ids (a retry has one
-//! effect), spreads reads over healthy nodes and asks another when one fails, carries session tokens, and answers with
-//! typed errors. [`Admin`] runs the cluster. [`present`] prints answers as an officer wants to read them, `json` reads
-//! and writes records as JSON. The messages in [`pb`] have short constructors, such as [`pb::Query::person`].
+//! [`AlertClient`] discovers the nodes from a few seeds. It sends writes to the leader under request ids, so that a
+//! retried write is applied once. It spreads reads over healthy nodes, fails over, tracks session tokens and returns
+//! typed errors.
+//!
+//! [`Admin`] administers the cluster. [`present`] formats responses for an officer, and `json` converts records to and
+//! from JSON. The messages in [`pb`] have short constructors, such as [`pb::Query::person`].
 //!
 //! | Feature | Default | Adds |
 //! |---|---|---|
@@ -11,7 +13,7 @@
 //! | `cli` | yes | the program `alertctl` |
 //!
 //! - `call/`: one unary call: context, request ids, attempts, budgets.
-//! - `routing/`: which node a call goes to, and how each node stands.
+//! - `routing/`: node selection and health states.
 //! - `stream/`: import, batch search, export, watch.
 //! - `service/`: the calls of each service.
 

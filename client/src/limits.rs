@@ -1,150 +1,147 @@
-//! Every limit and time of the client in one place.
+//! All limits and timeouts of the client.
 
 use std::time::Duration;
 
-/// How long a read may take when the caller names no deadline.
+/// Default deadline of a read.
 pub const READ_DEADLINE: Duration = Duration::from_secs(5);
-/// How long a write may take when the caller names no deadline: long enough to sit out an election.
+/// Default deadline of a write. It is long enough to outlast an election.
 pub const WRITE_DEADLINE: Duration = Duration::from_secs(15);
-/// How long a call that carries an attachment, reads an audit log or counts all alerts may take when the caller names no
-/// deadline.
+/// Default deadline of a call that transfers an attachment, reads an audit log or counts all alerts.
 pub const LARGE_DEADLINE: Duration = Duration::from_secs(60);
-/// How long a call of cluster administration may take when the caller names no deadline.
+/// Default deadline of an administrative change.
 pub const ADMIN_DEADLINE: Duration = Duration::from_secs(60);
-/// Longest time that a call or a pause takes, whatever its caller or the node says: clocks do not count for ever.
+/// Upper bound on any deadline or backoff from a caller or a node. It prevents clock overflow.
 pub const WAIT_MAX: Duration = Duration::from_secs(24 * 60 * 60);
-/// How much longer than it tells the node the client waits for one attempt: the node's own word on a passed deadline says
-/// more than silence.
+/// How long the client waits beyond the timeout that it sends to the node. The node's own deadline error is more
+/// informative than silence.
 pub const ATTEMPT_GRACE: Duration = Duration::from_millis(50);
-/// The first attempt of a read is given up, and another node asked, after this time or a third of the call's, whichever
-/// is sooner; each further attempt gets twice as long.
+/// Timeout of a read's first attempt, capped at a third of the deadline. It doubles with each further attempt.
 pub const READ_ATTEMPT: Duration = Duration::from_millis(1000);
-/// The same for a write, which waits for a disk of a quorum.
+/// Timeout of a write's first attempt, capped at half of the deadline. A write waits for the disks of a quorum.
 pub const WRITE_ATTEMPT: Duration = Duration::from_millis(2000);
-/// A write under way at a node of which another has taken the lead may still be answered within this time; then it is
-/// repeated at the new leader.
+/// After a leader change, how long a write in flight waits for the old leader before it is retried on the new one.
 pub const LEADER_MOVED_GRACE: Duration = Duration::from_millis(200);
-/// Retries of calls that a node may have worked on, as a share of the calls made. Beyond it they wait for their turn,
-/// until their deadline. What one node failed at by its own fault is asked of the next without counting.
+/// Retry budget, as a share of the calls made. It covers retries of calls that a node may have worked on. A retry
+/// beyond the budget waits, at most until its deadline. A retry after a node's internal error is exempt.
 pub const RETRIES_PER_CALL: f64 = 0.2;
-/// Retries a second that are always allowed, for clients that call seldom.
+/// Retries per second that are always allowed, for clients that make few calls.
 pub const RETRIES_PER_SECOND: f64 = 10.0;
-/// Retries saved up, at most.
+/// Capacity of the retry budget.
 pub const RETRIES_SAVED_MAX: f64 = 100.0;
-/// A retry without budget looks again after this time.
+/// How often a waiting retry checks the budget.
 pub const RETRY_BUDGET_POLL: Duration = Duration::from_millis(100);
-/// Hedges, as a share of the reads made.
+/// Hedge budget, as a share of the reads made.
 pub const HEDGES_PER_READ: f64 = 0.1;
-/// Hedges a second that are always allowed.
+/// Hedges per second that are always allowed.
 pub const HEDGES_PER_SECOND: f64 = 1.0;
-/// Hedges saved up, at most.
+/// Capacity of the hedge budget.
 pub const HEDGES_SAVED_MAX: f64 = 20.0;
-/// A read is asked of a second node when the first has not answered by this quantile of the method's latencies...
+/// A read is hedged once it has waited for this quantile of its method's latency.
 pub const HEDGE_QUANTILE: f64 = 0.95;
-/// ... or by this many medians, whichever is sooner.
+/// Caps the hedge delay at this multiple of the method's median latency.
 pub const HEDGE_MEDIANS_MAX: u32 = 4;
-/// ... but not sooner than this.
+/// Minimum hedge delay.
 pub const HEDGE_AFTER_MIN: Duration = Duration::from_millis(1);
-/// ... and not later than this.
+/// Maximum hedge delay.
 pub const HEDGE_AFTER_MAX: Duration = Duration::from_millis(500);
-/// When a method's latencies are not known yet, its reads are hedged after this time.
+/// Hedge delay while a method's latency is still unknown.
 pub const HEDGE_AFTER_UNKNOWN: Duration = Duration::from_millis(100);
-/// Calls of a method that tell its latency.
+/// Samples needed to estimate a method's latency.
 pub const LATENCY_SAMPLES_MIN: u32 = 20;
-/// When so many were counted, the older half of their weight is dropped.
+/// When a latency histogram holds this many samples, its counts are halved.
 pub const LATENCY_SAMPLES_MAX: u32 = 1024;
-/// Weight of one answer in a node's pace.
+/// Weight of one response in a node's pace, the moving average of its relative latency.
 pub const PACE_WEIGHT: f64 = 0.2;
-/// Half of what is known of a node's pace is forgotten after this time without an answer.
+/// Half-life with which a node's relative latency decays towards 1 without new samples.
 pub const PACE_HALF_LIFE: Duration = Duration::from_secs(5);
-/// A node so many times slower than the others is out of favour...
+/// A node this many times slower than the others is ejected, provided that it also reaches [`SLOW_LATENCY_MIN`].
 pub const SLOW_FACTOR: f64 = 5.0;
-/// ... if its answers also take at least this long.
+/// A node with a lower latency than this is never ejected as slow.
 pub const SLOW_LATENCY_MIN: Duration = Duration::from_millis(5);
-/// An attempt that a hedge overtook counts as at least so many times slower than usual: nobody knows how long it would have
-/// taken.
+/// Minimum relative latency recorded for an attempt that lost to a hedge. Its true latency is unknown.
 pub const OVERTAKEN_RATIO: f64 = 10.0;
-/// The most that a node's pace adds to the cost of asking it; less than [`LEADER_COST`].
+/// Cap on the relative latency used in a node's routing cost. It is below [`LEADER_COST`].
 pub const PACE_COST_MAX: f64 = 1.9;
-/// The leader has the writes to do: it is read from when the others have this many times more to do.
+/// Factor on the leader's routing cost. The leader handles the writes, so it gets reads only when the other nodes are
+/// this many times busier.
 pub const LEADER_COST: f64 = 2.0;
-/// A stream that made no progress for this long although it had work is given up.
+/// By default, a stream with pending work fails after this long without progress.
 pub const STREAM_STALL: Duration = Duration::from_secs(60);
-/// One connection of a stream that makes no progress for this long, or for a third of the time after which the stream is
-/// given up, is replaced by one to another node.
+/// A stream moves to another node after this long without progress, or after a third of its stall timeout if that is
+/// shorter.
 pub const STREAM_ATTEMPT_STALL: Duration = Duration::from_secs(10);
-/// A feed without changes says every 2 s that there are none. One that is silent for this long is replaced by one to
-/// another node, also when its node answers everything else.
+/// A feed that is silent for this long moves to another node, even if its node serves other calls. An idle feed reports
+/// progress every 2 s.
 pub const WATCH_SILENCE_MAX: Duration = Duration::from_secs(10);
-/// First pause between two attempts; doubles, with jitter, up to [`BACKOFF_MAX`].
+/// Initial backoff between attempts. It doubles, with jitter, up to [`BACKOFF_MAX`].
 pub const BACKOFF_MIN: Duration = Duration::from_millis(25);
-/// Longest pause between two attempts that the client chooses itself.
+/// Maximum backoff, unless the node asks for longer.
 pub const BACKOFF_MAX: Duration = Duration::from_secs(1);
-/// Leader hints followed without a pause in one call; after these, hints are followed with back-off.
+/// Leader hints that one call follows immediately. Further hints are followed with backoff.
 pub const HINTS_AT_ONCE: u32 = 3;
-/// A node that failed is left alone for this long; doubles with each further failure up to [`EJECTION_MAX`].
+/// Initial ejection time of a failed node. It doubles with each consecutive ejection, up to [`EJECTION_MAX`].
 pub const EJECTION_MIN: Duration = Duration::from_millis(500);
-/// Longest time that a node is left alone.
+/// Maximum ejection time.
 pub const EJECTION_MAX: Duration = Duration::from_secs(10);
-/// A call that tries a node whose time out of favour is over has it for itself this long.
+/// How long a half-open node is reserved for its single trial call.
 pub const TRIAL: Duration = Duration::from_secs(1);
-/// While calls are made, a node that has said nothing for this long is asked for a sign of life.
+/// While the client is busy, a node that has been silent for this long gets a health check.
 pub const LOOK_INTERVAL: Duration = Duration::from_millis(200);
-/// A node that gives none within this time is out of favour.
+/// Health check timeout. A node that misses it is ejected.
 pub const LOOK_TIMEOUT: Duration = Duration::from_millis(400);
-/// With so many calls under way at a node, it is asked for signs of life over a connection of their own. Nodes take 256
-/// calls of one connection at once, and let the others wait.
+/// With this many calls in flight on a node, health checks use a separate connection. A node runs 256 calls per
+/// connection at once and queues the rest.
 pub const LOOK_ALONE_FROM: usize = 128;
-/// Signs of life missed in a row until the calls under way at the node are given up and repeated elsewhere.
+/// After this many consecutive missed health checks, the node's calls in flight are abandoned and retried elsewhere.
 pub const MISSES_UNTIL_LOST: u32 = 2;
-/// Reads in a row that a node fails at by its own fault until it is out of favour. Fewer may be the fault of a question.
+/// Consecutive internal errors on reads that eject a node. Fewer could be caused by one bad request.
 pub const FAULTS_UNTIL_OUT: u32 = 5;
-/// Nodes are looked after closely until so long after the last call.
+/// The client counts as busy, and runs frequent health checks, for this long after its last call.
 pub const BUSY_FOR: Duration = Duration::from_secs(2);
-/// A node whose state is older than this, by its own word, is not read from while another will do.
+/// A node that reports more staleness than this gets no reads while another node is healthy.
 pub const STALENESS_MAX: Duration = Duration::from_secs(1);
-/// How often certificate files are looked at.
+/// How often the certificate files are checked for changes.
 pub const CERTIFICATE_INTERVAL: Duration = Duration::from_secs(60);
-/// How often the topology is asked for when nothing has failed.
+/// Interval between topology refreshes when nothing has failed.
 pub const TOPOLOGY_INTERVAL: Duration = Duration::from_secs(5);
-/// Shortest time between two rounds of asking for the topology.
+/// Minimum interval between topology refreshes.
 pub const TOPOLOGY_INTERVAL_MIN: Duration = Duration::from_millis(100);
-/// How long a call waits for a first look at the topology before it asks any seed instead.
+/// How long a call waits for the first topology before it uses any seed.
 pub const TOPOLOGY_FIRST_WAIT: Duration = Duration::from_millis(1000);
-/// A topology that its leader has not confirmed for this long gives way to what any node of the same term says.
+/// If the leader has not confirmed the topology for this long, a topology from any node in the same term replaces it.
 pub const TOPOLOGY_STALE: Duration = Duration::from_secs(15);
-/// How long a connection may take to open, handshake included.
+/// Timeout for opening a connection, including the handshake.
 pub const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
-/// A connection is probed when it has been still for this long.
+/// A keepalive ping is sent after a connection has been idle for this long.
 pub const KEEPALIVE_INTERVAL: Duration = Duration::from_secs(5);
-/// A probe that stays unanswered for this long ends the connection.
+/// The connection is closed if a keepalive ping gets no reply within this time.
 pub const KEEPALIVE_TIMEOUT: Duration = Duration::from_secs(3);
-/// Most connections to one node.
+/// Maximum connections to one node.
 pub const CONNECTIONS_PER_NODE_MAX: usize = 32;
-/// Bytes that one stream may send unacknowledged: a full import message and its answer never wait for the window.
+/// HTTP/2 flow-control window of one stream. A full import message or its response fits in it.
 pub const STREAM_WINDOW_BYTES: u32 = 1024 * 1024;
-/// The same for all streams of a connection together.
+/// HTTP/2 flow-control window of one connection.
 pub const CONNECTION_WINDOW_BYTES: u32 = 8 * 1024 * 1024;
-/// Largest headers that the client takes: a refusal names its faults in them.
+/// Maximum size of response headers, which carry the validation errors of a rejection.
 pub const HEADERS_BYTES_MAX: u32 = 64 * 1024;
-/// Largest message that the client takes: a full page of records.
+/// Maximum size of a response message. A full page of records fits in it.
 pub const MESSAGE_BYTES_MAX: usize = 64 * 1024 * 1024;
-/// The cluster keeps the answers of a session's newest 4096 requests; a new request waits while the oldest unanswered
-/// one is this far behind, so that a slow retry never falls out of that window.
+/// A new write waits while the oldest write in flight is this many ids behind. This keeps a slow retry inside the
+/// deduplication table, which holds a session's newest 4096 responses.
 pub const REQUEST_WINDOW: u64 = 3072;
-/// Lines of an import sent and not yet answered, at most.
+/// Maximum import lines in flight.
 pub const IMPORT_WINDOW_LINES: usize = 2048;
-/// Lines in one message of an import, at most.
+/// Maximum lines in one import message.
 pub const IMPORT_MESSAGE_LINES: usize = 128;
-/// Bytes of the lines in one message of an import, at most.
+/// Maximum total size of the lines in one import message.
 pub const IMPORT_MESSAGE_BYTES: usize = 512 * 1024;
-/// Queries of a batch search sent and not yet answered, at most.
+/// Maximum queries of a batch search in flight.
 pub const BATCH_WINDOW_QUERIES: usize = 512;
-/// Queries in one message of a batch search, at most (the node takes 100).
+/// Maximum queries in one batch search message. The node accepts 100.
 pub const BATCH_MESSAGE_QUERIES: usize = 50;
-/// Items of a blocking caller's iterator that are read ahead.
+/// Items read ahead from a blocking caller's iterator.
 pub const ITERATOR_READ_AHEAD: usize = 64;
-/// Bytes of one chunk of an attachment.
+/// Size of one attachment chunk.
 pub const ATTACHMENT_CHUNK_BYTES: usize = 256 * 1024;
-/// Largest attachment that the store takes, and that is read into memory.
+/// Maximum attachment size that the store accepts and the client reads into memory.
 pub const ATTACHMENT_BYTES_MAX: usize = 16 * 1024 * 1024;

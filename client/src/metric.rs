@@ -1,14 +1,13 @@
-//! Every metric of the client, by name. Recorded through the `metrics` facade: without a recorder in the process they
-//! cost nothing.
+//! The client's metric names. Metrics are recorded through the `metrics` facade and cost nothing without a recorder.
 
 macro_rules! metrics {
     ($($(#[doc = $doc:literal])+ $constant:ident: $kind:ident = $name:literal;)*) => {
         $($(#[doc = $doc])+ pub const $constant: &str = $name;)*
 
-        /// Name, kind and meaning of every metric.
+        /// Name, kind and description of every metric.
         pub const ALL: &[(&str, &str, &str)] = &[$(($name, stringify!($kind), concat!($($doc),+)),)*];
 
-        /// Tells the recorder what each metric means.
+        /// Registers the description of each metric with the recorder.
         pub fn describe() {
             $(describe::$kind!($name, concat!($($doc),+));)*
         }
@@ -23,17 +22,17 @@ mod describe {
 metrics! {
     /// Unary calls, by method and outcome ("ok", or the error's code).
     CALLS: counter = "alert_client_calls_total";
-    /// Time of a unary call over all its attempts, in seconds, by method.
+    /// Duration of a unary call including all attempts, in seconds, by method.
     CALL_SECONDS: histogram = "alert_client_call_seconds";
     /// Attempts sent to a node, by method and cause ("first", "retry", "hint", "hedge").
     ATTEMPTS: counter = "alert_client_attempts_total";
-    /// Reads that a hedge answered before the attempt it was a hedge of, by method.
+    /// Reads where the hedge responded before the original attempt, by method.
     HEDGES_WON: counter = "alert_client_hedges_won_total";
     /// Times that a retry waited because the retry budget was spent.
     RETRIES_HELD: counter = "alert_client_retries_held_total";
-    /// Nodes put out of favour, by node and reason ("unreachable", "not-serving", "failing", "slow").
+    /// Node ejections, by node and reason ("unreachable", "not-serving", "failing", "slow").
     EJECTIONS: counter = "alert_client_ejections_total";
-    /// Connections of streams that were lost and replaced, by stream ("import", "batch", "export", "watch").
+    /// Stream connections that were lost and replaced, by stream ("import", "batch", "export", "watch").
     STREAMS_LOST: counter = "alert_client_streams_lost_total";
 }
 

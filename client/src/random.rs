@@ -1,4 +1,4 @@
-//! The one source of randomness of a client: jitter, session, ids of questions. With a seed given, a run repeats exactly.
+//! The client's only source of randomness: jitter, the session id and search ids. A fixed seed makes a run repeatable.
 
 use std::{ops::Range, time::Duration};
 

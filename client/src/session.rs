@@ -1,4 +1,4 @@
-//! The newest state that this client has seen, as a token: a session read is never older.
+//! The session token of the newest state that this client has seen. A session read never returns an older state.
 
 use alert_proto::v1 as pb;
 use parking_lot::Mutex;

@@ -1,4 +1,4 @@
-//! One attempt of a call at one node.
+//! One attempt of a call on one node.
 
 use std::{sync::Arc, time::Duration};
 
@@ -54,7 +54,7 @@ pub(super) struct Terms {
 }
 
 /// Sends the request once. Ends when the node answers, when its time is over, when the node is given up for lost, and, for
-/// a write, when another node has taken the lead. (Administration, which cannot be repeated after a silence, waits.)
+/// a write, when leadership moved to another node. (Administration, which cannot be repeated after a silence, waits.)
 pub(super) async fn attempt<C: Call>(
     routing: &Routing,
     node: Arc<Node>,

@@ -1,6 +1,6 @@
-//! Budgets of extra work: retries and hedges may add a share of the calls made, and a trickle for those who call seldom.
-//! Whatever goes wrong, the cluster then never sees more than that, but for writes that go on to a new leader, and reads that
-//! leave a node for a fault of its own.
+//! Token buckets that limit retries and hedges to a share of the calls made, plus a small fixed rate for quiet clients.
+//! Two kinds of retry are exempt: a write that moves to a new leader, and a read that leaves a node after an internal
+//! error.
 
 use parking_lot::Mutex;
 use tokio::time::Instant;

@@ -1,4 +1,4 @@
-//! What the client fills into each request.
+//! Defaults that the client fills into each request.
 
 use std::time::Duration;
 
@@ -9,28 +9,28 @@ use crate::{
     session::{Demand, Session},
 };
 
-/// What every call of a client handle carries unless its own request says otherwise.
+/// Defaults for the calls of one client handle. A value set in the request takes precedence.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct CallDefaults {
-    /// The authority or person that the caller acts for; empty = itself.
+    /// The authority or person that the caller acts for. Empty means the caller itself.
     pub on_behalf_of: String,
-    /// The officer or system behind the calls, as the caller's own directory names it.
+    /// The officer or system that makes the calls, as named in the caller's own directory.
     pub officer_ref: String,
     /// A value of the code list "purpose", for example "border-control".
     pub purpose: String,
-    /// The caller's own case.
+    /// The caller's case reference.
     pub case_ref: String,
-    /// Why, in the officer's words.
+    /// The officer's justification, as free text.
     pub justification: String,
-    /// Partners: the agreement that calls are made under.
+    /// For partners: the agreement that calls are made under.
     pub agreement_id: String,
-    /// Read level of reads that name none; `None` = the default of each call (searches bounded, others linearizable).
+    /// Read level for reads that set none. With `None`, searches are bounded and other reads are linearizable.
     pub read_level: Option<pb::ReadLevel>,
-    /// Deadline of every call; `None` = by the kind of call (`limits::READ_DEADLINE` and its neighbours).
+    /// Deadline of every call. With `None` it depends on the kind of call, for example `limits::READ_DEADLINE`.
     pub deadline: Option<Duration>,
-    /// Every call goes to this address and nowhere else.
+    /// If set, every call goes to this address only.
     pub only_node: Option<String>,
-    /// No read is asked of a second node because the first is slow.
+    /// Disables hedging: a slow read is not sent to a second node.
     pub without_hedges: bool,
 }
 

@@ -1,4 +1,4 @@
-//! One call: its context, its request id, its attempts. Streams have their own drivers in `stream/`.
+//! Unary calls: context, request ids and attempts. Streams have their own drivers in `stream/`.
 
 mod attempt;
 mod budget;
@@ -80,10 +80,10 @@ macro_rules! calls {
             $(
                 $(#[$doc])*
                 ///
-                /// The request's context may be left out: it is filled in from the client's defaults.
+                /// The request's context is optional: empty fields are filled in from the client's defaults.
                 ///
                 /// # Errors
-                /// [`Error`](crate::Error), when the call was refused or no node could answer before the deadline.
+                /// [`Error`](crate::Error) if the call was rejected or no node responded before the deadline.
                 pub async fn $method(&self, request: alert_proto::v1::$request) -> Result<alert_proto::v1::$answer, $crate::Error> {
                     self.call(request).await
                 }
@@ -93,10 +93,10 @@ macro_rules! calls {
             $(
                 $(#[$doc])*
                 ///
-                /// The request's context may be left out: it is filled in from the client's defaults.
+                /// The request's context is optional: empty fields are filled in from the client's defaults.
                 ///
                 /// # Errors
-                /// [`Error`](crate::Error), when the call was refused or no node could answer before the deadline.
+                /// [`Error`](crate::Error) if the call was rejected or no node responded before the deadline.
                 pub fn $method(&self, request: alert_proto::v1::$request) -> Result<alert_proto::v1::$answer, $crate::Error> {
                     self.wait(self.inner().$method(request))
                 }

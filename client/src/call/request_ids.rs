@@ -1,7 +1,7 @@
-//! Request ids: a random session for each client, and a sequence that grows.
+//! Request ids: a random session id per client and an increasing sequence number.
 //!
-//! The cluster keeps the answers of a session's newest few thousand requests only. So a new id is given out only while
-//! the oldest request still under way is near enough: otherwise its retry could find its answer gone.
+//! The cluster's deduplication table keeps only a session's newest 4096 responses. A new id is therefore issued only
+//! while the oldest request in flight is well inside that window. Otherwise its retry could find the response gone.
 
 use std::collections::BTreeSet;
 

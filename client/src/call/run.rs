@@ -1,9 +1,9 @@
-//! The attempts of one unary call.
+//! The retry loop of a unary call.
 //!
-//! A read goes to another node after each failure, and pauses only when every node has been asked; one that waits longer
-//! than usual is asked of a second node as well, and the first answer counts. A write goes to the leader, follows hints,
-//! and is repeated under its one request id until its outcome is known or its deadline comes. An administration call is
-//! repeated only when nothing can have happened. Retries and hedges have budgets that all calls of a client share.
+//! A failed read moves to another node, and backs off only after every node has been tried. A slow read is hedged on a
+//! second node, and the first response wins. A write goes to the leader and follows leader hints. It is retried under
+//! the same request id until its outcome is known or its deadline passes. An administration call is retried only if it
+//! cannot have taken effect. All calls of a client share the retry and hedge budgets.
 
 use std::{future::Future, ops::ControlFlow, pin::Pin, sync::Arc, time::Duration};
 
@@ -326,7 +326,13 @@ impl<'a> Attempts<'a> {
 
     fn note(&self, mut error: Error, node: &Node, kind: Kind) -> Error {
         error.node = Some(node.address().to_owned());
-        debug!(node = node.address(), attempt = self.count, code = error.code, message = error.message, "failed");
+        debug!(
+            node = node.address(),
+            attempt = self.count,
+            code = error.code,
+            message = error.message,
+            "attempt failed"
+        );
         if matches!(kind, Kind::Read | Kind::AdminRead) {
             error.maybe_applied = false;
         }

@@ -1,5 +1,5 @@
-//! How a unary call is sent: with a message that is shared. The generated clients take the message itself, and move it, a
-//! kilobyte and more, through a dozen futures.
+//! Sends a unary call with a shared (`Arc`) message. The generated clients take the message by value and would move a
+//! kilobyte or more through a dozen futures.
 
 use std::{marker::PhantomData, sync::Arc};
 

@@ -1,10 +1,10 @@
-//! One candidate, with what an officer needs at the roadside.
+//! Formats one candidate with the details that an officer needs at the roadside.
 
 use alert_proto::v1 as pb;
 
 use super::words::{code, field, loud, owner, text};
 
-/// Prints a candidate. The first line carries no indent; the others are indented below it.
+/// Formats a candidate: a heading line, then indented fields.
 pub fn candidate(found: &pb::Candidate) -> String {
     let kind = match (found.subject_kind(), code(&found.object_class)) {
         (_, Some(class)) => class,
@@ -79,7 +79,7 @@ fn why(explanation: &pb::Explanation) -> String {
     if !explanation.number_kind.is_empty() {
         let how = match explanation.number_how.as_str() {
             "" | "exact" => "exactly".to_owned(),
-            "look-alike" => "but for look-alike characters".to_owned(),
+            "look-alike" => "except for look-alike characters".to_owned(),
             "last-8" => "by its last 8 characters".to_owned(),
             other => other.replace('-', " "),
         };

@@ -1,7 +1,7 @@
-//! Answers as an officer wants to read them: what was found, why, what to do, whom to call; and always whether
-//! everything was searched.
+//! Formats responses for an officer: the match, its explanation, the action and the contact. Search output always says
+//! whether the search was complete.
 //!
-//! Everything here returns text and prints nothing. Texts are wrapped at [`WIDTH`] columns.
+//! The functions return text and print nothing. Text is wrapped at [`WIDTH`] columns.
 
 mod candidate;
 mod record;
@@ -18,17 +18,17 @@ pub use self::{
 };
 use crate::BatchAnswer;
 
-/// Columns of the printed text.
+/// Width of the formatted text, in columns.
 pub const WIDTH: usize = 100;
 
 /// The end of a shortened [`receipt`].
 pub const ELLIPSIS: &str = "...";
 const RECEIPT_CHARACTERS_SHOWN: usize = 16;
 
-/// What stands beside everything that was answered without a quorum.
+/// The warning shown with every response that was served without a quorum.
 pub const CAUTION: &str = "CAUTION: answered without a quorum; newer alerts and cancellations may be missing.";
 
-/// The whole answer of a search: verdict, candidates, warnings, and where the answer came from.
+/// Formats a search response: verdict, candidates, warnings and the responding node.
 ///
 /// ```
 /// use alert_client::{pb, present};
@@ -46,7 +46,7 @@ pub fn search(response: &pb::SearchResponse) -> String {
     answers(&response.sources, &response.warnings, response.answer.as_ref())
 }
 
-/// One answer of a batch, headed by the caller's key.
+/// Formats one result of a batch search, headed by the caller's key.
 pub fn keyed(found: &BatchAnswer) -> String {
     let BatchAnswer { answer, context } = found;
     let body = match &answer.error {

@@ -1,10 +1,10 @@
-//! One full record.
+//! Formats one full record.
 
 use alert_proto::v1 as pb;
 
 use super::words::{code, date, field, loud, name, owner, text, time};
 
-/// Prints a full record: the state of the alert, what to do, who or what is sought, what restricts it, what was withheld.
+/// Formats a full record: state, action, subject, restrictions and withheld sections.
 pub fn record(record: &pb::AlertRecord) -> String {
     let alert = record.alert.clone().unwrap_or_default();
     let info = record.info.clone().unwrap_or_default();

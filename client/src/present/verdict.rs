@@ -1,33 +1,33 @@
-//! "No hit" is never confused with "not fully searched", nor with "some were left out".
+//! The verdict of a search. It keeps "no hit" distinct from "not fully searched" and from "namesakes were left out".
 
 use std::fmt;
 
 use alert_proto::v1 as pb;
 
-/// What a search amounts to.
+/// The overall result of a search.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Verdict {
-    /// Every source was searched to the end and shows nothing.
+    /// Every source was searched completely, and there are no candidates.
     NoHit {
         /// The sources searched.
         sources: Vec<String>,
         /// See [`Verdict::coincidences`].
         coincidences: u64,
     },
-    /// Every source was searched to the end; there are candidates.
+    /// Every source was searched completely, and there are candidates.
     Candidates {
-        /// How many.
+        /// The number of candidates.
         count: usize,
         /// The sources searched.
         sources: Vec<String>,
         /// See [`Verdict::coincidences`].
         coincidences: u64,
     },
-    /// Something was left out: the absence of a candidate proves nothing.
+    /// The search was incomplete, so the absence of a candidate proves nothing.
     NotFullySearched {
-        /// Candidates found all the same.
+        /// The number of candidates found so far.
         count: usize,
-        /// Why, one sentence for each source concerned.
+        /// One reason for each incomplete source.
         reasons: Vec<String>,
         /// See [`Verdict::coincidences`].
         coincidences: u64,
@@ -35,12 +35,12 @@ pub enum Verdict {
 }
 
 impl Verdict {
-    /// Every source was searched to the end.
+    /// True if every source was searched completely.
     pub fn is_complete(&self) -> bool {
         !matches!(self, Verdict::NotFullySearched { .. })
     }
 
-    /// Candidates found.
+    /// The number of candidates.
     pub fn count(&self) -> usize {
         match self {
             Verdict::NoHit { .. } => 0,
@@ -48,7 +48,8 @@ impl Verdict {
         }
     }
 
-    /// Persons of common names who were left out (`SourceAnswer.coincidences`): one of them may be who is meant.
+    /// The number of likely namesakes that were suppressed as chance matches (`SourceAnswer.coincidences`). One of them
+    /// may be the person sought.
     pub fn coincidences(&self) -> u64 {
         match self {
             Verdict::NoHit { coincidences, .. }
@@ -58,14 +59,14 @@ impl Verdict {
     }
 }
 
-/// Judges what the sources said.
+/// Derives the verdict from the results of all sources.
 ///
 /// ```
 /// use alert_client::{pb, present};
 /// let source = |status: pb::SourceStatus| pb::SourceAnswer { source: "UK".into(), status: status as i32, ..Default::default() };
 /// assert!(present::verdict(&[source(pb::SourceStatus::Complete)]).is_complete());
 /// assert!(!present::verdict(&[source(pb::SourceStatus::TimedOut)]).is_complete());
-/// assert!(!present::verdict(&[]).is_complete(), "no source was asked");
+/// assert!(!present::verdict(&[]).is_complete(), "no source was searched");
 /// let left_out = pb::SourceAnswer { coincidences: 2, ..source(pb::SourceStatus::Complete) };
 /// assert!(present::verdict(&[left_out]).to_string().starts_with("NO HIT, BUT PERSONS LEFT OUT: "));
 /// ```
@@ -74,7 +75,7 @@ pub fn verdict(sources: &[pb::SourceAnswer]) -> Verdict {
     let coincidences = sources.iter().map(|source| u64::from(source.coincidences)).sum();
     let mut reasons: Vec<String> = sources.iter().filter_map(shortfall).collect();
     if sources.is_empty() {
-        reasons.push("no source was asked".to_owned());
+        reasons.push("no source was searched".to_owned());
     }
     let names = || sources.iter().map(|source| source.source.clone()).collect();
     match (reasons.is_empty(), count) {
@@ -102,11 +103,11 @@ fn shortfall(source: &pb::SourceAnswer) -> Option<String> {
             };
             let narrow =
                 if cut.narrow_by.is_empty() { String::new() } else { format!("; to narrow it: {}", cut.narrow_by) };
-            Some(format!("{name} was cut short{limit}{narrow}"))
+            Some(format!("{name} was truncated{limit}{narrow}"))
         }
         pb::SourceStatus::Unavailable => because("is unavailable"),
         pb::SourceStatus::TimedOut => because("did not answer in time"),
-        pb::SourceStatus::NotEntitled => because("is not open to this caller"),
+        pb::SourceStatus::NotEntitled => because("may not be searched by this caller"),
         pb::SourceStatus::Unspecified => because("did not say whether it was searched"),
     }
 }
@@ -143,7 +144,7 @@ impl fmt::Display for Verdict {
         };
         write!(
             formatter,
-            "\nLeft out as likely coincidences: {persons} of common names who agree in part only.\n\
+            "\nLeft out as likely namesakes: {persons} with a common name and only a partial match.\n\
              To see them, search again with coincidences."
         )
     }
@@ -191,12 +192,12 @@ mod tests {
         assert_eq!(
             nobody.to_string(),
             "NO HIT, BUT PERSONS LEFT OUT: fully searched (UK)\n\
-             Left out as likely coincidences: 2 persons of common names who agree in part only.\n\
+             Left out as likely namesakes: 2 persons with a common name and only a partial match.\n\
              To see them, search again with coincidences."
         );
         for status in [pb::SourceStatus::Complete, pb::SourceStatus::Truncated] {
             let verdict = said(status, 1, 1).to_string();
-            assert!(verdict.contains("\nLeft out as likely coincidences: 1 person of "), "{verdict}");
+            assert!(verdict.contains("\nLeft out as likely namesakes: 1 person with "), "{verdict}");
         }
     }
 
@@ -210,7 +211,7 @@ mod tests {
         });
         assert_eq!(
             verdict(&[cut]).to_string(),
-            "NOT FULLY SEARCHED because UK was cut short at its limit of 5000 postings; to narrow it: give a date of \
+            "NOT FULLY SEARCHED because UK was truncated at its limit of 5000 postings; to narrow it: give a date of \
              birth\n1 candidate found so far"
         );
     }

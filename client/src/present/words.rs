@@ -1,4 +1,4 @@
-//! Small pieces of the contracts as words.
+//! Formats small API values as text.
 
 use alert_proto::v1 as pb;
 
@@ -12,12 +12,12 @@ pub(super) fn loud(value: &Option<pb::Code>) -> Option<String> {
     code(value).map(|words| words.to_uppercase())
 }
 
-/// A country or organisation by its code.
+/// Formats a country or organisation as its code.
 pub fn party(party: &pb::Party) -> String {
     party.code.clone()
 }
 
-/// A date of which parts may be unknown: "1990-05-17", "1990-05", "1990", "??-05-17".
+/// Formats a partial date: "1990-05-17", "1990-05", "1990", "????-05-17".
 pub fn date(year: Option<u32>, month: Option<u32>, day: Option<u32>) -> String {
     match (year, month, day) {
         (None, None, None) => "unknown".to_owned(),
@@ -30,7 +30,7 @@ pub fn date(year: Option<u32>, month: Option<u32>, day: Option<u32>) -> String {
     }
 }
 
-/// A point in time, in UTC to the minute: "2026-03-04 05:06 UTC".
+/// Formats a timestamp in UTC to the minute: "2026-03-04 05:06 UTC".
 pub fn time(time: &prost_types::Timestamp) -> String {
     let nanos = time.nanos.clamp(0, 999_999_999);
     match jiff::Timestamp::new(time.seconds, nanos) {
@@ -39,7 +39,7 @@ pub fn time(time: &prost_types::Timestamp) -> String {
     }
 }
 
-/// One form of a name, surnames in capitals: "Anna Maria BERG".
+/// Formats a name with its surnames in capitals: "Anna Maria BERG".
 pub fn name(form: &pb::NameForm) -> String {
     if form.parts.is_empty() {
         return form.full_text.clone();
@@ -51,7 +51,7 @@ pub fn name(form: &pb::NameForm) -> String {
     words.join(" ")
 }
 
-/// One thing wrong with a record or a query.
+/// Formats one validation error of a record or a query.
 pub fn fault(fault: &pb::Fault) -> String {
     let place = if fault.field_path.is_empty() { String::new() } else { format!("{}: ", fault.field_path) };
     let text =

@@ -1,4 +1,4 @@
-//! The choice between nodes: data centre, standing, and of two at random the one with less to do.
+//! Node selection: by data centre, then by health state, then the less loaded of two random nodes.
 
 use std::{sync::Arc, time::Duration};
 
@@ -11,20 +11,20 @@ use super::{
 };
 use crate::limits;
 
-/// A node as a client sees it now.
+/// The client's current view of a node.
 #[derive(Debug, Clone, PartialEq)]
 pub struct NodeView {
     /// Host and port of its client port.
     pub address: String,
-    /// The site that it stands in; empty where it is not known yet.
+    /// The node's data centre, or empty if it is not known yet.
     pub data_centre: String,
     /// True for the leader.
     pub leads: bool,
-    /// Why calls go elsewhere while another node will do; `None` for a node in favour.
+    /// Why the node is ejected, or `None` if it is healthy. An ejected node gets calls only if no healthy node is left.
     pub trouble: Option<Trouble>,
-    /// Unary calls of this client that wait for its answer.
+    /// This client's unary calls in flight on the node.
     pub calls_under_way: usize,
-    /// How long its answers to reads take, smoothed; `None` before the first.
+    /// Moving average of the node's read latency. `None` until there is a sample.
     pub latency: Option<Duration>,
 }
 

@@ -1,4 +1,4 @@
-//! How long reads take, method by method: what a node's answers are compared with, and when a hedge is due.
+//! Read latency per method. It is the baseline for each node's relative latency, and it sets the hedge delay.
 
 use std::{collections::BTreeMap, time::Duration};
 

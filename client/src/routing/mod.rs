@@ -1,7 +1,7 @@
-//! Which node a call goes to: the nodes and their connections, the topology, and the choice between nodes.
+//! Routing: the nodes and their connections, the topology, and node selection.
 //!
-//! tonic's own balancing keeps dead endpoints in rotation, so the choice is ours: a call picks a node here, reports what
-//! it met, and picks another one for its next attempt.
+//! tonic's load balancer keeps dead endpoints in rotation, so the client does its own. A call picks a node here,
+//! reports the result, and picks another node for its next attempt.
 
 mod choice;
 mod latency;
@@ -212,7 +212,7 @@ impl Routing {
         let other = &topology.cluster_id;
         match &self.cluster.cluster_id {
             Some(expected) if expected != other && !topology.nodes.is_empty() => {
-                let message = format!("{address} belongs to cluster '{other}', and '{expected}' is configured");
+                let message = format!("{address} belongs to cluster '{other}', but '{expected}' is configured");
                 Err(Error::local(codes::OTHER_CLUSTER, message))
             }
             _ => Ok(()),

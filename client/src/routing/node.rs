@@ -1,4 +1,4 @@
-//! One node: its connections, its calls under way, its pace and its standing.
+//! One node: its connections, calls in flight, relative latency (`Pace`) and health state (`Standing`).
 
 use std::{
     sync::{
@@ -253,7 +253,7 @@ impl Node {
             (state.standing.found_in(Trouble::Unreachable, now), state.standing.missed())
         });
         if is_lost {
-            info!(node = self.address(), "silent: what is under way there is given up");
+            info!(node = self.address(), "node is unresponsive; abandoning its calls in flight");
             // A connection that lost its other end recovers late or never; the next word goes over a new one.
             self.renew_connections();
             self.lost.notify_waiters();
@@ -282,9 +282,9 @@ impl Node {
                 Some(trouble) => {
                     counter!(metric::EJECTIONS, "node" => self.address.to_string(), "reason" => trouble.name())
                         .increment(1);
-                    info!(node = self.address(), reason = trouble.name(), "out of favour");
+                    info!(node = self.address(), reason = trouble.name(), "node ejected");
                 }
-                None => info!(node = self.address(), "in favour again"),
+                None => info!(node = self.address(), "node is healthy again"),
             }
         }
         result

@@ -1,4 +1,4 @@
-//! A node's standing with this client: in favour, out of favour for a while, or on trial. Pure: time comes in.
+//! A node's health state: healthy, ejected or half-open. The logic is pure: the caller passes in the time.
 
 use std::time::Duration;
 
@@ -6,21 +6,21 @@ use tokio::time::Instant;
 
 use crate::limits;
 
-/// Why a node is out of favour.
+/// Why a node is ejected.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Trouble {
-    /// It refuses connections, or says nothing: dead, stopped, or cut off.
+    /// The node refuses connections or does not respond: it is dead, stopped or partitioned.
     Unreachable,
-    /// It answers, and says that it cannot serve reads: behind, installing a snapshot, without a quorum, stopping.
+    /// The node reports that it cannot serve reads: it is lagging, installing a snapshot, without a quorum or stopping.
     NotServing,
-    /// It says that it serves reads, and fails at them by a fault of its own.
+    /// The node reports that it is healthy, but its reads fail with internal errors.
     Failing,
-    /// It answers much later than the others.
+    /// The node responds much more slowly than the others.
     Slow,
 }
 
 impl Trouble {
-    /// As a label of metrics.
+    /// The value of the metric label `reason`.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Unreachable => "unreachable",

@@ -1,4 +1,4 @@
-//! Where the nodes are and which one leads, as far as this client knows.
+//! The client's view of the node addresses and the leader.
 
 use std::collections::BTreeMap;
 
@@ -7,7 +7,8 @@ use tokio::time::Instant;
 
 use crate::{error::Error, limits};
 
-/// A view of the cluster. Which answer counts: the higher epoch, then the higher term, then the leader's own words.
+/// A view of the cluster. When topologies conflict, the higher epoch wins, then the higher term, then the one from the
+/// leader.
 #[derive(Debug, Clone, Default)]
 pub struct TopologyView {
     topology: Option<pb::Topology>,
@@ -22,12 +23,12 @@ pub struct TopologyView {
 }
 
 impl TopologyView {
-    /// The newest answer of a node; `None` before the first.
+    /// The newest topology received, or `None` before the first.
     pub fn topology(&self) -> Option<&pb::Topology> {
         self.topology.as_ref()
     }
 
-    /// Where the leader is; `None` while none is known.
+    /// The leader's address, or `None` if no leader is known.
     pub fn leader_address(&self) -> Option<&str> {
         self.leader_address.as_deref()
     }
@@ -63,7 +64,7 @@ impl TopologyView {
         self.topology.as_ref().is_some_and(|known| known.cluster_id != cluster_id || epoch < known.epoch)
     }
 
-    /// The term that the leader belongs to.
+    /// The leader's term.
     pub fn term(&self) -> u64 {
         self.term
     }

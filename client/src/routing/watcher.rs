@@ -1,9 +1,8 @@
-//! Looks after the nodes: keeps the topology fresh, and finds out within a second when a node falls silent.
+//! The background task that refreshes the topology and detects an unresponsive node within a second.
 //!
-//! A look is a question for the topology. Every node is asked at an interval and soon after something failed. While calls
-//! are made, a node that was asked something and has said nothing for a while, and every node that is out of favour, is
-//! asked as well: so a node that was cut off is found while calls wait for it, and found again when it comes back,
-//! without any call having to try it.
+//! A health check (`look`) is a topology request. Every node is checked periodically and soon after a failure. While
+//! the client is busy, any node that has been silent for a short time is checked too. This detects a partitioned node
+//! while calls wait for it, and detects its recovery without risking a call.
 
 use std::{
     sync::{Arc, atomic::Ordering},
@@ -138,13 +137,16 @@ fn take_in(routing: &Routing, seen: Seen) {
                 None if routing.is_foreign(&topology.cluster_id, topology.epoch) => {
                     if node.serves_not() {
                         let (cluster, epoch) = (&topology.cluster_id, topology.epoch);
-                        warn!(node = node.address(), cluster, epoch, "a node of another cluster answered");
+                        warn!(
+                            node = node.address(),
+                            cluster, epoch, "a node of another cluster or an earlier epoch responded"
+                        );
                     }
                 }
                 None => node.serves(),
                 Some(reason) => {
                     if node.serves_not() {
-                        debug!(node = node.address(), reason, "serves no reads");
+                        debug!(node = node.address(), reason, "node is not serving reads");
                     }
                 }
             }
@@ -153,12 +155,12 @@ fn take_in(routing: &Routing, seen: Seen) {
         Some(Err(status))
             if matches!(status.code(), tonic::Code::Unavailable | tonic::Code::Cancelled | tonic::Code::Unknown) =>
         {
-            debug!(node = node.address(), %status, "no topology");
+            debug!(node = node.address(), %status, "topology request failed");
             miss(routing, &node, sent_at);
         }
         // It said something, if only that it does not know this question or caller.
         Some(Err(status)) => {
-            debug!(node = node.address(), %status, "no topology");
+            debug!(node = node.address(), %status, "topology request failed");
             node.heard();
         }
         None => miss(routing, &node, sent_at),

@@ -1,21 +1,21 @@
-//! The life of an alert.
+//! Calls for the alert lifecycle.
 
 use crate::call::calls;
 
 calls! {
-    /// All faults of a record at once; changes nothing.
+    /// Returns all validation errors of a record. Changes nothing.
     read validate(ValidateRequest) -> ValidateResponse;
-    /// Alerts that may be about the same subject. Warns, never blocks.
+    /// Finds alerts that may be about the same subject. The result is advisory and never blocks a write.
     read check_duplicates(CheckDuplicatesRequest) -> CheckDuplicatesResponse;
     /// Creates an alert; the store assigns its id.
     write create(CreateRequest) -> WriteResponse;
-    /// Replaces an alert's content sections; `VERSION_CONFLICT` when `expected_version` is not the current one.
+    /// Replaces an alert's content sections. Fails with `VERSION_CONFLICT` if `expected_version` is not current.
     write update(UpdateRequest) -> WriteResponse;
-    /// Hands a draft in for review.
+    /// Submits a draft for review.
     write submit(SubmitRequest) -> WriteResponse;
     /// Approves an alert under review.
     write approve(ApproveRequest) -> WriteResponse;
-    /// Sends an alert under review back.
+    /// Returns an alert under review to its drafter.
     write reject(RejectRequest) -> WriteResponse;
     /// Extends an alert after a review.
     write extend(ExtendRequest) -> WriteResponse;
@@ -23,24 +23,24 @@ calls! {
     write restrict(RestrictRequest) -> WriteResponse;
     /// Lifts a restriction.
     write lift_restriction(LiftRestrictionRequest) -> WriteResponse;
-    /// Ends an alert: what stays is a tombstone without personal data, and its history for those who audit.
+    /// Ends an alert. A tombstone without personal data remains, and auditors can still read the history.
     write cancel(CancelRequest) -> WriteResponse;
     /// Removes an alert and its history everywhere.
     write erase(EraseRequest) -> WriteResponse;
-    /// Withdraws a victim's consent to the keeping of their data.
+    /// Withdraws a victim's consent to storing their data.
     write withdraw_consent(WithdrawConsentRequest) -> WriteResponse;
     /// Links two alerts.
     write link(LinkRequest) -> LinkResponse;
     /// Removes a link.
     write unlink(UnlinkRequest) -> WriteResponse;
-    /// Hands an alert over to another owner.
+    /// Transfers an alert to another owner.
     write transfer_owner(TransferOwnerRequest) -> WriteResponse;
-    /// One full record: step two of a search, logged on its own.
+    /// Returns one full record. This is the second step of a search and has its own audit record.
     read get(GetRequest) -> GetResponse;
-    /// A page of records.
+    /// Returns a page of records.
     read list(ListRequest) -> ListResponse;
-    /// Every version of an alert that is kept.
+    /// Returns the retained versions of an alert.
     read history(HistoryRequest) -> HistoryResponse;
-    /// Alerts that end soon unless they are extended.
+    /// Lists alerts that expire soon unless they are extended.
     read due_for_review(DueForReviewRequest) -> ListResponse;
 }

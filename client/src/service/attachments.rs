@@ -1,4 +1,4 @@
-//! Photos and papers: sent and fetched in chunks, each logged alone.
+//! Attachments (photos and documents). They are transferred in chunks, and each transfer is audited separately.
 
 use std::sync::Arc;
 
@@ -17,24 +17,24 @@ use crate::{
 /// An attachment to store.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct NewAttachment {
-    /// May be left out: filled in from the client's defaults.
+    /// Optional: empty fields are filled in from the client's defaults.
     pub context: Option<pb::CallContext>,
-    /// The alert that it belongs to.
+    /// The alert that the attachment belongs to.
     pub alert_id: String,
-    /// What it is; the node checks hash and size.
+    /// The attachment's metadata. The node verifies the hash and size.
     pub reference: pb::AttachmentReference,
-    /// The whole content; at most 16 MiB.
+    /// The complete content, at most 16 MiB.
     pub content: Bytes,
 }
 
-/// An attachment as fetched.
+/// A fetched attachment.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct Attachment {
-    /// Context of the answer.
+    /// The response context.
     pub answer: Option<pb::AnswerContext>,
-    /// What it is.
+    /// The attachment's metadata.
     pub reference: pb::AttachmentReference,
-    /// The whole content.
+    /// The complete content.
     pub content: Vec<u8>,
 }
 
@@ -42,23 +42,23 @@ impl AlertClient {
     /// Stores an attachment.
     ///
     /// # Errors
-    /// [`Error`], when it is too large, the call was refused, or no node could answer before the deadline.
+    /// [`Error`] if the attachment is too large, the call was rejected, or no node responded before the deadline.
     pub async fn put_attachment(&self, attachment: NewAttachment) -> Result<pb::PutAttachmentResponse, Error> {
         if attachment.content.len() > limits::ATTACHMENT_BYTES_MAX {
             let size = attachment.content.len();
             return Err(Error::local(
                 codes::REQUEST,
-                format!("an attachment of {size} bytes: at most {} are possible", limits::ATTACHMENT_BYTES_MAX),
+                format!("the attachment has {size} bytes; the limit is {}", limits::ATTACHMENT_BYTES_MAX),
             ));
         }
         self.call(attachment).await
     }
 
-    /// Fetches an attachment whole.
+    /// Fetches a complete attachment.
     ///
     /// # Errors
-    /// [`Error`], when the call was refused, the content is larger than 16 MiB or not the one that was asked for, or no
-    /// node could answer before the deadline.
+    /// [`Error`] if the call was rejected, the content exceeds 16 MiB or does not match its hash, or no node responded
+    /// before the deadline.
     pub async fn get_attachment(&self, request: pb::GetAttachmentRequest) -> Result<Attachment, Error> {
         self.call(request).await
     }
@@ -121,7 +121,7 @@ impl Call for pb::GetAttachmentRequest {
         let mut attachment = Attachment::default();
         while let Some(part) = chunks.message().await? {
             if attachment.content.len() + part.chunk.len() > limits::ATTACHMENT_BYTES_MAX {
-                return Err(Status::resource_exhausted("the attachment is larger than this client takes"));
+                return Err(Status::resource_exhausted("the attachment exceeds the client's size limit"));
             }
             attachment.answer = attachment.answer.or(part.answer);
             if let Some(reference) = part.reference {
@@ -130,7 +130,7 @@ impl Call for pb::GetAttachmentRequest {
             attachment.content.extend_from_slice(&part.chunk);
         }
         if hash_text(&hash_of(&attachment.content)) != attachment.reference.content_hash {
-            return Err(Status::data_loss("the attachment's content is not the one that its hash names"));
+            return Err(Status::data_loss("the attachment's content does not match its hash"));
         }
         Ok(Response::new(attachment))
     }

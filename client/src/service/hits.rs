@@ -1,16 +1,16 @@
-//! Hits, and the conversation about them.
+//! Calls for hits and their conversations.
 
 use crate::call::calls;
 
 calls! {
-    /// Reports what became of a candidate.
+    /// Reports the outcome for a candidate.
     write report_hit(ReportHitRequest) -> HitResponse;
-    /// The owner's answer to a hit.
+    /// Records the owner's answer to a hit.
     write answer_hit(AnswerHitRequest) -> HitResponse;
-    /// A message about a hit, from either side.
+    /// Adds a message to a hit, from the reporter or the owner.
     write converse(ConverseRequest) -> HitResponse;
-    /// One hit with its conversation.
+    /// Returns one hit with its conversation.
     read hit(GetHitRequest) -> HitResponse;
-    /// A page of hits.
+    /// Returns a page of hits.
     read hits(ListHitsRequest) -> ListHitsResponse;
 }

@@ -1,4 +1,4 @@
-//! The calls of each service, one file each: thin and typed. What they share is in `call/` and `stream/`.
+//! Thin, typed wrappers for the calls of each service, one file each. Shared logic is in `call/` and `stream/`.
 
 mod alerts;
 mod attachments;

@@ -1,30 +1,30 @@
-//! Agreements, rules and volumes.
+//! Calls for agreements, rules and statistics.
 
 use crate::call::calls;
 
 calls! {
-    /// Makes an agreement or a new version of one.
+    /// Creates an agreement or a new version of one.
     write put_agreement(PutAgreementRequest) -> AgreementResponse;
-    /// One agreement.
+    /// Returns one agreement.
     read agreement(GetAgreementRequest) -> AgreementResponse;
-    /// Every agreement.
+    /// Lists all agreements.
     read agreements(ListAgreementsRequest) -> ListAgreementsResponse;
-    /// Suspends an agreement at once: no node serves under it later than 1 s after the acknowledgement.
+    /// Suspends an agreement. Every node stops serving under it within 1 s of the acknowledgement.
     write suspend_agreement(SuspendAgreementRequest) -> AgreementResponse;
-    /// Lets a suspended agreement work again.
+    /// Resumes a suspended agreement.
     write resume_agreement(ResumeAgreementRequest) -> AgreementResponse;
-    /// Ends an agreement for good, with the partner's proof that its copies are purged.
+    /// Ends an agreement permanently, with the partner's proof that its copies are purged.
     write end_agreement(EndAgreementRequest) -> AgreementResponse;
 }
 
 calls! {
-    /// Puts a new version of one kind of rules.
+    /// Stores a new version of one kind of rules.
     write put_rules(PutRulesRequest) -> RulesResponse;
-    /// The rules of one kind.
+    /// Returns the rules of one kind.
     read rules(GetRulesRequest) -> RulesResponse;
 }
 
 calls! {
-    /// Volumes: alerts and hits by category.
+    /// Counts alerts and hits by category.
     scan statistics(StatisticsRequest) -> StatisticsResponse;
 }

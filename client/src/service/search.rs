@@ -1,13 +1,13 @@
-//! Search, and how far a partner's copy is.
+//! Calls for search and feed acknowledgement.
 
 use crate::call::calls;
 
 calls! {
-    /// Ranked candidates. The `search_id` stays the same over all attempts: one record in the audit log.
+    /// Returns ranked candidates. All attempts share one `search_id`, so the audit log shows one search.
     read search(SearchRequest) -> SearchResponse;
 }
 
 calls! {
-    /// Records how far the caller's copy is: proof of the sharing timescale.
+    /// Records the feed position of the caller's copy, as proof that the sharing timescale was met.
     write acknowledge(AcknowledgeRequest) -> AcknowledgeResponse;
 }

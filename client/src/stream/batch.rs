@@ -1,4 +1,4 @@
-//! Batch search: a passenger list in one stream.
+//! Batch search: many queries, such as a passenger list, in one stream.
 
 use std::sync::Arc;
 
@@ -16,36 +16,36 @@ use crate::{
     limits,
 };
 
-/// What holds for a whole batch.
+/// Options for a whole batch.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct BatchOptions {
-    /// May be left out: filled in from the client's defaults. Its `search_id` names the batch.
+    /// Optional: empty fields are filled in from the client's defaults. Its `search_id` identifies the batch.
     pub context: Option<pb::CallContext>,
-    /// Freshness; `None` = the default of searches.
+    /// Read options. `None` means the default for searches.
     pub read: Option<pb::ReadOptions>,
-    /// Candidates of each query, at most; 0 = the default of the search profile.
+    /// Maximum candidates per query. 0 means the default of the search profile.
     pub max_candidates: u32,
 }
 
-/// One answer of a batch.
+/// The result of one query in a batch.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct BatchAnswer {
-    /// What was found, under the caller's key.
+    /// The result, with the caller's key.
     pub answer: pb::KeyedAnswer,
-    /// Where the answer comes from, and how fresh it is; `None` for a query that was never sent. Answers that came together
-    /// share it.
+    /// The responding node and the freshness, shared by the results of one message. `None` if the query was never sent.
     pub context: Option<Arc<pb::AnswerContext>>,
 }
 
 impl AlertClient {
-    /// Searches for many: answers come in any order, each once, with the caller's key (unique in the batch). A query too
-    /// large to be sent (512 KiB) is answered with the error `REQUEST`.
+    /// Runs many searches in one stream. Each query gets one result, in any order, with the caller's key. Keys must be
+    /// unique in the batch. A query above 512 KiB is not sent and gets the error `REQUEST`.
     ///
-    /// `queries` is read only as fast as answers come. Queries whose connection was lost are asked again on another node,
-    /// under the same `search_id`: that other node does the work, so they count against an agreement's quota there too. So are
-    /// those whose node has lost its quorum, while another one is in favour: what is answered all the same says so. The
-    /// batch takes as long as its source does; it ends with `STALLED` when a query had no answer for the deadline (60 s
-    /// without one). Whoever can wait no longer drops it: what is unanswered is given up, on the node as well.
+    /// `queries` is read only as fast as results arrive. If a connection is lost, the unanswered queries are resent to
+    /// another node under the same `search_id`. They count against the agreement's quota again. The batch also leaves a
+    /// node that has lost its quorum if another node is healthy. Results served without a quorum are marked.
+    ///
+    /// The batch has no overall deadline. It fails with `STALLED` if no result arrives within the client's deadline
+    /// (default 60 s). Drop the stream to cancel the unanswered queries, on the node too.
     pub fn search_batch(
         &self,
         options: BatchOptions,
@@ -90,7 +90,7 @@ impl Duplex for Batch {
         if bytes <= Self::MESSAGE_BYTES {
             return None;
         }
-        let message = format!("a query of {bytes} bytes; at most {} can be sent", Self::MESSAGE_BYTES);
+        let message = format!("the query has {bytes} bytes; the limit is {}", Self::MESSAGE_BYTES);
         let error = pb::ErrorDetail { code: codes::REQUEST.to_owned(), message, ..Default::default() };
         let answer = pb::KeyedAnswer { key: query.key.clone(), error: Some(error), ..Default::default() };
         Some(BatchAnswer { answer, context: None })

@@ -1,4 +1,4 @@
-//! The way of a stream from one connection to the next.
+//! Stream failover: node selection, backoff and stall detection across connections.
 
 use std::{slice, sync::Arc, time::Duration};
 

@@ -1,4 +1,4 @@
-//! Two-way streams of keyed items: each is answered once, whatever happens to the connection.
+//! Bidirectional streams of keyed items. Each item gets one response, even across lost connections.
 
 use std::{
     collections::{BTreeMap, BTreeSet, VecDeque},
@@ -85,8 +85,8 @@ pub(crate) struct Answered<K, T> {
     pub outcomes: Vec<(K, T)>,
 }
 
-/// The answers of a two-way stream, in any order. Ends after the last answer, or after one error; panics when its source
-/// did. Dropping it ends the call; items that were sent may still take effect.
+/// The responses of a bidirectional stream, in any order. The stream ends after the last response or after one error.
+/// It panics if its source panicked. Dropping it cancels the call, but items already sent may still be applied.
 pub struct Answers<T> {
     receiver: mpsc::Receiver<Result<T, Error>>,
     /// `None` once it has ended.
@@ -113,7 +113,7 @@ impl<T> Stream for Answers<T> {
 }
 
 impl<T> Answers<T> {
-    /// The next answer; `None` after the last.
+    /// Returns the next response, or `None` after the last.
     pub async fn next(&mut self) -> Option<Result<T, Error>> {
         StreamExt::next(self).await
     }
@@ -265,7 +265,7 @@ impl<D: Duplex> Driver<D> {
                 });
             }
             error.attempts = attempts;
-            debug!(node = node.address(), code = error.code, message = error.message, "stream lost");
+            debug!(node = node.address(), code = error.code, message = error.message, "stream connection lost");
             if let Some(hint) = &error.leader {
                 self.course.client.routing().follow(hint);
             }
@@ -297,7 +297,10 @@ impl<D: Duplex> Driver<D> {
         let key = D::key(&item);
         match self.window.add(item) {
             Some(place) => Taken::Item(place),
-            None => Taken::Double(Error::local(codes::REQUEST, format!("two items under way have the key {key}"))),
+            None => Taken::Double(Error::local(
+                codes::REQUEST,
+                format!("two items in flight have the key {key}; keys must be unique"),
+            )),
         }
     }
 

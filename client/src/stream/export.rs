@@ -1,4 +1,4 @@
-//! Export: every record that the caller may see, in pages.
+//! Export: every record visible to the caller, in pages.
 
 use std::{pin::Pin, time::Duration};
 
@@ -13,15 +13,19 @@ use crate::{
     limits,
 };
 
-/// Pages of an export, each with the token to go on from.
+/// The pages of an export, each with a resume token.
 pub type ExportStream = Pin<Box<dyn Stream<Item = Result<pb::ExportResponse, Error>> + Send>>;
 
 impl AlertClient {
-    /// Exports the records that match. A lost connection is replaced and the export goes on behind the last page on any
-    /// node: no record comes twice. So is one to a node that has lost its quorum, while another one is in favour: a page
-    /// that is given all the same says so. It takes as long as it takes; it ends with `STALLED` when no page came within
-    /// the deadline (60 s without one). After `TOKEN_INVALID` (the agreement or the code lists changed meanwhile),
-    /// `TOKEN_EPOCH` and `TOKEN_FROM_FUTURE` (the store was restored) begin a new export: the pages so far are of no use.
+    /// Exports the matching records. If the connection is lost, the export resumes after the last page on any node,
+    /// without duplicates. It also leaves a node that has lost its quorum if another node is healthy. Pages served
+    /// without a quorum are marked.
+    ///
+    /// The export has no overall deadline. It fails with `STALLED` if no page arrives within the client's deadline
+    /// (default 60 s).
+    ///
+    /// Discard the pages and start a new export after `TOKEN_INVALID` (the agreement or the code lists changed),
+    /// `TOKEN_EPOCH` or `TOKEN_FROM_FUTURE` (the store was restored).
     ///
     /// ```no_run
     /// use alert_client::{AlertClient, pb};

@@ -1,4 +1,4 @@
-//! Import: any number of alerts, each line answered.
+//! Import: any number of alerts, with one outcome per line.
 
 use std::sync::Arc;
 
@@ -16,15 +16,18 @@ use crate::{AlertClient, call::fill_context, limits, session::Demand};
 pub type ImportStream = Answers<pb::ImportOutcome>;
 
 impl AlertClient {
-    /// Imports a stream of alerts. Goes on after a bad line; each line is answered once. An alert larger than the store
-    /// takes (256 KiB) is answered as `REJECTED` without being sent.
+    /// Imports a stream of alerts. Each line gets one outcome, and an invalid line does not stop the import. Line
+    /// numbers must be unique. An alert above 256 KiB is reported as `REJECTED` without being sent.
     ///
-    /// `lines` is read only as fast as the cluster answers (a bounded number of lines is under way). A lost connection is
-    /// replaced and the unanswered lines are sent again: they are keyed by (owner, source system, reference), so nothing is
-    /// added twice, but a line that had taken effect before its answer was lost comes back as `UNCHANGED`. Of several lines
-    /// about one alert the last one counts: where their source has no versions, each waits for the answer to the one before.
-    /// Line numbers must differ. The stream ends with an error when the import was refused as a whole, or when no line was
-    /// answered for the client's deadline (60 s when it has none).
+    /// `lines` is read only as fast as the cluster responds. If a connection is lost, the unanswered lines are resent.
+    /// Lines are keyed by (owner, source system, reference), so nothing is added twice. A line that was applied before
+    /// its response was lost is reported as `UNCHANGED`.
+    ///
+    /// If several lines concern one alert, the last one wins. If they have no source version, each waits for the
+    /// outcome of the previous one.
+    ///
+    /// The stream ends with an error if the whole import is rejected, or if no outcome arrives within the client's
+    /// deadline (default 60 s).
     ///
     /// ```no_run
     /// use alert_client::{AlertClient, pb};

@@ -1,9 +1,9 @@
-//! Long-lived calls.
+//! Streaming calls.
 //!
-//! `duplex` drives the two-way streams (import, batch search): it keeps what is sent and unanswered in a bounded window
-//! and sends it again to another node when a connection is lost. `resume` drives the one-way streams (export, watch):
-//! it goes on from the last position on any node. `course` is the way of both from node to node. They give up only when
-//! nothing moves for a named time.
+//! `duplex` drives the bidirectional streams (import, batch search). It keeps unanswered items in a bounded window and
+//! resends them to another node if a connection is lost. `resume` drives the server streams (export, watch), which
+//! resume from their last position on any node. `course` handles failover for both. A stream times out only if it makes
+//! no progress.
 
 mod batch;
 mod course;

@@ -1,4 +1,4 @@
-//! One-way streams that go on from their last position on any node.
+//! Server streams that resume from their last position on any node.
 
 use std::{future::Future, sync::Arc, time::Duration};
 
@@ -80,14 +80,14 @@ impl<R: Resume> State<R> {
                 }
                 Ok(None) if !R::IS_ENDLESS => return Ok(None),
                 Ok(None) => {
-                    let mut error = Error::protocol("the node ended an endless stream");
+                    let mut error = Error::protocol("the node ended the stream unexpectedly");
                     error.retryable = true;
                     error
                 }
                 Err(error) => error,
             };
             error.maybe_applied = false;
-            debug!(code = error.code, message = error.message, "stream lost");
+            debug!(code = error.code, message = error.message, "stream connection lost");
             self.course.client.routing().refresh_soon();
             if let Some((node, _)) = self.connection.take() {
                 if let Some(silence) = R::SILENCE_MAX {

@@ -1,4 +1,4 @@
-//! The feed: changes from a cursor on, without gap or duplicate.
+//! The change feed: all changes after a cursor, without gaps or duplicates.
 
 use std::{pin::Pin, time::Duration};
 
@@ -13,10 +13,12 @@ use crate::{AlertClient, Error, call::fill_context, limits, session::Demand};
 pub type WatchStream = Pin<Box<dyn Stream<Item = Result<pb::WatchResponse, Error>> + Send>>;
 
 impl AlertClient {
-    /// Watches the changes behind `request.cursor`. A lost connection is replaced and the feed goes on behind the last
-    /// cursor on any node; so is one that says nothing for 10 s, though nodes say every 2 s how far they are. The stream ends
-    /// after a `FeedRestart`: begin again with an export; after an error that is not retryable; and with `STALLED` when no
-    /// message came within the deadline (60 s without one), though not before each node that takes it had its 10 s.
+    /// Streams the changes after `request.cursor`. If the connection is lost or silent for 10 s, the feed resumes after
+    /// the last cursor on any node. A healthy node reports progress every 2 s.
+    ///
+    /// The stream ends after a `FeedRestart` (start again with an export) or a non-retryable error. It fails with
+    /// `STALLED` if no message arrives within the client's deadline (default 60 s), but only after each node that
+    /// accepts the feed has had its 10 s.
     ///
     /// ```no_run
     /// use alert_client::{AlertClient, pb};

@@ -1,4 +1,4 @@
-//! The tool itself, as a process, against a cluster on loopback.
+//! Runs `alertctl` as a process against a fake cluster on loopback.
 
 use std::{
     path::{Path, PathBuf},
@@ -331,7 +331,7 @@ async fn what_a_killed_export_leaves_is_removed_by_the_next_one() {
     }
     let second = desk.run(&["export", "--to", &copy]).await;
     assert_eq!(second.code, 1);
-    assert!(second.talk.contains("somebody else is writing it"), "{}", second.talk);
+    assert!(second.talk.contains("another process is writing this file"), "{}", second.talk);
     killed.kill().await.unwrap();
     assert!(part.exists());
     hang(false);
@@ -360,7 +360,7 @@ async fn dangerous_verbs_show_what_they_do_to_the_quorum_and_ask() {
     let desk = Desk::new().await;
     let id = desk.put("1").await;
     let asked = desk.run(&["cluster", "remove", "3"]).await;
-    assert_eq!(asked.code, 2, "nobody to ask");
+    assert_eq!(asked.code, 2, "no terminal to prompt on");
     golden("remove.txt", &asked.talk);
     assert!(desk.cluster.state().removed.is_empty());
     let erase = desk.run(&["erase", &id, "--ground", "court order"]).await;
@@ -397,7 +397,7 @@ async fn the_status_shows_every_node_and_those_that_do_not_answer() {
     assert!(one.data.starts_with("node             2 at ADDRESS2\n"), "{}", one.data);
     assert_eq!(desk.run(&["cluster", "init"]).await.code, 2);
     let again = desk.run(&["cluster", "init", "--node", &address]).await;
-    assert_eq!(again.data, "cluster fake was formed before; nothing was done\n");
+    assert_eq!(again.data, "cluster fake is already initialised; nothing changed\n");
 }
 
 #[tokio::test]

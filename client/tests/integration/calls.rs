@@ -1,4 +1,4 @@
-//! Unary calls against a cluster that does what it is told, in virtual time.
+//! Unary calls against a fake cluster, in virtual time.
 
 use std::{collections::BTreeSet, time::Duration};
 

@@ -1,5 +1,5 @@
-//! Lines of an import file, whole and damaged: the parser refuses or reads, and never panics. Proptest prints the input
-//! and the seed of a failure.
+//! Fuzzes the import parser with valid and corrupt lines: it must never panic. Proptest prints the input and the seed
+//! of a failure.
 
 use alert_client::{json, pb};
 use proptest::{collection::vec, prelude::*};

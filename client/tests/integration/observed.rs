@@ -1,4 +1,4 @@
-//! What a call leaves in traces and metrics: enough to find a slow or failing node, and nobody's data.
+//! Traces and metrics identify a slow or failing node and contain no personal data.
 
 use std::{
     collections::BTreeMap,
@@ -158,7 +158,7 @@ async fn a_call_is_told_in_one_span_and_counted_and_nobodys_data_is_in_either() 
     let refused = calls.iter().find(|call| call["outcome"] == "NOT_FOUND").unwrap();
     assert_eq!((refused["method"].as_str(), refused["attempts"].as_str()), ("get", "1"));
     let everything = recording.everything.lock().unwrap().clone();
-    assert!(everything.contains("out of favour") && everything.contains("n2:1"), "the fall of a node is told");
+    assert!(everything.contains("node ejected") && everything.contains("n2:1"), "the fall of a node is told");
     for secret in ["Quenthorpe", "AB123456", "14A", "X1"] {
         assert!(!everything.contains(secret), "{secret} is in the traces");
     }

@@ -1,4 +1,4 @@
-//! What an officer reads, against golden texts in `tests/golden/`. `ALERT_GOLDEN=write` writes them anew.
+//! Compares formatted output with the golden files in `tests/golden/`. `ALERT_GOLDEN=write` regenerates them.
 
 use std::{path::Path, sync::Arc};
 

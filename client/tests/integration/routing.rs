@@ -1,5 +1,4 @@
-//! Where reads go when nodes are slow, silent, behind or full: against a cluster that does what it is told, in virtual
-//! time.
+//! Read routing when nodes are slow, silent, lagging or overloaded. Uses a fake cluster in virtual time.
 
 use std::{collections::BTreeMap, time::Duration};
 

@@ -1,4 +1,4 @@
-//! Streams against a cluster that breaks them, in virtual time.
+//! Streams against a fake cluster that breaks connections, in virtual time.
 
 use std::{
     collections::BTreeSet,

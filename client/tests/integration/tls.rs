@@ -1,4 +1,4 @@
-//! A client with certificates: it talks to nodes of its cluster, shows who it is, and trusts nobody else.
+//! Mutual TLS: the client presents its certificate and trusts only the nodes of its cluster.
 
 use std::{
     collections::BTreeMap,
@@ -152,8 +152,8 @@ async fn a_client_without_the_clusters_trust_is_not_let_in() {
     config.tls.key = Some(key);
     let client = Guarded::client(&config);
     let error = client.create(create()).await.unwrap_err();
-    let sentence = "the node refuses this client's certificate: no authority that this port trusts has issued it (UnknownCA); \
-                    the node's log says more";
+    let sentence = "the node refuses this client's certificate: it was not issued by a CA that this port trusts \
+                    (UnknownCA); see the node's log for details";
     assert_eq!((error.code.as_str(), error.message.as_str()), (codes::CERTIFICATE, sentence), "{error}");
     assert!(!error.retryable && !error.maybe_applied, "{error}");
     assert!(guarded.cluster.state().calls.is_empty());

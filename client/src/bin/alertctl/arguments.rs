@@ -1,4 +1,4 @@
-//! Arguments as the contracts want them.
+//! Parsers for command-line values.
 
 use std::{fs, io::Read, path::Path, time::Duration};
 
@@ -14,7 +14,7 @@ pub fn duration(text: &str) -> Result<Duration, String> {
     let parsed: SignedDuration = text.parse().map_err(|error| format!("{error}"))?;
     match Duration::try_from(parsed) {
         Ok(duration) if !duration.is_zero() => Ok(duration),
-        _ => Err("must be longer than nothing".to_owned()),
+        _ => Err("must be greater than zero".to_owned()),
     }
 }
 
@@ -30,7 +30,7 @@ pub fn time(text: &str) -> Result<ProtoTime, String> {
         Err(_) => text
             .parse::<Date>()
             .and_then(|date| date.to_zoned(TimeZone::UTC))
-            .map_err(|_| "neither a date (2026-03-04) nor a time (2026-03-04T05:06:07Z)".to_owned())?
+            .map_err(|_| "expected a date (2026-03-04) or a time (2026-03-04T05:06:07Z)".to_owned())?
             .timestamp(),
     };
     Ok(ProtoTime { seconds: time.as_second(), nanos: time.subsec_nanosecond() })

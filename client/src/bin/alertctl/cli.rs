@@ -1,4 +1,4 @@
-//! The command line.
+//! The command-line definition.
 
 use std::{path::PathBuf, time::Duration};
 
@@ -9,15 +9,15 @@ use crate::{arguments, command};
 
 const AFTER_HELP: &str = "\
 Exit codes:
-  0  done
-  1  refused, or failed
-  2  wrong usage, configuration or certificate
+  0  success
+  1  rejected or failed
+  2  invalid usage, configuration or certificate
   3  not found
   4  unavailable, or the deadline passed: nothing was changed, try again
-  5  done in part: rejected lines, not fully searched, a node that does not answer or is not well
-  6  outcome unknown: the change may have taken effect, look before you repeat it";
+  5  partial success: rejected lines, not fully searched, or an unreachable or unhealthy node
+  6  outcome unknown: the write may have been applied, check before you retry";
 
-/// Works with the alert store: alerts, searches, hits, agreements, rules, audit, and the cluster itself.
+/// Command-line client of the alert store: alerts, searches, hits, agreements, rules, audit and cluster administration.
 #[derive(Parser)]
 #[command(name = "alertctl", version, after_help = AFTER_HELP)]
 pub struct Cli {
@@ -33,61 +33,61 @@ pub struct Global {
     /// The client's configuration file.
     #[arg(long, global = true, env = "ALERTCTL_CONFIG", value_name = "FILE")]
     pub config: Option<PathBuf>,
-    /// What standard output looks like.
+    /// Output format.
     #[arg(short, long, global = true, value_enum, default_value_t = Format::Table)]
     pub output: Format,
-    /// The officer or system behind the call, as your own directory names it.
+    /// The officer or system that makes the call, as named in your own directory.
     #[arg(long, global = true, env = "ALERTCTL_OFFICER", help_heading = "Call context")]
     pub officer: Option<String>,
-    /// A value of the code list "purpose".
+    /// The purpose of the call: a value of the code list "purpose".
     #[arg(long, global = true, env = "ALERTCTL_PURPOSE", help_heading = "Call context")]
     pub purpose: Option<String>,
-    /// Partners: the agreement that the call is made under.
+    /// For partners: the agreement that the call is made under.
     #[arg(long, global = true, env = "ALERTCTL_AGREEMENT", help_heading = "Call context")]
     pub agreement: Option<String>,
-    /// Whom the call is made for.
+    /// The authority or person that the call is made for.
     #[arg(long, global = true, help_heading = "Call context")]
     pub on_behalf_of: Option<String>,
-    /// Your own case.
+    /// Your case reference.
     #[arg(long, global = true, help_heading = "Call context")]
     pub case: Option<String>,
-    /// Why, in your own words.
+    /// The justification for the call, as free text.
     #[arg(long, global = true, help_heading = "Call context")]
     pub justification: Option<String>,
-    /// Ask this node (host:port of its client port) and no other.
+    /// Send calls to this node only (host:port of its client port).
     #[arg(long, global = true, value_name = "ADDRESS", value_parser = arguments::address)]
     pub node: Option<String>,
     /// How fresh reads must be; default: searches bounded to 1 s, everything else linearizable.
     #[arg(long, global = true, value_enum)]
     pub read_level: Option<Level>,
-    /// How long each call may take, for example 2s or 500ms.
+    /// Deadline of each call, for example 2s or 500ms.
     #[arg(long, global = true, value_parser = arguments::duration)]
     pub deadline: Option<Duration>,
-    /// Do not ask before dangerous steps.
+    /// Skip confirmation prompts.
     #[arg(long, global = true)]
     pub yes: bool,
-    /// Tell on standard error what the client does.
+    /// Log the client's activity to standard error.
     #[arg(short, long, global = true)]
     pub verbose: bool,
 }
 
-/// What standard output looks like.
+/// The output format.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub enum Format {
-    /// For people.
+    /// Human-readable text.
     Table,
-    /// For programs: the contracts' messages in protobuf's canonical JSON.
+    /// The API messages in protobuf's canonical JSON.
     Json,
 }
 
 /// A read level by its name.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub enum Level {
-    /// All that was acknowledged before the call.
+    /// Sees every write acknowledged before the call.
     Linearizable,
-    /// Every write acknowledged more than a second ago.
+    /// Sees every write acknowledged more than a second ago.
     Bounded,
-    /// Whatever the node holds; not for partners.
+    /// Sees the node's local state, however stale; not for partners.
     Local,
 }
 
@@ -104,9 +104,9 @@ impl From<Level> for pb::ReadLevel {
 /// The commands.
 #[derive(Subcommand)]
 pub enum Command {
-    /// Import alerts from a file of one JSON alert a line.
+    /// Import alerts from a file with one JSON alert per line.
     Import(command::import::Import),
-    /// Write the alerts you may see, one JSON alert a line.
+    /// Export the alerts visible to you, one JSON alert per line.
     Export(command::export::Export),
     /// Search for a person, document, vehicle, object or any number.
     Search(command::search::Search),
@@ -116,17 +116,17 @@ pub enum Command {
     List(command::alert::List),
     /// Show every version of an alert.
     History(command::alert::History),
-    /// Create an alert from JSON, or update the one whose id the JSON carries.
+    /// Create an alert from JSON, or update it if the JSON has an id.
     Put(command::change::Put),
-    /// Alerts that may be about the same subject as one that you are about to create.
+    /// Find existing alerts that may be about the same subject as a new one.
     Duplicates(command::relations::Duplicates),
-    /// Hand a draft in for review.
+    /// Submit a draft for review.
     Submit(command::review::Step),
-    /// Approve an alert under review, as another officer than the one who submitted it.
+    /// Approve an alert under review; the approver must not be the submitter.
     Approve(command::review::Step),
     /// Send an alert under review back to its drafter.
     Reject(command::review::Step),
-    /// List alerts that end soon unless they are extended.
+    /// List alerts that expire soon unless they are extended.
     Due(command::review::Due),
     /// Extend an alert after a review.
     Extend(command::change::Extend),
@@ -134,32 +134,32 @@ pub enum Command {
     Restrict(command::change::Restrict),
     /// Lift a restriction.
     Lift(command::change::Lift),
-    /// End alerts; a tombstone without personal data stays.
+    /// End alerts, leaving a tombstone without personal data.
     Cancel(command::change::Cancel),
-    /// Remove alerts and their history for good.
+    /// Remove alerts and their history permanently.
     Erase(command::change::Erase),
-    /// Link an alert of your own with another one.
+    /// Link one of your alerts to another alert.
     Link(command::relations::Link),
     /// Remove a link.
     Unlink(command::relations::Unlink),
-    /// Hand an alert over to another owner.
+    /// Transfer an alert to another owner.
     TransferOwner(command::relations::TransferOwner),
-    /// Remove data that a victim of misused identity agreed to have kept.
+    /// Remove data that a victim of identity misuse had consented to store.
     WithdrawConsent(command::relations::WithdrawConsent),
-    /// Photos and papers of an alert.
+    /// Store and fetch an alert's photos and documents.
     Attachment(command::attachment::Attachment),
-    /// Report hits, answer them, talk about them.
+    /// Report, answer and discuss hits.
     Hit(command::hit::Hit),
-    /// Volumes: alerts and hits by category.
+    /// Count alerts and hits by category.
     Statistics(command::statistics::Statistics),
-    /// Show the nodes of the cluster and how they are.
+    /// Show the nodes of the cluster and their health.
     Status,
-    /// Form the cluster and change its members.
+    /// Bootstrap the cluster and change its membership.
     Cluster(command::cluster::Cluster),
-    /// Agreements with partners.
+    /// Manage agreements with partners.
     Agreement(command::agreement::Agreement),
-    /// Code lists, retention, compatibility, minimum fields, search profile.
+    /// Manage rules: code lists, retention, compatibility, minimum fields, search profile.
     Rules(command::rules::Rules),
-    /// Check the audit log, and ask who saw what.
+    /// Verify and query the audit log.
     Audit(command::audit::Audit),
 }

@@ -1,4 +1,4 @@
-//! Dangerous verbs say what they will do, and ask.
+//! The confirmation prompt for dangerous commands.
 
 use std::io::{self, BufRead, IsTerminal, Write};
 
@@ -12,16 +12,16 @@ impl App {
             return Ok(());
         }
         if !io::stdin().is_terminal() {
-            return Err(Failure::usage("nobody to ask: give --yes to go ahead"));
+            return Err(Failure::usage("cannot prompt for confirmation without a terminal: pass --yes"));
         }
-        eprint!("Type 'yes' to go ahead: ");
+        eprint!("Type 'yes' to continue: ");
         let _ = io::stderr().flush();
         let mut answer = String::new();
         let read = io::stdin().lock().read_line(&mut answer);
         match read {
             Ok(_) if answer.trim() == "yes" => Ok(()),
-            Ok(_) => Err(Failure::failed("left as it was")),
-            Err(error) => Err(Failure::failed(format!("no answer: {error}"))),
+            Ok(_) => Err(Failure::failed("cancelled; nothing changed")),
+            Err(error) => Err(Failure::failed(format!("failed to read the confirmation: {error}"))),
         }
     }
 }

@@ -1,4 +1,4 @@
-//! How the tool ends. The codes are documented in its help.
+//! Exit codes and failures. `--help` documents the codes.
 
 use std::{fmt, process::ExitCode};
 

@@ -1,4 +1,4 @@
-//! Files that alerts are written into: nobody but their owner can read them.
+//! Output files for alerts, readable only by their owner.
 
 use std::{
     fs::{self, File, OpenOptions, TryLockError},
@@ -66,7 +66,7 @@ fn part_of(path: &Path) -> io::Result<NamedTempFile> {
     part.push(".part");
     let part = PathBuf::from(part);
     match File::open(&part).map(|left| left.try_lock()) {
-        Ok(Err(TryLockError::WouldBlock)) => return Err(io::Error::other("somebody else is writing it")),
+        Ok(Err(TryLockError::WouldBlock)) => return Err(io::Error::other("another process is writing this file")),
         Ok(_) => fs::remove_file(&part)?,
         Err(error) if error.kind() == ErrorKind::NotFound => {}
         Err(error) => return Err(error),

@@ -1,7 +1,7 @@
-//! `alertctl`: the operator's and the bureau's tool.
+//! `alertctl`: the command-line tool for operators and bureaux.
 //!
-//! Data goes to standard output (tables, or `-o json`), talk and progress to standard error. One file per group of
-//! commands in `command/`; what they share is beside this file.
+//! Data goes to standard output, as tables or with `-o json`. Messages and progress go to standard error. `command/`
+//! has one file per group of commands, and shared code is next to this file.
 
 mod arguments;
 mod cli;
@@ -44,7 +44,7 @@ fn main() -> ExitCode {
         .worker_threads(2)
         .enable_all()
         .build()
-        .map_err(|error| Failure::failed(format!("no runtime: {error}")))
+        .map_err(|error| Failure::failed(format!("failed to start the async runtime: {error}")))
         .and_then(|runtime| {
             let done = runtime.block_on(run(cli));
             // A thread that still waits for standard input must not hold the tool.
@@ -132,8 +132,7 @@ fn connect(global: &Global) -> Result<AlertClient, Failure> {
     let said = client.defaults();
     for (what, value) in [("officer", &said.officer_ref), ("purpose", &said.purpose)] {
         if value.is_empty() {
-            let message =
-                format!("every call says who asks and why: give --{what}, or caller.{what} in {}", path.display());
+            let message = format!("the {what} is required: pass --{what}, or set caller.{what} in {}", path.display());
             return Err(Failure::usage(message));
         }
     }

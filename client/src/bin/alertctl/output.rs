@@ -1,4 +1,5 @@
-//! Standard output: data only. What others wrote goes through [`harmless`] on its way to a terminal, talk by [`say`].
+//! Output. Standard output carries only data, and [`say`] writes messages to standard error. Untrusted text is escaped
+//! by [`harmless`] before it reaches a terminal.
 
 use std::{
     borrow::Cow,

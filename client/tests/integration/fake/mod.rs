@@ -1,5 +1,5 @@
-//! A cluster in this process that does what it is told: it keeps alerts, request ids and sources as the real one
-//! promises, and each node can be told to be down, to hang, not to forward, or to lose its answers.
+//! An in-process fake cluster. It handles alerts, request ids and sources like the real one. A test can make each node
+//! go down, hang, stop forwarding or lose its responses.
 
 mod alerts;
 mod cluster;

@@ -1,4 +1,4 @@
-//! Search and statistics of a fake node: it answers what it was given, and counts nothing.
+//! Search and statistics of a fake node. It returns preset responses.
 
 use std::pin::Pin;
 

@@ -21,45 +21,45 @@ pub struct Agreement {
 
 #[derive(Subcommand)]
 enum Verb {
-    /// Make an agreement, or a new version of one, from JSON.
+    /// Create an agreement, or a new version of one, from JSON.
     Put {
         /// A file with one agreement as JSON; "-" for standard input.
         file: PathBuf,
-        /// The version that the JSON was made from; 0 = a new agreement. Default: as the JSON says.
+        /// The version that the JSON is based on, or 0 for a new agreement; default: the version in the JSON.
         #[arg(long)]
         expected_version: Option<u64>,
     },
     /// Show one agreement.
     Get {
-        /// Its id.
+        /// The agreement's id.
         id: String,
     },
     /// List all agreements.
     List,
-    /// Suspend one at once.
+    /// Suspend an agreement immediately.
     Suspend {
-        /// Its id.
+        /// The agreement's id.
         id: String,
-        /// Why.
+        /// The reason for the suspension.
         #[arg(long)]
         reason: String,
     },
-    /// Let a suspended one work again.
+    /// Resume a suspended agreement.
     Resume {
-        /// Its id.
+        /// The agreement's id.
         id: String,
     },
-    /// End one for good, with the partner's proof that its copies are purged.
+    /// End an agreement permanently, with the partner's proof that its copies are purged.
     End {
-        /// Its id.
+        /// The agreement's id.
         id: String,
-        /// What the partner states.
+        /// The partner's purge statement.
         #[arg(long)]
         statement: String,
-        /// Who states it.
+        /// The author of the statement.
         #[arg(long)]
         stated_by: String,
-        /// Hash of what was purged, where there is one.
+        /// Hash of the purged data, if available.
         #[arg(long, default_value = "", hide_default_value = true)]
         contents_hash: String,
     },
@@ -71,7 +71,7 @@ pub async fn run(app: &App, agreement: Agreement) -> Result<Exit, Failure> {
         Verb::List => return list(app).await,
         Verb::Put { file, expected_version } => {
             let agreement: pb::Agreement = json::from_str(&read_text(&file)?)
-                .map_err(|error| Failure::usage(format!("{}: no agreement: {error}", file.display())))?;
+                .map_err(|error| Failure::usage(format!("{}: invalid agreement: {error}", file.display())))?;
             let expected_version = expected_version.unwrap_or(agreement.version);
             let request =
                 pb::PutAgreementRequest { agreement: Some(agreement), expected_version, ..Default::default() };
@@ -88,7 +88,7 @@ pub async fn run(app: &App, agreement: Agreement) -> Result<Exit, Failure> {
             client.resume_agreement(pb::ResumeAgreementRequest { agreement_id: id, ..Default::default() }).await?
         }
         Verb::End { id, statement, stated_by, contents_hash } => {
-            app.confirm(&format!("This ends agreement {id} for good: its partner sees nothing any more."))?;
+            app.confirm(&format!("This ends agreement {id} permanently: the partner loses all access under it."))?;
             let purge_proof = Some(pb::PurgeProof { statement, stated_by, stated_at: None, contents_hash });
             let request = pb::EndAgreementRequest { agreement_id: id, purge_proof, ..Default::default() };
             client.end_agreement(request).await?
@@ -149,8 +149,8 @@ fn one(agreement: &pb::Agreement) -> String {
         ("purposes", values(&agreement.purposes)),
         ("legal regime", agreement.legal_regime.clone()),
         ("transfer basis", agreement.transfer_basis.clone()),
-        ("a second", limit(quota.per_second.into())),
-        ("a day", limit(quota.per_day)),
+        ("quota/second", limit(quota.per_second.into())),
+        ("quota/day", limit(quota.per_day)),
         ("valid from", agreement.valid_from.as_ref().map(present::time).unwrap_or_default()),
         ("valid until", agreement.valid_until.as_ref().map(present::time).unwrap_or_default()),
     ])

@@ -18,7 +18,7 @@ pub const PAGE_RECORDS: u32 = 500;
 pub struct Get {
     /// The alert's id.
     id: String,
-    /// Its links too.
+    /// Also show the alert's links.
     #[arg(long)]
     links: bool,
 }
@@ -37,7 +37,7 @@ pub async fn get(app: &App, arguments: Get) -> Result<Exit, Failure> {
     Ok(Exit::Ok)
 }
 
-/// Which alerts: all that are given must hold.
+/// Alert filters. An alert must match all that are given.
 #[derive(Args, Clone, Default)]
 pub struct Filter {
     /// Category; may be given several times.
@@ -55,7 +55,7 @@ pub struct Filter {
     /// Source system; may be given several times.
     #[arg(long = "source")]
     sources: Vec<String>,
-    /// Those that end before this time.
+    /// Only alerts that expire before this time.
     #[arg(long, value_parser = time)]
     expires_before: Option<prost_types::Timestamp>,
 }
@@ -100,7 +100,7 @@ impl Filter {
 pub struct List {
     #[command(flatten)]
     filter: Filter,
-    /// Alerts at most.
+    /// Maximum number of alerts.
     #[arg(long, default_value_t = 100)]
     limit: u32,
 }
@@ -135,7 +135,7 @@ pub async fn alerts(
         table(["ID", "VERSION", "STATE", "CATEGORY", "OWNER", "SOURCE", "EXPIRES"], answer.records.iter().map(row))
     })?;
     if !answer.next_page_token.is_empty() {
-        eprintln!("There are more: raise --limit, or narrow the list.");
+        eprintln!("More results exist: raise --limit or add a filter.");
     }
     Ok(Exit::Ok)
 }
@@ -167,7 +167,7 @@ pub fn state_name(state: pb::AlertState) -> String {
 pub struct History {
     /// The alert's id.
     id: String,
-    /// Every version in full, not a line each.
+    /// Show every version in full instead of one line each.
     #[arg(long)]
     full: bool,
 }

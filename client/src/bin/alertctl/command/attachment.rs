@@ -1,4 +1,4 @@
-//! `alertctl attachment`: photos and papers of an alert.
+//! `alertctl attachment`: an alert's photos and documents.
 
 use std::{fs, path::PathBuf};
 
@@ -22,21 +22,21 @@ pub struct Attachment {
 
 #[derive(Subcommand)]
 enum Verb {
-    /// What a record says of a file, as JSON for its section "attachments".
+    /// Print a file's attachment reference, as JSON for an alert's "attachments" section.
     Reference {
         /// The file.
         file: PathBuf,
         /// A value of the code list "attachment-kind".
         #[arg(long)]
         kind: String,
-        /// For example image/jpeg.
+        /// The media type, for example image/jpeg.
         #[arg(long)]
         media_type: String,
-        /// In words.
+        /// A free-text description.
         #[arg(long, default_value = "", hide_default_value = true)]
         description: String,
     },
-    /// Store the content of an attachment that the alert's record names.
+    /// Upload the content of an attachment that the alert references.
     Put {
         /// The alert's id.
         id: String,
@@ -47,9 +47,9 @@ enum Verb {
     Get {
         /// The alert's id.
         id: String,
-        /// Its hash, as `get` shows it.
+        /// The attachment's hash, as shown by `alertctl get`.
         content_hash: String,
-        /// Where to write it: a file that is not there yet.
+        /// The output file, which must not exist.
         #[arg(long)]
         to: PathBuf,
     },
@@ -83,7 +83,7 @@ pub fn offline(attachment: &Attachment, output: &crate::Output) -> Option<Result
 
 pub async fn run(app: &App, attachment: Attachment) -> Result<Exit, Failure> {
     match attachment.verb {
-        Verb::Reference { .. } => Err(Failure::usage("done before a client is made")),
+        Verb::Reference { .. } => Err(Failure::usage("internal error: 'attachment reference' must run offline")),
         Verb::Put { id, file } => {
             let content = read(&file)?;
             let reference = named(&content);

@@ -1,4 +1,4 @@
-//! `alertctl audit`: the chain of a log, in files or on running nodes, and who saw what.
+//! `alertctl audit`: verifies audit logs, in files or on running nodes, and queries them.
 
 use std::{
     fs,
@@ -34,52 +34,52 @@ pub struct Audit {
 enum Verb {
     /// Find any altered, missing or reordered record.
     Verify {
-        /// Files of one node's log, or its audit directory; without one: running nodes are asked (all, or --node).
+        /// One node's log files or audit directory; default: verify on the running nodes (all, or --node).
         paths: Vec<PathBuf>,
-        /// The cluster that the files belong to: then the first record's link is checked as well.
+        /// The cluster that the files belong to; enables checking the first record's chain link.
         #[arg(long, requires = "name")]
         cluster: Option<String>,
         /// The name of the node that wrote the files.
         #[arg(long, requires = "cluster")]
         name: Option<String>,
-        /// Check the files against these anchors, too: what `audit anchors -o json` wrote.
+        /// Also check the files against these anchors, the output of `audit anchors -o json`.
         #[arg(long, value_name = "FILE", requires = "paths")]
         anchors: Option<PathBuf>,
-        /// Of the anchors, those of the node with this id; default: the file holds those of one node.
+        /// Use the anchors of this node; required if the file has anchors of several nodes.
         #[arg(long, requires = "anchors")]
         node_id: Option<u64>,
     },
-    /// What the cluster remembers of its nodes' logs, to check copies of them against.
+    /// Show the replicated anchors (chain heads) of the nodes' logs, for verifying copies.
     Anchors {
-        /// Of one node; default: of all.
+        /// Only this node; default: all.
         #[arg(long, default_value_t = 0, hide_default_value = true)]
         node_id: u64,
     },
-    /// Every record given out of one alert.
+    /// List every disclosure of one alert.
     WhoSaw {
         /// The alert's id.
         id: String,
         #[command(flatten)]
         span: Span,
     },
-    /// The record behind a receipt, a partner's sealed one too.
+    /// Show the audit record for a receipt, including a partner's encrypted receipt.
     Receipt {
-        /// As its holder has it.
+        /// The full receipt.
         #[arg(value_parser = crate::arguments::receipt)]
         receipt: String,
     },
-    /// Everything that one caller asked.
+    /// List the requests of one caller.
     Asked {
         /// The caller's country.
         #[arg(long)]
         country: String,
-        /// Its authority.
+        /// The caller's authority.
         #[arg(long)]
         authority: String,
-        /// Its system; default: all.
+        /// The caller's system; default: all.
         #[arg(long, default_value = "", hide_default_value = true)]
         system: String,
-        /// The officer behind the calls, as the caller named it; default: all.
+        /// Only calls by this officer, as named by the caller; default: all.
         #[arg(long, value_name = "OFFICER")]
         by: Option<String>,
         #[command(flatten)]
@@ -89,10 +89,10 @@ enum Verb {
 
 #[derive(Args)]
 struct Span {
-    /// From when.
+    /// Start of the time range.
     #[arg(long, value_parser = time)]
     from: Option<prost_types::Timestamp>,
-    /// Until when.
+    /// End of the time range.
     #[arg(long, value_parser = time)]
     until: Option<prost_types::Timestamp>,
 }
@@ -168,7 +168,10 @@ async fn addresses(app: &App) -> Result<Vec<String>, Failure> {
     let topology = app.client.admin().topology().await?;
     if topology.nodes.is_empty() {
         // Nobody was asked, which must not look like nothing found.
-        return Err(Failure { exit: Exit::Unavailable, message: "no node is in a cluster: none has a log".to_owned() });
+        return Err(Failure {
+            exit: Exit::Unavailable,
+            message: "no node belongs to a cluster, so there is no audit log to query".to_owned(),
+        });
     }
     Ok(topology.nodes.into_iter().map(|node| node.client_address).collect())
 }
@@ -288,14 +291,15 @@ async fn anchors(app: &App, node_id: u64) -> Result<Exit, Failure> {
 fn read_anchors(file: &Path, node_id: Option<u64>) -> Result<Vec<Anchor>, Failure> {
     let wrong = |what: &str| Failure::usage(format!("{}: {what}", file.display()));
     let read: pb::AuditAnchorsResponse =
-        json::from_str(&read_text(file)?).map_err(|error| wrong(&format!("no anchors: {error}")))?;
+        json::from_str(&read_text(file)?).map_err(|error| wrong(&format!("invalid anchors: {error}")))?;
     let of_node: Vec<_> =
         read.anchors.into_iter().filter(|anchor| node_id.is_none_or(|id| id == anchor.node_id)).collect();
     if of_node.windows(2).any(|pair| pair[0].node_id != pair[1].node_id) {
-        return Err(wrong("it holds anchors of several nodes: give --node-id"));
+        return Err(wrong("the file has anchors of several nodes: give --node-id"));
     }
     let anchors = of_node.into_iter().map(|anchor| {
-        let head = anchor.head_hash.as_slice().try_into().map_err(|_| wrong("a head that is no hash"))?;
+        let head =
+            anchor.head_hash.as_slice().try_into().map_err(|_| wrong("an anchor's head hash has the wrong length"))?;
         Ok(Anchor { sequence: anchor.sequence, head, at_ms: field_ms(&anchor.at).unwrap_or(0) })
     });
     anchors.collect()
@@ -379,7 +383,7 @@ fn verify_files(
     // The name carries the first sequence; files named otherwise keep the order in which they were given.
     files.sort_by_key(|path| path.file_name().and_then(|name| name.to_str()).and_then(first_sequence));
     if files.is_empty() {
-        return Err(Failure::usage("no file of an audit log there"));
+        return Err(Failure::usage("no audit log files found in the given paths"));
     }
     let mut verifier = match node {
         Some((cluster, name)) => Verifier::new(cluster, name),
@@ -438,8 +442,8 @@ fn tell(report: &Report, files: usize, output: &Output) -> Result<(), Failure> {
         if report.unfinished_bytes > 0 {
             let bytes = report.unfinished_bytes;
             text.push_str(&format!(
-                "\nthe last {bytes} bytes are no whole record: the node was stopped while it wrote, or the file was cut; \
-                 the cluster's anchors (--anchors) tell which"
+                "\nthe last {bytes} bytes are an incomplete record: the node stopped during a write, or the file was \
+                 truncated; use --anchors to find out which"
             ));
         }
         for fault in &report.faults {

@@ -18,13 +18,13 @@ use crate::{
 pub struct Put {
     /// A file with one alert as JSON; "-" for standard input.
     file: PathBuf,
-    /// For an update: the version that the JSON was made from.
+    /// For an update: the version that the JSON is based on.
     #[arg(long)]
     expected_version: Option<u64>,
-    /// A new alert stays a draft until it is submitted.
+    /// Create the alert as a draft, to be submitted later.
     #[arg(long)]
     draft: bool,
-    /// Only say what is wrong with it.
+    /// Only validate the alert; change nothing.
     #[arg(long)]
     check: bool,
 }
@@ -32,7 +32,7 @@ pub struct Put {
 pub async fn put(app: &App, arguments: Put) -> Result<Exit, Failure> {
     let text = read_text(&arguments.file)?;
     let alert: pb::Alert = json::from_str(&text)
-        .map_err(|error| Failure::usage(format!("{}: no alert: {error}", arguments.file.display())))?;
+        .map_err(|error| Failure::usage(format!("{}: invalid alert: {error}", arguments.file.display())))?;
     if arguments.check {
         let request = pb::ValidateRequest { alert: Some(alert), ..Default::default() };
         let answer = app.client.validate(request).await?;
@@ -42,16 +42,16 @@ pub async fn put(app: &App, arguments: Put) -> Result<Exit, Failure> {
     }
     let answer = if alert.id.is_empty() {
         if arguments.expected_version.is_some() {
-            return Err(Failure::usage("the JSON carries no id, so this is a new alert: leave --expected-version out"));
+            return Err(Failure::usage("the JSON has no id, so this is a new alert: omit --expected-version"));
         }
         let request = pb::CreateRequest { alert: Some(alert), as_draft: arguments.draft, ..Default::default() };
         app.client.create(request).await?
     } else {
         if arguments.draft {
-            return Err(Failure::usage("the JSON carries an id, so this is an update: leave --draft out"));
+            return Err(Failure::usage("the JSON has an id, so this is an update: omit --draft"));
         }
         let Some(expected_version) = arguments.expected_version else {
-            return Err(Failure::usage("the JSON carries an id, so this is an update: give --expected-version"));
+            return Err(Failure::usage("the JSON has an id, so this is an update: give --expected-version"));
         };
         let request = pb::UpdateRequest { alert: Some(alert), expected_version, ..Default::default() };
         app.client.update(request).await?
@@ -61,7 +61,7 @@ pub async fn put(app: &App, arguments: Put) -> Result<Exit, Failure> {
 
 fn faults(faults: &[pb::Fault]) -> String {
     if faults.is_empty() {
-        return "nothing wrong with it".to_owned();
+        return "no validation errors".to_owned();
     }
     let rows = faults.iter().map(|fault| {
         let kind = if fault.warning { "warning" } else { "fault" };
@@ -95,16 +95,16 @@ pub async fn version(app: &App, id: &str, given: Option<u64>) -> Result<u64, Fai
 pub struct Extend {
     /// The alert's id.
     id: String,
-    /// Who reviewed it.
+    /// The reviewer.
     #[arg(long)]
     reviewed_by: String,
-    /// Why it is still needed.
+    /// Why the alert is still needed.
     #[arg(long)]
     assessment: String,
-    /// Until when; default: one more period of its category.
+    /// The new expiry; default: one more period of the alert's category.
     #[arg(long, value_parser = time)]
     until: Option<prost_types::Timestamp>,
-    /// Default: the current one.
+    /// Fail unless the alert has this version; default: the current version.
     #[arg(long)]
     expected_version: Option<u64>,
 }
@@ -126,7 +126,7 @@ pub async fn extend(app: &App, arguments: Extend) -> Result<Exit, Failure> {
 pub struct Restrict {
     /// The alert's id.
     id: String,
-    /// What kind.
+    /// The kind of restriction.
     #[arg(long, value_enum)]
     kind: Kind,
     /// Country, or GB-EAW, GB-SCT, GB-NIR; may be given several times; default: everywhere.
@@ -135,19 +135,19 @@ pub struct Restrict {
     /// For a flag: the action shown instead.
     #[arg(long, required_if_eq("kind", "flagged"))]
     action: Option<String>,
-    /// Who asked for it.
+    /// The requester of the restriction.
     #[arg(long)]
     requested_by: String,
-    /// The decision it stands on.
+    /// The decision that the restriction is based on.
     #[arg(long)]
     decision: String,
-    /// From when; default: now.
+    /// Start time; default: now.
     #[arg(long, value_parser = time)]
     from: Option<prost_types::Timestamp>,
-    /// Until when; default: until lifted.
+    /// End time; default: until lifted.
     #[arg(long, value_parser = time)]
     until: Option<prost_types::Timestamp>,
-    /// Default: whatever the current one is.
+    /// Fail unless the alert has this version; default: any version.
     #[arg(long, default_value_t = 0, hide_default_value = true)]
     expected_version: u64,
 }
@@ -195,7 +195,7 @@ pub struct Lift {
     id: String,
     /// The restriction's number, as `get` shows it.
     number: u32,
-    /// Default: the current one.
+    /// Fail unless the alert has this version; default: the current version.
     #[arg(long)]
     expected_version: Option<u64>,
 }
@@ -240,7 +240,7 @@ pub struct Erase {
     /// The alerts' ids.
     #[arg(required = true)]
     ids: Vec<String>,
-    /// Why, without the data that is erased.
+    /// The ground for erasure; do not quote the erased data.
     #[arg(long)]
     ground: String,
 }
@@ -249,7 +249,7 @@ pub async fn erase(app: &App, arguments: Erase) -> Result<Exit, Failure> {
     let count = arguments.ids.len();
     let alerts = if count == 1 { "1 alert".to_owned() } else { format!("{count} alerts") };
     app.confirm(&format!(
-        "This removes {alerts} with all history from every node. Copies made outside the store are yours to remove.\n\
+        "This removes {alerts} with all history from every node. You must remove copies outside the store yourself.\n\
          It cannot be undone."
     ))?;
     let ground = arguments.ground;

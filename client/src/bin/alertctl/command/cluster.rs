@@ -16,7 +16,7 @@ use crate::{
 /// How long `status` waits for one node.
 const STATUS_PATIENCE: Duration = Duration::from_secs(2);
 /// Before the cluster is formed.
-const NO_CLUSTER: &str = "no node that was asked is in a cluster; a new one is formed with 'cluster init'";
+const NO_CLUSTER: &str = "none of the contacted nodes belongs to a cluster; bootstrap one with 'cluster init'";
 
 /// Arguments of `cluster`.
 #[derive(Args)]
@@ -27,45 +27,45 @@ pub struct Cluster {
 
 #[derive(Subcommand)]
 enum Verb {
-    /// Form the cluster; once, on the node given with --node. Repeated, it says so and does nothing.
+    /// Bootstrap the cluster on the node given with --node; does nothing if the cluster exists.
     Init,
     /// Add an empty node as a learner.
     Add {
-        /// The new node's id; ids are never used twice.
+        /// The new node's id; ids are never reused.
         #[arg(long)]
         id: u64,
-        /// Its name.
+        /// The new node's name.
         #[arg(long)]
         name: String,
-        /// Where the other nodes reach it (host:port).
+        /// Its address for other nodes (host:port).
         #[arg(long)]
         raft_address: String,
-        /// Where clients reach it (host:port).
+        /// Its address for clients (host:port).
         #[arg(long)]
         client_address: String,
         /// Its data centre.
         #[arg(long)]
         data_centre: String,
     },
-    /// Make a caught-up learner a voter.
+    /// Promote a caught-up learner to voter.
     Promote {
         /// The learner's id.
         id: u64,
     },
-    /// Take a node out of the cluster.
+    /// Remove a node from the cluster.
     Remove {
         /// The node's id.
         id: u64,
     },
-    /// Hand leadership over.
+    /// Transfer leadership.
     TransferLeader {
-        /// To this voter; default: the best caught-up one.
+        /// The id of the target voter; default: the most up-to-date voter.
         #[arg(default_value_t = 0, hide_default_value = true)]
         to: u64,
     },
-    /// Show the nodes of the cluster and how they are.
+    /// Show the nodes of the cluster and their health.
     Status,
-    /// Let a node (given with --node, or else the leader) build a snapshot now.
+    /// Build a snapshot now, on the node given with --node or else on the leader.
     Snapshot,
 }
 
@@ -75,11 +75,11 @@ pub async fn run(app: &App, cluster: Cluster) -> Result<Exit, Failure> {
         Verb::Status => return status(app).await,
         Verb::Init => {
             if app.client.defaults().only_node.is_none() {
-                return Err(Failure::usage("say which node forms the cluster: --node host:port"));
+                return Err(Failure::usage("specify the node to bootstrap the cluster on: --node host:port"));
             }
             let answer = admin.init().await?;
             app.output.message(&answer, |answer| {
-                let done = if answer.formed_now { "formed now" } else { "was formed before; nothing was done" };
+                let done = if answer.formed_now { "initialised" } else { "is already initialised; nothing changed" };
                 format!("cluster {} {done}", answer.cluster_id)
             })?;
         }
@@ -104,14 +104,16 @@ pub async fn run(app: &App, cluster: Cluster) -> Result<Exit, Failure> {
             let leader = leader_status(&admin).await?;
             app.confirm(&membership::transfer(&leader, to).map_err(Failure::usage)?)?;
             let answer = admin.transfer_leader(to).await?;
-            app.output.message(&answer, |answer| format!("node {} leads in term {}", answer.leader_id, answer.term))?;
+            app.output.message(&answer, |answer| {
+                format!("node {} is the leader in term {}", answer.leader_id, answer.term)
+            })?;
         }
         Verb::Snapshot => {
             let answer = admin.trigger_snapshot().await?;
             app.output.message(&answer, |answer| {
                 let is_alone = answer.answer.as_ref().is_some_and(|answer| answer.without_quorum);
                 let caution =
-                    if is_alone { "\nCAUTION: made without a quorum; newer changes may be missing." } else { "" };
+                    if is_alone { "\nCAUTION: built without a quorum; newer writes may be missing." } else { "" };
                 format!("snapshot at log index {}{caution}", answer.snapshot_index)
             })?;
         }
@@ -128,7 +130,7 @@ async fn leader_address(admin: &Admin) -> Result<String, Failure> {
     let topology = admin.topology().await?;
     let leader = topology.nodes.iter().find(|node| node.node_id == topology.leader_id);
     leader.map(|leader| leader.client_address.clone()).ok_or_else(|| {
-        let message = if topology.nodes.is_empty() { NO_CLUSTER } else { "no leader is known now" };
+        let message = if topology.nodes.is_empty() { NO_CLUSTER } else { "no leader is currently known; try again" };
         Failure { exit: Exit::Unavailable, message: message.to_owned() }
     })
 }

@@ -23,10 +23,10 @@ use crate::{
 pub struct Export {
     #[command(flatten)]
     filter: Filter,
-    /// Write to this file, which is replaced once everything has come (it grows as FILE.part); default: standard output.
+    /// Write to FILE.part, then replace FILE when the export is complete; default: standard output.
     #[arg(long, value_name = "FILE")]
     to: Option<PathBuf>,
-    /// Whole records with version, state and times, which `import` does not take; those that are not in force too.
+    /// Export full records with version, state and times, including alerts not in force; `import` cannot read them.
     #[arg(long)]
     records: bool,
 }

@@ -1,4 +1,4 @@
-//! `alertctl hit`: what became of a candidate, and the conversation about it.
+//! `alertctl hit`: hit reports and their conversations.
 
 use std::path::PathBuf;
 
@@ -24,26 +24,26 @@ pub struct Hit {
 
 #[derive(Subcommand)]
 enum Verb {
-    /// Report what became of a candidate.
+    /// Report the outcome for a candidate.
     Report(Box<Report>),
-    /// Answer a hit on an alert of your own.
+    /// Answer a hit on one of your alerts.
     Answer(Message),
-    /// Say something about a hit, as its reporter or as the alert's owner.
+    /// Add a message to a hit, as its reporter or as the alert's owner.
     Say(Message),
     /// Show one hit with its conversation.
     Get {
         /// The hit's id.
         id: String,
     },
-    /// List hits: on alerts of your own, and those that you reported.
+    /// List hits on your alerts and hits that you reported.
     List {
-        /// Those on one alert.
+        /// Only hits on the alert with this id.
         #[arg(long, default_value = "", hide_default_value = true)]
         alert: String,
-        /// Those that nobody has answered.
+        /// Only unanswered hits.
         #[arg(long)]
         unanswered: bool,
-        /// Hits at most.
+        /// Maximum number of hits.
         #[arg(long, default_value_t = 100)]
         limit: u32,
     },
@@ -53,7 +53,7 @@ enum Verb {
 struct Message {
     /// The hit's id.
     id: String,
-    /// What to say; "-" reads it from standard input.
+    /// The message; "-" reads it from standard input.
     text: String,
 }
 
@@ -67,40 +67,40 @@ impl Message {
 struct Report {
     /// The alert's id.
     alert_id: String,
-    /// The version that was seen, as the record showed it.
+    /// The version of the alert that you saw.
     #[arg(long)]
     version: u64,
     /// A value of the code list "hit-outcome": confirmed, not-the-subject, action-taken, not-possible.
     #[arg(long)]
     outcome: String,
-    /// The id of the search that showed the candidate, as `search` told it.
+    /// The id of the search that returned the candidate, as printed by `search`.
     #[arg(long)]
     search_id: String,
-    /// The receipt of its answer.
+    /// The receipt of the search response.
     #[arg(long, default_value = "", hide_default_value = true, value_parser = crate::arguments::receipt)]
     receipt: String,
-    /// With the outcome not-possible: why.
+    /// The reason, for the outcome not-possible.
     #[arg(long, default_value = "", hide_default_value = true)]
     reason: String,
-    /// Where: country.
+    /// Country of the hit.
     #[arg(long)]
     country: Option<String>,
-    /// Where: town.
+    /// Town or city of the hit.
     #[arg(long, default_value = "", hide_default_value = true)]
     city: String,
-    /// Where, in words.
+    /// Place of the hit, as free text.
     #[arg(long, default_value = "", hide_default_value = true)]
     place: String,
-    /// When; default: now.
+    /// Time of the hit; default: now.
     #[arg(long, value_parser = time)]
     time: Option<prost_types::Timestamp>,
-    /// What was done: a value of the code list "action".
+    /// The action taken: a value of the code list "action".
     #[arg(long)]
     action: Option<String>,
-    /// How it came about.
+    /// The circumstances of the hit.
     #[arg(long, default_value = "", hide_default_value = true)]
     circumstances: String,
-    /// The whole report as JSON instead (vehicles, documents, company): a HitReport.
+    /// Read the whole report from a HitReport JSON file, which can also list vehicles, documents and companions.
     #[arg(long, value_name = "FILE", conflicts_with_all = ["country", "city", "place", "time", "action", "circumstances"])]
     report: Option<PathBuf>,
 }
@@ -110,7 +110,10 @@ impl Report {
         let report = match &self.report {
             Some(file) => {
                 let report = json::from_str(&read_text(file)?);
-                Some(report.map_err(|error| Failure::usage(format!("{}: no report: {error}", file.display())))?)
+                Some(
+                    report
+                        .map_err(|error| Failure::usage(format!("{}: invalid hit report: {error}", file.display())))?,
+                )
             }
             None => {
                 let country = self.country.map(pb::Party::new);
@@ -235,7 +238,7 @@ async fn list(app: &App, alert_id: String, unanswered_only: bool, limit: u32) ->
         table(["HIT", "ALERT", "OUTCOME", "BY", "REPORTED", "ANSWER DUE", "ANSWERED"], rows)
     })?;
     if !answer.next_page_token.is_empty() {
-        eprintln!("There are more: raise --limit, or narrow the list.");
+        eprintln!("More results exist: raise --limit or add a filter.");
     }
     Ok(Exit::Ok)
 }

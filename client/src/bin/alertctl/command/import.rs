@@ -1,4 +1,4 @@
-//! `alertctl import`: never stops at a bad line, and adds nothing twice when it is started again.
+//! `alertctl import`. An invalid line does not stop it, and running it again adds nothing twice.
 
 use std::{
     collections::BTreeMap,
@@ -34,9 +34,9 @@ const LINE_BYTES_MAX: u64 = 4 * 1024 * 1024;
 /// Arguments of `import`.
 #[derive(Args)]
 pub struct Import {
-    /// One alert as JSON a line; "-" for standard input.
+    /// A file with one JSON alert per line; "-" for standard input.
     file: PathBuf,
-    /// Where rejected lines go, each with its reasons; default: FILE.rejected.ndjson.
+    /// File for rejected lines and their reasons; default: FILE.rejected.ndjson.
     #[arg(long, value_name = "FILE")]
     rejected: Option<PathBuf>,
 }
@@ -57,7 +57,7 @@ pub async fn run(app: &App, arguments: Import) -> Result<Exit, Failure> {
     let is_stdin = arguments.file == Path::new("-");
     let mut rejects = match arguments.rejected {
         Some(path) if !is_stdin && is_same_file(&path, &arguments.file) => {
-            return Err(Failure::usage(format!("--rejected {}: that is the file to import", path.display())));
+            return Err(Failure::usage(format!("--rejected {}: must not be the input file", path.display())));
         }
         Some(path) => Rejects::new(path, false),
         None => {
@@ -112,7 +112,7 @@ pub async fn run(app: &App, arguments: Import) -> Result<Exit, Failure> {
     report(app, &counts, &reasons, started.elapsed().as_secs_f64(), rejected_file.as_deref())?;
     match failure {
         Some(failure) => {
-            let message = format!("{failure}\nBroken off: start it again, nothing is added twice.");
+            let message = format!("{failure}\nThe import was interrupted. Run it again: nothing is added twice.");
             Err(Failure { exit: if failure.exit == Exit::Unknown { Exit::Unavailable } else { failure.exit }, message })
         }
         None if counts.rejected > 0 => Ok(Exit::Partial),
@@ -162,7 +162,7 @@ fn read(
             continue;
         }
         if number == 1 && text.starts_with('[') {
-            let message = "this is one JSON array, and not an alert a line: jq -c '.[]' makes lines of it";
+            let message = "expected one alert per line, found one JSON array: convert it with jq -c '.[]'";
             return Err(io::Error::new(io::ErrorKind::InvalidData, message));
         }
         let parsed = if is_cut {
@@ -295,7 +295,7 @@ fn report(
 ) -> Result<(), Failure> {
     let lines = counts.created + counts.updated + counts.unchanged + counts.rejected;
     let rate = if seconds > 0.0 { (lines as f64 / seconds).round() } else { 0.0 };
-    eprintln!("{lines} lines in {seconds:.1} s, {rate} a second");
+    eprintln!("{lines} lines in {seconds:.1} s, {rate} per second");
     let path = rejected_file.map(|path| path.display().to_string());
     let value = json!({
         "created": counts.created,

@@ -1,4 +1,4 @@
-//! Whose an alert is and what it belongs to: `link`, `unlink`, `transfer-owner`, `withdraw-consent`, `duplicates`.
+//! Commands for ownership, links and consent: `link`, `unlink`, `transfer-owner`, `withdraw-consent`, `duplicates`.
 
 use std::path::PathBuf;
 
@@ -16,7 +16,7 @@ use crate::{
 /// Arguments of `link`.
 #[derive(Args)]
 pub struct Link {
-    /// The id of an alert of your own.
+    /// The id of one of your alerts.
     id: String,
     /// The id of the other alert.
     other: String,
@@ -59,7 +59,7 @@ pub struct Unlink {
 pub async fn unlink(app: &App, arguments: Unlink) -> Result<Exit, Failure> {
     let request = pb::UnlinkRequest { link_id: arguments.link_id.clone(), ..Default::default() };
     let answer = app.client.unlink(request).await?;
-    app.output.message(&answer, |_| format!("link {} is gone", arguments.link_id))?;
+    app.output.message(&answer, |_| format!("link {} removed", arguments.link_id))?;
     Ok(Exit::Ok)
 }
 
@@ -74,26 +74,26 @@ pub struct TransferOwner {
     /// The new owner's authority: a value of the code list "authority".
     #[arg(long)]
     authority: String,
-    /// Whom to call at the new owner.
+    /// The name of the new owner's contact.
     #[arg(long, default_value = "", hide_default_value = true)]
     contact_name: String,
-    /// The number, by day and by night.
+    /// The contact's phone number.
     #[arg(long, default_value = "", hide_default_value = true)]
     contact_phone: String,
-    /// The address.
+    /// The contact's email address.
     #[arg(long, default_value = "", hide_default_value = true)]
     contact_email: String,
-    /// The contact is staffed day and night.
+    /// The contact is staffed 24 hours a day.
     #[arg(long)]
     available_24h: bool,
-    /// Default: the current one.
+    /// Fail unless the alert has this version; default: the current version.
     #[arg(long)]
     expected_version: Option<u64>,
 }
 
 pub async fn transfer_owner(app: &App, arguments: TransferOwner) -> Result<Exit, Failure> {
     let new = format!("{} {}", arguments.party, arguments.authority);
-    app.confirm(&format!("This hands alert {} over to {new}: you can no longer change it.", arguments.id))?;
+    app.confirm(&format!("This transfers alert {} to {new}: you can no longer change it.", arguments.id))?;
     let contact = pb::Contact {
         name: arguments.contact_name,
         phone: arguments.contact_phone,
@@ -119,18 +119,18 @@ pub async fn transfer_owner(app: &App, arguments: TransferOwner) -> Result<Exit,
 pub struct WithdrawConsent {
     /// The alert's id.
     id: String,
-    /// Which of its victims, the first is 0.
+    /// The victim's index in the alert, starting at 0.
     victim: u32,
     /// A value of the code list "victim-field"; may be given several times; default: all of that victim's data.
     #[arg(long = "field")]
     fields: Vec<String>,
-    /// Default: the current one.
+    /// Fail unless the alert has this version; default: the current version.
     #[arg(long)]
     expected_version: Option<u64>,
 }
 
 pub async fn withdraw_consent(app: &App, arguments: WithdrawConsent) -> Result<Exit, Failure> {
-    app.confirm("This removes the victim's data, from the versions before this one too. It cannot be undone.")?;
+    app.confirm("This removes the victim's data, including from earlier versions. It cannot be undone.")?;
     let request = pb::WithdrawConsentRequest {
         expected_version: version(app, &arguments.id, arguments.expected_version).await?,
         alert_id: arguments.id,
@@ -150,7 +150,7 @@ pub struct Duplicates {
 
 pub async fn duplicates(app: &App, arguments: Duplicates) -> Result<Exit, Failure> {
     let alert: pb::Alert = json::from_str(&read_text(&arguments.file)?)
-        .map_err(|error| Failure::usage(format!("{}: no alert: {error}", arguments.file.display())))?;
+        .map_err(|error| Failure::usage(format!("{}: invalid alert: {error}", arguments.file.display())))?;
     let request = pb::CheckDuplicatesRequest { alert: Some(alert), ..Default::default() };
     let answer = app.client.check_duplicates(request).await?;
     app.output.message(&answer, |answer| {

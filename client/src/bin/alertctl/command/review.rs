@@ -1,4 +1,4 @@
-//! The way of an alert through its review: `submit`, `approve`, `reject`; and what is due for one: `due`.
+//! The review commands: `submit`, `approve`, `reject` and `due`.
 
 use alert_client::pb;
 use clap::Args;
@@ -18,10 +18,10 @@ use crate::{
 pub struct Step {
     /// The alert's id.
     id: String,
-    /// A note for whoever takes the next step.
+    /// A note for the officer who takes the next step.
     #[arg(long, default_value = "", hide_default_value = true)]
     note: String,
-    /// Default: the current one.
+    /// Fail unless the alert has this version; default: the current version.
     #[arg(long)]
     expected_version: Option<u64>,
 }
@@ -50,10 +50,10 @@ pub async fn reject(app: &App, step: Step) -> Result<Exit, Failure> {
 /// Arguments of `due`.
 #[derive(Args)]
 pub struct Due {
-    /// Those that end before this time; default: whoever is to be warned by now.
+    /// Only alerts that expire before this time; default: alerts whose expiry warning is due.
     #[arg(long, value_parser = time)]
     before: Option<prost_types::Timestamp>,
-    /// Alerts at most.
+    /// Maximum number of alerts.
     #[arg(long, default_value_t = 100)]
     limit: u32,
 }

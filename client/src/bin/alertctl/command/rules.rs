@@ -20,18 +20,18 @@ pub struct Rules {
 
 #[derive(Subcommand)]
 enum Verb {
-    /// Show the rules of one kind, as JSON that `put` takes back.
+    /// Show the rules of one kind, as JSON that `put` accepts.
     Get {
-        /// Which.
+        /// The kind of rules.
         #[arg(value_enum)]
         kind: Kind,
     },
-    /// Put a new version of one kind of rules.
+    /// Store a new version of one kind of rules.
     Put {
         /// A file with the rules as JSON; "-" for standard input.
         file: PathBuf,
-        /// The version that the JSON was made from; default: as the JSON says. While a
-        /// version waits for its index: the number of that one.
+        /// The version that the JSON is based on; default: the version in the JSON. If a version is waiting for its
+        /// index, give that version.
         #[arg(long)]
         expected_version: Option<u64>,
     },
@@ -66,7 +66,7 @@ pub async fn run(app: &App, rules: Rules) -> Result<Exit, Failure> {
             let answer = app.client.rules(request).await?;
             if let Some(next) = &answer.next {
                 let version = next.version;
-                eprintln!("version {version} waits until every node has built its index");
+                eprintln!("version {version} is pending until every node has built its index");
                 eprintln!("to replace or withdraw it: rules put --expected-version {version} FILE");
             }
             // Rules are documents: JSON is what a person reads, too.
@@ -74,14 +74,14 @@ pub async fn run(app: &App, rules: Rules) -> Result<Exit, Failure> {
         }
         Verb::Put { file, expected_version } => {
             let rules: pb::Rules = json::from_str(&read_text(&file)?)
-                .map_err(|error| Failure::usage(format!("{}: no rules: {error}", file.display())))?;
+                .map_err(|error| Failure::usage(format!("{}: invalid rules: {error}", file.display())))?;
             let expected_version = expected_version.unwrap_or(rules.version);
             let request = pb::PutRulesRequest { rules: Some(rules), expected_version, ..Default::default() };
             let answer = app.client.put_rules(request).await?;
             let waits = answer.next.is_some();
             let version = answer.next.or(answer.rules).unwrap_or_default().version;
             if waits {
-                eprintln!("version {version} waits until every node has built its index");
+                eprintln!("version {version} is pending until every node has built its index");
             }
             app.output
                 .value(&serde_json::json!({ "version": version.to_string() }), || format!("version {version}"))?;

@@ -13,10 +13,10 @@ use crate::{
 /// Arguments of `search`.
 #[derive(Args)]
 pub struct Search {
-    /// Candidates at most; default: as the search profile says.
+    /// Maximum number of candidates; default: set by the search profile.
     #[arg(long, global = true, default_value_t = 0, hide_default_value = true)]
     max: u32,
-    /// Sources to ask; default: all that you may ask.
+    /// Sources to search; default: all that you may search.
     #[arg(long = "source", global = true)]
     sources: Vec<String>,
     #[command(subcommand)]
@@ -27,7 +27,7 @@ pub struct Search {
 enum What {
     /// By name, in any order and script, and date of birth.
     Person {
-        /// Names; each argument one or more parts.
+        /// Names; each argument holds one or more name parts.
         #[arg(required = true)]
         names: Vec<String>,
         /// Date of birth: 1990-05-17, 1990-05, 1990, 1990-??-17.
@@ -39,13 +39,13 @@ enum What {
         /// Nationality; may be given several times.
         #[arg(long = "nationality")]
         nationalities: Vec<String>,
-        /// Gender and nationality filter instead of weighing.
+        /// Treat gender and nationality as filters instead of score adjustments.
         #[arg(long)]
         strict: bool,
-        /// Names may be cut short, as in a machine-readable zone.
+        /// Names may be truncated, as in an MRZ; match them as prefixes.
         #[arg(long)]
         cut: bool,
-        /// Show persons of common names too who agree in part only.
+        /// Also show likely namesakes: partial matches on a common name, suppressed by default.
         #[arg(long)]
         with_coincidences: bool,
     },
@@ -60,16 +60,16 @@ enum What {
         #[arg(long)]
         country: Option<String>,
     },
-    /// By a machine-readable zone; finds the document and its holder.
+    /// By machine-readable zone (MRZ); finds the document and its holder.
     Mrz {
-        /// Its lines, each one argument.
+        /// The MRZ lines, one per argument.
         #[arg(required = true, num_args = 1..=3)]
         lines: Vec<String>,
-        /// Show persons of common names too who agree in part only.
+        /// Also show likely namesakes: partial matches on a common name, suppressed by default.
         #[arg(long)]
         with_coincidences: bool,
     },
-    /// By vehicle identification number (whole or last 8), plate or engine number.
+    /// By vehicle identification number (full or last 8 characters), plate or engine number.
     Vehicle {
         /// Vehicle identification number.
         #[arg(long, required_unless_present_any = ["plate", "engine"])]
@@ -83,10 +83,10 @@ enum What {
         /// Engine number.
         #[arg(long)]
         engine: Option<String>,
-        /// Make: narrows.
+        /// Narrow the search by make.
         #[arg(long)]
         make: Option<String>,
-        /// Model: narrows.
+        /// Narrow the search by model.
         #[arg(long)]
         model: Option<String>,
     },
@@ -97,13 +97,13 @@ enum What {
         /// A value of the code list "object-class".
         #[arg(long)]
         class: Option<String>,
-        /// Make: narrows.
+        /// Narrow the search by make.
         #[arg(long)]
         make: Option<String>,
-        /// Model: narrows.
+        /// Narrow the search by model.
         #[arg(long)]
         model: Option<String>,
-        /// Calibre, for firearms: those of another one come last.
+        /// Calibre, for firearms; other calibres rank last.
         #[arg(long)]
         calibre: Option<String>,
         /// Currency (ISO 4217), for banknotes.
@@ -113,7 +113,7 @@ enum What {
         #[arg(long)]
         denomination: Option<String>,
     },
-    /// By any number, among every kind of number of every alert.
+    /// By any kind of number, across all alerts.
     Number {
         /// The number.
         number: String,
@@ -135,7 +135,7 @@ pub async fn run(app: &App, search: Search) -> Result<Exit, Failure> {
     eprintln!("search id {search_id}");
     let verdict = present::verdict(&answer.sources);
     if verdict.coincidences() > 0 {
-        eprintln!("--with-coincidences shows who was left out");
+        eprintln!("use --with-coincidences to show the likely namesakes");
     }
     Ok(if verdict.is_complete() { Exit::Ok } else { Exit::Partial })
 }

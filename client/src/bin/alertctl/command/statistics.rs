@@ -1,4 +1,4 @@
-//! `alertctl statistics`: volumes, never personal data.
+//! `alertctl statistics`: counts only, no personal data.
 
 use alert_client::pb;
 use clap::Args;
@@ -14,10 +14,10 @@ use crate::{
 /// Arguments of `statistics`.
 #[derive(Args)]
 pub struct Statistics {
-    /// What happened from this time on; without times: what there is now.
+    /// Count events from this time on; without --from and --until, count the current state.
     #[arg(long, value_parser = time)]
     from: Option<prost_types::Timestamp>,
-    /// What happened before this time.
+    /// Count events before this time.
     #[arg(long, value_parser = time)]
     until: Option<prost_types::Timestamp>,
 }
