@@ -373,7 +373,7 @@ async fn dangerous_verbs_show_what_they_do_to_the_quorum_and_ask() {
     let done = desk.run(&["cluster", "remove", "3", "--yes"]).await;
     assert_eq!(done.code, 0, "{}", done.talk);
     let moved = desk.run(&["cluster", "transfer-leader", "2", "--yes"]).await;
-    assert_eq!(moved.data, "node 2 leads in term 2\n");
+    assert_eq!(moved.data, "node 2 is the leader in term 2\n");
     let many = desk.run(&["cancel", &id, "other", "--reason", "located", "--yes"]).await;
     assert_eq!(many.code, 3, "the one that is missing shows in the exit code");
     assert!(many.data.contains("FAILED") && many.data.contains("deleted"), "{}", many.data);
