@@ -1,5 +1,6 @@
-//! How the services read messages: as prost does, once it is known what they take in memory. An empty message in a list is two
-//! bytes on the wire and up to two kilobytes here: 4 MiB of them would be gigabytes.
+//! The services' codec: checks a message's decoded size in memory before prost decodes it. An empty message in a
+//! repeated field takes two bytes on the wire and up to two kilobytes in memory, so 4 MiB of them would expand to
+//! gigabytes.
 
 use std::marker::PhantomData;
 

@@ -1,4 +1,4 @@
-//! The contracts of the alert store (`alertstore/v1/*.proto`) as generated Rust types, and how their services read messages.
+//! Rust types generated from the alert store's contracts (`alertstore/v1/*.proto`), and the codec of their services.
 
 #![warn(missing_docs)]
 
@@ -7,8 +7,8 @@ mod constructors;
 
 pub use constructors::InvalidDate;
 
-/// Package `alertstore.v1`: messages, clients and servers. What each field holds, in which unit, and when it is empty, is said
-/// in the contracts and stands here word for word.
+/// Package `alertstore.v1`: messages, clients and servers. The documentation of each item is copied from the `.proto`
+/// files.
 #[allow(clippy::all, clippy::pedantic)]
 pub mod v1 {
     tonic::include_proto!("alertstore.v1");

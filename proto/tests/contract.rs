@@ -1,4 +1,4 @@
-//! The contract may grow and never break: what is published keeps its name, number and type.
+//! Checks that the contract stays backward compatible: a published item keeps its name, number and type.
 //!
 //! `alertstore.v1.binpb` is the published contract as a descriptor set. After an addition, publish it with
 //! `UPDATE_CONTRACT=1 cargo test -p alert-proto`. A breaking change is refused even then.
