@@ -1,4 +1,4 @@
-//! Addresses as configuration writes them.
+//! Parsing of host:port addresses in the configuration.
 
 use std::net::{IpAddr, Ipv6Addr};
 

@@ -14,23 +14,23 @@ use crate::{
 };
 
 settings! {
-    /// The cluster to talk to.
+    /// The cluster to connect to.
     required ClusterSection {
-        /// Nodes to ask first (host:port of their client port); the others are learned from them.
+        /// Nodes to contact first (host:port of their client port). The client discovers the other nodes from them.
         seeds: Vec<String>;
-        /// The site this client stands in; nodes of the same are preferred. Without it: none is.
+        /// This client's data centre. Nodes in the same data centre are preferred. If unset: no preference.
         data_centre: Option<String>, example "\"lon\"";
-        /// The cluster's name; another one is refused. Without it: any.
+        /// The expected cluster id. Any other cluster is rejected. If unset: any cluster is accepted.
         cluster_id: Option<String>, example "\"uk-alerts\"";
     }
 }
 
 settings! {
-    /// What every call says of its caller where the program does not.
+    /// Defaults for the call context, used when the program does not set its own values.
     optional CallerSection {
         /// The officer or system behind the calls, as the caller's own directory names it.
         officer: Option<String> = None, example "\"officer-0815\"";
-        /// Why it asks: a value of the code list "purpose".
+        /// The purpose of the calls: a value from the code list "purpose".
         purpose: Option<String> = None, example "\"border-control\"";
         /// Partners: the agreement that the calls are made under.
         agreement_id: Option<String> = None, example "\"agreement-fr\"";
@@ -38,21 +38,20 @@ settings! {
 }
 
 settings! {
-    /// How this client shows who it is, and whom it trusts.
+    /// This client's certificate and the certificate authority (CA) that it trusts.
     optional ClientTlsSection {
-        /// No TLS at all, for development: refused unless every seed is a loopback address.
+        /// Disables TLS, for development. Allowed only if every seed is a loopback address.
         plaintext: bool = false;
-        /// With plain text: who this client says that it is, country/authority/system/role. Without it:
+        /// The identity that this client claims when TLS is disabled, as country/authority/system/role. If unset:
         /// GB/nca/development/bureau.
         plaintext_as: Option<String> = None, example "\"FR/dgpn/desk/partner\"";
         /// The client's certificate (PEM, with its intermediates).
         certificate: Option<PathBuf> = None, example "\"/etc/alertstore/tls/client.pem\"";
-        /// Its private key (PEM). Nobody but this user and group may read the file.
+        /// The client's private key (PEM). Only the file's owner and group may have access to it.
         key: Option<PathBuf> = None, example "\"/etc/alertstore/tls/client.key\"";
-        /// The cluster's authority (PEM): only a node that it vouches for is talked to.
+        /// The cluster CA's certificate (PEM). The client connects only to nodes with a certificate from this CA.
         cluster_ca: Option<PathBuf> = None, example "\"/etc/alertstore/tls/cluster-ca.pem\"";
-        /// Serial numbers (hexadecimal) of certificates with which no node is talked to any more. Read when the client
-        /// starts.
+        /// Serial numbers (hexadecimal) of node certificates to reject. Read when the client starts.
         deny_serials: Vec<String> = Vec::new();
     }
 }
@@ -122,7 +121,7 @@ impl ClientConfig {
             match host_and_port(seed) {
                 Err(message) => faults.push(Fault::at(path, message)),
                 Ok((host, _)) if self.tls.plaintext && !is_loopback(host) => {
-                    let message = format!("{host} is no loopback address, which tls.plaintext = true asks for");
+                    let message = format!("{host} is not a loopback address, which tls.plaintext = true requires");
                     faults.push(Fault::at(path, message));
                 }
                 Ok(_) => {}
@@ -140,7 +139,7 @@ impl ClientConfig {
             ("tls.cluster_ca", self.tls.cluster_ca.is_some()),
         ] {
             if self.tls.plaintext && set {
-                faults.push(Fault::at(path, "has no use with tls.plaintext = true; leave one of the two out"));
+                faults.push(Fault::at(path, "cannot be used with tls.plaintext = true; remove one of the two"));
             } else if !self.tls.plaintext && !set {
                 faults.push(Fault::at(path, "is missing (for development on loopback: tls.plaintext = true)"));
             }

@@ -1,5 +1,5 @@
-//! Certificate authorities for development, tests and the demo. Never for production: their keys lie beside what they
-//! issue.
+//! Certificate authorities for development, tests and the demo. Never use them in production: their private keys are
+//! stored next to the certificates that they issue.
 
 use std::{
     fs, io,
@@ -31,7 +31,7 @@ const DAY: Duration = Duration::from_secs(24 * 60 * 60);
 #[derive(Debug, thiserror::Error)]
 pub enum DevCaError {
     /// The certificate could not be made.
-    #[error("the certificate of '{holder}' cannot be made: {source}")]
+    #[error("failed to create the certificate for '{holder}': {source}")]
     Certificate {
         /// Whose.
         holder: String,
@@ -237,7 +237,7 @@ pub(crate) fn write_token_key(path: &Path) -> Result<(), DevCaError> {
     let mut key = [0; 32];
     provider().secure_random.fill(&mut key).map_err(|_| DevCaError::File {
         path: path.to_owned(),
-        source: std::io::Error::other("the operating system gives no random bytes"),
+        source: std::io::Error::other("failed to get random bytes from the operating system"),
     })?;
     let digits = HEXLOWER.encode(&key);
     write_private(path, format!("{digits}\n").as_bytes())

@@ -1,14 +1,14 @@
-//! A whole cluster on one machine: certificates, nodes' and clients' configuration, in one directory that may be moved.
+//! A development cluster on one machine: certificates and node and client configuration, in one relocatable directory.
 //!
 //! ```text
 //! ca/     cluster, uk-clients, partner-fr (.pem and .key)
 //! tls/    a certificate and key for each node and client
 //! node1.toml ...  client-operator.toml, client-bureau.toml, client-partner-fr.toml ...
-//! data/   what each node keeps: data/node1/{log,state,audit}
+//! data/   each node's data: data/node1/{log,state,audit}
 //! ```
 //!
-//! Each data centre has a loopback address of its own (127.0.0.1, 127.0.0.2 ...), so that the way between two of them
-//! can be cut by address.
+//! Each data centre has its own loopback address (127.0.0.1, 127.0.0.2 ...), so that two data centres can be
+//! partitioned by address.
 
 use std::{
     net::{IpAddr, Ipv4Addr, SocketAddr},

@@ -1,4 +1,4 @@
-//! What is wrong with a configuration, in sentences with lines.
+//! Configuration errors, with their keys and line numbers.
 
 use std::{fmt, io, path::PathBuf};
 
@@ -67,7 +67,7 @@ fn list(origin: &str, faults: &[Fault]) -> String {
     match faults {
         [fault] => format!("{origin}: {fault}"),
         _ => {
-            let begin = format!("{origin}: {} faults", faults.len());
+            let begin = format!("{origin}: {} errors", faults.len());
             faults.iter().fold(begin, |text, fault| format!("{text}\n  {fault}"))
         }
     }

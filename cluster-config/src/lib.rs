@@ -1,12 +1,12 @@
 //! Configuration of the alert store: nodes, clients, development clusters, and the trust between them.
 //!
-//! * [`NodeConfig`] and [`ClientConfig`]: typed, with every fault told at once and with its line ([`ConfigError`])
+//! * [`NodeConfig`] and [`ClientConfig`]: typed configuration; [`ConfigError`] reports every error with its line
 //! * [`sample`]: the sample files, made from the same field table as the types
-//! * [`identity`]: who a certificate's holder is, and which authority may say so
-//! * [`tls`]: TLS 1.3, both sides with certificates, on top of [`identity`]
+//! * [`identity`]: the identity in a certificate, and which certificate authority (CA) may assert it
+//! * [`tls`]: mutual TLS 1.3, built on [`identity`]
 //! * `dev_ca` and `dev_cluster` (feature `dev`): certificates and configuration for development, tests and the demo
 //!
-//! The crate knows nothing of alerts: a role is a name here ([`identity::roles`]), and the node gives it its meaning.
+//! The crate knows nothing about alerts. A role is only a name here ([`identity::roles`]); the node defines its rights.
 
 #![warn(missing_docs)]
 

@@ -1,4 +1,4 @@
-//! From a file to a checked configuration.
+//! Loads and validates a configuration file.
 
 use std::path::Path;
 

@@ -1,5 +1,4 @@
-//! Where each key stands in the file, and which keys are unknown or missing, before serde sees it: serde stops at the
-//! first, and an operator wants all of them.
+//! Finds the line of each key, and all unknown or missing keys. This runs before serde, which stops at the first error.
 
 use std::collections::BTreeMap;
 
@@ -75,8 +74,9 @@ impl Lines {
             for path in self.by_path.keys().filter(|path| parent_of(path) == table && !path.ends_with(']')) {
                 let key = path.rsplit('.').next().unwrap_or(path);
                 if !known.contains(&key) {
-                    let place = if table.is_empty() { "at the top".to_owned() } else { format!("in [{pattern}]") };
-                    let message = format!("unknown key '{key}' {place}: the keys there are {}", known.join(", "));
+                    let place =
+                        if table.is_empty() { "at the top level".to_owned() } else { format!("in [{pattern}]") };
+                    let message = format!("unknown key '{key}' {place}: valid keys are {}", known.join(", "));
                     faults.push(Fault { path: path.clone(), line: self.of(path), message });
                 }
             }

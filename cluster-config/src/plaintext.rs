@@ -1,6 +1,7 @@
-//! Who is who without TLS: one line in front of everything else, believed because only this machine can send it.
+//! Identity without TLS: a connection starts with one line that states the caller's identity. The line is trusted
+//! because only local processes can connect.
 //!
-//! For development and tests. Configuration refuses plain text on any address but a loopback one.
+//! For development and tests. The configuration allows plaintext only on loopback addresses.
 
 use crate::identity::{Identity, is_country, is_name, roles};
 
@@ -38,18 +39,18 @@ pub fn client_line(text: &str) -> Result<String, String> {
 pub fn parse(line: &str) -> Result<Identity, String> {
     let parts: Vec<_> = line.split(' ').collect();
     let [GREETING, country, authority, system, role, node] = parts[..] else {
-        return Err("the connection did not begin by saying who it is: is the other end using TLS?".into());
+        return Err("the connection did not start with an identity line: is the peer using TLS?".into());
     };
     if !roles::ALL.contains(&role) {
         return Err(format!("unknown role '{role}'"));
     }
     // The same form as in a certificate: what may stand in a log line without quotes.
     if !is_country(country) || !is_name(authority) || !is_name(system) {
-        return Err("the connection began with a country, authority or system that is no name".into());
+        return Err("the identity line has an invalid name for the country, authority or system".into());
     }
     let node_id = match (role == roles::NODE, node.parse()) {
         (true, Ok(id)) => Some(id),
-        (true, Err(_)) => return Err("a node has to say its number".into()),
+        (true, Err(_)) => return Err("the role 'node' requires a numeric node id".into()),
         (false, _) => None,
     };
     Ok(Identity {
@@ -87,8 +88,8 @@ mod tests {
     fn anything_else_is_refused() {
         assert!(parse("PRI * HTTP/2.0").unwrap_err().contains("TLS"));
         assert!(parse("ALERTSTORE-PLAINTEXT GB nca x king -").unwrap_err().contains("king"));
-        assert!(parse("ALERTSTORE-PLAINTEXT gb nca x bureau -").unwrap_err().contains("no name"));
-        assert!(parse("ALERTSTORE-PLAINTEXT GB nca/y x bureau -").unwrap_err().contains("no name"));
-        assert!(parse("ALERTSTORE-PLAINTEXT GB nca x node -").unwrap_err().contains("number"));
+        assert!(parse("ALERTSTORE-PLAINTEXT gb nca x bureau -").unwrap_err().contains("invalid name"));
+        assert!(parse("ALERTSTORE-PLAINTEXT GB nca/y x bureau -").unwrap_err().contains("invalid name"));
+        assert!(parse("ALERTSTORE-PLAINTEXT GB nca x node -").unwrap_err().contains("numeric node id"));
     }
 }

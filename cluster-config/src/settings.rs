@@ -1,7 +1,7 @@
-//! One table for a section of the configuration: its fields with their types, defaults, bounds and explanations.
+//! Defines a configuration section in one table: its fields with their types, defaults, bounds and documentation.
 //!
-//! The macro makes of it the struct that serde reads, the documentation, the check of the bounds, and the table from
-//! which the sample file is written and unknown or missing keys are found. So they cannot tell different stories.
+//! From that table the macro generates the serde struct, its documentation, the bounds check, and the metadata used to
+//! write the sample file and to find unknown or missing keys. These therefore cannot disagree.
 
 use crate::fault::Fault;
 
@@ -76,7 +76,7 @@ impl Bounded for Option<u64> {
 
 pub(crate) fn check(path: &str, name: &str, value: &impl Bounded, (low, high): (u64, u64), faults: &mut Vec<Fault>) {
     if let Some(number) = value.number().filter(|number| !(low..=high).contains(number)) {
-        faults.push(Fault::at(format!("{path}.{name}"), format!("{number} is not from {low} to {high}")));
+        faults.push(Fault::at(format!("{path}.{name}"), format!("{number} is out of range ({low} to {high})")));
     }
 }
 

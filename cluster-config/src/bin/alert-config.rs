@@ -1,6 +1,7 @@
 //! `alert-config`: sample files, checks, and development clusters.
 //!
-//! Standard output is data, standard error is talk. Exit codes: 0 done, 1 refused or failed, 2 wrong arguments.
+//! Data goes to standard output and messages to standard error. Exit codes: 0 success, 1 invalid input or failure, 2
+//! wrong arguments.
 
 use std::{path::PathBuf, process::ExitCode};
 
@@ -13,7 +14,7 @@ use alert_cluster_config::{
 };
 use clap::{Parser, Subcommand, ValueEnum};
 
-/// Sample configuration, checks of configuration, and certificates and clusters for development.
+/// Prints sample configuration, validates configuration files, and creates development certificates and clusters.
 #[derive(Parser)]
 #[command(version)]
 struct Arguments {
@@ -25,14 +26,14 @@ struct Arguments {
 enum Verb {
     /// Prints a sample file with every field explained.
     Sample { kind: Kind },
-    /// Reads a file and tells everything that is wrong with it.
+    /// Validates a configuration file and reports every error.
     Check { kind: Kind, file: PathBuf },
-    /// Issues one certificate for development: NAME.pem and NAME.key, and the authority where it is not there yet.
+    /// Issues one development certificate (NAME.pem and NAME.key). Creates the CA if it does not exist.
     DevCerts {
         /// Directory to write to.
         #[arg(long)]
         out: PathBuf,
-        /// The authority that issues it: CA.pem and CA.key in the directory.
+        /// Name of the issuing certificate authority: CA.pem and CA.key in the directory.
         #[arg(long)]
         ca: String,
         /// node, operator, bureau, search, search-open, partner, auditor or policy.
@@ -41,16 +42,16 @@ enum Verb {
         /// Code of the country or organisation.
         #[arg(long, default_value = "GB")]
         country: String,
-        /// The authority that it belongs to, for example nca.
+        /// The holder's authority (O in the subject), for example nca.
         #[arg(long)]
         authority: String,
         /// Name of the system or node, and of the files.
         #[arg(long)]
         name: String,
-        /// Number of the node.
+        /// Node id; required for the role node.
         #[arg(long)]
         node_id: Option<u64>,
-        /// Addresses and host names at which it answers.
+        /// IP address or host name at which the holder is reached; may be repeated.
         #[arg(long = "host")]
         hosts: Vec<String>,
     },
@@ -59,16 +60,16 @@ enum Verb {
         /// Directory to write to.
         #[arg(long)]
         out: PathBuf,
-        /// How many nodes.
+        /// Number of nodes.
         #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u64).range(1..=99))]
         nodes: u64,
-        /// First port; each node takes three, ten apart from the next node's.
+        /// First port. Each node uses three consecutive ports, and the next node starts ten higher.
         #[arg(long, default_value_t = 7100, value_parser = clap::value_parser!(u16).range(1024..=64000))]
         base_port: u16,
-        /// Sites, over which the nodes are spread in turn.
+        /// Data centres, assigned to the nodes round-robin.
         #[arg(long, value_delimiter = ',', default_value = "lon,man,edi")]
         data_centres: Vec<String>,
-        /// Countries of partners.
+        /// Country codes of the partners.
         #[arg(long, value_delimiter = ',', default_value = "FR")]
         partners: Vec<String>,
     },
@@ -96,7 +97,7 @@ fn run(verb: Verb) -> Result<(), Box<dyn std::error::Error>> {
         Verb::Sample { kind: Kind::Client } => print!("{}", sample::of::<ClientConfig>()),
         Verb::Check { kind, file } => {
             check(kind, &file)?;
-            eprintln!("{}: nothing is wrong with it", file.display());
+            eprintln!("{}: the configuration is valid", file.display());
         }
         Verb::DevCerts { out, ca, role, country, authority, name, node_id, hosts } => {
             if let Some(wrong) = wrong_holder(&role, &country, node_id, &hosts) {
@@ -122,15 +123,15 @@ fn run(verb: Verb) -> Result<(), Box<dyn std::error::Error>> {
 fn wrong_holder(role: &str, country: &str, node_id: Option<u64>, hosts: &[String]) -> Option<String> {
     let is_home = country == roles::HOME_COUNTRY;
     if !roles::ALL.contains(&role) {
-        Some(format!("--role {role}: one of {}", roles::ALL.join(", ")))
+        Some(format!("--role {role}: must be one of {}", roles::ALL.join(", ")))
     } else if country.len() != 2 || !country.bytes().all(|letter| letter.is_ascii_uppercase()) {
-        Some(format!("--country {country}: two capital letters, for example GB"))
+        Some(format!("--country {country}: must be two capital letters, for example GB"))
     } else if is_home == (role == roles::PARTNER) {
-        Some(format!("--role {role} --country {country}: partners are of other countries, all others of GB"))
+        Some(format!("--role {role} --country {country}: partners must not be GB; all other roles must be GB"))
     } else if (role == roles::NODE) != node_id.is_some() {
-        Some("--node-id: every node has one, and nobody else".to_owned())
+        Some("--node-id: required for the role node, and not allowed for other roles".to_owned())
     } else if role == roles::NODE && hosts.is_empty() {
-        Some("--host: a node is reached at one".to_owned())
+        Some("--host: at least one is required for the role node".to_owned())
     } else {
         None
     }

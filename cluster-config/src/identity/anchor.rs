@@ -74,12 +74,12 @@ impl Anchor {
         for certificate in certificates {
             roots
                 .add(certificate.clone().into_owned())
-                .map_err(|error| format!("the authority '{name}' has a certificate that cannot be used: {error}"))?;
+                .map_err(|error| format!("the CA '{name}' has an unusable certificate: {error}"))?;
             keys.extend(roots.roots.last().map(|root| root.subject_public_key_info.to_vec()));
         }
         let verifier = WebPkiClientVerifier::builder_with_provider(Arc::new(roots), crate::tls::provider())
             .build()
-            .map_err(|error| format!("the authority '{name}' has no certificate that can be used: {error}"))?;
+            .map_err(|error| format!("the CA '{name}' has no usable certificate: {error}"))?;
         Ok(Self { name, binding, verifier, keys })
     }
 
@@ -101,19 +101,19 @@ impl Anchors {
     /// hexadecimal. The error is a sentence.
     pub fn new<'a>(anchors: Vec<Anchor>, deny_serials: impl IntoIterator<Item = &'a str>) -> Result<Self, String> {
         if anchors.is_empty() {
-            return Err("a port without any trust anchor would refuse everybody".to_owned());
+            return Err("a port needs at least one trusted CA".to_owned());
         }
         let mut owners: BTreeMap<&[u8], &str> = BTreeMap::new();
         for anchor in &anchors {
             for key in &anchor.keys {
                 if let Some(other) = owners.insert(key, &anchor.name) {
-                    return Err(format!("the authorities '{other}' and '{}' have the same key", anchor.name));
+                    return Err(format!("the CAs '{other}' and '{}' have the same key", anchor.name));
                 }
             }
         }
         let denied = deny_serials
             .into_iter()
-            .map(|serial| subject::normal_serial(serial).ok_or_else(|| format!("'{serial}' is no serial number")))
+            .map(|serial| subject::normal_serial(serial).ok_or_else(|| format!("'{serial}' is not a serial number")))
             .collect::<Result<_, _>>()?;
         Ok(Self { anchors, denied })
     }

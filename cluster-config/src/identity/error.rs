@@ -1,5 +1,5 @@
-//! Why a certificate was refused. One sentence each; it goes to the log, and nothing in it comes from a certificate
-//! that nobody vouched for, apart from its serial number.
+//! Reasons for rejecting a certificate. Each message is one sentence for the log. It quotes nothing from an untrusted
+//! certificate except the serial number.
 
 /// Why a certificate was refused.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -14,7 +14,7 @@ pub enum IdentityError {
         reason: String,
     },
     /// No anchor of this port vouches for it.
-    #[error("certificate {serial} was issued by an authority that this port does not trust")]
+    #[error("certificate {serial} was issued by a CA that this port does not trust")]
     UntrustedIssuer {
         /// Of the certificate.
         serial: String,
@@ -38,7 +38,7 @@ pub enum IdentityError {
         serial: String,
     },
     /// Any other failure of the chain.
-    #[error("certificate {serial} does not hold: {reason}")]
+    #[error("certificate {serial} is invalid: {reason}")]
     Invalid {
         /// Of the certificate.
         serial: String,
@@ -64,11 +64,11 @@ pub enum IdentityError {
     NodeNumber {
         /// Of the certificate.
         serial: String,
-        /// For example "the role node but no node number".
+        /// For example "the role node but no node id".
         what: &'static str,
     },
     /// The anchor may not give this role on this port.
-    #[error("the authority '{anchor}' may not give the role '{role}' here, only {allowed}")]
+    #[error("the CA '{anchor}' may not grant the role '{role}' here, only {allowed}")]
     RoleNotAllowed {
         /// The anchor's name.
         anchor: String,
@@ -78,7 +78,7 @@ pub enum IdentityError {
         allowed: String,
     },
     /// The anchor may not speak for this country.
-    #[error("the authority '{anchor}' may not speak for the country '{country}', only {allowed}")]
+    #[error("the CA '{anchor}' may not assert the country '{country}', only {allowed}")]
     CountryNotAllowed {
         /// The anchor's name.
         anchor: String,
@@ -88,7 +88,7 @@ pub enum IdentityError {
         allowed: String,
     },
     /// The anchor may not speak for this authority.
-    #[error("the authority '{anchor}' may not speak for '{authority}', only {allowed}")]
+    #[error("the CA '{anchor}' may not assert the authority '{authority}', only {allowed}")]
     AuthorityNotAllowed {
         /// The anchor's name.
         anchor: String,
@@ -104,7 +104,7 @@ pub enum IdentityError {
         role: String,
     },
     /// Another node answers at this address.
-    #[error("node {found} answers where node {expected} was expected")]
+    #[error("expected node {expected} at this address, but found node {found}")]
     OtherNode {
         /// Who should be there.
         expected: u64,

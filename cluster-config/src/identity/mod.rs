@@ -1,12 +1,13 @@
-//! Who a certificate's holder is, and which authority may say so.
+//! The identity in a certificate, and which certificate authority (CA) may assert it.
 //!
-//! A certificate's subject names one country (C), authority (O), system (CN) and role (OU). That alone proves nothing:
-//! each trust [`Anchor`] is bound to what it may assert, so that the authority of a partner can vouch neither for a
-//! node nor for another country. Nodes also carry their number, as the URI `alertstore:node:ID` among their names.
+//! A certificate's subject names one country (C), authority (O), system (CN) and role (OU). The subject alone is not
+//! trusted. Each trust [`Anchor`] is limited to the identities that it may assert, so a partner's CA cannot certify a
+//! node or another country. A node's certificate also carries its id, as the subject alternative name
+//! `alertstore:node:ID`.
 //!
-//! * [`roles`]: the names of roles
-//! * `subject`: what a certificate says
-//! * `anchor`: who vouches for it, and whether they may
+//! * [`roles`]: the role names
+//! * `subject`: parses a certificate's subject
+//! * `anchor`: finds the issuing CA and checks that it may assert that identity
 
 mod anchor;
 mod error;

@@ -1,4 +1,4 @@
-//! The names of roles, as a certificate's OU says them.
+//! Role names, as they appear in a certificate's OU.
 
 /// Another node of the cluster.
 pub const NODE: &str = "node";

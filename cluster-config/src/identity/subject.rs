@@ -1,5 +1,5 @@
-//! What a certificate says of its holder. Anything ambiguous is refused: a subject with two roles could be read as
-//! either by two readers.
+//! Parses a certificate's subject. Ambiguous subjects are rejected: if a subject had two roles, two parsers could each
+//! pick a different one.
 
 use data_encoding::HEXLOWER;
 use rustls_pki_types::CertificateDer;
@@ -58,7 +58,7 @@ impl Subject {
             return Err(wrong("a common name (CN) that is not 1 to 64 letters, digits, dots, hyphens and underscores"));
         }
         if !roles::ALL.contains(&role.as_str()) {
-            return Err(wrong("an organisational unit (OU) that is no role"));
+            return Err(wrong("an organisational unit (OU) that is not a known role"));
         }
         let node_id = node_number(&parsed, &role, &serial)?;
         Ok(Self { country, authority, system, role, node_id, serial })
@@ -100,7 +100,7 @@ pub(super) fn expires_s(certificate: &CertificateDer<'_>) -> Result<i64, Identit
 fn parse<'a>(certificate: &'a CertificateDer<'_>) -> Result<X509Certificate<'a>, IdentityError> {
     let unreadable = |reason: String| IdentityError::Unreadable { reason };
     let (rest, parsed) = X509Certificate::from_der(certificate).map_err(|error| unreadable(error.to_string()))?;
-    if rest.is_empty() { Ok(parsed) } else { Err(unreadable("bytes follow it".to_owned())) }
+    if rest.is_empty() { Ok(parsed) } else { Err(unreadable("trailing bytes after the certificate".to_owned())) }
 }
 
 fn serial_of(certificate: &X509Certificate<'_>) -> String {
@@ -118,7 +118,7 @@ fn one<'a>(
     if values.next().is_some() {
         return Err(wrong(format!("more than one {what}")));
     }
-    value.as_str().map(str::to_owned).map_err(|_| wrong(format!("a {what} that is no plain text")))
+    value.as_str().map(str::to_owned).map_err(|_| wrong(format!("a {what} that is not a text string")))
 }
 
 fn node_number(certificate: &X509Certificate<'_>, role: &str, serial: &str) -> Result<Option<u64>, IdentityError> {
@@ -136,13 +136,13 @@ fn node_number(certificate: &X509Certificate<'_>, role: &str, serial: &str) -> R
         _ => None,
     });
     match (role == roles::NODE, numbers.next(), numbers.next()) {
-        (_, Some(_), Some(_)) => Err(wrong("more than one node number")),
-        (true, None, _) => Err(wrong("the role 'node' but no node number")),
-        (false, Some(_), _) => Err(wrong("a node number without the role 'node'")),
+        (_, Some(_), Some(_)) => Err(wrong("more than one node id")),
+        (true, None, _) => Err(wrong("the role 'node' but no node id")),
+        (false, Some(_), _) => Err(wrong("a node id without the role 'node'")),
         (false, None, _) => Ok(None),
         (true, Some(number), None) => match number.parse::<u64>() {
             Ok(id) if id > 0 && id.to_string() == number => Ok(Some(id)),
-            _ => Err(wrong("a node number that is not a whole number from 1")),
+            _ => Err(wrong("a node id that is not a positive integer in canonical form")),
         },
     }
 }

@@ -1,8 +1,8 @@
 //! A node's configuration: `node.toml`.
 //!
-//! * `sections`: the tables of its fields
-//! * `raft_times`: Raft's timers, from the round trip
-//! * `validate`: what must hold between fields
+//! * `sections`: the field definitions
+//! * `raft_times`: Raft timers, derived from the round-trip time
+//! * `validate`: constraints between fields
 
 mod raft_times;
 mod sections;

@@ -1,4 +1,4 @@
-//! Raft's timers, from the longest round trip between two voters.
+//! Raft timers, derived from the longest round-trip time between two voters.
 
 use std::time::Duration;
 

@@ -1,4 +1,4 @@
-//! The tables of a node's fields. Everything about a field stands here, once.
+//! The fields of a node's configuration. Each field's type, default, bounds and documentation are defined here once.
 
 use std::{net::SocketAddr, path::PathBuf};
 
@@ -8,16 +8,17 @@ use super::NodeConfig;
 use crate::settings::settings;
 
 settings! {
-    /// Which node of which cluster this is.
+    /// The identity of this node and its cluster.
     required NodeSection {
-        /// The cluster's name; nodes of another cluster are refused. Small letters, digits and hyphens, at most 63.
+        /// The cluster id. Nodes of another cluster are rejected. At most 63 lower-case letters, digits and hyphens.
         cluster_id: String;
-        /// This node's number in the cluster. Never used again for another node, nor for this one on a new disk.
+        /// This node's id. Never reuse an id, either for another node or for this node on a new disk.
         id: u64, 1 to 9_007_199_254_740_991;
-        /// Its name, for people. Small letters, digits, dots and hyphens, at most 63.
-        /// It stays: the audit log is bound to it.
+        /// This node's name. At most 63 lower-case letters, digits, dots and hyphens. Do not change it later: the audit
+        /// log is bound to it.
         name: String;
-        /// The site it stands in; clients prefer nodes of their own. Small letters, digits and hyphens, at most 63.
+        /// This node's data centre. Clients prefer nodes in their own data centre. At most 63 lower-case letters,
+        /// digits and hyphens.
         data_centre: String;
     }
 }
@@ -29,154 +30,156 @@ settings! {
         client: SocketAddr;
         /// For other nodes only (gRPC).
         raft: SocketAddr;
-        /// Liveness, readiness and metrics: plain HTTP, no personal data. Keep it inside the site.
+        /// Liveness, readiness and metrics: plain HTTP, no personal data. Do not expose it outside the data centre.
         ops: SocketAddr;
     }
 }
 
 settings! {
-    /// How others reach this node, where that differs from where it listens (host:port). Needed when it listens on
-    /// every address of its machine (0.0.0.0).
+    /// The addresses (host:port) at which others reach this node, if they differ from the listen addresses. Required
+    /// when the node listens on all interfaces (0.0.0.0).
     optional AdvertiseSection {
-        /// For clients. Without it: where it listens.
+        /// For clients. If unset: the listen address.
         client: Option<String> = None, example "\"node1.alerts.example:7100\"";
-        /// For other nodes. Without it: where it listens.
+        /// For other nodes. If unset: the listen address.
         raft: Option<String> = None, example "\"node1.alerts.example:7101\"";
     }
 }
 
 settings! {
-    /// What this node keeps and where. The three directories may stand on disks of their own, and the log's gains most
-    /// by it; none may lie inside another. A relative path starts at this file's directory.
+    /// Data directories and storage tuning. Each of the three directories may have its own disk; the log benefits most.
+    /// No directory may be inside another. Relative paths are resolved against this file's directory.
     optional StorageSection {
-        /// Raft's log and vote: small, every write waits for its fsync.
+        /// The Raft log and vote. Small; every write waits for an fsync here.
         log_directory: PathBuf = "/var/lib/alertstore/log".into();
         /// Alerts with their attachments, indexes, snapshots: large.
         state_directory: PathBuf = "/var/lib/alertstore/state".into();
-        /// The search log: every answer waits for its fsync.
+        /// The audit log. Every response waits for an fsync here.
         audit_directory: PathBuf = "/var/lib/alertstore/audit".into();
-        /// Memory for blocks of the state, in MiB. About half of the machine's memory is good.
+        /// Size of the state's RocksDB block cache, in MiB. About half of the machine's memory is a good value.
         block_cache_mib: u64 = 512, 8 to 1_048_576;
-        /// Memory for writes of the state that are not yet in its files, over all its families together, in MiB.
+        /// Total size of the state's RocksDB write buffers (memtables) across all column families, in MiB.
         write_buffer_mib: u64 = 128, 4 to 65_536;
-        /// Most MiB per second that compaction and flushing write, so that they leave the log's fsyncs in peace.
+        /// Rate limit for compaction and flush writes, in MiB per second, so that they do not delay the log's fsyncs.
         /// 0 = no limit.
         compaction_rate_mib_per_s: u64 = 64, 0 to 65_536;
-        /// A snapshot is made when the log has grown by so many bytes since the last one.
+        /// Take a snapshot when the log has grown by this many bytes since the last snapshot.
         snapshot_log_bytes: u64 = 268_435_456, 1_048_576 to 1_099_511_627_776;
-        /// A snapshot is made when the last one is so many seconds old. What was erased is gone from all files after
-        /// three days with the default, and after five with the longest.
+        /// Take a snapshot when the last one is this many seconds old. Erased data is gone from all files after three
+        /// days with the default, and after five days with the maximum.
         snapshot_age_max_s: u64 = 21_600, 60 to 86_400;
-        /// Most MiB per second at which a snapshot is sent to one node. 0 = no limit.
+        /// Rate limit for sending a snapshot to one node, in MiB per second. 0 = no limit.
         snapshot_send_mib_per_s: u64 = 256, 0 to 65_536;
-        /// Most bytes of log kept for a member that lags; beyond them it gets a snapshot. While one is being sent the
-        /// log may grow by as many, or by 4 GiB where that is more: the log's disk needs room for it.
+        /// Maximum bytes of log retained for a lagging member; beyond that it receives a snapshot. During the transfer
+        /// the log may grow by the same amount again, or by 4 GiB if that is more. The log's disk needs room for this.
         log_keep_bytes_max: u64 = 1_073_741_824, 1_048_576 to 1_099_511_627_776;
     }
 }
 
 settings! {
-    /// Raft's timing. Say how far apart the voters are; the timers follow from it.
+    /// Raft timing. Set the round-trip time between voters; the timers are derived from it.
     optional RaftSection {
         /// Longest round trip between two voters, in milliseconds.
         round_trip_ms: u64 = 10, 1 to 1_000;
-        /// Longest election time-out, in milliseconds. Without it: 20 round trips, and 1000 at least.
+        /// Maximum election timeout, in milliseconds. If unset: 20 round trips, and at least 1000.
         election_timeout_max_ms: Option<u64> = None, 100 to 60_000, example "1000";
-        /// Shortest election time-out, in milliseconds; a quarter of the longest at most, or elections take longer.
-        /// Without it: that quarter.
+        /// Minimum election timeout, in milliseconds. At most a quarter of the maximum, because a higher value slows
+        /// elections. If unset: a quarter of the maximum.
         election_timeout_min_ms: Option<u64> = None, 20 to 15_000, example "250";
-        /// The leader tells followers that it lives every so many milliseconds. Without it: a tenth of the longest
-        /// election time-out.
+        /// The leader's heartbeat interval, in milliseconds. If unset: a tenth of the maximum election timeout.
         heartbeat_ms: Option<u64> = None, 5 to 6_000, example "100";
     }
 }
 
 settings! {
-    /// How this node shows who it is, and whom it trusts. TLS 1.3, with certificates on both sides.
+    /// This node's certificate and the certificate authorities (CAs) that it trusts. Connections use mutual TLS 1.3.
     optional TlsSection {
-        /// No TLS at all, for development: refused unless every address is a loopback one.
+        /// Disables TLS, for development. Allowed only if every address is a loopback address.
         plaintext: bool = false;
-        /// This node's certificate (PEM, with its intermediates), issued by the cluster's authority for servers and
-        /// clients. Its role (OU) is node; its names are the URI alertstore:node:ID and the hosts at which others reach it.
+        /// This node's certificate (PEM, with its intermediates), issued by the cluster CA for server and client
+        /// authentication. Its role (OU) is node. Its subject alternative names are the URI alertstore:node:ID and the
+        /// hosts at which others reach the node.
         certificate: Option<PathBuf> = None, example "\"/etc/alertstore/tls/node.pem\"";
-        /// Its private key (PEM). Nobody but this user and group may read the file.
+        /// This node's private key (PEM). Only the file's owner and group may have access to it.
         key: Option<PathBuf> = None, example "\"/etc/alertstore/tls/node.key\"";
-        /// The cluster's own authority (PEM): it alone vouches for nodes and operators.
+        /// The cluster CA's certificate (PEM). Only this CA may issue certificates for nodes and operators.
         cluster_ca: Option<PathBuf> = None, example "\"/etc/alertstore/tls/cluster-ca.pem\"";
-        /// The key that seals the tokens and cursors given to clients: 64 hexadecimal digits, the same on every node.
-        /// Nobody but this user and group may read the file. Another key counts from a reload on, and what the old one
-        /// sealed is refused.
+        /// The key that authenticates and encrypts the tokens and cursors returned to clients: 64 hexadecimal digits,
+        /// the same on every node. Only the file's owner and group may have access to it. A new key takes effect on
+        /// reload, and tokens and cursors issued under the old key are then rejected.
         token_key: Option<PathBuf> = None, example "\"/etc/alertstore/tls/token.key\"";
-        /// Serial numbers (hexadecimal) of certificates that are no longer accepted from anyone.
+        /// Serial numbers (hexadecimal) of certificates to reject, whichever CA issued them.
         deny_serials: Vec<String> = Vec::new();
-        /// The authorities that vouch for clients, each with what it may say of them.
+        /// The CAs that issue client certificates, each with the identities that it may assert.
         client_cas: Vec<ClientCa> = Vec::new();
     }
 }
 
 settings! {
-    /// An authority that vouches for clients. It is believed only within these bounds; it can never vouch for a node
-    /// or an operator.
+    /// A CA that issues client certificates. It is trusted only for the countries, roles and authorities listed here,
+    /// and never for nodes or operators.
     required ClientCa {
-        /// Its certificate (PEM; several when it is being replaced).
+        /// The CA's certificate (PEM). The file may hold several during a CA rotation.
         path: PathBuf;
-        /// Countries or organisations (C) it may name.
+        /// Countries or organisations (C) that the CA may assert.
         countries: Vec<String>;
-        /// Roles (OU) it may give: bureau, search, search-open, auditor and policy for GB; partner for all others.
+        /// Roles (OU) that the CA may grant: bureau, search, search-open, auditor and policy for GB; partner for all
+        /// other countries.
         roles: Vec<String>;
-        /// Authorities (O) it may name. Without it: any.
+        /// Authorities (O) that the CA may assert. If unset: any.
         authorities: Option<Vec<String>>, example "[\"nca\", \"border-force\"]";
     }
 }
 
 settings! {
-    /// How much work this node takes on before it answers RESOURCE_EXHAUSTED with a time to wait.
+    /// Admission limits. Beyond them the node returns RESOURCE_EXHAUSTED with a retry delay.
     optional LimitsSection {
-        /// Connections to the client port; once half are taken one caller may have a quarter, and 64 in any case.
+        /// Maximum connections to the client port. Once half of the slots are in use, each caller is limited to a
+        /// quarter of the slots, or to 64 if that is more.
         connections_max: u64 = 4_096, 1 to 1_000_000;
-        /// Calls at work at a time on one connection.
+        /// Maximum calls in flight on one connection.
         calls_per_connection_max: u64 = 256, 1 to 10_000;
-        /// Writes waiting to be proposed.
+        /// Maximum writes waiting to be proposed.
         writes_waiting_max: u64 = 4_096, 1 to 1_000_000;
-        /// Reads waiting until the state is as fresh as they ask.
+        /// Maximum reads waiting for the state to reach the requested freshness.
         linearizable_waiting_max: u64 = 4_096, 1 to 1_000_000;
-        /// Unary reads under way; also pieces of work of each class that wait for a thread.
+        /// Maximum unary reads in flight. Also the maximum tasks of each class that wait for a worker thread.
         searches_waiting_max: u64 = 1_024, 1 to 1_000_000;
-        /// Streams of batch searches open.
+        /// Maximum open batch search streams.
         batches_open_max: u64 = 64, 1 to 10_000;
-        /// Streams of the feed and of exports open, and attachments being fetched.
+        /// Maximum open feed, export and attachment download streams.
         feeds_open_max: u64 = 256, 1 to 100_000;
-        /// Calls per second of one caller (country, authority, system), over time.
+        /// Sustained calls per second for one caller (country, authority, system).
         caller_calls_per_s: u64 = 2_000, 1 to 10_000_000;
-        /// Calls of one caller at once, after a quiet time.
+        /// Burst size for one caller, in calls.
         caller_burst_calls: u64 = 4_000, 1 to 10_000_000;
-        /// Longest deadline that a caller may ask for, in milliseconds; later ones are cut to it.
+        /// Longest deadline that a caller may request, in milliseconds. Longer deadlines are reduced to this value.
         deadline_max_ms: u64 = 60_000, 100 to 600_000;
     }
 }
 
 settings! {
-    /// What the authority that runs this cluster has decided.
+    /// Policy decisions of the organisation that runs this cluster.
     optional PolicySection {
-        /// While no quorum can be reached, United Kingdom callers who name no read level, or ask for a session, get
-        /// answers from whatever this node holds, marked as such, instead of none. Partners never do.
+        /// While no quorum is reachable, serve reads from this node's local state and mark the responses accordingly.
+        /// Applies to United Kingdom callers that set no read level or the session level, and never to partners.
         local_without_quorum: bool = false;
-        /// Answers to United Kingdom callers leave at whole steps of 5 ms, as those to partners always do. Their time
-        /// then tells nothing of open alerts that are for other authorities, suspended or blocked; each read takes 5 ms
-        /// at least. Covert alerts change no time either way.
+        /// Pad response times for United Kingdom callers to multiples of 5 ms, as is always done for partners. Timing
+        /// then reveals nothing about open alerts that are restricted to other authorities, suspended or blocked. Each
+        /// read takes at least 5 ms. Covert alerts do not affect response times with either setting.
         national_answers_in_steps: bool = false;
-        /// How old the answer to a search may be when the caller does not say, in milliseconds.
+        /// Staleness bound for searches when the caller sets none, in milliseconds.
         bounded_default_ms: u64 = 1_000, 10 to 1_000;
     }
 }
 
 settings! {
-    /// This node's own messages, on standard error. A line about a call names the caller's system and the search id, which
-    /// lead to the audit record; no line names a person, a number or anything else that was written or searched.
+    /// Logging, to standard error. A log line about a call includes the caller's system and the search id, which
+    /// identify the audit record. No line contains a name, a number or any other data that was written or searched for.
     optional LogSection {
         /// "text" for people, "json" for machines.
         format: LogFormat = LogFormat::Text;
-        /// What is shown: a level (error, warn, info, debug, trace), or one per module, parted by commas.
+        /// The log filter: a level (error, warn, info, debug, trace), or comma-separated levels per module.
         filter: String = "info".to_owned();
     }
 }

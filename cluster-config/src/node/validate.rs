@@ -1,4 +1,5 @@
-//! What must hold between a node's fields. Each fault is one sentence that says what to do.
+//! Constraints between the fields of a node's configuration. Each validation error is one sentence that says what to
+//! do.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -24,7 +25,7 @@ pub(super) fn faults_of(config: &NodeConfig) -> Vec<Fault> {
     timers(config, &mut faults);
     tls(config, &mut faults);
     if config.log.filter.trim().is_empty() {
-        faults.push(Fault::at("log.filter", "is empty; 'info' is usual, 'error' the least"));
+        faults.push(Fault::at("log.filter", "is empty; use 'info', or 'error' for the least output"));
     }
     faults
 }
@@ -46,7 +47,7 @@ fn names(config: &NodeConfig, faults: &mut Vec<Fault>) {
         let fits = |letter: char| letter.is_ascii_lowercase() || letter.is_ascii_digit() || letter == '-';
         if text.is_empty() || text.len() > 63 || !text.chars().all(|letter| fits(letter) || (dots && letter == '.')) {
             let dots = if dots { ", dots" } else { "" };
-            let message = format!("'{text}' is not 1 to 63 small letters, digits{dots} and hyphens");
+            let message = format!("'{text}' is not 1 to 63 lower-case letters, digits{dots} and hyphens");
             faults.push(Fault::at(path, message));
         }
     }
@@ -58,9 +59,9 @@ fn addresses(config: &NodeConfig, faults: &mut Vec<Fault>) {
     for (path, address) in [("listen.client", listen.client), ("listen.raft", listen.raft), ("listen.ops", listen.ops)]
     {
         if address.port() == 0 {
-            faults.push(Fault::at(path, "port 0 would be another one at each start; name a port"));
+            faults.push(Fault::at(path, "port 0 would change at each start; set a fixed port"));
         } else if let Some(other) = taken.insert(address, path) {
-            faults.push(Fault::at(path, format!("{address} is already that of {other}")));
+            faults.push(Fault::at(path, format!("{address} is already used by {other}")));
         }
     }
     for (path, advertised, listened) in [
@@ -70,7 +71,7 @@ fn addresses(config: &NodeConfig, faults: &mut Vec<Fault>) {
         match advertised {
             Some(address) => faults.extend(host_and_port(address).err().map(|message| Fault::at(path, message))),
             None if listened.ip().is_unspecified() => {
-                let message = format!("is needed, because nobody can connect to {listened}");
+                let message = format!("is required, because the listen address {listened} is a wildcard");
                 faults.push(Fault::at(path, message));
             }
             None => {}
@@ -93,7 +94,7 @@ fn directories(config: &NodeConfig, faults: &mut Vec<Fault>) {
         for (other_path, other) in all[..index].iter().filter(|(_, other)| !other.as_os_str().is_empty()) {
             if directory.starts_with(other) || other.starts_with(directory) {
                 let message = format!(
-                    "{} and {} of {other_path} are the same or one lies in the other",
+                    "{} and {} of {other_path} are the same or nested; use separate directories",
                     directory.display(),
                     other.display()
                 );
@@ -107,11 +108,11 @@ fn timers(config: &NodeConfig, faults: &mut Vec<Fault>) {
     let RaftTimes { heartbeat, election_timeout_min: shortest, election_timeout_max: longest, .. } =
         config.raft_times();
     if shortest * 4 > longest {
-        let message = format!("{shortest:?} is more than a quarter of the longest election time-out ({longest:?})");
+        let message = format!("{shortest:?} is more than a quarter of the maximum election timeout ({longest:?})");
         faults.push(Fault::at("raft.election_timeout_min_ms", message));
     }
     if heartbeat * 2 > shortest {
-        let message = format!("{heartbeat:?} is more than half of the shortest election time-out ({shortest:?})");
+        let message = format!("{heartbeat:?} is more than half of the minimum election timeout ({shortest:?})");
         faults.push(Fault::at("raft.heartbeat_ms", message));
     }
     let round_trip = std::time::Duration::from_millis(config.raft.round_trip_ms);
@@ -132,7 +133,7 @@ fn tls(config: &NodeConfig, faults: &mut Vec<Fault>) {
     ];
     if tls.plaintext {
         for (path, _) in files.iter().filter(|(_, set)| *set) {
-            faults.push(Fault::at(*path, "has no use with tls.plaintext = true; leave one of the two out"));
+            faults.push(Fault::at(*path, "cannot be used with tls.plaintext = true; remove one of the two"));
         }
         plaintext_addresses(config, faults);
     } else {
@@ -144,11 +145,11 @@ fn tls(config: &NodeConfig, faults: &mut Vec<Fault>) {
     for (index, authority) in tls.client_cas.iter().enumerate() {
         let path = format!("tls.client_cas[{index}]");
         if tls.cluster_ca.as_ref() == Some(&authority.path) {
-            let message = "is the cluster's own authority, which vouches for nodes and operators only";
+            let message = "is the cluster CA, which is for nodes and operators only";
             faults.push(Fault::at(format!("{path}.path"), message));
         }
         if !paths.insert(&authority.path) {
-            let message = format!("{} stands here twice; join the two entries", authority.path.display());
+            let message = format!("{} is listed twice; merge the two entries", authority.path.display());
             faults.push(Fault::at(format!("{path}.path"), message));
         }
         client_ca(&path, authority, faults);
@@ -161,7 +162,7 @@ fn plaintext_addresses(config: &NodeConfig, faults: &mut Vec<Fault>) {
     for (path, address) in [("listen.client", listen.client), ("listen.raft", listen.raft), ("listen.ops", listen.ops)]
     {
         if !address.ip().is_loopback() {
-            let message = format!("{address} is no loopback address, which tls.plaintext = true asks for");
+            let message = format!("{address} is not a loopback address, which tls.plaintext = true requires");
             faults.push(Fault::at(path, message));
         }
     }
@@ -169,7 +170,7 @@ fn plaintext_addresses(config: &NodeConfig, faults: &mut Vec<Fault>) {
     {
         let Some(Ok((host, _))) = address.as_deref().map(host_and_port) else { continue };
         if !is_loopback(host) {
-            let message = format!("{host} is no loopback address, which tls.plaintext = true asks for");
+            let message = format!("{host} is not a loopback address, which tls.plaintext = true requires");
             faults.push(Fault::at(path, message));
         }
     }
@@ -180,7 +181,7 @@ fn plaintext_addresses(config: &NodeConfig, faults: &mut Vec<Fault>) {
 fn client_ca(path: &str, authority: &ClientCa, faults: &mut Vec<Fault>) {
     for (name, list) in [("countries", &authority.countries), ("roles", &authority.roles)] {
         if list.is_empty() {
-            faults.push(Fault::at(format!("{path}.{name}"), "is empty; the authority could vouch for nobody"));
+            faults.push(Fault::at(format!("{path}.{name}"), "is empty; list at least one value"));
         }
     }
     for country in authority.countries.iter().filter(|country| !is_country(country)) {
@@ -194,7 +195,7 @@ fn client_ca(path: &str, authority: &ClientCa, faults: &mut Vec<Fault>) {
     for role in &authority.roles {
         let message = match role.as_str() {
             roles::NODE | roles::OPERATOR => {
-                format!("'{role}' comes from the cluster's own authority only")
+                format!("'{role}' can be granted only by the cluster CA")
             }
             roles::PARTNER if authority.countries.iter().any(|country| country == roles::HOME_COUNTRY) => {
                 format!("'{role}' is for other countries; give {} an entry of its own", roles::HOME_COUNTRY)
@@ -202,11 +203,11 @@ fn client_ca(path: &str, authority: &ClientCa, faults: &mut Vec<Fault>) {
             roles::PARTNER => continue,
             known if roles::ALL.contains(&known) => {
                 match authority.countries.iter().find(|country| *country != roles::HOME_COUNTRY) {
-                    Some(country) => format!("'{role}' is for {} only, and {country} is named", roles::HOME_COUNTRY),
+                    Some(country) => format!("'{role}' is for {} only, but {country} is listed", roles::HOME_COUNTRY),
                     None => continue,
                 }
             }
-            _ => format!("'{role}' is no role; the roles are {}", roles::ALL.join(", ")),
+            _ => format!("'{role}' is not a role; the roles are {}", roles::ALL.join(", ")),
         };
         faults.push(Fault::at(format!("{path}.roles"), message));
     }

@@ -1,4 +1,4 @@
-//! A client's TLS.
+//! TLS configuration of a client.
 
 use std::sync::{Arc, Mutex, PoisonError};
 

@@ -27,7 +27,7 @@ impl Files {
         let bytes = self.bytes(file)?;
         let certificates = CertificateDer::pem_slice_iter(bytes)
             .collect::<Result<Vec<_>, _>>()
-            .map_err(|error| file.fault(format!("is no PEM file of certificates: {error}")))?;
+            .map_err(|error| file.fault(format!("is not a PEM certificate file: {error}")))?;
         if certificates.is_empty() {
             return Err(file.fault("holds no certificate"));
         }
@@ -39,9 +39,9 @@ impl Files {
         let certificates = self.certificates(chain)?;
         check_private(key)?;
         let private = PrivateKeyDer::from_pem_slice(self.bytes(key)?)
-            .map_err(|error| key.fault(format!("is no PEM file of a private key: {error}")))?;
+            .map_err(|error| key.fault(format!("is not a PEM private key file: {error}")))?;
         CertifiedKey::from_der(certificates, private, &provider())
-            .map_err(|error| key.fault(format!("does not go with {}: {error}", chain.path.display())))
+            .map_err(|error| key.fault(format!("does not match {}: {error}", chain.path.display())))
     }
 
     /// A secret of 32 bytes, written as 64 hexadecimal digits.
@@ -63,7 +63,7 @@ fn check_private(key: Named<'_>) -> Result<(), TlsError> {
     let facts = fs::metadata(key.path).map_err(|error| key.fault(format!("cannot be read: {error}")))?;
     let mode = facts.permissions().mode();
     if mode & OTHERS != 0 {
-        return Err(key.fault(format!("everybody can reach this key (mode {:04o}): chmod 600", mode & 0o7777)));
+        return Err(key.fault(format!("is accessible to all users (mode {:04o}); run chmod 600", mode & 0o7777)));
     }
     Ok(())
 }

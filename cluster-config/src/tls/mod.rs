@@ -1,12 +1,12 @@
-//! TLS 1.3 with certificates on both sides, from PEM files.
+//! Mutual TLS 1.3, configured from PEM files.
 //!
 //! * [`NodeTls`]: a node's two ports and its connector to other nodes
 //! * [`ClientTls`]: a client's connector
-//! * `verifier`: the handshake refuses whom [`crate::identity`] refuses
+//! * `verifier`: applies the checks of [`crate::identity`] during the handshake
 //! * `files`: reading certificates and keys
 //!
-//! Sessions are never resumed: a resumed one would skip the certificate, and with it the deny list. Connections live
-//! long, so a full handshake costs little.
+//! Session resumption is disabled, because a resumed session would skip the certificate check and the deny list.
+//! Connections are long-lived, so a full handshake costs little.
 
 mod client;
 mod files;
@@ -65,7 +65,7 @@ pub enum Reload {
 /// The name to expect in the certificate of the server at host:port.
 pub fn server_name(address: &str) -> Result<ServerName<'static>, TlsError> {
     let (host, _) = host_and_port(address).map_err(TlsError::Unfit)?;
-    ServerName::try_from(host.to_owned()).map_err(|_| TlsError::Unfit(format!("'{host}' is no host's name")))
+    ServerName::try_from(host.to_owned()).map_err(|_| TlsError::Unfit(format!("'{host}' is not a valid host name")))
 }
 
 /// Why a handshake failed, in one sentence for the log: ours ([`crate::identity::IdentityError`]) where we refused the
@@ -76,7 +76,7 @@ pub fn explain(error: &std::io::Error) -> String {
         Some(rustls::Error::InvalidCertificate(CertificateError::Other(OtherError(ours)))) => ours.to_string(),
         // These two stay rustls' own, so that the other side gets the alert that says as much.
         Some(rustls::Error::InvalidCertificate(CertificateError::UnknownIssuer)) => {
-            "the certificate was issued by an authority that this port does not trust".to_owned()
+            "the certificate was issued by a CA that this port does not trust".to_owned()
         }
         Some(rustls::Error::InvalidCertificate(CertificateError::Expired)) => "the certificate has expired".to_owned(),
         Some(rustls::Error::NoCertificatesPresented) => IdentityError::NoCertificate.to_string(),

@@ -1,4 +1,4 @@
-//! A node's TLS.
+//! TLS configuration of a node.
 
 use std::sync::{Arc, Mutex, PoisonError, RwLock};
 
@@ -146,16 +146,16 @@ impl NodeTlsSet {
 /// A node with a wrong certificate would start and then be refused by every other, or by whoever calls it: better to
 /// say so at once.
 fn check_own(key: &CertifiedKey, nodes: &Anchors, verifier: &NodeVerifier, own: &Own) -> Result<(), TlsError> {
-    let unfit = |reason: String| TlsError::Unfit(format!("this node's own certificate does not serve: {reason}"));
+    let unfit = |reason: String| TlsError::Unfit(format!("this node's own certificate is unusable: {reason}"));
     let now = UnixTime::now();
     let identity = nodes.identify(&key.cert, now).map_err(|error| unfit(error.to_string()))?;
     if let Some(found) = identity.node_id.filter(|found| *found != own.node_id) {
-        return Err(unfit(format!("it is that of node {found}, and node.id is {}", own.node_id)));
+        return Err(unfit(format!("it is for node {found}, but node.id is {}", own.node_id)));
     }
     let (certificate, intermediates) = key.cert.split_first().expect("an empty chain identifies nobody");
     for address in &own.addresses {
         verifier.verify_server_cert(certificate, intermediates, &server_name(address)?, &[], now).map_err(|error| {
-            unfit(format!("whoever connects to {address} will refuse it, because {}", why_no_server(&error)))
+            unfit(format!("callers that connect to {address} will reject it, because {}", why_no_server(&error)))
         })?;
     }
     Ok(())
@@ -165,7 +165,7 @@ fn why_no_server(error: &Error) -> String {
     use CertificateError as E;
     match error {
         Error::InvalidCertificate(E::NotValidForName | E::NotValidForNameContext { .. }) => {
-            "this host is not among its names".to_owned()
+            "this host is not among its subject alternative names".to_owned()
         }
         Error::InvalidCertificate(E::InvalidPurpose | E::InvalidPurposeContext { .. }) => {
             "it was not issued for servers".to_owned()

@@ -1,4 +1,4 @@
-//! What rustls asks during a handshake.
+//! The certificate verifiers that rustls calls during a handshake.
 
 use std::sync::Arc;
 
@@ -86,11 +86,11 @@ impl NodeVerifier {
         for certificate in cluster_ca {
             roots
                 .add(certificate.clone().into_owned())
-                .map_err(|error| format!("the cluster's authority has a certificate that cannot be used: {error}"))?;
+                .map_err(|error| format!("the cluster CA has an unusable certificate: {error}"))?;
         }
         let inner = WebPkiServerVerifier::builder_with_provider(Arc::new(roots), provider())
             .build()
-            .map_err(|error| format!("the cluster's authority has no certificate that can be used: {error}"))?;
+            .map_err(|error| format!("the cluster CA has no usable certificate: {error}"))?;
         Ok(Self { inner, nodes })
     }
 }

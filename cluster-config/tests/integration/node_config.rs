@@ -1,4 +1,4 @@
-//! A node's configuration tells everything that is wrong with it, in sentences, with lines.
+//! Configuration validation reports every error, with its line number.
 
 use alert_cluster_config::{ClientConfig, Config, ConfigError, NodeConfig, node::StorageSection, sample};
 
@@ -80,16 +80,16 @@ fn relative_paths_start_at_the_file() {
 fn an_unknown_key_is_named_with_its_line_and_its_neighbours() {
     assert_eq!(
         fault("data_centre = \"lon\"", "data_centre = \"lon\"\ndatacenter = \"lon\""),
-        "line 7: node.datacenter: unknown key 'datacenter' in [node]: the keys there are cluster_id, id, name, \
+        "line 7: node.datacenter: unknown key 'datacenter' in [node]: valid keys are cluster_id, id, name, \
          data_centre"
     );
     assert_eq!(
         fault("roles = [\"partner\"]", "roles = [\"partner\"]\ncountry = \"FR\""),
-        "line 28: tls.client_cas[1].country: unknown key 'country' in [tls.client_cas]: the keys there are path, \
+        "line 28: tls.client_cas[1].country: unknown key 'country' in [tls.client_cas]: valid keys are path, \
          countries, roles, authorities"
     );
     assert!(
-        fault_with("[rafts]").starts_with("line 29: rafts: unknown key 'rafts' at the top: the keys there are node,")
+        fault_with("[rafts]").starts_with("line 29: rafts: unknown key 'rafts' at the top level: valid keys are node,")
     );
 }
 
@@ -124,12 +124,12 @@ fn all_faults_come_at_once_in_the_order_of_the_lines() {
     let error = NodeConfig::parse(&text, "node.toml").unwrap_err();
     assert_eq!(
         error.to_string(),
-        "node.toml: 5 faults\n  \
-         line 4: node.id: 0 is not from 1 to 9007199254740991\n  \
-         line 6: node.data_centre: 'London' is not 1 to 63 small letters, digits and hyphens\n  \
-         line 7: node.site: unknown key 'site' in [node]: the keys there are cluster_id, id, name, data_centre\n  \
-         line 28: tls.client_cas[1].roles: 'node' comes from the cluster's own authority only\n  \
-         line 29: tls.client_cas[1].role: unknown key 'role' in [tls.client_cas]: the keys there are path, countries, \
+        "node.toml: 5 errors\n  \
+         line 4: node.id: 0 is out of range (1 to 9007199254740991)\n  \
+         line 6: node.data_centre: 'London' is not 1 to 63 lower-case letters, digits and hyphens\n  \
+         line 7: node.site: unknown key 'site' in [node]: valid keys are cluster_id, id, name, data_centre\n  \
+         line 28: tls.client_cas[1].roles: 'node' can be granted only by the cluster CA\n  \
+         line 29: tls.client_cas[1].role: unknown key 'role' in [tls.client_cas]: valid keys are path, countries, \
          roles, authorities"
     );
 }
@@ -137,11 +137,17 @@ fn all_faults_come_at_once_in_the_order_of_the_lines() {
 #[test]
 fn numbers_have_bounds() {
     for (section, expected) in [
-        ("[storage]\nblock_cache_mib = 1", "line 30: storage.block_cache_mib: 1 is not from 8 to 1048576"),
-        ("[storage]\nsnapshot_age_max_s = 86401", "line 30: storage.snapshot_age_max_s: 86401 is not from 60 to 86400"),
-        ("[raft]\nround_trip_ms = 0", "line 30: raft.round_trip_ms: 0 is not from 1 to 1000"),
-        ("[limits]\nconnections_max = 0", "line 30: limits.connections_max: 0 is not from 1 to 1000000"),
-        ("[policy]\nbounded_default_ms = 5000", "line 30: policy.bounded_default_ms: 5000 is not from 10 to 1000"),
+        ("[storage]\nblock_cache_mib = 1", "line 30: storage.block_cache_mib: 1 is out of range (8 to 1048576)"),
+        (
+            "[storage]\nsnapshot_age_max_s = 86401",
+            "line 30: storage.snapshot_age_max_s: 86401 is out of range (60 to 86400)",
+        ),
+        ("[raft]\nround_trip_ms = 0", "line 30: raft.round_trip_ms: 0 is out of range (1 to 1000)"),
+        ("[limits]\nconnections_max = 0", "line 30: limits.connections_max: 0 is out of range (1 to 1000000)"),
+        (
+            "[policy]\nbounded_default_ms = 5000",
+            "line 30: policy.bounded_default_ms: 5000 is out of range (10 to 1000)",
+        ),
     ] {
         assert_eq!(fault_with(section), expected);
     }
@@ -149,11 +155,11 @@ fn numbers_have_bounds() {
 
 #[test]
 fn addresses_must_be_reachable_and_differ() {
-    assert_eq!(fault("7101", "7100"), "line 10: listen.raft: 127.0.0.1:7100 is already that of listen.client");
-    assert_eq!(fault("7102", "0"), "line 11: listen.ops: port 0 would be another one at each start; name a port");
+    assert_eq!(fault("7101", "7100"), "line 10: listen.raft: 127.0.0.1:7100 is already used by listen.client");
+    assert_eq!(fault("7102", "0"), "line 11: listen.ops: port 0 would change at each start; set a fixed port");
     assert_eq!(
         fault("127.0.0.1:7100", "0.0.0.0:7100"),
-        "advertise.client: is needed, because nobody can connect to 0.0.0.0:7100"
+        "advertise.client: is required, because the listen address 0.0.0.0:7100 is a wildcard"
     );
     assert_eq!(fault_with("[advertise]\nraft = \"node1\""), "line 30: advertise.raft: 'node1' is not host:port");
     for good in ["node1.example:1", "[::1]:7101", "10.0.0.1:65535"] {
@@ -170,7 +176,7 @@ fn directories_stay_apart() {
     assert_eq!(
         fault_with("[storage]\nstate_directory = \"/var/lib/alertstore/log/state\""),
         "line 30: storage.state_directory: /var/lib/alertstore/log/state and /var/lib/alertstore/log of \
-         storage.log_directory are the same or one lies in the other"
+         storage.log_directory are the same or nested; use separate directories"
     );
     assert_eq!(
         fault_with("[storage]\naudit_directory = \"\""),
@@ -182,11 +188,11 @@ fn directories_stay_apart() {
 fn timers_must_let_elections_end() {
     assert_eq!(
         fault_with("[raft]\nelection_timeout_min_ms = 500"),
-        "line 30: raft.election_timeout_min_ms: 500ms is more than a quarter of the longest election time-out (1s)"
+        "line 30: raft.election_timeout_min_ms: 500ms is more than a quarter of the maximum election timeout (1s)"
     );
     assert_eq!(
         fault_with("[raft]\nheartbeat_ms = 200"),
-        "line 30: raft.heartbeat_ms: 200ms is more than half of the shortest election time-out (250ms)"
+        "line 30: raft.heartbeat_ms: 200ms is more than half of the minimum election timeout (250ms)"
     );
     assert_eq!(
         fault_with("[raft]\nround_trip_ms = 100\nelection_timeout_max_ms = 400"),
@@ -209,7 +215,7 @@ fn tls_needs_its_files() {
             "certificate = \"tls/node1.pem\"\nkey = \"tls/node1.key\"\ncluster_ca = \"ca/cluster.pem\"\ntoken_key = \"tls/token.key\"",
             "plaintext = true"
         ),
-        "line 16: tls.client_cas: has no use with tls.plaintext = true; leave one of the two out"
+        "line 16: tls.client_cas: cannot be used with tls.plaintext = true; remove one of the two"
     );
 }
 
@@ -219,11 +225,11 @@ fn plaintext_is_for_loopback_alone() {
     assert_eq!(faults(&plain), [""; 0]);
     assert_eq!(
         faults(&plain.replace("127.0.0.1:7101", "10.1.2.3:7101")),
-        ["line 10: listen.raft: 10.1.2.3:7101 is no loopback address, which tls.plaintext = true asks for"]
+        ["line 10: listen.raft: 10.1.2.3:7101 is not a loopback address, which tls.plaintext = true requires"]
     );
     assert_eq!(
         faults(&format!("{plain}[advertise]\nclient = \"node1.example:7100\"\n")),
-        ["line 16: advertise.client: node1.example is no loopback address, which tls.plaintext = true asks for"]
+        ["line 16: advertise.client: node1.example is not a loopback address, which tls.plaintext = true requires"]
     );
 }
 
@@ -231,8 +237,8 @@ fn plaintext_is_for_loopback_alone() {
 fn an_authority_of_clients_is_bound_to_one_kind_of_caller() {
     let partner = "countries = [\"FR\"]\nroles = [\"partner\"]";
     for (countries, roles, expected) in [
-        ("FR", "operator", "line 27: tls.client_cas[1].roles: 'operator' comes from the cluster's own authority only"),
-        ("FR", "search", "line 27: tls.client_cas[1].roles: 'search' is for GB only, and FR is named"),
+        ("FR", "operator", "line 27: tls.client_cas[1].roles: 'operator' can be granted only by the cluster CA"),
+        ("FR", "search", "line 27: tls.client_cas[1].roles: 'search' is for GB only, but FR is listed"),
         (
             "GB",
             "partner",
@@ -241,7 +247,7 @@ fn an_authority_of_clients_is_bound_to_one_kind_of_caller() {
         (
             "FR",
             "king",
-            "line 27: tls.client_cas[1].roles: 'king' is no role; the roles are node, operator, bureau, search, \
+            "line 27: tls.client_cas[1].roles: 'king' is not a role; the roles are node, operator, bureau, search, \
              search-open, partner, auditor, policy",
         ),
         ("fr", "partner", "line 26: tls.client_cas[1].countries: 'fr' is not a code of 1 to 3 capital letters"),
@@ -251,15 +257,15 @@ fn an_authority_of_clients_is_bound_to_one_kind_of_caller() {
     }
     assert_eq!(
         fault("countries = [\"FR\"]", "countries = []"),
-        "line 26: tls.client_cas[1].countries: is empty; the authority could vouch for nobody"
+        "line 26: tls.client_cas[1].countries: is empty; list at least one value"
     );
     assert_eq!(
         fault("ca/partner-fr.pem", "ca/uk-clients.pem"),
-        "line 25: tls.client_cas[1].path: ca/uk-clients.pem stands here twice; join the two entries"
+        "line 25: tls.client_cas[1].path: ca/uk-clients.pem is listed twice; merge the two entries"
     );
     assert_eq!(
         fault("ca/partner-fr.pem", "ca/cluster.pem"),
-        "line 25: tls.client_cas[1].path: is the cluster's own authority, which vouches for nodes and operators only"
+        "line 25: tls.client_cas[1].path: is the cluster CA, which is for nodes and operators only"
     );
     assert_eq!(
         fault(partner, &format!("{partner}\nauthorities = [\"a/b\"]")),
@@ -291,7 +297,7 @@ fn a_client_tells_its_faults_too() {
     assert_eq!(
         found("[cluster]\nseeds = [\"node1.example:7100\", \"x\"]\n[tls]\nplaintext = true\n"),
         [
-            "line 2: cluster.seeds[0]: node1.example is no loopback address, which tls.plaintext = true asks for",
+            "line 2: cluster.seeds[0]: node1.example is not a loopback address, which tls.plaintext = true requires",
             "line 2: cluster.seeds[1]: 'x' is not host:port",
         ]
     );

@@ -1,4 +1,5 @@
-//! Who is let in, and with what sentence the others are refused: over real TLS handshakes on in-memory connections.
+//! Which certificates are accepted, and the error for each rejected one, in real TLS handshakes on in-memory
+//! connections.
 
 use std::{
     sync::Arc,
@@ -158,7 +159,7 @@ async fn nodes_know_each_other_by_number() {
     let chain = client.get_ref().1.peer_certificates().unwrap();
     assert_eq!(check_node(chain, Some(1)), Ok(1));
     let error = check_node(chain, Some(3)).unwrap_err();
-    assert_eq!(error.to_string(), "node 1 answers where node 3 was expected");
+    assert_eq!(error.to_string(), "expected node 3 at this address, but found node 1");
 }
 
 #[tokio::test]
@@ -166,16 +167,16 @@ async fn only_nodes_come_to_the_nodes_port_and_none_to_the_clients() {
     let world = World::new();
     assert_eq!(
         world.raft_port(world.written("operator")).await.unwrap_err(),
-        "the authority 'cluster' may not give the role 'operator' here, only node"
+        "the CA 'cluster' may not grant the role 'operator' here, only node"
     );
     for name in ["bureau", "partner-fr"] {
         let refused = world.raft_port(world.written(name)).await.unwrap_err();
-        assert!(refused.ends_with("an authority that this port does not trust"), "{refused}");
+        assert!(refused.ends_with("a CA that this port does not trust"), "{refused}");
     }
     let node = world.tls.current().connector.clone();
     assert_eq!(
         world.client_port(node).await.unwrap_err(),
-        "the authority 'cluster' may not give the role 'node' here, only operator"
+        "the CA 'cluster' may not grant the role 'node' here, only operator"
     );
 }
 
@@ -184,16 +185,16 @@ async fn the_authority_of_a_partner_speaks_for_that_partner_alone() {
     let world = World::new();
     let client = |role, country| Holder::client(role, country, "police", "desk");
     for (holder, expected) in [
-        (client("node", "FR"), "certificate SERIAL has the role 'node' but no node number"),
+        (client("node", "FR"), "certificate SERIAL has the role 'node' but no node id"),
         (
             Holder { node_id: Some(1), ..client("node", "FR") },
-            "the authority 'partner-fr' may not give the role 'node' here, only partner",
+            "the CA 'partner-fr' may not grant the role 'node' here, only partner",
         ),
-        (client("operator", "FR"), "the authority 'partner-fr' may not give the role 'operator' here, only partner"),
-        (client("search", "FR"), "the authority 'partner-fr' may not give the role 'search' here, only partner"),
-        (client("bureau", "GB"), "the authority 'partner-fr' may not give the role 'bureau' here, only partner"),
-        (client("partner", "NO"), "the authority 'partner-fr' may not speak for the country 'NO', only FR"),
-        (client("partner", "GB"), "the authority 'partner-fr' may not speak for the country 'GB', only FR"),
+        (client("operator", "FR"), "the CA 'partner-fr' may not grant the role 'operator' here, only partner"),
+        (client("search", "FR"), "the CA 'partner-fr' may not grant the role 'search' here, only partner"),
+        (client("bureau", "GB"), "the CA 'partner-fr' may not grant the role 'bureau' here, only partner"),
+        (client("partner", "NO"), "the CA 'partner-fr' may not assert the country 'NO', only FR"),
+        (client("partner", "GB"), "the CA 'partner-fr' may not assert the country 'GB', only FR"),
     ] {
         let issued = world.authority("partner-fr").issue(&holder).unwrap();
         let refused = world.client_port(world.client(&issued)).await.unwrap_err();
@@ -202,12 +203,12 @@ async fn the_authority_of_a_partner_speaks_for_that_partner_alone() {
     }
     assert_eq!(
         world.present("uk-clients", client("partner", "FR")).await.unwrap_err(),
-        "the authority 'uk-clients' may not give the role 'partner' here, only auditor, bureau, policy, search, \
+        "the CA 'uk-clients' may not grant the role 'partner' here, only auditor, bureau, policy, search, \
          search-open"
     );
     assert_eq!(
         world.present("cluster", Holder::client("bureau", "GB", "nca", "desk")).await.unwrap_err(),
-        "the authority 'cluster' may not give the role 'bureau' here, only operator"
+        "the CA 'cluster' may not grant the role 'bureau' here, only operator"
     );
 }
 
@@ -219,7 +220,7 @@ async fn an_authority_may_be_bound_to_some_authorities_of_its_country() {
     world.client_port(world.written("bureau")).await.unwrap();
     assert_eq!(
         world.client_port(world.written("search")).await.unwrap_err(),
-        "the authority 'uk-clients' may not speak for 'border-force', only nca"
+        "the CA 'uk-clients' may not assert the authority 'border-force', only nca"
     );
 }
 
@@ -241,7 +242,7 @@ async fn expired_early_strange_and_missing_certificates_are_refused() {
     for name in ["stranger", "uk-clients"] {
         let strange = world.client(&DevCa::new(name).unwrap().issue(&bureau()).unwrap());
         let refused = world.client_port(strange).await.unwrap_err();
-        assert!(refused.ends_with("an authority that this port does not trust"), "{refused}");
+        assert!(refused.ends_with("a CA that this port does not trust"), "{refused}");
     }
 
     let mut roots = RootCertStore::empty();
@@ -344,7 +345,7 @@ async fn reload_takes_new_files_and_keeps_the_old_ones_when_the_new_are_broken()
     let kept = std::fs::read(&key).unwrap();
     std::fs::write(&key, KeyPair::generate().unwrap().serialize_pem()).unwrap();
     let error = world.tls.reload().unwrap_err().to_string();
-    assert!(error.contains("node1.key: does not go with "), "{error}");
+    assert!(error.contains("node1.key: does not match "), "{error}");
     assert!(Arc::ptr_eq(&before, &world.tls.current()), "a broken key leaves the old one in use");
     std::fs::write(&key, kept).unwrap();
 
@@ -375,7 +376,7 @@ fn a_node_does_not_start_with_anothers_certificate() {
     let mut world = World::new();
     world.config.node.id = 2;
     let error = NodeTls::open(&world.config).unwrap_err();
-    assert_eq!(error.to_string(), "this node's own certificate does not serve: it is that of node 1, and node.id is 2");
+    assert_eq!(error.to_string(), "this node's own certificate is unusable: it is for node 1, but node.id is 2");
 }
 
 #[test]
@@ -383,10 +384,10 @@ fn a_node_neither_starts_nor_goes_on_with_a_certificate_that_its_callers_would_r
     let mut world = World::new();
     let refuses = |address: &str, why: &str| {
         format!(
-            "this node's own certificate does not serve: whoever connects to {address} will refuse it, because {why}"
+            "this node's own certificate is unusable: callers that connect to {address} will reject it, because {why}"
         )
     };
-    let not_named = refuses("node1.example:7101", "this host is not among its names");
+    let not_named = refuses("node1.example:7101", "this host is not among its subject alternative names");
     world.config.advertise.raft = Some("node1.example:7101".into());
     assert_eq!(NodeTls::open(&world.config).unwrap_err().to_string(), not_named);
 
@@ -412,7 +413,7 @@ fn a_key_that_everybody_can_read_is_refused() {
     let key = world.config.tls.key.clone().unwrap();
     std::fs::set_permissions(&key, std::fs::Permissions::from_mode(0o644)).unwrap();
     let error = NodeTls::open(&world.config).unwrap_err().to_string();
-    assert!(error.ends_with("everybody can reach this key (mode 0644): chmod 600"), "{error}");
+    assert!(error.ends_with("is accessible to all users (mode 0644); run chmod 600"), "{error}");
 }
 
 #[test]
@@ -422,7 +423,7 @@ fn two_anchors_with_one_key_are_refused() {
     std::fs::copy(world.directory.path().join("ca/partner-fr.pem"), &copy).unwrap();
     world.config.tls.client_cas[2].path = copy;
     let error = NodeTls::open(&world.config).unwrap_err();
-    assert_eq!(error.to_string(), "the authorities 'partner-fr' and 'copy' have the same key");
+    assert_eq!(error.to_string(), "the CAs 'partner-fr' and 'copy' have the same key");
 }
 
 /// A subject with each of the parts, possibly several times: (C, O, OU, CN), where an empty one is left out.
@@ -486,7 +487,7 @@ fn an_unclear_subject_is_refused_with_what_is_unclear() {
             vec![("GB", "nca", "bureau", &long)],
             "a common name (CN) that is not 1 to 64 letters, digits, dots, hyphens and underscores",
         ),
-        (vec![("GB", "nca", "Bureau", "desk")], "an organisational unit (OU) that is no role"),
+        (vec![("GB", "nca", "Bureau", "desk")], "an organisational unit (OU) that is not a known role"),
     ] {
         let issued = authority.sign(subject(&parts)).unwrap();
         let error = peer_identity(&[issued.certificate()], &anchors).unwrap_err();
@@ -501,13 +502,13 @@ fn node_numbers_are_clear_and_for_nodes_alone() {
     let authority = world.authority("cluster");
     let anchors = world.tls.current().raft_anchors.clone();
     for (role, uris, expected) in [
-        ("node", vec![], "the role 'node' but no node number"),
-        ("node", vec!["alertstore:node:1", "alertstore:node:2"], "more than one node number"),
-        ("node", vec!["alertstore:node:0"], "a node number that is not a whole number from 1"),
-        ("node", vec!["alertstore:node:01"], "a node number that is not a whole number from 1"),
-        ("node", vec!["alertstore:node:+1"], "a node number that is not a whole number from 1"),
-        ("node", vec!["alertstore:node:"], "a node number that is not a whole number from 1"),
-        ("operator", vec!["alertstore:node:1"], "a node number without the role 'node'"),
+        ("node", vec![], "the role 'node' but no node id"),
+        ("node", vec!["alertstore:node:1", "alertstore:node:2"], "more than one node id"),
+        ("node", vec!["alertstore:node:0"], "a node id that is not a positive integer in canonical form"),
+        ("node", vec!["alertstore:node:01"], "a node id that is not a positive integer in canonical form"),
+        ("node", vec!["alertstore:node:+1"], "a node id that is not a positive integer in canonical form"),
+        ("node", vec!["alertstore:node:"], "a node id that is not a positive integer in canonical form"),
+        ("operator", vec!["alertstore:node:1"], "a node id without the role 'node'"),
     ] {
         let mut params = subject(&[("GB", "home-office", role, "name")]);
         params.subject_alt_names = uris.iter().map(|uri| rcgen::SanType::URI((*uri).try_into().unwrap())).collect();
@@ -543,7 +544,7 @@ fn what_is_no_certificate_is_refused() {
     assert!(error.to_string().starts_with("the certificate cannot be read: "), "{error}");
     let stranger = DevCa::new("stranger").unwrap().issue(&Holder::client("bureau", "GB", "nca", "x")).unwrap();
     let error = peer_identity(&[stranger.certificate()], &anchors).unwrap_err();
-    assert!(error.to_string().ends_with("was issued by an authority that this port does not trust"), "{error}");
+    assert!(error.to_string().ends_with("was issued by a CA that this port does not trust"), "{error}");
 }
 
 #[test]
