@@ -1,5 +1,5 @@
-//! Attachments: what a record says of them, and how their content is cut into chunks. The content lies beside the record,
-//! by alert and hash; it leaves with the last version of the record that names it as the current one.
+//! Attachment references and chunking. The content is stored apart from the record, keyed by alert and hash. It is
+//! deleted when the current version of the record no longer refers to it.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! What is wrong with a message: the codes callers can rely on, and how a fault is made.
+//! Validation errors (`Fault` in the API): their stable codes and their constructors.
 
 use crate::pb::Fault;
 

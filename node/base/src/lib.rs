@@ -6,7 +6,7 @@
 //! * [`fault`], [`limits`], [`text`]: validation error codes, size limits and forbidden characters
 //! * [`fields`]: field names in agreements
 //! * [`time`]: timestamps and calendar dates
-//! * [`mutants`]: planted bugs that the simulator must find
+//! * [`mutants`]: deliberate bugs that the simulator must detect
 
 pub mod attachment;
 pub mod audit;

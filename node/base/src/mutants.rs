@@ -1,5 +1,5 @@
-//! Planted bugs: proof that the simulation can see. They are in programs with debug assertions alone: in a release
-//! [`Mutant::is_planted`] is the constant `false`, and the compiler leaves nothing of them.
+//! Mutants: deliberate bugs that prove that the simulator detects errors. They exist only in builds with debug
+//! assertions. In a release build [`Mutant::is_planted`] is the constant `false`, and the compiler removes them.
 
 use std::cell::Cell;
 
@@ -89,7 +89,7 @@ impl Mutant {
     pub fn plant(mutant: Option<Mutant>) {
         assert!(
             cfg!(debug_assertions) || mutant.is_none(),
-            "this program has no planted bugs: build it with debug assertions"
+            "this program has no mutants: build it with debug assertions"
         );
         PLANTED.set(mutant);
     }

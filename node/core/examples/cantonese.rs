@@ -1,5 +1,5 @@
-//! Makes `data/cantonese.txt` again: `make cantonese UNIHAN=<folder>`; `data/NOTICE` says from what. The same input gives the
-//! same bytes.
+//! Regenerates `data/cantonese.txt`: `make cantonese UNIHAN=<folder>`. `data/NOTICE` lists the sources. The output is
+//! deterministic.
 
 use std::collections::{BTreeMap, BTreeSet};
 

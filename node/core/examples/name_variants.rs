@@ -1,5 +1,5 @@
-//! Makes `data/name-variants.gz` again: `make name-variants RIGOUR=<folder> NICKNAMES=<folder>`; `data/NOTICE` says from
-//! what. The same input gives the same bytes.
+//! Regenerates `data/name-variants.gz`: `make name-variants RIGOUR=<folder> NICKNAMES=<folder>`. `data/NOTICE` lists
+//! the sources. The output is deterministic.
 
 use std::{
     collections::{BTreeMap, BTreeSet},

@@ -1,8 +1,8 @@
-//! The one place that names bincode.
+//! The only module that uses bincode.
 //!
-//! Log entries and metadata are bincode behind a format byte, so that the encoding can be replaced: bincode has no
-//! maintainer any more, and bytes written today must be told apart from those of its successor. The values of index
-//! entries are fixed bytes of our own (`search::index::signature`).
+//! Log entries and metadata are encoded as a format byte followed by bincode. Bincode is unmaintained, and the format
+//! byte lets another encoding replace it while existing data stays readable. Index values use a fixed layout instead
+//! (`search::index::signature`).
 
 use bincode::config;
 use serde::{Serialize, de::DeserializeOwned};

@@ -1,14 +1,14 @@
-//! The pure core of the alert store: what an alert is, what a change does, how a search finds.
+//! The pure core of the alert store: the alert model, the state machine and search.
 //!
-//! No clock, no IO, no randomness, no async: values in, values out. Time comes with the log entry, data through
-//! [`state::View`]. That is what lets the simulator, the golden tests and every node run the very same code.
+//! The crate has no clock, IO, randomness or async code. Time comes from the log entry, and data is read through
+//! [`state::View`]. The simulator, the golden tests and every node therefore run the same code.
 //!
 //! * [`alert`]: the domain (ids, records, rules, validation, life cycle, retention, visibility)
 //! * [`state`]: the state machine: `apply(view, batch) -> effects`
-//! * [`search`]: normalise, derive index keys, plan, score
-//! * [`audit`]: the audit log's format and its check
-//! * [`codec`]: the only place that names bincode
-//! * [`mutants`]: planted bugs, for the simulation to find
+//! * [`search`]: normalisation, index keys, query planning and scoring
+//! * [`audit`]: the audit log's format and its verifier
+//! * [`codec`]: the only module that uses bincode
+//! * [`mutants`]: deliberate bugs that the simulator must detect
 
 pub mod alert;
 pub mod codec;

@@ -1,4 +1,5 @@
-//! One record for each question: its attempts (retries, hedges, on one node or several) put together on reading.
+//! Merges the audit records of a request's attempts (retries and hedges, on one node or several) into one record when
+//! the log is read.
 
 use std::collections::{BTreeMap, HashSet};
 

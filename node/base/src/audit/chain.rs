@@ -33,13 +33,13 @@ pub struct Frame {
 #[derive(Debug, Clone, PartialEq, Eq, Error)]
 pub enum FrameError {
     /// The bytes end before the frame does: the end of a file that was being written.
-    #[error("the record is cut short")]
+    #[error("the record is truncated")]
     Short,
     /// The seal does not fit the record.
-    #[error("the record was altered: its seal does not fit")]
+    #[error("the record was altered: its checksum does not match")]
     Seal,
     /// The record does not decode.
-    #[error("the record does not decode")]
+    #[error("the record cannot be decoded")]
     Malformed,
 }
 
@@ -59,7 +59,10 @@ impl Chain {
         record.sequence = self.next_sequence;
         record.previous_hash = self.head.to_vec();
         let bytes = record.encode_to_vec();
-        assert!(bytes.len() <= RECORD_BYTES_MAX, "a record that nobody could read back");
+        assert!(
+            bytes.len() <= RECORD_BYTES_MAX,
+            "the audit record exceeds RECORD_BYTES_MAX and could not be read back"
+        );
         let hash = blake3::hash(&bytes);
         out.extend_from_slice(&(bytes.len() as u32).to_le_bytes());
         out.extend_from_slice(&bytes);

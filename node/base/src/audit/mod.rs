@@ -1,10 +1,11 @@
-//! The audit log's format: a chain of hashes in which no record can be altered, left out or moved unseen.
+//! The audit log format: a hash chain that reveals any altered, removed or reordered record.
 //!
-//! A frame is `[length: u32 little endian][record: protobuf][seal: first 16 bytes of BLAKE3(record)]`. Each record holds
-//! its sequence number and the full BLAKE3 hash of the record before it; the first holds [`Chain::first_link`], which
-//! names the log's own node. Files are named by the sequence of their first record and follow on without a break.
+//! A frame is `[length: u32 little endian][record: protobuf][checksum: first 16 bytes of BLAKE3(record)]`. The code
+//! calls the checksum the seal. Each record holds its sequence number and the full BLAKE3 hash of the previous record.
+//! The first record holds [`Chain::first_link`], which identifies the node that owns the log. Each file is named after
+//! the sequence number of its first record, and there are no gaps between files.
 //!
-//! What a chain cannot show by itself is that its end is missing: that is what the heads anchored through Raft are for.
+//! A hash chain alone cannot reveal that its end was truncated. Chain heads anchored through Raft detect that.
 
 mod attempts;
 mod chain;

@@ -1,4 +1,4 @@
-//! Checks a whole log, file by file.
+//! Verifies an audit log, file by file.
 
 use std::collections::BTreeMap;
 
@@ -110,9 +110,9 @@ impl Verifier {
                 let found = frame.record.sequence;
                 let what = match found.cmp(&expected) {
                     std::cmp::Ordering::Greater => format!("records {expected} to {} are missing", found - 1),
-                    std::cmp::Ordering::Less => format!("record {found} stands where {expected} should: reordered"),
+                    std::cmp::Ordering::Less => format!("found record {found} instead of {expected}: reordered"),
                     std::cmp::Ordering::Equal => {
-                        format!("record {found} does not follow on the record before it: that one was altered")
+                        format!("record {found} does not follow the previous record's hash: that one was altered")
                     }
                 };
                 self.fault(name, offset, what);

@@ -1,4 +1,4 @@
-//! Who calls, as its certificate says.
+//! The caller's identity, taken from its certificate.
 
 use std::{fmt, str::FromStr};
 

@@ -1,5 +1,5 @@
-//! Check digits of identifiers. A failed one is worth a warning and never more: a mistyped number on a record is still the
-//! number to be found.
+//! Check digits of identifiers. A mismatch is only ever a warning, because a mistyped number on a record must still be
+//! searchable.
 
 /// ICAO Doc 9303 part 3 section 4.9: weights 7, 3, 1; digits count as they are, A to Z as 10 to 35, `<` as 0. `None` for
 /// another character.

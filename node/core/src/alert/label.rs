@@ -1,8 +1,8 @@
-//! What visibility depends on, apart from the record.
+//! Labels: the attributes of an alert that decide its visibility, stored apart from the record.
 //!
-//! There are few distinct labels (source x owner x category x handling x ...), so each gets a small number, and index
-//! entries carry the number. A search decides once per label, not once per candidate, and hidden alerts leave no trace
-//! in its budgets.
+//! There are few distinct labels (source x owner x category x handling x ...), so each gets a small id, which index
+//! entries carry. A search decides visibility once per label, not once per candidate. Hidden alerts do not count
+//! against its budgets.
 
 use std::collections::BTreeSet;
 

@@ -1,12 +1,14 @@
-//! The domain: what an alert is, who may see it, how long it lives.
+//! The domain model: alerts, their visibility and their life cycle.
 //!
-//! * `rules`: the replicated rule documents, typed and indexed; `node/core/rules/` holds what a new cluster starts with
-//! * `validate`: all faults of a record, an agreement, rules or a hit at once
-//! * `lifecycle`, `retention`: what may follow what, and when an alert ends
-//! * `label`, `visibility`, `redact`: who sees which alert, and what of it
-//! * `victim`: what victims of misused identities agreed to; `check_digit`: of identifiers
-//! * `attachment`: content that a record names;
-//! * `record`: the stored bytes; `party`, `time`: codes of parties, calendar
+//! * `rules`: the replicated rule documents, typed and indexed; the defaults are in `node/core/rules/`
+//! * `validate`: reports all validation errors of a record, an agreement, a rule document or a hit at once
+//! * `lifecycle`, `retention`: state transitions and expiry
+//! * `label`, `visibility`, `redact`: which alerts and which fields a caller may see
+//! * `victim`: consent of the victims of misused identities
+//! * `check_digit`: check digits of identifiers
+//! * `record`: the stored format
+//! * `caller`, `id`, `party`: caller identities, alert ids and party codes
+//! * `attachment`, `fault`, `time`: re-exported from `alert-base`
 
 mod caller;
 pub mod check_digit;

@@ -1,7 +1,7 @@
-//! The stored record: a header of our own in front of the alert's protobuf bytes.
+//! The stored record: a header followed by the alert's protobuf bytes.
 //!
-//! The leader makes the bytes once; the log carries them; every node stores them as they are. The alert's top-level
-//! fields are its sections: each can be cut out and replaced without decoding the others.
+//! The leader encodes the alert once. The Raft log carries those bytes, and every node stores them unchanged. The
+//! alert's top-level fields are its sections. Each section can be extracted or replaced without decoding the others.
 
 use prost::{
     Message,
@@ -86,7 +86,7 @@ pub enum RecordError {
     #[error(transparent)]
     Header(#[from] CodecError),
     /// The protobuf part does not decode.
-    #[error("record does not decode: {0}")]
+    #[error("cannot decode the record: {0}")]
     Alert(String),
 }
 

@@ -1,4 +1,5 @@
-//! What of a record a viewer is given: an allow-list of sections per [`Sight`], then, for partners, of fields.
+//! Redacts a record for a viewer: an allow-list of sections for each visibility level ([`Sight`]), and for partners
+//! also an allow-list of fields.
 
 use prost::Message;
 

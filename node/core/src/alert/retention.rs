@@ -1,6 +1,6 @@
-//! When an alert ends by itself, how far it may be extended, when its owner is warned, how long its history stays.
+//! Retention: an alert's expiry, the limit on extensions, the owner's expiry warning, and how long history is kept.
 //!
-//! Source: Regulation (EU) 2018/1862 Art. 53 to 55, as data in the retention rules. Nothing here knows a period.
+//! Source: Regulation (EU) 2018/1862 Art. 53 to 55. All periods come from the retention rules; none is hard-coded.
 
 use prost_types::Timestamp;
 use thiserror::Error;

@@ -1,4 +1,4 @@
-//! Sound synthetic alerts for the tests of the core: each passes validation under the shipped rules without a warning.
+//! Valid synthetic alerts for the core's tests. Each passes validation under the default rules without a warning.
 
 use std::sync::LazyLock;
 

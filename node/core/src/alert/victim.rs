@@ -1,5 +1,5 @@
-//! The data of a person whose identity is misused: kept by consent, kind by kind, and gone when the consent is withdrawn
-//! (Regulation (EU) 2018/1862 Art. 62).
+//! Data about the victim of a misused identity. Each category of data is kept only with consent and is removed when the
+//! consent is withdrawn (Regulation (EU) 2018/1862 Art. 62).
 
 use super::time::{field_ms, from_ms};
 use crate::{pb, search::score::distance::within_one};

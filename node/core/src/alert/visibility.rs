@@ -1,4 +1,4 @@
-//! The one function that says who sees what. Search, get, list, history, feed and export all ask it.
+//! The single function that decides visibility. Search, get, list, history, feed and export all call it.
 
 use std::collections::BTreeSet;
 

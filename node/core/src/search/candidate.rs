@@ -1,4 +1,4 @@
-//! What a caller is shown of an alert that answers.
+//! Builds the candidate that a caller sees for a matching alert.
 
 use prost::Message;
 

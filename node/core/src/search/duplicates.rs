@@ -1,4 +1,4 @@
-//! Likeness of an alert to those in the store: warns its creator, never blocks.
+//! Finds stored alerts that are similar to a new one. The result warns the creator and never blocks the write.
 
 use super::{
     Normaliser, SearchAnswer, SearchLimits, identifier,

@@ -1,4 +1,4 @@
-//! The words of explanations. They are part of the contract: callers show and test them.
+//! The strings used in match explanations. They are part of the API: callers display and compare them.
 
 /// A token is the same.
 pub const EXACT: &str = "exact";
@@ -57,11 +57,11 @@ pub const DOCUMENT_TYPE: &str = "document-type";
 pub const MAKE: &str = "make";
 
 /// Note: the alert is suspended where the caller stands, and shown to its owner's side alone.
-pub const SUSPENDED: &str = "SUSPENDED here, and shown to its owner's side alone";
+pub const SUSPENDED: &str = "SUSPENDED here, and visible only to the owner's side";
 /// Note, with the territories behind it: the alert is suspended in a part of the United Kingdom where the caller may stand.
 pub const SUSPENDED_IN: &str = "SUSPENDED in";
 /// Note: the alert is blocked, and shown to its owner's side alone.
-pub const BLOCKED: &str = "BLOCKED, and shown to its owner's side alone";
+pub const BLOCKED: &str = "BLOCKED, and visible only to the owner's side";
 
 /// Truncation: more candidates than asked for.
 pub const LIMIT_CANDIDATES: &str = "candidates";

@@ -1,4 +1,4 @@
-//! Every number that an alert can be found by.
+//! Extracts the searchable numbers of an alert.
 
 use crate::pb;
 

@@ -1,14 +1,19 @@
-//! Normalise, derive index keys, plan, score.
+//! Search: normalisation, index keys, query planning and scoring.
 //!
-//! * [`normalise`]: one form for numbers, countries, dates and names; * [`identifier`]: the numbers of an alert;
-//! * [`Normaliser`]: one version of all that index keys depend on;
-//! * [`index`]: keys and values, and what a change of an alert changes; * [`mrz`]: machine-readable zones;
-//! * [`query`]: a caller's question, checked and divided into legs; * `leg`: how each leg finds postings;
-//! * [`score`]: how well a record answers; * [`run()`]: the whole search; * [`candidate`]: what a caller is shown.
+//! * [`normalise`]: canonical forms of numbers, countries, dates and names
+//! * [`identifier`]: the searchable numbers of an alert
+//! * [`Normaliser`]: one version of the rules that index keys depend on
+//! * [`index`]: index keys and values, and their updates when an alert changes
+//! * [`mrz`]: machine-readable zones (MRZs)
+//! * [`query`]: validates a query and splits it into sub-queries (legs)
+//! * `leg`: finds the postings for each sub-query
+//! * [`score`]: scores a record against a query
+//! * [`run()`]: runs a search
+//! * [`candidate`]: the result that a caller sees
 //!
-//! Visibility is decided before any budget, score or cap: covert lists are not sought without the right, and the label in
-//! each posting is tested before the posting counts. Everything is integers and sorted orders, so that at one revision
-//! every node gives the same answer.
+//! Visibility is decided before any budget, score or cap applies. Covert posting lists are not read for callers without
+//! the right to them, and each posting's label is checked before the posting counts. Search uses only integers and
+//! sorted orders, so every node returns the same response at the same revision.
 
 pub mod candidate;
 pub mod duplicates;

@@ -1,4 +1,4 @@
-//! The whole search: every leg, one ranked list.
+//! Runs every sub-query of a search and merges the results into one ranked list.
 
 use std::{cmp::Reverse, collections::BinaryHeap, rc::Rc, sync::Arc};
 
@@ -103,7 +103,7 @@ impl<'a> Batch<'a> {
     pub fn search(&mut self, query: &ParsedQuery, limits: SearchLimits) -> Result<SearchAnswer, ViewError> {
         if query.normaliser != self.normaliser {
             return Err(ViewError(format!(
-                "a query read by {:?} in a batch of {:?}",
+                "a query parsed by {:?} is in a batch for {:?}",
                 query.normaliser, self.normaliser
             )));
         }

@@ -1,4 +1,5 @@
-//! A search under way: its cursors, its budgets, what it may see. Searches of a batch share all but the budgets.
+//! The state of a running search: cursors, budgets and visibility. The searches in a batch share everything except the
+//! budgets.
 
 use std::{
     cell::RefCell,
@@ -108,7 +109,7 @@ impl<'a> Session<'a> {
         let (read, kept) = (normaliser.version(), profile.normaliser_version);
         if read != kept {
             return Err(ViewError(format!(
-                "a query read by normaliser {read} meets an index kept by normaliser {kept}"
+                "the query was parsed by normaliser {read}, but the index uses normaliser {kept}"
             )));
         }
         Ok(Self {
@@ -217,7 +218,7 @@ impl<'a> Session<'a> {
                 break;
             }
             let (Some(tail), Some(label)) = (Tail::of_key(family, key), signature::label(value)) else {
-                return Err(ViewError(format!("an entry of {} does not decode", family.name())));
+                return Err(ViewError(format!("cannot decode an entry of {}", family.name())));
             };
             if self.sight(label)? != Sight::Hidden {
                 let year = year.unwrap_or_default();
@@ -255,7 +256,7 @@ impl<'a> Session<'a> {
             return Ok(record.clone());
         }
         let Some(bytes) = self.view.get(Family::Alerts, id.as_bytes())? else {
-            return Err(ViewError(format!("the index leads to alert {id}, which is not there")));
+            return Err(ViewError(format!("the index refers to alert {id}, which does not exist")));
         };
         let stored = StoredAlert::decode(&bytes).map_err(|error| unreadable(id, error))?;
         // The label in the posting was tested; the record's own is tested again, so that no stale posting shows anything.

@@ -1,4 +1,4 @@
-//! Which alerts are on the same subject: the ground of the rules on compatible categories.
+//! Finds alerts about the same subject. The rules on compatible categories apply to these alerts.
 
 use std::collections::BTreeSet;
 

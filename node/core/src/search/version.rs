@@ -1,13 +1,14 @@
-//! Versions of the rules by which names and numbers become index keys, and which of them a release has.
+//! Normaliser versions: the rules that turn names and numbers into index keys, and the versions that a release
+//! supports.
 //!
-//! The version stands at the front of every index key. A change of anything that keys depend on is a new version: a
-//! further [`Normaliser`] in [`SHIPPED`], beside the old one until no store serves by that any more. Everything that makes
-//! or compares tokens or numbers gets the normaliser handed in, so one process can write and serve two versions, and a
-//! test can bring a version of its own.
+//! Every index key starts with the version. Any change that affects keys needs a new version: add a [`Normaliser`] to
+//! [`SHIPPED`], and keep the old one until no store uses it. All code that builds or compares tokens or numbers takes
+//! the normaliser as a parameter. One process can therefore write and serve two versions, and a test can supply its
+//! own.
 //!
-//! A version has its own way to divide names into words, to write numbers, and to read machine-readable zones. The rest is
-//! shared by all: skeletons of words, dates, countries, look-alikes, the end of a chassis number, ranges, the layout of keys
-//! and values. Whoever changes that too brings a new version in the place of the old one, not beside it.
+//! Each version defines how to split names into words, normalise numbers and parse MRZs. All versions share the rest:
+//! phonetic keys, dates, countries, look-alikes, VIN suffixes, ranges, and the layout of keys and values. A version
+//! that changes a shared part must replace the old version, because the two cannot coexist.
 
 use std::fmt;
 
@@ -175,8 +176,8 @@ impl Default for Normalisers {
 /// The store works by a normaliser that this node does not have.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error(
-    "the store's index is kept by normaliser {wanted}, which this release does not have (it has {known:?}): start this \
-     node with the release that the other nodes run; docs/search-rules.md says how the store goes on to this one"
+    "the store's index uses normaliser {wanted}, which this release does not have (it has {known:?}): start this \
+     node with the release that the other nodes run; see docs/search-rules.md for how to change the normaliser"
 )]
 pub struct UnknownNormaliser {
     /// The version asked for.

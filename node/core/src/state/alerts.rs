@@ -1,7 +1,7 @@
-//! One alert in the state: its record, and everything that follows from it.
+//! Stores one alert: its record and all data derived from it.
 //!
-//! Index entries, due times and counts are pure functions of the stored record. A change computes them for the record
-//! before and after and writes the difference, so nothing can be left behind.
+//! Index entries, due times and counts are pure functions of the stored record. A write computes them for the old and
+//! the new record and stores the difference, so no stale entry remains.
 
 use std::collections::BTreeMap;
 

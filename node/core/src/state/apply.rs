@@ -1,4 +1,5 @@
-//! `apply`: commands in, writes and answers out. The same on every node, whatever the chunks that it is called with.
+//! `apply` turns commands into writes and responses. The result is the same on every node, however the log entries are
+//! divided between calls.
 
 use super::{
     Meta, View, ViewError, Write, audit,

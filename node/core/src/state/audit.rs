@@ -1,5 +1,5 @@
-//! Anchors of the nodes' audit logs: what a chain of hashes cannot show by itself is that its end is missing, or that all
-//! of it was written anew. An anchor is the sequence and hash of a log's last record, kept by every node.
+//! Audit log anchors. An anchor is the sequence number and hash of a log's last record, replicated to every node.
+//! Anchors reveal a truncated or completely rewritten log, which a hash chain alone cannot.
 
 use super::{
     View, ViewError,
@@ -95,7 +95,10 @@ fn newest_anchors(view: &dyn View) -> Result<Vec<(u64, Anchor)>, ViewError> {
     let mut newest = Vec::new();
     scan_prefix(view, Family::Sys, sys::AUDIT_ANCHOR, |key, value| {
         let node_id = key[sys::AUDIT_ANCHOR.len()..].try_into().map(u64::from_be_bytes);
-        newest.push((node_id.map_err(|_| ViewError("an anchor of no node".into()))?, codec::decode(value)?));
+        newest.push((
+            node_id.map_err(|_| ViewError("an audit anchor key has no valid node id".into()))?,
+            codec::decode(value)?,
+        ));
         Ok(true)
     })?;
     Ok(newest)

@@ -1,4 +1,4 @@
-//! What goes through the log: commands, and the answers they get.
+//! The commands in the Raft log, and their responses.
 
 use serde::{Deserialize, Serialize};
 

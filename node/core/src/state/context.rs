@@ -1,4 +1,4 @@
-//! What every command is executed with: the writer, the rules, the caller; and what it may do.
+//! The execution context of a command (writer, rules and caller), and its permission checks.
 
 use prost::Message;
 
@@ -80,7 +80,7 @@ impl From<WrongState> for Refusal {
 
 /// Bytes that the leader made do not decode: the log is of another version. The node stops.
 pub(super) fn undecodable(error: prost::DecodeError) -> Refusal {
-    Refusal::Broken(ViewError(format!("a command does not decode: {error}")))
+    Refusal::Broken(ViewError(format!("cannot decode a command: {error}")))
 }
 
 /// An answer for the caller, or an error that stops the node.

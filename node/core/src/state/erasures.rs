@@ -1,5 +1,5 @@
-//! The erasure list: that something was erased, and nothing of what it was. A restore from a backup goes by it: what was
-//! erased after the backup was made is erased again before anybody is served.
+//! The erasure list. It records that an erasure happened, but none of the erased data. A restore uses it to repeat the
+//! erasures made after the backup, before the node serves any request.
 
 use serde::{Deserialize, Serialize};
 

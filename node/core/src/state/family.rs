@@ -1,5 +1,5 @@
-//! The column families of the state, by name, and how each of their keys is built. One file, so that the layout on
-//! disk can be read in one place; golden bytes in the tests keep it from changing unseen.
+//! The state's column families and their key formats. This one file describes the layout on disk, and golden tests
+//! detect any change to it.
 
 use super::ViewError;
 use crate::alert::{AlertId, attachment::ContentHash};
@@ -245,7 +245,7 @@ pub fn parse_due(key: &[u8]) -> Result<(u64, Due, AlertId), ViewError> {
         let (due, id) = rest.split_first()?;
         Some((u64::from_be_bytes(*at_ms), Due::from_byte(*due)?, AlertId::from_slice(id)?))
     })();
-    parsed.ok_or_else(|| ViewError("a key of family 'expiry' does not parse".into()))
+    parsed.ok_or_else(|| ViewError("cannot parse a key in column family 'expiry'".into()))
 }
 
 #[cfg(test)]

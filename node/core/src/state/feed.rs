@@ -1,4 +1,4 @@
-//! What the feed is made of: one entry for each revision that changed something, and how far each caller's copy is.
+//! The change feed: one entry for each revision that changed something, and each consumer's acknowledged position.
 
 use serde::{Deserialize, Serialize};
 
@@ -90,7 +90,7 @@ impl<'a> FeedEntries<'a> {
 }
 
 fn revision_of(key: &[u8]) -> Result<u64, ViewError> {
-    let key = key.try_into().map_err(|_| ViewError("a key of family 'changes' is no revision".into()))?;
+    let key = key.try_into().map_err(|_| ViewError("a key in column family 'changes' is not a revision".into()))?;
     Ok(u64::from_be_bytes(key))
 }
 

@@ -1,15 +1,14 @@
-//! Which index entries a node keeps: those of the normaliser in force, and those of the next one as far as it has built
-//! them.
+//! Reindexing. A node keeps the index of the normaliser in force, and the part of the next index that it has built.
 //!
-//! A search profile with another normaliser than the one in force does not come into force at once: it is kept as the
-//! *next* profile. From then on each node builds the next index at its own pace, alert by alert in the order of their ids,
-//! and `apply` writes both indexes for the alerts that are built already. When every member has built it all, the leader
-//! proposes [`Command::SwitchNormaliser`](super::command::Command::SwitchNormaliser): one log entry puts the next profile
-//! into force, and what the old normaliser left is dropped.
+//! A search profile with a different normaliser does not take effect at once. It is stored as the *next* profile. Each
+//! node then builds the next index independently, in order of alert id, and `apply` updates both indexes for the alerts
+//! already covered. When every member has finished, the leader proposes
+//! [`Command::SwitchNormaliser`](super::command::Command::SwitchNormaliser). That one log entry activates the next
+//! profile, and the old index is dropped.
 //!
-//! How far a node is (`sys::INDEX_BUILD`) lies beside the entries and is written in one batch with them, so a crash, a
-//! restart and a checkpoint find the two in step. It is a node's own affair: neither it nor the index counts in the state
-//! hash.
+//! A node's progress (`sys::INDEX_BUILD`) is written in the same batch as the index entries, so the two stay consistent
+//! across a crash, a restart or a checkpoint. Progress is local to the node: neither it nor the index is part of the
+//! state hash.
 
 use std::collections::BTreeSet;
 
@@ -138,7 +137,7 @@ fn unused(view: &dyn View, in_force: u32, built: Option<IndexBuild>) -> Result<V
             cursor.seek(&from, b"")?;
             let Some((key, _)) = cursor.entry() else { break };
             let version = key::version_of(key)
-                .ok_or_else(|| ViewError(format!("a key of family '{}' has no version", family.name())))?;
+                .ok_or_else(|| ViewError(format!("a key in column family '{}' has no version", family.name())))?;
             if !used.contains(&version) {
                 unused.push((family, version));
             }
@@ -160,7 +159,8 @@ fn step(view: &dyn View, normaliser: Normaliser, mut build: IndexBuild) -> Resul
         if more {
             return Ok(false);
         }
-        let id = AlertId::from_slice(key).ok_or_else(|| ViewError("a key of family 'alerts' is no id".into()))?;
+        let id =
+            AlertId::from_slice(key).ok_or_else(|| ViewError("a key in column family 'alerts' is not an id".into()))?;
         bytes += value.len();
         chunk.push((id, StoredAlert::decode(value)?));
         Ok(true)

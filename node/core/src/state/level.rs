@@ -1,6 +1,7 @@
-//! Which commands the store uses. A release that brings a new command, or a new form of one, brings the next *level* with
-//! it. The leader proposes [`Command::Enable`] once every member knows a level, and nothing of that level before. So a
-//! rolling upgrade never leaves a node with an entry that it cannot read.
+//! The cluster feature version (*level* in the code), which decides the commands that the store may use. A release that
+//! adds a command, or a new form of one, raises the version. The leader proposes [`Command::Enable`] once every member
+//! supports a version, and proposes no command of that version earlier. A rolling upgrade therefore never gives a node
+//! an entry that it cannot read.
 
 use super::{
     View, ViewError,

@@ -1,8 +1,10 @@
 //! The state machine: `apply(view, batch) -> effects`, the same on every node.
 //!
-//! * [`family`]: the column families and their keys; [`View`]: how they are read
-//! * [`command`]: what goes through the log; [`apply`]: what it does
-//! * [`read_agreement`] and its like: how the rest of the node reads what apply wrote
+//! * [`family`]: the column families and their keys
+//! * [`View`]: read access to them
+//! * [`command`]: the commands in the Raft log
+//! * [`apply`]: executes commands; the handlers are in `commands`
+//! * [`read_agreement`] and similar functions: typed reads for the rest of the node
 
 mod alerts;
 mod apply;

@@ -1,8 +1,8 @@
-//! Request ids: a retry has one effect.
+//! The deduplication table, which makes a retried request take effect only once.
 //!
-//! The first answer to (caller, session, sequence) is kept for a time and a count, both replicated, and given again.
-//! What is no longer kept is closed: the session's floor says up to which sequence, and anything at or below it that
-//! has no kept answer is REQUEST_EXPIRED, never executed again.
+//! The first response for (caller, session, sequence) is stored and returned to retries. Replicated limits on age and
+//! count bound the table. Each session has a low watermark (`Floor`) that covers the evicted sequence numbers. A
+//! request at or below it that has no stored response fails with REQUEST_EXPIRED and is never executed again.
 
 use serde::{Deserialize, Serialize};
 

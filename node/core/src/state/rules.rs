@@ -1,4 +1,4 @@
-//! The rules in force, typed, and kept in memory until they change; and those that a cluster begins with.
+//! The rules in force, typed and cached until they change, and the initial rules of a new cluster.
 
 use std::sync::Arc;
 
@@ -60,8 +60,9 @@ pub fn read_rules(view: &dyn View) -> Result<Option<RuleSet>, ViewError> {
 /// The rules of the cluster. A node that finds a fault in them is of another release than those that decide by them: it
 /// must not go on.
 fn rule_set(documents: Vec<pb::Rules>) -> Result<RuleSet, ViewError> {
-    RuleSet::from_documents(documents)
-        .map_err(|faults| ViewError(format!("the cluster's rules are not valid here: {} faults", faults.len())))
+    RuleSet::from_documents(documents).map_err(|faults| {
+        ViewError(format!("the cluster's rules are not valid in this release: {} validation errors", faults.len()))
+    })
 }
 
 /// The document of one kind that is in force.

@@ -1,4 +1,5 @@
-//! What the state machine and searches read through, whatever lies beneath: RocksDB, the simulator's engine, a map.
+//! The read interface for the state machine and search. RocksDB, the simulator's engine and an in-memory map implement
+//! it.
 
 use std::{collections::BTreeMap, ops::Bound};
 

@@ -1,4 +1,4 @@
-//! Writes of one batch: an overlay that keeps the state hash right.
+//! Collects the writes of one batch in an overlay and keeps the state hash up to date.
 
 use std::{collections::HashMap, sync::Arc};
 
@@ -135,7 +135,7 @@ impl<'a> Writer<'a> {
 pub fn read_label(view: &dyn View, id: LabelId) -> Result<Arc<Label>, ViewError> {
     let bytes = view
         .get(Family::Sys, &label_key(id))?
-        .ok_or_else(|| ViewError(format!("label {id} is used and does not exist")))?;
+        .ok_or_else(|| ViewError(format!("label {id} is referenced but does not exist")))?;
     Ok(Arc::new(codec::decode(&bytes)?))
 }
 

@@ -1,5 +1,5 @@
-//! Whatever comes in: nothing makes the parsers of queries, zones and imported records panic, and what they accept keeps
-//! their promises. Proptest prints the input and the seed of a failure.
+//! Fuzz tests: no input makes the parsers of queries, MRZs and imported records panic, and accepted input satisfies
+//! their invariants. Proptest prints the input and the seed of a failure.
 
 use std::sync::{Arc, LazyLock};
 

@@ -1,4 +1,4 @@
-//! docs/model.md speaks of the contracts as they are.
+//! Checks that docs/model.md matches the API contracts.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,5 +1,5 @@
-//! A change of normaliser in the state machine: the next index is built piece by piece while alerts change, and both
-//! indexes hold exactly what the alerts make of them, at every moment.
+//! Tests a normaliser change in the state machine. The next index is built incrementally while alerts change, and both
+//! indexes must match the alerts exactly at every step.
 
 use std::sync::Arc;
 

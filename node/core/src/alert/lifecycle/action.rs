@@ -1,4 +1,4 @@
-//! The action an officer is shown: the alert's own, a flag's substitute, or what it means in the United Kingdom.
+//! The action shown to an officer: the alert's own, a flag's substitute, or the local effect in the United Kingdom.
 
 use std::collections::BTreeSet;
 

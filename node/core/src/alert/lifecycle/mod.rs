@@ -1,9 +1,9 @@
-//! The life of an alert, as pure functions of values and a time.
+//! The alert life cycle, as pure functions of values and a time.
 //!
-//! * `transition`: which step is possible from which state, and where it leads; activation and compatibility
-//! * `restriction`: what the restrictions come to at a time, and when that changes next
-//! * `action`: the action shown to a caller of given territories
-//! * `tombstone`: what is left of an ended alert
+//! * `transition`: state transitions, activation and compatibility
+//! * `restriction`: the restrictions in effect at a given time, and the time of their next change
+//! * `action`: the action shown to a caller in given territories
+//! * `tombstone`: the record that remains of an ended alert
 
 mod action;
 mod restriction;

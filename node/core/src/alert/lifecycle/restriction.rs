@@ -1,4 +1,4 @@
-//! What the restrictions of an alert come to at a time.
+//! The combined effect of an alert's restrictions at a given time.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,4 @@
-//! Stories of the life of an alert.
+//! Scenario tests of the alert life cycle.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,4 @@
-//! What is left of an ended alert: who, when, what kind; no personal data.
+//! Tombstones: the record that remains of an ended alert (who, when, which kind). It holds no personal data.
 
 use crate::{
     alert::{rules::codes::lists, time},

@@ -1,4 +1,4 @@
-//! Which step is possible from which state.
+//! The state transitions of an alert.
 
 use thiserror::Error;
 

@@ -1,8 +1,8 @@
-//! Party codes: who issues, owns, receives, and of which state a person is.
+//! Party codes: the issuers, owners and recipients of alerts, and nationalities.
 //!
-//! Records come with ISO 3166-1 alpha-2 or alpha-3, with withdrawn codes, with the special codes of ICAO 9303. To compare
-//! them, each party has one canonical code: alpha-2 where one exists. Records keep what they came with; labels, index
-//! keys and queries use the canonical one.
+//! Records arrive with ISO 3166-1 alpha-2 or alpha-3 codes, withdrawn codes, or the special codes of ICAO 9303. For
+//! comparison each party has one canonical code, which is alpha-2 where one exists. Records keep their original code.
+//! Labels, index keys and queries use the canonical one.
 
 mod table;
 

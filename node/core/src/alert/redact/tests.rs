@@ -1,4 +1,4 @@
-//! What leaves the store, and what never does.
+//! Tests of which data the store discloses and which it never does.
 
 use prost::encoding::{self, WireType};
 

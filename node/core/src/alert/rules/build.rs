@@ -1,4 +1,4 @@
-//! From rule documents to a [`RuleSet`], with all faults at once.
+//! Builds a [`RuleSet`] from rule documents and reports all validation errors at once.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -71,7 +71,7 @@ impl Parts {
     fn take(&mut self, document: pb::Rules, faults: &mut Vec<pb::Fault>) {
         let version = document.version;
         let kind = match document.rules {
-            None => return faults.push(fault("rules", fault::REQUIRED, "a rule document without content")),
+            None => return faults.push(fault("rules", fault::REQUIRED, "the rule document is empty")),
             Some(Kind::CodeLists(content)) => {
                 self.code_lists = (version, content);
                 KINDS[0]
@@ -94,7 +94,7 @@ impl Parts {
             }
         };
         if !self.seen.insert(kind) {
-            faults.push(fault(kind, fault::DUPLICATE, "two documents of one kind"));
+            faults.push(fault(kind, fault::DUPLICATE, "duplicate rule document of this kind"));
         }
     }
 

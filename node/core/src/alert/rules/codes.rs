@@ -1,4 +1,4 @@
-//! Code lists, and the attributes of their values that mean something to the store.
+//! Code lists, and the attributes of their values that the store interprets.
 
 use std::collections::BTreeMap;
 

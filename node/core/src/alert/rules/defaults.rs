@@ -1,5 +1,5 @@
-//! The documents a new cluster starts with, out of `node/core/rules/*.toml`. Data, not code: each value stands there
-//! with its source, and a cluster changes its copy without a new version of this program.
+//! The default rule documents of a new cluster, parsed from `node/core/rules/*.toml`. Those files cite the source of
+//! each value. A cluster can change its own copy without a new release.
 
 use std::{collections::BTreeMap, sync::LazyLock};
 
@@ -36,7 +36,7 @@ pub(super) fn documents() -> &'static [pb::Rules] {
 }
 
 fn parse<'a, T: Deserialize<'a>>(file: &str, text: &'a str) -> T {
-    toml::from_str(text).unwrap_or_else(|error| panic!("rules/{file} is part of this program and broken: {error}"))
+    toml::from_str(text).unwrap_or_else(|error| panic!("the built-in rules/{file} is invalid: {error}"))
 }
 
 fn code_lists() -> pb::CodeLists {

@@ -1,9 +1,9 @@
-//! The rules in force: code lists, retention, compatibility, minimum fields and the search profile, out of replicated
-//! documents of which each kind has a version of its own. Rules are data: nothing here knows a category by name.
+//! The rules in force: code lists, retention, compatibility, minimum fields and the search profile. Each kind is a
+//! replicated document with its own version. Rules are data: no category name is hard-coded here.
 //!
-//! * `codes`: code lists and the attributes that mean something to the store
-//! * `build`: from documents, with all faults at once
-//! * `defaults`: the documents a new cluster starts with
+//! * `codes`: code lists and the attributes that the store interprets
+//! * `build`: builds the rule set from documents and reports all validation errors at once
+//! * `defaults`: the default documents of a new cluster
 
 pub(crate) mod build;
 pub(crate) mod codes;

@@ -1,4 +1,4 @@
-//! Agreements with partners.
+//! Validates agreements with partners.
 
 use super::checker::{
     Checker,
@@ -33,7 +33,7 @@ pub fn validate_agreement(agreement: &pb::Agreement, rules: &RuleSet) -> Vec<pb:
 fn partner(check: &mut Checker, agreement: &pb::Agreement) {
     let partner = check.acting_party("partner", &agreement.partner, Required);
     if partner.is_some_and(|partner| partner.code == UNITED_KINGDOM) {
-        check.fault_at("partner", fault::INCONSISTENT, "the United Kingdom needs no agreement with itself");
+        check.fault_at("partner", fault::INCONSISTENT, "the partner must not be the United Kingdom");
     }
     check.codes("authorities", &agreement.authorities, lists::AUTHORITY);
     check.acting_party("territory", &agreement.territory, Optional);
@@ -43,7 +43,7 @@ fn partner(check: &mut Checker, agreement: &pb::Agreement) {
 fn scope(check: &mut Checker, agreement: &pb::Agreement) {
     check.each("sources", &agreement.sources, LIST_ITEMS_MAX, |check, source| {
         if check.rules.list(lists::SOURCE_SYSTEM).is_some_and(|list| list.entry(source).is_none()) {
-            check.warn(fault::UNKNOWN_CODE, "list \"source-system\" does not name this system");
+            check.warn(fault::UNKNOWN_CODE, "this system is not in list \"source-system\"");
         }
         check.token("", source, Required);
     });
@@ -58,7 +58,11 @@ fn scope(check: &mut Checker, agreement: &pb::Agreement) {
         check.warn_at("categories", fault::REQUIRED, "without categories the partner sees nothing");
     }
     if agreement.purposes.is_empty() {
-        check.fault_at("purposes", fault::REQUIRED, "a partner calls for a purpose that the agreement names");
+        check.fault_at(
+            "purposes",
+            fault::REQUIRED,
+            "at least one purpose is required: every call by the partner must state one of them",
+        );
     }
     let is_covert = |code: &pb::Code| check.rules.category(&code.value).is_some_and(|category| category.covert);
     let covert_named = agreement.categories.iter().any(is_covert);
@@ -67,11 +71,11 @@ fn scope(check: &mut Checker, agreement: &pb::Agreement) {
             check.warn_at(
                 "covert",
                 fault::INCONSISTENT,
-                "covert categories are named, but not seen without this right",
+                "covert categories are listed, but the partner cannot see them unless this is set",
             );
         }
         (false, true) => {
-            check.warn_at("covert", fault::INCONSISTENT, "the right to covert alerts, but no covert category is named");
+            check.warn_at("covert", fault::INCONSISTENT, "is set, but no covert category is listed");
         }
         _ => {}
     }
@@ -86,7 +90,7 @@ fn fields(check: &mut Checker, agreement: &pb::Agreement) {
             let kind = field.strip_prefix(ATTACHMENT_KIND_PREFIX);
             let is_kind = |kind| check.rules.list("attachment-kind").is_some_and(|list| list.entry(kind).is_some());
             if !RECORD_FIELDS.contains(&field.as_str()) && !kind.is_some_and(is_kind) {
-                let message = format!("one of {}, or attachments.<kind>", RECORD_FIELDS.join(", "));
+                let message = format!("must be one of {}, or attachments.<kind>", RECORD_FIELDS.join(", "));
                 check.fault(fault::UNKNOWN_CODE, &message);
             }
         });
@@ -94,7 +98,7 @@ fn fields(check: &mut Checker, agreement: &pb::Agreement) {
     check.within("candidate_fields", |check| {
         check.each("fields", &candidate.fields, LIST_ITEMS_MAX, |check, field| {
             if !CANDIDATE_FIELDS.contains(&field.as_str()) {
-                check.fault(fault::UNKNOWN_CODE, &format!("one of {}", CANDIDATE_FIELDS.join(", ")));
+                check.fault(fault::UNKNOWN_CODE, &format!("must be one of {}", CANDIDATE_FIELDS.join(", ")));
             }
         });
     });
@@ -103,10 +107,14 @@ fn fields(check: &mut Checker, agreement: &pb::Agreement) {
 fn quota(check: &mut Checker, agreement: &pb::Agreement) {
     let Some(quota) = &agreement.quota else { return };
     if quota.per_second > PER_SECOND_MAX {
-        check.fault_at("quota.per_second", fault::OUT_OF_RANGE, &format!("at most {PER_SECOND_MAX}; 0 = no limit"));
+        check.fault_at(
+            "quota.per_second",
+            fault::OUT_OF_RANGE,
+            &format!("must be at most {PER_SECOND_MAX}; 0 = no limit"),
+        );
     }
     if quota.burst != 0 && quota.burst < quota.per_second {
-        check.fault_at("quota.burst", fault::INCONSISTENT, "a burst is not below the rate per second");
+        check.fault_at("quota.burst", fault::INCONSISTENT, "must be 0 or at least per_second");
     }
     if quota.per_second == 0 && quota.burst != 0 {
         check.warn_at("quota.burst", fault::INCONSISTENT, "a burst without a rate per second has no effect");
@@ -117,11 +125,11 @@ fn validity(check: &mut Checker, agreement: &pb::Agreement) {
     let from = check.time("valid_from", &agreement.valid_from);
     let until = check.time("valid_until", &agreement.valid_until);
     if matches!((from, until), (Some(from), Some(until)) if until <= from) {
-        check.fault_at("valid_until", fault::INCONSISTENT, "ends before it begins");
+        check.fault_at("valid_until", fault::INCONSISTENT, "must be later than valid_from");
     }
     check.enumeration::<pb::AgreementState>("state", agreement.state, Optional);
     if agreement.sharing_timescale.as_ref().is_some_and(|timescale| timescale.seconds < 0 || timescale.nanos < 0) {
-        check.fault_at("sharing_timescale", fault::OUT_OF_RANGE, "no negative time");
+        check.fault_at("sharing_timescale", fault::OUT_OF_RANGE, "must not be negative");
     }
     if let Some(proof) = &agreement.purge_proof {
         check.within("purge_proof", |check| {

@@ -1,4 +1,4 @@
-//! Walks a message, keeps the path of where it is, and collects faults.
+//! Walks a message, tracks the current field path, and collects validation errors.
 
 use alert_base::text::is_forbidden;
 use std::collections::BTreeSet;
@@ -136,7 +136,7 @@ impl<'a> Checker<'a> {
         }
         let walk = |check: &mut Self| {
             if text.trim().is_empty() {
-                check.fault(fault::REQUIRED, "an empty text");
+                check.fault(fault::REQUIRED, "must not be empty");
             }
             if text.len() > max_bytes {
                 check.fault(fault::TOO_LONG, &format!("{} bytes; at most {max_bytes} are allowed", text.len()));
@@ -161,7 +161,7 @@ impl<'a> Checker<'a> {
     pub fn code<'c>(&mut self, field: &str, code: &'c Option<pb::Code>, list: &str, need: Need) -> Option<&'c str> {
         match code {
             None if need == Need::Required => {
-                self.fault_at(field, fault::REQUIRED, &format!("a value of list \"{list}\" is needed"));
+                self.fault_at(field, fault::REQUIRED, &format!("a value of list \"{list}\" is required"));
                 None
             }
             None => None,
@@ -175,7 +175,7 @@ impl<'a> Checker<'a> {
         self.each(field, codes, LIST_ITEMS_MAX, |check, code| {
             check.code_value(code, list);
             if !seen.insert(code.value.clone()) {
-                check.warn(fault::DUPLICATE, "the same value twice");
+                check.warn(fault::DUPLICATE, "duplicate value");
             }
         });
     }
@@ -186,18 +186,22 @@ impl<'a> Checker<'a> {
             return None;
         }
         if code.value.is_empty() {
-            self.fault_at("value", fault::REQUIRED, &format!("a value of list \"{list}\" is needed"));
+            self.fault_at("value", fault::REQUIRED, &format!("a value of list \"{list}\" is required"));
             return None;
         }
         if code.value.len() > CODE_BYTES_MAX || code.value.chars().any(|character| is_forbidden(character, false)) {
-            self.fault_at("value", fault::BAD_FORMAT, &format!("a code has at most {CODE_BYTES_MAX} plain characters"));
+            self.fault_at(
+                "value",
+                fault::BAD_FORMAT,
+                &format!("must be at most {CODE_BYTES_MAX} bytes, without control or text-direction characters"),
+            );
             return None;
         }
         match self.rules.code(list, &code.value) {
             CodeStatus::Known(_) => {}
             CodeStatus::Withdrawn(_) => {
                 let key = (list.to_owned(), code.value.clone());
-                let message = format!("this value of list \"{list}\" is withdrawn: not for new alerts");
+                let message = format!("this value of list \"{list}\" is withdrawn: new alerts cannot use it");
                 if self.kept_codes.contains(&key) {
                     self.warn_at("value", fault::WITHDRAWN_CODE, &message);
                 } else {
@@ -210,7 +214,7 @@ impl<'a> Checker<'a> {
                 return None;
             }
             CodeStatus::Unknown { closed: false } => {
-                self.warn_at("value", fault::UNKNOWN_CODE, &format!("list \"{list}\" does not name this value"));
+                self.warn_at("value", fault::UNKNOWN_CODE, &format!("this value is not in list \"{list}\""));
             }
         }
         Some(&code.value)
@@ -220,7 +224,7 @@ impl<'a> Checker<'a> {
     pub fn party(&mut self, field: &str, party: &Option<pb::Party>, need: Need) -> Option<party::PartyEntry> {
         match party {
             None if need == Need::Required => {
-                self.fault_at(field, fault::REQUIRED, "a party code is needed");
+                self.fault_at(field, fault::REQUIRED, "a party code is required");
                 None
             }
             None => None,
@@ -235,7 +239,7 @@ impl<'a> Checker<'a> {
             self.fault_at(
                 field,
                 fault::INCONSISTENT,
-                "this code names no state, territory or organisation that can act",
+                "must be a current state, territory or organisation, not a jurisdiction or a special or withdrawn code",
             );
             return None;
         }
@@ -249,7 +253,7 @@ impl<'a> Checker<'a> {
             if let Some(entry) = check.party_code(party)
                 && !seen.insert(entry.code)
             {
-                check.warn(fault::DUPLICATE, "the same party twice");
+                check.warn(fault::DUPLICATE, "duplicate party");
             }
         });
         seen
@@ -257,12 +261,12 @@ impl<'a> Checker<'a> {
 
     fn party_code(&mut self, party: &pb::Party) -> Option<party::PartyEntry> {
         if party.code.is_empty() {
-            self.fault_at("code", fault::REQUIRED, "a party code is needed");
+            self.fault_at("code", fault::REQUIRED, "a party code is required");
             return None;
         }
         let entry = party::lookup(&party.code);
         if entry.is_none() {
-            let message = "neither ISO 3166, nor ICAO 9303 part 3, nor a known organisation";
+            let message = "must be a code from ISO 3166 or ICAO 9303 part 3, or that of a known organisation";
             self.fault_at("code", fault::UNKNOWN_PARTY, message);
         }
         entry
@@ -273,7 +277,7 @@ impl<'a> Checker<'a> {
         let given = time.as_ref()?;
         let ms = time::to_ms(given);
         if ms.is_none() {
-            self.fault_at(field, fault::OUT_OF_RANGE, "no time between 1970 and 9999");
+            self.fault_at(field, fault::OUT_OF_RANGE, "must be a time between 1970 and 9999");
         }
         ms
     }
@@ -289,7 +293,7 @@ impl<'a> Checker<'a> {
     pub fn past_time(&mut self, field: &str, time: &Option<Timestamp>) -> Option<u64> {
         let ms = self.time(field, time)?;
         if ms > self.latest_now_ms() {
-            self.fault_at(field, fault::OUT_OF_RANGE, "lies in the future");
+            self.fault_at(field, fault::OUT_OF_RANGE, "must not be in the future");
         }
         Some(ms)
     }
@@ -303,12 +307,12 @@ impl<'a> Checker<'a> {
     ) -> Option<E> {
         match E::try_from(value) {
             Ok(_) if value == 0 && need == Need::Required => {
-                self.fault_at(field, fault::REQUIRED, "must be said");
+                self.fault_at(field, fault::REQUIRED, "is required");
                 None
             }
             Ok(known) => Some(known),
             Err(_) => {
-                self.fault_at(field, fault::OUT_OF_RANGE, "a value that this version does not know");
+                self.fault_at(field, fault::OUT_OF_RANGE, "this version does not know this enum value");
                 None
             }
         }
@@ -323,7 +327,7 @@ impl<'a> Checker<'a> {
             && first.bytes().all(|byte| byte.is_ascii_alphabetic())
             && parts.all(|part| (1..=8).contains(&part.len()) && part.bytes().all(|byte| byte.is_ascii_alphanumeric()));
         if !tag.is_empty() && !fine {
-            self.fault_at(field, fault::BAD_FORMAT, "no BCP 47 language tag, such as \"en\" or \"sr-Latn\"");
+            self.fault_at(field, fault::BAD_FORMAT, "must be a BCP 47 language tag, such as \"en\" or \"sr-Latn\"");
         }
     }
 }
@@ -331,5 +335,5 @@ impl<'a> Checker<'a> {
 /// The sentence of a fault [`fault::BAD_CHARACTER`], where a text holds a character that is forbidden.
 pub fn bad_character(text: &str, is_free: bool) -> Option<&'static str> {
     let is_bad = text.chars().any(|character| is_forbidden(character, is_free));
-    is_bad.then_some("a control character or one that changes the direction of text")
+    is_bad.then_some("contains a control character or a text-direction character")
 }

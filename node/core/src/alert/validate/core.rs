@@ -1,4 +1,4 @@
-//! Section 2: identity of the record, owner, legal ground.
+//! Validates section 2: the record's identity, owner and legal basis.
 
 use super::{
     checker::{
@@ -22,18 +22,18 @@ const SENTENCE_MONTHS_MAX: u32 = 1200;
 pub(super) fn core(check: &mut Checker, id: &str, core: &pb::Core) {
     match &core.owner {
         Some(owner) => check.within("owner", |check| self::owner(check, owner)),
-        None => check.fault_at("owner", fault::REQUIRED, "who answers for the alert"),
+        None => check.fault_at("owner", fault::REQUIRED, "the alert's owner is required"),
     }
     match &core.source {
         Some(source) => check.within("source", |check| self::source(check, source)),
-        None => check.fault_at("source", fault::REQUIRED, "where the record comes from"),
+        None => check.fault_at("source", fault::REQUIRED, "the record's source is required"),
     }
     let category = check.code("category", &core.category, lists::CATEGORY, Required);
     let kind = check.enumeration::<pb::SubjectKind>("subject_kind", core.subject_kind, Required);
     if let (Some(category), Some(kind)) = (category.and_then(|value| check.rules.category(value)), kind)
         && !category.subjects.contains(&kind)
     {
-        check.fault_at("subject_kind", fault::INCONSISTENT, "the category does not take this kind of subject");
+        check.fault_at("subject_kind", fault::INCONSISTENT, "the category does not allow this kind of subject");
     }
     check.code("reason", &core.reason, "reason", Optional);
     if let Some(decision) = &core.decision {
@@ -42,7 +42,7 @@ pub(super) fn core(check: &mut Checker, id: &str, core: &pb::Core) {
     check.each("offences", &core.offences, LIST_ITEMS_MAX, offence);
     let case = check.code("missing_person_case", &core.missing_person_case, lists::MISSING_PERSON_CASE, Optional);
     if case.is_some() && kind.is_some_and(|kind| kind != pb::SubjectKind::Person) {
-        check.fault_at("missing_person_case", fault::INCONSISTENT, "only a person can be missing");
+        check.fault_at("missing_person_case", fault::INCONSISTENT, "is allowed only when the subject is a person");
     }
     check.codes("handling", &core.handling, lists::HANDLING);
     if let Some(distribution) = &core.distribution {
@@ -70,7 +70,7 @@ pub(super) fn contact(check: &mut Checker, contact: &pb::Contact) {
     check.text("phone", &contact.phone, Optional);
     check.text("email", &contact.email, Optional);
     if contact.phone.is_empty() && contact.email.is_empty() {
-        check.warn(fault::REQUIRED, "neither a telephone number nor an e-mail address");
+        check.warn(fault::REQUIRED, "the contact has no telephone number or e-mail address");
     }
 }
 
@@ -79,7 +79,7 @@ fn source(check: &mut Checker, source: &pb::Source) {
     if !source.system.is_empty()
         && check.rules.list(lists::SOURCE_SYSTEM).is_some_and(|l| l.entry(&source.system).is_none())
     {
-        check.warn_at("system", fault::UNKNOWN_CODE, "list \"source-system\" does not name this system");
+        check.warn_at("system", fault::UNKNOWN_CODE, "this system is not in list \"source-system\"");
     }
     check.text("reference", &source.reference, Required);
     check.past_time("source_changed_at", &source.source_changed_at);
@@ -96,10 +96,14 @@ fn decision(check: &mut Checker, decision: &pb::DecisionReference) {
     if let (Some(decided), Some(ends)) = (decided, ends)
         && ends <= decided
     {
-        check.fault_at("ends_at", fault::INCONSISTENT, "the decision ends before it was taken");
+        check.fault_at("ends_at", fault::INCONSISTENT, "must be later than decided_at");
     }
     if ends.is_some_and(|ends| ends <= check.now_ms) {
-        check.fault_at("ends_at", fault::OUT_OF_RANGE, "the decision has ended, and the alert would end with it");
+        check.fault_at(
+            "ends_at",
+            fault::OUT_OF_RANGE,
+            "must be in the future: the alert expires when the decision ends",
+        );
     }
 }
 
@@ -113,7 +117,11 @@ fn offence(check: &mut Checker, offence: &pb::Offence) {
         [("maximum_sentence_months", offence.maximum_sentence_months), ("sentence_months", offence.sentence_months)];
     for (field, months) in months {
         if months.is_some_and(|months| months == 0 || months > SENTENCE_MONTHS_MAX) {
-            check.fault_at(field, fault::OUT_OF_RANGE, &format!("1 to {SENTENCE_MONTHS_MAX} months; absent = unknown"));
+            check.fault_at(
+                field,
+                fault::OUT_OF_RANGE,
+                &format!("must be 1 to {SENTENCE_MONTHS_MAX} months; omit it if unknown"),
+            );
         }
     }
 }
@@ -122,7 +130,7 @@ fn distribution(check: &mut Checker, distribution: &pb::Distribution) {
     let allow = check.parties("allow", &distribution.allow);
     let deny = check.parties("deny", &distribution.deny);
     if !allow.is_disjoint(&deny) {
-        check.fault_at("deny", fault::INCONSISTENT, "a party stands in both lists");
+        check.fault_at("deny", fault::INCONSISTENT, "a party is in both allow and deny");
     }
     for (field, parties) in [("allow", &distribution.allow), ("deny", &distribution.deny)] {
         let jurisdiction = |party: &pb::Party| {
@@ -140,14 +148,18 @@ fn dates(check: &mut Checker, core: &pb::Core) {
     if let (Some(starts), Some(ends)) = (starts, ends)
         && ends <= starts
     {
-        check.fault_at("requested_expiry", fault::INCONSISTENT, "the alert would end before it starts");
+        check.fault_at("requested_expiry", fault::INCONSISTENT, "must be later than valid_from");
     }
     if starts.is_some_and(|starts| starts > time::add_months(check.now_ms, START_UNUSUAL_MONTHS)) {
-        check.warn_at("valid_from", fault::UNUSUAL, &format!("more than {START_UNUSUAL_MONTHS} months ahead"));
+        check.warn_at(
+            "valid_from",
+            fault::UNUSUAL,
+            &format!("is more than {START_UNUSUAL_MONTHS} months in the future"),
+        );
     }
     // Not a fault: an extended alert keeps the wish it was made with.
     if ends.is_some_and(|ends| ends <= check.now_ms) {
-        check.warn_at("requested_expiry", fault::UNUSUAL, "has passed already");
+        check.warn_at("requested_expiry", fault::UNUSUAL, "is in the past");
     }
     let decision_ends = core.decision.as_ref().and_then(|decision| time::field_ms(&decision.ends_at));
     if let (Some(starts), Some(ends)) = (starts, decision_ends)
@@ -162,7 +174,7 @@ fn parent(check: &mut Checker, id: &str, parent: &str) {
         return;
     }
     match parent.parse::<AlertId>() {
-        Err(_) => check.fault_at("parent_alert_id", fault::BAD_FORMAT, "no hyphenated UUID"),
+        Err(_) => check.fault_at("parent_alert_id", fault::BAD_FORMAT, "must be a hyphenated UUID"),
         Ok(parent) if id.parse() == Ok(parent) => {
             check.fault_at("parent_alert_id", fault::INCONSISTENT, "an alert cannot be its own parent");
         }

@@ -1,4 +1,4 @@
-//! Dates of which parts may be unknown.
+//! Validates partial dates, in which the year, month or day may be unknown.
 
 use super::checker::Checker;
 use crate::{
@@ -31,7 +31,7 @@ pub(super) fn partial_date(check: &mut Checker, field: &str, date: &Option<pb::P
     check.within(field, |check| {
         let parts = Parts { year: date.year, month: date.month, day: date.day };
         if parts.year.is_none() && parts.month.is_none() && parts.day.is_none() {
-            check.fault(fault::REQUIRED, "a date without any part; leave it out");
+            check.fault(fault::REQUIRED, "the date is empty; omit it if unknown");
         }
         date_parts(check, parts, when);
     });
@@ -56,7 +56,7 @@ pub(super) fn birth_date(check: &mut Checker, date: &pb::BirthDate) {
     let parts = Parts { year: date.year, month: date.month, day: date.day };
     let nothing = parts.year.is_none() && parts.month.is_none() && parts.day.is_none();
     if nothing && date.as_given.is_empty() {
-        check.fault(fault::REQUIRED, "a date of birth without any part; leave it out");
+        check.fault(fault::REQUIRED, "the date of birth is empty; omit it if unknown");
     }
     date_parts(check, parts, When::Past);
     let qualifier = check.code("qualifier", &date.qualifier, "date-qualifier", Optional);
@@ -71,14 +71,14 @@ pub(super) fn birth_date(check: &mut Checker, date: &pb::BirthDate) {
             check.fault_at("year_to", fault::INCONSISTENT, "the range ends before it begins");
         }
         (Some(to), _) if to > this_year(check) => {
-            check.fault_at("year_to", fault::OUT_OF_RANGE, "lies in the future");
+            check.fault_at("year_to", fault::OUT_OF_RANGE, "must not be in the future");
         }
         _ => {}
     }
     check.code("calendar", &date.calendar, "calendar", Optional);
     check.text("as_given", &date.as_given, if nothing { Required } else { Optional });
     if date.year.is_some_and(|year| year.saturating_add(AGE_UNUSUAL_YEARS) < this_year(check)) {
-        check.warn_at("year", fault::UNUSUAL, &format!("an age of more than {AGE_UNUSUAL_YEARS} years"));
+        check.warn_at("year", fault::UNUSUAL, &format!("implies an age of more than {AGE_UNUSUAL_YEARS} years"));
     }
 }
 
@@ -87,26 +87,26 @@ fn date_parts(check: &mut Checker, date: Parts, when: When) {
     let latest_year = if when == When::Past { today.year } else { 9999 };
     if let Some(year) = date.year {
         if year == 0 {
-            check.fault_at("year", fault::OUT_OF_RANGE, "zero is no year; leave an unknown part out");
+            check.fault_at("year", fault::OUT_OF_RANGE, "must not be 0; omit it if unknown");
         } else if year > latest_year {
-            check.fault_at("year", fault::OUT_OF_RANGE, "lies in the future");
+            check.fault_at("year", fault::OUT_OF_RANGE, "must not be in the future");
         } else if year < YEAR_EARLIEST {
-            check.fault_at("year", fault::OUT_OF_RANGE, &format!("before {YEAR_EARLIEST}"));
+            check.fault_at("year", fault::OUT_OF_RANGE, &format!("must not be before {YEAR_EARLIEST}"));
         }
     }
     if date.month.is_some_and(|month| !(1..=12).contains(&month)) {
-        check.fault_at("month", fault::OUT_OF_RANGE, "no month from 1 to 12; leave an unknown part out");
+        check.fault_at("month", fault::OUT_OF_RANGE, "must be 1 to 12; omit it if unknown");
     }
     if let Some(day) = date.day {
         let days = match date.month {
             Some(month) => time::days_in_month(date.year, month).unwrap_or(31),
             None => {
-                check.warn_at("day", fault::UNUSUAL, "a day without its month");
+                check.warn_at("day", fault::UNUSUAL, "the date has a day but no month");
                 31
             }
         };
         if !(1..=days).contains(&day) {
-            check.fault_at("day", fault::OUT_OF_RANGE, "that month has no such day; leave an unknown part out");
+            check.fault_at("day", fault::OUT_OF_RANGE, "the month has no such day; omit the day if unknown");
         }
     }
     if when == When::Past
@@ -116,7 +116,7 @@ fn date_parts(check: &mut Checker, date: Parts, when: When) {
                 && (month > today.month || (month == today.month && date.day.is_some_and(|day| day > today.day)))
         })
     {
-        check.fault(fault::OUT_OF_RANGE, "lies in the future");
+        check.fault(fault::OUT_OF_RANGE, "must not be in the future");
     }
 }
 

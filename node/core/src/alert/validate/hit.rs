@@ -1,4 +1,4 @@
-//! Hits: what became of a candidate (Regulation (EU) 2018/1862 Art. 37 names the fields of the report).
+//! Validates hits, which report the outcome of a match. Regulation (EU) 2018/1862 Art. 37 lists the report's fields.
 
 use prost::Message;
 
@@ -27,13 +27,13 @@ pub fn validate_hit(hit: &pb::Hit, rules: &RuleSet, now_ms: u64) -> Vec<pb::Faul
         walk.fault(fault::TOO_LARGE, &format!("{bytes} bytes; at most {HIT_REPORT_BYTES_MAX} are allowed"));
     }
     if hit.alert_id.parse::<AlertId>().is_err() {
-        walk.fault_at("alert_id", fault::BAD_FORMAT, "no hyphenated UUID");
+        walk.fault_at("alert_id", fault::BAD_FORMAT, "must be a hyphenated UUID");
     }
     if hit.version_seen == 0 {
-        walk.fault_at("version_seen", fault::REQUIRED, "the version of the alert that was shown");
+        walk.fault_at("version_seen", fault::REQUIRED, "the version of the alert that was shown is required");
     }
     if hit.search_id.parse::<AlertId>().is_err() {
-        walk.fault_at("search_id", fault::BAD_FORMAT, "no hyphenated UUID");
+        walk.fault_at("search_id", fault::BAD_FORMAT, "must be a hyphenated UUID");
     }
     walk.text("receipt", &hit.receipt, Optional);
     let outcome = walk.code("outcome", &hit.outcome, lists::HIT_OUTCOME, Required);
@@ -55,11 +55,11 @@ pub fn validate_hit(hit: &pb::Hit, rules: &RuleSet, now_ms: u64) -> Vec<pb::Faul
 fn report(check: &mut Checker, report: &pb::HitReport) {
     parts::place(check, "place", &report.place);
     if report.place.is_none() {
-        check.fault_at("place", fault::REQUIRED, "where the hit was");
+        check.fault_at("place", fault::REQUIRED, "the place of the hit is required");
     }
     check.past_time("time", &report.time);
     if report.time.is_none() {
-        check.fault_at("time", fault::REQUIRED, "when the hit was");
+        check.fault_at("time", fault::REQUIRED, "the time of the hit is required");
     }
     check.code("action_taken", &report.action_taken, "action", Optional);
     check.long_text("circumstances", &report.circumstances, Optional);

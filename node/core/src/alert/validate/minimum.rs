@@ -1,4 +1,4 @@
-//! The least an alert must hold, by category and source, and the quality flags of foreign records that hold less.
+//! The minimum fields of an alert, by category and source, and the quality flags for foreign records that lack some.
 
 use super::{checker::Checker, object::has_identifier};
 use crate::{
@@ -117,7 +117,7 @@ pub(super) fn minimum_fields(check: &mut Checker, alert: &pb::Alert) {
     let Some(rule) = rule(alert, check.rules) else { return };
     for requirement in shortfalls(alert, rule) {
         let path = alternatives(requirement).next().unwrap_or_default().replace("[]", "[0]");
-        check.shortfall_at(&path, fault::MINIMUM_FIELD, "needed for this category and source");
+        check.shortfall_at(&path, fault::MINIMUM_FIELD, "is required for this category and source");
     }
 }
 

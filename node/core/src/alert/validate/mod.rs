@@ -1,10 +1,11 @@
-//! All that is wrong with a message, at once: each fault with its field path, a stable code (`fault`) and a sentence that
-//! quotes no personal data. Warnings never block.
+//! Validation. All errors in a message are reported at once. Each has a field path, a stable code (see `fault`) and a
+//! text that quotes no personal data. Warnings never block a request.
 //!
-//! * `checker`: walks a message and collects; `parts`, `date`: what several sections share
+//! * `checker`: walks a message and collects errors
+//! * `parts`, `date`: checks that several sections share
 //! * `core`, `person`, `object`, `rest`: the sections of an alert
-//! * `minimum`: minimum fields by category and source, quality flags
-//! * `agreement`, `hit`, `rules`, `restriction`: the other messages that are stored
+//! * `minimum`: minimum fields by category and source, and quality flags
+//! * `agreement`, `hit`, `rules`, `restriction`: the other stored messages
 
 mod agreement;
 mod checker;
@@ -64,7 +65,7 @@ fn walk(check: &mut Checker, alert: &pb::Alert) {
         check.fault(fault::TOO_LARGE, &format!("{bytes} bytes; at most {RECORD_BYTES_MAX} are allowed"));
     }
     if !alert.id.is_empty() && alert.id.parse::<AlertId>().is_err() {
-        check.fault_at("id", fault::BAD_FORMAT, "no hyphenated UUID");
+        check.fault_at("id", fault::BAD_FORMAT, "must be a hyphenated UUID");
     }
     let mut kind = pb::SubjectKind::Unspecified;
     match &alert.core {

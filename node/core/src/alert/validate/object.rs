@@ -53,7 +53,7 @@ pub(super) fn object(check: &mut Checker, object: &pb::Object) {
         let described = !object.description.trim().is_empty()
             || matches!(&object.detail, Some(Detail::Other(other)) if !other.name.trim().is_empty());
         if !(optional && described) {
-            check.fault(fault::REQUIRED, "an object needs a number that it can be found by");
+            check.fault(fault::REQUIRED, "an object needs a searchable number");
         }
     }
 }
@@ -68,15 +68,19 @@ fn range(check: &mut Checker, object: &pb::Object) {
         Some(Detail::Document(document)) => &document.number,
         Some(Detail::Banknote(banknote)) => &banknote.serial_number,
         _ => {
-            check.fault_at("number_range_to", fault::INCONSISTENT, "only documents and banknotes come in ranges");
+            check.fault_at(
+                "number_range_to",
+                fault::INCONSISTENT,
+                "only documents and banknotes can have a number range",
+            );
             return;
         }
     };
     if lower.len() != object.number_range_to.len() || *lower > object.number_range_to {
-        let message = "the upper number has the length of the lower one and is not below it";
+        let message = "the upper number must have the same length as the lower one and must not be below it";
         check.fault_at("number_range_to", fault::INCONSISTENT, message);
     } else if !is_series(lower, &object.number_range_to) {
-        let message = "a series counts up in its last digits alone: split it where a letter changes";
+        let message = "only the trailing digits may differ within a range: split it where a letter changes";
         check.shortfall_at("number_range_to", fault::INCONSISTENT, message);
     }
 }
@@ -136,9 +140,11 @@ fn detail(check: &mut Checker, detail: &Detail) {
             check.party("country", &container.country, Optional);
             match check_digit::container(&compact(&container.number)) {
                 Some(true) => {}
-                Some(false) => check.warn_at("number", fault::CHECK_DIGIT, "the check digit does not agree (ISO 6346)"),
+                Some(false) => check.warn_at("number", fault::CHECK_DIGIT, "the check digit does not match (ISO 6346)"),
                 None if container.number.is_empty() => {}
-                None => check.warn_at("number", fault::BAD_FORMAT, "not four letters and seven digits (ISO 6346)"),
+                None => {
+                    check.warn_at("number", fault::BAD_FORMAT, "should be four letters and seven digits (ISO 6346)")
+                }
             }
         }
         Detail::Equipment(equipment) => {
@@ -188,7 +194,11 @@ fn vehicle(check: &mut Checker, vehicle: &pb::Vehicle) {
     check.code("type", &vehicle.r#type, "vehicle-type", Optional);
     let latest = time::civil_date(check.now_ms).year + 1;
     if vehicle.first_registered_year.is_some_and(|year| !(FIRST_REGISTRATION_YEAR..=latest).contains(&year)) {
-        check.fault_at("first_registered_year", fault::OUT_OF_RANGE, "no year of a vehicle; absent = unknown");
+        check.fault_at(
+            "first_registered_year",
+            fault::OUT_OF_RANGE,
+            "is not a plausible year of first registration; omit it if unknown",
+        );
     }
 }
 
@@ -197,10 +207,10 @@ fn vin(check: &mut Checker, vin: &str) {
     number(check, "vin", vin, Optional);
     let compact = compact(vin);
     if compact.len() == 17 && compact.contains(['I', 'O', 'Q']) {
-        check.warn_at("vin", fault::BAD_FORMAT, "I, O and Q do not occur in a number of 17 characters (ISO 3779)");
+        check.warn_at("vin", fault::BAD_FORMAT, "a 17-character VIN should not contain I, O or Q (ISO 3779)");
     }
     if check_digit::vin(&compact) == Some(false) {
-        check.warn_at("vin", fault::CHECK_DIGIT, "the check digit does not agree");
+        check.warn_at("vin", fault::CHECK_DIGIT, "the check digit does not match");
     }
 }
 
@@ -222,7 +232,7 @@ fn boat(check: &mut Checker, boat: &pb::Boat) {
     let imo = compact(&boat.imo_number);
     match check_digit::imo(imo.strip_prefix("IMO").unwrap_or(&imo)) {
         Some(true) => {}
-        Some(false) => check.warn_at("imo_number", fault::CHECK_DIGIT, "the check digit does not agree"),
+        Some(false) => check.warn_at("imo_number", fault::CHECK_DIGIT, "the check digit does not match"),
         None if imo.is_empty() => {}
         None => check.warn_at("imo_number", fault::BAD_FORMAT, "an IMO number has seven digits"),
     }
@@ -232,7 +242,11 @@ fn boat(check: &mut Checker, boat: &pb::Boat) {
     check.text("model", &boat.model, Optional);
     check.code("colour", &boat.colour, "colour", Optional);
     if boat.length_cm.is_some_and(|length| length == 0 || length > BOAT_LENGTH_CM_MAX) {
-        check.fault_at("length_cm", fault::OUT_OF_RANGE, "no length of a boat in centimetres; absent = unknown");
+        check.fault_at(
+            "length_cm",
+            fault::OUT_OF_RANGE,
+            "is not a plausible boat length in centimetres; omit it if unknown",
+        );
     }
 }
 
@@ -241,14 +255,14 @@ fn banknote(check: &mut Checker, banknote: &pb::Banknote) {
     check.text("currency", &banknote.currency, Optional);
     let is_currency = banknote.currency.len() == 3 && banknote.currency.bytes().all(|byte| byte.is_ascii_uppercase());
     if !banknote.currency.is_empty() && !is_currency {
-        check.fault_at("currency", fault::BAD_FORMAT, "no ISO 4217 code, such as \"GBP\"");
+        check.fault_at("currency", fault::BAD_FORMAT, "must be an ISO 4217 code, such as \"GBP\"");
     }
     check.text("denomination", &banknote.denomination, Optional);
     let digits = banknote.denomination.bytes();
     let is_amount =
         digits.clone().all(|digit| digit.is_ascii_digit() || digit == b'.') && digits.clone().any(|digit| digit > b'0');
     if !banknote.denomination.is_empty() && !is_amount {
-        check.fault_at("denomination", fault::BAD_FORMAT, "an amount in digits, as printed");
+        check.fault_at("denomination", fault::BAD_FORMAT, "must be the printed amount, in digits");
     }
 }
 
@@ -261,6 +275,6 @@ fn compact(number: &str) -> String {
 pub(super) fn subject(check: &mut Checker, alert: &pb::Alert, kind: pb::SubjectKind) {
     let empty = alert.objects.as_ref().is_none_or(|section| section.objects.is_empty());
     if kind == pb::SubjectKind::Object && empty {
-        check.fault_at("objects.objects", fault::REQUIRED, "an object's alert needs an object");
+        check.fault_at("objects.objects", fault::REQUIRED, "an alert about an object needs at least one object");
     }
 }

@@ -1,4 +1,4 @@
-//! Parts that several sections share: places, numbers, machine-readable zones.
+//! Checks that several sections share: places, numbers and machine-readable zones (MRZs).
 
 use super::checker::{
     Checker,
@@ -18,7 +18,7 @@ pub(super) fn place(check: &mut Checker, field: &str, place: &Option<pb::Place>)
 
 pub(super) fn place_fields(check: &mut Checker, place: &pb::Place) {
     if *place == pb::Place::default() {
-        check.fault(fault::REQUIRED, "a place without any data; leave it out");
+        check.fault(fault::REQUIRED, "the place is empty; omit it if unknown");
     }
     check.text("text", &place.text, Optional);
     check.text("city", &place.city, Optional);
@@ -30,7 +30,7 @@ pub(super) fn place_fields(check: &mut Checker, place: &pb::Place) {
 pub(super) fn number(check: &mut Checker, field: &str, number: &str, need: Need) {
     check.text(field, number, need);
     if !number.trim().is_empty() && !number.chars().any(char::is_alphanumeric) {
-        check.fault_at(field, fault::BAD_FORMAT, "a number without a letter or digit");
+        check.fault_at(field, fault::BAD_FORMAT, "must contain a letter or a digit");
     }
 }
 
@@ -47,22 +47,23 @@ pub(super) fn mrz(check: &mut Checker, field: &str, mrz: &str) {
     }
     check.within(field, |check| {
         if mrz.len() > LONG_TEXT_BYTES_MAX {
-            check.fault(fault::TOO_LONG, "longer than any machine-readable zone");
+            check.fault(fault::TOO_LONG, "is too long for an MRZ");
             return;
         }
         let lines: Vec<&str> = mrz.lines().collect();
         let fits =
             |(count, length): &(usize, usize)| lines.len() == *count && lines.iter().all(|line| line.len() == *length);
         if mrz.chars().any(|character| super::is_forbidden(character, true)) {
-            check.fault(fault::BAD_CHARACTER, "a control character");
+            check.fault(fault::BAD_CHARACTER, "contains a control character or a text-direction character");
             return;
         }
         if !mrz.bytes().all(|byte| matches!(byte, b'A'..=b'Z' | b'0'..=b'9' | b'<' | b'\n')) {
-            check.warn(fault::BAD_FORMAT, "only A to Z, 0 to 9 and < belong into a machine-readable zone");
+            check.warn(fault::BAD_FORMAT, "an MRZ should contain only A to Z, 0 to 9 and <");
         } else if !MRZ_FORMATS.iter().any(fits) {
-            check.warn(fault::BAD_FORMAT, "no format of ICAO 9303: 3 lines of 30, 2 of 36 or 2 of 44 characters");
+            check
+                .warn(fault::BAD_FORMAT, "is not in an ICAO 9303 format: 3 lines of 30, 2 of 36 or 2 of 44 characters");
         } else if checked_fields(&lines).into_iter().any(|checked| !agrees(&lines, checked)) {
-            check.warn(fault::CHECK_DIGIT, "a check digit of the machine-readable zone does not agree");
+            check.warn(fault::CHECK_DIGIT, "a check digit of the MRZ does not match");
         }
     });
 }

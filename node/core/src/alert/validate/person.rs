@@ -41,7 +41,7 @@ pub(super) fn identities(check: &mut Checker, section: &pb::IdentitySection) {
 /// An identity apart from its kind; also of a victim.
 pub(super) fn identity(check: &mut Checker, identity: &pb::Identity) {
     if is_empty(identity) {
-        check.fault(fault::REQUIRED, "an identity without any data; leave it out");
+        check.fault(fault::REQUIRED, "the identity is empty; omit it");
     }
     check.each("names", &identity.names, NAME_FORMS_MAX, name_form);
     check.each("birth_dates", &identity.birth_dates, LIST_ITEMS_MAX, date::birth_date);
@@ -62,7 +62,7 @@ pub(super) fn identity(check: &mut Checker, identity: &pb::Identity) {
     check.each("documents", &identity.documents, DOCUMENTS_MAX, document);
     grading(check, &identity.grading);
     if identity.height_cm.is_some_and(|height| !HEIGHT_CM_USUAL.contains(&height)) {
-        check.warn_at("height_cm", fault::UNUSUAL, "a rare height in centimetres");
+        check.warn_at("height_cm", fault::UNUSUAL, "is an unusual height; the unit is centimetres");
     }
     check.long_text("description", &identity.description, Optional);
     check.each("addresses", &identity.addresses, LIST_ITEMS_MAX, super::place_fields);
@@ -94,13 +94,13 @@ fn organisation(check: &mut Checker, organisation: &pb::OrganisationIdentity) {
 fn name_form(check: &mut Checker, name: &pb::NameForm) {
     name_texts(check, name);
     if name.parts.is_empty() && !name.full_text.is_empty() {
-        check.warn("NAME_UNDIVIDED", "a name divided into its parts is found more surely");
+        check.warn("NAME_UNDIVIDED", "split the name into its parts so that searches find it more reliably");
     }
 }
 
 fn name_texts(check: &mut Checker, name: &pb::NameForm) {
     if name.parts.is_empty() && name.full_text.is_empty() {
-        check.fault(fault::REQUIRED, "a name without any text");
+        check.fault(fault::REQUIRED, "the name needs parts or full_text");
     }
     check.each("parts", &name.parts, NAME_PARTS_MAX, |check, part| {
         check.code("kind", &part.kind, "name-part", Required);
@@ -111,7 +111,7 @@ fn name_texts(check: &mut Checker, name: &pb::NameForm) {
     let is_script =
         script.len() == 4 && script[0].is_ascii_uppercase() && script[1..].iter().all(u8::is_ascii_lowercase);
     if !script.is_empty() && !is_script {
-        check.fault_at("script", fault::BAD_FORMAT, "no ISO 15924 code, such as \"Latn\" or \"Arab\"");
+        check.fault_at("script", fault::BAD_FORMAT, "must be an ISO 15924 code, such as \"Latn\" or \"Arab\"");
     }
     check.language("language", &name.language, Optional);
     let origin = check.enumeration::<pb::NameOrigin>("origin", name.origin, Optional);
@@ -121,7 +121,7 @@ fn name_texts(check: &mut Checker, name: &pb::NameForm) {
 fn name_text(check: &mut Checker, field: &str, text: &str, need: Need) {
     check.text(field, text, need);
     if !text.trim().is_empty() && !text.chars().any(char::is_alphabetic) {
-        check.warn_at(field, fault::UNUSUAL, "a name without a letter");
+        check.warn_at(field, fault::UNUSUAL, "the name contains no letter");
     }
 }
 
@@ -130,12 +130,16 @@ pub(super) fn document(check: &mut Checker, document: &pb::IdentityDocument) {
     check.code("type", &document.r#type, "document-type", Required);
     let issuer = check.party("issuing_country", &document.issuing_country, Optional);
     if issuer.is_some_and(|issuer| issuer.kind == crate::alert::party::PartyKind::Jurisdiction) {
-        check.fault_at("issuing_country", fault::INCONSISTENT, "a jurisdiction issues no documents");
+        check.fault_at(
+            "issuing_country",
+            fault::INCONSISTENT,
+            "must not be a jurisdiction: jurisdictions do not issue documents",
+        );
     }
     if document.number.is_empty() && document.mrz.is_empty() {
-        check.fault(fault::REQUIRED, "a document needs its number or its machine-readable zone");
+        check.fault(fault::REQUIRED, "a document needs a number or an MRZ");
     } else if document.number.is_empty() && !has_number(&document.mrz) {
-        let message = "needed where none can be read from the machine-readable zone";
+        let message = "is required when the number cannot be read from the MRZ";
         check.shortfall_at("number", fault::REQUIRED, message);
     }
     number(check, "number", &document.number, Optional);
@@ -172,33 +176,48 @@ pub(super) fn subject(check: &mut Checker, alert: &pb::Alert, kind: pb::SubjectK
     match kind {
         pb::SubjectKind::Person => {
             if section.identities.is_empty() {
-                check.fault_at("identities.identities", fault::REQUIRED, "a person's alert needs an identity");
+                check.fault_at(
+                    "identities.identities",
+                    fault::REQUIRED,
+                    "an alert about a person needs at least one identity",
+                );
             } else if section.identities.iter().all(|identity| identity.names.is_empty())
                 && !may_be_nameless(check, alert)
             {
-                let message = "a person's alert needs a name in at least one identity";
+                let message = "an alert about a person needs a name in at least one identity";
                 check.shortfall_at("identities.identities[0].names", fault::REQUIRED, message);
             }
             if !section.identities.is_empty() && section.identities.iter().all(|identity| is_misused(check, identity)) {
-                let message =
-                    "only misused identities: the person sought has an identity of their own, even if unknown";
+                let message = "all identities are misused: add the subject's own identity, even if it is unknown";
                 check.warn_at("identities.identities", fault::INCONSISTENT, message);
             }
             if !section.organisations.is_empty() {
-                check.fault_at("identities.organisations", fault::INCONSISTENT, "the alert is about a person");
+                check.fault_at(
+                    "identities.organisations",
+                    fault::INCONSISTENT,
+                    "must be empty in an alert about a person",
+                );
             }
         }
         pb::SubjectKind::Organisation => {
             if section.organisations.is_empty() {
-                check.fault_at("identities.organisations", fault::REQUIRED, "an organisation's alert needs one");
+                check.fault_at(
+                    "identities.organisations",
+                    fault::REQUIRED,
+                    "an alert about an organisation needs at least one organisation",
+                );
             }
             if !section.identities.is_empty() {
-                check.fault_at("identities.identities", fault::INCONSISTENT, "the alert is about an organisation");
+                check.fault_at(
+                    "identities.identities",
+                    fault::INCONSISTENT,
+                    "must be empty in an alert about an organisation",
+                );
             }
         }
         pb::SubjectKind::Object => {
             if *section != empty {
-                check.fault_at("identities", fault::INCONSISTENT, "the alert is about an object, not a person");
+                check.fault_at("identities", fault::INCONSISTENT, "must be empty in an alert about an object");
             }
         }
         pb::SubjectKind::Unspecified => {}

@@ -22,7 +22,7 @@ pub(super) fn victims(check: &mut Checker, alert: &pb::Alert, section: &pb::Vict
     let has_data =
         section.victims.iter().any(|victim| victim.identity.is_some() || !victim.how_to_tell_apart.is_empty());
     if has_data && !misused {
-        check.fault(fault::INCONSISTENT, "victims' data without a misused identity");
+        check.fault(fault::INCONSISTENT, "victim data is allowed only if the alert has a misused identity");
     }
     check.each("victims", &section.victims, LIST_ITEMS_MAX, |check, person| {
         if let Some(identity) = &person.identity {
@@ -32,14 +32,14 @@ pub(super) fn victims(check: &mut Checker, alert: &pb::Alert, section: &pb::Vict
             check.code("field_category", &consent.field_category, "victim-field", Required);
             let given = check.past_time("given_at", &consent.given_at);
             if consent.given_at.is_none() {
-                check.fault_at("given_at", fault::REQUIRED, "when the consent was given");
+                check.fault_at("given_at", fault::REQUIRED, "the time of consent is required");
             }
             // Evidence goes when the consent is withdrawn: it may quote the data.
             let need = if consent.withdrawn_at.is_some() { Optional } else { Required };
             check.long_text("evidence", &consent.evidence, need);
             let withdrawn = check.past_time("withdrawn_at", &consent.withdrawn_at);
             if matches!((given, withdrawn), (Some(given), Some(withdrawn)) if withdrawn < given) {
-                check.fault_at("withdrawn_at", fault::INCONSISTENT, "withdrawn before it was given");
+                check.fault_at("withdrawn_at", fault::INCONSISTENT, "must not be earlier than given_at");
             }
         });
         for category in victim::without_consent(person) {
@@ -56,7 +56,7 @@ pub(super) fn action(check: &mut Checker, alert: &pb::Alert, section: &pb::Actio
     let owner = alert.core.as_ref().and_then(|core| core.owner.as_ref()).and_then(|owner| owner.party.as_ref());
     let domestic = owner.is_some_and(|party| party::normalise(&party.code) == Some(crate::alert::UNITED_KINGDOM));
     if domestic && !section.local_effects.is_empty() {
-        let message = "a United Kingdom alert's own action is its effect here";
+        let message = "only foreign alerts have local effects: a United Kingdom alert's own action applies";
         check.warn_at("local_effects", fault::INCONSISTENT, message);
     }
     check.each("local_effects", &section.local_effects, LIST_ITEMS_MAX, |check, effect| {
@@ -67,11 +67,11 @@ pub(super) fn action(check: &mut Checker, alert: &pb::Alert, section: &pb::Actio
         check.text("certified_by", &effect.certified_by, Required);
         let certified = check.past_time("certified_at", &effect.certified_at);
         if effect.certified_at.is_none() {
-            check.fault_at("certified_at", fault::REQUIRED, "when the effect was certified");
+            check.fault_at("certified_at", fault::REQUIRED, "the time of certification is required");
         }
         let withdrawn = check.time("withdrawn_at", &effect.withdrawn_at);
         if matches!((certified, withdrawn), (Some(certified), Some(withdrawn)) if withdrawn < certified) {
-            check.fault_at("withdrawn_at", fault::INCONSISTENT, "withdrawn before it was certified");
+            check.fault_at("withdrawn_at", fault::INCONSISTENT, "must not be earlier than certified_at");
         }
     });
 }
@@ -83,7 +83,7 @@ pub(super) fn localised(check: &mut Checker, field: &str, texts: &[pb::Localised
         check.language("language", &text.language, Required);
         check.long_text("text", &text.text, Required);
         if !languages.insert(text.language.to_ascii_lowercase()) {
-            check.fault_at("language", fault::DUPLICATE, "two texts in one language");
+            check.fault_at("language", fault::DUPLICATE, "duplicate text for this language");
         }
     });
 }
@@ -100,12 +100,12 @@ pub(super) fn attachments(check: &mut Checker, section: &pb::AttachmentSection) 
     check.each("attachments", &section.attachments, ATTACHMENTS_MAX, |check, attachment| {
         self::attachment(check, attachment);
         if !hashes.insert(attachment.content_hash.clone()) {
-            check.fault_at("content_hash", fault::DUPLICATE, "the same attachment twice");
+            check.fault_at("content_hash", fault::DUPLICATE, "duplicate attachment");
         }
     });
     let bytes = section.attachments.iter().map(|attachment| attachment.size_bytes).fold(0, u64::saturating_add);
     if bytes > ATTACHMENTS_BYTES_MAX {
-        let message = format!("{bytes} bytes together; at most {ATTACHMENTS_BYTES_MAX} are possible");
+        let message = format!("{bytes} bytes in total; at most {ATTACHMENTS_BYTES_MAX} are allowed");
         check.fault_at("attachments", fault::TOO_LARGE, &message);
     }
 }
@@ -113,17 +113,17 @@ pub(super) fn attachments(check: &mut Checker, section: &pb::AttachmentSection) 
 pub(super) fn attachment(check: &mut Checker, attachment: &pb::AttachmentReference) {
     let hash = attachment.content_hash.as_bytes();
     if hash.len() != 64 || !hash.iter().all(|byte| matches!(byte, b'0'..=b'9' | b'a'..=b'f')) {
-        check.fault_at("content_hash", fault::BAD_FORMAT, "a BLAKE3 hash has 64 lower-case hexadecimal digits");
+        check.fault_at("content_hash", fault::BAD_FORMAT, "must be a BLAKE3 hash: 64 lower-case hexadecimal digits");
     }
     check.code("kind", &attachment.kind, "attachment-kind", Required);
     check.token("media_type", &attachment.media_type, Required);
     if !attachment.media_type.is_empty()
         && attachment.media_type.split('/').filter(|part| !part.is_empty()).count() != 2
     {
-        check.fault_at("media_type", fault::BAD_FORMAT, "no media type, such as \"image/jpeg\"");
+        check.fault_at("media_type", fault::BAD_FORMAT, "must be a media type, such as \"image/jpeg\"");
     }
     if attachment.size_bytes == 0 || attachment.size_bytes > ATTACHMENT_BYTES_MAX {
-        check.fault_at("size_bytes", fault::OUT_OF_RANGE, &format!("1 to {ATTACHMENT_BYTES_MAX} bytes"));
+        check.fault_at("size_bytes", fault::OUT_OF_RANGE, &format!("must be 1 to {ATTACHMENT_BYTES_MAX} bytes"));
     }
     check.long_text("description", &attachment.description, Optional);
     check.code("handling", &attachment.handling, lists::HANDLING, Optional);

@@ -1,4 +1,4 @@
-//! Small messages that change an alert from outside: restrictions, links, a new owner.
+//! Validates restrictions, links and ownership transfers.
 
 use super::{
     checker::{
@@ -22,20 +22,20 @@ pub fn validate_restriction(restriction: &pb::Restriction, rules: &RuleSet, now_
     let need = if flagged { Required } else { Optional };
     walk.code("substitute_action", &restriction.substitute_action, lists::ACTION, need);
     if !flagged && restriction.substitute_action.is_some() {
-        walk.fault_at("substitute_action", fault::INCONSISTENT, "only a flag replaces the action");
+        walk.fault_at("substitute_action", fault::INCONSISTENT, "only a flag can have a substitute action");
     }
     if kind == Some(pb::RestrictionKind::Blocked) && !restriction.territories.is_empty() {
-        walk.warn_at("territories", fault::INCONSISTENT, "a block holds everywhere");
+        walk.warn_at("territories", fault::INCONSISTENT, "has no effect: a block applies everywhere");
     }
     walk.text("requested_by", &restriction.requested_by, Required);
     walk.long_text("decision", &restriction.decision, Required);
     let from = walk.time("from", &restriction.from);
     let until = walk.time("until", &restriction.until);
     if matches!((from, until), (Some(from), Some(until)) if until <= from) {
-        walk.fault_at("until", fault::INCONSISTENT, "ends before it begins");
+        walk.fault_at("until", fault::INCONSISTENT, "must be later than the start of the restriction");
     }
     if until.is_some_and(|until| until <= now_ms) {
-        walk.fault_at("until", fault::OUT_OF_RANGE, "has passed already");
+        walk.fault_at("until", fault::OUT_OF_RANGE, "must be in the future");
     }
     check.finish()
 }
@@ -47,7 +47,7 @@ pub fn validate_link(link: &pb::Link, rules: &RuleSet) -> Vec<pb::Fault> {
     let (a, b) = (link.alert_a.parse::<AlertId>(), link.alert_b.parse::<AlertId>());
     for (field, id) in [("alert_a", &a), ("alert_b", &b)] {
         if id.is_err() {
-            walk.fault_at(field, fault::BAD_FORMAT, "no hyphenated UUID");
+            walk.fault_at(field, fault::BAD_FORMAT, "must be a hyphenated UUID");
         }
     }
     if a.is_ok() && a == b {
@@ -67,7 +67,7 @@ pub fn validate_owner(owner: &pb::Owner, rules: &RuleSet) -> Vec<pb::Fault> {
     let is_listed = || rules.list(lists::AUTHORITY).is_some_and(|list| list.entry(authority).is_some());
     // Nobody could change or cancel an alert of an authority that there is not.
     if party::canonical(party) == UNITED_KINGDOM && !authority.is_empty() && !is_listed() {
-        check.fault_at("authority", fault::UNKNOWN_CODE, "no authority of the United Kingdom that the list names");
+        check.fault_at("authority", fault::UNKNOWN_CODE, "must be a United Kingdom authority in list \"authority\"");
     }
     check.finish()
 }

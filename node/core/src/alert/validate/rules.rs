@@ -1,4 +1,4 @@
-//! Rule documents: each by itself, and as the successor of the one in force.
+//! Validates a rule document, both alone and as a replacement for the one in force.
 
 use std::collections::BTreeSet;
 
@@ -52,7 +52,7 @@ const SCORES_MAX: u32 = 1_000_000;
 pub(crate) fn rule_document_faults(rules: &pb::Rules, is_category: &dyn Fn(&str) -> bool) -> Vec<pb::Fault> {
     let mut found = Vec::new();
     match &rules.rules {
-        None => found.push(fault("rules", fault::REQUIRED, "a rule document without content")),
+        None => found.push(fault("rules", fault::REQUIRED, "the rule document is empty")),
         Some(Kind::CodeLists(content)) => code_lists(content, &mut found),
         Some(Kind::Retention(content)) => retention(content, is_category, &mut found),
         Some(Kind::Compatibility(content)) => compatibility(content, is_category, &mut found),
@@ -77,7 +77,7 @@ pub fn validate_rules(rules: &pb::Rules, current: &RuleSet) -> Vec<pb::Fault> {
 fn succession(content: &pb::CodeLists, current: &RuleSet, found: &mut Vec<pb::Fault>) {
     for name in current.list_names() {
         let Some(index) = content.lists.iter().position(|list| list.name == name) else {
-            let message = format!("list \"{name}\" is in use and cannot go");
+            let message = format!("list \"{name}\" is in use and cannot be removed");
             found.push(fault("code_lists.lists", fault::FORBIDDEN_CHANGE, message));
             continue;
         };
@@ -86,7 +86,7 @@ fn succession(content: &pb::CodeLists, current: &RuleSet, found: &mut Vec<pb::Fa
         let values: BTreeSet<&str> = list.entries.iter().map(|entry| entry.value.as_str()).collect();
         let before = current.list(name).into_iter().flat_map(|list| list.entries());
         for (value, _) in before.filter(|(value, _)| !values.contains(value)) {
-            let message = format!("value \"{value}\" of list \"{name}\" cannot go; withdraw it");
+            let message = format!("value \"{value}\" of list \"{name}\" cannot be removed; withdraw it instead");
             found.push(fault(format!("{path}.entries"), fault::FORBIDDEN_CHANGE, message));
         }
         if name == lists::CATEGORY {
@@ -105,7 +105,7 @@ fn handling(content: &pb::CodeLists, found: &mut Vec<pb::Fault>) {
             if named.trim().is_empty() || !named.split_whitespace().all(|name| known.contains(name)) {
                 let path =
                     format!("code_lists.lists[{index}].entries[{position}].attributes.{}", attributes::AUTHORITIES);
-                found.push(fault(path, fault::UNKNOWN_CODE, "values of list \"authority\" with spaces between"));
+                found.push(fault(path, fault::UNKNOWN_CODE, "must be space-separated values of list \"authority\""));
             }
         }
     }
@@ -116,7 +116,7 @@ fn categories_stay(list: &pb::CodeList, path: &str, current: &RuleSet, found: &m
         let covert = entry.attributes.get(attributes::COVERT).map(String::as_str) == Some("true");
         if current.category(&entry.value).is_some_and(|category| category.covert != covert) {
             let message =
-                format!("category \"{}\" cannot move between open and covert: index keys hold it", entry.value);
+                format!("category \"{}\" cannot change between open and covert: index keys depend on it", entry.value);
             let path = format!("{path}.entries[{index}].attributes.{}", attributes::COVERT);
             found.push(fault(path, fault::FORBIDDEN_CHANGE, message));
         }
@@ -128,15 +128,19 @@ fn code_lists(content: &pb::CodeLists, found: &mut Vec<pb::Fault>) {
     for (index, list) in content.lists.iter().enumerate() {
         let path = format!("code_lists.lists[{index}]");
         if !is_code(&list.name) {
-            found.push(fault(format!("{path}.name"), fault::BAD_FORMAT, "1 to 64 plain characters without spaces"));
+            found.push(fault(
+                format!("{path}.name"),
+                fault::BAD_FORMAT,
+                "must be 1 to 64 plain characters without spaces",
+            ));
         }
         if !names.insert(list.name.as_str()) {
-            found.push(fault(format!("{path}.name"), fault::DUPLICATE, "two lists of one name"));
+            found.push(fault(format!("{path}.name"), fault::DUPLICATE, "duplicate list name"));
         }
         code_list(list, &path, found);
     }
     for name in LISTS_NEEDED.into_iter().filter(|name| !names.contains(name)) {
-        found.push(fault("code_lists.lists", fault::REQUIRED, format!("the store needs list \"{name}\"")));
+        found.push(fault("code_lists.lists", fault::REQUIRED, format!("list \"{name}\" is required")));
     }
 }
 
@@ -145,17 +149,25 @@ fn code_list(list: &pb::CodeList, path: &str, found: &mut Vec<pb::Fault>) {
     for (index, entry) in list.entries.iter().enumerate() {
         let path = format!("{path}.entries[{index}]");
         if !is_code(&entry.value) {
-            found.push(fault(format!("{path}.value"), fault::BAD_FORMAT, "1 to 64 plain characters without spaces"));
+            found.push(fault(
+                format!("{path}.value"),
+                fault::BAD_FORMAT,
+                "must be 1 to 64 plain characters without spaces",
+            ));
         }
         if !values.insert(entry.value.as_str()) {
-            found.push(fault(format!("{path}.value"), fault::DUPLICATE, "the same value twice"));
+            found.push(fault(format!("{path}.value"), fault::DUPLICATE, "duplicate value"));
         }
         if !entry.labels.iter().any(|label| label.language == "en" && !label.text.is_empty()) {
-            found.push(fault(format!("{path}.labels"), fault::REQUIRED, "English words for people"));
+            found.push(fault(format!("{path}.labels"), fault::REQUIRED, "an English label is required"));
         }
         let too_long = |text: &String| text.len() > SHORT_TEXT_BYTES_MAX;
         if entry.labels.iter().any(|label| too_long(&label.text)) || entry.attributes.values().any(too_long) {
-            found.push(fault(path.clone(), fault::TOO_LONG, format!("at most {SHORT_TEXT_BYTES_MAX} bytes a text")));
+            found.push(fault(
+                path.clone(),
+                fault::TOO_LONG,
+                format!("each label and attribute must be at most {SHORT_TEXT_BYTES_MAX} bytes"),
+            ));
         }
         for (name, text) in &entry.attributes {
             if let Some(message) = wrong_attribute(&list.name, name, text) {
@@ -164,7 +176,7 @@ fn code_list(list: &pb::CodeList, path: &str, found: &mut Vec<pb::Fault>) {
         }
         if list.name == lists::CATEGORY && !entry.attributes.contains_key(attributes::SUBJECTS) {
             let path = format!("{path}.attributes.{}", attributes::SUBJECTS);
-            found.push(fault(path, fault::REQUIRED, "a category says which kinds of subject it takes"));
+            found.push(fault(path, fault::REQUIRED, "a category must list the kinds of subject that it allows"));
         }
     }
     without_effect(list, path, found);
@@ -180,7 +192,7 @@ fn without_effect(list: &pb::CodeList, path: &str, found: &mut Vec<pb::Fault>) {
             && !list.entries.iter().any(|entry| entry.value == *other)
         {
             let path = format!("{path}.entries[{index}].attributes.{}", attributes::WITHOUT_LOCAL_EFFECT);
-            found.push(fault(path, fault::UNKNOWN_CODE, "no value of this list"));
+            found.push(fault(path, fault::UNKNOWN_CODE, "must be a value of this list"));
         }
     }
 }
@@ -198,16 +210,16 @@ fn wrong_attribute(list: &str, name: &str, text: &str) -> Option<&'static str> {
         attributes::GATEWAY,
     ];
     if FLAGS.contains(&name) && !["true", "false"].contains(&text) {
-        return Some("\"true\" or \"false\"");
+        return Some("must be \"true\" or \"false\"");
     }
     if name == attributes::PRIORITY && text.parse::<u8>().is_err() {
-        return Some("a number from 0 (most urgent) to 255");
+        return Some("must be a number from 0 (most urgent) to 255");
     }
     if name == attributes::TERRITORY && text != EVERYWHERE && party::normalise(text) != Some(text) {
-        return Some("a territory code such as \"GB-SCT\", or \"*\"");
+        return Some("must be a territory code such as \"GB-SCT\", or \"*\"");
     }
     if list == lists::CATEGORY && name == attributes::SUBJECTS && subject_kinds(text).is_none() {
-        return Some("words out of person, organisation, object");
+        return Some("must be one or more of: person, organisation, object");
     }
     None
 }
@@ -216,30 +228,26 @@ fn retention(content: &pb::RetentionRules, is_category: &dyn Fn(&str) -> bool, f
     let keys: Vec<_> = content.rules.iter().map(|rule| (rule.category.as_str(), rule.source.as_str())).collect();
     scopes("retention", &keys, is_category, found);
     if !keys.contains(&("", "")) {
-        found.push(fault("retention.rules", fault::REQUIRED, "a rule for any category and source"));
+        found.push(fault("retention.rules", fault::REQUIRED, "a default rule (empty category and source) is required"));
     }
     if content.feed_days > FEED_DAYS_MAX {
-        let message = format!("at most {FEED_DAYS_MAX} days; 0 = {FEED_DAYS_DEFAULT}");
+        let message = format!("must be at most {FEED_DAYS_MAX} days; 0 = {FEED_DAYS_DEFAULT}");
         found.push(fault("retention.feed_days", fault::OUT_OF_RANGE, message));
     }
     for (index, rule) in content.rules.iter().enumerate() {
         let path = |field: &str| format!("retention.rules[{index}].{field}");
         for (field, months) in [("period_months", rule.period_months), ("history_months", rule.history_months)] {
             if !(1..=MONTHS_MAX).contains(&months) {
-                found.push(fault(path(field), fault::OUT_OF_RANGE, format!("1 to {MONTHS_MAX} months")));
+                found.push(fault(path(field), fault::OUT_OF_RANGE, format!("must be 1 to {MONTHS_MAX} months")));
             }
         }
         let longer = rule.period_months_when_decision_lasts_longer;
         if longer != 0 && !(rule.period_months..=MONTHS_MAX).contains(&longer) {
-            let message = format!("not below period_months, and at most {MONTHS_MAX}; 0 = no longer period");
+            let message = format!("must be between period_months and {MONTHS_MAX}; 0 = no extended period");
             found.push(fault(path("period_months_when_decision_lasts_longer"), fault::OUT_OF_RANGE, message));
         }
         if rule.warn_months_before >= rule.period_months.max(1) {
-            found.push(fault(
-                path("warn_months_before"),
-                fault::INCONSISTENT,
-                "the warning comes before the period begins",
-            ));
+            found.push(fault(path("warn_months_before"), fault::INCONSISTENT, "must be less than period_months"));
         }
     }
 }
@@ -250,20 +258,20 @@ fn compatibility(content: &pb::CompatibilityRules, is_category: &dyn Fn(&str) ->
         for (field, category) in [("a", &pair.a), ("b", &pair.b)] {
             if !is_category(category) {
                 let path = format!("compatibility.compatible[{index}].{field}");
-                found.push(fault(path, fault::UNKNOWN_CODE, "no category in force"));
+                found.push(fault(path, fault::UNKNOWN_CODE, "unknown category"));
             }
         }
         if !pairs.insert((pair.a.as_str().min(&pair.b), pair.a.as_str().max(&pair.b))) {
-            found.push(warning(format!("compatibility.compatible[{index}]"), fault::DUPLICATE, "the same pair twice"));
+            found.push(warning(format!("compatibility.compatible[{index}]"), fault::DUPLICATE, "duplicate pair"));
         }
     }
     let mut ranked = BTreeSet::new();
     for (index, category) in content.priority.iter().enumerate() {
         let path = format!("compatibility.priority[{index}]");
         if !is_category(category) {
-            found.push(fault(path, fault::UNKNOWN_CODE, "no category in force"));
+            found.push(fault(path, fault::UNKNOWN_CODE, "unknown category"));
         } else if !ranked.insert(category) {
-            found.push(fault(path, fault::DUPLICATE, "a category has one rank"));
+            found.push(fault(path, fault::DUPLICATE, "duplicate category"));
         }
     }
 }
@@ -275,7 +283,11 @@ fn minimum_fields(content: &pb::MinimumFieldRules, is_category: &dyn Fn(&str) ->
         for (position, requirement) in rule.required.iter().enumerate() {
             if !minimum::alternatives(requirement).all(minimum::is_known_path) {
                 let path = format!("minimum_fields.rules[{index}].required[{position}]");
-                found.push(fault(path, fault::UNKNOWN_CODE, "no field that a rule can ask for; see docs/model.md"));
+                found.push(fault(
+                    path,
+                    fault::UNKNOWN_CODE,
+                    "is not a field that a rule can require; see docs/model.md",
+                ));
             }
         }
     }
@@ -287,13 +299,17 @@ fn scopes(kind: &str, keys: &[(&str, &str)], is_category: &dyn Fn(&str) -> bool,
     for (index, (category, source)) in keys.iter().enumerate() {
         let path = format!("{kind}.rules[{index}]");
         if !category.is_empty() && !is_category(category) {
-            found.push(fault(format!("{path}.category"), fault::UNKNOWN_CODE, "no category in force"));
+            found.push(fault(format!("{path}.category"), fault::UNKNOWN_CODE, "unknown category"));
         }
         if !source.is_empty() && !is_code(source) {
-            found.push(fault(format!("{path}.source"), fault::BAD_FORMAT, "1 to 64 plain characters without spaces"));
+            found.push(fault(
+                format!("{path}.source"),
+                fault::BAD_FORMAT,
+                "must be 1 to 64 plain characters without spaces",
+            ));
         }
         if !seen.insert((category, source)) {
-            found.push(fault(path, fault::DUPLICATE, "two rules for one category and source"));
+            found.push(fault(path, fault::DUPLICATE, "duplicate rule for this category and source"));
         }
     }
 }
@@ -317,7 +333,11 @@ fn search_profile(profile: &pb::SearchProfile, found: &mut Vec<pb::Fault>) {
     ];
     for (field, amount, least, most) in amounts {
         if !(least..=most).contains(&amount) {
-            found.push(fault(format!("search_profile.{field}"), fault::OUT_OF_RANGE, format!("{least} to {most}")));
+            found.push(fault(
+                format!("search_profile.{field}"),
+                fault::OUT_OF_RANGE,
+                format!("must be {least} to {most}"),
+            ));
         }
     }
     let points = [
@@ -333,12 +353,12 @@ fn search_profile(profile: &pb::SearchProfile, found: &mut Vec<pb::Fault>) {
     ];
     for (field, points) in points {
         if points.unsigned_abs() > POINTS_MAX {
-            let message = format!("-{POINTS_MAX} to {POINTS_MAX} points");
+            let message = format!("must be -{POINTS_MAX} to {POINTS_MAX} points");
             found.push(fault(format!("search_profile.{field}"), fault::OUT_OF_RANGE, message));
         }
     }
     if u64::from(profile.name_weight) + u64::from(profile.date_weight) != u64::from(POINTS_MAX) {
-        let message = format!("name_weight and date_weight together are {POINTS_MAX}");
+        let message = format!("name_weight and date_weight must add up to {POINTS_MAX}");
         found.push(fault("search_profile.name_weight", fault::INCONSISTENT, message));
     }
 }

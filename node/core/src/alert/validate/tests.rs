@@ -1,4 +1,4 @@
-//! Stories of validation: sound records pass, and each kind of mistake is named where it is.
+//! Validation scenarios: valid records pass, and each kind of error is reported at its field path.
 
 mod objects;
 mod other_messages;

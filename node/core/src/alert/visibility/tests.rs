@@ -1,4 +1,4 @@
-//! Who sees what: case by case, and against an independent restatement of the rules.
+//! Visibility tests: individual cases, and a comparison with an independent implementation of the rules.
 
 mod restated;
 

@@ -1,4 +1,4 @@
-//! An alert's names, each with what is known of the person under that name.
+//! An alert's names, each with the personal details recorded under that name.
 
 use std::sync::Arc;
 

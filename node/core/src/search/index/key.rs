@@ -1,17 +1,19 @@
-//! The layout of index keys. Golden bytes in the tests keep it from changing unseen.
+//! The layout of index keys. Golden tests detect any change to it.
 //!
-//! | family | prefix (the part that filters see) | then |
+//! | column family | prefix (the part that filters see) | suffix |
 //! |---|---|---|
 //! | number | version, partition, hash of the number | priority, newest first, id |
 //! | born | version, partition, date of birth | priority, newest first, id, which of the alert's names |
-//! | name_day | version, partition, class, month and day of birth | year, priority, newest first, id |
-//! | name_pair | version, partition, hash of two classes | year, priority, newest first, id |
-//! | name_one | version, partition, class | year, priority, newest first, id |
+//! | name_day | version, partition, blocking key, month and day of birth | year, priority, newest first, id |
+//! | name_pair | version, partition, hash of two blocking keys | year, priority, newest first, id |
+//! | name_one | version, partition, blocking key | year, priority, newest first, id |
 //! | lexicon | version, partition, kind of entry, hash | label, or (deletion entries) hash of the token |
 //!
-//! Numbers are hashed without their kind and country: any query is a query for any number, and the value says kind and
-//! country before a record is read. They are hashed with their look-alikes folded: one entry answers for every way in
-//! which a number can be read or misread, and the record says which of them it is.
+//! A blocking key (`Class`) is the hash of a name token's phonetic key.
+//!
+//! Numbers are hashed without their kind and country, so one lookup finds a number of any kind. The value holds the
+//! kind and country, which can be checked before the record is read. Look-alike characters are folded before hashing,
+//! so one entry covers every misreading of a number. The record then shows which reading matched.
 
 use crate::{
     alert::{AlertId, Partition},

@@ -1,11 +1,14 @@
-//! Which name tokens are in use, so that a misspelt one can be led to its neighbours.
+//! The lexicon: the name tokens in use. It maps a misspelt token to the tokens one edit away.
 //!
-//! Two kinds of entries under one partition: *word* entries count in how many alerts of each label a token stands;
-//! *deletion* entries lead from each spelling with one letter left out (and from the token itself) to the token. They are
-//! written when the first alert with the token comes and removed when the last goes, in the same batch, so every snapshot
-//! holds exactly the tokens of its alerts. Two spellings one insertion, deletion, substitution or transposition apart
-//! share a deletion. A token leads only those on who may see an alert that it stands in: a hidden alert's name would
-//! otherwise show visible ones that sound like it.
+//! Each partition has two kinds of entry. A *word* entry counts, per label, the alerts that contain a token. A
+//! *deletion* entry maps the token itself, or the token with one letter removed, to the token. Two spellings that
+//! differ by one insertion, deletion, substitution or transposition share a deletion entry.
+//!
+//! Entries are written with the first alert that contains the token and removed with the last, in the same batch. Every
+//! snapshot therefore holds exactly the tokens of its alerts.
+//!
+//! A token is used only for callers that may see an alert that contains it. Otherwise a hidden alert's name would bring
+//! up visible alerts that sound like it.
 
 use std::collections::BTreeSet;
 
@@ -140,12 +143,12 @@ fn has_other_label(view: &dyn View, place: Place, word: &Word) -> Result<bool, V
 
 /// The label at the end of a counting entry's key.
 fn label_of(key: &[u8]) -> Result<LabelId, ViewError> {
-    let label = key.last_chunk::<4>().ok_or_else(|| ViewError("a lexicon key does not decode".into()))?;
+    let label = key.last_chunk::<4>().ok_or_else(|| ViewError("cannot decode a lexicon key".into()))?;
     Ok(LabelId::from_be_bytes(*label))
 }
 
 fn count_of(value: &[u8]) -> Result<u32, ViewError> {
-    Ok(u32::from_be_bytes(value.try_into().map_err(|_| ViewError("a lexicon entry does not decode".into()))?))
+    Ok(u32::from_be_bytes(value.try_into().map_err(|_| ViewError("cannot decode a lexicon entry".into()))?))
 }
 
 /// Sets or removes what leads to `word`.
@@ -176,7 +179,7 @@ pub fn neighbours(
         *seeks += 1;
         cursor.seek(&prefix, &prefix)?;
         while let Some((_, value)) = cursor.entry() {
-            let word = Word::decode(value).ok_or_else(|| ViewError("a lexicon entry does not decode".into()))?;
+            let word = Word::decode(value).ok_or_else(|| ViewError("cannot decode a lexicon entry".into()))?;
             if within_one(letters, &word.letters) {
                 near.insert(word);
             }

@@ -1,12 +1,15 @@
-//! What an alert is found by: composite keys in the families of the state, written in the batch that changes the alert.
+//! The search index: composite keys in the state's column families, written in the batch that changes the alert.
 //!
-//! * [`key`]: the layout; * [`signature`]: the values, which kill most candidates without a read;
-//! * [`form`]: an alert's names with the dates that go with them; * [`record_names`]: the same out of a stored record;
-//! * [`derive()`]: all entries of one alert;
-//! * [`range`]: ranges of numbers; * [`lexicon`]: which names are in use, for typing errors.
+//! * [`key`]: the key layout
+//! * [`signature`]: the values, which rule out most candidates without reading the record
+//! * [`form`]: an alert's names with their dates of birth
+//! * [`record_names`]: the same, read from a stored record
+//! * [`derive()`]: all index entries of one alert
+//! * [`range`]: number ranges
+//! * [`lexicon`]: the name tokens in use, for correcting typing errors
 //!
-//! Every key begins with the normaliser's version and the visibility partition, goes on with a prefix of fixed length
-//! that says what is looked for, and goes on with priority, newest first, id: a list that is cut keeps what matters most.
+//! Every key starts with the normaliser version and the visibility partition. A fixed-length lookup prefix follows, and
+//! then priority, recency (newest first) and id. A truncated posting list therefore keeps the most important alerts.
 
 mod derive;
 pub mod form;

@@ -1,4 +1,5 @@
-//! Ranges of numbers as blocks: 1200 to 2999 is 12**, 13**... 19**, 2***. A number is found by its own few blocks.
+//! Indexes a number range as prefix blocks: 1200 to 2999 is `12**`, `13**` ... `19**`, `2***`. A search looks up the
+//! few blocks that contain its number.
 
 use crate::search::normalise::number::fold_char;
 

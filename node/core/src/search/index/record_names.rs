@@ -1,5 +1,5 @@
-//! The names of a stored alert, read in place and one by one: a search scores hundreds of records, most of them by their first name.
-//! Decoding their identities would copy every word of them.
+//! Reads the names of a stored alert in place, one at a time. A search scores hundreds of records, and for most of them
+//! it needs only the first listed name. Decoding their identities would copy every word.
 
 use std::cell::RefCell;
 
@@ -138,7 +138,7 @@ fn text(message: &[u8], number: u32) -> Result<&str, RecordError> {
 
 fn utf8(bytes: &[u8]) -> Result<&str, RecordError> {
     std::str::from_utf8(bytes)
-        .map_err(|error| RecordError::Alert(format!("an identity has text that is no UTF-8: {error}")))
+        .map_err(|error| RecordError::Alert(format!("an identity contains invalid UTF-8: {error}")))
 }
 
 #[cfg(test)]

@@ -1,4 +1,4 @@
-//! The values of index entries: what can be decided about a posting without reading its record.
+//! Signatures: the values of index entries. They let a search assess a posting without reading its record.
 
 use crate::{
     alert::LabelId,

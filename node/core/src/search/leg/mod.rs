@@ -1,4 +1,4 @@
-//! How each leg finds postings and turns them into scored records.
+//! Sub-queries (legs). Each finds postings and turns them into scored records.
 
 pub mod number;
 pub mod person;

@@ -1,4 +1,4 @@
-//! Numbers: exact, with look-alikes, by the last eight of a chassis number, inside a range.
+//! The number sub-query: exact matches, look-alikes, the last eight characters of a VIN, and number ranges.
 
 use std::{collections::BTreeMap, ops::ControlFlow};
 

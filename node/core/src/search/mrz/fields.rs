@@ -1,4 +1,4 @@
-//! Where the fields of each format lie (ICAO 9303 parts 4 to 7, and French identity cards), counted from zero.
+//! Zero-based field offsets for each MRZ format (ICAO 9303 parts 4 to 7, and French identity cards).
 
 use super::Format;
 

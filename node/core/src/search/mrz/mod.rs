@@ -1,8 +1,10 @@
-//! Machine-readable zones of travel documents (ICAO 9303 parts 3 to 7): TD1, TD2, TD3, MRV-A and MRV-B; and those of French
-//! identity cards of before August 2021, which have the size of a TD2 and a layout of their own.
+//! Parses the machine-readable zones (MRZs) of travel documents (ICAO 9303 parts 3 to 7): TD1, TD2, TD3, MRV-A and
+//! MRV-B. It also parses French identity cards from before August 2021, which have the size of a TD2 and their own
+//! layout.
 //!
-//! A zone is read by cameras and typed by hand, so damage is the rule: a failed check digit, a line too short, an O for a
-//! zero. All of it is reported and none of it stops the search; only what has no zone's shape at all is refused.
+//! MRZs are scanned by cameras or typed by hand, so errors are common: a failed check digit, a short line, an O for a
+//! zero. Such errors are reported and do not stop the search. Only text that does not have the shape of an MRZ is
+//! rejected.
 
 mod fields;
 
@@ -79,7 +81,7 @@ pub struct Mrz {
 
 /// Text that has no zone's shape.
 #[derive(Debug, Error, PartialEq, Eq)]
-#[error("no machine-readable zone: {0}")]
+#[error("not a valid MRZ: {0}")]
 pub struct NoZone(pub &'static str);
 
 /// Reads the zone of a query: as [`parse`] does; with its lines divided anew where they
@@ -98,7 +100,7 @@ pub fn parse_query(text: &str, reference_year: u32) -> Result<Mrz, NoZone> {
         && let Ok(mut zone) = parse(&lines.into_iter().rev().collect::<Vec<_>>().join("\n"))
         && damage(&zone) == (0, 0)
     {
-        zone.notes.push("the lines stood the other way round".into());
+        zone.notes.push("the MRZ lines were in reverse order".into());
         return Ok(zone);
     }
     let in_place = |text: &str, zone: Mrz| with_date_in_place(text, reference_year, zone);
@@ -112,7 +114,7 @@ pub fn parse_query(text: &str, reference_year: u32) -> Result<Mrz, NoZone> {
         let lines = if has_dates { [missing, joined] } else { [joined, missing] };
         (lines.join("\n"), "one of two lines is missing")
     } else {
-        (joined, "the lines were divided anew")
+        (joined, "the MRZ line breaks were corrected")
     };
     match parse(&again) {
         Ok(zone) if given.as_ref().ok().is_none_or(|given| damage(&zone) < damage(given)) => {
@@ -149,10 +151,10 @@ fn with_date_in_place(text: &str, reference_year: u32, mut zone: Mrz) -> Mrz {
     };
     let places = 0..from.min(line.len());
     if let Some(mut read) = places.filter_map(read).min_by_key(|zone| zone.failed_checks.len()) {
-        read.notes.push(format!("line {} lacks characters before the date of birth, or has too many", at + 1));
+        read.notes.push(format!("line {} has missing or extra characters before the date of birth", at + 1));
         return read;
     }
-    zone.notes.push(format!("line {} lacks characters or has too many: its date of birth is left out", at + 1));
+    zone.notes.push(format!("line {} has missing or extra characters: its date of birth is ignored", at + 1));
     Mrz { birth_date: Date::UNKNOWN, other_birth_date: Date::UNKNOWN, ..zone }
 }
 
@@ -236,7 +238,7 @@ fn lines(text: &str) -> Result<Vec<String>, NoZone> {
             86..=90 if !line.starts_with(['P', 'V']) => (30, 3),
             84..=92 => (44, 2),
             68..=76 => (36, 2),
-            _ => return Err(NoZone("one line of a length that no format has")),
+            _ => return Err(NoZone("the length of the single line matches no format")),
         };
         // The last line keeps what is too much, or nobody could tell that the date of birth may have moved.
         let (others, last) = line.split_at(length * (count - 1));
@@ -270,7 +272,7 @@ fn recognise(mut lines: Vec<String>, notes: &mut Vec<String>) -> Result<(Format,
         }
         (0 | 1, _) => return Err(NoZone("fewer than two lines")),
         (4.., _) => return Err(NoZone("more than three lines")),
-        _ => return Err(NoZone("lines of a length that no format has")),
+        _ => return Err(NoZone("the line lengths match no format")),
     };
     let length = layout(format).line_chars;
     for (number, line) in lines.iter_mut().enumerate() {

@@ -1,4 +1,4 @@
-//! The specimens of ICAO 9303 (Utopia), whole and damaged.
+//! Tests with the ICAO 9303 specimens (Utopia), both intact and corrupted.
 
 use super::*;
 
@@ -162,7 +162,7 @@ fn a_zone_is_read_wherever_its_lines_are_broken() {
         }
     }
     let one_break_lost = parse_query(&TD1.replacen('\n', "", 1), YEAR).unwrap();
-    assert_eq!(one_break_lost.notes, ["the lines were divided anew"]);
+    assert_eq!(one_break_lost.notes, ["the MRZ line breaks were corrected"]);
     // Not where a character is missing: with its first letter misread, that one would pass for a card.
     let short = TD3.replacen('P', "4", 1).replace("L898902C3", "L89890C3");
     let zone = parse_query(&short, YEAR).unwrap();

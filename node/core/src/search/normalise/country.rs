@@ -1,7 +1,7 @@
-//! Countries as index values hold them: three bytes.
+//! Countries in the three-byte form that index values store.
 //!
-//! Alerts, queries and machine-readable zones name countries by alpha-2, alpha-3 and the special codes of ICAO 9303.
-//! A search compares states: a British passport of any class is British.
+//! Alerts, queries and MRZs name countries by alpha-2, alpha-3 or the special codes of ICAO 9303. A search compares
+//! states: a British passport of any class counts as British.
 
 use crate::alert::party;
 

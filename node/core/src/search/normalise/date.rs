@@ -1,4 +1,4 @@
-//! Dates of birth of which parts may be unknown, and the dates that one mistake away.
+//! Partial dates of birth, and the dates that differ from one by a single mistake.
 
 use crate::{alert::time::days_in_month, pb};
 

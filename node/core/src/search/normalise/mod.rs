@@ -1,7 +1,7 @@
-//! One form for what can be written in many: numbers, countries, dates, and names in any script.
+//! Canonical forms of numbers, countries, dates, and names in any script.
 //!
-//! Everything here is a pure function of its text. Index keys are made of its results, so a change of any of them is a
-//! new `NORMALISER_VERSION`; the golden keys in `golden_names.txt` make an unintended change fail a test.
+//! Every function here depends only on its input. Index keys are built from the results, so any change to a result
+//! needs a new `NORMALISER_VERSION`. A test against the golden keys in `golden_names.txt` catches unintended changes.
 
 pub mod country;
 pub mod date;

@@ -1,4 +1,4 @@
-//! Names to tokens: words in one form, with the role that each plays.
+//! Splits names into tokens: normalised words, each with its role in the name.
 
 use std::{
     ops::Deref,

@@ -1,4 +1,5 @@
-//! Numbers of documents, vehicles and things: one written form, look-alike classes, and how far two of them differ.
+//! Numbers of documents, vehicles and other objects: canonical form, look-alike characters, and the distance between
+//! two numbers.
 
 use unicode_normalization::{UnicodeNormalization, char::is_combining_mark};
 

@@ -1,5 +1,5 @@
-//! Other ways in which a register, an officer or a camera may write a number. An alert is indexed under its own alone: a search
-//! looks for the others too.
+//! Alternative forms in which a register, an officer or a camera may write a number. An alert is indexed only under its
+//! own form, and a search also looks up the alternatives.
 
 use super::{country::Country, number::NumberKind};
 use crate::alert::check_digit;

@@ -1,4 +1,4 @@
-//! Free text to words: compatibility forms, case, invisible characters, separators.
+//! Splits free text into words. Handles Unicode compatibility forms, case, invisible characters and separators.
 
 use unicode_normalization::UnicodeNormalization;
 

@@ -1,7 +1,7 @@
-//! Which names are the same name though they neither look nor sound alike: BILL and WILLIAM, IVAN and JOHN, WANG and WONG.
+//! Name variants that neither look nor sound alike: BILL and WILLIAM, IVAN and JOHN, WANG and WONG.
 //!
-//! The table is a filtered copy of two public collections (`data/NOTICE` says which, and how it is made again). It is asked
-//! on the query's side alone and is no part of index keys: another table needs no new index.
+//! The table is a filtered copy of two public collections. `data/NOTICE` names them and explains how to regenerate it.
+//! The table is applied only to queries and does not affect index keys, so changing it needs no reindex.
 
 use std::{borrow::Cow, io::Read, ops::Range, sync::LazyLock};
 

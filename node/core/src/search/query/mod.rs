@@ -1,4 +1,4 @@
-//! A query as the search runs it: checked, normalised, divided into legs.
+//! A parsed query: validated, normalised and split into sub-queries (legs).
 
 mod parse;
 
@@ -181,7 +181,7 @@ impl ParsedQuery {
                 [("class", &mut number.object_class), ("make", &mut number.make), ("calibre", &mut number.calibre)];
             for (field, code) in codes.into_iter().filter(|(_, code)| !code.is_empty()) {
                 *code = value_meant(rules, field, code).unwrap_or_default().to_owned();
-                let message = "is in no code list: searched without it";
+                let message = "is not in any code list: searched without it";
                 let warning = fault::warning(format!("query.{thing}.{field}"), fault::UNKNOWN_CODE, message);
                 // A vehicle's make is asked for with each of its numbers.
                 if code.is_empty() && !self.warnings.contains(&warning) {
@@ -215,7 +215,7 @@ impl ParsedQuery {
         let says_both = |person: &PersonQuery| person.gender != 0 && !person.nationalities.is_empty();
         let is_strict = self.persons.iter().any(|person| person.strict && says_both(person));
         match (self.persons.is_empty(), limit) {
-            (true, _) => "country, kind, make or model of what the number belongs to",
+            (true, _) => "country, kind, make or model of the item",
             (false, explain::LIMIT_EXPANSIONS) => "fewer names",
             (false, _) if !dated => "date of birth",
             (false, _) if one_name || is_strict => "another name",

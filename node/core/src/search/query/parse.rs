@@ -1,4 +1,5 @@
-//! `pb::Query` to [`ParsedQuery`]: whatever can be searched is, and every fault is told at once.
+//! Converts `pb::Query` to [`ParsedQuery`]. Every searchable part is kept, and all validation errors are reported at
+//! once.
 
 use prost::Message;
 
@@ -31,7 +32,7 @@ pub fn parse(query: &pb::Query, reference_year: u32, normaliser: Normaliser) -> 
     };
     for (at, leg) in query.legs.iter().enumerate() {
         if pb::Leg::try_from(*leg).is_err() || *leg == pb::Leg::Unspecified as i32 {
-            parser.fault(&format!("query.legs[{at}]"), "UNKNOWN_CODE", "is not a leg");
+            parser.fault(&format!("query.legs[{at}]"), "UNKNOWN_CODE", "is not a known leg (sub-query)");
         }
     }
     if let Some(document) = &query.document {
@@ -119,7 +120,7 @@ impl Parser {
     /// A country of the query. One that nobody knows (a misread zone, the sign on a car) contradicts no record, and is told.
     fn country(&mut self, path: &str, code: &str) -> Country {
         if !code.trim_matches([' ', '<']).is_empty() && party::lookup(code).is_none() {
-            self.warn(path, "UNKNOWN_CODE", "is no code of a country or organisation: searched without it");
+            self.warn(path, "UNKNOWN_CODE", "is not a known country or organisation code: searched without it");
         }
         Country::new(code)
     }
@@ -139,7 +140,7 @@ impl Parser {
         }
         let number = NumberQuery { only_leg: self.explicit, ..NumberQuery::new(self.parsed.normaliser, leg, text) };
         if number.number.is_empty() {
-            self.fault(path, "NO_CONTENT", "has no letter and no digit");
+            self.fault(path, "NO_CONTENT", "must contain a letter or a digit");
             return None;
         }
         self.runs(leg).then_some(number)
@@ -151,7 +152,7 @@ impl Parser {
             number.document_type = value(&document.r#type);
             self.parsed.numbers.push(number);
         } else if document.number.is_empty() {
-            self.fault("query.document.number", "REQUIRED", "a document is searched by its number");
+            self.fault("query.document.number", "REQUIRED", "a document search needs a number");
         }
     }
 
@@ -168,7 +169,7 @@ impl Parser {
         };
         let mut notes = zone.notes.clone();
         for check in &zone.failed_checks {
-            self.warn(&format!("{PATH}.{check}"), "CHECK_DIGIT", format!("the check digit of {check} does not agree"));
+            self.warn(&format!("{PATH}.{check}"), "CHECK_DIGIT", format!("the check digit of {check} does not match"));
             notes.push(format!("check digit of {check} failed"));
         }
         for note in &zone.notes {
@@ -239,16 +240,16 @@ impl Parser {
             return;
         }
         if person.nationalities.len() > LIST_ITEMS_MAX {
-            self.fault(&format!("{PATH}.nationalities"), "TOO_MANY", format!("at most {LIST_ITEMS_MAX}"));
+            self.fault(&format!("{PATH}.nationalities"), "TOO_MANY", format!("at most {LIST_ITEMS_MAX} are allowed"));
             return;
         }
         let names: Vec<&str> = person.names.iter().flat_map(|name| written::title_apart(name)).collect();
         let mut tokens = self.parsed.normaliser.tokens(&names);
         if tokens.is_empty() {
             if person.names.iter().any(|name| !name.trim().is_empty()) {
-                self.fault(&format!("{PATH}.names"), "NO_CONTENT", "hold no name that can be searched");
+                self.fault(&format!("{PATH}.names"), "NO_CONTENT", "contain no searchable name");
             } else if person.national_number.is_empty() {
-                self.fault(&format!("{PATH}.names"), "REQUIRED", "a person is searched by a name or a national number");
+                self.fault(&format!("{PATH}.names"), "REQUIRED", "a person search needs a name or a national number");
             }
             return;
         }
@@ -262,7 +263,7 @@ impl Parser {
         }
         let is_dated = person.birth_date.as_ref().is_some_and(|date| Date::from_partial(date).is_full());
         if effective(&tokens).count() < 2 && !is_dated {
-            let message = "one name without a whole date of birth finds only who is called exactly so";
+            let message = "a single name without a full date of birth finds only exact matches";
             self.warn(&format!("{PATH}.names"), "VAGUE", message);
         }
         if self.runs(Leg::Person) {
@@ -294,7 +295,11 @@ impl Parser {
             ("day", date.day, u32::from(parsed.day)),
         ] {
             if given.is_some_and(|given| given != kept) {
-                self.fault(&format!("{PATH}.{part}"), "OUT_OF_RANGE", format!("is no {part} of a date of birth"));
+                self.fault(
+                    &format!("{PATH}.{part}"),
+                    "OUT_OF_RANGE",
+                    format!("is not a valid {part} for a date of birth"),
+                );
             }
         }
     }
@@ -306,7 +311,7 @@ impl Parser {
             vin.kinds = vec![NumberKind::Vin];
             let refined = vin.normaliser.refine(NumberKind::Vin, vin.number.clone());
             if check_digit::vin(&refined) == Some(false) {
-                self.warn("query.vehicle.vin", "CHECK_DIGIT", "the check digit does not agree");
+                self.warn("query.vehicle.vin", "CHECK_DIGIT", "the check digit does not match");
                 vin.notes.push("check digit of the vehicle identification number failed".into());
             }
             (vin.make, vin.model) = (make.clone(), model.clone());
@@ -327,7 +332,7 @@ impl Parser {
         }
         let plate = vehicle.plate.as_ref().map_or("", |plate| plate.number.as_str());
         if vehicle.vin.is_empty() && plate.is_empty() && vehicle.engine_number.is_empty() {
-            self.fault("query.vehicle", "REQUIRED", "a vehicle is searched by its vin, plate or engine number");
+            self.fault("query.vehicle", "REQUIRED", "a vehicle search needs a VIN, plate or engine number");
         }
     }
 
@@ -344,14 +349,18 @@ impl Parser {
             number.denomination = self.narrowing("query.object.denomination", &object.denomination, is_amount);
             let refined = number.normaliser.refine(NumberKind::Imo, number.number.clone());
             if number.object_class == "boat" && check_digit::imo(&refined) == Some(false) {
-                self.warn("query.object.number", "CHECK_DIGIT", "the check digit of an IMO number does not agree");
+                self.warn("query.object.number", "CHECK_DIGIT", "the check digit of the IMO number does not match");
             }
             if number.object_class == "container" && check_digit::container(&number.number) == Some(false) {
-                self.warn("query.object.number", "CHECK_DIGIT", "the check digit of a container does not agree");
+                self.warn(
+                    "query.object.number",
+                    "CHECK_DIGIT",
+                    "the check digit of the container number does not match",
+                );
             }
             self.parsed.numbers.push(number);
         } else if object.number.is_empty() {
-            self.fault("query.object.number", "REQUIRED", "an object is searched by its number");
+            self.fault("query.object.number", "REQUIRED", "an object search needs a number");
         }
     }
 
@@ -361,7 +370,7 @@ impl Parser {
         if has_form || text.is_empty() {
             return text.to_lowercase();
         }
-        self.warn(path, "BAD_FORMAT", "is not as records have it: searched without it");
+        self.warn(path, "BAD_FORMAT", "has an invalid format: searched without it");
         String::new()
     }
 
@@ -386,7 +395,7 @@ impl Parser {
     fn finish(mut self) -> Result<ParsedQuery, Vec<pb::Fault>> {
         if self.parsed.numbers.is_empty() && self.parsed.persons.is_empty() {
             if self.faults.is_empty() {
-                self.fault("query", "REQUIRED", "asks for nothing");
+                self.fault("query", "REQUIRED", "contains nothing to search for");
             }
             return Err(self.faults);
         }

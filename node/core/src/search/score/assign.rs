@@ -1,4 +1,4 @@
-//! Which token of a query has which of a record: one to one, best first.
+//! Assigns query tokens to record tokens one to one, best match first.
 
 use std::ops::Range;
 

@@ -1,8 +1,8 @@
-//! Whether a candidate is probably somebody else of the same name.
+//! Decides whether a candidate is a likely namesake (a coincidence), which is suppressed as a chance match.
 //!
-//! A name that many bear and a date that agrees in part only are no evidence: among two million persons, a common forename
-//! and surname meet a date with one digit changed by chance in one search out of seven. How many bear the name is counted
-//! from the postings that the caller may see, so hidden alerts change nothing, and every node counts the same.
+//! A common name with a partly matching date of birth is not evidence. Among two million persons, one search in seven
+//! for a common forename and surname matches by chance a date that differs in one digit. Name frequency is counted from
+//! the postings that the caller may see, so hidden alerts have no effect and every node gets the same count.
 
 use super::{date::DateMatch, name::Naming};
 use crate::pb;

@@ -1,4 +1,4 @@
-//! Dates of birth compared.
+//! Compares dates of birth.
 
 use crate::{
     pb,

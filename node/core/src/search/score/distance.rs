@@ -1,4 +1,4 @@
-//! Typing errors between two words: insertions, deletions, substitutions and transpositions of neighbours.
+//! Edit distance between two words: insertions, deletions, substitutions and transpositions of adjacent letters.
 
 /// True when at most one typing error lies between the two.
 pub fn within_one(a: &str, b: &str) -> bool {

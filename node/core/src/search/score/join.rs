@@ -1,4 +1,5 @@
-//! Neighbours of a name as one word: ABDUL RAHMAN and ABDULRAHMAN, HYUN MIN and HYEONMIN.
+//! Compound names: matches adjacent tokens with one token, as in ABDUL RAHMAN and ABDULRAHMAN, or HYUN MIN and
+//! HYEONMIN.
 
 use std::{
     cell::{OnceCell, RefCell},

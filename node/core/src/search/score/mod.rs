@@ -1,5 +1,5 @@
-//! How well a record answers a query: integers from 0 to 10000, explained token by token. No floats, no order but the
-//! record's own.
+//! Scores a record against a query. A score is an integer from 0 to 10000, explained token by token. Scoring uses no
+//! floating point and depends on no order other than the record's own.
 
 pub mod assign;
 pub mod coincidence;

@@ -1,4 +1,4 @@
-//! A query's name against one name of a record: tokens are assigned one to one, best first.
+//! Scores a query's name against one name of a record. Tokens are assigned one to one, best match first.
 
 use std::rc::Rc;
 

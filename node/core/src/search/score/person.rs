@@ -1,4 +1,4 @@
-//! A person query against everything an alert says of its subject.
+//! Scores a person query against all the data that an alert has about its subject.
 
 use std::{cell::RefCell, cmp::Reverse, rc::Rc, sync::Arc};
 

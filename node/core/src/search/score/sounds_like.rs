@@ -1,8 +1,8 @@
-//! Whether two words may be one name, spelt as two languages spell its sounds: SHAHEEN and CHAHINE, HEGAZY and HIJAZI,
-//! KHRISTOV and HRISTOV.
+//! Phonetic matching: whether two words may be the same name as spelt in different languages. Examples are SHAHEEN and
+//! CHAHINE, HEGAZY and HIJAZI, KHRISTOV and HRISTOV.
 //!
-//! Each letter, or group of letters, stands for the sounds that it has in any language whose names are written with it.
-//! Two words may be the same when their consonants can be heard alike, one by one; what their vowels differ in is counted.
+//! Each letter or group of letters maps to the sounds that it has in any language whose names use it. Two words may
+//! match if their consonants can sound alike, one by one. Differences in their vowels are counted.
 
 use std::sync::LazyLock;
 

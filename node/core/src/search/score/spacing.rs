@@ -1,4 +1,4 @@
-//! Names as a row of letters, wherever their spaces stand: what word by word cannot be seen.
+//! Compares names as letter sequences, ignoring spaces. This finds matches that token-by-token comparison misses.
 
 use smallvec::SmallVec;
 

@@ -1,4 +1,4 @@
-//! One token of a query against one token of a record.
+//! Scores one query token against one record token.
 
 use std::cell::{OnceCell, RefCell};
 

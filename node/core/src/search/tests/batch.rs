@@ -1,4 +1,4 @@
-//! Queries of a batch share their work and nothing else.
+//! The queries in a batch share work but do not affect each other's results.
 
 use super::{counted::Counted, store::*};
 use crate::{

@@ -1,4 +1,4 @@
-//! What a search may spend, counted and not timed: nearly all are about strangers, and those must stay cheap.
+//! Search cost, measured by counters and not by time. Nearly all queries match nothing, and those must stay cheap.
 
 use alert_synth::{Generator, query_for};
 

@@ -1,4 +1,4 @@
-//! Many bear a common name: who is left out because of that, and who never is.
+//! Common names: which candidates are suppressed as likely namesakes, and which never are.
 
 use super::store::*;
 use crate::search::SearchAnswer;

@@ -1,4 +1,4 @@
-//! A view that counts what is asked of it.
+//! A view that counts its reads.
 
 use std::cell::Cell;
 

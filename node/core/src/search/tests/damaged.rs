@@ -1,4 +1,4 @@
-//! Damaged and partial input: whatever of it can be searched is.
+//! Corrupt and partial input: every usable part is still searched.
 
 use super::store::*;
 use crate::pb;

@@ -1,10 +1,10 @@
-//! Index keys of names and numbers that must never change unseen: a dependency's new tables, or a careless edit, would
-//! lose alerts.
+//! Golden tests for the index keys of names and numbers. An unnoticed change, such as new tables in a dependency or a
+//! careless edit, would make searches miss alerts.
 //!
-//! `golden_names.txt` has names of every origin and script with their tokens in full, for people to read;
-//! `golden_keys.txt` has 5,000 names with a hash of all their index entries, `golden_numbers.txt` numbers of every
-//! kind. After a change that is meant, which is a new normaliser version once a store is in use, one command writes them
-//! anew, and its difference shows what has changed:
+//! `golden_names.txt` lists names of every origin and script with their tokens in readable form. `golden_keys.txt` has
+//! 5,000 names, each with a hash of all its index entries. `golden_numbers.txt` has numbers of every kind.
+//!
+//! Once a store is in use, an intended change needs a new normaliser version. Regenerate the files and review the diff:
 //! `cargo test -p alert-core --lib -- --ignored rewrites_the_golden_keys`
 
 use std::{

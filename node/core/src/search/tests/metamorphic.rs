@@ -1,4 +1,4 @@
-//! Changes of a query that must not matter, or only so much.
+//! Metamorphic tests: changes to a query that must have no effect, or only a bounded one.
 
 use alert_synth::{
     Generator,

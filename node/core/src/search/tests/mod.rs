@@ -1,4 +1,4 @@
-//! The search as a whole, over a state in memory.
+//! End-to-end search tests over an in-memory state.
 
 mod batch;
 mod budget;

@@ -1,4 +1,4 @@
-//! Random changes and searches, compared with a search that reads every alert.
+//! Random writes and searches, compared with a search that scans every alert.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! The special cases of names and dates, one test each: every one of them has once kept somebody from being found.
+//! Regression tests for special cases of names and dates that cause false negatives, one test per case.
 
 use super::store::*;
 use crate::pb;

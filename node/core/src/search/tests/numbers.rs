@@ -1,4 +1,4 @@
-//! Numbers: documents, vehicles, things.
+//! Number searches: documents, vehicles and other objects.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! Persons: names in any order, script and spelling, dates known in part or wrongly.
+//! Person searches: names in any order, script and spelling, and partial or wrong dates of birth.
 
 use super::store::*;
 use crate::{

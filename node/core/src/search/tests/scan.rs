@@ -1,4 +1,4 @@
-//! Lists are sought no more often than they must be.
+//! Posting lists are not looked up more often than necessary.
 
 use super::{counted::Counted, store::*};
 use crate::{

@@ -1,4 +1,4 @@
-//! What is hidden leaves no trace: not in the answer, not in cut marks, not in what the search cost.
+//! Hidden alerts have no effect on a search's results, truncation markers or cost.
 
 use std::{cell::RefCell, collections::BTreeSet};
 

@@ -1,4 +1,4 @@
-//! What was decided here about an alert, and stays when it gets new content.
+//! Local decisions about an alert, which are preserved when its content is replaced.
 
 use prost::Message;
 

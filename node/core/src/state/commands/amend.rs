@@ -1,4 +1,4 @@
-//! Steps that leave an alert's content as it is, or change one section: review, extension, restriction, consent, owner.
+//! Commands that change at most one section of an alert's content: review, extension, restriction, consent, owner.
 
 use prost::Message;
 

@@ -1,4 +1,4 @@
-//! The content of attachments, in chunks beside the record that names them.
+//! Attachment content, stored in chunks apart from the record that refers to it.
 
 use crate::{
     alert::{

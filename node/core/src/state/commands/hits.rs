@@ -1,4 +1,4 @@
-//! Hits: what became of a candidate, and the conversation about it.
+//! Hits: the reported outcome of a match, and the messages about it.
 
 use prost::Message;
 

@@ -1,4 +1,4 @@
-//! Links between alerts: records of their own, which change neither side.
+//! Links between alerts. A link is a separate record and changes neither alert.
 
 use prost::Message;
 

@@ -116,7 +116,7 @@ pub(crate) fn switch_normaliser(step: &mut Context<'_, '_>, version: u32) -> App
     // Whoever applies entries completes the index first. Searches must never meet half of one.
     let build = IndexBuild::read(step.writer.view())?;
     if !build.is_some_and(|build| build.normaliser == version && build.complete) {
-        return Err(ViewError(format!("the index of normaliser {version} is not complete at the switch to it")).into());
+        return Err(ViewError(format!("cannot switch to normaliser {version}: its index is not complete")).into());
     }
     let kind = pb::RuleKind::SearchProfile as i32;
     let meta = &mut step.writer.meta;

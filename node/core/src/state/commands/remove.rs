@@ -1,4 +1,5 @@
-//! How an alert ends: cancelled, expired, with its parent, erased; and what falls due by time.
+//! Ends an alert by cancellation, expiry, the end of its parent, or erasure. Also handles scheduled events that are
+//! due.
 
 use prost::Message;
 

@@ -1,4 +1,4 @@
-//! Which other alerts are on the same subject, and how an alert stands beside them.
+//! Finds other alerts about the same subject and applies the compatibility rules to them.
 
 use crate::{
     alert::{

@@ -1,4 +1,4 @@
-//! How an alert comes to be and gets new content: create, update, import.
+//! Creates an alert or replaces its content: create, update, import.
 
 use prost::Message;
 use serde::{Deserialize, Serialize};

@@ -1,4 +1,4 @@
-//! What a restore does with the erasure list of a later state.
+//! Tests that a restore applies the erasure list of a later state.
 
 use super::{Store, create, id};
 use crate::state::{Change, FeedEntries, Meta, command::Command, erase_again, full_hash, read_erasures};

@@ -1,4 +1,4 @@
-//! What the feed keeps, and how far its readers are.
+//! Tests of feed retention and consumer positions.
 
 use super::{DAY_MS, START_MS, Store, bureau, create};
 use crate::{

@@ -1,9 +1,9 @@
-//! Bytes on disk and in the log that must never change unseen: a variant put in the middle of a list, or a key built in
-//! another way, would make the logs and stores that exist unreadable.
+//! Golden tests for the bytes on disk and in the log. An unnoticed change, such as a variant inserted in the middle of
+//! an enum or a different key format, would make existing logs and stores unreadable.
 //!
-//! `golden_bytes.txt` has one line for each kind of command, and for each entry of a state in which every family that is
-//! kept has some. After a change that is meant (which is an upgrade path once a store is in use) one command writes it
-//! anew: `cargo test -p alert-core --lib -- --ignored rewrites_the_golden_bytes`
+//! `golden_bytes.txt` has one line for each kind of command, and one for each entry of a state that uses every stored
+//! column family. Once a store is in use, an intended change needs an upgrade path. To regenerate the file:
+//! `cargo test -p alert-core --lib -- --ignored rewrites_the_golden_bytes`
 
 use std::{collections::BTreeSet, fmt::Write};
 

@@ -1,4 +1,4 @@
-//! What a new line of its source does to an alert that was worked on here.
+//! Tests of importing a new source version over an alert that has local changes.
 
 use prost::Message;
 

@@ -1,4 +1,4 @@
-//! How an alert comes to be, changes and ends.
+//! Tests of creating, changing and ending an alert.
 
 use prost::Message;
 

@@ -1,4 +1,4 @@
-//! What hangs on an alert: children, links, attachments; and what is left of it when it is erased.
+//! Tests of an alert's children, links and attachments, and of the data that remains after erasure.
 
 use prost::Message;
 

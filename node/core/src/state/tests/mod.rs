@@ -1,4 +1,4 @@
-//! Stories of the state machine, over a state in memory.
+//! Scenario tests of the state machine over an in-memory state.
 
 mod erasures;
 mod feed;

@@ -1,4 +1,4 @@
-//! Random streams of commands: what must hold whatever happens.
+//! Checks invariants under random command sequences.
 
 use prost::Message;
 

@@ -1,4 +1,4 @@
-//! A retry has one effect.
+//! Tests that a retried request takes effect only once.
 
 use super::{Store, bureau, cancel, create};
 use crate::{

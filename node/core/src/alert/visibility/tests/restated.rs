@@ -1,4 +1,5 @@
-//! The rules of visibility once more, from the domain and not from the code, compared on random cases.
+//! A second implementation of the visibility rules, derived from the domain and not from the code. The two are compared
+//! on random cases.
 
 use proptest::prelude::*;
 

@@ -1,4 +1,5 @@
-//! Candidates of a query with a date of birth: few postings promise enough, and most of those by a coincidence.
+//! Candidates for a query with a date of birth. Few postings have a high enough score estimate, and most of those are
+//! chance matches.
 
 use std::{cell::RefCell, rc::Rc};
 

@@ -1,4 +1,5 @@
-//! The lists that a person query goes through: by day of birth, by class and day, by pairs of classes and year, by one class.
+//! The posting lists that a person query scans: by date of birth, by blocking key and day, by pair of blocking keys and
+//! year, and by a single blocking key.
 
 use std::{
     cmp::Reverse,

@@ -1,5 +1,6 @@
-//! Persons: goes through the lists of a query, and keeps what can reach the threshold. `dated` does that for a query with a date of
-//! birth, `undated` for one without; `bearers` counts how common a name is.
+//! The person sub-query. It scans the query's posting lists and keeps the postings that can reach the threshold.
+//!
+//! `dated` handles queries with a date of birth, and `undated` those without. `name_frequency` counts namesakes.
 
 mod dated;
 pub mod estimate;

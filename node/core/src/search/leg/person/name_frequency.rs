@@ -1,4 +1,4 @@
-//! How many others bear the name of a candidate whose date of birth does not agree in full.
+//! Counts the namesakes of a candidate whose date of birth does not match in full.
 
 use std::{
     collections::BTreeSet,

@@ -1,4 +1,4 @@
-//! Which lists a person query seeks, from the query alone and from the names in use.
+//! Chooses the posting lists that a person query looks up, using only the query and the lexicon.
 
 use std::{collections::BTreeSet, ops::Range};
 

@@ -1,7 +1,9 @@
-//! Candidates of a query without a date of birth: thousands of postings may promise enough, and a few hundred are shown.
+//! Candidates for a query without a date of birth. Thousands of postings may have a high enough score estimate, but
+//! only a few hundred are returned.
 //!
-//! So a posting is looked at no closer than its turn asks for: by its signs when it is met, by its words and then by its whole
-//! names only while it promises more than all others. Lists of misspellings have a turn too.
+//! Best-first search. Each posting enters a heap with a cheap score estimate from its token signatures. Only the top
+//! entry is refined, first by token and then by full name, so most postings are never fully scored. The typo lists are
+//! scheduled in the same order.
 
 use std::{
     cell::OnceCell,

@@ -1,7 +1,8 @@
-//! What words of records are worth to the query's, letter by letter.
+//! Scores record tokens against query tokens letter by letter, and caches the results.
 //!
-//! Postings tell a word by its sign, which in one script only spellings of one name share. The first posting that has a sign spells its
-//! word too, and what that is worth is kept for all of them that are written alike: most words of candidates are the same few.
+//! A posting identifies a token by its signature. Within one script, only spellings of the same name share a signature.
+//! The first posting with a given signature also supplies the token's spelling. Its score is cached for all tokens
+//! written the same way, because most candidates share the same few tokens.
 
 use std::{cell::RefCell, rc::Rc};
 

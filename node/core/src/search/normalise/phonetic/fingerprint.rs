@@ -1,4 +1,5 @@
-//! A word in four bytes: enough to say of most words that they are not one typing error away, and whether two are one.
+//! A four-byte token fingerprint. It shows whether two tokens are likely to be the same, and rules out most tokens that
+//! are more than one typing error apart.
 
 use std::sync::LazyLock;
 

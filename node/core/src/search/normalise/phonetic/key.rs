@@ -1,7 +1,8 @@
-//! The consonant skeleton of a name: what stays when spellings differ.
+//! The phonetic key of a name token: its consonant pattern, which different spellings share.
 //!
-//! Digraphs and letters of one sound are mapped to one sign, vowels dropped, repeats collapsed; a vowel at the front
-//! leaves a mark. With fewer than two consonants the whole token counts. Never empty for a token that is not.
+//! Digraphs and letters with the same sound map to one symbol. Vowels are dropped and repeats are collapsed. A leading
+//! vowel leaves a marker. A token with fewer than two consonants is used in full. The key of a non-empty token is never
+//! empty.
 
 /// Marks a skeleton that is the whole token.
 const WHOLE: char = '=';

@@ -1,4 +1,4 @@
-//! Chinese, Japanese and Korean names: a syllable a character, often a whole name without spaces.
+//! Chinese, Japanese and Korean names: one syllable per character, and often a full name without spaces.
 
 use std::sync::LazyLock;
 

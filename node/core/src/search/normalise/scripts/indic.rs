@@ -1,8 +1,8 @@
 //! The scripts of India: Devanagari, Bengali, Gurmukhi, Gujarati, Oriya, Tamil, Telugu, Kannada, Malayalam.
 //!
-//! Their blocks in Unicode have one order, 128 places each, so one table reads them all. A consonant has a vowel A of its
-//! own unless a sign takes it away, another vowel takes its place, or the word ends: महेश is MAHESH. Letters are spelt as
-//! passports of India spell them, without marks.
+//! Their Unicode blocks have 128 code points each in the same order, so one table covers them all. A consonant has an
+//! inherent vowel A, unless a sign removes it, another vowel replaces it, or the word ends: महेश is MAHESH. Letters are
+//! transliterated as in Indian passports, without diacritics.
 
 use super::tamil;
 

@@ -1,4 +1,4 @@
-//! Kurdish in Arabic letters (Sorani): its vowels are written, but for a short I.
+//! Kurdish in Arabic script (Sorani), which writes all vowels except a short I.
 
 use unicode_normalization::char::is_combining_mark;
 

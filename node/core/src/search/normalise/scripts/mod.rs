@@ -1,8 +1,9 @@
-//! Letters of other scripts, and Latin letters with marks, as the 26 letters A to Z.
+//! Transliterates other scripts, and Latin letters with diacritics, to the letters A to Z.
 //!
-//! Latin and Cyrillic follow ICAO 9303 part 3 section 6, Greek follows ISO 843 (the transcription of Greek passports),
-//! Hangul the Revised Romanisation, Han the readings of Mandarin (pinyin) and Cantonese. Arabic and Hebrew write consonants: their letters become the consonants that a
-//! skeleton keeps, so that a name meets its Latin spellings there. What has no rule stays as it is.
+//! Latin and Cyrillic follow ICAO 9303 part 3 section 6. Greek follows ISO 843, as Greek passports do. Hangul follows
+//! the Revised Romanisation. Han uses the Mandarin (pinyin) and Cantonese readings. Arabic and Hebrew write consonants,
+//! so their letters map to the consonants of the phonetic key, where a name matches its Latin spellings. Characters
+//! without a rule are left unchanged.
 
 pub mod cjk;
 pub(super) mod indic;

@@ -1,5 +1,5 @@
-//! Letters that are often spoken, and so spelt in ours, otherwise than they are read. Words are compared in that reading too; no index key
-//! follows from it.
+//! Letters whose pronunciation, and hence their usual Latin spelling, often differs from their transliteration. Tokens
+//! are also compared in that reading. It produces no index keys.
 
 /// Letters, and those that are read as they are spoken.
 const SPOKEN: &[(&str, &str)] = &[

@@ -1,7 +1,7 @@
-//! Consonants of Tamil, which has one letter for P and B, T and D, K and G, S and CH.
+//! Tamil consonants. Tamil has one letter each for P and B, T and D, K and G, and S and CH.
 //!
-//! Which is meant follows from where the letter stands, and in names from Sanskrit from the name: தேவி is DEVI or THEVI, and
-//! ஆனந்தன் is ANANTHAN or ANANDAN.
+//! The sound depends on the letter's position, and in names from Sanskrit on the name itself: தேவி is DEVI or THEVI,
+//! and ஆனந்தன் is ANANTHAN or ANANDAN.
 
 /// Takes the vowel of a consonant away.
 const PULLI: char = '்';

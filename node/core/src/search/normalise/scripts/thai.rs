@@ -1,7 +1,7 @@
-//! Thai, whose letters do not stand in the order in which they are heard, and which leaves out its commonest vowels.
+//! Thai, which does not write its letters in spoken order and omits its most common vowels.
 //!
-//! Two readings: the Royal Thai General System of Transcription, and the spelling that most passports have, which tells more of the
-//! letters: ณัฐพล is NATTHAPHON and NATTAPOL.
+//! There are two readings: the Royal Thai General System of Transcription, and the spelling in most passports, which
+//! distinguishes more letters. ณัฐพล is NATTHAPHON and NATTAPOL.
 
 /// The letters of Thai, without its digits.
 const LETTERS: std::ops::RangeInclusive<char> = 'ก'..='๎';

@@ -1,5 +1,5 @@
-//! Vietnamese is written in our letters, and so has no transliterations: TUẤN is TUAN everywhere, and THÀNH and TIẾN, which have its
-//! consonants, are other names.
+//! Vietnamese is written in Latin script, so it has no transliteration variants. TUẤN is always TUAN. THÀNH and TIẾN
+//! share its consonants but are different names.
 
 use crate::search::normalise::name::Token;
 

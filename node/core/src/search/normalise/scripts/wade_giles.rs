@@ -1,4 +1,4 @@
-//! Mandarin as Taiwan's passports write it, Wade-Giles without apostrophes: HSIEH CHIEN-HSIUNG is XIE JIANXIONG in pinyin.
+//! Wade-Giles without apostrophes, as Taiwan's passports write Mandarin: HSIEH CHIEN-HSIUNG is XIE JIANXIONG in pinyin.
 
 use std::{collections::BTreeSet, sync::LazyLock};
 

@@ -1,4 +1,4 @@
-//! One token of the query against one sign of a posting.
+//! Compares one query token with one token signature of a posting.
 
 use super::classes::Classes;
 use crate::{

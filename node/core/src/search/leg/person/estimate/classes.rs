@@ -1,4 +1,4 @@
-//! Sets of classes, by the two bytes that signatures have of each.
+//! Sets of blocking keys, represented by the two bytes of each key that signatures store.
 
 use crate::search::normalise::name::Class;
 

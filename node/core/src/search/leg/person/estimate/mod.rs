@@ -1,6 +1,8 @@
-//! What a posting's signature promises: a score that the record will hardly exceed. Most candidates end here, unread.
+//! Estimates a record's score from the posting's signature. The true score rarely exceeds the estimate by much. Most
+//! candidates are dropped here, without reading their records.
 //!
-//! Here a name is put together with date, gender and nationality; `names` weighs the name, `asked` each of its tokens.
+//! This module combines the name estimate with date of birth, gender and nationality. `names` estimates the name, and
+//! `asked` each query token.
 
 mod asked;
 mod classes;

@@ -1,4 +1,4 @@
-//! The query's name against the names of a posting, sign by sign.
+//! Compares the query's name with the names in a posting, one token signature at a time.
 
 use std::cell::RefCell;
 
