@@ -1,4 +1,4 @@
-//! The pure core's hot paths, by the clock: `cargo bench -p alert-bench --bench core`.
+//! Wall-clock benchmarks of the core's hot paths: `cargo bench -p alert-bench --bench core`.
 
 use std::time::Duration;
 

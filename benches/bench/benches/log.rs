@@ -1,5 +1,6 @@
-//! The Raft log on this disk: entries appended until they are durable, alone and together.
-//! `cargo bench -p alert-bench --features log --bench log`.
+//! Measures durable appends to the Raft log on the local disk, singly and in batches.
+//!
+//! Run with `cargo bench -p alert-bench --features log --bench log`.
 
 use std::{sync::Arc, time::Duration};
 

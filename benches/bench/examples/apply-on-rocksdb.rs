@@ -1,6 +1,9 @@
-//! What a new object alert costs to apply, and an exact search without a hit to answer, on RocksDB alone: one thread, no
-//! node, no disk to wait for. Counts what either asks of the engine, and takes the filters of the index families as it is
-//! told, so that two ways can be compared in turns.
+//! Measures the cost of applying a new object alert, and of an exact search with no hit, directly on RocksDB.
+//!
+//! It uses one thread and no node, and does not wait for the disk. It counts the storage engine calls of each
+//! operation. Flags set the Bloom filters of the index column families, so that two settings can be compared in
+//! alternating runs.
+//!
 //! `cargo run --release -p alert-bench --example apply-on-rocksdb -- --stored 20000 --alerts 4000 --searches 20000`
 
 use std::{cell::Cell, sync::Arc};

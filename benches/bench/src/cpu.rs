@@ -1,7 +1,7 @@
-//! Processor time of groups of processes, and groups of their own for clients and servers.
+//! Measures the CPU time of processes, and puts clients and servers in separate control groups.
 //!
-//! In one group a client with many threads would crowd out the servers, or they it. Where root allows, each side gets a
-//! control group, and the kernel divides the cores between the two sides.
+//! In a shared group, the side with more threads would starve the other. With root privileges each side gets its own
+//! control group, and the kernel divides the cores between the two.
 
 use std::{
     fs,

@@ -1,11 +1,11 @@
-//! How fast, against what, and how far from the floor: the library of `alert-bench`.
+//! The library behind `alert-bench`: measures the store, and compares it with other systems and hardware baselines.
 //!
-//! * [`floor`]: what this machine can do at all
-//! * [`load`], [`mix`], [`commands::load`]: generators, what callers do, and `alert-bench load`
-//! * [`compare`]: side by side with etcd, PostgreSQL and a bare RocksDB
-//! * [`commands::grow`]: what growth costs
-//! * [`hot`], [`commands::counters`]: hot paths in memory; instructions, allocations, fsyncs
-//! * [`target`], [`cpu`], [`machine`], [`report`]: the cluster under load, what it used, where, and how that is told
+//! * [`floor`]: hardware baselines
+//! * [`load`], [`mix`], [`commands::load`]: load generators, workloads and `alert-bench load`
+//! * [`compare`]: comparisons with etcd, PostgreSQL and plain RocksDB
+//! * [`commands::grow`]: cost by store size
+//! * [`hot`], [`commands::counters`]: in-memory hot paths, and counts of instructions, allocations and fsyncs
+//! * [`target`], [`cpu`], [`machine`], [`report`]: the cluster under test, resource use, hardware details and reports
 
 pub mod commands;
 pub mod compare;

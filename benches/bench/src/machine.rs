@@ -1,4 +1,4 @@
-//! What the figures were taken on, and how busy it was.
+//! Records the hardware and the load average of a benchmark run.
 
 use std::{fmt, fs};
 

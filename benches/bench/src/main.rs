@@ -1,4 +1,4 @@
-//! `alert-bench`: how fast, against what, and how far from the floor.
+//! `alert-bench`: measures the store, and compares it with other systems and hardware baselines.
 
 use std::{
     path::{Path, PathBuf},

@@ -1,4 +1,4 @@
-//! The cluster under load: started here, or one that runs already.
+//! The cluster under test, either started by the benchmark or already running.
 
 use std::{
     path::{Path, PathBuf},

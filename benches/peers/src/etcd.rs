@@ -1,4 +1,4 @@
-//! etcd: three members on loopback with their fsyncs on, in plain text: its fastest way.
+//! Runs three etcd members on loopback with fsync on. TLS is off, which is etcd's fastest configuration.
 
 use std::{
     fs::File,

@@ -1,5 +1,5 @@
-//! The part of etcd's published key-value messages that is used (etcd API v3: `rpc.proto`, `kv.proto`), by field
-//! numbers: no protoc binary is needed for so few messages.
+//! The subset of etcd's key-value messages that the benchmarks use (etcd API v3: `rpc.proto`, `kv.proto`). They are
+//! declared by field number, so the build does not need protoc.
 
 use prost::Message;
 

@@ -1,8 +1,10 @@
-//! Systems to compare with, from the distribution's packages: started in a directory of their own on loopback with
-//! their durability on, and ended with us. One that is not installed says which command installs it.
+//! Runs other systems for comparison, from the distribution's packages.
 //!
-//! * [`etcd`]: three members, and a thin client of its published key-value messages
-//! * [`postgres`]: one server behind a Unix socket
+//! Each runs locally in its own directory with durability on, and stops when this process exits. If a system is not
+//! installed, the error gives the command that installs it.
+//!
+//! * [`etcd`]: three members and a minimal key-value client
+//! * [`postgres`]: one server on a Unix socket
 
 pub mod etcd;
 mod etcd_messages;

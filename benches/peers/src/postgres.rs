@@ -1,4 +1,4 @@
-//! PostgreSQL: one server behind a Unix socket, fsync and synchronous commit on.
+//! Runs one PostgreSQL server on a Unix socket, with fsync and synchronous commit on.
 
 use std::{
     fs::{self, File},

@@ -1,4 +1,4 @@
-//! Where a distribution puts programs, and ports for those that need them.
+//! Finds installed programs and free ports.
 
 use std::{
     env, fs,

@@ -1,4 +1,4 @@
-//! Each peer that is installed starts, serves, and is gone afterwards.
+//! Checks that each installed system starts, serves requests and stops.
 
 use alert_peers::{Etcd, PeerError, Postgres, PostgresSettings};
 

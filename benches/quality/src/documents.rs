@@ -1,4 +1,4 @@
-//! Documents asked for by number as a machine misreads it: 0 for O, 1 for I, 5 for S, 8 for B, and the other way about.
+//! Searches for document numbers with OCR errors: 0 and O, 1 and I, 5 and S, or 8 and B confused.
 
 use alert_core::{
     pb,

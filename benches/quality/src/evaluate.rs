@@ -1,4 +1,4 @@
-//! Asks for persons with one fault each, and for strangers, and counts.
+//! Runs person queries with one injected error each, and non-matching queries, and counts the results.
 
 use std::{
     collections::BTreeMap,

@@ -1,5 +1,5 @@
-//! Records that are put into the store beside the generated ones, and questions of which it is known whom they are to find:
-//! the FEBRL sets, or a file of one's own.
+//! Labelled records and queries with known matches, from the FEBRL sets or a `--pairs` file. The records are stored
+//! alongside the generated ones.
 
 use std::path::Path;
 

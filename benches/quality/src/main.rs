@@ -1,5 +1,7 @@
-//! How well persons are found: recall and false hits together, at the shipped profile, over any number of generated
-//! persons with the FEBRL sets, or pairs of your own, among them; the same for what others would use.
+//! `alert-quality`: measures the recall and false-positive rate of person search with the default search profile.
+//!
+//! The store holds any number of generated persons, optionally with the FEBRL sets or your own pairs. Baseline methods
+//! can be measured on the same data.
 //!
 //! ```text
 //! cargo run --release -p alert-quality -- --persons 100000
@@ -7,9 +9,13 @@
 //! cargo run --release -p alert-quality -- --speed 100000,1000000
 //! ```
 //!
-//! * `population`: who is in the store, what is asked; `linked`, `febrl`: records that are put among them; `store`: sorted arrays, or RocksDB;
-//! * `evaluate`: the searches by name, `documents`: those by number; `tally`, `report`: counts and tables; `baseline`: what it is compared with;
-//! * `speed`: rate and latency of each kind of search, by the size of the store.
+//! * `population`: the stored persons and the queries
+//! * `linked`, `febrl`: labelled records and queries
+//! * `store`: sorted arrays or RocksDB
+//! * `evaluate`, `documents`: searches by name and by document number
+//! * `tally`, `report`: counts and tables
+//! * `baseline`: methods to compare with
+//! * `speed`: throughput and latency of each kind of search, by store size
 
 mod baseline;
 mod documents;

@@ -1,4 +1,4 @@
-//! Who is in the store, and what is asked about them.
+//! The stored persons and the queries for them.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! Tables, as Markdown.
+//! Prints the results as Markdown tables.
 
 use alert_synth::perturb::Fault;
 

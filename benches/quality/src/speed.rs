@@ -1,5 +1,5 @@
-//! What each kind of search costs in RocksDB, by the clock: one thread takes a snapshot, reads the query, searches and makes the
-//! candidates, as a node does between the call's arrival and its audit record.
+//! Measures the wall-clock cost of each kind of search on RocksDB. One thread takes a snapshot, parses the query,
+//! searches and builds the candidates. A node does the same between receiving a request and writing its audit record.
 
 use std::{
     cmp::Reverse,

@@ -1,4 +1,4 @@
-//! What a series of searches found, with confidence intervals.
+//! Counts the results of a series of searches, with confidence intervals.
 
 use std::time::Duration;
 

@@ -1,7 +1,7 @@
-//! Stands in for `alertd` in the harness' own tests: answers on the ops port, keeps a file, and writes a log.
+//! A fake `alertd` for the harness's own tests. It serves the ops port, keeps one file and writes a log.
 //!
-//! It is ready once there is a file "formed" beside its configuration. With FAKE_EXIT in its environment it ends at
-//! once.
+//! It becomes ready when a file named "formed" exists next to its configuration. It exits immediately if `FAKE_EXIT` is
+//! set.
 
 use std::{
     env, fs,

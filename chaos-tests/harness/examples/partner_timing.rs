@@ -1,16 +1,18 @@
-//! Does the time of an answer tell a partner of open alerts outside its agreement? A statistical test over the connection,
-//! as the partner would make it; `hidden_timing` of the crate `alert-node` is its like for covert alerts, inside a process.
+//! Tests whether response times reveal to a partner that an open alert exists outside its agreement. The test is
+//! statistical and runs over a real connection. `hidden_timing` in `alert-node` is the in-process equivalent for covert
+//! alerts.
 //!
-//! Two nodes hold the same alerts that the partner may see. Of two groups of persons who have no such alert, one node has
-//! alerts about missing persons on the first group, the other on the second, and the agreement does not cover missing
-//! persons. Searches for persons of both groups go to both nodes in random order, so only the hidden alert can make a
-//! difference. Welch's t between the times of searches *about* a hidden alert and the others: from 4.5 on it tells
-//! (ISO/IEC 17825), and the program fails.
+//! Two nodes hold the same partner-visible alerts. Two groups of persons have no such alert. One node holds
+//! missing-person alerts for the first group, and the other node for the second. The agreement does not cover missing
+//! persons. Searches for both groups go to both nodes in random order, so only the hidden alert can cause a difference.
+//! The program compares searches with and without a hidden alert by Welch's t-test. It fails at 4.5 or above, the
+//! leakage threshold of ISO/IEC 17825.
 //!
-//! With `national` an officer asks instead, the hidden alerts are for counter-terrorism units only, and the nodes have
-//! `national_answers_in_steps`.
+//! With `national`, the caller is an officer, the hidden alerts are restricted to counter-terrorism units, and the
+//! nodes pad response times (`national_answers_in_steps`).
 //!
-//! `cargo run --release -p alert-harness --example partner_timing -- [searches [national]]`, with a release build of `alertd`.
+//! Needs a release build of `alertd`. Run with
+//! `cargo run --release -p alert-harness --example partner_timing -- [searches [national]]`.
 
 use std::{
     process::ExitCode,

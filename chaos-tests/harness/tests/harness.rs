@@ -1,4 +1,4 @@
-//! The harness keeps its own promises, shown with a stand-in for `alertd`.
+//! Tests the harness with a fake `alertd`.
 
 use std::{
     env,

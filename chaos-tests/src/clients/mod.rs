@@ -1,6 +1,7 @@
-//! What clients do while faults happen: writers, readers that ask random nodes at random levels, searchers of several
-//! rights and a partner, followers of the feed, and the keeper of the partner's agreement. All through the client crate,
-//! all noted for the checks.
+//! The workload of a simulated cluster: writers, readers, searchers, feed subscribers and an agreement administrator.
+//!
+//! Readers use random nodes and read levels. Searchers have different rights and include a partner. All calls go
+//! through the client crate and are recorded for the checkers.
 
 mod alerts;
 mod policy;

@@ -1,4 +1,4 @@
-//! The keeper of agreements: makes one with a partner, and suspends, resumes and changes it while others work.
+//! The agreement administrator: creates a partner's agreement, then suspends, resumes and changes it during the run.
 
 use alert_client::{AlertClient, Error, pb};
 use alert_synth::codes::code;

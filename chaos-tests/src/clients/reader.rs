@@ -1,4 +1,4 @@
-//! Reads of random alerts from random nodes at random levels.
+//! Reads random alerts from random nodes at random read levels.
 
 use std::{collections::BTreeMap, time::Duration};
 

@@ -1,4 +1,4 @@
-//! What clients saw, for the checks.
+//! Records client calls and responses for the checkers.
 
 use std::{
     collections::{BTreeMap, BTreeSet},

@@ -1,4 +1,4 @@
-//! Synthetic alerts of a simulation. Nobody in particular is meant.
+//! Synthetic alerts for simulations. They describe no real person.
 
 use alert_core::alert::time::from_ms;
 use alert_proto::v1 as pb;

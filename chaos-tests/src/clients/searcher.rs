@@ -1,4 +1,5 @@
-//! Searches by number and by person, and gets, from random nodes, as systems of different rights and as a partner under an agreement.
+//! Sends number searches, person searches and gets to random nodes. The callers are systems with different rights and a
+//! partner under an agreement.
 
 use alert_client::{AlertClient, Error, pb};
 

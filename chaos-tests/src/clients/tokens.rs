@@ -1,4 +1,4 @@
-//! What sealed tokens say. Clients cannot read them; the simulation, which gave the nodes their key, can.
+//! Decodes authenticated and encrypted tokens. Clients cannot read them, but the simulator has the nodes' key.
 
 use std::sync::Arc;
 

@@ -1,5 +1,5 @@
-//! Follows the feed, goes on from its last cursor on another node whenever the stream ends, and begins anew when it is
-//! told to.
+//! A feed subscriber. When its stream ends, it resumes from its last cursor on another node. It restarts the feed when
+//! a node requires that.
 
 use std::time::Duration;
 

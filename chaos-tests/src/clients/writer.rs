@@ -1,5 +1,5 @@
-//! A bureau that creates, changes, suspends, extends and ends alerts, and lets some end by themselves; retries under the
-//! same request id, and sometimes hangs up.
+//! A bureau that creates, updates, suspends, extends and ends alerts, and lets some expire. It retries with the same
+//! request id and sometimes abandons a call.
 
 use alert_client::{AlertClient, Error, pb};
 use alert_core::alert::time::from_ms;

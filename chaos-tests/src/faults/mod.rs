@@ -1,4 +1,4 @@
-//! What goes wrong: which faults a seed turns on, and whether each took effect.
+//! Fault injection: selects the faults for a seed and records whether each took effect.
 
 mod nemesis;
 mod operator;

@@ -1,4 +1,5 @@
-//! The operator: forms the cluster, changes its members, asks for snapshots and transfers, and tries again as people do.
+//! The simulated operator: bootstraps the cluster, changes its membership, and requests snapshots and leadership
+//! transfers. It retries failed requests.
 
 use std::{collections::VecDeque, sync::Arc, time::Duration};
 

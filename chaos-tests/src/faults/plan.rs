@@ -1,6 +1,7 @@
-//! What a seed makes of a run: how large the cluster is, how fast its network, which faults happen.
+//! Derives the plan of a run from its seed: cluster size, network latency and faults.
 //!
-//! Each seed turns a few kinds of fault on, so that rare mixes appear; each of these happens at least once.
+//! Each seed enables a few kinds of fault, so that rare combinations occur. Each enabled kind is injected at least
+//! once.
 
 use std::time::Duration;
 

@@ -1,4 +1,4 @@
-//! Whether each fault that a run asked for took effect. One that did not proves nothing.
+//! Counts the faults that took effect. A fault without effect tests nothing.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! Calls and their outcomes, as clients saw them.
+//! Calls and their outcomes, as observed by clients.
 
 use std::{
     io::{self, BufRead, Write},

@@ -1,7 +1,6 @@
-//! What happened, and what should have: histories of calls, and the sequential specification of an alert.
+//! Call histories and the sequential specification of an alert.
 //!
-//! A [`History`] is independent of where it came from: the simulator and the harness of real processes both write it,
-//! and [`crate::validate`] judges it.
+//! Both the simulator and the tests with real processes produce a [`History`], and [`crate::validate`] checks it.
 
 mod history;
 mod observed;

@@ -1,4 +1,4 @@
-//! What clients were shown: searches and what they found, feeds and what they told, and what was acknowledged when.
+//! Client observations: search results, feed events and the times of acknowledgements.
 
 use alert_core::alert::Caller;
 

@@ -1,4 +1,4 @@
-//! What one alert does when its calls come one after the other.
+//! The sequential specification of one alert.
 
 use super::{Call, Change, Expects, Outcome};
 

@@ -1,4 +1,4 @@
-//! A failed run as one self-contained page.
+//! Renders a failed run as one self-contained HTML page.
 
 use std::fmt::Write;
 

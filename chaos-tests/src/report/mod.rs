@@ -1,4 +1,4 @@
-//! What a run looked like, for people.
+//! Human-readable reports of a run.
 
 mod html;
 mod timeline;

@@ -1,4 +1,4 @@
-//! Who led when, which fault, which operation went wrong: one line each, in order.
+//! The timeline of a run: leadership changes, faults and operations, one per line.
 
 use std::{fmt::Write, sync::Arc};
 

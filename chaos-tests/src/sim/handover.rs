@@ -1,5 +1,5 @@
-//! A handover with nothing else going wrong: the leadership is asked to go to a node that lacks entries. The leader must
-//! refuse and go on; one that had begun would take no more writes until somebody else is elected.
+//! Requests a leadership transfer to a lagging node, with no other fault active. The leader must refuse and keep
+//! serving. If it began the transfer, it would accept no writes until another node was elected.
 
 use std::time::Duration;
 

@@ -1,4 +1,4 @@
-//! What clients did and saw, and whether it is enough: a run with too little of it proves nothing.
+//! Collects the clients' operations and checks that there were enough. A run with too little load is inconclusive.
 
 use alert_core::alert::Role;
 

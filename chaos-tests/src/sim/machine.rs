@@ -1,4 +1,4 @@
-//! A machine that a node runs on: its disk, its clock, its lanes. It outlives the node's processes.
+//! A simulated machine with a disk, a clock and worker queues. It outlives the node's processes.
 
 use std::{
     collections::BTreeMap,

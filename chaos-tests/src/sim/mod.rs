@@ -1,5 +1,5 @@
-//! Whole clusters in one thread on virtual time: the real node code, from the key-value engine up, on simulated disks,
-//! clocks and a simulated network. Everything follows from a seed.
+//! Simulates whole clusters in one thread on virtual time. The real node code, from the key-value engine up, runs on
+//! simulated disks, clocks and network. The seed determines the entire run.
 
 pub mod disk;
 mod handover;

@@ -1,5 +1,5 @@
-//! The simulated network: turmoil's TCP behind the node's and the client's seams. There is no TLS: who is at the other
-//! end is known by its address.
+//! The simulated network: turmoil's TCP behind the node's and the client's seams. There is no TLS; a peer is identified
+//! by its address.
 
 use std::{
     collections::{BTreeMap, BTreeSet},

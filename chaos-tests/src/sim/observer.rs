@@ -1,5 +1,5 @@
-//! What an all-knowing observer sees of the nodes, and the promises it holds them to: at most one leader in a term, no
-//! vote forgotten, one entry at an index, one state at an index.
+//! Observes all nodes and checks Raft's safety invariants: at most one leader per term, no forgotten vote, and the same
+//! entry and state at each index.
 
 use std::{
     collections::{BTreeMap, BTreeSet},

@@ -1,5 +1,5 @@
-//! A broken invariant panics. A run whose thread panics ends there: what unwinding would destroy on its way (runtimes inside
-//! of runtimes) is left where it is, and the run is told as it stood.
+//! Ends a run when its thread panics, as it does on a broken invariant. The run is reported in its current state. Its
+//! nested runtimes are left in place, not unwound.
 
 use std::{cell::RefCell, sync::Once, thread};
 

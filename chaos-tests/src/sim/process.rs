@@ -1,4 +1,4 @@
-//! A node's process on a simulated machine: the real node, from its seams up.
+//! A node process on a simulated machine: the real node code on simulated seams.
 
 use std::{io, sync::Arc, time::Duration};
 

@@ -1,4 +1,4 @@
-//! One seed, from an empty cluster to a verdict.
+//! Runs one seed, from an empty cluster to a verdict.
 
 use std::{
     sync::{

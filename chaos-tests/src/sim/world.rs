@@ -1,4 +1,4 @@
-//! One simulated cluster with its clients, and the hand that moves it: steps, crashes, cuts, heals.
+//! One simulated cluster with its clients, and the controls to step, crash, partition and heal it.
 
 use std::{
     collections::{BTreeMap, BTreeSet},

@@ -1,4 +1,5 @@
-//! The audit logs of all nodes: unbroken chains, and for each answered search its record, once for each attempt.
+//! Checks the audit logs of all nodes: every hash chain is intact, and every answered search has one record per
+//! attempt.
 
 use std::collections::BTreeMap;
 

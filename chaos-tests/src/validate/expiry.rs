@@ -1,4 +1,4 @@
-//! Alerts that end by themselves: never before their time, and not long after it.
+//! Checks that alerts expire neither early nor long after their expiry time.
 
 use std::collections::BTreeMap;
 

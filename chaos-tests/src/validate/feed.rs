@@ -1,4 +1,4 @@
-//! Each feed is the changes that its caller may see, in order, without gap or duplicate.
+//! Checks that each feed delivers the changes visible to its caller in order, with no gaps or duplicates.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! Reads of the levels below linearizable, against their definitions.
+//! Checks reads at the levels weaker than linearizable against their definitions.
 
 use std::collections::BTreeMap;
 

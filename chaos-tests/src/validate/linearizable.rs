@@ -1,4 +1,4 @@
-//! Writes, and linearizable reads, of each alert: is there an order in which they make sense one after the other?
+//! Checks that the writes and linearizable reads of each alert are linearizable.
 
 use std::collections::BTreeMap;
 

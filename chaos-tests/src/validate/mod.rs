@@ -1,6 +1,6 @@
-//! Judges histories.
+//! Checks histories.
 //!
-//! A verdict is one of three: held, violated, inconclusive. What could not be decided, or was not tried, is never held.
+//! A verdict is held, violated or inconclusive. A property that was undecided or untested never counts as held.
 
 mod audit;
 mod expiry;

@@ -1,6 +1,5 @@
-//! Applies the committed log anew, entry by entry, and judges what clients were shown against it: every search against a
-//! search by brute force over all alerts at its revision, every feed against the changes, every state hash, every end of
-//! an alert.
+//! Replays the committed log entry by entry and checks the run against it. Each search is compared with a brute-force
+//! search at its revision, and each feed with the replayed changes. State hashes and alert expiry are also checked.
 
 use std::{collections::BTreeMap, sync::Arc};
 

@@ -1,4 +1,4 @@
-//! What one caller may see in one state, found by looking at every alert.
+//! Computes by brute force which alerts are visible to one caller in one state.
 
 use alert_core::{
     alert::{Agreement, AlertId, Caller, Role, RuleSet, Sight, StoredAlert, Viewer},

@@ -1,9 +1,9 @@
-//! How old the state behind an answer may be: as its level says, as its own label says, and never older than a second, so
-//! that what was cancelled or suspended, and what an agreement that was suspended or changed gave sight of, is shown no
-//! later than a second after that was acknowledged.
+//! Checks the staleness of responses against the read level, the response's own staleness label and the one-second
+//! limit. A cancelled or suspended alert must disappear within a second of the acknowledgement. So must an alert that
+//! is no longer visible because an agreement was suspended or changed.
 //!
-//! A state holds all that was acknowledged before the moment that it is said to be of. When an answer left its node is not
-//! known: it was not before the call, and where messages take a bounded time, not long before it arrived.
+//! A state as of a given time must contain every write acknowledged before that time. The time at which a response left
+//! its node is unknown. It is no earlier than the call and, if message delay is bounded, shortly before its arrival.
 
 use super::{
     Findings,

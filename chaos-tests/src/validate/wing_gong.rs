@@ -1,7 +1,7 @@
-//! The search for an order: Wing and Gong's algorithm with Lowe's cache, as Porcupine and Knossos do it.
+//! The linearizability search: Wing and Gong's algorithm with Lowe's cache, as in Porcupine and Knossos.
 //!
-//! Our own, for two reasons: the crates for it bring benchmarking frameworks along, and bound their search by wall time,
-//! so that a verdict would depend on how busy the machine is. This one counts steps. It is compared with trying every order.
+//! Existing crates depend on benchmarking frameworks and bound the search by wall-clock time, so their verdicts depend
+//! on machine load. This implementation bounds the number of steps. Tests compare it with trying every order.
 
 use std::collections::HashSet;
 

@@ -1,4 +1,4 @@
-//! Dates of birth as alerts know them: mostly exact, often enough in part, sometimes not at all.
+//! Generates dates of birth: mostly full, often partial, sometimes missing.
 
 use alert_proto::v1 as pb;
 

@@ -1,4 +1,4 @@
-//! Why a subject is sought, by whom, from which source, and what is to be done: the sections around the subject.
+//! Generates the case sections of an alert: reason, owner, source and action to take.
 
 use alert_proto::v1 as pb;
 

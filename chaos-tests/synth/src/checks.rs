@@ -1,5 +1,5 @@
-//! Check digits of documents, vehicles, containers, ships and national numbers. The generator puts them on, tests and
-//! evaluations may ask whether they agree.
+//! Check digits of documents, vehicles, containers, ships and national numbers. The generator computes them, and tests
+//! and evaluations can verify them.
 
 /// ICAO 9303 part 3, section 4.9: weights 7, 3, 1 over 0-9, A-Z = 10-35, `<` = 0.
 pub fn icao(text: &str) -> char {

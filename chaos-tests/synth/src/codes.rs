@@ -1,4 +1,4 @@
-//! Small makers of contract values: codes, parties, times.
+//! Constructors for small API values: codes, parties and times.
 
 use alert_proto::v1 as pb;
 

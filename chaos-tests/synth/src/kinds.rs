@@ -1,4 +1,4 @@
-//! The kinds of search whose speed is measured, and the sizes of store that they are measured in.
+//! The kinds of search and the store sizes used in speed benchmarks.
 
 use std::{cmp::Reverse, collections::BTreeMap, str::FromStr};
 

@@ -1,5 +1,4 @@
-//! A few fixed records that the demo and tests look for. Invented through and through; the documents' numbers carry
-//! valid check digits.
+//! A few fixed, fictitious records that the demo and tests search for. Their document numbers have valid check digits.
 
 use alert_proto::v1 as pb;
 

@@ -1,24 +1,25 @@
-//! Synthetic alerts: seeded, the same on every machine, with the skew of the real world (name frequencies, scripts and
-//! origins, aliases, dates of birth known in part, the object mix of the Schengen Information System). Used by the
-//! demo, by tests and by benches. Nobody in particular is meant by any record.
+//! Generates synthetic alerts for the demo, tests and benchmarks. No record describes a real person.
 //!
-//! The n-th record depends on (seed, kind, n) alone: a set of ten million can be made in shards, in any order, and its
-//! first thousand are the set of one thousand.
+//! The output is seeded and identical on every machine. It has realistic distributions of name frequencies, scripts,
+//! origins, aliases and partial dates of birth, and the object mix of the Schengen Information System.
+//!
+//! The n-th record depends only on (seed, kind, n). A large set can therefore be generated in shards, in any order, and
+//! a smaller set is a prefix of a larger one.
 //!
 //! ```
 //! let generator = alert_synth::Generator::new(1);
 //! assert_eq!(generator.person(7), alert_synth::Generator::new(1).person(7));
 //! ```
 //!
-//! * `names`: naming cultures, full names, transliteration.
-//! * `person`, `birth`, `numbers`: the person's side of an alert.
-//! * `object`, `vehicle`: things.
-//! * `case`: why, by whom, from which source, what to do.
-//! * `plain`: one plain person, numbered, for tests.
-//! * `known`: a few fixed records that the demo and tests look for.
-//! * `query`, `perturb`: what somebody would ask to find a record, and how they would get it wrong.
-//! * `questions`, `kinds`: what a border asks, and the kinds of search whose speed is measured.
-//! * `json`: the protobuf JSON mapping, one record a line.
+//! * `names`: naming cultures, full names and transliteration
+//! * `person`, `birth`, `numbers`: person alerts
+//! * `object`, `vehicle`: object alerts
+//! * `case`: reason, owner, source and action to take
+//! * `plain`: minimal numbered person alerts for tests
+//! * `known`: fixed records that the demo and tests search for
+//! * `query`, `perturb`: queries that match a record, and realistic errors in them
+//! * `questions`, `kinds`: the border query mix, and the kinds of search used in speed benchmarks
+//! * `json`: the protobuf JSON mapping, one record per line
 
 mod birth;
 mod case;

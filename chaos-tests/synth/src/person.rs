@@ -1,4 +1,4 @@
-//! A person alert, put together from a case and a person.
+//! Builds a person alert from a case and a person.
 
 use alert_proto::v1 as pb;
 

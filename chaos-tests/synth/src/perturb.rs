@@ -1,5 +1,5 @@
-//! How people get a query wrong: typing errors, parts swapped, dropped, joined or cut to initials, another
-//! transliteration, and dates of birth with a wrong digit, day and month swapped, or the year alone.
+//! Injects realistic errors into queries. Names get typing errors, another transliteration, or parts that are swapped,
+//! dropped, joined or shortened to initials. Dates of birth get a wrong digit, a swapped day and month, or only a year.
 
 use alert_proto::v1 as pb;
 

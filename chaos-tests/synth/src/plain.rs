@@ -1,5 +1,4 @@
-//! One plain person, numbered: the least that passes validation, for tests that need many alerts told apart and nothing
-//! that looks real.
+//! Minimal valid person alerts, numbered, for tests that need many distinct alerts but no realism.
 
 use alert_proto::v1 as pb;
 

@@ -1,4 +1,4 @@
-//! What somebody with the subject in front of them would ask.
+//! Builds the query that an officer would enter for the subject of an alert.
 
 use alert_proto::v1 as pb;
 use pb::object::Detail;

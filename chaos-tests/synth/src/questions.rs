@@ -1,5 +1,5 @@
-//! What is asked at a border. The proportions are an assumption: 40 % a plate or a VIN, 40 % a passport's
-//! machine-readable zone (document and holder), 15 % name and date of birth, 5 % another number.
+//! The border query mix. The proportions are assumed: 40 % plate or VIN, 40 % passport MRZ (document and holder), 15 %
+//! name and date of birth, and 5 % other numbers.
 
 use alert_proto::v1 as pb;
 

@@ -1,7 +1,7 @@
-//! Randomness that is the same on every machine and for ever.
+//! A random number generator whose output is stable across machines and versions.
 //!
-//! Not the `rand` crate: its small generators may change between versions, and a record's number shall name the same
-//! record for as long as the test data is used. Integers only, so no platform's floating point takes part.
+//! The small generators of the `rand` crate may change between versions, but a record number must always identify the
+//! same record. This generator uses only integers, so floating-point differences between platforms cannot affect it.
 
 /// xoshiro256** seeded by SplitMix64.
 #[derive(Debug, Clone)]

@@ -1,4 +1,4 @@
-//! Concurrent clients: each a writer and a reader of one alert at a time, and what they saw.
+//! Concurrent clients that each write and read one alert at a time, and record the results.
 
 use std::{
     sync::{

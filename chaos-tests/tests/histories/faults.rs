@@ -1,4 +1,4 @@
-//! Writes, and linearizable reads on every node, while something happens to the leader or to a node that is behind.
+//! Checks writes, and linearizable reads on every node, during faults of the leader or of a lagging node.
 
 use std::time::Duration;
 

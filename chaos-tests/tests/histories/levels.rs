@@ -1,4 +1,4 @@
-//! Session and bounded reads against their own definitions, while links are cut and one clock is wrong.
+//! Checks session and bounded reads against their definitions, with network partitions and one wrong clock.
 
 use std::{path::Path, time::Duration};
 

@@ -1,8 +1,8 @@
-//! What an application sees through the client crate when a node is lost, stopped or cut off: nothing.
+//! Checks that the client crate hides a lost, stopped or partitioned node from the application.
 //!
-//! Two promises here are about time, and are asserted: a lost node is out of favour within a second, and writes stand still
-//! no longer than a failover takes. Both allow for the time for which this machine kept the test or the nodes waiting for a
-//! processor, as the timers and the kernel tell it, and for nothing else.
+//! Two time limits are asserted: the client ejects a lost node within a second, and writes stall no longer than a
+//! failover takes. Both allow only for the scheduler delay of the test and the nodes, as measured by timers and the
+//! kernel.
 
 use std::{
     sync::{Arc, Mutex},

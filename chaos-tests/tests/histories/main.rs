@@ -1,15 +1,15 @@
-//! Histories of concurrent clients against real processes, judged by a real checker: whatever happens to leaders, links,
-//! disks and clocks, the calls of each alert make sense in some order, and each read keeps what its level promises.
+//! Checks histories of concurrent clients against real processes, under leader, network, disk and clock faults. The
+//! calls on each alert must be linearizable, and each read must meet the guarantee of its level.
 //!
-//! * `clients`: writers and readers, and what they saw
-//! * `stage`: a cluster whose links can be cut, and what to wait for
-//! * `planted`: lies that the checker must refuse, planted in each history that it accepts
-//! * `faults`: what happens to the leader while they work
-//! * `levels`: session and bounded reads, with a clock that is wrong
-//! * `losses`: what an application sees when a node is lost or cut off
+//! * `clients`: writers and readers that record their calls
+//! * `stage`: a cluster fixture with partitionable links, and conditions to wait for
+//! * `planted`: anomalies injected into each accepted history, which the checker must reject
+//! * `faults`: leader faults under load
+//! * `levels`: session and bounded reads with a wrong clock
+//! * `losses`: the application's view of a lost or partitioned node
 //!
-//! Times are of one monotonic clock, the test's own. At most five clients and 300 calls to an alert, so that the checker
-//! comes to an end: "unknown" is no pass. Each run prints its seed (HISTORY_SEED repeats it).
+//! All times come from the test's monotonic clock. Each alert has at most five clients and 300 calls, so that the
+//! checker finishes; an inconclusive result fails the test. Each run prints its seed. Set `HISTORY_SEED` to reuse it.
 
 mod clients;
 mod faults;

@@ -1,5 +1,4 @@
-//! Lies planted in a history that was judged to make sense. A checker that does not refuse each of them proves nothing by
-//! what it accepts.
+//! Injects anomalies into an accepted history. The checker must reject each one, or its acceptance means nothing.
 
 use std::{cmp::Reverse, collections::BTreeMap};
 

@@ -1,4 +1,4 @@
-//! A cluster of real processes whose links can be cut, clients of it, and conditions to wait for.
+//! The test fixture: a cluster of real processes with partitionable links, its clients, and conditions to wait for.
 
 use std::{
     path::PathBuf,

@@ -1,4 +1,4 @@
-//! Whatever is done to the audit log of a real node shows, and the check says which record it was.
+//! Tampering with a real node's audit log is detected, and verification identifies the record.
 
 use std::{
     fs::{self, OpenOptions},

@@ -1,4 +1,4 @@
-//! All nodes are lost, and a backup is not.
+//! Restores a cluster from a backup after all nodes are lost.
 
 use std::{path::Path, sync::Arc};
 

@@ -1,4 +1,4 @@
-//! What a power failure may leave at the end of the log is cut; damage anywhere else stops the node.
+//! A node truncates a torn write at the end of its log. Corruption anywhere else stops the node.
 
 use std::{
     fs,

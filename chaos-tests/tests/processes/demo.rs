@@ -1,4 +1,4 @@
-//! The demo as a whole, with fewer alerts than `make demo` takes.
+//! Runs the whole demo with fewer alerts than `make demo`.
 
 use std::{
     fs,

@@ -1,4 +1,4 @@
-//! The tool as people use it: the real `alertctl` against real nodes.
+//! A fixture that runs the real `alertctl` against real nodes.
 
 use std::{
     path::PathBuf,

@@ -1,4 +1,4 @@
-//! The examples of the client crate, as their pages say to run them: each ends well, and prints what it should.
+//! Runs the client crate's examples as documented. Each must succeed and print the expected output.
 
 use std::{
     io::{BufRead, BufReader},

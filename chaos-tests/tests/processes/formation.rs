@@ -1,4 +1,4 @@
-//! A cluster is formed once, by `alertd init` on its first node.
+//! A cluster is bootstrapped once, by `alertd init` on its first node.
 
 use std::{process::Output, sync::Arc};
 

@@ -1,4 +1,4 @@
-//! SIGKILL.
+//! Recovery after SIGKILL.
 
 use alert_harness::traffic;
 

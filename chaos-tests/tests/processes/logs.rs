@@ -1,4 +1,4 @@
-//! What a node says of itself: metrics by their names, and logs that are JSON and name nobody.
+//! Checks a node's metric names, and that its logs are JSON and contain no personal data.
 
 use std::fs;
 

@@ -1,4 +1,4 @@
-//! A node that lost its disk has forgotten its votes: it must not come back as if it had not.
+//! A node that lost its disk has forgotten its votes, so it must not rejoin as the same member.
 
 use std::{fs, path::Path};
 

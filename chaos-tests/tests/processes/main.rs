@@ -1,8 +1,8 @@
-//! What the store promises, shown with real `alertd` processes: killed, without power, without their disk, with damaged
-//! files, asked by strangers, wrongly configured; and that demo and examples do what they say.
+//! Tests the store's guarantees with real `alertd` processes: kills, power loss, lost disks, corrupt files,
+//! unauthorised callers and invalid configuration. Also runs the demo and the examples.
 //!
-//! One program, so that it is linked once; a module for each promise. `cargo build --workspace --bins --examples`
-//! first: the tests start the programs of the same build. `KEEP=1` keeps the files of a cluster.
+//! The tests form one binary, so that it is linked once, with one module per guarantee. They start programs from the
+//! same build, so run `cargo build --workspace --bins --examples` first. `KEEP=1` keeps a cluster's files.
 
 mod audit;
 mod backup;

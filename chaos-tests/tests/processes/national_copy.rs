@@ -1,5 +1,5 @@
-//! A partner's national copy, kept by the client crate as a partner would keep it: one export, then the feed, while nodes
-//! are killed and stopped; and the acknowledgements that prove how soon it had what.
+//! Maintains a partner's national copy through the client crate while nodes are killed and stopped: one export, then
+//! the feed. Also checks the acknowledgements that prove when the partner received each change.
 
 use std::{
     collections::BTreeMap,

@@ -1,4 +1,4 @@
-//! Offered many times what it takes on, a node goes on serving what it takes on, and tells the rest when to come back.
+//! An overloaded node keeps serving the requests that it admits, and rejects the rest with a retry delay.
 
 use std::{
     sync::{

@@ -1,4 +1,4 @@
-//! The mains fail: file systems that stop at one moment, without what was not synced.
+//! Recovery after power loss: file systems stop at once and lose unsynced data.
 
 use std::{collections::BTreeMap, fs::File, io::Write, path::PathBuf};
 

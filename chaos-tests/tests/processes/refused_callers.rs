@@ -1,4 +1,4 @@
-//! Who is not let in, and what they and the operator are told.
+//! Checks which callers are rejected, and the messages that they and the operator see.
 
 use std::time::{Duration, SystemTime};
 

@@ -1,4 +1,4 @@
-//! A node that cannot start says why in one sentence, and what to do where that is not plain.
+//! A node that cannot start gives the reason in one sentence, and the remedy if it is not obvious.
 
 use std::{
     fs,

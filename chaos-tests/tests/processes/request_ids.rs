@@ -1,4 +1,4 @@
-//! One request, one effect, however often it is sent and whoever leads.
+//! A request takes effect once, across retries and leader changes.
 
 use alert_client::AlertClient;
 use alert_proto::v1 as pb;

@@ -1,5 +1,5 @@
-//! A disk that refuses an fsync may have lost anything: the node stops, and that disk is not believed again. One that does not
-//! answer at all has lost nothing: another node leads until it does.
+//! Disk fault injection. A failed fsync may have lost any data, so the node stops and the disk is not trusted again. A
+//! stalled disk has lost nothing, so leadership moves to another node.
 
 use std::{
     path::{Path, PathBuf},

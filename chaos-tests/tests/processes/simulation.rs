@@ -1,4 +1,4 @@
-//! The simulation as a test: whole clusters on virtual time, each from its seed. `make sim` runs many more.
+//! Runs the simulator on a few seeds. `make sim` runs many more.
 
 use std::process::{Command, Output};
 

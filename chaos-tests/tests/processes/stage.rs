@@ -1,4 +1,4 @@
-//! What all of these tests begin with.
+//! The fixture shared by these tests.
 
 use std::time::Duration;
 

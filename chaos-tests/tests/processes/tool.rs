@@ -1,7 +1,6 @@
-//! Every verb of `alertctl` once in each form, against a cluster that `alertctl` formed.
+//! Runs every `alertctl` command once in each form, against a cluster that `alertctl` bootstrapped.
 //!
-//! What is shown is not compared word by word (client/tests/alertctl.rs does that): these tests show that tool and nodes
-//! mean the same.
+//! These tests check that the tool and the nodes agree. `client/tests/alertctl.rs` checks the exact output.
 
 use std::{
     fs,

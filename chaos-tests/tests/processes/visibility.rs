@@ -1,4 +1,4 @@
-//! How soon an acknowledged change is seen on every node, and how long what is gone may still be served.
+//! Checks how soon an acknowledged write is visible on every node, and how long a removed alert may still be served.
 
 use std::time::{Duration, Instant};
 

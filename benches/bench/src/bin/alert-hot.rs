@@ -1,4 +1,5 @@
-//! Goes one hot path so many times: for `valgrind --tool=callgrind`, and to count allocations. Run by `alert-bench`.
+//! Runs one hot path a given number of times. `alert-bench` uses it to count allocations, and to count instructions
+//! under `valgrind --tool=callgrind`.
 
 use std::alloc::System;
 

@@ -1,4 +1,5 @@
-//! Counts that no noise touches: instructions and allocations of the hot paths, fsyncs, probes and bytes of a cluster.
+//! Counts that do not depend on timing noise: instructions and allocations of the hot paths, and the fsyncs, ReadIndex
+//! requests and bytes written of a cluster.
 
 use std::{collections::BTreeMap, path::Path as FilePath, process::Command, time::Duration};
 

@@ -1,4 +1,4 @@
-//! `alert-bench grow`: what becomes dearer as the store grows, and what does not.
+//! `alert-bench grow`: measures how the cost of each operation scales with the size of the store.
 
 use std::{path::Path, sync::Arc, time::Duration};
 

@@ -1,4 +1,4 @@
-//! `alert-bench load`: steps of load up to the knee.
+//! `alert-bench load`: raises the load in steps until the cluster saturates.
 
 use std::{path::Path, sync::Arc, time::Duration};
 

@@ -1,4 +1,4 @@
-//! The subcommands of `alert-bench` that need no folder of their own.
+//! The single-file subcommands of `alert-bench`.
 
 pub mod counters;
 pub mod grow;

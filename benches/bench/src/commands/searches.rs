@@ -1,4 +1,4 @@
-//! `alert-bench searches`: what each kind of search costs among so many alerts, alone and while others are written.
+//! `alert-bench searches`: measures each kind of search at given store sizes, with and without concurrent writes.
 
 use std::{path::Path, time::Duration};
 

@@ -1,5 +1,6 @@
-//! Import, against PostgreSQL's `COPY` of the same records and index entries into tables with the same keys. One
-//! PostgreSQL and three of our nodes: ours is on two disks when it is acknowledged.
+//! Compares import with PostgreSQL's `COPY` of the same records and index entries into tables with the same keys.
+//!
+//! PostgreSQL runs as one server. The store runs as three nodes, so an acknowledged import is on two disks.
 
 use std::{path::Path, time::Instant};
 

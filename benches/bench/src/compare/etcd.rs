@@ -1,4 +1,4 @@
-//! etcd's puts and gets as work.
+//! Workloads of etcd puts and gets.
 
 use std::sync::Arc;
 

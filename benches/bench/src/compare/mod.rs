@@ -1,12 +1,12 @@
-//! `alert-bench compare`: the same work side by side with its peers, in alternating rounds of one run.
+//! `alert-bench compare`: runs the same workload on the store and on other systems, in alternating rounds.
 //!
-//! * [`rounds`]: contenders take turns; medians and spread
-//! * `floors`: what this machine can do at all, beside each rate
-//! * `etcd`: durable writes, reads
-//! * `persons`, `recall`: person search against trigrams and double metaphone
-//! * `copying`: import against `COPY`
+//! * [`rounds`]: alternates the systems and reports medians and ranges
+//! * `etcd`: durable writes and reads
+//! * `persons`, `recall`: person search compared with trigrams and double metaphone
+//! * `copying`: import compared with `COPY`
 //!
-//! Nothing runs with its durability off; ours has audit and mutual TLS on, etcd speaks plain text and has no audit.
+//! Each rate is shown next to a hardware baseline. Durability is on in every system. The store runs with audit and
+//! mutual TLS; etcd runs with neither.
 
 mod copying;
 mod etcd;

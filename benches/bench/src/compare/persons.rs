@@ -1,8 +1,9 @@
-//! Person search, against what a team would build on PostgreSQL: trigrams (`pg_trgm`) with the year of birth, with the exact
-//! date, and without a date; and double metaphone of two words of the name with the year (`fuzzystrmatch`).
+//! Compares person search with typical PostgreSQL designs: trigrams (`pg_trgm`) with the year of birth, the exact date
+//! or no date, and double metaphone (`fuzzystrmatch`) of two name tokens with the year.
 //!
-//! One server and one node of ours, the same persons, the same questions. Rates are of strangers, whom nearly every search is
-//! about; recall is of persons in the store whose name was typed with one error.
+//! One PostgreSQL server and one node hold the same persons and receive the same queries. Throughput is measured with
+//! non-matching queries, because nearly every real search has no match. Recall is measured with stored names that
+//! contain one typing error.
 
 use std::{collections::HashSet, path::Path, sync::Arc};
 

@@ -1,4 +1,4 @@
-//! Who is found, and by whom more are.
+//! Counts recall and reports where another system's recall is higher.
 
 /// Counts hits and others, both for each question.
 #[derive(Default)]

@@ -1,4 +1,4 @@
-//! Contenders take turns, so that what else the machine does meets all of them.
+//! Runs the compared systems in alternating rounds, so that background load affects all of them equally.
 
 use std::{sync::Arc, time::Duration};
 

@@ -1,4 +1,4 @@
-//! Copying files over one connection with TLS: what sending a snapshot cannot be faster than.
+//! Baseline for snapshot transfer: copies files over one TLS connection.
 
 use std::{path::Path, time::Duration};
 

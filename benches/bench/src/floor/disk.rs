@@ -1,4 +1,4 @@
-//! Append and fdatasync: what a durable write cannot be faster than.
+//! Baseline for durable writes: append and fdatasync.
 
 use std::{
     fs::{File, OpenOptions},

@@ -1,5 +1,5 @@
-//! Empty calls over mutual TLS: the health service of a node's client port, so that connection, TLS, HTTP/2 and gRPC
-//! are the ones that every other call goes through.
+//! Baseline for requests: empty calls over mutual TLS. They go to the health service on a node's client port, so they
+//! use the same connection, TLS, HTTP/2 and gRPC layers as every other call.
 
 use std::{path::Path, sync::Arc, time::Duration};
 

@@ -1,4 +1,4 @@
-//! What this machine can do at all. Every other figure is a ratio to one of these.
+//! Hardware baselines ("floors") of this machine. Other benchmarks report their rates as ratios to these.
 
 mod copy;
 mod disk;

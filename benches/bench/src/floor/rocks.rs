@@ -1,4 +1,4 @@
-//! RocksDB alone, as the store uses it: batches with a sync, and point reads.
+//! Baseline for storage: synced batches and point reads directly on RocksDB, as the store uses it.
 
 use std::{
     path::Path,

@@ -1,4 +1,4 @@
-//! Which floor belongs to which rate.
+//! Selects the hardware baseline for each kind of rate.
 
 use super::Floors;
 

@@ -1,4 +1,4 @@
-//! Messages of one gRPC stream over mutual TLS: what replication and the feed cannot be faster than.
+//! Baseline for replication and the feed: messages on one gRPC stream over mutual TLS.
 
 use std::{path::Path, pin::Pin, time::Duration};
 

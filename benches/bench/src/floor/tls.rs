@@ -1,4 +1,4 @@
-//! Both ends of a connection with mutual TLS, under certificates made for the occasion.
+//! Both ends of a mutual TLS connection, with temporary certificates.
 
 use std::{
     io,

@@ -1,5 +1,5 @@
-//! The hottest paths of the pure core on a store in memory: the same code that a node runs, without disk and network,
-//! for micro-benchmarks, instruction counts and allocation counts.
+//! Runs the core's hot paths on an in-memory store, for micro-benchmarks, instruction counts and allocation counts. The
+//! code is the same as in a node, without disk or network.
 
 mod store;
 

@@ -1,4 +1,4 @@
-//! The state machine over a map in memory.
+//! The state machine on an in-memory map.
 
 use std::sync::Arc;
 

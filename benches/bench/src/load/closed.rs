@@ -1,4 +1,4 @@
-//! So many clients, each of which asks again when it has been answered.
+//! Closed-loop load: each of a fixed number of clients sends its next request when it receives a response.
 
 use std::{
     sync::{

@@ -1,7 +1,7 @@
-//! Load: what is done (`Work`), by how many or how often, and how long each took.
+//! Load generators. They run a workload (`Work`) and record the latency of each operation.
 //!
-//! * [`closed`]: so many clients, each asks when it has been answered: finds the highest rate
-//! * [`open`]: so many a second, whether answered or not: finds what a caller waits
+//! * [`closed`]: a fixed number of clients, each with one request in flight; measures peak throughput
+//! * [`open`]: a fixed request rate, independent of responses; measures latency
 
 mod closed;
 mod open;

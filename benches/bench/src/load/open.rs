@@ -1,9 +1,9 @@
-//! So many a second, whether answered or not.
+//! Open-loop load: a fixed request rate, independent of responses.
 //!
-//! A generator that waits for answers sends nothing while the server stalls, and so measures the stall once instead of
-//! for all who would have asked meanwhile (coordinated omission). Here each operation has its time in a plan, and what
-//! it took is counted from that time, also when it could only be sent later. An answer after the
-//! plan's end counts as a wait and adds nothing to the rate.
+//! A generator that waits for responses sends nothing while the server stalls. It records the stall once, not once for
+//! every request that was due (coordinated omission). Here each operation has a scheduled time, and its latency counts
+//! from that time even if it was sent later. A response after the end of the schedule counts towards latency but not
+//! throughput.
 
 use std::{sync::Arc, time::Duration};
 

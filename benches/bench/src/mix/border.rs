@@ -1,4 +1,4 @@
-//! The border: 640 searches for each write; one partner makes a quarter of the searches.
+//! The border workload: 640 searches per write. One partner sends a quarter of the searches.
 
 use std::sync::Arc;
 

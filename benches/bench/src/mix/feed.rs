@@ -1,4 +1,4 @@
-//! Writes while copies follow the feed: how long after its acknowledgement a follower of the feed has a change.
+//! The feed workload: measures how long a write takes to reach a feed subscriber.
 
 use std::{
     collections::HashMap,

@@ -1,4 +1,4 @@
-//! Alerts created through import streams, in messages of many lines.
+//! The import workload: creates alerts through import streams, with many lines per message.
 
 use std::sync::Arc;
 

@@ -1,10 +1,10 @@
-//! What callers do, in the proportions that they do it.
+//! Workloads that model real callers.
 //!
-//! * [`Border`]: searches, and a write now and then
-//! * [`Searches`]: searches of one kind of caller and nothing else
-//! * [`Write`]: creates alerts, one call each
+//! * [`Border`]: searches with occasional writes
+//! * [`Searches`]: searches only, from one kind of caller
+//! * [`Write`]: creates one alert per call
 //! * [`Import`]: creates alerts through import streams
-//! * [`Passengers`]: lists of 300, each one batch search
+//! * [`Passengers`]: one batch search per list of 300 passengers
 //! * [`Feed`]: writes while partners' copies follow the feed
 
 mod border;

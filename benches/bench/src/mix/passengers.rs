@@ -1,4 +1,4 @@
-//! Passenger lists: 300 people of one flight, each by the zone of the passport, in one batch search.
+//! The passenger list workload: one batch search for the passport MRZs of 300 passengers.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! Searches of one kind of caller and nothing else.
+//! A search-only workload from one kind of caller.
 
 use std::sync::Arc;
 

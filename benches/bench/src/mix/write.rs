@@ -1,4 +1,4 @@
-//! Alerts created one call each, audited, durable on a majority when acknowledged.
+//! The write workload: creates one alert per call. Each acknowledged write is audited and durable on a majority.
 
 use std::sync::{
     Arc,

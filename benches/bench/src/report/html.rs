@@ -1,4 +1,4 @@
-//! One page with everything in it: no script, no style sheet, no picture from elsewhere.
+//! Renders a report as one self-contained HTML page, with no scripts or external resources.
 
 use std::fmt::Write;
 

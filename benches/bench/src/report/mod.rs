@@ -1,4 +1,4 @@
-//! What a command has found: a table on the terminal, JSON for programs, one HTML page for people.
+//! Benchmark reports, as terminal tables, JSON and HTML.
 
 mod html;
 mod plot;

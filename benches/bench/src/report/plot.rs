@@ -1,4 +1,4 @@
-//! Plots as SVG text.
+//! Renders plots as SVG.
 
 use plotters::{
     coord::ranged1d::{AsRangedCoord, ValueFormatter},

@@ -1,5 +1,5 @@
-//! The same name, in any order, and the same date: the least a system can do, and the floor of false hits. Persons of one
-//! name and date of birth no system tells apart.
+//! Exact-match baseline: the same name tokens in any order, and the same date of birth. It gives the lowest achievable
+//! false-positive rate, because no system can distinguish persons with the same name and date of birth.
 
 use std::{collections::BTreeMap, time::Instant};
 

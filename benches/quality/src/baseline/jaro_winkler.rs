@@ -1,4 +1,4 @@
-//! Plain Jaro-Winkler over names with sorted words, within the year of birth.
+//! Jaro-Winkler baseline: compares names with sorted tokens among persons with the same year of birth.
 
 use std::{cmp::Reverse, collections::BTreeMap, time::Instant};
 

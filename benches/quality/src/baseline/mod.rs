@@ -1,7 +1,8 @@
-//! What others would use, over the same persons and searches.
+//! Common search methods, run on the same persons and queries for comparison.
 //!
-//! * `exact`: the same name, in any order, and the same date; * `jaro_winkler`: names alike, year of birth equal;
-//! * `postgres`: PostgreSQL with `pg_trgm`, and with `dmetaphone` and year of birth.
+//! * `exact`: the same name tokens in any order, and the same date of birth
+//! * `jaro_winkler`: similar names and the same year of birth
+//! * `postgres`: PostgreSQL with `pg_trgm`, or with `dmetaphone` and the year of birth
 
 mod exact;
 mod jaro_winkler;

@@ -1,7 +1,8 @@
-//! PostgreSQL, started in a folder of its own on a socket in it, stopped and removed at the end.
+//! PostgreSQL baselines. The server runs on a Unix socket in its own directory, which is removed at the end.
 //!
-//! Needs Debian's `postgresql` (the server's programs and the extensions `pg_trgm` and `fuzzystrmatch`). Run as root, it is
-//! installed where it is not there, and the server runs as the user `postgres`, because it refuses to run as root.
+//! Needs Debian's `postgresql` package (the server and the extensions `pg_trgm` and `fuzzystrmatch`). When run as root,
+//! this module installs the package if it is missing. It then runs the server as the user `postgres`, because
+//! PostgreSQL refuses to run as root.
 
 use std::{
     fmt::Write as _,

@@ -1,4 +1,4 @@
-//! The persons in a database of RocksDB, with the options that a node gives it: what a search costs there.
+//! Stores the persons in RocksDB with a node's options, to measure the cost of a search.
 
 use std::{
     path::{Path, PathBuf},

@@ -1,4 +1,4 @@
-//! The persons as a store to search in: the families as sorted arrays in memory, or in RocksDB.
+//! The store to search: column families held as sorted arrays in memory, or in RocksDB.
 
 mod engine;
 mod packed;

@@ -1,4 +1,4 @@
-//! Families as sorted arrays: the index of a million persons in a few gigabytes, without an engine.
+//! Column families as sorted arrays. The index of a million persons fits in a few gigabytes, with no storage engine.
 
 use std::collections::BTreeMap;
 

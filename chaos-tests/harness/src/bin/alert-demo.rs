@@ -1,4 +1,4 @@
-//! `alert-demo`: the store at work, in one run. `make demo` builds and starts it.
+//! `alert-demo`: demonstrates the store on a local cluster. `make demo` builds and runs it.
 
 use std::{
     io::{self, Write},

@@ -1,5 +1,5 @@
-//! A client for each authority that owns alerts: a bureau keeps its own, and the National Crime Agency, the gateway, those
-//! that come from abroad.
+//! One client for each authority that owns alerts. Each bureau manages its own alerts. The National Crime Agency, as
+//! the gateway, manages alerts from abroad.
 
 use std::{collections::BTreeMap, path::PathBuf, sync::Mutex, sync::PoisonError};
 

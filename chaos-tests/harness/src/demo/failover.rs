@@ -1,4 +1,4 @@
-//! A stream of writes and a stream of searches, and SIGKILL for the leader in the middle.
+//! Kills the leader with SIGKILL during continuous writes and searches.
 
 use std::time::{Duration, Instant};
 

@@ -1,4 +1,4 @@
-//! The partner's agreement, the file of synthetic alerts, and its import.
+//! Creates the partner's agreement, generates a file of synthetic alerts and imports it.
 
 use std::{
     collections::BTreeMap,

@@ -1,14 +1,14 @@
-//! What `make demo` shows: three real nodes, an import, searches as a partner and as the United Kingdom, the leader killed
-//! in the middle of it all, and nothing lost.
+//! The demo behind `make demo`. It starts three nodes, imports alerts, searches as a partner and as the United Kingdom,
+//! kills the leader, and checks that no acknowledged write is lost.
 //!
-//! * `stage`: headings and the time that passes
-//! * `bureaus`: a client for each authority that owns alerts
-//! * `load`: the file of synthetic alerts, and its import
-//! * `questions`: the searches, and what each must find: the demo fails when one does not
-//! * `spread`: how many searches each node answers
-//! * `failover`: streams of writes and searches over the death of the leader
-//! * `proof`: every acknowledged write, asked from every node
-//! * `shutdown`: stopping, or how to use what keeps running
+//! * `stage`: prints headings and elapsed time
+//! * `bureaus`: one client for each authority that owns alerts
+//! * `load`: generates and imports synthetic alerts
+//! * `questions`: example searches; the demo fails on an unexpected result
+//! * `spread`: counts the searches that each node answers
+//! * `failover`: kills the leader during continuous writes and searches
+//! * `proof`: reads every acknowledged write from every node
+//! * `shutdown`: stops the cluster, or prints how to use it
 
 mod bureaus;
 mod failover;

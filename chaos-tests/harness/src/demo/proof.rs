@@ -1,4 +1,4 @@
-//! Nothing acknowledged is lost: every write of the run, asked from every node.
+//! Checks that no acknowledged write is lost, by reading each one from every node.
 
 use super::{
     bureaus::{Bureaus, GATEWAY},

@@ -1,4 +1,4 @@
-//! Searches as a person would make them, and what each must find.
+//! Example searches and their expected results.
 
 use std::time::Instant;
 

@@ -1,4 +1,4 @@
-//! Stopping, with nothing left behind; or how to use what keeps running.
+//! Stops the cluster and removes its files, or leaves it running and prints how to use it.
 
 use std::{env, fs, ops::Deref, path::Path, time::Duration};
 

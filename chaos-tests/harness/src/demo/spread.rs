@@ -1,4 +1,4 @@
-//! Searches spread over the followers.
+//! Shows that searches are spread over the followers.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! What the audience sees.
+//! Formats the demo's output.
 
 use std::time::{Duration, Instant};
 

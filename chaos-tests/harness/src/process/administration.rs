@@ -1,4 +1,4 @@
-//! What an operator does to a cluster: forming it, growing it, asking each node what it knows.
+//! Operator actions: bootstrapping a cluster, adding nodes and reading each node's status.
 
 use std::{
     collections::BTreeMap,

@@ -1,4 +1,4 @@
-//! Where the programs are: beside the program that runs, as cargo lays them, or where the environment says.
+//! Finds the project's programs, through an environment variable or in Cargo's layout next to the running program.
 
 use std::{
     env,

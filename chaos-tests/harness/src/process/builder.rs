@@ -1,4 +1,4 @@
-//! What a cluster shall be like.
+//! Configures and builds a local cluster.
 
 use std::{collections::BTreeMap, env, net::IpAddr, path::PathBuf, sync::Mutex, time::Duration};
 

@@ -1,4 +1,5 @@
-//! A shell that clears away after us, however we end: it waits for the end of its standard input, which we hold open.
+//! A cleanup process that removes our files however this process exits. It is a shell that waits for end of file on a
+//! pipe that we hold open.
 
 use std::{
     path::{Path, PathBuf},

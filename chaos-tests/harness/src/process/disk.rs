@@ -1,9 +1,7 @@
-//! Disks that lose power: a file system in a file, mounted through a loop device, whose unwritten part is dropped as if
-//! the mains had gone.
+//! Power loss injection: a file system in an image file, mounted through a loop device. Needs root.
 //!
-//! Root only. The file system's own shutdown (`FS_IOC_SHUTDOWN` without a log flush) stops every write at one moment;
-//! what was synced lies in the image, what was not is gone with the mount. So the node's whole way to the disk is real:
-//! its fsyncs, the journal, and what recovery finds.
+//! `FS_IOC_SHUTDOWN` without a log flush stops all writes at once. Synced data stays in the image, and unsynced data is
+//! lost with the mount. This tests the node's real write path: its fsyncs, the file system journal and recovery.
 
 use std::{
     fs::{self, File},

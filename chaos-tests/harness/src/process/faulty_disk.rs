@@ -1,5 +1,5 @@
-//! A disk that is not well, for real as far as a process can tell: the kernel's answer to fdatasync and fsync of one file is
-//! EIO, or does not come. By `strace`, which holds the process on each call of these and lets all else run.
+//! Disk fault injection: makes fsync and fdatasync of one file fail with EIO or stall. It uses `strace` to intercept
+//! only these system calls.
 
 use std::{
     fs,

@@ -1,4 +1,4 @@
-//! One HTTP GET, for health and metrics.
+//! A minimal HTTP GET, for health checks and metrics.
 
 use std::{io, net::SocketAddr, time::Duration};
 

@@ -1,9 +1,9 @@
-//! Partitions without root: a small TCP proxy in front of every node's ports, which knows the process at the other end
-//! of each connection, holds the bytes of a link that is cut, and delays those of a slow one.
+//! Network partitions without root. A small TCP proxy in front of each node's ports identifies the process behind each
+//! connection. It holds back the bytes of a partitioned link and delays those of a slow link.
 //!
-//! A cut link drops nothing and closes nothing, as a network that loses every packet looks from above: both ends wait,
-//! and go on where they were when it heals. A new connection over a cut link opens (the kernel answers for the proxy)
-//! and is silent. One direction of a link can be cut alone.
+//! A partitioned link drops no data and closes no connection, which is how total packet loss looks to an application.
+//! Both ends wait, and resume when the link heals. A new connection over a partitioned link opens, because the kernel
+//! accepts it for the proxy, but carries no data. Each direction can be partitioned separately.
 
 use std::{
     collections::{BTreeMap, BTreeSet},

@@ -1,16 +1,16 @@
-//! Real `alertd` processes on this machine: written, started, formed into a cluster, killed, paused, wiped, inspected.
+//! Configures, starts, bootstraps, kills, pauses, wipes and inspects real `alertd` processes on this machine.
 //!
-//! * [`LocalCluster`] and its [`ClusterBuilder`]: nodes with certificates and configuration in one directory
-//! * [`NodeProcess`]: one node: start, kill, pause, terminate, wipe, its log and files
-//! * [`LoopDisk`]: a disk that loses its power, for real (root only)
-//! * [`SickDisk`]: a disk whose fsync fails or stands still (root only)
-//! * [`Links`]: cut and healed, one direction at a time, without root
-//! * [`not_run`]: tests that this machine cannot run say so
-//! * [`wait_until`]: waits for conditions, never for luck; [`block_on`] for tests that are not async
-//! * [`Standstill`]: how long the machine itself kept processes waiting, for promises about time
-//! * `administration`: forming and growing the cluster, as an operator does
-//! * `binaries`, `ports`, `spawn`, `keeper`, `http`: where the programs are, ports nobody else takes, processes that die
-//!   with ours, files that go with us, health over HTTP
+//! * [`LocalCluster`], [`ClusterBuilder`]: nodes with their certificates and configuration in one directory
+//! * [`NodeProcess`]: controls one node and reads its log and files
+//! * [`LoopDisk`]: injects power loss (root only)
+//! * [`SickDisk`]: makes fsync fail or stall (root only)
+//! * [`Links`]: partitions and heals links in either direction, without root
+//! * [`not_run`]: reports a test that this machine cannot run
+//! * [`wait_until`]: waits for a condition; [`block_on`] serves tests that are not async
+//! * [`Standstill`]: measures scheduler delay, for timing assertions
+//! * `administration`: bootstraps the cluster and adds nodes
+//! * `binaries`, `ports`, `spawn`, `cleanup`, `http`: program lookup, port allocation, child processes, file cleanup
+//!   and HTTP health checks
 //!
 //! ```no_run
 //! # async fn example() -> anyhow::Result<()> {
@@ -26,8 +26,8 @@
 //! # }
 //! ```
 //!
-//! Everything may be called from several tasks at a time. Methods that are not async do not wait for anything but the
-//! kernel. Dropping the cluster kills its processes, by their ids, and removes its directory.
+//! All methods may be called concurrently. Methods that are not async block only on system calls. Dropping the cluster
+//! kills its processes by process id and removes its directory.
 
 mod administration;
 mod binaries;

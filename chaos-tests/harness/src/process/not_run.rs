@@ -1,4 +1,4 @@
-//! A test that this machine cannot run must not pass for one that did.
+//! Reports a test that this machine cannot run, so that it is not mistaken for a pass.
 
 use std::{env, fs::OpenOptions, io::Write};
 

@@ -1,8 +1,8 @@
-//! Ports that no other cluster on this machine takes.
+//! Allocates ports that no other cluster on this machine uses.
 //!
-//! A free port that the kernel names may be gone a moment later, taken by anybody's outgoing connection. So clusters
-//! take blocks of ports below the range of outgoing connections. Whoever listens on the last port of a block holds it:
-//! that goes when its holder does, and leaves no file behind.
+//! A free port chosen by the kernel can be taken a moment later by any outgoing connection. Clusters therefore reserve
+//! blocks of ports below the ephemeral range. A process reserves a block by listening on its last port. The reservation
+//! ends with the process and leaves no file behind.
 
 use std::net::{IpAddr, Ipv4Addr, TcpListener};
 

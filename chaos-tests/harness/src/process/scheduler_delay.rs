@@ -1,5 +1,4 @@
-//! How long a machine with other things to do kept processes waiting. A promise about time is asserted with this added to
-//! it, and nothing else.
+//! Measures how long a busy machine kept processes waiting for a CPU. Timing assertions allow for this delay only.
 
 use std::{
     fs::{self, File},

@@ -1,4 +1,5 @@
-//! Processes that die with ours, and signals to them. With `disk`, the only unsafe code of the crate.
+//! Starts child processes that exit with this process, and sends them signals. This module and `disk` contain the
+//! crate's only unsafe code.
 
 use std::{
     fs, io,

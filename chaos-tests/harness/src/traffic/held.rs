@@ -1,4 +1,4 @@
-//! What was acknowledged is there, on every node.
+//! Checks that every node holds every acknowledged write.
 
 use alert_client::AlertClient;
 use alert_proto::v1 as pb;

@@ -1,9 +1,8 @@
-//! Calls at a fixed rate, what came of them, and whether all that was acknowledged is there.
+//! Sends calls at a fixed rate, records their outcomes, and checks that acknowledged writes are stored.
 //!
-//! * [`Stream`]: starts a call every so often, whether the last one was answered or not (an open loop: a cluster that
-//!   stops answering is asked all the same, so its silence is seen at its full length)
-//! * [`writes`], [`searches`]: the two streams that everybody uses
-//! * [`held_by_every_node`]: each acknowledged write, asked from each node
+//! * [`Stream`]: starts calls at a fixed interval without waiting for responses, so that an outage is measured in full
+//! * [`writes`], [`searches`]: the standard write and search streams
+//! * [`held_by_every_node`]: reads each acknowledged write from each node
 
 mod held;
 mod stream;

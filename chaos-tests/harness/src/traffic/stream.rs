@@ -1,4 +1,4 @@
-//! Calls in an open loop.
+//! An open-loop stream of calls.
 
 use std::{
     sync::{Arc, Mutex, MutexGuard, PoisonError},

@@ -1,7 +1,7 @@
-//! Many seeds on all cores, with progress and a summary.
+//! Runs many seeds in parallel, and prints progress and a summary.
 //!
-//! Each seed runs in a process of its own: what libraries keep for a whole process (counters, hash keys) then begins
-//! anew, so that a seed gives the same run whatever ran before it; and a run that hangs is ended without the others.
+//! Each seed runs in its own process. This resets process-wide library state (counters, hash keys), so a run does not
+//! depend on earlier runs. It also allows a hung run to be killed without affecting the others.
 
 use std::{
     collections::BTreeMap,

@@ -1,9 +1,9 @@
-//! What libraries ask of the operating system: random bytes and the time, so that both follow from the seed.
+//! Makes the random bytes and the time that libraries get from the operating system depend only on the seed.
 //!
-//! The node takes its randomness and its clock through a seam, but its libraries do not (the standard library's hash
-//! maps, openraft's election time-outs through `rand`; h2 forgets a reset stream after a second of `Instant`). All of
-//! them end in the C library's `getrandom` and `clock_gettime`, and this program has its own: on a thread that runs a
-//! simulation they give bytes that follow from the seed and simulated time, on every other what the kernel says.
+//! The node gets randomness and time through a seam, but its libraries do not. Examples are the standard library's hash
+//! maps, openraft's election timeouts (through `rand`), and h2, which forgets a reset stream after one second of
+//! `Instant`. All of them call the C library's `getrandom` and `clock_gettime`, which this program overrides. On a
+//! simulation thread they return seeded bytes and simulated time. On other threads they call the kernel.
 
 use std::{cell::Cell, sync::mpsc, thread};
 

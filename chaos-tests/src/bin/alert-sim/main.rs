@@ -1,4 +1,4 @@
-//! Simulates whole clusters, seed by seed: `make sim SEEDS=1000 FIRST=1`.
+//! `alert-sim`: simulates one cluster per seed. Run with `make sim SEEDS=1000 FIRST=1`.
 
 mod batch;
 mod entropy;

@@ -1,4 +1,4 @@
-//! Proof that the simulation can see: each planted bug, and the number of seeds until it was caught.
+//! Tests the checkers: enables each mutant and counts the seeds until it is caught.
 
 use std::{
     sync::Mutex,

@@ -1,4 +1,4 @@
-//! What a process that ran one seed tells the process that asked for it.
+//! The result of one seed, as a child process reports it to its parent.
 
 use std::{
     collections::BTreeMap,

@@ -1,4 +1,4 @@
-//! What heals a fault, and what is looked at later.
+//! Heals faults and runs their deferred checks.
 
 use std::{collections::BTreeSet, sync::atomic::Ordering::Relaxed};
 

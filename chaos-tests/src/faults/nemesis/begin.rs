@@ -1,4 +1,4 @@
-//! Whom a fault hits, and which one it is.
+//! Selects the target of a fault and starts the fault.
 
 use rand::Rng;
 

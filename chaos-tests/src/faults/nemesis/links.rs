@@ -1,4 +1,4 @@
-//! Faults between hosts: messages that are lost or late.
+//! Network faults: lost and delayed messages.
 
 use std::{collections::BTreeSet, sync::atomic::Ordering::Relaxed, time::Duration};
 

@@ -1,4 +1,4 @@
-//! Faults of machines: processes, power, clocks, disks.
+//! Machine faults: process crashes, power loss, clock errors and disk faults.
 
 use std::sync::atomic::Ordering::Relaxed;
 

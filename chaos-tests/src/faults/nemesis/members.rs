@@ -1,4 +1,4 @@
-//! What an operator does at a bad moment: members that come and go, snapshots, transfers.
+//! Badly timed operator actions: membership changes, snapshots and leadership transfers.
 
 use rand::Rng;
 

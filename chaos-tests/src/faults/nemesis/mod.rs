@@ -1,8 +1,8 @@
-//! Makes faults happen, heals them when their time has come, and notes whether they took effect.
+//! Injects faults, heals them on schedule, and records whether they took effect.
 //!
-//! * `begin`: whom a fault hits
-//! * `machines`, `links`, `members`: how each kind happens
-//! * `after`: what heals it, and what is looked at later
+//! * `begin`: selects the target of a fault
+//! * `machines`, `links`, `members`: inject each kind of fault
+//! * `after`: heals faults and runs deferred checks
 
 mod after;
 mod begin;

@@ -1,4 +1,4 @@
-//! The disk behind the node's seam for files.
+//! Implements the node's file system seam on the simulated disk.
 
 use std::{
     io,

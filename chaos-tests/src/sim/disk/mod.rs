@@ -1,9 +1,12 @@
-//! A simulated disk: what programs see, and what would be left of it if the power went.
+//! A simulated disk that tracks both the visible state and the state that would survive a power loss.
 //!
-//! Content becomes durable by fsync of the file, names by fsync of their directory; nothing else is promised. At a power
-//! loss each file keeps its durable content and a random part of what was written since, and of the changes of names
-//! since a random number of the oldest. After an fsync that failed, what it should have made durable is gone, however
-//! often one tries again (the kernel has marked the pages as clean).
+//! File content becomes durable only by an fsync of the file, and a name only by an fsync of its directory. After a
+//! power loss, each file keeps its durable content and a random part of later writes. A random prefix of the unsynced
+//! name changes also survives. Data covered by a failed fsync is lost even if the fsync is retried, because the kernel
+//! has marked the pages clean.
+//!
+//! * `storage`: the visible and the durable state
+//! * `files`: the node's file system seam
 
 //!
 //! * `platter`: what is there, and what is durable

@@ -1,4 +1,4 @@
-//! The disk itself: content and names as programs see them, and the durable half of both.
+//! The simulated disk state: visible and durable file content and names.
 
 use std::{
     collections::BTreeMap,

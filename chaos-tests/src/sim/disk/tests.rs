@@ -1,4 +1,4 @@
-//! What the simulated disk keeps and loses, and the engine on it.
+//! Tests which data survives on the simulated disk, directly and through the storage engine.
 
 use std::{
     path::{Path, PathBuf},

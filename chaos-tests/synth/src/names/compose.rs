@@ -1,4 +1,4 @@
-//! A full name by the custom of its culture, and the other ways in which the same name is written.
+//! Composes a full name by the conventions of its culture, with its alternative spellings.
 
 use super::{
     Gender, Name,

@@ -1,4 +1,4 @@
-//! What a naming culture is.
+//! The definition of a naming culture.
 
 use super::script;
 use crate::rng::{Ranks, Rng};

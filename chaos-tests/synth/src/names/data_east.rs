@@ -1,4 +1,4 @@
-//! Slavic and Greek names. Cyrillic and Greek entries stand in their own script; Latin forms are derived.
+//! Slavic and Greek names. Cyrillic and Greek entries are stored in their own script; Latin forms are derived.
 
 use super::culture::{Culture, Origin, Pattern};
 

@@ -1,4 +1,4 @@
-//! Names of South Asia: Latin spellings as papers show them, `=`, the own script.
+//! South Asian names. Each entry has the Latin spellings used in documents, then `=`, then the native script.
 
 use super::culture::{Culture, Origin, Pattern};
 

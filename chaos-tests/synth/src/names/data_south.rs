@@ -1,4 +1,5 @@
-//! Names of the Arab world, Turkey and Iran: Latin spellings as papers show them, `=`, the own script.
+//! Arabic, Turkish and Iranian names. Each entry has the Latin spellings used in documents, then `=`, then the native
+//! script.
 
 use super::culture::{Culture, Origin, Pattern};
 

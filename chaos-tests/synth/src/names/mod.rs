@@ -1,12 +1,13 @@
-//! Names as papers show them: composed from hand-written lists of given names and surnames, with a long tail of surnames
-//! built from stems and endings. The commonest are about as frequent as published counts and samples say, which each
-//! culture names; some of these were written down from memory, or estimated. The rest falls off by Zipf's law. Nobody in
-//! particular is meant.
+//! Generates names as they appear in identity documents. No name refers to a real person.
 //!
-//! * `culture`: what a naming culture is, and its lists made ready.
-//! * `compose`: a full name by the custom of its culture, and the other ways in which the same name is written.
-//! * `script`: transliteration (ICAO 9303 part 3 for Latin and Cyrillic, ISO 843 for Greek) and its popular rivals.
-//! * `data_*`: the lists.
+//! Names come from fixed lists of given names and surnames, plus a long tail of surnames built from stems and endings.
+//! The frequencies of the most common names approximate the published counts and samples that each culture cites. Some
+//! of those figures were written from memory or estimated. The remaining frequencies follow Zipf's law.
+//!
+//! * `culture`: the definition of a naming culture and its prepared lists
+//! * `compose`: full names and their alternative spellings
+//! * `script`: transliteration (ICAO 9303 part 3 for Latin and Cyrillic, ISO 843 for Greek) and common alternatives
+//! * `data_*`: the name lists
 
 mod compose;
 mod culture;

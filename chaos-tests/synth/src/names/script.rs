@@ -1,4 +1,4 @@
-//! Transliteration into Latin letters.
+//! Transliteration into Latin script.
 
 /// Latin letters of a Cyrillic or Greek name as passports print them: ICAO 9303 part 3, section 6 (Cyrillic), ISO 843
 /// transcription (Greek). The first letter of each word is a capital; other scripts come back unchanged.

@@ -1,4 +1,4 @@
-//! What users of synthetic records rely on.
+//! Tests the properties that users of synthetic records rely on.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,4 +1,4 @@
-//! Every record that this crate makes is sound under the rules that a new cluster starts with.
+//! Checks that every generated record is valid under a new cluster's default rules.
 
 use std::collections::BTreeMap;
 

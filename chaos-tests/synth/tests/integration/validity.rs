@@ -1,4 +1,4 @@
-//! Every record passes the rules that a new cluster starts with.
+//! Checks that every record passes a new cluster's default rules.
 
 use std::collections::BTreeMap;
 

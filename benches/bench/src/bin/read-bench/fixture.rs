@@ -1,4 +1,4 @@
-//! Three voters and a learner with alerts in them, and links that can be slow.
+//! The benchmark cluster: three voters and a learner, loaded with alerts, with links that can be delayed.
 
 use std::{sync::Arc, time::Duration};
 

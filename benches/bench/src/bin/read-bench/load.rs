@@ -1,4 +1,4 @@
-//! Reads in a closed loop, for the highest rate, and at a fixed rate, for what a caller waits.
+//! Read load generators: a closed loop for peak throughput, and a fixed rate for latency.
 
 use std::{
     collections::BTreeMap,

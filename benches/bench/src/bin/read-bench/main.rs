@@ -1,5 +1,7 @@
-//! `read-bench`: what reads cost by level, how many share one probe of the quorum, how a client spreads them over the nodes,
-//! and what hedging does to the tail when one node is slow. Real processes on this machine; tables on stdout.
+//! `read-bench`: measures reads against real node processes on this machine and prints tables to stdout.
+//!
+//! It reports the cost of each read level, the number of reads per ReadIndex request, the spread of a client's reads
+//! over the nodes, and the effect of hedging on tail latency when one node is slow.
 //!
 //! ```text
 //! cargo build --release -p alert-node --bin alertd && cargo run --release --bin read-bench
