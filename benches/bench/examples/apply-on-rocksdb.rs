@@ -36,22 +36,22 @@ const MIB: usize = 1024 * 1024;
 
 #[derive(Parser)]
 struct Arguments {
-    /// Alerts that are there before anything is measured.
+    /// Alerts to store before measuring.
     #[arg(long, default_value_t = 20_000)]
     stored: u64,
-    /// Alerts that are measured.
+    /// Alerts to apply during the measurement.
     #[arg(long, default_value_t = 4000)]
     alerts: u64,
-    /// Exact searches that are measured.
+    /// Exact searches to measure.
     #[arg(long, default_value_t = 20_000)]
     searches: usize,
-    /// Alerts in one log entry.
+    /// Alerts per log entry.
     #[arg(long, default_value_t = 40)]
     together: u64,
-    /// Filters of the index families hold whole keys beside their prefixes.
+    /// Add whole keys, as well as prefixes, to the Bloom filters of the index column families.
     #[arg(long)]
     whole_keys: bool,
-    /// Bits of the filter of an index family's table in memory, as a part of its 32 MiB.
+    /// Size of an index column family's memtable Bloom filter, as a fraction of the 32 MiB memtable.
     #[arg(long, default_value_t = 0.02)]
     filter_ratio: f64,
 }
@@ -259,7 +259,7 @@ fn main() {
     let apply_us = (processor_us() - before) / arguments.alerts.max(1) as f64;
     let of = |count: u64| count as f64 / numbers.len().max(1) as f64;
     println!(
-        "apply: {apply_us:.2} us an alert; {:.2} gets, {:.2} cursors, {:.2} seeks, {:.2} keys",
+        "apply: {apply_us:.2} us per alert; {:.2} gets, {:.2} cursors, {:.2} seeks, {:.2} keys",
         of(asked.gets.get()),
         of(asked.cursors.get()),
         of(asked.seeks.get()),

@@ -31,102 +31,103 @@ struct Arguments {
 
 #[derive(Args)]
 struct Common {
-    /// Where reports go.
+    /// Directory for reports.
     #[arg(long, global = true, default_value = "bench-results")]
     out: PathBuf,
-    /// Where data of nodes and peers goes, on the disk that is measured; removed at the end. Default: the system's
-    /// temporary directory.
+    /// Data directory for the nodes and the compared systems, on the disk to measure. The data is removed at the end.
+    /// Default: the system's temporary directory.
     #[arg(long, global = true)]
     data: Option<PathBuf>,
-    /// Seconds of each measurement.
+    /// Duration of each measurement, in seconds.
     #[arg(long, global = true, default_value_t = 5.0)]
     seconds: f64,
 }
 
 #[derive(Subcommand)]
 enum Command {
-    /// What this machine can do at all.
+    /// Measures the hardware baselines (floors) of this machine.
     Floor,
-    /// A closed loop and an open one, up to the knee.
+    /// Runs closed-loop load, then raises open-loop load until the cluster saturates.
     Load {
         #[arg(long, value_enum, default_value_t = Mix::Border)]
         mix: Mix,
         /// Read levels of searches.
         #[arg(long, value_enum, value_delimiter = ',', default_value = "bounded")]
         levels: Vec<Level>,
-        /// Persons stored before.
+        /// Person alerts to store before measuring.
         #[arg(long, default_value_t = 2000)]
         persons: u64,
-        /// Objects stored before.
+        /// Object alerts to store before measuring.
         #[arg(long, default_value_t = 20_000)]
         objects: u64,
-        /// Clients of the closed loop.
+        /// Client counts for the closed loop.
         #[arg(long, value_delimiter = ',', default_value = "1,16,64")]
         clients: Vec<usize>,
-        /// Operations a second of the open loop; default: shares of what the closed loop reached.
+        /// Open-loop rates, in operations per second. Default: multiples of the closed loop's peak rate.
         #[arg(long, value_delimiter = ',')]
         rates: Vec<f64>,
         #[arg(long, default_value_t = 8)]
         connections: usize,
-        /// Alerts a second that are imported meanwhile.
+        /// Alerts per second to import during the measurement.
         #[arg(long, default_value_t = 0.0)]
         importing: f64,
         #[arg(long, default_value_t = 3)]
         nodes: u64,
-        /// Loads a cluster that runs already: the directory with its clients' configuration.
+        /// Use a running cluster, given the directory with its client configuration files.
         #[arg(long)]
         cluster: Option<PathBuf>,
     },
-    /// What each kind of search costs, among as many alerts as asked.
+    /// Measures each kind of search at the given store sizes.
     Searches {
-        /// Persons and objects stored, step by step.
+        /// Store sizes to measure, as PERSONS+OBJECTS, in increasing order.
         #[arg(long, value_delimiter = ',', default_value = "100000+100000,1000000+1000000")]
         stored: Vec<Stored>,
         #[arg(long, default_value_t = 16)]
         clients: usize,
         #[arg(long, default_value_t = 8)]
         connections: usize,
-        /// Alerts a second that are imported while all is measured once more.
+        /// Repeat each measurement while importing this many alerts per second.
         #[arg(long, default_value_t = 0.0)]
         importing: f64,
         #[arg(long, default_value_t = 1)]
         nodes: u64,
-        /// Asks a cluster that runs already and holds what `stored` says: the directory with its clients' configuration.
+        /// Use a running cluster, given the directory with its client configuration files. It must already hold the
+        /// alerts given by `--stored`.
         #[arg(long)]
         cluster: Option<PathBuf>,
     },
-    /// The same work side by side with etcd, PostgreSQL and a bare RocksDB.
+    /// Runs the same workloads on the store, etcd, PostgreSQL and plain RocksDB.
     Compare {
         #[arg(long, value_enum, value_delimiter = ',', default_value = "writes,reads,persons,import")]
         against: Vec<Against>,
-        /// Clients of the durable writes.
+        /// Client counts for the durable write comparison.
         #[arg(long, value_delimiter = ',', default_value = "1,64,256")]
         clients: Vec<usize>,
         #[arg(long, default_value_t = 8)]
         connections: usize,
         #[arg(long, default_value_t = 5)]
         rounds: usize,
-        /// Persons that are searched among.
+        /// Person alerts to store for the search comparison.
         #[arg(long, default_value_t = 100_000)]
         persons: u64,
-        /// Objects stored before writes and reads, with a tenth as many persons.
+        /// Object alerts to store before the write and read comparisons. A tenth as many person alerts are added.
         #[arg(long, default_value_t = 10_000)]
         objects: u64,
     },
-    /// What growth costs.
+    /// Measures how costs scale with the size of the store.
     Grow {
-        /// Alerts in all, step by step.
+        /// Store sizes to measure, in alerts.
         #[arg(long, value_delimiter = ',', default_value = "100000,1000000,10000000")]
         sizes: Vec<u64>,
-        /// Of a hundred alerts so many are persons.
+        /// Percentage of alerts that are person alerts.
         #[arg(long, default_value_t = 17)]
         persons_per_hundred: u64,
     },
-    /// fsyncs, probes, allocations and bytes for each operation.
+    /// Counts fsyncs, ReadIndex requests, allocations and bytes per operation.
     Counters,
-    /// Instructions and allocations of the hot paths.
+    /// Counts the instructions and allocations of the hot paths.
     Instructions {
-        /// Fails when a path is above its bound, or has none.
+        /// Fail if a path exceeds its instruction bound or has no bound.
         #[arg(long)]
         check: bool,
     },
@@ -140,7 +141,7 @@ async fn main() -> anyhow::Result<()> {
     std::fs::create_dir_all(&data)?;
     // On tmpfs an fsync costs nothing. Instructions are counted without a disk.
     if !matches!(command, Command::Instructions { .. }) && rustix::fs::statfs(&data)?.f_type == 0x0102_1994 {
-        anyhow::bail!("{} lies in memory: name a directory on a disk with --data", data.display());
+        anyhow::bail!("{} is on tmpfs: pass a directory on a disk to --data", data.display());
     }
     let report = match command {
         Command::Floor => floor::report(&data, time).await?,

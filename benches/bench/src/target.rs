@@ -89,7 +89,7 @@ impl Target {
 
     /// Bytes of all files of one node, when it was started here: all, log, state and audit apart.
     pub fn bytes_on_disk(&self, node: u64) -> anyhow::Result<[u64; 3]> {
-        let cluster = self.cluster.as_ref().context("the files of a cluster that runs elsewhere are not seen")?;
+        let cluster = self.cluster.as_ref().context("cannot read the files of an external cluster")?;
         let node = cluster.node(node)?;
         let [log, state, audit] = node.directories()?;
         let files = node.files()?;
@@ -138,7 +138,7 @@ impl Target {
                 return Ok(address.clone());
             }
         }
-        bail!("no node of {} says that it leads", self.addresses.join(", "))
+        bail!("no leader found among {}", self.addresses.join(", "))
     }
 
     /// Imports alerts as their keeper; gives back how many were created.

@@ -164,7 +164,7 @@ impl EtcdClient {
     /// etcd's status.
     pub async fn put(&self, key: Vec<u8>, value: Vec<u8>) -> Result<(), Status> {
         let answer: PutResponse = self.unary("/etcdserverpb.KV/Put", PutRequest { key, value }).await?;
-        answer.header.map(drop).ok_or_else(|| Status::internal("an answer without a header"))
+        answer.header.map(drop).ok_or_else(|| Status::internal("the response has no header"))
     }
 
     /// Reads a key: from this member alone (`serializable`), or as of now. Says whether it is there.

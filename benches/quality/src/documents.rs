@@ -23,7 +23,7 @@ pub fn measure(
     seed: u64,
     profile: &pb::SearchProfile,
 ) -> Result<()> {
-    println!("\n| document number | n | found % (95 %) | with others % (95 %) |\n|---|--:|--:|--:|");
+    println!("\n| document number | n | recall % (95 %) | false-positive % (95 %) |\n|---|--:|--:|--:|");
     for (name, misread) in [("as printed", 0), ("one character misread", 1), ("two misread", 2), ("three misread", 3)] {
         let asked = (0..population.generated()).filter_map(|number| {
             let mut document = document(population, number)?;
@@ -33,7 +33,7 @@ pub fn measure(
         print(name, &tally(view, asked.take(each as usize), profile)?);
     }
     let strangers = (population.len()..).filter_map(|number| Some((document(population, number)?, None)));
-    print("of a stranger", &tally(view, strangers.take(4 * each as usize), profile)?);
+    print("non-matching", &tally(view, strangers.take(4 * each as usize), profile)?);
     Ok(())
 }
 

@@ -243,9 +243,9 @@ impl Reason {
         let answered: usize = explanation.tokens.iter().map(|token| words(&token.query)).sum();
         let asked: usize = asked.names.iter().map(|name| words(name)).sum();
         let name = if explanation.adjustments.iter().any(|taken| taken.what == explain::MISSING_PART) {
-            if answered < asked { "the record lacks a part" } else { "the record has a part more" }
+            if answered < asked { "the record lacks a part" } else { "the record has an extra part" }
         } else if answered < asked {
-            "a part contradicts"
+            "a part mismatches"
         } else if has(explain::TYPING_ERROR) {
             "a typing error"
         } else if has(explain::INITIAL) || has(explain::PREFIX) {
@@ -255,7 +255,7 @@ impl Reason {
         } else if has(explain::TRANSLITERATION) || has(explain::JOINED) {
             "transliterated or joined"
         } else {
-            "the whole name, letter by letter"
+            "exact match"
         };
         Self { date: explanation.date.clone(), name }
     }
@@ -346,7 +346,7 @@ impl Outcome {
                 .flat_map(|identity| &identity.names)
                 .map(|form| alert_synth::query::name_parts(form).join(" "))
                 .collect();
-            let doubted = if answer.coincidences > 0 { " (coincidences left out)" } else { "" };
+            let doubted = if answer.coincidences > 0 { " (likely namesakes suppressed)" } else { "" };
             let origin = task.origin.map(|origin| format!(" [{origin:?}]")).unwrap_or_default();
             self.missed.push((task.series, asked.clone(), known.join(" | ") + doubted + &origin));
         }

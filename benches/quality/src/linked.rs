@@ -50,9 +50,9 @@ impl Linked {
     fn add_pair(&mut self, line: &str) -> Result<()> {
         let fields: Vec<&str> = line.split('\t').map(str::trim).collect();
         let [set, stored, stored_born, asked, asked_born] = fields.as_slice() else {
-            anyhow::bail!("{} fields between tabs instead of 5", fields.len());
+            anyhow::bail!("found {} fields, expected 5 separated by tabs", fields.len());
         };
-        anyhow::ensure!(!asked.is_empty(), "nothing is asked");
+        anyhow::ensure!(!asked.is_empty(), "the query name (field 4) is empty");
         let record = |name: &str, born| -> Result<Record> {
             Ok(Record { names: vec![name.to_owned()], born: written_date(born)? })
         };
@@ -73,10 +73,10 @@ fn written_date(text: &str) -> Result<Option<pb::PartialDate>> {
         return Ok(None);
     }
     let parts = text.split('-').map(str::parse).collect::<Result<Vec<u32>, _>>();
-    match parts.with_context(|| format!("'{text}' is no date"))?[..] {
+    match parts.with_context(|| format!("invalid date '{text}': use YYYY-MM-DD or YYYY"))?[..] {
         [year] => Ok(Some(pb::PartialDate { year: Some(year), ..Default::default() })),
         [year, month, day] => Ok(Some(pb::PartialDate { year: Some(year), month: Some(month), day: Some(day) })),
-        _ => anyhow::bail!("'{text}' is neither a day nor a year"),
+        _ => anyhow::bail!("invalid date '{text}': use YYYY-MM-DD or YYYY"),
     }
 }
 

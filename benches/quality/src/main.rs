@@ -51,71 +51,75 @@ use crate::{
 static MEMORY: tikv_jemallocator::Jemalloc = tikv_jemallocator::Jemalloc;
 
 #[derive(Parser)]
-#[command(about = "Measures how well and how fast persons are found")]
+#[command(about = "Measures the recall, false-positive rate and speed of person search")]
 struct Arguments {
     /// Generated persons in the store.
     #[arg(long, default_value_t = 100_000)]
     persons: u64,
-    /// Generated objects beside them.
+    /// Generated objects in the store.
     #[arg(long, default_value_t = 0)]
     objects: u64,
-    /// Searches of each kind; four times as many for strangers, but with `--speed`.
+    /// Queries per series. Non-matching series get four times as many, except with `--speed`.
     #[arg(long, default_value_t = 1_000)]
     queries: u64,
-    /// Beside them so many dated searches with one fault for each origin of names, in the table by origin alone: it says as
-    /// much of the rare origins as of the common ones.
+    /// Extra queries per name origin, each with a date of birth and one error. They improve the estimates for rare
+    /// origins in the table by origin.
     #[arg(long, default_value_t = 0)]
     each_origin: u64,
-    /// Seed of the persons.
+    /// Seed of the generated persons.
     #[arg(long, default_value_t = 1)]
     seed: u64,
-    /// Seed of the faults.
+    /// Seed of the errors injected into queries.
     #[arg(long, default_value_t = 9)]
     fault_seed: u64,
-    /// Folder with the FEBRL sets (dataset1.csv ... dataset4b.csv).
+    /// Directory with the FEBRL sets (dataset1.csv ... dataset4b.csv).
     #[arg(long)]
     febrl: Option<PathBuf>,
-    /// File of your own records and questions, one a line: SET, NAME STORED, BORN, NAME ASKED, BORN between tabs, dates
-    /// as 1975-03-21, 1975 or empty; no stored name asks about nobody.
+    /// File of your own records and queries. Each line has five tab-separated fields: set, stored name, stored date of
+    /// birth, query name and query date of birth. A date is 1975-03-21, 1975 or empty. An empty stored name makes a
+    /// non-matching query.
     #[arg(long)]
     pairs: Option<PathBuf>,
-    /// What to compare with; may be given several times.
+    /// Baseline method to compare with. May be repeated.
     #[arg(long, value_enum)]
     baseline: Vec<baseline::Kind>,
-    /// Print so many missed and wrongly shown persons of each kind.
+    /// Print this many false negatives and false positives per series.
     #[arg(long, default_value_t = 0)]
     examples: usize,
-    /// Print so many of the searches that took longest; with `--speed` instead of the table, each by the median of several rounds.
+    /// Print this many of the slowest searches. With `--speed`, they replace the table, and each time is the median of
+    /// several rounds.
     #[arg(long, default_value_t = 0)]
     slowest: usize,
-    /// Only the series whose names contain one of these, separated by commas.
+    /// Run only the series whose names contain one of these comma-separated strings. In a series name, "stranger" means
+    /// a non-matching query, "fault" an injected error, and "zone" an MRZ.
     #[arg(long, value_delimiter = ',')]
     only: Vec<String>,
-    /// Also with another `coincidence_ppm_max`, one line each; may be given several times.
+    /// Also measure with this `coincidence_ppm_max`, the threshold for suppressing likely namesakes. May be repeated.
     #[arg(long)]
     coincidence_ppm: Vec<u32>,
-    /// Write what each search answers into this file, a line each: two builds that answer alike write the same.
+    /// Write the result of each search to this file, one per line, for comparing two builds.
     #[arg(long)]
     answers: Option<PathBuf>,
-    /// Search in RocksDB, with the options of a node, instead of sorted arrays in memory: the answers are the same, and
-    /// times are what a node takes.
+    /// Search in RocksDB with a node's options, instead of sorted arrays in memory. The results are the same, and the
+    /// times match those of the search inside a node.
     #[arg(long)]
     on_rocksdb: bool,
-    /// The block cache of RocksDB.
+    /// Size of the RocksDB block cache, in MiB.
     #[arg(long, default_value_t = 4096)]
     cache_mib: usize,
-    /// Leave out the store itself.
+    /// Measure only the baselines.
     #[arg(long)]
     only_baselines: bool,
-    /// Keep each database of RocksDB in this folder, and take it from there in later runs: filling takes far longer than asking.
-    /// They are known by size, seed and normaliser: empty the folder when the generator or the options of tables have changed.
+    /// Keep each RocksDB database in this directory and reuse it, because loading takes far longer than searching.
+    /// Databases are identified by size, seed and normaliser version. Empty the directory after changing the generator
+    /// or the RocksDB table options.
     #[arg(long, conflicts_with_all = ["febrl", "pairs"])]
     keep: Option<PathBuf>,
-    /// Instead of how well: how fast each kind of search is in RocksDB, at these sizes (PERSONS or PERSONS+OBJECTS, separated
-    /// by commas). `--only` chooses among the kinds.
+    /// Measure speed on RocksDB instead of quality, at these comma-separated store sizes (PERSONS or PERSONS+OBJECTS).
+    /// `--only` selects the kinds of search.
     #[arg(long, value_delimiter = ',', conflicts_with_all = ["persons", "objects", "febrl", "pairs", "baseline"])]
     speed: Vec<Stored>,
-    /// With `--speed`: persons a second that are written while each kind is measured once more; 0 = it is not.
+    /// With `--speed`, repeat each measurement while writing this many persons per second. 0 skips the repeat.
     #[arg(long, default_value_t = 2_000)]
     writing: u32,
 }
@@ -167,7 +171,7 @@ fn main() -> Result<()> {
     let mut tasks =
         evaluate::tasks(&population, &linked, arguments.queries, arguments.each_origin, arguments.fault_seed);
     tasks.retain(|task| arguments.asks_for(&task.series.name()));
-    println!("{} persons ({} linked), {} searches", population.len(), linked.stored.len(), tasks.len());
+    println!("{} persons ({} labelled), {} searches", population.len(), linked.stored.len(), tasks.len());
     if !arguments.only_baselines {
         let rules = RuleSet::defaults();
         let started = Instant::now();

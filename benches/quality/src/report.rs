@@ -10,26 +10,26 @@ use crate::{
 /// Prints the tables of the store itself.
 pub fn print(outcome: &Outcome) {
     println!(
-        "\n| search | n | recall % (95 %) | in first ten % | with others % (95 %) | others | cut % | seeks | postings | scored | CPU p50 us | CPU p99 us | a second on one core |"
+        "\n| search | n | recall % (95 %) | in top ten % | false-positive % (95 %) | false positives per search | truncated % | seeks | postings | scored | CPU p50 us | CPU p99 us | per second on one core |"
     );
     println!("|---|--:|--:|--:|--:|--:|--:|--:|--:|--:|--:|--:|--:|");
     let mut together = Tally::default();
     for (series, tally) in &outcome.by_series {
         row(&series.name(), tally.clone());
         if let Some(tally) = outcome.without_hit.get(series) {
-            row(&format!("{}: nobody is shown", series.name()), tally.clone());
+            row(&format!("{}: no hit", series.name()), tally.clone());
         }
         if series.has_one_fault_and_a_date() {
             together.merge(tally);
         }
     }
-    row("**one fault, dated**", together);
-    println!("\n| one fault, dated: origin | n | recall % (95 %) | missed % | with others % (95 %) |");
+    row("**one error, with date**", together);
+    println!("\n| one error, with date: origin | n | recall % (95 %) | missed % | false-positive % (95 %) |");
     println!("|---|--:|--:|--:|--:|");
     for (origin, tally) in &outcome.by_origin {
         short_row(&format!("{origin:?}"), tally);
     }
-    println!("\n| one fault, dated: script | n | recall % (95 %) | missed % | with others % (95 %) |");
+    println!("\n| one error, with date: script | n | recall % (95 %) | missed % | false-positive % (95 %) |");
     println!("|---|--:|--:|--:|--:|");
     for (script, tally) in &outcome.by_script {
         short_row(&format!("{script:?}"), tally);
@@ -39,7 +39,7 @@ pub fn print(outcome: &Outcome) {
 /// Prints the head of the table whose lines are the operating points.
 pub fn print_curve_head() {
     println!(
-        "\n| coincidence_ppm_max | one fault, dated: found % | a digit of the date wrong: found % | record has the year alone: found % | record has no date: found % | strangers shown somebody % | most missed origin / least |"
+        "\n| coincidence_ppm_max | one error, with date: recall % | one wrong date digit: recall % | record has only a year: recall % | record has no date: recall % | false-positive rate % | missed %: worst / best origin |"
     );
     println!("|--:|--:|--:|--:|--:|--:|--:|");
 }
@@ -71,7 +71,7 @@ pub fn print_reasons(outcome: &Outcome) {
             continue;
         }
         reasons.sort_by_key(|(_, count)| std::cmp::Reverse(**count));
-        println!("\n| {}: shown because the date is | and of the name agrees | searches | % |", series.name());
+        println!("\n| {}: date match of the false positive | name match | searches | % |", series.name());
         println!("|---|---|--:|--:|");
         for ((_, reason), count) in reasons {
             println!("| {} | {} | {count} | {:.2} |", reason.date, reason.name, 100.0 * tally.mean(*count));
@@ -84,7 +84,7 @@ pub fn print_cuts(outcome: &Outcome) {
     if outcome.cuts.is_empty() {
         return;
     }
-    println!("\n| search that is cut | by the limit on | the last one shown agrees in | searches | % |");
+    println!("\n| truncated search | limit reached | name match of the last candidate | searches | % |");
     println!("|---|---|---|--:|--:|");
     for ((series, limit, name), count) in &outcome.cuts {
         let share = outcome.by_series.get(series).map_or(0.0, |tally| 100.0 * tally.mean(*count));
@@ -131,7 +131,7 @@ fn short_row(name: &str, tally: &Tally) {
 
 /// Prints what a baseline found, series by series.
 pub fn print_baseline(name: &str, outcome: &Outcome) {
-    println!("\n| {name} | n | recall % (95 %) | in first ten % | with others % (95 %) | p50 us | p99 us |");
+    println!("\n| {name} | n | recall % (95 %) | in top ten % | false-positive % (95 %) | p50 us | p99 us |");
     println!("|---|--:|--:|--:|--:|--:|--:|");
     let mut together = Tally::default();
     let line = |name: &str, mut tally: Tally| {
@@ -152,12 +152,12 @@ pub fn print_baseline(name: &str, outcome: &Outcome) {
             together.merge(tally);
         }
     }
-    line("**one fault, dated**", together);
+    line("**one error, with date**", together);
 }
 
 /// Prints what was missed and what others were shown, so many of each series.
 pub fn print_examples(outcome: &Outcome, each: usize) {
-    for (title, list) in [("missed", &outcome.missed), ("shown beside", &outcome.shown)] {
+    for (title, list) in [("missed", &outcome.missed), ("false positive", &outcome.shown)] {
         let mut last: Option<(Series, usize)> = None;
         for (series, asked, what) in list {
             let count = match last {

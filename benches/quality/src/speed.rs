@@ -48,7 +48,7 @@ struct Round {
 /// Prints the head of the table that [`measure`] continues.
 pub fn print_head() {
     println!(
-        "| persons + objects, bytes an alert | search | n | a second | p50 ms | p99 ms | not in the cache: p50 | p99 | beside writes: a second | p50 | p99 | candidates | cut % | records read | seeks | postings |"
+        "| persons + objects, bytes per alert | search | n | per second | p50 ms | p99 ms | cold cache: p50 | p99 | during writes: per second | p50 | p99 | candidates | truncated % | records read | seeks | postings |"
     );
     println!("|---|---|{}", "--:|".repeat(14));
 }
@@ -97,7 +97,7 @@ pub fn print_slowest(
         let mut slowest: Vec<_> = queries.iter().enumerate().map(|(at, query)| (median(at), query)).collect();
         slowest.sort_by_key(|(took, _)| Reverse(*took));
         let [p50, p90, p99] = [2, 10, 100].map(|part| slowest[slowest.len() / part].0);
-        println!("{}, {} of them: p50 {p50:.2?}, p90 {p90:.2?}, p99 {p99:.2?}", kind.name(), slowest.len());
+        println!("{}, {} queries: p50 {p50:.2?}, p90 {p90:.2?}, p99 {p99:.2?}", kind.name(), slowest.len());
         for (took, query) in slowest.into_iter().take(count) {
             println!("{took:>10.2?} {}", query.person.as_ref().map_or_else(|| format!("{query:?}"), evaluate::text));
         }
@@ -158,7 +158,7 @@ fn round(database: &Database, kind: Kind, queries: &[pb::Query]) -> Result<Round
             let mut batch = Batch::new(&view, Normaliser::default(), &viewer, &labels, rules.search_profile())?;
             for query in slice {
                 let parsed = query::parse(query, YEAR, Normaliser::default());
-                let parsed = parsed.map_err(|faults| anyhow!("{query:?} is refused: {faults:?}"))?;
+                let parsed = parsed.map_err(|faults| anyhow!("invalid query {query:?}: {faults:?}"))?;
                 let mut answer = batch.search(&parsed, SearchLimits::default())?;
                 let mut shown = Vec::new();
                 for found in answer.found.drain(..) {
@@ -207,8 +207,8 @@ fn beside_writes<T>(
         std::thread::sleep(WRITTEN_BEFORE);
         let done = work();
         drop(is_working);
-        let written = writer.join().map_err(|_| anyhow!("the thread that writes panicked"))??;
-        eprintln!("{:.0} persons a second were written", f64::from(written) / started.elapsed().as_secs_f64());
+        let written = writer.join().map_err(|_| anyhow!("the writer thread panicked"))??;
+        eprintln!("wrote {:.0} persons per second", f64::from(written) / started.elapsed().as_secs_f64());
         done
     })
 }

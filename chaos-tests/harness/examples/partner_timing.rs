@@ -44,7 +44,7 @@ fn main() -> anyhow::Result<ExitCode> {
     let is_national = match std::env::args().nth(2).as_deref() {
         None => false,
         Some("national") => true,
-        Some(other) => anyhow::bail!("'{other}' is nobody to ask as: 'national', or nothing for a partner"),
+        Some(other) => anyhow::bail!("unknown caller '{other}': pass 'national', or omit it to search as a partner"),
     };
     let told = block_on(measure(searches, is_national))?;
     Ok(if told.abs() < T_MAX { ExitCode::SUCCESS } else { ExitCode::FAILURE })

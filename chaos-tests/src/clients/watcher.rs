@@ -36,7 +36,7 @@ pub(super) async fn run(client: &Client, hands: &mut Hands) {
         let node = hands.node(&client.recorder);
         if follow(client, hands, feed, node, &mut cursor).await == End::BeginAnew {
             client.recorder.feed_ended();
-            client.recorder.timeline.note(&client.name, "begins its feed anew");
+            client.recorder.timeline.note(&client.name, "restarts its feed");
             feed = begin();
             cursor.clear();
         }

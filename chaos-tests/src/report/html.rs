@@ -15,7 +15,7 @@ const STYLE: &str = "body{font:14px/1.5 system-ui,sans-serif;margin:2em auto;max
 pub fn page(title: &str, replay: &str, findings: &Findings, notes: &[Note]) -> String {
     let mut page = format!(
         "<!doctype html><html lang=\"en\"><meta charset=\"utf-8\"><title>{0}</title><style>{STYLE}</style><h1>{0}</h1>\
-         <p>Repeats with</p><pre>{1}</pre>",
+         <p>Reproduce with</p><pre>{1}</pre>",
         escape(title),
         escape(replay)
     );
@@ -30,8 +30,8 @@ pub fn page(title: &str, replay: &str, findings: &Findings, notes: &[Note]) -> S
     };
     list("Violated", findings.violations.iter().map(ToString::to_string).collect());
     list("Inconclusive", findings.inconclusive.clone());
-    page.push_str("<h2>What happened</h2><p>");
-    for (class, words) in [("fault", "faults"), ("leads", "leaders"), ("call", "calls"), ("other", "the rest")] {
+    page.push_str("<h2>Timeline</h2><p>");
+    for (class, words) in [("fault", "faults"), ("leads", "leaders"), ("call", "calls"), ("other", "other events")] {
         write!(
             page,
             "<label><input type=\"checkbox\" checked onchange=\"document.querySelectorAll('.{class}')\

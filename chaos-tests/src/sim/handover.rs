@@ -30,7 +30,10 @@ pub fn to_a_laggard(world: &mut World, voters: &[u64], findings: &mut Findings) 
         // Without the candidate the rest must still be able to commit.
         let Some(candidate) = world.pick(&others).filter(|_| others.len() >= 2) else { return Ok(()) };
         let (from, to) = (node_name(leader), node_name(candidate));
-        world.timeline.note("handover", format!("node {candidate} gets nothing from node {leader} and is to lead"));
+        world.timeline.note(
+            "handover",
+            format!("node {candidate} is the transfer target but receives nothing from node {leader}"),
+        );
         world.take_way(&from, &to);
         world.sim.partition_oneway(from.as_str(), to.as_str());
         world.note_cut(&from, &to);
@@ -51,16 +54,16 @@ pub fn to_a_laggard(world: &mut World, voters: &[u64], findings: &mut Findings) 
         if tried {
             findings.checked += 1;
             if done != Some(false) || !still_leads {
-                let answer = if done == Some(true) { "was said to be done" } else { "was begun" };
+                let answer = if done == Some(true) { "was reported as complete" } else { "was started" };
                 let what =
                     format!("the transfer from node {leader} to node {candidate}, which lacks entries, {answer}");
-                findings.violation("the leadership goes to a node that has everything", world.time.now_us(), what);
+                findings.violation("leadership is transferred only to an up-to-date node", world.time.now_us(), what);
             }
             return Ok(());
         }
         world.step_until(Duration::from_secs(2), |_| false)?;
     }
-    findings.inconclusive.push("no node ever lagged behind for a handover".into());
+    findings.inconclusive.push("no node lagged enough to test a leadership transfer".into());
     Ok(())
 }
 

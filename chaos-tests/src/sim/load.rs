@@ -58,8 +58,8 @@ impl Load {
             ("linearizable reads", reads.count(), LEAST_READS),
             ("searches for a number", numbers.count(), LEAST_SEARCHES),
             ("searches for a person", persons.count(), LEAST_SEARCHES),
-            ("events of the feed", self.events(), LEAST_EVENTS),
-            ("answers to the partner", partners.count(), LEAST_PARTNERS_ANSWERS),
+            ("feed events", self.events(), LEAST_EVENTS),
+            ("responses to the partner", partners.count(), LEAST_PARTNERS_ANSWERS),
             ("suspensions of the agreement", self.suspensions, LEAST_SUSPENSIONS),
         ];
         for (what, count, least) in counts {

@@ -71,7 +71,7 @@ impl Directory {
 
     fn identify(&self, ip: IpAddr) -> io::Result<PeerIdentity> {
         let known = self.0.lock();
-        known.callers.get(&ip).cloned().ok_or_else(|| io::Error::other(format!("nobody is known at {ip}")))
+        known.callers.get(&ip).cloned().ok_or_else(|| io::Error::other(format!("no caller is registered at {ip}")))
     }
 
     fn is_cut(&self, from: &str, to: &str) -> bool {

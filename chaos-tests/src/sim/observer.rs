@@ -148,7 +148,7 @@ impl Observer {
         let before = std::mem::replace(known, last.max(*known));
         if before < last && first.is_none_or(|entry| entry.log_id.index > before + 1) {
             *seen.installs.entry(id).or_default() += 1;
-            self.timeline.note(&format!("node {id}"), format!("was given a snapshot, beyond index {before}"));
+            self.timeline.note(&format!("node {id}"), format!("installed a snapshot beyond index {before}"));
         }
     }
 
@@ -206,8 +206,8 @@ impl Observer {
         let lost = (now.term < *newest).then_some(*newest);
         *newest = now.term;
         if let Some(newest) = lost {
-            let what = format!("node {id} had stood in term {newest}, and now it stands in term {}", now.term);
-            seen.findings.violation("a vote outlives its process", self.time.now_us(), what);
+            let what = format!("node {id} went back from term {newest} to term {}", now.term);
+            seen.findings.violation("a vote survives a restart", self.time.now_us(), what);
         }
         if now.leads {
             seen.findings.checked += 1;
@@ -222,7 +222,7 @@ impl Observer {
             self.timeline.note(&format!("node {id}"), format!("{role}, term {}", now.term));
         }
         if now.ready != before.ready {
-            let words = if now.ready { "serves" } else { "does not serve" };
+            let words = if now.ready { "is ready" } else { "is not ready" };
             self.timeline.note(&format!("node {id}"), words);
         }
         if now.snapshot > before.snapshot {

@@ -49,12 +49,12 @@ pub async fn run(machine: Arc<Machine>, around: Surroundings) -> turmoil::Result
     let assembly = match Assembly::open(blueprint(&machine, &around)).await {
         Ok(assembly) => assembly,
         Err(error) => {
-            around.timeline.note(&name, format!("does not start: {error}"));
+            around.timeline.note(&name, format!("failed to start: {error}"));
             return Ok(());
         }
     };
     let process = machine.processes();
-    around.timeline.note(&name, format!("runs (process {process})"));
+    around.timeline.note(&name, format!("started (process {process})"));
     let watching = tokio::spawn(around.observer.clone().watch(machine.id, assembly.clone()));
     serve(&assembly, &around.directory).await?;
     let failure = loop {
@@ -67,7 +67,7 @@ pub async fn run(machine: Arc<Machine>, around: Surroundings) -> turmoil::Result
         sleep(Duration::from_millis(5)).await;
     };
     watching.abort();
-    around.timeline.note(&name, format!("stops itself: {failure}"));
+    around.timeline.note(&name, format!("stopped itself: {failure}"));
     Ok(())
 }
 

@@ -195,7 +195,7 @@ fn form(world: &mut World, plan: &Plan, findings: &mut Findings) -> Result<(), S
         formed.is_some()
     })?;
     if formed != Some(true) {
-        findings.inconclusive.push("the cluster was not formed".into());
+        findings.inconclusive.push("the cluster was not bootstrapped".into());
     }
     Ok(())
 }
@@ -214,7 +214,7 @@ fn liveness(world: &mut World, nemesis: &mut Nemesis, findings: &mut Findings) -
         acknowledged(&world.recorder.history()) >= writes_before + 5
     })?;
     if !writes {
-        let words = "no write was acknowledged within 40 s after everything was healed";
+        let words = "no write was acknowledged within 40 s after all faults were healed";
         findings.violation("liveness", world.time.now_us(), words);
     }
     let mut converged = true;
@@ -260,7 +260,7 @@ fn liveness(world: &mut World, nemesis: &mut Nemesis, findings: &mut Findings) -
         findings.checked += 1;
         if let Some((first, last)) = world.observer.unaccounted(id) {
             let what = format!("node {id} has applied {first} to {last}, which neither its log nor a snapshot holds");
-            findings.violation("a log leads up to what is applied", world.time.now_us(), what);
+            findings.violation("the log or a snapshot covers every applied entry", world.time.now_us(), what);
         }
     }
     Ok(())

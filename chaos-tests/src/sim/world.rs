@@ -164,7 +164,7 @@ impl World {
             let name = node_name(id);
             match self.standing[&id] {
                 Standing::Runs if !self.machines[&id].disk.is_powered() => {
-                    self.timeline.note("fault", format!("node {id} lost its power in the middle of its work"));
+                    self.timeline.note("fault", format!("node {id} lost power during a disk operation"));
                     self.take_down(id, 1_000_000);
                 }
                 Standing::Runs if !self.sim.is_host_running(name.as_str()) => {
@@ -203,7 +203,7 @@ impl World {
             self.sim.crash(node_name(id).as_str());
         }
         self.observer.gone(id);
-        self.timeline.note("fault", format!("node {id} must not come back: {why}"));
+        self.timeline.note("fault", format!("node {id} must not restart: {why}"));
         self.standing.insert(id, Standing::Condemned);
     }
 

@@ -55,7 +55,7 @@ pub fn check_audit(logs: &[AuditLog], searches: &[Searched], end_us: u64) -> Fin
         };
         if !of_search.iter().any(given) {
             let what = format!("{} answered search {} and kept no record of it", search.node, search.search_id);
-            findings.violation("no answer without its audit record", search.returned_us, what);
+            findings.violation("every response has an audit record", search.returned_us, what);
         }
         let attempts: Vec<u32> = of_search.iter().map(|record| record.attempt).collect();
         if !counts_attempts(&attempts, processes[search.node.as_str()]) {

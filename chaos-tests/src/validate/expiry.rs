@@ -36,7 +36,7 @@ impl Expiries {
             findings.checked += 1;
             let now_ms = Meta::read(view).map_or(0, |meta| meta.time_ms).min(latest_ms);
             if now_ms < due_ms {
-                let what = format!("alert {id} ended {} ms before its time", due_ms - now_ms);
+                let what = format!("alert {id} expired {} ms early", due_ms - now_ms);
                 findings.violation("nothing expires early", at_us, what);
             }
         }
@@ -46,8 +46,8 @@ impl Expiries {
     pub fn all_ended(&self, now_ms: u64, at_us: u64, findings: &mut Findings) {
         findings.checked += self.ends_ms.len() as u64;
         for (id, ends_ms) in self.ends_ms.iter().filter(|(_, ends_ms)| **ends_ms + ENDS_WITHIN_MS < now_ms) {
-            let what = format!("alert {id} is in force {} ms after its end", now_ms - ends_ms);
-            findings.violation("what has come to its end is ended", at_us, what);
+            let what = format!("alert {id} is in force {} ms after its expiry", now_ms - ends_ms);
+            findings.violation("alerts expire on time", at_us, what);
         }
     }
 

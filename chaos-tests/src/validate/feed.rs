@@ -40,7 +40,7 @@ pub(super) fn judge_feed(watcher: usize, feed: &Followed, course: &Course, findi
             Some((change, since)) => wrong(item, change, since, &viewer),
         };
         if let Some(expected) = wrong {
-            let what = format!("watcher {watcher} ({:?}) got {item:?} where there was {expected}", feed.caller.role);
+            let what = format!("watcher {watcher} ({:?}) received {item:?}, expected {expected}", feed.caller.role);
             findings.violation("no gap, no duplicate, no reordering in the feed", item.at_us, what);
             return;
         }

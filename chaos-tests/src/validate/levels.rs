@@ -60,17 +60,17 @@ fn judge(operation: &Operation, writes: &[(u64, u64)], clock_error_us: u64, find
     match level {
         Level::Session { version } => demand("session", version, "the session had seen".into()),
         Level::Bounded { bound_us } => {
-            let why = format!("longer than the bound of {} ms before the call was acknowledged", bound_us / 1000);
+            let why = format!("more than {} ms (the bound) before the call, the cluster acknowledged", bound_us / 1000);
             demand("bounded", older_than_us(bound_us), why);
         }
         Level::Linearizable | Level::Local => {}
     }
     if level != Level::Local {
-        let why = "a second before the call was acknowledged".to_owned();
-        demand("nothing is shown that is older than a second", older_than_us(SECOND_US), why);
+        let why = "more than a second before the call, the cluster acknowledged".to_owned();
+        demand("staleness is at most one second", older_than_us(SECOND_US), why);
     }
     if let Some(staleness_us) = operation.staleness_us() {
-        let why = format!("the answer said 'at most {} ms old', and before that was acknowledged", staleness_us / 1000);
+        let why = format!("the response claimed a staleness of at most {} ms, which requires", staleness_us / 1000);
         demand("staleness label", older_than_us(staleness_us), why);
     }
 }

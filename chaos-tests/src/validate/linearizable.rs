@@ -33,7 +33,7 @@ pub fn check_linearizable(history: &History, bounds: CheckerBounds) -> Findings 
     for (alert, mut operations) in alerts {
         if operations.len() > bounds.operations {
             let count = operations.len();
-            findings.inconclusive.push(format!("alert {alert}: {count} operations are more than the checker takes"));
+            findings.inconclusive.push(format!("alert {alert}: {count} operations exceed the checker's limit"));
             continue;
         }
         operations.sort_by_key(|operation| operation.called_us);
@@ -41,9 +41,7 @@ pub fn check_linearizable(history: &History, bounds: CheckerBounds) -> Findings 
             Answer::Possible => findings.checked += operations.len() as u64,
             Answer::Unknown => {
                 let steps = bounds.steps;
-                findings
-                    .inconclusive
-                    .push(format!("alert {alert}: the checker did not come to an end in {steps} steps"));
+                findings.inconclusive.push(format!("alert {alert}: the checker did not finish in {steps} steps"));
             }
             Answer::Impossible => {
                 let culprit = first_impossible(&operations, bounds);

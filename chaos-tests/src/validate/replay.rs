@@ -183,7 +183,7 @@ impl Replay<'_> {
             let latest_ms = self.latest_ms(*at_us);
             if meta.time_ms > latest_ms {
                 let what =
-                    format!("entry {index} makes it {} ms later than any clock may show", meta.time_ms - latest_ms);
+                    format!("entry {index} sets the time {} ms later than any clock allows", meta.time_ms - latest_ms);
                 findings.violation("nothing expires early", *at_us, what);
                 return None;
             }
@@ -205,13 +205,13 @@ impl Replay<'_> {
             findings.violation("nothing uncommitted is shown", search.returned_us, what);
         }
         if full_hash(&view).ok() != Meta::read(&view).ok().map(|meta| meta.state_hash) {
-            findings.violation("the kept state hash is that of the state", self.end_us, "they differ at the end");
+            findings.violation("the stored state hash matches the state", self.end_us, "they differ at the end");
         }
         if self.is_well {
             expiries.all_ended(self.start_ms + self.end_us / 1000, self.end_us, findings);
         }
         if expiries.ended() == 0 {
-            findings.inconclusive.push("no alert ended by itself".into());
+            findings.inconclusive.push("no alert expired".into());
         }
         Some(course)
     }
@@ -240,7 +240,7 @@ fn once<'a>(
         }
         if let Some(first) = effects.insert((request.session, request.sequence), index) {
             let what = format!("request {} took effect in entry {first} and in entry {index}", request.sequence);
-            findings.violation("one effect of a request id", at_us, what);
+            findings.violation("a request id takes effect once", at_us, what);
         }
     }
 }

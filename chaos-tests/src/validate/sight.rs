@@ -31,7 +31,7 @@ pub(super) fn judge_search(view: &MemoryView, search: &Searched, findings: &mut 
     let agreement = agreement.map(|agreement| Agreement::new(&agreement));
     if role == Role::Partner && !agreement.as_ref().is_some_and(|agreement| agreement.in_force(0)) {
         let what = format!("{} answered a partner from revision {}", search.node, search.revision);
-        findings.violation("no answer under an agreement that is not in force", search.returned_us, what);
+        findings.violation("no response under an agreement that is not in force", search.returned_us, what);
         return;
     }
     let viewer = viewer(&search.caller, agreement);
@@ -40,7 +40,7 @@ pub(super) fn judge_search(view: &MemoryView, search: &Searched, findings: &mut 
         // By the rule itself, for what follows trusts the store's own judgement of who sees what.
         if !may_know && is_covert(&stored) && search.found.iter().any(|(found, _)| *found == id) {
             let what = format!("{} showed covert alert {id} to a {role:?}", search.node);
-            findings.violation("a covert alert is kept from who may not know of it", search.returned_us, what);
+            findings.violation("covert alerts are hidden from unauthorised callers", search.returned_us, what);
         }
         let seen = read_label(view, stored.header.label).is_ok_and(|label| viewer.sight(&label) != Sight::Hidden);
         if seen { expected.push((id, stored.header.version)) } else { hidden.push(id) }
@@ -52,13 +52,13 @@ pub(super) fn judge_search(view: &MemoryView, search: &Searched, findings: &mut 
     if let Some((id, _)) = found.iter().find(|(id, _)| hidden.contains(id)) {
         let what =
             format!("{} showed alert {id} ({asked:?}) to a {role:?} at revision {}", search.node, search.revision);
-        findings.violation("nothing is shown to who may not see it", search.returned_us, what);
+        findings.violation("callers receive only alerts visible to them", search.returned_us, what);
     } else if found != expected {
         let what = format!(
-            "{} found {found:?} for {asked:?} at revision {}, and there is {expected:?}",
+            "{} found {found:?} for {asked:?} at revision {}, expected {expected:?}",
             search.node, search.revision
         );
-        findings.violation("a search finds what is there", search.returned_us, what);
+        findings.violation("a search returns the expected alerts", search.returned_us, what);
     }
 }
 

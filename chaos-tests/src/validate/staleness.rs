@@ -51,7 +51,7 @@ impl Promise<'_> {
             let least = self.before(moment_us);
             if search.revision < least {
                 let what = format!(
-                    "{} answered {:?} ({:?}, {:?}, said to be at most {:?} us old) from revision {}, and revision \
+                    "{} answered {:?} ({:?}, {:?}, claimed staleness at most {:?} us) from revision {}, and revision \
                      {least} had been acknowledged by {:.6} s",
                     search.node,
                     search.question,
@@ -79,7 +79,7 @@ impl Promise<'_> {
                 Some(within_us) if shows => search.called_us.max(search.returned_us.saturating_sub(within_us)),
                 _ => search.called_us,
             };
-            demand("nothing is shown that is older than a second", self.ago(left_us, SECOND_US));
+            demand("staleness is at most one second", self.ago(left_us, SECOND_US));
         }
     }
 
@@ -111,8 +111,8 @@ impl Promise<'_> {
             let seen_again = of_it()
                 .any(|change| change.revision > least && change.at_us <= item.at_us && sees(&viewer, &change.after));
             if hidden && !seen_again {
-                let what = format!("{item:?} showed what had been out of sight for more than a second");
-                findings.violation("nothing is shown that is older than a second", item.at_us, what);
+                let what = format!("{item:?} showed an alert that had not been visible for more than a second");
+                findings.violation("staleness is at most one second", item.at_us, what);
                 return;
             }
         }

@@ -20,7 +20,8 @@ impl FromStr for Stored {
 
     /// `PERSONS+OBJECTS`, or persons alone.
     fn from_str(text: &str) -> Result<Self, String> {
-        let number = |part: &str| part.parse().map_err(|error| format!("'{part}' is no number of alerts: {error}"));
+        let number =
+            |part: &str| part.parse().map_err(|error| format!("'{part}' is not a valid number of alerts: {error}"));
         let (persons, objects) = text.split_once('+').unwrap_or((text, "0"));
         Ok(Self { persons: number(persons)?, objects: number(objects)? })
     }
@@ -143,7 +144,7 @@ mod tests {
     fn a_size_is_persons_and_objects() {
         assert_eq!("20+100".parse(), Ok(Stored { persons: 20, objects: 100 }));
         assert_eq!("20".parse(), Ok(Stored { persons: 20, objects: 0 }));
-        assert!("20+x".parse::<Stored>().unwrap_err().contains("'x' is no number of alerts"));
+        assert!("20+x".parse::<Stored>().unwrap_err().contains("'x' is not a valid number of alerts"));
     }
 
     #[test]

@@ -5,25 +5,25 @@ use std::io::{self, BufWriter, Write};
 use alert_synth::{Generator, json::JsonWriter, known};
 use clap::Parser;
 
-/// Synthetic alerts as newline-delimited JSON (the protobuf JSON mapping of alertstore.v1.Alert), one a line.
+/// Prints synthetic alerts as newline-delimited JSON (the protobuf JSON mapping of alertstore.v1.Alert).
 ///
-/// The same seed and numbers give the same lines, on any machine.
+/// The same arguments produce the same output on any machine.
 #[derive(Debug, Parser)]
 #[command(name = "alert-synth", version)]
 struct Arguments {
-    /// Names the set of records.
+    /// Seed of the generated records.
     #[arg(long, default_value_t = 1)]
     seed: u64,
-    /// How many person alerts, known ones included.
+    /// Number of person alerts, including the fixed records of `--known`.
     #[arg(long, default_value_t = 0)]
     persons: u64,
-    /// How many object alerts, known ones included.
+    /// Number of object alerts, including the fixed records of `--known`.
     #[arg(long, default_value_t = 0)]
     objects: u64,
-    /// Number of the first generated person and object, for a file made in shards.
+    /// Index of the first generated person and object, for generating a file in shards.
     #[arg(long, default_value_t = 0)]
     first: u64,
-    /// Begin with the fixed records that the demo looks for; they count among the persons and objects.
+    /// Start with the fixed records that the demo searches for.
     #[arg(long)]
     known: bool,
 }

@@ -15,7 +15,7 @@ struct Arguments {
     #[arg(value_enum)]
     path: Path,
     times: usize,
-    /// Things are made for so many times, so that two runs differ in the going alone.
+    /// Prepare inputs for this many iterations, so that two runs have the same setup cost.
     #[arg(long)]
     made_for: Option<usize>,
 }

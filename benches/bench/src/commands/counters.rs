@@ -39,7 +39,7 @@ pub fn instructions(check: bool) -> anyhow::Result<Report> {
         report.note(format!("Instructions not counted: valgrind is not installed: `{INSTALL_VALGRIND}` installs it"));
     }
     let columns = ["path", "instructions", "bound", "allocations", "bytes allocated"];
-    let mut table = Table::new("Once along each path, in memory", &columns);
+    let mut table = Table::new("Cost per iteration, in memory", &columns);
     let (mut faults, mut lines) = (Vec::new(), Vec::new());
     for path in Path::ALL {
         let counted = has_valgrind.then(|| count(&program, path)).transpose()?;
@@ -94,7 +94,7 @@ fn count(program: &FilePath, path: Path) -> anyhow::Result<u64> {
         let said = String::from_utf8_lossy(&output.stderr);
         let line = said.lines().find_map(|line| line.split_once("Collected :")).map(|(_, count)| count.trim());
         let count = line.and_then(|count| count.parse().ok());
-        count.with_context(|| format!("valgrind said: {said}"))
+        count.with_context(|| format!("no instruction count in valgrind's output: {said}"))
     };
     let (few, many) = (run(TIMES.0)?, run(TIMES.1)?);
     Ok((many - few) / (TIMES.1 - TIMES.0) as u64)
@@ -108,8 +108,10 @@ fn allocations(program: &FilePath, path: Path) -> anyhow::Result<(f64, f64)> {
             .output()?;
         let said = String::from_utf8_lossy(&output.stdout);
         let figure = |name: &str| -> anyhow::Result<f64> {
-            let line =
-                said.lines().find_map(|line| line.strip_prefix(name)).with_context(|| format!("said: {said}"))?;
+            let line = said
+                .lines()
+                .find_map(|line| line.strip_prefix(name))
+                .with_context(|| format!("unexpected output from alert-hot: {said}"))?;
             Ok(line.trim().parse()?)
         };
         Ok((figure("allocations")?, figure("bytes")?))
@@ -126,7 +128,7 @@ fn allocations(program: &FilePath, path: Path) -> anyhow::Result<(f64, f64)> {
 /// The cluster fails, or `alert-hot`, which counts allocations, is not built.
 pub async fn counters(directory: &FilePath, time: Duration) -> anyhow::Result<Report> {
     let program = find("alert-hot", "alert-bench")?;
-    let mut report = Report::begin("counters", "fsyncs, probes, allocations and bytes for each operation");
+    let mut report = Report::begin("counters", "fsyncs, ReadIndex requests, allocations and bytes per operation");
     let floors = floor::below(directory, &mut report).await?;
     let target = Target::start(3, Some(directory)).await?;
     let records = Records::new(1);
@@ -142,8 +144,8 @@ pub async fn counters(directory: &FilePath, time: Duration) -> anyhow::Result<Re
             "audit fsyncs/write",
             "entries/write",
             "disk bytes/write",
-            "all nodes'",
-            "x floor",
+            "all nodes",
+            "x baseline",
         ],
     );
     let mut first = 0;
@@ -171,7 +173,7 @@ pub async fn counters(directory: &FilePath, time: Duration) -> anyhow::Result<Re
     }
     report.table(table.with_bars("writes/s"));
     let columns =
-        ["search", "reads", "reads/s", "p50 ms", "p99 ms", "probes/read", "audit fsyncs/read", "allocations/search"];
+        ["search", "reads", "reads/s", "p50 ms", "p99 ms", "ReadIndex/read", "audit fsyncs/read", "allocations/search"];
     let mut table = Table::new("Reads", &columns);
     let is_exact: fn(&pb::Query) -> bool = |query| query.vehicle.is_some();
     let is_by_name: fn(&pb::Query) -> bool = |query| query.person.is_some();
@@ -199,9 +201,8 @@ pub async fn counters(directory: &FilePath, time: Duration) -> anyhow::Result<Re
         ]);
     }
     report.table(table.beside("reads/s", Floor::of_calls(&floors)).with_bars("reads/s"));
-    report
-        .note("Of fsyncs and entries those of the busiest node, the leader, count; a follower has as many of its log.");
-    report.note("Allocations are those of the search itself, on a small store in memory, without what a node adds.");
+    report.note("fsyncs and entries are counted on the busiest node, the leader. A follower's log has as many.");
+    report.note("Allocations are for the search alone, on a small in-memory store, without the node's overhead.");
     Ok(report)
 }
 
@@ -210,7 +211,7 @@ struct Figures(Vec<BTreeMap<String, f64>>);
 
 impl Figures {
     async fn read(target: &Target) -> anyhow::Result<Self> {
-        let cluster = target.cluster().context("only of a cluster that was started here")?;
+        let cluster = target.cluster().context("metrics need a cluster started by alert-bench")?;
         let mut nodes = Vec::new();
         for node in cluster.nodes() {
             let page = node.ops("/metrics").await?.body;

@@ -42,7 +42,7 @@ const SNAPSHOT_LIMIT: Duration = Duration::from_secs(300);
 /// # Errors
 /// The node fails.
 pub async fn run(directory: &Path, options: &GrowOptions) -> anyhow::Result<Report> {
-    let mut report = Report::begin("grow", "What growth costs");
+    let mut report = Report::begin("grow", "Cost by store size");
     let floors = floor::below(directory, &mut report).await?;
     let target = Target::start(1, Some(directory)).await?;
     let records = Records::new(1);
@@ -120,9 +120,9 @@ pub async fn run(directory: &Path, options: &GrowOptions) -> anyhow::Result<Repo
         vec![Series::new("write", writes), Series::new("exact search", exact), Series::new("name search", name)];
     report
         .plots
-        .push(Plot::lines("Processor time by size", "alerts", "us, client and node", series).logarithmic(true, true));
+        .push(Plot::lines("CPU time by store size", "alerts", "us, client and node", series).logarithmic(true, true));
     report.table(snapshot_and_catch_up(&target).await?.beside("MiB/s", Floor::of_copies(&floors)));
-    report.note(format!("Searches find nothing; {CLIENTS} clients over {CONNECTIONS} connections; audit and TLS on."));
+    report.note(format!("Searches have no hits; {CLIENTS} clients over {CONNECTIONS} connections; audit and TLS on."));
     report.note("A snapshot is sent no faster than `snapshot_send_mib_per_s` allows by default.");
     Ok(report)
 }
@@ -147,7 +147,7 @@ async fn reopen(target: &Target) -> anyhow::Result<Duration> {
 
 /// The exponent of cost over size between the first and the last step: 0 is flat, 1 is linear.
 fn slopes(curves: &[Vec<(f64, f64)>; 3]) -> Table {
-    let mut table = Table::new("Slope: cost grows as size to the power of", &["what", "exponent"]);
+    let mut table = Table::new("Scaling: cost grows as size^exponent", &["operation", "exponent"]);
     for (what, curve) in ["write", "exact search", "name search"].into_iter().zip(curves) {
         let exponent = match (curve.first(), curve.last()) {
             (Some(first), Some(last)) if last.0 > first.0 => (last.1 / first.1).ln() / (last.0 / first.0).ln(),
@@ -160,8 +160,8 @@ fn slopes(curves: &[Vec<(f64, f64)>; 3]) -> Table {
 
 /// How long the node takes to build a snapshot, and then a second one, which has nothing, to receive it and to follow.
 async fn snapshot_and_catch_up(target: &Target) -> anyhow::Result<Table> {
-    let columns = ["what", "seconds", "MiB", "MiB/s", "peak memory MiB"];
-    let mut table = Table::new("A snapshot, and a node that joins by it", &columns);
+    let columns = ["operation", "seconds", "MiB", "MiB/s", "peak memory MiB"];
+    let mut table = Table::new("Snapshot creation and node catch-up", &columns);
     let Some(cluster) = target.cluster() else { return Ok(table) };
     let node = cluster.node(1)?;
     // With snapshots of the longest age allowed, all that a snapshot covers leaves the log at once: the second node
@@ -172,7 +172,7 @@ async fn snapshot_and_catch_up(target: &Target) -> anyhow::Result<Table> {
     let begun = Instant::now();
     operator.trigger_snapshot().await?;
     let build_s = begun.elapsed().as_secs_f64();
-    wait_until("the log to be cut", SNAPSHOT_LIMIT, || async {
+    wait_until("log compaction", SNAPSHOT_LIMIT, || async {
         Ok(cluster.status(1).await.ok().filter(|status| status.purged_index > 0))
     })
     .await?;
@@ -193,16 +193,16 @@ async fn snapshot_and_catch_up(target: &Target) -> anyhow::Result<Table> {
     })
     .await?;
     let join_s = begun.elapsed().as_secs_f64();
-    anyhow::ensure!(joined.snapshot_index > 0, "the second node was fed from the log and not by the snapshot");
+    anyhow::ensure!(joined.snapshot_index > 0, "the second node caught up from the log instead of the snapshot");
 
     // The second node keeps the snapshot that it was sent, and no other.
     let [_, state, _] = second.directories()?;
     let (files, kept) = (second.files()?, state.join("checkpoints"));
     let bytes: u64 = files.iter().filter(|file| file.path.starts_with(&kept)).map(|file| file.bytes).sum();
     let [mib, memory_mib] = [bytes, memory_bytes].map(|bytes| bytes as f64 / 1_048_576.0);
-    let built = "a snapshot is built (files of an earlier one are not read again)";
+    let built = "build a snapshot (files of an earlier snapshot are not reread)";
     table.push(row![built, build_s, mib, None::<f64>, None::<f64>]);
-    let received = "a new node joins: receives, checks and installs it, and follows";
+    let received = "add a node: receive, verify and install the snapshot, then catch up";
     table.push(row![received, join_s, mib, mib / join_s, memory_mib]);
     Ok(table)
 }

@@ -15,30 +15,30 @@ use crate::{
     target::{Records, Target},
 };
 
-/// What callers do.
+/// The workload.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub enum Mix {
-    /// 640 searches for each write, nearly all without a hit, a quarter of them one partner's.
+    /// 640 searches per write, nearly all with no hit. One partner sends a quarter of them.
     Border,
-    /// Object alerts created one call each.
+    /// Creates one object alert per call.
     Write,
-    /// Person alerts created one call each.
+    /// Creates one person alert per call.
     WritePersons,
     /// Import streams, 98 % objects.
     Import,
     /// Lists of 300 passengers.
     PassengerLists,
-    /// Writes, until they come by in the feed.
+    /// Writes, each timed until it appears in the feed.
     Feed,
 }
 
-/// How a search's freshness is asked for.
+/// The read level of a search.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub enum Level {
     Linearizable,
-    /// Never older than what the same client has seen.
+    /// Never older than the same client's earlier responses.
     Session,
-    /// The default of searches: at most a second old.
+    /// At most one second stale. The default for searches.
     Bounded,
     Local,
 }
@@ -83,8 +83,8 @@ const WARM_UP: Duration = Duration::from_secs(1);
 const COLUMNS: [&str; 13] = [
     "level",
     "loop",
-    "asked/s",
-    "answered/s",
+    "offered/s",
+    "completed/s",
     "p50 ms",
     "p90 ms",
     "p99 ms",
@@ -112,9 +112,9 @@ pub async fn run(target: &Target, directory: &Path, options: &LoadOptions) -> an
     }
     let sides = target.cluster().and_then(|_| cpu::Sides::part(&target.pids()));
     report.note(match (target.cluster(), &sides) {
-        (None, _) => "The nodes were not started here: their processor time is not known.",
-        (_, Some(_)) => "Client and servers are in control groups of their own.",
-        (_, None) => "Client and servers share the processor freely: no right to make control groups.",
+        (None, _) => "The nodes' CPU time is unknown, because alert-bench did not start them.",
+        (_, Some(_)) => "Client and servers are in separate control groups.",
+        (_, None) => "Client and servers share the CPUs: no permission to create control groups.",
     });
     let beside = Beside::new(target, &records, connections, options.importing, options.time)?;
     let is_search = matches!(mix, Mix::Border);
@@ -122,7 +122,7 @@ pub async fn run(target: &Target, directory: &Path, options: &LoadOptions) -> an
     let mut table = Table::new(format!("{mix_name}, {persons} persons and {objects} objects stored"), &COLUMNS);
     let mut parts = Table::new(
         "Latency by kind and node (of the last closed-loop step)",
-        &["level", "what", "count", "p50 ms", "p99 ms"],
+        &["level", "kind or node", "count", "p50 ms", "p99 ms"],
     );
     let mut curves = Vec::new();
     let mut first = 0;
@@ -173,7 +173,7 @@ pub async fn run(target: &Target, directory: &Path, options: &LoadOptions) -> an
             last_kept_up = Some(table.rows.len() - 1);
         }
         if let Some(row) = last_kept_up {
-            table.rows[row][1] = "open, last kept up".into();
+            table.rows[row][1] = "open, last sustained".into();
         }
         let line = |quantile: f64| curve.iter().map(|(asked, outcome)| (*asked, outcome.ms(quantile))).collect();
         curves.push(Series::new(format!("{shown} p50"), line(0.5)));
@@ -186,24 +186,25 @@ pub async fn run(target: &Target, directory: &Path, options: &LoadOptions) -> an
         }
         Mix::Write | Mix::WritePersons | Mix::Import | Mix::Feed => Floor::of_records(&floors),
     };
-    report.table(table.beside("answered/s", floor));
+    report.table(table.beside("completed/s", floor));
     report.table(parts);
     report
         .plots
-        .push(Plot::lines("Latency by rate (open loop)", "asked a second", "ms", curves).logarithmic(false, true));
+        .push(Plot::lines("Latency by rate (open loop)", "offered per second", "ms", curves).logarithmic(false, true));
     if is_search {
         report.note(
-            "Assumed: 40 % plate or VIN, 40 % passport zone with both legs, 15 % name and date, 5 % other numbers; 26 \
-             hits in a million; one partner asks a quarter; a partner's `local` is asked at the default level.",
+            "Assumed: 40 % plate or VIN, 40 % passport MRZ (document and holder), 15 % name and date, 5 % other \
+             numbers; 26 hits per million. One partner sends a quarter of the searches, at the default level in place \
+             of `local`.",
         );
     }
     report.note("Open loop: latency counts from the time an operation was due (corrected for coordinated omission).");
     if target.cluster().is_some() {
-        report.note("CPU is client and all nodes together, and counts what an import takes too.");
+        report.note("CPU time covers the client and all nodes, including any concurrent import.");
     }
     report.note(format!(
-        "A step is kept up when {:.0} % of what was asked is answered by its end. Where no step follows the last that \
-         was kept up, the knee is higher still.",
+        "A step is sustained if {:.0} % of the offered operations complete by its end. If the final step is \
+         sustained, the saturation point is higher still.",
         KEPT_UP * 100.0
     ));
     Ok(report)
@@ -311,7 +312,7 @@ fn by_part(table: &mut Table, level: &str, outcome: &Outcome) {
 
 fn note_failure(report: &mut Report, outcome: &Outcome) {
     if let Some(error) = &outcome.first_error {
-        report.note(format!("{} operations failed; the first: {error}", outcome.failed));
+        report.note(format!("{} operations failed; first error: {error}", outcome.failed));
     }
 }
 

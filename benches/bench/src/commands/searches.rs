@@ -36,12 +36,12 @@ const WARM_UP: Duration = Duration::from_secs(1);
 /// # Errors
 /// The nodes fail.
 pub async fn run(target: &Target, directory: &Path, options: &SearchesOptions) -> anyhow::Result<Report> {
-    let mut report = Report::begin("searches", "What each kind of search costs");
+    let mut report = Report::begin("searches", "Cost by kind of search");
     let floors = floor::below(directory, &mut report).await?;
     let records = Records::new(1);
     let columns =
-        ["persons", "objects", "search", "per second", "p50 ms", "p99 ms", "nodes' CPU us", "imported/s meanwhile"];
-    let mut costs = Table::new(format!("{} calls at once", options.clients), &columns);
+        ["persons", "objects", "search", "per second", "p50 ms", "p99 ms", "nodes' CPU us", "concurrent imports/s"];
+    let mut costs = Table::new(format!("{} concurrent calls", options.clients), &columns);
     let mut sizes = Table::new("The store", &["persons", "objects", "imported/s", "state B/alert"]);
     let beside = |rate| Beside::new(target, &records, options.connections, rate, options.time);
     let mut ways = vec![beside(0.0)?];
@@ -52,7 +52,10 @@ pub async fn run(target: &Target, directory: &Path, options: &SearchesOptions) -
     for &stored in &options.stored {
         let Stored { persons, objects } = stored;
         if !options.is_filled {
-            anyhow::ensure!(persons >= before.persons && objects >= before.objects, "a store does not shrink");
+            anyhow::ensure!(
+                persons >= before.persons && objects >= before.objects,
+                "the sizes in --stored must not decrease"
+            );
             let begun = std::time::Instant::now();
             let more = records.mixed(before.persons..persons, before.objects..objects);
             let created = target.import(futures::stream::iter(more)).await?;
@@ -80,7 +83,7 @@ pub async fn run(target: &Target, directory: &Path, options: &SearchesOptions) -
                 let run = measured_of(&nodes, closed(&work, clients, first, WARM_UP, options.time));
                 let ((outcome, cpu), imported) = way.run(first, run).await;
                 if let Some(error) = &outcome.first_error {
-                    report.note(format!("{name}: {} searches failed; the first: {error}", outcome.failed));
+                    report.note(format!("{name}: {} searches failed; first error: {error}", outcome.failed));
                 }
                 println!("{persons}+{objects} {name}: {:.0}/s, {} us", outcome.rate(), Cell::from(cpu).shown());
                 let (rate, p50, p99) = (outcome.rate(), outcome.ms(0.5), outcome.ms(0.99));
@@ -93,13 +96,13 @@ pub async fn run(target: &Target, directory: &Path, options: &SearchesOptions) -
         report.table(sizes.beside("imported/s", Floor::of_records(&floors)));
     }
     report.note(
-        "Of a batch, rate and processor time are those of a passenger (target: three times the rate of a stranger's \
-         passport zone, asked for alone), p50 and p99 those of the whole list.",
+        "For a batch, rate and CPU time are per passenger, and p50 and p99 are per list. The target is three times \
+         the rate of single non-matching MRZ searches.",
     );
     report.note(match target.cluster() {
-        Some(_) => "Processor time is that of all nodes, and counts what an import takes too.",
-        None => "The nodes were not started here: their processor time is not known.",
+        Some(_) => "CPU time covers all nodes, including any concurrent import.",
+        None => "The nodes' CPU time is unknown, because alert-bench did not start them.",
     });
-    report.note("How many lists, postings and records each kind costs is measured by `alert-quality`.");
+    report.note("`alert-quality` counts the posting lists, postings and records that each kind of search reads.");
     Ok(report)
 }

@@ -75,14 +75,12 @@ pub(super) async fn compare(
             imports.push(round(&nodes, total, import).await?);
             copies.push(round(&server, total, copy(&client, &prepared)).await?);
         }
-        let title = format!("Import of {mix}, alerts a second; each has {entries:.1} index entries");
+        let title = format!("Import of {mix}, alerts per second; each has {entries:.1} index entries");
         let results = [("import, 3 nodes", imports), ("PostgreSQL COPY, 1 node", copies)];
         report.table(table(&title, &results, Some(1), Floor::of_records(floors)));
     }
-    report.note("COPY is given the bytes and the index entries ready made; our import validates, derives and audits.");
-    report.note(
-        "COPY inserts each entry of the lexicon once; our import counts on in it with each alert that has the word.",
-    );
+    report.note("COPY receives precomputed records and index entries; our import validates, indexes and audits.");
+    report.note("COPY inserts each lexicon entry once; our import updates its count for each alert with that token.");
     Ok(())
 }
 

@@ -90,7 +90,7 @@ impl Work for Gets {
             let key = key_of(number.wrapping_mul(0x9e37_79b9_7f4a_7c15) % self.keys);
             match self.clients[client % self.clients.len()].get(key, self.serializable).await {
                 Ok(true) => Ok(Done::one("get")),
-                Ok(false) => Err("a key that was put is not there".into()),
+                Ok(false) => Err("a written key is missing".into()),
                 Err(status) => Err(status.to_string()),
             }
         })

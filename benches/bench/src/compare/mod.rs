@@ -39,7 +39,7 @@ const FLOOR_TIME: Duration = Duration::from_secs(1);
 pub enum Against {
     /// Durable writes against etcd's puts.
     Writes,
-    /// Exact searches against etcd's gets, empty calls and a bare RocksDB.
+    /// Exact searches against etcd's gets, empty calls and plain RocksDB.
     Reads,
     /// Person search against PostgreSQL's trigrams and double metaphone, with recall.
     Persons,
@@ -69,7 +69,7 @@ pub struct CompareOptions {
 /// # Errors
 /// Our own cluster fails; a peer that is not installed is skipped.
 pub async fn run(directory: &Path, options: &CompareOptions) -> anyhow::Result<Report> {
-    let mut report = Report::begin("compare", "Side by side with its peers");
+    let mut report = Report::begin("compare", "Comparison with other systems");
     let records = Records::new(1);
     let floors = floor::measure(directory, FLOOR_TIME).await?;
     report.table(floor::table(&floors));
@@ -115,8 +115,8 @@ fn skip(report: &mut Report, error: PeerError) -> anyhow::Result<()> {
 fn part(what: &str, servers: &[u32], report: &mut Report) -> Option<cpu::Sides> {
     let sides = cpu::Sides::part(servers);
     let how = match sides {
-        Some(_) => "client and servers are in control groups of their own",
-        None => "client and servers share the processor freely: no right to make control groups",
+        Some(_) => "client and servers are in separate control groups",
+        None => "client and servers share the CPUs: no permission to create control groups",
     };
     report.note(format!("{what}: {how}."));
     sides
@@ -178,12 +178,12 @@ async fn reads(
             contenders.push(Contender::new(name, gets.work(), etcd.pids()));
         }
     }
-    let title = format!("Reads of one follower, {clients} calls at once over {connections} connections");
+    let title = format!("Reads from one follower, {clients} concurrent calls over {connections} connections");
     let rounds = Rounds { clients, rounds: options.rounds, time: options.time };
     let (path, time) = (directory.to_path_buf(), options.time);
     let bare = tokio::task::spawn_blocking(move || floor::bare_gets_per_second(&path, 100_000, time)).await??;
     let below = Floor { name: "bare RocksDB get, one thread", per_second: bare };
     report.table(rounds.run(&title, contenders, Some(2), below).await?);
-    report.note(format!("Callers are '{}' with audit and mutual TLS on; etcd is asked in plain text.", roles::SEARCH));
+    report.note(format!("Callers are '{}' with audit and mutual TLS on; etcd runs without TLS.", roles::SEARCH));
     Ok(())
 }

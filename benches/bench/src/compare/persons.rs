@@ -134,8 +134,8 @@ pub(super) async fn compare(
     let typed: Vec<_> = typed.into_iter().step_by(step).take(ASKED as usize).collect();
 
     let mut found = Table::new(
-        "Persons of the store, one typing error in the name, whole date",
-        &["what", "asked", "found %", "others shown, each search"],
+        "Stored persons, one typing error in the name, full date of birth",
+        &["method", "queries", "recall %", "false positives per search"],
     );
     let (mut our_recall, mut their_recall) = (Vec::new(), Vec::new());
     let mut contenders = Vec::new();
@@ -161,14 +161,15 @@ pub(super) async fn compare(
         found.push(row![name, typed.len() as u64, hits, others]);
         contenders.push(Contender::new(name, Arc::new(theirs), postgres.pids()));
     }
-    let title = format!("Searches for strangers among {} persons, {CLIENTS} at once, one server each", options.persons);
+    let title = format!("Non-matching searches, {} persons, {CLIENTS} clients, one server each", options.persons);
     let rounds = Rounds { clients: CLIENTS, rounds: options.rounds, time: options.time };
     let floor = Floor::of_calls(floors);
     report.table(rounds.run(&title, contenders, Some(2), floor).await?);
     report.table(found);
     report.note(where_lower(&our_recall, &their_recall));
-    report.note("Recall is for one typing error; `make quality` measures it for every fault, with intervals.");
-    report.note("PostgreSQL speaks over a Unix socket, in plain text, with prepared statements, and keeps no audit.");
+    report
+        .note("Recall is for one typing error; `make quality` measures it for all errors, with confidence intervals.");
+    report.note("PostgreSQL uses a Unix socket and prepared statements, with no TLS and no audit log.");
     Ok(())
 }
 

@@ -36,7 +36,7 @@ pub(super) fn where_lower(ours: &[Recall], theirs: &[Recall]) -> String {
         .map(|(own, peer)| format!("{} {:.1} %, {} {:.1} %", own.name, own.found, peer.name, peer.found))
         .collect();
     match lower.is_empty() {
-        true => "Our recall is nowhere lower than that of a peer that is told as much.".into(),
+        true => "Our recall is nowhere lower than that of another system given the same query fields.".into(),
         false => format!("Our recall is lower: {}.", lower.join("; ")),
     }
 }

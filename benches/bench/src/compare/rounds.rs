@@ -73,7 +73,7 @@ impl Rounds {
                 first += 1 << 32;
                 if let Some(error) = &outcome.first_error {
                     anyhow::ensure!(!outcome.latency.is_empty(), "{}: {error}", contender.name);
-                    println!("{}: {} failed, the first: {error}", contender.name, outcome.failed);
+                    println!("{}: {} failed; first error: {error}", contender.name, outcome.failed);
                 }
                 println!("round {} {}: {:.0}/s", round + 1, contender.name, outcome.rate());
                 results.push(Round {
@@ -97,7 +97,7 @@ pub(super) fn table(title: &str, results: &[(&str, Vec<Round>)], base: Option<us
     };
     let of_floor = format!("x {}", floor.name);
     let columns = [
-        "what",
+        "workload",
         "per second",
         "lowest",
         "highest",

@@ -104,31 +104,31 @@ pub async fn measure(directory: &Path, time: Duration) -> anyhow::Result<Floors>
 /// # Errors
 /// See [`measure`].
 pub async fn report(directory: &Path, time: Duration) -> anyhow::Result<Report> {
-    let mut report = Report::begin("floor", "What this machine can do at all");
+    let mut report = Report::begin("floor", "Hardware baselines");
     let floors = measure(directory, time).await?;
     report.table(table(&floors));
     let calls = vec![(1.0, floors.calls_one_connection), (8.0, floors.calls_eight_connections)];
     let series = vec![Series::new("empty unary calls", calls)];
-    report.plots.push(Plot::lines("What more connections bring (64 calls at once)", "connections", "calls/s", series));
+    report.plots.push(Plot::lines("Throughput by connections (64 calls at once)", "connections", "calls/s", series));
     report.note(
-        "The disk is the one below the data directory; a virtual machine's fdatasync may end in the host's memory.",
+        "The measured disk holds the data directory. In a virtual machine, fdatasync may reach only host memory.",
     );
     Ok(report)
 }
 
 /// One row a floor.
 pub fn table(floors: &Floors) -> Table {
-    let mut table = Table::new("Floors", &["what", "value", "unit"]);
+    let mut table = Table::new("Hardware baselines", &["measurement", "value", "unit"]);
     let mib = 1024.0 * 1024.0;
     table.push(row!["append of 512 B + fdatasync, alone, p50", floors.sync_ms, "ms"]);
     table.push(row!["the same, space preallocated (RocksDB's log), p50", floors.sync_preallocated_ms, "ms"]);
-    table.push(row!["the same over what a file holds (recycled), p50", floors.sync_recycled_ms, "ms"]);
+    table.push(row!["the same, overwriting a recycled file, p50", floors.sync_recycled_ms, "ms"]);
     table.push(row!["second fastest of three at once, p50", floors.second_of_three_ms, "ms"]);
     table.push(row!["RocksDB batch of 100 x 600 B + sync", floors.rocks_syncs_per_second, "batches/s"]);
     table.push(row!["empty unary call, mutual TLS, one at a time, p50", floors.call_ms, "ms"]);
     table.push(row!["empty unary calls, 64 at once, 1 connection", floors.calls_one_connection, "calls/s"]);
     table.push(row!["empty unary calls, 64 at once, 8 connections", floors.calls_eight_connections, "calls/s"]);
-    table.push(row!["processor time of one of these, client + server", floors.call_cpu_us, "us"]);
+    table.push(row!["CPU time per empty call, client + server", floors.call_cpu_us, "us"]);
     table.push(row!["small messages on one stream, mutual TLS", floors.stream_messages_per_second, "messages/s"]);
     table.push(row!["files over one connection with TLS", floors.copy_bytes_per_second / mib, "MiB/s"]);
     table.push(row!["memcpy of 64 MiB", floors.memcpy_bytes_per_second / mib, "MiB/s"]);

@@ -50,7 +50,7 @@ pub fn bare_gets_per_second(directory: &Path, keys: u64, time: Duration) -> anyh
     while begun.elapsed() < time {
         for _ in 0..1000 {
             let found = db.get_pinned(scattered(gets % keys))?;
-            anyhow::ensure!(found.is_some(), "a key that was put is not there");
+            anyhow::ensure!(found.is_some(), "a written key is missing");
             gets += 1;
         }
     }

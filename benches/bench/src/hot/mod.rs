@@ -31,21 +31,21 @@ const STORED: u64 = 500;
 /// One hot path.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
 pub enum Path {
-    /// A log entry with one new object alert is decoded and applied.
+    /// Decodes and applies a log entry with one new object alert.
     ApplyObject,
-    /// The same with a person alert.
+    /// Decodes and applies a log entry with one new person alert.
     ApplyPerson,
-    /// A plate or a number without a hit.
+    /// Searches for a plate or a number, with no hit.
     SearchExact,
-    /// Name and date of birth, without a hit.
+    /// Searches for a name and date of birth, with no hit.
     SearchName,
-    /// Which lists a search by name and date of birth seeks.
+    /// Selects the posting lists for a search by name and date of birth.
     PlanPerson,
-    /// All names of a person alert are scored against a query for that person.
+    /// Scores all names of a person alert against a query for that person.
     ScorePerson,
-    /// The index entries of a person alert.
+    /// Derives the index entries of a person alert.
     DerivePerson,
-    /// A proposal is encoded and decoded.
+    /// Encodes and decodes a proposal.
     Codec,
 }
 

@@ -86,7 +86,7 @@ impl Drop for Feed {
 impl Work for Feed {
     fn once(&self, client: usize, number: u64) -> BoxFuture<'_, Result<Done, String>> {
         Box::pin(async move {
-            self.begun.clone().await.map_err(|_| "the feed did not begin".to_owned())?;
+            self.begun.clone().await.map_err(|_| "the feed did not start".to_owned())?;
             let mut alert = self.records.object(3_000_000_000 + number);
             if let Some(source) = alert.core.as_mut().and_then(|core| core.source.as_mut()) {
                 source.reference = format!("{}-{number}", self.run);

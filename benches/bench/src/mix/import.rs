@@ -63,7 +63,7 @@ impl Work for Import {
             while let Some(outcome) = outcomes.next().await {
                 let outcome = outcome.map_err(|error| error.to_string())?;
                 if outcome.status() != pb::ImportStatus::Created {
-                    return Err(format!("a line is {:?}", outcome.status()));
+                    return Err(format!("an import line has status {:?}", outcome.status()));
                 }
                 created += 1;
             }

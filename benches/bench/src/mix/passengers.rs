@@ -37,7 +37,7 @@ impl Passengers {
     /// # Errors
     /// A client's files are missing, or there is nobody to ask for.
     pub fn of(target: &Target, queries: Vec<pb::Query>, connections: usize) -> anyhow::Result<Self> {
-        anyhow::ensure!(!queries.is_empty(), "there is no passenger");
+        anyhow::ensure!(!queries.is_empty(), "no passenger queries were generated");
         Ok(Self { clients: target.clients(roles::SEARCH, connections)?, queries })
     }
 

@@ -20,7 +20,7 @@ use crate::{
 /// One way of searching.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
 pub enum Kind {
-    /// The same name, in any order, and the same date.
+    /// The same name tokens in any order, and the same date of birth.
     Exact,
     /// Jaro-Winkler at least 0.90, year of birth equal.
     JaroWinkler,

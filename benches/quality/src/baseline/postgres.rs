@@ -38,7 +38,7 @@ pub fn is_there() -> bool {
         }
     }
     if !is_there() {
-        eprintln!("PostgreSQL is not installed, so its baselines are left out: {INSTALL}");
+        eprintln!("PostgreSQL is not installed, so its baselines are skipped. Install it with: {INSTALL}");
     }
     is_there()
 }
@@ -59,7 +59,8 @@ pub fn run(kind: Kind, population: &Population, tasks: &[Task]) -> Result<Outcom
     let mut outcome = Outcome::default();
     for answer in answers.split("search ").skip(1) {
         let mut lines = answer.lines();
-        let at: usize = lines.next().unwrap_or_default().trim().parse().context("the number of a search")?;
+        let at: usize =
+            lines.next().unwrap_or_default().trim().parse().context("invalid search number in psql's output")?;
         let mut ids = Vec::new();
         let mut took = Duration::ZERO;
         for line in lines {

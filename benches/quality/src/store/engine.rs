@@ -38,7 +38,7 @@ impl Database {
     /// system's folder for temporary files, or once for all runs in `kept`.
     pub fn of(population: &Population, kept: Option<&Path>, cache_bytes: usize) -> Result<Self> {
         let parent = kept.and_then(Path::parent).map_or_else(std::env::temp_dir, Path::to_path_buf);
-        std::fs::create_dir_all(&parent).with_context(|| format!("cannot make {}", parent.display()))?;
+        std::fs::create_dir_all(&parent).with_context(|| format!("failed to create {}", parent.display()))?;
         let directory = tempfile::tempdir_in(&parent)?;
         // No log's fsyncs wait behind it here, and all is merged at the end.
         let for_filling = || RocksSettings { background_bytes_per_second: 0, is_merged: false, ..Default::default() };

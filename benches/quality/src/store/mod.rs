@@ -57,7 +57,7 @@ pub fn fill(population: &Population, store: &mut impl Fill) -> Result<()> {
             sizes.count(&writes);
             store.add(writes)?;
         }
-        maker.join().map_err(|_| anyhow::anyhow!("the thread that makes alerts panicked"))?
+        maker.join().map_err(|_| anyhow::anyhow!("the alert generator thread panicked"))?
     })?;
     sizes.print(population.alerts());
     Ok(())
@@ -79,7 +79,7 @@ impl Sizes {
 
     /// A table, by alert.
     fn print(&self, alerts: u64) {
-        eprintln!("\n| family | entries an alert | bytes an alert |\n|---|--:|--:|");
+        eprintln!("\n| column family | entries per alert | bytes per alert |\n|---|--:|--:|");
         for (family, (entries, bytes)) in &self.0 {
             let each = |sum: f64| sum / alerts as f64;
             eprintln!("| {} | {:.2} | {:.0} |", family.name(), each(*entries as f64), each(*bytes as f64));

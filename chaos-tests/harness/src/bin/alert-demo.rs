@@ -12,7 +12,7 @@ use tokio::signal::unix::{SignalKind, signal};
 /// As a shell tells that Ctrl-C ended a program.
 const INTERRUPTED: u8 = 130;
 
-/// Starts three nodes on this machine, imports synthetic alerts, searches, kills the leader, shows that nothing is lost.
+/// Starts three local nodes, imports synthetic alerts, searches, kills the leader and checks that no write is lost.
 #[derive(Debug, Parser)]
 #[command(name = "alert-demo", version)]
 struct Arguments {
@@ -22,7 +22,7 @@ struct Arguments {
     /// Object alerts to import.
     #[arg(long, default_value_t = 100_000)]
     objects: u64,
-    /// Names the set of synthetic alerts.
+    /// Seed of the synthetic alerts.
     #[arg(long, default_value_t = 1)]
     seed: u64,
     /// Leave the cluster running, and print how to use it.
@@ -38,7 +38,7 @@ async fn main() -> ExitCode {
         shown = demo::run(Options { persons, objects, seed, keep }) => shown,
         name = interrupted() => {
             // A terminal that is gone takes no words, which must not end us in a panic.
-            let _ = writeln!(io::stderr(), "\n{name}: the nodes are stopped and their files removed.");
+            let _ = writeln!(io::stderr(), "\n{name}: stopping the nodes and removing their files.");
             return ExitCode::from(INTERRUPTED);
         }
     };
@@ -58,7 +58,7 @@ async fn interrupted() -> &'static str {
         (listen(SignalKind::interrupt()), listen(SignalKind::hangup()), listen(SignalKind::terminate()));
     tokio::select! {
         _ = interrupt.recv() => "Interrupted",
-        _ = hangup.recv() => "The terminal is gone",
+        _ = hangup.recv() => "Terminal closed",
         _ = terminate.recv() => "Terminated",
     }
 }

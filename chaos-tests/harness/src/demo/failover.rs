@@ -42,11 +42,11 @@ pub(super) async fn kill_the_leader(
     bureaus: &Bureaus,
     stage: &mut Stage,
 ) -> anyhow::Result<Run> {
-    stage.heading("The leader dies");
+    stage.heading("Leader failover");
     let writes = traffic::writes(bureaus.of(GATEWAY)?, "demo-failover", WRITE_EVERY);
     let searches = traffic::searches(questions::partner(cluster)?, SEARCH_EVERY);
     let begun = Instant::now();
-    stage.line("A write every 10 ms and a partner's search every 5 ms, whether the last one was answered or not.");
+    stage.line("Sending a write every 10 ms and a partner's search every 5 ms, without waiting for responses.");
     sleep(WARM_UP).await;
 
     let killed = cluster.wait_leader().await?;
@@ -54,11 +54,11 @@ pub(super) async fn kill_the_leader(
     let pid = node.pid().unwrap_or_default();
     let moment = Instant::now();
     node.kill()?;
-    stage.line(&format!("kill -9 {pid}: node {killed}, the leader, is gone."));
+    stage.line(&format!("kill -9 {pid}: killed the leader, node {killed}."));
     writes.answered_after(moment + ON_THEIR_WAY, RECOVERY_LIMIT).await?;
     searches.answered_after(moment + ON_THEIR_WAY, RECOVERY_LIMIT).await?;
     let next = cluster.wait_leader().await?;
-    stage.line(&format!("Node {next} leads."));
+    stage.line(&format!("Node {next} is the new leader."));
     sleep(AFTERWARDS).await;
     let (writes, searches) = (writes.stop().await?, searches.stop().await?);
     let ended = Instant::now();
@@ -75,7 +75,7 @@ pub(super) async fn kill_the_leader(
     }
     let failed: Vec<&String> = writes.failed.iter().chain(&searches.failed).collect();
     if let Some(first) = failed.first() {
-        bail!("{} calls failed although the client could have retried, the first with: {first}", failed.len());
+        bail!("{} calls failed although the client could have retried; first error: {first}", failed.len());
     }
     Ok(Run { killed, acknowledged: writes.acknowledged })
 }

@@ -36,7 +36,7 @@ pub(super) async fn agreement(cluster: &LocalCluster, stage: &Stage) -> anyhow::
     let request = pb::PutAgreementRequest { agreement: Some(agreement), ..Default::default() };
     policy.put_agreement(request).await.context("putting the partner's agreement")?;
     stage.line(&format!(
-        "An agreement lets {} search open alerts of the United Kingdom; covert ones it does not name.",
+        "An agreement lets {} search open alerts of the United Kingdom. It does not cover covert alerts.",
         codes::country_name(known::PARTNER)
     ));
     Ok(())
@@ -102,7 +102,7 @@ pub(super) async fn import(
     };
     let bytes = path.metadata().map_or(0, |file| file.len());
     stage.line(&format!(
-        "{} synthetic alerts ({} MB, one JSON record a line) made in {}",
+        "{} synthetic alerts ({} MB, one JSON record per line) generated in {}",
         thousands(total),
         bytes / 1_000_000,
         seconds(written.elapsed())
@@ -111,7 +111,7 @@ pub(super) async fn import(
     let counts = read_in(path, bureaus, total).await?;
     let time = started.elapsed();
     stage.line(&format!(
-        "{} created, {} rejected, by the bureaus of {} authorities, in {}: {} a second, each on disk on at least two nodes",
+        "{} created, {} rejected, by the bureaus of {} authorities, in {}: {} per second, each on disk on at least two nodes",
         thousands(counts.created),
         thousands(counts.rejected),
         counts.bureaus,
@@ -119,7 +119,7 @@ pub(super) async fn import(
         thousands((total as f64 / time.as_secs_f64().max(0.001)) as u64)
     ));
     if counts.rejected > 0 || counts.created != total {
-        bail!("every line should have been created; some reasons: {}", counts.reasons.join("; "));
+        bail!("the import did not create every alert; first errors: {}", counts.reasons.join("; "));
     }
     Ok(())
 }

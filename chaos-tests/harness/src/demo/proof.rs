@@ -14,11 +14,11 @@ pub(super) async fn nothing_is_lost(
     run: &Run,
     stage: &mut Stage,
 ) -> anyhow::Result<()> {
-    stage.heading("Nothing that was acknowledged is lost");
+    stage.heading("No acknowledged write is lost");
     let node = cluster.node(run.killed)?;
     node.start()?;
     node.wait_ready().await?;
-    stage.line(&format!("Node {} is started again and has caught up.", run.killed));
+    stage.line(&format!("Node {} has restarted and caught up.", run.killed));
     let (applied, hash) = cluster.wait_same_state().await?;
     stage.line(&format!("All three nodes are at log index {applied} with state hash {hash}."));
     let acknowledged = thousands(run.acknowledged.len() as u64);

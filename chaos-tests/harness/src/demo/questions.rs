@@ -39,17 +39,17 @@ fn questions() -> Vec<Question> {
     let partner = Asker::Partner;
     vec![
         asks("A passport, reported stolen", partner, known::stolen_passport()),
-        asks(
-            "A passport fresh from the printer: no alert knows its number, but its holder is wanted",
-            partner,
-            known::wanted_holder(),
-        ),
+        asks("A new passport: no alert has its number, but its holder is wanted", partner, known::wanted_holder()),
         asks("A car, by its chassis number", partner, known::stolen_car()),
         asks("A van, by its plate, typed without the space", partner, known::stolen_van()),
-        asks("A traveller, the name typed wrongly, with the date of birth", partner, known::misspelt()),
-        asks("A person under a discreet check, asked for by a British officer", Asker::UnitedKingdom, known::covert()),
-        Question { finds: None, ..asks("The same person, asked for by the partner", partner, known::covert()) },
-        Question { scene: "Somebody of whom nothing is known", asker: partner, query: known::no_hit(), finds: None },
+        asks("A traveller, by misspelt name and date of birth", partner, known::misspelt()),
+        asks(
+            "A person under a discreet check, searched for by a British officer",
+            Asker::UnitedKingdom,
+            known::covert(),
+        ),
+        Question { finds: None, ..asks("The same person, searched for by the partner", partner, known::covert()) },
+        Question { scene: "A person with no alert", asker: partner, query: known::no_hit(), finds: None },
     ]
 }
 
@@ -72,8 +72,8 @@ pub(super) async fn ask(cluster: &LocalCluster, stage: &mut Stage) -> anyhow::Re
     let (partner, domestic) = (partner(cluster)?, searcher(cluster, "search")?);
     for question in questions() {
         let (client, who) = match question.asker {
-            Asker::Partner => (&partner, format!("{} asks", codes::country_name(known::PARTNER))),
-            Asker::UnitedKingdom => (&domestic, "the United Kingdom asks".to_owned()),
+            Asker::Partner => (&partner, format!("{} searches", codes::country_name(known::PARTNER))),
+            Asker::UnitedKingdom => (&domestic, "the United Kingdom searches".to_owned()),
         };
         stage.line(question.scene);
         stage.line(&format!("> {who}: {}", in_words(&question.query)));

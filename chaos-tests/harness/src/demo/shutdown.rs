@@ -58,22 +58,22 @@ pub(super) async fn end(cluster: Guard, keep: bool, stage: &mut Stage) -> anyhow
     if keep {
         return keep_running(cluster, stage);
     }
-    stage.heading("The end");
+    stage.heading("Shutdown");
     for node in cluster.nodes() {
         node.terminate(STOP_LIMIT).await?;
     }
     let directory = cluster.directory().to_owned();
     drop(cluster);
     if directory.exists() {
-        bail!("{} is still there", directory.display());
+        bail!("failed to remove {}", directory.display());
     }
-    stage.line("Stopped. No process and no file is left.");
-    stage.line(&format!("It took {}. `make demo KEEP=1` leaves the cluster running.", seconds(stage.elapsed())));
+    stage.line("Stopped all nodes and removed their files.");
+    stage.line(&format!("The demo took {}. `make demo KEEP=1` leaves the cluster running.", seconds(stage.elapsed())));
     Ok(())
 }
 
 fn keep_running(cluster: Guard, stage: &mut Stage) -> anyhow::Result<()> {
-    stage.heading("It keeps running");
+    stage.heading("The cluster is still running");
     let alertctl = env::current_exe()?.with_file_name("alertctl");
     let pids: Vec<u32> = cluster.nodes().iter().filter_map(|node| node.pid()).collect();
     let partner = cluster.client_config_path(&partner_name())?.to_owned();
@@ -99,7 +99,7 @@ pub fn instructions(alertctl: &Path, directory: &Path, partner: &Path, pids: &[u
          \x20    alertctl --config {at}/client-bureau.toml --purpose alert-management list\n\
          \x20  As an operator:\n\
          \x20    alertctl --config {at}/client-operator.toml status\n\n\
-         \x20  Logs are in {at}/logs. To stop it and remove everything:\n\
+         \x20  Logs are in {at}/logs. To stop the cluster and remove its files:\n\
          \x20    kill {pids}; for pid in {pids}; do while kill -0 $pid 2>/dev/null; do sleep 0.1; done; done; rm -r {at}\n"
     )
 }

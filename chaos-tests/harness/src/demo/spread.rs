@@ -14,7 +14,7 @@ const SEARCHES: usize = 300;
 /// Sends searches through one client and prints how many each node answered. Fails if a follower answered none.
 pub(super) async fn count_per_node(cluster: &LocalCluster, stage: &mut Stage) -> anyhow::Result<()> {
     stage.heading("Searches spread over the followers");
-    stage.line(&format!("One client sends {SEARCHES} searches. It asks the leader only when the followers are slow."));
+    stage.line(&format!("One client sends {SEARCHES} searches. It uses the leader only when the followers are slow."));
     let client = questions::searcher(cluster, "search")?;
     let mut answered = BTreeMap::<String, usize>::new();
     for _ in 0..SEARCHES {

@@ -88,7 +88,7 @@ impl LocalCluster {
     pub async fn init(&self, id: u64) -> anyhow::Result<bool> {
         let admin = self.client("operator")?.with_deadline(CHANGE_LIMIT).admin();
         let formed = admin.at(self.node(id)?.client_address()?).init().await;
-        Ok(formed.with_context(|| format!("forming the cluster on node {id}"))?.formed_now)
+        Ok(formed.with_context(|| format!("bootstrapping the cluster on node {id}"))?.formed_now)
     }
 
     /// Adds a node that runs to the cluster, first as a learner, then as a voter.

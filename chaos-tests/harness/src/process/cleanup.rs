@@ -28,7 +28,7 @@ impl Keeper {
         let mut command = Command::new("sh");
         command.arg("-c").arg(SCRIPT).arg("sh").arg(directory).stdin(Stdio::piped());
         command.stdout(Stdio::null()).stderr(Stdio::null());
-        let shell = spawn(command, true).context("starting a shell that clears away")?;
+        let shell = spawn(command, true).context("starting the cleanup process")?;
         Ok(Self { directory: directory.to_owned(), shell })
     }
 }

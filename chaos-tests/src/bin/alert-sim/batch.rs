@@ -55,7 +55,7 @@ impl Sum {
     /// What a run of that long came to, so that one that is broken off has its figures too.
     fn told(&self, took: Duration) -> String {
         format!(
-            "{} seeds in {:.0} s ({:.2} a second): {:.2} simulated hours, {} operations, {} checks, {} terms",
+            "{} seeds in {:.0} s ({:.2} per second): {:.2} simulated hours, {} operations, {} checks, {} terms",
             self.seeds,
             took.as_secs_f64(),
             self.seeds as f64 / took.as_secs_f64(),
@@ -71,7 +71,7 @@ impl Sum {
 pub fn simulate(seed: u64, plant: Option<&str>, out: Option<&Path>) -> Outcome {
     let mut command = match std::env::current_exe() {
         Ok(program) => Command::new(program),
-        Err(error) => return Outcome::without(seed, format!("this program does not find itself: {error}")),
+        Err(error) => return Outcome::without(seed, format!("failed to find the path of alert-sim: {error}")),
     };
     command.arg("one").arg("--seed").arg(seed.to_string());
     if let Some(name) = plant {
@@ -88,7 +88,7 @@ fn tell(command: &mut Command) -> Result<Outcome, String> {
         .stdin(Stdio::null())
         .stdout(Stdio::piped())
         .spawn()
-        .map_err(|error| format!("no process for the seed: {error}"))?;
+        .map_err(|error| format!("failed to start the process for the seed: {error}"))?;
     let mut stdout = child.stdout.take().ok_or("the process has no output")?;
     let reader = thread::spawn(move || {
         let mut text = String::new();
@@ -108,7 +108,7 @@ fn tell(command: &mut Command) -> Result<Outcome, String> {
         thread::sleep(POLL);
     };
     let text = reader.join().map_err(|_| "the reader panicked")?.map_err(|error| error.to_string())?;
-    serde_json::from_str(&text).map_err(|error| format!("the process ended with {status} and told nothing: {error}"))
+    serde_json::from_str(&text).map_err(|error| format!("the process exited ({status}) without a result: {error}"))
 }
 
 /// The command that repeats a seed.
@@ -118,7 +118,7 @@ pub fn replay_command(seed: u64) -> String {
 
 /// What is said of a failed seed.
 pub fn report(outcome: &Outcome, out: &Path) {
-    println!("seed {}: {:?}; repeats with: {}", outcome.seed, outcome.verdict(), replay_command(outcome.seed));
+    println!("seed {}: {:?}; reproduce with: {}", outcome.seed, outcome.verdict(), replay_command(outcome.seed));
     outcome.violations.iter().for_each(|violation| println!("  {violation}"));
     outcome.inconclusive.iter().for_each(|reason| println!("  inconclusive: {reason}"));
     println!("  timeline: {}", out.join(format!("seed-{}.html", outcome.seed)).display());

@@ -39,17 +39,17 @@ enum Verb {
         first: u64,
         #[arg(long, default_value_t = 100)]
         seeds: u64,
-        /// Begins no seed after this time.
+        /// Stop starting new seeds after this many seconds.
         #[arg(long)]
         seconds: Option<u64>,
-        /// Seeds at a time; default: the machine's cores.
+        /// Number of seeds to run in parallel. Default: the number of cores.
         #[arg(long)]
         jobs: Option<usize>,
-        /// Where pages of failed seeds go.
+        /// Directory for the HTML reports of failed seeds.
         #[arg(long, default_value = "sim-report")]
         out: PathBuf,
     },
-    /// Runs one seed and tells its outcome as JSON; what `run` starts for each seed.
+    /// Runs one seed and prints its outcome as JSON. `run` starts this command for each seed.
     #[command(hide = true)]
     One {
         #[arg(long)]
@@ -59,17 +59,17 @@ enum Verb {
         #[arg(long)]
         out: Option<PathBuf>,
     },
-    /// Runs one seed and prints its timeline; writes a page.
+    /// Runs one seed, prints its timeline and writes an HTML report.
     Replay {
         #[arg(long)]
         seed: u64,
-        /// A planted bug, by name.
+        /// Name of a mutant (a deliberate bug) to enable.
         #[arg(long)]
         plant: Option<String>,
         #[arg(long, default_value = "sim-report")]
         out: PathBuf,
     },
-    /// Plants each bug in turn and counts the seeds until it is caught. Needs debug assertions.
+    /// Enables each mutant (a deliberate bug) in turn and counts the seeds until it is caught. Needs debug assertions.
     Mutants {
         #[arg(long, default_value_t = 1)]
         first: u64,
@@ -77,21 +77,21 @@ enum Verb {
         seeds: u64,
         #[arg(long)]
         jobs: Option<usize>,
-        /// Only these, by name.
+        /// Run only the mutant with this name. May be repeated.
         #[arg(long)]
         only: Vec<String>,
-        /// Only so many, rotated by the day.
+        /// Run only this many mutants. The selection rotates daily.
         #[arg(long)]
         rotate: Option<usize>,
     },
-    /// Runs the seeds that found something once.
+    /// Runs the seeds in regressions.txt, each of which once found a bug.
     Regressions {
         #[arg(long)]
         jobs: Option<usize>,
         #[arg(long, default_value = "sim-report")]
         out: PathBuf,
     },
-    /// Runs one seed twice, and fails unless both runs are the same, byte by byte.
+    /// Runs one seed twice and fails unless both runs are identical.
     Repeat {
         #[arg(long, default_value_t = 1)]
         seed: u64,
@@ -136,7 +136,7 @@ fn regressions(jobs: usize, out: &Path) -> Verdict {
     let seeds = LIST.lines().filter(|line| !line.starts_with('#')).filter_map(|line| line.split_whitespace().next());
     let seeds: Vec<u64> = seeds.map(|seed| seed.parse().expect("a line begins with a seed")).collect();
     if seeds.is_empty() {
-        println!("no seed has found anything yet");
+        println!("regressions.txt lists no seeds");
         return Verdict::Held;
     }
     run_seeds(&seeds, None, jobs, out)
@@ -145,7 +145,7 @@ fn regressions(jobs: usize, out: &Path) -> Verdict {
 fn repeat(seed: u64) -> Verdict {
     let (one, other) = (simulate(seed, None, None), simulate(seed, None, None));
     if one.hash == other.hash && !one.hash.is_empty() {
-        println!("seed {seed}: two runs are the same, byte by byte: {}; {:?}", one.hash, one.verdict());
+        println!("seed {seed}: both runs are identical: {}; {:?}", one.hash, one.verdict());
         one.violations.iter().for_each(|violation| println!("  {violation}"));
         return one.verdict();
     }
@@ -166,7 +166,7 @@ fn here(seed: u64, plant: Option<&str>) -> Run {
 
 fn plant_bug(name: &str) {
     let mutant = alert_core::mutants::Mutant::ALL.iter().find(|mutant| mutant.name() == name);
-    alert_core::mutants::Mutant::plant(Some(*mutant.expect("a planted bug has one of the names that are listed")));
+    alert_core::mutants::Mutant::plant(Some(*mutant.expect("--plant must be the name of a mutant")));
 }
 
 fn one(seed: u64, plant: Option<&str>, out: Option<&Path>) -> Verdict {
@@ -186,6 +186,6 @@ fn write_page(run: &Run, out: &Path) {
     let file = out.join(format!("seed-{}.html", run.seed));
     let page = page(&title, &replay_command(run.seed), &run.findings, &run.notes);
     if let Err(error) = fs::create_dir_all(out).and_then(|()| fs::write(&file, page)) {
-        eprintln!("the page {} could not be written: {error}", file.display());
+        eprintln!("failed to write the report {}: {error}", file.display());
     }
 }

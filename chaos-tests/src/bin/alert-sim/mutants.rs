@@ -15,7 +15,7 @@ use crate::batch::simulate;
 /// Plants each in turn; held when every one was caught.
 pub fn run_all(first: u64, seeds: u64, jobs: usize, chosen: &[Mutant]) -> Verdict {
     let (mut missed, mut broken) = (Vec::new(), Vec::new());
-    println!("{:<34} {:>6}  caught by", "planted bug", "seeds");
+    println!("{:<34} {:>6}  caught by", "mutant", "seeds");
     for mutant in chosen {
         let began = Instant::now();
         match hunt(*mutant, first, seeds, jobs, &mut broken) {
@@ -24,13 +24,13 @@ pub fn run_all(first: u64, seeds: u64, jobs: usize, chosen: &[Mutant]) -> Verdic
                 println!("{:<34} {count:>6}  seed {seed}, {took} s: {how}", mutant.name());
             }
             None => {
-                println!("{:<34}      -  not within {seeds} seeds", mutant.name());
+                println!("{:<34}      -  not caught within {seeds} seeds", mutant.name());
                 missed.push(mutant.name());
             }
         }
     }
     println!("{} of {} caught", chosen.len() - missed.len(), chosen.len());
-    broken.iter().for_each(|(seed, how)| println!("without any planted bug, seed {seed}: {how}"));
+    broken.iter().for_each(|(seed, how)| println!("seed {seed} fails without a mutant: {how}"));
     if missed.is_empty() && broken.is_empty() { Verdict::Held } else { Verdict::Violated }
 }
 

@@ -120,7 +120,7 @@ impl Nemesis {
                 }
                 world.observer.look_closely(false);
                 if voted {
-                    self.note(world, format!("node {id} loses its power after its vote"));
+                    self.note(world, format!("node {id} loses power after voting"));
                     world.machines[&id].disk.lose_power();
                     world.take_down(id, 800 * MS);
                     self.tally.took_effect(Kind::VotedThenPowerLoss);
@@ -154,8 +154,8 @@ impl Nemesis {
                 }
                 self.tally.took_effect(Kind::FailingSync);
                 if world.runs(id) && world.observer.node(id).ready {
-                    let what = format!("node {id} still takes part after an fsync of its log failed");
-                    world.observer.violation("nothing goes on after a failed fsync", what);
+                    let what = format!("node {id} still participates after an fsync of its log failed");
+                    world.observer.violation("a node stops after a failed fsync", what);
                 }
                 world.machines[&id].disk.fail_syncs(None);
                 if world.runs(id) {
@@ -179,12 +179,12 @@ impl Nemesis {
             Watch::MustNotTakePart { id } => {
                 let node = world.observer.node(id);
                 if (node.applied > 0 || node.term > 0) && world.runs(id) {
-                    let what = format!("node {id} takes part with another disk under its old id");
+                    let what = format!("node {id} participates with a different disk under its old id");
                     world.observer.violation("a wiped disk is refused", what);
                 }
                 self.leave(world, id, "its disk was wiped");
             }
-            Watch::Rotten { id } => self.leave(world, id, "its log is rotten"),
+            Watch::Rotten { id } => self.leave(world, id, "its log is corrupt"),
         }
     }
 

@@ -20,7 +20,7 @@ impl Nemesis {
         let clients_too = world.random.random_bool(0.3);
         let all = ways_of(world, victim, clients_too);
         let ways = take(world, all)?;
-        self.note(world, format!("node {victim} is cut off, for {} ms", short_us / MS));
+        self.note(world, format!("node {victim} is partitioned, for {} ms", short_us / MS));
         self.cut(world, aim, ways)
     }
 
@@ -28,7 +28,7 @@ impl Nemesis {
         let Aim { victim, short_us, .. } = *aim;
         let other = world.pick(&aim.members_but(victim))?;
         let ways = take(world, vec![(node_name(victim), node_name(other))])?;
-        self.note(world, format!("nodes {victim} and {other} do not reach each other, for {} ms", short_us / MS));
+        self.note(world, format!("nodes {victim} and {other} cannot reach each other, for {} ms", short_us / MS));
         self.cut(world, aim, ways)
     }
 
@@ -51,8 +51,8 @@ impl Nemesis {
             ways.truncate(1);
         }
         let ways = take(world, ways)?;
-        let words = if inward { "hears nothing" } else { "is not heard" };
-        self.note(world, format!("node {victim} {words} by {} others, for {} ms", ways.len(), short_us / MS));
+        let words = if inward { "cannot receive from" } else { "cannot send to" };
+        self.note(world, format!("node {victim} {words} {} others, for {} ms", ways.len(), short_us / MS));
         for (own, other) in &ways {
             let (from, to) = if inward { (other, own) } else { (own, other) };
             world.sim.partition_oneway(from.as_str(), to.as_str());
@@ -83,7 +83,7 @@ impl Nemesis {
         let Aim { victim, now_us, short_us, .. } = *aim;
         let all = ways_of(world, victim, true);
         let ways = take(world, all)?;
-        self.note(world, format!("messages of node {victim} are lost now and then, for {} ms", short_us / MS));
+        self.note(world, format!("messages of node {victim} are dropped intermittently, for {} ms", short_us / MS));
         for (a, b) in &ways {
             world.sim.hold(a.as_str(), b.as_str());
             world.sim.set_link_fail_rate(a.as_str(), b.as_str(), 0.01);

@@ -22,7 +22,7 @@ impl Nemesis {
 
     pub(super) fn power_loss(&mut self, world: &mut World, aim: &Aim) -> Option<bool> {
         let Aim { victim, short_us, .. } = *aim;
-        self.note(world, format!("node {victim} loses its power, for {} ms", short_us / MS));
+        self.note(world, format!("node {victim} loses power, for {} ms", short_us / MS));
         let is_lost = world.machines[&victim].disk.lose_power();
         world.take_down(victim, short_us);
         Some(is_lost)
@@ -31,7 +31,7 @@ impl Nemesis {
     pub(super) fn torn_write(&mut self, world: &mut World, aim: &Aim) -> Option<bool> {
         let Aim { victim, now_us, .. } = *aim;
         let after = world.random.random_range(1..12);
-        self.note(world, format!("node {victim} will lose its power at change {after} of its disk"));
+        self.note(world, format!("node {victim} will lose power at disk change {after}"));
         let disk = &world.machines[&victim].disk;
         let losses = disk.effects().power_losses;
         disk.lose_power_after(after);
@@ -40,7 +40,7 @@ impl Nemesis {
     }
 
     pub(super) fn all_lose_power(&mut self, world: &mut World) -> Option<bool> {
-        self.note(world, "every node loses its power".into());
+        self.note(world, "every node loses power".into());
         let mut is_lost = false;
         for id in world.running() {
             is_lost |= world.machines[&id].disk.lose_power();
@@ -53,7 +53,7 @@ impl Nemesis {
     pub(super) fn voted_then_power_loss(&mut self, world: &mut World, aim: &Aim) -> Option<bool> {
         let leader = world.observer.leader().filter(|id| aim.members.contains(id))?;
         let voter = world.pick(&aim.members_but(leader))?;
-        self.note(world, format!("node {leader} is killed; node {voter} will lose its power when it votes"));
+        self.note(world, format!("node {leader} is killed; node {voter} will lose power when it votes"));
         world.take_down(leader, aim.short_us);
         world.observer.look_closely(true);
         let term = world.observer.node(voter).term;
@@ -78,7 +78,7 @@ impl Nemesis {
 
     pub(super) fn clock_drift(&mut self, world: &mut World, aim: &Aim) -> Option<bool> {
         let drift = world.random.random_range(-400..=400);
-        self.note(world, format!("the clocks of node {} drift by {drift} parts in a million", aim.victim));
+        self.note(world, format!("the clocks of node {} drift by {drift} ppm", aim.victim));
         world.machines[&aim.victim].drift(drift);
         Some(true)
     }
@@ -87,7 +87,7 @@ impl Nemesis {
         let Aim { victim, now_us, short_us, .. } = *aim;
         let slow = world.random.random_range(20..400);
         let time = short_us / MS;
-        self.note(world, format!("each turn of node {victim}'s disk takes {slow} ms longer, for {time} ms"));
+        self.note(world, format!("each disk task of node {victim} takes {slow} ms longer, for {time} ms"));
         world.machines[&victim].slow_disk_ms.store(slow, Relaxed);
         self.active.push((now_us + short_us, Heal::Disk(victim)));
         Some(true)
@@ -115,7 +115,7 @@ impl Nemesis {
     pub(super) fn wiped(&mut self, world: &mut World, aim: &Aim) -> Option<bool> {
         let Aim { victim, now_us, .. } = *aim;
         self.condemn_once(victim)?;
-        self.note(world, format!("node {victim} comes back with an empty disk under its old id"));
+        self.note(world, format!("node {victim} restarts with an empty disk under its old id"));
         world.take_down(victim, 300 * MS);
         world.machines[&victim].disk.wipe();
         world.observer.wiped(victim);

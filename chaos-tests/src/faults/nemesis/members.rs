@@ -41,7 +41,7 @@ impl Nemesis {
     pub(super) fn snapshot(&mut self, world: &mut World, aim: &Aim) -> Option<bool> {
         if aim.members.len() > 2 && world.random.random_bool(0.5) {
             let late = world.pick(&aim.members_but(aim.victim))?;
-            self.note(world, format!("node {late} is down while the others cut their logs"));
+            self.note(world, format!("node {late} is down while the others compact their logs"));
             world.take_down(late, 2500 * MS);
         }
         for id in &aim.members {
@@ -59,7 +59,7 @@ impl Nemesis {
         let under_way = self.watched.iter().any(|(_, watch)| installs(watch));
         let followers = aim.members_but(world.observer.leader());
         let late = world.pick(&followers).filter(|_| aim.members.len() > 2 && !under_way)?;
-        self.note(world, format!("node {late} is down until the others have cut their logs behind it"));
+        self.note(world, format!("node {late} is down until the others have compacted their logs past it"));
         let installs = world.observer.installs(late);
         let until_us = aim.now_us + CUT_TIME_MAX;
         world.take_down(late, CUT_TIME_MAX);

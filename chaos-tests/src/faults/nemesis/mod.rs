@@ -133,7 +133,7 @@ impl Nemesis {
         for (_, heal) in std::mem::take(&mut self.active) {
             self.heal(world, heal);
         }
-        world.timeline.note("fault", "everything is healed");
+        world.timeline.note("fault", "all faults are healed");
     }
 
     /// True while something is still waited for.
@@ -153,7 +153,7 @@ impl Nemesis {
             Order::Remove(id) => {
                 self.leaves = false;
                 if done {
-                    world.condemn(id, "it has left");
+                    world.condemn(id, "it has left the cluster");
                 }
                 &[Kind::Remove]
             }
@@ -172,7 +172,7 @@ impl Nemesis {
                     (false, done) => {
                         self.leaves = false;
                         if done {
-                            world.condemn(leaves, "it has left");
+                            world.condemn(leaves, "it has left the cluster");
                         }
                     }
                 }

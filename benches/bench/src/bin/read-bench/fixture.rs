@@ -124,7 +124,8 @@ impl Scene {
     /// The first voter that does not lead.
     pub async fn follower(&self) -> anyhow::Result<Follower> {
         let leader = self.cluster.wait_leader().await?;
-        let node = self.cluster.nodes().into_iter().find(|node| node.id() != leader).context("a follower")?;
+        let node =
+            self.cluster.nodes().into_iter().find(|node| node.id() != leader).context("the cluster has no follower")?;
         Ok(Follower { id: node.id(), address: node.client_address()?, node })
     }
 
@@ -155,7 +156,7 @@ async fn metric(node: &NodeProcess, name: &str) -> anyhow::Result<f64> {
         }
         tokio::time::sleep(Duration::from_millis(100)).await;
     }
-    Err(last.context("it was asked")?)
+    Err(last.context("no metrics request was sent")?)
 }
 
 /// The sum of a metric over its labels, in the text that Prometheus reads.

@@ -22,20 +22,20 @@ use crate::{
     load::{Outcome, closed, open},
 };
 
-/// Measures reads.
+/// Measures read levels, load balancing and hedging on a local cluster.
 #[derive(Debug, Parser)]
 #[command(version)]
 struct Arguments {
     /// Alerts in the store.
     #[arg(long, default_value_t = 5000)]
     alerts: u64,
-    /// Callers at once.
+    /// Concurrent callers.
     #[arg(long, default_value_t = 64)]
     callers: usize,
-    /// Seconds of each measurement.
+    /// Duration of each measurement, in seconds.
     #[arg(long, default_value_t = 8)]
     seconds: u64,
-    /// Rounds; the table shows the median of each figure.
+    /// Number of rounds. The tables show the median of each figure.
     #[arg(long, default_value_t = 3)]
     rounds: usize,
 }
@@ -71,7 +71,7 @@ fn median<T: PartialOrd + Copy>(mut figures: Vec<T>) -> T {
 
 /// Searches on one follower, all callers at once.
 async fn levels(scene: &Scene, arguments: &Arguments) -> anyhow::Result<Table> {
-    let mut table = table(&["level", "reads/s on one follower", "p50 ms", "p99 ms", "reads that share one probe"]);
+    let mut table = table(&["level", "reads/s on one follower", "p50 ms", "p99 ms", "reads per ReadIndex request"]);
     let follower = scene.follower().await?;
     let levels = [
         ("local", pb::ReadLevel::Local),
@@ -120,7 +120,7 @@ async fn spread(scene: &Scene, arguments: &Arguments) -> anyhow::Result<Table> {
     table.load_style(ASCII_MARKDOWN).set_header(&head);
     let names: Vec<String> = scene.nodes().await?.into_iter().map(|(name, _)| name).collect();
     let far = scene.data_centre_of_a_follower().await?;
-    for (what, data_centre) in [("of no data centre".to_owned(), None), (format!("in {far}"), Some(far))] {
+    for (what, data_centre) in [("no data centre".to_owned(), None), (format!("in {far}"), Some(far))] {
         let client = scene.client_in(data_centre.as_deref())?;
         let outcome = closed(&client, scene, arguments.callers, Duration::from_secs(arguments.seconds)).await?;
         let answered = outcome.latencies_us.len() as f64;
@@ -136,8 +136,7 @@ async fn spread(scene: &Scene, arguments: &Arguments) -> anyhow::Result<Table> {
 
 /// Searches at a fixed rate while one follower answers late, now and then or always.
 async fn tail(scene: &Scene, arguments: &Arguments) -> anyhow::Result<Table> {
-    let mut table =
-        table(&["one follower", "hedging", "p50 ms", "p99 ms", "p99.9 ms", "longest ms", "attempts per read"]);
+    let mut table = table(&["one follower", "hedging", "p50 ms", "p99 ms", "p99.9 ms", "max ms", "attempts per read"]);
     let slow = scene.follower().await?;
     for (what, slow_millis) in [
         ("as fast as the others", 0),
