@@ -160,7 +160,7 @@ async fn configuration_is_changed_for_all_nodes_or_for_one() {
     assert_eq!(node.ops("/metrics").await.unwrap().body, "fake_cache_mib 10\n");
     let error = node.configure(|config| config.storage.block_cache_mib = 0).unwrap_err().to_string();
     assert!(
-        error.contains("node 2 would not take this configuration: storage.block_cache_mib: 0 is not from"),
+        error.contains("node 2 would not take this configuration: storage.block_cache_mib: 0 is out of range"),
         "{error}"
     );
 }

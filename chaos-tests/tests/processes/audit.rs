@@ -113,11 +113,15 @@ async fn an_altered_a_rewritten_a_swapped_and_a_dropped_record_of_a_nodes_log_ar
     let mut dropped = records.clone();
     dropped.remove(number);
     let cases = [
-        ("altered", altered, format!("the record was altered: its seal does not fit (after record {})", sequence - 1)),
+        (
+            "altered",
+            altered,
+            format!("the record was altered: its checksum does not match (after record {})", sequence - 1),
+        ),
         (
             "rewritten",
             sealed,
-            format!("record {} does not follow on the record before it: that one was altered", sequence + 1),
+            format!("record {} does not follow the previous record's hash: that one was altered", sequence + 1),
         ),
         ("swapped", swapped, format!("records {sequence} to {sequence} are missing")),
         ("dropped", dropped, format!("records {sequence} to {sequence} are missing")),

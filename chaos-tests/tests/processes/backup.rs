@@ -67,7 +67,7 @@ async fn a_backup_brings_the_store_back_without_what_was_erased_since() {
     assert!(forgotten.contains("--erasures <PATH>"), "nobody forgets what was erased: {forgotten}");
     let with_list = [&from[..], &["--erasures", text(&list)]].concat();
     let (_, in_use) = alertd(&new, &with_list).await;
-    assert!(in_use.contains("is not empty: a restore begins with empty directories"), "{in_use}");
+    assert!(in_use.contains("is not empty: a restore needs empty directories"), "{in_use}");
     new.wipe().unwrap();
     let (restored, said) = alertd(&new, &with_list).await;
     assert!(restored && said.contains("1 erased again"), "{said}");
@@ -107,7 +107,7 @@ async fn a_backup_brings_the_store_back_without_what_was_erased_since() {
     assert_eq!(third.ops("/readyz").await.unwrap().status, 503);
     wait_until("the old node to be refused under its old id", LIMIT, || async {
         let refused = admin.at(new.client_address()?).add_learner(cluster.as_learner(&third)?).await.unwrap_err();
-        Ok(refused.to_string().contains("was used before; ids are never used twice").then_some(()))
+        Ok(refused.to_string().contains("was used before; ids are never reused").then_some(()))
     })
     .await
     .unwrap();

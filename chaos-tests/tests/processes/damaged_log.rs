@@ -63,8 +63,8 @@ async fn a_torn_tail_is_cut_and_damage_before_it_is_refused_with_the_way_out() {
     assert!(!ended.success());
     let said = damaged.log_tail(1);
     assert!(said.starts_with("alertd: the Raft log in "), "{said}");
-    assert!(said.contains(" is damaged: ") && said.contains(&*file.to_string_lossy()), "what and where: {said}");
-    let way_out = "remove this node from the cluster and add it anew, with empty directories, under a new id";
+    assert!(said.contains(" is corrupt: ") && said.contains(&*file.to_string_lossy()), "what and where: {said}");
+    let way_out = "remove this node from the cluster and add it again, with empty directories, under a new id";
     assert!(said.ends_with(way_out), "{said}");
 
     writes.more(SOME, LIMIT).await.unwrap();

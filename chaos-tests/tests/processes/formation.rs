@@ -19,16 +19,17 @@ async fn a_cluster_is_formed_once_by_its_first_node() {
     let (first, second) = (cluster.node(1).unwrap(), cluster.node(2).unwrap());
     let config = first.config().unwrap();
     let (done, said) = init(&first).await;
-    assert!(!done && said.starts_with("alertd: no answer from the node at "), "{said}");
-    assert!(said.ends_with("; does it run?"), "{said}");
+    assert!(!done && said.starts_with("alertd: no response from the node at "), "{said}");
+    assert!(said.ends_with("; is it running?"), "{said}");
 
     cluster.start_all().unwrap();
     cluster.wait_all_live().await.unwrap();
     let (name, id) = (&config.node.name, &config.node.cluster_id);
-    let formed = format!("cluster '{id}' formed of node '{name}'; 'alertctl cluster add' adds the others");
+    let formed =
+        format!("cluster '{id}' initialised with node '{name}'; add the other nodes with 'alertctl cluster add'");
     assert_eq!(init(&first).await, (true, formed));
     let before = cluster.status(1).await.unwrap();
-    let again = format!("node '{name}' belongs to cluster '{id}' already: nothing was changed");
+    let again = format!("node '{name}' already belongs to cluster '{id}': nothing was changed");
     assert_eq!(init(&first).await, (true, again.clone()));
     let after = cluster.status(1).await.unwrap();
     assert_eq!((after.term, after.members.len()), (before.term, 1));

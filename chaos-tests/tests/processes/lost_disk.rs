@@ -31,7 +31,7 @@ async fn a_node_that_lost_its_disk_is_refused_and_rebuilt_by_snapshot_under_a_ne
     lost.kill().unwrap();
     lost.wipe().unwrap();
     lost.start().unwrap();
-    let way_out = "its disk was wiped or replaced; remove it and join it again under a new id";
+    let way_out = "its disk was wiped or replaced; remove it and add it again under a new id";
     lost.wait_for_log(way_out).await.unwrap();
     cluster.node(leader).unwrap().wait_for_log(way_out).await.unwrap();
     wait_until("its health to say why", LIMIT, || async {
@@ -72,7 +72,7 @@ async fn a_node_that_lost_its_disk_is_refused_and_rebuilt_by_snapshot_under_a_ne
     lost.start().unwrap();
     lost.wait_live().await.unwrap();
     let refused = admin.add_learner(cluster.as_learner(&lost).unwrap()).await.unwrap_err().to_string();
-    assert!(refused.contains("was used before; ids are never used twice"), "{refused}");
+    assert!(refused.contains("was used before; ids are never reused"), "{refused}");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -117,7 +117,7 @@ async fn a_node_whose_disk_was_put_back_is_found_out_by_what_it_had_acknowledged
     let ended = node.wait_ended(LIMIT).await.unwrap();
     let said = node.log_tail(1);
     assert_eq!(ended.code(), Some(1), "{said}");
-    let why = "its disk was put back to an earlier state, or lost what it was told to keep";
+    let why = "its disk was rolled back or lost synced writes";
     assert!(said.starts_with("alertd: ") && said.contains(why), "{said}");
 
     // Nor does it try again with the next leader.

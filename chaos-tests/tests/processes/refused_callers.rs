@@ -74,28 +74,28 @@ async fn certificates_open_only_what_their_authority_may_vouch_for() {
 
     // A wrong certificate: of nobody that we know, and of yesterday.
     let stranger = DevCa::new("stranger").unwrap();
-    let unknown = "was issued by an authority that this port does not trust";
+    let unknown = "was issued by a CA that this port does not trust";
     refused(&stranger, search(), &clients, unknown).await;
     let yesterday = SystemTime::now() - Duration::from_secs(24 * 60 * 60);
     refused(&uk, Holder { not_before: yesterday, not_after: yesterday, ..search() }, &clients, "has expired").await;
 
     // A partner's authority that claims to vouch for a node, another country, or one of ours.
-    let no_node = "the authority 'partner-fr' may not give the role 'node' here, only partner";
+    let no_node = "the CA 'partner-fr' may not grant the role 'node' here, only partner";
     refused(&france, a_node(), &clients, no_node).await;
-    let not_norway = "the authority 'partner-fr' may not speak for the country 'NO', only FR";
+    let not_norway = "the CA 'partner-fr' may not assert the country 'NO', only FR";
     refused(&france, partner("NO"), &clients, not_norway).await;
-    let not_ours = "the authority 'partner-fr' may not give the role 'search' here, only partner";
+    let not_ours = "the CA 'partner-fr' may not grant the role 'search' here, only partner";
     refused(&france, search(), &clients, not_ours).await;
 
     // The Raft port is for nodes.
     refused(&uk, search(), &nodes, unknown).await;
     refused(&france, a_node(), &nodes, unknown).await;
     let operator = Holder::client(roles::OPERATOR, "GB", "home-office", "desk");
-    let only_nodes = "the authority 'cluster' may not give the role 'operator' here, only node";
+    let only_nodes = "the CA 'cluster' may not grant the role 'operator' here, only node";
     refused(&ours, operator, &nodes, only_nodes).await;
 
     // And a node's certificate opens nothing else.
-    let only_operators = "the authority 'cluster' may not give the role 'node' here, only operator";
+    let only_operators = "the CA 'cluster' may not grant the role 'node' here, only operator";
     refused(&ours, a_node(), &clients, only_operators).await;
 
     // What opens it.
@@ -120,7 +120,7 @@ async fn a_certificate_that_is_denied_loses_the_connection_that_it_has() {
     let serial = Subject::of(&certificate).unwrap().serial;
     node.configure(|config| config.tls.deny_serials.push(serial.clone())).unwrap();
     node.reload().unwrap();
-    node.wait_for_log("connection ended").await.unwrap();
+    node.wait_for_log("closed a connection whose certificate is no longer valid").await.unwrap();
     is_refused(&node, &client, &format!("certificate {serial} is on the deny list")).await;
     other.search(no_hit()).await.unwrap();
 }
@@ -135,7 +135,7 @@ async fn another_token_key_counts_from_a_reload_on() {
     search().await.unwrap();
     std::fs::write(cluster.directory().join("tls/token.key"), "5a".repeat(32)).unwrap();
     node.reload().unwrap();
-    node.wait_for_log("the key of tokens changed").await.unwrap();
+    node.wait_for_log("the token key changed").await.unwrap();
     assert_eq!(search().await.unwrap_err().code, codes::TOKEN_INVALID, "the token of the last answer");
     search().await.unwrap();
     search().await.unwrap();
@@ -171,7 +171,7 @@ async fn an_operator_reads_no_alert_and_another_cluster_gets_no_answer() {
     other.wait_for_log("node started").await.unwrap();
     let admin = operator.admin().at(port.as_str());
     let error = admin.add_learner(cluster.as_learner(&other).unwrap()).await.unwrap_err();
-    let sentence = "node 1 is of cluster 'dev', this node of 'elsewhere'";
+    let sentence = "node 1 belongs to cluster 'dev', but this node belongs to 'elsewhere'";
     assert!(error.message.contains(sentence), "{error}");
     other.wait_for_log(sentence).await.unwrap();
 }

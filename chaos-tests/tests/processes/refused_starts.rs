@@ -66,10 +66,10 @@ async fn a_configuration_that_is_wrong_is_told_with_its_line() {
     let file = shown(bench.node.config_path());
     let whole = fs::read_to_string(bench.node.config_path()).unwrap();
     bench.edit("[raft]", "[raft]\nround_trips_ms = 5");
-    bench.refuses(&file, &["line ", "unknown key 'round_trips_ms' in [raft]: the keys there are "]).await;
+    bench.refuses(&file, &["line ", "unknown key 'round_trips_ms' in [raft]: valid keys are "]).await;
 
     fs::write(bench.node.config_path(), whole.replacen("[raft]", "[rafts]", 1)).unwrap();
-    bench.refuses(&file, &["unknown key 'rafts' at the top"]).await;
+    bench.refuses(&file, &["unknown key 'rafts' at the top level"]).await;
 
     fs::write(bench.node.config_path(), whole.replacen("[raft]", "[raft", 1)).unwrap();
     bench.refuses(&file, &["line "]).await;
@@ -85,7 +85,7 @@ async fn a_port_in_use_is_named() {
     for (field, address) in [("client", listen.client), ("raft", listen.raft), ("ops", listen.ops)] {
         let taken = TcpListener::bind(address).unwrap();
         let begins = format!("cannot listen on {address} (listen.{field}): ");
-        bench.refuses(&begins, &["another program listens there already"]).await;
+        bench.refuses(&begins, &["the address is already in use"]).await;
         drop(taken);
     }
 }
@@ -100,11 +100,11 @@ fn a_check_reads_what_a_start_would_read() {
     assert_eq!(check(), (true, String::new()));
     bench.node.configure(|config| config.advertise.client = Some("node1.example:7100".into())).unwrap();
     let (is_good, said) = check();
-    assert!(!is_good && said.contains("whoever connects to node1.example:7100 will refuse it"), "{said}");
+    assert!(!is_good && said.contains("callers that connect to node1.example:7100 will reject it"), "{said}");
     bench.node.configure(|config| config.advertise.client = None).unwrap();
     fs::set_permissions(bench.path("tls/node1.key"), fs::Permissions::from_mode(0o644)).unwrap();
     let (is_good, said) = check();
-    assert!(!is_good && said.contains("everybody can reach this key"), "{said}");
+    assert!(!is_good && said.contains("is accessible to all users"), "{said}");
     bench.node.configure(|config| config.log.filter = "alert_node=verbose".into()).unwrap();
     let (is_good, said) = check();
     assert!(!is_good && said.contains("log filter 'alert_node=verbose'"), "{said}");
@@ -135,8 +135,8 @@ async fn a_directory_that_cannot_be_written_is_named() {
                 .unwrap();
         };
         swap(&file);
-        let begins = format!("cannot write to {} (storage.{kind}_directory): a file stands where", shown(&file));
-        bench.refuses(&begins, &["name another directory"]).await;
+        let begins = format!("cannot write to {} (storage.{kind}_directory): a file exists where", shown(&file));
+        bench.refuses(&begins, &["configure another directory"]).await;
         swap(&other);
     }
     if let Some(reason) = LoopDisk::missing() {
@@ -157,7 +157,7 @@ async fn certificates_that_do_not_serve_are_told_with_the_way_out() {
     let mode = |mode| fs::set_permissions(&key, fs::Permissions::from_mode(mode)).unwrap();
 
     mode(0o644);
-    bench.refuses("tls.key: ", &[&shown(&key), "everybody can reach this key (mode 0644): chmod 600"]).await;
+    bench.refuses("tls.key: ", &[&shown(&key), "is accessible to all users (mode 0644); run chmod 600"]).await;
     mode(0o600);
 
     let kept = fs::read(&certificate).unwrap();
@@ -166,17 +166,17 @@ async fn certificates_that_do_not_serve_are_told_with_the_way_out() {
 
     // The operator's instead of the node's.
     fs::copy(bench.path("tls/operator.pem"), &certificate).unwrap();
-    bench.refuses("tls.key: ", &[&shown(&key), "does not go with", &shown(&certificate)]).await;
+    bench.refuses("tls.key: ", &[&shown(&key), "does not match", &shown(&certificate)]).await;
     let kept_key = fs::read(&key).unwrap();
     fs::copy(bench.path("tls/operator.key"), &key).unwrap();
-    let only_nodes = "the authority 'cluster' may not give the role 'operator' here, only node";
-    bench.refuses("this node's own certificate does not serve: ", &[only_nodes]).await;
+    let only_nodes = "the CA 'cluster' may not grant the role 'operator' here, only node";
+    bench.refuses("this node's own certificate is unusable: ", &[only_nodes]).await;
     fs::write(&certificate, kept).unwrap();
     fs::write(&key, kept_key).unwrap();
 
     // Its own, under another number.
     bench.node.configure(|config| config.node.id = 2).unwrap();
-    bench.refuses("this node's own certificate does not serve: ", &["node 1", "node.id is 2"]).await;
+    bench.refuses("this node's own certificate is unusable: ", &["node 1", "node.id is 2"]).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -201,5 +201,5 @@ async fn data_of_another_cluster_and_data_in_use_are_refused() {
     third.refuses(&shown(&audit), &["is the audit directory of another node", "its own or an empty one"]).await;
 
     bench.node.configure(|config| config.node.cluster_id = "elsewhere".to_owned()).unwrap();
-    bench.refuses(&log, &["belongs to cluster 'dev', and the configuration says 'elsewhere'"]).await;
+    bench.refuses(&log, &["belongs to cluster 'dev', but the configuration says 'elsewhere'"]).await;
 }

@@ -64,8 +64,8 @@ fn form_of(number: usize) -> Form {
 fn form(desk: &Desk) {
     let cluster = desk.cluster;
     let first = cluster.node(1).unwrap().client_address().unwrap();
-    desk.refused("operator", &["cluster", "init"], 2, "say which node forms the cluster");
-    desk.done("operator", Form::Table, &["cluster", "init", "--node", &first]).shows(&["cluster dev formed now"]);
+    desk.refused("operator", &["cluster", "init"], 2, "specify the node to bootstrap the cluster on");
+    desk.done("operator", Form::Table, &["cluster", "init", "--node", &first]).shows(&["cluster dev initialised"]);
     let again = desk.done("operator", Form::Json, &["cluster", "init", "--node", &first]);
     assert_ne!(again.json()["formedNow"], true, "{again:?}");
     for id in 2..=3_u64 {
@@ -126,9 +126,14 @@ async fn every_verb_of_the_tool_does_its_work_in_both_forms() {
         let running = cluster.nodes().into_iter().filter(|node| node.state() == State::Running);
         let node = running.into_iter().find(|node| node.id() != leader).unwrap();
         let id = node.id().to_string();
-        desk.refused("operator", &["cluster", "remove", &id], 2, "nobody to ask: give --yes");
+        desk.refused(
+            "operator",
+            &["cluster", "remove", &id],
+            2,
+            "cannot prompt for confirmation without a terminal: pass --yes",
+        );
         let gone = desk.done("operator", Form::Json, &["cluster", "remove", &id, "--yes"]);
-        assert!(gone.talk.contains("voters, 2 must agree"), "it says what it does: {gone:?}");
+        assert!(gone.talk.contains("voters, quorum 2"), "it says what it does: {gone:?}");
         assert_eq!(gone.json()["members"].as_array().unwrap().len(), left, "{gone:?}");
         node.kill().unwrap();
     }
@@ -140,7 +145,7 @@ fn life_of_an_alert(desk: &Desk, form: Form, tag: &str) {
     let mut alert = ours(known::wanted_holder().alert, &format!("life-{tag}"));
     let check = desk.file("check.json", json::to_string(&alert));
     let checked = bureau.done(&["put", &check, "--check"]);
-    assert!(form == Form::Json || checked.data.contains("nothing wrong"), "{checked:?}");
+    assert!(form == Form::Json || checked.data.contains("no validation errors"), "{checked:?}");
     let id = bureau.put("new.json", &alert, &[], "active");
 
     alert.id.clone_from(&id);
@@ -215,7 +220,7 @@ fn review(desk: &Desk, form: Form, tag: &str) {
     bureau.written(&["reject", &sent_back, "--officer", "reviewer-2", "--note", "which plate?"], "draft");
     let approved = draft("approved");
     let own = ["approve", &approved, "--officer", "drafter-1"];
-    desk.refused("bureau", &own, 1, "whoever submitted an alert does not approve it");
+    desk.refused("bureau", &own, 1, "the officer who submitted an alert cannot approve it");
     bureau.written(&["approve", &approved, "--officer", "reviewer-2"], "active");
 }
 
@@ -454,7 +459,12 @@ fn refusals(desk: &Desk) {
     for verb in [&["audit", "verify"][..], &["audit", "anchors"], &["audit", "who-saw", unknown]] {
         desk.refused("search", verb, 1, "NOT_PERMITTED");
     }
-    desk.refused("bureau", &["erase", unknown, "--ground", "none"], 2, "nobody to ask: give --yes");
+    desk.refused(
+        "bureau",
+        &["erase", unknown, "--ground", "none"],
+        2,
+        "cannot prompt for confirmation without a terminal: pass --yes",
+    );
     desk.refused("bureau", &["put", "not-there.json"], 2, "not-there.json");
     desk.refused("bureau", &["get"], 2, "Usage");
     let bare = desk.file("bare.json", "{}");

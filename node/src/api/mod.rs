@@ -9,6 +9,7 @@ mod admission;
 mod errors;
 mod pipeline;
 mod receipts;
+mod rejections;
 mod request;
 mod server;
 mod services;

@@ -42,7 +42,7 @@ pub use version::{Normaliser, Normalisers, NumberRules, UnknownNormaliser};
 
 /// The version that a new store begins with: of everything that index keys depend on. It is part of each key; a change of
 /// the normaliser, the skeleton, the layout, or the rules for numbers and machine-readable zones is a new version.
-/// `normaliser.rs` says which of them can be built beside the old one.
+/// `version.rs` says which of them can be built beside the old one.
 pub const NORMALISER_VERSION: u32 = 14;
 
 #[cfg(test)]

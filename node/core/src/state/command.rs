@@ -170,6 +170,9 @@ pub enum Outcome {
 }
 
 /// Why the state refused a command. docs/errors.md maps each to its gRPC code.
+///
+/// Rejections are stored and count in the state hash, so their texts must never change. `api/rejections.rs` of the node
+/// rewords them for callers.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Rejection {
     /// No such alert, link, hit or agreement, for this caller.
