@@ -1,4 +1,4 @@
-//! node/DESIGN.md names tests that exist.
+//! node/INVARIANTS.md names tests that exist.
 
 use std::{
     collections::BTreeSet,
@@ -38,7 +38,7 @@ fn tests_below(directory: &Path, found: &mut BTreeSet<String>) {
 #[test]
 fn every_rule_has_its_test() {
     let root = Path::new("../..");
-    let document = fs::read_to_string(root.join("node/DESIGN.md")).unwrap();
+    let document = fs::read_to_string(root.join("node/INVARIANTS.md")).unwrap();
     let mut known = BTreeSet::new();
     let folders: [PathBuf; 5] = ["node/src", "node/core/src", "cluster-config/tests", "client/tests", "chaos-tests"]
         .map(|name| root.join(name));
