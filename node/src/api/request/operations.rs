@@ -147,7 +147,7 @@ impl Operation {
     }
 
     /// Among which streams it counts, if it is one that reads.
-    pub fn stream_class(&self) -> Option<Class> {
+    pub(in crate::api) fn stream_class(&self) -> Option<Class> {
         match self.kind {
             Kind::Read(_) if self.name == SEARCH_BATCH.name => Some(Class::Batch),
             Kind::Read(_) => Some(Class::Feed),
