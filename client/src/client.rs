@@ -4,6 +4,7 @@ use std::{sync::Arc, time::Duration};
 
 use alert_cluster_config::tls::ClientTls;
 use alert_proto::v1 as pb;
+use futures::future::BoxFuture;
 use metrics::{counter, histogram};
 use tokio::time::timeout;
 use tracing::{Instrument, field, info_span};
@@ -11,7 +12,7 @@ use tracing::{Instrument, field, info_span};
 use crate::{
     Admin,
     builder::AlertClientBuilder,
-    call::{self, Budgets, Call, CallDefaults, Kind, Manner, RequestIds},
+    call::{self, AnyAnswer, AnyCall, Budgets, Call, CallDefaults, Kind, Manner, RequestIds},
     certificates::{Certificates, Reloader},
     error::Error,
     limits, metric,
@@ -203,9 +204,19 @@ impl AlertClient {
     }
 
     /// Fills context and read options in, sends, and notes the answer's token.
-    pub(crate) async fn call<C: Call>(&self, mut request: C) -> Result<C::Answer, Error> {
-        let limit = self.defaults.deadline.unwrap_or(match C::KIND {
-            _ if C::IS_LARGE => limits::LARGE_DEADLINE,
+    pub(crate) async fn call<C: Call>(&self, request: C) -> Result<C::Answer, Error> {
+        self.call_boxed(Box::new(request)).await.map(call::answer_of::<C>)
+    }
+
+    /// An `async fn` is compiled again in each crate that awaits it. Behind a box it is compiled only here.
+    fn call_boxed(&self, request: Box<dyn AnyCall>) -> BoxFuture<'_, Result<AnyAnswer, Error>> {
+        Box::pin(self.call_any(request))
+    }
+
+    async fn call_any(&self, mut request: Box<dyn AnyCall>) -> Result<AnyAnswer, Error> {
+        let shape = request.shape();
+        let limit = self.defaults.deadline.unwrap_or(match shape.kind {
+            _ if shape.is_large => limits::LARGE_DEADLINE,
             Kind::Read | Kind::AdminRead => limits::READ_DEADLINE,
             Kind::Write => limits::WRITE_DEADLINE,
             Kind::Admin => limits::ADMIN_DEADLINE,
@@ -214,10 +225,10 @@ impl AlertClient {
         let started = tokio::time::Instant::now();
         let mut request_id = None;
         let mut issued = None;
-        if let Some(context) = request.context_mut() {
+        if let Some(context) = request.context() {
             call::fill_context(context, &self.defaults, self.shared.routing.random());
             let context = context.get_or_insert_default();
-            if C::KIND == Kind::Write {
+            if shape.kind == Kind::Write {
                 if context.request_id.is_none() {
                     let id = timeout(limit, self.shared.request_ids.issue())
                         .await
@@ -230,19 +241,20 @@ impl AlertClient {
         }
         let session = &self.shared.session;
         let mut mark = session.mark();
-        let demand = request.read_mut().map_or(Demand::Nothing, |read| call::fill_read(read, &self.defaults, session));
+        let demand =
+            request.read_options().map_or(Demand::Nothing, |read| call::fill_read(read, &self.defaults, session));
 
-        let takes_old = request.read_mut().is_some_and(|read| call::takes_old(read.as_ref()));
+        let takes_old = request.read_options().is_some_and(|read| call::takes_old(read.as_ref()));
         let manner = Manner {
             only_node: self.defaults.only_node.as_deref(),
             takes_first_answer: takes_old || self.defaults.only_node.is_some(),
             limit: limit.saturating_sub(started.elapsed()),
-            may_hedge: C::KIND == Kind::Read && !C::IS_LARGE && !self.defaults.without_hedges,
+            may_hedge: shape.kind == Kind::Read && !shape.is_large && !self.defaults.without_hedges,
         };
         let span = info_span!(
             "alert_client.call",
-            method = C::METHOD,
-            search_id = request.context_mut().and_then(|context| Some(context.as_ref()?.search_id.clone())),
+            method = shape.method,
+            search_id = request.context().and_then(|context| Some(context.as_ref()?.search_id.clone())),
             node = field::Empty,
             attempts = field::Empty,
             outcome = field::Empty,
@@ -252,11 +264,11 @@ impl AlertClient {
         drop(issued);
         let outcome = result.as_ref().err().map_or("ok", |error| error.code.as_str());
         span.record("outcome", outcome);
-        counter!(metric::CALLS, "method" => C::METHOD, "outcome" => outcome.to_owned()).increment(1);
-        histogram!(metric::CALL_SECONDS, "method" => C::METHOD).record(started.elapsed().as_secs_f64());
+        counter!(metric::CALLS, "method" => shape.method, "outcome" => outcome.to_owned()).increment(1);
+        histogram!(metric::CALL_SECONDS, "method" => shape.method).record(started.elapsed().as_secs_f64());
         match result {
             Ok(answer) => {
-                if let Some(context) = C::answer_context(&answer) {
+                if let Some(context) = (shape.answer_context)(&answer) {
                     session.note(context, &mut mark);
                 }
                 if let Demand::Newest(number) = demand {

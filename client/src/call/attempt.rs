@@ -4,9 +4,8 @@ use std::{sync::Arc, time::Duration};
 
 use metrics::counter;
 use tokio::time::{Instant, timeout_at};
-use tonic::Request;
 
-use super::{Call, Kind};
+use super::{AnyAnswer, AnyCall, Kind};
 use crate::{
     error::{Error, codes},
     limits, metric,
@@ -36,10 +35,10 @@ impl Cause {
 }
 
 /// What became of it.
-pub(super) struct Done<T> {
+pub(super) struct Done {
     pub node: Arc<Node>,
     pub cause: Cause,
-    pub result: Result<T, Error>,
+    pub result: Result<AnyAnswer, Error>,
     /// The answer is one that another node may better.
     pub is_doubtful: bool,
 }
@@ -55,25 +54,24 @@ pub(super) struct Terms {
 
 /// Sends the request once. Ends when the node answers, when its time is over, when the node is given up for lost, and, for
 /// a write, when leadership moved to another node. (Administration, which cannot be repeated after a silence, waits.)
-pub(super) async fn attempt<C: Call>(
+pub(super) async fn attempt(
     routing: &Routing,
     node: Arc<Node>,
-    request: Arc<C>,
+    request: Arc<dyn AnyCall>,
     cause: Cause,
     terms: Terms,
-) -> Done<C::Answer> {
-    counter!(metric::ATTEMPTS, "method" => C::METHOD, "cause" => cause.name()).increment(1);
+) -> Done {
+    let shape = request.shape();
+    counter!(metric::ATTEMPTS, "method" => shape.method, "cause" => cause.name()).increment(1);
     let began = Instant::now();
     let time = terms.until.saturating_duration_since(began);
-    let mut request = Request::new(request);
-    request.set_timeout(time);
-    let timed = matches!(C::KIND, Kind::Read) && !terms.is_bound;
+    let timed = matches!(shape.kind, Kind::Read) && !terms.is_bound;
     let under_way = node.begin().timed(terms.expected.filter(|_| timed));
     let ends_at = terms.deadline.min(terms.until + limits::ATTEMPT_GRACE);
     let result = tokio::select! {
         biased;
-        answered = timeout_at(ends_at, C::send(node.channel(), request)) => match answered {
-            Ok(Ok(response)) => Ok(response.into_inner()),
+        answered = timeout_at(ends_at, request.send_once(node.channel(), time)) => match answered {
+            Ok(Ok(answer)) => Ok(answer),
             // Connections keep the time that the node is told, and end the call in these words.
             Ok(Err(status)) if status.code() == tonic::Code::Cancelled && Instant::now() >= terms.until => {
                 Err(Error::attempt_timeout(time))
@@ -81,8 +79,8 @@ pub(super) async fn attempt<C: Call>(
             Ok(Err(status)) => Err(Error::from_status(&status)),
             Err(_) => Err(Error::attempt_timeout(time)),
         },
-        () = node.lost(), if !terms.is_bound && C::KIND != Kind::Admin => Err(Error::node_lost()),
-        () = moved_away(routing, node.address()), if C::KIND == Kind::Write && !terms.is_bound => {
+        () = node.lost(), if !terms.is_bound && shape.kind != Kind::Admin => Err(Error::node_lost()),
+        () = moved_away(routing, node.address()), if shape.kind == Kind::Write && !terms.is_bound => {
             Err(Error::leader_moved())
         }
     };
@@ -90,7 +88,7 @@ pub(super) async fn attempt<C: Call>(
         Ok(_) => {
             let latency = under_way.answered();
             if timed {
-                routing.latencies().note(C::METHOD, latency);
+                routing.latencies().note(shape.method, latency);
             }
         }
         Err(error) if error.is_loss() => drop(under_way),
@@ -99,14 +97,14 @@ pub(super) async fn attempt<C: Call>(
         }
         Err(_) => under_way.refused(),
     }
-    let context = result.as_ref().ok().and_then(C::answer_context);
-    let is_doubtful = C::KIND == Kind::Read && context.is_some_and(|context| routing.is_doubtful(context));
+    let context = result.as_ref().ok().and_then(shape.answer_context);
+    let is_doubtful = shape.kind == Kind::Read && context.is_some_and(|context| routing.is_doubtful(context));
     if is_doubtful {
         if node.serves_not() {
             routing.refresh_soon();
         }
     } else {
-        note_standing(routing, &node, result.as_ref().err(), C::KIND, began);
+        note_standing(routing, &node, result.as_ref().err(), shape.kind, began);
     }
     Done { node, cause, result, is_doubtful }
 }

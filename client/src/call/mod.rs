@@ -3,6 +3,7 @@
 mod attempt;
 mod budget;
 mod context;
+mod erased;
 mod request_ids;
 mod run;
 mod unary;
@@ -15,6 +16,7 @@ use tonic::{Request, Response, Status, transport::Channel};
 pub use self::context::CallDefaults;
 pub(crate) use self::{
     context::{fill_context, fill_read, takes_old},
+    erased::{AnyAnswer, AnyCall, answer_of},
     request_ids::RequestIds,
     run::{Budgets, Manner, backoff, find_cluster, run},
     unary::unary,

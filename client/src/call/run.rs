@@ -15,9 +15,10 @@ use tokio::time::{Instant, sleep_until};
 use tracing::{Span, debug};
 
 use super::{
-    Call, Kind,
+    AnyAnswer, AnyCall, Kind, answer_of,
     attempt::{Cause, Done, Terms, attempt},
     budget::Budget,
+    erased::Shape,
 };
 use crate::{
     error::{Error, codes},
@@ -51,12 +52,12 @@ pub(crate) struct Manner<'a> {
 }
 
 /// Sends `request` until it is answered, refused for good, or out of time.
-pub(crate) async fn run<C: Call>(
+pub(crate) async fn run(
     routing: &Routing,
     budgets: &Budgets,
     manner: Manner<'_>,
-    request: C,
-) -> Result<C::Answer, Error> {
+    request: Box<dyn AnyCall>,
+) -> Result<AnyAnswer, Error> {
     Attempts::new(routing, budgets, manner).run(request).await
 }
 
@@ -74,7 +75,8 @@ pub(crate) async fn find_cluster(
     }
     let manner = Manner { only_node, takes_first_answer: true, limit, may_hedge: false };
     let asked = Arc::new(pb::TopologyRequest {});
-    let topology = Attempts::new(routing, budgets, manner).all(asked, &mut None).await?;
+    let topology =
+        answer_of::<pb::TopologyRequest>(Attempts::new(routing, budgets, manner).all(asked, &mut None).await?);
     routing.check_cluster(address, &topology)?;
     routing.learn(address, topology);
     Ok(())
@@ -98,7 +100,7 @@ struct Attempts<'a> {
     expected: Option<Expected>,
 }
 
-type Running<'a, T> = FuturesUnordered<Pin<Box<dyn Future<Output = Done<T>> + Send + 'a>>>;
+type Running<'a> = FuturesUnordered<Pin<Box<dyn Future<Output = Done> + Send + 'a>>>;
 
 /// What to do after a failed attempt.
 enum Next {
@@ -134,22 +136,23 @@ impl<'a> Attempts<'a> {
         }
     }
 
-    async fn run<C: Call>(mut self, request: C) -> Result<C::Answer, Error> {
+    async fn run(mut self, request: Box<dyn AnyCall>) -> Result<AnyAnswer, Error> {
+        let shape = request.shape();
         let (limit, is_bound) = (self.manner.limit, self.manner.only_node.is_some());
         // An operator who names a node means that node, also before it belongs to any cluster.
-        if !(is_bound && matches!(C::KIND, Kind::Admin | Kind::AdminRead)) {
+        if !(is_bound && matches!(shape.kind, Kind::Admin | Kind::AdminRead)) {
             find_cluster(self.routing, self.budgets, self.manner.only_node, limit).await?;
         }
-        if matches!(C::KIND, Kind::Write | Kind::Admin) && !is_bound {
+        if matches!(shape.kind, Kind::Write | Kind::Admin) && !is_bound {
             self.routing.first_look(limits::TOPOLOGY_FIRST_WAIT.min(limit / 2)).await;
         }
         self.budgets.retries.earn();
-        if C::KIND == Kind::Read {
+        if shape.kind == Kind::Read {
             self.budgets.hedges.earn();
-            self.expected = self.routing.latencies().expected(C::METHOD);
+            self.expected = self.routing.latencies().expected(shape.method);
         }
         let mut doubtful = None;
-        let result = match self.all(Arc::new(request), &mut doubtful).await {
+        let result = match self.all(request.into(), &mut doubtful).await {
             // A doubtful answer is better than none. What another node refuses for good is answered: it knows better.
             Err(error) if error.retryable || error.is_fault_of_the_node() => doubtful.ok_or(error),
             result => result,
@@ -161,8 +164,9 @@ impl<'a> Attempts<'a> {
     }
 
     /// Keeps an answer that another node may better in `doubtful`, and asks that other node.
-    async fn all<C: Call>(&mut self, request: Arc<C>, doubtful: &mut Option<C::Answer>) -> Result<C::Answer, Error> {
-        let mut running: Running<'a, C::Answer> = FuturesUnordered::new();
+    async fn all(&mut self, request: Arc<dyn AnyCall>, doubtful: &mut Option<AnyAnswer>) -> Result<AnyAnswer, Error> {
+        let shape = request.shape();
+        let mut running: Running<'a> = FuturesUnordered::new();
         let mut next = Some(Launch { at: Instant::now(), cause: Cause::First, costs_budget: false });
         let mut hedge_at = None;
         loop {
@@ -172,16 +176,16 @@ impl<'a> Attempts<'a> {
                 if now >= self.deadline {
                     return Err(self.out_of_time());
                 }
-                if launch.costs_budget && !self.has_new_leader(C::KIND) && !self.budgets.retries.take() {
+                if launch.costs_budget && !self.has_new_leader(shape.kind) && !self.budgets.retries.take() {
                     counter!(metric::RETRIES_HELD).increment(1);
                     let at = now + self.routing.random().jitter(limits::RETRY_BUDGET_POLL, 0.5..1.5);
                     next = Some(Launch { at: at.min(self.deadline), ..launch });
                     continue;
                 }
-                let node = self.choose(C::KIND);
+                let node = self.choose(shape.kind);
                 let mut sent = request.clone();
-                if self.count > 0 && C::KIND == Kind::Write && Mutant::RetryWithoutRequestId.is_planted() {
-                    forget_request_id(Arc::make_mut(&mut sent), self.count);
+                if self.count > 0 && shape.kind == Kind::Write && Mutant::RetryWithoutRequestId.is_planted() {
+                    sent = with_other_request_id(&*request, self.count);
                 }
                 running.push(self.start(node, sent, launch.cause, now));
                 hedge_at = self.hedge_at(now);
@@ -189,7 +193,7 @@ impl<'a> Attempts<'a> {
             tokio::select! {
                 biased;
                 Some(done) = running.next(), if !running.is_empty() => {
-                    match self.conclude::<C>(done, running.is_empty(), doubtful) {
+                    match self.conclude(shape, done, running.is_empty(), doubtful) {
                         ControlFlow::Break(result) => return result,
                         ControlFlow::Continue(launch) => next = launch,
                     }
@@ -210,12 +214,13 @@ impl<'a> Attempts<'a> {
 
     /// What comes of an attempt that has ended: the result of the call, or the next attempt. While another one goes on, unless
     /// it `was_alone`, that one is the retry.
-    fn conclude<C: Call>(
+    fn conclude(
         &mut self,
-        done: Done<C::Answer>,
+        shape: Shape,
+        done: Done,
         was_alone: bool,
-        doubtful: &mut Option<C::Answer>,
-    ) -> ControlFlow<Result<C::Answer, Error>, Option<Launch>> {
+        doubtful: &mut Option<AnyAnswer>,
+    ) -> ControlFlow<Result<AnyAnswer, Error>, Option<Launch>> {
         let Done { node, cause, result, is_doubtful } = done;
         let now = Instant::now();
         let is_enough = !is_doubtful || self.manner.takes_first_answer;
@@ -229,16 +234,16 @@ impl<'a> Attempts<'a> {
             Ok(answer) => {
                 Span::current().record("node", node.address());
                 if cause == Cause::Hedge {
-                    counter!(metric::HEDGES_WON, "method" => C::METHOD).increment(1);
+                    counter!(metric::HEDGES_WON, "method" => shape.method).increment(1);
                 }
                 return ControlFlow::Break(Ok(answer));
             }
-            Err(error) => self.note(error, &node, C::KIND),
+            Err(error) => self.note(error, &node, shape.kind),
         };
         if doubtful.is_some() && was_alone && !self.has_another() {
             return ControlFlow::Break(Err(self.final_word(error)));
         }
-        let (at, cause) = match self.judge(&error, C::KIND) {
+        let (at, cause) = match self.judge(&error, shape.kind) {
             // One node's own fault: the other attempt, at another node, may yet be answered.
             Next::GiveUp if !was_alone && error.is_fault_of_the_node() => {
                 self.last = Some(error);
@@ -290,22 +295,23 @@ impl<'a> Attempts<'a> {
         self.routing.leader().is_some_and(|leader| leader.address() != asked.address())
     }
 
-    fn start<C: Call>(
+    fn start(
         &mut self,
         node: Arc<Node>,
-        request: Arc<C>,
+        request: Arc<dyn AnyCall>,
         cause: Cause,
         now: Instant,
-    ) -> Pin<Box<dyn Future<Output = Done<C::Answer>> + Send + 'a>> {
+    ) -> Pin<Box<dyn Future<Output = Done> + Send + 'a>> {
+        let shape = request.shape();
         self.count += 1;
         self.tried.push(node.clone());
         self.asked = Some(node.clone());
         let limit = self.manner.limit;
-        let first = match C::KIND {
-            Kind::Read if C::IS_SCAN => limit,
+        let first = match shape.kind {
+            Kind::Read if shape.is_scan => limit,
             // Megabytes take the time that the line needs.
-            Kind::Read if C::IS_LARGE => limit / 3,
-            Kind::Write if C::IS_LARGE => limit / 2,
+            Kind::Read if shape.is_large => limit / 3,
+            Kind::Write if shape.is_large => limit / 2,
             Kind::Read | Kind::AdminRead => limits::READ_ATTEMPT.min(limit / 3),
             Kind::Write => limits::WRITE_ATTEMPT.min(limit / 2),
             // It cannot be repeated after a silence, so it may take all the time there is.
@@ -400,12 +406,14 @@ impl<'a> Attempts<'a> {
 }
 
 /// For [`Mutant::RetryWithoutRequestId`]: the repeated call looks like one of another client.
-fn forget_request_id<C: Call>(request: &mut C, count: u32) {
-    let context = request.context_mut().and_then(Option::as_mut);
+fn with_other_request_id(request: &dyn AnyCall, count: u32) -> Arc<dyn AnyCall> {
+    let mut request = request.duplicate();
+    let context = request.context().and_then(Option::as_mut);
     let id = context.and_then(|context| context.request_id.as_mut());
     if let Some(byte) = id.and_then(|id| id.session.last_mut()) {
         *byte ^= count as u8;
     }
+    request.into()
 }
 
 /// The pause before another round: exponential, with full jitter above a half, so that clients do not come in step.

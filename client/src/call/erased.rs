@@ -1,0 +1,72 @@
+//! A call without its message types. Retries, hedging and tracing are compiled once for all RPCs, not once for each.
+
+use std::{any::Any, sync::Arc, time::Duration};
+
+use alert_proto::v1 as pb;
+use futures::future::BoxFuture;
+use tonic::{Request, Status, transport::Channel};
+
+use super::{Call, Kind};
+
+/// The [`Call::Answer`] of some call.
+pub(crate) type AnyAnswer = Box<dyn Any + Send>;
+
+/// The constants of a [`Call`].
+#[derive(Clone, Copy)]
+pub(crate) struct Shape {
+    pub method: &'static str,
+    pub kind: Kind,
+    pub is_large: bool,
+    pub is_scan: bool,
+    pub answer_context: fn(&AnyAnswer) -> Option<&pb::AnswerContext>,
+}
+
+/// [`Call`] as a trait object.
+pub(crate) trait AnyCall: Send + Sync {
+    fn shape(&self) -> Shape;
+    fn context(&mut self) -> Option<&mut Option<pb::CallContext>>;
+    fn read_options(&mut self) -> Option<&mut Option<pb::ReadOptions>>;
+    fn duplicate(&self) -> Box<dyn AnyCall>;
+    /// Sends it once.
+    fn send_once(self: Arc<Self>, channel: Channel, timeout: Duration)
+    -> BoxFuture<'static, Result<AnyAnswer, Status>>;
+}
+
+impl<C: Call> AnyCall for C {
+    fn shape(&self) -> Shape {
+        Shape {
+            method: C::METHOD,
+            kind: C::KIND,
+            is_large: C::IS_LARGE,
+            is_scan: C::IS_SCAN,
+            answer_context: |answer| C::answer_context(answer.downcast_ref()?),
+        }
+    }
+
+    fn context(&mut self) -> Option<&mut Option<pb::CallContext>> {
+        self.context_mut()
+    }
+
+    fn read_options(&mut self) -> Option<&mut Option<pb::ReadOptions>> {
+        self.read_mut()
+    }
+
+    fn duplicate(&self) -> Box<dyn AnyCall> {
+        Box::new(self.clone())
+    }
+
+    fn send_once(
+        self: Arc<Self>,
+        channel: Channel,
+        timeout: Duration,
+    ) -> BoxFuture<'static, Result<AnyAnswer, Status>> {
+        let mut request = Request::new(self);
+        request.set_timeout(timeout);
+        Box::pin(async move { Ok(Box::new(C::send(channel, request).await?.into_inner()) as AnyAnswer) })
+    }
+}
+
+/// The answer to a call of type `C`, with its type again.
+pub(crate) fn answer_of<C: Call>(answer: AnyAnswer) -> C::Answer {
+    *answer.downcast().expect("a call is answered with its own answer type")
+}
