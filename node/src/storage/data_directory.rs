@@ -2,8 +2,8 @@
 //!
 //! A node has a log directory and a state directory, which may be on separate disks. Both carry the same identity,
 //! generated once: cluster, node, layout and a random *incarnation*. Peers compare the incarnation with the membership,
-//! so a wiped or replaced disk cannot vote under the old id. A directory of another cluster, node or layout is
-//! rejected. So is a log without its state, or a state without its log.
+//! so a wiped or replaced disk cannot vote under the old id. A directory of another cluster or node, or of a newer
+//! layout, is rejected. So is a log without its state, or a state without its log.
 //!
 //! The audit directory carries the identity too. It may be emptied at any time, which starts a new audit log.
 //!
@@ -22,7 +22,10 @@ use thiserror::Error;
 
 use crate::{
     seam::{FileSystem, Host},
-    storage::types::NodeId,
+    storage::{
+        layout::{LayoutError, check_layout},
+        types::NodeId,
+    },
 };
 
 const IDENTITY: &str = "identity.json";
@@ -44,6 +47,13 @@ pub struct Identity {
     pub incarnation: String,
 }
 
+impl Identity {
+    /// The layouts may differ: an upgrade rewrites the directories one at a time, and never the audit directory.
+    fn is_same_node(&self, other: &Self) -> bool {
+        *self == Self { layout_version: self.layout_version, ..other.clone() }
+    }
+}
+
 /// Where a node keeps its data, and who it is.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct DirectoryOptions {
@@ -62,11 +72,8 @@ pub enum DirectoryError {
     OtherCluster { path: PathBuf, found: String, wanted: String },
     #[error("{} belongs to node {found}, but the configuration says {wanted}", path.display())]
     OtherNode { path: PathBuf, found: NodeId, wanted: NodeId },
-    #[error(
-        "{} has layout version {found}, but this release supports {LAYOUT_VERSION}: run the release that wrote it",
-        path.display()
-    )]
-    OtherLayout { path: PathBuf, found: u32 },
+    #[error("{} {error}", path.display())]
+    OtherLayout { path: PathBuf, error: LayoutError },
     #[error("{} and {} belong to different incarnations of the node: {WAY_OUT}", log.display(), state.display())]
     Mixed { log: PathBuf, state: PathBuf },
     #[error(
@@ -107,21 +114,28 @@ pub struct DataDirectory {
 impl DataDirectory {
     /// Checks the directories, or mints their identity when both are new. Blocks.
     pub fn open(host: &Host, options: &DirectoryOptions) -> Result<Self, DirectoryError> {
+        Self::open_as(host, options, LAYOUT_VERSION)
+    }
+
+    /// The same for a release that writes `layout`.
+    pub(super) fn open_as(host: &Host, options: &DirectoryOptions, layout: u32) -> Result<Self, DirectoryError> {
         let files = &*host.files;
         for path in [&options.log, &options.state] {
             make_writable(files, path)?;
         }
-        let log = read_identity(files, &options.log)?;
-        let state = read_identity(files, &options.state)?;
+        let log = read_identity(files, &options.log, layout)?;
+        let state = read_identity(files, &options.state, layout)?;
         let identity = match (log, state) {
-            (Some(log), Some(state)) if log == state => log,
+            (Some(log), Some(state)) if log.is_same_node(&state) => {
+                Identity { layout_version: log.layout_version.min(state.layout_version), ..log }
+            }
             (Some(_), Some(_)) => {
                 return Err(DirectoryError::Mixed { log: options.log.clone(), state: options.state.clone() });
             }
             // Stopped between the two files: nothing but one identity was ever written.
             (Some(identity), None) => finish(files, identity, &options.log, &options.state)?,
             (None, Some(identity)) => finish(files, identity, &options.state, &options.log)?,
-            (None, None) => mint(host, options)?,
+            (None, None) => mint(host, options, layout)?,
         };
         check(&identity, options)?;
         for path in [&options.log, &options.state] {
@@ -134,14 +148,14 @@ impl DataDirectory {
 
     /// Empty directories with a new identity, which is written last, by [`DataDirectory::claim`]: no node starts on what
     /// a restore left half-way. Blocks.
-    pub fn for_restore(host: &Host, options: &DirectoryOptions) -> Result<Self, DirectoryError> {
+    pub fn for_restore(host: &Host, options: &DirectoryOptions, layout: u32) -> Result<Self, DirectoryError> {
         for path in [&options.log, &options.state] {
             make_writable(&*host.files, path)?;
             if !is_empty(&*host.files, path)? {
                 return Err(DirectoryError::NotEmpty(path.clone()));
             }
         }
-        let identity = new_identity(host, options);
+        let identity = new_identity(host, options, layout);
         Ok(Self { identity, log: options.log.clone(), state: options.state.clone() })
     }
 
@@ -151,12 +165,21 @@ impl DataDirectory {
         write_identity(files, &self.state, &self.identity)
     }
 
+    /// Records the newer `layout` before a migration starts, so that older releases refuse the directories. Blocks.
+    pub(super) fn raise_layout(&mut self, files: &dyn FileSystem, layout: u32) -> Result<(), DirectoryError> {
+        if self.identity.layout_version == layout {
+            return Ok(());
+        }
+        self.identity.layout_version = layout;
+        self.claim(files)
+    }
+
     /// Takes a directory for this node's audit log: its own, or one that is nobody's yet. Blocks.
     pub fn claim_audit(&self, files: &dyn FileSystem, path: &Path) -> Result<(), DirectoryError> {
         make_writable(files, path)?;
-        match read_identity(files, path) {
+        match read_identity(files, path, self.identity.layout_version) {
             Ok(None) => write_identity(files, path, &self.identity),
-            Ok(Some(found)) if found == self.identity => Ok(()),
+            Ok(Some(found)) if found.is_same_node(&self.identity) => Ok(()),
             // Data of another layout is not this node's either.
             Ok(Some(_)) | Err(DirectoryError::OtherLayout { .. }) => {
                 Err(DirectoryError::OtherAudit(path.to_path_buf()))
@@ -198,9 +221,6 @@ impl DataDirectory {
 
 fn check(identity: &Identity, options: &DirectoryOptions) -> Result<(), DirectoryError> {
     let path = options.log.clone();
-    if identity.layout_version != LAYOUT_VERSION {
-        return Err(DirectoryError::OtherLayout { path, found: identity.layout_version });
-    }
     if identity.cluster_id != options.cluster_id {
         let (found, wanted) = (identity.cluster_id.clone(), options.cluster_id.clone());
         return Err(DirectoryError::OtherCluster { path, found, wanted });
@@ -229,7 +249,7 @@ pub fn make_directory(files: &dyn FileSystem, path: &Path) -> io::Result<()> {
         .and_then(|()| files.remove_file(&probe))
 }
 
-fn read_identity(files: &dyn FileSystem, path: &Path) -> Result<Option<Identity>, DirectoryError> {
+fn read_identity(files: &dyn FileSystem, path: &Path, layout: u32) -> Result<Option<Identity>, DirectoryError> {
     let file = path.join(IDENTITY);
     if !files.exists(&file) {
         return Ok(None);
@@ -242,29 +262,28 @@ fn read_identity(files: &dyn FileSystem, path: &Path) -> Result<Option<Identity>
         layout_version: u32,
     }
     let version: Version = serde_json::from_slice(&bytes).map_err(|error| unreadable(error.to_string()))?;
-    if version.layout_version != LAYOUT_VERSION {
-        return Err(DirectoryError::OtherLayout { path: path.to_path_buf(), found: version.layout_version });
-    }
+    check_layout(version.layout_version, layout)
+        .map_err(|error| DirectoryError::OtherLayout { path: path.to_path_buf(), error })?;
     serde_json::from_slice(&bytes).map(Some).map_err(|error| unreadable(error.to_string()))
 }
 
-fn mint(host: &Host, options: &DirectoryOptions) -> Result<Identity, DirectoryError> {
+fn mint(host: &Host, options: &DirectoryOptions, layout: u32) -> Result<Identity, DirectoryError> {
     for path in [&options.log, &options.state] {
         if !holds_nothing_else(&*host.files, path)? {
             return Err(DirectoryError::Foreign(path.clone()));
         }
     }
-    let identity = new_identity(host, options);
+    let identity = new_identity(host, options, layout);
     write_identity(&*host.files, &options.log, &identity)?;
     write_identity(&*host.files, &options.state, &identity)?;
     Ok(identity)
 }
 
-fn new_identity(host: &Host, options: &DirectoryOptions) -> Identity {
+fn new_identity(host: &Host, options: &DirectoryOptions, layout_version: u32) -> Identity {
     let mut incarnation = [0; 16];
     host.random.fill(&mut incarnation);
     Identity {
-        layout_version: LAYOUT_VERSION,
+        layout_version,
         cluster_id: options.cluster_id.clone(),
         node_id: options.node_id,
         incarnation: HEXLOWER.encode(&incarnation),

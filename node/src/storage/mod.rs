@@ -16,6 +16,7 @@ pub mod data_directory;
 mod disk_work;
 pub mod engine;
 pub mod inspect;
+pub mod layout;
 pub mod limits;
 pub mod log;
 pub mod node_ids;
@@ -26,6 +27,8 @@ pub mod state;
 mod suite;
 #[cfg(test)]
 pub(crate) mod testing;
+#[cfg(test)]
+mod tests;
 pub mod types;
 
 pub use disk_work::DiskWork;

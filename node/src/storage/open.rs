@@ -51,18 +51,19 @@ impl Storage {
         options: &DirectoryOptions,
         release: Release,
     ) -> Result<Self, OpenError> {
-        let directory = DataDirectory::open(host, options)?;
-        let (log, state) = (directory.log_database(), directory.state_root());
-        let half = || DirectoryError::Half { kept: state.to_path_buf(), lost: log.clone() };
+        let mut directory = DataDirectory::open_as(host, options, release.layout())?;
+        let (log, state) = (directory.log_database(), directory.state_root().to_path_buf());
+        let half = || DirectoryError::Half { kept: state.clone(), lost: log.clone() };
         if host.files.exists(&log) {
             // First of all: neither database opens on a full disk, and both may lie on one.
             let _lock = engines.lock(&log).map_err(LogError::from)?;
-            checkpoint::sweep(&*host.files, &**engines, state)?;
-        } else if checkpoint::is_in_use(&*host.files, state) {
+            checkpoint::sweep(&*host.files, &**engines, &state)?;
+        } else if checkpoint::is_in_use(&*host.files, &state) {
             // Made anew it would be a log without its vote. The log is made, durably, before the state's pointer.
             return Err(half().into());
         }
         let log = LogStore::open(host, &**engines, &directory)?;
+        directory.raise_layout(&*host.files, release.layout())?;
         let (state, checkpoints) = CheckpointStore::open(host, engines, &directory, release)?;
         // In an emptied directory the engine makes a new log. A vote is on disk before anything is applied or installed.
         if state.raft_meta().last_applied.is_some() && !log.has_vote() {

@@ -20,12 +20,17 @@ pub fn seal<T: Serialize>(record: &T) -> Vec<u8> {
 
 /// From the bytes of [`seal`]. An error is why not, in a few words.
 pub fn unseal<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, String> {
+    codec::decode(verified(bytes)?).map_err(|error| error.to_string())
+}
+
+/// The encoded record inside the bytes of [`seal`], if its checksum matches.
+pub fn verified(bytes: &[u8]) -> Result<&[u8], String> {
     let length = bytes.len().checked_sub(CHECKSUM_BYTES).ok_or("too short")?;
     let (encoded, checksum) = bytes.split_at(length);
     if blake3::hash(encoded).as_bytes() != checksum {
         return Err("its checksum does not match".into());
     }
-    codec::decode(encoded).map_err(|error| error.to_string())
+    Ok(encoded)
 }
 
 /// (term, index) of a log entry.

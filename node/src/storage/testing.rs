@@ -356,6 +356,10 @@ impl Engine for WatchedEngine {
         self.inner.compact(family, from, to)
     }
 
+    fn unknown_families(&self) -> Vec<String> {
+        self.inner.unknown_families()
+    }
+
     fn figures(&self) -> EngineFigures {
         self.inner.figures()
     }

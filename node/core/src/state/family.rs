@@ -4,8 +4,10 @@
 use super::ViewError;
 use crate::alert::{AlertId, attachment::ContentHash};
 
-/// Version of the layout on disk. A node refuses a directory of another version.
-pub const LAYOUT_VERSION: u32 = 5;
+/// The storage layout of release 0.1.0, and the oldest one that can be migrated.
+pub const FIRST_LAYOUT_VERSION: u32 = 5;
+/// The storage layout that this release writes. Each migration adds one.
+pub const LAYOUT_VERSION: u32 = FIRST_LAYOUT_VERSION + super::MIGRATIONS.len() as u32;
 
 macro_rules! families {
     ($($(#[$doc:meta])* $variant:ident = $name:literal, $primary:literal;)*) => {
@@ -102,6 +104,12 @@ pub mod sys {
     /// Prefix: id of a node that is or was a member (8 bytes, big-endian) -> incarnation of its data directory. Written
     /// by the node with each membership; never removed, so that no id is used twice.
     pub const USED_NODE_ID: &[u8] = b"n/";
+
+    /// The storage layout of this database; absent = [`FIRST_LAYOUT_VERSION`](super::FIRST_LAYOUT_VERSION). Every release
+    /// must keep this key and its encoding.
+    pub const LAYOUT: &[u8] = b"layout";
+    /// Where an interrupted migration resumes.
+    pub const MIGRATION: &[u8] = b"migration";
 
     /// Prefixes of what the commands of the log alone make.
     pub const REPLICATED: [&[u8]; 7] =

@@ -37,7 +37,7 @@ pub struct IndexBuild {
 }
 
 impl IndexBuild {
-    fn of(normaliser: u32) -> Self {
+    pub(super) fn of(normaliser: u32) -> Self {
         Self { normaliser, upto: None, complete: false }
     }
 
@@ -123,7 +123,9 @@ pub fn index_work(view: &dyn View, caches: &mut Caches) -> Result<IndexWork, Vie
     if build.complete {
         return Ok(IndexWork::Nothing);
     }
-    step(view, normaliser, build).map(IndexWork::Write)
+    let (mut writes, build) = step(view, normaliser, build)?;
+    writes.push(build.write());
+    Ok(IndexWork::Write(writes))
 }
 
 /// Index entries of versions that nothing uses.
@@ -148,8 +150,12 @@ fn unused(view: &dyn View, in_force: u32, built: Option<IndexBuild>) -> Result<V
     Ok(unused)
 }
 
-/// Derives the entries of the next few alerts.
-fn step(view: &dyn View, normaliser: Normaliser, mut build: IndexBuild) -> Result<Vec<Write>, ViewError> {
+/// Derives the entries of the next few alerts. Returns them with the progress after them.
+pub(super) fn step(
+    view: &dyn View,
+    normaliser: Normaliser,
+    mut build: IndexBuild,
+) -> Result<(Vec<Write>, IndexBuild), ViewError> {
     let mut chunk = Vec::new();
     let mut bytes = 0;
     let from = build.upto.map_or_else(Vec::new, |upto| [upto.as_bytes().as_slice(), &[0]].concat());
@@ -174,7 +180,5 @@ fn step(view: &dyn View, normaliser: Normaliser, mut build: IndexBuild) -> Resul
         build.upto = Some(id);
     }
     build.complete = !more;
-    let mut writes = overlay.into_writes();
-    writes.push(build.write());
-    Ok(writes)
+    Ok((overlay.into_writes(), build))
 }

@@ -18,6 +18,7 @@ mod feed;
 mod indexing;
 mod level;
 mod meta;
+mod migration;
 mod requests;
 mod rules;
 #[cfg(test)]
@@ -43,6 +44,7 @@ pub use feed::{
 pub use indexing::{IndexBuild, IndexWork, index_families, index_work, normaliser_in_force};
 pub use level::{COMMAND_LEVEL, read_command_level};
 pub use meta::Meta;
+pub use migration::{MIGRATIONS, Migration, MigrationStep, read_layout};
 pub use requests::done_before;
 pub use rules::{
     RULE_KINDS, RuleCache, founding, is_founded, read_next_profile, read_rule_document, read_rules, rule_kind,

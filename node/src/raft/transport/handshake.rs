@@ -23,7 +23,10 @@ use arc_swap::{ArcSwap, ArcSwapOption};
 use thiserror::Error;
 use tokio::{sync::watch, time::Instant};
 
-use super::{clocks::VoterClocks, wire::WIRE_VERSION};
+use super::{
+    clocks::VoterClocks,
+    wire::{WIRE_VERSION, WIRE_VERSION_MAX, common_version},
+};
 use crate::storage::types::{LogId, Membership, Node, NodeId};
 
 /// Why two nodes do not talk.
@@ -56,8 +59,11 @@ pub enum HelloError {
          remove it and add it again under a new id"
     )]
     OtherLog { node_id: NodeId, ours: LogId, leader: NodeId, theirs: LogId },
-    #[error("node {node_id} uses protocol version {theirs}, but this node uses {ours}")]
-    OtherProtocol { node_id: NodeId, theirs: u32, ours: u32 },
+    #[error(
+        "node {node_id} uses protocol versions {oldest} to {newest}, but this node uses {WIRE_VERSION} to \
+         {WIRE_VERSION_MAX}: upgrade the node with the older release"
+    )]
+    OtherProtocol { node_id: NodeId, oldest: u32, newest: u32 },
 }
 
 /// What is known of logs.
@@ -184,6 +190,7 @@ impl Hello {
             incarnation: self.incarnation.clone(),
             pristine: self.pristine.load(Ordering::Relaxed),
             protocol_version: WIRE_VERSION,
+            protocol_version_max: WIRE_VERSION_MAX,
             to_node_id: to,
             to_incarnation: to_incarnation.to_owned(),
             wall_clock_ms: self.clocks.own_ms() as i64,
@@ -298,15 +305,21 @@ impl Hello {
                 ours: self.cluster_id.clone(),
             });
         }
-        if hello.protocol_version != WIRE_VERSION {
-            return Err(HelloError::OtherProtocol {
-                node_id: hello.node_id,
-                theirs: hello.protocol_version,
-                ours: WIRE_VERSION,
-            });
-        }
-        Ok(())
+        wire_version(hello).map(drop)
     }
+}
+
+/// The newest wire version that this node and the sender of `hello` both speak.
+///
+/// # Errors
+/// They have none in common.
+pub fn wire_version(hello: &RaftHello) -> Result<u32, HelloError> {
+    let (oldest, newest) = (hello.protocol_version, hello.protocol_version_max.max(hello.protocol_version));
+    common_version(WIRE_VERSION..=WIRE_VERSION_MAX, oldest..=newest).ok_or(HelloError::OtherProtocol {
+        node_id: hello.node_id,
+        oldest,
+        newest,
+    })
 }
 
 #[cfg(test)]
@@ -377,6 +390,14 @@ mod tests {
         assert!(matches!(one.check_caller(&hello, 3), Err(HelloError::OtherCertificate { .. })));
         let strange = RaftHello { cluster_id: "x".into(), ..hello.clone() };
         assert!(matches!(one.check_caller(&strange, 2), Err(HelloError::OtherCluster { .. })));
+        // Release 0.1.0 sends no maximum. A later one may speak more versions than this one.
+        for protocol_version_max in [0, 99] {
+            let peer = RaftHello { protocol_version_max, ..hello.clone() };
+            assert_eq!(one.check_caller(&peer, 2), Ok(()));
+            assert_eq!(wire_version(&peer), Ok(1));
+        }
+        assert_eq!(common_version(1..=3, 2..=5), Some(3));
+        assert_eq!(common_version(3..=4, 1..=2), None);
         let newer = RaftHello { protocol_version: 99, ..hello.clone() };
         assert!(matches!(one.check_caller(&newer, 2), Err(HelloError::OtherProtocol { .. })));
         assert!(matches!(one.check_answer(&one.say(3, ""), &hello), Err(HelloError::WrongNode { .. })));

@@ -62,6 +62,8 @@ pub struct Connection {
     pub append: Option<AppendLink>,
     /// The highest level of commands that the peer's release knows.
     pub command_level: u32,
+    /// The newest wire version that both ends speak.
+    pub wire_version: u32,
 }
 
 impl Connection {
@@ -324,7 +326,9 @@ impl Inner {
             let answer = client(channel.clone(), origin.clone()).hello(said.clone()).await;
             let answer = answer.map_err(|status| status.message().to_owned())?.into_inner();
             self.hello.check_answer(&said, &answer).map_err(|error| error.to_string())?;
-            let connection = Connection { channel, origin, append: None, command_level: answer.command_level };
+            let wire_version = super::handshake::wire_version(&answer).map_err(|error| error.to_string())?;
+            let connection =
+                Connection { channel, origin, append: None, command_level: answer.command_level, wire_version };
             Ok((connection, driver, answer))
         };
         timeout(self.timings.connect, attempt)

@@ -2,6 +2,8 @@
 //! new version of openraft or of this program cannot change it unnoticed. Each message is the codec's format byte, the
 //! wire version and the body.
 
+use std::ops::RangeInclusive;
+
 use alert_core::codec::{self, CodecError};
 use bytes::Bytes;
 use openraft::raft::{
@@ -15,8 +17,17 @@ use crate::storage::{
     types::{EncodedBatch, Entry, LogId, NodeId, Payload, TypeConfig},
 };
 
-/// Version of the bodies below. Grows when one of them changes; a node tells its peers in the hello.
+/// The oldest wire version that this release speaks. [`encode`] uses it.
 pub const WIRE_VERSION: u32 = 1;
+/// The newest one. Raise it when a message gets a new form, and send that form only on connections whose agreed version
+/// allows it. Keep the old form for as long as an upgrade from a release that needs it is supported.
+pub const WIRE_VERSION_MAX: u32 = 1;
+
+/// The newest version in both ranges; `None` if they do not overlap.
+pub fn common_version(ours: RangeInclusive<u32>, theirs: RangeInclusive<u32>) -> Option<u32> {
+    let newest = *ours.end().min(theirs.end());
+    (ours.contains(&newest) && theirs.contains(&newest)).then_some(newest)
+}
 
 /// Encodes a message behind format byte and version.
 pub fn encode<T: Serialize>(message: &T) -> Bytes {
@@ -29,9 +40,9 @@ pub fn encode<T: Serialize>(message: &T) -> Bytes {
 /// Another version, or bytes that are no such message.
 pub fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, CodecError> {
     let (version, _) = codec::decode_prefix::<u32>(bytes)?;
-    if version != WIRE_VERSION {
+    if !(WIRE_VERSION..=WIRE_VERSION_MAX).contains(&version) {
         return Err(CodecError::Malformed(format!(
-            "unsupported wire version {version}; this node uses {WIRE_VERSION}"
+            "unsupported wire version {version}; this node uses {WIRE_VERSION} to {WIRE_VERSION_MAX}"
         )));
     }
     codec::decode::<(u32, T)>(bytes).map(|(_, message)| message)

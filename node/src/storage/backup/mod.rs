@@ -29,6 +29,8 @@ mod tests;
 
 pub use erasure_list::ErasureList;
 pub use error::BackupError;
+#[cfg(test)]
+pub(super) use restore::restore_as;
 pub use restore::{RestoreOptions, Restored, restore};
 pub use take::{Taken, take, take_erasures};
 

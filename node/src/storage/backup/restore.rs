@@ -79,21 +79,31 @@ pub async fn restore(
     engines: &Arc<dyn Engines>,
     options: &RestoreOptions,
 ) -> Result<Restored, BackupError> {
+    restore_as(host, engines, options, Release::default()).await
+}
+
+/// The same as `release` would. Tests use it to play a later release.
+pub(in crate::storage) async fn restore_as(
+    host: &Host,
+    engines: &Arc<dyn Engines>,
+    options: &RestoreOptions,
+    release: Release,
+) -> Result<Restored, BackupError> {
     let files = &*host.files;
     let RestoreOptions { directories, from, .. } = options;
     let manifest = read_manifest(files, from)?;
-    manifest.check_origin(&directories.cluster_id)?;
+    manifest.check_origin(&directories.cluster_id, release)?;
     let backup = ErasureList::read(files, from, &directories.cluster_id)?;
     let newer = read_newer(files, options, &backup)?;
     let used = used_nodes(directories.node_id, &backup, &newer)?;
     if files.exists(&options.audit_directory) && !is_empty(files, &options.audit_directory)? {
         return Err(DirectoryError::NotEmpty(options.audit_directory.clone()).into());
     }
-    let directory = DataDirectory::for_restore(host, directories)?;
+    let directory = DataDirectory::for_restore(host, directories, release.layout())?;
     check_space(files, &manifest, directory.state_root())?;
-    begin_with(files, &**engines, &manifest, &from.join(STATE), directory.state_root())?;
+    begin_with(files, &**engines, &manifest, &from.join(STATE), directory.state_root(), release)?;
 
-    let release = Release { renews_index: true, ..Release::default() };
+    let release = Release { renews_index: true, ..release };
     let (state, checkpoints) = CheckpointStore::open(host, engines, &directory, release)?;
     let held = state.read()?.meta().alerts();
     let node = Node { incarnation: directory.identity().incarnation.clone(), ..options.node.clone() };

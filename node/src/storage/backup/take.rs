@@ -14,7 +14,7 @@ use crate::{
         checkpoint::{CheckpointError, Manifest, ManifestFile, check_all, check_content, copy_checked, find_newest},
         data_directory::{DirectoryOptions, replace_file, sync_parent},
         engine::{Access, Engines},
-        state::Database,
+        state::{Database, Release},
     },
 };
 
@@ -51,7 +51,7 @@ pub fn take(
         let state = partial.join(STATE);
         files.create_directories(&state).map_err(BackupError::io(&state))?;
         let manifest = copy_newest(files, engines, &node.state, &state)?;
-        manifest.check_origin(&node.cluster_id)?;
+        manifest.check_origin(&node.cluster_id, Release::default())?;
         let (taken, erasures) = look_at(engines, &manifest, &state, check_all)?;
         // What an older checkpoint had is no part of it.
         let known: BTreeSet<&str> = manifest.files.iter().map(|file| file.name.as_str()).collect();
@@ -80,7 +80,7 @@ pub fn take_erasures(
 ) -> Result<Taken, BackupError> {
     into_place(files, to, |partial| {
         let list = with_newest(files, engines, &node.state, |path, manifest| {
-            manifest.check_origin(&node.cluster_id)?;
+            manifest.check_origin(&node.cluster_id, Release::default())?;
             look_at(engines, manifest, path, check_content)
         });
         let (taken, erasures) = list?;
@@ -163,7 +163,7 @@ fn look_at(
     path: &Path,
     check: impl FnOnce(&Arc<Database>, &Manifest) -> Result<(), CheckpointError>,
 ) -> Result<(Taken, ErasureList), BackupError> {
-    let database = Database::open(engines, path, Access::ReadOnly)?;
+    let database = Database::open(engines, path, Access::ReadOnly, Release::default())?;
     check(&database, manifest)?;
     let meta = database.meta()?;
     let erasures = ErasureList::of(&manifest.cluster_id, &database)?;

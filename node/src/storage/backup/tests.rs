@@ -303,7 +303,7 @@ async fn nothing_is_restored_from_a_bad_backup_or_over_what_is_there() {
         let other = Manifest { layout_version: 99, ..Manifest::decode(&whole).unwrap() };
         RealFiles.write(&manifest, &other.encode()).unwrap();
         let layout = refused(sound.clone()).await;
-        assert!(layout.starts_with("the snapshot has layout version 99, but this node has layout version"), "{layout}");
+        assert!(layout.starts_with("the snapshot has layout version 99, but this release supports up to"), "{layout}");
         RealFiles.remove_file(&manifest).unwrap();
         let half = refused(sound.clone()).await;
         assert!(half.ends_with("is not a complete backup: it has no manifest"), "{half}");

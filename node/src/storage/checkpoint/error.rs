@@ -8,7 +8,7 @@ use std::{
 use thiserror::Error;
 
 use super::Step;
-use crate::storage::{engine::EngineError, log::LogError, state::StateError};
+use crate::storage::{engine::EngineError, layout::LayoutError, log::LogError, state::StateError};
 
 /// Why a checkpoint could not be built, received or installed.
 #[derive(Debug, Error)]
@@ -43,7 +43,10 @@ pub enum CheckpointError {
     /// The manifest does not decode, or asks for what no manifest may.
     #[error("bad manifest: {0}")]
     Manifest(String),
-    /// The checkpoint is of another cluster or layout.
+    /// This release cannot open the checkpoint's layout.
+    #[error("the snapshot {0}")]
+    Layout(#[from] LayoutError),
+    /// The checkpoint is of another cluster.
     #[error("the snapshot has {found}, but this node has {wanted}")]
     Foreign {
         /// What the manifest says.
@@ -97,6 +100,7 @@ impl CheckpointError {
             Self::Stopped(_)
                 | Self::State(
                     StateError::NewerCommands { .. }
+                        | StateError::Layout { .. }
                         | StateError::OtherNormaliser(_)
                         | StateError::Engine(
                             EngineError::OtherVersion { .. } | EngineError::DiskFull(_) | EngineError::Exhausted { .. }

@@ -19,7 +19,7 @@ use crate::{
         engine::{Access, EngineError, Engines, WriteBatch},
         inspect, limits,
         log::LogStore,
-        state::{Database, StateError},
+        state::{Database, Release, StateError},
     },
 };
 
@@ -104,14 +104,15 @@ pub(super) fn open_current(
     files: &dyn FileSystem,
     engines: &dyn Engines,
     root: &Path,
+    release: Release,
 ) -> Result<Arc<Database>, CheckpointError> {
     if let Some(path) = in_use(files, root)? {
-        return Ok(Database::open(engines, &path, Access::ReadWrite)?);
+        return Ok(Database::open(engines, &path, Access::ReadWrite, release)?);
     }
     // New, or stopped before the pointer was first written. A state that holds entries always has its pointer.
     let number = databases(files, root)?.last().map_or(1, |(number, _)| *number);
     let path = database_path(root, number);
-    let database = Database::open(engines, &path, Access::ReadWrite)?;
+    let database = Database::open(engines, &path, Access::ReadWrite, release)?;
     if database.raft_meta()?.last_applied.is_some() {
         let pointer = root.join(CURRENT);
         let what = format!("{} is missing although a database is in use: {WAY_OUT}", pointer.display());
@@ -128,12 +129,13 @@ pub(in crate::storage) fn begin_with(
     manifest: &Manifest,
     from: &Path,
     root: &Path,
+    release: Release,
 ) -> Result<(), CheckpointError> {
     let path = database_path(root, 1);
     files.create_directories(&path).map_err(CheckpointError::io(&path))?;
     manifest.files.iter().try_for_each(|file| files::copy_checked(files, file, from, &path))?;
     files.sync_directory(&path).map_err(CheckpointError::io(&path))?;
-    let database = Database::open(engines, &path, Access::ReadOnly)?;
+    let database = Database::open(engines, &path, Access::ReadOnly, release)?;
     check_all(&database, manifest)?;
     database.engine().close()?;
     point_to(files, root, &path)
@@ -153,7 +155,7 @@ impl CheckpointStore {
     /// until they are done, at most [`limits::VIEW_LIFE_MS`]. Stopped anywhere, it can be asked again; a restart finds
     /// the old state or the new one.
     pub async fn install(&self, checkpoint: Checkpoint, log: &LogStore) -> Result<(), CheckpointError> {
-        checkpoint.manifest().check_origin(&self.shared.cluster_id)?;
+        checkpoint.manifest().check_origin(&self.shared.cluster_id, self.shared.state.release())?;
         // First the log: the state may never be durable ahead of a log that contradicts it.
         log.flush().await?;
         let shared = self.shared.clone();
@@ -202,10 +204,9 @@ impl Shared {
         files::duplicate(files, &*self.engines, &own.manifest().files, own.path(), &path)?;
         self.reached(Step::DatabaseMade)?;
 
-        let database = Database::open(&*self.engines, &path, Access::ReadWrite)?;
+        // Before the pointer moves: a state that this release cannot use is refused, and an older layout is migrated.
+        let database = Database::open(&*self.engines, &path, Access::ReadWrite, self.state.release())?;
         check_content(&database, own.manifest())?;
-        // Before the pointer: a state that this release cannot keep must not become its own.
-        self.state.release().check(&database.view()?)?;
         if Mutant::SnapshotWithoutRequests.is_planted() {
             let mut batch = WriteBatch::default();
             batch.delete_range(Family::Requests as usize, [0], [255]);

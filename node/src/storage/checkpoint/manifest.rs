@@ -2,12 +2,17 @@
 
 use std::collections::BTreeSet;
 
-use alert_core::{codec::CodecError, state::family::LAYOUT_VERSION};
+use alert_core::{
+    codec::{self, CodecError},
+    state::family::LAYOUT_VERSION,
+};
 use serde::{Deserialize, Serialize};
 
 use super::CheckpointError;
 use crate::storage::{
+    layout::check_layout,
     records::{self, LogIdRecord, StoredMembershipRecord},
+    state::Release,
     types::{LogId, StoredMembership},
 };
 
@@ -17,7 +22,7 @@ const FILES_MAX: usize = 100_000;
 /// Position, membership, hash and files of a checkpoint. All but the files was read back from the checkpoint itself.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Manifest {
-    /// Layout of the state on disk.
+    /// Layout of the state on disk. It must stay the first field.
     pub layout_version: u32,
     /// The cluster that it is a state of.
     pub cluster_id: String,
@@ -70,7 +75,12 @@ impl Manifest {
     /// From bytes, with all checks that need no files.
     pub fn decode(bytes: &[u8]) -> Result<Self, CheckpointError> {
         let bad = |reason: &str| CheckpointError::Manifest(reason.to_owned());
-        let manifest: Self = records::unseal(bytes).map_err(|reason| bad(&reason))?;
+        let encoded = records::verified(bytes).map_err(|reason| bad(&reason))?;
+        let undecodable = |error: CodecError| bad(&error.to_string());
+        // The version first: a newer layout may have other fields.
+        let (layout_version, _) = codec::decode_prefix::<u32>(encoded).map_err(undecodable)?;
+        check_layout(layout_version, LAYOUT_VERSION)?;
+        let manifest: Self = codec::decode(encoded).map_err(undecodable)?;
         let mut names = BTreeSet::new();
         for ManifestFile { name, .. } in &manifest.files {
             // The names come from another node: none may leave the directory.
@@ -85,17 +95,13 @@ impl Manifest {
         Ok(manifest)
     }
 
-    /// Refuses a state of another cluster or layout.
-    pub fn check_origin(&self, cluster_id: &str) -> Result<(), CheckpointError> {
+    /// Refuses a state of another cluster, or with a layout that `release` cannot migrate.
+    pub fn check_origin(&self, cluster_id: &str, release: Release) -> Result<(), CheckpointError> {
         if self.cluster_id != cluster_id {
             let (found, wanted) = (format!("cluster '{}'", self.cluster_id), format!("cluster '{cluster_id}'"));
             return Err(CheckpointError::Foreign { found, wanted });
         }
-        if self.layout_version != LAYOUT_VERSION {
-            let found = format!("layout version {}", self.layout_version);
-            return Err(CheckpointError::Foreign { found, wanted: format!("layout version {LAYOUT_VERSION}") });
-        }
-        Ok(())
+        Ok(check_layout(self.layout_version, release.layout())?)
     }
 }
 
@@ -140,7 +146,7 @@ mod tests {
 
     #[test]
     fn a_state_of_another_cluster_is_refused() {
-        let error = sample("a").check_origin("fr").unwrap_err().to_string();
+        let error = sample("a").check_origin("fr", Release::default()).unwrap_err().to_string();
         assert_eq!(error, "the snapshot has cluster 'uk', but this node has cluster 'fr'");
     }
 }

@@ -9,7 +9,6 @@ use std::{
     },
 };
 
-use alert_core::state::family::LAYOUT_VERSION;
 use parking_lot::Mutex;
 
 use super::{
@@ -62,7 +61,7 @@ impl CheckpointStore {
         release: Release,
     ) -> Result<(StateStore, Self), CheckpointError> {
         let root = directory.state_root().to_path_buf();
-        let database = install::open_current(&*host.files, &**engines, &root)?;
+        let database = install::open_current(&*host.files, &**engines, &root, release)?;
         let state = StateStore::over(host, database, release)?;
         let shared = Shared {
             host: host.clone(),
@@ -95,7 +94,7 @@ impl CheckpointStore {
 
     /// Begins, or resumes, to receive another node's checkpoint. Fails when the disk has no room for it.
     pub async fn receive(&self, manifest: Manifest) -> Result<Receiver, CheckpointError> {
-        manifest.check_origin(&self.shared.cluster_id)?;
+        manifest.check_origin(&self.shared.cluster_id, self.shared.state.release())?;
         let shared = self.shared.clone();
         let own: Vec<Checkpoint> = self.newest().into_iter().collect();
         let work = move || {
@@ -233,7 +232,8 @@ impl Shared {
 
     /// Reads back what a new checkpoint holds.
     fn describe(&self, path: &Path, made_of: &Path) -> Result<Manifest, CheckpointError> {
-        let database = Database::open(&*self.engines, path, Access::ReadOnly)?;
+        let database = Database::open(&*self.engines, path, Access::ReadOnly, self.state.release())?;
+        let layout_version = database.layout()?;
         let raft = database.raft_meta()?;
         let meta = database.meta()?;
         database.engine().close()?;
@@ -259,7 +259,7 @@ impl Shared {
             described.push(ManifestFile { name, size_bytes, checksum });
         }
         Ok(Manifest {
-            layout_version: LAYOUT_VERSION,
+            layout_version,
             cluster_id: self.cluster_id.clone(),
             lineage,
             last_applied: raft.last_applied.map(Into::into),

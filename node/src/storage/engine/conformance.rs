@@ -307,8 +307,17 @@ fn a_family_may_be_added(bench: &Bench<'_>) {
     put(&*engine, &[(0, b"new", b"1")]);
     engine.close().expect("a database closes");
     drop(engine);
-    let narrow = bench.engines.open(&path, &spec(), Access::ReadWrite);
-    assert!(matches!(narrow.map(drop), Err(EngineError::OtherVersion { .. })), "a family is never silently ignored");
+    for access in [Access::ReadOnly, Access::ReadWrite] {
+        let narrow = bench.engines.open(&path, &spec(), access).expect("families are opened as found");
+        assert_eq!(narrow.get(PLAIN, b"a"), Ok(Some(b"1".to_vec())));
+        let refused = super::require_known_families(&*narrow, &path);
+        assert!(matches!(refused, Err(EngineError::OtherVersion { .. })), "a family is never silently ignored");
+        narrow.close().expect("a database closes");
+    }
+    wider.families.push(FamilySpec { name: "absent", ..wider.families[0] });
+    let reader = bench.engines.open(&path, &wider, Access::ReadOnly).expect("a missing family reads as empty");
+    assert_eq!(reader.get(0, b"new"), Ok(Some(b"1".to_vec())), "the unknown family was kept");
+    assert_eq!(reader.get(wider.families.len() - 1, b"a"), Ok(None));
 }
 
 fn a_second_opener_is_refused(bench: &Bench<'_>) {

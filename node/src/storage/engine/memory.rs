@@ -44,7 +44,7 @@ impl Engines for MemoryEngines {
             Access::ReadWrite => Some(Lock::take(&self.open, path)?),
             Access::ReadOnly => None,
         };
-        let names: Vec<_> = spec.families.iter().map(|family| family.name).collect();
+        let names: Vec<_> = spec.families.iter().map(|family| family.name.to_owned()).collect();
         let file = path.join(FILE);
         let io = |error: std::io::Error| EngineError::from_io(path, &error);
         if !self.files.exists(&file) {
@@ -56,6 +56,7 @@ impl Engines for MemoryEngines {
         }
         let bytes = self.files.read(&file).map_err(io)?;
         let replayed = replay(&bytes, spec, path)?;
+        let names = replayed.names;
         if access == Access::ReadWrite {
             if replayed.names_changed {
                 replace(&*self.files, path, &dump(&names, &replayed.state, u64::MAX)).map_err(io)?;
@@ -72,6 +73,7 @@ impl Engines for MemoryEngines {
             files: self.files.clone(),
             path: path.to_path_buf(),
             names,
+            known_families: spec.families.len(),
             wal_in_memory: spec.wal_in_memory,
             state: RwLock::new(replayed.state),
             log: Mutex::new(Log { file: log, pending: Vec::new(), failed: None, closed: false }),
@@ -208,7 +210,9 @@ struct Log {
 struct Core {
     files: Arc<dyn FileSystem>,
     path: PathBuf,
-    names: Vec<&'static str>,
+    /// The families of the spec, then the unknown ones.
+    names: Vec<String>,
+    known_families: usize,
     wal_in_memory: bool,
     state: RwLock<State>,
     log: Mutex<Log>,
@@ -300,6 +304,10 @@ impl Engine for MemoryEngine {
         self.core.check()
     }
 
+    fn unknown_families(&self) -> Vec<String> {
+        self.core.names[self.core.known_families..].to_vec()
+    }
+
     fn figures(&self) -> EngineFigures {
         let log = self.core.log.lock();
         EngineFigures {
@@ -383,6 +391,7 @@ impl EngineCursor for MemoryCursor<'_> {
 struct Replayed {
     state: State,
     good_bytes: usize,
+    names: Vec<String>,
     names_changed: bool,
 }
 
@@ -396,13 +405,14 @@ fn replay(bytes: &[u8], spec: &EngineSpec, path: &Path) -> Result<Replayed, Engi
     };
     let stored: Vec<&str> =
         std::str::from_utf8(payload).map_err(|_| damaged("invalid column family names"))?.split('\n').collect();
-    let wanted: Vec<&str> = spec.families.iter().map(|family| family.name).collect();
-    let mapping: Option<Vec<FamilyIndex>> =
-        stored.iter().map(|name| wanted.iter().position(|other| other == name)).collect();
-    let mapping = mapping.ok_or_else(|| EngineError::OtherVersion {
-        path: path.to_path_buf(),
-        reason: format!("column families on disk: {}", stored.join(", ")),
-    })?;
+    let mut wanted: Vec<&str> = spec.families.iter().map(|family| family.name).collect();
+    let mut position = |name| {
+        wanted.iter().position(|other| *other == name).unwrap_or_else(|| {
+            wanted.push(name);
+            wanted.len() - 1
+        })
+    };
+    let mapping: Vec<FamilyIndex> = stored.iter().map(|name| position(*name)).collect();
     let mut state = State { families: wanted.iter().map(|_| BTreeMap::new()).collect(), ..State::default() };
     loop {
         match next_record(bytes, good_bytes) {
@@ -417,7 +427,12 @@ fn replay(bytes: &[u8], spec: &EngineSpec, path: &Path) -> Result<Replayed, Engi
             }
         }
     }
-    Ok(Replayed { state, good_bytes, names_changed: stored != wanted })
+    Ok(Replayed {
+        state,
+        good_bytes,
+        names_changed: stored != wanted,
+        names: wanted.into_iter().map(str::to_owned).collect(),
+    })
 }
 
 enum Record<'a> {
@@ -464,14 +479,14 @@ fn append_record(out: &mut Vec<u8>, payload: &[u8]) {
     out.extend_from_slice(payload);
 }
 
-fn header(names: &[&str]) -> Vec<u8> {
+fn header(names: &[String]) -> Vec<u8> {
     let mut bytes = Vec::new();
     append_record(&mut bytes, names.join("\n").as_bytes());
     bytes
 }
 
 /// The whole state as a file.
-fn dump(names: &[&str], state: &State, sequence: u64) -> Vec<u8> {
+fn dump(names: &[String], state: &State, sequence: u64) -> Vec<u8> {
     let mut bytes = header(names);
     for (family, entries) in state.families.iter().enumerate() {
         for (key, versions) in entries {

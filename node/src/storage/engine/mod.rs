@@ -28,7 +28,8 @@ pub type FamilyIndex = usize;
 pub struct EngineSpec {
     /// For messages and metrics: "log", "state".
     pub name: &'static str,
-    /// Column families. Those that the directory lacks are made; those that it has beyond these are an error.
+    /// Column families. One that the database lacks is created, or reads as empty in a read-only database. Further ones are
+    /// kept, and named by [`Engine::unknown_families`].
     pub families: Vec<FamilySpec>,
     /// What opening does with a write-ahead log that does not end cleanly.
     pub recovery: Recovery,
@@ -167,12 +168,26 @@ pub trait Engine: Send + Sync + 'static {
     /// Rewrites `from..to` (`None`: from the first, to the last key), so that what was deleted leaves the disk.
     fn compact(&self, family: FamilyIndex, from: Option<&[u8]>, to: Option<&[u8]>) -> Result<(), EngineError>;
 
+    /// Column families that the database has and the spec does not name. They do not prevent opening, so that the caller
+    /// can read the format version before it refuses them.
+    fn unknown_families(&self) -> Vec<String>;
+
     /// Counters and gauges.
     fn figures(&self) -> EngineFigures;
 
     /// Makes all writes durable, ends background work and refuses every later call. The directory's lock goes when the
     /// last snapshot is gone too.
     fn close(&self) -> Result<(), EngineError>;
+}
+
+/// Refuses the database in `path` if it has column families that this release does not know.
+pub fn require_known_families(engine: &dyn Engine, path: &Path) -> Result<(), EngineError> {
+    let unknown = engine.unknown_families();
+    if unknown.is_empty() {
+        return Ok(());
+    }
+    let reason = format!("it has unknown column families: {}", unknown.join(", "));
+    Err(EngineError::OtherVersion { path: path.to_path_buf(), reason })
 }
 
 /// A database at one moment. Dropping it lets the engine forget what only it could see.

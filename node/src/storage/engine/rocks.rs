@@ -39,10 +39,21 @@ impl Engines for RocksEngines {
     fn open(&self, path: &Path, spec: &EngineSpec, access: Access) -> Result<Arc<dyn Engine>, EngineError> {
         let options = rocks_options::database(spec, access, &self.shared);
         let mut lock = None;
+        // Fails where there is no database yet, or a corrupt one, which opening reports.
+        let found = DB::list_cf(&options, path).unwrap_or_default();
+        let is_known = |name: &str| name == DEFAULT_FAMILY || spec.families.iter().any(|family| family.name == name);
+        let unknown_families: Vec<String> = found.iter().filter(|name| !is_known(name)).cloned().collect();
+        let is_opened = |family: &&FamilySpec| {
+            access == Access::ReadWrite || found.is_empty() || found.iter().any(|name| name == family.name)
+        };
         let families = spec
             .families
             .iter()
+            .filter(is_opened)
             .map(|family| ColumnFamilyDescriptor::new(family.name, rocks_options::family(family, access, &self.shared)))
+            .chain(
+                unknown_families.iter().map(|name| ColumnFamilyDescriptor::new(name, rocks_options::unknown_family())),
+            )
             .chain([ColumnFamilyDescriptor::new(DEFAULT_FAMILY, Options::default())]);
         let opened = match access {
             Access::ReadWrite => {
@@ -64,6 +75,7 @@ impl Engines for RocksEngines {
             name: spec.name,
             path: path.to_path_buf(),
             families: spec.families.clone(),
+            unknown_families,
             access,
             closed: AtomicBool::new(false),
             _lock: lock,
@@ -89,6 +101,7 @@ struct Core {
     name: &'static str,
     path: PathBuf,
     families: Vec<FamilySpec>,
+    unknown_families: Vec<String>,
     access: Access,
     closed: AtomicBool,
     /// Given up after the database is closed: fields are dropped in their order.
@@ -97,7 +110,9 @@ struct Core {
 
 impl Core {
     fn family(&self, index: FamilyIndex) -> &ColumnFamily {
-        self.db.cf_handle(self.families[index].name).expect("every family of the spec was opened")
+        // A read-only database of an older layout may lack the family. The default family is always empty.
+        let handle = self.db.cf_handle(self.families[index].name).or_else(|| self.db.cf_handle(DEFAULT_FAMILY));
+        handle.expect("the default family is always opened")
     }
 
     fn error(&self, error: &rocksdb::Error) -> EngineError {
@@ -186,6 +201,10 @@ impl Engine for RocksEngine {
         let core = self.writable()?;
         core.db.compact_range_cf(core.family(family), from, to);
         Ok(())
+    }
+
+    fn unknown_families(&self) -> Vec<String> {
+        self.core.unknown_families.clone()
     }
 
     fn figures(&self) -> EngineFigures {

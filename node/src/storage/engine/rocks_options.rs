@@ -138,6 +138,13 @@ pub(super) fn database(spec: &EngineSpec, access: Access, shared: &Shared) -> Op
     options
 }
 
+/// Options of a family that this release does not know: its files are left as they are.
+pub(super) fn unknown_family() -> Options {
+    let mut options = Options::default();
+    options.set_disable_auto_compactions(true);
+    options
+}
+
 /// Options of one family.
 pub(super) fn family(spec: &FamilySpec, access: Access, shared: &Shared) -> Options {
     let mut options = Options::default();

@@ -37,6 +37,7 @@ impl LogStore {
         let path = directory.log_database();
         let engine =
             engines.open(&path, &spec(), Access::ReadWrite).map_err(|error| LogError::from_engine(&path, error))?;
+        crate::storage::engine::require_known_families(&*engine, &path)?;
         // The database syncs what is in it, not its own name: a new one could be gone after a power loss, vote and all.
         let named = match Mutant::LogNameNotSynced.is_planted() {
             true => Ok(()),

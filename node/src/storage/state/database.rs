@@ -4,21 +4,23 @@ use std::{
     path::{Path, PathBuf},
     sync::{
         Arc,
-        atomic::{AtomicBool, Ordering},
+        atomic::{AtomicBool, AtomicU64, Ordering},
     },
 };
 
 use alert_core::{
     codec,
     state::{
-        Meta,
+        Meta, View,
         family::{Family, sys},
+        read_layout,
     },
 };
 
-use super::{StateError, StateView, families};
+use super::{Release, StateError, StateView, families, migrate::migrate};
 use crate::storage::{
-    engine::{Access, Engine, Engines},
+    engine::{Access, Engine, Engines, require_known_families},
+    layout::check_layout,
     records::RaftMeta,
 };
 
@@ -26,23 +28,48 @@ use crate::storage::{
 pub(in crate::storage) struct Database {
     engine: Arc<dyn Engine>,
     path: PathBuf,
-    epoch: u64,
+    epoch: AtomicU64,
     revoked: AtomicBool,
 }
 
 impl Database {
-    /// Opens the database at `path`. Blocks.
-    pub fn open(engines: &dyn Engines, path: &Path, access: Access) -> Result<Arc<Self>, StateError> {
+    /// Opens the database at `path`, unless a newer release wrote it. For writing, `release` must also know all that the
+    /// state uses, and an older layout is migrated first. Blocks.
+    pub fn open(engines: &dyn Engines, path: &Path, access: Access, release: Release) -> Result<Arc<Self>, StateError> {
         let engine = engines.open(path, &families::spec(), access)?;
-        let epoch = engine.get(families::index(Family::Sys), sys::EPOCH)?;
-        let epoch = epoch.map(|bytes| codec::decode(&bytes)).transpose();
-        let epoch = epoch.map_err(|error| StateError::Undecodable { what: "epoch".into(), error })?.unwrap_or(1);
-        Ok(Arc::new(Self { engine, path: path.to_path_buf(), epoch, revoked: AtomicBool::new(false) }))
+        let (path, revoked) = (path.to_path_buf(), AtomicBool::new(false));
+        let database = Arc::new(Self { engine, path, epoch: AtomicU64::new(1), revoked });
+        // The version first: it says how to decode everything else.
+        let view = database.raw_view()?;
+        check_layout(read_layout(&view)?, release.layout())
+            .map_err(|error| StateError::Layout { path: database.path.clone(), error })?;
+        require_known_families(database.engine(), database.path())?;
+        if let Some(bytes) = view.get(Family::Sys, sys::EPOCH)? {
+            let epoch =
+                codec::decode(&bytes).map_err(|error| StateError::Undecodable { what: "epoch".into(), error })?;
+            database.epoch.store(epoch, Ordering::Relaxed);
+        }
+        if access == Access::ReadWrite {
+            release.check(&view)?;
+            drop(view);
+            migrate(&database, release)?;
+        }
+        Ok(database)
+    }
+
+    /// The storage layout.
+    pub fn layout(self: &Arc<Self>) -> Result<u32, StateError> {
+        Ok(read_layout(&self.raw_view()?)?)
+    }
+
+    /// The state as of now, with nothing decoded: its position and counters are empty.
+    pub(super) fn raw_view(self: &Arc<Self>) -> Result<StateView, StateError> {
+        Ok(StateView::raw(self.clone(), self.engine.snapshot()?))
     }
 
     /// Grows with each restore from a backup; it does not change while the database is open.
     pub fn epoch(&self) -> u64 {
-        self.epoch
+        self.epoch.load(Ordering::Relaxed)
     }
 
     /// The engine below.

@@ -1,11 +1,11 @@
 //! State store errors.
 
-use std::io;
+use std::{io, path::PathBuf};
 
 use alert_core::{codec::CodecError, state::ViewError};
 use thiserror::Error;
 
-use crate::storage::engine::EngineError;
+use crate::storage::{engine::EngineError, layout::LayoutError};
 
 /// Why the state cannot be read or changed. None of them is an answer to a caller: the node stops, or never starts.
 #[derive(Debug, Error)]
@@ -23,6 +23,14 @@ pub enum StateError {
         what: String,
         /// Why not.
         error: CodecError,
+    },
+    /// This release cannot open the database's layout.
+    #[error("{} {error}", path.display())]
+    Layout {
+        /// The database.
+        path: PathBuf,
+        /// The versions.
+        error: LayoutError,
     },
     /// An older release cannot read what follows.
     #[error(

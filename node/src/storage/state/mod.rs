@@ -11,6 +11,7 @@
 mod database;
 mod error;
 mod families;
+mod migrate;
 mod release;
 mod store;
 #[cfg(test)]

@@ -2,10 +2,13 @@
 
 use alert_core::{
     search::Normalisers,
-    state::{COMMAND_LEVEL, command::Command, normaliser_in_force, read_command_level, read_rules},
+    state::{
+        COMMAND_LEVEL, MIGRATIONS, Migration, View, command::Command, family::FIRST_LAYOUT_VERSION,
+        normaliser_in_force, read_command_level, read_rules,
+    },
 };
 
-use super::{StateError, StateView};
+use super::StateError;
 
 /// One release, as far as the state goes. Tests play a change of release with others than this one.
 #[derive(Debug, Clone, Copy)]
@@ -17,6 +20,8 @@ pub struct Release {
     pub level_of: fn(&Command) -> u32,
     /// It takes a state whose normaliser it lacks: a restore gives it another one before anything else.
     pub renews_index: bool,
+    /// From the first storage layout to this release's.
+    pub migrations: &'static [Migration],
 }
 
 impl Default for Release {
@@ -28,11 +33,22 @@ impl Default for Release {
 impl Release {
     /// This release with other normalisers.
     pub const fn with(normalisers: Normalisers) -> Self {
-        Self { normalisers, command_level: COMMAND_LEVEL, level_of: Command::level, renews_index: false }
+        Self {
+            normalisers,
+            command_level: COMMAND_LEVEL,
+            level_of: Command::level,
+            renews_index: false,
+            migrations: MIGRATIONS,
+        }
+    }
+
+    /// The storage layout that it writes.
+    pub const fn layout(self) -> u32 {
+        FIRST_LAYOUT_VERSION + self.migrations.len() as u32
     }
 
     /// Whether it can keep the state that `view` shows.
-    pub(in crate::storage) fn check(self, view: &StateView) -> Result<(), StateError> {
+    pub(in crate::storage) fn check(self, view: &dyn View) -> Result<(), StateError> {
         self.require_level(read_command_level(view)?)?;
         if !self.renews_index
             && let Some(rules) = read_rules(view)?

@@ -66,14 +66,13 @@ struct Writer {
 impl StateStore {
     /// Opens the database at `path`, making it when absent. Blocks.
     pub fn open(host: &Host, engines: &dyn Engines, path: &Path) -> Result<Self, StateError> {
-        Self::over(host, Database::open(engines, path, Access::ReadWrite)?, Release::default())
+        Self::over(host, Database::open(engines, path, Access::ReadWrite, Release::default())?, Release::default())
     }
 
-    /// On an open database, as this release. Refused when the store uses what it does not know.
+    /// On a database that `release` has opened.
     pub(in crate::storage) fn over(host: &Host, database: Arc<Database>, release: Release) -> Result<Self, StateError> {
         let raft = database.raft_meta()?;
         let newest = database.view()?;
-        release.check(&newest)?;
         let position = newest.position();
         tracing::info!(
             path = %database.path().display(),
@@ -257,7 +256,7 @@ impl Shared {
             IndexWork::Drop(dropped) => {
                 for (family, version) in dropped {
                     // Beyond the last version there is no key: the range of the last one is open at its end.
-                    let to = first_of_version(version + 1).unwrap_or_else(|| vec![u8::MAX; 64]);
+                    let to = first_of_version(version + 1).unwrap_or_else(|| super::migrate::BEYOND_ALL_KEYS.to_vec());
                     let from = first_of_version(*version).expect("the version stood in a key");
                     batch.delete_range(families::index(*family), from, to);
                 }
@@ -382,7 +381,7 @@ fn write_batch(writes: Vec<Write>) -> WriteBatch {
     batch
 }
 
-fn put(batch: &mut WriteBatch, (family, key, value): Write) {
+pub(super) fn put(batch: &mut WriteBatch, (family, key, value): Write) {
     match value {
         Some(value) => batch.put(families::index(family), key, value),
         None => batch.delete(families::index(family), key),

@@ -48,9 +48,13 @@ pub struct StateView {
 }
 
 impl StateView {
+    /// Decodes nothing, so it works on any layout. Its position and counters are empty.
+    pub(super) fn raw(database: Arc<Database>, snapshot: Arc<dyn EngineSnapshot>) -> Self {
+        Self { snapshot, database, position: Position::default(), meta: Arc::default(), read_ahead_bytes: 0 }
+    }
+
     pub(super) fn new(database: Arc<Database>, snapshot: Arc<dyn EngineSnapshot>) -> Result<Self, StateError> {
-        let (position, meta) = (Position::default(), Arc::default());
-        let mut view = Self { snapshot, database, position, meta, read_ahead_bytes: 0 };
+        let mut view = Self::raw(database, snapshot);
         // Both from the snapshot itself: whatever is published elsewhere may be of another moment.
         view.meta = Arc::new(Meta::read(&view)?);
         view.position = Position { applied: view.read_applied()?, revision: view.meta.revision };

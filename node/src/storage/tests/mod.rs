@@ -1,0 +1,3 @@
+//! Tests that span the log, the state and its checkpoints.
+
+mod migration;
