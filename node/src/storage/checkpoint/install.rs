@@ -107,7 +107,10 @@ pub(super) fn open_current(
     release: Release,
 ) -> Result<Arc<Database>, CheckpointError> {
     if let Some(path) = in_use(files, root)? {
-        return Ok(Database::open(engines, &path, Access::ReadWrite, release)?);
+        return Ok(Database::open(engines, &path, Access::ReadWrite, release).map_err(|error| match error {
+            StateError::Engine(EngineError::Corrupt { what, place }) => StateError::Corrupt { what, place },
+            other => other,
+        })?);
     }
     // New, or stopped before the pointer was first written. A state that holds entries always has its pointer.
     let number = databases(files, root)?.last().map_or(1, |(number, _)| *number);

@@ -11,8 +11,12 @@ mod error;
 pub mod memory;
 #[cfg(feature = "rocksdb")]
 pub mod rocks;
+#[cfg(all(test, feature = "rocksdb"))]
+mod rocks_loss_tests;
 #[cfg(feature = "rocksdb")]
 mod rocks_options;
+#[cfg(feature = "rocksdb")]
+mod rocks_synced;
 #[cfg(feature = "rocksdb")]
 mod rocks_wal;
 

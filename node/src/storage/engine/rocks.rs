@@ -17,7 +17,9 @@ use rocksdb::{
 pub use super::rocks_options::RocksSettings;
 use super::{
     Access, Change, Engine, EngineCursor, EngineError, EngineFigures, EngineSnapshot, EngineSpec, Engines, FamilyIndex,
-    FamilySpec, Recovery, WriteBatch, rocks_options, rocks_wal,
+    FamilySpec, Recovery, WriteBatch, rocks_options,
+    rocks_synced::{self, Synced},
+    rocks_wal,
 };
 
 /// RocksDB's own family: it always exists, and nothing of ours is in it.
@@ -37,7 +39,7 @@ impl RocksEngines {
 
 impl Engines for RocksEngines {
     fn open(&self, path: &Path, spec: &EngineSpec, access: Access) -> Result<Arc<dyn Engine>, EngineError> {
-        let options = rocks_options::database(spec, access, &self.shared);
+        let mut options = rocks_options::database(spec, access, &self.shared);
         let mut lock = None;
         // Fails where there is no database yet, or a corrupt one, which opening reports.
         let found = DB::list_cf(&options, path).unwrap_or_default();
@@ -46,15 +48,20 @@ impl Engines for RocksEngines {
         let is_opened = |family: &&FamilySpec| {
             access == Access::ReadWrite || found.is_empty() || found.iter().any(|name| name == family.name)
         };
-        let families = spec
-            .families
-            .iter()
-            .filter(is_opened)
-            .map(|family| ColumnFamilyDescriptor::new(family.name, rocks_options::family(family, access, &self.shared)))
-            .chain(
-                unknown_families.iter().map(|name| ColumnFamilyDescriptor::new(name, rocks_options::unknown_family())),
-            )
-            .chain([ColumnFamilyDescriptor::new(DEFAULT_FAMILY, Options::default())]);
+        let families = || {
+            spec.families
+                .iter()
+                .filter(&is_opened)
+                .map(|family| {
+                    ColumnFamilyDescriptor::new(family.name, rocks_options::family(family, access, &self.shared))
+                })
+                .chain(
+                    unknown_families
+                        .iter()
+                        .map(|name| ColumnFamilyDescriptor::new(name, rocks_options::unknown_family())),
+                )
+                .chain([ColumnFamilyDescriptor::new(DEFAULT_FAMILY, Options::default())])
+        };
         let opened = match access {
             Access::ReadWrite => {
                 std::fs::create_dir_all(path).map_err(|error| EngineError::from_io(path, &error))?;
@@ -64,13 +71,27 @@ impl Engines for RocksEngines {
                 if spec.recovery == Recovery::RefuseDamage {
                     check_write_ahead_log(path)?;
                 }
-                DB::open_cf_descriptors(&options, path, families)
+                if path.join("CURRENT").exists() && !rocks_synced::has_file(path, "log")? {
+                    // Before RocksDB changes anything, so that putting the files back still helps.
+                    let is_log = spec.recovery == Recovery::RefuseDamage;
+                    if path.join(rocks_synced::FILE).exists() || is_log && rocks_synced::has_file(path, "sst")? {
+                        return Err(rocks_synced::wal_missing(path));
+                    }
+                    // A checkpoint may have no WAL file. The check for holes needs one, and opening creates it.
+                    DB::open_cf_descriptors(&options, path, families()).map_err(|error| open_error(path, &error))?;
+                }
+                if spec.recovery == Recovery::KeepPrefix {
+                    options = rocks_options::stopping_at_holes(options);
+                }
+                DB::open_cf_descriptors(&options, path, families())
             }
             Access::ReadOnly if !path.join("CURRENT").exists() => return Err(EngineError::NotFound(path.into())),
-            Access::ReadOnly => DB::open_cf_descriptors_read_only(&options, path, families, false),
+            Access::ReadOnly => DB::open_cf_descriptors_read_only(&options, path, families(), false),
         };
         let db = opened.map_err(|error| open_error(path, &error))?;
+        let synced = (access == Access::ReadWrite).then(|| Synced::open(path, db.latest_sequence_number()));
         let core = Core {
+            synced: synced.transpose()?,
             db,
             name: spec.name,
             path: path.to_path_buf(),
@@ -92,7 +113,7 @@ impl Engines for RocksEngines {
     }
 
     fn is_content(&self, file_name: &str) -> bool {
-        file_name != "LOCK" && !file_name.starts_with("LOG")
+        file_name != "LOCK" && file_name != rocks_synced::FILE && !file_name.starts_with("LOG")
     }
 }
 
@@ -103,6 +124,8 @@ struct Core {
     families: Vec<FamilySpec>,
     unknown_families: Vec<String>,
     access: Access,
+    /// `None` in a read-only database.
+    synced: Option<Synced>,
     closed: AtomicBool,
     /// Given up after the database is closed: fields are dropped in their order.
     _lock: Option<File>,
@@ -129,6 +152,16 @@ impl Core {
             }
             _ => EngineError::Io { place, reason },
         }
+    }
+
+    fn sync(&self) -> Result<(), EngineError> {
+        let sequence = self.db.latest_sequence_number();
+        self.db.flush_wal(true).map_err(|error| self.error(&error))?;
+        // The data is durable whether or not the mark can be written.
+        if let Some(Err(error)) = self.synced.as_ref().map(|synced| synced.note(sequence)) {
+            tracing::warn!(path = %self.path.display(), %error, "failed to record the last synced write");
+        }
+        Ok(())
     }
 
     fn number(&self, name: &rocksdb::properties::PropName) -> u64 {
@@ -177,7 +210,7 @@ impl Engine for RocksEngine {
 
     fn flush_wal(&self, sync: bool) -> Result<(), EngineError> {
         let core = self.writable()?;
-        core.db.flush_wal(sync).map_err(|error| core.error(&error))
+        if sync { core.sync() } else { core.db.flush_wal(false).map_err(|error| core.error(&error)) }
     }
 
     fn get(&self, family: FamilyIndex, key: &[u8]) -> Result<Option<Vec<u8>>, EngineError> {
@@ -221,7 +254,7 @@ impl Engine for RocksEngine {
             return Ok(());
         }
         let flushed = match self.core.access {
-            Access::ReadWrite => self.core.db.flush_wal(true).map_err(|error| self.core.error(&error)),
+            Access::ReadWrite => self.core.sync(),
             Access::ReadOnly => Ok(()),
         };
         self.core.db.cancel_all_background_work(true);

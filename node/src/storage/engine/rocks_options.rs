@@ -1,7 +1,7 @@
 //! The options of RocksDB, each with its reason.
 
 use rocksdb::{
-    BlockBasedOptions, BlockBasedTablePinningTier, Cache, DBCompressionType, DBRecoveryMode, DataBlockIndexType,
+    BlockBasedOptions, BlockBasedTablePinningTier, Cache, DBCompressionType, DBRecoveryMode, DataBlockIndexType, Env,
     InfoLogger, LogLevel, Options, SliceTransform, WriteBufferManager,
 };
 
@@ -64,6 +64,9 @@ impl Default for RocksSettings {
 /// No family may grow beyond this part of what is granted for writes that are not in tables yet.
 const FAMILIES_SHARE: usize = 8;
 
+/// The Raft log, the state, and the state that a snapshot has just replaced.
+const DATABASES_MAX: usize = 3;
+
 /// What all databases of a process share.
 pub(super) struct Shared {
     pub settings: RocksSettings,
@@ -73,6 +76,12 @@ pub(super) struct Shared {
 
 impl Shared {
     pub fn new(settings: RocksSettings) -> Self {
+        // RocksDB's thread pools serve the whole process, and each database limits its own jobs. With a thread for every
+        // job of every database, the Raft log never waits for the state.
+        let threads = i32::try_from(DATABASES_MAX * settings.background_jobs.div_ceil(2)).unwrap_or(i32::MAX);
+        let mut env = Env::new().expect("the default environment always exists");
+        env.set_high_priority_background_threads(threads);
+        env.set_low_priority_background_threads(threads);
         let cache = Cache::new_lru_cache(settings.block_cache_bytes);
         let buffers = WriteBufferManager::new_write_buffer_manager(settings.write_buffer_bytes, false);
         Self { settings, cache, buffers }
@@ -82,6 +91,12 @@ impl Shared {
 /// The same with further `settings`, for which the crate has no function.
 fn with(mut options: Options, settings: &str) -> Options {
     options.get_options_from_string(settings).expect("options of the release that is linked in")
+}
+
+/// Makes each WAL file record the length of the one before it. After a power cut a newer file may be on disk while the end
+/// of an older one is not. Recovery then stops at that hole, and does not apply the writes behind it.
+pub(super) fn stopping_at_holes(options: Options) -> Options {
+    with(options, "track_and_verify_wals=true")
 }
 
 /// Options of a whole database.
@@ -98,13 +113,15 @@ pub(super) fn database(spec: &EngineSpec, access: Access, shared: &Shared) -> Op
         Recovery::KeepPrefix => DBRecoveryMode::PointInTime,
     });
     options.set_manual_wal_flush(spec.wal_in_memory);
+    // A closed WAL file that is missing, or shorter than when it was synced, is an error and not a shorter history.
+    options.set_track_and_verify_wals_in_manifest(true);
     if spec.recovery == Recovery::RefuseDamage {
-        // A log file that is missing or shorter than it was when it was synced is an error, not a shorter history.
-        options.set_track_and_verify_wals_in_manifest(true);
         options.set_max_total_wal_size(256 * MIB as u64);
     } else {
         options.set_wal_bytes_per_sync(BYTES_PER_SYNC);
         options.set_max_total_wal_size(512 * MIB as u64);
+        // Only for the state: a full buffer there must not make the Raft log flush.
+        options.set_write_buffer_manager(&shared.buffers);
         // RocksDB divides by the rate.
         if shared.settings.background_bytes_per_second > 0 {
             options.set_ratelimiter(
@@ -116,7 +133,6 @@ pub(super) fn database(spec: &EngineSpec, access: Access, shared: &Shared) -> Op
     }
     options.set_bytes_per_sync(BYTES_PER_SYNC);
     options.set_max_background_jobs(i32::try_from(shared.settings.background_jobs).unwrap_or(i32::MAX));
-    options.set_write_buffer_manager(&shared.buffers);
     if access == Access::ReadOnly {
         // Looking at a checkpoint opens the few files it reads, not all of them.
         options.set_max_open_files(64);

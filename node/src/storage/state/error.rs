@@ -5,7 +5,7 @@ use std::{io, path::PathBuf};
 use alert_core::{codec::CodecError, state::ViewError};
 use thiserror::Error;
 
-use crate::storage::{engine::EngineError, layout::LayoutError};
+use crate::storage::{data_directory::WAY_OUT, engine::EngineError, layout::LayoutError};
 
 /// Why the state cannot be read or changed. None of them is an answer to a caller: the node stops, or never starts.
 #[derive(Debug, Error)]
@@ -31,6 +31,14 @@ pub enum StateError {
         path: PathBuf,
         /// The versions.
         error: LayoutError,
+    },
+    /// The database does not open.
+    #[error("the state is corrupt: {what} ({place}). To recover, {WAY_OUT}")]
+    Corrupt {
+        /// What the engine found.
+        what: String,
+        /// Where.
+        place: String,
     },
     /// An older release cannot read what follows.
     #[error(
