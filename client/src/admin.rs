@@ -87,6 +87,14 @@ impl Admin {
         self.client.call(pb::TransferLeaderRequest { to_node_id, context: None }).await
     }
 
+    /// Sets the replicated time to the voters' clocks, forward or back. Alerts that are past their expiry then expire.
+    ///
+    /// # Errors
+    /// [`Error`] if the call was rejected or got no response.
+    pub async fn set_time(&self) -> Result<pb::SetTimeResponse, Error> {
+        self.client.call(pb::SetTimeRequest::default()).await
+    }
+
     /// Makes a node build a snapshot now.
     ///
     /// # Errors
@@ -152,6 +160,7 @@ admin_calls! {
     Admin "admin_promote" PromoteRequest with context;
     Admin "admin_remove" RemoveRequest with context;
     Admin "admin_transfer_leader" TransferLeaderRequest with context;
+    Admin "admin_set_time" SetTimeRequest with context;
     Admin "admin_trigger_snapshot" TriggerSnapshotRequest with context;
     AdminRead "admin_get" TopologyRequest;
 }

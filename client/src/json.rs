@@ -47,6 +47,7 @@ json_messages!(
     RulesResponse,
     SearchRequest,
     SearchResponse,
+    SetTimeResponse,
     StatusResponse,
     Topology,
     TransferLeaderResponse,

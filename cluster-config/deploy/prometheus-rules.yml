@@ -23,6 +23,22 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.instance }} is running but not ready. Its /readyz gives the reason."
+      - alert: AlertStoreStateDamaged
+        expr: alertstore_state_damaged{job="alertstore"} == 1
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.instance }} has stopped serving: its state is corrupt or has diverged. Replace the node."
+      - alert: AlertStoreHashesDisagree
+        expr: alertstore_state_hash_disagreement{job="alertstore"} == 1
+        labels: {severity: page}
+        annotations:
+          summary: The voters' state hashes differ and none has a majority, so no node was stopped.
+      - alert: AlertStoreTimeWrong
+        expr: alertstore_replicated_time_wrong{job="alertstore"} == 1
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: "The replicated time and the clock of {{ $labels.instance }} disagree. Its /readyz gives both."
       - alert: AlertStoreStateOld
         expr: alertstore_state_age_seconds{job="alertstore"} > 2
         for: 1m

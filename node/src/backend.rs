@@ -384,6 +384,8 @@ pub trait AdminBackend: Send + Sync + 'static {
         to_node_id: u64,
         deadline: Deadline,
     ) -> BoxFuture<'_, Result<pb::TransferLeaderResponse, AdminError>>;
+    /// Sets the replicated time to the voters' clocks.
+    fn set_time(&self, deadline: Deadline) -> BoxFuture<'_, Result<pb::SetTimeResponse, AdminError>>;
     fn trigger_snapshot(&self, deadline: Deadline) -> BoxFuture<'_, Result<pb::TriggerSnapshotResponse, AdminError>>;
 }
 

@@ -253,6 +253,8 @@ pub(crate) fn raft_options(config: &NodeConfig) -> RaftOptions {
     let storage = &config.storage;
     let mut options = RaftOptions::new(&config.node.cluster_id, config.node.id, node, config.raft_times().into());
     options.log = storage.into();
+    options.integrity = storage.into();
+    options.time = (&config.policy).into();
     options.proposals = (&config.limits).into();
     options.snapshot_bytes_per_second =
         (storage.snapshot_send_mib_per_s > 0).then(|| storage.snapshot_send_mib_per_s * MIB as u64);

@@ -104,6 +104,10 @@ impl Observer {
             drop(view);
             let applied = print.position.applied_index().unwrap_or(0);
             self.state(id, applied, print.state_hash);
+            if let Some(damage) = assembly.node.damage() {
+                self.violation("no node finds its state damaged", format!("node {id}: {damage}"));
+                return;
+            }
             if next <= applied
                 && let Ok(found) = entries(&assembly.storage.log, next, applied + 1).await
                 && let Ok(purged) = assembly.storage.log.purged_index()

@@ -30,6 +30,9 @@ pub const ELECTION: Duration = Duration::from_millis(1000);
 /// A learner keeps up for so long before it may vote.
 pub const PROMOTE_AFTER: Duration = Duration::from_millis(300);
 
+/// Short, so that hash comparisons and scrubs meet the faults of a run.
+const CHECK_INTERVAL: Duration = Duration::from_secs(4);
+
 /// Cores that a node thinks it has for reads.
 const READ_THREADS: usize = 4;
 
@@ -94,6 +97,7 @@ fn blueprint(machine: &Arc<Machine>, around: &Surroundings) -> Blueprint {
     let mut raft = RaftOptions::new(CLUSTER, id, node, Timings::for_election_timeout(ELECTION));
     raft.log = around.log;
     raft.promote_after = PROMOTE_AFTER;
+    (raft.integrity.hash_interval, raft.integrity.scrub_interval) = (CHECK_INTERVAL, CHECK_INTERVAL);
     Blueprint {
         engines: Arc::new(MemoryEngines::new(host.files.clone())),
         directories: DirectoryOptions { log: LOG.into(), state: STATE.into(), cluster_id: CLUSTER.into(), node_id: id },

@@ -73,6 +73,14 @@ settings! {
         /// Maximum bytes of log retained for a lagging member; beyond that it receives a snapshot. During the transfer
         /// the log may grow by the same amount again, or by 4 GiB if that is more. The log's disk needs room for this.
         log_keep_bytes_max: u64 = 1_073_741_824, 1_048_576 to 1_099_511_627_776;
+        /// The leader compares the state hashes of all nodes this often, in seconds. A node that differs from the
+        /// majority stops serving.
+        hash_check_interval_s: u64 = 60, 1 to 86_400;
+        /// Pause between two scrubs, in seconds. A scrub reads the whole state and recomputes its hash. A node that
+        /// finds corrupt data stops serving.
+        scrub_interval_s: u64 = 86_400, 1 to 2_592_000;
+        /// Rate limit for a scrub, in MiB per second.
+        scrub_mib_per_s: u64 = 8, 1 to 65_536;
     }
 }
 
@@ -170,6 +178,11 @@ settings! {
         national_answers_in_steps: bool = false;
         /// Staleness bound for searches when the caller sets none, in milliseconds.
         bounded_default_ms: u64 = 1_000, 10 to 1_000;
+        /// The replicated time follows a forward jump of the clocks of at most this many seconds. After a larger jump it
+        /// is held until the clocks are corrected or an operator runs `alertctl cluster set-time`.
+        time_step_max_s: u64 = 7_200, 4_000 to 31_536_000;
+        /// The same limit, in days, for the time that passed while all nodes were stopped.
+        downtime_max_days: u64 = 45, 1 to 3_650;
     }
 }
 

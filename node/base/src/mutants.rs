@@ -56,6 +56,8 @@ mutants! {
     AuditNotSynced = "audit-not-synced";
     /// An erased alert stays in the index.
     ErasedKeyLeft = "erased-key-left";
+    /// Node 2 applies each entry with a time one millisecond later, so its state diverges.
+    ApplyDiverges = "apply-diverges";
     /// Once found: what others have committed is applied before it is on this node's disk.
     AppliedBeforeSync = "applied-before-own-fsync";
     /// Once found: the name of a new log is not synced.

@@ -71,7 +71,7 @@ async fn look(node: &RaftNode, health: &Health, serves_without_quorum: bool, mem
     let estranged = node.estranged();
     // A node that lost its disk may have become a cluster of its own, and be its own quorum.
     let is_confirmed = estranged.is_none()
-        && *node.ready().borrow()
+        && (*node.ready().borrow() || node.damage().is_some())
         && age.is_some_and(|age| serves_without_quorum || age < CUT_OFF_AFTER);
     let words = match (estranged, age) {
         (Some(reason), _) => reason,
@@ -80,6 +80,14 @@ async fn look(node: &RaftNode, health: &Health, serves_without_quorum: bool, mem
         (None, None) => "no quorum has confirmed this node's state yet".to_owned(),
     };
     health.set_ready("quorum", is_confirmed, words);
+
+    let (damage, time) = (node.damage(), node.time_problem());
+    health.set_ready("state", damage.is_none(), damage.as_deref().unwrap_or("no damage found"));
+    // All nodes see a wrong time at once. Taking them out of service would turn it into an outage.
+    health.set_advisory("time", time.is_none(), time.as_deref().unwrap_or("the replicated time follows the clocks"));
+    gauge!(metric::STATE_DAMAGED).set(f64::from(u8::from(damage.is_some())));
+    gauge!(metric::HASH_DISAGREEMENT).set(f64::from(u8::from(node.hash_disagreement().is_some())));
+    gauge!(metric::TIME_WRONG).set(f64::from(u8::from(time.is_some())));
 
     let log = node.log_figures();
     counter!(metric::LOG_SYNCS).absolute(log.syncs);

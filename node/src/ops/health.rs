@@ -27,6 +27,7 @@ pub struct Health {
 struct Inner {
     live: BTreeMap<&'static str, Check>,
     ready: BTreeMap<&'static str, Check>,
+    advisory: BTreeMap<&'static str, Check>,
 }
 
 impl Health {
@@ -40,6 +41,11 @@ impl Health {
         self.lock().ready.insert(name, Check { ok, detail: detail.into() });
     }
 
+    /// Sets a check that is listed with those of readiness, but does not affect it.
+    pub fn set_advisory(&self, name: &'static str, ok: bool, detail: impl Into<String>) {
+        self.lock().advisory.insert(name, Check { ok, detail: detail.into() });
+    }
+
     /// All checks of liveness hold, and which they are.
     pub fn live(&self) -> (bool, Vec<(&'static str, Check)>) {
         verdict(&self.lock().live)
@@ -51,6 +57,7 @@ impl Health {
         let (live, mut checks) = verdict(&inner.live);
         let (ready, more) = verdict(&inner.ready);
         checks.extend(more);
+        checks.extend(verdict(&inner.advisory).1);
         (live && ready && !inner.ready.is_empty(), checks)
     }
 

@@ -45,6 +45,14 @@ metrics! {
     APPLIED_INDEX: gauge = "alertstore_applied_index";
     /// Revision of the state machine.
     REVISION: gauge = "alertstore_revision";
+    /// 1 while this node does not serve because its state is corrupt or differs from the majority's.
+    STATE_DAMAGED: gauge = "alertstore_state_damaged";
+    /// 1 on the leader while the voters' state hashes differ and none has a majority.
+    HASH_DISAGREEMENT: gauge = "alertstore_state_hash_disagreement";
+    /// Scrubs of the whole state that found no damage.
+    SCRUBS: counter = "alertstore_scrubs_total";
+    /// 1 while the replicated time is held after a clock jump, or is ahead of this node's clock.
+    TIME_WRONG: gauge = "alertstore_replicated_time_wrong";
     /// Current term.
     TERM: gauge = "alertstore_term";
     /// 1 while this node is the leader.

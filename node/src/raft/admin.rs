@@ -2,7 +2,11 @@
 
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
-use alert_core::{pb, state::is_founded};
+use alert_core::{
+    alert::time::{self, iso_text},
+    pb,
+    state::{command::Command, is_founded},
+};
 use openraft::{
     ServerState,
     async_runtime::WatchReceiver,
@@ -10,9 +14,9 @@ use openraft::{
 };
 use tokio::time::{Instant, sleep, sleep_until, timeout_at};
 
-use super::node::Inner;
+use super::{node::Inner, tasks::store_proposal};
 use crate::{
-    backend::{AdminBackend, AdminError, BoxFuture, Deadline},
+    backend::{AdminBackend, AdminError, BoxFuture, Deadline, ProposeError},
     storage::types::{LogId, NodeId},
 };
 
@@ -196,35 +200,38 @@ impl Admin {
             version: env!("CARGO_PKG_VERSION").into(),
             data_directory_incarnation: inner.options.node.incarnation.clone(),
             ready: inner.reads.check_ready().is_ok() && !inner.pump.without_quorum(),
-            checks: self.checks(now.running_state.as_ref().err().map(ToString::to_string)),
+            checks: inner.checks(now.running_state.as_ref().err().map(ToString::to_string)),
             answer: None,
         })
     }
 
-    fn checks(&self, failure: Option<String>) -> Vec<pb::Check> {
+    /// Sets the replicated time to the median of the voters' clocks, however far away that is.
+    async fn set_time_to_clocks(&self, deadline: Deadline) -> Result<pb::SetTimeResponse, AdminError> {
         let inner = &self.0;
-        let check = |name: &str, ok: bool, detail: String| pb::Check { name: name.into(), ok, detail };
-        let ready = inner.reads.check_ready();
-        let mut checks = vec![
-            check("consensus", failure.is_none(), failure.unwrap_or_default()),
-            check("reads", ready.is_ok(), ready.err().map(|error| error.to_string()).unwrap_or_default()),
-            check("quorum", !inner.pump.without_quorum(), inner.pump.last_failure()),
-        ];
-        if let Some(damage) = inner.snapshot_damage.borrow().clone() {
-            checks.push(check("snapshot", false, damage));
+        if !inner.cluster.leads() {
+            return Err(AdminError::NotLeader { hint: inner.cluster.hint() });
         }
-        if let Some(detail) = inner.next_index.describe() {
-            checks.push(check("next index", true, detail));
+        let (from_ms, to_ms) = (inner.reads.newest()?.meta.time_ms, inner.cluster.median_time_ms());
+        // A single wrong or silent clock must not decide the median here.
+        if !inner.cluster.clocks_agree_on(to_ms) {
+            return Err(AdminError::Refused("a majority of the voters' clocks must be reachable and agree".into()));
         }
-        for (id, _) in inner.cluster.membership().nodes().filter(|(id, _)| **id != inner.options.node_id) {
-            let fault = inner.peers.last_fault(*id);
-            checks.push(check(&format!("node {id}"), inner.peers.reachable(*id), fault));
+        match inner.proposer.propose(store_proposal(Command::SetTime { to_ms }), deadline).await {
+            Ok(Ok(_)) => {
+                tracing::warn!(from = iso_text(from_ms), to = iso_text(to_ms), "an operator set the replicated time");
+                Ok(pb::SetTimeResponse {
+                    previous: Some(time::from_ms(from_ms)),
+                    time: Some(time::from_ms(to_ms)),
+                    answer: None,
+                })
+            }
+            Ok(Err(_)) => {
+                Err(AdminError::Refused("this needs a newer release on every node; finish the upgrade first".into()))
+            }
+            Err(ProposeError::NotLeader { hint }) => Err(AdminError::NotLeader { hint }),
+            Err(ProposeError::MaybeApplied) => Err(AdminError::Unsettled),
+            Err(error) => Err(AdminError::NotReady(error.to_string())),
         }
-        for (id, skew_ms) in inner.clocks.skews_ms() {
-            let ok = skew_ms.unsigned_abs() < 1000;
-            checks.push(check(&format!("clock of node {id}"), ok, format!("{skew_ms} ms ahead of this node's")));
-        }
-        checks
     }
 
     fn membership_response(&self) -> pb::MembershipResponse {
@@ -275,6 +282,10 @@ impl AdminBackend for Admin {
             let (leader_id, term) = self.0.transfers.transfer(to_node_id, deadline).await?;
             Ok(pb::TransferLeaderResponse { leader_id, term, answer: None })
         })
+    }
+
+    fn set_time(&self, deadline: Deadline) -> BoxFuture<'_, Result<pb::SetTimeResponse, AdminError>> {
+        Box::pin(self.set_time_to_clocks(deadline))
     }
 
     fn trigger_snapshot(&self, deadline: Deadline) -> BoxFuture<'_, Result<pb::TriggerSnapshotResponse, AdminError>> {

@@ -17,6 +17,7 @@ use tokio_util::sync::CancellationToken;
 
 use super::{
     Consensus,
+    time_guard::TimeGuard,
     transport::{clocks::VoterClocks, handshake::Hello, peers::Peers},
 };
 use crate::{
@@ -31,6 +32,7 @@ const QUORUM_RETRY: Duration = Duration::from_millis(2);
 pub struct ClusterView {
     own_id: NodeId,
     clocks: Arc<VoterClocks>,
+    time: TimeGuard,
     membership: ArcSwap<StoredMembership>,
     voters: ArcSwap<BTreeSet<NodeId>>,
     /// What is so, without regard to holds.
@@ -51,10 +53,11 @@ impl Drop for Hold {
 
 impl ClusterView {
     /// Nothing known but what the state holds.
-    pub fn new(own_id: NodeId, clocks: Arc<VoterClocks>, membership: StoredMembership) -> Arc<Self> {
+    pub fn new(own_id: NodeId, clocks: Arc<VoterClocks>, time: TimeGuard, membership: StoredMembership) -> Arc<Self> {
         let view = Self {
             own_id,
             clocks,
+            time,
             membership: ArcSwap::default(),
             voters: ArcSwap::default(),
             known: Mutex::default(),
@@ -110,6 +113,23 @@ impl ClusterView {
     /// The latest time that a majority of the voters' wall clocks have reached, milliseconds since 1970.
     pub fn median_time_ms(&self) -> u64 {
         self.clocks.median_ms(self.voters.load().iter().copied(), self.own_id)
+    }
+
+    /// The time that a leader proposes: the median, unless that is implausibly far ahead.
+    pub fn time_ms(&self) -> u64 {
+        self.time.limit(self.median_time_ms())
+    }
+
+    /// True if the clocks of a majority of the voters are within a few seconds of `time_ms`.
+    pub fn clocks_agree_on(&self, time_ms: u64) -> bool {
+        const TOLERANCE_MS: u64 = 10_000;
+        let voters = self.voters.load();
+        let agrees = |id: &&NodeId| self.clocks.median_ms([**id], self.own_id).abs_diff(time_ms) <= TOLERANCE_MS;
+        time_ms > 0 && 2 * voters.iter().filter(agrees).count() > voters.len()
+    }
+
+    pub fn time_guard(&self) -> &TimeGuard {
+        &self.time
     }
 
     /// Takes no proposals until the hold is dropped.

@@ -9,6 +9,7 @@
 //! * [`membership`], [`transfer`], [`admin`]: operator commands
 
 pub mod admin;
+mod checks;
 pub mod divergence;
 pub mod leadership;
 pub mod limits;
@@ -25,6 +26,7 @@ pub mod state_machine;
 pub mod tasks;
 #[cfg(test)]
 pub(crate) mod tests;
+pub mod time_guard;
 pub mod transfer;
 pub mod transport;
 

@@ -41,9 +41,12 @@ use super::{
         expiry::Due,
         feature_gate::CommandLevel,
         feed_compaction::FeedCompaction,
+        hash_check::{Disagreement, HashCheck},
         reindex::NextIndex,
+        scrub::{Scrubber, StepDown},
         tick::Tick,
     },
+    time_guard::TimeGuard,
     transfer::Transfers,
     transport::{
         clocks::VoterClocks,
@@ -107,7 +110,7 @@ pub(super) struct Inner {
     /// Its port opens right after.
     pub(super) started_at: Instant,
     pub(super) raft: Consensus,
-    storage: Storage,
+    pub(super) storage: Storage,
     pub(super) hello: Arc<Hello>,
     pub(super) clocks: Arc<VoterClocks>,
     pub(super) cluster: Arc<ClusterView>,
@@ -121,6 +124,7 @@ pub(super) struct Inner {
     snapshots: SnapshotReceiver,
     /// What is wrong with the snapshot that this node sends.
     pub(super) snapshot_damage: watch::Receiver<Option<String>>,
+    pub(super) hash_disagreement: Disagreement,
     forward: Arc<OnceLock<Arc<dyn ForwardHandler>>>,
     ready: watch::Sender<bool>,
     applied: watch::Sender<Applied>,
@@ -172,7 +176,9 @@ impl RaftNode {
         hello.set_witness(Arc::new(Holdings { raft: raft.clone(), storage: storage.clone() }));
 
         let stopping = CancellationToken::new();
-        let cluster = ClusterView::new(own_id, clocks.clone(), membership);
+        let time = TimeGuard::new(host.clock.clone(), options.time);
+        time.observe(storage.state.read().map_err(|error| StartError::Consensus(error.to_string()))?.meta().time_ms);
+        let cluster = ClusterView::new(own_id, clocks.clone(), time, membership);
         let pump = ReadPump::new(options.reads, host.clock.clone());
         let snapshots_in = SnapshotReceiver::new(raft.clone(), storage.checkpoints.clone(), timings.no_progress * 3);
         let reads = Reads::new(
@@ -233,6 +239,7 @@ impl RaftNode {
             changes,
             transfers,
             next_index: next_index.clone(),
+            hash_disagreement: Disagreement::default(),
             forward: Arc::default(),
             ready: watch::channel(false).0,
             applied: watch::channel(Applied::default()).0,
@@ -247,7 +254,12 @@ impl RaftNode {
         node.spawn(next_index.run_switch(cluster.clone(), peers.clone(), proposer.clone(), stopping.clone()));
         node.spawn(node.clone().mark_put_back(host.clone(), stopping.clone()));
         node.spawn(node.clone().hand_over_when_damaged(stopping.clone()));
+        let (state, checks) = (node.0.storage.state.clone(), node.0.options.integrity);
+        node.spawn(Scrubber { state: state.clone(), host: host.clone(), checks }.run(stopping.clone()));
         let leader = Leader { cluster, reads, proposer, host };
+        let hash_check = HashCheck::new(peers.clone(), checks.hash_interval, node.0.hash_disagreement.clone());
+        node.spawn(leader.clone().perform(hash_check, stopping.clone()));
+        node.spawn(leader.clone().perform(StepDown { state, transfers: node.0.transfers.clone() }, stopping.clone()));
         node.spawn(leader.clone().perform(Due::default(), stopping.clone()));
         node.spawn(leader.clone().perform(FeedCompaction, stopping.clone()));
         node.spawn(leader.clone().perform(CommandLevel { peers: peers.clone(), known }, stopping.clone()));
@@ -459,6 +471,9 @@ impl RaftNode {
             let seen = *position.borrow_and_update();
             let now = Applied { index: seen.applied_index().unwrap_or(0), revision: seen.revision };
             self.note_removed(now.index, &mut members_known);
+            if let Ok(view) = self.0.storage.state.read() {
+                self.0.cluster.time_guard().observe(view.meta().time_ms);
+            }
             self.0.applied.send_if_modified(|applied| std::mem::replace(applied, now) != now);
             let ready = self.0.reads.check_ready().is_ok();
             self.0.ready.send_if_modified(|before| std::mem::replace(before, ready) != ready);
@@ -492,6 +507,10 @@ async fn reset_backoffs(raft: Consensus, mut up: mpsc::UnboundedReceiver<u64>, s
 
 impl Store for RaftNode {
     fn propose(&self, proposal: Proposal, deadline: Deadline) -> BoxFuture<'_, Result<Answer, ProposeError>> {
+        // The result would come from the damaged state. This node is stepping down.
+        if self.0.storage.state.damage().is_some() {
+            return Box::pin(async { Err(ProposeError::NoLeader) });
+        }
         Box::pin(self.0.proposer.propose(proposal, deadline))
     }
 

@@ -8,6 +8,7 @@ use openraft::{Config, SnapshotPolicy};
 use thiserror::Error;
 
 use super::limits::{DIAL_PAUSE, FORM_PATIENCE, SENDING_LOG_BYTES};
+use super::time_guard::TimeBounds;
 use crate::storage::types::{Node, NodeId};
 
 /// Times of consensus. All derive from the round trip between the farthest voters; see [`RaftTimes`].
@@ -160,6 +161,32 @@ impl ReadBounds {
     }
 }
 
+/// How often the state is checked.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct IntegrityChecks {
+    /// Between two comparisons of the nodes' state hashes.
+    pub hash_interval: Duration,
+    /// Between two scrubs of this node's state.
+    pub scrub_interval: Duration,
+    pub scrub_bytes_per_second: u64,
+}
+
+impl From<&StorageSection> for IntegrityChecks {
+    fn from(storage: &StorageSection) -> Self {
+        Self {
+            hash_interval: Duration::from_secs(storage.hash_check_interval_s),
+            scrub_interval: Duration::from_secs(storage.scrub_interval_s),
+            scrub_bytes_per_second: storage.scrub_mib_per_s << 20,
+        }
+    }
+}
+
+impl Default for IntegrityChecks {
+    fn default() -> Self {
+        Self::from(&StorageSection::default())
+    }
+}
+
 /// Everything consensus is told from outside.
 #[derive(Debug, Clone)]
 pub struct RaftOptions {
@@ -173,6 +200,8 @@ pub struct RaftOptions {
     pub log: LogBounds,
     pub proposals: ProposalBounds,
     pub reads: ReadBounds,
+    pub integrity: IntegrityChecks,
+    pub time: TimeBounds,
     /// A learner may be promoted after its lag stayed below [`RaftOptions::promote_lag_entries`] for so long.
     pub promote_after: Duration,
     /// See [`RaftOptions::promote_after`].
@@ -192,6 +221,8 @@ impl RaftOptions {
             log: LogBounds::default(),
             proposals: ProposalBounds::default(),
             reads: ReadBounds::for_timings(&timings),
+            integrity: IntegrityChecks::default(),
+            time: TimeBounds::default(),
             promote_after: Duration::from_secs(2),
             promote_lag_entries: 200,
             snapshot_bytes_per_second: None,

@@ -101,8 +101,8 @@ impl Proposer {
         if let Some(hint) = self.cluster.hint() {
             return Err(ProposeError::NotLeader { hint: Some(hint) });
         }
-        if !(self.takes)(&proposal.command) {
-            let message = "possible once every node runs a release that knows it".into();
+        if !self.takes(&proposal.command) {
+            let message = "this needs a newer release on every node; finish the upgrade first".into();
             return Ok(Err(Rejection::Invalid { field_path: "command".into(), message }));
         }
         let mut encoded = Vec::new();
@@ -124,6 +124,11 @@ impl Proposer {
             Leadership::Unknown => ProposeError::NoLeader,
             _ => ProposeError::DeadlineExceeded,
         })
+    }
+
+    /// True if the cluster feature version allows the command.
+    pub fn takes(&self, command: &Command) -> bool {
+        (self.takes)(command)
     }
 
     /// Entries under way.
@@ -256,7 +261,7 @@ impl Proposer {
     /// Gives an entry to consensus; `None` when that has stopped.
     async fn hand_over(&self, raft: &Consensus, commands: Vec<Waiting>) -> Option<BoxFuture<'static, Outcome>> {
         let parts = commands.iter().map(|command| command.encoded.as_slice());
-        let entry = EncodedBatch(encode_batch(self.cluster.median_time_ms(), commands.len(), parts).into());
+        let entry = EncodedBatch(encode_batch(self.cluster.time_ms(), commands.len(), parts).into());
         let (responder, answered) = ProgressResponder::<TypeConfig, ClientWriteResult<TypeConfig>>::complete_only();
         if raft.client_write_ff(entry, Some(responder)).await.is_err() {
             for command in commands {
@@ -314,7 +319,12 @@ mod tests {
     async fn few_entries_leave_at_once_and_the_next_gathers_until_it_is_full_or_has_waited() {
         let bounds = ProposalBounds::default();
         let clocks = Arc::new(VoterClocks::new(Arc::new(SystemClock)));
-        let cluster = ClusterView::new(1, clocks, StoredMembership::default());
+        let cluster = ClusterView::new(
+            1,
+            clocks,
+            crate::raft::time_guard::TimeGuard::new(Arc::new(crate::seam::SystemClock), Default::default()),
+            StoredMembership::default(),
+        );
         let proposer = Proposer::new(bounds, cluster, Arc::new(|_| true));
         // A caller that has gone is left out.
         let mut callers = Vec::new();

@@ -291,6 +291,12 @@ impl RaftService for RaftRpc {
         Ok(Response::new(frame(&reply)))
     }
 
+    async fn hash_mark(&self, request: Request<RaftFrame>) -> Result<Response<RaftFrame>, Status> {
+        self.caller(&request)?;
+        let view = self.admin.0.storage.state.read().map_err(stopped)?;
+        Ok(Response::new(frame(&alert_core::state::read_hash_mark(&view).map_err(stopped)?)))
+    }
+
     async fn anchor_audit(&self, request: Request<RaftFrame>) -> Result<Response<RaftFrame>, Status> {
         // A node speaks for its own log only.
         let said = self.member(&request)?;

@@ -5,6 +5,7 @@ use std::{
     sync::{Arc, Mutex},
 };
 
+use alert_core::{codec, mutants::Mutant, state::command::Batch};
 use futures::{Stream, StreamExt};
 use openraft::{
     OptionalSend,
@@ -51,21 +52,36 @@ impl StateMachine {
     }
 
     async fn apply_chunk(&self, chunk: &mut Chunk) -> io::Result<()> {
-        let Chunk { entries, responders, bytes } = std::mem::take(chunk);
+        let Chunk { mut entries, responders, bytes } = std::mem::take(chunk);
         let Some(last) = entries.last() else { return Ok(()) };
         let last_index = last.log_id.index;
         let at_ms = entries.iter().filter_map(entry::proposed_at_ms).max();
         // A quorum of others may have committed what is not on this node's disk yet. Should it die now, its state would be
         // ahead of its log, or against it.
         self.storage.log.durable(last_index).await?;
+        if Mutant::ApplyDiverges.is_planted() && self.storage.directory.identity().node_id == 2 {
+            entries.iter_mut().for_each(delay);
+        }
         let answers = self.storage.state.apply(entries).await?;
-        self.marks.lock().expect("held for this line only").note(last_index, bytes as u64, at_ms);
+        let time_ms = self.storage.state.read()?.meta().time_ms;
+        let mut marks = self.marks.lock().expect("held in this function only");
+        marks.note(last_index, bytes as u64, at_ms);
+        marks.limit_time(last_index, time_ms);
         for (responder, answer) in responders.into_iter().zip(answers) {
             if let Some(responder) = responder {
                 responder.send(answer);
             }
         }
         Ok(())
+    }
+}
+
+/// For [`Mutant::ApplyDiverges`].
+fn delay(entry: &mut Entry) {
+    if let Payload::Normal(EncodedBatch(bytes)) = &mut entry.payload
+        && let Ok(batch) = codec::decode::<Batch>(bytes)
+    {
+        *bytes = codec::encode(&Batch { proposed_at_ms: batch.proposed_at_ms + 1, ..batch }).into();
     }
 }
 

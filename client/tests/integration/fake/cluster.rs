@@ -117,6 +117,10 @@ impl ClusterService for Service {
     async fn promote(&self, _: Request<pb::PromoteRequest>) -> Result<Response<pb::MembershipResponse>, Status> {
         Err(Status::unimplemented("not in this fake"))
     }
+    async fn set_time(&self, _: Request<pb::SetTimeRequest>) -> Result<Response<pb::SetTimeResponse>, Status> {
+        Err(Status::unimplemented("the fake cluster has no replicated time"))
+    }
+
     async fn trigger_snapshot(
         &self,
         _: Request<pb::TriggerSnapshotRequest>,

@@ -7,7 +7,7 @@ use super::{
     commands::{hits, links, policy},
     context::{Applied, Context, answered},
     family::{Family, parse_due},
-    feed, level,
+    feed, hash_check, level,
     requests::{self, Seen},
     rules, scan_prefix,
     writer::{Caches, Writer},
@@ -31,7 +31,7 @@ pub fn apply(base: &dyn View, caches: &mut Caches, batches: &[Batch]) -> Result<
     let mut writer = Writer::new(base, caches)?;
     let mut answers = Vec::with_capacity(batches.len());
     for batch in batches {
-        // Replicated time never goes back, whatever a leader's clock says.
+        // Only `SetTime` moves the replicated time back, whatever a leader's clock says.
         writer.meta.time_ms = writer.meta.time_ms.max(batch.proposed_at_ms);
         requests::expire(&mut writer)?;
         let mut batch_answers = Vec::with_capacity(batch.proposals.len());
@@ -87,8 +87,19 @@ fn execute_without_rules(writer: &mut Writer<'_>, proposal: &Proposal) -> Option
         Command::AnchorAudit { node_id, sequence, head } => audit::anchor(writer, *node_id, *sequence, *head),
         Command::CompactFeed { before_revision } => feed::compact(writer, *before_revision),
         Command::Enable { level } => level::enable(writer, *level),
+        Command::MarkHash => hash_check::mark(writer),
+        Command::ConfirmHash { mark } => hash_check::confirm(writer, *mark),
+        Command::SetTime { to_ms } => set_time(writer, *to_ms),
+        Command::RetireAudit { before_ms } => audit::retire(writer, proposal.caller.as_ref(), *before_ms),
         _ => return None,
     })
+}
+
+fn set_time(writer: &mut Writer<'_>, to_ms: u64) -> Applied {
+    writer.meta.time_ms = to_ms;
+    // Both bounds assume that the time only moves forward.
+    (writer.caches.requests_since_ms, writer.caches.sessions_since_ms) = (None, None);
+    Ok(writer.done_without_id(Outcome::Changed))
 }
 
 fn execute(step: &mut Context<'_, '_>, command: Command) -> Applied {
@@ -113,6 +124,10 @@ fn execute(step: &mut Context<'_, '_>, command: Command) -> Applied {
         | Command::AcknowledgeFeed { .. }
         | Command::AnchorAudit { .. }
         | Command::CompactFeed { .. }
+        | Command::MarkHash
+        | Command::ConfirmHash { .. }
+        | Command::SetTime { .. }
+        | Command::RetireAudit { .. }
         | Command::Enable { .. } => unreachable!("done by execute_without_rules"),
         Command::Create { id, alert, as_draft } => step.create(id, alert, as_draft),
         Command::Update { id, expected_version, alert } => step.update(id, expected_version, alert),

@@ -1,15 +1,17 @@
 //! Audit log anchors. An anchor is the sequence number and hash of a log's last record, replicated to every node.
 //! Anchors reveal a truncated or completely rewritten log, which a hash chain alone cannot.
 
+use serde::{Deserialize, Serialize};
+
 use super::{
     View, ViewError,
-    command::Outcome,
+    command::{Outcome, Rejection},
     context::Applied,
     family::{Family, sys},
     scan_prefix,
     writer::Writer,
 };
-use crate::{audit::Anchor, codec, limits};
+use crate::{alert::Caller, audit::Anchor, codec, limits};
 
 const HOUR_MS: u64 = 60 * 60 * 1000;
 
@@ -83,6 +85,36 @@ pub fn read_audit_anchors(view: &dyn View, node_id: u64) -> Result<Vec<Anchor>, 
         Ok(true)
     })?;
     Ok(anchors)
+}
+
+/// The decision that audit records from before some time need not be kept.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Retirement {
+    pub before_ms: u64,
+    /// When it was decided, in replicated time.
+    pub at_ms: u64,
+    /// `None` if the configured retention time caused it.
+    pub by: Option<Caller>,
+}
+
+/// The newest retirement.
+pub fn read_retirement(view: &dyn View) -> Result<Option<Retirement>, ViewError> {
+    Ok(view.get(Family::Sys, sys::AUDIT_RETIRED)?.map(|bytes| codec::decode(&bytes)).transpose()?)
+}
+
+/// The time only moves forward, because files may have been deleted already.
+pub(super) fn retire(writer: &mut Writer<'_>, by: Option<&Caller>, before_ms: u64) -> Applied {
+    let at_ms = writer.meta.time_ms;
+    if before_ms > at_ms {
+        return Err(Rejection::Invalid { field_path: "before".into(), message: "must be in the past".into() }.into());
+    }
+    if read_retirement(writer.view())?.is_some_and(|last| last.before_ms >= before_ms) {
+        return Ok(writer.done_without_id(Outcome::Unchanged));
+    }
+    let retirement = Retirement { before_ms, at_ms, by: by.cloned() };
+    writer.set(Family::Sys, sys::AUDIT_RETIRED.to_vec(), Some(codec::encode(&retirement)))?;
+    writer.meta.revision += 1;
+    Ok(writer.done_without_id(Outcome::Changed))
 }
 
 /// Nodes of whose logs anchors are kept.

@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use super::HashMark;
 use crate::{
     alert::{AlertId, Caller, attachment::ContentHash},
     codec,
@@ -136,6 +137,14 @@ pub enum Command {
     SwitchNormaliser { version: u32 },
     /// From now on commands up to this level may follow. Proposed once every member knows them.
     Enable { level: u32 },
+    /// Starts a comparison of state hashes: each node notes its own hash at this point of the log.
+    MarkHash,
+    /// Ends it with the hash that a majority of the voters noted. A node that noted another one has diverged.
+    ConfirmHash { mark: HashMark },
+    /// Sets the replicated time, forward or back. Only an operator can cause this.
+    SetTime { to_ms: u64 },
+    /// Allows all nodes to delete audit records from before this time.
+    RetireAudit { before_ms: u64 },
 }
 
 /// What a command came to; kept under its request id.

@@ -105,6 +105,14 @@ pub mod sys {
     /// by the node with each membership; never removed, so that no id is used twice.
     pub const USED_NODE_ID: &[u8] = b"n/";
 
+    /// The time before which audit records are retired.
+    pub const AUDIT_RETIRED: &[u8] = b"retired";
+    /// This node's state hash at the last `MarkHash`. Local to the node.
+    pub const HASH_MARK: &[u8] = b"mark";
+    /// Present while this node's last marked hash differs from the confirmed one. Local to the node.
+    pub const DIVERGED: &[u8] = b"diverged";
+    /// Why this node's data is taken for corrupt. Local to the node.
+    pub const CORRUPT: &[u8] = b"corrupt";
     /// The storage layout of this database; absent = [`FIRST_LAYOUT_VERSION`](super::FIRST_LAYOUT_VERSION). Every release
     /// must keep this key and its encoding.
     pub const LAYOUT: &[u8] = b"layout";
@@ -112,8 +120,8 @@ pub mod sys {
     pub const MIGRATION: &[u8] = b"migration";
 
     /// Prefixes of what the commands of the log alone make.
-    pub const REPLICATED: [&[u8]; 7] =
-        [LABEL_BY_ID, LABEL_BY_HASH, FEED_ACK, AUDIT_ANCHOR, AUDIT_ANCHORS, ERASED, COMMAND_LEVEL];
+    pub const REPLICATED: [&[u8]; 8] =
+        [LABEL_BY_ID, LABEL_BY_HASH, FEED_ACK, AUDIT_ANCHOR, AUDIT_ANCHORS, ERASED, COMMAND_LEVEL, AUDIT_RETIRED];
 
     /// A key under [`USED_NODE_ID`].
     pub fn used_node_id(node_id: u64) -> Vec<u8> {

@@ -13,12 +13,15 @@ use super::{
 use crate::codec;
 
 /// The highest level that this release knows.
-pub const COMMAND_LEVEL: u32 = 0;
+pub const COMMAND_LEVEL: u32 = 1;
 
 impl Command {
-    /// The level that it came with. All that there are came with the first release.
+    /// The feature version that introduced it.
     pub fn level(&self) -> u32 {
-        0
+        match self {
+            Self::MarkHash | Self::ConfirmHash { .. } | Self::SetTime { .. } | Self::RetireAudit { .. } => 1,
+            _ => 0,
+        }
     }
 }
 
@@ -34,6 +37,5 @@ pub(super) fn enable(writer: &mut Writer<'_>, level: u32) -> Applied {
         return Ok(writer.done_without_id(Outcome::Unchanged));
     }
     writer.set(Family::Sys, sys::COMMAND_LEVEL.to_vec(), Some(codec::encode(&level)))?;
-    writer.meta.revision += 1;
     Ok(writer.done_without_id(Outcome::Changed))
 }

@@ -15,7 +15,7 @@ use crate::codec;
 pub struct Meta {
     /// Grows by one with each replicated change.
     pub revision: u64,
-    /// Replicated time, milliseconds since 1970; never goes back.
+    /// Replicated time, milliseconds since 1970. It goes back only at an operator's command.
     pub time_ms: u64,
     /// Sum, modulo 2^128, of the hashes of all entries of the primary families.
     pub state_hash: u128,

@@ -15,6 +15,7 @@ mod context;
 mod erasures;
 pub mod family;
 mod feed;
+mod hash_check;
 mod indexing;
 mod level;
 mod meta;
@@ -28,7 +29,7 @@ mod writer;
 
 pub use alerts::read_version;
 pub use apply::{Effects, apply, next_due_ms};
-pub use audit::{read_anchored_nodes, read_audit_anchors};
+pub use audit::{Retirement, read_anchored_nodes, read_audit_anchors, read_retirement};
 pub use commands::{
     amend::PARENT_EXTENDED,
     attachments::{read_attachment, read_attachment_chunk},
@@ -41,6 +42,7 @@ pub use erasures::{Erasure, erase_again, read_erasures};
 pub use feed::{
     Acknowledgement, Change, FeedEntries, FeedEntry, compactable_before, read_acknowledgement, read_acknowledgements,
 };
+pub use hash_check::{Divergence, HashMark, read_divergence, read_hash_mark};
 pub use indexing::{IndexBuild, IndexWork, index_families, index_work, normaliser_in_force};
 pub use level::{COMMAND_LEVEL, read_command_level};
 pub use meta::Meta;

@@ -225,6 +225,7 @@ public_requests! {
     RemoveRequest;
     TransferLeaderRequest;
     TriggerSnapshotRequest;
+    SetTimeRequest;
 }
 
 /// Of a record only which one it is.

@@ -121,6 +121,7 @@ operations! {
     PROMOTE = "ClusterService"/"Promote", "promote", Kind::KeyedWrite, OPERATOR;
     REMOVE_NODE = "ClusterService"/"Remove", "remove-node", Kind::KeyedWrite, OPERATOR;
     TRANSFER_LEADER = "ClusterService"/"TransferLeader", "transfer-leader", Kind::KeyedWrite, OPERATOR;
+    SET_TIME = "ClusterService"/"SetTime", "set-time", Kind::KeyedWrite, OPERATOR;
     TRIGGER_SNAPSHOT = "ClusterService"/"TriggerSnapshot", "trigger-snapshot", Kind::KeyedWrite, OPERATOR;
 }
 

@@ -61,7 +61,7 @@ macro_rules! admin_answers {
     };
 }
 
-admin_answers! { InitResponse StatusResponse MembershipResponse TransferLeaderResponse TriggerSnapshotResponse }
+admin_answers! { InitResponse StatusResponse MembershipResponse TransferLeaderResponse TriggerSnapshotResponse SetTimeResponse }
 
 impl Api {
     /// Lets an operator in, and keeps in the audit log who changed the cluster, and why. That its certificate is of the
@@ -142,6 +142,10 @@ impl ClusterService for Api {
             admin.transfer_leader(to.to_node_id, deadline)
         })
         .await
+    }
+
+    async fn set_time(&self, request: Request<pb::SetTimeRequest>) -> Result<Response<pb::SetTimeResponse>, Status> {
+        self.administer(&operations::SET_TIME, request, |admin, _, deadline| admin.set_time(deadline)).await
     }
 
     async fn trigger_snapshot(

@@ -307,6 +307,10 @@ impl AdminBackend for FakeAdmin {
         Box::pin(async move { Err(AdminError::NotLeader { hint }) })
     }
 
+    fn set_time(&self, _: Deadline) -> BoxFuture<'_, Result<pb::SetTimeResponse, AdminError>> {
+        refused()
+    }
+
     fn trigger_snapshot(&self, _: Deadline) -> BoxFuture<'_, Result<pb::TriggerSnapshotResponse, AdminError>> {
         refused()
     }

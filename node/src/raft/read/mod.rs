@@ -109,6 +109,10 @@ impl Reads {
     /// # Errors
     /// The reason.
     pub fn check_ready(&self) -> Result<(), ReadError> {
+        if self.store.damage().is_some() {
+            // Callers get no details: they are in the status and in the log.
+            return Err(ReadError::NotReady { reason: "its state is damaged".into() });
+        }
         if *self.installing.borrow() {
             return Err(installing());
         }

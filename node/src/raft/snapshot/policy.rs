@@ -77,7 +77,7 @@ impl SnapshotPolicy {
             let (due, upto, sending) = {
                 let mut marks = self.marks.lock().expect("held in this block only");
                 marks.forget_before(look.purged);
-                let now_ms = self.cluster.median_time_ms().max(marks.newest_ms());
+                let now_ms = self.cluster.time_ms().max(marks.newest_ms());
                 let due = snapshot_due(&look, &marks, &self.bounds, now_ms);
                 let upto = purge_upto(&look, &marks, &self.bounds, now_ms);
                 (due, upto, kept_for_sending(&look, &marks, &self.bounds))

@@ -5,7 +5,9 @@ pub mod disk_stall;
 pub mod expiry;
 pub mod feature_gate;
 pub mod feed_compaction;
+pub mod hash_check;
 pub mod reindex;
+pub mod scrub;
 pub mod tick;
 
 use std::{future::Future, sync::Arc, time::Duration};
@@ -64,7 +66,7 @@ impl Leader {
 
     /// What the median of the voters' clocks says: one wrong clock makes nothing due.
     pub fn now_ms(&self) -> u64 {
-        self.cluster.median_time_ms()
+        self.cluster.time_ms()
     }
 
     /// Reads the newest state; `None` where there is none to read. `what` is what cannot be read then.

@@ -132,7 +132,7 @@ async fn many_readers_share_few_probes() {
 
 #[tokio::test(start_paused = true)]
 async fn one_wrong_clock_moves_no_replicated_time() {
-    let world = World::of(3).await;
+    let world = World::following_clocks(3).await;
     let day_ms = 24 * 3600 * 1000;
     world.write(1, 7, 1).await.unwrap().unwrap();
     let before = world.node(1).read(Level::Local, soon(1)).await.unwrap().meta.time_ms;
@@ -342,7 +342,7 @@ async fn while_a_snapshot_takes_the_place_of_its_state_a_node_serves_no_level() 
 
 #[tokio::test(start_paused = true)]
 async fn an_alert_expires_on_every_node_once_a_majority_of_clocks_says_that_it_has_ended() {
-    let world = World::of(3).await;
+    let world = World::following_clocks(3).await;
     world.node(1).propose(creation(1), soon(5)).await.unwrap().unwrap();
     let state_on = |world: &World, id| {
         let handle = world.node(id).0.reads.newest().unwrap();
@@ -369,7 +369,7 @@ async fn an_alert_expires_on_every_node_once_a_majority_of_clocks_says_that_it_h
 
 #[tokio::test(start_paused = true)]
 async fn old_changes_leave_the_feed_once_a_majority_of_clocks_says_that_they_are_old() {
-    let world = World::of(3).await;
+    let world = World::following_clocks(3).await;
     // Any change will do: the search profile, put once more.
     let mut defaults = RuleSet::default_rules().into_iter();
     let profile = defaults.find(|rules| rule_kind(rules) == pb::RuleKind::SearchProfile).unwrap();

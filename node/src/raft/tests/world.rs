@@ -25,7 +25,7 @@ use crate::{
     api::{Api, ApiOptions, ApiParts, TokenSealer},
     audit::{AuditLog, AuditOptions},
     backend::{AdminBackend, Leadership, Level, ProposeError, ReadError, ReadHandle, Store},
-    raft::{RaftNode, RaftOptions, Timings, options::LogBounds},
+    raft::{RaftNode, RaftOptions, Timings, options::LogBounds, time_guard::TimeBounds},
     seam::{Blocking, Clock, Host, Lane, OsRandom, RealFiles, Threads},
     storage::{
         OpenError, Storage,
@@ -88,6 +88,7 @@ pub struct World {
     blocking: BTreeMap<NodeId, Arc<Inline>>,
     engines: MakeEngines,
     pub log: LogBounds,
+    pub time: TimeBounds,
     /// A node's release, where it is not this one.
     pub releases: BTreeMap<NodeId, Release>,
     /// Of a snapshot being sent; `None` = as fast as it goes.
@@ -141,6 +142,7 @@ impl World {
             blocking: BTreeMap::new(),
             engines,
             log: LogBounds::default(),
+            time: TimeBounds::default(),
             releases: BTreeMap::new(),
             snapshot_bytes_per_second: None,
             on_threads: false,
@@ -152,6 +154,12 @@ impl World {
     /// Voters 1 to `voters`, node 1 the first leader.
     pub async fn of(voters: u64) -> Self {
         Self::new().formed(voters).await
+    }
+
+    /// The same, configured to follow any jump of a majority of the clocks.
+    pub async fn following_clocks(voters: u64) -> Self {
+        let century = Duration::from_secs(100 * 365 * 24 * 3600);
+        Self { time: TimeBounds { step_max: century, downtime_max: century }, ..Self::new() }.formed(voters).await
     }
 
     /// The same with what was set before.
@@ -242,6 +250,7 @@ impl World {
         };
         let mut options = RaftOptions::new("test", id, node, Timings::for_election_timeout(self.election_max));
         options.log = self.log;
+        options.time = self.time;
         options.snapshot_bytes_per_second = self.snapshot_bytes_per_second;
         if let Some(lag_entries_max) = self.lag_entries_max {
             options.reads.lag_entries_max = lag_entries_max;

@@ -38,6 +38,13 @@ impl LogMarks {
         }
     }
 
+    /// The replicated time is `time_ms` after entry `index`. If it was set back, no earlier entry counts as newer.
+    pub fn limit_time(&mut self, index: u64, time_ms: u64) {
+        if index >= self.newest.index && self.newest.at_ms > time_ms {
+            self.marks.iter_mut().chain([&mut self.newest]).for_each(|mark| mark.at_ms = mark.at_ms.min(time_ms));
+        }
+    }
+
     /// Bytes of the log after `index`.
     pub fn bytes_after(&self, index: u64) -> u64 {
         let at = self.marks.iter().rev().find(|mark| mark.index <= index).map_or(0, |mark| mark.bytes);
@@ -82,6 +89,15 @@ mod tests {
     use super::*;
 
     const MINUTE_MS: u64 = 60_000;
+
+    #[test]
+    fn entries_age_again_after_the_time_was_set_back() {
+        let mut marks = LogMarks::default();
+        marks.note(1, 10, Some(900 * MINUTE_MS));
+        marks.limit_time(1, MINUTE_MS);
+        marks.note(2, 10, Some(5 * MINUTE_MS));
+        assert_eq!((marks.index_at(2 * MINUTE_MS), marks.newest_ms()), (1, 5 * MINUTE_MS));
+    }
 
     #[test]
     fn bytes_are_known_by_index() {

@@ -17,7 +17,7 @@ use alert_core::{
     },
 };
 
-use super::{Release, StateError, StateView, families, migrate::migrate};
+use super::{Release, StateError, StateView, damage::Damage, families, migrate::migrate};
 use crate::storage::{
     engine::{Access, Engine, Engines, require_known_families},
     layout::check_layout,
@@ -30,6 +30,7 @@ pub(in crate::storage) struct Database {
     path: PathBuf,
     epoch: AtomicU64,
     revoked: AtomicBool,
+    damage: Damage,
 }
 
 impl Database {
@@ -38,7 +39,7 @@ impl Database {
     pub fn open(engines: &dyn Engines, path: &Path, access: Access, release: Release) -> Result<Arc<Self>, StateError> {
         let engine = engines.open(path, &families::spec(), access)?;
         let (path, revoked) = (path.to_path_buf(), AtomicBool::new(false));
-        let database = Arc::new(Self { engine, path, epoch: AtomicU64::new(1), revoked });
+        let database = Arc::new(Self { engine, path, epoch: AtomicU64::new(1), revoked, damage: Damage::default() });
         // The version first: it says how to decode everything else.
         let view = database.raw_view()?;
         check_layout(read_layout(&view)?, release.layout())
@@ -51,10 +52,15 @@ impl Database {
         }
         if access == Access::ReadWrite {
             release.check(&view)?;
+            database.damage.load(&view)?;
             drop(view);
             migrate(&database, release)?;
         }
         Ok(database)
+    }
+
+    pub(super) fn damage(&self) -> &Damage {
+        &self.damage
     }
 
     /// The storage layout.

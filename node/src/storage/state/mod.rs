@@ -8,11 +8,13 @@
 //! in the same batch as its writes, so a crash loses only a suffix, which is applied again. One batch holds the data,
 //! every index, the feed and the position, so a reader of one snapshot sees exactly one applied index.
 
+mod damage;
 mod database;
 mod error;
 mod families;
 mod migrate;
 mod release;
+mod scrub;
 mod store;
 #[cfg(test)]
 mod tests;
@@ -21,6 +23,7 @@ mod view;
 pub use error::StateError;
 pub use families::{index as family_index, spec};
 pub use release::Release;
+pub use scrub::Scrub;
 pub use store::{StateStore, Worked};
 pub use view::{Position, StateView};
 

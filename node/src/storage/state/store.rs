@@ -196,6 +196,11 @@ impl StateStore {
         Ok(self.database().engine().compact(families::index(family), None, None)?)
     }
 
+    /// The database in use, without the cost of a reference count.
+    pub(super) fn with_database<T>(&self, read: impl FnOnce(&Database) -> T) -> T {
+        read(&self.shared.database.load())
+    }
+
     /// The database in use.
     pub(in crate::storage) fn database(&self) -> Arc<Database> {
         self.shared.database.load_full()
@@ -310,6 +315,7 @@ impl Shared {
 
     fn write(&self, writer: &mut Writer, writes: Vec<Write>, raft: RaftMeta) -> Result<Position, StateError> {
         let (mut batch, mut later) = (WriteBatch::default(), WriteBatch::default());
+        let is_compared = writes.iter().any(|(family, key, _)| *family == Family::Sys && key == sys::DIVERGED);
         for (family, key, value) in writes {
             let splits = Mutant::IndexInSecondBatch.is_planted() && !family.is_primary() && family != Family::Sys;
             put(if splits { &mut later } else { &mut batch }, (family, key, value));
@@ -321,7 +327,11 @@ impl Shared {
             database.engine().write(later)?;
         }
         writer.raft = raft;
-        Ok(self.publish(database.view()?))
+        let view = database.view()?;
+        if is_compared {
+            database.damage().load_divergence(&view)?;
+        }
+        Ok(self.publish(view))
     }
 
     fn put(&self, database: &Database, batch: WriteBatch) -> Result<(), EngineError> {

@@ -10,7 +10,7 @@ use alert_core::{
     },
 };
 
-use super::{Database, StateError, families};
+use super::{Database, StateError, damage::Damage, families};
 use crate::storage::{
     engine::{EngineCursor, EngineError, EngineSnapshot},
     limits,
@@ -84,6 +84,15 @@ impl StateView {
         Ok(applied.map(Into::into))
     }
 
+    pub(super) fn damage(&self) -> &Damage {
+        self.database.damage()
+    }
+
+    fn read_error(&self, error: &EngineError) -> ViewError {
+        self.damage().note_read_error(error);
+        ViewError(error.to_string())
+    }
+
     fn check(&self) -> Result<(), ViewError> {
         if self.database.is_revoked() {
             return Err(ViewError("a snapshot replaced the state, and this reader's grace period has ended".into()));
@@ -95,12 +104,12 @@ impl StateView {
 impl View for StateView {
     fn get(&self, family: Family, key: &[u8]) -> Result<Option<Vec<u8>>, ViewError> {
         self.check()?;
-        self.snapshot.get(families::index(family), key).map_err(view_error)
+        self.snapshot.get(families::index(family), key).map_err(|error| self.read_error(&error))
     }
 
     fn may_contain(&self, family: Family, key: &[u8]) -> Result<bool, ViewError> {
         self.check()?;
-        self.snapshot.may_contain(families::index(family), key).map_err(view_error)
+        self.snapshot.may_contain(families::index(family), key).map_err(|error| self.read_error(&error))
     }
 
     fn cursor(&self, family: Family) -> Box<dyn Cursor + '_> {
@@ -117,7 +126,7 @@ struct StateCursor<'a> {
 impl Cursor for StateCursor<'_> {
     fn seek(&mut self, key: &[u8], prefix: &[u8]) -> Result<(), ViewError> {
         self.view.check()?;
-        self.inner.seek(key, prefix).map_err(view_error)
+        self.inner.seek(key, prefix).map_err(|error| self.view.read_error(&error))
     }
 
     fn entry(&self) -> Option<(&[u8], &[u8])> {
@@ -125,10 +134,6 @@ impl Cursor for StateCursor<'_> {
     }
 
     fn next(&mut self) -> Result<(), ViewError> {
-        self.inner.next().map_err(view_error)
+        self.inner.next().map_err(|error| self.view.read_error(&error))
     }
-}
-
-fn view_error(error: EngineError) -> ViewError {
-    ViewError(error.to_string())
 }

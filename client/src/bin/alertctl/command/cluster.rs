@@ -67,6 +67,8 @@ enum Verb {
     Status,
     /// Build a snapshot now, on the node given with --node or else on the leader.
     Snapshot,
+    /// Set the replicated time to the nodes' clocks, after the check 'time' has failed.
+    SetTime,
 }
 
 pub async fn run(app: &App, cluster: Cluster) -> Result<Exit, Failure> {
@@ -106,6 +108,20 @@ pub async fn run(app: &App, cluster: Cluster) -> Result<Exit, Failure> {
             let answer = admin.transfer_leader(to).await?;
             app.output.message(&answer, |answer| {
                 format!("node {} is the leader in term {}", answer.leader_id, answer.term)
+            })?;
+        }
+        Verb::SetTime => {
+            let leader = leader_status(&admin).await?;
+            let problem = leader.checks.iter().find(|check| check.name == "time" && !check.ok);
+            let now = problem.map_or("the leader reports no problem with the time", |check| &check.detail);
+            app.confirm(&format!(
+                "Now: {now}.\nThis sets the replicated time to the voters' clocks. Every alert that is past its expiry by \
+                 then expires, which cannot be undone. Check the clocks first."
+            ))?;
+            app.output.message(&admin.set_time().await?, |answer| {
+                let [previous, time] = [&answer.previous, &answer.time]
+                    .map(|time| time.as_ref().map(alert_client::present::time).unwrap_or_default());
+                format!("the replicated time is {time}; it was {previous}")
             })?;
         }
         Verb::Snapshot => {

@@ -77,6 +77,10 @@ fn commands() -> Vec<Command> {
         Command::Found { rules: vec![bytes(), bytes()] },
         Command::SwitchNormaliser { version: 3 },
         Command::Enable { level: 300 },
+        Command::MarkHash,
+        Command::ConfirmHash { mark: crate::state::HashMark { round: 300, hash: 5 } },
+        Command::SetTime { to_ms: 300 },
+        Command::RetireAudit { before_ms: 300 },
     ]
 }
 

@@ -1,0 +1,58 @@
+//! The node's health checks, as the status lists them.
+
+use alert_core::pb;
+
+use super::{RaftNode, node::Inner};
+
+/// A clock that differs from this node's by more fails its check.
+const SKEW_MAX_MS: u64 = 1000;
+
+impl RaftNode {
+    /// Why this node does not serve from its state; `None` if the state is healthy.
+    pub fn damage(&self) -> Option<String> {
+        self.0.storage.state.damage()
+    }
+
+    /// What is wrong with the replicated time, seen from this node.
+    pub fn time_problem(&self) -> Option<String> {
+        self.0.cluster.time_guard().problem()
+    }
+
+    /// On the leader: the state hashes differ, and no majority says which is right.
+    pub fn hash_disagreement(&self) -> Option<String> {
+        self.0.hash_disagreement()
+    }
+}
+
+impl Inner {
+    fn hash_disagreement(&self) -> Option<String> {
+        self.hash_disagreement.load_full().filter(|_| self.cluster.leads()).map(|reason| (*reason).clone())
+    }
+
+    /// `failure` is the reason why consensus has stopped.
+    pub(super) fn checks(&self, failure: Option<String>) -> Vec<pb::Check> {
+        let check = |name: &str, ok: bool, detail: String| pb::Check { name: name.into(), ok, detail };
+        let unless = |name, problem: Option<String>| check(name, problem.is_none(), problem.unwrap_or_default());
+        let mut checks = vec![
+            unless("consensus", failure),
+            unless("reads", self.reads.check_ready().err().map(|error| error.to_string())),
+            check("quorum", !self.pump.without_quorum(), self.pump.last_failure()),
+            unless("state", self.storage.state.damage().or_else(|| self.hash_disagreement())),
+            unless("time", self.cluster.time_guard().problem()),
+        ];
+        if let Some(damage) = self.snapshot_damage.borrow().clone() {
+            checks.push(check("snapshot", false, damage));
+        }
+        if let Some(detail) = self.next_index.describe() {
+            checks.push(check("next index", true, detail));
+        }
+        for (id, _) in self.cluster.membership().nodes().filter(|(id, _)| **id != self.options.node_id) {
+            checks.push(check(&format!("node {id}"), self.peers.reachable(*id), self.peers.last_fault(*id)));
+        }
+        for (id, skew_ms) in self.clocks.skews_ms() {
+            let ok = skew_ms.unsigned_abs() < SKEW_MAX_MS;
+            checks.push(check(&format!("clock of node {id}"), ok, format!("{skew_ms} ms ahead of this node's")));
+        }
+        checks
+    }
+}

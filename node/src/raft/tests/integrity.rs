@@ -1,0 +1,106 @@
+//! A node whose state differs from the others', or from its own hash, stops serving.
+
+use std::time::Duration;
+
+use alert_core::{
+    mutants::Mutant,
+    state::{View, family::Family},
+};
+use tokio::time::sleep;
+
+use super::world::{World, soon};
+use crate::{
+    backend::{Level, ReadError, Store},
+    storage::{
+        testing::{alert_id, creation},
+        types::NodeId,
+    },
+};
+
+/// Longer than the interval of hash comparisons.
+const ROUND: Duration = Duration::from_secs(70);
+
+fn damaged(world: &World) -> Vec<NodeId> {
+    world.running().into_iter().filter(|id| world.node(*id).damage().is_some()).collect()
+}
+
+async fn assert_does_not_serve(world: &World, id: NodeId, reason: &str) {
+    let read = world.node(id).read(Level::Local, soon(1)).await.map(drop);
+    assert!(matches!(&read, Err(ReadError::NotReady { reason }) if reason.contains("damaged")), "{read:?}");
+    world
+        .until_status(id, "its status says why", |status| {
+            !status.ready && status.checks.iter().any(|it| it.name == "state" && !it.ok && it.detail.contains(reason))
+        })
+        .await;
+}
+
+/// Creates an alert that node 2 applies differently.
+async fn diverge(world: &World) {
+    Mutant::plant(Some(Mutant::ApplyDiverges));
+    sleep(Duration::from_secs(1)).await;
+    world.node(world.leader().await).propose(creation(1), soon(5)).await.unwrap().unwrap();
+    sleep(Duration::from_secs(1)).await;
+    Mutant::plant(None);
+}
+
+#[cfg_attr(not(debug_assertions), ignore = "needs the planted bugs")]
+#[tokio::test(start_paused = true)]
+async fn a_diverged_node_stops_serving_also_as_leader_and_after_a_restart() {
+    use crate::backend::AdminBackend;
+    for leader in [1, 2] {
+        let mut world = World::of(3).await;
+        if leader != 1 {
+            world.node(1).admin().transfer_leader(leader, soon(5)).await.unwrap();
+        }
+        sleep(ROUND).await;
+        assert_eq!(damaged(&world), [0; 0]);
+        diverge(&world).await;
+        sleep(ROUND).await;
+        assert_eq!(damaged(&world), [2], "the majority is right, whoever leads");
+        assert_does_not_serve(&world, 2, "diverged").await;
+        let leader = world.leader().await;
+        assert_ne!(leader, 2);
+        world.write(leader, 7, 1).await.unwrap().unwrap();
+        world.kill(2).await;
+        world.start(2).await;
+        sleep(Duration::from_secs(5)).await;
+        assert_does_not_serve(&world, 2, "diverged").await;
+    }
+}
+
+#[cfg_attr(not(debug_assertions), ignore = "needs the planted bugs")]
+#[tokio::test(start_paused = true)]
+async fn without_a_majority_for_one_hash_the_leader_reports_and_no_node_stops() {
+    let mut world = World::of(3).await;
+    world.kill(3).await;
+    diverge(&world).await;
+    sleep(ROUND).await;
+    assert_eq!(damaged(&world), [0; 0]);
+    assert!(world.node(1).hash_disagreement().is_some_and(|reason| reason.contains("none has a majority")));
+    world.start(3).await;
+    sleep(2 * ROUND).await;
+    assert_eq!((damaged(&world), world.node(1).hash_disagreement()), (vec![2], None));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_scrub_finds_a_lost_record_and_a_restart_serves_again_only_after_a_clean_scrub() {
+    let mut world = World::of(3).await;
+    world.node(1).propose(creation(1), soon(5)).await.unwrap().unwrap();
+    sleep(Duration::from_secs(1)).await;
+    let id = alert_id(1);
+    let record = world.storage(3).state.read().unwrap().get(Family::Alerts, id.as_bytes()).unwrap().unwrap();
+    world.storage(3).state.tamper(Family::Alerts, id.as_bytes(), None);
+    sleep(Duration::from_secs(610)).await;
+    assert_eq!(damaged(&world), [3]);
+
+    world.kill(3).await;
+    world.start(3).await;
+    sleep(Duration::from_secs(5)).await;
+    assert_does_not_serve(&world, 3, "corrupt").await;
+
+    world.storage(3).state.tamper(Family::Alerts, id.as_bytes(), Some(&record));
+    world.kill(3).await;
+    world.start(3).await;
+    world.until_ready(3).await;
+    assert_eq!(damaged(&world), [0; 0]);
+}
