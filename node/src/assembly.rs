@@ -69,6 +69,7 @@ impl Assembly {
         let (log, state, audit_work) = (storage.log.disk_work(), storage.state.disk_work(), audit.disk_work());
         node.watch_disks(vec![("log", log), ("state", state), ("audit", audit_work)]);
         node.anchor_audit(audit.head(), limits::AUDIT_ANCHOR_INTERVAL);
+        node.retire_audit_files(Arc::clone(&audit) as _);
         let api = Api::new(ApiParts {
             store: Arc::new(node.clone()),
             audit: Arc::clone(&audit) as _,

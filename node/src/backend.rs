@@ -5,7 +5,7 @@ use std::{sync::Arc, time::Duration};
 
 use alert_core::{
     alert::{AlertId, Caller},
-    audit::{Anchor, Chain},
+    audit::{self, Anchor, Chain},
     codec, pb,
     search::Normalisers,
     state::{
@@ -231,6 +231,8 @@ pub struct AuditEntry {
 /// What was found in a stretch of the audit log.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct AuditPage {
+    /// Records missing between the files that were read.
+    pub missing: Vec<pb::AuditGap>,
     pub records: Vec<pb::AuditRecord>,
     /// What the next stretch comes after; `None` = there is none.
     pub next: Option<u64>,
@@ -242,12 +244,9 @@ pub struct AuditPage {
 pub struct Receipt(pub String);
 
 impl Receipt {
-    /// Bytes of the hash that stand in a receipt.
-    const HASH_BYTES: usize = 4;
-
     /// Of the record with this hash, at this place in the log of `node`.
     pub fn new(node: &str, sequence: u64, hash: &[u8; 32]) -> Self {
-        Self(format!("{node}-{sequence}-{}", HEXLOWER.encode(&hash[..Self::HASH_BYTES])))
+        Self(audit::receipt(node, sequence, hash))
     }
 
     /// The record's place in its log; `None` for what is no receipt, or a sealed one.
@@ -255,7 +254,7 @@ impl Receipt {
         let (place, hash) = self.0.rsplit_once('-')?;
         let (_, sequence) = place.rsplit_once('-')?;
         let hash = HEXLOWER.decode(hash.as_bytes()).ok()?;
-        if hash.len() == Self::HASH_BYTES { sequence.parse().ok() } else { None }
+        if hash.len() == audit::RECEIPT_HASH_BYTES { sequence.parse().ok() } else { None }
     }
 }
 
@@ -308,6 +307,12 @@ pub struct AuditVerdict {
 
 /// Reads the audit log of this node.
 pub trait AuditBackend: Send + Sync + 'static {
+    /// The period that the log covers, and its gaps as far as they show without reading the files.
+    fn coverage(&self) -> BoxFuture<'_, Result<pb::AuditCoverage, AuditError>>;
+
+    /// Deletes the oldest files whose records are all from before `before_ms`.
+    fn retire(&self, before_ms: u64) -> BoxFuture<'_, Result<(), AuditError>>;
+
     /// Checks the chain, from its first record or from where `begun` ended, and that it holds what the cluster remembers
     /// of it. A long log takes several calls.
     fn verify(&self, begun: Option<Chain>, anchors: Vec<Anchor>) -> BoxFuture<'_, Result<AuditVerdict, AuditError>>;

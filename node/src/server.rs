@@ -239,6 +239,7 @@ pub(crate) fn audit_options(config: &NodeConfig) -> AuditOptions {
         directory: config.storage.audit_directory.clone(),
         cluster_id: config.node.cluster_id.clone(),
         node_name: config.node.name.clone(),
+        history_file: config.storage.log_directory.join("audit-history.json"),
     }
 }
 
@@ -253,6 +254,7 @@ pub(crate) fn raft_options(config: &NodeConfig) -> RaftOptions {
     let storage = &config.storage;
     let mut options = RaftOptions::new(&config.node.cluster_id, config.node.id, node, config.raft_times().into());
     options.log = storage.into();
+    options.audit_retention = storage.audit_retention_days.map(|days| Duration::from_secs(days * 24 * 3600));
     options.integrity = storage.into();
     options.time = (&config.policy).into();
     options.proposals = (&config.limits).into();

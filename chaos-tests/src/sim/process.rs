@@ -101,7 +101,12 @@ fn blueprint(machine: &Arc<Machine>, around: &Surroundings) -> Blueprint {
     Blueprint {
         engines: Arc::new(MemoryEngines::new(host.files.clone())),
         directories: DirectoryOptions { log: LOG.into(), state: STATE.into(), cluster_id: CLUSTER.into(), node_id: id },
-        audit: AuditOptions { directory: AUDIT.into(), cluster_id: CLUSTER.into(), node_name: node_name(id) },
+        audit: AuditOptions {
+            directory: AUDIT.into(),
+            cluster_id: CLUSTER.into(),
+            node_name: node_name(id),
+            history_file: std::path::Path::new(LOG).join("audit-history.json"),
+        },
         raft,
         connector: Arc::new(SimConnector { directory: around.directory.clone(), from: node_name(id) }),
         sealer: TokenSealer::new(TOKEN_KEY, Arc::clone(&host.random)),

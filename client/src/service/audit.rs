@@ -12,4 +12,6 @@ calls! {
     ask verify_audit(VerifyAuditRequest) -> VerifyAuditResponse;
     /// Returns the replicated anchors (chain heads) of the nodes' logs, for verifying log files offline.
     read audit_anchors(AuditAnchorsRequest) -> AuditAnchorsResponse;
+    /// Lets every node delete audit files with only older records. Needs the role "policy".
+    write retire_audit(RetireAuditRequest) -> RetireAuditResponse;
 }

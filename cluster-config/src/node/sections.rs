@@ -56,6 +56,9 @@ settings! {
         state_directory: PathBuf = "/var/lib/alertstore/state".into();
         /// The audit log. Every response waits for an fsync here.
         audit_directory: PathBuf = "/var/lib/alertstore/audit".into();
+        /// Retire audit records after this many days. The leader's value applies to all nodes. Without it, records are
+        /// kept until `alertctl audit retire` is run.
+        audit_retention_days: Option<u64> = None, 1 to 36_500, example "1096";
         /// Size of the state's RocksDB block cache, in MiB. About half of the machine's memory is a good value.
         block_cache_mib: u64 = 512, 8 to 1_048_576;
         /// Total size of the state's RocksDB write buffers (memtables) across all column families, in MiB.

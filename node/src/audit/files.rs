@@ -50,7 +50,7 @@ pub fn list(files: &dyn FileSystem, directory: &Path) -> io::Result<Vec<FileInfo
     Ok(found.into_iter().map(|(_, file)| file).collect())
 }
 
-fn first_sequence(path: &Path) -> Option<u64> {
+pub fn first_sequence(path: &Path) -> Option<u64> {
     audit::first_sequence(path.file_name()?.to_str()?)
 }
 

@@ -8,7 +8,7 @@ use std::{
 
 use alert_core::{
     alert::time::field_ms,
-    audit::{Question, merge_attempts},
+    audit::{Question, discloses, is_by, merge_attempts},
     pb,
 };
 
@@ -183,22 +183,15 @@ impl Finder {
         let is_last = !self.is_full() && (is_end || self.is_done);
         let mut records = merge_attempts(self.found);
         records.sort_by_key(|record| record.sequence);
-        AuditPage { records, next: (!is_last).then_some(self.last) }
+        AuditPage { records, next: (!is_last).then_some(self.last), missing: Vec::new() }
     }
 }
 
 fn answers(question: &AuditQuestion, record: &pb::AuditRecord) -> bool {
     match question {
-        AuditQuestion::WhoSaw { alert_id } => {
-            let id = alert_id.to_string();
-            record.disclosed.iter().any(|disclosure| disclosure.alert_id == id)
-        }
+        AuditQuestion::WhoSaw { alert_id } => discloses(record, &alert_id.to_string()),
         AuditQuestion::WhatDidAsk { country, authority, system, role } => {
-            let caller = record.caller.clone().unwrap_or_default();
-            let party = caller.country.map(|party| party.code).unwrap_or_default();
-            [(country, &party), (authority, &caller.authority), (system, &caller.system), (role, &caller.role)]
-                .into_iter()
-                .all(|(asked, held)| asked.is_empty() || asked == held)
+            is_by(record, [country, authority, system, role])
         }
         AuditQuestion::Receipt { receipt, .. } => record.receipt == receipt.0,
     }

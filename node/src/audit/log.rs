@@ -8,7 +8,10 @@ use std::{
 };
 
 use alert_core::{
-    alert::{AlertId, time::from_ms},
+    alert::{
+        AlertId,
+        time::{field_ms, from_ms},
+    },
     audit::{self, Anchor, Chain, Verifier},
     mutants::Mutant,
     pb,
@@ -16,8 +19,10 @@ use alert_core::{
 use tokio::sync::{mpsc, oneshot, watch};
 
 use super::{
+    coverage::{self, Starts},
     files::{self, Beginnings, OpenError, Tail},
     find::{Finder, Page},
+    history::History,
 };
 use crate::{
     backend::{
@@ -35,6 +40,8 @@ pub struct AuditOptions {
     pub directory: PathBuf,
     pub cluster_id: String,
     pub node_name: String,
+    /// Lists the logs that this node has written to. It must be outside `directory`.
+    pub history_file: PathBuf,
 }
 
 type Waiting = (AuditEntry, oneshot::Sender<Result<Receipt, AuditError>>);
@@ -47,6 +54,7 @@ pub struct AuditLog {
     head: watch::Receiver<(u64, [u8; 32])>,
     failure: watch::Receiver<Option<String>>,
     beginnings: Arc<Beginnings>,
+    history: Arc<History>,
     work: DiskWork,
 }
 
@@ -57,11 +65,20 @@ impl AuditLog {
         let (directory, cluster, node) =
             (options.directory.clone(), options.cluster_id.clone(), options.node_name.clone());
         let tail = run(&*host.blocking, Lane::Audit, move || files::open(&*files, &directory, &cluster, &node)).await?;
+        let history = {
+            let (own, options, has_records) = (host.clone(), options.clone(), tail.file.is_some());
+            run(&*host.blocking, Lane::Audit, move || {
+                History::open(&own, options.history_file, &options.directory, has_records)
+                    .map_err(|error| OpenError::Io { path: options.directory, error })
+            })
+        };
+        let history = Arc::new(history.await?);
         let (queue, waiting) = mpsc::channel(limits::AUDIT_QUEUE_RECORDS_MAX);
         let (failed, failure) = watch::channel(None);
         let (head_sender, head) = watch::channel((tail.chain.next_sequence - 1, tail.chain.head));
         let work = DiskWork::new(host.clock.clone());
         let writer = Writer {
+            history: Arc::clone(&history),
             work: work.clone(),
             host: host.clone(),
             options: options.clone(),
@@ -72,7 +89,7 @@ impl AuditLog {
         };
         drop::<Tail>(tail);
         tokio::spawn(writer.run(waiting));
-        Ok(Self { queue, host, options, head, failure, beginnings: Arc::default(), work })
+        Ok(Self { queue, host, options, head, failure, beginnings: Arc::default(), history, work })
     }
 
     /// What this log has for its disk to do.
@@ -97,6 +114,16 @@ impl AuditLog {
         .await
     }
 
+    /// The files, and where each starts.
+    async fn listing(&self) -> io::Result<(Vec<FileInfo>, Starts)> {
+        let (_, listed) = self.written().await?;
+        let (host, beginnings) = (self.host.clone(), Arc::clone(&self.beginnings));
+        run(&*self.host.blocking, Lane::Read, move || {
+            Starts::of(&*host.files, &beginnings, &listed).map(|starts| (listed, starts))
+        })
+        .await
+    }
+
     /// Sequence and hash of the last durable record: what is anchored through Raft.
     pub fn head(&self) -> watch::Receiver<(u64, [u8; 32])> {
         self.head.clone()
@@ -117,6 +144,32 @@ impl AuditSink for AuditLog {
 }
 
 impl AuditBackend for AuditLog {
+    fn coverage(&self) -> BoxFuture<'_, Result<pb::AuditCoverage, AuditError>> {
+        Box::pin(async move {
+            let (_, starts) = self.listing().await.map_err(|error| AuditError::Unreadable(error.to_string()))?;
+            let mut missing = self.history.gaps();
+            missing.extend(starts.gap_after(&self.history.log_id(), 0, None));
+            Ok(pb::AuditCoverage {
+                node: self.options.node_name.clone(),
+                from: starts.first_ms().map(from_ms),
+                until: Some(from_ms(self.host.clock.wall_ms())),
+                missing,
+                ..Default::default()
+            })
+        })
+    }
+
+    fn retire(&self, before_ms: u64) -> BoxFuture<'_, Result<(), AuditError>> {
+        Box::pin(async move {
+            let (listed, starts) = self.listing().await.map_err(|error| AuditError::Unreadable(error.to_string()))?;
+            let (host, directory) = (self.host.clone(), self.options.directory.clone());
+            let retire = move || coverage::retire(&*host.files, &directory, &listed, &starts, before_ms);
+            run(&*self.host.blocking, Lane::Read, retire)
+                .await
+                .map_err(|error| AuditError::Unwritable(error.to_string()))
+        })
+    }
+
     fn verify(&self, begun: Option<Chain>, anchors: Vec<Anchor>) -> BoxFuture<'_, Result<AuditVerdict, AuditError>> {
         Box::pin(async move {
             let unreadable = |error: io::Error| AuditError::Unreadable(error.to_string());
@@ -175,7 +228,8 @@ impl AuditBackend for AuditLog {
         Box::pin(async move {
             let unreadable = |error: io::Error| AuditError::Unreadable(error.to_string());
             let until = self.host.clock.boot() + limits::AUDIT_FIND_TIME_MAX;
-            let (_, written) = self.written().await.map_err(unreadable)?;
+            let (written, starts) = self.listing().await.map_err(unreadable)?;
+            let mut missing = Vec::new();
             let mut finder = Finder::new(question, Page { from_ms, until_ms, after, limit });
             let (host, beginnings) = (self.host.clone(), Arc::clone(&self.beginnings));
             let begin = move || {
@@ -193,13 +247,23 @@ impl AuditBackend for AuditLog {
                 }
                 let host = self.host.clone();
                 let read = move || {
-                    files::read_records(&*host.files, &file, |record| finder.visit(record))?;
-                    Ok(finder)
+                    let mut last = None;
+                    files::read_records(&*host.files, &file, |record| {
+                        last = Some((record.sequence, field_ms(&record.at)));
+                        finder.visit(record)
+                    })?;
+                    Ok((finder, last))
                 };
-                finder = run(&*self.host.blocking, Lane::Read, read).await.map_err(unreadable)?;
+                let last;
+                (finder, last) = run(&*self.host.blocking, Lane::Read, read).await.map_err(unreadable)?;
+                if let Some((sequence, at_ms)) = last.filter(|_| !finder.is_done()) {
+                    missing.extend(starts.gap_after(&self.history.log_id(), sequence, at_ms));
+                }
             }
             let is_end = left.next().is_none();
-            run(&*self.host.blocking, Lane::Read, move || Ok(finder.finish(is_end))).await.map_err(unreadable)
+            run(&*self.host.blocking, Lane::Read, move || Ok(AuditPage { missing, ..finder.finish(is_end) }))
+                .await
+                .map_err(unreadable)
         })
     }
 }
@@ -235,6 +299,7 @@ struct Open {
 }
 
 struct Writer {
+    history: Arc<History>,
     work: DiskWork,
     host: Host,
     options: AuditOptions,
@@ -279,6 +344,7 @@ impl Writer {
         let mut records: Vec<_> = entries.into_iter().map(|entry| self.record(entry)).collect();
         let mut tail = self.tail.take().expect("one write at a time, and each gives the tail back");
         let (host, directory, head) = (self.host.clone(), self.options.directory.clone(), self.head.clone());
+        let history = Arc::clone(&self.history);
         self.work.begin();
         let (tail, result) = run(&*self.host.blocking, Lane::Audit, move || {
             let (mut bytes, mut receipts) = (Vec::new(), Vec::with_capacity(records.len()));
@@ -287,7 +353,9 @@ impl Writer {
                 tail.chain.append(record, &mut bytes);
                 receipts.push(Receipt::new(&record.node, record.sequence, &tail.chain.head));
             }
-            let result = append(&host, &directory, &mut tail, first, &bytes);
+            let first_ms = records.first().and_then(|record| field_ms(&record.at));
+            let begun = if first == 1 { history.begin_log(first_ms.unwrap_or(0)) } else { Ok(()) };
+            let result = begun.and_then(|()| append(&host, &directory, &mut tail, first, &bytes));
             if result.is_ok() {
                 // In this lane, so that whoever lists the files here finds the head that they have.
                 head.send_replace((tail.chain.next_sequence - 1, tail.chain.head));

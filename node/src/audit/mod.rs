@@ -3,8 +3,10 @@
 //! The records of all in-flight requests share one fsync (group commit). [`alert_core::audit`] defines and verifies the
 //! format; this module does the I/O.
 
+mod coverage;
 mod files;
 mod find;
+mod history;
 mod log;
 #[cfg(test)]
 mod tests;

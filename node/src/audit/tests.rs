@@ -29,7 +29,12 @@ use crate::{
 };
 
 fn options(directory: &Path) -> AuditOptions {
-    AuditOptions { directory: directory.into(), cluster_id: "c".into(), node_name: "lon-1".into() }
+    AuditOptions {
+        directory: directory.into(),
+        cluster_id: "c".into(),
+        node_name: "lon-1".into(),
+        history_file: directory.join("history"),
+    }
 }
 
 async fn open(directory: &Path) -> Result<AuditLog, OpenError> {
@@ -58,6 +63,7 @@ fn entry(number: u8) -> AuditEntry {
 
 fn only_file(directory: &Path) -> std::path::PathBuf {
     let mut files: Vec<_> = fs::read_dir(directory).unwrap().map(|entry| entry.unwrap().path()).collect();
+    files.retain(|file| !file.ends_with("history") && !file.ends_with(alert_core::audit::LOG_ID_FILE));
     assert_eq!(files.len(), 1, "{files:?}");
     files.remove(0)
 }

@@ -37,6 +37,7 @@ use super::{
     tasks::{
         Leader,
         audit_anchor::{Anchors, AuditHead},
+        audit_retention::{AuditRetention, delete_retired},
         disk_stall::StuckDisk,
         expiry::Due,
         feature_gate::CommandLevel,
@@ -56,8 +57,8 @@ use super::{
 };
 use crate::{
     backend::{
-        Applied, BoxFuture, ClusterAbout, Deadline, ForwardError, ForwardedCaller, Leadership, Level, NodeAbout,
-        ProposeError, ReadError, ReadHandle, Store, forward_answer, forward_request,
+        Applied, AuditBackend, BoxFuture, ClusterAbout, Deadline, ForwardError, ForwardedCaller, Leadership, Level,
+        NodeAbout, ProposeError, ReadError, ReadHandle, Store, forward_answer, forward_request,
     },
     seam::{self, Connector, Host, Listener},
     storage::{
@@ -264,6 +265,9 @@ impl RaftNode {
         node.spawn(leader.clone().perform(FeedCompaction, stopping.clone()));
         node.spawn(leader.clone().perform(CommandLevel { peers: peers.clone(), known }, stopping.clone()));
         node.spawn(leader.clone().perform(unfinished, stopping.clone()));
+        if let Some(retention) = node.0.options.audit_retention {
+            node.spawn(leader.clone().perform(AuditRetention(retention), stopping.clone()));
+        }
         node.spawn(leader.perform(Tick, stopping.clone()));
         node.spawn(policy.run(stopping.clone()));
         node.spawn(reset_backoffs(raft, peers_up, stopping.clone()));
@@ -314,6 +318,12 @@ impl RaftNode {
             patience: self.0.options.timings.no_progress,
         };
         self.spawn(anchors.run(head, interval, self.0.stopping.clone()));
+    }
+
+    /// Deletes the files of `log` that the cluster has retired.
+    pub fn retire_audit_files(&self, log: Arc<dyn AuditBackend>) {
+        let work = delete_retired(self.0.storage.state.clone(), log);
+        self.spawn(self.0.stopping.clone().run_until_cancelled_owned(work).map(drop));
     }
 
     /// Hands the lead over when the disk of one of `logs` stands still, by the name of its directory: a leader's answers

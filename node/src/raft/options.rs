@@ -202,6 +202,8 @@ pub struct RaftOptions {
     pub reads: ReadBounds,
     pub integrity: IntegrityChecks,
     pub time: TimeBounds,
+    /// As leader, retire audit records that are older; `None` = only an operator's command retires them.
+    pub audit_retention: Option<Duration>,
     /// A learner may be promoted after its lag stayed below [`RaftOptions::promote_lag_entries`] for so long.
     pub promote_after: Duration,
     /// See [`RaftOptions::promote_after`].
@@ -223,6 +225,7 @@ impl RaftOptions {
             reads: ReadBounds::for_timings(&timings),
             integrity: IntegrityChecks::default(),
             time: TimeBounds::default(),
+            audit_retention: None,
             promote_after: Duration::from_secs(2),
             promote_lag_entries: 200,
             snapshot_bytes_per_second: None,

@@ -6,6 +6,7 @@
 //! layout, is rejected. So is a log without its state, or a state without its log.
 //!
 //! The audit directory carries the identity too. It may be emptied at any time, which starts a new audit log.
+//! Audit queries then report the earlier period as missing.
 //!
 //! A `SUSPECT` file in a directory records why the node must not start with it again: a failed fsync, or a rolled-back
 //! disk on this node or another.
@@ -341,7 +342,7 @@ fn suspect_reason(files: &dyn FileSystem, path: &Path) -> Option<String> {
 }
 
 /// Replaces a file durably: after a crash it is the old one or the new one.
-pub(super) fn replace_file(files: &dyn FileSystem, path: &Path, bytes: &[u8]) -> io::Result<()> {
+pub fn replace_file(files: &dyn FileSystem, path: &Path, bytes: &[u8]) -> io::Result<()> {
     let mut name = path.file_name().unwrap_or_default().to_owned();
     name.push(".new");
     let new = path.with_file_name(name);

@@ -215,6 +215,7 @@ impl AuditService for Service {
             anchors: 7,
             anchored_until: Some(prost_types::Timestamp { seconds: 1_790_000_000, nanos: 0 }),
             next_after: 0,
+            coverage: None,
         }))
     }
 
@@ -229,6 +230,10 @@ impl AuditService for Service {
         let anchors = vec![pb::AuditAnchor { node_id, ..Default::default() }];
         let next_node_id = if node_id < 3 { node_id + 1 } else { 0 };
         Ok(Response::new(pb::AuditAnchorsResponse { answer: None, anchors, next_node_id }))
+    }
+
+    async fn retire(&self, _: Request<pb::RetireAuditRequest>) -> Result<Response<pb::RetireAuditResponse>, Status> {
+        Err(Status::unimplemented("not in this fake"))
     }
 
     async fn who_saw(&self, _: Request<pb::WhoSawRequest>) -> Result<Response<pb::AuditRecords>, Status> {

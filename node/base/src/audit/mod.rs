@@ -9,10 +9,12 @@
 
 mod attempts;
 mod chain;
+mod filter;
 mod verify;
 
 pub use attempts::{Question, merge_attempts};
 pub use chain::{Chain, Frame, FrameError, read_frame};
+pub use filter::{discloses, is_by};
 use serde::{Deserialize, Serialize};
 pub use verify::{End, Fault, Report, Verifier};
 
@@ -27,6 +29,9 @@ pub struct Anchor {
     pub at_ms: u64,
 }
 
+/// The file in an audit directory that holds the random id of its log.
+pub const LOG_ID_FILE: &str = "log-id";
+
 /// Largest record, in bytes: a longer one is damage.
 pub const RECORD_BYTES_MAX: usize = 4 * 1024 * 1024;
 /// Longest question that is kept, in bytes; of a longer one its hash is. With what one answer discloses it stays far below
@@ -38,6 +43,14 @@ pub const ASKED_IN_VAIN_BYTES_MAX: usize = 4 * 1024;
 /// Name of the file whose first record has this sequence.
 pub fn file_name(first_sequence: u64) -> String {
     format!("audit-{first_sequence:020}.log")
+}
+
+/// Bytes of the record's hash in a receipt.
+pub const RECEIPT_HASH_BYTES: usize = 4;
+
+/// The receipt of the record with this hash, at this position in the log of `node`.
+pub fn receipt(node: &str, sequence: u64, hash: &[u8; 32]) -> String {
+    format!("{node}-{sequence}-{}", &blake3::Hash::from_bytes(*hash).to_hex()[..2 * RECEIPT_HASH_BYTES])
 }
 
 /// The sequence in a file's name; `None` for other files.

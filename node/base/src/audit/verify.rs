@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::{Anchor, Chain, Frame, read_frame};
-use crate::time::iso_text;
+use crate::time::{field_ms, iso_text};
 
 /// Follows a log from its first record and notes everything that is wrong.
 #[derive(Debug)]
@@ -29,6 +29,10 @@ pub enum End {
 pub struct Report {
     /// Records read.
     pub records: u64,
+    /// The sequence and the time of the first record, in milliseconds since 1970.
+    pub first: Option<(u64, u64)>,
+    /// The time of the last record.
+    pub last_ms: u64,
     /// Sequence of the last record.
     pub last_sequence: u64,
     /// Hash of the last record.
@@ -124,6 +128,8 @@ impl Verifier {
             self.started = true;
             self.meet_anchors(name, offset, &frame);
             self.report.records += 1;
+            self.report.last_ms = field_ms(&frame.record.at).unwrap_or(0);
+            self.report.first.get_or_insert((frame.record.sequence, self.report.last_ms));
             self.report.last_sequence = frame.record.sequence;
             self.report.head = frame.hash;
             offset += frame.length;

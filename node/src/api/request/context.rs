@@ -217,6 +217,7 @@ public_requests! {
     WhatDidAskRequest;
     VerifyAuditRequest;
     AuditAnchorsRequest;
+    RetireAuditRequest;
     StatisticsRequest;
     InitRequest;
     StatusRequest;

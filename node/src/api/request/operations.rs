@@ -114,6 +114,7 @@ operations! {
     WHAT_DID_ASK = "AuditService"/"WhatDidAsk", "what-did-ask", LINEARIZABLE, AUDITOR;
     VERIFY_AUDIT = "AuditService"/"Verify", "verify-audit", LINEARIZABLE, AUDITOR;
     AUDIT_ANCHORS = "AuditService"/"Anchors", "audit-anchors", LINEARIZABLE, AUDITOR;
+    RETIRE_AUDIT = "AuditService"/"Retire", "retire-audit", Kind::Write, POLICY;
     STATISTICS = "StatisticsService"/"Report", "statistics", LINEARIZABLE, COUNTERS;
     INIT_CLUSTER = "ClusterService"/"Init", "init-cluster", Kind::KeyedWrite, OPERATOR;
     CLUSTER_STATUS = "ClusterService"/"Status", "cluster-status", BOUNDED, OPERATOR;

@@ -4,7 +4,7 @@ use alert_core::{
     alert::time::from_ms,
     audit::Chain,
     pb::{self, audit_service_server::AuditService},
-    state::{read_anchored_nodes, read_audit_anchors},
+    state::{command::Command, read_anchored_nodes, read_audit_anchors, read_retirement},
 };
 use prost::Message;
 use tonic::{Request, Response, Status};
@@ -49,6 +49,13 @@ impl AuditService for Api {
         self.unary(request).await
     }
 
+    async fn retire(
+        &self,
+        request: Request<pb::RetireAuditRequest>,
+    ) -> Result<Response<pb::RetireAuditResponse>, Status> {
+        self.unary(request).await
+    }
+
     async fn anchors(
         &self,
         request: Request<pb::AuditAnchorsRequest>,
@@ -58,12 +65,6 @@ impl AuditService for Api {
 }
 
 impl Api {
-    /// The context of an answer out of the audit log, which depends on no state. An auditor's question is logged too.
-    async fn audited(&self, call: &Call) -> ApiResult<pb::AnswerContext> {
-        let here = self.reading_at(call, Level::Local).await?;
-        self.disclose(call, &here, Vec::new()).await
-    }
-
     async fn find_audit_records(
         &self,
         call: &Call,
@@ -74,9 +75,18 @@ impl Api {
         let from_ms = time_ms("from", times[0])?.unwrap_or(0);
         let until_ms = time_ms("until", times[1])?.unwrap_or(u64::MAX);
         let after = page.after.as_deref().and_then(|key| Some(u64::from_be_bytes(key.try_into().ok()?))).unwrap_or(0);
-        let AuditPage { records, next } = self.audit_log().find(question, from_ms, until_ms, after, page.size).await?;
+        let AuditPage { records, next, missing } =
+            self.audit_log().find(question, from_ms, until_ms, after, page.size).await?;
         let next_page_token = next.map(|last| page.next(self, &last.to_be_bytes())).unwrap_or_default();
-        Ok(pb::AuditRecords { answer: Some(self.audited(call).await?), records, next_page_token })
+        // The answer depends on no state but the retirement and the members. An auditor's question is logged too.
+        let here = self.reading_at(call, Level::Local).await?;
+        let coverage = Some(self.audit_coverage(&*here.handle.view, missing).await?);
+        Ok(pb::AuditRecords {
+            answer: Some(self.disclose(call, &here, Vec::new()).await?),
+            records,
+            next_page_token,
+            coverage,
+        })
     }
 }
 
@@ -138,6 +148,7 @@ impl Operate for pb::VerifyAuditRequest {
         let anchors = read_audit_anchors(&*here.handle.view, api.store().node().node_id)?;
         let verdict = api.audit_log().verify(begun(self)?, anchors).await?;
         Ok(pb::VerifyAuditResponse {
+            coverage: Some(api.audit_coverage(&*here.handle.view, Vec::new()).await?),
             answer: Some(api.disclose(call, &here, Vec::new()).await?),
             intact: verdict.intact,
             records: verdict.records,
@@ -179,5 +190,19 @@ impl Operate for pb::AuditAnchorsRequest {
         }
         let answer = Some(api.disclose(call, &reading, Vec::new()).await?);
         Ok(pb::AuditAnchorsResponse { answer, anchors, next_node_id })
+    }
+}
+
+impl Operate for pb::RetireAuditRequest {
+    const OPERATION: &'static Operation = &operations::RETIRE_AUDIT;
+    type Reply = pb::RetireAuditResponse;
+
+    async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
+        let before_ms = time_ms("before", &self.before)?
+            .ok_or_else(|| ApiError::field("before", "REQUIRED", "a time is required"))?;
+        let done = api.propose(call, 0, Command::RetireAudit { before_ms }).await?;
+        let retirement = read_retirement(&*api.applied_here(call).await?)?;
+        let retired_before = retirement.map(|retirement| from_ms(retirement.before_ms));
+        Ok(pb::RetireAuditResponse { answer: Some(api.written(call, &done).await?), retired_before })
     }
 }

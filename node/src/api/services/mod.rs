@@ -3,6 +3,7 @@
 pub(super) mod agreements;
 pub(super) mod alerts;
 pub(super) mod audit;
+mod audit_coverage;
 pub(super) mod cluster;
 pub(super) mod feed;
 pub(super) mod hits;

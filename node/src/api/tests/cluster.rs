@@ -195,6 +195,14 @@ impl AuditSink for NoAudit {
 }
 
 impl AuditBackend for NoAudit {
+    fn coverage(&self) -> BoxFuture<'_, Result<pb::AuditCoverage, AuditError>> {
+        Box::pin(async { Ok(pb::AuditCoverage::default()) })
+    }
+
+    fn retire(&self, _: u64) -> BoxFuture<'_, Result<(), AuditError>> {
+        Box::pin(async { Ok(()) })
+    }
+
     fn verify(&self, _: Option<Chain>, _: Vec<Anchor>) -> BoxFuture<'_, Result<AuditVerdict, AuditError>> {
         Box::pin(async { Err(AuditError::Unreadable("no log is kept".into())) })
     }

@@ -252,6 +252,14 @@ impl AuditSink for FakeAudit {
 }
 
 impl AuditBackend for FakeAudit {
+    fn coverage(&self) -> BoxFuture<'_, Result<pb::AuditCoverage, AuditError>> {
+        Box::pin(async { Ok(pb::AuditCoverage::default()) })
+    }
+
+    fn retire(&self, _: u64) -> BoxFuture<'_, Result<(), AuditError>> {
+        Box::pin(async { Ok(()) })
+    }
+
     fn verify(&self, _: Option<Chain>, anchors: Vec<Anchor>) -> BoxFuture<'_, Result<AuditVerdict, AuditError>> {
         let verdict = AuditVerdict {
             intact: true,

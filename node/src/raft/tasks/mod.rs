@@ -1,6 +1,7 @@
 //! Background tasks. A leader task polls the state and proposes internal commands.
 
 pub mod audit_anchor;
+pub mod audit_retention;
 pub mod disk_stall;
 pub mod expiry;
 pub mod feature_gate;

@@ -95,3 +95,20 @@ async fn an_operator_sets_back_a_time_that_is_ahead() {
     let refused = world.node(1).admin().set_time(soon(5)).await;
     assert!(matches!(refused, Err(AdminError::Refused(_))), "{refused:?}");
 }
+
+#[tokio::test(start_paused = true)]
+async fn the_configured_retention_retires_audit_records_by_the_guarded_time() {
+    let mut world = World::new();
+    world.audit_retention = Some(Duration::from_millis(10 * DAY_MS as u64));
+    let mut world = world.formed(3).await;
+    let retired_day = async |world: &World| {
+        sleep(Duration::from_secs(130)).await;
+        let retirement = alert_core::state::read_retirement(&world.storage(3).state.read().unwrap()).unwrap().unwrap();
+        (retirement.before_ms as i64 - START_MS as i64).div_euclid(DAY_MS)
+    };
+    assert_eq!(retired_day(&world).await, -10);
+    set_clocks(&world, 200).await;
+    assert_eq!(retired_day(&world).await, -10, "wrong clocks delete nothing");
+    restart_after(&mut world, 30).await;
+    assert_eq!(retired_day(&world).await, 20);
+}

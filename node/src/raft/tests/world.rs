@@ -89,6 +89,7 @@ pub struct World {
     engines: MakeEngines,
     pub log: LogBounds,
     pub time: TimeBounds,
+    pub audit_retention: Option<Duration>,
     /// A node's release, where it is not this one.
     pub releases: BTreeMap<NodeId, Release>,
     /// Of a snapshot being sent; `None` = as fast as it goes.
@@ -143,6 +144,7 @@ impl World {
             engines,
             log: LogBounds::default(),
             time: TimeBounds::default(),
+            audit_retention: None,
             releases: BTreeMap::new(),
             snapshot_bytes_per_second: None,
             on_threads: false,
@@ -188,6 +190,7 @@ impl World {
             directory: self.root.path().join(format!("audit-{id}")),
             cluster_id: "test".into(),
             node_name: format!("node-{id}"),
+            history_file: self.root.path().join(format!("audit-history-{id}")),
         };
         let audit = Arc::new(AuditLog::open(host.clone(), options).await.unwrap());
         node.anchor_audit(audit.head(), Duration::from_secs(1));
@@ -251,6 +254,7 @@ impl World {
         let mut options = RaftOptions::new("test", id, node, Timings::for_election_timeout(self.election_max));
         options.log = self.log;
         options.time = self.time;
+        options.audit_retention = self.audit_retention;
         options.snapshot_bytes_per_second = self.snapshot_bytes_per_second;
         if let Some(lag_entries_max) = self.lag_entries_max {
             options.reads.lag_entries_max = lag_entries_max;

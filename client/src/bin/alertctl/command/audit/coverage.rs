@@ -1,0 +1,117 @@
+//! Which nodes and periods an audit answer covers, and which it lacks.
+
+use alert_base::time::{field_ms, iso_text};
+use alert_client::{Timestamp, json, pb};
+
+use super::{Scope, archive::Archive};
+use crate::{
+    App,
+    exit::{Exit, Failure},
+    output::{Output, say},
+};
+
+/// Collected while the nodes and archives are read.
+#[derive(Default)]
+pub struct Coverage {
+    from_ms: u64,
+    until_ms: u64,
+    nodes: Vec<pb::AuditCoverage>,
+    archives: Vec<Archive>,
+    gaps: Vec<pb::AuditGap>,
+}
+
+impl Coverage {
+    /// Reads the archives of `scope`. Returns those of their records that are in its time range and match `wanted`.
+    pub fn of_archives(
+        scope: &Scope,
+        wanted: impl Fn(&pb::AuditRecord) -> bool,
+    ) -> Result<(Self, Vec<pb::AuditRecord>), Failure> {
+        let (from_ms, until_ms) = (field_ms(&scope.from).unwrap_or(0), field_ms(&scope.until).unwrap_or(u64::MAX));
+        let (mut coverage, mut found) = (Self { from_ms, until_ms, ..Self::default() }, Vec::new());
+        for directory in &scope.archive {
+            let archive = Archive::read(directory, |record| {
+                if (from_ms..until_ms).contains(&field_ms(&record.at).unwrap_or(0)) && wanted(&record) {
+                    found.push(record);
+                }
+            })?;
+            // Beside running nodes, an archive needs to hold only what they lack.
+            if scope.offline {
+                coverage.gaps.extend(archive.coverage().missing);
+            }
+            coverage.archives.push(archive);
+        }
+        Ok((coverage, found))
+    }
+
+    /// Adds what a node says of itself in one page. Nodes of release 0.1.0 say nothing.
+    pub fn add_node(&mut self, app: &App, node: Option<pb::AuditCoverage>) {
+        let Some(mut node) = node else { return };
+        let (missing, removed) = (std::mem::take(&mut node.missing), std::mem::take(&mut node.removed_nodes));
+        let is_of_cluster = app.client.defaults().only_node.is_none();
+        for gap in missing.into_iter().chain(removed.into_iter().filter(|_| is_of_cluster)) {
+            // The end of a gap that is still open moves from page to page.
+            if !self.gaps.iter().any(|known| *known == pb::AuditGap { until: known.until, ..gap.clone() }) {
+                self.gaps.push(gap);
+            }
+        }
+        self.nodes.retain(|known| known.node_id != node.node_id);
+        self.nodes.push(node);
+    }
+
+    pub fn add_unreachable(&mut self, address: &str, why: &str) {
+        self.gaps.push(pb::AuditGap { reason: format!("{address}: {why}"), ..Default::default() });
+    }
+
+    /// The gaps that overlap the time range and that no archive fills.
+    pub fn gaps(&self) -> Vec<&pb::AuditGap> {
+        let retired_ms = self.nodes.iter().filter_map(|node| field_ms(&node.retired_before)).max();
+        let needed_ms = self.from_ms.max(retired_ms.unwrap_or(0));
+        let is_missing = |gap: &&pb::AuditGap| {
+            field_ms(&gap.from).unwrap_or(0) < self.until_ms
+                && field_ms(&gap.until).is_none_or(|until| until >= self.from_ms)
+                && !self.archives.iter().any(|archive| archive.fills(gap, needed_ms))
+        };
+        self.gaps.iter().filter(is_missing).collect()
+    }
+
+    fn covered(&self) -> impl Iterator<Item = pb::AuditCoverage> {
+        let archives =
+            self.archives.iter().map(|archive| pb::AuditCoverage { missing: Vec::new(), ..archive.coverage() });
+        self.nodes.iter().cloned().chain(archives)
+    }
+
+    /// Adds the keys "covered" and "missing" to a JSON answer.
+    pub fn add_to(&self, answer: &mut serde_json::Value) {
+        answer["covered"] = self.covered().map(|node| json::to_value(&node)).collect();
+        answer["missing"] = self.gaps().into_iter().map(json::to_value).collect();
+    }
+
+    /// Says on standard error what is covered and what is missing, and returns the exit code for it.
+    pub fn report(&self, output: Output) -> Exit {
+        let time = |time: &Option<Timestamp>, unknown: &str| field_ms(time).map_or(unknown.to_owned(), iso_text);
+        for node in self.covered().filter(|_| !output.is_json()) {
+            let period = match node.from {
+                Some(_) => format!("from {} to {}", time(&node.from, ""), time(&node.until, "")),
+                None => "with no records".to_owned(),
+            };
+            let retired =
+                field_ms(&node.retired_before).map(|ms| format!("; records before {} are retired", iso_text(ms)));
+            say(format_args!("covered: {} {period}{}", node.node, retired.unwrap_or_default()));
+        }
+        let gaps = self.gaps();
+        for gap in &gaps {
+            match gap.node_id {
+                0 => say(format_args!("MISSING: {}", gap.reason)),
+                id => {
+                    let (from, until) = (time(&gap.from, "its start"), time(&gap.until, "its end"));
+                    say(format_args!("MISSING: node {id} from {from} to {until}: {}", gap.reason));
+                }
+            }
+        }
+        if gaps.is_empty() {
+            return Exit::Ok;
+        }
+        say("The answer is incomplete. Add copies of missing logs with --archive, or narrow the range with --from.");
+        Exit::Partial
+    }
+}

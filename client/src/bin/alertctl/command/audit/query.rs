@@ -1,0 +1,98 @@
+//! `who-saw`, `asked` and `receipt`: queries of the nodes' logs and of archives.
+
+use alert_base::{
+    audit::merge_attempts,
+    time::{field_ms, iso_text},
+};
+use alert_client::{AlertClient, json, pb};
+
+use super::{addresses, coverage::Coverage};
+use crate::{
+    App,
+    exit::{Exit, Failure},
+    output::{Output, table},
+};
+
+/// Asks every node for its own records, page by page. A node that does not answer is a gap in the coverage, unless none
+/// answers.
+pub async fn ask_nodes(
+    app: &App,
+    coverage: &mut Coverage,
+    ask: impl AsyncFn(AlertClient, Vec<u8>) -> Result<pb::AuditRecords, alert_client::Error>,
+) -> Result<Vec<pb::AuditRecord>, Failure> {
+    let (mut found, mut unheard) = (Vec::new(), Vec::new());
+    let addresses = addresses(app).await?;
+    let count = addresses.len();
+    for address in addresses {
+        let client = app.client.at_node(&address);
+        let mut page_token = Vec::new();
+        loop {
+            match ask(client.clone(), page_token).await {
+                Ok(page) => {
+                    found.extend(page.records);
+                    coverage.add_node(app, page.coverage);
+                    page_token = page.next_page_token;
+                    if page_token.is_empty() {
+                        break;
+                    }
+                }
+                Err(error) => {
+                    unheard.push((address, Failure::from(error)));
+                    break;
+                }
+            }
+        }
+    }
+    if unheard.len() == count
+        && let Some((_, failure)) = unheard.pop()
+    {
+        return Err(failure);
+    }
+    for (address, failure) in unheard {
+        coverage.add_unreachable(&address, &failure.message);
+    }
+    Ok(found)
+}
+
+/// Prints one record for each question, with what was asked in words, and then the coverage.
+pub fn print(output: Output, records: Vec<pb::AuditRecord>, coverage: &Coverage) -> Result<Exit, Failure> {
+    let found = pb::AuditRecords { records: merge_attempts(records), ..Default::default() };
+    let questions: Vec<_> = found.records.iter().map(json::asked).collect();
+    let mut value = json::to_value(&found);
+    let told = value.get_mut("records").and_then(|records| records.as_array_mut());
+    for (record, question) in told.into_iter().flatten().zip(&questions) {
+        record["question"] = question.clone().unwrap_or_default();
+    }
+    coverage.add_to(&mut value);
+    output.value(&value, || {
+        let rows = found.records.iter().zip(&questions).map(|(record, question)| {
+            let caller = record.caller.clone().unwrap_or_default();
+            let context = record.context.clone().unwrap_or_default();
+            [
+                field_ms(&record.at).map(iso_text).unwrap_or_default(),
+                record.receipt.clone(),
+                format!("{}/{}/{}", caller.country.unwrap_or_default().code, caller.authority, caller.system),
+                context.officer_ref,
+                [context.purpose.unwrap_or_default().value, context.justification].join(" ").trim_end().to_owned(),
+                record.operation.clone(),
+                record.outcome.clone(),
+                record.disclosed.len().to_string(),
+                record.attempts.len().to_string(),
+                question.as_ref().map(|question| shortened(&question.to_string())).unwrap_or_default(),
+            ]
+        });
+        let head =
+            ["WHEN", "RECEIPT", "CALLER", "OFFICER", "WHY", "OPERATION", "OUTCOME", "DISCLOSED", "ATTEMPTS", "ASKED"];
+        table(head, rows)
+    })?;
+    Ok(coverage.report(output))
+}
+
+/// As much as fits into a table: `-o json` has all.
+fn shortened(text: &str) -> String {
+    const LETTERS_MAX: usize = 160;
+    match text.char_indices().nth(LETTERS_MAX) {
+        Some((end, _)) => format!("{}...", &text[..end]),
+        None => text.to_owned(),
+    }
+}

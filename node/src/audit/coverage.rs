@@ -1,0 +1,80 @@
+//! Which records a log lacks, and the deletion of retired files.
+
+use std::{io, ops::Range, path::Path};
+
+use alert_core::{
+    alert::time::{field_ms, from_ms},
+    pb,
+};
+
+use super::files::{self, Beginnings};
+use crate::seam::{FileInfo, FileSystem};
+
+/// The records `sequences`, whose files are gone. They are from between the two times.
+pub(super) fn deleted(
+    log_id: &str,
+    sequences: Range<u64>,
+    after_ms: Option<u64>,
+    until_ms: Option<u64>,
+) -> Option<pb::AuditGap> {
+    (!sequences.is_empty()).then(|| pb::AuditGap {
+        reason: format!("the files with records {} to {} were deleted or moved", sequences.start, sequences.end - 1),
+        from: after_ms.map(from_ms),
+        until: until_ms.map(from_ms),
+        log_id: log_id.to_owned(),
+        first_sequence: sequences.start,
+        last_sequence: sequences.end - 1,
+        ..Default::default()
+    })
+}
+
+/// The first sequence and time of each file of a log, oldest first.
+pub(super) struct Starts(Vec<(u64, Option<u64>)>);
+
+impl Starts {
+    /// Blocks.
+    pub fn of(files: &dyn FileSystem, beginnings: &Beginnings, listed: &[FileInfo]) -> io::Result<Self> {
+        let sequences = listed.iter().map(|file| files::first_sequence(&file.path).unwrap_or(0));
+        Ok(Self(sequences.zip(beginnings.of(files, listed)?).collect()))
+    }
+
+    /// The time of the oldest record.
+    pub fn first_ms(&self) -> Option<u64> {
+        self.0.first()?.1
+    }
+
+    /// The gap between the record with this sequence and time, which ends its file, and the next file. Sequence 0 stands
+    /// for the start of the log.
+    pub fn gap_after(&self, log_id: &str, sequence: u64, at_ms: Option<u64>) -> Option<pb::AuditGap> {
+        let &(next, next_ms) = self.0.iter().find(|(first, _)| *first > sequence)?;
+        deleted(log_id, sequence + 1..next, at_ms, next_ms)
+    }
+}
+
+/// Deletes the oldest files, as long as all their records and the first record of the next file are from before
+/// `before_ms`. Blocks.
+pub(super) fn retire(
+    files: &dyn FileSystem,
+    directory: &Path,
+    listed: &[FileInfo],
+    starts: &Starts,
+    before_ms: u64,
+) -> io::Result<()> {
+    for (file, (_, next_ms)) in listed.iter().zip(starts.0.iter().skip(1)) {
+        let mut is_old = next_ms.is_some_and(|next_ms| next_ms < before_ms);
+        if is_old {
+            // The next file alone proves nothing, because its clock may have been wrong.
+            files::read_records(files, file, |record| {
+                is_old = field_ms(&record.at).is_some_and(|at_ms| at_ms < before_ms);
+                is_old
+            })?;
+        }
+        if !is_old {
+            break;
+        }
+        files.remove_file(&file.path)?;
+        files.sync_directory(directory)?;
+        tracing::info!(file = %file.path.display(), "deleted a retired audit file");
+    }
+    Ok(())
+}
