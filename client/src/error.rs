@@ -7,7 +7,6 @@ use std::{
 };
 
 use alert_proto::v1 as pb;
-use prost::Message;
 use tonic::{Code, Status};
 
 use crate::limits;
@@ -185,9 +184,7 @@ impl Error {
     ///
     /// `maybe_applied` is true whenever the request may have reached a node that then did not respond.
     pub fn from_status(status: &Status) -> Self {
-        if let Ok(detail) = pb::ErrorDetail::decode(status.details())
-            && !detail.code.is_empty()
-        {
+        if let Some(detail) = alert_proto::status::error_detail(status) {
             // A node that broke one of its own rules may have done so after the change.
             let is_internal = status.code() == Code::Internal;
             return Self::from_detail(detail, status.code()).with(|error| error.maybe_applied |= is_internal);
@@ -373,6 +370,8 @@ impl std::error::Error for Error {
 
 #[cfg(test)]
 mod tests {
+    use prost::Message;
+
     use super::*;
 
     fn status(code: Code, detail: &pb::ErrorDetail) -> Status {

@@ -121,9 +121,10 @@ impl Server {
         tables.await.expect("they are part of the program, and a test reads them");
         let client_served = tokio::spawn({
             let (api, stopping, failed) = (api.clone(), stopping.clone(), failed.clone());
+            let ready = health.watch_ready();
             async move {
                 let stop = async move { stopping.cancelled().await };
-                if let Err(error) = api::serve(api, Box::new(client_port), stop).await {
+                if let Err(error) = api::serve(api, Box::new(client_port), ready, stop).await {
                     failed.send_replace(Some(format!("the client port failed: {error}")));
                 }
             }

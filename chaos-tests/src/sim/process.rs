@@ -79,8 +79,8 @@ async fn serve(assembly: &Assembly, directory: &Directory) -> io::Result<()> {
     let client_port = SimListener::bind(directory.clone(), CLIENT_PORT).await?;
     let node = assembly.node.clone();
     tokio::spawn(async move { node.serve(Box::new(raft_port)).await });
-    let api = assembly.api.clone();
-    tokio::spawn(async move { api::serve(api, Box::new(client_port), std::future::pending()).await });
+    let (api, ready) = (assembly.api.clone(), alert_node::backend::Store::ready(&assembly.node));
+    tokio::spawn(async move { api::serve(api, Box::new(client_port), ready, std::future::pending()).await });
     Ok(())
 }
 

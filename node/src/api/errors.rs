@@ -317,7 +317,7 @@ fn fitting(mut faults: Vec<pb::Fault>) -> Vec<pb::Fault> {
 
 /// The detail inside a status, for those who pass errors on.
 pub fn detail_of(status: &Status) -> Option<pb::ErrorDetail> {
-    if status.details().is_empty() { None } else { pb::ErrorDetail::decode(status.details()).ok() }
+    alert_proto::status::error_detail(status)
 }
 
 impl From<ViewError> for Box<ApiError> {

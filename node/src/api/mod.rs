@@ -6,6 +6,7 @@
 //! * `errors`: the error codes of docs/errors.md; `tokens`, `receipts`: encrypted tokens, cursors and audit receipts
 
 mod admission;
+mod error_format;
 mod errors;
 mod pipeline;
 mod receipts;

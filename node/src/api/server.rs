@@ -14,6 +14,7 @@ use tonic_health::{ServingStatus, server::HealthReporter};
 
 use super::{
     admission::{CallerKey, connections::Places},
+    error_format::ErrorFormat,
     pipeline::unary::Api,
     request::peer::peer_stream,
 };
@@ -41,14 +42,15 @@ macro_rules! services {
     };
 }
 
-/// Serves until `shutdown`, then lets the calls under way end, for [`SHUTDOWN_GRACE`] at most.
+/// Serves until `shutdown`, then lets the calls under way end, for [`SHUTDOWN_GRACE`] at most. The gRPC health service
+/// follows `ready`.
 pub async fn serve(
     api: Api,
     listener: Box<dyn Listener>,
+    ready: watch::Receiver<bool>,
     shutdown: impl Future<Output = ()> + Send,
 ) -> Result<(), tonic::transport::Error> {
     let (reporter, health) = tonic_health::server::health_reporter();
-    let ready = api.store().ready();
     let ready_now = *ready.borrow();
     report_health(&reporter, ready_now).await;
     let following = tokio::spawn(follow_health(reporter.clone(), ready));
@@ -90,7 +92,7 @@ pub async fn serve(
         .initial_stream_window_size(STREAM_WINDOW_BYTES)
         .http2_keepalive_interval(Some(KEEPALIVE_INTERVAL))
         .http2_keepalive_timeout(Some(KEEPALIVE_TIMEOUT))
-        .serve_with_incoming_shutdown(routes.prepare(), incoming, stop);
+        .serve_with_incoming_shutdown(ErrorFormat(routes.prepare()), incoming, stop);
     let grace = async {
         stopping.cancelled().await;
         tokio::time::sleep(SHUTDOWN_GRACE).await;
@@ -104,7 +106,7 @@ pub async fn serve(
     result
 }
 
-/// Keeps the health service at what the store says of itself.
+/// Keeps the health service in step with `ready`.
 async fn follow_health(reporter: HealthReporter, mut ready: watch::Receiver<bool>) {
     loop {
         let now = *ready.borrow_and_update();
@@ -126,6 +128,7 @@ async fn report_health(reporter: &HealthReporter, ready: bool) {
 fn reflection() -> tonic_reflection::server::Builder<'static> {
     tonic_reflection::server::Builder::configure()
         .register_encoded_file_descriptor_set(alert_proto::DESCRIPTOR_SET)
+        .register_encoded_file_descriptor_set(alert_proto::status::DESCRIPTOR_SET)
         .register_encoded_file_descriptor_set(tonic_health::pb::FILE_DESCRIPTOR_SET)
 }
 

@@ -5,6 +5,8 @@ use std::{
     sync::{Arc, Mutex},
 };
 
+use tokio::sync::watch;
+
 /// The outcome of one named check.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Check {
@@ -21,6 +23,7 @@ pub struct Check {
 #[derive(Clone, Default)]
 pub struct Health {
     inner: Arc<Mutex<Inner>>,
+    is_ready: watch::Sender<bool>,
 }
 
 #[derive(Default)]
@@ -33,12 +36,12 @@ struct Inner {
 impl Health {
     /// Sets a check of liveness.
     pub fn set_live(&self, name: &'static str, ok: bool, detail: impl Into<String>) {
-        self.lock().live.insert(name, Check { ok, detail: detail.into() });
+        self.change(|inner| drop(inner.live.insert(name, Check { ok, detail: detail.into() })));
     }
 
     /// Sets a check of readiness.
     pub fn set_ready(&self, name: &'static str, ok: bool, detail: impl Into<String>) {
-        self.lock().ready.insert(name, Check { ok, detail: detail.into() });
+        self.change(|inner| drop(inner.ready.insert(name, Check { ok, detail: detail.into() })));
     }
 
     /// Sets a check that is listed with those of readiness, but does not affect it.
@@ -54,11 +57,20 @@ impl Health {
     /// Live, and all checks of readiness hold. Not ready before the first check is set.
     pub fn ready(&self) -> (bool, Vec<(&'static str, Check)>) {
         let inner = self.lock();
-        let (live, mut checks) = verdict(&inner.live);
-        let (ready, more) = verdict(&inner.ready);
-        checks.extend(more);
-        checks.extend(verdict(&inner.advisory).1);
-        (live && ready && !inner.ready.is_empty(), checks)
+        let checks = [&inner.live, &inner.ready, &inner.advisory].into_iter().flat_map(|checks| verdict(checks).1);
+        (*self.is_ready.borrow(), checks.collect())
+    }
+
+    /// The verdict of [`Health::ready`], as it changes.
+    pub fn watch_ready(&self) -> watch::Receiver<bool> {
+        self.is_ready.subscribe()
+    }
+
+    fn change(&self, change: impl FnOnce(&mut Inner)) {
+        let mut inner = self.lock();
+        change(&mut inner);
+        let now = !inner.ready.is_empty() && inner.live.values().chain(inner.ready.values()).all(|check| check.ok);
+        self.is_ready.send_if_modified(|before| std::mem::replace(before, now) != now);
     }
 
     fn lock(&self) -> std::sync::MutexGuard<'_, Inner> {

@@ -103,7 +103,7 @@ impl World {
         let (connect, connections) = mpsc::unbounded_channel();
         let (stop, stopped) = oneshot::channel::<()>();
         let listener = Box::new(MemoryListener(connections));
-        tokio::spawn(serve(api.clone(), listener, async { drop(stopped.await) }));
+        tokio::spawn(serve(api.clone(), listener, api.store().ready(), async { drop(stopped.await) }));
         Self { store, audit, clock, api, replicated, connect, _stop: stop }
     }
 
