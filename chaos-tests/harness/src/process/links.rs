@@ -8,6 +8,7 @@
 use std::{
     collections::{BTreeMap, BTreeSet},
     fs,
+    io::{BufRead, BufReader},
     net::{IpAddr, SocketAddr},
     sync::Arc,
     time::Duration,
@@ -213,12 +214,10 @@ async fn give(
 /// Which node's process has the connection from `peer` to `here`; [`CLIENTS`] for our own and all that is none.
 fn process_of(peer: SocketAddr, here: SocketAddr, nodes: &[Arc<NodeProcess>]) -> anyhow::Result<u64> {
     let wanted = format!("{} {}", in_table(peer)?, in_table(here)?);
-    let table = fs::read_to_string("/proc/net/tcp").context("/proc/net/tcp: partitions need Linux")?;
-    let inode = table.lines().find_map(|line| {
-        let fields: Vec<&str> = line.split_whitespace().collect();
-        (format!("{} {}", fields.get(1)?, fields.get(2)?) == wanted)
-            .then(|| fields.get(9).map(|inode| (*inode).to_owned()))?
-    });
+    // Proxies wait for this, and the table grows with each connection that times out. So stop at the first match.
+    let table = BufReader::new(fs::File::open("/proc/net/tcp").context("/proc/net/tcp: partitions need Linux")?);
+    let line = table.lines().map_while(Result::ok).find(|line| line.contains(&wanted));
+    let inode = line.as_deref().and_then(|line| line.split_whitespace().nth(9));
     let Some(inode) = inode else { bail!("it is gone already") };
     let socket = format!("socket:[{inode}]");
     let holds = |pid: u32| {
