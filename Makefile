@@ -9,6 +9,9 @@ CARGO := .ci/cargo
 P ?=
 SELECTED = $(if $(P),$(addprefix -p ,$(P) workspace-features),--workspace)
 
+# The commit of the release that `make upgrade-test` starts from.
+RELEASE ?= ca5bf11
+
 # `make demo KEEP=1` leaves the cluster running. The other settings make it smaller, for a quick look.
 KEEP ?=
 PERSONS ?= 37000
@@ -29,7 +32,7 @@ SPEED_SIZES ?= 100000
 SIM_SECONDS ?= 120
 FRESH ?= $$(printf '%d' "0x$$(git rev-parse --short=7 HEAD 2>/dev/null || echo 1)")
 
-.PHONY: check dist features light-client shellcheck test-deps
+.PHONY: upgrade-test check dist features light-client shellcheck test-deps
 .PHONY: help speed quality quality-names demo test deps build fmt fmt-check clippy without-rocksdb deny sim sim-replay sim-test sim-fresh mutants
 
 help:
@@ -37,6 +40,7 @@ help:
 	@echo "make demo KEEP=1   the same, and leave the cluster running"
 	@echo "make check         formatting, clippy and unit tests; P=alert-core selects one crate"
 	@echo "make test          every test"
+	@echo "make upgrade-test  upgrade a cluster from release $(RELEASE) under load"
 	@echo "make dist          optimised programs with RocksDB linked statically, for packages and benchmarks"
 	@echo "make sim           simulate $(SEEDS) clusters from seed $(FIRST) on (SEEDS=, FIRST=)"
 	@echo "make mutants       plant each bug, and count the seeds until the simulation finds it"
@@ -55,6 +59,10 @@ demo: deps
 check: deps fmt-check
 	$(CARGO) clippy $(SELECTED) --locked --all-targets -- -D warnings
 	$(CARGO) test $(SELECTED) --locked $(if $(filter-out alert-quality,$(or $(P),all)),--lib) --bins
+
+# Outside .ci/run, because it builds the release too. FIXTURE=FILE records that release's data instead.
+upgrade-test: build
+	.ci/upgrade-test $(RELEASE) $(if $(FIXTURE),--fixture "$(FIXTURE)")
 
 # Packages and published benchmark figures never use a prebuilt RocksDB.
 dist speed: export ROCKSDB_COMPILE = 1
@@ -158,7 +166,7 @@ features:
 
 shellcheck:
 	@.ci/deps lint
-	shellcheck --external-sources .ci/cargo .ci/cargo-deny .ci/deps .ci/env .ci/run
+	shellcheck --external-sources .ci/cargo .ci/cargo-deny .ci/deps .ci/env .ci/run .ci/upgrade-test
 
 # Licences, sources and bans of dependencies.
 deny:

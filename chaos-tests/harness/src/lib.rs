@@ -2,8 +2,10 @@
 //!
 //! * [`process`]: starts, kills, pauses and inspects nodes, and injects disk and network faults
 //! * [`traffic`]: open-loop streams of writes and searches
+//! * [`upgrade`]: rolling upgrades from a release, and fixtures of its data
 //! * [`demo`]: the program behind `make demo`
 
 pub mod demo;
 pub mod process;
 pub mod traffic;
+pub mod upgrade;

@@ -5,11 +5,14 @@
 //! same build, so run `cargo build --workspace --bins --examples` first. `KEEP=1` keeps a cluster's files.
 
 mod audit;
+mod audit_coverage;
 mod backup;
 mod damaged_log;
+mod damaged_state;
 mod demo;
 mod desk;
 mod examples;
+mod fixtures;
 mod formation;
 mod killed;
 mod logs;
@@ -23,5 +26,7 @@ mod request_ids;
 mod sick_disk;
 mod simulation;
 mod stage;
+mod standard_clients;
 mod tool;
 mod visibility;
+mod wrong_clocks;

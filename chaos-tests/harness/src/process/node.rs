@@ -53,7 +53,6 @@ pub struct FileFound {
 #[derive(Debug)]
 pub struct NodeProcess {
     id: u64,
-    program: PathBuf,
     config_path: PathBuf,
     log_path: PathBuf,
     ready_limit: Duration,
@@ -63,6 +62,7 @@ pub struct NodeProcess {
 
 #[derive(Debug, Default)]
 struct Inner {
+    program: PathBuf,
     child: Option<Child>,
     paused: bool,
     starts: u32,
@@ -84,12 +84,15 @@ impl NodeProcess {
     pub(super) fn new(id: u64, config_path: PathBuf, settings: &NodeSettings) -> Self {
         Self {
             id,
-            program: settings.program.clone(),
             config_path,
             log_path: settings.logs.join(format!("node{id}.log")),
             ready_limit: settings.ready_limit,
             outlives: settings.outlives,
-            inner: Mutex::new(Inner { environment: settings.environment.clone(), ..Inner::default() }),
+            inner: Mutex::new(Inner {
+                program: settings.program.clone(),
+                environment: settings.environment.clone(),
+                ..Inner::default()
+            }),
         }
     }
 
@@ -125,6 +128,11 @@ impl NodeProcess {
         Ok(self.config()?.client_address())
     }
 
+    /// Sets the `alertd` to run, from the next start on.
+    pub fn set_program(&self, program: &Path) {
+        self.lock().program = program.to_path_buf();
+    }
+
     /// Sets a variable of its environment, from the next start on.
     pub fn set_environment(&self, name: &str, value: &str) {
         let mut inner = self.lock();
@@ -146,7 +154,7 @@ impl NodeProcess {
             .open(&self.log_path)
             .with_context(|| self.log_path.display().to_string())?;
         writeln!(log, "--- start {} of node {} ---", inner.starts, self.id).context("the node's log")?;
-        let mut command = Command::new(&self.program);
+        let mut command = Command::new(&inner.program);
         command
             .arg("--config")
             .arg(&self.config_path)
@@ -154,7 +162,7 @@ impl NodeProcess {
             .stdin(Stdio::null())
             .stdout(log.try_clone().context("the node's log")?)
             .stderr(log);
-        let child = spawn(command, self.outlives).with_context(|| format!("starting {}", self.program.display()))?;
+        let child = spawn(command, self.outlives).with_context(|| format!("starting {}", inner.program.display()))?;
         inner.child = Some(child);
         inner.paused = false;
         inner.last_exit = None;
@@ -163,7 +171,7 @@ impl NodeProcess {
 
     /// `alertd VERB ARGUMENTS` with this node's configuration, to its end: status, standard output and standard error.
     pub fn run_verb(&self, words: &[impl AsRef<OsStr>]) -> anyhow::Result<Output> {
-        let mut command = Command::new(&self.program);
+        let mut command = Command::new(&self.lock().program);
         let output = command.args(words).arg("--config").arg(&self.config_path).stdin(Stdio::null()).output();
         output.with_context(|| format!("running {command:?}"))
     }

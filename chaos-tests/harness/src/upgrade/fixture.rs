@@ -1,0 +1,211 @@
+//! A small store that a release wrote, with the answers that this release gave.
+//!
+//! The archive holds `log/`, `state/` and `audit/` of one node that was killed, a `backup/` of the same state, and
+//! `expected.json`.
+
+use std::{fs, path::Path, process::Command, time::Duration};
+
+use alert_base::attachment::{hash_of, hash_text};
+use alert_client::{AlertClient, NewAttachment, json, pb};
+use alert_synth::known;
+use anyhow::{Context, ensure};
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use super::{Release, manager, succeed};
+use crate::{
+    demo::open_agreement,
+    process::{LocalCluster, NodeProcess},
+    traffic::create,
+};
+
+/// The directories of a node, in the order of [`NodeProcess::directories`].
+pub const DIRECTORIES: [&str; 3] = ["log", "state", "audit"];
+const PHOTO: &[u8] = b"not a real photo";
+const AGREEMENT: &str = "agreement-fr";
+
+/// The content of `expected.json`.
+#[derive(Serialize, Deserialize)]
+pub struct Expected {
+    /// The receipt of a search, and the alert that it disclosed.
+    pub receipt: String,
+    pub disclosed: String,
+    answers: Vec<(Question, Value)>,
+}
+
+/// A question to the store.
+#[derive(Debug, Serialize, Deserialize)]
+enum Question {
+    Record(String),
+    Versions(String),
+    /// A `SearchRequest`. The answer is the id of the best candidate.
+    Search(Value),
+    Attachment {
+        alert_id: String,
+        content_hash: String,
+    },
+    Hit(String),
+    Agreement(String),
+}
+
+impl Question {
+    /// An error is answered with its code.
+    async fn ask(&self, cluster: &LocalCluster, node: &NodeProcess) -> anyhow::Result<Value> {
+        // The membership in the fixture has addresses of another run.
+        let client = |name| anyhow::Ok(cluster.client(name)?.at_node(node.client_address()?));
+        let bureau = client("bureau")?.with_defaults(|defaults| defaults.purpose = "alert-management".to_owned());
+        let answer = match self {
+            Self::Record(id) => {
+                let answer = bureau.get(pb::GetRequest { with_links: true, ..pb::GetRequest::new(id) }).await;
+                answer.map(|answer| json::to_value(&pb::GetResponse { answer: None, ..answer }))
+            }
+            Self::Versions(id) => {
+                let answer = bureau.history(pb::HistoryRequest { alert_id: id.clone(), ..Default::default() }).await;
+                answer.map(|answer| answer.entries.iter().map(json::to_value).collect())
+            }
+            Self::Search(request) => {
+                client("search")?.search(json::from_str(&request.to_string())?).await.map(|answer| {
+                    answer
+                        .sources
+                        .into_iter()
+                        .flat_map(|source| source.candidates)
+                        .map(|best| best.alert_id)
+                        .next()
+                        .into()
+                })
+            }
+            Self::Attachment { alert_id, content_hash } => {
+                let (alert_id, content_hash) = (alert_id.clone(), content_hash.clone());
+                let answer = bureau
+                    .get_attachment(pb::GetAttachmentRequest { alert_id, content_hash, ..Default::default() })
+                    .await;
+                answer.map(|attachment| String::from_utf8_lossy(&attachment.content).into())
+            }
+            Self::Hit(id) => {
+                let answer = bureau.hit(pb::GetHitRequest { hit_id: id.clone(), ..Default::default() }).await;
+                answer.map(|answer| json::to_value(&pb::HitResponse { answer: None, ..answer }))
+            }
+            Self::Agreement(id) => {
+                let request = pb::GetAgreementRequest { agreement_id: id.clone(), ..Default::default() };
+                client("policy")?
+                    .agreement(request)
+                    .await
+                    .map(|answer| json::to_value(&answer.agreement.unwrap_or_default()))
+            }
+        };
+        match answer {
+            Err(error) if error.is_not_found() => Ok(error.code.clone().into()),
+            answer => answer.with_context(|| format!("{self:?}")),
+        }
+    }
+}
+
+impl Expected {
+    /// Unpacks the fixture `file` into `directory`.
+    pub fn unpack(file: &Path, directory: &Path) -> anyhow::Result<Self> {
+        succeed(Command::new("tar").arg("--no-same-owner").arg("-xzf").arg(file).arg("-C").arg(directory).output()?)?;
+        Ok(serde_json::from_slice(&fs::read(directory.join("expected.json"))?)?)
+    }
+
+    /// Checks that `node` gives every answer that the release gave. Returns how many there are.
+    pub async fn check(&self, cluster: &LocalCluster, node: &NodeProcess) -> anyhow::Result<usize> {
+        for (question, expected) in &self.answers {
+            let answer = question.ask(cluster, node).await?;
+            ensure!(answer == *expected, "{question:?} was answered with {answer}, and by the release with {expected}");
+        }
+        Ok(self.answers.len())
+    }
+}
+
+/// Fills a node of `release` and writes its files to `file`.
+pub async fn write(release: &Release, file: &Path) -> anyhow::Result<()> {
+    let cluster = release.start(1).await?;
+    let (node, place) = (cluster.node(1)?, tempfile::tempdir()?);
+    let (questions, receipt, disclosed) = fill(&cluster).await?;
+    // A search may be up to a second stale.
+    tokio::time::sleep(Duration::from_secs(2)).await;
+    let mut answers = Vec::new();
+    for question in questions {
+        let answer = question.ask(&cluster, &node).await?;
+        answers.push((question, answer));
+    }
+    fs::write(
+        place.path().join("expected.json"),
+        serde_json::to_vec_pretty(&Expected { receipt, disclosed, answers })?,
+    )?;
+
+    node.kill()?;
+    for (name, directory) in DIRECTORIES.iter().zip(node.directories()?) {
+        succeed(Command::new("cp").arg("-a").arg(directory).arg(place.path().join(name)).output()?)?;
+    }
+    node.start()?;
+    node.wait_ready().await?;
+    cluster.client("operator")?.admin().trigger_snapshot().await?;
+    succeed(node.run_verb(&["backup".as_ref(), "--to".as_ref(), place.path().join("backup").as_os_str()])?)?;
+    // RocksDB's own text logs name this machine's paths.
+    let tar = ["--exclude=LOG", "--exclude=LOG.old.*", "--owner=0", "--group=0", "--numeric-owner", "-czf"];
+    succeed(Command::new("tar").args(tar).arg(file).arg("-C").arg(place.path()).arg(".").output()?).map(drop)
+}
+
+/// Writes data of every kind: some before a snapshot, and some that is only in the write-ahead logs. Returns the questions
+/// about it, the receipt of a search, and the alert that this search found.
+async fn fill(cluster: &LocalCluster) -> anyhow::Result<(Vec<Question>, String, String)> {
+    let (bureau, searcher) = (manager(cluster, "bureau")?, cluster.client("search")?);
+    let search = |query| Question::Search(json::to_value(&pb::SearchRequest::new(query)));
+    let (mut questions, mut ids) = (vec![search(known::no_hit()), Question::Agreement(AGREEMENT.into())], Vec::new());
+    let agreement = Some(open_agreement(AGREEMENT.into()));
+    manager(cluster, "policy")?.put_agreement(pb::PutAgreementRequest { agreement, ..Default::default() }).await?;
+    let numbered = (1..=6).map(|number| known::numbered("fixture", number));
+    let numbered = numbered.filter_map(|alert| Some((alert_synth::query_for(&alert)?, alert)));
+    for (query, mut alert) in numbered.chain(known::records().into_iter().map(|known| (known.query, known.alert))) {
+        alert.core.get_or_insert_default().owner.get_or_insert_default().authority =
+            Some(pb::Code::new("authority", "nca"));
+        ids.push(create(&bureau, alert).await?.alert_id);
+        questions.push(search(query));
+    }
+    cluster.client("operator")?.admin().trigger_snapshot().await?;
+
+    questions.push(attach_photo(&bureau, &ids[0]).await?);
+    questions.push(Question::Versions(ids[0].clone()));
+    let reason = Some(pb::Code::new("deletion-reason", "located"));
+    bureau.cancel(pb::CancelRequest { alert_id: ids[1].clone(), reason, ..Default::default() }).await?;
+    bureau
+        .erase(pb::EraseRequest { alert_id: ids[2].clone(), ground: "court order".into(), ..Default::default() })
+        .await?;
+    let kind = Some(pb::Code::new("link-kind", "same-case"));
+    bureau
+        .link(pb::LinkRequest { alert_a: ids[3].clone(), alert_b: ids[4].clone(), kind, ..Default::default() })
+        .await?;
+
+    let search_id = "01890000-0000-7000-8000-000000000001".to_owned();
+    let context = Some(pb::CallContext { search_id: search_id.clone(), ..Default::default() });
+    let found =
+        searcher.search(pb::SearchRequest { context, ..pb::SearchRequest::new(known::stolen_van().query) }).await?;
+    let van = found.sources.iter().flat_map(|source| &source.candidates).next().context("the van")?.alert_id.clone();
+    let outcome = Some(pb::Code::new("hit-outcome", "not-the-subject"));
+    let hit = Some(pb::Hit { alert_id: van.clone(), version_seen: 1, search_id, outcome, ..Default::default() });
+    let hit = searcher.report_hit(pb::ReportHitRequest { hit, context: None }).await?.hit.context("the hit")?;
+    questions.push(Question::Hit(hit.id));
+    questions.extend(ids.into_iter().map(Question::Record));
+    Ok((questions, found.answer.unwrap_or_default().receipt, van))
+}
+
+/// Updates an alert with a photo, and uploads that.
+async fn attach_photo(bureau: &AlertClient, alert_id: &str) -> anyhow::Result<Question> {
+    let reference = pb::AttachmentReference {
+        content_hash: hash_text(&hash_of(PHOTO)),
+        size_bytes: PHOTO.len() as u64,
+        kind: Some(pb::Code::new("attachment-kind", "photo")),
+        media_type: "image/jpeg".into(),
+        ..Default::default()
+    };
+    let record = bureau.get(pb::GetRequest::new(alert_id)).await?.record;
+    let attachments = Some(pb::AttachmentSection { attachments: vec![reference.clone()] });
+    let alert = record.and_then(|record| record.alert).map(|alert| pb::Alert { attachments, ..alert });
+    bureau.update(pb::UpdateRequest { alert, expected_version: 1, context: None }).await?;
+    let question = Question::Attachment { alert_id: alert_id.into(), content_hash: reference.content_hash.clone() };
+    bureau
+        .put_attachment(NewAttachment { context: None, alert_id: alert_id.into(), reference, content: PHOTO.into() })
+        .await?;
+    Ok(question)
+}

@@ -1,0 +1,63 @@
+//! Upgrades from a released build.
+//!
+//! * [`rolling`]: `make upgrade-test`
+//! * [`fixture`]: data that a release wrote, and the check that a later build finds all of it
+
+pub mod fixture;
+pub mod rolling;
+
+use std::{
+    fs,
+    path::{Path, PathBuf},
+    process::{Command, Output},
+};
+
+use alert_client::AlertClient;
+use anyhow::{Context, ensure};
+
+use crate::process::{Binaries, LocalCluster};
+
+/// The programs of an older build.
+pub struct Release {
+    directory: PathBuf,
+}
+
+impl Release {
+    pub fn in_directory(directory: &Path) -> anyhow::Result<Self> {
+        Ok(Self { directory: directory.canonicalize().with_context(|| directory.display().to_string())? })
+    }
+
+    fn program(&self, name: &str) -> PathBuf {
+        self.directory.join(name)
+    }
+
+    /// Starts and bootstraps a cluster of this build.
+    async fn start(&self, nodes: u64) -> anyhow::Result<LocalCluster> {
+        let binaries = Binaries { alertd: self.program("alertd") };
+        let cluster = LocalCluster::builder().nodes(nodes).binaries(binaries).write()?;
+        // It would refuse the configuration keys that were added since.
+        let sample = succeed(Command::new(self.program("alert-config")).args(["sample", "node"]).output()?)?;
+        let is_known =
+            |line: &&str| line.split_once(" = ").is_none_or(|(key, _)| sample.contains(&format!("{key} = ")));
+        for node in cluster.nodes() {
+            let text = fs::read_to_string(node.config_path())?;
+            fs::write(node.config_path(), text.lines().filter(is_known).collect::<Vec<_>>().join("\n"))?;
+        }
+        cluster.start_all()?;
+        cluster.wait_all_live().await?;
+        cluster.form().await?;
+        cluster.wait_all_ready().await?;
+        Ok(cluster)
+    }
+}
+
+/// A client that may write.
+fn manager(cluster: &LocalCluster, name: &str) -> anyhow::Result<AlertClient> {
+    Ok(cluster.client(name)?.with_defaults(|defaults| defaults.purpose = "alert-management".to_owned()))
+}
+
+/// The standard output of a program that must have succeeded.
+fn succeed(output: Output) -> anyhow::Result<String> {
+    ensure!(output.status.success(), "{}: {}", output.status, String::from_utf8_lossy(&output.stderr));
+    Ok(String::from_utf8(output.stdout)?)
+}
