@@ -178,7 +178,10 @@ impl RaftNode {
 
         let stopping = CancellationToken::new();
         let time = TimeGuard::new(host.clock.clone(), options.time);
-        time.observe(storage.state.read().map_err(|error| StartError::Consensus(error.to_string()))?.meta().time_ms);
+        time.observe(
+            storage.state.read().map_err(|error| StartError::Consensus(error.to_string()))?.meta().time_ms,
+            false,
+        );
         let cluster = ClusterView::new(own_id, clocks.clone(), time, membership);
         let pump = ReadPump::new(options.reads, host.clock.clone());
         let snapshots_in = SnapshotReceiver::new(raft.clone(), storage.checkpoints.clone(), timings.no_progress * 3);
@@ -481,11 +484,11 @@ impl RaftNode {
             let seen = *position.borrow_and_update();
             let now = Applied { index: seen.applied_index().unwrap_or(0), revision: seen.revision };
             self.note_removed(now.index, &mut members_known);
-            if let Ok(view) = self.0.storage.state.read() {
-                self.0.cluster.time_guard().observe(view.meta().time_ms);
-            }
             self.0.applied.send_if_modified(|applied| std::mem::replace(applied, now) != now);
             let ready = self.0.reads.check_ready().is_ok();
+            if let Ok(view) = self.0.storage.state.read() {
+                self.0.cluster.time_guard().observe(view.meta().time_ms, ready);
+            }
             self.0.ready.send_if_modified(|before| std::mem::replace(before, ready) != ready);
             // Proofs do not announce themselves; until the first one the pump is looked at again soon.
             let again = if ready { Duration::from_millis(500) } else { Duration::from_millis(10) };

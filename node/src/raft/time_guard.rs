@@ -4,7 +4,8 @@
 //! So a leader proposes the clocks' time only if it is plausible:
 //!
 //! * it is at most [`TimeBounds::step_max`] ahead of the replicated time plus the time that this process has run since, or
-//! * the wall clock has not jumped since this process started, and the time is at most [`TimeBounds::downtime_max`] ahead.
+//! * the cluster has been idle since this process started, the wall clock has not jumped since, and the time is at most
+//!   [`TimeBounds::downtime_max`] ahead.
 //!
 //! Otherwise the replicated time is *held*: it advances at the speed of the monotonic clock. That ends when the clocks are
 //! corrected, or when an operator accepts their time.
@@ -64,25 +65,38 @@ struct Known {
     expected: i64,
     /// The smallest difference between the wall clock and the monotonic clock so far. Jumps forward do not change it.
     wall_offset: i64,
+    /// The node has had all committed entries, so later ones were proposed while it ran.
+    is_caught_up: bool,
+    /// It has applied such an entry, which proves that the cluster is not coming back from a downtime.
+    has_seen_cluster_run: bool,
 }
 
 impl TimeGuard {
     pub fn new(clock: Arc<dyn Clock>, bounds: TimeBounds) -> Self {
-        let known = Known { boot: clock.boot().as_millis() as i64, replicated: 0, expected: 0, wall_offset: i64::MAX };
+        let known = Known {
+            boot: clock.boot().as_millis() as i64,
+            replicated: 0,
+            expected: 0,
+            wall_offset: i64::MAX,
+            is_caught_up: false,
+            has_seen_cluster_run: false,
+        };
         Self { clock, bounds, known: Mutex::new(known) }
     }
 
     /// Notes the replicated time of the newest applied state.
-    pub fn observe(&self, replicated_ms: u64) {
+    pub fn observe(&self, replicated_ms: u64, is_caught_up: bool) {
         self.update(Some(replicated_ms as i64));
+        self.known.lock().is_caught_up |= is_caught_up;
     }
 
     /// The time to propose when the clocks say `wall_ms`.
     pub fn limit(&self, wall_ms: u64) -> u64 {
-        let Known { boot, replicated, expected, wall_offset } = self.update(None);
+        let Known { boot, replicated, expected, wall_offset, has_seen_cluster_run, .. } = self.update(None);
         let (wall, step) = (wall_ms as i64, self.bounds.step_max.as_millis() as i64);
-        let is_downtime =
-            wall <= boot + wall_offset + step && wall <= expected + self.bounds.downtime_max.as_millis() as i64;
+        let is_downtime = !has_seen_cluster_run
+            && wall <= boot + wall_offset + step
+            && wall <= expected + self.bounds.downtime_max.as_millis() as i64;
         if replicated == 0 || wall <= expected + step || is_downtime { wall_ms } else { expected as u64 }
     }
 
@@ -111,6 +125,7 @@ impl TimeGuard {
         known.boot = boot;
         known.wall_offset = known.wall_offset.min(wall - boot);
         if let Some(replicated) = replicated {
+            known.has_seen_cluster_run |= known.is_caught_up && replicated != known.replicated;
             let was_set_back = replicated < known.replicated;
             known.expected = if was_set_back { replicated } else { known.expected.max(replicated) };
             known.replicated = replicated;

@@ -112,3 +112,16 @@ async fn the_configured_retention_retires_audit_records_by_the_guarded_time() {
     restart_after(&mut world, 30).await;
     assert_eq!(retired_day(&world).await, 20);
 }
+
+#[tokio::test(start_paused = true)]
+async fn restarting_one_node_does_not_make_a_jump_look_like_downtime() {
+    let mut world = World::of(3).await;
+    set_clocks(&world, 40).await;
+    world.kill(3).await;
+    world.start(3).await;
+    world.until_ready(3).await;
+    assert_eq!(day(&world).await, 0);
+    world.node(1).admin().transfer_leader(3, soon(5)).await.unwrap();
+    assert_eq!(day(&world).await, 0);
+    assert_check(&world, Some("is held"));
+}
