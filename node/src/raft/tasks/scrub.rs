@@ -32,11 +32,6 @@ pub struct Scrubber {
 impl Scrubber {
     /// Scrubs once per interval, and stores the mark of any corruption that a scrub or a read finds.
     pub async fn run(self, stopping: CancellationToken) {
-        // The mark is from before this start. The cause may have been repaired, or may have been transient.
-        if self.state.is_corrupt() && stopping.run_until_cancelled(self.scrub(Duration::ZERO)).await == Some(true) {
-            tracing::info!("the state was marked as corrupt, but a full scrub found no damage: serving again");
-            self.write_mark(StateStore::clear_corruption_mark).await;
-        }
         stopping.run_until_cancelled(futures::future::join(self.scrub_regularly(), self.report_damage())).await;
     }
 
@@ -54,6 +49,11 @@ impl Scrubber {
     async fn report_damage(&self) {
         let mut reported = None;
         loop {
+            // The cause may have been repaired, may have been transient, or may have been on another node's disk.
+            if self.state.take_unverified_mark() && self.scrub(Duration::ZERO).await {
+                tracing::info!("the state was marked as corrupt, but a full scrub found no damage: serving again");
+                self.write_mark(StateStore::clear_corruption_mark).await;
+            }
             let damage = self.state.damage();
             if let Some(reason) = damage.as_ref().filter(|_| damage != reported) {
                 tracing::error!(reason, "this node has stopped serving");

@@ -12,6 +12,9 @@ use super::world::{World, soon};
 use crate::{
     backend::{Level, ReadError, Store},
     storage::{
+        backup::{self, BackupError},
+        data_directory::DirectoryOptions,
+        engine::memory::MemoryEngines,
         testing::{alert_id, creation},
         types::NodeId,
     },
@@ -61,6 +64,16 @@ async fn a_diverged_node_stops_serving_also_as_leader_and_after_a_restart() {
         let leader = world.leader().await;
         assert_ne!(leader, 2);
         world.write(leader, 7, 1).await.unwrap().unwrap();
+        world.node(2).admin().trigger_snapshot(soon(10)).await.unwrap();
+        let (files, disk) = (world.host(2).files, world.disk(2));
+        let node = DirectoryOptions {
+            log: disk.join("log"),
+            state: disk.join("state"),
+            cluster_id: "test".into(),
+            node_id: 2,
+        };
+        let taken = backup::take(&*files, &MemoryEngines::new(files.clone()), &node, &disk.join("backup"));
+        assert!(matches!(taken, Err(BackupError::Diverged)), "{taken:?}");
         world.kill(2).await;
         world.start(2).await;
         sleep(Duration::from_secs(5)).await;

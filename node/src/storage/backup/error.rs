@@ -36,6 +36,8 @@ pub enum BackupError {
          {highest} in its configuration and its certificate"
     )]
     UsedNode { node_id: NodeId, highest: NodeId },
+    #[error("this node's state has diverged from the majority's: take the backup on another node")]
+    Diverged,
     #[error("{}: {error}", path.display())]
     Io { path: PathBuf, error: io::Error },
     #[error(transparent)]

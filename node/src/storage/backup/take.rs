@@ -7,6 +7,8 @@ use std::{
     sync::Arc,
 };
 
+use alert_core::state::read_divergence;
+
 use super::{BackupError, ERASURES, ErasureList, MANIFEST, STATE};
 use crate::{
     seam::FileSystem,
@@ -14,7 +16,7 @@ use crate::{
         checkpoint::{CheckpointError, Manifest, ManifestFile, check_all, check_content, copy_checked, find_newest},
         data_directory::{DirectoryOptions, replace_file, sync_parent},
         engine::{Access, Engines},
-        state::{Database, Release},
+        state::{Database, Release, StateError},
     },
 };
 
@@ -165,6 +167,9 @@ fn look_at(
 ) -> Result<(Taken, ErasureList), BackupError> {
     let database = Database::open(engines, path, Access::ReadOnly, Release::default())?;
     check(&database, manifest)?;
+    if read_divergence(&database.view()?).map_err(StateError::from)?.is_some() {
+        return Err(BackupError::Diverged);
+    }
     let meta = database.meta()?;
     let erasures = ErasureList::of(&manifest.cluster_id, &database)?;
     database.engine().close().map_err(CheckpointError::from)?;

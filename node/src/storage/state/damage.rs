@@ -3,7 +3,10 @@
 //! A state is *corrupt* when a read failed or a scrub found a wrong hash. It is *diverged* when its hash differs from the
 //! majority's. Both marks are stored, so they survive a restart and travel with a checkpoint.
 
-use std::sync::Arc;
+use std::sync::{
+    Arc,
+    atomic::{AtomicBool, Ordering},
+};
 
 use alert_core::{
     codec,
@@ -26,6 +29,8 @@ use crate::storage::{
 pub(super) struct Damage {
     corrupt: ArcSwapOption<String>,
     diverged: ArcSwapOption<String>,
+    /// The corruption mark was read from the database, and no scrub has tested it since.
+    is_unverified: AtomicBool,
 }
 
 impl Damage {
@@ -33,6 +38,7 @@ impl Damage {
     pub fn load(&self, view: &dyn View) -> Result<(), ViewError> {
         if let Some(bytes) = view.get(Family::Sys, sys::CORRUPT)? {
             self.corrupt.store(Some(Arc::new(codec::decode(&bytes)?)));
+            self.is_unverified.store(true, Ordering::Relaxed);
         }
         self.load_divergence(view)
     }
@@ -62,7 +68,7 @@ impl StateStore {
     /// Why this node must not serve from its state, and what to do; `None` if the state is healthy.
     pub fn damage(&self) -> Option<String> {
         self.with_database(|database| {
-            let Damage { corrupt, diverged } = database.damage();
+            let Damage { corrupt, diverged, .. } = database.damage();
             let corrupt = corrupt.load().as_ref().map(|reason| format!("the state is corrupt ({reason}): {WAY_OUT}"));
             corrupt.or_else(|| {
                 diverged.load().as_ref().map(|reason| format!("the state has diverged ({reason}): {WAY_OUT}"))
@@ -73,6 +79,11 @@ impl StateStore {
     /// True if a read has failed or a scrub has found a wrong hash.
     pub fn is_corrupt(&self) -> bool {
         self.with_database(|database| database.damage().corrupt.load().is_some())
+    }
+
+    /// True once for a corruption mark from before this start, or from the sender of a snapshot.
+    pub fn take_unverified_mark(&self) -> bool {
+        self.with_database(|database| database.damage().is_unverified.swap(false, Ordering::Relaxed))
     }
 
     /// Stores the corruption mark, so that it survives a restart. Blocks.
