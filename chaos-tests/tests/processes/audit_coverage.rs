@@ -92,7 +92,12 @@ async fn deleted_files_are_missing_until_an_archive_has_them_or_they_are_retired
     let move_away = |name: String| {
         fs::copy(directory.join(&name), archive.join(&name)).and_then(|_| fs::remove_file(directory.join(name)))
     };
-    // One file from the middle, and then all before it.
+    // One file from the middle, first emptied and then gone, and then all before it.
+    let middle = directory.join(file_of(&receipts[1]));
+    let content = fs::read(&middle).unwrap();
+    fs::write(&middle, b"").unwrap();
+    audit(&desk, &["who-saw", &van], 5, "were deleted or moved");
+    fs::write(&middle, content).unwrap();
     move_away(file_of(&receipts[1])).unwrap();
     assert!(!audit(&desk, &["who-saw", &van], 5, "were deleted or moved").data.contains(&receipts[1]));
     (1..).map(file_name).take_while(|name| *name != file_of(&receipts[1])).for_each(|name| move_away(name).unwrap());

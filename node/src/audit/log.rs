@@ -109,7 +109,10 @@ impl AuditLog {
         let (host, directory, head) = (self.host.clone(), self.options.directory.clone(), self.head.clone());
         run(&*self.host.blocking, Lane::Audit, move || {
             let head = *head.borrow();
-            files::list(&*host.files, &directory).map(|written| (head, written))
+            let mut written = files::list(&*host.files, &directory)?;
+            // A file that was emptied is as good as deleted.
+            written.retain(|file| file.size_bytes > 0);
+            Ok((head, written))
         })
         .await
     }

@@ -2,8 +2,9 @@
 
 use alert_core::{
     alert::time::{field_ms, from_ms},
+    audit::Anchor,
     pb,
-    state::{View, read_audit_anchors, read_retirement},
+    state::{Meta, View, read_audit_anchors, read_retirement},
 };
 
 use crate::{
@@ -13,6 +14,9 @@ use crate::{
 
 /// A removed node is assumed to have written no record later than this after its last anchor, in milliseconds.
 const UNANCHORED_MS: u64 = 60 * 60 * 1000;
+
+/// The replicated time of an anchor and the node's own clock may differ by this much, in milliseconds.
+const SKEW_MS: u64 = 1000;
 
 impl Api {
     /// `found` are the gaps that reading the files has shown.
@@ -24,6 +28,11 @@ impl Api {
         let mut coverage = self.audit_log().coverage().await?;
         let node_id = self.store().node().node_id;
         coverage.node_id = node_id;
+        // Anchors from a time that was set back are out of order.
+        let now_ms = Meta::read(view)?.time_ms;
+        let mut anchors = read_audit_anchors(view, node_id)?;
+        anchors.retain(|anchor| anchor.at_ms <= now_ms);
+        add_anchored(&mut coverage.missing, &anchors);
         coverage.missing.extend(found);
         coverage.missing.iter_mut().for_each(|gap| gap.node_id = node_id);
         coverage.removed_nodes = self.removed_nodes(view)?;
@@ -44,16 +53,72 @@ impl Api {
         let mut removed = Vec::new();
         for node_id in read_used_node_ids(view)?.into_keys() {
             if topology.nodes.iter().all(|member| member.node_id != node_id) {
-                let last = read_audit_anchors(view, node_id)?.pop();
+                let anchors = read_audit_anchors(view, node_id)?;
                 removed.push(pb::AuditGap {
                     node_id,
                     reason: "the node was removed from the cluster".into(),
-                    until: last.map(|anchor| from_ms(restored_ms.max(anchor.at_ms + UNANCHORED_MS))),
-                    last_sequence: last.map_or(0, |anchor| anchor.sequence),
+                    until: anchors.last().map(|anchor| from_ms(restored_ms.max(anchor.at_ms + UNANCHORED_MS))),
+                    last_sequence: anchors.iter().map(|anchor| anchor.sequence).max().unwrap_or(0),
                     ..Default::default()
                 });
             }
         }
         Ok(removed)
+    }
+}
+
+/// Adds what the node's own anchors prove: how long its other logs were, and that a log lost its end.
+fn add_anchored(gaps: &mut Vec<pb::AuditGap>, anchors: &[Anchor]) {
+    let mut switches_ms = Vec::new();
+    for other_log in gaps.iter_mut().filter(|gap| gap.first_sequence == 0) {
+        let (from, until) = (field_ms(&other_log.from).unwrap_or(0), field_ms(&other_log.until).unwrap_or(u64::MAX));
+        let within =
+            anchors.iter().filter(|anchor| (from + SKEW_MS..until.saturating_sub(SKEW_MS)).contains(&anchor.at_ms));
+        other_log.last_sequence = within.map(|anchor| anchor.sequence).max().unwrap_or(0);
+        switches_ms.extend([from, until]);
+    }
+    for (before, after) in anchors.iter().zip(anchors.iter().skip(1)) {
+        let between = before.at_ms.saturating_sub(SKEW_MS)..=after.at_ms + SKEW_MS;
+        if after.sequence < before.sequence && !switches_ms.iter().any(|at_ms| between.contains(at_ms)) {
+            gaps.push(pb::AuditGap {
+                reason: format!(
+                    "the log went back from record {} to {}: its end was lost",
+                    before.sequence, after.sequence
+                ),
+                until: Some(from_ms(after.at_ms)),
+                // Its sequence numbers were used again, so no archive can prove that it has the lost records.
+                log_id: "overwritten".into(),
+                ..Default::default()
+            });
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn anchors(sequences: &[u64]) -> Vec<Anchor> {
+        sequences
+            .iter()
+            .zip(1..)
+            .map(|(&sequence, minute)| Anchor { sequence, head: [0; 32], at_ms: minute * 60_000 })
+            .collect()
+    }
+
+    #[test]
+    fn a_log_that_went_back_has_a_gap() {
+        let mut gaps = Vec::new();
+        add_anchored(&mut gaps, &anchors(&[10, 20]));
+        assert_eq!(gaps, []);
+        add_anchored(&mut gaps, &anchors(&[10, 20, 12, 30]));
+        assert_eq!(gaps.iter().map(|gap| field_ms(&gap.until)).collect::<Vec<_>>(), [Some(180_000)]);
+    }
+
+    #[test]
+    fn an_archive_of_another_log_must_reach_its_last_anchor() {
+        let mut gaps = vec![pb::AuditGap { log_id: "old".into(), until: Some(from_ms(150_000)), ..Default::default() }];
+        add_anchored(&mut gaps, &anchors(&[10, 20, 2, 30]));
+        assert_eq!(gaps.iter().map(|gap| gap.last_sequence).collect::<Vec<_>>(), [20]);
     }
 }

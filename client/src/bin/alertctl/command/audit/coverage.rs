@@ -18,6 +18,8 @@ pub struct Coverage {
     nodes: Vec<pb::AuditCoverage>,
     archives: Vec<Archive>,
     gaps: Vec<pb::AuditGap>,
+    /// A node answered without stating its coverage.
+    has_silent_node: bool,
 }
 
 impl Coverage {
@@ -45,7 +47,10 @@ impl Coverage {
 
     /// Adds what a node says of itself in one page. Nodes of release 0.1.0 say nothing.
     pub fn add_node(&mut self, app: &App, node: Option<pb::AuditCoverage>) {
-        let Some(mut node) = node else { return };
+        let Some(mut node) = node else {
+            self.has_silent_node = true;
+            return;
+        };
         let (missing, removed) = (std::mem::take(&mut node.missing), std::mem::take(&mut node.removed_nodes));
         let is_of_cluster = app.client.defaults().only_node.is_none();
         for gap in missing.into_iter().chain(removed.into_iter().filter(|_| is_of_cluster)) {
@@ -97,6 +102,9 @@ impl Coverage {
             let retired =
                 field_ms(&node.retired_before).map(|ms| format!("; records before {} are retired", iso_text(ms)));
             say(format_args!("covered: {} {period}{}", node.node, retired.unwrap_or_default()));
+        }
+        if self.has_silent_node {
+            say("warning: nodes of release 0.1.0 do not report missing records; upgrade them");
         }
         let gaps = self.gaps();
         for gap in &gaps {
