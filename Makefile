@@ -18,17 +18,17 @@ PERSONS ?= 37000
 OBJECTS ?= 100000
 SEED ?= 1
 
-# `make sim SEEDS=1000 FIRST=1` simulates so many clusters from that seed on; `make mutants` plants each bug in so many.
+# `make sim SEEDS=1000 FIRST=1` simulates that many seeds. `make mutants` tries each mutant on up to MUTANT_SEEDS.
 SEEDS ?= 1000
 FIRST ?= 1
 MUTANT_SEEDS ?= 200
-# `make quality QUALITY_PERSONS=2000000` measures how well so many persons are found (about 2.5 GB of memory a million).
+# `make quality QUALITY_PERSONS=2000000` measures recall among that many persons (about 3 GB of memory per million).
 QUALITY_PERSONS ?= 100000
 QUALITY_QUERIES ?= 500
-# `make speed SPEED_SIZES=100000,2000000+10000000` measures how fast each kind of search is among so many persons + objects.
+# `make speed SPEED_SIZES=100000,2000000+10000000` measures each kind of search among that many persons + objects.
 SPEED_SIZES ?= 100000
-# `make sim-fresh` simulates fresh seeds for so long, from one on that follows from the commit: others for each change, and
-# whoever runs it again gets the same; from 1 on where there is no commit. Fixed ones are among the tests.
+# `make sim-fresh` simulates for this many seconds. The first seed comes from the commit hash, so each commit gets new
+# seeds and a rerun gets the same ones. Fixed seeds are among the tests.
 SIM_SECONDS ?= 120
 FRESH ?= $$(printf '%d' "0x$$(git rev-parse --short=7 HEAD 2>/dev/null || echo 1)")
 
@@ -43,11 +43,11 @@ help:
 	@echo "make upgrade-test  upgrade a cluster from release $(RELEASE) under load"
 	@echo "make dist          optimised programs with RocksDB linked statically, for packages and benchmarks"
 	@echo "make sim           simulate $(SEEDS) clusters from seed $(FIRST) on (SEEDS=, FIRST=)"
-	@echo "make mutants       plant each bug, and count the seeds until the simulation finds it"
-	@echo "make quality       how well persons are found, beside FEBRL's sets and what others would use (QUALITY_PERSONS=)"
-	@echo "make quality-names the same for names and spellings that others have listed, in over forty languages"
-	@echo "make speed         how fast each kind of search is in RocksDB, also beside writes (SPEED_SIZES=)"
-	@echo "make fmt clippy deny   what .ci/run checks besides"
+	@echo "make mutants       inject each mutant, and count the seeds until the simulator detects it"
+	@echo "make quality       recall and false positives, with FEBRL's data sets and baselines (QUALITY_PERSONS=)"
+	@echo "make quality-names the same for published names and spellings, in over forty languages"
+	@echo "make speed         the latency of each kind of search on RocksDB, also during writes (SPEED_SIZES=)"
+	@echo "make fmt clippy deny   the other checks of .ci/run"
 
 # The profile and the features of the tests, so that they reuse this build.
 demo: deps
@@ -55,10 +55,14 @@ demo: deps
 	"$(CARGO_TARGET_DIR)/debug/alert-demo" --seed $(SEED) --persons $(PERSONS) --objects $(OBJECTS) \
 		$(if $(filter-out 0 no false,$(KEEP)),--keep)
 
-# Without --all-targets, a crate's integration tests are not built. alert-quality has no library.
+# Unit tests only. alert-quality has no library, and only it and alertctl have unit tests in a program.
+has = $(if $(P),$(filter $(1),$(P)),all)
+UNIT_TESTS = $(if $(filter-out alert-quality,$(or $(P),all)),--lib) \
+	$(if $(call has,alert-client),--bin alertctl) $(if $(call has,alert-quality),--bin alert-quality)
+
 check: deps fmt-check
 	$(CARGO) clippy $(SELECTED) --locked --all-targets -- -D warnings
-	$(CARGO) test $(SELECTED) --locked $(if $(filter-out alert-quality,$(or $(P),all)),--lib) --bins
+	$(CARGO) test $(SELECTED) --locked $(UNIT_TESTS)
 
 # Outside .ci/run, because it builds the release too. FIXTURE=FILE records that release's data instead.
 upgrade-test: build
@@ -107,8 +111,7 @@ quality-names: deps
 	PYTHONPATH="$(PAIRS)" python3 benches/quality/pairs.py > "$(PAIRS)/pairs.tsv"
 	$(CARGO) run --release --locked -p alert-quality -- --persons $(QUALITY_PERSONS) --pairs "$(PAIRS)/pairs.tsv" --only names:
 
-# The program that the tests were built with: it has all assertions, with them the planted bugs, asleep, and runs nine tenths as
-# fast as a wholly optimised one.
+# The build of the tests. It has debug assertions, which the mutants need, and runs at 90 % of the speed of a release build.
 SIM = "$(CARGO_TARGET_DIR)/debug/alert-sim"
 
 sim: build
@@ -121,12 +124,12 @@ sim-replay: build
 mutants: build
 	$(SIM) mutants --seeds $(MUTANT_SEEDS)
 
-# One fresh seed twice, byte by byte; and three planted bugs, others each day.
+# One new seed twice, compared byte by byte, and three mutants that rotate daily.
 sim-test: build
 	$(SIM) repeat --seed $$(date +%s)
 	$(SIM) mutants --seeds $(MUTANT_SEEDS) --rotate 3
 
-# Seeds that nobody has tried.
+# New seeds.
 sim-fresh: build
 	$(SIM) run --first $(FRESH) --seeds 1000000 --seconds $(SIM_SECONDS)
 
@@ -162,7 +165,8 @@ light-client:
 FEATURES = cargo tree --locked --prefix none --format '{p} {f}' $(1) | sed 's/ (\*)//' | grep . | grep -v ^alert-quality | sort -u
 
 features:
-	@bash -o pipefail -c "diff <($(call FEATURES,--workspace)) <($(call FEATURES,-p workspace-features))"
+	@bash -o pipefail -c "all=\$$($(call FEATURES,--workspace)) && ours=\$$($(call FEATURES,-p workspace-features)) && \
+		diff <(echo \"\$$all\") <(echo \"\$$ours\")"
 
 shellcheck:
 	@.ci/deps lint

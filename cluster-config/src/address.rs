@@ -2,7 +2,7 @@
 
 use std::net::{IpAddr, Ipv6Addr};
 
-/// Splits host:port; an IPv6 address stands in brackets. The error is a sentence.
+/// Splits host:port; an IPv6 address is in brackets. The error is a sentence.
 pub fn host_and_port(address: &str) -> Result<(&str, u16), String> {
     let wrong = || format!("'{address}' is not host:port");
     let (host, port) = address.rsplit_once(':').ok_or_else(wrong)?;

@@ -19,7 +19,7 @@ use rustls_pki_types::{CertificateDer, pem::PemObject};
 
 use crate::identity::{NODE_URI_PREFIX, roles};
 
-/// How long an authority of ours is valid.
+/// How long a development CA is valid.
 const AUTHORITY_DAYS: u64 = 10 * 365;
 /// How long a certificate of ours is valid, unless it is said otherwise.
 const CERTIFICATE_DAYS: u64 = 365;
@@ -111,7 +111,7 @@ pub struct Issued {
 }
 
 impl DevCa {
-    /// A new authority, with a new key.
+    /// A new CA, with a new key.
     pub fn new(name: &str) -> Result<Self, DevCaError> {
         let fault = |source| DevCaError::Certificate { holder: name.to_owned(), source };
         let key = KeyPair::generate().map_err(fault)?;
@@ -128,7 +128,7 @@ impl DevCa {
         Ok(Self { name: name.to_owned(), certificate_pem, issuer: Issuer::new(params, key) })
     }
 
-    /// The authority kept in `directory` (`name.pem`, `name.key`); a new one, and the directory, where
+    /// The CA stored in `directory` (`name.pem`, `name.key`); a new one, and the directory, where
     /// there is none.
     pub fn open_or_create(directory: &Path, name: &str) -> Result<Self, DevCaError> {
         let (certificate, key) = files(directory, name);

@@ -74,13 +74,13 @@ impl DevNode {
 /// A cluster to write.
 #[derive(Debug, Clone)]
 pub struct DevCluster {
-    /// Where. Made when it is not there; authorities in it are kept, everything else is written anew.
+    /// The directory, created if absent. CAs in it are kept, and everything else is rewritten.
     pub directory: PathBuf,
     /// The cluster's name.
     pub cluster_id: String,
     /// Its nodes, and the seeds of its clients.
     pub nodes: Vec<DevNode>,
-    /// Countries of partners; each gets an authority and a client.
+    /// Countries of partners; each gets a CA and a client.
     pub partners: Vec<String>,
     /// Longest round trip between nodes, in milliseconds.
     pub round_trip_ms: u64,

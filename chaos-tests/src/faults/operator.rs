@@ -149,7 +149,7 @@ impl Operator {
             data_centre: format!("dc-{}", id % 3),
             context: None,
         };
-        let is_so = |error: &Error| error.message.ends_with("already");
+        let is_so = |error: &Error| error.message.contains("is already a ");
         let add = || async { unless(is_so, self.at_leader(api)?.admin().add_learner(node.clone()).await) };
         let promote = || async { unless(is_so, self.at_leader(api)?.admin().promote(id).await) };
         let order = Order::Join(id);

@@ -1,6 +1,6 @@
 //! Runs every `alertctl` command once in each form, against a cluster that `alertctl` bootstrapped.
 //!
-//! These tests check that the tool and the nodes agree. `client/tests/alertctl.rs` checks the exact output.
+//! These tests check that the tool and the nodes agree. `client/tests/integration/alertctl.rs` checks the exact output.
 
 use std::{
     fs,

@@ -25,12 +25,12 @@ pub struct Binding {
 }
 
 impl Binding {
-    /// The cluster's own authority at the clients' port: operators. Nodes have a port of their own.
+    /// The cluster CA at the clients' port: operators. Nodes have a port of their own.
     pub fn operators() -> Self {
         Self { roles: BTreeSet::from([roles::OPERATOR.to_owned()]), countries: None, authorities: None }
     }
 
-    /// The cluster's own authority at the nodes' port.
+    /// The cluster CA at the nodes' port.
     pub fn nodes() -> Self {
         Self { roles: BTreeSet::from([roles::NODE.to_owned()]), countries: None, authorities: None }
     }
@@ -54,7 +54,7 @@ impl Binding {
     }
 }
 
-/// An authority that we trust, within its binding.
+/// A CA that is trusted, within its binding.
 #[derive(Debug, Clone)]
 pub struct Anchor {
     name: String,
@@ -65,7 +65,7 @@ pub struct Anchor {
 }
 
 impl Anchor {
-    /// An anchor out of an authority's certificates: one, or several while it is being replaced. The error is a
+    /// An anchor from a CA's certificates: one, or several while it is being replaced. The error is a
     /// sentence.
     pub fn new(name: impl Into<String>, certificates: &[CertificateDer<'_>], binding: Binding) -> Result<Self, String> {
         let name = name.into();
@@ -89,7 +89,7 @@ impl Anchor {
     }
 }
 
-/// The anchors of one port, and the certificates that are denied whoever vouches for them.
+/// The anchors of one port, and the certificates that are denied whichever CA issued them.
 #[derive(Debug, Clone)]
 pub struct Anchors {
     anchors: Vec<Anchor>,

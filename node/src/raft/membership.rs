@@ -86,7 +86,7 @@ impl MembershipChanges {
             return Err(AdminError::Invalid("node id, name, raft address and client address are required".into()));
         }
         if self.cluster.node(id).is_some() {
-            return Err(AdminError::Refused(format!("node {id} is a member already")));
+            return Err(AdminError::Refused(format!("node {id} is already a member")));
         }
         let taken = self
             .cluster
@@ -139,7 +139,7 @@ impl MembershipChanges {
             return Err(AdminError::UnknownNode(id));
         }
         if membership.voter_ids().any(|voter| voter == id) {
-            return Err(AdminError::Refused(format!("node {id} is a voter already")));
+            return Err(AdminError::Refused(format!("node {id} is already a voter")));
         }
         if !Mutant::VoterWithoutLearner.is_planted() {
             self.wait_until_it_keeps_up(id, deadline).await?;

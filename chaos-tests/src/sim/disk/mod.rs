@@ -8,10 +8,6 @@
 //! * `storage`: the visible and the durable state
 //! * `files`: the node's file system seam
 
-//!
-//! * `platter`: what is there, and what is durable
-//! * `files`: the node's seam for files
-
 mod files;
 mod storage;
 #[cfg(test)]

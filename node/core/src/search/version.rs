@@ -1,14 +1,14 @@
 //! Normaliser versions: the rules that turn names and numbers into index keys, and the versions that a release
 //! supports.
 //!
-//! Every index key starts with the version. Any change that affects keys needs a new version: add a [`Normaliser`] to
-//! [`SHIPPED`], and keep the old one until no store uses it. All code that builds or compares tokens or numbers takes
-//! the normaliser as a parameter. One process can therefore write and serve two versions, and a test can supply its
-//! own.
+//! Every index key starts with the version. Each version defines how to split names into words, normalise numbers and
+//! parse MRZs. A change to the number rules affects `apply`, so it needs a new [`Normaliser`] in [`SHIPPED`]. A shipped
+//! version is never removed. All code that builds or compares tokens or numbers takes the normaliser as a parameter. One
+//! process can therefore write and serve two versions, and a test can supply its own.
 //!
-//! Each version defines how to split names into words, normalise numbers and parse MRZs. All versions share the rest:
-//! phonetic keys, dates, countries, look-alikes, VIN suffixes, ranges, and the layout of keys and values. A version
-//! that changes a shared part must replace the old version, because the two cannot coexist.
+//! All versions share the rest: phonetic keys, dates, countries, look-alikes, VIN suffixes, ranges, and the layout of
+//! keys and values. A change there needs a new storage layout that rebuilds the index (`state::Migration`), and must not
+//! change the result of `apply`.
 
 use std::fmt;
 
