@@ -209,6 +209,10 @@ impl Error {
                 error.code = codes::CONNECTION.to_owned();
             }
             Code::Internal => error.maybe_applied = true,
+            // A node of an older release answers an unknown RPC without a message.
+            Code::Unimplemented if error.message.is_empty() => {
+                "this node's release does not have this call; finish the upgrade first".clone_into(&mut error.message);
+            }
             _ => {}
         }
         if let Some(deepest) = deepest_source(status) {
@@ -376,6 +380,12 @@ mod tests {
 
     fn status(code: Code, detail: &pb::ErrorDetail) -> Status {
         Status::with_details(code, "text", detail.encode_to_vec().into())
+    }
+
+    #[test]
+    fn a_call_that_an_older_node_lacks_names_the_cause() {
+        let error = Error::from_status(&Status::unimplemented(""));
+        assert!(error.message.contains("finish the upgrade") && !error.retryable, "{error}");
     }
 
     #[test]
