@@ -81,7 +81,7 @@ mod tests {
         std::fs::write(&storage.audit_directory, "").unwrap();
         let refused = check_directories(&*Host::real().files, &storage).unwrap_err().to_string();
         let begins =
-            format!("cannot write to {} (storage.audit_directory): a file stands", root.path().join("file").display());
+            format!("cannot write to {} (storage.audit_directory): a file exists", root.path().join("file").display());
         assert!(refused.starts_with(&begins), "{refused}");
 
         std::fs::remove_file(&storage.audit_directory).unwrap();

@@ -56,7 +56,8 @@ async fn a_node_with_a_corrupt_sst_file_stops_serving_and_says_so() {
     }
     assert_eq!(corrupted, 1);
     node.start().unwrap();
-    node.wait_ready().await.unwrap();
+    // Not ready: a background task may read the file before the search does.
+    node.wait_live().await.unwrap();
 
     let (client, request) = (searcher(&cluster), pb::SearchRequest::new(van.query));
     client.at_node(&address).search(request.clone()).await.unwrap_err();

@@ -226,7 +226,8 @@ async fn a_question_of_any_length_leaves_a_log_that_opens_and_pages_lead_through
     }
     let longest = log.record(long(71, limits::MESSAGE_BYTES_MAX)).await.unwrap();
     drop(log);
-    assert_eq!(fs::read_dir(directory.path()).unwrap().count(), 2);
+    let names = fs::read_dir(directory.path()).unwrap().map(|file| file.unwrap().file_name());
+    assert_eq!(names.filter(|name| name.to_string_lossy().starts_with("audit-")).count(), 2);
     let log = open(directory.path()).await.unwrap();
     assert!(log.verify(None, Vec::new()).await.unwrap().intact);
 

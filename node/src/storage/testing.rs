@@ -25,8 +25,8 @@ use prost::Message;
 use super::{
     data_directory::{DataDirectory, DirectoryError, DirectoryOptions},
     engine::{
-        Access, Engine, EngineError, EngineFigures, EngineSnapshot, EngineSpec, Engines, FamilyIndex, WriteBatch,
-        memory::MemoryEngines,
+        Access, Engine, EngineError, EngineFigures, EngineSnapshot, EngineSpec, Engines, FamilyIndex, SYNCED_FILE,
+        WriteBatch, memory::MemoryEngines,
     },
     open::{OpenError, Storage},
     records::VoteRecord,
@@ -202,8 +202,10 @@ pub fn copy_tree(from: &Path, to: &Path) {
         Err(error) if vanished(&error) => return,
         entries => entries.unwrap(),
     };
+    // The record of synced writes first, so that it is never ahead of the copied write-ahead log.
+    let mut entries: Vec<_> = entries.map(Result::unwrap).collect();
+    entries.sort_by_key(|entry| entry.file_name() != SYNCED_FILE);
     for entry in entries {
-        let entry = entry.unwrap();
         let target = to.join(entry.file_name());
         if entry.file_type().unwrap().is_dir() {
             copy_tree(&entry.path(), &target);

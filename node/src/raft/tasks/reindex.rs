@@ -104,7 +104,7 @@ impl NextIndex {
                 // Half of the time is left to those who apply and search.
                 Ok((Worked::Built | Worked::Dropped, spent)) => spent.max(PAUSE_MIN),
                 Err(error) => {
-                    tracing::error!(%error, "failed to build the next normaliser's index");
+                    tracing::error!(%error, "failed to build or drop a search index");
                     ERROR_PAUSE
                 }
             };

@@ -24,6 +24,10 @@ use std::{path::Path, sync::Arc};
 
 pub use error::EngineError;
 
+/// The file in a RocksDB directory that records how many writes were synced.
+#[cfg(any(test, feature = "rocksdb"))]
+pub(super) const SYNCED_FILE: &str = "SYNCED";
+
 /// Position of a family in [`EngineSpec::families`].
 pub type FamilyIndex = usize;
 

@@ -17,7 +17,7 @@ use rocksdb::{
 pub use super::rocks_options::RocksSettings;
 use super::{
     Access, Change, Engine, EngineCursor, EngineError, EngineFigures, EngineSnapshot, EngineSpec, Engines, FamilyIndex,
-    FamilySpec, Recovery, WriteBatch, rocks_options,
+    FamilySpec, Recovery, SYNCED_FILE, WriteBatch, rocks_options,
     rocks_synced::{self, Synced},
     rocks_wal,
 };
@@ -74,7 +74,7 @@ impl Engines for RocksEngines {
                 if path.join("CURRENT").exists() && !rocks_synced::has_file(path, "log")? {
                     // Before RocksDB changes anything, so that putting the files back still helps.
                     let is_log = spec.recovery == Recovery::RefuseDamage;
-                    if path.join(rocks_synced::FILE).exists() || is_log && rocks_synced::has_file(path, "sst")? {
+                    if path.join(SYNCED_FILE).exists() || is_log && rocks_synced::has_file(path, "sst")? {
                         return Err(rocks_synced::wal_missing(path));
                     }
                     // A checkpoint may have no WAL file. The check for holes needs one, and opening creates it.
@@ -113,7 +113,7 @@ impl Engines for RocksEngines {
     }
 
     fn is_content(&self, file_name: &str) -> bool {
-        file_name != "LOCK" && file_name != rocks_synced::FILE && !file_name.starts_with("LOG")
+        file_name != "LOCK" && file_name != SYNCED_FILE && !file_name.starts_with("LOG")
     }
 }
 
@@ -502,11 +502,11 @@ mod tests {
         let root = tempfile::tempdir().unwrap();
         let open = || RocksEngines::new(RocksSettings::default()).open(root.path(), &log::spec(), Access::ReadWrite);
         let engine = open().unwrap();
-        for (key, length) in [(b"1", 100), (b"2", 5000)] {
+        for (key, length, is_synced) in [(b"1", 100, true), (b"2", 5000, false)] {
             let mut batch = WriteBatch::default();
             batch.put(0, *key, vec![7; length]);
             engine.write(batch).unwrap();
-            engine.flush_wal(true).unwrap();
+            engine.flush_wal(is_synced).unwrap();
         }
         drop(engine);
         let newest = |is: &dyn Fn(&str) -> bool| {

@@ -12,9 +12,7 @@ use std::{
     path::Path,
 };
 
-use super::EngineError;
-
-pub(super) const FILE: &str = "SYNCED";
+use super::{EngineError, SYNCED_FILE};
 
 /// The open file.
 pub(super) struct Synced(File);
@@ -22,7 +20,7 @@ pub(super) struct Synced(File);
 impl Synced {
     /// Checks that the database in `directory`, which has recovered up to `sequence`, has lost nothing that was synced.
     pub fn open(directory: &Path, sequence: u64) -> Result<Self, EngineError> {
-        let path = directory.join(FILE);
+        let path = directory.join(SYNCED_FILE);
         let io = |error: io::Error| EngineError::from_io(&path, &error);
         let file = File::options().read(true).write(true).create(true).truncate(false).open(&path).map_err(io)?;
         match decode(&fs::read(&path).map_err(io)?) {

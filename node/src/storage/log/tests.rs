@@ -16,7 +16,7 @@ use crate::{
     seam::Host,
     storage::{
         data_directory::WAY_OUT,
-        engine::{Access, EngineError, Engines, WriteBatch},
+        engine::{Access, EngineError, Engines, SYNCED_FILE, WriteBatch},
         limits,
         testing::{Bench, kinds, on_every_engine, until, write_ahead_log},
         types::{EncodedBatch, Entry, LeaderId, TypeConfig, Vote, log_id},
@@ -283,9 +283,15 @@ async fn a_torn_tail_is_cut_wherever_it_tears() {
         store.save_vote(&vote(1)).await.unwrap();
         append(&mut store, small(1, 0..=4)).await;
         let synced = write_ahead_log(&bench.directory().log_database()).metadata().unwrap().len();
+        let before = bench.is_rocksdb().then(|| std::fs::read(bench.directory().log_database().join(SYNCED_FILE)));
         append(&mut store, small(1, 5..=5)).await;
         append(&mut store, small(1, 6..=7)).await;
         bench.copy("node", "whole");
+        // The power fails before these appends are synced, so nothing records them as synced.
+        if let Some(before) = before {
+            std::fs::write(bench.directory_at("whole").unwrap().log_database().join(SYNCED_FILE), before.unwrap())
+                .unwrap();
+        }
         let file = write_ahead_log(&bench.directory_at("whole").unwrap().log_database());
         let whole = file.metadata().unwrap().len();
         // RocksDB takes its time to open: every third byte there.
