@@ -1,8 +1,11 @@
 //! A node whose files were deleted or corrupted says so, and gives no wrong answer.
 
-use std::fs;
+use std::{fs, path::PathBuf};
 
-use alert_harness::{process::wait_until, traffic::create};
+use alert_harness::{
+    process::{NodeProcess, wait_until},
+    traffic::create,
+};
 use alert_proto::v1 as pb;
 use alert_synth::known;
 
@@ -34,6 +37,20 @@ async fn nodes_whose_log_files_were_deleted_refuse_to_start() {
     }
 }
 
+/// The only SST file of the number index, once it is not the one in the snapshot.
+fn compacted_number_index(node: &NodeProcess) -> Option<PathBuf> {
+    let mut files: Vec<_> = node.files().ok()?.into_iter().map(|file| file.path).collect();
+    // An SST file has the name of its column family among its properties.
+    files.retain(|file| {
+        file.extension().is_some_and(|found| found == "sst")
+            && fs::read(file).is_ok_and(|bytes| bytes.windows(10).any(|at| at == b"namenumber"))
+    });
+    let (in_snapshot, live): (Vec<_>, Vec<_>) =
+        files.into_iter().partition(|file| file.to_string_lossy().contains("checkpoints"));
+    let [file] = <[PathBuf; 1]>::try_from(live).ok()?;
+    in_snapshot.iter().all(|other| other.file_name() != file.file_name()).then_some(file)
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_node_with_a_corrupt_sst_file_stops_serving_and_says_so() {
     let cluster = three().start().await.unwrap();
@@ -41,20 +58,20 @@ async fn a_node_with_a_corrupt_sst_file_stops_serving_and_says_so() {
     create(&bureau(&cluster), ours(van.alert, "van")).await.unwrap();
     let node = cluster.node(3).unwrap();
     let address = node.client_address().unwrap();
-    cluster.client("operator").unwrap().admin().at(&address).trigger_snapshot().await.unwrap();
+    let operator = cluster.client("operator").unwrap();
+    cluster.wait_same_state().await.unwrap();
+    operator.admin().at(&address).trigger_snapshot().await.unwrap();
+    // RocksDB rewrites a flushed file once, after a later write. Corruption that a compaction meets makes the node exit.
+    let file = wait_until("the number index to be compacted", LIMIT, || async {
+        let written = operator.admin().set_time().await;
+        Ok(written.ok().and_then(|_| compacted_number_index(&node)))
+    });
+    let file = file.await.unwrap();
     node.terminate(LIMIT).await.unwrap();
-    // An SST file begins with a data block, and has the name of its column family among its properties.
-    let mut corrupted = 0;
-    for file in node.files().unwrap().iter().filter(|file| !file.path.to_string_lossy().contains("checkpoints")) {
-        let mut bytes = fs::read(&file.path).unwrap();
-        if file.path.extension().is_some_and(|found| found == "sst") && bytes.windows(10).any(|at| at == b"namenumber")
-        {
-            bytes[4] ^= 1;
-            fs::write(&file.path, bytes).unwrap();
-            corrupted += 1;
-        }
-    }
-    assert_eq!(corrupted, 1);
+    // An SST file begins with a data block.
+    let mut bytes = fs::read(&file).unwrap();
+    bytes[4] ^= 1;
+    fs::write(&file, bytes).unwrap();
     node.start().unwrap();
     // Not ready: a background task may read the file before the search does.
     node.wait_live().await.unwrap();
