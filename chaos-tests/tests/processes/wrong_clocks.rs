@@ -60,8 +60,11 @@ async fn the_replicated_time_does_not_follow_and_an_operator_can_set_it() {
 
     // An operator accepts the wrong time by mistake, and sets it back.
     let set_time = || {
+        // Repeated, because the leader may still go by the followers' clocks of one heartbeat ago.
         wait_until("the leader to have heard the clocks", LIMIT, || async {
-            Ok((desk.run("operator", &["cluster", "set-time", "--yes"]).code == 0).then_some(()))
+            let is_set = desk.run("operator", &["cluster", "set-time", "--yes"]).code == 0;
+            let is_right = cluster.node(1)?.ops("/readyz").await?.body.contains("[ok] time");
+            Ok((is_set && is_right).then_some(()))
         })
     };
     set_clocks("+200d");
