@@ -97,6 +97,7 @@ fn shortfall(source: &pb::SourceAnswer) -> Option<String> {
         pb::SourceStatus::Truncated => {
             let cut = source.truncation.clone().unwrap_or_default();
             let limit = match (cut.limit.as_str(), cut.limit_value) {
+                ("query", _) => return Some(format!("{name} could not search all of the query: {}", cut.narrow_by)),
                 ("", _) => String::new(),
                 ("candidates", value) => format!(" after {}", candidates(usize::try_from(value).unwrap_or(usize::MAX))),
                 (limit, value) => format!(" at its limit of {value} {limit}"),
@@ -144,7 +145,7 @@ impl fmt::Display for Verdict {
         };
         write!(
             formatter,
-            "\nLeft out as likely namesakes: {persons} with a common name and only a partial match.\n\
+            "\nLeft out as likely namesakes: {persons} with only a partial match, or with another date of birth.\n\
              To see them, search again with coincidences."
         )
     }
@@ -192,13 +193,23 @@ mod tests {
         assert_eq!(
             nobody.to_string(),
             "NO HIT, BUT PERSONS LEFT OUT: fully searched (UK)\n\
-             Left out as likely namesakes: 2 persons with a common name and only a partial match.\n\
+             Left out as likely namesakes: 2 persons with only a partial match, or with another date of birth.\n\
              To see them, search again with coincidences."
         );
         for status in [pb::SourceStatus::Complete, pb::SourceStatus::Truncated] {
             let verdict = said(status, 1, 1).to_string();
             assert!(verdict.contains("\nLeft out as likely namesakes: 1 person with "), "{verdict}");
         }
+    }
+
+    #[test]
+    fn a_query_that_was_not_understood_says_what_to_do() {
+        let truncation =
+            Some(pb::Truncation { limit: "query".into(), limit_value: 0, narrow_by: "check the MRZ".into() });
+        assert_eq!(
+            verdict(&[pb::SourceAnswer { truncation, ..source("UK", pb::SourceStatus::Truncated, 0) }]).to_string(),
+            "NOT FULLY SEARCHED because UK could not search all of the query: check the MRZ"
+        );
     }
 
     #[test]

@@ -74,13 +74,14 @@ fn query(alert: &pb::Alert, normaliser: Normaliser) -> ParsedQuery {
         kinds: vec![identifier.kind],
         only_leg: true,
         country: identifier.country,
+        only_country: true,
         make: identifier.make,
         model: identifier.model,
         ..NumberQuery::new(normaliser, Leg::Any, &identifier.number)
     });
     let forms = alert.identities.iter().flat_map(|section| form::name_forms(section, normaliser));
     let persons = forms.take(PARTS_MAX).map(person);
-    ParsedQuery { normaliser, numbers: numbers.collect(), persons: persons.collect(), warnings: Vec::new() }
+    ParsedQuery { normaliser, numbers: numbers.collect(), persons: persons.collect(), ..Default::default() }
 }
 
 fn person(form: NameForm) -> PersonQuery {

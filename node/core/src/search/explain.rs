@@ -38,6 +38,8 @@ pub const NUMBER_EXACT: &str = "exact";
 pub const NUMBER_LOOK_ALIKE: &str = "look-alike";
 /// The last eight characters of a chassis number are the same.
 pub const NUMBER_LAST_8: &str = "last-8";
+/// The numbers differ only in leading zeros, or in zero decimals.
+pub const NUMBER_APART_FROM_ZEROS: &str = "apart-from-zeros";
 /// The number lies in a range that the alert names.
 pub const NUMBER_IN_RANGE: &str = "in-range";
 
@@ -51,6 +53,8 @@ pub const MISSING_PART: &str = "missing-part";
 pub const OTHER_KIND: &str = "other-kind";
 /// Adjustment of a number: the alert does not say which country.
 pub const COUNTRY_UNKNOWN: &str = "country-unknown";
+/// Adjustment of a number: the alert has the same number from another country.
+pub const COUNTRY_DIFFERS: &str = "country-differs";
 /// Adjustment of a number: another type of document.
 pub const DOCUMENT_TYPE: &str = "document-type";
 /// Adjustment of a number: another make, model or calibre.
@@ -73,3 +77,5 @@ pub const LIMIT_POSTINGS: &str = "postings";
 pub const LIMIT_SCORES: &str = "scores";
 /// Truncation: too many spellings to try.
 pub const LIMIT_EXPANSIONS: &str = "expansions";
+/// Truncation: a part of the query could not be searched.
+pub const LIMIT_QUERY: &str = "query";

@@ -6,14 +6,13 @@ use foldhash::{HashMap, HashSet};
 
 use super::{
     Normaliser, explain,
-    index::{key::Tail, record_names::RecordNames},
-    leg::{self, person::Rank},
-    normalise::name::Token,
-    query::ParsedQuery,
-    score::{
-        name::NameScore,
-        person::{Best, Scorer},
+    index::{form::NameForm, key::Tail, record_names::RecordNames},
+    leg::{
+        self,
+        person::{Candidates, Rank},
     },
+    query::ParsedQuery,
+    score::person::{Best, Match, Ruling, Scorer},
     session::{Counters, LabelSource, Session, unreadable},
 };
 use crate::{
@@ -59,8 +58,7 @@ pub struct Found {
 pub struct SearchAnswer {
     /// Numbers first, then by score, those with a name that agrees, priority, newest, id.
     pub found: Vec<Found>,
-    /// Persons left out because so many bear the name that a date that agrees in part says nothing, or who lack a name that
-    /// many lack where no date is asked; by what their index entries promise: their records are not read.
+    /// Persons that match but were suppressed: likely namesakes, and rare names with another date of birth.
     pub coincidences: u32,
     /// Set when a limit cut the search short.
     pub truncation: Option<pb::Truncation>,
@@ -139,6 +137,12 @@ fn search(
         found.drain(by_number.min(most - others)..by_number);
         found.truncate(most);
     }
+    let gap = query.gaps.iter().find(|gap| gap.is_certain || found.is_empty());
+    let gap = gap.map(|gap| pb::Truncation {
+        limit: explain::LIMIT_QUERY.into(),
+        limit_value: 0,
+        narrow_by: gap.advice.into(),
+    });
     let truncation = session.limit.map(|(limit, limit_value)| pb::Truncation {
         limit: limit.into(),
         limit_value,
@@ -147,7 +151,7 @@ fn search(
     Ok(SearchAnswer {
         found: found.into_iter().map(|found| *found).collect(),
         coincidences,
-        truncation,
+        truncation: gap.or(truncation),
         counters: session.counters,
     })
 }
@@ -162,9 +166,7 @@ fn numbers(
     let parts = query.numbers.len() * if query.persons.is_empty() { 1 } else { 2 };
     for (at, number) in query.numbers.iter().enumerate() {
         session.share = (at as u64 + 1, parts as u64);
-        let mut possible: Vec<Tail> = leg::number::gather(session, number)?.into_values().collect();
-        possible.sort_by_key(Tail::order);
-        for tail in possible {
+        for tail in leg::number::gather(session, number)? {
             if limits.except == Some(tail.id) {
                 continue;
             }
@@ -211,8 +213,7 @@ fn persons(
         let scorer = Scorer::new(person, session.profile);
         // The best so far, one more than can be shown; the last of them on top.
         let mut best = BinaryHeap::new();
-        let mut scored_before = HashSet::default();
-        let mut candidates = leg::person::gather(session, person, &scorer)?;
+        let mut candidates = Candidates::gather(session, person, &scorer)?;
         // Once more than can be shown come before what the rest promise at best, the answer is cut, whatever the rest are.
         while let Some(possible) = candidates.next(session, best.peek().copied().filter(|_| best.len() > most))? {
             let tail = possible.tail;
@@ -220,14 +221,9 @@ fn persons(
                 continue;
             }
             // Whose number is in the alert as well is met by no coincidence.
-            let all = person.with_coincidences || found.get(&tail.id).is_some_and(|present| present.by_number);
+            let all = found.get(&tail.id).is_some_and(|present| present.by_number);
             if possible.is_coincidence && !all {
-                if possible.estimate >= session.profile.threshold {
-                    doubted.insert(tail.id);
-                }
-                continue;
-            }
-            if !scored_before.insert(tail.id) {
+                doubted.insert(tail.id);
                 continue;
             }
             let Some(record) = session.record(tail.id)? else { continue };
@@ -238,11 +234,12 @@ fn persons(
             let names = RecordNames::new(&record.alert).map_err(|error| unreadable(tail.id, error))?;
             let forms =
                 names.forms(&known, query.normaliser).map(|form| form.map_err(|error| unreadable(tail.id, error)));
-            let believed =
-                |date, score: &NameScore, name: &[Token]| Ok(all || candidates.believes(session, date, score, name)?);
-            let scored = match scorer.best(forms, believed)? {
-                Best::Believed(scored) => Some(*scored),
-                Best::Doubted => {
+            let rule = |found: &Match, form: &NameForm| {
+                if all { Ok(Ruling::Show) } else { candidates.rule(session, tail.id, found, form) }
+            };
+            let scored = match scorer.best(forms, rule)? {
+                Best::Shown(scored) => Some(*scored),
+                Best::Counted => {
                     doubted.insert(tail.id);
                     None
                 }

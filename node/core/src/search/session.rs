@@ -28,7 +28,7 @@ use crate::{
 };
 
 /// The names of so many postings are judged in the time that one record takes.
-const JUDGED_PER_SCORE: u64 = 4;
+const JUDGED_PER_SCORE: u64 = 8;
 
 /// So many postings of each year of birth are read in a list that has everybody of the whole name, whatever the budget.
 const OF_EACH_YEAR: u64 = 20;
@@ -41,8 +41,8 @@ pub enum ListKind {
     /// The same, and everybody is in it who has the whole name. Where its postings are too many, the most urgent of each year of
     /// birth are read all the same: years come before priorities in keys, and a search without a date would keep the oldest.
     OfWholeName,
-    /// Of names in use near a misspelt one: these depend on what is in the store, hidden alerts included, and so may not move
-    /// the budget of seeks.
+    /// Does not count against the budget of seeks. Typo lists depend on the store, hidden alerts included. The lists of
+    /// distant spellings are few, and must not truncate a search.
     Neighbours,
 }
 
@@ -281,7 +281,7 @@ impl<'a> Session<'a> {
         Ok(count)
     }
 
-    /// Takes the names of one posting, which are new to this search, from the budget of scores, at a quarter of a record; `false` when it is used up.
+    /// Takes the names of one posting, which are new to this search, from the budget of scores, at an eighth of a record; `false` when it is used up.
     pub fn may_judge(&mut self) -> bool {
         let budget = self.scores_max;
         if self.counters.judged >= JUDGED_PER_SCORE * budget {

@@ -248,8 +248,6 @@ fn date_from_bytes(bytes: [u8; 4]) -> BirthDate {
 }
 
 impl TokenSign {
-    /// Fills arrays.
-    pub const NONE: Self = Self { letter: 0, class: 0, word: Sketch::NONE };
     /// Marks what does not count as a name: a particle, an initial, a second reading, a first half.
     const WEAK: u8 = 0x80;
 
@@ -266,11 +264,6 @@ impl TokenSign {
         })
     }
 
-    /// All of it in one number.
-    pub fn to_bits(self) -> u64 {
-        u64::from(self.letter) << 48 | u64::from(self.class) << 32 | u64::from(u32::from_be_bytes(self.word.to_bytes()))
-    }
-
     /// The first letter; 0 for scripts without one.
     pub fn first_letter(self) -> u8 {
         self.letter & !(Self::WEAK | Self::PARTICLE)
@@ -279,11 +272,6 @@ impl TokenSign {
     /// It is left out at will: only the very word answers it.
     pub fn is_particle(self) -> bool {
         self.letter & Self::PARTICLE != 0
-    }
-
-    /// Both are of one word, whatever part it plays.
-    pub fn is_of(self, other: Self) -> bool {
-        (self.first_letter(), self.class, self.word) == (other.first_letter(), other.class, other.word)
     }
 
     /// It identifies.
@@ -324,16 +312,6 @@ fn split_spelt(mut left: &[u8]) -> impl Iterator<Item = &[u8]> {
     })
 }
 
-/// The words of a name that a posting spells; what is none ends it.
-pub fn words(mut spelt: &[u8]) -> impl Iterator<Item = &str> {
-    std::iter::from_fn(move || {
-        let [_, length, rest @ ..] = spelt else { return None };
-        let (word, rest) = rest.split_at_checked(usize::from(*length))?;
-        spelt = rest;
-        std::str::from_utf8(word).ok()
-    })
-}
-
 /// The tokens of a name that a posting spells, each word's made by `token`; `None` for bytes that are none.
 pub fn tokens(mut spelt: &[u8], mut token: impl FnMut(&str) -> Token) -> Option<Vec<Token>> {
     let mut tokens = Vec::new();
@@ -344,7 +322,7 @@ pub fn tokens(mut spelt: &[u8], mut token: impl FnMut(&str) -> Token) -> Option<
         tokens.push(token);
         spelt = rest;
     }
-    Some(tokens)
+    (tokens.len() <= TOKENS_MAX).then_some(tokens)
 }
 
 /// The value of a name's posting, read in place: a search looks at thousands.

@@ -33,6 +33,8 @@ const OTHER_KIND: u32 = 2_500;
 const OTHER_KIND_CHARS_MIN: usize = 5;
 /// What a country that the alert does not state takes.
 const COUNTRY_UNKNOWN: u32 = 100;
+/// What another country takes. Only the exact number matches then.
+const COUNTRY_DIFFERS: u32 = 2_500;
 /// What another type of document takes.
 const DOCUMENT_TYPE: u32 = 500;
 /// What another make of a vehicle takes, for plates are cloned; or another model of anything, or calibre.
@@ -51,24 +53,26 @@ pub struct NumberScore {
     pub title: String,
 }
 
-/// Alerts whose postings answer `query`, each with the end of its key.
-pub fn gather(session: &mut Session<'_>, query: &NumberQuery) -> Result<BTreeMap<AlertId, Tail>, ViewError> {
-    let mut found = BTreeMap::new();
+/// Alerts whose postings answer `query`, most urgent first. Those of other countries come last.
+pub fn gather(session: &mut Session<'_>, query: &NumberQuery) -> Result<Vec<Tail>, ViewError> {
+    let mut found: BTreeMap<AlertId, (bool, Tail)> = BTreeMap::new();
     let hashes = hashes(query);
     for head in session.heads() {
         for hash in &hashes {
             session.scan(Family::Number, &head.number(*hash), None, ListKind::Planned, &mut |tail, value| {
-                let possible = NumberSignature::decode(value).is_some_and(|signature| {
-                    signature.kind.is_none_or(|kind| query.may_be(kind)) && !query.country.conflicts(signature.country)
-                });
-                if possible {
-                    found.insert(tail.id, tail);
+                let signature =
+                    NumberSignature::decode(value).filter(|it| it.kind.is_none_or(|kind| query.may_be(kind)));
+                let is_foreign = signature.map(|signature| query.country.conflicts(signature.country));
+                if let Some(is_foreign) = is_foreign.filter(|is_foreign| !(*is_foreign && query.only_country)) {
+                    found.entry(tail.id).or_insert((is_foreign, tail)).0 &= is_foreign;
                 }
                 ControlFlow::Continue(())
             })?;
         }
     }
-    Ok(found)
+    let mut found: Vec<_> = found.into_values().collect();
+    found.sort_by_key(|(is_foreign, tail)| (*is_foreign, tail.order()));
+    Ok(found.into_iter().map(|(_, tail)| tail).collect())
 }
 
 /// The lists that can hold answers; each once.
@@ -81,6 +85,7 @@ fn hashes(query: &NumberQuery) -> Vec<[u8; 8]> {
         }
     };
     add(NumberKey::Whole, &query.number);
+    query.with_other_zeros.iter().for_each(|number| add(NumberKey::Whole, number));
     for (kind, _) in NumberKind::NAMES.into_iter().filter(|(kind, _)| query.may_be(*kind)) {
         let number = query.normaliser.refine(kind, query.number.clone());
         if number != query.number {
@@ -128,7 +133,8 @@ pub fn score(
 }
 
 fn compare(query: &NumberQuery, identifier: &Identifier) -> Option<NumberScore> {
-    if !query.may_be(identifier.kind) || query.country.conflicts(identifier.country) {
+    let is_foreign = query.country.conflicts(identifier.country);
+    if !query.may_be(identifier.kind) || is_foreign && query.only_country {
         return None;
     }
     let (kinds, kind) = (&query.national_kinds, &identifier.type_code);
@@ -151,6 +157,12 @@ fn compare(query: &NumberQuery, identifier: &Identifier) -> Option<NumberScore> 
             return None;
         }
         take(explain::OTHER_KIND, OTHER_KIND);
+    }
+    if is_foreign {
+        if asked != identifier.number {
+            return None;
+        }
+        take(explain::COUNTRY_DIFFERS, COUNTRY_DIFFERS);
     }
     if query.country.is_known() && !identifier.country.is_known() {
         take(explain::COUNTRY_UNKNOWN, COUNTRY_UNKNOWN);
@@ -218,9 +230,13 @@ fn agreement(query: &NumberQuery, asked: &str, identifier: &Identifier) -> Optio
         }
         return Some((FULL, explain::NUMBER_EXACT));
     }
+    if query.with_other_zeros.iter().any(|number| number == known) {
+        return Some((FULL - PER_LOOK_ALIKE, explain::NUMBER_APART_FROM_ZEROS));
+    }
     if identifier.kind == NumberKind::Vin && query.asks_for_vin() {
         let tail = number::vin_tail(asked);
-        if tail.is_some() && tail == number::vin_tail(known) && distance::within_one(asked, known) {
+        let is_same = known.ends_with(asked) || asked.ends_with(known) || distance::within_one(asked, known);
+        if tail.is_some() && tail == number::vin_tail(known) && is_same {
             return Some((LAST_8, explain::NUMBER_LAST_8));
         }
         let tails =

@@ -7,21 +7,17 @@
 //! rejected.
 
 mod fields;
+mod repair;
 
 use thiserror::Error;
 
 use super::normalise::date::Date;
-use crate::alert::check_digit::icao_9303;
+use crate::alert::{check_digit::icao_9303, party};
 use fields::{Layout, layout};
+pub use repair::{parse_query, respaced};
 
 /// Longest zone that is read, in characters; the largest real one has 90.
 const ZONE_CHARS_MAX: usize = 200;
-/// Characters of a whole zone: 2 lines of 36, 2 of 44, 3 of 30.
-const ZONES_CHARS: [usize; 3] = [72, 88, 90];
-/// Longest single line that is read, in characters; the longest real one has 44.
-const LINE_CHARS_MAX: usize = 48;
-/// Digits that tell the line of number and dates from the line of names: half of those that two dates and their checks have.
-const LINE_DIGITS_MIN: usize = 7;
 
 /// Digits of a number that a state gives to a person, at least; shorter ones say where a document was made.
 const PERSONAL_DIGITS_MIN: usize = 7;
@@ -73,100 +69,31 @@ pub struct Mrz {
     pub secondary: Vec<String>,
     /// The name fills its field to the end: words may be cut short or left out.
     pub names_may_be_cut: bool,
+    /// A letter read for a digit explains the failed check digit of the document number.
+    pub has_look_alike: bool,
     /// Fields whose check digit failed: "document_number", "birth_date", "expires", "composite"...
     pub failed_checks: Vec<&'static str>,
     /// What was repaired or is odd, as words for the officer.
     pub notes: Vec<String>,
 }
 
+impl Mrz {
+    /// True if the name and the document number were read, and the search can tolerate the errors that remain.
+    pub fn is_understood(&self) -> bool {
+        let failed = |check| self.failed_checks.contains(&check);
+        let has_number = !self.document_number.is_empty() && (!failed("document_number") || self.has_look_alike);
+        // An unknown issuer suggests that the first line is shifted, and the surname with it.
+        let is_aligned = party::lookup(&self.issuing_country).is_some()
+            || self.issuing_country == self.nationality
+            || self.issuing_country.contains(|character: char| character.is_ascii_digit());
+        has_number && !self.primary.is_empty() && is_aligned && !(failed("birth_date") && failed("expires"))
+    }
+}
+
 /// Text that has no zone's shape.
 #[derive(Debug, Error, PartialEq, Eq)]
 #[error("not a valid MRZ: {0}")]
 pub struct NoZone(pub &'static str);
-
-/// Reads the zone of a query: as [`parse`] does; with its lines divided anew where they
-/// have no format, or where none of their characters is missing and less damage is left; the last line first, where that
-/// leaves none; one line of two where the other is missing; or with the date of birth where a character too few or too many
-/// has moved it.
-pub fn parse_query(text: &str, reference_year: u32) -> Result<Mrz, NoZone> {
-    let damage = |zone: &Mrz| (zone.failed_checks.len(), zone.notes.len());
-    let parse = |text: &str| parse(text, reference_year);
-    let given = parse(text);
-    if given.as_ref().is_ok_and(|zone| damage(zone) == (0, 0)) {
-        return given;
-    }
-    let lines: Vec<&str> = text.lines().filter(|line| !line.trim().is_empty()).collect();
-    if lines.len() > 1
-        && let Ok(mut zone) = parse(&lines.into_iter().rev().collect::<Vec<_>>().join("\n"))
-        && damage(&zone) == (0, 0)
-    {
-        zone.notes.push("the MRZ lines were in reverse order".into());
-        return Ok(zone);
-    }
-    let in_place = |text: &str, zone: Mrz| with_date_in_place(text, reference_year, zone);
-    let joined = clean(text);
-    if given.is_ok() && !ZONES_CHARS.contains(&joined.len()) {
-        return given.map(|zone| in_place(text, zone));
-    }
-    let (again, note) = if joined.len() <= LINE_CHARS_MAX {
-        let missing = "<".repeat(joined.len());
-        let has_dates = joined.chars().filter(char::is_ascii_digit).count() >= LINE_DIGITS_MIN;
-        let lines = if has_dates { [missing, joined] } else { [joined, missing] };
-        (lines.join("\n"), "one of two lines is missing")
-    } else {
-        (joined, "the MRZ line breaks were corrected")
-    };
-    match parse(&again) {
-        Ok(zone) if given.as_ref().ok().is_none_or(|given| damage(&zone) < damage(given)) => {
-            let mut zone = in_place(&again, zone);
-            zone.notes.push(note.into());
-            Ok(zone)
-        }
-        _ => given.map(|zone| in_place(text, zone)),
-    }
-}
-
-/// Mends `zone`, read from `text`, where its line with the date of birth lacks characters or has too many, so that others
-/// stand in the date's place: they are put back, or taken out, at each place before it, and the least damage counts. Where
-/// that brings no date whose check digit agrees, the zone has none: a false one would hide the holder.
-fn with_date_in_place(text: &str, reference_year: u32, mut zone: Mrz) -> Mrz {
-    let layout = layout(zone.format);
-    let ((at, from, to), length) = (layout.birth, layout.line_chars);
-    let Ok(lines) = lines(text) else { return zone };
-    let line = &lines[at];
-    let failed = |zone: &Mrz| zone.failed_checks.contains(&"birth_date");
-    // Other characters satisfy the check digit one time in ten. The date's own last digit then stands behind it.
-    let is_in_place = has_date(line, layout.birth) || !failed(&zone) && !is_digit(line, to + 1);
-    if line.len() == length || is_in_place {
-        return zone;
-    }
-    let (missing, surplus) = (length.saturating_sub(line.len()), line.len().saturating_sub(length));
-    let read = |place: usize| {
-        let mut lines = lines.clone();
-        lines[at].replace_range(place..place + surplus, &"<".repeat(missing));
-        if !has_date(&lines[at], layout.birth) {
-            return None;
-        }
-        parse(&lines.join("\n"), reference_year).ok().filter(|zone| !failed(zone))
-    };
-    let places = 0..from.min(line.len());
-    if let Some(mut read) = places.filter_map(read).min_by_key(|zone| zone.failed_checks.len()) {
-        read.notes.push(format!("line {} has missing or extra characters before the date of birth", at + 1));
-        return read;
-    }
-    zone.notes.push(format!("line {} has missing or extra characters: its date of birth is ignored", at + 1));
-    Mrz { birth_date: Date::UNKNOWN, other_birth_date: Date::UNKNOWN, ..zone }
-}
-
-/// Seven digits stand in the date's place, itself and its check digit, and none beside them.
-fn has_date(line: &str, (_, from, to): fields::Field) -> bool {
-    let is_digit = |at: usize| is_digit(line, at);
-    (from..=to).all(is_digit) && !is_digit(to + 1) && !from.checked_sub(1).is_some_and(is_digit)
-}
-
-fn is_digit(line: &str, at: usize) -> bool {
-    line.as_bytes().get(at).is_some_and(u8::is_ascii_digit)
-}
 
 /// Reads a zone. Lines are divided by line feeds, or run on. `reference_year` is the present year, the pivot for years of
 /// birth: a later year belongs to the century before. Index keys of records follow from the number that it reads.
@@ -175,7 +102,7 @@ pub fn parse(text: &str, reference_year: u32) -> Result<Mrz, NoZone> {
     let lines = lines(text)?;
     let (format, lines) = recognise(lines, &mut notes)?;
     let layout = layout(format);
-    let mut zone = Reader { lines, layout, failed: Vec::new(), notes };
+    let mut zone = Reader { lines, layout, failed: Vec::new(), has_look_alike: false, notes };
     let (birth, expires) = (zone.date("birth_date", layout.birth), zone.date("expires", layout.expires));
     let century = reference_year / 100 * 100;
     let (present, before) = (in_century(birth, century), in_century(birth, century.saturating_sub(100)));
@@ -205,6 +132,7 @@ pub fn parse(text: &str, reference_year: u32) -> Result<Mrz, NoZone> {
         primary,
         secondary,
         names_may_be_cut,
+        has_look_alike: zone.has_look_alike,
         failed_checks: zone.failed,
         notes: zone.notes,
     })
@@ -326,6 +254,7 @@ struct Reader {
     lines: Vec<String>,
     layout: &'static Layout,
     failed: Vec<&'static str>,
+    has_look_alike: bool,
     notes: Vec<String>,
 }
 
@@ -386,6 +315,8 @@ impl Reader {
         if !Self::passes(&printed, check) {
             self.failed.push("document_number");
             if let Some(repaired) = repaired(&printed, check) {
+                let digits = |text: &str| text.bytes().filter(u8::is_ascii_digit).count();
+                self.has_look_alike = digits(&repaired) > digits(&printed);
                 self.notes.push(format!("document_number: '{repaired}' would satisfy its check digit"));
             }
         }

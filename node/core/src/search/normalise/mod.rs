@@ -9,6 +9,7 @@ pub mod name;
 pub mod number;
 pub mod number_forms;
 pub mod phonetic;
+pub mod retyped;
 pub mod scripts;
 pub mod text;
 pub mod variants;

@@ -5,8 +5,8 @@ use unicode_normalization::UnicodeNormalization;
 use super::scripts::Script;
 
 /// Letters of Cyrillic and Greek that look like Latin ones, and these.
-const FOREIGN: &str = "АВЕКМНОРСТУХІЈЅΑΒΕΖΗΙΚΜΝΟΡΤΥΧ";
-const TWINS: &str = "ABEKMHOPCTYXIJSABEZHIKMNOPTYX";
+pub(super) const FOREIGN: &str = "АВЕКМНОРСТУХІЈЅΑΒΕΖΗΙΚΜΝΟΡΤΥΧ";
+pub(super) const TWINS: &str = "ABEKMHOPCTYXIJSABEZHIKMNOPTYX";
 
 /// Invisible formatting characters (zero-width, direction marks, soft hyphen): they say nothing about a name.
 fn is_invisible(character: char) -> bool {

@@ -1,6 +1,7 @@
 //! A parsed query: validated, normalised and split into sub-queries (legs).
 
 mod parse;
+mod typed;
 
 pub use parse::parse;
 
@@ -59,6 +60,27 @@ pub struct ParsedQuery {
     pub persons: Vec<PersonQuery>,
     /// What was wrong and did not stop the query, for example a failed check digit.
     pub warnings: Vec<pb::Fault>,
+    /// Reasons why an empty result would not prove that there is no such alert.
+    pub gaps: Vec<Gap>,
+}
+
+/// A part of a query that cannot be searched in full.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Gap {
+    /// What the caller should do.
+    pub advice: &'static str,
+    /// False if the text may be right as it stands, which any candidate suggests.
+    pub is_certain: bool,
+}
+
+impl Gap {
+    fn always(advice: &'static str) -> Self {
+        Self { advice, is_certain: true }
+    }
+
+    fn unless_found(advice: &'static str) -> Self {
+        Self { advice, is_certain: false }
+    }
 }
 
 /// One number to look for.
@@ -70,12 +92,16 @@ pub struct NumberQuery {
     pub leg: Leg,
     /// As [`Normaliser::plain`] gives it.
     pub number: String,
+    /// The same number with more or fewer zeros, which spreadsheets drop and add.
+    pub with_other_zeros: Vec<String>,
     /// The kinds that count as asked for; empty = all that the leg expects.
     pub kinds: Vec<NumberKind>,
     /// True: other kinds are left out (explicit `legs`).
     pub only_leg: bool,
     /// Issuer, where the query states one.
     pub country: Country,
+    /// True: the same number of another country is no match.
+    pub only_country: bool,
     /// Value of the list "document-type", or empty.
     pub document_type: String,
     /// Values of the list "national-number" that a national number may have; empty = any.
@@ -105,9 +131,11 @@ impl NumberQuery {
             normaliser,
             leg,
             number: normaliser.plain(text),
+            with_other_zeros: Vec::new(),
             kinds: Vec::new(),
             only_leg: false,
             country: Country::UNKNOWN,
+            only_country: false,
             document_type: String::new(),
             national_kinds: Vec::new(),
             object_class: String::new(),
@@ -121,12 +149,14 @@ impl NumberQuery {
         }
     }
 
-    /// A vehicle is asked for by its chassis number, of which the last eight characters will do. Any number of eight characters
-    /// is a passport's more often, and would find every car whose chassis number ends alike.
+    /// True if the number may be a VIN or its last eight characters.
     pub fn asks_for_vin(&self) -> bool {
         match self.leg {
             // A character may have been left out, or typed twice.
-            Leg::Any if self.kinds.is_empty() => self.number.chars().count().abs_diff(number::VIN_CHARS) <= 1,
+            Leg::Any if self.kinds.is_empty() => {
+                let length = self.number.chars().count();
+                length == number::VIN_TAIL_CHARS || length.abs_diff(number::VIN_CHARS) <= 1
+            }
             Leg::Object => matches!(self.object_class.as_str(), "vehicle" | "trailer" | "caravan"),
             _ => self.expects(NumberKind::Vin),
         }

@@ -1,9 +1,11 @@
 //! Converts `pb::Query` to [`ParsedQuery`]. Every searchable part is kept, and all validation errors are reported at
 //! once.
 
+mod zone;
+
 use prost::Message;
 
-use super::{Leg, NumberQuery, ParsedQuery, PersonQuery};
+use super::{Gap, Leg, NumberQuery, ParsedQuery, PersonQuery, typed};
 use crate::{
     alert::{check_digit, party},
     limits::{
@@ -14,8 +16,13 @@ use crate::{
         Normaliser,
         identifier::stated,
         index::form,
-        mrz::Mrz,
-        normalise::{country::Country, date::Date, name::effective, number::NumberKind, written},
+        normalise::{
+            country::Country,
+            date::Date,
+            name::effective,
+            number::{NumberKind, VIN_CHARS, VIN_TAIL_CHARS},
+            retyped, written,
+        },
     },
 };
 
@@ -100,9 +107,6 @@ fn value(code: &Option<pb::Code>) -> String {
     code.as_ref().map(|code| code.value.clone()).unwrap_or_default()
 }
 
-/// Issuers of identity cards that are known, and reported stolen, by the holder's number: Spain's DNI.
-const KNOWN_BY_PERSONAL_NUMBER: [&str; 1] = ["ESP"];
-
 impl Parser {
     fn runs(&self, leg: Leg) -> bool {
         !self.explicit || self.legs.contains(&leg)
@@ -111,6 +115,12 @@ impl Parser {
     /// Something that cannot be searched: a warning if something else can.
     fn fault(&mut self, path: &str, code: &str, message: impl Into<String>) {
         self.faults.push(fault(path, code, message, false));
+    }
+
+    /// A sub-query that cannot be searched. If others can, the response says that the search was incomplete.
+    fn refuse(&mut self, path: &str, code: &str, message: impl Into<String>) {
+        self.fault(path, code, message);
+        self.parsed.gaps.push(Gap::always("correct the part of the query that was refused"));
     }
 
     fn warn(&mut self, path: &str, code: &str, message: impl Into<String>) {
@@ -135,10 +145,18 @@ impl Parser {
             return None;
         }
         if text.len() > QUERY_TEXT_BYTES_MAX {
-            self.fault(path, "TOO_LONG", format!("is longer than {QUERY_TEXT_BYTES_MAX} bytes"));
+            self.refuse(path, "TOO_LONG", format!("is longer than {QUERY_TEXT_BYTES_MAX} bytes"));
             return None;
         }
-        let number = NumberQuery { only_leg: self.explicit, ..NumberQuery::new(self.parsed.normaliser, leg, text) };
+        if let Some((code, message)) = typed::refusal_of_number(text) {
+            self.refuse(path, code, message);
+            return None;
+        }
+        if text.contains('_') {
+            self.parsed.gaps.push(Gap::unless_found("give the whole number, because _ is not a wildcard"));
+        }
+        let mut number = NumberQuery { only_leg: self.explicit, ..NumberQuery::new(self.parsed.normaliser, leg, text) };
+        number.with_other_zeros = typed::with_other_zeros(text, &number.number);
         if number.number.is_empty() {
             self.fault(path, "NO_CONTENT", "must contain a letter or a digit");
             return None;
@@ -156,74 +174,6 @@ impl Parser {
         }
     }
 
-    fn zone(&mut self, query: &pb::Query, reference_year: u32) {
-        const PATH: &str = "query.mrz";
-        if query.mrz.len() > QUERY_TEXT_BYTES_MAX {
-            self.fault(PATH, "TOO_LONG", format!("is longer than {QUERY_TEXT_BYTES_MAX} bytes"));
-            return;
-        }
-        let normaliser = self.parsed.normaliser;
-        let zone = match normaliser.asked_zone(&query.mrz, reference_year) {
-            Ok(zone) => zone,
-            Err(error) => return self.fault(PATH, "UNREADABLE", error.to_string()),
-        };
-        let mut notes = zone.notes.clone();
-        for check in &zone.failed_checks {
-            self.warn(&format!("{PATH}.{check}"), "CHECK_DIGIT", format!("the check digit of {check} does not match"));
-            notes.push(format!("check digit of {check} failed"));
-        }
-        for note in &zone.notes {
-            self.warn(PATH, "DAMAGED", note.clone());
-        }
-        let issuer = self.country(&format!("{PATH}.issuing_country"), &zone.issuing_country);
-        if self.runs(Leg::Document) && !zone.document_number.is_empty() {
-            let mut number = NumberQuery::new(normaliser, Leg::Document, &zone.document_number);
-            number.only_leg = self.explicit;
-            number.country = issuer;
-            number.document_type = document_type(&zone.document_code).into();
-            number.notes = notes.clone();
-            self.parsed.numbers.push(number);
-        }
-        let personal_numbers = |leg: Leg, kind: NumberKind| -> Vec<NumberQuery> {
-            let number = |text: &String| NumberQuery {
-                kinds: vec![kind],
-                only_leg: true,
-                country: issuer,
-                notes: notes.clone(),
-                ..NumberQuery::new(normaliser, leg, text)
-            };
-            zone.personal_numbers.iter().map(number).collect()
-        };
-        if self.runs(Leg::Document) && KNOWN_BY_PERSONAL_NUMBER.contains(&zone.issuing_country.as_str()) {
-            self.parsed.numbers.extend(personal_numbers(Leg::Document, NumberKind::Document));
-        }
-        if self.runs(Leg::Person) {
-            // It stays when name and passport change, as they do with a marriage.
-            self.parsed.numbers.extend(personal_numbers(Leg::Person, NumberKind::NationalNumber));
-            self.zone_person(zone, query.mrz_with_coincidences, notes);
-        }
-    }
-
-    fn zone_person(&mut self, zone: Mrz, with_coincidences: bool, notes: Vec<String>) {
-        let words: Vec<&str> = zone.secondary.iter().chain(&zone.primary).map(String::as_str).collect();
-        let tokens = self.parsed.normaliser.tokens(&words);
-        if tokens.is_empty() {
-            return;
-        }
-        let nationality = self.country("query.mrz.nationality", &zone.nationality);
-        self.parsed.persons.push(PersonQuery {
-            tokens,
-            birth_date: zone.birth_date,
-            other_birth_date: zone.other_birth_date,
-            gender: zone.gender,
-            nationalities: Some(nationality).filter(|country| country.is_known()).into_iter().collect(),
-            strict: false,
-            names_may_be_cut: zone.names_may_be_cut,
-            with_coincidences,
-            notes,
-        });
-    }
-
     fn person(&mut self, person: &pb::PersonQuery) {
         const PATH: &str = "query.person";
         if let Some(mut number) = self.number(Leg::Person, "query.person.national_number", &person.national_number) {
@@ -236,12 +186,17 @@ impl Parser {
         }
         let bytes: usize = person.names.iter().map(String::len).sum();
         if bytes > QUERY_TEXT_BYTES_MAX {
-            self.fault(&format!("{PATH}.names"), "TOO_LONG", format!("are longer than {QUERY_TEXT_BYTES_MAX} bytes"));
+            self.refuse(&format!("{PATH}.names"), "TOO_LONG", format!("are longer than {QUERY_TEXT_BYTES_MAX} bytes"));
             return;
         }
         if person.nationalities.len() > LIST_ITEMS_MAX {
-            self.fault(&format!("{PATH}.nationalities"), "TOO_MANY", format!("at most {LIST_ITEMS_MAX} are allowed"));
+            self.refuse(&format!("{PATH}.nationalities"), "TOO_MANY", format!("at most {LIST_ITEMS_MAX} are allowed"));
             return;
+        }
+        if person.names.iter().any(|name| typed::has_wildcard(name)) {
+            let message = "have a wildcard or a lost character, which cannot be searched: give whole names, or leave it \
+                out and mark the names as cut";
+            return self.refuse(&format!("{PATH}.names"), "WILDCARD", message);
         }
         let names: Vec<&str> = person.names.iter().flat_map(|name| written::title_apart(name)).collect();
         let mut tokens = self.parsed.normaliser.tokens(&names);
@@ -271,7 +226,7 @@ impl Parser {
             let nationalities =
                 parties.map(|(at, party)| self.country(&format!("{PATH}.nationalities[{at}]"), &party.code));
             let nationalities = nationalities.filter(|country| country.is_known()).collect();
-            self.parsed.persons.push(PersonQuery {
+            let plain = PersonQuery {
                 tokens,
                 birth_date: person.birth_date.as_ref().map(Date::from_partial).unwrap_or_default(),
                 other_birth_date: Date::UNKNOWN,
@@ -281,7 +236,27 @@ impl Parser {
                 names_may_be_cut: person.names_may_be_cut,
                 with_coincidences: person.with_coincidences,
                 notes: Vec::new(),
-            });
+            };
+            if person.names_may_be_cut && !is_dated {
+                self.parsed.gaps.push(Gap::unless_found("give one whole name, or the full date of birth"));
+            }
+            self.add_person(plain.clone(), &names);
+            if let Some(text) = typed::without_numbers(&names) {
+                self.warn(&format!("{PATH}.names"), "UNUSUAL", "have a number: searched with and without it");
+                self.parsed.gaps.push(Gap::unless_found("give dates and numbers in their own fields, not in the name"));
+                self.add_person(PersonQuery { tokens: self.parsed.normaliser.tokens(&[&text]), ..plain }, &[&text]);
+            }
+        }
+    }
+
+    /// Adds the plain reading of a name, and its retyped reading if there is one.
+    fn add_person(&mut self, plain: PersonQuery, texts: &[&str]) {
+        let retyped = retyped::name(&plain.tokens, texts.iter().copied());
+        let retyped = retyped.map(|tokens| PersonQuery { tokens, ..plain.clone() });
+        for person in [plain].into_iter().chain(retyped).filter(|person| !person.tokens.is_empty()) {
+            if !self.parsed.persons.contains(&person) {
+                self.parsed.persons.push(person);
+            }
         }
     }
 
@@ -309,6 +284,11 @@ impl Parser {
         let model = self.model("query.vehicle.model", &vehicle.model);
         if let Some(mut vin) = self.number(Leg::Vehicle, "query.vehicle.vin", &vehicle.vin) {
             vin.kinds = vec![NumberKind::Vin];
+            // Older vehicles have short chassis numbers, so any length is searched.
+            let length = vin.number.chars().count();
+            if length != VIN_TAIL_CHARS && length != VIN_CHARS {
+                self.parsed.gaps.push(Gap::unless_found("give the whole VIN of 17 characters, or its last 8"));
+            }
             let refined = vin.normaliser.refine(NumberKind::Vin, vin.number.clone());
             if check_digit::vin(&refined) == Some(false) {
                 self.warn("query.vehicle.vin", "CHECK_DIGIT", "the check digit does not match");
@@ -402,17 +382,6 @@ impl Parser {
         let told = self.faults.into_iter().map(|fault| pb::Fault { warning: true, ..fault });
         self.parsed.warnings.extend(told);
         Ok(self.parsed)
-    }
-}
-
-/// The value of the list "document-type" for a document code of a zone (ICAO 9303 parts 4 to 7).
-fn document_type(code: &str) -> &'static str {
-    match code.as_bytes() {
-        [b'P', ..] => "passport",
-        [b'V', ..] => "visa",
-        [b'I', b'R'] | [b'A', b'R'] => "residence-permit",
-        [b'I' | b'C', ..] => "identity-card",
-        _ => "",
     }
 }
 

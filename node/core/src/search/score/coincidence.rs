@@ -17,15 +17,20 @@ fn chance_ppm(date: DateMatch, naming: Naming) -> Option<u64> {
         // Any date at all: one in a thousand has two given names.
         DateMatch::NotAsked if naming == Naming::SomeOfSeveral => Some(1_000),
         DateMatch::Exact | DateMatch::AsAsked | DateMatch::NotAsked => None,
+        // One year in sixty, and one date in eight that says no more than the year. Near names are more numerous.
+        DateMatch::Within => Some(match naming {
+            Naming::Same => 2_000,
+            Naming::Near => 8_000,
+            Naming::OneOfSeveral | Naming::SomeOfSeveral => 60_000,
+        }),
         // One other date.
         DateMatch::Swapped => Some(50),
         // About 25 dates that living people have, counted as three: no other mistake in a date is made so often, and of those
         // called NGUYEN VAN HUNG one in three would be missed by it.
         DateMatch::Digit => Some(150),
-        // One year in sixty, and one date in eight that says no more than the year.
         DateMatch::Year => Some(2_000),
-        // Two years, and fewer ways to agree.
-        DateMatch::YearNear => Some(2_000),
+        // Two years, and the dates do differ.
+        DateMatch::YearNear => Some(30_000),
         // One record in thirty has no date.
         DateMatch::Unknown => Some(30_000),
         DateMatch::Conflict => Some(1_000_000),
@@ -40,26 +45,27 @@ pub fn bearers_max(date: DateMatch, naming: Naming, profile: &pb::SearchProfile)
         return None;
     }
     // A date that agrees in part is one doubt; a name that is not quite the same is the second.
-    let is_doubly_doubtful = naming != Naming::Same
-        && matches!(date, DateMatch::Digit | DateMatch::Year | DateMatch::YearNear | DateMatch::Unknown);
-    if is_doubly_doubtful {
-        return Some(0);
+    let chance = chance_ppm(date, naming)?;
+    Some(if naming != Naming::Same && date.is_partial() && date != DateMatch::Within {
+        0
+    } else {
+        (most / chance) as u32
+    })
+}
+
+/// A distant name is shown if its closest token is in at most this many alerts. Among all the records with a common
+/// token, some other name always matches distantly. `None` = always shown.
+pub fn anchor_alerts_max(date: DateMatch) -> Option<u64> {
+    match date {
+        DateMatch::Exact | DateMatch::Swapped => None,
+        DateMatch::Year | DateMatch::Unknown => Some(2),
+        DateMatch::NotAsked | DateMatch::AsAsked => Some(50),
+        _ => Some(25),
     }
-    chance_ppm(date, naming).map(|chance| (most / chance) as u32)
 }
 
-/// True when a candidate whose name `bearers` others bear, and whose date agrees like this, is met by chance too often.
-pub fn is_likely(date: DateMatch, naming: Naming, bearers: u32, profile: &pb::SearchProfile) -> bool {
-    bearers_max(date, naming, profile).is_some_and(|most| bearers > most)
-}
-
-/// With so many other bearers a candidate whose date agrees like this is a coincidence; `None` where there is no such number.
-/// `whole` is whether its name may be the query's, letter by letter.
-pub fn bearers_enough(date: DateMatch, whole: bool, profile: &pb::SearchProfile) -> Option<u32> {
-    let namings = [Naming::Near, Naming::OneOfSeveral, Naming::Same];
-    let possible = if whole { &namings[..] } else { &namings[..2] };
-    possible.iter().filter_map(|naming| bearers_max(date, *naming, profile)).max().map(|most| most + 1)
-}
+/// A name is rare if one of its tokens is in at most this many alerts.
+pub const RARE_ALERTS_MAX: u64 = 10;
 
 /// Of so many who bear one part of a name, one bears another given part too: the commonest forenames and surnames are those
 /// of one in fifty, most are much rarer.
@@ -88,6 +94,10 @@ pub fn expected_others(rarest: u64, parts: usize, naming: Naming) -> u32 {
 mod tests {
     use super::*;
     use crate::alert::RuleSet;
+
+    fn is_likely(date: DateMatch, naming: Naming, bearers: u32, profile: &pb::SearchProfile) -> bool {
+        bearers_max(date, naming, profile).is_some_and(|most| bearers > most)
+    }
 
     #[test]
     fn a_rare_name_is_believed_with_any_date_and_a_common_one_with_its_own() {

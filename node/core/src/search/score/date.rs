@@ -15,11 +15,13 @@ pub enum DateMatch {
     Exact,
     /// Day and month changed places.
     Swapped,
-    /// One digit of eight differs, two neighbours changed places, or it is the next day.
-    Digit,
     /// All that the query states agrees, and it states no more than the year, or year and month.
     AsAsked,
-    /// The year agrees and more is not known, or only 1 January, or a month or day that one mistake explains.
+    /// The record has a year, a month or a range of years, and the query's date is inside it.
+    Within,
+    /// One digit of eight differs, two neighbours changed places, or it is the next day.
+    Digit,
+    /// The year agrees. One side has 1 January, or one mistake explains the different month or day.
     Year,
     /// The year before or after.
     YearNear,
@@ -38,7 +40,7 @@ impl DateMatch {
             Self::Exact => explain::DATE_EXACT,
             Self::Swapped => explain::DATE_SWAPPED,
             Self::Digit => explain::DATE_DIGIT,
-            Self::Year | Self::AsAsked => explain::DATE_YEAR,
+            Self::Year | Self::Within | Self::AsAsked => explain::DATE_YEAR,
             Self::YearNear => explain::DATE_YEAR_NEAR,
             Self::Unknown => explain::DATE_UNKNOWN,
             Self::Conflict => explain::DATE_CONFLICT,
@@ -52,12 +54,23 @@ impl DateMatch {
         matches!(self, Self::AsAsked | Self::NotAsked)
     }
 
+    /// True if the dates do not differ in any part.
+    pub fn is_consistent(self) -> bool {
+        matches!(self, Self::Exact | Self::AsAsked | Self::Within | Self::Unknown | Self::NotAsked)
+    }
+
+    /// True if the date is only weak evidence.
+    pub fn is_partial(self) -> bool {
+        matches!(self, Self::Digit | Self::Within | Self::Year | Self::YearNear | Self::Unknown)
+    }
+
     /// What it takes off the date's share of the score; never positive.
     pub fn points(self, profile: &pb::SearchProfile) -> i32 {
         let points = match self {
             Self::Exact | Self::NotAsked => 0,
             Self::Swapped => profile.date_swapped_points,
             Self::Digit => profile.date_digit_points,
+            Self::Within => profile.date_year_points.max(profile.date_unknown_points),
             Self::Year => profile.date_year_points,
             Self::AsAsked => profile.date_year_points / 2,
             Self::YearNear => profile.date_year_near_points,
@@ -80,7 +93,7 @@ pub fn compare(query: Date, birth: BirthDate) -> DateMatch {
     if birth.is_span() {
         let (from, to) = (date.year, birth.year_to);
         return match query.year {
-            year if (from..=to).contains(&year) => DateMatch::Year,
+            year if (from..=to).contains(&year) => DateMatch::Within,
             year if year + 1 == from || year == to + 1 => DateMatch::YearNear,
             _ => DateMatch::Conflict,
         };
@@ -95,7 +108,8 @@ pub fn compare(query: Date, birth: BirthDate) -> DateMatch {
     let as_asked = query.month == 0 || query.day == 0 && query.month == date.month;
     match query.year.abs_diff(date.year) {
         0 if as_asked => DateMatch::AsAsked,
-        0 => DateMatch::Year,
+        0 if query.is_new_year() && date.month > 1 || date.is_new_year() && query.month > 1 => DateMatch::Year,
+        0 => DateMatch::Within,
         1 => DateMatch::YearNear,
         _ => DateMatch::Conflict,
     }
@@ -109,6 +123,16 @@ pub fn best(query: Date, other: Date, dates: impl IntoIterator<Item = BirthDate>
     }
     // An unknown date is not asked for, which comes last.
     dates.into_iter().map(|birth| compare(query, birth).min(compare(other, birth))).min().unwrap_or(DateMatch::Unknown)
+}
+
+/// The best agreement with those of a record's dates that allow the query's date to be true. A record's 1 January
+/// allows its whole year.
+pub fn best_consistent(query: Date, dates: &[BirthDate]) -> Option<DateMatch> {
+    let agreement = |birth: &BirthDate| {
+        let is_placeholder = birth.date.is_new_year() && birth.date.year == query.year;
+        Some(compare(query, *birth)).filter(|date| date.is_consistent()).or(is_placeholder.then_some(DateMatch::Year))
+    };
+    dates.iter().filter_map(agreement).min()
 }
 
 fn whole(query: Date, date: Date) -> DateMatch {
@@ -178,8 +202,8 @@ mod tests {
             (date(1974, 8, 21), DateMatch::Digit),
             (date(1974, 8, 11), DateMatch::Digit),
             (date(1974, 1, 1), DateMatch::Year),
-            (date(1974, 0, 0), DateMatch::Year),
-            (date(1974, 8, 0), DateMatch::Year),
+            (date(1974, 0, 0), DateMatch::Within),
+            (date(1974, 8, 0), DateMatch::Within),
             (date(1974, 8, 30), DateMatch::Conflict),
             (date(1975, 1, 1), DateMatch::YearNear),
             (date(1973, 0, 0), DateMatch::YearNear),
@@ -202,12 +226,12 @@ mod tests {
         assert_eq!(best(query, Date::UNKNOWN, []), DateMatch::Unknown);
         assert_eq!(how(date(1974, 0, 0), query), DateMatch::AsAsked);
         assert_eq!(how(date(1974, 8, 0), query), DateMatch::AsAsked);
-        assert_eq!(how(date(1974, 8, 0), date(1974, 0, 0)), DateMatch::Year);
+        assert_eq!(how(date(1974, 8, 0), date(1974, 0, 0)), DateMatch::Within);
         assert_eq!(how(date(1974, 9, 0), date(1974, 10, 12)), DateMatch::Year);
         assert_eq!(how(date(1974, 0, 13), query), DateMatch::Year);
         assert_eq!(how(date(1974, 0, 30), query), DateMatch::Conflict);
         let span = BirthDate { date: date(1970, 0, 0), year_to: 1975 };
-        assert_eq!(compare(query, span), DateMatch::Year);
+        assert_eq!(compare(query, span), DateMatch::Within);
         assert_eq!(compare(date(1976, 1, 2), span), DateMatch::YearNear);
         assert_eq!(compare(date(1980, 1, 2), span), DateMatch::Conflict);
     }

@@ -3,7 +3,6 @@
 
 use std::{
     cell::{OnceCell, RefCell},
-    ops::Range,
     rc::Rc,
 };
 
@@ -11,9 +10,11 @@ use compact_str::CompactString;
 use foldhash::HashMap;
 
 use super::{
-    FULL, distance,
+    FULL,
+    assign::Places,
+    distance,
     sounds_like::{Hearing, firm, vowels_in_doubt},
-    token::{TYPING_LETTERS_MIN, in_doubt},
+    token::in_doubt,
 };
 use crate::{
     pb,
@@ -65,7 +66,7 @@ impl Spelling {
 /// A run of neighbours as one word; of three also without an article in the middle.
 pub struct Join {
     /// Which.
-    pub run: Range<usize>,
+    pub run: Places,
     /// Of these, the last is an article: ABDUL.
     ends_in_article: bool,
     script: Script,
@@ -77,13 +78,13 @@ pub struct Join {
 }
 
 /// The joins of those neighbours that are free, and of which `is_wanted` says so.
-pub fn joins(tokens: &[Token], free: &[bool], is_wanted: impl Fn(&[Token]) -> bool) -> Vec<Join> {
+pub fn joins(tokens: &[Token], free: Places, is_wanted: impl Fn(&[Token]) -> bool) -> Vec<Join> {
     let mut joins = Vec::new();
     for range in written::runs(tokens.len()) {
         let run = &tokens[range.clone()];
         let length = run.len();
         // The article at the end of three belongs to what follows.
-        if free[range.clone()].contains(&false) || length > 2 && run[length - 1].is_article() {
+        if !free.covers(Places::run(range.clone())) || length > 2 && run[length - 1].is_article() {
             continue;
         }
         if !is_wanted(run) {
@@ -99,7 +100,7 @@ pub fn joins(tokens: &[Token], free: &[bool], is_wanted: impl Fn(&[Token]) -> bo
             let (spelling, ends_in_article) = (Spelling::new(letters), run[length - 1].is_article());
             let hangul =
                 run.iter().filter(|word| word.script == Script::Hangul).map(|word| word.original.as_str()).collect();
-            joins.push(Join { run: range.clone(), ends_in_article, script, in_doubt, hangul, spelling });
+            joins.push(Join { run: Places::run(range.clone()), ends_in_article, script, in_doubt, hangul, spelling });
         };
         join(concat(run, Token::letters));
         written::in_full(run).into_iter().flatten().for_each(&mut join);
@@ -131,22 +132,6 @@ pub fn may_be(run: &[Token], word: &Token) -> bool {
     let lacking = sure & !(bits(word.letters()) | bits(word.expanded()) | bits("E"));
     let is_listed = || matches!(run, [first, second] if is_listed_with([first.letters(), second.letters()], word));
     lacking.count_ones() <= 1 || lacking & bits("LMN") == 0 || is_listed()
-}
-
-/// So many letters stand before an L that may be the end of an article: ABDUL has one, and PAUL has not.
-const BEFORE_ARTICLE_MIN: usize = 4;
-
-/// `whole` begins with the consonants of `first`, or with its letters but for a typing error.
-pub fn may_be_first_half(whole: &Token, first: &Token) -> bool {
-    let is_consonant = |letter: &char| !key::is_vowel(*letter);
-    let mut consonants = whole.sounds().chars().filter(is_consonant);
-    // An article at its end may have taken the next sound: ABDUL RAHMAN is ABDIRAHMAN.
-    let sounds =
-        first.sounds().strip_suffix('L').filter(|rest| rest.len() >= BEFORE_ARTICLE_MIN).unwrap_or(first.sounds());
-    let is_heard = sounds.chars().filter(is_consonant).all(|consonant| consonants.next() == Some(consonant));
-    let (letters, length) = (first.letters(), first.letters().len());
-    let is_typed = |end| whole.letters().get(..end).is_some_and(|beginning| distance::within_one(beginning, letters));
-    is_heard || length >= TYPING_LETTERS_MIN && (length - 1..=length + 1).any(is_typed)
 }
 
 /// The words of a run as one, each as `letters` gives it.
@@ -275,11 +260,11 @@ mod tests {
         for section in (0..20_000).filter_map(|number| generator.person(number).identities) {
             let forms = form::name_forms(&section, Normaliser::default());
             for name in forms.iter().map(|form| &form.tokens) {
-                for join in joins(name, &vec![true; name.len()], |_| true) {
+                for join in joins(name, Places::run(0..name.len()), |_| true) {
                     for word in forms.iter().flat_map(|form| form.tokens.iter()) {
                         let is_alike =
                             join.likeness(word, &book.of(word.letters()), false, rules.search_profile()).is_some();
-                        let is_kept = may_be(&name[join.run.clone()], word);
+                        let is_kept = may_be(&join.run.of(name).cloned().collect::<Vec<_>>(), word);
                         assert!(is_kept || !is_alike, "{} and {}", join.spelling.letters, word.original);
                         alike += u32::from(is_alike);
                         passed_over += u32::from(!is_kept);

@@ -9,8 +9,9 @@ pub mod join;
 pub mod name;
 pub mod person;
 pub mod sounds_like;
-mod spacing;
+pub mod spacing;
 pub mod token;
+pub mod word_groups;
 
 /// The best score there is, and the best a single token or date can earn.
 pub const FULL: u32 = 10_000;

@@ -6,10 +6,11 @@ use smallvec::SmallVec;
 
 use super::{
     FULL,
-    assign::{Assignment, Pairing, Pairings},
+    assign::{Assignment, Pairing, Pairings, Places},
     join::{JOINED_OTHERWISE, Join, Spelling, SpellingBook, joins, may_be},
     spacing,
-    token::{self, AskedToken},
+    token::{self, AskedToken, SAME_LOOSELY},
+    word_groups::TITLES,
 };
 use crate::{
     pb,
@@ -36,6 +37,16 @@ pub struct NameScore {
     pub naming: Naming,
     /// It has every name that was asked for, letter by letter, and may have others.
     pub has_all: bool,
+    /// Several names match closely, and none conflicts.
+    pub is_full_name: bool,
+    /// The names that match have the same letters, and only an extra word or a title keeps the score low.
+    pub has_extra_word: bool,
+    /// The record tokens that match.
+    pub matched: Places,
+    /// Those whose match is unlikely to be chance.
+    pub anchors: Places,
+    /// A token is spelt differently, and that is not the only difference.
+    pub is_distant: bool,
     /// What it lacks.
     pub lacks: Lacks,
     /// Which tokens matched which, in the query's order.
@@ -43,24 +54,12 @@ pub struct NameScore {
 }
 
 /// What a name lacks of those that were asked for.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Hash)]
 pub struct Lacks {
-    /// Which tokens of the query, a bit for each. Not those that many leave out, as SINGH and BEGUM.
-    pub names: u32,
+    /// The query tokens, without those that many leave out, such as SINGH and BEGUM.
+    pub names: Places,
     /// It has another name instead.
     pub has_another: bool,
-}
-
-impl Lacks {
-    /// These names, in a record that has so many of its own left over.
-    pub fn new(names: u32, record_left: u32) -> Self {
-        Self { names, has_another: names != 0 && record_left > 0 }
-    }
-
-    /// It has all.
-    pub fn is_nothing(self) -> bool {
-        self.names == 0
-    }
 }
 
 /// How much of a record's name is the name that was asked for: what coincidence goes by.
@@ -79,7 +78,13 @@ pub enum Naming {
 /// More missing parts than this take no more: long names are often given in part.
 const MISSING_PARTS_MAX: u32 = 2;
 /// One name alone agrees, and one side has more: counts as so many missing parts more.
-pub const WEAK_PARTS: u32 = 4;
+const WEAK_PARTS: u32 = 4;
+/// Tokens with at least these points match closely: by transliteration, or as spellings one letter apart.
+const CLOSE: u32 = 9_300;
+/// A name with fewer points has several differences, or a large one.
+const DISTANT_BELOW: u32 = 9_000;
+/// A token of this length anchors a match even with a typo.
+const ANCHOR_LETTERS_MIN: usize = 8;
 /// What a particle on one side only takes.
 pub const PARTICLE_POINTS: u32 = 50;
 
@@ -90,7 +95,7 @@ pub fn missing_points(missing: u32, profile: &pb::SearchProfile) -> u32 {
 
 /// The same where one name alone agrees, for `points`: weak evidence for somebody who has more. What the record lacks, the
 /// query states: worse than what nobody asked for. A likeness instead of the name itself costs twice.
-pub fn weak_points(points: u32, missing: u32, record_lacks: bool, profile: &pb::SearchProfile) -> u32 {
+fn weak_points(points: u32, missing: u32, record_lacks: bool, profile: &pb::SearchProfile) -> u32 {
     missing_points(missing, profile)
         + (WEAK_PARTS + u32::from(record_lacks)) * profile.missing_part_points
         + 2 * FULL.saturating_sub(points)
@@ -111,41 +116,8 @@ impl<'a> AskedName<'a> {
         let book = SpellingBook::default();
         let asked = tokens.iter().map(|token| AskedToken::new(tokens, token)).collect();
         let whole = tokens.iter().map(|token| book.of(token.letters())).collect();
-        let joins = joins(tokens, &vec![true; tokens.len()], |_| true);
+        let joins = joins(tokens, Places::run(0..tokens.len()), |_| true);
         Self { tokens, asked, joins, whole, book }
-    }
-
-    /// What one word of a record is worth to its token `at`; 0 for nothing. Where one is the beginning of the other, the rest may stand beside
-    /// it: NASIR ULLAH is NASIRULLAH.
-    pub fn likeness(&self, at: usize, word: &Token, may_be_cut: bool, profile: &pb::SearchProfile) -> u32 {
-        let asked = &self.tokens[at];
-        let begins = |long: &Token, short: &Token| {
-            long.skeleton().starts_with(short.skeleton()) || long.loose().starts_with(short.loose())
-        };
-        let alike = self.asked[at].likeness(word, may_be_cut, profile);
-        match alike.or_else(|| token::by_first_half(asked, word, profile)) {
-            Some(alike) => alike.points,
-            None if self.are_syllables(at, word) => 0,
-            None if begins(asked, word) || begins(word, asked) => JOINED_OTHERWISE,
-            None => 0,
-        }
-    }
-
-    /// Its token `at` and neighbours of it are `word` as one, and none of them has a better claim to it alone.
-    pub fn is_joined(&self, at: usize, word: &Token, may_be_cut: bool, profile: &pb::SearchProfile) -> bool {
-        let whole = self.book.of(word.letters());
-        self.joins.iter().filter(|join| join.run.contains(&at)).any(|join| {
-            let names = join.run.clone().filter(|at| self.tokens[*at].role != Role::Particle);
-            let alone = names.filter_map(|at| self.asked[at].likeness(word, may_be_cut, profile));
-            let alone = alone.map(|alike| alike.points).max();
-            self.joined(join, word, &whole, profile).is_some_and(|points| Some(points) >= alone)
-        })
-    }
-
-    /// What one of its joins is worth as `word`, spelt `whole`.
-    fn joined(&self, join: &Join, word: &Token, whole: &Spelling, profile: &pb::SearchProfile) -> Option<u32> {
-        let are_syllables = join.run.clone().all(|at| self.are_syllables(at, word));
-        join.likeness(word, whole, are_syllables, profile)
     }
 
     /// Its token `at` and `word` are syllables of Vietnamese.
@@ -179,22 +151,24 @@ impl<'a> AskedName<'a> {
         // and joins are worked out for those alone that are left over. Particles wait for them: an article must not be
         // taken from the name that it is joined with, as in ABDULRAHMAN AL-ZAHRANI and عبد الرحمن الزهراني.
         let is_name = |token: &Token| token.role != Role::Particle;
-        let is_of_names = |pairing: &Pairing| {
-            self.tokens[pairing.query.clone()].iter().any(is_name) && record[pairing.record.clone()].iter().any(is_name)
-        };
+        let is_of_names =
+            |pairing: &Pairing| pairing.query.of(self.tokens).any(is_name) && pairing.record.of(record).any(is_name);
         let (names, mut particles): (Pairings, Pairings) = self.same(record).into_iter().partition(is_of_names);
         assignment.take(names);
-        let has_names =
-            |tokens: &[Token], free: &[bool]| tokens.iter().zip(free).any(|(token, free)| *free && is_name(token));
         if assignment.is_open()
-            && (has_names(self.tokens, &assignment.query_free) || has_names(record, &assignment.record_free))
+            && (assignment.query_free.of(self.tokens).any(is_name) || assignment.record_free.of(record).any(is_name))
         {
             let like = self.like(record, &assignment, may_be_cut, profile);
             let (names, others) = like.into_iter().partition(is_of_names);
             assignment.take(names);
             // Last, or NAJIB ULLAH would be no more than the first half of NAJIBULLAH.
             assignment.take(assignment.alike(|q, r| token::by_first_half(&self.tokens[q], &record[r], profile)));
+            // J VAN sounds like VAN, but the initial still contradicts another given name.
+            let has_initial =
+                |places: Places, name| places.len() > 1 && places.of(name).any(|word| word.role == Role::Initial);
             particles = others;
+            particles
+                .retain(|pairing| !has_initial(pairing.query, self.tokens) && !has_initial(pairing.record, record));
         }
         assignment.take(particles);
         assignment
@@ -213,50 +187,44 @@ impl<'a> AskedName<'a> {
     }
 
     fn like(&self, record: &[Token], left: &Assignment, may_be_cut: bool, profile: &pb::SearchProfile) -> Pairings {
-        let query_left: SmallVec<[usize; 8]> = (0..self.tokens.len()).filter(|at| left.query_free[*at]).collect();
-        let record_left: SmallVec<[usize; 8]> = (0..record.len()).filter(|at| left.record_free[*at]).collect();
+        let (query_free, record_free) = (left.query_free, left.record_free);
         let mut pairings = left.alike(|q, r| self.asked[q].likeness(&record[r], may_be_cut, profile));
         let joined = |points, query, record| Pairing { points, how: explain::JOINED, query, record };
-        if query_left.len() > 1 {
-            let joins: SmallVec<[&Join; 8]> =
-                self.joins.iter().filter(|join| left.query_free[join.run.clone()].iter().all(|free| *free)).collect();
-            for &r in record_left.iter().filter(|_| !joins.is_empty()) {
-                let whole = self.book.of(record[r].letters());
-                for join in &joins {
-                    if let Some(points) = self.joined(join, &record[r], &whole, profile) {
-                        pairings.push(joined(points, join.run.clone(), r..r + 1));
-                    }
+        let free_joins: SmallVec<[&Join; 8]> = self.joins.iter().filter(|join| query_free.covers(join.run)).collect();
+        for r in record_free.iter().filter(|_| !free_joins.is_empty()) {
+            let whole = self.book.of(record[r].letters());
+            for join in &free_joins {
+                let are_syllables = join.run.iter().all(|at| self.are_syllables(at, &record[r]));
+                let points = join.likeness(&record[r], &whole, are_syllables, profile);
+                pairings.extend(points.map(|points| joined(points, join.run, Places::one(r))));
+            }
+        }
+        if record_free.len() > 1 {
+            let is_wanted = |run: &[Token]| query_free.of(self.tokens).any(|token| may_be(run, token));
+            for join in joins(record, record_free, is_wanted) {
+                for q in query_free.iter() {
+                    let are_syllables = join.run.of(record).all(|word| self.are_syllables(q, word));
+                    let points = join.likeness(&self.tokens[q], &self.whole[q], are_syllables, profile);
+                    pairings.extend(points.map(|points| joined(points, Places::one(q), join.run)));
                 }
             }
         }
-        if record_left.len() > 1 {
-            let is_wanted = |run: &[Token]| query_left.iter().any(|q| may_be(run, &self.tokens[*q]));
-            for join in joins(record, &left.record_free, is_wanted) {
-                for &q in &query_left {
-                    let are_syllables = record[join.run.clone()].iter().all(|word| self.are_syllables(q, word));
-                    if let Some(points) = join.likeness(&self.tokens[q], &self.whole[q], are_syllables, profile) {
-                        pairings.push(joined(points, q..q + 1, join.run.clone()));
-                    }
-                }
-            }
-        }
+        let (query, record) = ((self.tokens, query_free), (record, record_free));
+        pairings.extend(spacing::contracted(query, record, profile));
+        pairings.extend(spacing::contracted(record, query, profile).into_iter().map(Pairing::mirrored));
         pairings
     }
 
     fn judge(&self, record: &[Token], assignment: Assignment, profile: &pb::SearchProfile) -> Option<NameScore> {
         let query = self.tokens;
         let Assignment { mut query_free, mut record_free, mut chosen, .. } = assignment;
-        chosen.sort_by_key(|pairing| pairing.query.start);
+        chosen.sort_by_key(|pairing| pairing.query.iter().next());
         let identifies = |token: &Token| token.role == Role::Name;
-        let strong = |pairing: &Pairing| {
-            query[pairing.query.clone()].iter().any(identifies) || record[pairing.record.clone()].iter().any(identifies)
-        };
         // Particles and lone initials agree by chance.
-        let (mut earned, mut matched) = (0, 0);
-        for pairing in chosen.iter().filter(|pairing| strong(pairing)) {
-            earned += pairing.points;
-            matched += 1;
-        }
+        let strong =
+            |pairing: &&Pairing| pairing.query.of(query).any(identifies) || pairing.record.of(record).any(identifies);
+        let earned: u32 = chosen.iter().filter(strong).map(|pairing| pairing.points).sum();
+        let matched = chosen.iter().filter(strong).count() as u32;
         if matched == 0 {
             return None;
         }
@@ -264,57 +232,67 @@ impl<'a> AskedName<'a> {
             written::is_mononym(name.iter().filter(|token| token.role != Role::Particle).map(|token| &token.base))
         };
         // SUHARTO SUHARTO is SUHARTO: the second says no more than a particle.
-        let repeated: u32 = if matched == 1 && is_mononym(query) && is_mononym(record) {
-            query_free.iter_mut().chain(&mut record_free).map(|free| u32::from(std::mem::take(free))).sum()
-        } else {
-            0
-        };
-        let left = |tokens: &[Token], free: &[bool], role: fn(Role) -> bool| {
-            tokens.iter().zip(free).filter(|(token, free)| **free && role(token.role)).count() as u32
-        };
-        let counts = |role: Role| role != Role::Particle;
-        let (query_left, record_left) = (left(query, &query_free, counts), left(record, &record_free, counts));
-        let particles = repeated
-            + left(query, &query_free, |role| role == Role::Particle)
-            + left(record, &record_free, |role| role == Role::Particle);
-        let stated = |tokens: &[Token], free: &[bool]| {
-            let is_left = |(token, free): &(&Token, &bool)| **free && counts(token.role) && !token.is_customary();
-            tokens.iter().zip(free).filter(is_left).count() as u32
-        };
-        let conflicts = stated(query, &query_free).min(stated(record, &record_free));
-        let missing = query_left.max(record_left) - conflicts;
+        let mut repeated = 0;
+        if matched == 1 && is_mononym(query) && is_mononym(record) {
+            repeated = (std::mem::take(&mut query_free).len() + std::mem::take(&mut record_free).len()) as u32;
+        }
+        let (asked, known) = (Unmatched::of(query, query_free), Unmatched::of(record, record_free));
+        let conflicts = asked.conflicting.min(known.conflicting);
+        let missing = asked.names.max(known.names) - conflicts;
         let points = earned / (matched + conflicts);
         let is_weak = matched == 1 && missing > 0;
         let taken = if is_weak {
-            weak_points(points, missing, query_left > record_left, profile)
+            weak_points(points, missing, asked.names > 0, profile)
         } else {
             missing_points(missing, profile)
-        } + particles * PARTICLE_POINTS;
+        } + (repeated + asked.particles + known.particles) * PARTICLE_POINTS;
         let is_same = |pairing: &Pairing| match pairing.how {
             explain::EXACT | explain::TRANSLITERATION => true,
             explain::JOINED => pairing.points >= JOINED_OTHERWISE,
             _ => false,
         };
-        let has_all = query_left == 0 && chosen.iter().all(is_same);
-        let is_lacking = |(token, free): (&Token, &bool)| *free && identifies(token) && !token.is_customary();
-        let lacking = query.iter().zip(&query_free).map(is_lacking).enumerate();
-        let lacks = Lacks::new(lacking.fold(0, |names, (at, lacks)| names | u32::from(lacks) << at), record_left);
-        let naming = if has_all && record_left == 0 {
+        let are_close = chosen.iter().filter(strong).all(|pairing| pairing.points >= CLOSE);
+        // A compound that merely sounds alike is too little to stand for a whole query.
+        let has_all = asked.names == 0 && chosen.iter().all(is_same) && (are_close || !is_weak);
+        let names: Places =
+            query_free.iter().filter(|at| identifies(&query[*at]) && !query[*at].is_customary()).collect();
+        let naming = if has_all && known.names == 0 {
             Naming::Same
-        } else if is_weak && query_left > record_left {
+        } else if is_weak && asked.names > known.names {
             Naming::OneOfSeveral
-        } else if !lacks.is_nothing() {
+        } else if !names.is_empty() {
             Naming::SomeOfSeveral
         } else {
             Naming::Near
         };
+        let has_extra_word = chosen.iter().filter(strong).all(|pairing| pairing.points >= SAME_LOOSELY)
+            && match conflicts {
+                0 => asked.names > 0 && asked.conflicting == 0,
+                _ => conflicts < matched && !replaces_outer_name(&chosen, query.len(), record.len()),
+            };
+        let (points, missing_points) = (points.saturating_sub(taken), taken.min(points));
+        let is_abbreviated = |pairing: &Pairing| matches!(pairing.how, explain::INITIAL | explain::PREFIX);
+        let spelt_out = chosen.iter().filter(strong).filter(|pairing| !is_abbreviated(pairing));
+        let worst = spelt_out.map(|pairing| pairing.points).min().unwrap_or(FULL);
+        // Few long words are one typo from another by chance.
+        let is_anchor = |pairing: &&Pairing| {
+            let letters: usize = pairing.record.of(record).map(|token| token.letters().len()).sum();
+            pairing.points >= CLOSE
+                || letters >= ANCHOR_LETTERS_MIN && pairing.points + profile.typing_error_points >= FULL
+        };
         Some(NameScore {
-            points: points.saturating_sub(taken),
-            missing_points: taken.min(points),
+            points,
+            missing_points,
             is_weak,
             naming,
             has_all,
-            lacks,
+            is_full_name: are_close && conflicts == 0 && !is_weak && query.len().max(record.len()) > 1,
+            has_extra_word,
+            anchors: chosen.iter().filter(is_anchor).flat_map(|pairing| pairing.record.iter()).collect(),
+            is_distant: worst < SAME_LOOSELY && points < DISTANT_BELOW
+                || worst < CLOSE && naming == Naming::SomeOfSeveral,
+            matched: Places::run(0..record.len()).without(record_free),
+            lacks: Lacks { names, has_another: !names.is_empty() && known.names > 0 },
             pairings: chosen,
         })
     }
@@ -322,8 +300,8 @@ impl<'a> AskedName<'a> {
     /// A score of this name in words, for callers.
     pub fn explain(&self, score: &NameScore, record: &[Token]) -> Vec<pb::TokenMatch> {
         let explain = |pairing: &Pairing| pb::TokenMatch {
-            query: text(&self.tokens[pairing.query.clone()]),
-            matched: text(&record[pairing.record.clone()]),
+            query: text(pairing.query.of(self.tokens)),
+            matched: text(pairing.record.of(record)),
             how: pairing.how.to_owned(),
             points: pairing.points,
         };
@@ -331,9 +309,51 @@ impl<'a> AskedName<'a> {
     }
 }
 
+/// The tokens of one name that match nothing, counted by kind.
+#[derive(Default)]
+struct Unmatched {
+    /// Names and initials.
+    names: u32,
+    /// Those of `names` that conflict with an unmatched name of the other side. Titles and SINGH do not.
+    conflicting: u32,
+    particles: u32,
+}
+
+impl Unmatched {
+    fn of(name: &[Token], free: Places) -> Self {
+        let mut unmatched = Self::default();
+        for (at, token) in free.iter().map(|at| (at, &name[at])) {
+            let is_name = token.role != Role::Particle;
+            unmatched.particles += u32::from(!is_name);
+            unmatched.names += u32::from(is_name);
+            unmatched.conflicting += u32::from(is_name && !is_optional(name, at));
+        }
+        unmatched
+    }
+}
+
+/// True if token `at` is a title or a customary name such as SINGH, which people add or leave out.
+pub fn is_optional(name: &[Token], at: usize) -> bool {
+    let token = &name[at];
+    let word = if token.script == Script::Latin { token.base.as_str() } else { token.original.as_str() };
+    token.is_customary() || at + 1 < name.len() && TITLES.has(word)
+}
+
+/// True if both names have an unmatched word at one end, next to the same match. JOHN PAUL SMITH and JOHN PAUL JONES
+/// are two persons. An extra word and an omitted middle name are in different places.
+fn replaces_outer_name(chosen: &[Pairing], query_tokens: usize, record_tokens: usize) -> bool {
+    let beside_free_ends = |tokens: usize, side: fn(&Pairing) -> Places| {
+        let first = chosen.iter().min_by_key(|pairing| side(pairing).iter().next());
+        let last = chosen.iter().max_by_key(|pairing| side(pairing).iter().last());
+        [first.filter(|first| !side(first).has(0)), last.filter(|last| !side(last).has(tokens - 1))]
+    };
+    let of_record = beside_free_ends(record_tokens, |pairing| pairing.record);
+    beside_free_ends(query_tokens, |pairing| pairing.query).iter().any(|end| end.is_some() && of_record.contains(end))
+}
+
 /// The words of a name, with spaces between them.
-pub fn text(tokens: &[Token]) -> String {
-    tokens.iter().map(|token| token.original.as_str()).collect::<SmallVec<[_; 8]>>().join(" ")
+pub fn text<'a>(tokens: impl IntoIterator<Item = &'a Token>) -> String {
+    tokens.into_iter().map(|token| token.original.as_str()).collect::<SmallVec<[_; 8]>>().join(" ")
 }
 
 #[cfg(test)]

@@ -8,8 +8,8 @@ use smallvec::SmallVec;
 use super::{
     FULL,
     date::{self, DateMatch},
-    join::{self, JOINED},
-    name::{self, AskedName, Lacks, NameScore, Naming},
+    join::JOINED,
+    name::{self, AskedName, NameScore, Naming},
 };
 use crate::{
     pb,
@@ -18,7 +18,7 @@ use crate::{
         index::form::NameForm,
         normalise::{
             name::{Token, effective},
-            written,
+            retyped, written,
         },
         query::PersonQuery,
     },
@@ -45,13 +45,24 @@ pub struct PersonScore {
     pub source_title: Option<String>,
 }
 
-/// What the best of an alert's names is worth.
+/// The outcome for a name that reaches the threshold, best first.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Ruling {
+    /// Return it as a candidate.
+    Show,
+    /// Suppress it, and count it in `coincidences`.
+    Count,
+    /// It is no match, because it needs a rare name and has none.
+    Drop,
+}
+
+/// The outcome for all names of an alert.
 #[derive(Debug, Clone, PartialEq)]
 pub enum Best {
-    /// The best name that reaches the threshold and is believed.
-    Believed(Box<PersonScore>),
-    /// Names that reach the threshold, and are not believed.
-    Doubted,
+    /// The best name that reaches the threshold and is shown.
+    Shown(Box<PersonScore>),
+    /// Names reach the threshold, but are suppressed.
+    Counted,
     /// No name reaches the threshold, or a strict query excludes all.
     None,
 }
@@ -71,11 +82,12 @@ struct Compared {
     score: Option<Rc<NameScore>>,
 }
 
-/// Scores each name and keeps the best; `None` when none reaches the threshold, or a strict query excludes all.
-/// An added name can only raise the score.
+/// Scores each name and keeps the best, without regard to name frequency. Returns `None` when no name reaches the
+/// threshold, or a strict query excludes all. An added name can only raise the score.
 pub fn score(query: &PersonQuery, forms: &[NameForm], profile: &pb::SearchProfile) -> Option<PersonScore> {
-    match Scorer::new(query, profile).best(forms.iter().cloned().map(Ok), |_, _, _| Ok(true)) {
-        Ok(Best::Believed(scored)) => Some(*scored),
+    let rule = |found: &Match, _: &NameForm| Ok(if found.needs_rare_name { Ruling::Drop } else { Ruling::Show });
+    match Scorer::new(query, profile).best(forms.iter().cloned().map(Ok), rule) {
+        Ok(Best::Shown(scored)) => Some(*scored),
         _ => None,
     }
 }
@@ -86,19 +98,18 @@ impl<'a> Scorer<'a> {
         Self { query, name: AskedName::new(&query.tokens), profile, compared: RefCell::default() }
     }
 
-    /// The best name that is `believed`, by its date, how it agrees and its tokens; of equals the first. A name that many bear, and whose date agrees in
-    /// part, must not stand before another name of the same alert that agrees with its whole date. The very name that was asked for, with the
-    /// full score, comes before all: none is compared before it, nor read behind it.
+    /// The best name that `rule` shows; of equals the first. A suppressed name does not hide another name of the same
+    /// alert. An exact match with the full score ends the comparison early.
     pub fn best(
         &self,
         mut forms: impl Iterator<Item = Result<NameForm, ViewError>>,
-        mut believed: impl FnMut(DateMatch, &NameScore, &[Token]) -> Result<bool, ViewError>,
+        mut rule: impl FnMut(&Match, &NameForm) -> Result<Ruling, ViewError>,
     ) -> Result<Best, ViewError> {
         let (mut read, mut first) = (SmallVec::<[NameForm; 4]>::new(), 0);
         for form in forms.by_ref() {
             let form = form?;
-            let is_last = match self.is_very_name(&form).then(|| self.points(&form)).flatten() {
-                Some(points) if points.score == FULL => believed(points.date, &points.name, &form.tokens)?,
+            let is_last = match self.is_very_name(&form).then(|| self.matches(&form)).flatten() {
+                Some(points) if points.score == FULL => rule(&points, &form)? == Ruling::Show,
                 _ => false,
             };
             read.push(form);
@@ -110,29 +121,28 @@ impl<'a> Scorer<'a> {
         // Longer names are compared last: most cannot outdo a short one that agrees.
         let mut order: SmallVec<[usize; 8]> = (first..read.len()).collect();
         order.sort_by_key(|at| self.most(&read[*at]) < FULL);
-        let mut reaching = SmallVec::<[(Points, usize); 4]>::new();
+        let mut reaching = SmallVec::<[(Match, usize); 4]>::new();
         for at in order {
-            let is_outdone = |(points, _): &(Points, usize)| points.name.has_all && points.score > self.most(&read[at]);
+            let is_outdone = |(points, _): &(Match, usize)| points.name.has_all && points.score > self.most(&read[at]);
             if !reaching.iter().any(is_outdone) {
-                reaching.extend(
-                    self.points(&read[at])
-                        .filter(|points| points.score >= self.profile.threshold)
-                        .map(|points| (points, at)),
-                );
+                reaching.extend(self.matches(&read[at]).map(|points| (points, at)));
             }
         }
         reaching.sort_by_key(|(points, at)| (Reverse(points.score), *at));
+        let mut is_counted = false;
         for (points, at) in &reaching {
-            if believed(points.date, &points.name, &read[*at].tokens)? {
+            let ruling = rule(points, &read[*at])?;
+            is_counted |= ruling == Ruling::Count;
+            if ruling == Ruling::Show {
                 let mut best = self.explain(points, &read[*at]);
                 if read[*at].is_generated {
                     read.extend(forms.collect::<Result<Vec<_>, _>>()?);
                     best.source_title = Some(self.source_title(&read[*at], &read));
                 }
-                return Ok(Best::Believed(Box::new(best)));
+                return Ok(Best::Shown(Box::new(best)));
             }
         }
-        Ok(if reaching.is_empty() { Best::None } else { Best::Doubted })
+        Ok(if is_counted { Best::Counted } else { Best::None })
     }
 
     /// What the name is worth at most. Without a date, one with more names than the query has words has a part more, or two that are joined.
@@ -160,31 +170,11 @@ impl<'a> Scorer<'a> {
     }
 
     /// The name has the query's letters word by word, in any order, and no others.
-    pub fn is_very_name(&self, form: &NameForm) -> bool {
+    fn is_very_name(&self, form: &NameForm) -> bool {
         let has_all =
             |one: &[Token], other: &[Token]| one.iter().all(|word| other.iter().any(|same| same.base == word.base));
         let (asked, known) = (&self.query.tokens[..], &form.tokens[..]);
         asked.len() == known.len() && has_all(asked, known) && has_all(known, asked)
-    }
-
-    /// What the name is worth: 0 to 10000.
-    pub fn score(&self, form: &NameForm) -> u32 {
-        self.points(form).map_or(0, |points| points.score)
-    }
-
-    /// What a name of a record is worth to the query's token `at`; 0 for nothing.
-    pub fn likeness(&self, at: usize, word: &Token) -> u32 {
-        self.name.likeness(at, word, self.query.names_may_be_cut, self.profile)
-    }
-
-    /// The query's token `at` and its neighbours are this word of a record as one.
-    pub fn is_joined(&self, at: usize, word: &Token) -> bool {
-        self.name.is_joined(at, word, self.query.names_may_be_cut, self.profile)
-    }
-
-    /// The query's token `at` may be this word of a record and what follows it as one.
-    pub fn may_be_first_half(&self, at: usize, word: &Token) -> bool {
-        join::may_be_first_half(&self.query.tokens[at], word)
     }
 
     /// Weights and threshold.
@@ -197,65 +187,94 @@ impl<'a> Scorer<'a> {
         self.compared.borrow().contains_key(&form.tokens.as_ptr())
     }
 
-    /// What the name lacks of the query's.
-    pub fn lacks(&self, form: &NameForm) -> Lacks {
-        self.compare(&form.tokens).map_or(Lacks::default(), |name| name.lacks)
-    }
-
-    /// How a name agrees: candidates share most of theirs.
-    fn compare(&self, name: &Arc<[Token]>) -> Option<Rc<NameScore>> {
+    /// Compares a name, as written and as retyped. The result is cached, because candidates share most names.
+    pub fn compare(&self, name: &Arc<[Token]>) -> Option<Rc<NameScore>> {
         if let Some(known) = self.compared.borrow().get(&name.as_ptr()) {
             return known.score.clone();
         }
-        let score = self.name.compare(name, self.query.names_may_be_cut, self.profile).map(Rc::new);
+        let compare = |name: &[Token]| self.name.compare(name, self.query.names_may_be_cut, self.profile);
+        let retyped = retyped::name(name, name.iter().map(|token| token.original.as_str()));
+        let scores = retyped.and_then(|name| compare(&name)).into_iter().chain(compare(name));
+        let score = scores.max_by_key(|score| score.points).map(Rc::new);
         let compared = Compared { _name: Arc::clone(name), score: score.clone() };
         self.compared.borrow_mut().insert(name.as_ptr(), compared);
         score
     }
 
-    fn points(&self, form: &NameForm) -> Option<Points> {
-        let (query, profile) = (self.query, self.profile);
-        let gender_conflicts = query.gender != 0 && form.gender != 0 && query.gender != form.gender;
-        if query.strict && (gender_conflicts || self.has_nationality(form) == Some(false)) {
+    /// True if the gender or the nationality differs from the query's.
+    pub fn contradicts(&self, form: &NameForm) -> bool {
+        self.has_other_gender(form) || self.has_nationality(form) == Some(false)
+    }
+
+    fn has_other_gender(&self, form: &NameForm) -> bool {
+        self.query.gender != 0 && form.gender != 0 && self.query.gender != form.gender
+    }
+
+    /// How one name of an alert matches, if it reaches the threshold.
+    pub fn matches(&self, form: &NameForm) -> Option<Match> {
+        let query = self.query;
+        if query.strict && self.contradicts(form) {
             return None;
         }
         let name = self.compare(&form.tokens)?;
-        let date = if form.is_organisation {
-            DateMatch::NotAsked
-        } else {
-            date::best(query.birth_date, query.other_birth_date, form.dates.iter().copied())
-        };
-        let is_partial = matches!(date, DateMatch::Digit | DateMatch::Year | DateMatch::YearNear | DateMatch::Unknown);
-        // A date that agrees in part is one doubt; another script, marks or joins of the very name are no second one.
-        let is_sure = is_partial && name.naming == Naming::Same;
-        let mut base = combine(if is_sure { name.points.max(SAME_NAME) } else { name.points }, date, profile);
-        // Nobody asks an organisation for its date of birth.
-        let is_all_asked = date.is_all_asked() && !(form.is_organisation && query.birth_date.is_known());
-        if name.has_all && is_all_asked {
-            base = base.max(profile.threshold);
+        if form.is_organisation {
+            return self.with_date(form, name, DateMatch::NotAsked, true);
         }
-        let mut missing = name.missing_points;
-        let mut taken = 0;
-        // One name and a date that agrees in part are two weak signs, and many people have both.
-        if name.is_weak && is_partial {
-            missing += profile.missing_part_points;
-            taken = profile.missing_part_points as i32;
+        let date = date::best(query.birth_date, query.other_birth_date, form.dates.iter().copied());
+        let best = self.with_date(form, Rc::clone(&name), date, date.is_consistent());
+        if date.is_consistent() || best.as_ref().is_some_and(|best| !best.needs_rare_name) {
+            return best;
         }
-        let gender = if gender_conflicts { profile.gender_conflict_points } else { 0 };
+        let consistent = date::best_consistent(query.birth_date, &form.dates);
+        consistent.and_then(|date| self.with_date(form, name, date, true)).or(best)
+    }
+
+    /// `may_be_true`: the record allows the query's date. Such a date never hides a record that the name alone finds.
+    fn with_date(&self, form: &NameForm, name: Rc<NameScore>, date: DateMatch, may_be_true: bool) -> Option<Match> {
+        let (query, profile) = (self.query, self.profile);
+        let gender = self.has_other_gender(form).then_some(profile.gender_conflict_points);
         let nationality = self.nationality_points(form);
-        let score = adjusted(base as i32 - taken + gender, nationality.unwrap_or(0), profile);
-        let gender = gender_conflicts.then_some(gender);
-        Some(Points { score, date, base, missing, gender, nationality, name })
+        let total = |points: i32| adjusted(points + gender.unwrap_or(0), nationality.unwrap_or(0), profile);
+        // A partly matching date is one error. Another script, diacritics or a compound are not a second one.
+        let is_sure = date.is_partial() && name.naming == Naming::Same;
+        let mut base = combine(if is_sure { name.points.max(SAME_NAME) } else { name.points }, date, profile);
+        // A query with a date of birth is about a person, so one word of an organisation's name is not enough.
+        let has_all = name.has_all && !(form.is_organisation && query.birth_date.is_known());
+        let least = if has_all { profile.threshold } else { 0 };
+        if date.is_all_asked() {
+            base = base.max(least);
+        }
+        // One name and a partly matching date are two weak signs, and many people have both.
+        let taken = if name.is_weak && date.is_partial() { profile.missing_part_points } else { 0 };
+        let score = total(base as i32 - taken as i32);
+        let is_found_undated = may_be_true && total(name.points.max(least) as i32) >= profile.threshold;
+        let needs_rare_name = score < profile.threshold && !is_found_undated;
+        let may_be_rare = if may_be_true { name.has_extra_word } else { name.is_full_name };
+        if needs_rare_name && (!may_be_rare || gender.is_some()) {
+            return None;
+        }
+        let (raised, missing) = (profile.threshold.saturating_sub(score), name.missing_points + taken);
+        Some(Match {
+            score: score + raised,
+            date,
+            may_be_true,
+            needs_rare_name,
+            base: base + raised,
+            missing,
+            gender,
+            nationality,
+            name,
+        })
     }
 
     /// The closest of the names that the source gave to the identity of a generated one.
     fn source_title(&self, generated: &NameForm, forms: &[NameForm]) -> String {
         let of_source = forms.iter().filter(|form| !form.is_generated && form.identity_kind == generated.identity_kind);
-        of_source.max_by_key(|form| self.score(form)).map(title).unwrap_or_default()
+        of_source.max_by_key(|form| self.compare(&form.tokens).map(|name| name.points)).map(title).unwrap_or_default()
     }
 
     /// The score in words; worked out for the best name alone.
-    fn explain(&self, points: &Points, form: &NameForm) -> PersonScore {
+    fn explain(&self, points: &Match, form: &NameForm) -> PersonScore {
         let missing = (points.missing > 0).then_some((explain::MISSING_PART, -(points.missing as i32)));
         let gender = points.gender.map(|taken| (explain::GENDER, taken));
         let nationality = points.nationality.map(|added| (explain::NATIONALITY, added));
@@ -282,13 +301,21 @@ impl<'a> Scorer<'a> {
 }
 
 fn title(form: &NameForm) -> String {
-    name::text(&form.tokens)
+    name::text(form.tokens.iter())
 }
 
-/// What one name of an alert is worth, before it is put into words.
-struct Points {
-    score: u32,
-    date: DateMatch,
+/// How one name of an alert matches the query.
+pub struct Match {
+    /// At least the threshold.
+    pub score: u32,
+    /// How the dates agree.
+    pub date: DateMatch,
+    /// The record allows the query's date of birth.
+    pub may_be_true: bool,
+    /// How the names agree.
+    pub name: Rc<NameScore>,
+    /// The score was raised to the threshold despite another date or an extra word. It counts only for a rare name.
+    pub needs_rare_name: bool,
     /// Name and date together.
     base: u32,
     /// What missing parts took.
@@ -297,7 +324,6 @@ struct Points {
     gender: Option<i32>,
     /// What a nationality that agrees or contradicts adds or takes.
     nationality: Option<i32>,
-    name: Rc<NameScore>,
 }
 
 /// The score with what nationality adds or takes. It weighs and does not exclude: many people have two, or another than they had, so none

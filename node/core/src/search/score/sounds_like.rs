@@ -77,8 +77,11 @@ const fn mute(consonants: Sounds) -> Heard {
     Heard { is_mute: true, ..consonant(consonants) }
 }
 
+const MUTE_J: Heard = Heard { is_mute: true, ..semivowel(J | G | ZH | Y, 'I') };
+
 /// Groups of letters that are one sound, or two, in some language: the longer ones first.
 const GROUPS: &[(&str, &[Heard])] = &[
+    ("SCHTSCH", &[consonant(S), consonant(K | T)]),
     ("CHTCH", &[consonant(S), consonant(K | T)]),
     ("SHCH", &[consonant(S), consonant(K | T)]),
     ("SZCZ", &[consonant(S), consonant(K | T)]),
@@ -87,6 +90,15 @@ const GROUPS: &[(&str, &[Heard])] = &[
     ("TCH", &[consonant(K | S)]),
     ("DZH", &[consonant(J | G | ZH)]),
     ("SCH", &[consonant(S | K)]),
+    // Scandinavian and Dutch write a J after the consonant. In TATJANA it is a sound of its own.
+    ("TSJ", &[mute(T), consonant(T | S | K), MUTE_J]),
+    ("DZJ", &[mute(D), consonant(J | S | ZH), MUTE_J]),
+    ("TJ", &[consonant(T | K), MUTE_J]),
+    ("SJ", &[consonant(S), MUTE_J]),
+    ("ZJ", &[consonant(S | ZH), MUTE_J]),
+    // Hungarian.
+    ("CS", &[consonant(K | S), mute(S)]),
+    ("ZS", &[consonant(S | ZH), mute(S)]),
     ("SH", &[consonant(S)]),
     ("SZ", &[consonant(S)]),
     ("CZ", &[consonant(K | S)]),

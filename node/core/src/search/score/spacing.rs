@@ -4,17 +4,20 @@ use smallvec::SmallVec;
 
 use super::{
     FULL,
-    assign::{Pairing, Pairings},
+    assign::{Pairing, Pairings, Places},
     distance,
     join::JOINED,
+    word_groups::SHORT_SURNAMES,
 };
 use crate::{
     pb,
     search::{
         explain,
         normalise::{
-            name::{Token, effective},
+            name::{Role, Token, effective},
+            phonetic::key::is_vowel,
             scripts::{Script, cjk},
+            variants,
         },
     },
 };
@@ -33,9 +36,52 @@ pub fn respaced(query: &[Token], record: &[Token], profile: &pb::SearchProfile) 
         let words = same_letters(asked, known, Token::letters).filter(is_join).or_else(as_written)?;
         let mistyped = (FULL.saturating_sub(profile.typing_error_points), explain::TYPING_ERROR);
         let (points, how) = if is_join(&words) { (JOINED, explain::JOINED) } else { mistyped };
-        Some(Pairing { points, how, query: q..q + words.0, record: r..r + words.1 })
+        Some(Pairing { points, how, query: Places::run(q..q + words.0), record: Places::run(r..r + words.1) })
     };
     starts.filter_map(respaced).collect()
+}
+
+/// Pairs free tokens of `words` with several free tokens of `parts` that they abbreviate or join in any order: JC and
+/// JEAN CLAUDE, TAVAKOLINEJAD and NEJAD VALI TAVAKOLI. `words` is the query side of each pairing.
+pub fn contracted(words: (&[Token], Places), parts: (&[Token], Places), profile: &pb::SearchProfile) -> Pairings {
+    let mut pairings = Pairings::new();
+    let (name, free) = parts;
+    for (at, word) in words.1.iter().map(|at| (at, &words.0[at])).filter(|(_, word)| word.role == Role::Name) {
+        let mut pair = |points, how, record| pairings.push(Pairing { points, how, query: Places::one(at), record });
+        for first in free.iter() {
+            let rest = word.letters().strip_prefix(name[first].letters());
+            if let Some(second) =
+                rest.and_then(|rest| free.iter().find(|at| *at != first && name[*at].letters() == rest))
+            {
+                pair(JOINED, explain::JOINED, [first, second].into_iter().collect());
+            }
+            let is_initial_of = |(letter, at): &(u8, usize)| {
+                free.has(*at)
+                    && name[*at].role == Role::Name
+                    && !name[*at].script.is_syllabic()
+                    && name[*at].first_letter() == *letter
+            };
+            let count = word.original.bytes().zip(first..).take_while(is_initial_of).count();
+            // The other side may lack the name of the last initial.
+            let lacks_one = count + 1 == word.original.len() && is_initials(word);
+            if count > 0 && (count == word.original.len() && count <= INITIALS_MAX || lacks_one) {
+                pair(FULL.saturating_sub(profile.initial_points), explain::INITIAL, Places::run(first..first + count));
+            }
+        }
+    }
+    pairings
+}
+
+/// Most initials that are written as one word.
+pub const INITIALS_MAX: usize = 3;
+
+/// True if the word can be nothing but initials: JC and JRR, but not AL or NG.
+pub fn is_initials(word: &Token) -> bool {
+    let letters = word.original.as_str();
+    (2..=INITIALS_MAX).contains(&letters.len())
+        && letters.chars().all(|letter| letter.is_ascii_uppercase() && !is_vowel(letter))
+        && !SHORT_SURNAMES.has(letters)
+        && variants::groups(letters).is_empty()
 }
 
 /// How many words of each, from the first on, have the same letters; `None` where none do, or the first ones alone.
@@ -81,7 +127,7 @@ pub fn a_letter_off(query: &[Token], record: &[Token]) -> Option<Pairing> {
     };
     let is_off = are_near(&|word| if word.is_article() && script == Script::Arabic { "ال" } else { &word.original })
         || script == Script::Latin && are_near(&Token::letters);
-    let (query, record) = (0..query.len(), 0..record.len());
+    let (query, record) = (Places::run(0..query.len()), Places::run(0..record.len()));
     is_off.then_some(Pairing { points: A_LETTER_OFF, how: explain::TYPING_ERROR, query, record })
 }
 

@@ -1,6 +1,9 @@
 //! Scores one query token against one record token.
 
-use std::cell::{OnceCell, RefCell};
+use std::{
+    cell::{OnceCell, RefCell},
+    ops::ControlFlow::{self, Break, Continue},
+};
 
 use compact_str::CompactString;
 use foldhash::HashMap;
@@ -8,7 +11,9 @@ use smallvec::SmallVec;
 
 use super::{
     FULL, distance,
+    join::JOINED_OTHERWISE,
     sounds_like::{Hearing, firm, vowels_in_doubt},
+    word_groups::{ENDINGS, ONE_LETTER_NAMES, SHORT_SURNAMES},
 };
 use crate::{
     pb,
@@ -35,7 +40,7 @@ pub struct Likeness {
 /// Other marks or another script of the same letters.
 const SAME_LETTERS: u32 = 9_900;
 /// The same once marks that are spelt out and doubled letters are reduced.
-const SAME_LOOSELY: u32 = 9_700;
+pub const SAME_LOOSELY: u32 = 9_700;
 /// The same consonants in two scripts.
 const SAME_ACROSS_SCRIPTS: u32 = 9_300;
 /// The beginning of a name that was cut short.
@@ -48,7 +53,9 @@ const PER_LETTER: u32 = 250;
 const BRIEF: u32 = 4_800;
 /// Tokens shorter than this have no typing errors but [`BRIEF`] ones: LI is not LU.
 pub const TYPING_LETTERS_MIN: usize = 3;
-/// Tokens at least this long may have two.
+/// Each part of a compound whose parts changed places has at least this many letters.
+const PART_LETTERS_MIN: usize = 4;
+/// Tokens at least this long may have two typing errors.
 pub const TWO_ERRORS_LETTERS_MIN: usize = 7;
 
 /// A token of the query with what comparing it needs, worked out once for all candidates, and only when asked for.
@@ -161,6 +168,13 @@ pub fn same(query: &Token, record: &Token) -> Option<Likeness> {
     (query.base == record.base).then_some(Likeness { points: SAME_LETTERS, how: explain::TRANSLITERATION })
 }
 
+/// Decides one kind of match. `Break` is the final result, and `Continue` passes the pair to the next matcher.
+type Matcher = fn(&Pair<'_>) -> Step;
+type Step = ControlFlow<Option<Likeness>>;
+
+const MATCHERS: [Matcher; 8] =
+    [same_letters, initial, prefix, across_scripts, short_words, other_ending, swapped_parts, spelling];
+
 /// How `asked` and `record` agree, if they do. `may_be_cut`: the query's tokens may be beginnings of names.
 pub fn compare(
     asked: &AskedToken<'_>,
@@ -168,117 +182,167 @@ pub fn compare(
     may_be_cut: bool,
     profile: &pb::SearchProfile,
 ) -> Option<Likeness> {
-    let query = asked.token;
-    let like = |points: u32, how| Some(Likeness { points: points.min(FULL), how });
-    if let Some(same) = same(query, record) {
-        return Some(same);
+    let pair = Pair { asked, query: asked.token, record, may_be_cut, profile };
+    MATCHERS.iter().try_for_each(|matcher| matcher(&pair)).break_value().flatten()
+}
+
+/// A query token and a record token.
+struct Pair<'a> {
+    asked: &'a AskedToken<'a>,
+    query: &'a Token,
+    record: &'a Token,
+    may_be_cut: bool,
+    profile: &'a pb::SearchProfile,
+}
+
+impl Pair<'_> {
+    /// True if `test` holds for the two tokens in either order.
+    fn either(&self, test: impl Fn(&Token, &Token) -> bool) -> bool {
+        test(self.query, self.record) || test(self.record, self.query)
     }
-    // Two of Chinese characters are compared as Mandarin: in Cantonese 王 and 黃 are both WONG.
-    let are_han = [query, record].iter().all(|token| token.script == Script::Han);
-    let is_read_alike = || query.is_also_read(&record.base) || record.is_also_read(&query.base);
-    // The North writes 리 where the South writes 이, and both LEE.
-    let is_spelt_alike =
-        || [query.script, record.script] == [Script::Hangul; 2] && query.expanded() == record.expanded();
-    if query.loose() == record.loose() || !are_han && is_read_alike() || is_spelt_alike() {
-        return like(SAME_LOOSELY, explain::TRANSLITERATION);
+
+    fn letters(&self) -> [usize; 2] {
+        [self.query, self.record].map(|token| token.letters().chars().count())
     }
-    if query.may_be_initial() || record.may_be_initial() {
-        // ث is TH by itself, and S in a word of Urdu.
-        let begins = |word: &Token, initial: &Token| {
-            word.base.starts_with(&initial.base) || word.original.starts_with(initial.original.as_str())
-        };
-        let same = begins(query, record) || begins(record, query);
-        if same {
-            return like(FULL.saturating_sub(profile.initial_points), explain::INITIAL);
-        }
-        // Korea and Taiwan have a name of one letter.
-        let is_name = |letter: &Token, name: &Token| letter.original == "I" && matches!(&*name.original, "YI" | "LEE");
-        return if is_name(query, record) || is_name(record, query) { like(BRIEF, explain::VARIANT) } else { None };
+
+    fn has_same_skeleton(&self) -> bool {
+        let Self { asked, query, record, .. } = self;
+        !asked.is_written_like(record)
+            && query.skeletons().any(|asked| !key::is_whole(asked) && record.skeletons().any(|known| known == asked))
+            && (!self.either(|token, _| token.script.is_syllabic()) || asked.heard_as(record).is_some())
     }
-    if may_be_cut && record.base.starts_with(&query.base) {
-        return like(PREFIX, explain::PREFIX);
+
+    /// A variant that loses `more` points than the closest variant.
+    fn variant(&self, more: u32) -> Likeness {
+        Likeness { points: FULL.saturating_sub(self.profile.variant_points + more), how: explain::VARIANT }
     }
-    let are_written_alike = asked.is_written_like(record);
-    let has_syllables = query.script.is_syllabic() || record.script.is_syllabic();
-    let same_skeleton = !are_written_alike
-        && query.skeletons().any(|asked| !key::is_whole(asked) && record.skeletons().any(|known| known == asked))
-        && (!has_syllables || asked.heard_as(record).is_some());
+}
+
+/// Ends with this match if `matches`.
+fn when(matches: bool, points: u32, how: &'static str) -> Step {
+    if matches { Break(Some(Likeness { points, how })) } else { Continue(()) }
+}
+
+/// The same letters, apart from diacritics, doubled letters and a second reading.
+fn same_letters(pair: &Pair<'_>) -> Step {
+    let Pair { query, record, .. } = pair;
+    same(query, record).map_or(Continue(()), |same| Break(Some(same)))?;
+    let are_alike = match [query.script, record.script] {
+        // Compared as Mandarin: in Cantonese 王 and 黃 are both WONG.
+        [Script::Han, Script::Han] => false,
+        // The North writes 리 where the South writes 이, and both write LEE.
+        [Script::Hangul, Script::Hangul] if query.expanded() == record.expanded() => true,
+        _ => pair.either(|one, other| one.is_also_read(&other.base)),
+    };
+    when(are_alike || query.loose() == record.loose(), SAME_LOOSELY, explain::TRANSLITERATION)
+}
+
+/// J and JOHN.
+fn initial(pair: &Pair<'_>) -> Step {
+    if !pair.either(|token, _| token.may_be_initial()) {
+        return Continue(());
+    }
+    // ث is TH by itself, and S in a word of Urdu.
+    let begins = |word: &Token, initial: &Token| {
+        word.base.starts_with(&initial.base) || word.original.starts_with(initial.original.as_str())
+    };
+    when(pair.either(begins), FULL.saturating_sub(pair.profile.initial_points), explain::INITIAL)?;
+    when(ONE_LETTER_NAMES.pairs(&pair.query.original, &pair.record.original), BRIEF, explain::VARIANT)?;
+    Break(None)
+}
+
+/// ALEXAN, cut short, and ALEXANDROS.
+fn prefix(pair: &Pair<'_>) -> Step {
+    when(pair.may_be_cut && pair.record.base.starts_with(&pair.query.base), PREFIX, explain::PREFIX)
+}
+
+/// MOHAMED and محمد.
+fn across_scripts(pair: &Pair<'_>) -> Step {
+    let Pair { query, record, .. } = pair;
     // Scripts of consonants have short names: BUTT is two letters there. They write all vowels of some: ROYA.
     let is_written_in_full = || {
-        [query, record].iter().any(|token| token.script.is_voiceless())
+        pair.either(|token, _| token.script.is_voiceless())
             && key::with_long_vowels(query.letters()) == key::with_long_vowels(record.letters())
     };
     let is_korean = |korean: &Token, other: &Token| cjk::is_spelling_of(&korean.original, &other.base);
-    let is_transliterated =
-        || same_skeleton || is_written_in_full() || is_korean(query, record) || is_korean(record, query);
-    if query.script != record.script && is_transliterated() {
-        return like(SAME_ACROSS_SCRIPTS, explain::TRANSLITERATION);
-    }
-    let (letters, known) = (query.letters().chars().count(), record.letters().chars().count());
-    let shorter = letters.min(known);
-    let variant = FULL.saturating_sub(profile.variant_points);
-    let listed_points = variant.saturating_sub(LISTED);
-    if shorter < TYPING_LETTERS_MIN {
-        // LI is not LU, but it is LEE.
-        if letters.max(known) < TYPING_LETTERS_MIN {
-            let is_one = cjk::are_one_short_surname(query.letters(), record.letters()) && !are_written_alike;
-            return if is_one { like(BRIEF, explain::VARIANT) } else { None };
-        }
-        if asked.is_listed_with(record) {
-            return like(listed_points, explain::VARIANT);
-        }
-        let may_be_brief = |token: &Token| {
-            let is_whole = token.script == Script::Latin && cjk::is_short_surname(token.letters());
-            token.role == Role::Name && !token.script.is_syllabic() && token.letters().len() > 1 && !is_whole
-        };
-        let is_typed =
-            may_be_brief(query) && may_be_brief(record) && distance::errors(query.letters(), record.letters(), 1) == 1;
-        return if is_typed { like(BRIEF, explain::TYPING_ERROR) } else { None };
-    }
-    if is_y_for_ie(&query.base, &record.base) || is_y_for_ie(&record.base, &query.base) {
-        return like(variant, explain::VARIANT);
-    }
-    let mut errors = distance::errors(query.letters(), record.letters(), LETTERS_APART_MAX);
-    if errors > 1 && query.script == record.script && is_spelt_otherwise(query.script) {
-        // One letter of theirs is up to three of ours.
-        errors = errors.min(distance::errors(&query.original, &record.original, LETTERS_APART_MAX));
-    }
-    // A short name has few letters to be sure of.
-    let brief = if shorter <= 4 { profile.typing_error_points / 2 } else { 0 };
-    let typing = FULL.saturating_sub(profile.typing_error_points + brief);
-    let spelling = same_skeleton
-        .then(|| distance::errors(query.sounds(), record.sounds(), LETTERS_APART_MAX))
-        .filter(|apart| *apart <= spelling_letters(query.skeleton()))
-        .map(|apart| variant.saturating_sub(PER_LETTER * (apart as u32).saturating_sub(1)));
-    let typed = match errors {
-        1 => Some(typing),
-        2 if shorter >= TWO_ERRORS_LETTERS_MIN => Some(typing.saturating_sub(profile.typing_error_points)),
-        _ => None,
-    };
-    let found = match (spelling, typed) {
-        (Some(spelling), Some(typed)) if typed > spelling => like(typed, explain::TYPING_ERROR),
-        (Some(spelling), _) => like(spelling, explain::VARIANT),
-        (None, Some(typed)) => like(typed, explain::TYPING_ERROR),
-        (None, None) if are_written_alike => None,
-        // No language lies between two words of one script without vowels: حديجه is خديجة, but يوسف is not آصف.
-        (None, None) if query.script == record.script && query.script.is_voiceless() && (errors > 2 || shorter < 5) => {
-            None
-        }
-        (None, None) => asked
-            .heard_as(record)
-            .map(|apart| variant.saturating_sub(PER_LETTER * (2 + apart as u32)))
-            .map(|points| Likeness { points, how: explain::VARIANT }),
-    };
-    if found.is_some_and(|found| found.points >= listed_points) {
-        return found;
-    }
-    let listed = asked.is_listed_with(record).then_some(Likeness { points: listed_points, how: explain::VARIANT });
-    listed.or(found)
+    let matches =
+        query.script != record.script && (pair.has_same_skeleton() || is_written_in_full() || pair.either(is_korean));
+    when(matches, SAME_ACROSS_SCRIPTS, explain::TRANSLITERATION)
 }
 
-/// ANNY is ANNIE, though it has too few consonants to be told by them.
-fn is_y_for_ie(word: &str, other: &str) -> bool {
-    word.strip_suffix('Y').is_some_and(|stem| other.strip_suffix("IE") == Some(stem))
+/// Words of two letters. LI is not LU, but it is LEE.
+fn short_words(pair: &Pair<'_>) -> Step {
+    let Pair { asked, query, record, .. } = pair;
+    match pair.letters().map(|letters| letters < TYPING_LETTERS_MIN) {
+        [false, false] => return Continue(()),
+        [true, true] => {
+            let is_one = SHORT_SURNAMES.pairs(query.letters(), record.letters()) && !asked.is_written_like(record);
+            when(is_one, BRIEF, explain::VARIANT)?;
+        }
+        _ => {
+            when(asked.is_listed_with(record), pair.variant(LISTED).points, explain::VARIANT)?;
+            let may_be_brief = |token: &&&Token| {
+                let is_whole = token.script == Script::Latin && SHORT_SURNAMES.has(token.letters());
+                token.role == Role::Name && !token.script.is_syllabic() && token.letters().len() > 1 && !is_whole
+            };
+            let is_typo =
+                [query, record].iter().all(may_be_brief) && distance::within_one(query.letters(), record.letters());
+            when(is_typo, BRIEF, explain::TYPING_ERROR)?;
+        }
+    }
+    Break(None)
+}
+
+/// ANNY and ANNIE.
+fn other_ending(pair: &Pair<'_>) -> Step {
+    let (query, record) = (pair.query.base.as_str(), pair.record.base.as_str());
+    let stem = query.bytes().zip(record.bytes()).take_while(|(a, b)| a == b).count();
+    let endings = query.get(stem..).zip(record.get(stem..)).filter(|_| stem > 0);
+    when(endings.is_some_and(|(one, other)| ENDINGS.pairs(one, other)), pair.variant(0).points, explain::VARIANT)
+}
+
+/// ANNEMARIE and MARIEANNE.
+fn swapped_parts(pair: &Pair<'_>) -> Step {
+    let (query, record) = (pair.query.letters().as_bytes(), pair.record.letters().as_bytes());
+    let is_swapped_at = |at: usize| record.starts_with(&query[at..]) && record.ends_with(&query[..at]);
+    let mut places = PART_LETTERS_MIN..(query.len() + 1).saturating_sub(PART_LETTERS_MIN);
+    let is_latin = pair.query.script == Script::Latin;
+    when(is_latin && query.len() == record.len() && places.any(is_swapped_at), JOINED_OTHERWISE, explain::JOINED)
+}
+
+/// The best of another spelling, a typo, a phonetic match and the table of variants.
+fn spelling(pair: &Pair<'_>) -> Step {
+    let Pair { asked, query, record, profile, .. } = pair;
+    let shorter = pair.letters().into_iter().min().unwrap_or(0);
+    let is_one_script = query.script == record.script;
+    let mut errors = distance::errors(query.letters(), record.letters(), LETTERS_APART_MAX);
+    if errors > 1 && is_one_script && is_spelt_otherwise(query.script) {
+        // One letter of that script is up to three Latin letters.
+        errors = errors.min(distance::errors(&query.original, &record.original, LETTERS_APART_MAX));
+    }
+    let typo_points = match errors {
+        // A typo in a short name costs more, because fewer letters agree.
+        1 if shorter <= 4 => Some(profile.typing_error_points + profile.typing_error_points / 2),
+        1 => Some(profile.typing_error_points),
+        2 if shorter >= TWO_ERRORS_LETTERS_MIN => Some(2 * profile.typing_error_points),
+        _ => None,
+    };
+    let typo = typo_points.map(|lost| Likeness { points: FULL.saturating_sub(lost), how: explain::TYPING_ERROR });
+    let respelt = pair
+        .has_same_skeleton()
+        .then(|| distance::errors(query.sounds(), record.sounds(), LETTERS_APART_MAX))
+        .filter(|apart| *apart <= spelling_letters(query.skeleton()))
+        .map(|apart| pair.variant(PER_LETTER * (apart as u32).saturating_sub(1)));
+    let phonetic = || {
+        // No language lies between two words of one script without vowels: حديجه is خديجة, but يوسف is not آصف.
+        let is_literal = is_one_script && query.script.is_voiceless() && (errors > 2 || shorter < 5);
+        let apart = (!is_literal && !asked.is_written_like(record)).then(|| asked.heard_as(record))??;
+        Some(pair.variant(PER_LETTER * (2 + apart as u32)))
+    };
+    let found = typo.into_iter().chain(respelt).max_by_key(|found| found.points).or_else(phonetic);
+    let listed = pair.variant(LISTED);
+    let is_better = found.is_none_or(|found| found.points < listed.points) && asked.is_listed_with(record);
+    Break(if is_better { Some(listed) } else { found })
 }
 
 /// How two names agree of which one lacks its second half: JIGNESH is JIGNESHKUMAR as BILL is WILLIAM.
@@ -304,7 +368,7 @@ fn readings(token: &Token) -> impl Iterator<Item = (&str, bool)> {
 }
 
 /// Its letters are not those of the romanised word, and each is a sound and not a syllable or a word.
-pub fn is_spelt_otherwise(script: Script) -> bool {
+fn is_spelt_otherwise(script: Script) -> bool {
     script != Script::Latin && !script.is_syllabic()
 }
 
@@ -359,6 +423,11 @@ mod tests {
             ("John", "J", "initial"),
             ("J", "Peter", "-"),
             ("حديجه", "خديجة", "variant"),
+            ("Anny", "Annie", "variant"),
+            ("Annemarie", "Marieanne", "joined"),
+            ("Ng", "Wu", "variant"),
+            ("I", "Lee", "variant"),
+            ("Timofejtjev", "Тимофейчев", "variant"),
             ("Li", "Lu", "-"),
             ("Maria", "Moire", "-"),
             ("Smith", "Jones", "-"),

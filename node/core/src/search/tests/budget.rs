@@ -205,14 +205,14 @@ fn those_with_half_of_a_joined_name_hide_nobody_who_has_it_all() {
 }
 
 #[test]
-fn who_has_the_consonants_of_a_whole_name_in_one_word_is_not_judged_for_it() {
+fn no_record_is_read_for_having_the_consonants_of_a_whole_name_in_one_word() {
     let mut store = Store::new();
     many(&mut store, 100, |word| format!("Michael {word}"));
     many(&mut store, 100, |word| format!("Mitchell {word}"));
     let wanted = store.add(1, person("John Michaellee", None));
     let answer = undated(&store, "Michael Lee");
     assert_eq!(answer.found.iter().map(|found| found.id).collect::<Vec<_>>(), [wanted]);
-    assert!(answer.counters.postings > 200 && answer.counters.judged < 10, "{:?}", answer.counters);
+    assert!(answer.counters.postings > 200 && answer.counters.scored == 1, "{:?}", answer.counters);
 }
 
 #[test]
@@ -264,7 +264,7 @@ fn a_syllable_of_vietnamese_is_not_taken_for_two_names() {
     let wanted = store.add(1, person("Nguyễn Văn Thuận", None));
     let answer = undated(&store, "Nguyễn Văn Thuận");
     assert_eq!(answer.found.iter().map(|found| found.id).collect::<Vec<_>>(), [wanted]);
-    assert!(answer.counters.judged < 10, "{:?}", answer.counters);
+    assert_eq!(answer.counters.scored, 1);
 }
 
 #[test]
@@ -304,13 +304,13 @@ fn a_search_is_not_cut_where_the_budget_ends_while_bearers_are_counted() {
 }
 
 #[test]
-fn who_has_the_end_of_a_name_and_a_word_with_its_first_letter_is_not_judged_for_its_halves() {
+fn no_record_is_read_for_having_the_end_of_a_name_and_a_word_with_its_first_letter() {
     let mut store = Store::new();
     many(&mut store, 100, |word| format!("Hussain Ahmed Said {word}"));
     let wanted = store.add(1, person("Arshad Hussain", None));
     let answer = undated(&store, "Arshad Hussain");
     assert_eq!(answer.found.iter().map(|found| found.id).collect::<Vec<_>>(), [wanted]);
-    assert!(answer.counters.postings > 100 && answer.counters.judged < 10, "{:?}", answer.counters);
+    assert!(answer.counters.postings > 100 && answer.counters.scored == 1, "{:?}", answer.counters);
     for (known, asked) in [("Kim Soo Jin", "Kim Sujin"), ("Anma Maria Berg", "Annamaria Berg")] {
         let wanted = store.add(2, person(known, None));
         assert_eq!(undated(&store, asked).found.first().map(|found| found.id), Some(wanted), "{asked}");

@@ -288,7 +288,12 @@ fn an_alert_has_the_score_of_its_best_name() {
                 let Ok(parsed) = parse(&pb::Query { person: Some(person), ..Default::default() }) else { continue };
                 let query = &parsed.persons[0];
                 let scorer = Scorer::new(query, profile);
-                let best = forms.iter().map(|form| scorer.score(form)).max().filter(|best| *best >= profile.threshold);
+                let best = forms
+                    .iter()
+                    .filter_map(|form| scorer.matches(form))
+                    .filter(|it| !it.needs_rare_name)
+                    .map(|it| it.score)
+                    .max();
                 assert_eq!(score(query, &forms, profile).map(|scored| scored.score), best, "{names:?}");
                 with_a_longer_name += u32::from(forms.iter().any(|other| other.tokens.len() > query.tokens.len()));
             }

@@ -6,7 +6,6 @@ use super::store::*;
 use crate::{
     alert::{AlertId, Partition},
     pb,
-    search::{index::form, leg, query::ParsedQuery, score},
     state::family::Family,
 };
 
@@ -95,25 +94,6 @@ fn question(random: &mut Random) -> pb::Query {
     }
 }
 
-/// Every alert scored, without the index.
-fn by_reading_all(store: &Store, query: &ParsedQuery) -> BTreeMap<AlertId, u32> {
-    let mut found = BTreeMap::new();
-    let profile = store.rules.search_profile();
-    for (id, entry) in &store.alerts {
-        let identities = entry.alert.identities.clone().unwrap_or_default();
-        let objects = entry.alert.objects.clone().unwrap_or_default();
-        let by_number = query.numbers.iter().filter_map(|number| leg::number::score(number, &identities, &objects));
-        let by_number = by_number.map(|s| s.score);
-        let forms = form::name_forms(&identities, query.normaliser);
-        let by_name = query.persons.iter().filter_map(|person| score::person::score(person, &forms, profile));
-        let by_name = by_name.map(|s| s.score);
-        if let Some(best) = by_number.chain(by_name).max() {
-            found.insert(*id, best);
-        }
-    }
-    found
-}
-
 /// Random changes in all, over the stories.
 const CHANGES: usize = 100_000;
 /// Stories told side by side; each has a seed of its own.
@@ -157,9 +137,13 @@ fn story(seed: u64) -> Told {
         let parsed = parse(&asked).unwrap();
         let answer = store.search_within(&officer(), &asked, &profile);
         let found: BTreeMap<AlertId, u32> = answer.found.iter().map(|found| (found.id, found.score)).collect();
-        let expected = by_reading_all(&store, &parsed);
+        let (expected, if_rare) = (store.scan(&parsed, false), store.scan(&parsed, true));
         for (id, score) in &found {
-            assert_eq!(expected.get(id), Some(score), "seed {seed}, step {step}: {asked:?} found {id}");
+            assert_eq!(
+                expected.get(id).or(if_rare.get(id)),
+                Some(score),
+                "seed {seed}, step {step}: {asked:?} found {id}"
+            );
         }
         if parsed.persons.is_empty() {
             assert_eq!(found, expected, "seed {seed}, step {step}: {asked:?}");
@@ -177,7 +161,7 @@ fn story(seed: u64) -> Told {
             assert!(*score < profile.threshold + SEVERAL_MISTAKES, "{missed}");
             told.missed.push(missed);
         }
-        told.by_index += found.len();
+        told.by_index += found.keys().filter(|id| expected.contains_key(id)).count();
         told.by_reading += expected.len();
     }
     for id in store.alerts.keys().copied().collect::<Vec<_>>() {

@@ -660,7 +660,7 @@ fn one_typing_error_in_a_whole_name_is_forgiven_in_every_script_beside_a_whole_d
         ("Nguyễn Văn Duy", "Nguyen Van Du"),
         ("Ali Ghanbaryar", "Li Ghanbaryar"),
         ("Abubakari Kwame", "Abubakari Kwamr"),
-        ("Άρτεμις Κατσαρού", "eΆρτεμις Κατσαρού"),
+        ("Άρτεμις Κατσαρού", "qΆρτεμις Κατσαρού"),
         ("ثاقب خان", "ثاقب ان"),
         ("أحمد الزعبي", "أحمد لازعبي"),
         ("अजय शर्मा", "अय शर्मा"),

@@ -40,12 +40,19 @@ fn bearer(number: &str, country: &str) -> pb::Alert {
     alert
 }
 
+/// The candidates that are not marked as being of another country.
+fn of_country(store: &Store, query: &pb::Query) -> Vec<crate::alert::AlertId> {
+    let mut found = store.search(&officer(), query).found;
+    found.retain(|found| found.explanation.adjustments.iter().all(|taken| taken.what != explain::COUNTRY_DIFFERS));
+    found.iter().map(|found| found.id).collect()
+}
+
 #[test]
 fn a_document_is_found_by_number_with_or_without_its_country() {
     let mut store = Store::new();
     let gb = store.add(1, passport("533190426", "GBR"));
     let fr = store.add(2, passport("533190426", "FR"));
-    assert_eq!(store.ids(&by_document("533 190 426", "GB")), [gb]);
+    assert_eq!(of_country(&store, &by_document("533 190 426", "GB")), [gb]);
     assert_eq!(store.ids(&by_document("533190426", "")), [gb, fr]);
     assert_eq!(store.ids(&by_document("533190427", "GB")), []);
     let answer = store.search(&officer(), &by_document("533190426", "GB"));
@@ -63,7 +70,7 @@ fn at_most_two_look_alikes_may_differ_and_an_exact_number_ranks_first() {
     let farther = store.add(3, vehicle("", "80S1 5MR", "GB"));
     assert_eq!(store.ids(&by_plate("bd51smr", "GB")), [exact, alike]);
     assert_eq!(store.ids(&by_plate("8051-smr", "")), [alike, exact, farther]);
-    assert_eq!(store.ids(&by_plate("BD51 SMR", "FR")), []);
+    assert_eq!(of_country(&store, &by_plate("BD51 SMR", "FR")), []);
     let answer = store.search(&officer(), &by_plate("BD51SMR", "GB"));
     assert_eq!(answer.found[1].explanation.number_how, explain::NUMBER_LOOK_ALIKE);
 }
@@ -158,7 +165,7 @@ fn a_passport_finds_no_car_whose_chassis_number_ends_alike() {
     let short = store.add(2, vehicle("B1234567", "", ""));
     let passport = store.add(3, passport("KP042788", "GB"));
     assert_eq!(store.ids(&by_document("KP042788", "GB")), [passport]);
-    assert_eq!(store.ids(&any("KP042788")), [passport]);
+    assert_eq!(store.ids(&any("KP042788")), [passport, car], "the kind of number is not known");
     assert_eq!(store.ids(&any("AB1234567")), []);
     assert_eq!(store.ids(&pb::Query { legs: vec![pb::Leg::Vehicle as i32], ..any("KP042788") }), [car]);
     let class = code("object-class", "vehicle");
@@ -177,7 +184,7 @@ fn a_country_that_nobody_knows_or_that_has_split_contradicts_none() {
     for country in ["GB", "ZZZ", "XXX", "YUG"] {
         assert_eq!(store.ids(&by_document("533190426", country)), all, "{country}");
     }
-    assert_eq!(store.ids(&by_document("533190426", "FR")), others);
+    assert_eq!(of_country(&store, &by_document("533190426", "FR")), others);
 }
 
 #[test]
@@ -352,7 +359,7 @@ fn a_plate_with_an_umlaut_or_in_arabic_is_found_in_its_other_writing() {
             for country in [country, ""] {
                 assert_eq!(store.ids(&by_plate(asked, country)), [car], "{known} by {asked} of {country:?}");
             }
-            assert_eq!(store.ids(&by_plate(asked, "GB")), [], "{known} by {asked}");
+            assert_eq!(of_country(&store, &by_plate(asked, "GB")), [], "{known} by {asked}");
         }
     }
 }
@@ -495,7 +502,7 @@ fn papers_and_plates_are_found_whatever_code_stands_for_their_country() {
     assert_eq!(store.ids(&by_document("K12345678", "CHN")), [hong_kong]);
     let french = store.add(3, vehicle("", "AA-229-AA", "FR"));
     assert_eq!(store.ids(&by_plate("AA229AA", "F")), [french], "the sign on a car is no code, and contradicts nothing");
-    assert_eq!(store.ids(&by_plate("AA229AA", "DE")), []);
+    assert_eq!(of_country(&store, &by_plate("AA229AA", "DE")), []);
     let german = store.add(4, vehicle("", "WÜ-AB 123", "DE"));
     assert_eq!(store.ids(&by_plate("WUAB123", "DE")), [german], "as a camera reads it");
 }

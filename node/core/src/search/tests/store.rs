@@ -14,8 +14,10 @@ use crate::{
     search::{
         LabelSource, Normaliser, SearchAnswer, SearchLimits,
         index::{self, IndexInput, form::NameForm},
+        leg,
         query::{self, ParsedQuery},
         run,
+        score::person::Scorer,
     },
     state::{MemoryView, ViewError, family::Family},
 };
@@ -31,6 +33,7 @@ pub struct Store {
     pub rules: Arc<RuleSet>,
     labels: Vec<Label>,
     pub alerts: BTreeMap<AlertId, Entry>,
+    forms: BTreeMap<AlertId, Vec<NameForm>>,
 }
 
 /// One active alert.
@@ -52,7 +55,7 @@ impl LabelSource for Store {
 impl Store {
     pub fn new() -> Self {
         let rules = RULES.clone();
-        Self { view: MemoryView::default(), rules, labels: Vec::new(), alerts: BTreeMap::new() }
+        Self { view: MemoryView::default(), rules, labels: Vec::new(), alerts: BTreeMap::new(), forms: BTreeMap::new() }
     }
 
     /// An open alert of middling priority.
@@ -87,6 +90,7 @@ impl Store {
         writes.push((Family::Alerts, id.as_bytes().to_vec(), record));
         self.view.write(writes);
         if let Some(entry) = entry {
+            self.forms.insert(id, entry.input(id).forms().collect());
             self.alerts.insert(id, entry);
         }
         id
@@ -104,6 +108,23 @@ impl Store {
         run(&self.view, query, viewer, self, profile, SearchLimits::default()).unwrap()
     }
 
+    /// Scores every alert without the index. `if_rare` includes the matches that need a rare name.
+    pub fn scan(&self, query: &ParsedQuery, if_rare: bool) -> BTreeMap<AlertId, u32> {
+        let scorers: Vec<_> =
+            query.persons.iter().map(|person| Scorer::new(person, self.rules.search_profile())).collect();
+        let best = |(id, entry): (&AlertId, &Entry)| {
+            let by_number = query.numbers.iter().filter_map(|number| {
+                let (identities, objects) = (entry.alert.identities.clone(), entry.alert.objects.clone());
+                leg::number::score(number, &identities.unwrap_or_default(), &objects.unwrap_or_default())
+            });
+            let by_name =
+                scorers.iter().flat_map(|scorer| self.forms[id].iter().filter_map(|form| scorer.matches(form)));
+            let by_name = by_name.filter(|found| if_rare || !found.needs_rare_name).map(|found| found.score);
+            Some((*id, by_number.map(|found| found.score).chain(by_name).max()?))
+        };
+        self.alerts.iter().filter_map(best).collect()
+    }
+
     /// Ids that a domestic searcher is given, best first.
     pub fn ids(&self, query: &pb::Query) -> Vec<AlertId> {
         self.search(&officer(), query).found.iter().map(|found| found.id).collect()
@@ -111,7 +132,7 @@ impl Store {
 
     /// The names of one alert.
     pub fn forms(&self, id: AlertId) -> Vec<NameForm> {
-        self.alerts[&id].input(id).forms().collect()
+        self.forms[&id].clone()
     }
 
     /// The score of one alert for a query about a person; 0 when it is no candidate.

@@ -199,12 +199,12 @@ fn hidden_alerts_change_neither_candidates_nor_cut_marks_nor_counters() {
 
 #[test]
 fn a_name_in_hidden_alerts_alone_leads_to_nobody() {
-    // MARTINED is one letter from MARTINEZ and two from MARTYNEZ, which sound alike. Whoever may see no MARTINEZ must not be
+    // MARTINEL is one letter from MARTINEZ and two from MARTYNEZ, which sound alike. Whoever may see no MARTINEZ must not be
     // led by it to MARTYNEZ, or the answer would tell that there is one.
     let viewer = partner();
     // On any other day nobody is led: all who have one name are compared.
     let born = Some(date(1974, 1, 1));
-    let asked = || pb::Query { person: Some(by_name("Martined", born)), ..Default::default() };
+    let asked = || pb::Query { person: Some(by_name("Martinel", born)), ..Default::default() };
     let named = |name: &str, category: &str| pb::Alert { core: wanted(category).core, ..person(name, born) };
     let mut store = Store::new();
     let visible = store.add(1, named("Martynez", "arrest"));

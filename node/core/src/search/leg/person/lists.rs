@@ -1,12 +1,7 @@
 //! The posting lists that a person query scans: by date of birth, by blocking key and day, by pair of blocking keys and
 //! year, and by a single blocking key.
 
-use std::{
-    cmp::Reverse,
-    collections::BTreeSet,
-    iter::once,
-    ops::{Range, RangeInclusive},
-};
+use std::{cmp::Reverse, collections::BTreeSet, iter::once, ops::RangeInclusive};
 
 use foldhash::HashSet;
 use smallvec::SmallVec;
@@ -15,17 +10,22 @@ use super::plan::{Plan, PlannedToken, Split};
 use crate::{
     pb,
     search::{
-        index::{THREE_TOKENS_MAX, key::Head},
+        index::{
+            THREE_TOKENS_MAX,
+            key::{Head, with_year},
+            lexicon::Word,
+        },
         normalise::{
             date::Date,
             name::{Class, Role},
+            phonetic::key,
             written::{self, JOINED_MAX},
         },
         query::PersonQuery,
-        score::{FULL, date::DateMatch, name::WEAK_PARTS, person::combine},
-        session::ListKind,
+        score::{assign::Places, spacing::is_initials},
+        session::{ListKind, Session},
     },
-    state::family::Family,
+    state::{ViewError, family::Family},
 };
 
 /// One list to scan: the postings under `prefix`, from the first year of the window to its last.
@@ -36,14 +36,50 @@ pub(crate) struct List {
     /// So many of its postings say enough.
     pub postings_max: u64,
     pub kind: ListKind,
+    pub purpose: Purpose,
+    /// The [key](Self::key) of an earlier list. If that was read to its end, this list adds nothing.
+    pub covered_by: Option<Vec<u8>>,
+}
+
+/// Why a list is read.
+#[derive(PartialEq, Eq)]
+pub(crate) enum Purpose {
+    Search,
+    /// To find a rare name with another date of birth. The postings count only if the list ends within its cap.
+    RarePair,
+    /// To find records whose other names match under no key that is looked up. Skipped if this token is common.
+    RareToken(Word),
+    /// To find records whose names are both spelt otherwise. The postings count only if the list ends within its cap.
+    RareSpelling,
 }
 
 impl List {
+    /// The prefix and the first year.
+    pub fn key(&self) -> Vec<u8> {
+        self.years.iter().fold(self.prefix.clone(), |prefix, years| with_year(prefix, *years.start()))
+    }
+
+    /// How many postings to read. Lists for rare names use only the budget that is left, and never truncate a search.
+    pub fn postings_max(&self, session: &mut Session<'_>) -> Result<u64, ViewError> {
+        Ok(match &self.purpose {
+            Purpose::Search => self.postings_max,
+            Purpose::RareToken(word) if session.alerts_with(word.clone())? > RARE_TOKEN_MAX => 0,
+            _ => self.postings_max.min(session.postings_left()),
+        })
+    }
+
     /// Without a date, whoever is found by it alone has a misspelt name, or one name of several.
     pub fn is_lesser(&self) -> bool {
         self.kind == ListKind::Neighbours || self.family == Family::NameOne
     }
 }
+
+/// A pair of names with fewer postings than this is read for all dates of birth.
+const RARE_PAIR_MAX: u64 = 16;
+/// Without a date, all records with a query token are read if at most this many alerts have it.
+const RARE_TOKEN_MAX: u64 = 200;
+/// The records with another spelling of a query token are scored if there are fewer than this.
+const RARE_SPELLING_MAX: u64 = 32;
 
 /// Most postings of one name and year that are read beside a date.
 const DOUBTFUL_MAX: u64 = 100;
@@ -63,11 +99,8 @@ pub(crate) fn lists(head: Head, query: &PersonQuery, plan: &Plan, profile: &pb::
     let is_all_asked = query.with_coincidences || profile.coincidence_ppm_max == 0 || plan.tokens.len() < 2;
     let date = query.birth_date;
     let is_by_three = !is_all_asked && !date.is_known() && has_three_names(query, plan);
-    let mut of_whole_name: Vec<_> = if is_by_three {
-        of_three_telling(head, plan)
-    } else {
-        of_whole_bearers(head, plan).into_iter().map(|list| list.prefix).collect()
-    };
+    let mut of_whole_name: Vec<_> =
+        if is_by_three { of_three_telling(head, plan) } else { of_namesakes(head, plan, true) };
     // Who is asked for by one name may have others.
     if let [token] = plan.tokens.as_slice() {
         of_whole_name.push(head.name_one(token.class));
@@ -75,7 +108,8 @@ pub(crate) fn lists(head: Head, query: &PersonQuery, plan: &Plan, profile: &pb::
     let mut lists =
         Lists { head, is_all_asked, is_by_three, of_whole_name, seen: HashSet::default(), lists: Vec::new() };
     if date.is_known() {
-        lists.by_date(date, plan);
+        lists.by_date(query, plan);
+        lists.by_rare_pair(plan);
     }
     if date.is_full() && plan.tokens.len() > 1 {
         lists.by_pair_beside_date(plan, &windows(date, query.other_birth_date));
@@ -90,13 +124,19 @@ pub(crate) fn lists(head: Head, query: &PersonQuery, plan: &Plan, profile: &pb::
         for particle in query.tokens.iter().filter(|token| token.role == Role::Particle) {
             lists.pair(token.class, particle.class(), &windows(date, query.other_birth_date), true);
         }
-        let windows = windows_of_one(query, profile);
+        let windows = windows(date, Date::UNKNOWN);
         for class in token.classes() {
             lists.windows(Family::NameOne, lists.head.name_one(class), &windows, true);
         }
         for class in &token.expansions {
             lists.windows(Family::NameOne, lists.head.name_one(*class), &windows, false);
         }
+    }
+    if !date.is_full() && plan.tokens.len() > 1 {
+        lists.by_one_of_several(query, plan);
+    }
+    if let [_, _] = plan.tokens.as_slice() {
+        lists.by_alternates(date, plan);
     }
     lists.lists
 }
@@ -138,39 +178,23 @@ pub(crate) fn are_of_neighbours(query: &PersonQuery, plan: &Plan) -> bool {
 /// Years of birth that lists are gone through for; `None` = all of them.
 type Window = Option<RangeInclusive<u16>>;
 
-/// Everybody who bears some names of the query, whenever they were born.
-pub(crate) struct BearersList {
-    pub prefix: Vec<u8>,
-    /// What the names in it promise at most.
-    pub name_max: u32,
-}
-
-/// The lists that have all who bear the query's whole name: the two parts that say most, each in its readings.
-pub(crate) fn of_whole_bearers(head: Head, plan: &Plan) -> Vec<BearersList> {
-    let pairs = match plan.most_telling(2).as_slice() {
+/// The pair lists with the query's namesakes. The two most selective tokens lead to everyone with the whole name.
+/// Unless `is_whole`, the lists of the other pairs and of single names follow.
+pub(crate) fn of_namesakes(head: Head, plan: &Plan, is_whole: bool) -> Vec<Vec<u8>> {
+    let alone = |class: Class| [Class::NONE, Class::NO_NAME].map(|none| (class, none));
+    let mut lists: Vec<(Class, Class)> = match plan.most_telling(2).as_slice() {
         [a, b] => {
             // KHAN KHAN is also whoever is called KHAN alone.
-            let alone = [Class::NONE, Class::NO_NAME].map(|none| (a.class, none));
-            let alone = alone.into_iter().filter(|_| a.class == b.class);
-            let readings = a.other_reading.zip(b.other_reading);
-            [(a.class, b.class)].into_iter().chain(readings).chain(alone).collect()
+            let alone = alone(a.class).into_iter().filter(|_| a.class == b.class);
+            [(a.class, b.class)].into_iter().chain(a.other_reading.zip(b.other_reading)).chain(alone).collect()
         }
-        [only] => vec![(only.class, Class::NONE), (only.class, Class::NO_NAME)],
-        _ => Vec::new(),
+        one => one.iter().flat_map(|only| alone(only.class)).collect(),
     };
-    pairs.into_iter().map(|(a, b)| BearersList { prefix: head.name_pair(a, b), name_max: FULL }).collect()
-}
-
-/// The lists that say how common a part of the query's name is: who bears two of its parts, then who bears one and no other.
-pub(crate) fn of_bearers(head: Head, plan: &Plan, profile: &pb::SearchProfile) -> Vec<BearersList> {
-    let missing = (plan.tokens.len() as u32).saturating_sub(1) * profile.missing_part_points;
-    let pairs = pairs(plan).into_iter().map(|(a, b)| BearersList { prefix: head.name_pair(a, b), name_max: FULL });
-    let alone = plan.tokens.iter().flat_map(|token| [Class::NONE, Class::NO_NAME].map(|none| (token.class, none)));
-    let alone = alone.map(|(class, none)| BearersList {
-        prefix: head.name_pair(class, none),
-        name_max: FULL.saturating_sub(missing),
-    });
-    pairs.chain(alone).collect()
+    if !is_whole {
+        lists.extend(pairs(plan).into_iter().chain(plan.tokens.iter().flat_map(|token| alone(token.class))));
+    }
+    let mut seen = HashSet::default();
+    lists.into_iter().map(|(a, b)| head.name_pair(a, b)).filter(|prefix| seen.insert(prefix.clone())).collect()
 }
 
 /// Each two names of the query.
@@ -193,36 +217,6 @@ fn windows(date: Date, other: Date) -> Vec<Window> {
         return vec![None];
     }
     vec![Some(0..=0), Some(date.year - 1..=date.year + 1)]
-}
-
-/// The years under which everybody with the query's only name is gone through: those that can reach the threshold. One
-/// name and a date that is merely not contradicted are weak evidence, and many have the name.
-fn windows_of_one(query: &PersonQuery, profile: &pb::SearchProfile) -> Vec<Window> {
-    let initials = query.tokens.iter().filter(|token| token.role == Role::Initial).count() as u32;
-    let name = match initials {
-        0 => FULL.saturating_sub((1 + WEAK_PARTS) * profile.missing_part_points),
-        _ => FULL - profile.initial_points.min(FULL) * initials / (initials + 1),
-    };
-    let date = query.birth_date;
-    let year = date.year;
-    if year == 0 {
-        return vec![None];
-    }
-    let within = if date.is_full() { DateMatch::Year } else { DateMatch::AsAsked };
-    let weak = if initials == 0 { profile.missing_part_points } else { 0 };
-    let reaches = |agreement: DateMatch| {
-        if agreement.is_all_asked() {
-            return true;
-        }
-        combine(name, agreement, profile).saturating_sub(weak) >= profile.threshold
-    };
-    let mut windows = Vec::from_iter(reaches(DateMatch::Unknown).then_some(Some(0..=0)));
-    if reaches(DateMatch::YearNear) {
-        windows.push(Some(year - 1..=year + 1));
-    } else if reaches(within) {
-        windows.push(Some(year..=year));
-    }
-    windows
 }
 
 struct Lists {
@@ -251,7 +245,52 @@ impl Lists {
             } else {
                 ListKind::Planned
             };
-            self.lists.push(List { family, prefix, years, postings_max: u64::MAX, kind });
+            let covered_by = (family == Family::NamePair && years.is_some()).then(|| prefix.clone());
+            let (postings_max, purpose) = (u64::MAX, Purpose::Search);
+            self.lists.push(List { family, prefix, years, postings_max, kind, purpose, covered_by });
+        }
+    }
+
+    /// Each pair of names, whatever the date. Most pairs are rare, so this replaces the lookups by year.
+    fn by_rare_pair(&mut self, plan: &Plan) {
+        self.lists.extend(pairs(plan).into_iter().map(|(a, b)| List {
+            family: Family::NamePair,
+            prefix: self.head.name_pair(a, b),
+            years: None,
+            postings_max: RARE_PAIR_MAX,
+            kind: ListKind::Planned,
+            purpose: Purpose::RarePair,
+            covered_by: None,
+        }));
+    }
+
+    /// Records with one of the query's names. No pair list has them if the other name is abbreviated, or is spelt with
+    /// other consonants.
+    fn by_one_of_several(&mut self, query: &PersonQuery, plan: &Plan) {
+        let is_abbreviated = |token: &&PlannedToken| is_initials(&query.tokens[token.at]);
+        let names = plan.tokens.len() - plan.tokens.iter().filter(is_abbreviated).count();
+        // Only the list of one name leads to JEAN CLAUDE VERRIER from JC VERRIER, or from a surname that is cut.
+        let is_needed = names == 1 || query.names_may_be_cut && names == 2;
+        for token in plan.most_telling(BY_THREE_MAX).iter().filter(|token| !is_abbreviated(token)) {
+            let before = self.lists.len();
+            let windows = windows(query.birth_date, Date::UNKNOWN);
+            self.windows(Family::NameOne, self.head.name_one(token.class), &windows, is_needed);
+            for list in self.lists[before..].iter_mut().filter(|_| !is_needed) {
+                list.purpose = Purpose::RareToken(Word::of(&query.tokens[token.at]));
+                list.postings_max = 3 * RARE_TOKEN_MAX;
+            }
+        }
+    }
+
+    /// Records with another spelling of one of two names. Another romanisation often changes both.
+    fn by_alternates(&mut self, date: Date, plan: &Plan) {
+        let windows = if date.year == 0 { vec![None] } else { vec![Some(0..=0), Some(date.year..=date.year)] };
+        let before = self.lists.len();
+        for class in plan.tokens.iter().flat_map(|token| &token.alternates) {
+            self.windows(Family::NameOne, self.head.name_one(*class), &windows, false);
+        }
+        for list in &mut self.lists[before..] {
+            (list.purpose, list.postings_max) = (Purpose::RareSpelling, RARE_SPELLING_MAX);
         }
     }
 
@@ -320,11 +359,11 @@ impl Lists {
             }
         }
         // Neighbours as one, and halves of one, beside two others.
-        let joins = plan.joins.iter().map(|(run, class)| (*class, run.clone()));
+        let joins = plan.joins.iter().chain(&plan.contractions).map(|(run, class)| (*class, *run));
         let halves = tokens.iter().flat_map(|token| token.splits.iter().map(|split| (token.at, split.halves)));
-        let halves = halves.flat_map(|(at, halves)| halves.map(|half| (half, at..at + 1)));
+        let halves = halves.flat_map(|(at, halves)| halves.map(|half| (half, Places::one(at))));
         for (class, run) in joins.chain(halves.filter(|_| !is_long)) {
-            let others: Vec<&PlannedToken> = tokens.iter().filter(|other| !run.contains(&other.at)).collect();
+            let others: Vec<&PlannedToken> = tokens.iter().filter(|other| !run.has(other.at)).collect();
             for (at, x) in others.iter().enumerate() {
                 others[at + 1..].iter().for_each(|y| three([class, x.class, y.class], true));
             }
@@ -333,22 +372,31 @@ impl Lists {
 
     /// The date itself, whatever the name, or under every class that the query can mean; what is near it, under own classes alone, because a wrong
     /// date leaves no room for a wrong name.
-    fn by_date(&mut self, date: Date, plan: &Plan) {
+    fn by_date(&mut self, query: &PersonQuery, plan: &Plan) {
+        let date = query.birth_date;
+        let telling = plan.most_telling(match plan.tokens.len() {
+            // A single name has its own lists for these years, without a cap.
+            1 => 0,
+            // The record may lack any one of three.
+            3 => 3,
+            _ => 2,
+        });
         if date.is_a_birthday() {
             self.add(Family::Born, self.head.born(date), None, true);
         } else {
             self.date_by_class(date, plan);
         }
         if date.is_full() {
-            self.near_full_date(date, plan);
+            self.near_full_date(date, plan, &telling);
         } else {
             for token in &plan.tokens {
                 for partial in date.partials() {
                     self.date(partial, token.class, true);
                 }
             }
-            for token in plan.most_telling(2) {
+            for token in telling {
                 self.doubtful(token.class, 0);
+                self.doubtful(token.class, date.year);
             }
         }
     }
@@ -372,10 +420,14 @@ impl Lists {
 
     /// The same day in another year, day and month swapped, what a registry makes of a date that it does not know in full, one
     /// wrong digit. What lies in the same year is in one list: all of that year who bear one of the two names that say most.
-    fn near_full_date(&mut self, date: Date, plan: &Plan) {
+    fn near_full_date(&mut self, date: Date, plan: &Plan, telling: &[&PlannedToken]) {
         let same_year: Vec<Date> = date.swapped().into_iter().chain(date.partials()).collect();
-        let telling: BTreeSet<usize> = plan.most_telling(2).iter().map(|token| token.at).collect();
+        let year_only = Date { month: 0, day: 0, ..date };
+        for (_, class) in plan.joins.iter().filter(|(run, _)| run.len() == 2) {
+            self.date(year_only, *class, false);
+        }
         for token in &plan.tokens {
+            let is_telling = telling.iter().any(|other| other.at == token.at);
             if !date.is_new_year() {
                 self.day(token.class, date, None, true);
             } else {
@@ -383,15 +435,23 @@ impl Lists {
                 let beside = [date.year - 1, date.year + 1];
                 let digit =
                     || date.one_digit_variants().into_iter().map(|near| near.year).filter(|year| *year != date.year);
-                let telling = telling.contains(&token.at).then(|| digit().chain([0])).into_iter().flatten();
+                let telling = (is_telling || telling.is_empty()).then(|| digit().chain([0])).into_iter().flatten();
                 beside.into_iter().chain(telling).for_each(|year| self.day(token.class, date, Some(year..=year), true));
             }
-            if telling.contains(&token.at) {
+            if is_telling {
                 self.doubtful(token.class, 0);
                 self.doubtful(token.class, date.year);
                 date.swapped().into_iter().for_each(|near| self.date(near, token.class, true));
+                // A record with only the year must not be lost to the cap of that list.
+                let before = self.lists.len();
+                self.date(year_only, token.class, true);
+                let of_year = with_year(self.head.name_one(token.class), date.year);
+                self.lists[before..].iter_mut().for_each(|list| list.covered_by = Some(of_year.clone()));
             } else {
                 same_year.iter().for_each(|near| self.date(*near, token.class, true));
+                if plan.tokens.len() == 4 {
+                    self.doubtful(token.class, 0);
+                }
             }
         }
     }
@@ -404,14 +464,18 @@ impl Lists {
         }
         // Whoever has more names as one is found by the day, whatever the name, or by the surname.
         let joins = plan.joins.iter().filter(|(run, _)| run.len() <= JOINED_MAX);
-        let joins = joins.map(|(run, class)| (*class, run.clone()));
+        let joins = joins.map(|(run, class)| (*class, *run));
         let halves =
-            plan.tokens.iter().flat_map(|token| token.halves.iter().map(|half| (*half, token.at..token.at + 1)));
+            plan.tokens.iter().flat_map(|token| token.halves.iter().map(|half| (*half, Places::one(token.at))));
         for (class, run) in joins.chain(halves) {
-            let others = plan.tokens.iter().filter(|token| !run.contains(&token.at));
+            let others = plan.tokens.iter().filter(|token| !run.has(token.at));
             if let Some(other) = others.max_by_key(|token| (token.signs, Reverse(token.at))) {
                 self.pair(class, other.class, windows, true);
             }
+        }
+        // Two names as one word, in either order.
+        for (_, class) in plan.joins.iter().chain(&plan.contractions).filter(|_| plan.tokens.len() == 2) {
+            self.pair(*class, Class::NONE, windows, false);
         }
     }
 
@@ -458,8 +522,8 @@ impl Lists {
         }
         // No Latin word is a whole name of syllables.
         let may_be_surname = tokens.iter().all(|token| !query.tokens[token.at].script.is_syllabic());
-        for (run, class) in &plan.joins {
-            let others: Vec<&PlannedToken> = tokens.iter().filter(|other| !run.contains(&other.at)).collect();
+        for (run, class) in plan.joins.iter().chain(&plan.contractions) {
+            let others: Vec<&PlannedToken> = tokens.iter().filter(|other| !run.has(other.at)).collect();
             self.pair(*class, Class::NO_NAME, windows, true);
             for beside in others.iter().flat_map(|other| once(&other.class).chain(&other.in_taiwan)) {
                 match others.len() {
@@ -476,18 +540,24 @@ impl Lists {
             }
         }
         // Nor does a three hold two joins: ABDUL RAHMAN ABDUL AZIZ SALEH is ABDULRAHMAN ABDULAZIZ SALEH.
-        let is_of_two = |run: &Range<usize>| tokens.iter().filter(|token| run.contains(&token.at)).count() == 2;
+        let is_of_two = |run: &Places| tokens.iter().filter(|token| run.has(token.at)).count() == 2;
         let of_two: Vec<_> = plan.joins.iter().filter(|(run, _)| self.is_by_three && is_of_two(run)).collect();
         for (run, a) in &of_two {
-            let later = of_two.iter().filter(|(later, _)| later.start >= run.end);
+            let later = of_two.iter().filter(|(later, _)| later.iter().next() > run.iter().last());
             later.for_each(|(_, b)| self.pair(*a, *b, windows, true));
         }
-        // One misspelt name beside one that is not. Where a third is missing, that is a doubt too many.
+        // One misspelt or respelt name beside one that is not. With more than three names, two others are enough.
         for token in tokens {
-            let others = tokens.iter().filter(|other| other.at != token.at);
-            let others: Vec<Class> = others.map(|other| other.class).filter(|_| !self.is_by_three).collect();
-            for class in &token.expansions {
-                others.iter().chain(alone).for_each(|beside| self.pair(*class, *beside, windows, false));
+            let others = tokens.iter().filter(|other| other.at != token.at && (!self.is_by_three || tokens.len() == 3));
+            let others: Vec<Class> = others.map(|other| other.class).chain(alone.iter().copied()).collect();
+            let similar =
+                if tokens.len() <= 3 { key::neighbours(query.tokens[token.at].skeleton()) } else { Vec::new() };
+            for class in token.expansions.iter().copied().chain(similar.iter().map(|key| Class::of_skeleton(key))) {
+                let before = self.lists.len();
+                others.iter().for_each(|beside| self.pair(class, *beside, windows, false));
+                if self.is_by_three {
+                    self.lists[before..].iter_mut().for_each(|list| list.postings_max = PAIR_MAX);
+                }
             }
         }
         // Both halves, whatever stands beside them. So many are called MOHAMMAD HOSSEIN that the budget may end here: of three names, one more is asked for.

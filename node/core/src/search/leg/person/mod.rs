@@ -1,43 +1,44 @@
-//! The person sub-query. It scans the query's posting lists and keeps the postings that can reach the threshold.
-//!
-//! `dated` handles queries with a date of birth, and `undated` those without. `name_frequency` counts namesakes.
+//! The person sub-query. `plan` and `lists` choose the posting lists, `filter` rejects unrelated postings, and
+//! `candidates` scores the rest. `name_frequency` counts namesakes.
 
-mod dated;
-pub mod estimate;
+mod candidates;
+mod filter;
 mod lists;
 mod name_frequency;
 pub mod plan;
-mod undated;
-mod words;
 
-use std::{borrow::Cow, cmp::Reverse, ops::ControlFlow, sync::Arc};
+use std::{borrow::Cow, cell::RefCell, cmp::Reverse};
 
+pub use candidates::Candidates;
+use plan::Plan;
 use smallvec::{SmallVec, smallvec};
 
-use self::{dated::Dated, undated::Undated};
 use crate::{
     alert::{AlertId, Sight},
+    pb,
     search::{
         explain,
         index::{
-            form::NameForm,
+            form::{KnownNames, NameForm},
             key::{Head, Tail},
             lexicon,
-            signature::{NameView, Nationality},
+            signature::{NameTokens, NameView, Nationality},
         },
         normalise::{
             date::BirthDate,
-            name::{Class, Token},
-            phonetic::fingerprint::Sketch,
+            name::{Class, Role},
         },
         query::PersonQuery,
-        score::{date::DateMatch, name::NameScore, person::Scorer},
+        score::{
+            FULL,
+            date::DateMatch,
+            name::{PARTICLE_POINTS, missing_points},
+            person::{adjusted, combine},
+        },
         session::Session,
     },
     state::{ViewError, family::Family},
 };
-use lists::List;
-use plan::Plan;
 
 /// A place in an answer, the first being the least: by score, then priority, newest, id.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -59,62 +60,43 @@ impl Rank {
     }
 }
 
-/// An alert that a person query may mean, by what its postings promise.
+/// An alert whose posting matches a person query.
 #[derive(Debug, Clone, Copy)]
 pub struct Possible {
     /// The end of its key.
     pub tail: Tail,
-    /// The score that is promised.
-    pub estimate: u32,
-    /// What is promised would not be believed: that needs no record.
+    /// The posting's name is suppressed, so the record need not be read.
     pub is_coincidence: bool,
 }
 
-/// Alerts whose postings promise enough.
-pub trait Candidates {
-    /// The one that promises most, unless that ranks behind `last`. An alert may come again, by another of its postings.
-    fn next(&mut self, session: &mut Session<'_>, last: Option<Rank>) -> Result<Option<Possible>, ViewError>;
-
-    /// `name` is no coincidence, which the alert that was given last has in its record, and which agrees like this.
-    fn believes(
-        &self,
-        session: &mut Session<'_>,
-        date: DateMatch,
-        score: &NameScore,
-        name: &[Token],
-    ) -> Result<bool, ViewError>;
+/// The score of a posting if every name of the shorter side matched exactly.
+fn estimate(query: &PersonQuery, signature: NameView<'_>, date: DateMatch, profile: &pb::SearchProfile) -> u32 {
+    let particles = query.tokens.iter().filter(|token| token.role == Role::Particle).count();
+    let lost = |name: NameTokens<'_>| {
+        let names = name.iter().filter(|sign| sign.identifies()).count().abs_diff(query.tokens.len() - particles);
+        let particles = name.iter().filter(|sign| sign.is_particle()).count().abs_diff(particles);
+        missing_points(names as u32, profile) + particles as u32 * PARTICLE_POINTS
+    };
+    let name = FULL.saturating_sub(signature.names().map(lost).min().unwrap_or(0));
+    let nationality = match signature.nationality().agrees(&query.nationalities) {
+        Some(true) => profile.nationality_match_points,
+        Some(false) => profile.nationality_conflict_points,
+        None => 0,
+    };
+    adjusted(combine(name, date, profile).max(profile.threshold) as i32, nationality, profile)
 }
 
-/// Gathers them.
-pub fn gather<'a>(
-    session: &mut Session<'_>,
-    query: &'a PersonQuery,
-    scorer: &'a Scorer<'a>,
-) -> Result<Box<dyn Candidates + 'a>, ViewError> {
-    Ok(if query.birth_date.is_known() {
-        Box::new(Dated::gather(session, query, scorer)?)
-    } else {
-        Box::new(Undated::gather(session, query, scorer)?)
-    })
-}
-
-/// Visits the postings of a list, as many as say enough; `false` where there may be more.
-fn read(session: &mut Session<'_>, list: &List, mut visit: impl FnMut(Tail, &[u8])) -> Result<bool, ViewError> {
-    let mut left = list.postings_max;
-    session.scan(list.family, &list.prefix, list.years.clone(), list.kind, &mut |tail, value| {
-        visit(tail, value);
-        left -= 1;
-        if left == 0 { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
-    })?;
-    Ok(left > 0)
-}
-
-/// A name that a posting spells, of somebody who was born when the query says.
-fn form_of(tokens: Arc<[Token]>, query: &PersonQuery, signature: NameView<'_>) -> NameForm {
-    let (date, year_to) = (query.birth_date, query.birth_date.year);
-    NameForm {
+/// The names that a posting spells, or `None` if only the record has them. Details that the posting does not hold are
+/// assumed to match the query.
+fn forms_of(
+    signature: NameView<'_>,
+    query: &PersonQuery,
+    names: &RefCell<KnownNames>,
+) -> Option<SmallVec<[NameForm; 1]>> {
+    let asked = BirthDate { date: query.birth_date, year_to: query.birth_date.year };
+    let form = |tokens| NameForm {
         tokens,
-        dates: smallvec![BirthDate { date, year_to }],
+        dates: signature.dates().map_or_else(|| smallvec![asked], Iterator::collect),
         identity_kind: Default::default(),
         gender: signature.gender(),
         nationalities: match signature.nationality() {
@@ -124,7 +106,9 @@ fn form_of(tokens: Arc<[Token]>, query: &PersonQuery, signature: NameView<'_>) -
         },
         is_organisation: false,
         is_generated: false,
-    }
+    };
+    let forms: Option<SmallVec<_>> = signature.spelt().map(|name| names.borrow_mut().spelt(name).map(form)).collect();
+    forms.filter(|forms| !forms.is_empty())
 }
 
 /// The plan for the lists of one partition.
@@ -163,8 +147,6 @@ fn expand(session: &mut Session<'_>, head: Head, query: &PersonQuery, plan: &mut
         let mut sees = |label| Ok(session.sight(label)? != Sight::Hidden);
         let near = lexicon::neighbours(cursor.as_mut(), head, token.letters(), &mut sees, &mut seeks)?;
         planned.expansions = near.iter().map(|word| word.class).filter(|class| !known.contains(class)).collect();
-        planned.words.extend(near.iter().map(|word| Sketch::of(&word.letters)));
-        planned.words.sort_unstable();
         session.counters.expansions += seeks;
     }
     session.keep(Family::Lexicon, cursor);

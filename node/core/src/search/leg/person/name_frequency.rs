@@ -1,212 +1,133 @@
-//! Counts the namesakes of a candidate whose date of birth does not match in full.
+//! Counts a candidate's namesakes among the alerts that the caller may see.
 
-use std::{
-    collections::BTreeSet,
-    ops::{ControlFlow, RangeInclusive},
-};
+use std::ops::{ControlFlow, RangeInclusive};
 
 use foldhash::HashMap;
 
-use super::dated::{Promised, WHOLE_NAME};
+use super::{forms_of, lists, plan::Plan};
 use crate::{
     alert::AlertId,
     search::{
-        index::{key::Head, signature::NameView},
-        leg::person::{
-            estimate::{Estimator, Promise},
-            lists,
-            plan::Plan,
+        index::{form::NameForm, lexicon::Word, signature::NameView},
+        normalise::{
+            date::BirthDate,
+            name::{Role, Token},
         },
-        normalise::date::BirthDate,
-        score::coincidence,
+        query::PersonQuery,
+        score::{
+            date::DateMatch,
+            name::{NameScore, Naming},
+            person::{Match, Scorer},
+        },
         session::{ListKind, Session},
     },
     state::{ViewError, family::Family},
 };
 
-/// Bearers of a name are counted among so many of each list. Where that does not settle whether a candidate is a coincidence,
-/// it is shown: of the many who sound like it, few are called so, or few have its gender and nationality.
-const BEARERS_READ_MAX: u64 = 300;
+/// Namesakes are counted among this many postings of each list. A candidate that this leaves undecided is shown.
+const POSTINGS_MAX: u64 = 300;
 
-/// Bearers are counted by their dates of birth: whoever has none may be any of the others. Those stand first in each
-/// list, and of a common name nobody else would be counted.
+/// Undated records are not counted, because each may be any of the dated persons.
 const DATED: RangeInclusive<u16> = 1..=u16::MAX;
 
-/// Counts for each promise how many others bear the name, as far as it decides: no more than make it a coincidence, however its
-/// date agrees.
-pub fn count(
-    session: &mut Session<'_>,
-    plan: &Plan,
-    estimators: &[(Head, Estimator<'_>)],
-    alerts: &mut [Promised],
-) -> Result<(), ViewError> {
-    let profile = session.profile;
-    let mut doubts = Doubts::default();
-    for (promise, _) in alerts.iter().flat_map(|alert| &alert.promises) {
-        let whole = promise.name >= WHOLE_NAME;
-        if let Some(enough) = coincidence::bearers_enough(promise.date, whole, profile) {
-            doubts.add(promise, enough);
-        }
-    }
-    if doubts.0.is_empty() {
-        return Ok(());
-    }
-    let estimators: Vec<_> = estimators.iter().map(|(head, estimator)| (*head, estimator.by_class())).collect();
-    let mut bearers = Bearers::default();
-    let mut read = BTreeSet::new();
-    let mut count = |list: lists::BearersList, estimator: &Estimator<'_>, doubts: &mut Doubts| {
-        // Where the budget ends here, more are shown and nobody is missed: the search is not cut.
-        let mut left = BEARERS_READ_MAX.min(session.postings_left());
-        if left == 0 || !doubts.are_open(list.name_max) || !read.insert(list.prefix.clone()) {
-            return Ok(());
-        }
-        session.scan(Family::NamePair, &list.prefix, Some(DATED), ListKind::Planned, &mut |tail, value| {
-            left -= 1;
-            if let Some(signature) = NameView::new(value) {
-                let name = estimator.names.best(signature, None).parts;
-                let bearer = Bearer { name, contradicts: estimator.contradicts(signature) };
-                if bearers.count(tail.id, Subject::of(tail.id, signature), bearer) {
-                    doubts.settle(&bearer);
-                }
-            }
-            if left > 0 && doubts.are_open(list.name_max) { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
-        })
-    };
-    // Whoever bears the whole name bears the two parts of it that say most.
-    for (head, estimator) in &estimators {
-        for list in lists::of_whole_bearers(*head, plan) {
-            count(list, estimator, &mut doubts)?;
-        }
-    }
-    doubts.settle_from(WHOLE_NAME);
-    for (head, estimator) in &estimators {
-        for list in lists::of_bearers(*head, plan, profile) {
-            count(list, estimator, &mut doubts)?;
-        }
-    }
-    let bearers = bearers.sorted();
-    for alert in alerts {
-        for (promise, others) in &mut alert.promises {
-            *others = bearers.others(alert.tail.id, promise);
-        }
-    }
-    Ok(())
+/// For a candidate with no date or only one name, names that score this much less count too.
+const MARGIN: u32 = 400;
+
+/// Which persons count as a candidate's namesakes.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+struct Like {
+    /// Their name scores at least this; `None` = it is the query's name.
+    points: Option<u32>,
+    /// They may differ from the query in gender or nationality, because the candidate does.
+    may_contradict: bool,
 }
 
-/// What must be known of how many bear a name.
+/// The namesakes that one query has counted, by kind and by the count at which counting stopped. A person is identified
+/// by date of birth, or someone sought by three authorities would be their own namesake.
 #[derive(Default)]
-struct Doubts(Vec<Doubt>);
+pub struct Namesakes(HashMap<(Like, u32), Vec<(AlertId, BirthDate)>>);
 
-struct Doubt {
-    bearer: Bearer,
-    /// So many more who promise as much, the candidate itself among them, make it a coincidence.
-    left: u32,
+/// What the count needs to know of the query.
+#[derive(Clone, Copy)]
+pub struct Asked<'a> {
+    pub query: &'a PersonQuery,
+    pub plan: &'a Plan,
+    pub scorer: &'a Scorer<'a>,
 }
 
-impl Doubts {
-    fn add(&mut self, promise: &Promise, enough: u32) {
-        let bearer = Bearer { name: promise.name, contradicts: promise.contradicts };
-        // The candidate is among its name's bearers.
-        let left = enough + 1;
-        match self.0.iter_mut().find(|doubt| doubt.bearer == bearer) {
-            Some(doubt) => doubt.left = doubt.left.max(left),
-            None => self.0.push(Doubt { bearer, left }),
-        }
-    }
-
-    /// Counts a bearer for all that it is one for.
-    fn settle(&mut self, bearer: &Bearer) {
-        self.0.retain_mut(|doubt| {
-            doubt.left -= u32::from(bearer.is_like(&doubt.bearer));
-            doubt.left > 0
-        });
-    }
-
-    /// Everybody who promises so much by their name has been counted.
-    fn settle_from(&mut self, name_min: u32) {
-        self.0.retain(|doubt| doubt.bearer.name < name_min);
-    }
-
-    /// Something is not known yet that bearers who promise no more than `name_max` can tell.
-    fn are_open(&self, name_max: u32) -> bool {
-        self.0.iter().any(|doubt| doubt.bearer.name <= name_max)
-    }
-}
-
-/// What one alert promises by its names alone.
-#[derive(Clone, Copy, PartialEq, Eq)]
-struct Bearer {
-    name: u32,
-    /// Gender or nationality are others than the query's.
-    contradicts: bool,
-}
-
-impl Bearer {
-    /// Could be meant as well as `other`: whoever has the query's gender and nationality is confused with their like alone.
-    fn is_like(&self, other: &Self) -> bool {
-        self.name >= other.name && (other.contradicts || !self.contradicts)
-    }
-}
-
-/// Whom an alert is about, as far as bearers of one name go: whoever is called so and was born on the same day is taken
-/// for the same person. Somebody sought by three authorities would be a coincidence of himself otherwise.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
-enum Subject {
-    Born(BirthDate),
-    /// The posting does not say when.
-    Of(AlertId),
-}
-
-impl Subject {
-    fn of(id: AlertId, signature: NameView<'_>) -> Self {
-        signature.dates().and_then(|mut dates| dates.next()).map_or(Self::Of(id), Self::Born)
-    }
-}
-
-/// How many persons promise how much by their names alone.
-#[derive(Default)]
-struct Bearers {
-    alerts: HashMap<AlertId, Subject>,
-    persons: HashMap<Subject, Bearer>,
-}
-
-impl Bearers {
-    /// `true` when the person was not counted before.
-    fn count(&mut self, id: AlertId, subject: Subject, bearer: Bearer) -> bool {
-        let before = self.persons.len();
-        let subject = *self.alerts.entry(id).or_insert(subject);
-        let best = self.persons.entry(subject).or_insert(bearer);
-        best.name = best.name.max(bearer.name);
-        best.contradicts &= bearer.contradicts;
-        self.persons.len() > before
-    }
-
-    fn sorted(self) -> Promises {
-        let sorted = |of: &dyn Fn(&Bearer) -> bool| {
-            let mut promises: Vec<u32> =
-                self.persons.values().filter(|bearer| of(bearer)).map(|bearer| bearer.name).collect();
-            promises.sort_unstable();
-            promises
+impl Namesakes {
+    /// True if more than `most` other persons match the query's name at least as well as this candidate does.
+    pub fn exceed(
+        &mut self,
+        session: &mut Session<'_>,
+        asked: Asked<'_>,
+        (id, form, found): (AlertId, &NameForm, &Match),
+        most: u32,
+    ) -> Result<bool, ViewError> {
+        let points = match found.date {
+            DateMatch::Unknown | DateMatch::Exact => Some(found.name.points.saturating_sub(MARGIN)),
+            _ => (!is_whole(&found.name)).then_some(found.name.points),
         };
-        Promises { all: sorted(&|_| true), agreeing: sorted(&|bearer| !bearer.contradicts), counted: self }
+        let like = Like { points, may_contradict: asked.scorer.contradicts(form) };
+        if !self.0.contains_key(&(like, most)) {
+            // The candidate may be one of them.
+            self.0.insert((like, most), find(session, asked, like, most as usize + 2)?);
+        }
+        let others = self.0[&(like, most)].iter().filter(|(other, born)| *other != id && !form.dates.contains(born));
+        Ok(others.count() > most as usize)
     }
 }
 
-/// [`Bearers`], counted.
-struct Promises {
-    counted: Bearers,
-    all: Vec<u32>,
-    /// Of those whose gender and nationality do not contradict the query.
-    agreeing: Vec<u32>,
+fn is_whole(name: &NameScore) -> bool {
+    name.naming == Naming::Same && name.missing_points == 0
 }
 
-impl Promises {
-    /// How many others promise at least as much by their names, and could be meant as well as this one.
-    fn others(&self, id: AlertId, promise: &Promise) -> u32 {
-        let promises = if promise.contradicts { &self.all } else { &self.agreeing };
-        let at_least = promises.len() - promises.partition_point(|other| *other < promise.name);
-        let bearer = Bearer { name: promise.name, contradicts: promise.contradicts };
-        let itself = self.counted.alerts.get(&id).and_then(|subject| self.counted.persons.get(subject));
-        at_least as u32 - u32::from(itself.is_some_and(|itself| itself.is_like(&bearer)))
+/// Finds up to `count` persons. Running out of budget shows more candidates, so it does not truncate the search.
+fn find(
+    session: &mut Session<'_>,
+    Asked { query, plan, scorer }: Asked<'_>,
+    like: Like,
+    count: usize,
+) -> Result<Vec<(AlertId, BirthDate)>, ViewError> {
+    let (mut persons, names) = (Vec::new(), session.names.clone());
+    let is_like = |form: &NameForm| {
+        let is_as_good = |name: &NameScore| is_whole(name) || like.points.is_some_and(|least| name.points >= least);
+        (like.may_contradict || !scorer.contradicts(form))
+            && scorer.compare(&form.tokens).is_some_and(|name| is_as_good(&name))
+    };
+    let heads = session.heads();
+    for prefix in heads.flat_map(|head| lists::of_namesakes(head, plan, like.points.is_none())) {
+        let mut left = POSTINGS_MAX.min(session.postings_left());
+        if left == 0 || persons.len() >= count {
+            break;
+        }
+        session.scan(Family::NamePair, &prefix, Some(DATED), ListKind::Neighbours, &mut |tail, value| {
+            if let Some(signature) = NameView::new(value)
+                && let Some(born) = signature.dates().and_then(|mut dates| dates.find(|born| born.date.is_known()))
+                && !persons.iter().any(|(id, other)| *id == tail.id || *other == born)
+                && forms_of(signature, query, &names).is_some_and(|forms| forms.iter().any(is_like))
+            {
+                persons.push((tail.id, born));
+            }
+            left -= 1;
+            if left > 0 && persons.len() < count { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
+        })?;
     }
+    Ok(persons)
+}
+
+/// The number of visible alerts that have the rarest of these names.
+pub fn of_rarest<'a>(session: &mut Session<'_>, tokens: impl Iterator<Item = &'a Token>) -> Result<u64, ViewError> {
+    let mut names = tokens.filter(|token| token.role == Role::Name);
+    names.try_fold(u64::MAX, |rarest, token| Ok(rarest.min(session.alerts_with(Word::of(token))?)))
+}
+
+/// The number of visible alerts that have the rarest of the name's anchor tokens. Without one, it is the sum for all
+/// tokens that match.
+pub fn of_anchor(session: &mut Session<'_>, name: &NameScore, tokens: &[Token]) -> Result<u64, ViewError> {
+    if name.anchors.of(tokens).any(|token| token.role == Role::Name) {
+        return of_rarest(session, name.anchors.of(tokens));
+    }
+    let mut names = name.matched.of(tokens).filter(|token| token.role == Role::Name);
+    names.try_fold(0, |sum, token| Ok(sum + session.alerts_with(Word::of(token))?))
 }

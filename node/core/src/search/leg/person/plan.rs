@@ -1,18 +1,16 @@
 //! Chooses the posting lists that a person query looks up, using only the query and the lexicon.
 
-use std::{collections::BTreeSet, ops::Range};
+use std::collections::BTreeSet;
 
 use crate::search::{
     normalise::{
         name::{Class, Role, Token},
-        phonetic::{
-            fingerprint::Sketch,
-            key::{self, is_vowel},
-        },
+        phonetic::key::{self, is_vowel},
         scripts::{self, Script, vietnamese, wade_giles},
         variants, written,
     },
     query::PersonQuery,
+    score::{assign::Places, spacing::INITIALS_MAX},
 };
 
 /// Letters that each half of a token taken apart keeps, at least; where a letter is a syllable, one.
@@ -23,6 +21,9 @@ const HALF_LETTERS_MIN: usize = 3;
 
 /// Letters of a name that is looked up in the table of variants, at least.
 const VARIANT_LETTERS_MIN: usize = 3;
+
+/// Names of more tokens are not looked up by their contractions.
+const CONTRACTED_TOKENS_MAX: usize = 4;
 
 /// The skeletons of ABD, ABDUL, BEN and MOHAMMAD.
 const COMMON_FIRST_HALVES: [&str; 4] = ["aBD", "aBDL", "BN", "MHMD"];
@@ -50,8 +51,6 @@ pub struct PlannedToken {
     pub halves: BTreeSet<Class>,
     /// Of tokens in use one typing error away, without `class` and `alternates`. Filled in by partition, where lists are sought under them.
     pub expansions: BTreeSet<Class>,
-    /// Words that answer it under the classes of `variants` and `expansions`, sorted.
-    pub words: Vec<Sketch>,
 }
 
 /// A token as two names.
@@ -72,7 +71,9 @@ pub struct Plan {
     /// Identifying tokens.
     pub tokens: Vec<PlannedToken>,
     /// Neighbouring tokens as one: which (a run of the query's tokens) and its class.
-    pub joins: Vec<(Range<usize>, Class)>,
+    pub joins: Vec<(Places, Class)>,
+    /// Two tokens joined in another order, and the initials of adjacent tokens as one word.
+    pub contractions: Vec<(Places, Class)>,
 }
 
 /// The plan of a query, before misspelt names are looked up.
@@ -94,17 +95,13 @@ pub fn plan(query: &PersonQuery) -> Plan {
                 || query.birth_date.is_a_birthday();
             let key = variants::key(token, is_vietnamese);
             let mut variants = if has_variants { variants::classes(&key) } else { Vec::new() };
-            let mut words: Vec<Sketch> = if has_variants { variants::words(&key).collect() } else { Vec::new() };
             let mut in_taiwan = wade_giles::in_pinyin([&*token.original]);
             in_taiwan.extend(token.wade_giles().map(str::to_owned));
-            words.extend(in_taiwan.iter().map(|spelling| Sketch::of(spelling)));
             let in_taiwan: Vec<Class> = in_taiwan.iter().map(|spelling| class_of_word(spelling)).collect();
             variants.extend(&in_taiwan);
-            // No word is given with it: it leads to those of scripts without vowels alone.
+            // Scripts without vowels merge repeated consonants.
             variants.extend(key::without_repeats(token.skeleton()).as_deref().map(Class::of_skeleton));
             variants.retain(|variant| *variant != class && !alternates.contains(variant));
-            words.sort_unstable();
-            words.dedup();
             let (splits, halves, expansions) = (splits(token, is_vietnamese), halves(token), BTreeSet::new());
             // Fewer than two consonants say little: ALI beside HEGAZY.
             let signs = if key::is_whole(token.skeleton()) { 1 } else { token.skeleton().chars().count() };
@@ -119,11 +116,10 @@ pub fn plan(query: &PersonQuery) -> Plan {
                 splits,
                 halves,
                 expansions,
-                words,
             }
         })
         .collect();
-    Plan { tokens, joins: joins(&query.tokens) }
+    Plan { tokens, joins: joins(&query.tokens), contractions: contractions(&query.tokens) }
 }
 
 fn alternates(token: &Token, class: Class) -> Vec<Class> {
@@ -203,11 +199,11 @@ fn class_of_join(run: &[&Token]) -> Class {
 }
 
 /// Neighbours as one: ABDUL RAHMAN as ABDULRAHMAN, O BRIEN as OBRIEN, VAN DER BERG as VANDERBERG.
-fn joins(tokens: &[Token]) -> Vec<(Range<usize>, Class)> {
+fn joins(tokens: &[Token]) -> Vec<(Places, Class)> {
     let mut joins = Vec::new();
     for range in written::runs(tokens.len()) {
         let run = &tokens[range.clone()];
-        let mut join = |class: Class| joins.push((range.clone(), class));
+        let mut join = |class: Class| joins.push((Places::run(range.clone()), class));
         join(class_of_join(&run.iter().collect::<Vec<_>>()));
         if let Some(words) = written::in_full(run) {
             words.iter().for_each(|word| join(class_of_word(word)));
@@ -249,6 +245,29 @@ fn joins(tokens: &[Token]) -> Vec<(Range<usize>, Class)> {
         }
     }
     joins
+}
+
+/// NEJAD VALI TAVAKOLI as TAVAKOLINEJAD, and JEAN CLAUDE as JC.
+fn contractions(tokens: &[Token]) -> Vec<(Places, Class)> {
+    let mut contractions = Vec::new();
+    if tokens.len() > CONTRACTED_TOKENS_MAX {
+        return contractions;
+    }
+    let is_name = |at: &usize| tokens[*at].role == Role::Name && !tokens[*at].script.is_syllabic();
+    let names = || (0..tokens.len()).filter(is_name);
+    for (first, second) in names().flat_map(|first| names().map(move |second| (first, second))) {
+        if second != first && second != first + 1 {
+            contractions
+                .push(([first, second].into_iter().collect(), class_of_join(&[&tokens[first], &tokens[second]])));
+        }
+    }
+    for run in written::runs(tokens.len()).filter(|run| run.len() <= INITIALS_MAX && run.len() < tokens.len()) {
+        if run.clone().all(|at| is_name(&at)) {
+            let initials: String = tokens[run.clone()].iter().map(|token| char::from(token.first_letter())).collect();
+            contractions.push((Places::run(run), Class::of_skeleton(&key::skeleton(&initials))));
+        }
+    }
+    contractions
 }
 
 /// A Korean syllable as the South spells it today, of one in the spelling of the North: CHONG UN is 정은, JEONGEUN.

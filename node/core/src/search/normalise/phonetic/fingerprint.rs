@@ -1,9 +1,7 @@
 //! A four-byte token fingerprint. It shows whether two tokens are likely to be the same, and rules out most tokens that
 //! are more than one typing error apart.
 
-use std::sync::LazyLock;
-
-use crate::search::normalise::name::{CUSTOMARY, Class};
+use crate::search::normalise::name::Class;
 
 /// Letters are of so many kinds; rare ones share theirs with a common one.
 const KINDS: u32 = 21;
@@ -52,12 +50,6 @@ impl Sketch {
         Self(Self::of(letters).0 & !IS_WORD)
     }
 
-    /// See [`crate::search::normalise::name::Token::is_customary`].
-    pub fn is_customary(self) -> bool {
-        static WORDS: LazyLock<[Sketch; CUSTOMARY.len()]> = LazyLock::new(|| CUSTOMARY.map(Sketch::of));
-        WORDS.contains(&self)
-    }
-
     /// It stands for one word; `false` where whatever sounds the same is the same.
     pub fn is_word(self) -> bool {
         self.0 & IS_WORD != 0
@@ -85,6 +77,16 @@ impl Sketch {
     /// [`Self::letters_apart`]; `None` where one of these letters is written alike in every language.
     pub fn respelt(self, other: Self) -> Option<u32> {
         ((self.0 ^ other.0) & FIRM == 0).then(|| self.letters_apart(other))
+    }
+
+    /// False if the word has more than two letters, which is the longest romanised initial.
+    pub fn may_be_initial(self) -> bool {
+        (self.0 & ODD).count_ones() <= 2 && matches!(self.0 >> LENGTH & 3, 1 | 2)
+    }
+
+    /// False if the word has an L, M, N or R that `letters` lacks. Doubled letters do not affect the result.
+    pub fn has_firm_letters_of(self, letters: u32) -> bool {
+        self.0 & FIRM & !letters == 0
     }
 
     /// As it lies in signatures.

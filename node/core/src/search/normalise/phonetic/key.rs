@@ -210,6 +210,10 @@ pub fn alternates(word: &str) -> Vec<String> {
     if tail.contains('V') && word.ends_with('V') {
         add(format!("{}F", &word[..word.len() - 1]));
     }
+    // ANDREI is ANDREJ.
+    if let Some(stem) = word.strip_suffix(['I', 'Y']).filter(|stem| stem.len() > 3 && stem.ends_with(is_vowel)) {
+        add(format!("{stem}J"));
+    }
     // What the Maghreb writes with a G, others write with a Q.
     if tail.contains('G') && !tail.contains("NG") {
         add(format!("{first}{}", tail.replace('G', "Q")));
@@ -223,6 +227,45 @@ pub fn alternates(word: &str) -> Vec<String> {
     }
     for (letters, instead) in RESPELT_INSIDE.iter().filter(|(letters, _)| tail.contains(letters)) {
         add(format!("{first}{}", tail.replace(letters, instead)));
+    }
+    found
+}
+
+/// Pairs of key symbols that languages use for one sound.
+const CONFUSED: [[char; 2]; 14] = [
+    ['K', 'S'],
+    ['K', 'H'],
+    ['K', 'G'],
+    ['K', 'J'],
+    ['K', 'T'],
+    ['J', 'G'],
+    ['J', 'S'],
+    ['G', 'H'],
+    ['B', 'V'],
+    ['B', 'P'],
+    ['F', 'V'],
+    ['F', 'P'],
+    ['T', 'S'],
+    ['D', 'S'],
+];
+/// Key symbols that other spellings write as a vowel or leave out.
+const GLIDES: [char; 3] = ['H', 'V', 'J'];
+
+/// The phonetic keys that differ from `skeleton` in one sound. Phonetic matching can accept tokens with these keys.
+pub fn neighbours(skeleton: &str) -> Vec<String> {
+    if is_whole(skeleton) || !skeleton.is_ascii() {
+        return Vec::new();
+    }
+    let mut found = Vec::new();
+    for at in 0..=skeleton.len() {
+        let (before, rest) = skeleton.split_at(at);
+        found.extend(GLIDES.map(|glide| format!("{before}{glide}{rest}")).into_iter().filter(|_| at > 0));
+        let Some(symbol) = rest.chars().next() else { break };
+        let others = CONFUSED.iter().filter(|pair| pair.contains(&symbol)).flatten().filter(|other| **other != symbol);
+        found.extend(others.map(|other| format!("{before}{other}{}", &rest[1..])));
+        if GLIDES.contains(&symbol) || rest.starts_with("TS") {
+            found.push(format!("{before}{}", &rest[1..]));
+        }
     }
     found
 }

@@ -72,33 +72,6 @@ const HAN_SURNAMES: &[(&str, &str, &str)] = &[
     ("古", "GU", "KOO"),
 ];
 
-/// Common surnames that have two of our letters, each as Mandarin, Cantonese, Korean and Vietnamese spell it. The table of variants makes nearly any
-/// two such words one name.
-const SHORT_SURNAMES: &[&[&str]] = &[
-    &["WU", "NG"],
-    &["WU", "VU", "VO"],
-    &["HU", "WU", "HO"],
-    &["HE", "HO", "HA"],
-    &["LI", "YI", "I", "RI", "LY"],
-    &["LU", "LO"],
-    &["DU", "TO", "DO"],
-    &["SU", "SO", "TO"],
-    &["GU", "KU"],
-    &["YE", "IP"],
-    &["OU", "AU"],
-    &["KO", "GO"],
-];
-
-/// These two letters are a whole name, and not one that lacks a third.
-pub fn is_short_surname(letters: &str) -> bool {
-    are_one_short_surname(letters, letters)
-}
-
-/// Both are spellings of one surname of two letters: NG and WU, but not LI and LU.
-pub fn are_one_short_surname(one: &str, other: &str) -> bool {
-    SHORT_SURNAMES.iter().any(|spellings| spellings.contains(&one) && spellings.contains(&other))
-}
-
 /// The four hundred or so commonest surnames of China, the traditional forms of those that have another, and those of Korea.
 const SURNAMES: &str = "\
     王李张刘陈杨黄赵吴周徐孙马朱胡郭何林高罗郑梁谢宋唐许邓韩冯曹彭曾肖萧田董潘袁蔡蒋余于杜叶程魏苏吕丁任卢姚沈钟姜崔谭陆范汪廖石金韦贾夏付傅方邹熊白孟秦\
