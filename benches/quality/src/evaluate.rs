@@ -8,9 +8,9 @@ use std::{
 };
 
 use alert_core::{
-    alert::{AlertId, Caller, Role, Viewer},
+    alert::{Caller, Role, Viewer},
     pb,
-    search::{Normaliser, SearchAnswer, SearchLimits, explain, query, run},
+    search::{Normaliser, SearchAnswer, SearchLimits, explain, index::form::name_forms, query, run, score},
     state::View,
 };
 use alert_synth::{
@@ -306,11 +306,20 @@ pub fn evaluate(
         let answer = run(view, &parsed, &viewer, &labels, profile, SearchLimits::default())?;
         let took = processor_time() - started;
         let wanted = task.wanted.map(id);
-        outcome.file(task, |tally| tally.add(&answer, wanted, took));
+        let is_silent = answer.truncation.is_none() && answer.coincidences == 0;
+        let missed = task.wanted.filter(|_| is_silent && !answer.found.iter().any(|found| Some(found.id) == wanted));
+        let is_lost = missed.is_some_and(|number| {
+            let forms = name_forms(&population.alert(number).identities.unwrap_or_default(), parsed.normaliser);
+            parsed.persons.iter().any(|person| score::person::score(person, &forms, profile).is_some())
+        });
+        outcome.file(task, |tally| {
+            tally.add(&answer, wanted, took);
+            tally.lost_by_index += u64::from(is_lost);
+        });
         if wanted.is_none() && answer.found.is_empty() {
             outcome.without_hit.entry(task.series).or_default().add(&answer, wanted, took);
         }
-        outcome.explain(population, task, &answer, wanted);
+        outcome.explain(population, task, &answer, is_lost);
         let counters = answer.counters;
         outcome.costs.push((took.as_micros(), format!("{}: {} {counters:?}", task.series.name(), text(&task.asked))));
         outcome.answers.push(line(task, &answer));
@@ -332,8 +341,8 @@ fn line(task: &Task, answer: &SearchAnswer) -> String {
 }
 
 impl Outcome {
-    fn explain(&mut self, population: &Population, task: &Task, answer: &SearchAnswer, wanted: Option<AlertId>) {
-        let asked = text(&task.asked);
+    fn explain(&mut self, population: &Population, task: &Task, answer: &SearchAnswer, is_lost: bool) {
+        let (asked, wanted) = (text(&task.asked), task.wanted.map(id));
         if let Some(number) = task.wanted
             && !answer.found.iter().any(|found| Some(found.id) == wanted)
         {
@@ -346,7 +355,11 @@ impl Outcome {
                 .flat_map(|identity| &identity.names)
                 .map(|form| alert_synth::query::name_parts(form).join(" "))
                 .collect();
-            let doubted = if answer.coincidences > 0 { " (likely namesakes suppressed)" } else { "" };
+            let doubted = match answer.coincidences {
+                0 if is_lost => " (lost by the index)",
+                0 => "",
+                _ => " (likely namesakes suppressed)",
+            };
             let origin = task.origin.map(|origin| format!(" [{origin:?}]")).unwrap_or_default();
             self.missed.push((task.series, asked.clone(), known.join(" | ") + doubted + &origin));
         }

@@ -21,6 +21,10 @@ pub struct Tally {
     pub others: u64,
     /// A limit cut the search short.
     pub truncated: u64,
+    /// The response counts suppressed persons.
+    pub left_out: u64,
+    /// The scorer accepts the wanted record, but the response neither has it nor reports truncation or suppression.
+    pub lost_by_index: u64,
     /// Sums of the search's own counters.
     pub seeks: u64,
     pub postings: u64,
@@ -39,6 +43,7 @@ impl Tally {
     /// What a search of the store spent, whose candidates are counted by [`Self::add_ids`].
     pub fn add_cost(&mut self, answer: &SearchAnswer) {
         self.truncated += u64::from(answer.truncation.is_some());
+        self.left_out += u64::from(answer.coincidences > 0);
         self.seeks += answer.counters.seeks;
         self.postings += answer.counters.postings;
         self.scored += answer.counters.scored;
@@ -66,6 +71,8 @@ impl Tally {
         self.with_others += other.with_others;
         self.others += other.others;
         self.truncated += other.truncated;
+        self.left_out += other.left_out;
+        self.lost_by_index += other.lost_by_index;
         self.seeks += other.seeks;
         self.postings += other.postings;
         self.scored += other.scored;
