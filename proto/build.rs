@@ -1,5 +1,8 @@
 //! Compiles the contracts with `protox`, so that no protoc binary is needed.
 
+#[path = "build/reflect.rs"]
+mod reflect;
+
 use std::{env, error::Error, fmt::Write, fs, path::PathBuf};
 
 use prost_types::{
@@ -29,6 +32,7 @@ fn main() -> Result<(), Box<dyn Error>> {
     fs::write(out.join("descriptor.bin"), prost::Message::encode_to_vec(&descriptors))?;
     fs::write(out.join("unary.rs"), unary_calls(&descriptors))?;
     fs::write(out.join("parts.rs"), parts(&descriptors))?;
+    fs::write(out.join("reflect.rs"), reflect::implementations(&descriptors))?;
     tonic_prost_build::configure()
         // Ordered maps: the same message must encode to the same bytes on every node.
         .btree_map(".")

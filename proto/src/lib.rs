@@ -4,6 +4,7 @@
 
 mod codec;
 mod constructors;
+pub mod reflect;
 pub mod status;
 
 pub use constructors::InvalidDate;
