@@ -99,3 +99,5 @@ pub const AUDIT_ANCHOR_INTERVAL: Duration = Duration::from_secs(15);
 pub const AUDIT_FIND_TIME_MAX: Duration = Duration::from_secs(2);
 /// Attempts of one question that are further apart count as two questions when the log is read.
 pub const AUDIT_ATTEMPTS_WITHIN: Duration = Duration::from_secs(600);
+/// Largest record, in encoded bytes, that is copied for canonicalisation before its size limits are checked.
+pub const RECORD_BYTES_COPIED_UNCHECKED_MAX: usize = 16 * 1024;

@@ -32,6 +32,12 @@ pub const DUPLICATE: &str = "DUPLICATE";
 pub const CHECK_DIGIT: &str = "CHECK_DIGIT";
 /// Possible, but rarely right; always a warning.
 pub const UNUSUAL: &str = "UNUSUAL";
+/// UTF-8 that was read in another encoding and saved again; always a warning.
+pub const DOUBLE_ENCODED: &str = "DOUBLE_ENCODED";
+/// A name in which a conversion replaced letters with question marks or boxes; always a warning.
+pub const LOST_CHARACTERS: &str = "LOST_CHARACTERS";
+/// A number that a spreadsheet has reformatted, such as 5.33191E+08; always a warning.
+pub const SPREADSHEET_NUMBER: &str = "SPREADSHEET_NUMBER";
 /// Short of the minimum fields of its category and source.
 pub const MINIMUM_FIELD: &str = "MINIMUM_FIELD";
 /// A change of rules that stored records or indexes could not follow.

@@ -5,6 +5,8 @@
 //! * [`audit`]: the audit log's format and its verifier
 //! * [`fault`], [`limits`], [`text`]: validation error codes, size limits and forbidden characters
 //! * [`fields`]: field names in agreements
+//! * [`party`]: codes and names of countries and organisations
+//! * [`spelling`]: case-insensitive comparison, and suggestions for unknown values
 //! * [`time`]: timestamps and calendar dates
 //! * [`mutants`]: deliberate bugs that the simulator must detect
 
@@ -14,6 +16,8 @@ pub mod fault;
 pub mod fields;
 pub mod limits;
 pub mod mutants;
+pub mod party;
+pub mod spelling;
 pub mod text;
 pub mod time;
 

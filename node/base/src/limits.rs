@@ -24,6 +24,12 @@ pub const DOCUMENTS_MAX: usize = 64;
 pub const LIST_ITEMS_MAX: usize = 128;
 /// Most faults told of one message; the rest would only repeat them.
 pub const FAULTS_MAX: usize = 256;
+/// Most values that an error lists in full; of a longer code list it gives the nearest.
+pub const VALUES_LISTED_MAX: usize = 25;
+/// Most values that an error suggests in place of an unknown one.
+pub const SUGGESTIONS_MAX: usize = 5;
+/// Most errors of one message that list or suggest values. Ranking them is the costly part of validation.
+pub const FAULTS_WITH_SUGGESTIONS_MAX: usize = 8;
 /// Longest code value, party code or field path, in bytes.
 pub const CODE_BYTES_MAX: usize = 64;
 /// Most restrictions of one alert, lifted ones included.

@@ -54,4 +54,10 @@ impl GetRequest {
     pub fn new(alert_id: impl Into<String>) -> Self {
         Self { alert_id: alert_id.into(), ..Default::default() }
     }
+
+    /// A request for the alert with this `Source.reference`, whatever its owner and source system.
+    pub fn by_reference(reference: impl Into<String>) -> Self {
+        let reference = crate::v1::AlertReference { reference: reference.into(), ..Default::default() };
+        Self { reference: Some(reference), ..Default::default() }
+    }
 }

@@ -2,32 +2,36 @@
 //!
 //! * `rules`: the replicated rule documents, typed and indexed; the defaults are in `node/core/rules/`
 //! * `validate`: reports all validation errors of a record, an agreement, a rule document or a hit at once
+//! * `canonical`: rewrites the codes and countries of a request in their canonical spelling
 //! * `lifecycle`, `retention`: state transitions and expiry
 //! * `label`, `visibility`, `redact`: which alerts and which fields a caller may see
 //! * `victim`: consent of the victims of misused identities
+//! * `subject`: the name and dates of birth that a candidate shows
 //! * `check_digit`: check digits of identifiers
 //! * `record`: the stored format
-//! * `caller`, `id`, `party`: caller identities, alert ids and party codes
-//! * `attachment`, `fault`, `time`: re-exported from `alert-base`
+//! * `caller`, `id`: caller identities and alert ids
+//! * `attachment`, `fault`, `party`, `spelling`, `time`: re-exported from `alert-base`
 
 mod caller;
+mod canonical;
 pub mod check_digit;
 mod id;
 mod label;
 pub mod lifecycle;
-pub mod party;
 mod record;
 mod redact;
 pub mod retention;
 pub mod rules;
 #[cfg(test)]
 pub(crate) mod sample;
+pub(crate) mod subject;
 pub mod validate;
 pub mod victim;
 mod visibility;
 
-pub use alert_base::{attachment, fault, time};
+pub use alert_base::{attachment, fault, party, spelling, time};
 pub use caller::{Caller, Role};
+pub use canonical::{canonicalise, canonicalise_owner};
 pub use id::{AlertId, InvalidId};
 pub use label::{Label, LabelId, Partition, is_urgent, priority};
 pub(crate) use record::fields;

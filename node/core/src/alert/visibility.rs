@@ -99,8 +99,7 @@ impl Agreement {
 
     /// True when the caller is of the partner, and of one of its authorities where the agreement names them.
     pub fn is_for(&self, caller: &Caller) -> bool {
-        party::canonical(&caller.country) == self.partner
-            && (self.authorities.is_empty() || self.authorities.contains(&caller.authority))
+        party::canonical(&caller.country) == self.partner && is_named(&self.authorities, &caller.authority)
     }
 
     /// True when a call may be made for this purpose (value of list "purpose"). No purposes = none.
@@ -129,7 +128,7 @@ impl Agreement {
     fn lets_in(&self, label: &Label) -> bool {
         let named = |set: &BTreeSet<String>, value: &String| set.is_empty() || set.contains(value);
         self.categories.contains(&label.category)
-            && named(&self.sources, &label.source)
+            && is_named(&self.sources, &label.source)
             && self.owners.contains(&label.owner_party)
             && label.object_classes.iter().all(|class| named(&self.object_classes, class))
             && label.handling.is_subset(&self.handling)
@@ -138,6 +137,11 @@ impl Agreement {
                 || !label.jurisdictions.is_disjoint(&self.jurisdictions))
             && (label.partition == Partition::Open || self.covert)
     }
+}
+
+/// True if `names` is empty or holds `name` in any case. For open lists, whose stored values may have any spelling.
+fn is_named(names: &BTreeSet<String>, name: &str) -> bool {
+    names.is_empty() || names.iter().any(|named| named.eq_ignore_ascii_case(name))
 }
 
 /// A caller as visibility sees it: who, where, under which agreement.

@@ -7,6 +7,7 @@ use crate::{
     alert::{
         EVERYWHERE, RecordError, RuleSet, UNITED_KINGDOM, Viewer,
         lifecycle::{action_for, effective},
+        subject::{self, Subject},
     },
     pb,
 };
@@ -30,6 +31,14 @@ impl CandidateScope<'_> {
         self.viewer.agreement().is_none_or(|agreement| agreement.gives(attachment))
     }
 
+    /// After a search by number, the name is more than the title discloses, so a partner also needs the right to read
+    /// identities. A misused identity is never named without its kind.
+    fn may_name(&self, identity_kind: &str) -> bool {
+        (self.may_have)("title")
+            && self.viewer.agreement().is_none_or(|agreement| agreement.record_field("identities"))
+            && ((self.may_have)("identity_kind") || !subject::is_misused(identity_kind, self.rules))
+    }
+
     /// What hides the alert from others, so that nobody takes it for one in force everywhere.
     fn restrictions(&self, lifecycle: &pb::Lifecycle) -> impl Iterator<Item = String> {
         let effective = effective(lifecycle, self.rules, self.now_ms);
@@ -48,13 +57,13 @@ impl CandidateScope<'_> {
     }
 }
 
-/// What a candidate needs of `pb::Alert`, under the same field numbers: identities are most of a record, and an answer has hundreds.
+/// What a candidate needs of `pb::Alert`, under the same field numbers. Victims' data is never decoded.
 #[derive(Message)]
 struct Shown {
     #[prost(message, optional, tag = "2")]
     core: Option<ShownCore>,
     #[prost(message, optional, tag = "3")]
-    identities: Option<MarkersOnly>,
+    identities: Option<pb::IdentitySection>,
     #[prost(message, optional, tag = "5")]
     objects: Option<pb::ObjectSection>,
     #[prost(message, optional, tag = "6")]
@@ -80,13 +89,6 @@ struct ShownCore {
     urgency: Option<pb::Code>,
 }
 
-/// The same of `pb::IdentitySection`.
-#[derive(Message)]
-struct MarkersOnly {
-    #[prost(message, repeated, tag = "2")]
-    markers: Vec<pb::Marker>,
-}
-
 /// Makes the candidate of one found alert.
 pub fn to_proto(found: &Found, scope: &CandidateScope<'_>) -> Result<pb::Candidate, RecordError> {
     let Shown { core, identities, objects, action, attachments, lifecycle } =
@@ -96,7 +98,8 @@ pub fn to_proto(found: &Found, scope: &CandidateScope<'_>) -> Result<pb::Candida
     let alert = pb::Alert { core, action, lifecycle, ..Default::default() };
     let shown = action_for(&alert, scope.viewer.territories(), scope.rules, scope.now_ms);
     let core = alert.core.unwrap_or_default();
-    let identities = identities.unwrap_or_default();
+    let mut identities = identities.unwrap_or_default();
+    let markers = std::mem::take(&mut identities.markers);
     let attachments = attachments.unwrap_or_default().attachments;
     let object_class = objects.into_iter().flat_map(|section| section.objects).find_map(|object| object.class);
     let may = scope.may_have;
@@ -111,6 +114,11 @@ pub fn to_proto(found: &Found, scope: &CandidateScope<'_>) -> Result<pb::Candida
     }
     explanation.notes.extend(alert.lifecycle.iter().flat_map(|lifecycle| scope.restrictions(lifecycle)));
     let identity_kind = Some(found.identity_kind.as_str()).filter(|kind| !kind.is_empty());
+    let title = source_title.unwrap_or(&found.title);
+    let Subject { name, birth_dates } = match scope.may_name(&found.identity_kind) {
+        true => subject::matched(identities, &found.identity_kind, title, scope.rules),
+        false => Subject::default(),
+    };
     Ok(pb::Candidate {
         alert_id: found.id.to_string(),
         version: found.stored.header.version,
@@ -123,11 +131,13 @@ pub fn to_proto(found: &Found, scope: &CandidateScope<'_>) -> Result<pb::Candida
         category: core.category.filter(|_| may("category")),
         action: shown.action.filter(|_| may("action")),
         action_texts: if may("action_texts") { shown.texts } else { Vec::new() },
-        markers: if may("markers") { identities.markers } else { Vec::new() },
+        markers: if may("markers") { markers } else { Vec::new() },
         owner: core.owner.filter(|_| may("owner")),
         has_photo: may("has_photo")
             && attachments.iter().any(|attachment| is_photo(attachment) && scope.may_fetch(attachment)),
-        title: if may("title") { source_title.unwrap_or(&found.title).clone() } else { String::new() },
+        title: if may("title") { title.clone() } else { String::new() },
+        name,
+        birth_dates,
         object_class: object_class.filter(|_| may("object_class")),
         source: core.source.filter(|_| may("source")),
         urgency: core.urgency.filter(|_| may("urgency")),

@@ -20,6 +20,7 @@ mod indexing;
 mod level;
 mod meta;
 mod migration;
+mod origin;
 mod requests;
 mod rules;
 #[cfg(test)]
@@ -47,6 +48,7 @@ pub use indexing::{IndexBuild, IndexWork, index_families, index_work, normaliser
 pub use level::{COMMAND_LEVEL, read_command_level};
 pub use meta::Meta;
 pub use migration::{MIGRATIONS, Migration, MigrationStep, read_layout};
+pub use origin::{Origin, read_reference};
 pub use requests::done_before;
 pub use rules::{
     RULE_KINDS, RuleCache, founding, is_founded, read_next_profile, read_rule_document, read_rules, rule_kind,

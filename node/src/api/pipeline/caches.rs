@@ -1,11 +1,14 @@
 //! In-memory caches shared between requests. All are derived from the state and can be dropped at any time.
 
-use std::{collections::BTreeMap, sync::Arc};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+};
 
 use alert_core::{
     alert::{Label, LabelId, RuleSet},
     search::LabelSource,
-    state::{Meta, RuleCache, View, ViewError, read_label},
+    state::{Meta, Origin, RuleCache, View, ViewError, read_label},
 };
 use parking_lot::{Mutex, RwLock};
 
@@ -18,12 +21,37 @@ pub struct Caches {
     /// A label's number is given once and never changes, so what was read once stays true until the store is restored
     /// from a backup: hence the epoch.
     labels: RwLock<(u64, BTreeMap<LabelId, Arc<Label>>)>,
+    origins: Mutex<Origins>,
+}
+
+/// The origins of the first `labels` labels of an epoch.
+#[derive(Default)]
+struct Origins {
+    epoch: u64,
+    labels: LabelId,
+    origins: Arc<BTreeSet<Origin>>,
 }
 
 impl Caches {
     /// The rules in force in `view`.
     pub fn rules(&self, view: &dyn View, meta: &Meta) -> ApiResult<Arc<RuleSet>> {
         self.rules.lock().get(view, meta)?.ok_or_else(ApiError::not_founded)
+    }
+
+    /// Every origin that an alert has ever had in `view`, and perhaps some of a newer state.
+    pub fn origins(&self, epoch: u64, view: &dyn View, meta: &Meta) -> ApiResult<Arc<BTreeSet<Origin>>> {
+        let mut known = self.origins.lock();
+        if known.epoch != epoch {
+            *known = Origins { epoch, ..Origins::default() };
+        }
+        for id in known.labels..meta.next_label {
+            let origin = Origin::from(&*read_label(view, id)?);
+            if !known.origins.contains(&origin) {
+                Arc::make_mut(&mut known.origins).insert(origin);
+            }
+            known.labels = id + 1;
+        }
+        Ok(Arc::clone(&known.origins))
     }
 
     /// Labels as `view` knows them.

@@ -3,12 +3,13 @@
 use std::{sync::Arc, task::Poll, time::Duration};
 
 use alert_core::{
-    alert::{Agreement, Role, RuleSet, Viewer, rules::lists},
+    alert::{Agreement, Role, RuleSet, Viewer, canonicalise, rules::lists},
     mutants::Mutant,
     pb,
     search::Normaliser,
     state::{normaliser_in_force, read_agreement},
 };
+use alert_proto::reflect::Reflect;
 use futures::FutureExt;
 
 use super::{redact::known, unary::Api};
@@ -47,6 +48,16 @@ pub struct Reading {
     /// From when the state is, milliseconds since 1970: the time of the newest proof, or where there is none the last
     /// replicated time.
     pub as_of_ms: u64,
+}
+
+impl Reading {
+    /// A copy of `message` with its codes and countries in their canonical spelling. The request itself stays as it
+    /// was sent, for the audit log and the deduplication table.
+    pub(crate) fn canonical<M: Reflect + Clone>(&self, message: &M) -> M {
+        let mut message = message.clone();
+        canonicalise(&mut message, &self.rules);
+        message
+    }
 }
 
 /// What a caller asks for.
@@ -179,9 +190,10 @@ impl Api {
         let as_of_ms = age.map_or(meta.time_ms, |age| now_ms.saturating_sub(age.as_millis() as u64));
         let rules = self.caches().rules(&*handle.view, meta)?;
         let normaliser = normaliser_in_force(&rules, self.store().normalisers())?;
+        let purpose = rules.resolve(lists::PURPOSE, call.context.purpose());
         // Whoever keeps the lists must be able to mend them.
         if call.caller().role != Role::Policy {
-            known("context.purpose", lists::PURPOSE, call.context.purpose(), &rules)?;
+            known("context.purpose", lists::PURPOSE, purpose, &rules)?;
         }
         let agreement = if call.is_partner() {
             // An agreement's suspension counts everywhere within a second of its acknowledgement.
@@ -191,7 +203,7 @@ impl Api {
                 return Err(ApiError::new(ErrorCode::NoQuorum, message));
             }
             let agreement = read_agreement(&*handle.view, &call.context.message.agreement_id)?;
-            let agreement = in_force(call, agreement, [meta.time_ms, now_ms])?;
+            let agreement = in_force(call, purpose, agreement, [meta.time_ms, now_ms])?;
             if call.begin_count() {
                 self.admission().count_agreement(&agreement.0, call.counts_as, self.now())?;
             }
@@ -353,7 +365,12 @@ fn bound(bound: &prost_types::Duration) -> ApiResult<Duration> {
 
 /// The agreement a partner calls under, if it is this partner's, in force at each of the `times_ms`, and allows the purpose. By the
 /// replicated time it begins on every node alike; by this node's clock it ends in time where nothing is applied any more.
-fn in_force(call: &Call, stored: Option<pb::Agreement>, times_ms: [u64; 2]) -> ApiResult<(pb::Agreement, Agreement)> {
+fn in_force(
+    call: &Call,
+    purpose: &str,
+    stored: Option<pb::Agreement>,
+    times_ms: [u64; 2],
+) -> ApiResult<(pb::Agreement, Agreement)> {
     // An agreement that does not exist and one that is somebody else's answer alike.
     let (stored, agreement) = stored
         .map(|stored| (Agreement::new(&stored), stored))
@@ -369,7 +386,6 @@ fn in_force(call: &Call, stored: Option<pb::Agreement>, times_ms: [u64; 2]) -> A
         };
         return Err(ApiError::new(ErrorCode::AgreementNotInForce, why));
     }
-    let purpose = call.context.message.purpose.as_ref().map_or("", |purpose| purpose.value.as_str());
     if !agreement.allows_purpose(purpose) {
         return Err(ApiError::plain(ErrorCode::PurposeNotAllowed));
     }

@@ -1,8 +1,12 @@
 //! Outgoing records: loaded, checked by the single visibility function, and redacted to the viewer's rights.
 
+use std::{collections::BTreeSet, sync::Arc};
+
 use alert_core::{
     alert::{
-        AlertId, Header, RecordError, RuleSet, Sight, StoredAlert, redact,
+        AlertId, Header, RecordError, RuleSet, Sight, StoredAlert,
+        party::{self, PartyEntry},
+        redact,
         rules::CodeStatus,
         shown_action,
         time::{from_ms, to_ms},
@@ -10,7 +14,7 @@ use alert_core::{
     },
     limits::{LONG_TEXT_BYTES_MAX, SHORT_TEXT_BYTES_MAX},
     pb,
-    state::{View, family::Family, read_links_of},
+    state::{Origin, View, family::Family, read_links_of},
 };
 use prost::Message;
 
@@ -66,21 +70,37 @@ fn checked_text(field: &str, text: &str, bytes_max: usize, is_free: bool) -> Api
     }
 }
 
-/// Refuses a code that its list does not hold or holds for old records only.
-pub fn known(field: &str, list: &str, value: &str, rules: &RuleSet) -> ApiResult<()> {
+/// The value of `list` that `text` means. Refuses a code that its list does not hold or holds for old records only.
+pub fn known<'a>(field: &str, list: &str, text: &'a str, rules: &'a RuleSet) -> ApiResult<&'a str> {
+    let value = rules.resolve(list, text);
     match rules.code(list, value) {
-        CodeStatus::Known(_) | CodeStatus::Unknown { closed: false } => Ok(()),
+        CodeStatus::Known(_) | CodeStatus::Unknown { closed: false } => Ok(value),
         CodeStatus::Withdrawn(_) | CodeStatus::Unknown { closed: true } | CodeStatus::NoSuchList => {
-            let message = format!("must be a current value of the list '{list}'");
-            Err(ApiError::faulty(ErrorCode::UnknownCode, vec![fault(field, "UNKNOWN_CODE", message)]))
+            let allowed = rules.list(list).map(|list| format!("; {}", list.allowed(text))).unwrap_or_default();
+            Err(unknown_code(field, format!("must be a current value of the list '{list}'{allowed}")))
         }
     }
+}
+
+/// The party that `text` names, by code or by name.
+pub fn known_party(field: &str, text: &str) -> ApiResult<PartyEntry> {
+    party::resolve(text).ok_or_else(|| unknown_code(field, party::unknown(text)))
+}
+
+/// The error for a value that is not among the allowed ones.
+pub fn unknown_code(field: &str, message: String) -> Box<ApiError> {
+    ApiError::faulty(ErrorCode::UnknownCode, vec![fault(field, "UNKNOWN_CODE", message)])
 }
 
 impl Api {
     /// Labels as the reading's state knows them.
     pub(crate) fn labels<'a>(&'a self, reading: &'a Reading) -> Labels<'a> {
         self.caches().labels(self.store().cluster().epoch, &*reading.handle.view)
+    }
+
+    /// The owners and source systems in use, whether or not the viewer sees their alerts.
+    pub(crate) fn origins(&self, reading: &Reading) -> ApiResult<Arc<BTreeSet<Origin>>> {
+        self.caches().origins(self.store().cluster().epoch, &*reading.handle.view, &reading.handle.meta)
     }
 
     /// The current version of an alert, if the viewer sees it. A hidden one answers as a missing one.

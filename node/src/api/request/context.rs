@@ -72,7 +72,7 @@ impl Context {
         if !message.search_id.is_empty() && search_id.is_err() {
             faults.push(fault("context.search_id", "MALFORMED", "must be a hyphenated UUID"));
         }
-        if !purpose.value.is_empty() && !purpose.list.is_empty() && purpose.list != lists::PURPOSE {
+        if !purpose.value.is_empty() && !purpose.list.is_empty() && !purpose.list.eq_ignore_ascii_case(lists::PURPOSE) {
             faults.push(fault("context.purpose.list", "WRONG_LIST", "the purpose must come from the list 'purpose'"));
         }
         let request = message.request_id.as_ref().map(|id| (<[u8; 16]>::try_from(id.session.as_slice()), id.sequence));

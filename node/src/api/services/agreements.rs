@@ -103,7 +103,8 @@ impl Operate for pb::PutAgreementRequest {
             .as_ref()
             .ok_or_else(|| ApiError::field("agreement", "REQUIRED", "the agreement is required"))?;
         api.change_agreement(call, &agreement.id, |here| {
-            let faults = validate_agreement(agreement, &here.rules);
+            let agreement = here.canonical(agreement);
+            let faults = validate_agreement(&agreement, &here.rules);
             let warnings = ApiError::unless_valid(ErrorCode::RecordInvalid, "agreement", faults)?;
             let (agreement, expected_version) = (agreement.encode_to_vec(), self.expected_version);
             Ok((Command::PutAgreement { agreement, expected_version }, warnings))

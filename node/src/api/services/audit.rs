@@ -1,7 +1,7 @@
 //! The audit service. It serves this node's audit log only, so auditors query every node.
 
 use alert_core::{
-    alert::time::from_ms,
+    alert::{Role, party, spelling, time::from_ms},
     audit::Chain,
     pb::{self, audit_service_server::AuditService},
     state::{command::Command, read_anchored_nodes, read_audit_anchors, read_retirement},
@@ -14,7 +14,7 @@ use crate::{
     api::{
         errors::{ApiError, ApiResult},
         pipeline::{
-            redact::{parse_id, time_ms},
+            redact::{known_party, parse_id, time_ms, unknown_code},
             unary::{Api, Operate},
         },
         request::{
@@ -75,8 +75,16 @@ impl Api {
         let from_ms = time_ms("from", times[0])?.unwrap_or(0);
         let until_ms = time_ms("until", times[1])?.unwrap_or(u64::MAX);
         let after = page.after.as_deref().and_then(|key| Some(u64::from_be_bytes(key.try_into().ok()?))).unwrap_or(0);
+        let country = match &question {
+            AuditQuestion::WhatDidAsk { country, .. } => country.clone(),
+            _ => String::new(),
+        };
         let AuditPage { records, next, missing } =
             self.audit_log().find(question, from_ms, until_ms, after, page.size).await?;
+        // A certificate may carry a code that is in no table, so it is unknown only if no record has it either.
+        if !country.is_empty() && records.is_empty() && after == 0 && next.is_none() {
+            known_party("caller.country", &country)?;
+        }
         let next_page_token = next.map(|last| page.next(self, &last.to_be_bytes())).unwrap_or_default();
         // The answer depends on no state but the retirement and the members. An auditor's question is logged too.
         let here = self.reading_at(call, Level::Local).await?;
@@ -115,10 +123,10 @@ impl Operate for pb::WhatDidAskRequest {
                 AuditQuestion::Receipt { receipt, sequence }
             }
             (Some(caller), _) => AuditQuestion::WhatDidAsk {
-                country: caller.country.clone().map(|country| country.code).unwrap_or_default(),
+                country: country(caller).map(|text| party::code_for(text).unwrap_or(text.into())).unwrap_or_default(),
                 authority: caller.authority.clone(),
                 system: caller.system.clone(),
-                role: caller.role.clone(),
+                role: role(&caller.role)?,
             },
             (None, _) => return Err(ApiError::field("caller", "REQUIRED", "a caller or a receipt is required")),
         };
@@ -126,6 +134,19 @@ impl Operate for pb::WhatDidAskRequest {
         let page = Page::open(api, call, self.page_size, &self.page_token, &asked)?;
         api.find_audit_records(call, question, [&self.from, &self.until], page).await
     }
+}
+
+fn country(caller: &pb::AuditCaller) -> Option<&str> {
+    caller.country.as_ref().map(|country| country.code.as_str())
+}
+
+/// A role's name in any case; empty = any role.
+fn role(text: &str) -> ApiResult<String> {
+    let names = Role::NAMES.map(|(_, name)| name);
+    if text.is_empty() || names.iter().any(|name| name.eq_ignore_ascii_case(text)) {
+        return Ok(text.into());
+    }
+    Err(unknown_code("caller.role", format!("unknown role; {}", spelling::allowed(text, &names))))
 }
 
 /// Where an earlier call ended its part of the check; `None` = the check begins.

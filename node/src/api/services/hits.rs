@@ -1,7 +1,7 @@
 //! Hits: the reported outcome of a candidate. A hit is visible to the bureau that owns the alert and to the reporter.
 
 use alert_core::{
-    alert::{AlertId, Label, Sight, StoredAlert, party, validate::validate_hit},
+    alert::{AlertId, Label, Sight, StoredAlert, canonicalise, party, validate::validate_hit},
     pb::{self, hit_service_server::HitService},
     state::{Hits, command::Command, family::Family, read_hit, read_version, scan_hits},
 };
@@ -164,9 +164,10 @@ impl Operate for pb::ReportHitRequest {
 
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         // The store begins the conversation.
-        let hit = pb::Hit { conversation: Vec::new(), ..self.hit.clone().unwrap_or_default() };
+        let mut hit = pb::Hit { conversation: Vec::new(), ..self.hit.clone().unwrap_or_default() };
         let alert = parse_id("hit.alert_id", &hit.alert_id)?;
         let reading = api.reading_at(call, Level::Linearizable).await?;
+        canonicalise(&mut hit, &reading.rules);
         let seen = api.check_seen(&reading, alert, hit.version_seen);
         let valid = seen.and_then(|()| {
             let faults = validate_hit(&hit, &reading.rules, reading.now_ms);

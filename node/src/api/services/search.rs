@@ -18,6 +18,7 @@ use alert_core::{
     },
 };
 use futures::{StreamExt, stream};
+use prost::Message as _;
 use tonic::{Request, Response, Status, Streaming};
 
 use super::search_batch::Message;
@@ -125,7 +126,7 @@ impl Operate for pb::CheckDuplicatesRequest {
             faults.retain(|fault| [TOO_LARGE, TOO_LONG, TOO_MANY].contains(&fault.code.as_str()));
         }
         ApiError::unless_valid(ErrorCode::RecordInvalid, "alert", faults)?;
-        let (asker, alert) = (api.clone(), alert.clone());
+        let (asker, alert) = (api.clone(), reading.canonical(alert));
         let (reading, (source, disclosed)) = api
             .work_on(call, Class::Search, reading, move |state, gone| {
                 let found = gone.watch(&*state.handle.view, |view| {
@@ -150,6 +151,9 @@ impl Operate for pb::CheckDuplicatesRequest {
 /// The pivot of two-digit years is replicated time, so that every node reads a zone in the same way.
 pub(crate) fn parsed(reading: &Reading, query: Option<&pb::Query>) -> ApiResult<ParsedQuery> {
     let query = query.ok_or_else(|| ApiError::field("query", "REQUIRED", "the query is required"))?;
+    // An oversized query is left for the parser to refuse.
+    let canonical = (query.encoded_len() <= limits::QUERY_BYTES_MAX).then(|| reading.canonical(query));
+    let query = canonical.as_ref().unwrap_or(query);
     let mut parsed = query::parse(query, civil_date(reading.handle.meta.time_ms).year, reading.normaliser)
         .map_err(|faults| ApiError::faulty(ErrorCode::QueryInvalid, faults))?;
     parsed.read_codes(&reading.rules);
@@ -167,10 +171,10 @@ impl Api {
         gone: &Gone,
     ) -> ApiResult<(Vec<pb::SourceAnswer>, Vec<pb::AuditDisclosure>)> {
         let (mut answers, mut disclosed) = (Vec::new(), Vec::new());
-        if asked.is_empty() || asked.iter().any(|source| source == SOURCE) {
+        if asked.is_empty() || asked.iter().any(|source| source.eq_ignore_ascii_case(SOURCE)) {
             answers.push(self.ask(reading, query, max_candidates, gone, &mut disclosed)?);
         }
-        for source in asked.iter().filter(|source| *source != SOURCE) {
+        for source in asked.iter().filter(|source| !source.eq_ignore_ascii_case(SOURCE)) {
             answers.push(pb::SourceAnswer {
                 source: source.clone(),
                 as_of: Some(from_ms(reading.as_of_ms)),

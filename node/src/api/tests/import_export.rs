@@ -12,11 +12,11 @@ use prost::Message;
 use super::{World, caller, code, context, nca, partner, person, under};
 use crate::{backend::ProposeError, limits::EXPORT_RECORDS_PER_MESSAGE};
 
-fn line(line: u64, alert: pb::Alert) -> pb::ImportLine {
+pub(super) fn line(line: u64, alert: pb::Alert) -> pb::ImportLine {
     pb::ImportLine { line, alert: Some(alert) }
 }
 
-async fn import(world: &World, messages: Vec<Vec<pb::ImportLine>>) -> BTreeMap<u64, pb::ImportOutcome> {
+pub(super) async fn import(world: &World, messages: Vec<Vec<pb::ImportLine>>) -> BTreeMap<u64, pb::ImportOutcome> {
     let mut context = context();
     let messages: Vec<_> =
         messages.into_iter().map(|lines| pb::ImportRequest { context: context.take(), lines }).collect();

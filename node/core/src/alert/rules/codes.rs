@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::{pb, search::normalise::number::plain};
+use crate::{alert::spelling, limits::SHORT_TEXT_BYTES_MAX, pb, search::normalise::number::plain};
 
 /// Names of the lists whose values the store itself looks at. All other lists are only checked.
 pub mod lists {
@@ -11,6 +11,7 @@ pub mod lists {
     pub const CATEGORY: &str = "category";
     pub const DATE_QUALIFIER: &str = "date-qualifier";
     pub const DELETION_REASON: &str = "deletion-reason";
+    pub const GENDER: &str = "gender";
     pub const HANDLING: &str = "handling";
     pub const IDENTITY_KIND: &str = "identity-kind";
     pub const JURISDICTION: &str = "jurisdiction";
@@ -63,6 +64,8 @@ pub mod attributes {
 pub struct CodeList {
     closed: bool,
     entries: BTreeMap<String, Entry>,
+    /// Folded spelling -> value; `None` if the spelling fits several values.
+    spellings: BTreeMap<String, Option<String>>,
 }
 
 /// One value of a list.
@@ -93,7 +96,23 @@ pub enum CodeStatus<'a> {
 impl CodeList {
     pub(super) fn new(list: &pb::CodeList) -> Self {
         let entries = list.entries.iter().map(|entry| (entry.value.clone(), Entry::new(entry))).collect();
-        Self { closed: list.closed, entries }
+        Self { closed: list.closed, spellings: spellings(&list.name, &entries), entries }
+    }
+
+    /// The value that `text` spells or labels, ignoring case, diacritics and punctuation; `None` if there is none, or
+    /// more than one.
+    pub fn resolve(&self, text: &str) -> Option<&str> {
+        match self.entries.get_key_value(text) {
+            Some((value, _)) => Some(value),
+            None if text.len() > SHORT_TEXT_BYTES_MAX => None,
+            None => self.spellings.get(&spelling::fold(text))?.as_deref(),
+        }
+    }
+
+    /// The end of an error about the unknown value `text`: the values in force, or the nearest of them.
+    pub fn allowed(&self, text: &str) -> String {
+        let in_force = self.entries().filter(|(_, entry)| !entry.withdrawn);
+        spelling::allowed(text, &in_force.map(|(value, _)| value).collect::<Vec<_>>())
     }
 
     /// False: values outside the list are taken with a warning.
@@ -129,6 +148,28 @@ impl CodeList {
             None => CodeStatus::Unknown { closed: self.closed },
         }
     }
+}
+
+/// The folded values of a list, then its folded labels where they differ from all values. Genders are also written as
+/// initials.
+fn spellings(list: &str, entries: &BTreeMap<String, Entry>) -> BTreeMap<String, Option<String>> {
+    let values = entries.keys().map(|value| (value.as_str(), value)).collect();
+    let labels =
+        entries.iter().flat_map(|(value, entry)| entry.labels.values().map(move |label| (label.as_str(), value)));
+    let initials = entries.keys().filter(|_| list == lists::GENDER).filter_map(|value| Some((value.get(..1)?, value)));
+    let mut all = BTreeMap::new();
+    // Each group overrides the one before it.
+    let groups: [Vec<(&str, &String)>; 3] = [initials.collect(), labels.collect(), values];
+    for group in groups {
+        let mut folded: BTreeMap<String, Option<String>> = BTreeMap::new();
+        for (text, value) in group {
+            let held = folded.entry(spelling::fold(text)).or_insert_with(|| Some(value.clone()));
+            held.take_if(|held| held != value);
+        }
+        all.extend(folded);
+    }
+    all.remove("");
+    all
 }
 
 impl Entry {

@@ -98,6 +98,11 @@ impl RuleSet {
         }
     }
 
+    /// The value of `list` that `text` means (see [`CodeList::resolve`]), or else `text` itself.
+    pub fn resolve<'a>(&'a self, list: &str, text: &'a str) -> &'a str {
+        self.lists.get(list).and_then(|list| list.resolve(text)).unwrap_or(text)
+    }
+
     /// An attribute of a value, known or withdrawn.
     pub fn attribute(&self, list: &str, value: &str, name: &str) -> Option<&str> {
         self.lists.get(list)?.entry(value)?.attribute(name)

@@ -42,9 +42,7 @@ fn partner(check: &mut Checker, agreement: &pb::Agreement) {
 /// What it may see.
 fn scope(check: &mut Checker, agreement: &pb::Agreement) {
     check.each("sources", &agreement.sources, LIST_ITEMS_MAX, |check, source| {
-        if check.rules.list(lists::SOURCE_SYSTEM).is_some_and(|list| list.entry(source).is_none()) {
-            check.warn(fault::UNKNOWN_CODE, "this system is not in list \"source-system\"");
-        }
+        check.source_system(source);
         check.token("", source, Required);
     });
     check.parties("owners", &agreement.owners);

@@ -5,15 +5,19 @@ use std::collections::BTreeSet;
 
 use prost_types::Timestamp;
 
+use super::mangled;
 use crate::{
     alert::{
         RuleSet,
         fault::{self, fault, warning},
         party::{self, PartyKind},
-        rules::CodeStatus,
+        rules::{CodeStatus, lists},
         time,
     },
-    limits::{CODE_BYTES_MAX, FAULTS_MAX, LIST_ITEMS_MAX, LONG_TEXT_BYTES_MAX, SHORT_TEXT_BYTES_MAX},
+    limits::{
+        CODE_BYTES_MAX, FAULTS_MAX, FAULTS_WITH_SUGGESTIONS_MAX, LIST_ITEMS_MAX, LONG_TEXT_BYTES_MAX,
+        SHORT_TEXT_BYTES_MAX,
+    },
     pb,
 };
 
@@ -32,6 +36,8 @@ pub(super) struct Checker<'a> {
     pub is_lenient: bool,
     path: String,
     faults: Vec<pb::Fault>,
+    /// How many errors have asked for suggestions.
+    suggested: usize,
     /// (list, value) of withdrawn codes that the record had before: it may keep them.
     pub kept_codes: BTreeSet<(String, String)>,
     /// (list, value) of withdrawn codes met.
@@ -46,6 +52,7 @@ impl<'a> Checker<'a> {
             is_lenient: false,
             path: String::new(),
             faults: Vec::new(),
+            suggested: 0,
             kept_codes: BTreeSet::new(),
             withdrawn_codes: BTreeSet::new(),
         }
@@ -144,6 +151,11 @@ impl<'a> Checker<'a> {
             if let Some(message) = bad_character(text, is_free) {
                 check.fault(fault::BAD_CHARACTER, message);
             }
+            if text.len() <= max_bytes && mangled::is_double_encoded(text) {
+                let message =
+                    "looks double-encoded: UTF-8 was read in another encoding; export the data again as UTF-8";
+                check.warn(fault::DOUBLE_ENCODED, message);
+            }
         };
         if field.is_empty() { walk(self) } else { self.within(field, walk) }
     }
@@ -210,14 +222,43 @@ impl<'a> Checker<'a> {
                 self.withdrawn_codes.insert(key);
             }
             CodeStatus::Unknown { closed: true } | CodeStatus::NoSuchList => {
-                self.fault_at("value", fault::UNKNOWN_CODE, &format!("list \"{list}\" has no such value"));
+                let message = format!("list \"{list}\" has no such value{}", self.allowed(list, &code.value));
+                self.fault_at("value", fault::UNKNOWN_CODE, &message);
                 return None;
             }
             CodeStatus::Unknown { closed: false } => {
-                self.warn_at("value", fault::UNKNOWN_CODE, &format!("this value is not in list \"{list}\""));
+                let message = format!("this value is not in list \"{list}\"{}", self.allowed(list, &code.value));
+                self.warn_at("value", fault::UNKNOWN_CODE, &message);
             }
         }
         Some(&code.value)
+    }
+
+    /// Warns if the source system, where the walk is, is not in its list.
+    pub fn source_system(&mut self, system: &str) {
+        let list = lists::SOURCE_SYSTEM;
+        if self.rules.list(list).is_some_and(|list| list.entry(system).is_none()) {
+            let message = format!("this system is not in list \"{list}\"{}", self.allowed(list, system));
+            self.warn(fault::UNKNOWN_CODE, &message);
+        }
+    }
+
+    /// The allowed values, to append to an error about `value`.
+    fn allowed(&mut self, list: &str, value: &str) -> String {
+        let list = self.rules.list(list).filter(|_| self.may_suggest());
+        list.map(|list| format!("; {}", list.allowed(value))).unwrap_or_default()
+    }
+
+    fn may_suggest(&mut self) -> bool {
+        self.suggested += 1;
+        self.suggested <= FAULTS_WITH_SUGGESTIONS_MAX
+    }
+
+    /// Warns if the party, where the walk is, looks like a part of the United Kingdom and is another country.
+    pub fn misleading_party(&mut self, party: &pb::Party) {
+        if let Some(caution) = party::caution(&party.code) {
+            self.warn(fault::UNUSUAL, &caution);
+        }
     }
 
     /// A party; gives what it is where it is known.
@@ -266,8 +307,8 @@ impl<'a> Checker<'a> {
         }
         let entry = party::lookup(&party.code);
         if entry.is_none() {
-            let message = "must be a code from ISO 3166 or ICAO 9303 part 3, or that of a known organisation";
-            self.fault_at("code", fault::UNKNOWN_PARTY, message);
+            let message = if self.may_suggest() { party::unknown(&party.code) } else { party::UNKNOWN.into() };
+            self.fault_at("code", fault::UNKNOWN_PARTY, &message);
         }
         entry
     }
@@ -334,6 +375,9 @@ impl<'a> Checker<'a> {
 
 /// The sentence of a fault [`fault::BAD_CHARACTER`], where a text holds a character that is forbidden.
 pub fn bad_character(text: &str, is_free: bool) -> Option<&'static str> {
+    if text.contains(char::REPLACEMENT_CHARACTER) {
+        return Some("contains the replacement character U+FFFD: letters were lost; export the data again as UTF-8");
+    }
     let is_bad = text.chars().any(|character| is_forbidden(character, is_free));
     is_bad.then_some("contains a control character or a text-direction character")
 }

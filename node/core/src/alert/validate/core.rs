@@ -76,10 +76,8 @@ pub(super) fn contact(check: &mut Checker, contact: &pb::Contact) {
 
 fn source(check: &mut Checker, source: &pb::Source) {
     check.token("system", &source.system, Required);
-    if !source.system.is_empty()
-        && check.rules.list(lists::SOURCE_SYSTEM).is_some_and(|l| l.entry(&source.system).is_none())
-    {
-        check.warn_at("system", fault::UNKNOWN_CODE, "this system is not in list \"source-system\"");
+    if !source.system.is_empty() {
+        check.within("system", |check| check.source_system(&source.system));
     }
     check.text("reference", &source.reference, Required);
     check.past_time("source_changed_at", &source.source_changed_at);

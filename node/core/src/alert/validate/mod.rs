@@ -4,6 +4,7 @@
 //! * `checker`: walks a message and collects errors
 //! * `parts`, `date`: checks that several sections share
 //! * `core`, `person`, `object`, `rest`: the sections of an alert
+//! * `mangled`: text and numbers that a wrong encoding or a spreadsheet has damaged
 //! * `minimum`: minimum fields by category and source, and quality flags
 //! * `agreement`, `hit`, `rules`, `restriction`: the other stored messages
 
@@ -12,6 +13,7 @@ mod checker;
 mod core;
 mod date;
 mod hit;
+mod mangled;
 mod minimum;
 mod object;
 mod parts;
@@ -30,6 +32,7 @@ pub use alert_base::{
 use checker::Checker;
 pub use checker::bad_character;
 pub use hit::validate_hit;
+pub use mangled::is_spreadsheet_number;
 pub use minimum::{minimum_field_paths, quality_flags};
 use parts::{mrz, number, place, place_fields};
 pub use restriction::{validate_link, validate_owner, validate_restriction};

@@ -223,6 +223,9 @@ fn plate(check: &mut Checker, plate: &Option<pb::NumberPlate>) {
 fn plate_fields(check: &mut Checker, plate: &pb::NumberPlate) {
     number(check, "number", &plate.number, Required);
     check.party("country", &plate.country, Optional);
+    if let Some(country) = &plate.country {
+        check.within("country", |check| check.misleading_party(country));
+    }
 }
 
 fn boat(check: &mut Checker, boat: &pb::Boat) {

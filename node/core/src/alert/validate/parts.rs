@@ -32,6 +32,10 @@ pub(super) fn number(check: &mut Checker, field: &str, number: &str, need: Need)
     if !number.trim().is_empty() && !number.chars().any(char::is_alphanumeric) {
         check.fault_at(field, fault::BAD_FORMAT, "must contain a letter or a digit");
     }
+    if super::is_spreadsheet_number(number) {
+        let message = "looks reformatted by a spreadsheet, so searches will miss it; enter it again as text";
+        check.warn_at(field, fault::SPREADSHEET_NUMBER, message);
+    }
 }
 
 /// (lines, characters of a line) of the formats of ICAO Doc 9303 parts 4 to 7: TD1, TD2 and MRV-B, TD3 and MRV-A.

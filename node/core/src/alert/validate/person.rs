@@ -6,7 +6,7 @@ use super::{
         Need::{self, Optional, Required},
     },
     date::{self, When},
-    number,
+    mangled, number,
 };
 use crate::{
     alert::{
@@ -120,7 +120,15 @@ fn name_texts(check: &mut Checker, name: &pb::NameForm) {
 
 fn name_text(check: &mut Checker, field: &str, text: &str, need: Need) {
     check.text(field, text, need);
-    if !text.trim().is_empty() && !text.chars().any(char::is_alphabetic) {
+    let has_no_letter = !text.trim().is_empty() && !text.chars().any(char::is_alphabetic);
+    if mangled::has_lost_characters(text) {
+        let what = if has_no_letter { "contains no letter, only" } else { "contains" };
+        let message =
+            format!("the name {what} question marks or boxes; if letters were lost, export it again as UTF-8");
+        check.warn_at(field, if has_no_letter { fault::UNUSUAL } else { fault::LOST_CHARACTERS }, &message);
+    } else if mangled::has_escapes(text) {
+        check.warn_at(field, fault::DOUBLE_ENCODED, "looks double-encoded: replace the escapes with their letters");
+    } else if has_no_letter {
         check.warn_at(field, fault::UNUSUAL, "the name contains no letter");
     }
 }

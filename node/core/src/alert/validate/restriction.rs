@@ -9,6 +9,7 @@ use super::{
 };
 use crate::{
     alert::{AlertId, RuleSet, UNITED_KINGDOM, fault, party, rules::codes::lists},
+    limits::LIST_ITEMS_MAX,
     pb,
 };
 
@@ -18,6 +19,9 @@ pub fn validate_restriction(restriction: &pb::Restriction, rules: &RuleSet, now_
     let walk = &mut check;
     let kind = walk.enumeration::<pb::RestrictionKind>("kind", restriction.kind, Required);
     walk.parties("territories", &restriction.territories);
+    for (index, territory) in restriction.territories.iter().enumerate().take(LIST_ITEMS_MAX) {
+        walk.within(&format!("territories[{index}]"), |walk| walk.misleading_party(territory));
+    }
     let flagged = kind == Some(pb::RestrictionKind::Flagged);
     let need = if flagged { Required } else { Optional };
     walk.code("substitute_action", &restriction.substitute_action, lists::ACTION, need);

@@ -1,5 +1,6 @@
 //! Validation scenarios: valid records pass, and each kind of error is reported at its field path.
 
+mod damaged_input;
 mod objects;
 mod other_messages;
 mod persons;

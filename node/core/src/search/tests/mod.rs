@@ -14,5 +14,6 @@ mod numbers;
 mod persons;
 mod scan;
 mod store;
+mod subjects;
 mod typed;
 mod visibility;

@@ -30,11 +30,11 @@ use crate::{
 /// What (owner, source system, reference) leads to. Stays after a deletion, so that an old file imported again revives
 /// nothing.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-struct SourceEntry {
-    id: AlertId,
+pub(in crate::state) struct SourceEntry {
+    pub id: AlertId,
     source_version: u64,
     /// False once the alert is a tombstone.
-    live: bool,
+    pub live: bool,
     /// Hash of the last line that a source without versions sent, as `Command::Import` has it; 0 = none.
     line_hash: u64,
 }

@@ -1,28 +1,37 @@
 //! Validate, create and update: the requests that carry a record.
 
+use std::borrow::Cow;
+
 use alert_core::{
     alert::{
-        Sight,
-        fault::{blocks, fault},
+        Sight, canonicalise_owner,
+        fault::{TOO_LARGE, TOO_MANY, blocks, fault},
         party,
         validate::{quality_flags, validate, validate_update},
     },
     pb,
-    state::command::{Command, Done},
+    state::{
+        Origin,
+        command::{Command, Done},
+    },
 };
 use prost::Message;
 
-use crate::api::{
-    errors::{ApiError, ApiResult, ErrorCode},
-    pipeline::{
-        read::Reading,
-        redact::parse_id,
-        unary::{Api, Operate},
+use super::origins::respell;
+use crate::{
+    api::{
+        errors::{ApiError, ApiResult, ErrorCode},
+        pipeline::{
+            read::Reading,
+            redact::parse_id,
+            unary::{Api, Operate},
+        },
+        request::{
+            call::Call,
+            operations::{self, Operation},
+        },
     },
-    request::{
-        call::Call,
-        operations::{self, Operation},
-    },
+    limits::RECORD_BYTES_COPIED_UNCHECKED_MAX,
 };
 
 /// A record in the form that the log carries, and what validation warned of.
@@ -54,6 +63,22 @@ pub(crate) fn prepare(alert: &pb::Alert, old: Option<&pb::Alert>, here: &Reading
     Ok(Prepared { content: own.encode_to_vec(), warnings: faults })
 }
 
+/// The record with canonical codes. A record beyond a size limit is not copied: validation refuses it anyway, and it
+/// may take hundreds of times its encoded size in memory.
+fn canonical<'a>(alert: &'a pb::Alert, here: &Reading) -> Cow<'a, pb::Alert> {
+    let is_excess = |fault: &pb::Fault| [TOO_LARGE, TOO_MANY].contains(&fault.code.as_str());
+    if alert.encoded_len() > RECORD_BYTES_COPIED_UNCHECKED_MAX
+        && validate(alert, &here.rules, here.now_ms).iter().any(is_excess)
+    {
+        return Cow::Borrowed(alert);
+    }
+    let mut alert = here.canonical(alert);
+    if let Some(owner) = alert.core.as_mut().and_then(|core| core.owner.as_mut()) {
+        canonicalise_owner(owner, &here.viewer.caller().authority, &here.rules);
+    }
+    Cow::Owned(alert)
+}
+
 /// An authority brings in its own alerts alone.
 fn foreign_owner(alert: &pb::Alert, here: &Reading) -> Option<pb::Fault> {
     let owner = alert.core.as_ref()?.owner.as_ref()?;
@@ -81,6 +106,15 @@ fn refuse(faults: Vec<pb::Fault>) -> Box<ApiError> {
 }
 
 impl Api {
+    /// The canonical form of a record that is identified by its source and reference.
+    pub(super) fn canonical_record<'a>(&self, here: &Reading, sent: &'a pb::Alert) -> ApiResult<Cow<'a, pb::Alert>> {
+        let mut alert = canonical(sent, here);
+        if let Cow::Owned(alert) = &mut alert {
+            self.keep_stored_origin(here, &Origin::of(sent), alert)?;
+        }
+        Ok(alert)
+    }
+
     /// The typed answer of a change of one alert.
     pub(in crate::api) async fn write_response(
         &self,
@@ -106,7 +140,8 @@ impl Operate for pb::ValidateRequest {
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let alert = required(&self.alert)?;
         let reading = api.reading(call, self.read.as_ref()).await?;
-        let faults = prepare(alert, None, &reading).map_or_else(|faults| faults, |prepared| prepared.warnings);
+        let alert = api.canonical_record(&reading, alert)?;
+        let faults = prepare(&alert, None, &reading).map_or_else(|faults| faults, |prepared| prepared.warnings);
         let answer = Some(api.disclose(call, &reading, Vec::new()).await?);
         Ok(pb::ValidateResponse { answer, faults })
     }
@@ -126,7 +161,8 @@ impl Operate for pb::CreateRequest {
             ));
         }
         api.change(call, |here| {
-            let Prepared { content, warnings } = prepare(alert, None, here).map_err(refuse)?;
+            let alert = api.canonical_record(here, alert)?;
+            let Prepared { content, warnings } = prepare(&alert, None, here).map_err(refuse)?;
             Ok((Command::Create { id: api.new_id(), alert: content, as_draft: self.as_draft }, warnings))
         })
         .await
@@ -150,7 +186,14 @@ impl Operate for pb::UpdateRequest {
         api.change(call, |here| {
             let old = api.find(here, id)?.filter(|seen| seen.sight == Sight::Owner);
             let old = old.map(|seen| seen.stored.to_alert()).transpose()?;
-            let Prepared { content, warnings } = prepare(alert, old.as_ref(), here).map_err(refuse)?;
+            let (sent, mut alert) = (Origin::of(alert), canonical(alert, here));
+            // An update that leaves the origin as it is must not move the record to another spelling of it.
+            if let Cow::Owned(alert) = &mut alert
+                && old.as_ref().is_some_and(|old| Origin::of(old) == sent)
+            {
+                respell(alert, &sent);
+            }
+            let Prepared { content, warnings } = prepare(&alert, old.as_ref(), here).map_err(refuse)?;
             Ok((Command::Update { id, expected_version: self.expected_version, alert: content }, warnings))
         })
         .await

@@ -3,10 +3,13 @@
 use alert_core::pb;
 
 use crate::api::{
-    errors::ApiResult,
+    admission::Class,
+    errors::{ApiError, ApiResult},
     pipeline::{
-        redact::{given_link, given_record, parse_id},
+        read::Reading,
+        redact::{Seen, given_link, given_record, parse_id, short_text},
         unary::{Api, Operate},
+        worker::Gone,
     },
     request::{
         call::Call,
@@ -19,9 +22,8 @@ impl Operate for pb::GetRequest {
     type Reply = pb::GetResponse;
 
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
-        let id = parse_id("alert_id", &self.alert_id)?;
-        let reading = api.reading(call, self.read.as_ref()).await?;
-        let seen = api.find_or_refuse(&reading, id)?;
+        let (reading, seen) = find(self, api, call).await?;
+        let id = seen.id;
         let record = api.record(&reading, &seen)?;
         let links = if self.with_links { api.links(&reading, id)? } else { Vec::new() };
         let linked = links.iter().filter_map(|link| given_link(link, id));
@@ -32,4 +34,24 @@ impl Operate for pb::GetRequest {
             links,
         })
     }
+}
+
+/// The alert that the request names, and the state in which it was found.
+async fn find(request: &pb::GetRequest, api: &Api, call: &Call) -> ApiResult<(Reading, Seen)> {
+    let Some(reference) = request.reference.clone() else {
+        let id = parse_id("alert_id", &request.alert_id)?;
+        let reading = api.reading(call, request.read.as_ref()).await?;
+        let seen = api.find_or_refuse(&reading, id)?;
+        return Ok((reading, seen));
+    };
+    if !request.alert_id.is_empty() {
+        return Err(ApiError::field("reference", "INCONSISTENT", "give either alert_id or reference, not both"));
+    }
+    if short_text("reference.reference", &reference.reference)?.is_empty() {
+        return Err(ApiError::field("reference.reference", "REQUIRED", "the owner's reference is required"));
+    }
+    let reading = api.reading(call, request.read.as_ref()).await?;
+    let finder = api.clone();
+    let work = move |state: &Reading, _: &Gone| finder.find_by_reference(state, &reference);
+    api.work_on(call, Class::Search, reading, work).await
 }

@@ -110,14 +110,15 @@ struct Checked {
 impl Checked {
     fn new(api: &Api, line: &pb::ImportLine, here: &Reading) -> ApiResult<Self> {
         let refused = |faults| Ok(Self { content: None, line_hash: 0, faults });
-        let Some(alert) = &line.alert else {
+        let Some(sent) = &line.alert else {
             return refused(vec![fault("alert", "REQUIRED", "the record is required")]);
         };
-        let source = alert.core.as_ref().and_then(|core| core.source.as_ref());
+        let source = sent.core.as_ref().and_then(|core| core.source.as_ref());
         let Some(source) = source.filter(|source| !source.system.is_empty() && !source.reference.is_empty()) else {
             let message = "an imported record needs a source system and reference to identify it";
             return refused(vec![fault("core.source", "REQUIRED", message)]);
         };
+        let alert = &*api.canonical_record(here, sent)?;
         // New content of an own alert may hold the codes that it had before.
         let held = read_source(&*here.handle.view, alert)?;
         let held = held.map(|id| api.find(here, id)).transpose()?.flatten().filter(|seen| seen.sight == Sight::Owner);
@@ -131,7 +132,8 @@ impl Checked {
         match prepared {
             Ok(prepared) => Ok(Self {
                 content: Some(prepared.content),
-                line_hash: if source.source_version == 0 { hash_of(alert) } else { 0 },
+                // Of the line as sent, so that the hash depends neither on the release nor on the code lists.
+                line_hash: if source.source_version == 0 { hash_of(sent) } else { 0 },
                 faults: prepared.warnings,
             }),
             Err(faults) => refused(faults),

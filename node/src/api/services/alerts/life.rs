@@ -2,6 +2,7 @@
 
 use alert_core::{
     alert::{
+        canonicalise_owner,
         rules::lists,
         validate::{validate_owner, validate_restriction},
     },
@@ -79,12 +80,22 @@ life! {
         ground: ground(this)?,
         by: officer(call),
     };
-    WithdrawConsentRequest = WITHDRAW_CONSENT, |this, _call, id| Command::WithdrawConsent {
-        id,
-        expected_version: this.expected_version,
-        victim_index: this.victim_index,
-        field_categories: this.field_categories.iter().map(|code| code.value.clone()).collect(),
-    };
+}
+
+impl Operate for pb::WithdrawConsentRequest {
+    const OPERATION: &'static Operation = &operations::WITHDRAW_CONSENT;
+    type Reply = pb::WriteResponse;
+
+    async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
+        let id = parse_id("alert_id", &self.alert_id)?;
+        let (expected_version, victim_index) = (self.expected_version, self.victim_index);
+        api.change(call, |here| {
+            let value = |code: &pb::Code| here.rules.resolve("victim-field", &code.value).to_owned();
+            let field_categories = self.field_categories.iter().map(value).collect();
+            Ok((Command::WithdrawConsent { id, expected_version, victim_index, field_categories }, Vec::new()))
+        })
+        .await
+    }
 }
 
 impl Operate for pb::CancelRequest {
@@ -98,9 +109,9 @@ impl Operate for pb::CancelRequest {
             return Err(ApiError::field("reason", "REQUIRED", "a code from the list 'deletion-reason' is required"));
         }
         let expected_version = self.expected_version;
-        let command = Command::Cancel { id, expected_version, reason: reason.into(), by: officer(call) };
         api.change(call, |here| {
-            known("reason", lists::DELETION_REASON, reason, &here.rules).map(|()| (command, Vec::new()))
+            let reason = known("reason", lists::DELETION_REASON, reason, &here.rules)?.into();
+            Ok((Command::Cancel { id, expected_version, reason, by: officer(call) }, Vec::new()))
         })
         .await
     }
@@ -123,6 +134,7 @@ impl Operate for pb::RestrictRequest {
             restriction.requested_by = officer(call);
         }
         api.change(call, |here| {
+            let restriction = here.canonical(&restriction);
             let faults = validate_restriction(&restriction, &here.rules, here.now_ms);
             let warnings = ApiError::unless_valid(ErrorCode::RequestInvalid, "restriction", faults)?;
             let (expected_version, restriction) = (self.expected_version, restriction.encode_to_vec());
@@ -142,7 +154,9 @@ impl Operate for pb::TransferOwnerRequest {
             ApiError::field("new_owner", "REQUIRED", "the party and authority of the new owner are required")
         })?;
         api.change(call, |here| {
-            let faults = validate_owner(owner, &here.rules);
+            let mut owner = here.canonical(owner);
+            canonicalise_owner(&mut owner, &call.caller().authority, &here.rules);
+            let faults = validate_owner(&owner, &here.rules);
             let warnings = ApiError::unless_valid(ErrorCode::RequestInvalid, "new_owner", faults)?;
             let (expected_version, owner) = (self.expected_version, owner.encode_to_vec());
             Ok((Command::TransferOwner { id, expected_version, owner }, warnings))

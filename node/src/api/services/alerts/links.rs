@@ -36,6 +36,7 @@ impl Operate for pb::LinkRequest {
             ..Default::default()
         };
         let mut here = api.here(call).await?;
+        let link = here.canonical(&link);
         let judged = ApiError::unless_valid(ErrorCode::RequestInvalid, "", validate_link(&link, &here.rules))
             .map(|warnings| (Command::Link { id: api.new_id(), link: link.encode_to_vec() }, warnings));
         let (done, _) = api.propose_judged(call, &here, judged).await?;

@@ -57,7 +57,7 @@ impl Api {
         limit: usize,
         gone: &Gone,
     ) -> ApiResult<Found> {
-        filter.check_rights(&reading.viewer)?;
+        let filter = filter.resolve(self, reading)?;
         let labels = self.labels(reading);
         let mut decided: BTreeMap<LabelId, Option<Sight>> = BTreeMap::new();
         let mut found = Found { records: Vec::new(), disclosed: Vec::new(), last: None };

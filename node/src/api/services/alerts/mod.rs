@@ -2,7 +2,7 @@
 //!
 //! * `content`: create and update; `life`: lifecycle writes that leave the content unchanged; `links`; `attachments`
 //! * `get`, `list`, `history`, `due`: reads; `import`, `export`: bulk transfer
-//! * `filter`, `page`: filters and pagination
+//! * `filter`, `page`: filters and pagination; `origins`: look-ups by an owner's reference
 
 mod attachments;
 mod content;
@@ -15,6 +15,7 @@ mod import;
 mod life;
 mod links;
 mod list;
+mod origins;
 mod page;
 
 use alert_core::pb::{self, alert_service_server::AlertService};

@@ -233,7 +233,7 @@ impl Watching {
             if is_compacted(reading, position.revision) {
                 return Ok(Found::Restart(COMPACTED));
             }
-            filter.check_rights(&reading.viewer)?;
+            let filter = Arc::new(filter.resolve(&api, reading)?);
             let mut look = Look::new(api, reading.clone(), filter, position.scope);
             look.stretch(position.revision, gone).map(Found::Stretch)
         };

@@ -4,9 +4,12 @@
 //! comparison each party has one canonical code, which is alpha-2 where one exists. Records keep their original code.
 //! Labels, index keys and queries use the canonical one.
 
+mod names;
 mod table;
 
 use std::{collections::BTreeMap, sync::LazyLock};
+
+pub use names::{UNKNOWN, caution, code_for, resolve, unknown};
 
 /// What a party code stands for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -50,6 +53,7 @@ static BY_CODE: LazyLock<BTreeMap<&'static str, PartyEntry>> = LazyLock::new(|| 
 });
 
 /// Finds a party by any of its codes; case and surrounding spaces do not matter, nor does the filler `<` of an MRZ.
+/// Index keys and labels depend on its results, so they must not change. [`resolve`] also reads names.
 pub fn lookup(code: &str) -> Option<PartyEntry> {
     let trimmed = code.trim_matches([' ', '<']);
     if let Some(found) = BY_CODE.get(trimmed) {
