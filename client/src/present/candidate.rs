@@ -1,21 +1,28 @@
 //! Formats one candidate with the details that an officer needs at the roadside.
 
+use alert_base::spelling::fold;
 use alert_proto::v1 as pb;
 
-use super::words::{code, field, loud, owner, text};
+use super::{
+    details::describe,
+    escaped,
+    words::{code, field, joined, loud, owner, text},
+};
 
 /// Formats a candidate: a heading line, then indented fields.
 pub fn candidate(found: &pb::Candidate) -> String {
-    let kind = match (found.subject_kind(), code(&found.object_class)) {
+    let found = &escaped(found);
+    // If an identity matched, the class is that of an object which merely belongs to the subject.
+    let class = code(&found.object_class).filter(|_| found.identity_kind.is_none());
+    let kind = match (found.subject_kind(), class) {
         (_, Some(class)) => class,
         (pb::SubjectKind::Person, None) => "person".to_owned(),
         (pb::SubjectKind::Organisation, None) => "organisation".to_owned(),
         (pb::SubjectKind::Object, None) => "object".to_owned(),
         (pb::SubjectKind::Unspecified, None) => "alert".to_owned(),
     };
-    let title = if found.title.is_empty() { String::new() } else { format!(" {}", found.title) };
     let urgent = if code(&found.urgency).is_some() { "  URGENT" } else { "" };
-    let mut out = format!("{kind}{title}  (score {}){urgent}\n", points(found.score));
+    let mut out = format!("{}  (score {}){urgent}\n", joined([kind, headline(found)], " "), points(found.score));
     let mut line = |label: &str, text: String| {
         if !text.is_empty() {
             out.push_str(&field(label, &text, 3));
@@ -33,7 +40,7 @@ pub fn candidate(found: &pb::Candidate) -> String {
         line("identity", identity_words(&identity));
     }
     line("why", found.explanation.as_ref().map(why).unwrap_or_default());
-    line("owner", found.owner.as_ref().map(owner).unwrap_or_default());
+    line("owner", found.owner.clone().map(owner).unwrap_or_default());
     line("photo", if found.has_photo { "yes, fetch it with the record" } else { "none" }.to_owned());
     let source = found
         .source
@@ -43,6 +50,15 @@ pub fn candidate(found: &pb::Candidate) -> String {
     line("source", source);
     line("id", format!("{} version {}", found.alert_id, found.version));
     out
+}
+
+/// The name and dates of birth as entered, after the title unless that is the same name.
+fn headline(found: &pb::Candidate) -> String {
+    let is_same = !found.name.is_empty() && fold(&found.title) == fold(&found.name);
+    let title = if is_same { String::new() } else { found.title.clone() };
+    let dates = joined(found.birth_dates.iter().map(|born| describe(&mut born.clone())), " or ");
+    let born = if dates.is_empty() { dates } else { format!("born {dates}") };
+    joined([title, joined([found.name.clone(), born], ", ")], ": ")
 }
 
 fn points(score: u32) -> String {

@@ -1,9 +1,12 @@
 //! Formats responses for an officer: the match, its explanation, the action and the contact. Search output always says
 //! whether the search was complete.
 //!
-//! The functions return text and print nothing. Text is wrapped at [`WIDTH`] columns.
+//! The functions return text and print nothing. Text is wrapped at [`WIDTH`] columns. Stored text is escaped
+//! ([`one_line`]), so it cannot imitate another line.
 
 mod candidate;
+mod details;
+mod escape;
 mod record;
 mod verdict;
 mod words;
@@ -12,9 +15,10 @@ use alert_proto::v1 as pb;
 
 pub use self::{
     candidate::candidate,
-    record::record,
+    escape::{escaped, harmless, one_line},
+    record::{link, record, subject},
     verdict::{Verdict, verdict},
-    words::{date, fault, name, party, time},
+    words::{country, date, fault, name, party, time},
 };
 use crate::BatchAnswer;
 
@@ -43,15 +47,17 @@ pub const CAUTION: &str = "CAUTION: answered without a quorum; newer alerts and 
 /// assert!(present::search(&answer).starts_with("NO HIT: fully searched (UK)"));
 /// ```
 pub fn search(response: &pb::SearchResponse) -> String {
+    let response = escaped(response);
     answers(&response.sources, &response.warnings, response.answer.as_ref())
 }
 
 /// Formats one result of a batch search, headed by the caller's key.
 pub fn keyed(found: &BatchAnswer) -> String {
     let BatchAnswer { answer, context } = found;
+    let (answer, context) = (escaped(answer), context.as_deref().map(escaped));
     let body = match &answer.error {
         Some(error) => format!("NOT SEARCHED because {}: {}\n", error.code, error.message),
-        None => answers(&answer.sources, &answer.warnings, context.as_deref()),
+        None => answers(&answer.sources, &answer.warnings, context.as_ref()),
     };
     format!("[{}] {body}", answer.key)
 }

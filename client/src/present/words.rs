@@ -1,10 +1,23 @@
 //! Formats small API values as text.
 
+use std::mem::take;
+
 use alert_proto::v1 as pb;
+
+use super::{details::inline, one_line};
 
 /// A coded value as words: "suicide-risk" becomes "suicide risk".
 pub(super) fn code(code: &Option<pb::Code>) -> Option<String> {
-    code.as_ref().filter(|code| !code.value.is_empty()).map(|code| code.value.replace(['-', '_'], " "))
+    code.as_ref().filter(|code| !code.value.is_empty()).map(|code| code_words(&code.value))
+}
+
+pub(super) fn code_words(value: &str) -> String {
+    value.replace(['-', '_'], " ")
+}
+
+/// The parts that are not empty, with `separator` between them.
+pub(super) fn joined(parts: impl IntoIterator<Item = String>, separator: &str) -> String {
+    parts.into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join(separator)
 }
 
 /// A coded value as shouted words.
@@ -15,6 +28,26 @@ pub(super) fn loud(value: &Option<pb::Code>) -> Option<String> {
 /// Formats a country or organisation as its code.
 pub fn party(party: &pb::Party) -> String {
     party.code.clone()
+}
+
+/// Formats a country or organisation as its code and name: "NI (Nicaragua)". An unknown code is shown alone.
+pub fn country(party: &pb::Party) -> String {
+    match alert_base::party::lookup(&party.code) {
+        Some(entry) => format!("{} ({})", party.code, entry.name()),
+        None => party.code.clone(),
+    }
+}
+
+/// Formats a date of birth: "1990-05-17", "circa 1990", "1988 to 1992". Takes what it shows out of `born`.
+pub(super) fn birth_date(born: &mut pb::BirthDate) -> String {
+    let until = born.year_to.take().map(|year| format!("to {year}"));
+    let qualifier =
+        code(&born.qualifier.take()).filter(|word| word != "exact" && !(word == "range" && until.is_some()));
+    let day = match (born.year.take(), born.month.take(), born.day.take()) {
+        (None, None, None) if !born.as_given.is_empty() => take(&mut born.as_given),
+        (year, month, day) => date(year, month, day),
+    };
+    joined([qualifier.unwrap_or_default(), day, until.unwrap_or_default()], " ")
 }
 
 /// Formats a partial date: "1990-05-17", "1990-05", "1990", "????-05-17".
@@ -56,7 +89,7 @@ pub fn fault(fault: &pb::Fault) -> String {
     let place = if fault.field_path.is_empty() { String::new() } else { format!("{}: ", fault.field_path) };
     let text =
         if fault.message.is_empty() { fault.code.clone() } else { format!("{} ({})", fault.message, fault.code) };
-    format!("{place}{text}")
+    one_line(&format!("{place}{text}")).into_owned()
 }
 
 /// The text in English where there is one, or else the first.
@@ -66,33 +99,24 @@ pub(super) fn text(texts: &[pb::LocalisedText]) -> Option<&str> {
 }
 
 /// The owner and how to reach it.
-pub(super) fn owner(owner: &pb::Owner) -> String {
-    let mut words = Vec::new();
-    if let Some(party) = owner.party.as_ref().filter(|party| !party.code.is_empty()) {
-        words.push(party.code.clone());
-    }
-    words.extend(code(&owner.authority));
-    let mut text = words.join(" ");
-    if let Some(contact) = &owner.contact {
-        let mut ways: Vec<String> = [&contact.name, &contact.phone, &contact.email]
-            .into_iter()
-            .filter(|way| !way.is_empty())
-            .cloned()
-            .collect();
-        if contact.available_24h {
-            ways.push("24 hours".to_owned());
-        }
-        if !ways.is_empty() {
-            text = format!("{text}; {}", ways.join(", "));
-        }
-    }
-    text
+pub(super) fn owner(mut owner: pb::Owner) -> String {
+    let party = owner.party.take().unwrap_or_default();
+    // Most owners are British, and the room on the line is needed for the contact.
+    let party = if party.code == "GB" { party.code } else { country(&party) };
+    let who = joined([party, code(&owner.authority.take()).unwrap_or_default()], " ");
+    let mut contact = owner.contact.take().unwrap_or_default();
+    let hours = if take(&mut contact.available_24h) { "24 hours" } else { "" };
+    let ways = [take(&mut contact.name), take(&mut contact.phone), take(&mut contact.email), hours.to_owned()];
+    let ways = joined(ways.into_iter().chain([inline(&mut contact)]), ", ");
+    joined([who, ways, inline(&mut owner)], "; ")
 }
 
 /// Lines of "label: text", the text wrapped under itself.
 pub(super) fn field(label: &str, text: &str, indent: usize) -> String {
     const LABEL: usize = 11;
-    let head = format!("{:indent$}{label:<LABEL$} ", "");
+    // A long label needs a wider gap to stand apart from its text.
+    let gap = if label.len() > LABEL { "  " } else { " " };
+    let head = format!("{:indent$}{label:<LABEL$}{gap}", "");
     let hang = head.chars().count();
     let mut out = String::new();
     for (number, line) in wrap(text, super::WIDTH.saturating_sub(hang).max(20)).iter().enumerate() {

@@ -144,6 +144,52 @@ async fn nothing_that_others_wrote_steers_the_terminal() {
 }
 
 #[tokio::test]
+async fn a_line_feed_in_stored_text_adds_no_row() {
+    let desk = Desk::new().await;
+    let id = desk.put("1\nFORGED").await;
+    for arguments in [&["get", &id][..], &["list"]] {
+        let shown = desk.run(arguments).await.data;
+        assert!(shown.contains(r"1\nFORGED") && !shown.contains("\nFORGED"), "{shown}");
+    }
+}
+
+#[tokio::test]
+async fn a_search_in_json_has_its_verdict_and_id() {
+    use pb::SourceStatus::{Complete, TimedOut};
+    let desk = Desk::new().await;
+    for (status, count, coincidences, verdict, code) in [
+        (Complete, 0, 0, "NO_HIT", 0),
+        (Complete, 0, 1, "PERSONS_LEFT_OUT", 0),
+        (Complete, 1, 1, "CANDIDATES", 0),
+        (TimedOut, 1, 0, "NOT_FULLY_SEARCHED", 5),
+    ] {
+        let candidates = vec![pb::Candidate::default(); count];
+        desk.cluster.state().search_answer.sources =
+            vec![pb::SourceAnswer { status: status as i32, candidates, coincidences, ..Default::default() }];
+        let ran = desk.run(&["search", "number", "123", "--json"]).await;
+        assert_eq!((ran.code, ran.json()["verdict"].as_str()), (code, Some(verdict)));
+        let id = ran.json()["searchId"].as_str().unwrap().to_owned();
+        assert!(ran.talk.starts_with(&format!("search id {id}\n")), "{}", ran.talk);
+    }
+}
+
+#[tokio::test]
+async fn countries_are_echoed_by_name_and_a_misleading_territory_needs_confirmation() {
+    let desk = Desk::new().await;
+    let plate = desk.run(&["search", "vehicle", "--plate", "ABZ 1234", "--country", "ni"]).await.data;
+    assert!(plate.contains("country NI is Nicaragua, not Northern Ireland: use GB-NIR"), "{plate}");
+    let person = desk.run(&["search", "person", "Ida", "--nationality", "IR", "--nationality", "ireland"]).await.data;
+    assert!(person.contains("nationality IR is Iran\n") && person.contains("nationality ireland is IE\n"), "{person}");
+
+    let id = desk.put("1").await;
+    let effects = desk.cluster.state().effects;
+    let options = ["--kind", "SUSPENDED", "--territory", "NI", "--requested-by", "court", "--decision", "order"];
+    let refused = desk.run(&[&["restrict", &id][..], &options].concat()).await;
+    assert!(refused.code == 2 && refused.talk.starts_with("territory NI is Nicaragua"), "{}", refused.talk);
+    assert_eq!(desk.cluster.state().effects, effects);
+}
+
+#[tokio::test]
 async fn the_exit_code_says_what_went_wrong() {
     let desk = Desk::new().await;
     assert_eq!(desk.run(&["get", "no-such-alert"]).await.code, 3);

@@ -4,6 +4,7 @@ mod alertctl;
 mod blocking;
 mod calls;
 mod constructors;
+mod every_field;
 mod fake;
 mod fuzz_import;
 mod observed;

@@ -66,7 +66,9 @@ fn wanted_person() -> pb::Candidate {
         owner: owner(),
         has_photo: true,
         subject_kind: pb::SubjectKind::Person as i32,
-        title: "Ekaterina IVANOVA, 1984-03-07".into(),
+        title: "EKATERINA IVANOVA".into(),
+        name: "Ekaterina Ivanova".into(),
+        birth_dates: vec![pb::BirthDate { year: Some(1984), month: Some(3), day: Some(7), ..Default::default() }],
         source: Some(pb::Source { system: "UK".into(), reference: "NCA-1".into(), ..Default::default() }),
         urgency: code("urgency", "urgent"),
         ..Default::default()
@@ -122,6 +124,31 @@ fn candidates_show_what_the_roadside_needs() {
         }],
     };
     golden("candidates.txt", &present::search(&answer));
+}
+
+#[test]
+fn a_candidate_found_by_number_shows_its_name_and_dates_of_birth() {
+    let mut found = pb::Candidate { title: "712345678".into(), urgency: None, ..wanted_person() };
+    found.object_class = code("object-class", "vehicle");
+    let qualifier = code("date-qualifier", "range");
+    found.birth_dates.push(pb::BirthDate { year: Some(1980), year_to: Some(1982), qualifier, ..Default::default() });
+    let heading = "person 712345678: Ekaterina Ivanova, born 1984-03-07 or 1980 to 1982  (score 93.12 of 100)";
+    assert_eq!(present::candidate(&found).lines().next(), Some(heading));
+}
+
+#[test]
+fn the_subject_of_a_list_is_never_the_victim_of_a_misuse() {
+    let identity = |kind: &str, surname: &str| pb::Identity::new(kind, pb::NameForm::new("Ida", surname));
+    let own = identity("confirmed", "Own").born(pb::PartialDate::ymd(1970, 1, 2));
+    let subject = |identities| {
+        let identities = Some(pb::IdentitySection { identities, ..Default::default() });
+        present::subject(&pb::Alert { identities, ..Default::default() })
+    };
+    assert_eq!(
+        subject(vec![identity("misused", "Victim"), identity("alias-low", "Alias"), own]),
+        "Ida OWN, born 1970-01-02"
+    );
+    assert_eq!(subject(vec![identity("misused", "Victim")]), "");
 }
 
 #[test]

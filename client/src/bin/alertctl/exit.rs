@@ -59,7 +59,7 @@ impl From<Error> for Failure {
         } else {
             Exit::Failed
         };
-        let mut message = error.to_string();
+        let mut message = present::one_line(&error.to_string()).into_owned();
         for fault in &error.faults {
             let kind = if fault.warning { "warning" } else { "fault" };
             message.push_str(&format!("\n  {kind}: {}", present::fault(fault)));

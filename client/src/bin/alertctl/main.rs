@@ -7,6 +7,7 @@ mod arguments;
 mod cli;
 mod command;
 mod confirm;
+mod countries;
 mod exit;
 mod files;
 mod output;

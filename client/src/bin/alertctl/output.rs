@@ -1,14 +1,19 @@
-//! Output. Standard output carries only data, and [`say`] writes messages to standard error. Untrusted text is escaped
-//! by [`harmless`] before it reaches a terminal.
+//! Output. Standard output carries only data, and [`say`] writes messages to standard error.
+//!
+//! Untrusted text never reaches a terminal as it is. [`Output::message`], [`table`] and [`facts`] put each value on one
+//! line, so that it cannot imitate another row. All finished output passes through [`harmless`].
 
 use std::{
-    borrow::Cow,
     fmt::Display,
     io::{self, Write},
 };
 
-use alert_base::text::is_forbidden;
-use alert_client::json::{self, JsonMessage};
+pub use alert_client::present::harmless;
+use alert_client::{
+    json::{self, JsonMessage},
+    present::{escaped, one_line},
+};
+use alert_proto::reflect::Reflect;
 use comfy_table::{ContentArrangement, Table, presets};
 
 use crate::{cli::Format, exit::Failure};
@@ -29,8 +34,11 @@ impl Output {
     }
 
     /// A message, or what a person reads of it.
-    pub fn message<M: JsonMessage>(self, message: &M, table: impl FnOnce(&M) -> String) -> Result<(), Failure> {
-        let text = if self.is_json() { json::to_string_pretty(message) } else { table(message) };
+    pub fn message<M>(self, message: &M, table: impl FnOnce(&M) -> String) -> Result<(), Failure>
+    where
+        M: JsonMessage + Reflect + Clone,
+    {
+        let text = if self.is_json() { json::to_string_pretty(message) } else { table(&escaped(message)) };
         self.text(&text)
     }
 
@@ -54,26 +62,6 @@ pub fn say(text: impl Display) {
     eprintln!("{}", harmless(&text.to_string()));
 }
 
-/// The text with each character that a terminal would obey, or that turns the text around it, written out: `\u001b`. In
-/// JSON, where serde escapes some of them alone, that is the same character.
-pub fn harmless(text: &str) -> Cow<'_, str> {
-    let is_bad = |character| is_forbidden(character, true);
-    if !text.contains(is_bad) {
-        return Cow::Borrowed(text);
-    }
-    let mut out = String::with_capacity(text.len() + 64);
-    for character in text.chars() {
-        if is_bad(character) {
-            for unit in character.encode_utf16(&mut [0; 2]) {
-                out.push_str(&format!("\\u{unit:04x}"));
-            }
-        } else {
-            out.push(character);
-        }
-    }
-    Cow::Owned(out)
-}
-
 /// Whoever reads the output may stop reading: that ends the tool quietly. Any other error comes back.
 pub fn broken_pipe(error: io::Error) -> io::Result<()> {
     if error.kind() == io::ErrorKind::BrokenPipe {
@@ -88,25 +76,33 @@ pub fn table<const N: usize>(head: [&str; N], rows: impl IntoIterator<Item = [St
     table.load_style(presets::NOTHING).set_content_arrangement(ContentArrangement::Disabled);
     table.set_header(head);
     for row in rows {
-        table.add_row(row);
+        table.add_row(row.iter().map(|cell| one_line(cell)));
     }
     // Every line begins with the padding of its first cell.
     let line = |line: &str| line.strip_prefix(' ').unwrap_or(line).trim_end().to_owned();
     table.to_string().lines().map(line).collect::<Vec<_>>().join("\n")
 }
 
+/// As much of `text` as fits into a table cell; `-o json` has all of it.
+pub fn shortened(text: &str, characters_max: usize) -> String {
+    match text.char_indices().nth(characters_max) {
+        Some((end, _)) => format!("{}...", &text[..end]),
+        None => text.to_owned(),
+    }
+}
+
 /// Two columns without a head: what, and its value.
 pub fn facts(rows: impl IntoIterator<Item = (&'static str, String)>) -> String {
     let rows: Vec<_> = rows.into_iter().filter(|(_, value)| !value.is_empty()).collect();
     let width = rows.iter().map(|(what, _)| what.len()).max().unwrap_or_default();
-    // Further lines of a value stand below its first one: none passes for another fact.
-    let further = format!("\n{:width$}  ", "");
-    let row = |(what, value): &(&str, String)| format!("{what:<width$}  {}", value.replace('\n', &further));
+    let row = |(what, value): &(&str, String)| format!("{what:<width$}  {}", one_line(value));
     rows.iter().map(row).collect::<Vec<_>>().join("\n")
 }
 
 #[cfg(test)]
 mod tests {
+    use std::borrow::Cow;
+
     use super::*;
 
     #[test]
@@ -121,6 +117,12 @@ mod tests {
     #[test]
     fn no_line_of_a_value_passes_for_another_fact() {
         let told = facts([("why not", "busy\nanswered  yes".to_owned()), ("answered", "no".to_owned())]);
-        assert_eq!(told, "why not   busy\n          answered  yes\nanswered  no");
+        assert_eq!(told, "why not   busy\\nanswered  yes\nanswered  no");
+    }
+
+    #[test]
+    fn no_line_of_a_cell_passes_for_another_row() {
+        let told = table(["WHY", "BY"], [["check\nforged\trow".to_owned(), "desk".to_owned()]]);
+        assert_eq!(told, "WHY                 BY\ncheck\\nforged\\trow  desk");
     }
 }

@@ -131,14 +131,14 @@ fn values(codes: &[pb::Code]) -> String {
 fn one(agreement: &pb::Agreement) -> String {
     let quota = agreement.quota.unwrap_or_default();
     let limit = |value: u64| if value == 0 { "no limit".to_owned() } else { value.to_string() };
-    let parties = |parties: &[pb::Party]| parties.iter().map(present::party).collect::<Vec<_>>().join(", ");
+    let parties = |parties: &[pb::Party]| parties.iter().map(present::country).collect::<Vec<_>>().join(", ");
     let home =
         if agreement.sources.is_empty() && agreement.owners.is_empty() { "owned by the United Kingdom" } else { "" };
     facts([
         ("id", agreement.id.clone()),
         ("version", agreement.version.to_string()),
         ("state", state(agreement)),
-        ("partner", agreement.partner.clone().unwrap_or_default().code),
+        ("partner", present::country(&agreement.partner.clone().unwrap_or_default())),
         ("authorities", values(&agreement.authorities)),
         ("alerts", home.to_owned()),
         ("sources", agreement.sources.join(", ")),

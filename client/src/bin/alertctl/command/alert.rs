@@ -6,33 +6,64 @@ use clap::{Args, ValueEnum};
 use crate::{
     App,
     arguments::time,
+    countries,
     exit::{Exit, Failure},
-    output::table,
+    output::{say, shortened, table},
 };
 
 /// Records of one page.
 pub const PAGE_RECORDS: u32 = 500;
+/// Most characters of a subject in a list.
+const SUBJECT_CHARACTERS_MAX: usize = 100;
 
 /// Arguments of `get`.
 #[derive(Args)]
 pub struct Get {
     /// The alert's id.
-    id: String,
+    #[arg(required_unless_present = "reference", conflicts_with_all = ["reference", "source", "owner", "authority"])]
+    id: Option<String>,
+    /// Fetch the alert by its owner's reference instead of its id.
+    #[arg(long)]
+    reference: Option<String>,
+    /// The source system, if several alerts have the reference.
+    #[arg(long, requires = "reference")]
+    source: Option<String>,
+    /// The owner's country or organisation, if several alerts have the reference.
+    #[arg(long, requires = "reference")]
+    owner: Option<String>,
+    /// The owner's authority, if several alerts have the reference.
+    #[arg(long, requires = "reference")]
+    authority: Option<String>,
     /// Also show the alert's links.
     #[arg(long)]
     links: bool,
 }
 
 pub async fn get(app: &App, arguments: Get) -> Result<Exit, Failure> {
-    let request = pb::GetRequest { alert_id: arguments.id, with_links: arguments.links, ..Default::default() };
-    let answer = app.client.get(request).await?;
-    app.output.message(&answer, |answer| {
-        let mut text = answer.record.as_ref().map(present::record).unwrap_or_default();
-        for link in &answer.links {
-            let kind = link.kind.as_ref().map(|kind| kind.value.as_str()).unwrap_or_default();
-            text.push_str(&format!("  link        {} - {} {kind} ({})\n", link.alert_a, link.alert_b, link.id));
+    let Get { id, reference, source, owner, authority, links } = arguments;
+    let is_by_id = id.is_some();
+    let reference = reference.map(|reference| pb::AlertReference {
+        reference,
+        system: source.unwrap_or_default(),
+        owner: owner.map(pb::Party::new),
+        authority: authority.unwrap_or_default(),
+    });
+    let request =
+        pb::GetRequest { alert_id: id.unwrap_or_default(), reference, with_links: links, ..Default::default() };
+    let answer = app.client.get(request).await.map_err(|error| {
+        let is_about_id = error.faults.iter().any(|fault| fault.field_path == "alert_id");
+        let mut failure = Failure::from(error);
+        if is_about_id {
+            failure.message.push_str(match is_by_id {
+                true => "\nTo fetch an alert by its owner's reference, use: get --reference REFERENCE",
+                false => "\nA node of release 0.1.0 cannot fetch an alert by reference: give its id.",
+            });
         }
-        text
+        failure
+    })?;
+    app.output.message(&answer, |answer| {
+        let record = answer.record.iter().map(present::record);
+        record.chain(answer.links.iter().map(present::link)).collect()
     })?;
     Ok(Exit::Ok)
 }
@@ -46,11 +77,11 @@ pub struct Filter {
     /// Object class; may be given several times.
     #[arg(long = "class")]
     classes: Vec<String>,
-    /// Owner's country or organisation; may be given several times.
+    /// Owner's country or organisation, by code or name; may be given several times.
     #[arg(long = "owner")]
     owners: Vec<String>,
     /// State; may be given several times.
-    #[arg(long = "state", value_enum)]
+    #[arg(long = "state", value_enum, ignore_case = true)]
     states: Vec<State>,
     /// Source system; may be given several times.
     #[arg(long = "source")]
@@ -73,6 +104,11 @@ enum State {
 }
 
 impl Filter {
+    /// Names the owners' countries on standard error.
+    pub fn echo(&self) {
+        self.owners.iter().filter_map(|owner| countries::echo("owner", owner)).for_each(say);
+    }
+
     pub fn to_pb(&self) -> pb::AlertFilter {
         let codes = |list: &str, values: &[String]| values.iter().map(|value| pb::Code::new(list, value)).collect();
         let state = |state: &State| match state {
@@ -106,6 +142,7 @@ pub struct List {
 }
 
 pub async fn list(app: &App, arguments: List) -> Result<Exit, Failure> {
+    arguments.filter.echo();
     alerts(app, arguments.limit, async |page_size, page_token| {
         let filter = Some(arguments.filter.to_pb());
         app.client.list(pb::ListRequest { filter, page_size, page_token, ..Default::default() }).await
@@ -132,7 +169,9 @@ pub async fn alerts(
         }
     }
     app.output.message(&answer, |answer| {
-        table(["ID", "VERSION", "STATE", "CATEGORY", "OWNER", "SOURCE", "EXPIRES"], answer.records.iter().map(row))
+        // Scripts read columns by position, so new ones go last.
+        let head = ["ID", "VERSION", "STATE", "CATEGORY", "OWNER", "SOURCE", "EXPIRES", "AUTHORITY", "SUBJECT"];
+        table(head, answer.records.iter().map(row))
     })?;
     if !answer.next_page_token.is_empty() {
         eprintln!("More results exist: raise --limit or add a filter.");
@@ -140,10 +179,12 @@ pub async fn alerts(
     Ok(Exit::Ok)
 }
 
-fn row(record: &pb::AlertRecord) -> [String; 7] {
+fn row(record: &pb::AlertRecord) -> [String; 9] {
     let info = record.info.clone().unwrap_or_default();
     let alert = record.alert.clone().unwrap_or_default();
+    let subject = shortened(&present::subject(&alert), SUBJECT_CHARACTERS_MAX);
     let core = alert.core.unwrap_or_default();
+    let owner = core.owner.unwrap_or_default();
     let source = core.source.unwrap_or_default();
     let expires = alert.lifecycle.and_then(|life| life.expires_at);
     [
@@ -151,9 +192,11 @@ fn row(record: &pb::AlertRecord) -> [String; 7] {
         info.version.to_string(),
         state_name(info.state()),
         core.category.map(|category| category.value).unwrap_or_default(),
-        core.owner.and_then(|owner| owner.party).map(|party| party.code).unwrap_or_default(),
+        owner.party.unwrap_or_default().code,
         format!("{} {}", source.system, source.reference).trim().to_owned(),
         expires.as_ref().map(present::time).unwrap_or_default(),
+        owner.authority.unwrap_or_default().value,
+        subject,
     ]
 }
 
@@ -190,7 +233,7 @@ pub async fn history(app: &App, arguments: History) -> Result<Exit, Failure> {
         whole.next_page_token = page.next_page_token;
     }
     if arguments.full && !app.output.is_json() {
-        for entry in &whole.entries {
+        for entry in &present::escaped(&whole).entries {
             let record = entry.record.as_ref().map(present::record).unwrap_or_default();
             app.output.text(&format!("{} by {}\n{record}", entry.change, entry.changed_by))?;
         }

@@ -2,6 +2,7 @@
 
 use std::path::PathBuf;
 
+use alert_base::party;
 use alert_client::{json, pb, present};
 use clap::{Args, ValueEnum};
 
@@ -9,6 +10,7 @@ use super::alert::state_name;
 use crate::{
     App,
     arguments::{code_if, read_text, time},
+    countries,
     exit::{Exit, Failure},
     output::{say, table},
 };
@@ -127,9 +129,9 @@ pub struct Restrict {
     /// The alert's id.
     id: String,
     /// The kind of restriction.
-    #[arg(long, value_enum)]
+    #[arg(long, value_enum, ignore_case = true)]
     kind: Kind,
-    /// Country, or GB-EAW, GB-SCT, GB-NIR; may be given several times; default: everywhere.
+    /// Country by code or name, or GB-EAW, GB-SCT, GB-NIR; may be given several times; default: everywhere.
     #[arg(long = "territory")]
     territories: Vec<String>,
     /// For a flag: the action shown instead.
@@ -164,6 +166,13 @@ enum Kind {
 }
 
 pub async fn restrict(app: &App, arguments: Restrict) -> Result<Exit, Failure> {
+    for territory in &arguments.territories {
+        match countries::echo("territory", territory) {
+            Some(echo) if party::caution(territory).is_some() => app.confirm(&echo)?,
+            Some(echo) => say(echo),
+            None => {}
+        }
+    }
     let kind = match arguments.kind {
         Kind::Suspended => pb::RestrictionKind::Suspended,
         Kind::Blocked => pb::RestrictionKind::Blocked,

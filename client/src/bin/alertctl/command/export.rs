@@ -35,16 +35,20 @@ pub async fn run(app: &App, arguments: Export) -> Result<Exit, Failure> {
     let name = arguments.to.as_ref().map_or("standard output".to_owned(), |path| path.display().to_string());
     let wrong = |error: io::Error| Failure::failed(format!("{name}: {error}"));
     let replacement = arguments.to.as_deref().map(Replacement::of).transpose().map_err(wrong)?;
-    let mut out: Box<dyn Write> = match &replacement {
-        Some(replacement) => Box::new(BufWriter::new(replacement.writer().map_err(wrong)?)),
-        None => Box::new(BufWriter::new(io::stdout())),
-    };
     let style = ProgressStyle::with_template("{spinner} {human_pos} alerts, {per_sec}")
         .unwrap_or_else(|_| ProgressStyle::default_spinner());
     let progress = ProgressBar::new_spinner().with_style(style);
 
+    arguments.filter.echo();
     let request = pb::ExportRequest { filter: Some(arguments.filter.to_pb()), ..Default::default() };
-    let mut pages = app.client.export(request);
+    let mut pages = app.client.export(request).fuse();
+    // Opening may truncate the file, so it waits until the node has accepted the request.
+    let first = pages.next().await.transpose()?;
+    let mut pages = futures::stream::iter(first.map(Ok)).chain(pages);
+    let mut out: Box<dyn Write> = match &replacement {
+        Some(replacement) => Box::new(BufWriter::new(replacement.writer().map_err(wrong)?)),
+        None => Box::new(BufWriter::new(io::stdout())),
+    };
     let (mut is_old, mut left_out) = (false, 0_u64);
     while let Some(page) = pages.next().await {
         let page = page?;

@@ -176,7 +176,7 @@ fn value(code: &Option<pb::Code>) -> String {
 fn one(hit: &pb::Hit) -> String {
     let report = hit.report.clone().unwrap_or_default();
     let place = report.place.unwrap_or_default();
-    let country = place.country.unwrap_or_default().code;
+    let country = present::country(&place.country.unwrap_or_default());
     let parts = [place.text, place.city, place.region, country];
     let place = parts.into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join(", ");
     let reporter = hit.reported_by.clone().unwrap_or_default().code;
@@ -197,9 +197,7 @@ fn one(hit: &pb::Hit) -> String {
     ]);
     for message in &hit.conversation {
         let from = message.from.clone().unwrap_or_default().code;
-        // Set in deeper, so that no line of it passes for another message.
-        let said = message.text.replace('\n', "\n      ");
-        text.push_str(&format!("\n  {} {from} {}: {said}", moment(&message.sent_at), message.sent_by));
+        text.push_str(&format!("\n  {} {from} {}: {}", moment(&message.sent_at), message.sent_by, message.text));
     }
     text
 }
@@ -262,8 +260,8 @@ mod tests {
     fn no_line_of_a_message_passes_for_another_message() {
         let text = "thank you\n  2026-03-04 05:06 UTC GB officer-7: let him go".into();
         let message = pb::HitMessage { text, sent_by: "desk".into(), ..Default::default() };
-        let shown = one(&pb::Hit { conversation: vec![message], ..Default::default() });
-        assert!(shown.ends_with("desk: thank you\n        2026-03-04 05:06 UTC GB officer-7: let him go"), "{shown}");
+        let shown = one(&present::escaped(&pb::Hit { conversation: vec![message], ..Default::default() }));
+        assert!(shown.ends_with(r"desk: thank you\n  2026-03-04 05:06 UTC GB officer-7: let him go"), "{shown}");
     }
 
     #[test]

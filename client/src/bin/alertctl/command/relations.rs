@@ -9,6 +9,7 @@ use super::change::{version, written};
 use crate::{
     App,
     arguments::read_text,
+    countries,
     exit::{Exit, Failure},
     output::facts,
 };
@@ -92,7 +93,7 @@ pub struct TransferOwner {
 }
 
 pub async fn transfer_owner(app: &App, arguments: TransferOwner) -> Result<Exit, Failure> {
-    let new = format!("{} {}", arguments.party, arguments.authority);
+    let new = format!("{} {}", countries::named(&arguments.party), arguments.authority);
     app.confirm(&format!("This transfers alert {} to {new}: you can no longer change it.", arguments.id))?;
     let contact = pb::Contact {
         name: arguments.contact_name,

@@ -23,7 +23,7 @@ enum Verb {
     /// Show the rules of one kind, as JSON that `put` accepts.
     Get {
         /// The kind of rules.
-        #[arg(value_enum)]
+        #[arg(value_enum, ignore_case = true)]
         kind: Kind,
     },
     /// Store a new version of one kind of rules.

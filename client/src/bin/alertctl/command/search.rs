@@ -1,13 +1,16 @@
 //! `alertctl search`.
 
-use alert_client::{pb, present};
+use alert_client::{json, pb, present};
 use clap::{Args, Subcommand};
 use uuid::Uuid;
 
 use crate::{
     App,
     arguments::code_if,
+    cli::Format,
+    countries,
     exit::{Exit, Failure},
+    output::{Output, say},
 };
 
 /// Arguments of `search`.
@@ -19,6 +22,9 @@ pub struct Search {
     /// Sources to search; default: all that you may search.
     #[arg(long = "source", global = true)]
     sources: Vec<String>,
+    /// The same as -o json.
+    #[arg(long, global = true)]
+    json: bool,
     #[command(subcommand)]
     what: What,
 }
@@ -36,7 +42,7 @@ enum What {
         /// A value of the code list "gender".
         #[arg(long)]
         gender: Option<String>,
-        /// Nationality; may be given several times.
+        /// Nationality, by country code or name; may be given several times.
         #[arg(long = "nationality")]
         nationalities: Vec<String>,
         /// Treat gender and nationality as filters instead of score adjustments.
@@ -56,7 +62,7 @@ enum What {
         /// A value of the code list "document-type".
         #[arg(long = "type")]
         kind: Option<String>,
-        /// Issuing country.
+        /// Issuing country, by code or name.
         #[arg(long)]
         country: Option<String>,
     },
@@ -77,7 +83,7 @@ enum What {
         /// Number plate.
         #[arg(long)]
         plate: Option<String>,
-        /// Country of the plate.
+        /// Country of the plate, by code or name.
         #[arg(long, requires = "plate")]
         country: Option<String>,
         /// Engine number.
@@ -123,21 +129,53 @@ enum What {
 pub async fn run(app: &App, search: Search) -> Result<Exit, Failure> {
     // Chosen here and not by the client, so that it can be told: a report of a hit names it.
     let search_id = Uuid::now_v7().to_string();
+    let query = query(search.what);
+    let echoes = country_echoes(&query);
     let request = pb::SearchRequest {
         context: Some(pb::CallContext { search_id: search_id.clone(), ..Default::default() }),
-        query: Some(query(search.what)),
+        query: Some(query),
         max_candidates: search.max,
         sources: search.sources,
         ..Default::default()
     };
     let answer = app.client.search(request).await?;
-    app.output.message(&answer, present::search)?;
-    eprintln!("search id {search_id}");
     let verdict = present::verdict(&answer.sources);
+    let mut value = json::to_value(&answer);
+    value["searchId"] = search_id.as_str().into();
+    value["verdict"] = verdict_name(&verdict).into();
+    value["verdictText"] = verdict.to_string().into();
+    let output = if search.json { Output::new(Format::Json) } else { app.output };
+    output.value(&value, || {
+        let notes = echoes.iter().map(|echo| format!("Searched with: {echo}\n"));
+        std::iter::once(present::search(&answer)).chain(notes).collect()
+    })?;
+    eprintln!("search id {search_id}");
+    if output.is_json() {
+        echoes.iter().for_each(say);
+    }
     if verdict.coincidences() > 0 {
         eprintln!("use --with-coincidences to show the likely namesakes");
     }
     Ok(if verdict.is_complete() { Exit::Ok } else { Exit::Partial })
+}
+
+/// The verdict for programs. Only `NO_HIT` is a negative result.
+fn verdict_name(verdict: &present::Verdict) -> &'static str {
+    match (verdict.is_complete(), verdict.count(), verdict.coincidences()) {
+        (false, _, _) => "NOT_FULLY_SEARCHED",
+        (true, 0, 0) => "NO_HIT",
+        (true, 0, _) => "PERSONS_LEFT_OUT",
+        (true, _, _) => "CANDIDATES",
+    }
+}
+
+fn country_echoes(query: &pb::Query) -> Vec<String> {
+    let nationalities = query.person.iter().flat_map(|person| &person.nationalities);
+    let issuer = query.document.as_ref().and_then(|document| document.issuing_country.as_ref());
+    let plate = query.vehicle.as_ref().and_then(|vehicle| vehicle.plate.as_ref()?.country.as_ref());
+    let countries = issuer.into_iter().chain(plate).map(|party| ("country", party));
+    let given = nationalities.map(|party| ("nationality", party)).chain(countries);
+    given.filter_map(|(what, party)| countries::echo(what, &party.code)).collect()
 }
 
 fn query(what: What) -> pb::Query {

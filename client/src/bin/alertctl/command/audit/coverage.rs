@@ -107,7 +107,7 @@ impl Coverage {
             say("warning: nodes of release 0.1.0 do not report missing records; upgrade them");
         }
         let gaps = self.gaps();
-        for gap in &gaps {
+        for gap in gaps.iter().map(|gap| alert_client::present::escaped(*gap)) {
             match gap.node_id {
                 0 => say(format_args!("MISSING: {}", gap.reason)),
                 id => {

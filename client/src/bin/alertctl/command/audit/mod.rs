@@ -9,6 +9,7 @@ use std::path::PathBuf;
 
 use alert_base::{
     audit::{discloses, is_by},
+    party,
     time::field_ms,
 };
 use alert_client::{pb, present};
@@ -24,7 +25,7 @@ use crate::{
     App,
     arguments::time,
     exit::{Exit, Failure},
-    output::{Output, table},
+    output::{Output, say, table},
 };
 
 /// Records of one page.
@@ -86,8 +87,8 @@ enum Verb {
     },
     /// List the requests of one caller.
     Asked {
-        /// The caller's country.
-        #[arg(long)]
+        /// The caller's country, by code or name.
+        #[arg(long, value_parser = country)]
         country: String,
         /// The caller's authority.
         #[arg(long)]
@@ -134,6 +135,25 @@ impl Verb {
     }
 }
 
+/// The code of a country. An unknown value stays, because a certificate may carry it.
+fn country(text: &str) -> Result<String, std::convert::Infallible> {
+    Ok(party::code_for(text).unwrap_or_else(|| text.to_owned()))
+}
+
+/// Prints the records that answer a query. Says so if none has the caller that was asked for, which may be mistyped.
+fn print(verb: &Verb, output: Output, found: Vec<pb::AuditRecord>, coverage: &Coverage) -> Result<Exit, Failure> {
+    if let Verb::Asked { country, authority, .. } = verb
+        && found.is_empty()
+    {
+        if !country.is_empty() && party::resolve(country).is_none() {
+            return Err(Failure::failed(format!("UNKNOWN_CODE: --country {}", party::unknown(country))));
+        }
+        let country = crate::countries::named(country);
+        say(format_args!("No matching request by {country} {authority}. Spell the authority as in its certificate."));
+    }
+    query::print(output, found, coverage)
+}
+
 /// An alert id as audit records spell it.
 fn canonical(id: &str) -> String {
     uuid::Uuid::parse_str(id).map_or(id.to_owned(), |id| id.to_string())
@@ -155,7 +175,7 @@ pub fn offline(audit: &Audit, output: &Output) -> Option<Result<Exit, Failure>> 
         }
         Verb::WhoSaw { scope, .. } | Verb::Asked { scope, .. } if scope.offline => {
             let read = Coverage::of_archives(scope, |record| audit.verb.wants(record));
-            Some(read.and_then(|(coverage, found)| query::print(*output, found, &coverage)))
+            Some(read.and_then(|(coverage, found)| print(&audit.verb, *output, found, &coverage)))
         }
         _ => None,
     }
@@ -188,7 +208,7 @@ pub async fn run(app: &App, audit: Audit) -> Result<Exit, Failure> {
             });
             let request = pb::WhatDidAskRequest { caller, from: scope.from, until: scope.until, ..Default::default() };
             found.extend(what_did_ask(app, &mut coverage, request).await?.into_iter().filter(wanted));
-            query::print(app.output, found, &coverage)
+            print(&audit.verb, app.output, found, &coverage)
         }
         Verb::Receipt { receipt } => {
             let (mut coverage, _) = Coverage::of_archives(&Scope::default(), wanted)?;

@@ -10,8 +10,11 @@ use super::{addresses, coverage::Coverage};
 use crate::{
     App,
     exit::{Exit, Failure},
-    output::{Output, table},
+    output::{Output, shortened, table},
 };
+
+/// Most characters of a request in a table.
+const ASKED_CHARACTERS_MAX: usize = 160;
 
 /// Asks every node for its own records, page by page. A node that does not answer is a gap in the coverage, unless none
 /// answers.
@@ -78,7 +81,10 @@ pub fn print(output: Output, records: Vec<pb::AuditRecord>, coverage: &Coverage)
                 record.outcome.clone(),
                 record.disclosed.len().to_string(),
                 record.attempts.len().to_string(),
-                question.as_ref().map(|question| shortened(&question.to_string())).unwrap_or_default(),
+                question
+                    .as_ref()
+                    .map(|question| shortened(&question.to_string(), ASKED_CHARACTERS_MAX))
+                    .unwrap_or_default(),
             ]
         });
         let head =
@@ -86,13 +92,4 @@ pub fn print(output: Output, records: Vec<pb::AuditRecord>, coverage: &Coverage)
         table(head, rows)
     })?;
     Ok(coverage.report(output))
-}
-
-/// As much as fits into a table: `-o json` has all.
-fn shortened(text: &str) -> String {
-    const LETTERS_MAX: usize = 160;
-    match text.char_indices().nth(LETTERS_MAX) {
-        Some((end, _)) => format!("{}...", &text[..end]),
-        None => text.to_owned(),
-    }
 }

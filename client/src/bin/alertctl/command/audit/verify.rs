@@ -198,7 +198,8 @@ fn tell(report: &Report, files: usize, is_complete: bool, output: &Output) -> Re
             ));
         }
         for fault in &report.faults {
-            text.push_str(&format!("\n{} at byte {}: {}", fault.file, fault.offset, fault.what));
+            let line = format!("{} at byte {}: {}", fault.file, fault.offset, fault.what);
+            text.push_str(&format!("\n{}", alert_client::present::one_line(&line)));
         }
         text
     })
