@@ -1,6 +1,6 @@
 //! Dates with unknown parts.
 
-use std::{error::Error, fmt, str::FromStr};
+use prost_types::Timestamp;
 
 use crate::v1::{BirthDate, PartialDate};
 
@@ -14,43 +14,10 @@ impl PartialDate {
     pub fn in_year(year: u32) -> Self {
         Self { year: Some(year), month: None, day: None }
     }
-}
 
-/// The text is not a [`PartialDate`].
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct InvalidDate(String);
-
-impl fmt::Display for InvalidDate {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(formatter, "invalid date '{}': use 1990-05-17, 1990-05 or 1990, with '?' for unknown parts", self.0)
-    }
-}
-
-impl Error for InvalidDate {}
-
-/// Reads "1990-05-17", "1990-05" or "1990", with "?" for unknown parts: "1990-??-17".
-impl FromStr for PartialDate {
-    type Err = InvalidDate;
-
-    fn from_str(text: &str) -> Result<Self, InvalidDate> {
-        let invalid = || InvalidDate(text.to_owned());
-        let mut parts = text.split('-').map(|part| {
-            if !part.is_empty() && part.chars().all(|letter| letter == '?') {
-                return Ok(None);
-            }
-            part.parse::<u32>().map(Some).map_err(|_| invalid())
-        });
-        let year = parts.next().ok_or_else(invalid)??;
-        let month = parts.next().transpose()?.flatten();
-        let day = parts.next().transpose()?.flatten();
-        let is_possible = year.is_none_or(|year| (1000..=9999).contains(&year))
-            && month.is_none_or(|month| (1..=12).contains(&month))
-            && day.is_none_or(|day| (1..=31).contains(&day))
-            && (year, month, day) != (None, None, None);
-        if parts.next().is_some() || !is_possible {
-            return Err(invalid());
-        }
-        Ok(Self { year, month, day })
+    /// Midnight UTC at the start of this day. `None` if a part is unknown or the month has no such day.
+    pub fn start_of_day(&self) -> Option<Timestamp> {
+        Timestamp::date(self.year?.into(), self.month?.try_into().ok()?, self.day?.try_into().ok()?).ok()
     }
 }
 
@@ -65,12 +32,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn dates_may_lack_any_part_but_not_all() {
-        assert_eq!("1990-05-17".parse(), Ok(PartialDate::ymd(1990, 5, 17)));
-        assert_eq!("1990".parse(), Ok(PartialDate::in_year(1990)));
-        assert_eq!("1990-??-17".parse(), Ok(PartialDate { year: Some(1990), month: None, day: Some(17) }));
-        for wrong in ["", "90-05-17", "1990-13-01", "17.05.1990", "1990-05-17-1", "????-??-??", "1990-00-01"] {
-            assert!(wrong.parse::<PartialDate>().is_err(), "{wrong}");
-        }
+    fn only_a_full_and_real_date_has_a_start() {
+        assert_eq!(PartialDate::ymd(1970, 1, 2).start_of_day(), Some(Timestamp { seconds: 86_400, nanos: 0 }));
+        assert_eq!(PartialDate::ymd(2023, 2, 29).start_of_day(), None);
+        assert_eq!(PartialDate::in_year(1970).start_of_day(), None);
     }
 }

@@ -2,9 +2,10 @@
 
 mod alert;
 mod date;
+mod date_text;
 mod query;
 
-pub use date::InvalidDate;
+pub use date_text::InvalidDate;
 
 use crate::v1::{Code, Party};
 
