@@ -1,11 +1,14 @@
 //! Converts API messages to and from protobuf's canonical JSON: lowerCamelCase names, enum names, RFC 3339 times and
 //! base64 bytes.
 
+mod plain;
+mod read;
+
 use std::sync::LazyLock;
 
 use alert_proto::v1 as pb;
 use prost::Message;
-use prost_reflect::{DescriptorPool, DeserializeOptions, DynamicMessage, MessageDescriptor, SerializeOptions};
+use prost_reflect::{DescriptorPool, DynamicMessage, MessageDescriptor, SerializeOptions};
 use serde::Serialize;
 use thiserror::Error;
 
@@ -16,8 +19,20 @@ static POOL: LazyLock<DescriptorPool> = LazyLock::new(|| {
 
 /// The text is not a valid message of the requested type.
 #[derive(Debug, Clone, Error, PartialEq, Eq)]
-#[error("{0}")]
-pub struct JsonError(String);
+#[error("{field_path}{}{message} at line {line} column {column}", if field_path.is_empty() { "" } else { ": " })]
+#[non_exhaustive]
+pub struct JsonError {
+    /// The field, as in [`pb::Fault::field_path`]; empty for the message as a whole.
+    pub field_path: String,
+    /// The cause, without field and position.
+    pub message: String,
+    /// The line of the text, counted from 1.
+    pub line: usize,
+    /// The byte within that line, counted from 1.
+    pub column: usize,
+    /// True if the limit of [`from_str_within`] was exceeded.
+    pub is_too_large: bool,
+}
 
 /// A message that this module can convert.
 pub trait JsonMessage: Message + Default {
@@ -75,21 +90,32 @@ fn descriptor<M: JsonMessage>() -> MessageDescriptor {
     POOL.get_message_by_name(&name).expect("every message named here is one of the contracts")
 }
 
-/// Parses one message. Unknown fields are errors, so that misspelt field names are caught.
+/// Parses one message. Unknown fields and repeated keys are errors, so that no value is lost silently.
+///
+/// Beyond the canonical form, a plain string can stand for a code (`"category": "missing"`), a country (`"GB"`), a date
+/// (`"23/11/1987"`, see [`pb::PartialDate`]), a time at midnight UTC, or an enum value (`"person"`).
 ///
 /// # Errors
-/// [`JsonError`] with the position, if the text is not JSON or does not match the message type.
+/// [`JsonError`] with the field and position, if the text is not JSON or does not match the message type.
 pub fn from_str<M: JsonMessage>(text: &str) -> Result<M, JsonError> {
-    let wrong = |error: &dyn std::fmt::Display| JsonError(error.to_string());
-    let mut deserializer = serde_json::Deserializer::from_str(text);
-    let message = DynamicMessage::deserialize_with_options(
-        descriptor::<M>(),
-        &mut deserializer,
-        &DeserializeOptions::new().deny_unknown_fields(true),
-    )
-    .map_err(|error| wrong(&error))?;
-    deserializer.end().map_err(|error| wrong(&error))?;
-    message.transcode_to().map_err(|error| wrong(&error))
+    let mut entries_left = usize::MAX;
+    from_str_within(text, &mut entries_left)
+}
+
+/// [`from_str`] for untrusted text. An empty list entry takes three bytes in JSON and up to a kilobyte in memory, so
+/// the text's length does not bound the message's size. Each list entry is subtracted from `entries_left`.
+///
+/// # Errors
+/// As [`from_str`], or the lists have more than `entries_left` entries in total.
+pub fn from_str_within<M: JsonMessage>(text: &str, entries_left: &mut usize) -> Result<M, JsonError> {
+    let bytes = read::transcode(&descriptor::<M>(), text, entries_left)?;
+    M::decode(bytes.as_slice()).map_err(|error| JsonError {
+        field_path: String::new(),
+        message: error.to_string(),
+        line: 1,
+        column: 1,
+        is_too_large: false,
+    })
 }
 
 fn dynamic<M: JsonMessage>(message: &M) -> DynamicMessage {

@@ -7,6 +7,7 @@ mod constructors;
 mod every_field;
 mod fake;
 mod fuzz_import;
+mod json;
 mod observed;
 mod present;
 mod routing;
