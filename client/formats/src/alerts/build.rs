@@ -1,0 +1,312 @@
+//! Builds an alert from the values of one row.
+//!
+//! A row with a name is an alert on that person, with the row's document and vehicle attached. Any other row is an
+//! alert on its document or vehicle.
+
+use alert_base::{fault, time::CivilDate};
+use alert_proto::v1::{self as pb, object::Detail};
+
+use super::{Column, Converted, values::Values};
+
+const NAMES: &[Column] = &[Column::Surname, Column::Forenames, Column::MiddleNames, Column::FullName];
+const DOCUMENT_NUMBERS: &[Column] = &[Column::DocumentNumber, Column::PassportNumber];
+const VEHICLE_NUMBERS: &[Column] = &[Column::Registration, Column::Vin, Column::EngineNumber];
+const ADULT_YEARS: u32 = 18;
+
+/// The action of a row that names none, by category. Where a category has several, this is the least intrusive.
+const ACTIONS: &[(&str, &str)] = &[
+    ("arrest", "arrest"),
+    ("missing", "locate-and-report"),
+    ("locate", "locate-and-report"),
+    ("child-at-risk", "prevent-travel"),
+    ("vulnerable-person", "prevent-travel"),
+    ("refusal-of-entry", "refuse-entry"),
+    ("judicial-procedure", "communicate-place-of-residence"),
+    ("discreet-check", "discreet-check"),
+    ("inquiry-check", "inquiry-check"),
+    ("specific-check", "specific-check"),
+    ("information-alert", "report-presence"),
+    ("object-seizure", "seize"),
+    ("object-evidence", "secure-evidence"),
+    ("document-invalid", "seize-document"),
+];
+
+pub(super) fn alert(mut values: Values) -> Converted {
+    let alert = build(&mut values);
+    values.finish(alert)
+}
+
+/// `None` if the value is the default one, so that empty sections are left out.
+fn unless_empty<T: Default + PartialEq>(value: T) -> Option<T> {
+    (value != T::default()).then_some(value)
+}
+
+fn build(values: &mut Values) -> Option<pb::Alert> {
+    values.drop_unknowns(DOCUMENT_NUMBERS);
+    values.drop_unknowns(VEHICLE_NUMBERS);
+    let is_person = values.has_any(NAMES);
+    if !is_person && !values.has_any(DOCUMENT_NUMBERS) && !values.has_any(VEHICLE_NUMBERS) {
+        let message = "the row has no name, document number, registration, VIN or engine number";
+        values.faults.push(fault::fault("", fault::REQUIRED, message));
+        return None;
+    }
+    let mut core = core(values, is_person);
+    let category = core.category.clone().unwrap_or_default().value;
+    let identities = is_person.then(|| person(values));
+    if let Some(section) = &identities
+        && category == "missing"
+        && !fault::blocks(&values.faults)
+        && core.missing_person_case.is_none()
+    {
+        core.missing_person_case = assumed_case(values, &section.identities[0].birth_dates);
+    }
+    let action = values.code(Column::Action, "action").or_else(|| assumed_action(values, &category));
+    let internal = pb::InternalSection {
+        case_reference: values.text(Column::CaseReference),
+        note: values.long_text(Column::Note),
+        ..Default::default()
+    };
+    Some(pb::Alert {
+        core: Some(core),
+        identities,
+        objects: unless_empty(pb::ObjectSection { objects: objects(values, is_person) }),
+        action: unless_empty(pb::ActionSection { action, ..Default::default() }),
+        internal: unless_empty(internal),
+        ..Default::default()
+    })
+}
+
+fn core(values: &mut Values, is_person: bool) -> pb::Core {
+    let owner = owner(values);
+    let decision = pb::DecisionReference {
+        reference: values.identifier(Column::DecisionReference),
+        authority: values.text(Column::DecisionAuthority),
+        decided_at: values.time(Column::DecisionDate),
+        ..Default::default()
+    };
+    let codes = values.codes(Column::Offence, "offence").into_iter();
+    let mut offences: Vec<_> = codes.map(|code| pb::Offence { offence: Some(code), ..Default::default() }).collect();
+    if let Some(description) = unless_empty(values.long_text(Column::OffenceDescription)) {
+        match &mut offences[..] {
+            [only] => only.description = description,
+            _ => offences.push(pb::Offence { description, ..Default::default() }),
+        }
+    }
+    pb::Core {
+        source: Some(source(values, &owner)),
+        owner: Some(owner),
+        subject_kind: if is_person { pb::SubjectKind::Person } else { pb::SubjectKind::Object }.into(),
+        category: values.code(Column::Category, "category"),
+        reason: values.code(Column::Reason, "reason"),
+        decision: unless_empty(decision),
+        offences,
+        missing_person_case: values.code(Column::MissingPersonCase, "missing-person-case"),
+        handling: values.codes(Column::Handling, "handling"),
+        urgency: values.code(Column::Urgency, "urgency"),
+        valid_from: values.time(Column::ValidFrom),
+        requested_expiry: values.time(Column::AlertExpiry),
+        ..Default::default()
+    }
+}
+
+fn owner(values: &mut Values) -> pb::Owner {
+    let (country, authority) = values.options.owner.clone().unzip();
+    let party = values.party(Column::OwnerCountry);
+    // The caller's authority is no authority of another country.
+    let authority = authority.filter(|_| match (&party, &country) {
+        (Some(party), Some(own)) => party.code.eq_ignore_ascii_case(own) || is_british(&party.code) && is_british(own),
+        _ => true,
+    });
+    let contact = pb::Contact {
+        name: values.text(Column::ContactName),
+        phone: values.identifier(Column::ContactPhone),
+        email: values.text(Column::ContactEmail),
+        ..Default::default()
+    };
+    pb::Owner {
+        party: party.or(country.map(pb::Party::new)),
+        authority: values.code(Column::Authority, "authority").or(authority.map(|own| pb::Code::new("authority", own))),
+        contact: unless_empty(contact),
+    }
+}
+
+fn is_british(country: &str) -> bool {
+    ["GB", "GBR", "UK", "United Kingdom"].iter().any(|name| name.eq_ignore_ascii_case(country))
+}
+
+fn source(values: &mut Values, owner: &pb::Owner) -> pb::Source {
+    let is_ours = owner.party.as_ref().is_some_and(|party| is_british(&party.code));
+    let system = values.optional(Column::Source).or(is_ours.then(|| "UK".to_owned())).unwrap_or_default();
+    let reference = values.identifier(Column::Reference);
+    for (column, text) in [(Column::Source, &system), (Column::Reference, &reference)] {
+        if text.is_empty() {
+            values.fault(column, fault::REQUIRED, "is required, because it identifies the alert");
+        }
+    }
+    pb::Source { source_version: values.whole_number(Column::SourceVersion), ..pb::Source::new(system, reference) }
+}
+
+fn assumed_action(values: &mut Values, category: &str) -> Option<pb::Code> {
+    let (_, action) = ACTIONS.iter().find(|(known, _)| *known == category)?;
+    values.assume(Column::Action, action);
+    Some(pb::Code::new("action", *action))
+}
+
+/// A person who may be under 18 counts as a child.
+fn assumed_case(values: &mut Values, birth_dates: &[pb::BirthDate]) -> Option<pb::Code> {
+    let CivilDate { year, month, day } = values.options.today;
+    let latest =
+        |born: &pb::BirthDate| Some((born.year? + ADULT_YEARS, born.month.unwrap_or(12), born.day.unwrap_or(31)));
+    let Some(comes_of_age) = birth_dates.iter().filter_map(latest).max() else {
+        let message = "is required without a year of birth: for example adult-other or child-other";
+        values.fault(Column::MissingPersonCase, fault::REQUIRED, message);
+        return None;
+    };
+    let case = if comes_of_age > (year, month, day) { "child-other" } else { "adult-other" };
+    values.assume(Column::MissingPersonCase, case);
+    Some(pb::Code::new("missing-person-case", case))
+}
+
+fn person(values: &mut Values) -> pb::IdentitySection {
+    let place = |text: String| unless_empty(pb::Place { text, ..Default::default() });
+    let numbers = [(Column::PncId, "gb-pnc-id"), (Column::NationalInsuranceNumber, "gb-nino")];
+    let national_number = |(column, kind)| {
+        let number = unless_empty(values.number(column))?;
+        Some(pb::NationalNumber { kind: Some(pb::Code::new("national-number", kind)), country: None, number })
+    };
+    let national_numbers = numbers.into_iter().filter_map(national_number).collect();
+    let confirmed = || pb::Code::new("identity-kind", "confirmed");
+    let identity = pb::Identity {
+        kind: Some(values.code(Column::IdentityKind, "identity-kind").unwrap_or_else(confirmed)),
+        names: names(values),
+        birth_dates: values.dates(Column::DateOfBirth).into_iter().map(Into::into).collect(),
+        gender: gender(values),
+        nationalities: values.parties(Column::Nationality),
+        birth_places: place(values.text(Column::PlaceOfBirth)).into_iter().collect(),
+        addresses: place(values.text(Column::Address)).into_iter().collect(),
+        national_numbers,
+        documents: documents(values, true),
+        description: values.long_text(Column::Description),
+        ..Default::default()
+    };
+    let aliases = values.list(Column::Aliases).into_iter();
+    let aliases = aliases.map(|name| pb::Identity::new("alias-good", pb::NameForm::full(name)));
+    let markers = values.codes(Column::WarningMarkers, "warning-marker").into_iter();
+    pb::IdentitySection {
+        identities: [identity].into_iter().chain(aliases).collect(),
+        markers: markers.map(|marker| pb::Marker { marker: Some(marker), ..Default::default() }).collect(),
+        ..Default::default()
+    }
+}
+
+fn names(values: &mut Values) -> Vec<pb::NameForm> {
+    let kinds = [(Column::Forenames, "forename"), (Column::MiddleNames, "middle-name"), (Column::Surname, "surname")];
+    let part = |(column, kind)| {
+        let text = unless_empty(values.text(column))?;
+        Some(pb::NamePart { kind: Some(pb::Code::new("name-part", kind)), text })
+    };
+    let parts = kinds.into_iter().filter_map(part).collect();
+    let full = values.text(Column::FullName);
+    // "Name" beside "Surname" is the forename in one file and the whole name in another. Both must be searchable.
+    let words = |text: &str| format!(" {} ", text.to_lowercase().replace(',', " "));
+    let mut name = pb::NameForm { parts, ..Default::default() };
+    if let [only] = &name.parts[..]
+        && !full.is_empty()
+        && !words(&full).contains(&words(&only.text))
+    {
+        let rest = pb::NamePart { kind: Some(pb::Code::new("name-part", "unknown")), text: full };
+        name.parts.insert(0, rest);
+        return vec![name];
+    }
+    [name, pb::NameForm::full(full)].into_iter().filter_map(unless_empty).collect()
+}
+
+fn gender(values: &mut Values) -> Option<pb::Code> {
+    let code = values.code(Column::Sex, "gender")?;
+    let value = match code.value.as_str() {
+        "f" => "female",
+        "m" => "male",
+        "x" => "other",
+        "u" => "unknown",
+        other => other,
+    };
+    Some(pb::Code::new("gender", value))
+}
+
+/// The column Country is the country of a document or plate. Beside a name it could be a nationality or a residence.
+fn country(values: &mut Values, column: Column, is_person: bool) -> Option<pb::Party> {
+    if !is_person && !values.has_any(&[column]) && values.has_any(&[Column::Country]) {
+        return values.party(Column::Country);
+    }
+    values.party(column).or_else(|| if is_person { None } else { values.party(Column::Country) })
+}
+
+fn documents(values: &mut Values, is_person: bool) -> Vec<pb::IdentityDocument> {
+    let (column, other) = match [Column::DocumentNumber, Column::PassportNumber].map(|column| values.has_any(&[column]))
+    {
+        [false, false] => return Vec::new(),
+        [false, true] => (Column::PassportNumber, None),
+        [true, has_passport] => (Column::DocumentNumber, has_passport.then(|| values.number(Column::PassportNumber))),
+    };
+    let passport = || pb::Code::new("document-type", "passport");
+    let kind = values.code(Column::DocumentType, "document-type");
+    let first = pb::IdentityDocument {
+        r#type: kind.or_else(|| (column == Column::PassportNumber).then(passport)),
+        number: values.number(column),
+        issuing_country: country(values, Column::IssuingCountry, is_person),
+        issued: values.date(Column::IssueDate),
+        expires: values.date(Column::ExpiryDate),
+        ..Default::default()
+    };
+    let second = other.map(|number| pb::IdentityDocument { r#type: Some(passport()), number, ..Default::default() });
+    [first].into_iter().chain(second).collect()
+}
+
+fn vehicle(values: &mut Values, is_person: bool) -> pb::Vehicle {
+    let plate = unless_empty(values.number(Column::Registration))
+        .map(|number| pb::NumberPlate { number, country: country(values, Column::RegistrationCountry, is_person) });
+    if plate.is_none() && values.has_any(&[Column::RegistrationCountry, Column::Country]) {
+        let country = country(values, Column::RegistrationCountry, is_person).map(|party| party.code);
+        let message = |country| format!("'{country}' is not stored, because the row has no registration");
+        values
+            .faults
+            .extend(country.map(|country| fault::warning("Registration country", fault::UNUSUAL, message(country))));
+    }
+    pb::Vehicle {
+        vin: values.number(Column::Vin),
+        plate,
+        make: values.code(Column::Make, "vehicle-make"),
+        model: values.text(Column::Model),
+        colour: values.code(Column::Colour, "colour"),
+        engine_number: values.number(Column::EngineNumber),
+        r#type: values.code(Column::VehicleType, "vehicle-type"),
+        ..Default::default()
+    }
+}
+
+fn objects(values: &mut Values, is_person: bool) -> Vec<pb::Object> {
+    let documents = if is_person { Vec::new() } else { documents(values, is_person) };
+    let vehicle = values.has_any(VEHICLE_NUMBERS).then(|| vehicle(values, is_person));
+    let details = documents.into_iter().map(Detail::Document).chain(vehicle.map(Detail::Vehicle));
+    let object = |detail: Detail| {
+        let sought = || is_person.then(|| pb::Code::new("object-status", "sought"));
+        let status = values.code(Column::Status, "object-status").or_else(sought);
+        let class = match &detail {
+            Detail::Vehicle(vehicle) => match vehicle.r#type.as_ref().map(|kind| kind.value.as_str()) {
+                Some("trailer" | "semi-trailer") => "trailer",
+                Some("caravan") => "caravan",
+                _ => "vehicle",
+            },
+            _ if status.as_ref().is_some_and(|status| status.value == "stolen-blank") => "document-blank",
+            _ => "document-issued",
+        };
+        pb::Object {
+            class: Some(pb::Code::new("object-class", class)),
+            status,
+            detail: Some(detail),
+            description: if is_person { String::new() } else { values.long_text(Column::Description) },
+            ..Default::default()
+        }
+    };
+    details.map(object).collect()
+}

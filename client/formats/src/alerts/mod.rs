@@ -1,0 +1,103 @@
+//! Turns the rows of a table into alerts on persons, documents and vehicles.
+//!
+//! A table is read twice. [`survey`] checks the whole file, so that a wrong layout is refused before any alert is
+//! stored. [`read`] then converts the rows.
+
+mod build;
+mod columns;
+mod header;
+mod survey;
+mod values;
+
+use alert_base::{fault, time::CivilDate};
+use alert_proto::v1 as pb;
+
+pub use self::{columns::Column, survey::survey};
+use self::{
+    header::{Headers, Line},
+    values::Values,
+};
+use crate::{
+    Error, Place,
+    table::{CellKind, Table},
+};
+
+/// The code of a warning that a required value was missing and has been assumed.
+pub const ASSUMED: &str = "ASSUMED";
+
+/// How to read a table.
+#[derive(Debug, Clone)]
+pub struct Options {
+    /// Values for cells that are empty or absent. For one column, the last value counts.
+    pub defaults: Vec<(Column, String)>,
+    /// Headers of the file, and the columns that they stand for.
+    pub renamed: Vec<(String, Column)>,
+    /// Headers of columns to leave out. A column without a header is named by its letter: "column C".
+    pub ignored: Vec<String>,
+    /// The sheets to read; empty = all.
+    pub sheets: Vec<String>,
+    /// The country and authority that own a row which names neither.
+    pub owner: Option<(String, String)>,
+    /// Today's date, which tells a missing child from a missing adult.
+    pub today: CivilDate,
+}
+
+impl Options {
+    /// Options that read every column and sheet, without defaults.
+    pub fn new(today: CivilDate) -> Self {
+        Self { defaults: Vec::new(), renamed: Vec::new(), ignored: Vec::new(), sheets: Vec::new(), owner: None, today }
+    }
+}
+
+/// One row as an alert.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Converted {
+    /// `None` if the row has a validation error.
+    pub alert: Option<pb::Alert>,
+    /// Validation errors and warnings. Their field path is a column's name.
+    pub faults: Vec<pb::Fault>,
+    /// The row's values by column name, with the defaults that it used. [`convert`] accepts them again.
+    pub cells: Vec<(String, String)>,
+}
+
+/// Passes each row below a header to `visit`, until it returns an error.
+///
+/// # Errors
+/// The error of `visit`, or one that [`survey`] reports too.
+pub fn read<E: From<Error>>(
+    table: &mut Table,
+    options: &Options,
+    mut visit: impl FnMut(Place, Converted) -> Result<(), E>,
+) -> Result<(), E> {
+    let mut headers = Headers::new(options);
+    table.read(
+        |header| options.column(header).is_some(),
+        |row| {
+            let Line::Data(header) = headers.classify(&row) else { return Ok(()) };
+            let mut values = Values::new(options);
+            for cell in &row.cells {
+                match header.meaning(cell.column, options) {
+                    header::Meaning::Known(column) => values.insert(column, &cell.text, cell.kind),
+                    header::Meaning::Unknown(name) => values.insert_unknown(&name, &cell.text),
+                    header::Meaning::Ignored => {}
+                }
+            }
+            for message in header.doubts(&row) {
+                values.faults.push(fault::warning("", fault::UNUSUAL, message));
+            }
+            if values.is_empty() { Ok(()) } else { visit(row.place, build::alert(values)) }
+        },
+    )
+}
+
+/// Converts one row that is given as column names and values, such as a corrected [`Converted::cells`].
+pub fn convert(cells: &[(String, String)], options: &Options) -> Converted {
+    let mut values = Values::new(options);
+    for (name, text) in cells.iter().filter(|(name, text)| !options.ignores(name) && !text.trim().is_empty()) {
+        match options.column(name) {
+            Some(column) => values.insert(column, text.trim(), CellKind::Text),
+            None => values.insert_unknown(name, text),
+        }
+    }
+    build::alert(values)
+}

@@ -1,0 +1,23 @@
+//! Readers for the files that users bring. The format is detected from the content, never from the file name, and every
+//! reader stays within the [`limits`].
+//!
+//! - [`Input`] unpacks gzip, decodes UTF-16 and detects the format.
+//! - [`json`] splits NDJSON, JSON arrays and pretty-printed JSON into records.
+//! - [`table`] reads the rows of CSV files and Excel workbooks. It knows nothing about alerts.
+//! - [`alerts`] turns rows into alerts on persons, documents and vehicles.
+
+#![warn(missing_docs)]
+
+pub mod alerts;
+mod decode;
+mod error;
+mod input;
+pub mod json;
+pub mod limits;
+mod place;
+mod signature;
+pub mod table;
+
+pub use error::Error;
+pub use input::{Input, read_text};
+pub use place::Place;

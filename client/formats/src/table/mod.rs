@@ -1,0 +1,134 @@
+//! The rows of CSV files and Excel workbooks, as text.
+
+mod delimited;
+mod workbook;
+mod workbook_size;
+
+use std::io::{self, Read, Seek};
+
+use tempfile::SpooledTempFile;
+
+use self::{delimited::Delimited, workbook::Workbook};
+use crate::{
+    Error, Place,
+    decode::Stream,
+    limits::{TABLE_BYTES_MAX, TABLE_IN_MEMORY_BYTES, WORKBOOK_BYTES_MAX},
+};
+
+/// A CSV file or a workbook. It can be read any number of times.
+pub struct Table(Format);
+
+enum Format {
+    Delimited(Delimited),
+    Workbook(Box<Workbook>),
+}
+
+/// A sheet of a workbook.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Sheet {
+    /// The name on its tab.
+    pub name: String,
+    /// True if Excel does not show it.
+    pub is_hidden: bool,
+}
+
+/// A row with at least one value.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Row {
+    /// Where it starts.
+    pub place: Place,
+    /// The cells that are not empty, from left to right.
+    pub cells: Vec<Cell>,
+    /// In CSV, the number of cells including the empty ones.
+    pub width: Option<usize>,
+}
+
+/// A cell with a value.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Cell {
+    /// Counted from 0.
+    pub column: usize,
+    /// The value, trimmed. Bytes that are invalid in the file's encoding are U+FFFD.
+    pub text: String,
+    /// How the value is stored.
+    pub kind: CellKind,
+}
+
+/// How a workbook stores a value. All cells of CSV are text.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum CellKind {
+    /// Text. An error is its code, such as `#REF!`.
+    Text,
+    /// A number, without its format and so without leading zeros. From 16 digits on it reads `1.234E+15`, because the
+    /// workbook has lost the last digits.
+    Number,
+    /// A date, as `1987-11-23` or `1987-11-23T14:30:00`.
+    Date,
+}
+
+impl Cell {
+    /// `None` if the text is blank.
+    fn new(column: usize, text: &str, kind: CellKind) -> Option<Self> {
+        let is_blank = |character: char| character.is_whitespace() || "\u{feff}\u{200b}\u{1a}\0".contains(character);
+        let text = text.trim_matches(is_blank);
+        (!text.is_empty()).then(|| Self { column, text: text.to_owned(), kind })
+    }
+}
+
+/// The letters of a column, as a spreadsheet shows them: "A" for 0, "AA" for 26.
+pub fn column_letters(column: usize) -> String {
+    let before = if column < 26 { String::new() } else { column_letters(column / 26 - 1) };
+    format!("{before}{}", char::from(b'A' + (column % 26) as u8))
+}
+
+impl Table {
+    pub(crate) fn delimited(text: Stream, is_unicode: bool) -> Result<Self, Error> {
+        let copy = copy(text, TABLE_BYTES_MAX, "CSV file")?;
+        Ok(Self(Format::Delimited(Delimited::new(copy, is_unicode)?)))
+    }
+
+    pub(crate) fn workbook(zip: Stream) -> Result<Self, Error> {
+        let copy = copy(zip, WORKBOOK_BYTES_MAX, "workbook or zip archive")?;
+        Ok(Self(Format::Workbook(Box::new(Workbook::open(copy)?))))
+    }
+
+    /// The worksheets of a workbook. CSV has none.
+    pub fn sheets(&self) -> Vec<Sheet> {
+        match &self.0 {
+            Format::Delimited(_) => Vec::new(),
+            Format::Workbook(workbook) => workbook.sheets(),
+        }
+    }
+
+    /// True for CSV that is not Unicode, and is read as Windows-1252.
+    pub fn is_windows_1252(&self) -> bool {
+        matches!(&self.0, Format::Delimited(delimited) if delimited.is_windows_1252)
+    }
+
+    /// Passes each row of each sheet to `visit`, until it returns an error. `is_column` recognises the column names
+    /// that the caller expects. The separator of CSV is the one that reveals most of them.
+    ///
+    /// # Errors
+    /// The error of `visit`, or the table is damaged or has a row that is too long.
+    pub fn read<E: From<Error>>(
+        &mut self,
+        is_column: impl Fn(&str) -> bool,
+        mut visit: impl FnMut(Row) -> Result<(), E>,
+    ) -> Result<(), E> {
+        match &mut self.0 {
+            Format::Delimited(delimited) => delimited.rows(&is_column)?.try_for_each(|row| visit(row?)),
+            Format::Workbook(workbook) => {
+                workbook.sheets().iter().try_for_each(|sheet| workbook.read(&sheet.name, &mut visit))
+            }
+        }
+    }
+}
+
+fn copy(stream: Stream, bytes_max: usize, what: &str) -> Result<SpooledTempFile, Error> {
+    let mut copy = SpooledTempFile::new(TABLE_IN_MEMORY_BYTES);
+    if io::copy(&mut stream.take(bytes_max as u64 + 1), &mut copy)? > bytes_max as u64 {
+        return Err(Error::TooLarge(format!("the {what} is larger than {} MiB: split it", bytes_max >> 20)));
+    }
+    copy.rewind()?;
+    Ok(copy)
+}

@@ -1,0 +1,9 @@
+//! The readers on invented files. One program, so that it is compiled and linked once.
+
+mod alerts;
+mod damage;
+mod detection;
+mod files;
+mod json;
+mod tables;
+mod workbooks;
