@@ -119,6 +119,8 @@ fn import(cluster: &LocalCluster, node: u64, address: &str, records: &[pb::Alert
         let reference = format!("known-wanted-holder-{number}-imported-at-{node}");
         record.core.get_or_insert_default().source.get_or_insert_default().reference = reference;
         lines.push(json::to_string(&record));
+        // With the same reference, alertctl would reject the line itself and the node would never see it.
+        record.core.get_or_insert_default().source.get_or_insert_default().reference += "-refused";
         record.core.get_or_insert_default().category = some_code("category", "tamsin");
         lines.push(json::to_string(&record));
     }

@@ -419,8 +419,8 @@ fn in_bulk(desk: &Desk, form: Form, tag: &str) {
     let example = concat!(env!("CARGO_MANIFEST_DIR"), "/../client/examples/missing-person.json");
     bureau.done(&["put", "--check", example]);
     let array = desk.file(&format!("array-{tag}.json"), format!("[{}]", lines[0]));
-    let ran = desk.run("bureau", &["import", &array]);
-    assert!(ran.code == 1 && ran.talk.contains("one JSON array"), "{ran:?}");
+    let ran = desk.run("bureau", &["import", &array, "-o", "json"]);
+    assert!(ran.code == 0 && ran.json()["unchanged"] == 1, "{ran:?}");
     let broken = desk.file(&format!("broken-{tag}.ndjson"), format!("{}\nno alert\n", lines[0]));
     let ran = desk.run("bureau", &["import", &broken]);
     assert_eq!(ran.code, 5, "{ran:?}");

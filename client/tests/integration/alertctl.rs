@@ -1,5 +1,7 @@
 //! Runs `alertctl` as a process against a fake cluster on loopback.
 
+mod import;
+
 use std::{
     path::{Path, PathBuf},
     process::{Output, Stdio},
@@ -226,7 +228,7 @@ async fn a_search_is_printed_for_people_and_for_programs() {
         ..Default::default()
     };
     desk.cluster.state().search_answer.sources = vec![source(pb::SourceStatus::Complete)];
-    let clear = desk.run(&["search", "person", "Anna", "Berg", "--born", "1990-05-17"]).await;
+    let clear = desk.run(&["search", "person", "Anna", "Berg", "--born", "17 May 1990"]).await;
     assert_eq!(clear.code, 0, "{}", clear.talk);
     assert!(clear.data.starts_with("NO HIT: fully searched (UK)\n"), "{}", clear.data);
     assert!(clear.talk.starts_with("search id 0"), "a report of a hit names it: {}", clear.talk);
@@ -239,7 +241,8 @@ async fn a_search_is_printed_for_people_and_for_programs() {
     assert!(partial.data.starts_with("NOT FULLY SEARCHED because UK did not answer in time"), "{}", partial.data);
 
     assert_eq!(desk.run(&["search", "vehicle"]).await.code, 2);
-    assert_eq!(desk.run(&["search", "person", "Anna", "--born", "17.5.1990"]).await.code, 2);
+    let ambiguous = desk.run(&["search", "person", "Anna", "--born", "17.5.90"]).await;
+    assert!(ambiguous.code == 2 && ambiguous.talk.contains("four digits"), "{}", ambiguous.talk);
 }
 
 #[tokio::test]

@@ -1,13 +1,11 @@
 //! Parsers for command-line values.
 
-use std::{fs, io::Read, path::Path, time::Duration};
+use std::time::Duration;
 
 use alert_client::{pb, present};
 use alert_cluster_config::host_and_port;
-use jiff::{SignedDuration, Timestamp, civil::Date, tz::TimeZone};
+use jiff::{SignedDuration, Timestamp, civil::DateTime, tz::Offset};
 use prost_types::Timestamp as ProtoTime;
-
-use crate::exit::Failure;
 
 /// "500ms", "2s", "1m".
 pub fn duration(text: &str) -> Result<Duration, String> {
@@ -23,16 +21,33 @@ pub fn address(text: &str) -> Result<String, String> {
     host_and_port(text).map(|_| text.to_owned())
 }
 
-/// "2026-03-04T05:06:07Z", or "2026-03-04" for the beginning of that day in UTC.
+/// "2026-03-04T05:06:07Z", a date for the beginning of that day in UTC ("04/03/2026", "4 Mar 2026", "2026-03-04"), or
+/// a date with a time and its zone ("04/03/2026 14:30 +01:00").
 pub fn time(text: &str) -> Result<ProtoTime, String> {
-    let time = match text.parse::<Timestamp>() {
-        Ok(time) => time,
-        Err(_) => text
-            .parse::<Date>()
-            .and_then(|date| date.to_zoned(TimeZone::UTC))
-            .map_err(|_| "expected a date (2026-03-04) or a time (2026-03-04T05:06:07Z)".to_owned())?
-            .timestamp(),
+    let day = |text: &str| {
+        let date = text.parse::<pb::PartialDate>().map_err(|error| error.to_string())?;
+        date.start_of_day().ok_or_else(|| "give a real day, a month and a year, such as 04/03/2026".to_owned())
     };
+    let Some(colon) = text.find(':') else { return day(text) };
+    let iso =
+        text.parse::<Timestamp>().or_else(|_| text.parse::<DateTime>().and_then(|time| Offset::UTC.to_timestamp(time)));
+    let time = match (iso, text[..colon].rfind(' ')) {
+        (Ok(time), _) => Some(time),
+        (Err(_), Some(space)) => {
+            let date = Offset::UTC
+                .to_datetime(Timestamp::from_second(day(&text[..space])?.seconds).unwrap_or(Timestamp::MAX))
+                .date();
+            let clock = text[space..]
+                .replace(' ', "")
+                .to_uppercase()
+                .replace("UTC", "Z")
+                .replace("GMT", "Z")
+                .replace("BST", "+01");
+            format!("{date}T{clock}").parse().ok()
+        }
+        (Err(_), None) => None,
+    };
+    let time = time.ok_or("give a time with its zone, such as 2026-03-04T05:06:07Z or '04/03/2026 14:30 GMT'")?;
     Ok(ProtoTime { seconds: time.as_second(), nanos: time.subsec_nanosecond() })
 }
 
@@ -49,23 +64,6 @@ pub fn code_if(list: &str, value: Option<String>) -> Option<pb::Code> {
     value.map(|value| pb::Code::new(list, value))
 }
 
-/// The text of a file, or of standard input for "-".
-pub fn read_text(path: &Path) -> Result<String, Failure> {
-    let mut text = String::new();
-    let read = if path == Path::new("-") {
-        std::io::stdin().lock().read_to_string(&mut text).map(|_| ())
-    } else {
-        fs::read_to_string(path).map(|read| text = read)
-    };
-    read.map_err(|error| Failure::usage(format!("{}: {error}", path.display())))?;
-    Ok(without_mark(&text).to_owned())
-}
-
-/// The text without the byte order mark that some programs put before it.
-pub fn without_mark(text: &str) -> &str {
-    text.strip_prefix('\u{feff}').unwrap_or(text)
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -74,6 +72,25 @@ mod tests {
     fn a_shortened_receipt_is_refused_with_a_hint() {
         assert_eq!(receipt("lon-1-42").unwrap(), "lon-1-42");
         assert!(receipt("0123456789abcdef...").unwrap_err().contains("-o json"));
+    }
+
+    #[test]
+    fn british_dates_are_read_and_ambiguous_ones_refused() {
+        for form in ["02/01/1970", "2.1.1970", "2nd January 1970", "02JAN1970", "19700102"] {
+            assert_eq!(time(form).unwrap().seconds, 86_400, "{form}");
+        }
+        for form in ["2/1/1970 01:30 GMT", "2 Jan 1970 02:30 BST", "2/1/1970 03:30+02:00", "1970-01-02T01:30"] {
+            assert_eq!(time(form).unwrap().seconds, 86_400 + 5400, "{form}");
+        }
+        for (form, cause) in [
+            ("02/01/70", "four digits"),
+            ("01/23/1970", "month seems to come first"),
+            ("Jan 1970", "a real day"),
+            ("30/02/1970", "a real day"),
+            ("02/01/1970 01:30", "its zone"),
+        ] {
+            assert!(time(form).unwrap_err().contains(cause), "{form}");
+        }
     }
 
     #[test]

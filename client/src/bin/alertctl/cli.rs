@@ -104,7 +104,7 @@ impl From<Level> for pb::ReadLevel {
 /// The commands.
 #[derive(Subcommand)]
 pub enum Command {
-    /// Import alerts from a file with one JSON alert per line.
+    /// Import alerts from JSON, CSV or an Excel workbook.
     Import(command::import::Import),
     /// Export the alerts visible to you, one JSON alert per line.
     Export(command::export::Export),

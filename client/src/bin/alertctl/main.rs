@@ -10,12 +10,13 @@ mod confirm;
 mod countries;
 mod exit;
 mod files;
+mod input;
+mod limits;
 mod output;
 
 use std::{io::IsTerminal, process::ExitCode};
 
 use alert_client::{AlertClient, ClientConfig};
-use alert_cluster_config::Config;
 use clap::Parser;
 use tracing_subscriber::EnvFilter;
 
@@ -28,6 +29,7 @@ use crate::{
 /// What every command gets.
 struct App {
     client: AlertClient,
+    config: ClientConfig,
     output: Output,
     /// Dangerous verbs do not ask.
     yes: bool,
@@ -73,7 +75,8 @@ async fn run(cli: Cli) -> Result<Exit, Failure> {
     {
         return done;
     }
-    let app = App { client: connect(&cli.global)?, output, yes: cli.global.yes };
+    let (client, config) = connect(&cli.global)?;
+    let app = App { client, config, output, yes: cli.global.yes };
     match cli.command {
         Command::Import(arguments) => command::import::run(&app, arguments).await,
         Command::Export(arguments) => command::export::run(&app, arguments).await,
@@ -108,11 +111,11 @@ async fn run(cli: Cli) -> Result<Exit, Failure> {
 }
 
 /// Configuration file first, then what the command line says.
-fn connect(global: &Global) -> Result<AlertClient, Failure> {
+fn connect(global: &Global) -> Result<(AlertClient, ClientConfig), Failure> {
     let Some(path) = &global.config else {
         return Err(Failure::usage("no configuration: give --config client.toml, or set ALERTCTL_CONFIG"));
     };
-    let config = ClientConfig::load(path).map_err(|error| Failure::usage(error.to_string()))?;
+    let config = input::config(path)?;
     let client = AlertClient::builder().config(&config).build()?;
     let client = client.with_defaults(|defaults| {
         let set = |field: &mut String, given: &Option<String>| {
@@ -137,5 +140,5 @@ fn connect(global: &Global) -> Result<AlertClient, Failure> {
             return Err(Failure::usage(message));
         }
     }
-    Ok(client)
+    Ok((client, config))
 }

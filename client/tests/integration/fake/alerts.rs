@@ -39,6 +39,14 @@ fn written(info: &pb::RecordInfo) -> pb::WriteResponse {
     pb::WriteResponse { alert_id: info.id.clone(), version: info.version, state: info.state, ..Default::default() }
 }
 
+/// A fake node has one rule that warns.
+fn warnings(alert: &pb::Alert) -> Vec<pb::Fault> {
+    let identities = alert.identities.iter().flat_map(|section| &section.identities);
+    let parts = identities.flat_map(|identity| &identity.names).flat_map(|name| &name.parts);
+    let warning = |_| alert_base::fault::warning("identities", "UNUSUAL", "the name contains no letter");
+    parts.filter(|part| !part.text.contains(char::is_alphabetic)).map(warning).collect()
+}
+
 impl Service {
     fn change(
         state: &mut State,
@@ -82,9 +90,10 @@ impl Service {
             }
             None => {
                 state.effects += 1;
+                let warnings = warnings(&alert);
                 let answer = store(state, alert);
                 state.sources.insert(key, (answer.alert_id.clone(), source.source_version));
-                outcome(pb::ImportStatus::Created, answer.alert_id, Vec::new())
+                outcome(pb::ImportStatus::Created, answer.alert_id, warnings)
             }
         }
     }
@@ -241,8 +250,12 @@ impl AlertService for Service {
     }
 
     async fn validate(&self, request: Request<pb::ValidateRequest>) -> Result<Response<pb::ValidateResponse>, Status> {
-        self.enter(Some(&request.into_inner().context.unwrap_or_default())).await?;
-        Ok(Response::new(pb::ValidateResponse::default()))
+        let request = request.into_inner();
+        self.enter(Some(&request.context.unwrap_or_default())).await?;
+        let alert = request.alert.unwrap_or_default();
+        let mut faults = warnings(&alert);
+        faults.extend(alert.core.is_none().then(|| alert_base::fault::fault("core", "REQUIRED", "is missing")));
+        Ok(Response::new(pb::ValidateResponse { faults, ..Default::default() }))
     }
 
     async fn put_attachment(

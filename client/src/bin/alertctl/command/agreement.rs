@@ -2,13 +2,13 @@
 
 use std::path::PathBuf;
 
-use alert_client::{json, pb, present};
+use alert_client::{pb, present};
 use clap::{Args, Subcommand};
 
 use crate::{
     App,
-    arguments::read_text,
     exit::{Exit, Failure},
+    input,
     output::{facts, table},
 };
 
@@ -70,8 +70,7 @@ pub async fn run(app: &App, agreement: Agreement) -> Result<Exit, Failure> {
     let answer = match agreement.verb {
         Verb::List => return list(app).await,
         Verb::Put { file, expected_version } => {
-            let agreement: pb::Agreement = json::from_str(&read_text(&file)?)
-                .map_err(|error| Failure::usage(format!("{}: invalid agreement: {error}", file.display())))?;
+            let agreement: pb::Agreement = input::message(&file, "agreement")?;
             let expected_version = expected_version.unwrap_or(agreement.version);
             let request =
                 pb::PutAgreementRequest { agreement: Some(agreement), expected_version, ..Default::default() };

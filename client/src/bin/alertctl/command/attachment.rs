@@ -1,6 +1,6 @@
 //! `alertctl attachment`: an alert's photos and documents.
 
-use std::{fs, path::PathBuf};
+use std::path::{Path, PathBuf};
 
 use alert_base::attachment::{hash_of, hash_text};
 use alert_client::{NewAttachment, pb};
@@ -10,6 +10,7 @@ use crate::{
     App,
     exit::{Exit, Failure},
     files::private,
+    input,
     output::facts,
 };
 
@@ -55,8 +56,8 @@ enum Verb {
     },
 }
 
-fn read(file: &PathBuf) -> Result<Vec<u8>, Failure> {
-    fs::read(file).map_err(|error| Failure::usage(format!("{}: {error}", file.display())))
+fn read(file: &Path) -> Result<Vec<u8>, Failure> {
+    input::bytes(file, alert_client::limits::ATTACHMENT_BYTES_MAX)
 }
 
 /// The part of a reference that follows from the content.

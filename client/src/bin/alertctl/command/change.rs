@@ -9,9 +9,10 @@ use clap::{Args, ValueEnum};
 use super::alert::state_name;
 use crate::{
     App,
-    arguments::{code_if, read_text, time},
+    arguments::{code_if, time},
     countries,
     exit::{Exit, Failure},
+    input,
     output::{say, table},
 };
 
@@ -32,9 +33,7 @@ pub struct Put {
 }
 
 pub async fn put(app: &App, arguments: Put) -> Result<Exit, Failure> {
-    let text = read_text(&arguments.file)?;
-    let alert: pb::Alert = json::from_str(&text)
-        .map_err(|error| Failure::usage(format!("{}: invalid alert: {error}", arguments.file.display())))?;
+    let alert: pb::Alert = input::message(&arguments.file, "alert")?;
     if arguments.check {
         let request = pb::ValidateRequest { alert: Some(alert), ..Default::default() };
         let answer = app.client.validate(request).await?;

@@ -2,13 +2,14 @@
 
 use std::path::PathBuf;
 
-use alert_client::{json, pb, present};
+use alert_client::{pb, present};
 use clap::{Args, Subcommand};
 
 use crate::{
     App,
-    arguments::{code_if, read_text, time},
+    arguments::{code_if, time},
     exit::{Exit, Failure},
+    input, limits,
     output::{facts, table},
 };
 
@@ -59,7 +60,7 @@ struct Message {
 
 impl Message {
     fn text(&self) -> Result<String, Failure> {
-        if self.text == "-" { read_text(&PathBuf::from("-")) } else { Ok(self.text.clone()) }
+        if self.text == "-" { input::text(self.text.as_ref(), limits::RECORD.bytes_max) } else { Ok(self.text.clone()) }
     }
 }
 
@@ -108,13 +109,7 @@ struct Report {
 impl Report {
     fn into_hit(self) -> Result<pb::Hit, Failure> {
         let report = match &self.report {
-            Some(file) => {
-                let report = json::from_str(&read_text(file)?);
-                Some(
-                    report
-                        .map_err(|error| Failure::usage(format!("{}: invalid hit report: {error}", file.display())))?,
-                )
-            }
+            Some(file) => Some(input::message(file, "hit report")?),
             None => {
                 let country = self.country.map(pb::Party::new);
                 let place = pb::Place { text: self.place, city: self.city, country, ..Default::default() };

@@ -2,15 +2,15 @@
 
 use std::path::PathBuf;
 
-use alert_client::{json, pb, present};
+use alert_client::{pb, present};
 use clap::Args;
 
 use super::change::{version, written};
 use crate::{
     App,
-    arguments::read_text,
     countries,
     exit::{Exit, Failure},
+    input,
     output::facts,
 };
 
@@ -150,8 +150,7 @@ pub struct Duplicates {
 }
 
 pub async fn duplicates(app: &App, arguments: Duplicates) -> Result<Exit, Failure> {
-    let alert: pb::Alert = json::from_str(&read_text(&arguments.file)?)
-        .map_err(|error| Failure::usage(format!("{}: invalid alert: {error}", arguments.file.display())))?;
+    let alert: pb::Alert = input::message(&arguments.file, "alert")?;
     let request = pb::CheckDuplicatesRequest { alert: Some(alert), ..Default::default() };
     let answer = app.client.check_duplicates(request).await?;
     app.output.message(&answer, |answer| {

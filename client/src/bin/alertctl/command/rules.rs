@@ -7,8 +7,8 @@ use clap::{Args, Subcommand, ValueEnum};
 
 use crate::{
     App,
-    arguments::read_text,
     exit::{Exit, Failure},
+    input, limits,
 };
 
 /// Arguments of `rules`.
@@ -73,8 +73,7 @@ pub async fn run(app: &App, rules: Rules) -> Result<Exit, Failure> {
             app.output.text(&json::to_string_pretty(&answer.rules.unwrap_or_default()))?;
         }
         Verb::Put { file, expected_version } => {
-            let rules: pb::Rules = json::from_str(&read_text(&file)?)
-                .map_err(|error| Failure::usage(format!("{}: invalid rules: {error}", file.display())))?;
+            let rules: pb::Rules = input::message_within(&file, "rules", limits::RULES)?;
             let expected_version = expected_version.unwrap_or(rules.version);
             let request = pb::PutRulesRequest { rules: Some(rules), expected_version, ..Default::default() };
             let answer = app.client.put_rules(request).await?;

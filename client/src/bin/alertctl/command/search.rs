@@ -36,7 +36,7 @@ enum What {
         /// Names; each argument holds one or more name parts.
         #[arg(required = true)]
         names: Vec<String>,
-        /// Date of birth: 1990-05-17, 1990-05, 1990, 1990-??-17.
+        /// Date of birth: 17/05/1990, 17 May 1990, 1990-05-17, May 1990, 1990, 17/??/1990.
         #[arg(long)]
         born: Option<pb::PartialDate>,
         /// A value of the code list "gender".

@@ -11,7 +11,7 @@ use alert_base::{
 };
 use alert_client::pb;
 
-use crate::exit::Failure;
+use crate::{exit::Failure, input, limits};
 
 /// What one directory holds.
 pub struct Archive {
@@ -34,7 +34,10 @@ struct Run {
 impl Archive {
     /// Reads all files of `directory` and passes each record to `visit`.
     pub fn read(directory: &Path, mut visit: impl FnMut(pb::AuditRecord)) -> Result<Self, Failure> {
-        let text = |name: &str| fs::read_to_string(directory.join(name)).unwrap_or_default();
+        let text = |name: &str| {
+            let bytes = input::bytes(&directory.join(name), limits::SETTINGS_BYTES_MAX);
+            String::from_utf8(bytes.unwrap_or_default()).unwrap_or_default()
+        };
         let identity: serde_json::Value = serde_json::from_str(&text("identity.json")).unwrap_or_default();
         let mut archive = Self {
             node_id: identity["node_id"].as_u64().unwrap_or(0),
@@ -48,7 +51,7 @@ impl Archive {
         }
         let mut chain = Chain { next_sequence: 0, head: [0; 32] };
         for (number, path) in files.iter().enumerate() {
-            let bytes = fs::read(path).map_err(|error| Failure::usage(format!("{}: {error}", path.display())))?;
+            let bytes = input::bytes(path, limits::AUDIT_FILE_BYTES_MAX)?;
             let mut offset = 0;
             while offset < bytes.len() {
                 let frame = match read_frame(&bytes[offset..]) {

@@ -1,9 +1,6 @@
 //! `verify`: checks the hash chain on running nodes or in files.
 
-use std::{
-    fs,
-    path::{Path, PathBuf},
-};
+use std::path::{Path, PathBuf};
 
 use alert_base::{
     audit::{Anchor, End, Report, Verifier, first_sequence},
@@ -15,16 +12,15 @@ use data_encoding::HEXLOWER;
 use super::{addresses, archive::log_files, coverage::Coverage};
 use crate::{
     App,
-    arguments::read_text,
     exit::{Exit, Failure},
+    input, limits,
     output::{Output, facts, table},
 };
 
 /// The anchors of one node out of a file.
 pub fn read_anchors(file: &Path, node_id: Option<u64>) -> Result<Vec<Anchor>, Failure> {
     let wrong = |what: &str| Failure::usage(format!("{}: {what}", file.display()));
-    let read: pb::AuditAnchorsResponse =
-        json::from_str(&read_text(file)?).map_err(|error| wrong(&format!("invalid anchors: {error}")))?;
+    let read: pb::AuditAnchorsResponse = input::message_within(file, "anchors", limits::ANCHORS)?;
     let of_node: Vec<_> =
         read.anchors.into_iter().filter(|anchor| node_id.is_none_or(|id| id == anchor.node_id)).collect();
     if of_node.windows(2).any(|pair| pair[0].node_id != pair[1].node_id) {
@@ -137,7 +133,7 @@ pub fn verify_files(
     }
     .against(anchors);
     for (number, path) in files.iter().enumerate() {
-        let bytes = fs::read(path).map_err(|error| Failure::usage(format!("{}: {error}", path.display())))?;
+        let bytes = input::bytes(path, limits::AUDIT_FILE_BYTES_MAX)?;
         let end = if number + 1 == files.len() { End::MayBeCut } else { End::Whole };
         verifier.file(&path.display().to_string(), &bytes, end);
     }

@@ -1,0 +1,190 @@
+//! `alertctl import`. An invalid record does not stop it, and running it again adds nothing twice.
+//!
+//! A thread reads the file and sends the alerts to the cluster (`reader`). This task takes the records in the file's
+//! order, waits for the outcome of each, and reports it (`tally`, `rejects`).
+
+mod envelope;
+mod reader;
+mod record;
+mod rejects;
+mod repeats;
+mod tables;
+mod tally;
+
+use std::{collections::BTreeMap, path::PathBuf};
+
+use alert_base::fault;
+use alert_client::{AlertClient, Error, pb};
+use clap::Args;
+use futures::{StreamExt, stream::BoxStream};
+use indicatif::{ProgressBar, ProgressStyle};
+use tokio::sync::mpsc;
+use tokio_stream::wrappers::ReceiverStream;
+
+use self::{
+    reader::{Reading, Stop},
+    rejects::Rejects,
+    tally::Tally,
+};
+use crate::{
+    App,
+    exit::{Exit, Failure},
+    input, limits,
+};
+
+/// Arguments of `import`.
+#[derive(Args)]
+pub struct Import {
+    /// JSON alerts (one per line, an array, or pretty-printed), CSV, an Excel workbook (.xlsx) or a corrected rejects
+    /// file. It may be compressed with gzip. "-" for standard input.
+    file: PathBuf,
+    /// File for rejected records and their reasons; default: FILE.rejected.ndjson, or none with --check.
+    #[arg(long, value_name = "FILE")]
+    rejected: Option<PathBuf>,
+    /// Only validate the records, and print every error and warning; store nothing.
+    #[arg(long)]
+    check: bool,
+    /// Continue even if the first 100 records are all rejected.
+    #[arg(long)]
+    keep_going: bool,
+    /// Let a record without a source version replace an earlier one of the file that has the same reference.
+    #[arg(long)]
+    last_wins: bool,
+    #[command(flatten)]
+    tables: tables::Tables,
+}
+
+pub async fn run(app: &App, arguments: Import) -> Result<Exit, Failure> {
+    let name = arguments.file.display().to_string();
+    let mut rejects = Rejects::new(&arguments.file, arguments.rejected, arguments.check)?;
+    let (file, size) = input::open(&arguments.file)?;
+    let progress = bar(size);
+    let settings = reader::Settings {
+        tables: arguments.tables.options(&app.config),
+        last_wins: arguments.last_wins,
+        stops_early: !arguments.keep_going,
+    };
+    let (mut reading, alerts) = Reading::start(file, settings, progress.clone());
+    let stream = if arguments.check {
+        validate(&app.client, alerts)
+    } else {
+        app.client.import(ReceiverStream::new(alerts)).boxed()
+    };
+    let outcomes = Outcomes { stream, early: BTreeMap::new() };
+    let mut tally = Tally::new(arguments.check, progress.clone());
+    let followed = follow(&mut reading, outcomes, &mut tally, &mut rejects).await;
+    let failure = match followed {
+        Ok(()) => reading.finish().await.err().map(|stop| stopped(&name, &stop, tally.records())),
+        Err(failure) if arguments.check => Some(failure),
+        Err(failure) => Some(Failure {
+            exit: if failure.exit == Exit::Unknown { Exit::Unavailable } else { failure.exit },
+            message: format!("{failure}\nThe import was interrupted. Run it again: nothing is added twice."),
+        }),
+    };
+    progress.finish_and_clear();
+    let rejected_file = rejects.finish(failure.is_none())?;
+    if failure.is_none() && tally.records() == 0 {
+        tally.note(&format!("{name}: the file is empty: it has no alerts"));
+    }
+    // A file that is refused as a whole gets one line. A program gets its JSON in any case.
+    if failure.is_none() || tally.records() > 0 || app.output.is_json() {
+        tally.report(app.output, rejected_file.as_deref())?;
+    }
+    match failure {
+        Some(failure) => Err(failure),
+        None if tally.has_rejected() => Ok(Exit::Partial),
+        None => Ok(Exit::Ok),
+    }
+}
+
+async fn follow(
+    reading: &mut Reading,
+    mut outcomes: Outcomes,
+    tally: &mut Tally,
+    rejects: &mut Rejects,
+) -> Result<(), Failure> {
+    while let Some(event) = reading.next().await {
+        let mut pending = match event {
+            reader::Event::Note(note) => {
+                tally.note(&note);
+                continue;
+            }
+            reader::Event::Record(pending) => pending,
+        };
+        let outcome = match pending.sent_as {
+            Some(number) => outcomes.take(number).await?,
+            None => pb::ImportOutcome { status: pb::ImportStatus::Rejected.into(), ..Default::default() },
+        };
+        let is_accepted = tally.add(&mut pending.record, outcome)?;
+        if !is_accepted {
+            rejects.add(&pending.record)?;
+        }
+        // A file with several owners is imported once for each, so another owner's records do not make it wrong.
+        reading.settle(is_accepted || pending.record.faults.iter().any(|fault| fault.code == "NOT_OWNER"));
+    }
+    // Lets the stream end normally.
+    outcomes.stream.next().await.transpose()?;
+    Ok(())
+}
+
+fn stopped(name: &str, stop: &Stop, records: u64) -> Failure {
+    Failure::failed(match stop {
+        Stop::Unreadable(error) if records == 0 => format!("{name}: {error}"),
+        Stop::Unreadable(error) => format!("{name}: {error}\nOnly the {records} records before this point were read."),
+        Stop::AllRejected => format!(
+            "{name}: stopped, because the first {records} records were all rejected: correct the file, or pass \
+             --keep-going"
+        ),
+        Stop::Abandoned => format!("{name}: the cluster ended the import before the end of the file"),
+    })
+}
+
+/// The cluster's outcomes, which arrive in any order.
+struct Outcomes {
+    stream: BoxStream<'static, Result<pb::ImportOutcome, Error>>,
+    early: BTreeMap<u64, pb::ImportOutcome>,
+}
+
+impl Outcomes {
+    async fn take(&mut self, number: u64) -> Result<pb::ImportOutcome, Failure> {
+        loop {
+            if let Some(outcome) = self.early.remove(&number) {
+                return Ok(outcome);
+            }
+            let outcome =
+                self.stream.next().await.ok_or_else(|| Failure::failed("the cluster ended the import early"))??;
+            self.early.insert(outcome.line, outcome);
+        }
+    }
+}
+
+/// The outcomes of `--check`. A valid alert counts as unchanged.
+fn validate(
+    client: &AlertClient,
+    alerts: mpsc::Receiver<pb::ImportLine>,
+) -> BoxStream<'static, Result<pb::ImportOutcome, Error>> {
+    let client = client.clone();
+    let call = move |line: pb::ImportLine| {
+        let client = client.clone();
+        async move {
+            let faults = client.validate(pb::ValidateRequest { alert: line.alert, ..Default::default() }).await?.faults;
+            let status = if fault::blocks(&faults) { pb::ImportStatus::Rejected } else { pb::ImportStatus::Unchanged };
+            Ok(pb::ImportOutcome { line: line.line, status: status.into(), faults, ..Default::default() })
+        }
+    };
+    // In a task of its own, so that a slow reader of the output cannot make a call miss its deadline.
+    let mut calls = ReceiverStream::new(alerts).map(call).buffer_unordered(limits::CHECK_CALLS_IN_FLIGHT);
+    let (sender, mut receiver) = mpsc::unbounded_channel();
+    tokio::spawn(async move { while calls.next().await.is_some_and(|outcome| sender.send(outcome).is_ok()) {} });
+    futures::stream::poll_fn(move |context| receiver.poll_recv(context)).boxed()
+}
+
+fn bar(size: u64) -> ProgressBar {
+    let template = if size == 0 {
+        "{spinner} {bytes} {msg}"
+    } else {
+        "{bar:30} {percent:>3} % {bytes}/{total_bytes} {eta:>4} {msg}"
+    };
+    let style = ProgressStyle::with_template(template).unwrap_or_else(|_| ProgressStyle::default_bar());
+    ProgressBar::new(size).with_style(style)
+}

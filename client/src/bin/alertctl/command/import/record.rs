@@ -1,0 +1,130 @@
+//! One record of the file, parsed into an alert.
+
+use alert_base::fault;
+use alert_client::{json, pb};
+use alert_formats::{
+    Place,
+    alerts::{self, Converted, Options},
+    json::{self as json_records, Defect},
+    limits::RECORD_BYTES_MAX,
+};
+
+use super::{envelope::Envelope, repeats::REPEATED_REFERENCE};
+use crate::limits;
+
+/// The code of a record that cannot be parsed.
+const NOT_AN_ALERT: &str = "NOT_AN_ALERT";
+
+/// A record as the file has it, for the rejects file.
+pub enum Original {
+    /// JSON, or text that should have been JSON.
+    Text(String),
+    /// A table's values, by column name.
+    Row(Vec<(String, String)>),
+}
+
+pub struct Record {
+    pub place: Place,
+    pub original: Original,
+    /// `None` if the record is rejected here, or once the alert has been sent.
+    pub alert: Option<pb::Alert>,
+    pub faults: Vec<pb::Fault>,
+    /// The reference, if the record is rejected for repeating it.
+    pub repeats: Option<String>,
+    /// True if an earlier record has the same owner and reference, spelt the same way.
+    pub is_known_repeat: bool,
+    /// The entries of all the alert's lists.
+    entries: usize,
+}
+
+impl Record {
+    pub fn from_row(place: Place, Converted { alert, faults, cells }: Converted) -> Self {
+        // Each item of a list in a cell becomes a few entries.
+        let items = |text: &str| 4 * text.matches([';', '|', ',', '/', '\n']).count();
+        let entries = cells.iter().map(|(_, text)| 1 + items(text)).sum();
+        Self { place, original: Original::Row(cells), alert, faults, repeats: None, is_known_repeat: false, entries }
+    }
+
+    /// Reads an alert, or an entry of a rejects file. `options` apply to a table's row in such an entry.
+    pub fn from_json(json_records::Record { place, text, defect }: json_records::Record, options: &Options) -> Self {
+        let message = match defect {
+            None => match Envelope::open(&text) {
+                None => return Self::parse(place, text),
+                Some(Ok(envelope)) => return Self::from_envelope(place, envelope, options),
+                Some(Err(message)) => message,
+            },
+            Some(Defect::TooLong) => {
+                format!("longer than {RECORD_BYTES_MAX} bytes; the rejects file keeps only its start")
+            }
+            Some(Defect::NotUtf8 { line }) if line == place.line => "not UTF-8: save the file as UTF-8".to_owned(),
+            Some(Defect::NotUtf8 { line }) => format!("not UTF-8 in line {line}: save the file as UTF-8"),
+        };
+        let faults = vec![fault::fault("", NOT_AN_ALERT, message)];
+        Self {
+            place,
+            original: Original::Text(text),
+            alert: None,
+            faults,
+            repeats: None,
+            is_known_repeat: false,
+            entries: 0,
+        }
+    }
+
+    fn parse(place: Place, text: String) -> Self {
+        let mut entries_left = limits::RECORD.entries_max;
+        let (alert, faults) = match json::from_str_within(&text, &mut entries_left) {
+            Ok(alert) if text.contains(char::REPLACEMENT_CHARACTER) => {
+                let message = "contains U+FFFD, which marks a character that an earlier conversion has lost";
+                (Some(alert), vec![fault::warning("", fault::BAD_CHARACTER, message)])
+            }
+            Ok(alert) => (Some(alert), Vec::new()),
+            Err(error) => {
+                let code = if error.is_too_large { fault::TOO_LARGE } else { NOT_AN_ALERT };
+                let position = match error.line as u64 {
+                    0 | 1 => format!("byte {} of the record", error.column),
+                    line => format!("line {}", place.line + line - 1),
+                };
+                (None, vec![fault::fault(error.field_path, code, format!("{}, at {position}", error.message))])
+            }
+        };
+        let entries = if alert.is_some() { limits::RECORD.entries_max - entries_left } else { 0 };
+        Self { place, original: Original::Text(text), alert, faults, repeats: None, is_known_repeat: false, entries }
+    }
+
+    /// The cluster would accept an uncorrected entry in two cases, so they are rejected again here.
+    fn from_envelope(place: Place, envelope: Envelope, options: &Options) -> Self {
+        let mut record = match envelope.original {
+            Original::Text(text) => Self::parse(place, text),
+            Original::Row(cells) => Self::from_row(place, alerts::convert(&cells, options)),
+        };
+        if let Some(lost) = record.faults.iter_mut().find(|found| found.code == fault::BAD_CHARACTER) {
+            lost.warning = false;
+            record.alert = None;
+        }
+        if record.source().is_some_and(|source| Some(&source.reference) == envelope.repeats.as_ref()) {
+            let advice = "change it, or delete the key \"repeats\" to replace the earlier alert";
+            record.reject_as_repeat(format!("still has the reference of an earlier record: {advice}"));
+        }
+        record
+    }
+
+    pub fn source(&self) -> Option<&pb::Source> {
+        self.alert.as_ref()?.core.as_ref()?.source.as_ref()
+    }
+
+    pub fn reject_as_repeat(&mut self, message: String) {
+        self.repeats = self.source().map(|source| source.reference.clone());
+        self.faults.push(fault::fault("core.source.reference", REPEATED_REFERENCE, message));
+        self.alert = None;
+    }
+
+    /// Estimated memory while the record is in flight. Its text is held as read, as an alert and as a request.
+    pub fn memory_bytes(&self) -> usize {
+        let text_bytes = match &self.original {
+            Original::Text(text) => text.len(),
+            Original::Row(cells) => cells.iter().map(|(name, text)| name.len() + text.len()).sum(),
+        };
+        limits::IMPORT_RECORD_BYTES + 3 * text_bytes + self.entries * limits::IMPORT_ENTRY_BYTES
+    }
+}

@@ -1,0 +1,55 @@
+//! The options of `import` for CSV and workbooks.
+
+use alert_base::time::civil_date;
+use alert_client::{
+    ClientConfig,
+    rustls::pki_types::{CertificateDer, pem::PemObject},
+};
+use alert_cluster_config::{identity::Subject, plaintext::DEFAULT_CLIENT};
+use alert_formats::alerts::{Column, Options};
+use clap::Args;
+
+#[derive(Args)]
+#[command(next_help_heading = "CSV and Excel")]
+pub struct Tables {
+    /// A value for rows in which the column is empty or absent, such as Category=missing; may be repeated.
+    #[arg(long = "set", value_name = "COLUMN=VALUE", value_parser = default)]
+    defaults: Vec<(Column, String)>,
+    /// The column that one of the file's headers stands for, such as Nom=Surname; may be repeated.
+    #[arg(long = "column", value_name = "HEADER=COLUMN", value_parser = renamed)]
+    renamed: Vec<(String, Column)>,
+    /// A column to leave out, by its header or as "column C"; may be repeated.
+    #[arg(long = "ignore-column", value_name = "HEADER")]
+    ignored: Vec<String>,
+    /// Read only this sheet; may be repeated. Default: every sheet.
+    #[arg(long = "sheet", value_name = "NAME")]
+    sheets: Vec<String>,
+}
+
+fn default(text: &str) -> Result<(Column, String), String> {
+    let (column, value) = text.split_once('=').ok_or("expected COLUMN=VALUE, such as Category=missing")?;
+    Ok((column.parse()?, value.trim().to_owned()))
+}
+
+fn renamed(text: &str) -> Result<(String, Column), String> {
+    let (header, column) = text.rsplit_once('=').ok_or("expected HEADER=COLUMN, such as Nom=Surname")?;
+    Ok((header.to_owned(), column.parse()?))
+}
+
+impl Tables {
+    pub fn options(self, config: &ClientConfig) -> Options {
+        let Self { defaults, renamed, ignored, sheets } = self;
+        let today = civil_date(jiff::Timestamp::now().as_millisecond().try_into().unwrap_or_default());
+        Options { defaults, renamed, ignored, sheets, owner: caller(config), today }
+    }
+}
+
+/// The caller's country and authority, as the cluster will see them.
+fn caller(config: &ClientConfig) -> Option<(String, String)> {
+    if config.tls.plaintext {
+        let mut parts = config.tls.plaintext_as.as_deref().unwrap_or(DEFAULT_CLIENT).split('/').map(str::to_owned);
+        return parts.next().zip(parts.next());
+    }
+    let subject = Subject::of(&CertificateDer::from_pem_file(config.tls.certificate.as_ref()?).ok()?).ok()?;
+    Some((subject.country, subject.authority))
+}
