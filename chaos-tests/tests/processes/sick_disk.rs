@@ -1,27 +1,14 @@
 //! Disk fault injection. A failed fsync may have lost any data, so the node stops and the disk is not trusted again. A
 //! stalled disk has lost nothing, so leadership moves to another node.
 
-use std::{
-    path::{Path, PathBuf},
-    time::Instant,
-};
+use std::time::Instant;
 
 use alert_harness::{
-    process::{Ailment, NodeProcess, SickDisk, not_run, wait_until},
+    process::{Ailment, SickDisk, not_run, wait_until},
     traffic,
 };
 
 use crate::stage::{LIMIT, SOME, WRITE_EVERY, bureau, three};
-
-/// The file that the Raft log is being written to.
-fn log_file(node: &NodeProcess) -> PathBuf {
-    let [log, ..] = node.directories().unwrap();
-    let number = |path: &Path| path.file_stem().and_then(|stem| stem.to_str()?.parse::<u64>().ok());
-    let files = node.files().unwrap().into_iter().map(|file| file.path).filter(|path| {
-        path.starts_with(&log) && path.extension().is_some_and(|end| end == "log") && number(path).is_some()
-    });
-    files.max_by_key(|path| number(path)).expect("a log")
-}
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_node_whose_fsync_fails_stops_and_its_disk_is_not_believed_again() {
@@ -33,7 +20,7 @@ async fn a_node_whose_fsync_fails_stops_and_its_disk_is_not_believed_again() {
     writes.more(SOME, LIMIT).await.unwrap();
     let leader = cluster.wait_leader().await.unwrap();
     let node = cluster.node(leader).unwrap();
-    let failing = SickDisk::inject(node.pid().unwrap(), &log_file(&node), Ailment::Fails).await.unwrap();
+    let failing = SickDisk::inject(node.pid().unwrap(), &node.raft_log_file().unwrap(), Ailment::Fails).await.unwrap();
     let ended = node.wait_ended(LIMIT).await.unwrap();
     let said = node.log_tail(1);
     assert_eq!(ended.code(), Some(1), "{said}");
@@ -67,7 +54,8 @@ async fn a_leader_whose_disk_stands_still_keeps_nobody_waiting() {
     writes.more(SOME, LIMIT).await.unwrap();
     let stuck = cluster.wait_leader().await.unwrap();
     let node = cluster.node(stuck).unwrap();
-    let disk = SickDisk::inject(node.pid().unwrap(), &log_file(&node), Ailment::StandsStill).await.unwrap();
+    let disk =
+        SickDisk::inject(node.pid().unwrap(), &node.raft_log_file().unwrap(), Ailment::StandsStill).await.unwrap();
     writes.answered_after(Instant::now(), LIMIT).await.unwrap();
     writes.more(SOME, LIMIT).await.unwrap();
     // Gauges follow a moment later.

@@ -108,6 +108,23 @@ impl LocalCluster {
         .await
     }
 
+    /// Removes a node from the membership. Retries until the leader no longer lists it.
+    pub async fn remove(&self, id: u64) -> anyhow::Result<()> {
+        let admin = self.client("operator")?.with_deadline(CHANGE_LIMIT).admin();
+        wait_until(&format!("removing node {id}"), self.settings.ready_limit, || async {
+            let leader = self.wait_leader().await?;
+            let Ok(status) = self.status(leader).await else { return Ok(None) };
+            if status.members.iter().all(|member| member.node_id != id) {
+                return Ok(Some(()));
+            }
+            match admin.at(self.node(leader)?.client_address()?).remove(id).await {
+                Err(error) if is_final(&error) => bail!("removing node {id}: {error}"),
+                removed => Ok(removed.ok().map(drop)),
+            }
+        })
+        .await
+    }
+
     /// What a leader is asked in order to add this node.
     pub fn as_learner(&self, node: &NodeProcess) -> anyhow::Result<pb::AddLearnerRequest> {
         let config = node.config()?;

@@ -182,10 +182,7 @@ impl ClusterBuilder {
     /// Writes everything, starts every node, forms the cluster with all nodes as voters, and waits until all are ready.
     pub async fn start(self) -> anyhow::Result<LocalCluster> {
         let cluster = self.write()?;
-        cluster.start_all()?;
-        cluster.wait_all_live().await?;
-        cluster.form().await?;
-        cluster.wait_all_ready().await?;
+        cluster.bring_up().await?;
         Ok(cluster)
     }
 }

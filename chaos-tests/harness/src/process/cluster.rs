@@ -79,6 +79,14 @@ impl LocalCluster {
         self.nodes().iter().try_for_each(|node| node.start())
     }
 
+    /// Starts every node, bootstraps the cluster with all nodes as voters, and waits until all are ready.
+    pub async fn bring_up(&self) -> anyhow::Result<()> {
+        self.start_all()?;
+        self.wait_all_live().await?;
+        self.form().await?;
+        self.wait_all_ready().await
+    }
+
     /// Kills every node.
     pub fn kill_all(&self) -> anyhow::Result<()> {
         self.nodes().iter().try_for_each(|node| node.kill())
@@ -102,6 +110,13 @@ impl LocalCluster {
 
     /// Writes one more node, with the next number, and starts it. It belongs to no cluster yet: [`Self::join`].
     pub fn add_node(&self) -> anyhow::Result<Arc<NodeProcess>> {
+        let node = self.write_node()?;
+        node.start()?;
+        Ok(node)
+    }
+
+    /// Writes the certificate and configuration of one more node, with the next number. Does not start it.
+    pub fn write_node(&self) -> anyhow::Result<Arc<NodeProcess>> {
         let mut plan = self.plan.lock().unwrap_or_else(PoisonError::into_inner);
         let id = plan.nodes.iter().map(|node| node.id).max().unwrap_or_default() + 1;
         if id > NODES_MAX {
@@ -113,9 +128,7 @@ impl LocalCluster {
         let path = plan.write_node(&node)?;
         plan.nodes.push(node);
         drop(plan);
-        let node = self.adopt(id, path)?;
-        node.start()?;
-        Ok(node)
+        self.adopt(id, path)
     }
 
     /// Lets everything run on and stay after this is dropped; for a cluster that was built with [`Keep::Running`].

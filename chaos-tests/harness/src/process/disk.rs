@@ -5,7 +5,7 @@
 
 use std::{
     fs::{self, File},
-    io,
+    io::{self, Write},
     os::{fd::AsRawFd, unix::fs::FileTypeExt},
     path::PathBuf,
     process::{Command, Stdio},
@@ -20,6 +20,8 @@ use super::{cleanup::Keeper, spawn::is_root, wait::wait_until};
 const FS_IOC_SHUTDOWN: libc::c_ulong = 0x8004_587d;
 /// The journal's unwritten part is dropped too.
 static WITHOUT_LOG_FLUSH: u32 = 2;
+/// The directory that takes the free space of a full disk.
+const BALLAST: &str = "ballast";
 /// A killed process may hold its files for a moment.
 const UNMOUNT_LIMIT: Duration = Duration::from_secs(10);
 
@@ -85,6 +87,34 @@ impl LoopDisk {
             return Err(io::Error::last_os_error()).context("shutting the file system down");
         }
         Ok(())
+    }
+
+    /// Takes all free space, to the last byte, until [`Self::free`].
+    ///
+    /// # Errors
+    /// A write fails for another reason than a full disk.
+    pub fn fill(&self) -> anyhow::Result<()> {
+        let path = self.path().join(BALLAST);
+        fs::create_dir_all(&path).context("the ballast directory")?;
+        let mut rest = File::create(path.join("rest")).context("the ballast file")?;
+        // Reserving is faster than writing. It fails when the disk is full, and keeps the blocks that it got.
+        let length = fs::metadata(self.image()).context("the image")?.len().to_string();
+        let _ = run(Command::new("fallocate").arg("-l").arg(length).arg(path.join("bulk")));
+        loop {
+            match rest.write_all(&[1; 1024]) {
+                Ok(()) => {}
+                Err(error) if error.kind() == io::ErrorKind::StorageFull => return Ok(()),
+                Err(error) => return Err(error).context("filling the disk"),
+            }
+        }
+    }
+
+    /// Gives back the space that [`Self::fill`] took.
+    ///
+    /// # Errors
+    /// The disk was not filled.
+    pub fn free(&self) -> anyhow::Result<()> {
+        fs::remove_dir_all(self.path().join(BALLAST)).context("removing the ballast")
     }
 
     /// Mounts it anew for reading only.

@@ -56,31 +56,71 @@ impl Faults {
 /// The links between the nodes of a cluster, and between its clients and each node. Dropping it closes all of them.
 pub struct Links {
     faults: watch::Sender<Faults>,
-    nodes: Vec<u64>,
-    proxies: Vec<JoinHandle<()>>,
+    nodes: Nodes,
+    /// By the address that they listen on.
+    proxies: BTreeMap<SocketAddr, JoinHandle<()>>,
 }
+
+/// The nodes behind proxies. Each proxy also sees the nodes that are added later.
+type Nodes = watch::Sender<Vec<Arc<NodeProcess>>>;
 
 impl Links {
     /// Puts proxies in front of all nodes of a cluster that is written and not yet started, on the current runtime.
     pub async fn of(cluster: &LocalCluster) -> anyhow::Result<Self> {
-        let faults = watch::Sender::new(Faults::default());
-        let nodes = cluster.nodes();
-        let mut proxies = Vec::new();
-        for node in &nodes {
-            let config = node.config()?;
-            let (client, raft) = (config.listen.client, config.listen.raft);
-            let at = |offset| SocketAddr::new(client.ip(), client.port() + offset);
-            for (behind, before) in [(client, at(CLIENT_PROXY)), (raft, at(RAFT_PROXY))] {
-                let listener = TcpListener::bind(before).await.with_context(|| before.to_string())?;
-                let proxy = Proxy { to: node.id(), behind, nodes: nodes.clone(), faults: faults.clone() };
-                proxies.push(tokio::spawn(proxy.run(listener)));
-            }
-            node.configure(|config: &mut NodeConfig| {
-                config.advertise.client = Some(at(CLIENT_PROXY).to_string());
-                config.advertise.raft = Some(at(RAFT_PROXY).to_string());
-            })?;
+        let mut links =
+            Self { faults: watch::Sender::new(Faults::default()), nodes: Nodes::default(), proxies: BTreeMap::new() };
+        for node in cluster.nodes() {
+            links.add(&node).await?;
         }
-        Ok(Self { faults, nodes: nodes.iter().map(|node| node.id()).collect(), proxies })
+        Ok(links)
+    }
+
+    /// Puts proxies in front of a node that is not yet started. They replace those of an earlier node at its addresses.
+    pub async fn add(&mut self, node: &Arc<NodeProcess>) -> anyhow::Result<()> {
+        let config = node.config()?;
+        let (client, raft) = (config.listen.client, config.listen.raft);
+        let at = |offset| SocketAddr::new(client.ip(), client.port() + offset);
+        self.nodes.send_modify(|nodes| nodes.push(node.clone()));
+        for (behind, before) in [(client, at(CLIENT_PROXY)), (raft, at(RAFT_PROXY))] {
+            self.listen(before, None, node.id(), behind).await?;
+        }
+        node.configure(|config: &mut NodeConfig| {
+            config.advertise.client = Some(at(CLIENT_PROXY).to_string());
+            config.advertise.raft = Some(at(RAFT_PROXY).to_string());
+        })
+    }
+
+    /// Opens another proxy to a node's client port, and returns its address. Its connections count as coming from
+    /// `from`, a number that no node has. So the links of a group of clients can be cut or delayed separately.
+    pub async fn add_client_link(&mut self, from: u64, node: &NodeProcess) -> anyhow::Result<SocketAddr> {
+        let behind = node.config()?.listen.client;
+        self.listen(SocketAddr::new(behind.ip(), 0), Some(from), node.id(), behind).await
+    }
+
+    async fn listen(
+        &mut self,
+        at: SocketAddr,
+        from: Option<u64>,
+        to: u64,
+        behind: SocketAddr,
+    ) -> anyhow::Result<SocketAddr> {
+        if let Some(earlier) = self.proxies.remove(&at) {
+            earlier.abort();
+            // Its port is free once the task has ended.
+            let _ = earlier.await;
+        }
+        let listener = TcpListener::bind(at).await.with_context(|| at.to_string())?;
+        let address = listener.local_addr()?;
+        let proxy = Proxy { from, to, behind, nodes: self.nodes.clone(), faults: self.faults.clone() };
+        self.proxies.insert(address, tokio::spawn(proxy.run(listener)));
+        Ok(address)
+    }
+
+    /// Undoes [`Self::cut`] for one direction of one link.
+    pub fn reconnect(&self, from: u64, to: u64) {
+        self.faults.send_modify(|faults| {
+            faults.cut.remove(&(from, to));
+        });
     }
 
     /// Nothing that `from` sends reaches `to` any more.
@@ -105,8 +145,8 @@ impl Links {
 
     /// The node hears no other node, and none hears it. Clients still reach it.
     pub fn part_from_nodes(&self, node: u64) {
-        for other in self.nodes.iter().filter(|other| **other != node) {
-            self.cut_both_ways(node, *other);
+        for other in self.nodes.borrow().iter().filter(|other| other.id() != node) {
+            self.cut_both_ways(node, other.id());
         }
     }
 
@@ -124,14 +164,16 @@ impl Links {
 
 impl Drop for Links {
     fn drop(&mut self) {
-        self.proxies.iter().for_each(JoinHandle::abort);
+        self.proxies.values().for_each(JoinHandle::abort);
     }
 }
 
 struct Proxy {
+    /// The sender of every connection. `None`: it is looked up for each connection.
+    from: Option<u64>,
     to: u64,
     behind: SocketAddr,
-    nodes: Vec<Arc<NodeProcess>>,
+    nodes: Nodes,
     faults: watch::Sender<Faults>,
 }
 
@@ -142,7 +184,7 @@ impl Proxy {
         while let Ok((near, peer)) = listener.accept().await {
             while connections.try_join_next().is_some() {}
             let Ok(here) = near.local_addr() else { continue };
-            let from = match process_of(peer, here, &self.nodes) {
+            let from = match self.from.map_or_else(|| process_of(peer, here, &self.nodes.borrow()), Ok) {
                 Ok(from) => from,
                 Err(error) => {
                     eprintln!("a connection from {peer} is refused: {error:#}");
@@ -248,7 +290,7 @@ mod tests {
         let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await.unwrap();
         let (behind, before) = (server.local_addr().unwrap(), listener.local_addr().unwrap());
         let faults = watch::Sender::new(Faults::default());
-        let proxy = Proxy { to: 1, behind, nodes: Vec::new(), faults: faults.clone() };
+        let proxy = Proxy { from: None, to: 1, behind, nodes: Nodes::default(), faults: faults.clone() };
         let serving = tokio::spawn(async move {
             while let Ok((stream, _)) = server.accept().await {
                 tokio::spawn(async move {

@@ -4,6 +4,7 @@
 //! * [`NodeProcess`]: controls one node and reads its log and files
 //! * [`LoopDisk`]: injects power loss (root only)
 //! * [`SickDisk`]: makes fsync fail or stall (root only)
+//! * [`FakeClock`]: makes one node's wall clock jump (needs libfaketime)
 //! * [`Links`]: partitions and heals links in either direction, without root
 //! * [`not_run`]: reports a test that this machine cannot run
 //! * [`wait_until`]: waits for a condition; [`block_on`] serves tests that are not async
@@ -33,6 +34,7 @@ mod administration;
 mod binaries;
 mod builder;
 mod cleanup;
+mod clock;
 mod cluster;
 mod disk;
 mod faulty_disk;
@@ -47,6 +49,7 @@ mod wait;
 
 pub use binaries::{Binaries, find, find_example};
 pub use builder::{ClusterBuilder, Keep};
+pub use clock::FakeClock;
 pub use cluster::LocalCluster;
 pub use disk::LoopDisk;
 pub use faulty_disk::{Ailment, SickDisk};

@@ -365,6 +365,16 @@ impl NodeProcess {
         Ok(found)
     }
 
+    /// The file that its Raft log is being written to.
+    pub fn raft_log_file(&self) -> anyhow::Result<PathBuf> {
+        let [log, ..] = self.directories()?;
+        let number = |path: &Path| path.file_stem().and_then(|stem| stem.to_str()?.parse::<u64>().ok());
+        let files = self.files()?.into_iter().map(|file| file.path).filter(|path| {
+            path.starts_with(&log) && path.extension().is_some_and(|end| end == "log") && number(path).is_some()
+        });
+        files.max_by_key(|path| number(path)).with_context(|| format!("{} holds no log file", log.display()))
+    }
+
     /// Removes all that it keeps, as a new disk would. It must not run.
     pub fn wipe(&self) -> anyhow::Result<()> {
         if self.state() != State::Stopped {
