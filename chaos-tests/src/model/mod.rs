@@ -2,10 +2,9 @@
 //!
 //! Both the simulator and the tests with real processes produce a [`History`], and [`crate::validate`] checks it.
 
-mod history;
 mod observed;
-mod specification;
 
-pub use history::{Call, Change, Expects, History, HistoryError, Level, Operation, Outcome};
+pub use alert_history::{
+    AlertState, Call, Change, Expects, History, HistoryError, Level, Life, Operation, Outcome, accepts,
+};
 pub use observed::{Acknowledged, FeedItem, Followed, Question, Searched};
-pub use specification::{AlertState, Life, accepts};

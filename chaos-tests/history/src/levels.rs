@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::Findings;
-use crate::model::{Call, History, Level, Operation, Outcome};
+use crate::{Call, History, Level, Operation, Outcome};
 
 /// Whatever the level, but for the local one.
 const SECOND_US: u64 = 1_000_000;
@@ -78,10 +78,7 @@ fn judge(operation: &Operation, writes: &[(u64, u64)], clock_error_us: u64, find
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{
-        model::{Change, Expects, Outcome},
-        validate::Verdict,
-    };
+    use crate::{Change, Expects, Outcome, Verdict};
 
     fn write(returned_us: u64, version: u64) -> Operation {
         Operation {

@@ -6,7 +6,7 @@ use super::{
     Findings,
     wing_gong::{Answer, Interval, search},
 };
-use crate::model::{Call, Change, History, Level, Operation, Outcome};
+use crate::{Call, Change, History, Level, Operation, Outcome};
 
 /// How far the checker goes before it gives up.
 #[derive(Debug, Clone, Copy)]
@@ -119,7 +119,7 @@ fn explain(culprit: &Operation, operations: &[&Operation]) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{model::Expects, validate::Verdict};
+    use crate::{Expects, Verdict};
 
     fn operation(client: u32, called_us: u64, returned_us: u64, call: Call, outcome: Outcome) -> Operation {
         let returned_us = (outcome != Outcome::Unknown).then_some(returned_us);

@@ -5,7 +5,7 @@
 
 use std::collections::HashSet;
 
-use crate::model::{AlertState, Call, Outcome, accepts};
+use crate::{AlertState, Call, Outcome, accepts};
 
 /// What the search came to.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -149,7 +149,7 @@ mod tests {
     use rand::{Rng, SeedableRng, rngs::StdRng, seq::IndexedRandom};
 
     use super::*;
-    use crate::model::{Change, Expects, Level};
+    use crate::{Change, Expects, Level};
 
     /// Calls of one history: all orders of so many are tried.
     const CALLS_MAX: usize = 6;
