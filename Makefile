@@ -18,6 +18,9 @@ PERSONS ?= 37000
 OBJECTS ?= 100000
 SEED ?= 1
 
+# `make drill SCENARIO=disk-full` runs another scenario, or a scenario file.
+SCENARIO ?= leader-killed
+
 # `make sim SEEDS=1000 FIRST=1` simulates that many seeds. `make mutants` tries each mutant on up to MUTANT_SEEDS.
 SEEDS ?= 1000
 FIRST ?= 1
@@ -32,12 +35,13 @@ SPEED_SIZES ?= 100000
 SIM_SECONDS ?= 120
 FRESH ?= $$(printf '%d' "0x$$(git rev-parse --short=7 HEAD 2>/dev/null || echo 1)")
 
-.PHONY: upgrade-test check dist features light-client shellcheck test-deps
+.PHONY: drill upgrade-test check dist features light-client shellcheck test-deps
 .PHONY: help speed quality quality-names demo test deps build fmt fmt-check clippy without-rocksdb deny sim sim-replay sim-test sim-fresh mutants
 
 help:
 	@echo "make demo          start three nodes, import $(PERSONS) persons and $(OBJECTS) objects, search, kill the leader"
 	@echo "make demo KEEP=1   the same, and leave the cluster running"
+	@echo "make drill         kill the leader of a local cluster under load, and write a report (SCENARIO=)"
 	@echo "make check         formatting, clippy and unit tests; P=alert-core selects one crate"
 	@echo "make test          every test"
 	@echo "make upgrade-test  upgrade a cluster from release $(RELEASE) under load"
@@ -54,6 +58,10 @@ demo: deps
 	$(CARGO) build --workspace --locked --bin alertd --bin alertctl --bin alert-demo
 	"$(CARGO_TARGET_DIR)/debug/alert-demo" --seed $(SEED) --persons $(PERSONS) --objects $(OBJECTS) \
 		$(if $(filter-out 0 no false,$(KEEP)),--keep)
+
+drill: deps
+	$(CARGO) build --workspace --locked --bin alertd --bin alert-chaos
+	"$(CARGO_TARGET_DIR)/debug/alert-chaos" run "$(SCENARIO)"
 
 # Unit tests only. alert-quality has no library, and only it and alertctl have unit tests in a program.
 has = $(if $(P),$(filter $(1),$(P)),all)
@@ -75,7 +83,7 @@ dist:
 	@.ci/deps
 	$(CARGO) build --profile dist --locked --bin alertd --bin alertctl --bin alert-config
 
-# Tests that this machine cannot run (no root, no loop devices, no strace, no faketime) pass; they are named at the end.
+# Tests that this machine cannot run (it lacks root, loop devices or a program) pass; they are named at the end.
 NOT_RUN_FILE := $(CARGO_TARGET_DIR)/not-run.txt
 
 # The programs first: tests start them as real processes.

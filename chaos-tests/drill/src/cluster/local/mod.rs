@@ -1,0 +1,212 @@
+//! A cluster of real processes on this machine, and its faults.
+//!
+//! No fault outlives the drill's process. The kernel kills the nodes with it, the proxies run inside it, and the
+//! harness's cleanup processes unmount the disks and remove the files.
+
+mod network;
+mod rebuild;
+
+use std::{
+    collections::BTreeMap,
+    fs,
+    path::{Path, PathBuf},
+    sync::Arc,
+    time::Duration,
+};
+
+use alert_client::{AlertClient, pb};
+use alert_harness::{
+    demo::{partner_agreement, partner_name},
+    process::{Ailment, FakeClock, LocalCluster, LoopDisk, NodeProcess, SickDisk, State},
+};
+use anyhow::Context;
+
+use self::network::Network;
+use super::{Clients, Injector, SiteClients, client};
+use crate::{
+    plan::{Member, ids},
+    scenario::{Fault, Kind, Scenario},
+};
+
+/// The size of a node's disk. The image is sparse.
+const DISK_MIB: u64 = 512;
+/// The time that a node has to stop after SIGTERM.
+const STOP_LIMIT: Duration = Duration::from_secs(60);
+/// The partner's quota on each node.
+const PARTNER_SEARCHES_PER_S: u32 = 20;
+/// The authority of the harness's bureau.
+const AUTHORITY: &str = "nca";
+
+/// Why this host cannot inject a kind of fault; `None` if it can.
+pub fn missing(kind: Kind) -> Option<String> {
+    match kind {
+        _ if needs_disks(kind) => LoopDisk::missing(),
+        Kind::DiskStall => SickDisk::missing(),
+        Kind::ClockJump => FakeClock::missing(),
+        _ => None,
+    }
+}
+
+fn needs_disks(kind: Kind) -> bool {
+    matches!(kind, Kind::DiskFull | Kind::PowerLoss)
+}
+
+/// A running local cluster. The fields are dropped in this order, so the nodes end before their disks are unmounted.
+pub struct Local {
+    scenario: Scenario,
+    stalls: BTreeMap<u64, SickDisk>,
+    cluster: LocalCluster,
+    network: Option<Network>,
+    disks: BTreeMap<u64, LoopDisk>,
+    clocks: BTreeMap<u64, FakeClock>,
+    /// The backup that a restore will use, once the nodes are destroyed.
+    backup: Option<PathBuf>,
+}
+
+impl Local {
+    /// Starts a cluster with the proxies, disks and clocks that the scenario needs.
+    pub async fn start(scenario: &Scenario) -> anyhow::Result<Self> {
+        let shape = &scenario.cluster;
+        let sites: Vec<&str> = shape.sites.iter().map(String::as_str).collect();
+        let round_trip_ms = shape.round_trip_ms.into();
+        let builder = LocalCluster::builder().nodes(shape.nodes).data_centres(&sites);
+        let cluster = builder
+            .configure(move |config| config.raft.round_trip_ms = config.raft.round_trip_ms.max(round_trip_ms))
+            .write()?;
+        let needs_proxies = shape.round_trip_ms > 0 || scenario.uses(Kind::is_network);
+        let network = if needs_proxies { Some(Network::of(&cluster, shape).await?) } else { None };
+        let (stalls, disks, clocks) = Default::default();
+        let mut local = Self { scenario: scenario.clone(), stalls, cluster, network, disks, clocks, backup: None };
+        for node in local.cluster.nodes() {
+            local.equip(&node)?;
+        }
+        local.cluster.bring_up().await?;
+        if scenario.uses(|kind| kind == Kind::Overload) {
+            let quota = Some(pb::Quota { per_second: PARTNER_SEARCHES_PER_S, ..Default::default() });
+            let agreement = Some(pb::Agreement { quota, ..partner_agreement(&local.cluster)? });
+            let request = pb::PutAgreementRequest { agreement, ..Default::default() };
+            local.client("policy", None)?.put_agreement(request).await.context("failed to put the agreement")?;
+        }
+        Ok(local)
+    }
+
+    /// Gives a node that is not yet started its own disk and clock, if a fault needs them.
+    fn equip(&mut self, node: &NodeProcess) -> anyhow::Result<()> {
+        if self.scenario.uses(needs_disks) {
+            let disk = LoopDisk::create(DISK_MIB)?;
+            node.configure(|config| {
+                let storage = &mut config.storage;
+                [storage.log_directory, storage.state_directory, storage.audit_directory] =
+                    ["log", "state", "audit"].map(|name| disk.path().join(name));
+            })?;
+            self.disks.insert(node.id(), disk);
+        }
+        if self.scenario.uses(|kind| kind == Kind::ClockJump) {
+            self.clocks.insert(node.id(), FakeClock::of(node)?);
+        }
+        Ok(())
+    }
+
+    pub fn clients(&self) -> anyhow::Result<Clients> {
+        let site = |name: &String| {
+            let [bureau, search] = ["bureau", "search"].map(|role| self.client(role, Some(name)));
+            anyhow::Ok(SiteClients { name: name.clone(), bureau: bureau?, search: search? })
+        };
+        let has_overload = self.scenario.uses(|kind| kind == Kind::Overload);
+        Ok(Clients {
+            operator: self.client("operator", None)?,
+            sites: self.scenario.cluster.sites.iter().map(site).collect::<Result<_, _>>()?,
+            partner: has_overload.then(|| self.client(&partner_name(), None)).transpose()?,
+            authority: AUTHORITY.to_owned(),
+        })
+    }
+
+    fn client(&self, name: &str, site: Option<&str>) -> anyhow::Result<AlertClient> {
+        let mut config = self.cluster.client_config(name)?;
+        config.cluster.seeds =
+            self.cluster.nodes().iter().map(|node| node.client_address()).collect::<Result<_, _>>()?;
+        let Some(network) = &self.network else { return client(config, site, |builder| builder) };
+        let connector = network.connector(&config, site)?;
+        client(config, site, |builder| builder.connector(connector))
+    }
+
+    /// Copies the nodes' logs to a directory.
+    pub fn save_logs(&self, directory: &Path) -> anyhow::Result<()> {
+        for node in self.cluster.nodes().iter().filter(|node| node.log_path().exists()) {
+            let copy = directory.join(format!("node{}.log", node.id()));
+            fs::copy(node.log_path(), &copy).with_context(|| format!("failed to write {}", copy.display()))?;
+        }
+        Ok(())
+    }
+
+    fn processes(&self, targets: &[Member]) -> anyhow::Result<Vec<Arc<NodeProcess>>> {
+        targets.iter().map(|member| self.cluster.node(member.id)).collect()
+    }
+
+    fn set_network_fault(&mut self, targets: &[Member], fault: Option<&Fault>) -> anyhow::Result<()> {
+        self.network.as_mut().context("the cluster has no proxies")?.set_fault(&ids(targets), fault);
+        Ok(())
+    }
+}
+
+impl Injector for Local {
+    async fn inject(&mut self, fault: &Fault, targets: &[Member]) -> anyhow::Result<()> {
+        let nodes = self.processes(targets)?;
+        match fault.kind {
+            Kind::Kill => nodes.iter().try_for_each(|node| node.kill()),
+            Kind::Stop => {
+                futures::future::try_join_all(nodes.iter().map(|node| node.terminate(STOP_LIMIT))).await.map(drop)
+            }
+            Kind::Pause => nodes.iter().try_for_each(|node| node.pause()),
+            Kind::Isolate | Kind::PartitionOutbound | Kind::PartitionInbound | Kind::Slow => {
+                self.set_network_fault(targets, Some(fault))
+            }
+            Kind::DiskFull => nodes.iter().try_for_each(|node| self.disks[&node.id()].fill()),
+            Kind::DiskStall => {
+                for node in &nodes {
+                    let pid = node.pid().with_context(|| format!("node {} is not running", node.id()))?;
+                    let stall = SickDisk::inject(pid, &node.raft_log_file()?, Ailment::StandsStill).await?;
+                    self.stalls.insert(node.id(), stall);
+                }
+                Ok(())
+            }
+            Kind::PowerLoss => {
+                // Paused first, so that no node sees the result of an fsync that the power loss interrupts.
+                nodes.iter().try_for_each(|node| node.pause())?;
+                nodes.iter().try_for_each(|node| self.disks[&node.id()].cut_power())?;
+                nodes.iter().try_for_each(|node| node.kill())
+            }
+            Kind::ClockJump => {
+                nodes.iter().try_for_each(|node| self.clocks[&node.id()].set_offset(fault.offset_s.unwrap_or(0)))
+            }
+            Kind::Replace => rebuild::destroy(&nodes),
+            Kind::Restore => self.back_up_and_destroy(&nodes).await,
+            Kind::Overload => unreachable!("the drill sends an overload itself"),
+        }
+    }
+
+    async fn heal(&mut self, fault: &Fault, targets: &[Member]) -> anyhow::Result<()> {
+        let nodes = self.processes(targets)?;
+        match fault.kind {
+            Kind::Replace => return self.replace(targets).await,
+            Kind::Restore => return self.restore(targets).await,
+            kind if kind.is_network() => return self.set_network_fault(targets, None),
+            Kind::ClockJump => return nodes.iter().try_for_each(|node| self.clocks[&node.id()].set_offset(0)),
+            Kind::DiskStall => {
+                self.stalls.retain(|id, _| !ids(targets).contains(id));
+                return Ok(());
+            }
+            Kind::Pause => return nodes.iter().try_for_each(|node| node.resume()),
+            Kind::DiskFull => nodes.iter().try_for_each(|node| self.disks[&node.id()].free())?,
+            Kind::PowerLoss => {
+                for node in &nodes {
+                    node.kill()?;
+                    self.disks[&node.id()].power_on().await?;
+                }
+            }
+            _ => {}
+        }
+        // Only faults that stop a node get here. A node that crashes under another fault stays down.
+        nodes.iter().filter(|node| node.state() == State::Stopped).try_for_each(|node| node.start())
+    }
+}

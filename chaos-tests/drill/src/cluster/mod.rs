@@ -1,0 +1,49 @@
+//! The cluster under test: a [`Local`] one that the drill starts, or an [`Existing`] one.
+
+pub mod existing;
+pub mod local;
+
+use alert_client::{AlertClient, AlertClientBuilder, ClientConfig};
+
+pub use existing::Existing;
+pub use local::Local;
+
+use crate::{plan::Member, scenario::Fault};
+
+/// Injects and heals faults.
+#[expect(async_fn_in_trait, reason = "a drill runs on one thread, so its futures need not be Send")]
+pub trait Injector {
+    async fn inject(&mut self, fault: &Fault, targets: &[Member]) -> anyhow::Result<()>;
+
+    /// Undoes a fault. It is also called after an injection that failed part of the way.
+    async fn heal(&mut self, fault: &Fault, targets: &[Member]) -> anyhow::Result<()>;
+}
+
+/// The clients that a drill calls the cluster with.
+pub struct Clients {
+    pub operator: AlertClient,
+    /// At least one.
+    pub sites: Vec<SiteClients>,
+    /// Only for the fault `overload`.
+    pub partner: Option<AlertClient>,
+    /// The bureau's authority, which owns the drill alerts.
+    pub authority: String,
+}
+
+/// The clients that prefer the nodes of one site.
+pub struct SiteClients {
+    pub name: String,
+    pub bureau: AlertClient,
+    pub search: AlertClient,
+}
+
+/// A client that prefers `site`, or no site. The audit log shows "drill" as the justification of its calls.
+fn client(
+    mut config: ClientConfig,
+    site: Option<&str>,
+    change: impl FnOnce(AlertClientBuilder) -> AlertClientBuilder,
+) -> anyhow::Result<AlertClient> {
+    config.cluster.data_centre = site.map(str::to_owned);
+    let client = change(AlertClient::builder().config(&config)).build()?;
+    Ok(client.with_defaults(|defaults| defaults.justification = "drill".to_owned()))
+}

@@ -1,0 +1,137 @@
+//! Injects and heals the faults at their times. Every fault that was begun is healed, however the schedule ends.
+
+use std::{collections::BTreeSet, time::Duration};
+
+use alert_harness::process::wait_until;
+use anyhow::Context;
+
+use super::Drill;
+use crate::{
+    cluster::Injector,
+    load::Flood,
+    plan::{Member, Quorum, Step, ids, names},
+    recording::Injection,
+    scenario::Fault,
+};
+
+/// How long a fault waits for its target while another fault is in place. The wait prolongs that fault.
+const OVERLAP_WAIT_LIMIT: Duration = Duration::from_secs(10);
+
+/// A fault that is in place.
+struct Active {
+    /// Its position in the recording.
+    index: usize,
+    end_s: f64,
+    flood: Option<Flood>,
+}
+
+impl Drill<'_> {
+    /// The schedule's time stops while a fault is injected or healed and while the cluster recovers. So faults overlap
+    /// exactly as they do in the plan.
+    pub(super) async fn run_schedule(&mut self, injector: &mut impl Injector, steps: &[Step]) {
+        let mut waiting = steps.iter().map(|step| &step.fault).peekable();
+        // Ordered by their end, the earliest last.
+        let mut active: Vec<Active> = Vec::new();
+        let mut now_s = 0.0;
+        loop {
+            let next_end_s = active.last().map(|fault| fault.end_s);
+            let next = waiting.next_if(|fault| self.is_going_well() && next_end_s.is_none_or(|end| fault.at_s < end));
+            let Some(next_s) = next.map(|fault| fault.at_s).or(next_end_s) else { return };
+            if self.is_going_well() {
+                self.pause(next_s - now_s).await;
+                now_s = next_s;
+            }
+            if let Some(fault) = next {
+                let begun = self.inject(injector, fault, &active).await;
+                active.extend(begun);
+                active.sort_by(|one, other| other.end_s.total_cmp(&one.end_s));
+            } else if let Some(ended) = active.pop() {
+                self.heal(injector, ended).await;
+                if active.is_empty() {
+                    self.recover().await;
+                }
+            }
+        }
+    }
+
+    /// Returns `None` if nothing was done to the cluster.
+    async fn inject(&mut self, injector: &mut impl Injector, fault: &Fault, active: &[Active]) -> Option<Active> {
+        let busy = active.iter().flat_map(|active| ids(&self.recording.faults[active.index].targets)).collect();
+        let (targets, quorum) = self
+            .stop
+            .unless_requested(self.resolve(fault, &busy))
+            .await
+            .and_then(|resolved| self.note(resolved.with_context(|| format!("cannot {fault}"))))?;
+        if !self.allows(quorum) {
+            self.stop.request(format!("'{fault}' was not injected, because other nodes are not ready ({quorum})"));
+            return None;
+        }
+        self.targeted.lock().extend(ids(&targets));
+        self.clock.say(format!("INJECT {fault}: {}", names(&targets)));
+        let started_us = self.clock.now_us();
+        let mut flood = None;
+        let injected = match fault.searches_per_s {
+            Some(rate) => {
+                let partner = self.clients.partner.as_ref().context("there is no partner client");
+                partner.map(|partner| flood = Some(Flood::start(partner, rate)))
+            }
+            None => injector.inject(fault, &targets).await,
+        };
+        let failed = self.note(injected.with_context(|| format!("failed to inject '{fault}'"))).is_none();
+        let injected_us = self.clock.now_us();
+        self.recording.faults.push(Injection {
+            fault: fault.clone(),
+            targets,
+            started_us,
+            injected_us,
+            healing_us: injected_us,
+            recovered_us: None,
+            rejected: 0,
+            failed,
+        });
+        Some(Active { index: self.recording.faults.len() - 1, end_s: fault.end_s(), flood })
+    }
+
+    /// Returns the targets and the quorum without them. The plan assumed a leader and healthy nodes, so this waits for
+    /// both.
+    async fn resolve(&self, fault: &Fault, busy: &BTreeSet<u64>) -> anyhow::Result<(Vec<Member>, Quorum)> {
+        let resolve = || {
+            let observed = self.monitor.observed.lock();
+            let (topology, mut affected) = (observed.topology(), observed.not_ready());
+            let targets = topology.resolve(fault, busy)?;
+            affected.extend(busy.iter().copied().chain(ids(&targets)));
+            anyhow::Ok((targets, topology.quorum_without(&affected)))
+        };
+        let limit = if busy.is_empty() { self.recovery_limit() } else { OVERLAP_WAIT_LIMIT };
+        let allowed = || async { Ok(resolve().ok().filter(|(_, quorum)| self.allows(*quorum))) };
+        // After the limit, one more attempt gives the reason.
+        wait_until("a target", limit, allowed).await.or_else(|_| resolve())
+    }
+
+    fn allows(&self, quorum: Quorum) -> bool {
+        quorum.is_kept() || self.recording.scenario.loses_quorum
+    }
+
+    async fn heal(&mut self, injector: &mut impl Injector, active: Active) {
+        let injection = &mut self.recording.faults[active.index];
+        injection.healing_us = self.clock.now_us();
+        self.clock.say(format!("HEAL {}: {}", injection.fault, names(&injection.targets)));
+        if injection.fault.searches_per_s.is_some() {
+            injection.rejected = active.flood.map_or(0, Flood::stop);
+            return;
+        }
+        let healed = injector.heal(&injection.fault, &injection.targets).await;
+        let healed = healed.with_context(|| format!("FAILED TO HEAL '{}'", injection.fault));
+        self.recording.faults[active.index].failed |= self.note(healed).is_none();
+    }
+
+    async fn recover(&mut self) {
+        let recovered_us = self.wait_recovered().await;
+        for injection in self.recording.faults.iter_mut().filter(|injection| injection.recovered_us.is_none()) {
+            injection.recovered_us = recovered_us;
+        }
+        if recovered_us.is_some() {
+            self.targeted.lock().clear();
+        }
+    }
+}

@@ -1,0 +1,118 @@
+//! Confirms from the polls that a fault took effect. A command that succeeds does not prove that.
+
+use std::time::Duration;
+
+use alert_harness::traffic::percentile;
+
+use super::timeline::Outage;
+use crate::{
+    recording::{Injection, Poll, Recording, Status},
+    scenario::Kind,
+};
+
+/// A node whose applied index does not move for this long, while another node's does, has stalled.
+const STALL_MIN_US: u64 = 1_500_000;
+
+/// Returns the evidence for the fault's effect, or the evidence that is missing.
+pub(super) fn confirm(recording: &Recording, outages: &[Outage], injection: &Injection) -> Result<String, String> {
+    let during = During { recording, outages, injection };
+    let (expected, shows): (&str, fn(&During<'_>, u64) -> bool) = match injection.fault.kind {
+        Kind::Overload if injection.rejected == 0 => return Err("no search of the partner was rejected".to_owned()),
+        Kind::Overload => return Ok(format!("{} searches of the partner were rejected", injection.rejected)),
+        Kind::Slow => ("answered more slowly", |during, node| during.is_slower(node)),
+        Kind::ClockJump => ("had a wrong clock", |during, node| during.has_wrong_clock(node)),
+        Kind::DiskStall => ("stalled", |during, node| during.is_down(node) || during.has_stalled(node)),
+        Kind::Replace => ("left the membership", |during, node| during.is_replaced(node)),
+        Kind::Restore => ("gave way to a new epoch", |during, _| during.has_new_epoch()),
+        Kind::Kill
+        | Kind::Stop
+        | Kind::Pause
+        | Kind::Isolate
+        | Kind::PartitionOutbound
+        | Kind::PartitionInbound
+        | Kind::DiskFull
+        | Kind::PowerLoss => ("became unavailable", |during, node| during.is_down(node)),
+    };
+    match injection.targets.iter().find(|target| !shows(&during, target.id)) {
+        Some(target) => Err(format!("node {} never {expected}", target.id)),
+        None => Ok(format!("every target {expected}")),
+    }
+}
+
+/// The observations around one fault.
+struct During<'a> {
+    recording: &'a Recording,
+    outages: &'a [Outage],
+    injection: &'a Injection,
+}
+
+impl During<'_> {
+    fn covers(&self, poll: &Poll) -> bool {
+        (self.injection.started_us..self.injection.healing_us).contains(&poll.called_us)
+    }
+
+    fn statuses(&self) -> impl Iterator<Item = (&Poll, &Status)> {
+        self.recording.statuses().filter(|(poll, _)| self.covers(poll))
+    }
+
+    /// The newest status of a ready node up to a time.
+    fn status_at(&self, time_us: u64) -> Option<&Status> {
+        let known = self.recording.statuses().filter(|(poll, status)| status.ready && poll.returned_us <= time_us);
+        known.map(|(_, status)| status).max_by_key(|status| (status.epoch, status.applied_index))
+    }
+
+    fn before_and_after(&self) -> Option<(&Status, &Status)> {
+        self.status_at(self.injection.started_us).zip(self.status_at(self.injection.recovered_us.unwrap_or(u64::MAX)))
+    }
+
+    fn is_down(&self, node: u64) -> bool {
+        let Injection { started_us, healing_us, .. } = *self.injection;
+        self.outages
+            .iter()
+            .any(|outage| outage.node == node && outage.from_us < healing_us && outage.until_us > started_us)
+    }
+
+    /// The delay applies in both directions. A rise of the median by the delay in one direction is enough.
+    fn is_slower(&self, node: u64) -> bool {
+        let median = |select: &dyn Fn(&Poll) -> bool| {
+            let polls = self.recording.polls.iter().filter(|poll| poll.node == node && select(poll));
+            let times = polls.map(|poll| Duration::from_micros(poll.returned_us.saturating_sub(poll.called_us)));
+            percentile(&times.collect::<Vec<_>>(), 50)
+        };
+        let usual = median(&|poll| poll.is_ready() && poll.returned_us < self.injection.started_us);
+        median(&|poll| self.covers(poll))
+            >= usual + Duration::from_millis(self.injection.fault.delay_ms.unwrap_or(0).into())
+    }
+
+    /// The node sees other clocks as wrong, or another node sees its clock as wrong.
+    fn has_wrong_clock(&self, node: u64) -> bool {
+        self.statuses().any(|(poll, status)| {
+            status.failing.iter().any(|check| match check.strip_prefix("clock of node ") {
+                Some(other) => poll.node == node || other.parse() == Ok(node),
+                None => poll.node == node && check == "time",
+            })
+        })
+    }
+
+    fn has_stalled(&self, node: u64) -> bool {
+        let own: Vec<_> = self.statuses().filter(|(poll, _)| poll.node == node).collect();
+        let gave_up_leadership = own.windows(2).any(|pair| pair[0].1.leads && !pair[1].1.leads);
+        gave_up_leadership
+            || own.chunk_by(|one, next| one.1.applied_index == next.1.applied_index).any(|run| {
+                let ((first, status), (last, _)) = (run[0], run[run.len() - 1]);
+                last.called_us >= first.called_us + STALL_MIN_US
+                    && self.status_at(last.called_us).is_some_and(|newest| newest.applied_index > status.applied_index)
+            })
+    }
+
+    fn is_replaced(&self, node: u64) -> bool {
+        self.before_and_after().is_some_and(|(before, after)| {
+            let has_left = before.members.contains(&node) && !after.members.contains(&node);
+            has_left && after.members.len() >= before.members.len()
+        })
+    }
+
+    fn has_new_epoch(&self) -> bool {
+        self.before_and_after().is_some_and(|(before, after)| after.epoch > before.epoch)
+    }
+}

@@ -1,0 +1,56 @@
+//! Compares the scenario's objectives with the worst site and the worst fault.
+
+use serde::Serialize;
+
+use super::{FaultResult, Leadership, SiteService};
+use crate::recording::{Recording, Service};
+
+/// One objective of the scenario.
+#[derive(Debug, Serialize)]
+pub struct Objective {
+    /// Its key in the scenario.
+    pub name: &'static str,
+    pub limit: f64,
+    /// `None` if nothing could be measured.
+    pub measured: Option<f64>,
+    pub met: Option<bool>,
+}
+
+pub(super) fn compare(
+    recording: &Recording,
+    services: &[SiteService],
+    faults: &[FaultResult],
+    leaders: &[Leadership],
+) -> Vec<Objective> {
+    let wanted = recording.scenario.objectives;
+    let of = |service| services.iter().filter(move |site| site.service == service && site.total.calls > 0);
+    let gap = |service| of(service).map(|site| site.longest_gap_ms).reduce(f64::max);
+    let p99 = |service| of(service).filter_map(|site| site.total.p99_ms).reduce(f64::max);
+    let availability = |service| of(service).filter_map(|site| site.total.availability_percent).reduce(f64::min);
+    let recovery_s = faults.iter().filter_map(|fault| Some(fault.recover_ms? / 1000.0)).reduce(f64::max);
+    let changes = leaders.iter().skip(1).filter(|leader| leader.from_us >= recording.measured_from_us).count();
+    let at_most = |name, limit: Option<u32>, measured: Option<f64>| {
+        let limit = f64::from(limit?);
+        Some(Objective { name, limit, measured, met: measured.map(|measured| measured <= limit) })
+    };
+    let at_least = |name, limit: Option<f64>, measured: Option<f64>| {
+        let limit = limit?;
+        Some(Objective { name, limit, measured, met: measured.map(|measured| measured >= limit) })
+    };
+    let objectives = [
+        at_most("write_gap_max_ms", wanted.write_gap_max_ms, gap(Service::Write)),
+        at_most("search_gap_max_ms", wanted.search_gap_max_ms, gap(Service::Search)),
+        at_most("write_p99_max_ms", wanted.write_p99_max_ms, p99(Service::Write)),
+        at_most("search_p99_max_ms", wanted.search_p99_max_ms, p99(Service::Search)),
+        at_least("write_availability_min_percent", wanted.write_availability_min_percent, availability(Service::Write)),
+        at_least(
+            "search_availability_min_percent",
+            wanted.search_availability_min_percent,
+            availability(Service::Search),
+        ),
+        // A watch does not know when healing began.
+        at_most("recovery_max_s", wanted.recovery_max_s.filter(|_| !recording.watched), recovery_s),
+        at_most("leader_changes_max", wanted.leader_changes_max, Some(changes as f64)),
+    ];
+    objectives.into_iter().flatten().collect()
+}

@@ -1,0 +1,136 @@
+//! Checks the guarantees that hold in every drill: no lost write, linearizability, read levels and equal states.
+
+use std::collections::BTreeMap;
+
+use alert_history::{
+    Call, CheckerBounds, Findings, History, Operation, Outcome, Verdict, check_levels, check_linearizable,
+};
+use serde::Serialize;
+
+use crate::{
+    recording::{CallRecord, Injection, Recording, Service},
+    scenario::Kind,
+};
+
+/// The drill's clock and a node's may run at slightly different rates.
+const CLOCK_ERROR_US: u64 = 1000;
+
+/// The result of the safety checks.
+#[derive(Debug, Serialize)]
+pub struct Safety {
+    pub writes_acknowledged: u64,
+    pub writes_lost: u64,
+    /// Writes acknowledged after a backup began, which its restore loses by design. They are not in `writes_lost`.
+    pub writes_lost_to_restore: u64,
+    pub checks: Vec<Check>,
+}
+
+/// One guarantee.
+#[derive(Debug, Serialize)]
+pub struct Check {
+    pub name: &'static str,
+    pub verdict: Verdict,
+    #[serde(flatten)]
+    pub findings: Findings,
+}
+
+pub(super) fn check(recording: &Recording) -> Safety {
+    let restores: Vec<&Injection> = recording.faults.iter().filter(|one| one.fault.kind == Kind::Restore).collect();
+    let mut safety = Safety { writes_acknowledged: 0, writes_lost: 0, writes_lost_to_restore: 0, checks: Vec::new() };
+    let durability = check_durability(recording, &restores, &mut safety);
+    let history = until_restores(&recording.history, &restores);
+    let checks = [
+        ("no acknowledged write lost", durability),
+        ("linearizability", check_linearizable(&history, CheckerBounds::default())),
+        ("read levels", check_levels(&history, CLOCK_ERROR_US)),
+        ("equal state on all nodes", check_state_hashes(recording)),
+        ("searches return no drill alert", check_leaks(recording)),
+    ];
+    safety.checks = checks.map(|(name, findings)| Check { name, verdict: findings.verdict(), findings }).into();
+    safety
+}
+
+/// Compares each acknowledged write with the oldest version that any node returned in the final reads.
+fn check_durability(recording: &Recording, restores: &[&Injection], safety: &mut Safety) -> Findings {
+    let operations = &recording.history.operations;
+    let mut oldest: BTreeMap<&str, &Operation> = BTreeMap::new();
+    for read in operations.iter().filter(|one| one.is_answered_read() && one.called_us >= recording.final_reads_from_us)
+    {
+        let known = oldest.entry(&read.alert).or_insert(read);
+        if read.version() < known.version() {
+            *known = read;
+        }
+    }
+    let (mut findings, mut unread) = (Findings::default(), 0);
+    for write in operations.iter().filter(|operation| operation.is_acknowledged()) {
+        safety.writes_acknowledged += 1;
+        let Some(read) = oldest.get(write.alert.as_str()) else {
+            unread += 1;
+            continue;
+        };
+        findings.checked += 1;
+        let [written, found] = [write, read].map(|operation| operation.version().unwrap_or(0));
+        if written <= found {
+            continue;
+        }
+        if restores.iter().any(|it| write.returned_us >= Some(it.started_us) && write.called_us < it.injected_us) {
+            safety.writes_lost_to_restore += 1;
+        } else {
+            safety.writes_lost += 1;
+            let (alert, node) = (&write.alert, read.node.unwrap_or(0));
+            let what =
+                format!("alert {alert}: version {written} was acknowledged, but node {node} has version {found}");
+            findings.violation("lost write", write.called_us, what);
+        }
+    }
+    if unread > 0 {
+        findings.inconclusive.push(format!("{unread} acknowledged writes were not read back"));
+    }
+    findings
+}
+
+/// A restore rolls alerts back by design. So an alert that is older than a restore keeps its history only up to the
+/// start of the backup.
+fn until_restores(history: &History, restores: &[&Injection]) -> History {
+    let mut created_us: BTreeMap<&str, u64> = BTreeMap::new();
+    for operation in &history.operations {
+        let first = created_us.entry(&operation.alert).or_insert(operation.called_us);
+        *first = operation.called_us.min(*first);
+    }
+    let keep = |operation: &Operation| {
+        let restore = restores.iter().find(|restore| created_us[operation.alert.as_str()] < restore.injected_us);
+        let Some(end_us) = restore.map(|restore| restore.started_us) else { return Some(operation.clone()) };
+        if operation.returned_us.is_some_and(|returned_us| returned_us < end_us) {
+            return Some(operation.clone());
+        }
+        let was_in_flight = operation.called_us < end_us && matches!(operation.call, Call::Write { .. });
+        was_in_flight.then(|| Operation { returned_us: None, outcome: Outcome::Unknown, ..operation.clone() })
+    };
+    History { operations: history.operations.iter().filter_map(keep).collect() }
+}
+
+/// Two statuses with the same epoch and applied index must have the same state hash.
+fn check_state_hashes(recording: &Recording) -> Findings {
+    let (mut findings, mut first_seen) = (Findings::default(), BTreeMap::new());
+    for (poll, status) in recording.statuses().filter(|(_, status)| status.ready) {
+        let position = (status.epoch, status.applied_index);
+        let (node, hash) = *first_seen.entry(position).or_insert((poll.node, &status.state_hash));
+        findings.checked += 1;
+        if *hash != status.state_hash {
+            let what = format!("nodes {node} and {} have different states at log index {}", poll.node, position.1);
+            findings.violation("equal state", poll.returned_us, what);
+        }
+    }
+    findings
+}
+
+fn check_leaks(recording: &Recording) -> Findings {
+    let is_search = |call: &&CallRecord| call.service == Service::Search;
+    let checked = recording.calls.iter().filter(is_search).filter(|call| call.error.is_none()).count() as u64;
+    let mut findings = Findings { checked, ..Findings::default() };
+    if recording.leaks > 0 {
+        let what = format!("{} searches returned a draft of the drill", recording.leaks);
+        findings.violation("visibility", recording.measured_until_us, what);
+    }
+    findings
+}

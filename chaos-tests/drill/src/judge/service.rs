@@ -1,0 +1,126 @@
+//! Availability, latency and gaps of writes and searches.
+
+use std::{
+    collections::BTreeMap,
+    ops::Range,
+    time::{Duration, Instant},
+};
+
+use alert_harness::traffic::{longest_gap, percentile};
+use serde::Serialize;
+
+use crate::{
+    progress::seconds,
+    recording::{CallRecord, Recording, Service},
+};
+
+/// A plot has at most this many points for each site.
+const POINTS_MAX: u64 = 600;
+const POINT_WIDTH_MIN_US: u64 = 250_000;
+
+/// One site's writes or searches.
+#[derive(Debug, Serialize)]
+pub struct SiteService {
+    pub site: String,
+    pub service: Service,
+    #[serde(flatten)]
+    pub total: Figures,
+    /// The longest time without a successful call.
+    pub longest_gap_ms: f64,
+    /// The number of failed calls for each error code.
+    pub errors: BTreeMap<String, u64>,
+    pub series: Vec<Point>,
+}
+
+/// The figures of some calls. Latency is that of the successful calls.
+#[derive(Debug, Serialize)]
+pub struct Figures {
+    pub calls: usize,
+    pub failed: usize,
+    pub availability_percent: Option<f64>,
+    pub p50_ms: Option<f64>,
+    pub p99_ms: Option<f64>,
+}
+
+/// The calls that started in one interval.
+#[derive(Debug, Serialize)]
+pub struct Point {
+    /// The middle of the interval.
+    pub at_s: f64,
+    #[serde(flatten)]
+    pub figures: Figures,
+}
+
+pub(super) fn measure(recording: &Recording) -> Vec<SiteService> {
+    let span = recording.measured_from_us..recording.measured_until_us;
+    let width_us = ((span.end - span.start) / POINTS_MAX).max(POINT_WIDTH_MIN_US);
+    let mut measured = Vec::new();
+    for service in [Service::Write, Service::Search] {
+        for (index, site) in recording.sites.iter().enumerate() {
+            let calls: Vec<&CallRecord> =
+                calls_of(recording, service, index).filter(|call| span.contains(&call.called_us)).collect();
+            let (mut errors, mut intervals) = (BTreeMap::new(), BTreeMap::<u64, Vec<&CallRecord>>::new());
+            for call in &calls {
+                intervals.entry(call.called_us / width_us).or_default().push(call);
+                call.error.iter().for_each(|code| *errors.entry(code.clone()).or_default() += 1);
+            }
+            let point = |(number, calls): (&u64, &Vec<&CallRecord>)| Point {
+                at_s: seconds(number * width_us + width_us / 2),
+                figures: figures(calls),
+            };
+            measured.push(SiteService {
+                site: site.clone(),
+                service,
+                total: figures(&calls),
+                longest_gap_ms: gap_ms(calls_of(recording, service, index), &span),
+                errors,
+                series: intervals.iter().map(point).collect(),
+            });
+        }
+    }
+    measured
+}
+
+/// The share of the scenario's writes and searches that were sent. An overloaded host skips calls.
+pub(super) fn sent_percent(recording: &Recording, services: &[SiteService]) -> f64 {
+    let load = recording.scenario.load;
+    let per_s = (f64::from(load.writes_per_s) + f64::from(load.searches_per_s)) * recording.sites.len() as f64;
+    let planned = per_s * seconds(recording.measured_until_us - recording.measured_from_us);
+    let sent: usize = services.iter().map(|site| site.total.calls).sum();
+    (100.0 * sent as f64 / planned.max(1.0)).min(100.0)
+}
+
+/// The longest gap that any one site had within `span`.
+pub(super) fn worst_gap_ms(recording: &Recording, service: Service, span: &Range<u64>) -> f64 {
+    (0..recording.sites.len()).map(|site| gap_ms(calls_of(recording, service, site), span)).fold(0.0, f64::max)
+}
+
+fn calls_of(recording: &Recording, service: Service, site: usize) -> impl Iterator<Item = &CallRecord> {
+    recording.calls.iter().filter(move |call| call.service == service && call.site == site)
+}
+
+fn gap_ms<'a>(calls: impl Iterator<Item = &'a CallRecord>, span: &Range<u64>) -> f64 {
+    let origin = Instant::now();
+    let at = |time_us| origin + Duration::from_micros(time_us);
+    let good = calls.filter(|call| call.error.is_none() && span.contains(&call.returned_us));
+    let answers: Vec<Instant> = good.map(|call| at(call.returned_us)).collect();
+    milliseconds(longest_gap(&answers, at(span.start), at(span.end)))
+}
+
+fn figures(calls: &[&CallRecord]) -> Figures {
+    let good = calls.iter().filter(|call| call.error.is_none());
+    let latencies: Vec<Duration> =
+        good.map(|call| Duration::from_micros(call.returned_us.saturating_sub(call.called_us))).collect();
+    let at = |percent| (!latencies.is_empty()).then(|| milliseconds(percentile(&latencies, percent)));
+    Figures {
+        calls: calls.len(),
+        failed: calls.len() - latencies.len(),
+        availability_percent: (!calls.is_empty()).then(|| 100.0 * latencies.len() as f64 / calls.len() as f64),
+        p50_ms: at(50),
+        p99_ms: at(99),
+    }
+}
+
+fn milliseconds(time: Duration) -> f64 {
+    time.as_micros() as f64 / 1000.0
+}

@@ -1,0 +1,185 @@
+//! Verdicts on a made-up recording with planted anomalies.
+
+use alert_history::{Call, Change, Expects, Level, Operation, Outcome};
+
+use super::*;
+use crate::{
+    plan::Topology,
+    recording::{CallRecord, Injection, Poll, Service, Status},
+    scenario::{Fault, Kind, Shape, Target},
+};
+
+const SECOND: u64 = 1_000_000;
+
+fn operation(called_us: u64, call: Call, outcome: Outcome) -> Operation {
+    let returned_us = Some(called_us + 1000);
+    Operation { client: 1, called_us, returned_us, node: Some(2), alert: "a".into(), call, outcome }
+}
+
+fn read(called_us: u64, level: Level, version: u64) -> Operation {
+    operation(called_us, Call::Read { level }, Outcome::Found { version, value: version, staleness_us: None })
+}
+
+/// Ten seconds. The leader, node 1, is down from second 3 to 7, and node 2 leads from second 4. Calls fail in between.
+/// One alert is written at seconds 1, 2 and 5.
+fn leader_killed() -> Recording {
+    let members = Topology::of_shape(&Shape::default()).members;
+    let mut recording = Recording {
+        faults: vec![Injection {
+            fault: Fault::new(Kind::Kill, Target::Leader, 3.0, 3.0),
+            targets: members[..1].to_vec(),
+            started_us: 3 * SECOND,
+            injected_us: 3 * SECOND,
+            healing_us: 6 * SECOND,
+            recovered_us: Some(7 * SECOND),
+            rejected: 0,
+            failed: false,
+        }],
+        members,
+        sites: vec!["lon".into()],
+        measured_until_us: 10 * SECOND,
+        final_reads_from_us: 10 * SECOND,
+        ..Recording::default()
+    };
+    (recording.scenario.load.writes_per_s, recording.scenario.load.searches_per_s) = (10, 10);
+    for tenth in 0..100 {
+        let (called_us, returned_us) = (tenth * SECOND / 10, tenth * SECOND / 10 + 1000);
+        let term = if tenth < 40 { 1 } else { 2 };
+        for node in 1..=3 {
+            let status = Status { ready: true, leads: node == term, term, applied_index: tenth, ..Status::default() };
+            let status = (node != 1 || !(30..70).contains(&tenth)).then_some(status);
+            recording.polls.push(Poll { node, called_us, returned_us, status });
+        }
+        for service in [Service::Write, Service::Search] {
+            let error = (30..40).contains(&tenth).then(|| "NO_QUORUM".to_owned());
+            recording.calls.push(CallRecord { service, site: 0, called_us, returned_us, error });
+        }
+    }
+    for (second, version, expects) in
+        [(1, 1, Expects::Absent), (2, 2, Expects::Version(1)), (5, 3, Expects::Version(2))]
+    {
+        let call = Call::Write { expects, change: Change::Set(version) };
+        recording.history.operations.push(operation(second * SECOND, call, Outcome::Written { version }));
+    }
+    recording.history.operations.push(read(11 * SECOND, Level::Linearizable, 3));
+    recording
+}
+
+#[track_caller]
+fn assert_verdict(expected: Verdict, reason: &str, plant: impl FnOnce(&mut Recording)) -> Report {
+    let mut recording = leader_killed();
+    plant(&mut recording);
+    let report = judge(&recording);
+    assert_eq!(report.verdict, expected, "{:?}", report.reasons);
+    assert!(report.reasons[0].contains(reason), "{:?}", report.reasons);
+    report
+}
+
+fn roll_back_to(recording: &mut Recording, version: u64) {
+    recording.history.operations.push(read(12 * SECOND, Level::Linearizable, version));
+}
+
+#[test]
+fn a_clean_failover_holds_and_is_measured() {
+    let report = judge(&leader_killed());
+    assert_eq!((report.verdict, &report.reasons), (Verdict::Held, &Vec::new()));
+    let fault = &report.faults[0];
+    assert_eq!((fault.detect_ms, fault.new_leader_ms, fault.recover_ms), (Some(1001.0), Some(1001.0), Some(1000.0)));
+    assert_eq!(report.leaders.iter().map(|leader| leader.node).collect::<Vec<_>>(), [1, 2]);
+    let writes = &report.services[0];
+    assert_eq!((writes.total.availability_percent, writes.longest_gap_ms), (Some(90.0), 1100.0));
+    assert_eq!(writes.errors["NO_QUORUM"], 10);
+}
+
+#[test]
+fn a_lost_write_is_a_violation_even_in_an_aborted_drill() {
+    let report =
+        assert_verdict(Verdict::Violated, "version 2 was acknowledged, but node 2 has version 1", |recording| {
+            roll_back_to(recording, 1);
+            recording.aborted = Some("interrupted".into());
+        });
+    assert_eq!(report.safety.writes_lost, 2);
+}
+
+#[test]
+fn a_stale_read_is_a_violation() {
+    for (level, reason) in [(Level::Linearizable, "linearizable"), (Level::Bounded { bound_us: SECOND }, "bounded")] {
+        assert_verdict(Verdict::Violated, reason, |it| it.history.operations.push(read(8 * SECOND, level, 2)));
+    }
+}
+
+#[test]
+fn diverged_states_and_visible_drill_alerts_are_violations() {
+    assert_verdict(Verdict::Violated, "different states", |it| {
+        it.polls[1].status.as_mut().unwrap().state_hash = "x".into()
+    });
+    assert_verdict(Verdict::Violated, "returned a draft", |it| it.leaks = 1);
+}
+
+#[test]
+fn a_missed_objective_or_recovery_is_a_violation() {
+    assert_verdict(Verdict::Violated, "measured 1100", |it| it.scenario.objectives.write_gap_max_ms = Some(1000));
+    assert_verdict(Verdict::Violated, "measured 90", |it| {
+        it.scenario.objectives.search_availability_min_percent = Some(91.0)
+    });
+    assert_verdict(Verdict::Violated, "leader_changes_max", |it| it.scenario.objectives.leader_changes_max = Some(0));
+    assert_verdict(Verdict::Violated, "no recovery", |it| it.not_recovered = Some("node 1 is not ready".into()));
+}
+
+#[test]
+fn an_objective_missed_through_the_drills_own_failure_is_inconclusive() {
+    assert_verdict(Verdict::Inconclusive, "it sent 50 % of the load", |recording| {
+        recording.scenario.objectives.write_gap_max_ms = Some(1000);
+        recording.scenario.load.searches_per_s = 30;
+    });
+    assert_verdict(Verdict::Inconclusive, "no recovery", |recording| {
+        recording.not_recovered = Some("node 1 does not answer".into());
+        recording.faults[0].failed = true;
+    });
+}
+
+#[test]
+fn a_fault_of_any_kind_without_effect_is_inconclusive() {
+    for kind in <Kind as clap::ValueEnum>::value_variants() {
+        assert_verdict(Verdict::Inconclusive, "did not take effect", |recording| {
+            recording.faults[0].targets = recording.members[2..].to_vec();
+            recording.faults[0].fault = Fault { kind: *kind, delay_ms: Some(50), ..recording.faults[0].fault.clone() };
+        });
+    }
+}
+
+#[test]
+fn missing_evidence_is_inconclusive() {
+    assert_verdict(Verdict::Inconclusive, "3 acknowledged writes were not read back", |it| {
+        drop(it.history.operations.pop())
+    });
+    assert_verdict(Verdict::Inconclusive, "no fault was injected", |it| it.faults.clear());
+    assert_eq!(judge(&Recording::default()).verdict, Verdict::Inconclusive);
+}
+
+#[test]
+fn a_watch_finds_the_fault_by_itself() {
+    let report = judge(&Recording { watched: true, faults: Vec::new(), ..leader_killed() });
+    assert_eq!(report.verdict, Verdict::Held);
+    assert_eq!(report.faults.iter().map(|it| (it.nodes[0], it.started_us)).collect::<Vec<_>>(), [(1, 3 * SECOND)]);
+    assert_verdict(Verdict::Inconclusive, "no fault was observed", |recording| {
+        recording.watched = true;
+        recording.polls.truncate(60);
+    });
+}
+
+#[test]
+fn a_restore_may_lose_only_writes_after_the_start_of_its_backup() {
+    let restored_to = |version| {
+        let mut recording = leader_killed();
+        (recording.faults[0].fault.kind, recording.faults[0].injected_us) = (Kind::Restore, 6 * SECOND);
+        let after = recording.polls.iter_mut().filter(|poll| poll.called_us > 6 * SECOND);
+        after.filter_map(|poll| poll.status.as_mut()).for_each(|status| status.epoch = 1);
+        recording.history.operations.push(read(SECOND + 5000, Level::Linearizable, 1));
+        roll_back_to(&mut recording, version);
+        let report = judge(&recording);
+        (report.verdict, report.safety.writes_lost, report.safety.writes_lost_to_restore)
+    };
+    assert_eq!(restored_to(2), (Verdict::Held, 0, 1));
+    assert_eq!(restored_to(1), (Verdict::Violated, 1, 1));
+}

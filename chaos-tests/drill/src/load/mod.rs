@@ -1,0 +1,151 @@
+//! The open-loop load: writes, searches and reads from each site.
+
+pub mod alerts;
+mod flood;
+mod registers;
+
+use std::{
+    sync::{
+        Arc,
+        atomic::{AtomicU64, Ordering},
+    },
+    time::Duration,
+};
+
+use alert_client::{AlertClient, Error};
+use alert_harness::traffic::{Acknowledged, Stream};
+use alert_history::Level;
+use anyhow::Context;
+use futures::{StreamExt, TryStreamExt, future::try_join_all, stream};
+use parking_lot::Mutex;
+
+pub use flood::Flood;
+pub use registers::Registers;
+
+use crate::{
+    cluster::Clients,
+    monitor::Observed,
+    plan::Member,
+    progress::Clock,
+    recording::{CallRecord, Service},
+    scenario,
+};
+
+/// Each site must have this many writes and searches answered before the first fault.
+const WARM_UP_CALLS: usize = 5;
+const FINAL_READS_IN_FLIGHT: usize = 8;
+const FINAL_READ_DEADLINE: Duration = Duration::from_secs(30);
+
+/// The results of the load so far.
+pub struct Results {
+    pub registers: Registers,
+    pub calls: Mutex<Vec<CallRecord>>,
+    /// Searches that returned a drill alert.
+    pub leaks: AtomicU64,
+    clock: Clock,
+}
+
+impl Results {
+    pub fn new(run: &str, authority: &str, clock: Clock) -> Self {
+        Self { registers: Registers::new(run, authority, clock), calls: Mutex::default(), leaks: 0.into(), clock }
+    }
+
+    /// Records a call. Returns its result in the form that a [`Stream`] takes.
+    async fn timed(
+        &self,
+        service: Service,
+        site: usize,
+        call: impl Future<Output = Result<(), Error>>,
+    ) -> Result<Option<Acknowledged>, Error> {
+        let called_us = self.clock.now_us();
+        let result = call.await;
+        let error = result.as_ref().err().map(|error| cause_of(error).to_owned());
+        let mut calls = self.calls.lock();
+        calls.push(CallRecord { service, site, called_us, returned_us: self.clock.now_us(), error });
+        result.map(|()| None)
+    }
+
+    async fn search(&self, client: &AlertClient, number: u64) -> Result<(), Error> {
+        let response = client.search(alerts::search_request(number)).await?;
+        self.leaks.fetch_add(alerts::shows_a_drill_alert(&response).into(), Ordering::Relaxed);
+        Ok(())
+    }
+
+    /// Reads every drill alert at one node, linearizably.
+    pub async fn read_all_at(&self, bureau: &AlertClient, node: &Member) -> anyhow::Result<()> {
+        let (bureau, created) = (bureau.with_deadline(FINAL_READ_DEADLINE), self.registers.created());
+        let reads = stream::iter(&created).map(|alert| self.registers.read(&bureau, node, alert, Level::Linearizable));
+        let done: Result<(), Error> = reads.buffer_unordered(FINAL_READS_IN_FLIGHT).try_collect().await;
+        done.with_context(|| format!("failed to read the drill alerts back from node {}", node.id))
+    }
+}
+
+/// The running streams.
+pub struct Load {
+    /// Writes and searches, each with its description.
+    served: Vec<(String, Stream)>,
+    reads: Vec<Stream>,
+}
+
+impl Load {
+    pub fn start(
+        settings: scenario::Load,
+        clients: &Clients,
+        results: &Arc<Results>,
+        observed: &Arc<Mutex<Observed>>,
+    ) -> Self {
+        let deadline = Duration::from_millis(settings.deadline_ms.into());
+        let every = |per_s: u32| Duration::from_secs(1) / per_s;
+        let mut load = Self { served: Vec::new(), reads: Vec::new() };
+        for (index, site) in clients.sites.iter().enumerate() {
+            let (bureau, searcher) = (site.bureau.with_deadline(deadline), site.search.with_deadline(deadline));
+            let shared = (results.clone(), bureau.clone());
+            let writes = Stream::start(every(settings.writes_per_s), move |_| {
+                let (results, bureau) = shared.clone();
+                async move { results.timed(Service::Write, index, results.registers.write(&bureau)).await }
+            });
+            let shared = (results.clone(), searcher);
+            let searches = Stream::start(every(settings.searches_per_s), move |number| {
+                let (results, client) = shared.clone();
+                async move { results.timed(Service::Search, index, results.search(&client, number)).await }
+            });
+            load.served.push((format!("writes from {}", site.name), writes));
+            load.served.push((format!("searches from {}", site.name), searches));
+            load.reads.push(reads(every(settings.reads_per_s), bureau, results.clone(), observed.clone()));
+        }
+        load
+    }
+
+    /// Waits until every site has had some more writes and searches answered.
+    pub async fn wait_served(&self, limit: Duration) -> anyhow::Result<()> {
+        let waits = self.served.iter().map(|(what, stream)| async move {
+            stream.more(WARM_UP_CALLS, limit).await.with_context(|| format!("{what} are not served"))
+        });
+        try_join_all(waits).await.map(drop)
+    }
+
+    /// Stops all streams at once, and waits for the calls in flight.
+    pub async fn stop(self) -> anyhow::Result<()> {
+        let streams = self.served.into_iter().map(|(_, stream)| stream).chain(self.reads);
+        try_join_all(streams.map(Stream::stop)).await.map(drop)
+    }
+}
+
+/// Reads from every member in turn, also from one under a fault, at the linearizable and the bounded level.
+fn reads(every: Duration, bureau: AlertClient, results: Arc<Results>, observed: Arc<Mutex<Observed>>) -> Stream {
+    Stream::start(every, move |number| {
+        let (bureau, results) = (bureau.clone(), results.clone());
+        let mut members = observed.lock().topology().members;
+        let node = members.swap_remove((number / 2) as usize % members.len());
+        let level = if number.is_multiple_of(2) { Level::Linearizable } else { Level::Bounded { bound_us: 1_000_000 } };
+        async move {
+            let Some(alert) = results.registers.next_to_read() else { return Ok(None) };
+            results.registers.read(&bureau, &node, &alert, level).await.map(|()| None)
+        }
+    })
+}
+
+/// The code of an error. If the deadline ended the call, the code of its last attempt.
+fn cause_of(error: &Error) -> &str {
+    &error.cause.as_ref().unwrap_or(error).code
+}

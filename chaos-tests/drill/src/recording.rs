@@ -1,0 +1,165 @@
+//! The observations of one drill, and their files. All times are microseconds on the drill's clock.
+
+use std::{
+    fs::{self, File},
+    io::{BufReader, BufWriter, Write},
+    path::Path,
+};
+
+use alert_history::History;
+use anyhow::{Context, ensure};
+use serde::{Deserialize, Serialize};
+
+use crate::{
+    plan::Member,
+    scenario::{Fault, Scenario},
+};
+
+const RECORDING_FILE: &str = "recording.json";
+const HISTORY_FILE: &str = "history.ndjson";
+
+/// Everything that the verdict is based on.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+pub struct Recording {
+    pub name: String,
+    /// The wall-clock time of the start, in RFC 3339 format.
+    pub started_at: String,
+    /// Describes the cluster, for people.
+    pub cluster: String,
+    /// The command that repeats the drill.
+    pub repeat: String,
+    pub scenario: Scenario,
+    /// True if someone else caused the faults.
+    pub watched: bool,
+    /// Every node that was a member at some time.
+    pub members: Vec<Member>,
+    pub sites: Vec<String>,
+    /// Objectives are measured from the end of the warm-up to the end of the load.
+    pub measured_from_us: u64,
+    pub measured_until_us: u64,
+    /// Reads from this time on are the final reads of every alert at every node.
+    pub final_reads_from_us: u64,
+    pub faults: Vec<Injection>,
+    pub calls: Vec<CallRecord>,
+    /// Ordered by the time of the answer.
+    pub polls: Vec<Poll>,
+    /// Searches that returned a drill alert.
+    pub leaks: u64,
+    pub alerts_removed: u64,
+    /// Why the drill ended early.
+    pub aborted: Option<String>,
+    /// Why the cluster counted as unhealthy when the wait for its recovery ran out.
+    pub not_recovered: Option<String>,
+    /// Failures of the drill itself. Each makes the verdict inconclusive.
+    pub problems: Vec<String>,
+    /// Writes and reads of drill alerts. Stored in a file of its own, one call on each line.
+    #[serde(skip)]
+    pub history: History,
+}
+
+/// A fault that the drill injected.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct Injection {
+    pub fault: Fault,
+    pub targets: Vec<Member>,
+    pub started_us: u64,
+    /// When the fault was in place.
+    pub injected_us: u64,
+    /// When healing began.
+    pub healing_us: u64,
+    /// When the cluster was healthy again.
+    pub recovered_us: Option<u64>,
+    /// For an overload: the partner's searches that admission control rejected.
+    pub rejected: u64,
+    /// True if injecting or healing it returned an error.
+    pub failed: bool,
+}
+
+/// The kinds of call that objectives apply to.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Service {
+    Write,
+    Search,
+}
+
+/// One write or search.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct CallRecord {
+    pub service: Service,
+    /// An index into [`Recording::sites`].
+    pub site: usize,
+    pub called_us: u64,
+    pub returned_us: u64,
+    /// The error code; `None` for success.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub error: Option<String>,
+}
+
+/// One status request to one node.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct Poll {
+    pub node: u64,
+    pub called_us: u64,
+    pub returned_us: u64,
+    /// `None`: the node did not answer.
+    pub status: Option<Status>,
+}
+
+impl Poll {
+    pub fn is_ready(&self) -> bool {
+        self.status.as_ref().is_some_and(|status| status.ready)
+    }
+}
+
+/// The part of a node's status that the drill uses.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+pub struct Status {
+    pub ready: bool,
+    pub leads: bool,
+    pub epoch: u64,
+    pub term: u64,
+    pub applied_index: u64,
+    pub state_hash: String,
+    pub members: Vec<u64>,
+    /// The names of the failing health checks.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub failing: Vec<String>,
+}
+
+impl Status {
+    /// Orders leaderships. Terms are comparable only within one epoch.
+    pub fn era(&self) -> (u64, u64) {
+        (self.epoch, self.term)
+    }
+}
+
+impl Recording {
+    /// The answered polls, each with its status.
+    pub fn statuses(&self) -> impl DoubleEndedIterator<Item = (&Poll, &Status)> + Clone {
+        self.polls.iter().filter_map(|poll| Some((poll, poll.status.as_ref()?)))
+    }
+
+    pub fn save(&self, directory: &Path) -> anyhow::Result<()> {
+        let write = || -> anyhow::Result<()> {
+            fs::write(directory.join(RECORDING_FILE), serde_json::to_vec(self)?)?;
+            fs::write(directory.join("scenario.toml"), toml::to_string(&self.scenario)?)?;
+            let mut history = BufWriter::new(File::create(directory.join(HISTORY_FILE))?);
+            self.history.write(&mut history)?;
+            Ok(history.flush()?)
+        };
+        write().with_context(|| format!("failed to save the drill in {}", directory.display()))
+    }
+
+    pub fn load(directory: &Path) -> anyhow::Result<Self> {
+        let read = || -> anyhow::Result<Self> {
+            let bytes = fs::read(directory.join(RECORDING_FILE)).context(RECORDING_FILE)?;
+            let recording: Self = serde_json::from_slice(&bytes).context(RECORDING_FILE)?;
+            let history = File::open(directory.join(HISTORY_FILE)).context(HISTORY_FILE)?;
+            let history = History::read(BufReader::new(history)).context(HISTORY_FILE)?;
+            ensure!(recording.measured_from_us <= recording.measured_until_us, "the load ends before it begins");
+            Ok(Self { history, ..recording })
+        };
+        read().with_context(|| format!("failed to read a saved drill from the directory {}", directory.display()))
+    }
+}

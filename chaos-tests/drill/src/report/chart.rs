@@ -1,0 +1,151 @@
+//! The timeline and the plots, as inline SVG.
+
+use super::{escape, tables::time};
+use crate::{
+    judge::{Figures, Report},
+    progress::seconds,
+    recording::Service,
+};
+
+/// One for each site. They are distinguishable with colour blindness.
+const COLOURS: [&str; 7] = ["#0072b2", "#e69f00", "#009e73", "#cc79a7", "#56b4e9", "#d55e00", "#555555"];
+const LEFT: f64 = 84.0;
+const RIGHT: f64 = 14.0;
+const TOP: f64 = 8.0;
+const BOTTOM: f64 = 22.0;
+const ROW_HEIGHT: f64 = 24.0;
+const PLOT_HEIGHT: f64 = 110.0;
+
+pub(super) fn colour(site: usize) -> &'static str {
+    COLOURS[site % COLOURS.len()]
+}
+
+/// An SVG image with a time axis and a band for each fault.
+struct Canvas {
+    width: f64,
+    /// Of the area inside the axes.
+    height: f64,
+    duration_s: f64,
+    shapes: Vec<String>,
+}
+
+impl Canvas {
+    fn new(report: &Report, width: f64, height: f64) -> Self {
+        let mut canvas = Self { width, height, duration_s: seconds(report.duration_us).max(1.0), shapes: Vec::new() };
+        for fault in &report.faults {
+            canvas.bar("band", (fault.started_us, fault.ended_us), (TOP, height), "");
+        }
+        let steps = [1.0, 2.0, 5.0, 10.0, 30.0, 60.0, 120.0, 300.0, 600.0, 1800.0, 3600.0];
+        let step =
+            steps.into_iter().find(|step| canvas.duration_s / step <= width / 60.0).unwrap_or(canvas.duration_s / 4.0);
+        for tick in 0..=(canvas.duration_s / step) as u32 {
+            let at_s = f64::from(tick) * step;
+            let x = canvas.x(at_s);
+            canvas.shapes.push(format!(r#"<path class="grid" d="M{x:.1} {TOP}v{height}"/>"#));
+            canvas.text(x, TOP + height + 15.0, "middle", &format!("{at_s:.0} s"));
+        }
+        canvas
+    }
+
+    fn x(&self, at_s: f64) -> f64 {
+        LEFT + (at_s / self.duration_s).min(1.0) * (self.width - LEFT - RIGHT)
+    }
+
+    fn text(&mut self, x: f64, y: f64, anchor: &str, text: &str) {
+        self.shapes.push(format!(r#"<text x="{x:.1}" y="{y:.1}" text-anchor="{anchor}">{}</text>"#, escape(text)));
+    }
+
+    /// A label of the vertical axis.
+    fn label(&mut self, y: f64, text: &str) {
+        self.text(LEFT - 6.0, y + 4.0, "end", text);
+    }
+
+    /// A rectangle over a span of time. Its label is a tooltip, and is also printed if it fits.
+    fn bar(&mut self, class: &str, (from_us, until_us): (u64, u64), (y, height): (f64, f64), label: &str) {
+        let x = self.x(seconds(from_us));
+        let (width, title) = ((self.x(seconds(until_us)) - x).max(1.0), escape(label));
+        let place = format!(r#"x="{x:.1}" y="{y:.1}" width="{width:.1}" height="{height}""#);
+        self.shapes.push(format!(r#"<rect class="{class}" {place}><title>{title}</title></rect>"#));
+        if !label.is_empty() && width > 6.5 * label.len() as f64 + 8.0 {
+            self.text(x + 4.0, y + height / 2.0 + 4.0, "start", label);
+        }
+    }
+
+    fn finish(self, title: &str) -> String {
+        let (width, height, shapes) = (self.width, TOP + self.height + BOTTOM, self.shapes.concat());
+        let svg = format!(r#"<svg role="img" aria-label="{title}" viewBox="0 0 {width} {height}">{shapes}</svg>"#);
+        format!("<figure><figcaption>{title}</figcaption>{svg}</figure>")
+    }
+}
+
+/// One row for the faults, and one for each node with its leadership and outages.
+pub(super) fn timeline(report: &Report) -> String {
+    let mut canvas = Canvas::new(report, 1040.0, ROW_HEIGHT * (report.members.len() + 1) as f64);
+    let row = |index: usize| (TOP + ROW_HEIGHT * index as f64 + 3.0, ROW_HEIGHT - 6.0);
+    canvas.label(TOP + ROW_HEIGHT / 2.0, "faults");
+    for fault in &report.faults {
+        canvas.bar("fault", (fault.started_us, fault.ended_us), row(0), &fault.fault);
+    }
+    for (member, index) in report.members.iter().zip(1..) {
+        canvas.label(row(index).0 + row(index).1 / 2.0, &format!("node {} {}", member.id, member.site));
+        for leader in report.leaders.iter().filter(|leader| leader.node == member.id) {
+            canvas.bar(
+                "leader",
+                (leader.from_us, leader.until_us),
+                row(index),
+                &format!("leader, term {}", leader.term),
+            );
+        }
+        for outage in report.outages.iter().filter(|outage| outage.node == member.id) {
+            canvas.bar("outage", (outage.from_us, outage.until_us), row(index), "unavailable");
+        }
+    }
+    canvas.finish("Faults and leaders")
+}
+
+pub(super) fn availability(report: &Report, service: Service) -> String {
+    let ticks = [0.0, 0.5, 1.0].map(|share| (share, format!("{} %", share * 100.0)));
+    let share = |figures: &Figures| Some(figures.availability_percent? / 100.0);
+    plot(report, service, &format!("{service:?} availability"), &ticks, &share)
+}
+
+/// The scale is logarithmic, from 1 ms to a power of ten that covers the deadline.
+pub(super) fn latency(report: &Report, service: Service) -> String {
+    let decades = f64::from(report.scenario.load.deadline_ms).log10().ceil().max(1.0);
+    let tick = |decade: i32| (f64::from(decade) / decades, time(Some(10f64.powi(decade))));
+    let ticks: Vec<_> = (0..=decades as i32).map(tick).collect();
+    let share = |figures: &Figures| Some(figures.p99_ms?.log10() / decades);
+    plot(report, service, &format!("{service:?} latency, p99"), &ticks, &share)
+}
+
+/// One line for each site. `ticks` and `share` give heights from 0 to 1. A line breaks where there is no value.
+fn plot(
+    report: &Report,
+    service: Service,
+    title: &str,
+    ticks: &[(f64, String)],
+    share: &dyn Fn(&Figures) -> Option<f64>,
+) -> String {
+    let mut canvas = Canvas::new(report, 510.0, PLOT_HEIGHT);
+    let y = |share: f64| TOP + (1.0 - share.clamp(0.0, 1.0)) * PLOT_HEIGHT;
+    for (share, label) in ticks {
+        canvas.shapes.push(format!(r#"<path class="grid" d="M{LEFT} {:.1}H{}"/>"#, y(*share), canvas.width - RIGHT));
+        canvas.label(y(*share), label);
+    }
+    for (index, site) in report.services.iter().filter(|site| site.service == service).enumerate() {
+        let (mut path, mut is_drawing) = (String::new(), false);
+        for point in &site.series {
+            let value = share(&point.figures);
+            if let Some(value) = value {
+                // "h0" makes a single point visible as a dot.
+                path += &format!("{}{:.1} {:.1}h0", if is_drawing { 'L' } else { 'M' }, canvas.x(point.at_s), y(value));
+            }
+            is_drawing = value.is_some();
+        }
+        let (stroke, name) = (colour(index), escape(&site.site));
+        canvas
+            .shapes
+            .push(format!(r#"<path class="series" stroke="{stroke}" d="{path}"><title>{name}</title></path>"#));
+    }
+    canvas.finish(title)
+}

@@ -1,0 +1,91 @@
+//! The tables that the terminal and the HTML page share.
+
+use std::fmt;
+
+use crate::{
+    judge::{Report, Safety},
+    progress::seconds,
+};
+
+pub(super) struct Table {
+    pub header: &'static [&'static str],
+    pub rows: Vec<Vec<String>>,
+}
+
+impl fmt::Display for Table {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let header: Vec<String> = self.header.iter().map(|title| (*title).to_owned()).collect();
+        let lines = || std::iter::once(&header).chain(&self.rows);
+        let widths: Vec<usize> =
+            (0..header.len()).map(|at| lines().map(|row| row[at].len()).max().unwrap_or(0)).collect();
+        for row in lines() {
+            let cells: String = row.iter().zip(&widths).map(|(cell, width)| format!("{cell:width$}  ")).collect();
+            writeln!(f, "{}", cells.trim_end())?;
+        }
+        Ok(())
+    }
+}
+
+/// A time in milliseconds or seconds, or a dash if there is none.
+pub(super) fn time(milliseconds: Option<f64>) -> String {
+    match milliseconds {
+        None => "-".to_owned(),
+        Some(ms) if ms < 10.0 => format!("{ms:.1} ms"),
+        Some(ms) if ms < 1000.0 => format!("{ms:.0} ms"),
+        Some(ms) => format!("{:.2} s", ms / 1000.0),
+    }
+}
+
+pub(super) fn durability(report: &Report) -> String {
+    let Safety { writes_acknowledged, writes_lost, writes_lost_to_restore, .. } = report.safety;
+    let line = format!("Acknowledged writes lost: {writes_lost} of {writes_acknowledged}.");
+    if writes_lost_to_restore == 0 {
+        return line;
+    }
+    format!("{line} The restore also lost {writes_lost_to_restore} writes that came after the backup began.")
+}
+
+pub(super) fn faults(report: &Report) -> Table {
+    let rows = report.faults.iter().map(|fault| {
+        let nodes: Vec<String> = fault.nodes.iter().map(u64::to_string).collect();
+        let mut row = vec![fault.fault.clone(), nodes.join(", "), format!("{:.1} s", seconds(fault.started_us))];
+        let gaps = [fault.write_gap_ms, fault.search_gap_ms].map(Some);
+        row.extend([fault.detect_ms, fault.new_leader_ms, gaps[0], gaps[1], fault.recover_ms].map(time));
+        row.push(fault.evidence.clone());
+        row
+    });
+    let header = &["Fault", "Nodes", "At", "Detected", "New leader", "Write gap", "Search gap", "Recovered", "Effect"];
+    Table { header, rows: rows.collect() }
+}
+
+pub(super) fn guarantees(report: &Report) -> Table {
+    let rows = report.safety.checks.iter().map(|check| {
+        vec![check.name.to_owned(), check.findings.checked.to_string(), format!("{:?}", check.verdict).to_lowercase()]
+    });
+    Table { header: &["Guarantee", "Checked", "Result"], rows: rows.collect() }
+}
+
+pub(super) fn objectives(report: &Report) -> Table {
+    let rows = report.objectives.iter().map(|objective| {
+        let measured = objective.measured.map_or("-".to_owned(), |value| ((value * 100.0).round() / 100.0).to_string());
+        let result = objective.met.map_or("inconclusive", |met| if met { "held" } else { "violated" });
+        vec![objective.name.to_owned(), objective.limit.to_string(), measured, result.to_owned()]
+    });
+    Table { header: &["Objective", "Limit", "Measured", "Result"], rows: rows.collect() }
+}
+
+pub(super) fn services(report: &Report) -> Table {
+    let rows = report.services.iter().map(|site| {
+        let errors: Vec<String> = site.errors.iter().map(|(code, count)| format!("{count} {code}")).collect();
+        let availability = site.total.availability_percent.map_or("-".to_owned(), |percent| format!("{percent:.2} %"));
+        let mut row =
+            vec![format!("{:?}", site.service), site.site.clone(), site.total.calls.to_string(), availability];
+        row.extend([site.total.p50_ms, site.total.p99_ms, Some(site.longest_gap_ms)].map(time));
+        row.push(errors.join(", "));
+        row
+    });
+    Table {
+        header: &["Call", "Site", "Calls", "Availability", "p50", "p99", "Longest gap", "Errors"],
+        rows: rows.collect(),
+    }
+}

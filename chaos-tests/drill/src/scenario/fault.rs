@@ -1,0 +1,170 @@
+//! One timed fault of a scenario: its kind, target and parameters.
+
+use std::{fmt, str::FromStr};
+
+use anyhow::{bail, ensure};
+use clap::ValueEnum;
+use serde::{Deserialize, Serialize};
+
+use super::{SECONDS_MAX, within};
+
+/// A shorter fault could fall between the polls that confirm its effect.
+const DURATION_MIN_S: f64 = 2.0;
+
+/// The kinds of fault. `docs/drills.md` describes each.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, ValueEnum)]
+#[serde(rename_all = "kebab-case")]
+pub enum Kind {
+    Kill,
+    Stop,
+    Pause,
+    Isolate,
+    PartitionOutbound,
+    PartitionInbound,
+    Slow,
+    DiskFull,
+    DiskStall,
+    PowerLoss,
+    ClockJump,
+    Replace,
+    Restore,
+    Overload,
+}
+
+impl Kind {
+    /// True if the fault acts on links and not on the node itself.
+    pub fn is_network(self) -> bool {
+        matches!(self, Self::Isolate | Self::PartitionOutbound | Self::PartitionInbound | Self::Slow)
+    }
+}
+
+impl fmt::Display for Kind {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.pad(self.to_possible_value().expect("no kind is hidden").get_name())
+    }
+}
+
+/// The nodes that a fault acts on. A role is resolved when the fault begins.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(try_from = "String", into = "String")]
+pub enum Target {
+    Leader,
+    Follower,
+    /// All nodes in the leader's site.
+    LeaderSite,
+    Site(String),
+    Node(u64),
+    /// All nodes at once.
+    All,
+    /// All nodes, one after another.
+    Each,
+}
+
+impl FromStr for Target {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        let target = match text.split_once(':') {
+            Some(("site", name)) if !name.is_empty() => Some(Self::Site(name.to_owned())),
+            Some(("node", id)) => id.parse().ok().map(Self::Node),
+            _ => [Self::Leader, Self::Follower, Self::LeaderSite, Self::All, Self::Each]
+                .into_iter()
+                .find(|target| target.to_string() == text),
+        };
+        target.ok_or_else(|| {
+            format!("unknown target '{text}': use leader, follower, leader-site, site:NAME, node:ID, all or each")
+        })
+    }
+}
+
+impl fmt::Display for Target {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Leader => f.write_str("leader"),
+            Self::Follower => f.write_str("follower"),
+            Self::LeaderSite => f.write_str("leader-site"),
+            Self::Site(name) => write!(f, "site:{name}"),
+            Self::Node(id) => write!(f, "node:{id}"),
+            Self::All => f.write_str("all"),
+            Self::Each => f.write_str("each"),
+        }
+    }
+}
+
+impl TryFrom<String> for Target {
+    type Error = String;
+
+    fn try_from(text: String) -> Result<Self, String> {
+        text.parse()
+    }
+}
+
+impl From<Target> for String {
+    fn from(target: Target) -> Self {
+        target.to_string()
+    }
+}
+
+/// A `[[faults]]` table.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Fault {
+    pub kind: Kind,
+    /// Absent only for an overload, which acts on no node.
+    pub target: Option<Target>,
+    pub at_s: f64,
+    pub for_s: f64,
+    /// For `slow`: the added delay in each direction.
+    pub delay_ms: Option<u32>,
+    /// For `clock-jump`; negative sets the clock back.
+    pub offset_s: Option<i64>,
+    /// For `overload`.
+    pub searches_per_s: Option<u32>,
+}
+
+impl Fault {
+    /// A fault without parameters.
+    pub fn new(kind: Kind, target: Target, at_s: f64, for_s: f64) -> Self {
+        Self { kind, target: Some(target), at_s, for_s, delay_ms: None, offset_s: None, searches_per_s: None }
+    }
+
+    pub fn end_s(&self) -> f64 {
+        self.at_s + self.for_s
+    }
+
+    pub(super) fn validate(&self) -> anyhow::Result<()> {
+        within("at_s", self.at_s, 0.0..=SECONDS_MAX)?;
+        within("for_s", self.for_s, DURATION_MIN_S..=SECONDS_MAX)?;
+        let keys = [
+            ("target", self.target.is_some(), self.kind != Kind::Overload),
+            ("delay_ms", self.delay_ms.is_some(), self.kind == Kind::Slow),
+            ("offset_s", self.offset_s.is_some(), self.kind == Kind::ClockJump),
+            ("searches_per_s", self.searches_per_s.is_some(), self.kind == Kind::Overload),
+        ];
+        for (key, is_set, is_needed) in keys {
+            match (is_set, is_needed) {
+                (false, true) => bail!("the kind {} needs the key {key}", self.kind),
+                (true, false) => bail!("the kind {} does not take the key {key}", self.kind),
+                _ => {}
+            }
+        }
+        self.delay_ms.map_or(Ok(()), |delay_ms| within("delay_ms", delay_ms, 10..=10_000))?;
+        self.searches_per_s.map_or(Ok(()), |rate| within("searches_per_s", rate, 1..=100_000))?;
+        ensure!(
+            self.offset_s.is_none_or(|offset_s| offset_s.unsigned_abs() >= 2),
+            "offset_s must be 2 or more, ahead or back"
+        );
+        ensure!(self.kind != Kind::Restore || self.target == Some(Target::All), "a restore needs target = \"all\"");
+        Ok(())
+    }
+}
+
+impl fmt::Display for Fault {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}", self.kind)?;
+        self.target.iter().try_for_each(|target| write!(f, " {target}"))?;
+        self.delay_ms.iter().try_for_each(|delay_ms| write!(f, " by {delay_ms} ms"))?;
+        self.offset_s.iter().try_for_each(|offset_s| write!(f, " by {offset_s:+} s"))?;
+        self.searches_per_s.iter().try_for_each(|rate| write!(f, " with {rate} searches/s"))
+    }
+}

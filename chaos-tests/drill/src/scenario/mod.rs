@@ -1,0 +1,200 @@
+//! The scenario file: cluster, load, timed faults, objectives and abort conditions.
+
+mod fault;
+mod shipped;
+mod soak;
+
+use std::{collections::BTreeSet, fmt::Display, fs, ops::RangeInclusive, path::Path};
+
+use anyhow::{Context, ensure};
+use serde::{Deserialize, Serialize};
+
+pub use fault::{Fault, Kind, Target};
+pub use shipped::SHIPPED;
+pub use soak::{SOAK_KINDS, Soak};
+
+/// The longest time that a scenario may name: one day.
+pub const SECONDS_MAX: f64 = 86_400.0;
+
+/// A drill's description.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Scenario {
+    pub description: String,
+    /// Allows faults that leave fewer than a majority of the voters untouched.
+    pub loses_quorum: bool,
+    pub cluster: Shape,
+    pub load: Load,
+    pub faults: Vec<Fault>,
+    pub objectives: Objectives,
+    pub abort: Abort,
+}
+
+/// The local cluster to start. Ignored for an existing cluster.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Shape {
+    pub nodes: u64,
+    /// The nodes are spread over the sites in turn.
+    pub sites: Vec<String>,
+    /// Between any two sites.
+    pub round_trip_ms: u32,
+}
+
+impl Default for Shape {
+    fn default() -> Self {
+        Self { nodes: 3, sites: ["lon", "man", "edi"].map(str::to_owned).to_vec(), round_trip_ms: 0 }
+    }
+}
+
+/// The calls that each site's clients send.
+#[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Load {
+    pub writes_per_s: u32,
+    pub searches_per_s: u32,
+    /// Reads of drill alerts, for the checkers.
+    pub reads_per_s: u32,
+    /// A call that takes longer, retries included, has failed.
+    pub deadline_ms: u32,
+    /// How long the load continues after the last recovery.
+    pub settle_s: f64,
+}
+
+impl Default for Load {
+    fn default() -> Self {
+        Self { writes_per_s: 10, searches_per_s: 10, reads_per_s: 5, deadline_ms: 1000, settle_s: 3.0 }
+    }
+}
+
+/// Service levels that every site must meet. An absent one is not checked.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Objectives {
+    pub write_gap_max_ms: Option<u32>,
+    pub search_gap_max_ms: Option<u32>,
+    pub write_p99_max_ms: Option<u32>,
+    pub search_p99_max_ms: Option<u32>,
+    pub write_availability_min_percent: Option<f64>,
+    pub search_availability_min_percent: Option<f64>,
+    pub recovery_max_s: Option<u32>,
+    pub leader_changes_max: Option<u32>,
+}
+
+/// Conditions that end the drill early and heal its faults.
+#[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Abort {
+    /// No site had a write acknowledged for this long.
+    pub write_gap_s: f64,
+    /// No site had a search answered for this long.
+    pub search_gap_s: f64,
+    /// A node that no fault targets has not answered for this long.
+    pub other_node_down_s: f64,
+    /// The cluster is not healthy this long after a fault was healed.
+    pub recovery_s: f64,
+}
+
+impl Default for Abort {
+    fn default() -> Self {
+        Self { write_gap_s: 20.0, search_gap_s: 20.0, other_node_down_s: 10.0, recovery_s: 60.0 }
+    }
+}
+
+impl Scenario {
+    /// Loads a shipped scenario by its name, or else a file. Returns the scenario's name too.
+    pub fn load(name_or_path: &str) -> anyhow::Result<(String, Self)> {
+        let text = match SHIPPED.iter().find(|(name, _)| *name == name_or_path) {
+            Some((_, text)) => (*text).to_owned(),
+            None => fs::read_to_string(name_or_path).with_context(|| {
+                format!("'{name_or_path}' is neither a shipped scenario (see `alert-chaos list`) nor a readable file")
+            })?,
+        };
+        let scenario = Self::parse(&text).with_context(|| format!("invalid scenario {name_or_path}"))?;
+        Ok((Path::new(name_or_path).file_stem().unwrap_or_default().to_string_lossy().into_owned(), scenario))
+    }
+
+    pub fn parse(text: &str) -> anyhow::Result<Self> {
+        let scenario: Self = toml::from_str(text)?;
+        scenario.validate()?;
+        Ok(scenario)
+    }
+
+    pub fn validate(&self) -> anyhow::Result<()> {
+        let Self { cluster, load, objectives, abort, .. } = self;
+        within("cluster.nodes", cluster.nodes, 1..=7)?;
+        within("the number of cluster.sites", cluster.sites.len() as u64, 1..=cluster.nodes)?;
+        ensure!(BTreeSet::from_iter(&cluster.sites).len() == cluster.sites.len(), "cluster.sites names a site twice");
+        within("cluster.round_trip_ms", cluster.round_trip_ms, 0..=400)?;
+        within("load.writes_per_s", load.writes_per_s, 1..=1000)?;
+        within("load.searches_per_s", load.searches_per_s, 1..=1000)?;
+        within("load.reads_per_s", load.reads_per_s, 1..=1000)?;
+        within("load.deadline_ms", load.deadline_ms, 10..=60_000)?;
+        within("load.settle_s", load.settle_s, 0.0..=SECONDS_MAX)?;
+        for (key, percent) in [
+            ("objectives.write_availability_min_percent", objectives.write_availability_min_percent),
+            ("objectives.search_availability_min_percent", objectives.search_availability_min_percent),
+        ] {
+            within(key, percent.unwrap_or_default(), 0.0..=100.0)?;
+        }
+        for (key, seconds) in [
+            ("abort.write_gap_s", abort.write_gap_s),
+            ("abort.search_gap_s", abort.search_gap_s),
+            ("abort.other_node_down_s", abort.other_node_down_s),
+            ("abort.recovery_s", abort.recovery_s),
+        ] {
+            within(key, seconds, 1.0..=SECONDS_MAX)?;
+        }
+        for (index, fault) in self.faults.iter().enumerate() {
+            fault.validate().with_context(|| format!("fault {}", index + 1))?;
+        }
+        Ok(())
+    }
+
+    /// True if any fault is of a kind that passes the test.
+    pub fn uses(&self, test: impl Fn(Kind) -> bool) -> bool {
+        self.faults.iter().any(|fault| test(fault.kind))
+    }
+}
+
+/// Fails with the key's name and range if `value` is outside the range. NaN is outside every range.
+fn within<T: PartialOrd + Display>(key: &str, value: T, range: RangeInclusive<T>) -> anyhow::Result<()> {
+    ensure!(range.contains(&value), "{key} must be from {} to {}, not {value}", range.start(), range.end());
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn bad_input_is_refused_with_the_key_and_the_value() {
+        let fault = |rest: &str| format!("[[faults]]\nat_s = 1\nfor_s = 5\n{rest}");
+        for (text, expected) in [
+            ("[load]\nwrite_per_s = 1".to_owned(), "unknown field `write_per_s`"),
+            ("[load]\nwrites_per_s = 0".to_owned(), "load.writes_per_s must be from 1 to 1000, not 0"),
+            ("[abort]\nrecovery_s = nan".to_owned(), "abort.recovery_s must be from 1 to 86400, not NaN"),
+            ("[cluster]\nnodes = 2".to_owned(), "cluster.sites must be from 1 to 2, not 3"),
+            ("[cluster]\nsites = ['a', 'a']".to_owned(), "names a site twice"),
+            (fault("kind = 'melt'"), "unknown variant `melt`"),
+            (fault("kind = 'kill'"), "fault 1: the kind kill needs the key target"),
+            (fault("kind = 'kill'\ntarget = 'node:one'"), "unknown target 'node:one'"),
+            (fault("kind = 'kill'\ntarget = 'all'\ndelay_ms = 50"), "does not take the key delay_ms"),
+            (fault("kind = 'slow'\ntarget = 'all'"), "needs the key delay_ms"),
+            (fault("kind = 'restore'\ntarget = 'leader'"), "a restore needs target"),
+        ] {
+            let error = format!("{:#}", Scenario::parse(&text).unwrap_err());
+            assert!(error.contains(expected), "{text}: {error}");
+        }
+    }
+
+    #[test]
+    fn every_scenario_file_is_shipped_and_survives_being_saved() {
+        let files = fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios")).unwrap();
+        assert_eq!(files.count(), SHIPPED.len());
+        for (name, _) in SHIPPED {
+            let (_, scenario) = Scenario::load(name).unwrap();
+            assert_eq!(Scenario::parse(&toml::to_string(&scenario).unwrap()).unwrap(), scenario, "{name}");
+        }
+    }
+}

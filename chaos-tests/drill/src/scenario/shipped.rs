@@ -1,0 +1,24 @@
+//! The scenarios that are built into the program.
+
+macro_rules! shipped {
+    ($($name:literal),* $(,)?) => {
+        &[$(($name, include_str!(concat!("../../scenarios/", $name, ".toml")))),*]
+    };
+}
+
+/// Each scenario's name and TOML text.
+pub const SHIPPED: &[(&str, &str)] = shipped![
+    "leader-killed",
+    "leader-paused",
+    "data-centre-lost",
+    "one-way-partition",
+    "slow-follower",
+    "disk-full",
+    "disk-stall",
+    "power-loss",
+    "clock-jump",
+    "rolling-restart",
+    "node-replacement",
+    "restore-from-backup",
+    "partner-overload",
+];

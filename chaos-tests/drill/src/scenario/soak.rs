@@ -1,0 +1,72 @@
+//! Generates a long scenario of random faults from a seed.
+
+use anyhow::{Context, ensure};
+use rand::{Rng, SeedableRng, rngs::StdRng, seq::IndexedRandom};
+
+use super::{Fault, Kind, SECONDS_MAX, Scenario, Target, within};
+
+/// The kinds that a soak draws from by default. A local cluster needs neither root nor other programs for them.
+pub const SOAK_KINDS: [Kind; 7] =
+    [Kind::Kill, Kind::Stop, Kind::Pause, Kind::Isolate, Kind::PartitionOutbound, Kind::PartitionInbound, Kind::Slow];
+/// The time without a fault before each fault.
+const QUIET_S: f64 = 3.0;
+
+/// The settings of a soak.
+#[derive(Debug, Clone)]
+pub struct Soak {
+    pub seed: u64,
+    pub duration_s: f64,
+    pub kinds: Vec<Kind>,
+    /// `None`: the leader or a follower, at random.
+    pub target: Option<Target>,
+}
+
+impl Soak {
+    /// Replaces the faults of `base` with random ones that never overlap.
+    pub fn scenario(&self, base: Scenario) -> anyhow::Result<Scenario> {
+        within("--duration-s", self.duration_s, 15.0..=SECONDS_MAX)?;
+        for kind in [Kind::Replace, Kind::Restore, Kind::Overload] {
+            ensure!(!self.kinds.contains(&kind), "a soak cannot repeat the kind {kind}: run its scenario instead");
+        }
+        ensure!(self.target != Some(Target::Each), "a soak cannot use the target each: choose another");
+        let mut random = StdRng::seed_from_u64(self.seed);
+        let mut faults: Vec<Fault> = Vec::new();
+        loop {
+            let kind = *self.kinds.choose(&mut random).context("a soak needs a kind of fault: name one in --faults")?;
+            let role = if random.random_bool(0.6) { Target::Leader } else { Target::Follower };
+            let at_s = faults.last().map_or(0.0, Fault::end_s) + QUIET_S;
+            // A node takes several seconds to notice a disk or clock fault.
+            let is_gradual = matches!(kind, Kind::DiskFull | Kind::DiskStall | Kind::ClockJump);
+            let for_s = if is_gradual { 10 } else { random.random_range(4..=7) };
+            let fault = Fault {
+                delay_ms: (kind == Kind::Slow).then(|| random.random_range(50..=150)),
+                offset_s: (kind == Kind::ClockJump).then(|| random.random_range(60..=3600)),
+                ..Fault::new(kind, self.target.clone().unwrap_or(role), at_s, for_s.into())
+            };
+            if fault.end_s() > self.duration_s {
+                let description = format!("{} random faults, one at a time, from seed {}.", faults.len(), self.seed);
+                return Ok(Scenario { description, faults, ..base });
+            }
+            faults.push(fault);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_seed_gives_the_same_valid_faults_one_at_a_time() {
+        let of = |seed| {
+            let soak = Soak { seed, duration_s: 600.0, kinds: SOAK_KINDS.to_vec(), target: None };
+            soak.scenario(Scenario::default()).unwrap()
+        };
+        let scenario = of(1);
+        scenario.validate().unwrap();
+        assert_eq!(scenario, of(1));
+        assert_ne!(scenario.faults, of(2).faults);
+        assert!(scenario.faults.windows(2).all(|pair| pair[0].end_s() < pair[1].at_s));
+        assert!(SOAK_KINDS.iter().all(|kind| scenario.uses(|used| used == *kind)));
+    }
+}
