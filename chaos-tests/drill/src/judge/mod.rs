@@ -81,6 +81,10 @@ pub fn judge(recording: &Recording) -> Report {
         ));
         doubts.append(&mut missed);
     }
+    // Objectives describe the service under the planned faults, and say nothing about a drill without them.
+    if faults.iter().any(|fault| !fault.took_effect) {
+        doubts.append(&mut missed);
+    }
     let limit_s = recording.scenario.abort.recovery_s;
     missed.extend(recording.not_recovered.iter().map(|why| format!("no recovery within {limit_s} s: {why}")));
     // If the drill failed to inject or heal a fault, the cluster is not to blame for its service levels.

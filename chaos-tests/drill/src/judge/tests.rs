@@ -142,6 +142,7 @@ fn an_objective_missed_through_the_drills_own_failure_is_inconclusive() {
 fn a_fault_of_any_kind_without_effect_is_inconclusive() {
     for kind in <Kind as clap::ValueEnum>::value_variants() {
         assert_verdict(Verdict::Inconclusive, "did not take effect", |recording| {
+            recording.scenario.objectives.write_gap_max_ms = Some(1000);
             recording.faults[0].targets = recording.members[2..].to_vec();
             recording.faults[0].fault = Fault { kind: *kind, delay_ms: Some(50), ..recording.faults[0].fault.clone() };
         });

@@ -67,7 +67,7 @@ impl Canvas {
         let place = format!(r#"x="{x:.1}" y="{y:.1}" width="{width:.1}" height="{height}""#);
         self.shapes.push(format!(r#"<rect class="{class}" {place}><title>{title}</title></rect>"#));
         if !label.is_empty() && width > 6.5 * label.len() as f64 + 8.0 {
-            self.text(x + 4.0, y + height / 2.0 + 4.0, "start", label);
+            self.text(x + width / 2.0, y + height / 2.0 + 4.0, "middle", label);
         }
     }
 

@@ -68,7 +68,8 @@ async fn open_in_a_browser(workspace: &Workspace) {
     let mut chromium = Command::new("chromium");
     chromium.args(["--headless", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-sync", "--dump-dom"]);
     chromium.args(["--disable-background-networking", "--disable-component-update", "--disable-dev-shm-usage"]);
-    chromium.arg("--host-resolver-rules=MAP * ~NOTFOUND");
+    // Log lines would be mixed into the document.
+    chromium.args(["--log-level=3", "--host-resolver-rules=MAP * ~NOTFOUND"]);
     // Chromium refuses to start its sandbox as root.
     chromium.args((fs::metadata("/proc/self").unwrap().uid() == 0).then_some("--no-sandbox"));
     chromium.arg(format!("--user-data-dir={}", workspace.path("browser").display()));
