@@ -7,8 +7,7 @@ use clap::Args;
 
 use super::change::{version, written};
 use crate::{
-    App,
-    countries,
+    App, countries,
     exit::{Exit, Failure},
     input,
     output::facts,

@@ -1,9 +1,12 @@
 //! Recognises query text that cannot be searched as it stands: wildcards, numbers that a spreadsheet changed, and
 //! dates typed into a name.
 
-use crate::search::normalise::{
-    number::{self, VIN_CHARS},
-    text,
+use crate::{
+    alert::validate::is_spreadsheet_number,
+    search::normalise::{
+        number::{self, VIN_CHARS},
+        text,
+    },
 };
 
 /// A spreadsheet is assumed to have dropped at most this many leading zeros.
@@ -28,26 +31,20 @@ pub fn refusal_of_number(text: &str) -> Option<(&'static str, &'static str)> {
             "has a wildcard, which cannot be searched: give all its letters and digits, and nothing else",
         ));
     }
-    let (mantissa, exponent) = text.split_once(['E', 'e'])?;
-    let is_marked = mantissa.contains(['.', ',']) || exponent.starts_with('+');
-    let mantissa = mantissa
-        .split_once(['.', ','])
-        .filter(|(_, decimals)| is_digits(decimals))
-        .map_or(mantissa, |(first, _)| first);
-    let exponent = exponent.trim_start_matches('+');
-    let is_rounded =
-        is_marked && mantissa.len() == 1 && is_digits(mantissa) && exponent.len() <= 3 && is_digits(exponent);
-    is_rounded.then_some((
+    // Zero decimals lose nothing.
+    (is_spreadsheet_number(text) && without_decimals(text).is_none()).then_some((
         "BAD_FORMAT",
-        "was rounded by a spreadsheet: format the column as text, and enter the number again",
+        "was changed by a spreadsheet: format the column as text, and enter the number again",
     ))
+}
+
+fn without_decimals(text: &str) -> Option<&str> {
+    text.trim().split_once(['.', ',']).filter(|(_, zeros)| matches!(*zeros, "0" | "00")).map(|(whole, _)| whole)
 }
 
 /// The numbers that differ from `text` only by leading zeros or by a trailing ".0". `plain` is its canonical form.
 pub fn with_other_zeros(text: &str, plain: &str) -> Vec<String> {
-    let decimals = text.trim().split_once(['.', ',']).filter(|(_, zeros)| matches!(*zeros, "0" | "00"));
-    let whole = decimals.map_or(plain, |(whole, _)| whole);
-    let digits = whole.trim_start_matches('0');
+    let digits = without_decimals(text).unwrap_or(plain).trim_start_matches('0');
     if !is_digits(digits) || digits.len() < DIGITS_MIN {
         return Vec::new();
     }

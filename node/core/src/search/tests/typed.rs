@@ -155,6 +155,7 @@ fn wildcards_and_rounded_numbers_are_refused_with_the_cause() {
         (document("5.33191E+08", ""), "BAD_FORMAT"),
         (any("5,33E8"), "BAD_FORMAT"),
         (any("5E+11"), "BAD_FORMAT"),
+        (any("#VALUE!"), "BAD_FORMAT"),
     ] {
         assert_eq!(parse(&query).unwrap_err()[0].code, code, "{query:?}");
     }
