@@ -3,7 +3,7 @@
 //! A row with a name is an alert on that person, with the row's document and vehicle attached. Any other row is an
 //! alert on its document or vehicle.
 
-use alert_base::{fault, time::CivilDate};
+use alert_base::{fault, party, spelling, time::CivilDate};
 use alert_proto::v1::{self as pb, object::Detail};
 
 use super::{Column, Converted, values::Values};
@@ -13,27 +13,37 @@ const DOCUMENT_NUMBERS: &[Column] = &[Column::DocumentNumber, Column::PassportNu
 const VEHICLE_NUMBERS: &[Column] = &[Column::Registration, Column::Vin, Column::EngineNumber];
 const ADULT_YEARS: u32 = 18;
 
-/// The action of a row that names none, by category. Where a category has several, this is the least intrusive.
+/// The source system of the United Kingdom's own alerts.
+const UK_SOURCE: &str = "UK";
+
+/// The action of a row that names none, by category. None of these actions is coercive.
 const ACTIONS: &[(&str, &str)] = &[
-    ("arrest", "arrest"),
     ("missing", "locate-and-report"),
     ("locate", "locate-and-report"),
-    ("child-at-risk", "prevent-travel"),
-    ("vulnerable-person", "prevent-travel"),
-    ("refusal-of-entry", "refuse-entry"),
     ("judicial-procedure", "communicate-place-of-residence"),
     ("discreet-check", "discreet-check"),
-    ("inquiry-check", "inquiry-check"),
-    ("specific-check", "specific-check"),
     ("information-alert", "report-presence"),
-    ("object-seizure", "seize"),
-    ("object-evidence", "secure-evidence"),
-    ("document-invalid", "seize-document"),
+    ("object-seizure", "secure-and-report"),
+    ("object-evidence", "secure-and-report"),
+    ("document-invalid", "secure-and-report"),
 ];
 
+/// Categories whose usual action is coercive, so the row must name its action.
+const COERCIVE_CATEGORIES: &[&str] =
+    &["arrest", "child-at-risk", "vulnerable-person", "refusal-of-entry", "inquiry-check", "specific-check"];
+
 pub(super) fn alert(mut values: Values) -> Converted {
-    let alert = build(&mut values);
-    values.finish(alert)
+    values.mark_unknowns(DOCUMENT_NUMBERS);
+    values.mark_unknowns(VEHICLE_NUMBERS);
+    let has_subject = [NAMES, DOCUMENT_NUMBERS, VEHICLE_NUMBERS].iter().any(|columns| values.has_any(columns));
+    if !has_subject {
+        let message = "the row has no name, document number, registration, VIN or engine number";
+        values.faults.push(fault::fault("", fault::REQUIRED, message));
+    }
+    let owner = owner(&mut values);
+    let source = source(&mut values, &owner);
+    let alert = has_subject.then(|| build(&mut values, owner.clone(), source.clone()));
+    values.finish(alert, (owner, source))
 }
 
 /// `None` if the value is the default one, so that empty sections are left out.
@@ -41,16 +51,10 @@ fn unless_empty<T: Default + PartialEq>(value: T) -> Option<T> {
     (value != T::default()).then_some(value)
 }
 
-fn build(values: &mut Values) -> Option<pb::Alert> {
-    values.drop_unknowns(DOCUMENT_NUMBERS);
-    values.drop_unknowns(VEHICLE_NUMBERS);
+fn build(values: &mut Values, owner: pb::Owner, source: pb::Source) -> pb::Alert {
     let is_person = values.has_any(NAMES);
-    if !is_person && !values.has_any(DOCUMENT_NUMBERS) && !values.has_any(VEHICLE_NUMBERS) {
-        let message = "the row has no name, document number, registration, VIN or engine number";
-        values.faults.push(fault::fault("", fault::REQUIRED, message));
-        return None;
-    }
-    let mut core = core(values, is_person);
+    let mut core = pb::Core { owner: Some(owner), source: Some(source), ..core(values, is_person) };
+    let action = values.code(Column::Action, "action");
     let category = core.category.clone().unwrap_or_default().value;
     let identities = is_person.then(|| person(values));
     if let Some(section) = &identities
@@ -58,26 +62,27 @@ fn build(values: &mut Values) -> Option<pb::Alert> {
         && !fault::blocks(&values.faults)
         && core.missing_person_case.is_none()
     {
-        core.missing_person_case = assumed_case(values, &section.identities[0].birth_dates);
+        let needs_protection = action.as_ref().is_some_and(|action| action.value == "protect");
+        core.missing_person_case = assumed_case(values, &section.identities[0].birth_dates, needs_protection);
     }
-    let action = values.code(Column::Action, "action").or_else(|| assumed_action(values, &category));
+    let action = action.or_else(|| assumed_action(values, &category));
     let internal = pb::InternalSection {
         case_reference: values.text(Column::CaseReference),
         note: values.long_text(Column::Note),
         ..Default::default()
     };
-    Some(pb::Alert {
+    pb::Alert {
         core: Some(core),
         identities,
         objects: unless_empty(pb::ObjectSection { objects: objects(values, is_person) }),
         action: unless_empty(pb::ActionSection { action, ..Default::default() }),
         internal: unless_empty(internal),
         ..Default::default()
-    })
+    }
 }
 
+/// The core without its owner and source.
 fn core(values: &mut Values, is_person: bool) -> pb::Core {
-    let owner = owner(values);
     let decision = pb::DecisionReference {
         reference: values.identifier(Column::DecisionReference),
         authority: values.text(Column::DecisionAuthority),
@@ -93,8 +98,6 @@ fn core(values: &mut Values, is_person: bool) -> pb::Core {
         }
     }
     pb::Core {
-        source: Some(source(values, &owner)),
-        owner: Some(owner),
         subject_kind: if is_person { pb::SubjectKind::Person } else { pb::SubjectKind::Object }.into(),
         category: values.code(Column::Category, "category"),
         reason: values.code(Column::Reason, "reason"),
@@ -111,10 +114,12 @@ fn core(values: &mut Values, is_person: bool) -> pb::Core {
 
 fn owner(values: &mut Values) -> pb::Owner {
     let (country, authority) = values.options.owner.clone().unzip();
+    values.reject_unknown(Column::OwnerCountry, "name the country that owns the alert");
+    values.reject_unknown(Column::Authority, "name the authority that owns the alert");
     let party = values.party(Column::OwnerCountry);
     // The caller's authority is no authority of another country.
     let authority = authority.filter(|_| match (&party, &country) {
-        (Some(party), Some(own)) => party.code.eq_ignore_ascii_case(own) || is_british(&party.code) && is_british(own),
+        (Some(party), Some(own)) => is_same_party(&party.code, own),
         _ => true,
     });
     let contact = pb::Contact {
@@ -130,13 +135,20 @@ fn owner(values: &mut Values) -> pb::Owner {
     }
 }
 
-fn is_british(country: &str) -> bool {
-    ["GB", "GBR", "UK", "United Kingdom"].iter().any(|name| name.eq_ignore_ascii_case(country))
+fn is_same_party(one: &str, other: &str) -> bool {
+    party::resolve(one).is_some_and(|one| party::resolve(other) == Some(one))
 }
 
 fn source(values: &mut Values, owner: &pb::Owner) -> pb::Source {
-    let is_ours = owner.party.as_ref().is_some_and(|party| is_british(&party.code));
-    let system = values.optional(Column::Source).or(is_ours.then(|| "UK".to_owned())).unwrap_or_default();
+    let is_british = owner.party.as_ref().is_some_and(|party| is_same_party(&party.code, "GB"));
+    let default = (is_british && !values.is_unknown(Column::Source)).then(|| UK_SOURCE.to_owned());
+    let system = values.optional(Column::Source).or(default).unwrap_or_default();
+    // With the caller as its owner, a foreign alert would get the legal effect of a domestic one.
+    let is_foreign = !system.is_empty() && spelling::fold(&system) != spelling::fold(UK_SOURCE);
+    if is_foreign && !values.is_unknown(Column::OwnerCountry) && values.optional(Column::OwnerCountry).is_none() {
+        let message = "is required if Source is not UK: add the column, or pass --set 'Owner country=VALUE'";
+        values.fault(Column::OwnerCountry, fault::REQUIRED, message);
+    }
     let reference = values.identifier(Column::Reference);
     for (column, text) in [(Column::Source, &system), (Column::Reference, &reference)] {
         if text.is_empty() {
@@ -147,13 +159,23 @@ fn source(values: &mut Values, owner: &pb::Owner) -> pb::Source {
 }
 
 fn assumed_action(values: &mut Values, category: &str) -> Option<pb::Code> {
+    if values.reject_unknown(Column::Action, "name an action, such as locate-and-report or no-action") {
+        return None;
+    }
+    if COERCIVE_CATEGORIES.contains(&category) {
+        let message = format!("is required for the category {category}: add the column, or pass --set 'Action=VALUE'");
+        values.fault(Column::Action, fault::REQUIRED, message);
+    }
     let (_, action) = ACTIONS.iter().find(|(known, _)| *known == category)?;
     values.assume(Column::Action, action);
     Some(pb::Code::new("action", *action))
 }
 
 /// A person who may be under 18 counts as a child.
-fn assumed_case(values: &mut Values, birth_dates: &[pb::BirthDate]) -> Option<pb::Code> {
+fn assumed_case(values: &mut Values, birth_dates: &[pb::BirthDate], needs_protection: bool) -> Option<pb::Code> {
+    if values.reject_unknown(Column::MissingPersonCase, "name a case, such as adult-protection or child-other") {
+        return None;
+    }
     let CivilDate { year, month, day } = values.options.today;
     let latest =
         |born: &pb::BirthDate| Some((born.year? + ADULT_YEARS, born.month.unwrap_or(12), born.day.unwrap_or(31)));
@@ -162,7 +184,8 @@ fn assumed_case(values: &mut Values, birth_dates: &[pb::BirthDate]) -> Option<pb
         values.fault(Column::MissingPersonCase, fault::REQUIRED, message);
         return None;
     };
-    let case = if comes_of_age > (year, month, day) { "child-other" } else { "adult-other" };
+    let adult_case = if needs_protection { "adult-protection" } else { "adult-other" };
+    let case = if comes_of_age > (year, month, day) { "child-other" } else { adult_case };
     values.assume(Column::MissingPersonCase, case);
     Some(pb::Code::new("missing-person-case", case))
 }
@@ -175,9 +198,10 @@ fn person(values: &mut Values) -> pb::IdentitySection {
         Some(pb::NationalNumber { kind: Some(pb::Code::new("national-number", kind)), country: None, number })
     };
     let national_numbers = numbers.into_iter().filter_map(national_number).collect();
-    let confirmed = || pb::Code::new("identity-kind", "confirmed");
+    let default_kind = if values.is_unknown(Column::IdentityKind) { "unconfirmed" } else { "confirmed" };
+    let default_kind = pb::Code::new("identity-kind", default_kind);
     let identity = pb::Identity {
-        kind: Some(values.code(Column::IdentityKind, "identity-kind").unwrap_or_else(confirmed)),
+        kind: Some(values.code(Column::IdentityKind, "identity-kind").unwrap_or(default_kind)),
         names: names(values),
         birth_dates: values.dates(Column::DateOfBirth).into_iter().map(Into::into).collect(),
         gender: gender(values),
@@ -210,12 +234,13 @@ fn names(values: &mut Values) -> Vec<pb::NameForm> {
     // "Name" beside "Surname" is the forename in one file and the whole name in another. Both must be searchable.
     let words = |text: &str| format!(" {} ", text.to_lowercase().replace(',', " "));
     let mut name = pb::NameForm { parts, ..Default::default() };
-    if let [only] = &name.parts[..]
-        && !full.is_empty()
-        && !words(&full).contains(&words(&only.text))
-    {
+    let [has_forenames, has_surname] =
+        [Column::Forenames, Column::Surname].map(|column| !values.text(column).is_empty());
+    let is_another_part = !(full.is_empty() || name.parts.is_empty() || has_forenames && has_surname)
+        && !name.parts.iter().any(|part| words(&full).contains(&words(&part.text)));
+    if is_another_part {
         let rest = pb::NamePart { kind: Some(pb::Code::new("name-part", "unknown")), text: full };
-        name.parts.insert(0, rest);
+        name.parts.insert(if has_forenames { name.parts.len() } else { 0 }, rest);
         return vec![name];
     }
     [name, pb::NameForm::full(full)].into_iter().filter_map(unless_empty).collect()
@@ -289,7 +314,8 @@ fn objects(values: &mut Values, is_person: bool) -> Vec<pb::Object> {
     let vehicle = values.has_any(VEHICLE_NUMBERS).then(|| vehicle(values, is_person));
     let details = documents.into_iter().map(Detail::Document).chain(vehicle.map(Detail::Vehicle));
     let object = |detail: Detail| {
-        let sought = || is_person.then(|| pb::Code::new("object-status", "sought"));
+        let is_sought = is_person && !values.is_unknown(Column::Status);
+        let sought = || is_sought.then(|| pb::Code::new("object-status", "sought"));
         let status = values.code(Column::Status, "object-status").or_else(sought);
         let class = match &detail {
             Detail::Vehicle(vehicle) => match vehicle.r#type.as_ref().map(|kind| kind.value.as_str()) {

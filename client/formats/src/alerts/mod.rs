@@ -58,6 +58,10 @@ pub struct Converted {
     pub faults: Vec<pb::Fault>,
     /// The row's values by column name, with the defaults that it used. [`convert`] accepts them again.
     pub cells: Vec<(String, String)>,
+    /// The defaults that the row did not use. It may need them once it is corrected.
+    pub unused_defaults: Vec<(Column, String)>,
+    /// The owner and source that identify the alert, as far as the row has them. A rejected row has them too.
+    pub origin: (pb::Owner, pb::Source),
 }
 
 /// Passes each row below a header to `visit`, until it returns an error.

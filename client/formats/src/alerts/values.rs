@@ -11,8 +11,9 @@ use crate::{error::quoted, limits::CELL_ITEMS_MAX, table::CellKind};
 
 /// Ways to write "no value" in any column. "NA" is Namibia and "Null" is a surname.
 const BLANKS: &[&str] = &["-", "--", "\u{2013}", "\u{2014}", "n/a", "\\n"];
-/// Ways to write "no value" in a column that holds neither names nor free text.
+/// Ways to write "none" or "unknown" in a column that holds neither names nor free text. No default replaces them.
 const UNKNOWNS: &[&str] = &["?", "null", "none", "nan", "unknown", "not known", "n/k"];
+const ITEM_SEPARATORS: [char; 3] = [';', '|', '\n'];
 /// A number cell with fewer digits than a British passport number may have lost leading zeros.
 const NUMBER_DIGITS_USUAL: usize = 9;
 
@@ -20,6 +21,14 @@ struct Value {
     text: String,
     kind: CellKind,
     is_read: bool,
+    /// The text is one of [`UNKNOWNS`], and reads as empty.
+    is_unknown: bool,
+}
+
+impl Value {
+    fn new(text: &str, kind: CellKind) -> Self {
+        Self { text: text.to_owned(), kind, is_read: false, is_unknown: false }
+    }
 }
 
 pub(super) struct Values<'a> {
@@ -32,7 +41,7 @@ pub(super) struct Values<'a> {
 
 /// The items of a cell that holds a list.
 pub(super) fn items(text: &str) -> impl Iterator<Item = &str> {
-    text.split([';', '|', '\n']).map(str::trim).filter(|item| !item.is_empty())
+    text.split(ITEM_SEPARATORS).map(str::trim).filter(|item| !item.is_empty())
 }
 
 fn is_one_of(text: &str, words: &[&str]) -> bool {
@@ -79,6 +88,14 @@ fn is_like_a_date(text: &str) -> bool {
     text.contains(['-', '/']) && (is_date(text) || has_letters && is_date(&format!("{text}-2000")))
 }
 
+/// "1981-02-03" or "1981-02-03T10:30:00": the text of a date cell, which is all that a rejects file keeps of it.
+fn is_date_cell_text(text: &str) -> bool {
+    let date = text.split_once('T').filter(|(_, time)| time.contains(':')).map_or(text, |(date, _)| date);
+    date.split('-').map(str::len).eq([4, 2, 2])
+        && date.bytes().all(|byte| byte.is_ascii_digit() || byte == b'-')
+        && date.parse::<pb::PartialDate>().is_ok_and(|date| date.day.is_some())
+}
+
 /// The digits of a whole number that was exported with a number format: 533190426.0 or 533,190,426.
 fn plain_digits(text: &str) -> Option<String> {
     let whole = text.strip_suffix(".0").or_else(|| text.strip_suffix(".00")).unwrap_or(text);
@@ -110,7 +127,7 @@ impl<'a> Values<'a> {
             self.fault(column, fault::BAD_FORMAT, message);
         }
         if !is_one_of(text, BLANKS) {
-            self.values.insert(column, Value { text: text.to_owned(), kind, is_read: false });
+            self.values.insert(column, Value::new(text, kind));
         }
     }
 
@@ -134,22 +151,43 @@ impl<'a> Values<'a> {
 
     /// True if the row itself has a value in one of the columns.
     pub fn has_any(&self, columns: &[Column]) -> bool {
-        columns.iter().any(|column| self.values.contains_key(column))
+        columns.iter().any(|column| self.values.get(column).is_some_and(|value| !value.is_unknown))
     }
 
-    /// Drops placeholders such as "unknown" from columns that hold neither names nor free text.
-    pub fn drop_unknowns(&mut self, columns: &[Column]) {
-        self.values.retain(|column, value| !columns.contains(column) || !is_one_of(&value.text, UNKNOWNS));
+    /// Makes placeholders such as "unknown" read as empty, in columns that hold neither names nor free text.
+    pub fn mark_unknowns(&mut self, columns: &[Column]) {
+        for (_, value) in self.values.iter_mut().filter(|(column, _)| columns.contains(column)) {
+            value.is_unknown = is_one_of(&value.text, UNKNOWNS);
+        }
+    }
+
+    /// True if the column says "none" or "unknown". The caller must not assume a value for it.
+    pub fn is_unknown(&mut self, column: Column) -> bool {
+        self.apply_default(column);
+        self.mark_unknowns(&[column]);
+        self.values.get(&column).is_some_and(|value| value.is_unknown)
+    }
+
+    /// Rejects the row if a required column says "none" or "unknown". Returns true if it does.
+    pub fn reject_unknown(&mut self, column: Column, advice: &str) -> bool {
+        let is_unknown = self.is_unknown(column);
+        if is_unknown {
+            let message = format!("is required, but the row has {}: {advice}", quoted(&self.values[&column].text));
+            self.fault(column, fault::REQUIRED, message);
+        }
+        is_unknown
+    }
+
+    fn apply_default(&mut self, column: Column) {
+        if let Some((_, text)) = self.options.defaults.iter().rfind(|(other, _)| *other == column) {
+            self.values.entry(column).or_insert_with(|| Value { is_read: true, ..Value::new(text, CellKind::Text) });
+        }
     }
 
     /// The row's value as written, or else the default; empty if there is neither.
     pub fn long_text(&mut self, column: Column) -> String {
-        if !self.values.contains_key(&column)
-            && let Some((_, text)) = self.options.defaults.iter().rfind(|(other, _)| *other == column)
-        {
-            self.values.insert(column, Value { text: text.clone(), kind: CellKind::Text, is_read: true });
-        }
-        let Some(value) = self.values.get_mut(&column) else { return String::new() };
+        self.apply_default(column);
+        let Some(value) = self.values.get_mut(&column).filter(|value| !value.is_unknown) else { return String::new() };
         value.is_read = true;
         value.text.clone()
     }
@@ -159,12 +197,16 @@ impl<'a> Values<'a> {
     }
 
     pub fn optional(&mut self, column: Column) -> Option<String> {
-        self.drop_unknowns(&[column]);
+        if self.is_unknown(column) {
+            return None;
+        }
         Some(self.text(column)).filter(|text| !text.is_empty())
     }
 
     pub fn list(&mut self, column: Column) -> Vec<String> {
-        self.drop_unknowns(&[column]);
+        if self.is_unknown(column) {
+            return Vec::new();
+        }
         let text = self.long_text(column);
         if text.matches([';', '|', '\n', ',', '/']).count() >= CELL_ITEMS_MAX {
             self.fault(column, fault::TOO_MANY, format!("has more than {CELL_ITEMS_MAX} items"));
@@ -201,12 +243,17 @@ impl<'a> Values<'a> {
     /// A reference or number that must be exact. Refuses one that a spreadsheet has rounded or turned into a date.
     pub fn identifier(&mut self, column: Column) -> String {
         let text = self.optional(column).unwrap_or_default();
+        let is_date_cell = self.values.get(&column).is_some_and(|value| value.kind == CellKind::Date);
+        // A text mark, as in '2024-01-15, shows that no spreadsheet has converted the value.
+        let is_date = is_date_cell || is_date_cell_text(&text);
         let text = without_text_mark(&text);
         let advice = "format the column as text and enter the value again";
-        let is_date = self.values.get(&column).is_some_and(|value| value.kind == CellKind::Date);
-        if is_date || is_scientific(text) {
-            let change = if is_date { "turned into a date" } else { "rounded" };
-            self.fault(column, fault::BAD_FORMAT, format!("{} was {change} by a spreadsheet: {advice}", quoted(text)));
+        if is_date {
+            let exception = "if the value is right, start it with an apostrophe";
+            let message = format!("{} was turned into a date by a spreadsheet: {advice}; {exception}", quoted(text));
+            self.fault(column, fault::BAD_FORMAT, message);
+        } else if is_scientific(text) {
+            self.fault(column, fault::BAD_FORMAT, format!("{} was rounded by a spreadsheet: {advice}", quoted(text)));
         }
         text.to_owned()
     }
@@ -214,6 +261,10 @@ impl<'a> Values<'a> {
     /// A number that is searched for.
     pub fn number(&mut self, column: Column) -> String {
         let text = self.identifier(column);
+        if self.long_text(column).trim().contains(ITEM_SEPARATORS) {
+            let cause = "has several numbers, separated by ';', '|' or a line break";
+            self.fault(column, fault::TOO_MANY, format!("{} {cause}: give one number per cell", quoted(&text)));
+        }
         let is_number_cell = self.values.get(&column).is_some_and(|value| value.kind == CellKind::Number);
         let number = plain_digits(&text).unwrap_or_else(|| text.clone());
         if (is_number_cell || number != text) && number.len() < NUMBER_DIGITS_USUAL {
@@ -256,7 +307,7 @@ impl<'a> Values<'a> {
     }
 
     /// Ends the row. `alert` is `None` if the row has no subject.
-    pub fn finish(mut self, alert: Option<pb::Alert>) -> Converted {
+    pub fn finish(mut self, alert: Option<pb::Alert>, origin: (pb::Owner, pb::Source)) -> Converted {
         for (column, value) in &self.values {
             if !value.is_read && alert.is_some() && !is_one_of(&value.text, UNKNOWNS) {
                 let cause = match column {
@@ -267,8 +318,10 @@ impl<'a> Values<'a> {
                 self.faults.push(fault::fault(column.name(), fault::INCONSISTENT, message));
             }
         }
+        let unused = self.options.defaults.iter().filter(|(column, _)| !self.values.contains_key(column));
+        let unused_defaults = unused.cloned().collect::<BTreeMap<_, _>>().into_iter().collect();
         let known = self.values.into_iter().map(|(column, value)| (column.name().to_owned(), value.text));
         let alert = alert.filter(|_| !fault::blocks(&self.faults));
-        Converted { alert, faults: self.faults, cells: known.chain(self.others).collect() }
+        Converted { alert, faults: self.faults, cells: known.chain(self.others).collect(), unused_defaults, origin }
     }
 }

@@ -11,6 +11,12 @@ fn row(cells: &[(&str, &str)]) -> Rows {
     Rows::of(format!("{}\n{}\n", names.join("\t"), values.join("\t")))
 }
 
+fn names_of(alert: pb::Alert) -> Vec<String> {
+    let text =
+        |name: &pb::NameForm| name.parts.iter().map(|part| &*part.text).collect::<Vec<_>>().join(" ") + &name.full_text;
+    alert.identities.unwrap().identities[0].names.iter().map(text).collect()
+}
+
 fn core(category: &str) -> pb::Core {
     let owner = pb::Owner { contact: None, ..pb::Owner::new("GB", "kent", pb::Contact::default()) };
     pb::Core { reason: None, ..pb::Core::new(owner, pb::Source::new("UK", "R/1"), category, "") }
@@ -84,12 +90,12 @@ fn a_row_without_a_name_is_an_alert_on_its_document_or_vehicle() {
     ]);
     let document = Detail::Document(pb::IdentityDocument::new("identity-card", "FR", "880692310"));
     let object = pb::Object::new("document-issued", "lost", document);
-    assert_eq!(read.alerts(), [pb::Alert::object(core("document-invalid"), object, "seize-document")]);
+    assert_eq!(read.alerts(), [pb::Alert::object(core("document-invalid"), object, "secure-and-report")]);
 
     let read = row(&[("Category", "object-seizure"), ("Plate", "12E45"), ("Country", "NA"), ("Status", "stolen")]);
     let plate = Some(pb::NumberPlate { number: "12E45".into(), country: Some(pb::Party::new("NA")) });
     let object = pb::Object::new("vehicle", "stolen", Detail::Vehicle(pb::Vehicle { plate, ..Default::default() }));
-    assert_eq!(read.alerts(), [pb::Alert::object(core("object-seizure"), object, "seize")]);
+    assert_eq!(read.alerts(), [pb::Alert::object(core("object-seizure"), object, "secure-and-report")]);
 }
 
 #[test]
@@ -108,6 +114,16 @@ fn a_value_that_cannot_be_stored_rejects_its_row() {
     for (cell, fault) in [
         (("Passport number", "5.33191E+08"), "Passport number: '5.33191E+08' was rounded"),
         (("VIN", "1,2E+16"), "VIN: '1,2E+16' was rounded"),
+        (("Passport number", "533190426; 123456789"), "Passport number: '533190426; 123456789' has several numbers"),
+        (("Registration", "AB12 CDE|CD34 EFG"), "has several numbers"),
+        (("PNC ID", "\"2001/123A\n2002/456B\""), "has several numbers"),
+        (("Passport number", "1981-02-03"), "Passport number: '1981-02-03' was turned into a date"),
+        (("Decision reference", "1981-02-03T10:30:00"), "was turned into a date"),
+        (("Source", "INTERPOL-NOMINAL"), "Owner country: is required if Source is not UK"),
+        (("Action", "None"), "Action: is required, but the row has 'None'"),
+        (("Owner country", "unknown"), "Owner country: is required, but"),
+        (("Authority", "?"), "Authority: is required, but"),
+        (("Source", "unknown"), "Source: is required"),
         (("Date of birth", "03/02/81"), "Date of birth: invalid date '03/02/81'"),
         (("Date of birth", "########"), "spreadsheet error"),
         (("Valid from", "May 2030"), "Valid from: needs a real day"),
@@ -119,18 +135,73 @@ fn a_value_that_cannot_be_stored_rejects_its_row() {
         let read = row(&[("Category", "locate"), ("Surname", "Ash"), cell]);
         assert_has(&read.faults(0), fault);
         assert_eq!(read.rows[0].1.alert, None);
+        assert_eq!(alerts::convert(&read.rows[0].1.cells, &options()).alert, None, "uncorrected: {fault}");
+    }
+}
+
+#[test]
+fn a_number_in_the_form_of_a_date_is_accepted_with_a_text_mark() {
+    for (cell, reference) in [("'2024-01-15", "2024-01-15"), ("2024-77-15", "2024-77-15")] {
+        let alert = row(&[("Category", "locate"), ("Surname", "Ash"), ("Warrant number", cell)]).alerts().remove(0);
+        assert_eq!(alert.core.unwrap().decision.unwrap().reference, reference);
+    }
+}
+
+#[test]
+fn no_coercive_action_is_assumed() {
+    for category in
+        ["arrest", "child-at-risk", "vulnerable-person", "refusal-of-entry", "inquiry-check", "specific-check"]
+    {
+        let read = row(&[("Category", category), ("Surname", "Ash")]);
+        assert_has(&read.faults(0), "error Action: is required for the category");
+        assert_eq!(read.rows[0].1.alert, None);
+    }
+    for category in ["object-seizure", "object-evidence", "document-invalid"] {
+        let read = row(&[("Category", category), ("Passport", "533190426")]);
+        assert_eq!(read.alerts().remove(0).action.unwrap().action.unwrap().value, "secure-and-report");
+        assert_eq!(read.rows[0].1.faults[0].code, alerts::ASSUMED);
+    }
+}
+
+#[test]
+fn a_missing_adult_to_be_protected_gets_the_case_that_needs_protection() {
+    for (born, case) in [("1980", "adult-protection"), ("2015", "child-other")] {
+        let read = row(&[("Category", "missing"), ("Surname", "Ash"), ("DOB", born), ("Action", "Protect")]);
+        assert_eq!(read.alerts().remove(0).core.unwrap().missing_person_case.unwrap().value, case);
+    }
+}
+
+#[test]
+fn no_default_replaces_none_or_unknown() {
+    let defaults =
+        [(Column::Nationality, "GB"), (Column::WarningMarkers, "violent"), (Column::IdentityKind, "confirmed")];
+    let options = Options { defaults: defaults.map(|(column, value)| (column, value.into())).into(), ..options() };
+    let file = "Reference,Category,Surname,Nationality,Markers,Identity kind\n1,locate,Ash,Unknown,None,not known\n";
+    let read = Rows::read(file, &options).unwrap();
+    let section = read.alerts().remove(0).identities.unwrap();
+    assert!(section.markers.is_empty() && section.identities[0].nationalities.is_empty(), "{section:?}");
+    assert_eq!(section.identities[0].kind, Some(pb::Code::new("identity-kind", "unconfirmed")));
+    assert_eq!(alerts::convert(&read.rows[0].1.cells, &options), read.rows[0].1);
+
+    let read = row(&[("Category", "missing"), ("Surname", "Ash"), ("DOB", "1980"), ("Missing person case", "?")]);
+    assert_has(&read.faults(0), "error Missing person case: is required, but the row has '?'");
+}
+
+#[test]
+fn name_is_merged_with_the_other_parts_if_forenames_or_surname_is_empty() {
+    for (cells, expected) in [
+        ([("Name", "John"), ("Middle name", "Paul"), ("Surname", "Smith")], &["John Paul Smith"][..]),
+        ([("Name", "Smith"), ("Middle name", "Paul"), ("Forename", "John")], &["John Paul Smith"]),
+        ([("Name", "Jack Ward"), ("Forename", "John"), ("Surname", "Smith")], &["John Smith", "Jack Ward"]),
+    ] {
+        let alert = row(&[&[("Category", "locate")], &cells[..]].concat()).alerts().remove(0);
+        assert_eq!(names_of(alert), expected);
     }
 }
 
 #[test]
 fn name_beside_surname_is_searchable_as_forename_or_as_whole_name() {
-    let names = |name| {
-        let alert = row(&[("Category", "locate"), ("Name", name), ("Surname", "Ash")]).alerts().remove(0);
-        let text = |name: &pb::NameForm| {
-            name.parts.iter().map(|part| &*part.text).collect::<Vec<_>>().join(" ") + &name.full_text
-        };
-        alert.identities.unwrap().identities[0].names.iter().map(text).collect::<Vec<_>>()
-    };
+    let names = |name| names_of(row(&[("Category", "locate"), ("Name", name), ("Surname", "Ash")]).alerts().remove(0));
     assert_eq!(names("Ann"), ["Ann Ash"]);
     assert_eq!(names("Natasha"), ["Natasha Ash"]);
     assert_eq!(names("Ann ASH"), ["Ash", "Ann ASH"]);
@@ -142,7 +213,10 @@ fn defaults_fill_empty_cells_and_go_with_the_row_into_the_rejects() {
     let file = "Reference,Surname,Category\n1,Ash,\n2,Elm,discreet-check\n";
     let read = Rows::read(file, &Options { defaults: defaults.into(), ..options() }).unwrap();
     assert_eq!(read.alerts(), Rows::of(file.replace("Ash,", "Ash,locate")).alerts());
-    assert_eq!(alerts::convert(&read.rows[0].1.cells, &options()), read.rows[0].1);
+    let first = &read.rows[0].1;
+    assert_eq!(first.unused_defaults, [(Column::Make, "ford".to_owned())]);
+    let options = Options { defaults: first.unused_defaults.clone(), ..options() };
+    assert_eq!(alerts::convert(&first.cells, &options), *first);
 }
 
 #[test]

@@ -95,12 +95,91 @@ async fn a_repeated_reference_never_replaces_an_earlier_record_silently() {
         ["warning: line 3: core.source.reference: has the same reference as line 2 and a lower", "rejected: line 4"];
     desk.import(&versions.join("\n"), &["--last-wins"]).await.expect(5, &messages);
 
-    // The fake node ignores owners, so to it these two spellings are one owner.
-    let owned =
-        |code: &str| person("4", 0, code).replace("\"source\"", &format!(r#""owner":{{"party":"{code}"}},"source""#));
-    desk.import(&(owned("GB") + &owned("GBR")), &[])
+    // The fake node ignores owners, so to it a code and its label are one authority.
+    let owned = |authority: &str| {
+        person("4", 0, authority).replace("\"source\"", &format!(r#""owner":{{"authority":"{authority}"}},"source""#))
+    };
+    desk.import(&(owned("nca") + &owned("National Crime Agency")), &[])
         .await
         .expect(0, &["line 1, record 2", "same owner and reference as line 1"]);
+}
+
+#[tokio::test]
+async fn every_spelling_of_an_owner_and_source_is_one_key() {
+    let desk = Desk::new().await;
+    let file = "Reference,Surname,Owner country,Authority,Source\n\
+                1,Ash,,,\n1,Elm,GB,NCA,uk\n1,Oak,UK,N.C.A.,U.K.\n1,Yew,United Kingdom,,\n1,Fir,Great Britain,,\n";
+    let imported = desk.import(file, &["--set", "Category=locate"]).await.expect(5, &[]).json();
+    assert_eq!(imported["reasons"], json!({ "REPEATED_REFERENCE": 4 }));
+    assert_eq!(desk.surnames(), ["Ash"]);
+}
+
+#[tokio::test]
+async fn a_rejected_record_counts_for_repeated_references() {
+    let table = |one: &str, other: &str| format!("Reference,Category,Surname,DOB\n1,locate,{one}\n1,locate,{other}\n");
+    let misspelt = |surname| person("1", 0, surname).replace("\"names\"", "\"nmaes\"");
+    for (file, wrong, right) in [
+        (table("Ash,23/11/87", "Elm,1990"), "/87", "/1987"),
+        (table("Ash,1990", "Elm,23/11/87"), "/87", "/1987"),
+        (table("Ash,23/11/87", "Elm,24/11/87"), "/87", "/1987"),
+        (misspelt("Ash") + "\n" + &person("1", 0, "Elm"), "nmaes", "names"),
+        (person("1", 0, "Ash") + "\n" + &misspelt("Elm"), "nmaes", "names"),
+    ] {
+        let desk = Desk::new().await;
+        desk.import(&file, &[]).await.expect(5, &["has the same reference as line"]);
+        // The mark of a repeat also survives an import of the uncorrected rejects.
+        desk.import(&desk.rejects(), &[]).await.expect(5, &[]);
+        desk.import(&desk.rejects().replace(wrong, right), &[]).await.expect(5, &["still has the reference"]);
+        assert_eq!(desk.surnames(), ["Ash"], "{file}");
+    }
+}
+
+#[tokio::test]
+async fn a_corrected_row_keeps_every_set_value() {
+    let desk = Desk::new().await;
+    let defaults =
+        ["Category=locate", "Handling=restricted", "Action=caution", "Source=PNC", "Owner country=GB", "Make=ford"];
+    let options: Vec<_> = defaults.into_iter().flat_map(|default| ["--set", default]).collect();
+    desk.import("Reference,Surname,DOB\n1,,1990\n", &options).await.expect(5, &["the row has no name"]);
+    desk.import(&desk.rejects(), &[]).await.expect(5, &["the row has no name"]);
+    let corrected = desk.rejects().replace(r#""row":{"#, r#""row":{"Surname":"Ash","#);
+    let imported = desk.import(&corrected, &["--set", "Urgency=immediate"]).await.expect(0, &[]).json();
+    assert_eq!(imported["warnings"], 0);
+    let alert = desk.stored().remove(0);
+    let core = alert.core.unwrap();
+    assert_eq!(core.handling, [pb::Code::new("handling", "restricted")]);
+    assert_eq!((&*core.source.unwrap().system, &*core.urgency.unwrap().value), ("PNC", "immediate"));
+    assert_eq!((&*alert.action.unwrap().action.unwrap().value, alert.objects), ("caution", None));
+}
+
+#[tokio::test]
+async fn set_is_an_error_for_an_alert_in_json() {
+    let desk = Desk::new().await;
+    let alert = person("1", 0, "Ash");
+    for file in [format!(r#"{{"line":1,"alert":{alert}}}"#), alert] {
+        desk.import(&file, &["--set", "Handling=restricted"])
+            .await
+            .expect(2, &["--set cannot change an alert in JSON"]);
+    }
+    assert_eq!(desk.stored(), []);
+}
+
+#[tokio::test]
+async fn only_invalid_records_stop_an_import_early() {
+    let desk = Desk::new().await;
+    for (code, created) in [
+        ("INVALID", 1),
+        ("DUPLICATE_SOURCE", 1),
+        ("VERSION_CONFLICT", 1),
+        ("WRONG_STATE", 1),
+        ("NOT_OWNER", 1),
+        ("UNKNOWN_CODE", 0),
+    ] {
+        desk.cluster.state().import_refusals = (0..120).map(|number| (number.to_string(), code)).collect();
+        let refused: String = (0..120).map(|number| person(&number.to_string(), 0, "Ash") + "\n").collect();
+        let imported = desk.import(&(refused + &person(code, 0, "Elm")), &[]).await.expect(5, &[]).json();
+        assert_eq!(imported["created"], created, "{code}");
+    }
 }
 
 #[tokio::test]
@@ -135,7 +214,7 @@ async fn a_file_that_is_wrong_throughout_stops_early() {
     let desk = Desk::new().await;
     for wrong in ["{\"name\":\"Ash\"}\n", "{}\n"] {
         let file = wrong.repeat(150) + &person("1", 0, "Ash");
-        let stopped = desk.import(&file, &[]).await.expect(1, &["first 100 records were all rejected"]).json();
+        let stopped = desk.import(&file, &[]).await.expect(5, &["first 100 records were all rejected"]).json();
         assert_eq!([&stopped["rejected"], &stopped["created"]], [100, 0]);
         assert_eq!(desk.import(&file, &["--keep-going"]).await.expect(5, &[]).json()["rejected"], 150);
         let one_good = format!("{}{}\n{}", wrong.repeat(99), person("1", 0, "Ash"), wrong.repeat(200));
@@ -150,7 +229,7 @@ async fn an_unusable_file_gets_one_line_and_an_empty_one_a_warning() {
         [("%PDF-1.7\n", "PDF"), ("Ref,Surname,Category,Hat\n1,Ash,locate,\n2,Elm,locate,red\n", "'Hat'")]
     {
         let ran = desk.run(&["import", &desk.write("in", file)]).await;
-        ran.expect(1, &[cause]);
+        ran.expect(5, &[cause]);
         assert_eq!((ran.talk.lines().count(), ran.data.as_str()), (1, ""), "{}", ran.talk);
     }
     for empty in ["", "[]", "Reference,Surname\n"] {

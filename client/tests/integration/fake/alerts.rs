@@ -78,6 +78,10 @@ impl Service {
             };
             return outcome(pb::ImportStatus::Rejected, String::new(), vec![fault]);
         };
+        if let Some(code) = state.import_refusals.get(&source.reference) {
+            let fault = alert_base::fault::fault("core.source", code, "is refused");
+            return outcome(pb::ImportStatus::Rejected, String::new(), vec![fault]);
+        }
         let key = (source.system, source.reference);
         match state.sources.get(&key).cloned() {
             Some((id, version)) if version >= source.source_version => {

@@ -32,6 +32,8 @@ pub struct State {
     pub requests: BTreeMap<(Vec<u8>, u64), pb::WriteResponse>,
     /// (system, reference) to alert id and source version.
     pub sources: BTreeMap<(String, String), (String, u64)>,
+    /// The error code with which an import line is rejected, by its reference.
+    pub import_refusals: BTreeMap<String, &'static str>,
     /// How many changes took effect.
     pub effects: u64,
     /// Messages of import streams.

@@ -1,17 +1,19 @@
-//! An entry of a rejects file: one JSON object with `line`, `faults`, and the record as `alert`, `text` or `row`.
+//! An entry of a rejects file: one JSON object with `line`, `faults`, and the record as `alert`, `text` or `row`. A row
+//! also has `set`, the `--set` values that it has not used.
 //!
 //! The record is copied as text in both directions. Parsing it into a JSON value would drop a repeated key.
 
-use std::fmt::Write;
+use std::fmt::{Display, Write};
 
 use alert_client::json;
+use alert_formats::alerts::Column;
 use serde::de::{DeserializeOwned, IgnoredAny};
 use serde_json::{Deserializer, Value, json};
 
 use super::record::{Original, Record};
 use crate::limits::{REJECT_DEPTH_MAX, REJECT_KEYS_MAX};
 
-const KEYS: [&str; 7] = ["line", "sheet", "faults", "repeats", "alert", "text", "row"];
+const KEYS: [&str; 8] = ["line", "sheet", "faults", "repeats", "alert", "text", "row", "set"];
 
 /// The parts of an entry that matter when it is imported.
 pub struct Envelope {
@@ -24,7 +26,7 @@ impl Envelope {
     /// The entry for a rejected record, on one line.
     pub fn write(record: &Record) -> String {
         let mut entry = format!("{{\"line\":{}", record.place.line);
-        let mut add = |key: &str, value: &dyn std::fmt::Display| {
+        let mut add = |key: &str, value: &dyn Display| {
             write!(entry, ",\"{key}\":{value}").expect("writing to a string cannot fail");
         };
         if let Some(sheet) = &record.place.sheet {
@@ -40,10 +42,11 @@ impl Envelope {
                 add("alert", &text.split(['\n', '\r']).map(str::trim_ascii).collect::<String>());
             }
             Original::Text(text) => add("text", &json!(text)),
-            Original::Row(cells) => {
-                let cells: Vec<_> =
-                    cells.iter().map(|(name, text)| format!("{}:{}", json!(name), json!(text))).collect();
-                add("row", &format_args!("{{{}}}", cells.join(",")));
+            Original::Row { cells, defaults } => {
+                add("row", &object(cells.iter().map(|(name, text)| (name, json!(text)))));
+                if !defaults.is_empty() {
+                    add("set", &object(defaults.iter().map(|(column, text)| (column.name(), json!(text)))));
+                }
             }
         }
         entry + "}"
@@ -60,26 +63,50 @@ impl Envelope {
     }
 
     fn from_members(all: &[(String, &str)]) -> Result<Self, String> {
-        let string = |value: &str| serde_json::from_str::<String>(value).ok();
         let mut records = all.iter().filter(|(key, _)| matches!(key.as_str(), "alert" | "text" | "row"));
         let (Some((key, value)), None) = (records.next(), records.next()) else {
             return Err("an entry of a rejects file needs exactly one of the keys alert, text and row".to_owned());
         };
         let original = match key.as_str() {
             "row" => {
-                let cell = |(name, value): (String, &str)| match value.as_bytes() {
-                    [b'0'..=b'9', ..] => Some((name, value.to_owned())),
-                    b"null" => Some((name, String::new())),
-                    _ => Some((name, string(value)?)),
-                };
-                let cells = members(value).and_then(|cells| cells.into_iter().map(cell).collect());
-                Original::Row(cells.ok_or("row: expected an object with a string for each column")?)
+                let row = cells(value).ok_or("row: expected an object with a string for each column")?;
+                let set = all.iter().filter(|(key, _)| key == "set").map(|(_, value)| defaults(value));
+                Original::Row { cells: row, defaults: set.collect::<Result<Vec<_>, _>>()?.concat() }
             }
             _ => Original::Text(string(value).unwrap_or_else(|| (*value).to_owned())),
         };
         let repeats = all.iter().find(|(key, _)| key == "repeats").and_then(|(_, value)| string(value));
         Ok(Self { original, repeats })
     }
+}
+
+fn string(value: &str) -> Option<String> {
+    serde_json::from_str(value).ok()
+}
+
+fn cells(text: &str) -> Option<Vec<(String, String)>> {
+    let cell = |(name, value): (String, &str)| match value.as_bytes() {
+        [b'0'..=b'9', ..] => Some((name, value.to_owned())),
+        b"null" => Some((name, String::new())),
+        _ => Some((name, string(value)?)),
+    };
+    members(text)?.into_iter().map(cell).collect()
+}
+
+fn defaults(text: &str) -> Result<Vec<(Column, String)>, String> {
+    let cells = cells(text).ok_or("set: expected an object with a string for each column")?;
+    cells.into_iter().map(|(name, value)| Ok((name.parse()?, value))).collect()
+}
+
+/// A JSON object of keys and the JSON text of their values, in order and with repeats.
+pub fn object(members: impl IntoIterator<Item = (impl AsRef<str>, impl Display)>) -> String {
+    let members: Vec<_> = members.into_iter().map(|(key, value)| format!("{}:{value}", json!(key.as_ref()))).collect();
+    format!("{{{}}}", members.join(","))
+}
+
+/// The JSON text of the first value that `key` has in the object `text`.
+pub fn member<'a>(text: &'a str, key: &str) -> Option<&'a str> {
+    members(text)?.into_iter().find(|(other, _)| other == key).map(|(_, value)| value)
 }
 
 /// Parses the JSON value at the start of `text`. Returns it, its own text, and the text after it.

@@ -32,6 +32,20 @@ use crate::{
     input, limits,
 };
 
+/// Codes of rejections that depend on the caller or on the stored alerts. They do not show that the file is wrong.
+/// `INVALID` comes from the state machine, for example for an alert that has ended.
+const STATE_CODES: &[&str] = &[
+    "NOT_OWNER",
+    "DUPLICATE_SOURCE",
+    "OLDER_SOURCE",
+    "VERSION_CONFLICT",
+    "WRONG_STATE",
+    "ALREADY_EXISTS",
+    "NOT_FOUND",
+    "LIMIT_REACHED",
+    "INVALID",
+];
+
 /// Arguments of `import`.
 #[derive(Args)]
 pub struct Import {
@@ -44,7 +58,7 @@ pub struct Import {
     /// Only validate the records, and print every error and warning; store nothing.
     #[arg(long)]
     check: bool,
-    /// Continue even if the first 100 records are all rejected.
+    /// Continue even if the first 100 records are all invalid.
     #[arg(long)]
     keep_going: bool,
     /// Let a record without a source version replace an earlier one of the file that has the same reference.
@@ -119,8 +133,7 @@ async fn follow(
         if !is_accepted {
             rejects.add(&pending.record)?;
         }
-        // A file with several owners is imported once for each, so another owner's records do not make it wrong.
-        reading.settle(is_accepted || pending.record.faults.iter().any(|fault| fault.code == "NOT_OWNER"));
+        reading.settle(is_accepted || pending.record.faults.iter().any(|fault| STATE_CODES.contains(&&*fault.code)));
     }
     // Lets the stream end normally.
     outcomes.stream.next().await.transpose()?;
@@ -128,7 +141,13 @@ async fn follow(
 }
 
 fn stopped(name: &str, stop: &Stop, records: u64) -> Failure {
-    Failure::failed(match stop {
+    let exit = match stop {
+        Stop::Unreadable(alert_formats::Error::Io(_)) | Stop::Abandoned => Exit::Failed,
+        // Scripts get one code for wrong content, whether single records or the whole file are rejected.
+        Stop::Unreadable(_) | Stop::AllRejected => Exit::Partial,
+        Stop::SetOnJson(_) => Exit::Usage,
+    };
+    let message = match stop {
         Stop::Unreadable(error) if records == 0 => format!("{name}: {error}"),
         Stop::Unreadable(error) => format!("{name}: {error}\nOnly the {records} records before this point were read."),
         Stop::AllRejected => format!(
@@ -136,7 +155,12 @@ fn stopped(name: &str, stop: &Stop, records: u64) -> Failure {
              --keep-going"
         ),
         Stop::Abandoned => format!("{name}: the cluster ended the import before the end of the file"),
-    })
+        Stop::SetOnJson(place) => format!(
+            "{name}: stopped at {place}, because --set cannot change an alert in JSON: put the value in the alert, and \
+             leave out --set"
+        ),
+    };
+    Failure { exit, message }
 }
 
 /// The cluster's outcomes, which arrive in any order.

@@ -1,9 +1,12 @@
 //! The thread that reads the file. It waits when the cluster is slower, so memory does not grow with the file.
 
-use std::{io::Read, sync::Arc};
+use std::{
+    io::{self, Read},
+    sync::Arc,
+};
 
 use alert_client::pb;
-use alert_formats::{Input, alerts};
+use alert_formats::{Input, Place, alerts};
 use futures::executor::block_on;
 use indicatif::{ProgressBar, ProgressStyle};
 use tokio::{
@@ -20,7 +23,7 @@ use crate::limits::{IMPORT_IN_FLIGHT_BYTES, IMPORT_READ_AHEAD, REJECTED_AT_START
 pub struct Settings {
     pub tables: alerts::Options,
     pub last_wins: bool,
-    /// Stop if the first records are all rejected.
+    /// Stop if the first records are all invalid.
     pub stops_early: bool,
 }
 
@@ -42,6 +45,8 @@ pub struct Pending {
 pub enum Stop {
     Unreadable(alert_formats::Error),
     AllRejected,
+    /// `--set` was given, and the record at this place is an alert in JSON.
+    SetOnJson(Place),
     /// The receiving side has gone.
     Abandoned,
 }
@@ -101,7 +106,7 @@ impl Reading {
 
     /// Call it after the last event.
     pub async fn finish(self) -> Result<(), Stop> {
-        let panicked = |error| alert_formats::Error::Invalid(format!("failed to read the file: {error}"));
+        let panicked = |error| alert_formats::Error::Io(io::Error::other(format!("failed to read the file: {error}")));
         self.thread.await.map_err(panicked)?
     }
 }
@@ -126,10 +131,17 @@ impl Sender {
     ) -> Result<(), Stop> {
         match Input::open(progress.wrap_read(file))? {
             Input::Json(mut records) => {
-                if !(options.defaults.is_empty() && options.sheets.is_empty()) {
-                    self.emit(Event::Note("--set and --sheet have no effect on alerts in JSON".to_owned()))?;
+                if !options.sheets.is_empty() {
+                    self.emit(Event::Note("--sheet has no effect on JSON".to_owned()))?;
                 }
-                records.try_for_each(|record| self.send(Record::from_json(record?, options)))
+                records.try_for_each(|record| {
+                    let record = Record::from_json(record?, options);
+                    // Storing the alert without the value could leave out a restriction that the user asked for.
+                    if record.is_json_alert() && !options.defaults.is_empty() {
+                        return Err(Stop::SetOnJson(record.place));
+                    }
+                    self.send(record)
+                })
             }
             Input::Table(mut table) => {
                 // The file has been copied, so the bytes read say nothing about the progress.

@@ -6,25 +6,27 @@ use std::{
     sync::Arc,
 };
 
-use alert_base::fault;
+use alert_base::{fault, party, spelling::fold};
 use alert_client::{pb, prost::Message};
 use alert_formats::Place;
 use tempfile::SpooledTempFile;
 
-use super::record::Record;
+use super::record::{Original, Record};
 use crate::limits::{REFERENCE_BUCKETS, REFERENCES_IN_MEMORY_BYTES};
 
 pub const REPEATED_REFERENCE: &str = "REPEATED_REFERENCE";
 
 /// Compares a record with the earlier ones. Rejects it, warns about it, or leaves it as it is.
+///
+/// A record that is already rejected takes part too, because it will be corrected and imported later.
 pub fn check(seen: &mut Seen, record: &mut Record, last_wins: bool) -> io::Result<()> {
-    let Some((alert, source)) = record.alert.as_ref().zip(record.source()) else { return Ok(()) };
-    if source.reference.is_empty() {
+    let Some((owner, source)) = &record.origin else { return Ok(()) };
+    if source.reference.is_empty() || record.repeats.is_some() {
         return Ok(());
     }
-    let key = key_of(alert, source);
+    let key = key_of(owner, source);
     let version = source.source_version;
-    let this = Sighting { place: record.place.clone(), version, content: hash(&alert.encode_to_vec())[0] };
+    let this = Sighting { place: record.place.clone(), version, content: content_of(record) };
     let Some(earlier) = seen.get(key)? else { return seen.put(key, &this) };
     record.is_known_repeat = true;
     let same = format!("has the same reference as {}", earlier.place);
@@ -47,13 +49,22 @@ pub fn check(seen: &mut Seen, record: &mut Record, last_wins: bool) -> io::Resul
     Ok(())
 }
 
-/// The store's key of an alert: owner, source system and reference.
-fn key_of(alert: &pb::Alert, source: &pb::Source) -> Key {
-    let owner = alert.core.as_ref().and_then(|core| core.owner.as_ref());
-    let party = owner.and_then(|owner| owner.party.as_ref()).map_or("", |party| &party.code);
-    let authority = owner.and_then(|owner| owner.authority.as_ref()).map_or("", |authority| &authority.value);
-    let codes = [party, authority, &source.system].join("\0").to_lowercase();
+/// The store's key of an alert: owner, source system and reference. All spellings of a party or a code give one key.
+fn key_of(owner: &pb::Owner, source: &pb::Source) -> Key {
+    let party = owner.party.as_ref().map_or("", |party| &party.code);
+    let party = party::resolve(party).map_or(party, |entry| entry.code);
+    let authority = owner.authority.as_ref().map_or("", |authority| &authority.value);
+    let codes = [party, authority, &source.system].map(fold).join("\0");
     hash(format!("{codes}\0{}", source.reference).as_bytes())
+}
+
+fn content_of(record: &Record) -> u64 {
+    let [content, _] = match (&record.alert, &record.original) {
+        (Some(alert), _) => hash(&alert.encode_to_vec()),
+        (None, Original::Text(text)) => hash(text.as_bytes()),
+        (None, Original::Row { cells, .. }) => hash(format!("{cells:?}").as_bytes()),
+    };
+    content
 }
 
 pub type Key = [u64; 2];
@@ -69,7 +80,7 @@ pub fn hash(bytes: &[u8]) -> Key {
 pub struct Sighting {
     pub place: Place,
     pub version: u64,
-    /// A hash of the alert.
+    /// A hash of the alert, or of a rejected record's text.
     pub content: u64,
 }
 

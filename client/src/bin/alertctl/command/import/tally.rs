@@ -97,7 +97,7 @@ impl Tally {
         Ok(is_accepted)
     }
 
-    /// Only the store knows that GB, GBR and United Kingdom are one owner. The alert's id reveals such a repeat.
+    /// Only the store knows that a code and its label in a code list are equal. The alert's id reveals such a repeat.
     fn warn_if_same_alert(&mut self, record: &mut Record, alert_id: &str) -> std::io::Result<()> {
         let key = hash(alert_id.as_bytes());
         let Some(earlier) = self.alerts.get(key)? else {
