@@ -125,7 +125,9 @@ impl Checked {
         let old = held.map(|seen| seen.stored.to_alert()).transpose()?;
         let prepared = prepare(alert, old.as_ref(), here).and_then(|mut prepared| {
             if old.is_none() {
-                prepared.content.extend(restrictions(alert, here)?);
+                let (content, warnings) = restrictions(alert, here)?;
+                prepared.content.extend(content);
+                prepared.warnings.extend(warnings);
             }
             Ok(prepared)
         });
@@ -142,20 +144,21 @@ impl Checked {
 }
 
 /// The restrictions that a new alert brings along, encoded to follow its content: what is kept from somebody where it comes from is not
-/// shown here even for a moment. Those that are over stay behind.
-fn restrictions(alert: &pb::Alert, here: &Reading) -> Result<Vec<u8>, Vec<pb::Fault>> {
+/// shown here even for a moment. Those that are over stay behind. Also returns their validation warnings.
+fn restrictions(alert: &pb::Alert, here: &Reading) -> Result<(Vec<u8>, Vec<pb::Fault>), Vec<pb::Fault>> {
     let all = alert.lifecycle.iter().flat_map(|lifecycle| &lifecycle.restrictions);
     let restrictions: Vec<_> = all.filter(|restriction| !is_over(restriction, here.now_ms)).cloned().collect();
     if restrictions.is_empty() {
-        return Ok(Vec::new());
+        return Ok((Vec::new(), Vec::new()));
     }
+    let mut warnings = Vec::new();
     for restriction in &restrictions {
         let faults = validate_restriction(restriction, &here.rules, here.now_ms);
-        ApiError::unless_valid(ErrorCode::RecordInvalid, "lifecycle.restrictions", faults)
-            .map_err(|refused| refused.faults)?;
+        let checked = ApiError::unless_valid(ErrorCode::RecordInvalid, "lifecycle.restrictions", faults);
+        warnings.extend(checked.map_err(|refused| refused.faults)?);
     }
     let lifecycle = Some(pb::Lifecycle { restrictions, ..Default::default() });
-    Ok(pb::Alert { lifecycle, ..Default::default() }.encode_to_vec())
+    Ok((pb::Alert { lifecycle, ..Default::default() }.encode_to_vec(), warnings))
 }
 
 /// Tells one line of a source from its next one. Never 0.
