@@ -159,7 +159,7 @@ fn compare(query: &NumberQuery, identifier: &Identifier) -> Option<NumberScore> 
         take(explain::OTHER_KIND, OTHER_KIND);
     }
     if is_foreign {
-        if asked != identifier.number {
+        if asked != identifier.number && (points, how) != (IN_RANGE, explain::NUMBER_IN_RANGE) {
             return None;
         }
         take(explain::COUNTRY_DIFFERS, COUNTRY_DIFFERS);

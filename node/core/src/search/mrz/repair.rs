@@ -22,13 +22,16 @@ pub fn respaced(text: &str, reference_year: u32) -> Option<String> {
         let as_fillers = clean(&part.trim().replace(char::is_whitespace, "<"));
         [as_fillers, clean(part)].map(|line| line.trim_end_matches('<').to_owned())
     };
-    // The last line of a card has only letters.
-    let last_line = text.rfind(|character: char| character.is_ascii_digit())? + 1;
+    // The last line of a card has only letters, unless one was misread.
+    let last_break = text.trim_end().rfind('\n').filter(|_| text.trim().lines().count() == 3);
+    let last_line = last_break.or(text.rfind(|character: char| character.is_ascii_digit()).map(|at| at + 1))?;
     let mut attempts = Vec::new();
     for format in [Format::Td3, Format::Td2, Format::French, Format::Td1] {
         let layout = layout(format);
         let end = if format == Format::Td1 { last_line } else { text.len() };
-        for (at, _) in text[..end].char_indices().filter(|(_, first)| first.is_alphanumeric()) {
+        for (at, _) in
+            text[..end].char_indices().filter(|(_, first)| first.is_alphanumeric()).take(layout.line_chars + 1)
+        {
             for second in readings(&text[at..end]).into_iter().filter(|line| has_date(line, layout.birth)) {
                 for first in readings(&text[..at]).into_iter().filter(|line| line.len() <= layout.line_chars) {
                     let [third, _] = readings(&text[end..]);

@@ -155,7 +155,8 @@ impl NumberQuery {
             // A character may have been left out, or typed twice.
             Leg::Any if self.kinds.is_empty() => {
                 let length = self.number.chars().count();
-                length == number::VIN_TAIL_CHARS || length.abs_diff(number::VIN_CHARS) <= 1
+                // Most passport numbers have nine characters.
+                (number::VIN_TAIL_CHARS..=number::VIN_CHARS + 1).contains(&length) && length != 9
             }
             Leg::Object => matches!(self.object_class.as_str(), "vehicle" | "trailer" | "caravan"),
             _ => self.expects(NumberKind::Vin),

@@ -237,6 +237,9 @@ impl Parser {
                 with_coincidences: person.with_coincidences,
                 notes: Vec::new(),
             };
+            if names.iter().any(|name| name.contains("__") || name.ends_with('_')) {
+                self.parsed.gaps.push(Gap::unless_found("give whole names, because _ is not a wildcard"));
+            }
             if person.names_may_be_cut && !is_dated {
                 self.parsed.gaps.push(Gap::unless_found("give one whole name, or the full date of birth"));
             }

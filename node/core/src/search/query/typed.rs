@@ -38,15 +38,19 @@ pub fn refusal_of_number(text: &str) -> Option<(&'static str, &'static str)> {
     ))
 }
 
-fn without_decimals(text: &str) -> Option<&str> {
-    text.trim().split_once(['.', ',']).filter(|(_, zeros)| matches!(*zeros, "0" | "00")).map(|(whole, _)| whole)
+/// The digits before zero decimals: 533190426 of "533,190,426.00".
+fn without_decimals(text: &str) -> Option<String> {
+    let (whole, zeros) = text.trim().rsplit_once(['.', ','])?;
+    let is_zero = !zeros.is_empty() && zeros.bytes().all(|byte| byte == b'0');
+    Some(number::plain(whole)).filter(|whole| is_zero && is_digits(whole))
 }
 
-/// The numbers that differ from `text` only by leading zeros or by a trailing ".0". `plain` is its canonical form.
+/// The numbers that differ from `text` only by leading zeros or by zero decimals. `plain` is its canonical form.
 pub fn with_other_zeros(text: &str, plain: &str) -> Vec<String> {
-    let digits = without_decimals(text).unwrap_or(plain).trim_start_matches('0');
+    let whole = without_decimals(text);
+    let digits = whole.as_deref().unwrap_or(plain).trim_start_matches('0');
     if !is_digits(digits) || digits.len() < DIGITS_MIN {
-        return Vec::new();
+        return Vec::from_iter(whole);
     }
     (0..=ZEROS_MAX).map(|zeros| "0".repeat(zeros) + digits).filter(|number| number != plain).collect()
 }

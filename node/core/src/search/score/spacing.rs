@@ -75,7 +75,7 @@ pub fn contracted(words: (&[Token], Places), parts: (&[Token], Places), profile:
 /// Most initials that are written as one word.
 pub const INITIALS_MAX: usize = 3;
 
-/// True if the word can be nothing but initials: JC and JRR, but not AL or NG.
+/// True if the word can be nothing but initials: JC and JRR, but not ED or NG.
 pub fn is_initials(word: &Token) -> bool {
     let letters = word.original.as_str();
     (2..=INITIALS_MAX).contains(&letters.len())

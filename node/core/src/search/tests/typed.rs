@@ -57,6 +57,7 @@ fn names_are_found_both_ways_with_any_true_date_and_with_none() {
         ("Annemarie Pelloway", "Marieanne Pelloway"),
         ("Jean-Claude Verrier", "JC Verrier"),
         ("Alan James Pelloway", "AJ Pelloway"),
+        ("Philippe Verrier", "PM Verrier"),
         ("John Ronald Reuel Pelloway", "Pelloway JRR"),
         ("Aboud Seif Rongo", "Sheikh Aboud Rongo"),
         ("Imogen Ruth Pelloway", "Colonel Imogen Pelloway"),
@@ -66,7 +67,7 @@ fn names_are_found_both_ways_with_any_true_date_and_with_none() {
         ("Petr Sorokin", "Петр COPOKИH"),
         ("Олег Анатольевич Тимофейчев", "Oleg Anatoljevitj Timofejtjev"),
         ("Андрей Шушкевич", "Andrej Sjoesjkevitsj"),
-        ("Iñigo Cañuela", "INXXIGO CANXXUELA"),
+        ("Inés Cañuela", "INES CANXXUELA"),
     ] {
         for (stored, asked) in [(one, other), (other, one)] {
             for (recorded, born) in [(full, full), (full, None), (full, year(1980)), (year(1980), full), (None, full)] {
@@ -99,9 +100,19 @@ fn a_distant_spelling_is_found_beside_a_name_that_thousands_have() {
         store.put(id, Some(open(person("Farid Lambert", Some(date(1961, 1 + number as u32 % 12, 2))))));
     }
     let wanted = store.add(u8::MAX, person("Farid Khawaja", year(1961)));
+    let of_new_year = store.add(254, person("Farid Tandrobi", Some(date(1961, 1, 1))));
+    let twice = store.add(253, person("Lambert Lambert", None));
+    let with_initials = store.add(252, person("Alan James Lambert", None));
     for born in [None, Some(date(1961, 5, 17))] {
-        assert_eq!(store.ids(&named(by_name("فريد خواجه", born))), [wanted], "{born:?}");
+        for (asked, wanted) in [("فريد خواجه", wanted), ("Farid Tantrobi", of_new_year)] {
+            assert_eq!(store.ids(&named(by_name(asked, born))), [wanted], "{asked} {born:?}");
+        }
     }
+    assert_eq!(store.ids(&named(by_name("AJ Lambert", None))), [with_initials]);
+    for number in 200..220 {
+        store.add(number, person("Lambert Lambert", None));
+    }
+    assert!(store.ids(&named(by_name("Lambert Ash Lambert", None))).contains(&twice));
 }
 
 #[test]
@@ -123,6 +134,17 @@ fn a_rare_full_name_with_another_date_is_counted_and_shown_on_request() {
     }
     let answer = store.search(&officer(), &named(by_name("John Smith", Some(date(1974, 8, 12)))));
     assert_eq!((answer.found.len(), answer.coincidences), (0, 0), "a common name says nothing without its date");
+}
+
+#[test]
+fn an_extra_word_beside_names_that_others_have_too_is_counted() {
+    let mut store = Store::new();
+    store.add(0, person("Imogen Ruth Pelloway", None));
+    for number in 1..=24 {
+        store.add(number, person(["Imogen Keller", "Dorian Pelloway"][usize::from(number % 2)], None));
+    }
+    let answer = store.search(&officer(), &named(by_name("Imogen Pelloway female", None)));
+    assert_eq!((answer.found.len(), answer.coincidences), (0, 1));
 }
 
 #[test]
@@ -168,7 +190,9 @@ fn wildcards_and_rounded_numbers_are_refused_with_the_cause() {
 
 #[test]
 fn zeros_that_a_spreadsheet_dropped_or_added_hide_no_number() {
-    for (stored, asked) in [("012345678", "12345678"), ("12345678", "0012345678"), ("012345678", "12345678.0")] {
+    for (stored, asked) in
+        [("012345678", "12345678"), ("12345678", "0012345678"), ("012345678", "12,345,678.00"), ("1234", "1234.0")]
+    {
         let answer = search(passport(stored, "GB"), document(asked, "GB"));
         assert_eq!(answer.found[0].explanation.number_how, explain::NUMBER_APART_FROM_ZEROS, "{stored} by {asked}");
     }
@@ -178,7 +202,7 @@ fn zeros_that_a_spreadsheet_dropped_or_added_hide_no_number() {
 #[test]
 fn part_of_a_vin_finds_the_vehicle_or_the_search_is_incomplete() {
     let car = || vehicle("WF0AXXGCD6A123456", "", "");
-    for query in [vin("6A123456"), vin("GCD6A123456"), any("6A123456")] {
+    for query in [vin("6A123456"), vin("GCD6A123456"), any("6A123456"), any("GCD6A123456")] {
         let answer = search(car(), query);
         assert_eq!(
             (answer.found[0].explanation.number_how.as_str(), &answer.truncation),
@@ -240,7 +264,13 @@ fn the_x_spellings_of_an_mrz_are_read() {
 fn an_mrz_that_was_not_understood_is_not_fully_searched() {
     let whole = format!("{LINE_1}\n{LINE_2}");
     let answer = |text: &str| search(passport("1", "GB"), zone(text));
-    for text in [LINE_1, LINE_2, &whole.replace("533190426", "53319426"), &whole.replace("P<GBR", "GBR")] {
+    for text in [
+        LINE_1,
+        LINE_2,
+        &whole.replace("533190426", "53319426"),
+        &whole.replace("P<GBR", "GBR"),
+        &whole.replace("OW", "??"),
+    ] {
         assert!(is_incomplete(&answer(text)), "{text}");
     }
     for text in [whole.clone(), whole.replace("533190426", "53319O426"), whole.replace("871123", "871128")] {

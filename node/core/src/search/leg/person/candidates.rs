@@ -77,6 +77,8 @@ pub struct Candidates<'a> {
     settled: HashSet<AlertId>,
     /// How many of them outscore any one-typo match.
     better: usize,
+    /// Alerts that were suppressed.
+    counted: HashSet<AlertId>,
     namesakes: Namesakes,
     /// Counted when the first record that lacks a query name is ruled on.
     lacking: Option<Lacking>,
@@ -98,7 +100,7 @@ impl<'a> Candidates<'a> {
     ) -> Result<Self, ViewError> {
         let plan = plan::plan(query);
         let filter = Filter::new(query, &plan);
-        let (postings, values, waiting, deferred, settled, better, namesakes, lacking) = Default::default();
+        let (postings, values, waiting, deferred, settled, better, counted, namesakes, lacking) = Default::default();
         let mut this = Self {
             query,
             scorer,
@@ -110,6 +112,7 @@ impl<'a> Candidates<'a> {
             deferred,
             settled,
             better,
+            counted,
             namesakes,
             lacking,
         };
@@ -132,8 +135,7 @@ impl<'a> Candidates<'a> {
             if left == 0 || list.covered_by.as_ref().is_some_and(|other| complete.contains(other)) {
                 continue;
             }
-            let (first, mut ranks, mut filtered) = (self.postings.len(), Vec::new(), Vec::new());
-            let most = left;
+            let (most, mut kept) = (left, Vec::new());
             session.scan(list.family, &list.prefix, list.years.clone(), list.kind, &mut |tail, value| {
                 // The first postings of a pair list are kept until it is known to be long.
                 let may_be_short = list.family == Family::NamePair && most - left < SHORT_LIST_MAX;
@@ -141,26 +143,23 @@ impl<'a> Candidates<'a> {
                     NameView::new(value).and_then(|signature| self.assess(&list, signature))
                     && (is_admitted || may_be_short)
                 {
-                    let rank = Reverse((Rank::new(estimate, tail), Stage::Estimated, self.postings.len() as u32));
-                    if is_admitted { &mut ranks } else { &mut filtered }.push(rank);
                     self.values.extend_from_slice(value);
                     let value = self.values.len() - value.len()..self.values.len();
-                    self.postings.push(Posting { tail, value, is_of_many: false });
+                    kept.push((Rank::new(estimate, tail), is_admitted, Posting { tail, value, is_of_many: false }));
                 }
                 left -= 1;
                 if left == 0 { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
             })?;
-            match list.purpose {
-                Purpose::RarePair | Purpose::RareSpelling if left == 0 => continue,
-                Purpose::Search if left == 0 => {
-                    self.postings[first..].iter_mut().for_each(|posting| posting.is_of_many = true)
-                }
-                _ if left > 0 && list.postings_max < u64::MAX => drop(complete.insert(list.key())),
-                _ => {}
+            if left == 0 && matches!(list.purpose, Purpose::RarePair | Purpose::RareSpelling) {
+                continue;
             }
-            self.waiting.extend(ranks);
-            if most - left <= SHORT_LIST_MAX {
-                self.waiting.extend(filtered);
+            complete.extend((left > 0 && list.postings_max < u64::MAX).then(|| list.key()));
+            let is_of_many = left == 0 && list.purpose == Purpose::Search;
+            for (rank, _, posting) in
+                kept.into_iter().filter(|(_, is_admitted, _)| *is_admitted || most - left <= SHORT_LIST_MAX)
+            {
+                self.waiting.push(Reverse((rank, Stage::Estimated, self.postings.len() as u32)));
+                self.postings.push(Posting { is_of_many, ..posting });
             }
         }
         self.lacking = None;
@@ -183,10 +182,10 @@ impl<'a> Candidates<'a> {
         let is_repeated = list.family == Family::NameDay
             && !lists::are_of_neighbours(query, &self.plan)
             && signature.dates().is_some_and(|dates| dates.map(|born| born.date).eq([query.birth_date]));
-        // Scoring a posting of `NameDay` reads its record. Distant spellings are left to the lists that spell names.
-        let is_lenient = list.family != Family::NameDay || list.covered_by.is_some() || date == DateMatch::Swapped;
-        (!is_repeated)
-            .then(|| (estimate(query, signature, date, profile), self.filter.admits(signature, date, is_lenient)))
+        // Postings that need their record come last, when a spelt one may have settled the alert.
+        let is_last = signature.spelt().next().is_none() && !matches!(date, DateMatch::Exact | DateMatch::NotAsked);
+        let estimate = if is_last { 0 } else { estimate(query, signature, date, profile) };
+        (!is_repeated).then(|| (estimate, self.filter.admits(signature, date)))
     }
 
     /// The next alert, unless it ranks behind `last`. A suppressed alert may come again, by another of its postings.
@@ -210,6 +209,7 @@ impl<'a> Candidates<'a> {
                 continue;
             }
             let ruling = match (self.matches(session, at as usize), stage) {
+                (None, _) if rank.score() == 0 && self.counted.contains(&tail.id) => continue,
                 // Only the record has the name.
                 (None, _) => Ruling::Show,
                 (Some(matches), Stage::Estimated) => {
@@ -225,6 +225,7 @@ impl<'a> Candidates<'a> {
                 self.settled.insert(tail.id);
                 self.better += usize::from(rank.score() > self.one_typo_score());
             }
+            self.counted.extend((ruling == Ruling::Count).then_some(tail.id));
             if ruling != Ruling::Drop {
                 return Ok(Some(Possible { tail, is_coincidence: ruling == Ruling::Count }));
             }
@@ -256,9 +257,9 @@ impl<'a> Candidates<'a> {
         form: &NameForm,
     ) -> Result<Ruling, ViewError> {
         let (profile, name) = (session.profile, &*found.name);
-        if found.needs_rare_name
-            && name_frequency::of_rarest(session, name.matched.of(&form.tokens))? > coincidence::RARE_ALERTS_MAX
-        {
+        let is_common = found.needs_rare_name
+            && name_frequency::of_rarest(session, name.matched.of(&form.tokens))? > coincidence::RARE_ALERTS_MAX;
+        if is_common && !found.may_be_true {
             return Ok(Ruling::Drop);
         }
         if self.query.with_coincidences || profile.coincidence_ppm_max == 0 {
@@ -271,7 +272,7 @@ impl<'a> Candidates<'a> {
             return Ok(Ruling::Count);
         }
         let is_counted = match coincidence::bearers_max(found.date, name.naming, profile) {
-            _ if found.needs_rare_name => !found.may_be_true,
+            _ if found.needs_rare_name => is_common || !found.may_be_true,
             None => false,
             // An organisation.
             Some(_) if found.date == DateMatch::NotAsked && self.query.birth_date.is_known() => false,

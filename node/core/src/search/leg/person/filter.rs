@@ -13,8 +13,8 @@ use crate::search::{
     index::signature::{NameTokens, NameView, TokenSign},
     normalise::{
         name::{CUSTOMARY, Class, Role, Token},
-        phonetic::fingerprint::Sketch,
-        written,
+        phonetic::{fingerprint::Sketch, key},
+        variants, written,
     },
     query::PersonQuery,
     score::{
@@ -47,10 +47,16 @@ pub struct Filter {
 
 /// A name or an initial of the query.
 struct QueryToken {
-    /// The blocking keys of its readings and variants, sorted.
+    /// The blocking keys of its readings, sorted.
     classes: Vec<u16>,
-    /// The blocking keys of its halves, sorted.
-    halves: Vec<u16>,
+    /// The blocking keys of its nicknames and halves, sorted. Many unrelated words share them.
+    related: Vec<u16>,
+    /// The blocking keys that differ from its own by one sound, sorted.
+    similar: Vec<u16>,
+    /// The blocking keys of both halves, for each place where it may be split.
+    halves: Vec<[u16; 2]>,
+    /// Its nicknames.
+    listed: Vec<Sketch>,
     /// The blocking keys of the compounds that contain it, sorted.
     compounds: Vec<u16>,
     word: Sketch,
@@ -73,13 +79,17 @@ impl Filter {
         let token = |at: usize| {
             let (token, planned) = (&query.tokens[at], plan.tokens.iter().find(|planned| planned.at == at));
             let letters = token.letters().chars().count();
-            let classes = planned.iter().flat_map(|planned| planned.classes().chain(planned.variants.iter().copied()));
-            let splits = planned.iter().flat_map(|planned| &planned.splits);
-            let halves = splits.flat_map(|split| split.halves.iter().chain(split.respelt.iter().flatten()));
+            let classes = planned.iter().flat_map(|planned| planned.classes().chain(planned.in_taiwan.iter().copied()));
+            let splits = || planned.iter().flat_map(|planned| &planned.splits);
+            let halves = splits().flat_map(|split| split.halves.iter().chain(split.respelt.iter().flatten()));
+            let variants = planned.iter().flat_map(|planned| &planned.variants);
             let joins = plan.joins.iter().chain(&plan.contractions).filter(|(parts, _)| parts.has(at));
             QueryToken {
                 classes: sorted(&mut classes.chain([token.class()])),
-                halves: sorted(&mut halves.copied()),
+                related: sorted(&mut halves.chain(variants).copied()),
+                similar: sorted(&mut key::neighbours(token.skeleton()).iter().map(|key| Class::of_skeleton(key))),
+                halves: splits().map(|split| split.halves.map(Class::short)).collect(),
+                listed: variants::words(&variants::key(token, false)).collect(),
                 compounds: sorted(&mut joins.map(|(_, class)| *class)),
                 word: token.sketch(),
                 first_letter: token.first_letter(),
@@ -99,9 +109,8 @@ impl Filter {
         Self { tokens: places().map(token).collect(), required: required.map(|(place, _)| place).collect(), is_single }
     }
 
-    /// False if no name of the posting can reach the threshold with this date match. Unless `is_lenient`, the tokens
-    /// must be close.
-    pub fn admits(&self, signature: NameView<'_>, date: DateMatch, is_lenient: bool) -> bool {
+    /// False if no name of the posting can reach the threshold with this date match.
+    pub fn admits(&self, signature: NameView<'_>, date: DateMatch) -> bool {
         let admits = |name: NameTokens<'_>| match date {
             DateMatch::Exact => {
                 let is_single = name.iter().filter(|sign| sign.identifies()).count() == 1;
@@ -109,9 +118,9 @@ impl Filter {
                 name.iter().any(|sign| self.tokens.iter().any(|token| matches(token, sign)))
                     || self.has_enough(name, QueryToken::may_match)
             }
-            // A wrong date leaves no room for a distant spelling.
-            DateMatch::Digit | DateMatch::YearNear => self.has_enough(name, QueryToken::is_close_to),
-            _ => self.has_enough(name, if is_lenient { QueryToken::may_match } else { QueryToken::is_close_to }),
+            _ if signature.spelt().next().is_some() => self.has_enough(name, QueryToken::may_match),
+            // Scoring this posting reads its record. Distant spellings are left to the lists that spell names.
+            _ => self.has_enough(name, |token, sign| token.is_close_to(sign, name, date.is_consistent())),
         };
         // A posting with too many names keeps none. Signatures do not show the second reading of a mixed-script name.
         signature.names().next().is_none() || signature.names().any(admits) || signature.spelt().any(is_mixed_script)
@@ -125,7 +134,10 @@ impl Filter {
         }
         let are_two = |(at, sign): &(usize, TokenSign)| {
             let is_compound = self.tokens[*at].compounds.binary_search(&sign.class).is_ok();
-            found.iter().any(|(other_at, other)| other_at != at && (is_compound || other.word != sign.word))
+            let is_repeated = || name.iter().filter(|other| other == sign).count() > 1;
+            found
+                .iter()
+                .any(|(other_at, other)| other_at != at && (is_compound || other.word != sign.word || is_repeated()))
         };
         if found.is_empty() || !self.is_single && !found.iter().any(are_two) {
             return false;
@@ -143,13 +155,25 @@ impl Filter {
 
 impl QueryToken {
     fn has_key_of(&self, sign: TokenSign) -> bool {
-        [&self.classes, &self.halves, &self.compounds].iter().any(|keys| keys.binary_search(&sign.class).is_ok())
+        [&self.classes, &self.related, &self.compounds].iter().any(|keys| keys.binary_search(&sign.class).is_ok())
     }
 
-    fn is_close_to(&self, sign: TokenSign) -> bool {
-        let is_initial = sign.first_letter() == self.first_letter
-            && (self.is_abbreviation || !sign.identifies() && sign.word.may_be_initial());
-        is_initial || self.has_key_of(sign) || self.word.is_near(sign.word)
+    fn may_be_initial_of(&self, sign: TokenSign) -> bool {
+        sign.first_letter() == self.first_letter && (self.is_abbreviation || sign.word.may_be_initials())
+    }
+
+    /// True for a reading, a nickname, a part of a compound or a typo; with `or_similar` also for another sound.
+    fn is_close_to(&self, sign: TokenSign, name: NameTokens<'_>, or_similar: bool) -> bool {
+        let has = |keys: &[u16]| keys.binary_search(&sign.class).is_ok();
+        let is_half = |halves: &[u16; 2]| {
+            halves.contains(&sign.class) && halves.iter().all(|half| name.iter().any(|sign| sign.class == *half))
+        };
+        has(&self.classes)
+            || has(&self.compounds)
+            || or_similar && has(&self.similar)
+            || has(&self.related) && (self.listed.contains(&sign.word) || self.halves.iter().any(is_half))
+            || self.word.is_near(sign.word)
+            || self.may_be_initial_of(sign)
     }
 
     fn may_match(&self, sign: TokenSign) -> bool {
@@ -165,7 +189,10 @@ impl QueryToken {
             }
             None => false,
         };
-        self.is_close_to(sign)
+        self.has_key_of(sign)
+            || self.word.is_near(sign.word)
+            || self.may_be_initial_of(sign)
+            || self.similar.binary_search(&sign.class).is_ok()
             || sign.identifies()
                 && (self.letters >= TWO_ERRORS_LETTERS_MIN && self.word.letters_apart(sign.word) <= 4
                     || may_sound_alike())

@@ -63,7 +63,9 @@ impl List {
     pub fn postings_max(&self, session: &mut Session<'_>) -> Result<u64, ViewError> {
         Ok(match &self.purpose {
             Purpose::Search => self.postings_max,
-            Purpose::RareToken(word) if session.alerts_with(word.clone())? > RARE_TOKEN_MAX => 0,
+            Purpose::RareToken(word) if session.alerts_with(word.clone())? > self.postings_max / POSTINGS_PER_ALERT => {
+                0
+            }
             _ => self.postings_max.min(session.postings_left()),
         })
     }
@@ -75,9 +77,13 @@ impl List {
 }
 
 /// A pair of names with fewer postings than this is read for all dates of birth.
-const RARE_PAIR_MAX: u64 = 16;
+const RARE_PAIR_MAX: u64 = 24;
 /// Without a date, all records with a query token are read if at most this many alerts have it.
 const RARE_TOKEN_MAX: u64 = 200;
+/// The same beside two letters that may be a name or initials: ED SMITH, AJ SMITH.
+const BESIDE_INITIALS_MAX: u64 = 2_000;
+/// A token's list also has its other spellings, and one posting for each year of a range.
+const POSTINGS_PER_ALERT: u64 = 3;
 /// The records with another spelling of a query token are scored if there are fewer than this.
 const RARE_SPELLING_MAX: u64 = 32;
 
@@ -124,7 +130,7 @@ pub(crate) fn lists(head: Head, query: &PersonQuery, plan: &Plan, profile: &pb::
         for particle in query.tokens.iter().filter(|token| token.role == Role::Particle) {
             lists.pair(token.class, particle.class(), &windows(date, query.other_birth_date), true);
         }
-        let windows = windows(date, Date::UNKNOWN);
+        let windows = consistent_years(date);
         for class in token.classes() {
             lists.windows(Family::NameOne, lists.head.name_one(class), &windows, true);
         }
@@ -135,7 +141,7 @@ pub(crate) fn lists(head: Head, query: &PersonQuery, plan: &Plan, profile: &pb::
     if !date.is_full() && plan.tokens.len() > 1 {
         lists.by_one_of_several(query, plan);
     }
-    if let [_, _] = plan.tokens.as_slice() {
+    if (2..=3).contains(&plan.tokens.len()) {
         lists.by_alternates(date, plan);
     }
     lists.lists
@@ -219,6 +225,11 @@ fn windows(date: Date, other: Date) -> Vec<Window> {
     vec![Some(0..=0), Some(date.year - 1..=date.year + 1)]
 }
 
+/// The years of the records that allow this date: none recorded, and its own.
+fn consistent_years(date: Date) -> Vec<Window> {
+    if date.year == 0 { vec![None] } else { vec![Some(0..=0), Some(date.year..=date.year)] }
+}
+
 struct Lists {
     head: Head,
     /// No list is cut.
@@ -271,20 +282,26 @@ impl Lists {
         let names = plan.tokens.len() - plan.tokens.iter().filter(is_abbreviated).count();
         // Only the list of one name leads to JEAN CLAUDE VERRIER from JC VERRIER, or from a surname that is cut.
         let is_needed = names == 1 || query.names_may_be_cut && names == 2;
+        let may_be_initials = plan.tokens.len() == 2
+            && query
+                .tokens
+                .iter()
+                .any(|token| token.original.len() == 2 && token.original.is_ascii() && token.role == Role::Name);
         for token in plan.most_telling(BY_THREE_MAX).iter().filter(|token| !is_abbreviated(token)) {
             let before = self.lists.len();
-            let windows = windows(query.birth_date, Date::UNKNOWN);
+            let windows = consistent_years(query.birth_date);
             self.windows(Family::NameOne, self.head.name_one(token.class), &windows, is_needed);
             for list in self.lists[before..].iter_mut().filter(|_| !is_needed) {
                 list.purpose = Purpose::RareToken(Word::of(&query.tokens[token.at]));
-                list.postings_max = 3 * RARE_TOKEN_MAX;
+                list.postings_max =
+                    POSTINGS_PER_ALERT * if may_be_initials { BESIDE_INITIALS_MAX } else { RARE_TOKEN_MAX };
             }
         }
     }
 
-    /// Records with another spelling of one of two names. Another romanisation often changes both.
+    /// Records with another spelling of a name. Another romanisation often changes all names.
     fn by_alternates(&mut self, date: Date, plan: &Plan) {
-        let windows = if date.year == 0 { vec![None] } else { vec![Some(0..=0), Some(date.year..=date.year)] };
+        let windows = consistent_years(date);
         let before = self.lists.len();
         for class in plan.tokens.iter().flat_map(|token| &token.alternates) {
             self.windows(Family::NameOne, self.head.name_one(*class), &windows, false);
@@ -442,9 +459,9 @@ impl Lists {
                 self.doubtful(token.class, 0);
                 self.doubtful(token.class, date.year);
                 date.swapped().into_iter().for_each(|near| self.date(near, token.class, true));
-                // A record with only the year must not be lost to the cap of that list.
+                // A record with part of the date must not be lost to the cap of that list.
                 let before = self.lists.len();
-                self.date(year_only, token.class, true);
+                date.partials().filter(|part| part.year != 0).for_each(|part| self.date(part, token.class, true));
                 let of_year = with_year(self.head.name_one(token.class), date.year);
                 self.lists[before..].iter_mut().for_each(|list| list.covered_by = Some(of_year.clone()));
             } else {
@@ -476,6 +493,10 @@ impl Lists {
         // Two names as one word, in either order.
         for (_, class) in plan.joins.iter().chain(&plan.contractions).filter(|_| plan.tokens.len() == 2) {
             self.pair(*class, Class::NONE, windows, false);
+        }
+        // The record may have more: MAC DONALD is JAMES MACDONALD.
+        if let ([_, _], [(_, class), ..]) = (plan.tokens.as_slice(), plan.joins.as_slice()) {
+            self.doubtful(*class, 0);
         }
     }
 

@@ -30,7 +30,7 @@ const POSTINGS_MAX: u64 = 300;
 /// Undated records are not counted, because each may be any of the dated persons.
 const DATED: RangeInclusive<u16> = 1..=u16::MAX;
 
-/// For a candidate with no date or only one name, names that score this much less count too.
+/// For an inexact candidate with no date or only one name, names that score this much less count too.
 const MARGIN: u32 = 400;
 
 /// Which persons count as a candidate's namesakes.
@@ -64,10 +64,8 @@ impl Namesakes {
         (id, form, found): (AlertId, &NameForm, &Match),
         most: u32,
     ) -> Result<bool, ViewError> {
-        let points = match found.date {
-            DateMatch::Unknown | DateMatch::Exact => Some(found.name.points.saturating_sub(MARGIN)),
-            _ => (!is_whole(&found.name)).then_some(found.name.points),
-        };
+        let margin = if matches!(found.date, DateMatch::Unknown | DateMatch::Exact) { MARGIN } else { 0 };
+        let points = (!is_whole(&found.name)).then_some(found.name.points.saturating_sub(margin));
         let like = Like { points, may_contradict: asked.scorer.contradicts(form) };
         if !self.0.contains_key(&(like, most)) {
             // The candidate may be one of them.
@@ -122,12 +120,12 @@ pub fn of_rarest<'a>(session: &mut Session<'_>, tokens: impl Iterator<Item = &'a
     names.try_fold(u64::MAX, |rarest, token| Ok(rarest.min(session.alerts_with(Word::of(token))?)))
 }
 
-/// The number of visible alerts that have the rarest of the name's anchor tokens. Without one, it is the sum for all
+/// The number of visible alerts that have the rarest of the name's anchor tokens. Without one, it is the product for all
 /// tokens that match.
 pub fn of_anchor(session: &mut Session<'_>, name: &NameScore, tokens: &[Token]) -> Result<u64, ViewError> {
     if name.anchors.of(tokens).any(|token| token.role == Role::Name) {
         return of_rarest(session, name.anchors.of(tokens));
     }
     let mut names = name.matched.of(tokens).filter(|token| token.role == Role::Name);
-    names.try_fold(0, |sum, token| Ok(sum + session.alerts_with(Word::of(token))?))
+    names.try_fold(1, |all: u64, token| Ok(all.saturating_mul(session.alerts_with(Word::of(token))?)))
 }

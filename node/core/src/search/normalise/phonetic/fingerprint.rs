@@ -79,8 +79,8 @@ impl Sketch {
         ((self.0 ^ other.0) & FIRM == 0).then(|| self.letters_apart(other))
     }
 
-    /// False if the word has more than two letters, which is the longest romanised initial.
-    pub fn may_be_initial(self) -> bool {
+    /// False if the word has more than two letters; rarely true for a longer word.
+    pub fn may_be_initials(self) -> bool {
         (self.0 & ODD).count_ones() <= 2 && matches!(self.0 >> LENGTH & 3, 1 | 2)
     }
 

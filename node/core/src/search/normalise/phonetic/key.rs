@@ -251,9 +251,12 @@ const CONFUSED: [[char; 2]; 14] = [
 /// Key symbols that other spellings write as a vowel or leave out.
 const GLIDES: [char; 3] = ['H', 'V', 'J'];
 
+/// Longer keys have no neighbours, which bounds the cost of a query.
+const NEIGHBOUR_SYMBOLS_MAX: usize = 12;
+
 /// The phonetic keys that differ from `skeleton` in one sound. Phonetic matching can accept tokens with these keys.
 pub fn neighbours(skeleton: &str) -> Vec<String> {
-    if is_whole(skeleton) || !skeleton.is_ascii() {
+    if is_whole(skeleton) || !skeleton.is_ascii() || skeleton.len() > NEIGHBOUR_SYMBOLS_MAX {
         return Vec::new();
     }
     let mut found = Vec::new();

@@ -7,7 +7,7 @@ use crate::{
     search::{
         mrz::{self, Mrz},
         normalise::{country::Country, number::NumberKind},
-        query::{Gap, Leg, NumberQuery, PersonQuery},
+        query::{Gap, Leg, NumberQuery, PersonQuery, typed},
     },
 };
 
@@ -45,7 +45,7 @@ impl Parser {
         best.notes.iter().for_each(|note| self.warn(PATH, "DAMAGED", note.clone()));
         self.country(&format!("{PATH}.issuing_country"), &best.issuing_country);
         self.country(&format!("{PATH}.nationality"), &best.nationality);
-        if !best.is_understood() {
+        if !best.is_understood() || typed::has_wildcard(&query.mrz) {
             self.parsed.gaps.push(Gap::always("check the MRZ, or search by its name and its document number"));
         }
         for zone in [best].into_iter().chain(other) {
