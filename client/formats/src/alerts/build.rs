@@ -236,8 +236,8 @@ fn names(values: &mut Values) -> Vec<pb::NameForm> {
     let mut name = pb::NameForm { parts, ..Default::default() };
     let [has_forenames, has_surname] =
         [Column::Forenames, Column::Surname].map(|column| !values.text(column).is_empty());
-    let is_another_part = !(full.is_empty() || name.parts.is_empty() || has_forenames && has_surname)
-        && !name.parts.iter().any(|part| words(&full).contains(&words(&part.text)));
+    let is_complete = full.is_empty() || name.parts.is_empty() || has_forenames && has_surname;
+    let is_another_part = !is_complete && !name.parts.iter().any(|part| words(&full).contains(&words(&part.text)));
     if is_another_part {
         let rest = pb::NamePart { kind: Some(pb::Code::new("name-part", "unknown")), text: full };
         name.parts.insert(if has_forenames { name.parts.len() } else { 0 }, rest);

@@ -1,6 +1,9 @@
 //! Counts a candidate's namesakes among the alerts that the caller may see.
 
-use std::ops::{ControlFlow, RangeInclusive};
+use std::{
+    collections::hash_map::Entry,
+    ops::{ControlFlow, RangeInclusive},
+};
 
 use foldhash::HashMap;
 
@@ -67,11 +70,12 @@ impl Namesakes {
         let margin = if matches!(found.date, DateMatch::Unknown | DateMatch::Exact) { MARGIN } else { 0 };
         let points = (!is_whole(&found.name)).then_some(found.name.points.saturating_sub(margin));
         let like = Like { points, may_contradict: asked.scorer.contradicts(form) };
-        if !self.0.contains_key(&(like, most)) {
+        let persons = match self.0.entry((like, most)) {
+            Entry::Occupied(known) => known.into_mut(),
             // The candidate may be one of them.
-            self.0.insert((like, most), find(session, asked, like, most as usize + 2)?);
-        }
-        let others = self.0[&(like, most)].iter().filter(|(other, born)| *other != id && !form.dates.contains(born));
+            Entry::Vacant(new) => new.insert(find(session, asked, like, most as usize + 2)?),
+        };
+        let others = persons.iter().filter(|(other, born)| *other != id && !form.dates.contains(born));
         Ok(others.count() > most as usize)
     }
 }
