@@ -13,6 +13,8 @@ const ROUND_TRIPS_PER_ELECTION: u64 = 20;
 const SHORTEST_PART: u32 = 4;
 /// Heartbeats in the longest election time-out.
 const HEARTBEATS_PER_ELECTION: u32 = 10;
+/// Heartbeat intervals in the leader timeout.
+const HEARTBEATS_PER_LEADER_TIMEOUT: u32 = 4;
 
 /// Raft's timers.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -23,6 +25,8 @@ pub struct RaftTimes {
     pub election_timeout_min: Duration,
     /// Longest election time-out; also the leader's lease.
     pub election_timeout_max: Duration,
+    /// A follower suspects a leader that is silent for this long.
+    pub leader_timeout: Duration,
 }
 
 impl RaftTimes {
@@ -32,8 +36,12 @@ impl RaftTimes {
         let longest = raft.election_timeout_max_ms.unwrap_or(derived);
         let times = Self::for_election_timeout(Duration::from_millis(longest));
         let named = |milliseconds: Option<u64>, derived| milliseconds.map_or(derived, Duration::from_millis);
+        let heartbeat = named(raft.heartbeat_ms, times.heartbeat);
+        // An operator who set the election timeout chose how long a leader may be silent.
+        let leader_timeout = raft.leader_timeout_ms.or(raft.election_timeout_max_ms);
         Self {
-            heartbeat: named(raft.heartbeat_ms, times.heartbeat),
+            heartbeat,
+            leader_timeout: named(leader_timeout, times.leader_timeout.max(heartbeat * HEARTBEATS_PER_LEADER_TIMEOUT)),
             election_timeout_min: named(raft.election_timeout_min_ms, times.election_timeout_min),
             ..times
         }
@@ -45,6 +53,7 @@ impl RaftTimes {
             heartbeat: longest / HEARTBEATS_PER_ELECTION,
             election_timeout_min: longest / SHORTEST_PART,
             election_timeout_max: longest,
+            leader_timeout: longest / HEARTBEATS_PER_ELECTION * HEARTBEATS_PER_LEADER_TIMEOUT,
         }
     }
 }
@@ -69,6 +78,16 @@ mod tests {
     #[test]
     fn far_sites_get_longer_timers() {
         assert_eq!(times(RaftSection { round_trip_ms: 200, ..Default::default() }), [400, 1000, 4000]);
+    }
+
+    #[test]
+    fn the_leader_timeout_follows_the_round_trip_unless_a_timeout_is_set() {
+        let of = |section| RaftTimes::of(&section).leader_timeout.as_millis();
+        assert_eq!(of(RaftSection::default()), 400);
+        assert_eq!(of(RaftSection { round_trip_ms: 200, ..Default::default() }), 1600);
+        let section = RaftSection { election_timeout_max_ms: Some(5000), ..Default::default() };
+        assert_eq!(of(section.clone()), 5000);
+        assert_eq!(of(RaftSection { leader_timeout_ms: Some(1500), ..section }), 1500);
     }
 
     #[test]

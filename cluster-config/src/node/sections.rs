@@ -99,6 +99,10 @@ settings! {
         election_timeout_min_ms: Option<u64> = None, 20 to 15_000, example "250";
         /// The leader's heartbeat interval, in milliseconds. If unset: a tenth of the maximum election timeout.
         heartbeat_ms: Option<u64> = None, 5 to 6_000, example "100";
+        /// A follower starts an election when the leader has been silent for this many milliseconds, or after one missed
+        /// heartbeat if its connection is closed. If unset: election_timeout_max_ms if that is set, otherwise 8 round
+        /// trips, and at least 400.
+        leader_timeout_ms: Option<u64> = None, 15 to 60_000, example "400";
     }
 }
 

@@ -105,7 +105,7 @@ fn directories(config: &NodeConfig, faults: &mut Vec<Fault>) {
 }
 
 fn timers(config: &NodeConfig, faults: &mut Vec<Fault>) {
-    let RaftTimes { heartbeat, election_timeout_min: shortest, election_timeout_max: longest, .. } =
+    let RaftTimes { heartbeat, election_timeout_min: shortest, election_timeout_max: longest, leader_timeout } =
         config.raft_times();
     if shortest * 4 > longest {
         let message = format!("{shortest:?} is more than a quarter of the maximum election timeout ({longest:?})");
@@ -114,6 +114,13 @@ fn timers(config: &NodeConfig, faults: &mut Vec<Fault>) {
     if heartbeat * 2 > shortest {
         let message = format!("{heartbeat:?} is more than half of the minimum election timeout ({shortest:?})");
         faults.push(Fault::at("raft.heartbeat_ms", message));
+    }
+    if config.raft.leader_timeout_ms.is_some() && !(heartbeat * 3..=longest).contains(&leader_timeout) {
+        let message = format!(
+            "{leader_timeout:?} must be from three heartbeats ({heartbeat:?} each) to the maximum election timeout \
+             ({longest:?})"
+        );
+        faults.push(Fault::at("raft.leader_timeout_ms", message));
     }
     let round_trip = std::time::Duration::from_millis(config.raft.round_trip_ms);
     if round_trip * 5 > longest {

@@ -191,6 +191,11 @@ fn timers_must_let_elections_end() {
         "line 30: raft.election_timeout_min_ms: 500ms is more than a quarter of the maximum election timeout (1s)"
     );
     assert_eq!(
+        fault_with("[raft]\nleader_timeout_ms = 200"),
+        "line 30: raft.leader_timeout_ms: 200ms must be from three heartbeats (100ms each) to the maximum election \
+         timeout (1s)"
+    );
+    assert_eq!(
         fault_with("[raft]\nheartbeat_ms = 200"),
         "line 30: raft.heartbeat_ms: 200ms is more than half of the minimum election timeout (250ms)"
     );

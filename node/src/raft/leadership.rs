@@ -102,6 +102,17 @@ impl ClusterView {
         }
     }
 
+    /// Waits until a node other than `leader` is known to lead, and returns it.
+    pub async fn successor_of(&self, leader: NodeId) -> NodeId {
+        let mut changes = self.published.subscribe();
+        loop {
+            if let Some(successor) = self.leader_id().filter(|id| *id != leader) {
+                return successor;
+            }
+            changes.changed().await.expect("this view holds the sender");
+        }
+    }
+
     /// Where to go with what only the leader does.
     pub fn hint(&self) -> Option<pb::LeaderHint> {
         match &*self.known.lock().expect("held for these lines only") {

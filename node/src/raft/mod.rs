@@ -5,12 +5,13 @@
 //! * [`transport`], [`network`]: calls to other nodes; [`server`], [`service`]: calls from other nodes
 //! * [`propose`]: writes; [`read`]: reads; [`state_machine`], [`snapshot`]: the applied state
 //! * [`tasks`]: background tasks, most of them on the leader
-//! * [`leadership`]: the current leader; [`divergence`]: the log divergence check
+//! * [`leadership`]: the current leader; [`failure_detector`]: its liveness; [`divergence`]: the log divergence check
 //! * [`membership`], [`transfer`], [`admin`]: operator commands
 
 pub mod admin;
 mod checks;
 pub mod divergence;
+pub mod failure_detector;
 pub mod leadership;
 pub mod limits;
 pub mod membership;

@@ -24,6 +24,7 @@ use tonic::{Code, Status};
 use super::{
     Consensus,
     admin::Admin,
+    failure_detector::FailureDetector,
     leadership::ClusterView,
     membership::{MembershipChanges, PromotionRule},
     network::Network,
@@ -116,6 +117,7 @@ pub(super) struct Inner {
     pub(super) clocks: Arc<VoterClocks>,
     pub(super) cluster: Arc<ClusterView>,
     pub(super) peers: Peers,
+    detector: FailureDetector,
     pub(super) pump: ReadPump,
     pub(super) reads: Reads,
     pub(super) proposer: Proposer,
@@ -237,6 +239,7 @@ impl RaftNode {
             clocks,
             cluster: cluster.clone(),
             peers: peers.clone(),
+            detector: FailureDetector::default(),
             pump: pump.clone(),
             reads: reads.clone(),
             proposer: proposer.clone(),
@@ -252,6 +255,7 @@ impl RaftNode {
             raft: raft.clone(),
         }));
         node.spawn(cluster.clone().follow(raft.clone(), hello, peers.clone(), stopping.clone()));
+        node.spawn(node.0.detector.clone().run(own_id, raft.clone(), peers.clone(), timings, stopping.clone()));
         node.spawn(pump.run(Arc::new(prober), stopping.clone()));
         node.spawn(proposer.clone().run(raft.clone(), stopping.clone()));
         node.spawn(next_index.clone().run_work(host.clone(), stopping.clone()));
@@ -293,6 +297,7 @@ impl RaftNode {
             hello: self.0.hello.clone(),
             clocks: self.0.clocks.clone(),
             cluster: self.0.cluster.clone(),
+            detector: self.0.detector.clone(),
             pump: self.0.pump.clone(),
             next_index: self.0.next_index.clone(),
             proposer: self.0.proposer.clone(),
@@ -613,11 +618,28 @@ impl Inner {
     ) -> Result<Result<Bytes, Status>, ForwardError> {
         let left = deadline.saturating_duration_since(Instant::now());
         let patience = left.min(self.options.timings.connect);
-        let connection = self.peers.connection(to.node_id, ConnectionKind::Forward, patience).await;
-        let connection = connection.map_err(|error| ForwardError::Unreachable(error.to_string()))?;
+        let connection = tokio::select! {
+            biased;
+            connection = self.peers.connection(to.node_id, ConnectionKind::Forward, patience) => {
+                connection.map_err(|error| ForwardError::Unreachable(error.to_string()))?
+            }
+            _ = self.cluster.successor_of(to.node_id) => {
+                return Err(ForwardError::Unreachable(format!("node {} is no longer the leader", to.node_id)));
+            }
+        };
         let request = forward_request(method, message, &caller, deadline);
         let mut client = connection.client();
-        let answer = match tokio::time::timeout_at(deadline, client.forward(request)).await {
+        // A leader that transferred its leadership still responds, so it gets some time. A failed one never does.
+        let replaced = async {
+            self.cluster.successor_of(to.node_id).await;
+            tokio::time::sleep(self.options.timings.heartbeat).await;
+        };
+        let answer = tokio::select! {
+            biased;
+            answer = tokio::time::timeout_at(deadline, client.forward(request)) => answer,
+            () = replaced => return Err(ForwardError::Broken),
+        };
+        let answer = match answer {
             Ok(Ok(answer)) => answer.into_inner(),
             // Refused before anything was looked at.
             Ok(Err(status)) if matches!(status.code(), Code::PermissionDenied | Code::FailedPrecondition) => {

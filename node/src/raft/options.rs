@@ -21,6 +21,8 @@ pub struct Timings {
     pub election_min: Duration,
     /// Longest random part, and the leader's lease: "the election time-out".
     pub election_max: Duration,
+    /// A follower suspects a leader that is silent for this long.
+    pub leader_timeout: Duration,
     /// A connection, or a stream of entries or of snapshot bytes, that makes no progress for so long is given up.
     pub no_progress: Duration,
     /// Longest wait for a connection to a peer to come up.
@@ -52,6 +54,7 @@ impl From<RaftTimes> for Timings {
             heartbeat: times.heartbeat,
             election_min: times.election_timeout_min,
             election_max,
+            leader_timeout: times.leader_timeout,
             no_progress: (election_max * 3).max(Duration::from_secs(2)),
             connect: election_max,
         }

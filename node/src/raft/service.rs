@@ -21,6 +21,7 @@ use super::{
     Consensus,
     admin::Admin,
     divergence,
+    failure_detector::FailureDetector,
     leadership::ClusterView,
     limits::{ANCHOR_PATIENCE, APPEND_WORK_WINDOW},
     propose::Proposer,
@@ -59,6 +60,7 @@ pub struct RaftRpc {
     pub(super) hello: Arc<Hello>,
     pub(super) clocks: Arc<VoterClocks>,
     pub(super) cluster: Arc<ClusterView>,
+    pub(super) detector: FailureDetector,
     pub(super) pump: ReadPump,
     pub(super) next_index: NextIndex,
     pub(super) proposer: Proposer,
@@ -139,6 +141,7 @@ impl RaftRpc {
 
     async fn append_entries(&self, request: wire::AppendRequest) -> Result<wire::AppendReply, Status> {
         self.check_history(&request)?;
+        self.detector.heard(request.vote);
         let request = AppendEntriesRequest::<TypeConfig>::try_from(request)
             .map_err(|error| Status::invalid_argument(error.to_string()))?;
         let response = self.raft.append_entries(request).await.map_err(stopped)?;
@@ -248,7 +251,8 @@ impl RaftService for RaftRpc {
     async fn pre_vote(&self, request: Request<RaftFrame>) -> Result<Response<RaftFrame>, Status> {
         self.caller(&request)?;
         let asked: wire::VoteAsked = decode(request.get_ref())?;
-        let response = self.raft.pre_vote(VoteRequest::from(asked)).await.map_err(stopped)?;
+        let mut response = self.raft.pre_vote(VoteRequest::from(asked)).await.map_err(stopped)?;
+        response.vote_granted &= !self.detector.rejects_pre_votes();
         Ok(Response::new(frame(&wire::VoteReply::from(response))))
     }
 

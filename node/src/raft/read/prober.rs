@@ -21,6 +21,7 @@ use crate::{
 };
 
 /// Asks consensus.
+#[derive(Clone)]
 pub struct RaftProber {
     pub(crate) raft: Consensus,
     pub(crate) cluster: Arc<ClusterView>,
@@ -30,11 +31,27 @@ pub struct RaftProber {
 
 impl Prober for RaftProber {
     fn probe(&self, patience: Duration) -> BoxFuture<'static, Result<u64, String>> {
-        let leader = self.cluster.leader_id();
-        match leader {
-            None => async { Err("there is no leader at present".to_owned()) }.boxed(),
-            Some(id) if id == self.cluster.own_id() => own_quorum(self.raft.clone()).boxed(),
-            Some(id) => ask(self.peers.clone(), id, patience, self.clocks.own_ms()).boxed(),
+        self.clone().follow_leader(patience).boxed()
+    }
+}
+
+impl RaftProber {
+    /// Asks the leader. If it is replaced meanwhile, asks its successor without waiting for a timeout.
+    async fn follow_leader(self, patience: Duration) -> Result<u64, String> {
+        let mut leader = self.cluster.leader_id().ok_or("there is no leader at present")?;
+        loop {
+            let request = async {
+                if leader == self.cluster.own_id() {
+                    own_quorum(self.raft.clone()).await
+                } else {
+                    ask(self.peers.clone(), leader, patience, self.clocks.own_ms()).await
+                }
+            };
+            leader = tokio::select! {
+                biased;
+                result = request => return result,
+                successor = self.cluster.successor_of(leader) => successor,
+            };
         }
     }
 }

@@ -5,6 +5,7 @@ mod command_level;
 #[cfg(feature = "rocksdb")]
 mod erasure;
 mod every_field;
+mod failover;
 pub(crate) mod filler;
 mod formation;
 mod integrity;
