@@ -7,7 +7,7 @@ use std::{
 
 use alert_bench::{
     commands::{
-        counters,
+        counters, failover,
         grow::{self, GrowOptions},
         load::{self, Level, LoadOptions, Mix},
         searches::{self, SearchesOptions},
@@ -114,6 +114,12 @@ enum Command {
         #[arg(long, default_value_t = 10_000)]
         objects: u64,
     },
+    /// Kills and pauses the leader of the store and of etcd, and measures the gaps in writes and reads.
+    Failover {
+        /// Failovers for each system and kind of fault.
+        #[arg(long, default_value_t = 30, value_parser = clap::value_parser!(u32).range(1..))]
+        rounds: u32,
+    },
     /// Measures how costs scale with the size of the store.
     Grow {
         /// Store sizes to measure, in alerts.
@@ -160,6 +166,7 @@ async fn main() -> anyhow::Result<()> {
             let options = CompareOptions { against, clients, connections, rounds, time, persons, objects };
             compare::run(&data, &options).await?
         }
+        Command::Failover { rounds } => failover::run(&data, rounds).await?,
         Command::Grow { sizes, persons_per_hundred } => {
             grow::run(&data, &GrowOptions { sizes, persons_per_hundred, time }).await?
         }

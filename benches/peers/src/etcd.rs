@@ -1,13 +1,14 @@
 //! Runs three etcd members on loopback with fsync on. TLS is off, which is etcd's fastest configuration.
 
 use std::{
+    ffi::OsString,
     fs::File,
     path::{Path, PathBuf},
     process::{Child, Command, Stdio},
     time::{Duration, Instant},
 };
 
-use alert_harness::process::spawn;
+use alert_harness::process::{signal, spawn};
 use http::uri::PathAndQuery;
 use tempfile::TempDir;
 use tonic::{
@@ -31,9 +32,27 @@ const START_LIMIT: Duration = Duration::from_secs(30);
 /// Above what any comparison writes; the default of 2 GiB would end a long one with an alarm.
 const BACKEND_BYTES_MAX: u64 = 8 << 30;
 
+/// The command line and the log file of one member.
+struct Launch {
+    program: PathBuf,
+    arguments: Vec<OsString>,
+    log: PathBuf,
+}
+
+impl Launch {
+    fn spawn(&self) -> Result<Child, PeerError> {
+        let io = |error| PeerError::Io { path: self.log.clone(), error };
+        let output = File::options().create(true).append(true).open(&self.log).map_err(io)?;
+        let mut command = Command::new(&self.program);
+        command.args(&self.arguments).stdin(Stdio::null()).stdout(output.try_clone().map_err(io)?).stderr(output);
+        spawn(command, false).map_err(io)
+    }
+}
+
 /// A running cluster; dropping it ends the members and removes their files.
 pub struct Etcd {
     members: Vec<Child>,
+    launches: Vec<Launch>,
     client_addresses: Vec<String>,
     _directory: TempDir,
 }
@@ -44,6 +63,14 @@ impl Etcd {
     /// # Errors
     /// See [`PeerError`].
     pub async fn start(parent: &Path) -> Result<Self, PeerError> {
+        Self::start_with(parent, &[]).await
+    }
+
+    /// Like [`Etcd::start`], with more flags for every member.
+    ///
+    /// # Errors
+    /// See [`PeerError`].
+    pub async fn start_with(parent: &Path, flags: &[&str]) -> Result<Self, PeerError> {
         let program =
             programs::find("etcd", &[]).ok_or(PeerError::NotInstalled { program: "etcd", install: INSTALL })?;
         let io = |error| PeerError::Io { path: parent.to_path_buf(), error };
@@ -53,11 +80,9 @@ impl Etcd {
         let address = |port: u16| format!("http://127.0.0.1:{port}");
         let cluster: Vec<String> =
             peer_ports.iter().enumerate().map(|(member, port)| format!("m{member}={}", address(*port))).collect();
-        let mut members = Vec::new();
-        let mut logs = Vec::new();
+        let mut launches = Vec::new();
         for member in 0..MEMBERS {
             let log = directory.path().join(format!("m{member}.log"));
-            let output = File::create(&log).map_err(io)?;
             let mut command = Command::new(&program);
             command
                 .args(["--name", &format!("m{member}")])
@@ -70,19 +95,39 @@ impl Etcd {
                 .args(["--initial-cluster", &cluster.join(",")])
                 .args(["--initial-cluster-state", "new", "--log-level", "warn", "--logger", "zap"])
                 .args(["--quota-backend-bytes", &BACKEND_BYTES_MAX.to_string()])
-                .stdin(Stdio::null())
-                .stdout(output.try_clone().map_err(io)?)
-                .stderr(output);
-            members.push(spawn(command, false).map_err(io)?);
-            logs.push(log);
+                .args(flags);
+            let arguments = command.get_args().map(OsString::from).collect();
+            launches.push(Launch { program: program.clone(), arguments, log });
         }
+        let members = launches.iter().map(Launch::spawn).collect::<Result<_, _>>()?;
         let client_addresses = client_ports.iter().map(|port| address(*port)).collect();
-        let mut etcd = Self { members, client_addresses, _directory: directory };
-        etcd.wait_ready(&logs).await?;
+        let mut etcd = Self { members, launches, client_addresses, _directory: directory };
+        etcd.wait_ready().await?;
         Ok(etcd)
     }
 
-    async fn wait_ready(&mut self, logs: &[PathBuf]) -> Result<(), PeerError> {
+    /// Sends a signal to a member.
+    ///
+    /// # Errors
+    /// The member has ended.
+    pub fn signal(&self, member: usize, number: i32) -> Result<(), PeerError> {
+        let io = |error| PeerError::Io { path: self.launches[member].program.clone(), error };
+        signal(&self.members[member], number).map_err(io)
+    }
+
+    /// Kills a member if it still runs, starts it again, and waits until all members serve.
+    ///
+    /// # Errors
+    /// See [`PeerError`].
+    pub async fn restart(&mut self, member: usize) -> Result<(), PeerError> {
+        // It may have ended already.
+        let _ = self.members[member].kill();
+        let _ = self.members[member].wait();
+        self.members[member] = self.launches[member].spawn()?;
+        self.wait_ready().await
+    }
+
+    async fn wait_ready(&mut self) -> Result<(), PeerError> {
         let end = Instant::now() + START_LIMIT;
         loop {
             let last = match self.try_put().await {
@@ -91,7 +136,7 @@ impl Etcd {
             };
             let ended = self.members.iter_mut().any(|member| matches!(member.try_wait(), Ok(Some(_))));
             if ended || Instant::now() >= end {
-                let logs: Vec<String> = logs.iter().map(|log| programs::tail(log)).collect();
+                let logs: Vec<String> = self.launches.iter().map(|launch| programs::tail(&launch.log)).collect();
                 let reason = format!("{last}; the logs end:\n{}", logs.join("\n"));
                 return Err(PeerError::NotStarted { program: "etcd", reason });
             }

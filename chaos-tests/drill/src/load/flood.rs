@@ -37,7 +37,7 @@ impl Flood {
                 let errors = results.iter().filter_map(|result| result.as_ref().err());
                 let rejected = errors.filter(|error| [codes::QUOTA_EXCEEDED, "OVERLOADED"].contains(&cause_of(error)));
                 counter.fetch_add(rejected.count() as u64, Ordering::Relaxed);
-                Ok(None)
+                anyhow::Ok(None)
             }
         });
         Self { _stream: stream, rejected }

@@ -1,11 +1,11 @@
 //! An open-loop stream of calls.
 
 use std::{
+    fmt::Display,
     sync::{Arc, Mutex, MutexGuard, PoisonError},
     time::{Duration, Instant},
 };
 
-use alert_client::Error;
 use tokio::{
     sync::watch,
     task::{JoinHandle, JoinSet},
@@ -39,9 +39,10 @@ pub struct Stream {
 impl Stream {
     /// Starts `call` every so often; it is told the number of the call, from 0. On a machine too busy for the rate, calls
     /// are left out and never caught up with in a burst.
-    pub fn start<F>(every: Duration, call: impl Fn(u64) -> F + Send + 'static) -> Self
+    pub fn start<F, E>(every: Duration, call: impl Fn(u64) -> F + Send + 'static) -> Self
     where
-        F: Future<Output = Result<Option<Acknowledged>, Error>> + Send + 'static,
+        F: Future<Output = Result<Option<Acknowledged>, E>> + Send + 'static,
+        E: Display + 'static,
     {
         let (stop, stopped) = watch::channel(false);
         let answers = Arc::<Mutex<Answers>>::default();
@@ -93,13 +94,14 @@ impl Drop for Stream {
     }
 }
 
-async fn run<F>(
+async fn run<F, E>(
     every: Duration,
     mut stopped: watch::Receiver<bool>,
     answers: Arc<Mutex<Answers>>,
     call: impl Fn(u64) -> F + Send + 'static,
 ) where
-    F: Future<Output = Result<Option<Acknowledged>, Error>> + Send + 'static,
+    F: Future<Output = Result<Option<Acknowledged>, E>> + Send + 'static,
+    E: Display + 'static,
 {
     let mut ticks = interval(every);
     ticks.set_missed_tick_behavior(MissedTickBehavior::Skip);
@@ -183,7 +185,7 @@ mod tests {
                     if number == 0 {
                         answer.notified().await;
                     }
-                    Ok(None)
+                    anyhow::Ok(None)
                 }
             }
         });
