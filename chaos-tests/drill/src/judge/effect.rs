@@ -24,14 +24,13 @@ pub(super) fn confirm(recording: &Recording, outages: &[Outage], injection: &Inj
         Kind::DiskStall => ("stalled", |during, node| during.is_down(node) || during.has_stalled(node)),
         Kind::Replace => ("left the membership", |during, node| during.is_replaced(node)),
         Kind::Restore => ("gave way to a new epoch", |during, _| during.has_new_epoch()),
-        Kind::Kill
-        | Kind::Stop
-        | Kind::Pause
-        | Kind::Isolate
-        | Kind::PartitionOutbound
-        | Kind::PartitionInbound
-        | Kind::DiskFull
-        | Kind::PowerLoss => ("became unavailable", |during, node| during.is_down(node)),
+        // A node that only lost its quorum is not ready either, but it still responds.
+        Kind::Kill | Kind::Stop | Kind::Pause | Kind::PowerLoss => {
+            ("stayed down until healing", |during, node| during.is_down(node) && during.ends_silent(node))
+        }
+        Kind::Isolate | Kind::PartitionOutbound | Kind::PartitionInbound | Kind::DiskFull => {
+            ("became unavailable", |during, node| during.is_down(node))
+        }
     };
     match injection.targets.iter().find(|target| !shows(&during, target.id)) {
         Some(target) => Err(format!("node {} never {expected}", target.id)),
@@ -70,6 +69,12 @@ impl During<'_> {
         self.outages
             .iter()
             .any(|outage| outage.node == node && outage.from_us < healing_us && outage.until_us > started_us)
+    }
+
+    /// True if the node did not answer its last poll before healing.
+    fn ends_silent(&self, node: u64) -> bool {
+        let mut polls = self.recording.polls.iter().filter(|poll| poll.node == node);
+        polls.rfind(|poll| poll.returned_us < self.injection.healing_us).is_some_and(|poll| poll.status.is_none())
     }
 
     /// The delay applies in both directions. A rise of the median by the delay in one direction is enough.

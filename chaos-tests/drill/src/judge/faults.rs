@@ -65,7 +65,11 @@ fn injected(recording: &Recording, outages: &[Outage]) -> Vec<FaultResult> {
             ended_us: injection.healing_us,
             took_effect: effect.is_ok(),
             evidence: effect.unwrap_or_else(|missing| missing),
-            recover_ms: injection.recovered_us.map(|recovered_us| between_ms(injection.healing_us, recovered_us)),
+            recover_ms: injection.recovered_us.map(|recovered_us| {
+                // Overlapping faults share one recovery, which starts when the last of them is healed.
+                let overlapping = recording.faults.iter().filter(|other| other.recovered_us == Some(recovered_us));
+                between_ms(overlapping.map(|other| other.healing_us).fold(0, u64::max), recovered_us)
+            }),
             ..FaultResult::default()
         }
     });

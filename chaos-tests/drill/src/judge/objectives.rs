@@ -25,7 +25,7 @@ pub(super) fn compare(
     let wanted = recording.scenario.objectives;
     let of = |service| services.iter().filter(move |site| site.service == service && site.total.calls > 0);
     let gap = |service| of(service).map(|site| site.longest_gap_ms).reduce(f64::max);
-    let p99 = |service| of(service).filter_map(|site| site.total.p99_ms).reduce(f64::max);
+    let p99 = |service| of(service).filter_map(|site| site.p99_with_failures_ms).reduce(f64::max);
     let availability = |service| of(service).filter_map(|site| site.total.availability_percent).reduce(f64::min);
     let recovery_s = faults.iter().filter_map(|fault| Some(fault.recover_ms? / 1000.0)).reduce(f64::max);
     let changes = leaders.iter().skip(1).filter(|leader| leader.from_us >= recording.measured_from_us).count();

@@ -42,7 +42,7 @@ pub(super) fn check(recording: &Recording) -> Safety {
     let checks = [
         ("no acknowledged write lost", durability),
         ("linearizability", check_linearizable(&history, CheckerBounds::default())),
-        ("read levels", check_levels(&history, CLOCK_ERROR_US)),
+        ("read levels", check_read_levels(&history)),
         ("equal state on all nodes", check_state_hashes(recording)),
         ("searches return no drill alert", check_leaks(recording)),
     ];
@@ -109,13 +109,22 @@ fn until_restores(history: &History, restores: &[&Injection]) -> History {
     History { operations: history.operations.iter().filter_map(keep).collect() }
 }
 
+fn check_read_levels(history: &History) -> Findings {
+    let mut findings = check_levels(history, CLOCK_ERROR_US);
+    let is_bounded = |read: &Operation| matches!(read.call, Call::Read { level: alert_history::Level::Bounded { .. } });
+    if !history.operations.iter().any(is_bounded) {
+        findings.inconclusive.push("no bounded read was answered".to_owned());
+    }
+    findings
+}
+
 /// Two statuses with the same epoch and applied index must have the same state hash.
 fn check_state_hashes(recording: &Recording) -> Findings {
     let (mut findings, mut first_seen) = (Findings::default(), BTreeMap::new());
     for (poll, status) in recording.statuses().filter(|(_, status)| status.ready) {
         let position = (status.epoch, status.applied_index);
         let (node, hash) = *first_seen.entry(position).or_insert((poll.node, &status.state_hash));
-        findings.checked += 1;
+        findings.checked += u64::from(node != poll.node);
         if *hash != status.state_hash {
             let what = format!("nodes {node} and {} have different states at log index {}", poll.node, position.1);
             findings.violation("equal state", poll.returned_us, what);

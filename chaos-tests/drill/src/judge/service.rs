@@ -27,6 +27,8 @@ pub struct SiteService {
     pub total: Figures,
     /// The longest time without a successful call.
     pub longest_gap_ms: f64,
+    /// The p99 of all calls. A failed call counts as lasting until the deadline.
+    pub p99_with_failures_ms: Option<f64>,
     /// The number of failed calls for each error code.
     pub errors: BTreeMap<String, u64>,
     pub series: Vec<Point>,
@@ -73,6 +75,7 @@ pub(super) fn measure(recording: &Recording) -> Vec<SiteService> {
                 service,
                 total: figures(&calls),
                 longest_gap_ms: gap_ms(calls_of(recording, service, index), &span),
+                p99_with_failures_ms: p99_with_failures_ms(&calls, recording.scenario.load.deadline_ms),
                 errors,
                 series: intervals.iter().map(point).collect(),
             });
@@ -105,6 +108,14 @@ fn gap_ms<'a>(calls: impl Iterator<Item = &'a CallRecord>, span: &Range<u64>) ->
     let good = calls.filter(|call| call.error.is_none() && span.contains(&call.returned_us));
     let answers: Vec<Instant> = good.map(|call| at(call.returned_us)).collect();
     milliseconds(longest_gap(&answers, at(span.start), at(span.end)))
+}
+
+fn p99_with_failures_ms(calls: &[&CallRecord], deadline_ms: u32) -> Option<f64> {
+    let latency = |call: &&CallRecord| match call.error {
+        Some(_) => Duration::from_millis(deadline_ms.into()),
+        None => Duration::from_micros(call.returned_us.saturating_sub(call.called_us)),
+    };
+    (!calls.is_empty()).then(|| milliseconds(percentile(&calls.iter().map(latency).collect::<Vec<_>>(), 99)))
 }
 
 fn figures(calls: &[&CallRecord]) -> Figures {

@@ -61,6 +61,7 @@ fn leader_killed() -> Recording {
         let call = Call::Write { expects, change: Change::Set(version) };
         recording.history.operations.push(operation(second * SECOND, call, Outcome::Written { version }));
     }
+    recording.history.operations.push(read(SECOND + 9000, Level::Bounded { bound_us: SECOND }, 1));
     recording.history.operations.push(read(11 * SECOND, Level::Linearizable, 3));
     recording
 }
@@ -122,6 +123,7 @@ fn a_missed_objective_or_recovery_is_a_violation() {
     assert_verdict(Verdict::Violated, "measured 90", |it| {
         it.scenario.objectives.search_availability_min_percent = Some(91.0)
     });
+    assert_verdict(Verdict::Violated, "measured 1000", |it| it.scenario.objectives.search_p99_max_ms = Some(500));
     assert_verdict(Verdict::Violated, "leader_changes_max", |it| it.scenario.objectives.leader_changes_max = Some(0));
     assert_verdict(Verdict::Violated, "no recovery", |it| it.not_recovered = Some("node 1 is not ready".into()));
 }
@@ -150,7 +152,27 @@ fn a_fault_of_any_kind_without_effect_is_inconclusive() {
 }
 
 #[test]
+fn a_killed_node_must_be_silent_until_healing() {
+    assert_verdict(Verdict::Inconclusive, "never stayed down", |it| it.faults[0].healing_us = 9 * SECOND);
+    assert_verdict(Verdict::Inconclusive, "never stayed down", |recording| {
+        recording.polls.iter_mut().for_each(|poll| _ = poll.status.get_or_insert_default());
+    });
+}
+
+#[test]
+fn overlapping_faults_recover_from_the_last_healing() {
+    let mut recording = leader_killed();
+    recording.faults.push(Injection { healing_us: 4 * SECOND, ..recording.faults[0].clone() });
+    assert!(judge(&recording).faults.iter().all(|fault| fault.recover_ms == Some(1000.0)));
+}
+
+#[test]
 fn missing_evidence_is_inconclusive() {
+    assert_verdict(Verdict::Inconclusive, "no bounded read", |it| drop(it.history.operations.remove(3)));
+    assert_verdict(Verdict::Inconclusive, "equal state on all nodes", |recording| {
+        let statuses = recording.polls.iter_mut().filter_map(|poll| Some((poll.node, poll.status.as_mut()?)));
+        statuses.for_each(|(node, status)| status.applied_index += 1000 * node);
+    });
     assert_verdict(Verdict::Inconclusive, "3 acknowledged writes were not read back", |it| {
         drop(it.history.operations.pop())
     });

@@ -137,6 +137,12 @@ impl Scenario {
         ] {
             within(key, percent.unwrap_or_default(), 0.0..=100.0)?;
         }
+        for limit_ms in [objectives.write_p99_max_ms, objectives.search_p99_max_ms].into_iter().flatten() {
+            ensure!(
+                limit_ms < load.deadline_ms,
+                "a p99 objective of {limit_ms} ms cannot fail: raise load.deadline_ms"
+            );
+        }
         for (key, seconds) in [
             ("abort.write_gap_s", abort.write_gap_s),
             ("abort.search_gap_s", abort.search_gap_s),

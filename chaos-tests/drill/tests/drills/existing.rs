@@ -13,10 +13,14 @@ use alert_synth::known;
 use crate::program::{ABORTED, HELD, INCONCLUSIVE, LIMIT, VIOLATED, Workspace, is_paused, scenario};
 
 /// `pause` works. `replace` does nothing. `stop` pauses the node, and its heal command fails until a file exists.
+/// `isolate` hangs in a child process.
 const COMMANDS: &str = r#"
 [faults.pause]
 inject = ["sh", "-c", 'kill -STOP "$1"', "sh", "{pid}"]
 heal = ["sh", "-c", 'kill -CONT "$1"', "sh", "{pid}"]
+[faults.isolate]
+inject = ["sh", "-c", 'sleep 600 & echo $! > child.new; mv child.new child; wait']
+heal = ["true"]
 [faults.replace]
 inject = ["true"]
 heal = ["true"]
@@ -90,7 +94,7 @@ async fn a_drill_needs_consent_and_an_effect_and_removes_only_its_own_alerts() {
     fixture.bureau.create(draft).await.unwrap();
     let real = fixture.all_alerts().await;
     assert_eq!(real.len(), 2);
-    workspace.run(RUN, HELD, "every target became unavailable").await;
+    workspace.run(RUN, HELD, "every target stayed down until healing").await;
     assert!(workspace.report()["alerts_removed"].as_u64().unwrap() > 0);
 
     fixture.set_faults(&[("replace", "follower", 2)]);
@@ -128,6 +132,15 @@ async fn faults_heal_on_ctrl_c_on_an_abort_condition_and_after_sigkill() {
     drill.prints("Drill alerts removed").await;
     assert_eq!(fixture.paused_nodes(), 0);
 
+    // An inject command that is still running could cause its fault after the healing.
+    fixture.set_faults(&[("isolate", "follower", 3000)]);
+    let (drill, child) = (workspace.start(RUN), workspace.path("child"));
+    drill.until("the child of the inject command", || child.exists()).await;
+    drill.signal(libc::SIGKILL);
+    drill.prints("Drill alerts removed").await;
+    let command_line = format!("/proc/{}/cmdline", std::fs::read_to_string(child).unwrap().trim());
+    drill.until("the end of that child", || std::fs::read(&command_line).unwrap_or_default().is_empty()).await;
+
     // A heal command that fails stays in the journal, and blocks further drills until `heal` succeeds.
     fixture.set_faults(&[("stop", "follower", 3000)]);
     let drill = start_and_pause().await;
@@ -148,6 +161,7 @@ async fn a_watch_measures_a_fault_of_someone_else_and_notices_lost_writes() {
     fixture.set_faults(&[]);
     let watch = workspace.start(WATCH);
     watch.prints("watching").await;
+    workspace.run("heal --cluster cluster.toml", ABORTED, "a watch is using them").await;
     let leaders = || watch.output().matches(" leads in term ").count();
     let (before, leader) = (leaders(), fixture.cluster.node(fixture.cluster.wait_leader().await.unwrap()).unwrap());
     leader.kill().unwrap();

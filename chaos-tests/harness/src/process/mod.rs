@@ -58,5 +58,5 @@ pub use links::{CLIENTS, Links};
 pub use node::{FileFound, NodeProcess, State};
 pub use not_run::not_run;
 pub use scheduler_delay::{Standstill, Waited, processor_time};
-pub use spawn::{signal, spawn};
+pub use spawn::{kill_group, signal, spawn};
 pub use wait::{block_on, wait_until};

@@ -75,6 +75,16 @@ pub(super) fn is_root() -> bool {
     status.lines().any(|line| line.starts_with("Uid:") && line.split_whitespace().nth(2) == Some("0"))
 }
 
+/// Kills the process group of a child that [`spawn`] started. A group that has ended is no error.
+#[allow(unsafe_code, reason = "std cannot signal a process group")]
+pub fn kill_group(child_id: u32) {
+    // kill(-1) and kill(0) would reach other processes.
+    if let Ok(group @ 2..) = i32::try_from(child_id) {
+        // SAFETY: a system call on plain numbers.
+        unsafe { libc::kill(-group, libc::SIGKILL) };
+    }
+}
+
 /// Sends `signal` to a child that has not been waited for, so that its id cannot be another's.
 ///
 /// # Errors

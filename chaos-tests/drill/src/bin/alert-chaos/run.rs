@@ -99,6 +99,7 @@ pub async fn watch(job: &Job, duration_s: u32, options: &Options) -> anyhow::Res
     say(format!("Watching {}: {}.", job.cluster(), names(&topology.members)));
     confirm(&file.cluster_id, "write drill alerts", options)?;
     let (stop, directory) = (Stop::on_signals()?, report_directory(job, options)?);
+    let _running = existing::lock_for_watch(file)?;
     let recording = Drill::new(job.recording(), &run_id(), &clients, topology, stop).watch(duration_s.into()).await;
     recording.save(&directory)?;
     conclude(&recording, &directory)

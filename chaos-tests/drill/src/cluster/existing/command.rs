@@ -9,7 +9,7 @@ use std::{
     time::Duration,
 };
 
-use alert_harness::process::{spawn, wait_until};
+use alert_harness::process::{kill_group, spawn, wait_until};
 use anyhow::{Context, bail, ensure};
 use serde::{Deserialize, Serialize};
 
@@ -104,8 +104,14 @@ pub struct Command {
 }
 
 impl Command {
-    /// Runs the command in its own process group, so that Ctrl-C does not interrupt it. Kills it after `limit`.
+    /// Runs the command in its own process group, so that Ctrl-C does not interrupt it. Kills the group after
+    /// `limit`, because a child that lived on could inject its fault after the healing.
     pub async fn run(&self, limit: Duration) -> anyhow::Result<()> {
+        self.run_announced(limit, |_| ()).await
+    }
+
+    /// Like [`Command::run`], and passes the id of the process group to `started`.
+    pub async fn run_announced(&self, limit: Duration, started: impl FnOnce(u32)) -> anyhow::Result<()> {
         let (program, arguments) = self.arguments.split_first().context("the command is empty")?;
         let program = if program.contains('/') { self.directory.join(program) } else { program.into() };
         // A file, because a pipe would stay open in any daemon that the command starts.
@@ -114,13 +120,14 @@ impl Command {
         command.args(arguments).current_dir(&self.directory).stdin(Stdio::null());
         command.stdout(output.try_clone()?).stderr(output.try_clone()?);
         let mut child = spawn(command, false).with_context(|| format!("failed to start `{self}`"))?;
+        started(child.id());
         let ended = wait_until(&format!("the end of `{self}`"), limit, || {
             let status = child.try_wait();
             async { Ok(status?) }
         })
         .await;
         if ended.is_err() {
-            child.kill()?;
+            kill_group(child.id());
             child.wait()?;
         }
         let status = ended?;

@@ -19,13 +19,17 @@ pub struct Journal {
     _lock: File,
 }
 
+fn lock_file(journal: &Path, extension: &str) -> anyhow::Result<File> {
+    let path = journal.with_added_extension(extension);
+    File::create(&path).with_context(|| {
+        format!("failed to create {}: set `journal` in the cluster file to a writable path", path.display())
+    })
+}
+
 impl Journal {
     /// Locks and reads the journal. With `wait`, blocks until the drill that holds the lock has ended.
     pub fn open(path: &Path, wait: bool) -> anyhow::Result<Self> {
-        let lock_path = path.with_added_extension("lock");
-        let lock = File::create(&lock_path).with_context(|| {
-            format!("failed to create {}: set `journal` in the cluster file to a writable path", lock_path.display())
-        })?;
+        let lock = lock_file(path, "lock")?;
         match lock.try_lock() {
             Err(TryLockError::WouldBlock) if wait => lock.lock()?,
             Err(TryLockError::WouldBlock) => {
@@ -39,6 +43,22 @@ impl Journal {
         };
         let pending = pending.with_context(|| format!("failed to read the journal {}", path.display()))?;
         Ok(Self { path: path.to_owned(), pending, _lock: lock })
+    }
+
+    /// Marks a watch as running, until the result is dropped. Watches do not exclude each other or a drill.
+    pub fn lock_for_watch(path: &Path) -> anyhow::Result<File> {
+        let lock = lock_file(path, "watch")?;
+        lock.lock_shared()?;
+        Ok(lock)
+    }
+
+    /// Keeps watches from starting, until the result is dropped. Returns `None` if one is running.
+    pub fn exclude_watches(&self) -> anyhow::Result<Option<File>> {
+        let lock = lock_file(&self.path, "watch")?;
+        match lock.try_lock() {
+            Err(TryLockError::WouldBlock) => Ok(None),
+            locked => Ok(locked.map(|()| Some(lock))?),
+        }
     }
 
     pub fn pending(&self) -> &[Command] {

@@ -7,12 +7,14 @@ mod journal;
 use std::{
     collections::BTreeSet,
     env,
+    fs::File,
+    io::{self, Write},
     path::Path,
     process::{self, Child, Stdio},
 };
 
 use alert_client::{AlertClient, ClientConfig, Config};
-use alert_harness::process::spawn;
+use alert_harness::process::{kill_group, spawn};
 use anyhow::{Context, ensure};
 
 use self::journal::Journal;
@@ -53,14 +55,40 @@ fn client_of(file: &ClusterFile, path: &Path, site: Option<&str>) -> anyhow::Res
 /// Runs the pending heal commands and removes the drill alerts. With `after_run`, it first waits for that drill's
 /// process to end, and removes only its alerts.
 pub async fn heal(file: &ClusterFile, after_run: Option<&str>) -> anyhow::Result<()> {
+    if after_run.is_some() {
+        kill_injections_after_drill();
+    }
     let mut journal = Journal::open(&file.journal_path(), after_run.is_some())?;
     let pending = journal.pending().to_vec();
     say(format!("Faults to heal: {}.", pending.len()));
     journal.heal(&pending, file.command_timeout()).await?;
+    let no_watch = journal.exclude_watches()?;
+    ensure!(
+        no_watch.is_some() || after_run.is_some(),
+        "the drill alerts were kept, because a watch is using them: run `alert-chaos heal` again when it has ended"
+    );
     let removed = remove_drill_alerts(&client_of(file, &file.clients.bureau, None)?, after_run).await?;
     drop(journal);
     say(format!("Drill alerts removed: {removed}."));
     Ok(())
+}
+
+/// Marks a watch as running until the result is dropped, so that [`heal`] keeps its alerts.
+pub fn lock_for_watch(file: &ClusterFile) -> anyhow::Result<File> {
+    Journal::lock_for_watch(&file.journal_path())
+}
+
+/// Waits for the drill to end, and kills the inject commands that it left running. The drill writes the process group
+/// of each to the watchdog's standard input, and an empty line when all have ended.
+fn kill_injections_after_drill() {
+    let mut groups = Vec::new();
+    for line in io::stdin().lines().map_while(Result::ok) {
+        match line.parse() {
+            Ok(group) => groups.push(group),
+            Err(_) => groups.clear(),
+        }
+    }
+    groups.into_iter().for_each(kill_group);
 }
 
 /// Injects faults with the commands of a cluster file.
@@ -77,9 +105,14 @@ impl<'a> Existing<'a> {
         let journal = Journal::open(&file.journal_path(), false)?;
         ensure!(journal.pending().is_empty(), "an earlier drill left faults in place: run `alert-chaos heal` first");
         let mut command = process::Command::new(env::current_exe()?);
-        command.args(["heal", "--after-run", run, "--cluster"]).arg(&file.path).stdin(Stdio::null());
+        command.args(["heal", "--after-run", run, "--cluster"]).arg(&file.path).stdin(Stdio::piped());
         let watchdog = spawn(command, true).context("failed to start the watchdog process")?;
         Ok(Self { file, journal, watchdog })
+    }
+
+    fn tell_watchdog(&self, line: &str) {
+        // Without a watchdog the drill still heals its own faults.
+        let _ = self.watchdog.stdin.as_ref().map(|mut input| input.write_all(format!("{line}\n").as_bytes()));
     }
 
     /// Stops the watchdog after a drill that ran to its end. After a panic this is not called, and the watchdog heals.
@@ -101,8 +134,11 @@ impl Injector for Existing<'_> {
             say(format!("           $ {inject}"));
         }
         // All at once, as a site or a power supply fails. Each runs to its end, so that healing comes after it.
-        let runs = injections.iter().map(|(inject, _)| inject.run(self.file.command_timeout()));
-        futures::future::join_all(runs).await.into_iter().collect()
+        let announce = |group: u32| self.tell_watchdog(&group.to_string());
+        let runs = injections.iter().map(|(inject, _)| inject.run_announced(self.file.command_timeout(), announce));
+        let results = futures::future::join_all(runs).await;
+        self.tell_watchdog("");
+        results.into_iter().collect()
     }
 
     async fn heal(&mut self, fault: &Fault, targets: &[Member]) -> anyhow::Result<()> {
