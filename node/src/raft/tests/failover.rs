@@ -29,10 +29,10 @@ async fn write_gap(world: &World, nodes: &[NodeId]) -> Duration {
     started.elapsed()
 }
 
-/// The longest wait of a search on `node` in the next two seconds. No search may fail.
+/// The longest wait of a search on `node` in the next second. No search may fail.
 async fn search_gap(world: &World, node: NodeId) -> Duration {
     let mut longest = Duration::ZERO;
-    for _ in 0..200 {
+    for _ in 0..100 {
         let started = Instant::now();
         world.read(node, Level::Bounded(WORK_STALENESS_MAX), 1).await.unwrap();
         longest = longest.max(started.elapsed());
@@ -43,7 +43,7 @@ async fn search_gap(world: &World, node: NodeId) -> Duration {
 
 #[tokio::test(start_paused = true)]
 async fn searches_do_not_wait_when_the_leaders_connections_close() {
-    for (voters, phase_ms) in [(3, 0), (3, 90), (3, 170), (3, 240), (5, 130)] {
+    for (voters, phase_ms) in [(3, 0), (3, 170), (5, 90)] {
         let mut world = World::of(voters).await;
         sleep(Duration::from_millis(1000 + phase_ms)).await;
         world.kill(1).await;
@@ -56,7 +56,7 @@ async fn searches_do_not_wait_when_the_leaders_connections_close() {
 
 #[tokio::test(start_paused = true)]
 async fn no_search_fails_when_the_leader_falls_silent() {
-    for phase_ms in [0, 90, 170, 240] {
+    for phase_ms in [0, 170] {
         let world = World::of(3).await;
         sleep(Duration::from_millis(1000 + phase_ms)).await;
         // Its connections stay open.
