@@ -22,7 +22,7 @@ use crate::stage::{PATIENCE, Stage};
 /// A lost node is out of favour after this.
 const SECOND: Duration = Duration::from_secs(1);
 /// Longest election time-outs in the longest failover: the lease, a second vote, the first entry of the new leader, and
-/// the client's way to it. (Measured over many: the median is below 1.5.)
+/// the client's way to it.
 const ELECTIONS_PER_FAILOVER: f64 = 2.5;
 
 /// Calls one after the other, until told to stop.
