@@ -94,17 +94,20 @@ impl FailureDetector {
             let leader = vote.leader_id.voted_for;
             let is_connected = peers.reachable(leader);
             let limit_ticks = if is_connected { timeout_ticks } else { CLOSED_TICKS.min(timeout_ticks) };
-            let Some(suspected_ticks) = self.tick((&vote).into(), limit_ticks) else { continue };
+            let candidates: Vec<NodeId> = membership.voter_ids().filter(|id| *id != leader).collect();
+            let campaign_ticks = TURN_TICKS * ROUNDS_MAX * candidates.len() as u32;
+            let suspected_ticks = self.tick((&vote).into(), limit_ticks).filter(|ticks| *ticks < campaign_ticks);
+            // Without the lease, openraft's timer could fire at once and out of turn, and split the vote.
+            raft.runtime_config().elect(suspected_ticks.is_none());
+            let Some(suspected_ticks) = suspected_ticks else { continue };
             let result = if suspected_ticks == 0 {
                 tracing::warn!(leader, is_connected, "the leader is silent");
                 // A transfer to any other node ends the lease here, and has no other effect.
                 raft.handle_transfer_leader(TransferLeaderRequest::new(vote, leader, None)).await.map(drop)
-            } else {
-                let candidates: Vec<NodeId> = membership.voter_ids().filter(|id| *id != leader).collect();
-                if whose_turn(&candidates, suspected_ticks) != Some(own_id) {
-                    continue;
-                }
+            } else if whose_turn(&candidates, suspected_ticks) == Some(own_id) {
                 raft.trigger().elect(true).await
+            } else {
+                continue;
             };
             if result.is_err() {
                 return;
@@ -116,8 +119,7 @@ impl FailureDetector {
 /// The voter that starts a pre-vote at this tick of a suspicion, if any.
 fn whose_turn(candidates: &[NodeId], suspected_ticks: u32) -> Option<NodeId> {
     let ticks = suspected_ticks.checked_sub(CAMPAIGN_DELAY_TICKS).filter(|ticks| ticks.is_multiple_of(TURN_TICKS))?;
-    let turn = (ticks / TURN_TICKS) as usize;
-    (turn < candidates.len() * ROUNDS_MAX as usize).then(|| candidates[turn % candidates.len()])
+    candidates.iter().copied().cycle().nth((ticks / TURN_TICKS) as usize)
 }
 
 #[cfg(test)]
@@ -148,10 +150,9 @@ mod tests {
     }
 
     #[test]
-    fn voters_campaign_one_at_a_time_and_not_for_ever() {
-        let turns: Vec<_> = (0..1000).filter_map(|tick| Some((tick, whose_turn(&[2, 5], tick)?))).collect();
-        assert_eq!(turns[..3], [(1, 2), (6, 5), (11, 2)]);
-        assert_eq!(turns.len(), 8);
+    fn voters_campaign_one_at_a_time() {
+        let turns: Vec<_> = (0..16).filter_map(|tick| Some((tick, whose_turn(&[2, 5], tick)?))).collect();
+        assert_eq!(turns, [(1, 2), (6, 5), (11, 2)]);
         assert_eq!(whose_turn(&[], 1), None);
     }
 }

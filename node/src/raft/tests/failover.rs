@@ -59,9 +59,11 @@ async fn no_search_fails_when_the_leader_falls_silent() {
     for phase_ms in [0, 170] {
         let world = World::of(3).await;
         sleep(Duration::from_millis(1000 + phase_ms)).await;
+        let term = terms(&world).await[0];
         // Its connections stay open.
         world.node(1).0.raft.shutdown().await.unwrap();
         let (writes, searches) = tokio::join!(write_gap(&world, &[2, 3]), search_gap(&world, 3));
+        assert_eq!(world.node(3).admin().status().await.unwrap().term, term + 1, "the vote was split");
         assert!((300..600).contains(&writes.as_millis()), "phase {phase_ms}: {writes:?}");
         assert!(searches < Duration::from_millis(350), "phase {phase_ms}: {searches:?}");
     }
