@@ -105,7 +105,11 @@ impl FailureDetector {
                 // A transfer to any other node ends the lease here, and has no other effect.
                 raft.handle_transfer_leader(TransferLeaderRequest::new(vote, leader, None)).await.map(drop)
             } else if whose_turn(&candidates, suspected_ticks) == Some(own_id) {
-                raft.trigger().elect(true).await
+                // The metrics lag while a vote is being synced. A campaign after that vote would depose its winner.
+                match raft.with_raft_state(move |state| *state.vote_ref() == vote).await {
+                    Ok(true) => raft.trigger().elect(true).await,
+                    other => other.map(drop),
+                }
             } else {
                 continue;
             };

@@ -80,6 +80,18 @@ async fn the_second_candidate_takes_over_if_the_first_lacks_entries() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_slow_fsync_of_a_vote_starts_no_second_campaign() {
+    let mut world = World::of(3).await;
+    let term = terms(&world).await[0];
+    world.hold(3, Lane::Log);
+    world.kill(1).await;
+    sleep(Duration::from_millis(330)).await;
+    world.release(3, Lane::Log);
+    write_gap(&world, &[2, 3]).await;
+    assert_eq!(terms(&world).await, [term + 1; 2]);
+}
+
+#[tokio::test(start_paused = true)]
 async fn followers_that_lose_the_leader_at_different_times_elect_nobody() {
     let world = World::of(3).await;
     let before = terms(&world).await;
