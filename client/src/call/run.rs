@@ -375,6 +375,8 @@ impl<'a> Attempts<'a> {
         }
         // The quota of a caller is the same everywhere; the queues of a node are its own.
         let is_everywhere = error.code == codes::QUOTA_EXCEEDED;
+        // During an election the reachable nodes refuse for a moment. The failed leader would use up the deadline.
+        let has_untried = has_untried && !self.routing.has_only_unreachable_left(&self.tried);
         if is_read && !is_everywhere && (has_another || has_untried && error.grpc != tonic::Code::ResourceExhausted) {
             return Next::AtOnce(Cause::Retry);
         }

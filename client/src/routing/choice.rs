@@ -80,6 +80,13 @@ impl Routing {
         self.pick_in_favour(&self.candidates(now), tried, now)
     }
 
+    /// True if the nodes that are not among `tried` are all unreachable, while one of `tried` is not.
+    pub fn has_only_unreachable_left(&self, tried: &[Arc<Node>]) -> bool {
+        let candidates = self.candidates(Instant::now());
+        let mut reachable = candidates.iter().filter(|candidate| !candidate.is_unreachable).peekable();
+        reachable.peek().is_some() && reachable.all(|candidate| is_among(tried, &candidate.node))
+    }
+
     fn pick_in_favour(&self, candidates: &[Candidate], tried: &[Arc<Node>], now: Instant) -> Option<Arc<Node>> {
         for is_near in [true, false] {
             let here: Vec<&Candidate> = candidates

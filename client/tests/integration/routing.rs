@@ -324,6 +324,23 @@ async fn a_node_without_a_quorum_is_read_from_only_when_no_other_has_one() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_read_that_is_refused_during_an_election_does_not_wait_for_the_silent_leader() {
+    let cluster = FakeCluster::in_memory(3);
+    let (client, get) = practised(&cluster, Duration::from_millis(5)).await;
+    cluster.behave(1, |node| node.hangs = true);
+    while trouble(&client, "n1:1") != Some(Trouble::Unreachable) {
+        client.get(get.clone()).await.unwrap();
+    }
+    let detail = || pb::ErrorDetail { code: "NO_QUORUM".into(), retryable: true, ..Default::default() };
+    for id in [2, 3] {
+        cluster.behave(id, |node| node.errors = [refusal(Code::Unavailable, detail())].into());
+    }
+    let started = Instant::now();
+    client.get(get).await.unwrap();
+    assert!(started.elapsed() < Duration::from_millis(100), "{:?}", started.elapsed());
+}
+
+#[tokio::test(start_paused = true)]
 async fn with_most_nodes_silent_reads_go_to_those_that_answer_though_they_have_no_quorum() {
     let cluster = FakeCluster::in_memory(5);
     let (client, get) = practised(&cluster, Duration::from_millis(5)).await;
