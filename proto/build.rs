@@ -20,6 +20,7 @@ fn main() -> Result<(), Box<dyn Error>> {
         "hits",
         "agreements",
         "rules",
+        "sources",
         "audit",
         "statistics",
         "cluster",

@@ -90,6 +90,14 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.instance }} writes faster than it compacts: searches slow down, and erased data stays on disk longer."
+      - alert: AlertStoreSourceStale
+        expr: |
+          time() - max by (source, authority) (alertstore_source_synced_seconds{job="alertstore"})
+          > max by (source, authority) (alertstore_source_max_age_seconds{job="alertstore"} > 0)
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: "The last complete sync of {{ $labels.source }} was {{ $value | humanizeDuration }} ago, so searches report 'not fully searched'. Ask {{ $labels.authority }} to run alertctl sync."
       - alert: AlertStoreOverloaded
         expr: rate(alertstore_overloads_total{job="alertstore"}[5m]) > 0
         for: 5m

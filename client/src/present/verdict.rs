@@ -109,6 +109,7 @@ fn shortfall(source: &pb::SourceAnswer) -> Option<String> {
         pb::SourceStatus::Unavailable => because("is unavailable"),
         pb::SourceStatus::TimedOut => because("did not answer in time"),
         pb::SourceStatus::NotEntitled => because("may not be searched by this caller"),
+        pb::SourceStatus::Stale => because("is out of date"),
         pb::SourceStatus::Unspecified => because("did not say whether it was searched"),
     }
 }
@@ -175,6 +176,7 @@ mod tests {
             pb::SourceStatus::Unavailable,
             pb::SourceStatus::TimedOut,
             pb::SourceStatus::NotEntitled,
+            pb::SourceStatus::Stale,
         ] {
             let verdict = verdict(&[complete.clone(), source("INTERPOL", status, 0)]);
             assert!(!verdict.is_complete());

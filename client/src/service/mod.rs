@@ -6,5 +6,6 @@ mod audit;
 mod hits;
 mod policy;
 mod search;
+mod sources;
 
 pub use self::attachments::{Attachment, NewAttachment};

@@ -89,6 +89,10 @@ pub const HIT_ANSWERS_RESERVED: usize = 16;
 pub const FEED_DAYS_DEFAULT: u32 = 30;
 /// Most days that retention rules may keep a change in the feed.
 pub const FEED_DAYS_MAX: u32 = 3660;
+/// Most source records. `apply` depends on it, so a change needs a feature version.
+pub const SOURCE_RECORDS_MAX: usize = 256;
+/// Maximum age of a new source record that states none, in milliseconds. `apply` depends on it too.
+pub const SOURCE_MAX_AGE_DEFAULT_MS: u64 = 7 * 24 * 60 * 60 * 1000;
 /// Most feed entries dropped by one command.
 pub const FEED_ENTRIES_COMPACTED_AT_ONCE: usize = 4096;
 /// Most alerts that one step of building the next index takes: the writer waits for a step.

@@ -5,7 +5,8 @@ use alert_core::pb::{
     audit_service_server::AuditServiceServer, cluster_service_server::ClusterServiceServer,
     feed_service_server::FeedServiceServer, hit_service_server::HitServiceServer,
     rule_service_server::RuleServiceServer, search_service_server::SearchServiceServer,
-    statistics_service_server::StatisticsServiceServer, topology_service_server::TopologyServiceServer,
+    source_service_server::SourceServiceServer, statistics_service_server::StatisticsServiceServer,
+    topology_service_server::TopologyServiceServer,
 };
 use futures::stream;
 use tokio::sync::watch;
@@ -58,6 +59,7 @@ pub async fn serve(
     let routes = services! { api:
         AlertServiceServer SearchServiceServer FeedServiceServer HitServiceServer AgreementServiceServer
         RuleServiceServer AuditServiceServer StatisticsServiceServer TopologyServiceServer ClusterServiceServer
+        SourceServiceServer
     };
     let routes = routes.add_service(health).add_service(reflection_v1()).add_service(reflection_v1alpha());
 

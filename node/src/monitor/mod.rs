@@ -2,6 +2,7 @@
 
 mod machine;
 mod node;
+mod sources;
 
 pub use machine::watch_machine;
 pub use node::watch_node;

@@ -30,11 +30,13 @@ pub async fn watch_node(
     stopping: CancellationToken,
 ) {
     let mut members = BTreeSet::new();
+    let mut sources = super::sources::SourceGauges::default();
     loop {
         let failure = node.failure();
         let words = failure.clone().unwrap_or_else(|| "running".into());
         health.set_live("consensus", failure.is_none(), words);
         look(&node, &health, serves_without_quorum, &mut members).await;
+        sources.update(&node).await;
         let unwritable = audit_failure.borrow().clone();
         health.set_ready("audit", unwritable.is_none(), unwritable.as_deref().unwrap_or("written and synced"));
         if let Some(reason) = unwritable

@@ -59,6 +59,10 @@ metrics! {
     IS_LEADER: gauge = "alertstore_is_leader";
     /// Records, by state.
     ALERTS: gauge = "alertstore_alerts";
+    /// Time of a source's last complete sync, in seconds since the Unix epoch, by source and authority.
+    SOURCE_SYNCED: gauge = "alertstore_source_synced_seconds";
+    /// Age at which a source is stale, in seconds, by source and authority; 0 = never.
+    SOURCE_MAX_AGE: gauge = "alertstore_source_max_age_seconds";
     /// Sequence number of the last durable audit record.
     AUDIT_SEQUENCE: gauge = "alertstore_audit_sequence";
     /// Upper bound on the staleness of this node's state, in seconds; infinite if no quorum has confirmed it.

@@ -24,6 +24,7 @@ pub mod retention;
 pub mod rules;
 #[cfg(test)]
 pub(crate) mod sample;
+mod source;
 pub(crate) mod subject;
 pub mod validate;
 pub mod victim;
@@ -38,4 +39,5 @@ pub(crate) use record::fields;
 pub use record::{Header, RecordError, Section, StoredAlert, retain_fields, sections, with_section};
 pub use redact::{Redacted, redact, shown_action};
 pub use rules::RuleSet;
+pub use source::{SourceRecord, SourceSync};
 pub use visibility::{Agreement, EVERYWHERE, Sight, UNITED_KINGDOM, Viewer, may_stand_for};

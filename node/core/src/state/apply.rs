@@ -4,7 +4,7 @@
 use super::{
     Meta, View, ViewError, Write, audit,
     command::{Answer, Batch, Command, Outcome, Proposal, Rejection},
-    commands::{hits, links, policy},
+    commands::{hits, links, policy, sources},
     context::{Applied, Context, answered},
     family::{Family, parse_due},
     feed, hash_check, level,
@@ -91,6 +91,10 @@ fn execute_without_rules(writer: &mut Writer<'_>, proposal: &Proposal) -> Option
         Command::ConfirmHash { mark } => hash_check::confirm(writer, *mark),
         Command::SetTime { to_ms } => set_time(writer, *to_ms),
         Command::RetireAudit { before_ms } => audit::retire(writer, proposal.caller.as_ref(), *before_ms),
+        Command::PutSource { system, sync, max_age_ms } => {
+            sources::put(writer, proposal.caller.as_ref(), system, *sync, *max_age_ms)
+        }
+        Command::ForgetSource { system } => sources::forget(writer, proposal.caller.as_ref(), system),
         _ => return None,
     })
 }
@@ -128,6 +132,8 @@ fn execute(step: &mut Context<'_, '_>, command: Command) -> Applied {
         | Command::ConfirmHash { .. }
         | Command::SetTime { .. }
         | Command::RetireAudit { .. }
+        | Command::PutSource { .. }
+        | Command::ForgetSource { .. }
         | Command::Enable { .. } => unreachable!("done by execute_without_rules"),
         Command::Create { id, alert, as_draft } => step.create(id, alert, as_draft),
         Command::Update { id, expected_version, alert } => step.update(id, expected_version, alert),

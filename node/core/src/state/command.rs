@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use super::HashMark;
 use crate::{
-    alert::{AlertId, Caller, attachment::ContentHash},
+    alert::{AlertId, Caller, SourceSync, attachment::ContentHash},
     codec,
 };
 
@@ -145,6 +145,10 @@ pub enum Command {
     SetTime { to_ms: u64 },
     /// Allows all nodes to delete audit records from before this time.
     RetireAudit { before_ms: u64 },
+    /// Creates or changes the caller's record of a source. `None` keeps the current value.
+    PutSource { system: String, sync: Option<SourceSync>, max_age_ms: Option<u64> },
+    /// Deletes the caller's record of a source.
+    ForgetSource { system: String },
 }
 
 /// What a command came to; kept under its request id.

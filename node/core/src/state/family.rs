@@ -55,7 +55,7 @@ families! {
     Hits = "hits", true;
     /// Agreement id -> agreement.
     Agreements = "agreements", true;
-    /// Rule kind -> the rules in force; (kind, 'n') -> those that wait for their index.
+    /// Rule kind -> the rules in force; (kind, 'n') -> those that wait for their index; 's' -> the source records.
     Rules = "rules", true;
     /// Identifier, with look-alikes folded.
     Number = "number", false;
@@ -228,6 +228,9 @@ pub fn rules(kind: i32) -> Vec<u8> {
 pub fn next_rules(kind: i32) -> Vec<u8> {
     vec![kind as u8, b'n']
 }
+
+/// [`Family::Rules`]: all source records, as one value.
+pub const SOURCE_RECORDS: &[u8] = b"s";
 
 /// What falls due; part of the key of [`Family::Expiry`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

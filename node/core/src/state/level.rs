@@ -13,13 +13,16 @@ use super::{
 use crate::codec;
 
 /// The highest level that this release knows.
-pub const COMMAND_LEVEL: u32 = 1;
+pub const COMMAND_LEVEL: u32 = 2;
+/// The feature version that introduced source records.
+pub const SOURCE_RECORDS_LEVEL: u32 = 2;
 
 impl Command {
     /// The feature version that introduced it.
     pub fn level(&self) -> u32 {
         match self {
             Self::MarkHash | Self::ConfirmHash { .. } | Self::SetTime { .. } | Self::RetireAudit { .. } => 1,
+            Self::PutSource { .. } | Self::ForgetSource { .. } => SOURCE_RECORDS_LEVEL,
             _ => 0,
         }
     }

@@ -21,7 +21,7 @@ pub struct Meta {
     pub state_hash: u128,
     /// The number that the next new label gets.
     pub next_label: u32,
-    /// Revision at which any rules last changed.
+    /// Revision at which any rules or source records last changed.
     pub rules_revision: u64,
     /// Revision at which any agreement last changed.
     pub agreements_revision: u64,

@@ -37,6 +37,7 @@ pub use commands::{
     hits::{Hits, read_hit, scan_hits},
     links::read_links_of,
     policy::{read_agreement, read_agreements},
+    sources::read_source_records,
     upsert::read_source,
 };
 pub use erasures::{Erasure, erase_again, read_erasures};
@@ -45,7 +46,7 @@ pub use feed::{
 };
 pub use hash_check::{Divergence, HashMark, read_divergence, read_hash_mark};
 pub use indexing::{IndexBuild, IndexWork, index_families, index_work, normaliser_in_force};
-pub use level::{COMMAND_LEVEL, read_command_level};
+pub use level::{COMMAND_LEVEL, SOURCE_RECORDS_LEVEL, read_command_level};
 pub use meta::Meta;
 pub use migration::{MIGRATIONS, Migration, MigrationStep, read_layout};
 pub use origin::{Origin, read_reference};

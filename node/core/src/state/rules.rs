@@ -7,6 +7,7 @@ use prost::Message;
 use super::{
     Meta, View, ViewError,
     command::{Command, Outcome},
+    commands::sources::read_source_records,
     context::{Applied, undecodable},
     family,
     family::Family,
@@ -54,7 +55,8 @@ pub fn read_rules(view: &dyn View) -> Result<Option<RuleSet>, ViewError> {
     if documents.is_empty() {
         return Ok(None);
     }
-    Ok(Some(rule_set(documents)?.with_next_profile(read_next_profile(view)?)))
+    let rules = rule_set(documents)?.with_next_profile(read_next_profile(view)?);
+    Ok(Some(rules.with_sources(read_source_records(view)?)))
 }
 
 /// The rules of the cluster. A node that finds a fault in them is of another release than those that decide by them: it

@@ -213,6 +213,8 @@ public_requests! {
     EndAgreementRequest;
     PutRulesRequest;
     GetRulesRequest;
+    PutSourceRequest;
+    ListSourcesRequest;
     WhoSawRequest;
     WhatDidAskRequest;
     VerifyAuditRequest;

@@ -46,6 +46,7 @@ const BUREAU: &[Role] = &[Role::Bureau];
 const POLICY: &[Role] = &[Role::Policy];
 const AUDITOR: &[Role] = &[Role::Auditor];
 const RULE_READERS: &[Role] = &[Role::Policy, Role::Bureau, Role::Search, Role::SearchOpen];
+const SOURCE_READERS: &[Role] = &[Role::Policy, Role::Operator, Role::Bureau, Role::Search, Role::SearchOpen];
 const OPERATOR: &[Role] = &[Role::Operator];
 const COUNTERS: &[Role] = &[Role::Bureau, Role::Policy];
 
@@ -110,6 +111,8 @@ operations! {
     END_AGREEMENT = "AgreementService"/"End", "end-agreement", Kind::Write, POLICY;
     PUT_RULES = "RuleService"/"Put", "put-rules", Kind::Write, POLICY;
     GET_RULES = "RuleService"/"Get", "get-rules", LINEARIZABLE, RULE_READERS;
+    PUT_SOURCE = "SourceService"/"Put", "put-source", Kind::Write, BUREAU;
+    LIST_SOURCES = "SourceService"/"List", "list-sources", LINEARIZABLE, SOURCE_READERS;
     WHO_SAW = "AuditService"/"WhoSaw", "who-saw", LINEARIZABLE, AUDITOR;
     WHAT_DID_ASK = "AuditService"/"WhatDidAsk", "what-did-ask", LINEARIZABLE, AUDITOR;
     VERIFY_AUDIT = "AuditService"/"Verify", "verify-audit", LINEARIZABLE, AUDITOR;

@@ -10,4 +10,5 @@ pub(super) mod hits;
 pub(super) mod rules;
 pub(super) mod search;
 pub(super) mod search_batch;
+pub(super) mod sources;
 pub(super) mod statistics;

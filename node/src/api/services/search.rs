@@ -173,6 +173,7 @@ impl Api {
         let (mut answers, mut disclosed) = (Vec::new(), Vec::new());
         if asked.is_empty() || asked.iter().any(|source| source.eq_ignore_ascii_case(SOURCE)) {
             answers.push(self.ask(reading, query, max_candidates, gone, &mut disclosed)?);
+            answers.extend(self.stale_sources(reading)?);
         }
         for source in asked.iter().filter(|source| !source.eq_ignore_ascii_case(SOURCE)) {
             answers.push(pb::SourceAnswer {

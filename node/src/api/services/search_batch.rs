@@ -156,6 +156,7 @@ impl Api {
         let labels = self.labels(reading);
         let profile = reading.rules.search_profile();
         let mut batch = Batch::new(&*reading.handle.view, reading.normaliser, &reading.viewer, &labels, profile)?;
+        let stale = self.stale_sources(reading)?;
         let (mut disclosed, mut left, mut bytes) = (Vec::new(), Vec::new(), 0);
         for (keyed, query) in waiting {
             gone.check()?;
@@ -164,7 +165,8 @@ impl Api {
                 continue;
             }
             let found = batch.search(&query, SearchLimits { max_candidates, except: None })?;
-            let sources = vec![source_answer(reading, found, &mut disclosed)?];
+            let mut sources = vec![source_answer(reading, found, &mut disclosed)?];
+            sources.extend_from_slice(&stale);
             let key = keyed.key.clone();
             let answer = pb::KeyedAnswer { key, sources, warnings: query.warnings, ..Default::default() };
             bytes += answer.encoded_len();

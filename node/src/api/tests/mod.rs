@@ -15,6 +15,7 @@ mod promise;
 mod reading;
 mod refusals;
 mod serving;
+mod sources;
 mod spelling;
 mod watching;
 mod world;

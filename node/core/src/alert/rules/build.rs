@@ -47,6 +47,7 @@ pub(super) fn from_documents(documents: impl IntoIterator<Item = pb::Rules>) -> 
         minimum_fields: scoped(parts.minimum_fields.1.rules, |rule| (&rule.category, &rule.source)),
         search_profile: parts.search_profile.1,
         next_profile: None,
+        sources: Vec::new(),
         sight_hash: sight_hash(&lists),
         lists,
         categories,

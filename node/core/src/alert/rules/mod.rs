@@ -13,7 +13,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 pub use codes::{Category, CodeList, CodeStatus, Entry, attributes, lists};
 
-use super::{EVERYWHERE, Partition};
+use super::{EVERYWHERE, Partition, SourceRecord};
 use crate::{limits, pb};
 
 /// Least urgent; also that of an unknown category.
@@ -51,6 +51,7 @@ pub struct RuleSet {
     search_profile: pb::SearchProfile,
     /// A whole document: version and profile.
     next_profile: Option<pb::Rules>,
+    sources: Vec<SourceRecord>,
 }
 
 impl RuleSet {
@@ -169,6 +170,17 @@ impl RuleSet {
     pub fn with_next_profile(mut self, document: Option<pb::Rules>) -> Self {
         self.next_profile = document;
         self
+    }
+
+    /// The same rules, with the records of the synchronised sources.
+    pub fn with_sources(mut self, sources: Vec<SourceRecord>) -> Self {
+        self.sources = sources;
+        self
+    }
+
+    /// The records of the synchronised sources.
+    pub fn sources(&self) -> &[SourceRecord] {
+        &self.sources
     }
 
     /// The document of the search profile that waits for its index.

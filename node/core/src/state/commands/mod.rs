@@ -7,5 +7,6 @@ pub(super) mod hits;
 pub(super) mod links;
 pub(super) mod policy;
 pub(super) mod remove;
+pub(super) mod sources;
 pub(super) mod subject;
 pub(super) mod upsert;

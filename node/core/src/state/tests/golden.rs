@@ -81,7 +81,14 @@ fn commands() -> Vec<Command> {
         Command::ConfirmHash { mark: crate::state::HashMark { round: 300, hash: 5 } },
         Command::SetTime { to_ms: 300 },
         Command::RetireAudit { before_ms: 300 },
+        put_source(),
+        Command::ForgetSource { system: text("LIST") },
     ]
+}
+
+fn put_source() -> Command {
+    let sync = crate::alert::SourceSync { list_date_ms: Some(300), entries: 7, rejected: 1 };
+    Command::PutSource { system: text("LIST"), sync: Some(sync), max_age_ms: Some(70_000) }
 }
 
 /// One of each, in the order in which they are declared.
@@ -202,6 +209,10 @@ fn golden() -> String {
             writeln!(lines, "{} {} {value}", family.name(), HEXLOWER.encode(key)).unwrap();
         }
     }
+    let mut store = Store::new();
+    store.run(put_source()).unwrap();
+    let records = store.view.entries(Family::Rules).find(|(key, _)| *key == crate::state::family::SOURCE_RECORDS);
+    writeln!(lines, "source records {}", shown(records.unwrap().1)).unwrap();
     lines
 }
 

@@ -1,0 +1,52 @@
+//! The replicated record of a source that is synchronised with a published list.
+
+use serde::{Deserialize, Serialize};
+
+use super::{Caller, Label, Role, RuleSet, UNITED_KINGDOM, Viewer};
+use crate::pb;
+
+/// A complete sync, as the bureau reports it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SourceSync {
+    /// The publisher's date of the list, in milliseconds since 1970.
+    pub list_date_ms: Option<u64>,
+    /// Entries in the list.
+    pub entries: u64,
+    /// Entries that could not be stored.
+    pub rejected: u64,
+}
+
+/// The state of one source. Each bureau has its own record, so none can mark another's source as fresh or stale.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SourceRecord {
+    /// `Source.system`; compared without case.
+    pub system: String,
+    /// The United Kingdom authority whose bureau synchronises the source.
+    pub authority: String,
+    /// The last complete sync.
+    pub sync: SourceSync,
+    /// Replicated time of that sync.
+    pub synced_at_ms: u64,
+    /// 0 = never stale.
+    pub max_age_ms: u64,
+}
+
+impl SourceRecord {
+    /// True if the last complete sync is older than the maximum age.
+    pub fn is_stale(&self, now_ms: u64) -> bool {
+        self.max_age_ms > 0 && now_ms.saturating_sub(self.synced_at_ms) > self.max_age_ms
+    }
+
+    /// True if `label` is that of an active alert which this source's bureau keeps under this source.
+    pub fn covers(&self, label: &Label, rules: &RuleSet) -> bool {
+        let keeper = || Caller {
+            country: UNITED_KINGDOM.into(),
+            authority: self.authority.clone(),
+            system: String::new(),
+            role: Role::Bureau,
+        };
+        label.state == pb::AlertState::Active as i32
+            && label.source.eq_ignore_ascii_case(&self.system)
+            && Viewer::of_authority(keeper(), None, rules).owns(label)
+    }
+}

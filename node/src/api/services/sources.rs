@@ -1,0 +1,141 @@
+//! Source records, and the stale sources that a search reports.
+
+use std::time::Duration;
+
+use alert_core::{
+    alert::{
+        Role, Sight, SourceRecord, SourceSync,
+        rules::lists,
+        time::{from_ms, iso_text},
+    },
+    limits::CODE_BYTES_MAX,
+    pb::{self, source_service_server::SourceService},
+    state::{SOURCE_RECORDS_LEVEL, command::Command, read_command_level},
+};
+use tonic::{Request, Response, Status};
+
+use crate::api::{
+    errors::{ApiError, ApiResult, duration},
+    pipeline::{
+        read::Reading,
+        redact::time_ms,
+        unary::{Api, Operate},
+    },
+    request::{
+        call::Call,
+        operations::{self, Operation},
+    },
+};
+
+#[tonic::async_trait]
+impl SourceService for Api {
+    async fn put(&self, request: Request<pb::PutSourceRequest>) -> Result<Response<pb::PutSourceResponse>, Status> {
+        self.unary(request).await
+    }
+
+    async fn list(
+        &self,
+        request: Request<pb::ListSourcesRequest>,
+    ) -> Result<Response<pb::ListSourcesResponse>, Status> {
+        self.unary(request).await
+    }
+}
+
+impl Operate for pb::PutSourceRequest {
+    const OPERATION: &'static Operation = &operations::PUT_SOURCE;
+    type Reply = pb::PutSourceResponse;
+
+    async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
+        let here = api.here(call).await?;
+        let judged = command(self, &here).map(|command| (command, Vec::new()));
+        let (done, _) = api.propose_judged(call, &here, judged).await?;
+        Ok(pb::PutSourceResponse { answer: Some(api.written(call, &done).await?) })
+    }
+}
+
+fn command(request: &pb::PutSourceRequest, here: &Reading) -> ApiResult<Command> {
+    let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b"-_./:+".contains(&byte);
+    if !(1..=CODE_BYTES_MAX).contains(&request.source.len()) || !request.source.bytes().all(is_plain) {
+        let message = format!("must be 1 to {CODE_BYTES_MAX} letters, digits or - _ . / : +");
+        return Err(ApiError::field("source", "BAD_FORMAT", message));
+    }
+    let system = here.rules.resolve(lists::SOURCE_SYSTEM, &request.source).to_owned();
+    if request.forget == (request.sync.is_some() || request.max_age.is_some()) {
+        return Err(ApiError::field("forget", "INVALID", "give either forget, or a sync or a maximum age"));
+    }
+    if request.forget {
+        return Ok(Command::ForgetSource { system });
+    }
+    let sync = request.sync.map(|pb::SourceSync { list_date, entries, rejected }| {
+        time_ms("sync.list_date", &list_date).map(|list_date_ms| SourceSync { list_date_ms, entries, rejected })
+    });
+    let max_age_ms = request.max_age.map(|age| {
+        let ms = Duration::try_from(age).ok().and_then(|age| u64::try_from(age.as_nanos().div_ceil(1_000_000)).ok());
+        ms.ok_or_else(|| ApiError::field("max_age", "OUT_OF_RANGE", "is negative or too long"))
+    });
+    Ok(Command::PutSource { system, sync: sync.transpose()?, max_age_ms: max_age_ms.transpose()? })
+}
+
+impl Operate for pb::ListSourcesRequest {
+    const OPERATION: &'static Operation = &operations::LIST_SOURCES;
+    type Reply = pb::ListSourcesResponse;
+
+    async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
+        let reading = api.reading(call, self.read.as_ref()).await?;
+        let caller = reading.viewer.caller();
+        let mut sources = Vec::new();
+        for record in reading.rules.sources() {
+            let is_own = caller.role == Role::Bureau && caller.authority == record.authority;
+            if is_own || matches!(caller.role, Role::Policy | Role::Operator) || api.relies_on(&reading, record)? {
+                sources.push(to_proto(record, reading.now_ms));
+            }
+        }
+        let is_enabled = read_command_level(&*reading.handle.view)? >= SOURCE_RECORDS_LEVEL;
+        let answer = Some(api.disclose(call, &reading, Vec::new()).await?);
+        Ok(pb::ListSourcesResponse { answer, sources, is_enabled })
+    }
+}
+
+fn to_proto(record: &SourceRecord, now_ms: u64) -> pb::SourceRecord {
+    let SourceSync { list_date_ms, entries, rejected } = record.sync;
+    pb::SourceRecord {
+        source: record.system.clone(),
+        authority: record.authority.clone(),
+        last_sync: Some(pb::SourceSync { list_date: list_date_ms.map(from_ms), entries, rejected }),
+        synced_at: Some(from_ms(record.synced_at_ms)),
+        max_age: (record.max_age_ms > 0).then(|| duration(Duration::from_millis(record.max_age_ms))),
+        is_stale: record.is_stale(now_ms),
+    }
+}
+
+impl Api {
+    /// One answer for each stale source that the caller relies on. It reads no state unless a source is stale.
+    pub(super) fn stale_sources(&self, reading: &Reading) -> ApiResult<Vec<pb::SourceAnswer>> {
+        let mut answers = Vec::new();
+        for record in reading.rules.sources() {
+            if record.is_stale(reading.now_ms) && self.relies_on(reading, record)? {
+                answers.push(pb::SourceAnswer {
+                    source: record.system.clone(),
+                    as_of: Some(from_ms(record.synced_at_ms)),
+                    status: pb::SourceStatus::Stale as i32,
+                    reason: format!("its last complete sync was at {}", iso_text(record.synced_at_ms)),
+                    ..Default::default()
+                });
+            }
+        }
+        Ok(answers)
+    }
+
+    /// True if the source has, or once had, an active alert with a label that the caller may see. For any other caller
+    /// the source does not exist.
+    fn relies_on(&self, reading: &Reading, record: &SourceRecord) -> ApiResult<bool> {
+        let labels = self.labels(reading);
+        for id in 0..reading.handle.meta.next_label {
+            let label = labels.get(id)?;
+            if record.covers(&label, &reading.rules) && reading.viewer.sight(&label) != Sight::Hidden {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+}

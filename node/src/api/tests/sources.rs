@@ -1,0 +1,117 @@
+//! Source records, and the verdict of a search while a source is stale.
+
+use std::sync::atomic::Ordering;
+
+use alert_core::{
+    alert::{Caller, Role},
+    pb::{self, source_service_client::SourceServiceClient},
+    state::{SOURCE_RECORDS_LEVEL, command::Command},
+};
+
+use super::{World, caller, change, context, nca, partner, person, refusal_code, search, under};
+
+const HOUR_MS: u64 = 3_600_000;
+
+fn synced(sequence: u64, source: &str) -> pb::PutSourceRequest {
+    pb::PutSourceRequest {
+        context: change(sequence),
+        source: source.into(),
+        sync: Some(pb::SourceSync { entries: 1, ..Default::default() }),
+        max_age: Some(prost_types::Duration { seconds: 3600, nanos: 0 }),
+        forget: false,
+    }
+}
+
+async fn put(world: &World, caller: Caller, request: pb::PutSourceRequest) {
+    SourceServiceClient::new(world.channel(caller).await).put(request).await.unwrap();
+}
+
+async fn list(world: &World, caller: Caller) -> pb::ListSourcesResponse {
+    let request = pb::ListSourcesRequest { context: context(), read: None };
+    SourceServiceClient::new(world.channel(caller).await).list(request).await.unwrap().into_inner()
+}
+
+/// The stale sources of a search. A batch must name the same ones.
+async fn stale(world: &World, caller: Caller) -> Vec<String> {
+    let context = if caller.role == Role::Partner { under("fr-1") } else { context() };
+    let request = search(context.clone());
+    let queries = vec![pb::KeyedQuery { key: "1".into(), query: request.query.clone() }];
+    let mut client = world.search(caller).await;
+    let sources = client.search(request).await.unwrap().into_inner().sources;
+    let batch = futures::stream::iter([pb::SearchBatchRequest { context, queries, ..Default::default() }]);
+    let batch = client.search_batch(batch).await.unwrap().into_inner().message().await.unwrap().unwrap();
+    assert_eq!(batch.answers[0].sources[1..], sources[1..]);
+    assert_eq!(sources[0].status(), pb::SourceStatus::Complete);
+    assert!(sources[1..].iter().all(|source| source.status() == pb::SourceStatus::Stale));
+    sources[1..].iter().map(|source| source.source.clone()).collect()
+}
+
+fn world_with(alerts: &[(&str, &str)]) -> World {
+    let world = World::new();
+    for (number, (source, category)) in (1..).zip(alerts) {
+        let mut alert = person(number.into(), category);
+        alert.core.as_mut().unwrap().source.as_mut().unwrap().system = (*source).into();
+        world.create_alert(number, alert);
+    }
+    world
+}
+
+#[tokio::test]
+async fn a_stale_source_is_named_only_to_callers_that_may_see_its_alerts() {
+    let world = world_with(&[("COVERT", "discreet-check"), ("MISSING", "missing"), ("WANTED", "arrest")]);
+    world.agree("fr-1");
+    for (sequence, source) in (1..).zip(["COVERT", "MISSING", "WANTED"]) {
+        put(&world, nca(), synced(sequence, source)).await;
+    }
+    let (search, open) = (caller(Role::Search, "met"), caller(Role::SearchOpen, "met"));
+    world.clock.0.fetch_add(HOUR_MS, Ordering::Relaxed);
+    assert_eq!(stale(&world, search.clone()).await, [""; 0]);
+    world.clock.0.fetch_add(1, Ordering::Relaxed);
+    assert_eq!(stale(&world, search.clone()).await, ["COVERT", "MISSING", "WANTED"]);
+    assert_eq!(stale(&world, open.clone()).await, ["MISSING", "WANTED"]);
+    assert_eq!(stale(&world, partner()).await, ["WANTED"]);
+    let listed = list(&world, open).await.sources;
+    assert_eq!(
+        Vec::from_iter(listed.iter().map(|it| (&*it.source, it.is_stale))),
+        [("MISSING", true), ("WANTED", true)]
+    );
+    assert_eq!(list(&world, caller(Role::Operator, "x")).await.sources.len(), 3);
+
+    put(&world, nca(), synced(4, "wanted")).await;
+    put(&world, nca(), pb::PutSourceRequest { sync: None, max_age: None, forget: true, ..synced(5, "COVERT") }).await;
+    assert_eq!(stale(&world, search.clone()).await, ["MISSING"]);
+    let never = Some(prost_types::Duration::default());
+    put(&world, nca(), pb::PutSourceRequest { sync: None, max_age: never, ..synced(6, "MISSING") }).await;
+    assert_eq!(stale(&world, search).await, [""; 0]);
+}
+
+#[tokio::test]
+async fn a_bureau_cannot_make_the_source_of_another_fresh_or_stale() {
+    let world = world_with(&[("A", "arrest"), ("B", "arrest")]);
+    let met = || caller(Role::Bureau, "met");
+    put(&world, nca(), synced(1, "A")).await;
+    put(&world, met(), synced(1, "B")).await;
+    world.clock.0.fetch_add(2 * HOUR_MS, Ordering::Relaxed);
+    put(&world, met(), synced(2, "A")).await;
+    assert_eq!(stale(&world, caller(Role::Search, "met")).await, ["A"]);
+}
+
+#[tokio::test]
+async fn invalid_changes_are_rejected_and_the_list_reports_the_feature_version() {
+    let world = World::new();
+    let mut sources = SourceServiceClient::new(world.channel(nca()).await);
+    let negative = Some(prost_types::Duration { seconds: -1, nanos: 0 });
+    for (request, code) in [
+        (synced(1, "two words"), "REQUEST_INVALID"),
+        (pb::PutSourceRequest { forget: true, ..synced(2, "A") }, "REQUEST_INVALID"),
+        (pb::PutSourceRequest { max_age: negative, ..synced(3, "A") }, "REQUEST_INVALID"),
+        (pb::PutSourceRequest { sync: None, ..synced(4, "A") }, "NOT_FOUND"),
+    ] {
+        assert_eq!(refusal_code(sources.put(request).await), code);
+    }
+    assert!(!list(&world, nca()).await.is_enabled);
+    world.run(nca(), Command::Enable { level: SOURCE_RECORDS_LEVEL });
+    assert!(list(&world, nca()).await.is_enabled);
+    assert_eq!(Command::ForgetSource { system: "A".into() }.level(), SOURCE_RECORDS_LEVEL);
+    assert_eq!(Command::PutSource { system: "A".into(), sync: None, max_age_ms: None }.level(), SOURCE_RECORDS_LEVEL);
+}

@@ -1,0 +1,41 @@
+//! Metrics for the age of each synchronised source.
+
+use std::{collections::BTreeSet, time::Duration};
+
+use alert_core::state::read_source_records;
+use metrics::gauge;
+
+use crate::{
+    backend::{Deadline, Level, Store},
+    ops::metric,
+    raft::RaftNode,
+};
+
+const READ_TIMEOUT: Duration = Duration::from_millis(50);
+
+/// The (source, authority) pairs that have gauges.
+#[derive(Default)]
+pub(super) struct SourceGauges(BTreeSet<(String, String)>);
+
+impl SourceGauges {
+    /// Publishes times, not ages, so that the values stay right while the node cannot read its state.
+    pub async fn update(&mut self, node: &RaftNode) {
+        let Ok(handle) = node.read(Level::Local, Deadline::now() + READ_TIMEOUT).await else { return };
+        let Ok(records) = read_source_records(&*handle.view) else { return };
+        let mut forgotten = std::mem::take(&mut self.0);
+        for record in records {
+            let key = (record.system, record.authority);
+            set(&key, record.synced_at_ms, record.max_age_ms);
+            forgotten.remove(&key);
+            self.0.insert(key);
+        }
+        // A gauge cannot be removed. A maximum age of 0 silences the alert rule.
+        forgotten.iter().for_each(|key| set(key, 0, 0));
+    }
+}
+
+fn set((source, authority): &(String, String), synced_at_ms: u64, max_age_ms: u64) {
+    let labels = [("source", source.clone()), ("authority", authority.clone())];
+    gauge!(metric::SOURCE_SYNCED, &labels).set(synced_at_ms as f64 / 1000.0);
+    gauge!(metric::SOURCE_MAX_AGE, &labels).set(max_age_ms as f64 / 1000.0);
+}
