@@ -27,7 +27,11 @@ impl Input {
     /// # Errors
     /// The format is not supported, or the table is too large or corrupt.
     pub fn open(reader: impl Read + Send + 'static) -> Result<Self, Error> {
-        let (mut source, is_unicode) = match content(reader)? {
+        Self::from_content(content(reader)?)
+    }
+
+    pub(crate) fn from_content(content: Content) -> Result<Self, Error> {
+        let (mut source, is_unicode) = match content {
             Content::Zip(source) => return Table::workbook(source.into_stream()).map(Self::Table),
             Content::Text { source, is_unicode } => (source, is_unicode),
         };

@@ -5,15 +5,20 @@
 //! - [`json`] splits NDJSON, JSON arrays and pretty-printed JSON into records.
 //! - [`table`] reads the rows of CSV files and Excel workbooks. It knows nothing about alerts.
 //! - [`alerts`] turns rows into alerts on persons, documents and vehicles.
+//! - [`lists`] reads published watch lists, and turns their entries into alerts.
+//! - [`manifest`] reads passenger and crew lists.
 
 #![warn(missing_docs)]
 
 pub mod alerts;
 mod decode;
 mod error;
+pub mod field;
 mod input;
 pub mod json;
 pub mod limits;
+pub mod lists;
+pub mod manifest;
 mod place;
 mod signature;
 pub mod table;

@@ -1,4 +1,4 @@
-//! All limits of the readers. `docs/importing.md` states them for users.
+//! All limits of the readers. `docs/importing.md` and `docs/watch-lists.md` state them for users.
 
 const MIB: usize = 1024 * 1024;
 
@@ -36,6 +36,34 @@ pub const WORKBOOK_LOADED_BYTES_MAX: usize = 96 * MIB;
 pub const WORKBOOK_DEPTH_MAX: usize = 64;
 /// Longest XML tag with a font name or number format. Excel allows 255 characters.
 pub const WORKBOOK_STYLE_TAG_BYTES_MAX: usize = 1024;
+/// Largest published list, unpacked.
+pub const LIST_BYTES_MAX: u64 = 4 << 30;
+/// Nesting of XML elements in a published list.
+pub const XML_DEPTH_MAX: usize = 32;
+/// XML elements in one entry, which is also limited to [`RECORD_BYTES_MAX`].
+pub const XML_ENTRY_ELEMENTS_MAX: usize = 65_536;
+/// Values in one JSON record of a published list.
+pub const JSON_RECORD_VALUES_MAX: usize = 131_072;
+/// INTERPOL notices on result pages. They stay in memory until their details have been read.
+pub const NOTICE_SUMMARIES_MAX: usize = 100_000;
+/// Values of one kind that are read of one entry.
+pub const ENTRY_ITEMS_MAX: usize = 1024;
+/// Names of one alert: as many as the search index takes.
+pub const ALERT_NAMES_MAX: usize = 256;
+/// Dates of birth of one identity: as many as the search index takes.
+pub const ALERT_DATES_MAX: usize = 16;
+/// Documents of one alert.
+pub const ALERT_NUMBERS_MAX: usize = 256;
+/// Largest passenger list in text.
+pub const MANIFEST_BYTES_MAX: usize = 16 * MIB;
+/// Travellers in one file.
+pub const TRAVELLERS_MAX: usize = 50_000;
+/// Documents, problems or warnings of one traveller.
+pub const TRAVELLER_VALUES_MAX: usize = 16;
+/// Longest EDIFACT segment.
+pub const SEGMENT_BYTES_MAX: usize = 4096;
+/// Elements and components of one EDIFACT segment.
+pub const SEGMENT_VALUES_MAX: usize = 128;
 /// Notes on one file that are reported.
 pub const NOTES_MAX: usize = 100;
 /// Characters of a value that a message quotes.

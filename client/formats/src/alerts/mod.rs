@@ -94,6 +94,42 @@ pub fn read<E: From<Error>>(
     )
 }
 
+/// As [`read`], but a row whose errors are all in descriptive columns, such as a date of birth, is converted without
+/// these cells. Its errors become warnings, and the last argument of `visit` is true.
+///
+/// # Errors
+/// As [`read`].
+pub fn read_leniently<E: From<Error>>(
+    table: &mut Table,
+    options: &Options,
+    mut visit: impl FnMut(Place, Converted, bool) -> Result<(), E>,
+) -> Result<(), E> {
+    let descriptive = [
+        Column::DateOfBirth,
+        Column::Sex,
+        Column::Nationality,
+        Column::PlaceOfBirth,
+        Column::Address,
+        Column::IssuingCountry,
+        Column::IssueDate,
+        Column::ExpiryDate,
+        Column::Colour,
+    ];
+    read(table, options, |place, row| {
+        let errors: Vec<_> = row.faults.iter().filter(|fault| !fault.warning).cloned().collect();
+        let is_descriptive = |error: &pb::Fault| descriptive.iter().any(|column| column.name() == error.field_path);
+        if errors.is_empty() || !errors.iter().all(is_descriptive) {
+            return visit(place, row, false);
+        }
+        let mut cells = row.cells;
+        cells.retain(|(name, _)| errors.iter().all(|error| error.field_path != *name));
+        // The cells have their columns' own names by now.
+        let mut row = convert(&cells, &Options { renamed: Vec::new(), ignored: Vec::new(), ..options.clone() });
+        row.faults.extend(errors.into_iter().map(|error| pb::Fault { warning: true, ..error }));
+        visit(place, row, true)
+    })
+}
+
 /// Converts one row that is given as column names and values, such as a corrected [`Converted::cells`].
 pub fn convert(cells: &[(String, String)], options: &Options) -> Converted {
     let mut values = Values::new(options);

@@ -75,6 +75,13 @@ impl Cell {
     }
 }
 
+impl Row {
+    /// The text of a column; empty if the row has none there.
+    pub fn text(&self, column: usize) -> &str {
+        self.cells.iter().find(|cell| cell.column == column).map_or("", |cell| &cell.text)
+    }
+}
+
 /// The letters of a column, as a spreadsheet shows them: "A" for 0, "AA" for 26.
 pub fn column_letters(column: usize) -> String {
     let before = if column < 26 { String::new() } else { column_letters(column / 26 - 1) };
@@ -103,6 +110,31 @@ impl Table {
     /// True for CSV that is not Unicode, and is read as Windows-1252.
     pub fn is_windows_1252(&self) -> bool {
         matches!(&self.0, Format::Delimited(delimited) if delimited.is_windows_1252)
+    }
+
+    /// Up to `count` rows from the top, to detect a layout. Damage ends them early; a full read reports it.
+    pub(crate) fn first_rows(&mut self, count: usize, is_column: impl Fn(&str) -> bool) -> Vec<Row> {
+        let mut rows = Vec::new();
+        let _: Result<(), Option<Error>> = self.read(is_column, |row| {
+            rows.push(row);
+            if rows.len() < count { Ok(()) } else { Err(None) }
+        });
+        rows
+    }
+
+    /// True if the last row of CSV has fewer cells than the row before it, as in a truncated file.
+    ///
+    /// # Errors
+    /// As [`Table::read`].
+    pub fn ends_in_short_row(&mut self, is_column: impl Fn(&str) -> bool) -> Result<bool, Error> {
+        let mut widths = (None, None);
+        if matches!(self.0, Format::Delimited(_)) {
+            self.read(is_column, |row| {
+                widths = (widths.1, row.width);
+                Ok::<_, Error>(())
+            })?;
+        }
+        Ok(widths.1 < widths.0)
     }
 
     /// Passes each row of each sheet to `visit`, until it returns an error. `is_column` recognises the column names

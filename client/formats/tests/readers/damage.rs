@@ -7,15 +7,15 @@ use crate::files::{PERSONS, Rows, gzip, open, options, records, workbook, workbo
 
 const LINE: &str = r#"{"core":{"source":{"reference":"R/1"},"handling":["a",{"value":"b\"}"}]},"id":""}"#;
 
-type Damage = (Vec<(Index, u8)>, Option<Index>);
+pub type Damage = (Vec<(Index, u8)>, Option<Index>);
 
 /// Bytes to overwrite, mostly with syntax, and perhaps a truncation.
-fn damage() -> impl Strategy<Value = Damage> {
+pub fn damage() -> impl Strategy<Value = Damage> {
     let byte = prop_oneof![any::<u8>(), prop::sample::select(&b"{}[]\",;:\\<>/=\n\r 09A"[..])];
     (vec((any::<Index>(), byte), 1..4), prop::option::weighted(0.2, any::<Index>()))
 }
 
-fn damaged(mut bytes: Vec<u8>, (changes, cut): &Damage) -> Vec<u8> {
+pub fn damaged(mut bytes: Vec<u8>, (changes, cut): &Damage) -> Vec<u8> {
     for (at, byte) in changes {
         *at.get_mut(&mut bytes) = *byte;
     }

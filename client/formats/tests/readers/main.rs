@@ -5,5 +5,7 @@ mod damage;
 mod detection;
 mod files;
 mod json;
+mod lists;
+mod manifests;
 mod tables;
 mod workbooks;

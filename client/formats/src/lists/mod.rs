@@ -1,0 +1,166 @@
+//! Published watch lists: the UK Sanctions List, the UN Consolidated List, INTERPOL's public notices and
+//! FollowTheMoney. Each reader yields [`Entry`] values, and [`Destination`] turns them into alerts.
+//!
+//! A truncated file is an error or an [`Item::Unreadable`], never a shorter list.
+
+mod alert;
+mod entry;
+mod ftm;
+mod interpol;
+mod numbers;
+mod uk;
+mod un;
+mod values;
+mod xml;
+
+use std::{fmt, io::Read};
+
+use alert_base::time::CivilDate;
+use alert_proto::v1 as pb;
+
+pub use self::{
+    alert::Destination,
+    entry::{Charge, Document, Entry, Flaw, Listing, Name, NameKind, Subject},
+};
+use crate::{
+    Error, Input,
+    decode::{Content, content},
+    error::quoted,
+    json::Records,
+    limits::HEAD_BYTES,
+    signature,
+};
+
+const EXPECTED: &str = "expected the UK Sanctions List, the UN Consolidated List, INTERPOL notices, FollowTheMoney, or a \
+                        file that `import` reads";
+
+/// The format of a published list.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Format {
+    /// The UK Sanctions List, as XML or CSV.
+    UkSanctions,
+    /// The UN Security Council Consolidated List, as XML.
+    UnConsolidated,
+    /// INTERPOL's public notices: result pages or details.
+    Interpol,
+    /// FollowTheMoney entities.
+    FollowTheMoney,
+    /// Changes to FollowTheMoney entities. An entity that it does not name is unchanged.
+    FollowTheMoneyDelta,
+}
+
+impl fmt::Display for Format {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.write_str(match self {
+            Self::UkSanctions => "UK Sanctions List",
+            Self::UnConsolidated => "UN Consolidated List",
+            Self::Interpol => "INTERPOL notices",
+            Self::FollowTheMoney => "FollowTheMoney",
+            Self::FollowTheMoneyDelta => "FollowTheMoney delta",
+        })
+    }
+}
+
+/// One finding in a list.
+#[derive(Debug, Clone, PartialEq)]
+pub enum Item {
+    /// A listed person, organisation or object.
+    Entry(Box<Entry>),
+    /// An entry that cannot be read. It is still listed.
+    Unreadable {
+        /// `None` if it is unknown which entry this is.
+        reference: Option<String>,
+        /// Where it is, and what is wrong.
+        cause: String,
+    },
+    /// In a delta: the entry with this reference is no longer listed.
+    Deleted(String),
+    /// In a delta: documents of the entry with this reference, which the delta does not repeat.
+    Documents(String, Vec<Document>),
+}
+
+/// Facts about a whole list.
+#[derive(Debug, Clone, Default, PartialEq)]
+pub struct Summary {
+    /// `None` if no file was a published list.
+    pub format: Option<Format>,
+    /// The publisher's date. Of several files, the oldest.
+    pub date: Option<pb::PartialDate>,
+    /// Why the files hold only a part of the list.
+    pub partial: Option<String>,
+}
+
+type Visit<'a> = &'a mut dyn FnMut(Item) -> Result<(), Error>;
+
+/// Reads one list from one or more files of the same format.
+pub struct Reader {
+    today: CivilDate,
+    summary: Summary,
+    notices: interpol::Notices,
+}
+
+impl Reader {
+    /// `today` decides which dates of birth lie in the future.
+    pub fn new(today: CivilDate) -> Self {
+        Self { today, summary: Summary::default(), notices: interpol::Notices::default() }
+    }
+
+    /// Detects the format and passes each item to `visit`. A file in a format of `import` is returned unread.
+    ///
+    /// # Errors
+    /// The error of `visit`, or the file is truncated, corrupt, too large or of another format. The caller must then
+    /// discard the items that it has received.
+    pub fn read(
+        &mut self,
+        file: impl Read + Send + 'static,
+        mut visit: impl FnMut(Item) -> Result<(), Error>,
+    ) -> Result<Option<Input>, Error> {
+        let mut content = content(file)?;
+        let head = match &mut content {
+            Content::Text { source, .. } => String::from_utf8_lossy(source.head(HEAD_BYTES)?).into_owned(),
+            Content::Zip(_) => String::new(),
+        };
+        let has = |key: &str| head.contains(&format!("\"{key}\""));
+        let is_foreign_json = head.trim_start().starts_with(['{', '[']) && !has("core");
+        let is_ftm = has("schema") && has("properties") || has("op") && has("entity");
+        let (format, date) = match content {
+            Content::Text { source, is_unicode } if head.trim_start().starts_with('<') => {
+                let mut xml = xml::Document::open(source.into_stream(), &head, is_unicode)?;
+                match xml.root.to_lowercase().as_str() {
+                    "designations" => (Format::UkSanctions, uk::read_xml(&mut xml, self.today, &mut visit)?),
+                    "consolidated_list" => (Format::UnConsolidated, un::read(&mut xml, self.today, &mut visit)?),
+                    "html" => return Err(signature::unsupported("an HTML page", "the download may have been refused")),
+                    _ => return Err(signature::unsupported(&format!("XML of {}", quoted(&xml.root)), EXPECTED)),
+                }
+            }
+            Content::Text { source, .. } if is_foreign_json && is_ftm => {
+                ftm::read(source.into_stream(), self.today, &mut visit)?
+            }
+            Content::Text { source, .. } if is_foreign_json && (has("entity_id") || has("_embedded")) => {
+                self.notices.read(Records::new(source.into_stream()), self.today, &mut visit)?;
+                (Format::Interpol, None)
+            }
+            content => match Input::from_content(content)? {
+                Input::Table(mut table) => match uk::is_list(&mut table) {
+                    true => (Format::UkSanctions, uk::read_table(&mut table, self.today, &mut visit)?),
+                    false => return Ok(Some(Input::Table(table))),
+                },
+                json @ Input::Json(_) => return Ok(Some(json)),
+            },
+        };
+        if let Some(earlier) = self.summary.format.replace(format).filter(|earlier| *earlier != format) {
+            return Err(Error::Invalid(format!("its format is {format}, but an earlier file's is {earlier}")));
+        }
+        let dates = self.summary.date.into_iter().chain(date.filter(|date| date.start_of_day().is_some()));
+        self.summary.date = dates.min_by_key(|date| (date.year, date.month, date.day));
+        Ok(None)
+    }
+
+    /// Passes on the items that had to wait for the last file.
+    ///
+    /// # Errors
+    /// The error of `visit`.
+    pub fn finish(self, mut visit: impl FnMut(Item) -> Result<(), Error>) -> Result<Summary, Error> {
+        Ok(Summary { partial: self.notices.finish(&mut visit)?, ..self.summary })
+    }
+}

@@ -1,0 +1,185 @@
+//! Streams an XML document one entry at a time. A document type declaration is refused, so no entity is ever expanded.
+
+use std::io::{BufReader, Read, Take};
+
+use encoding_rs::{Encoding, UTF_8};
+use quick_xml::{
+    escape::resolve_xml_entity,
+    events::{BytesStart, Event},
+};
+
+use crate::{
+    Error,
+    decode::{Stream, transcoded},
+    error::quoted,
+    limits::{LIST_BYTES_MAX, RECORD_BYTES_MAX, XML_DEPTH_MAX, XML_ENTRY_ELEMENTS_MAX},
+    signature,
+};
+
+/// An element with its text and its children. Names have no namespace prefix.
+#[derive(Debug, Default)]
+pub(super) struct Element {
+    pub name: String,
+    pub text: String,
+    children: Vec<Element>,
+}
+
+impl Element {
+    fn new(tag: &BytesStart<'_>) -> Self {
+        let name = tag.local_name();
+        let name: &str = name.as_ref();
+        Self { name: name.to_owned(), ..Self::default() }
+    }
+
+    /// The descendants at a path such as "Names/Name".
+    pub fn all(&self, path: &str) -> Vec<&Element> {
+        path.split('/').fold(vec![self], |parents, name| {
+            parents.into_iter().flat_map(|parent| &parent.children).filter(|child| child.name == name).collect()
+        })
+    }
+
+    /// The trimmed texts at a path, without the empty ones.
+    pub fn texts(&self, path: &str) -> impl Iterator<Item = &str> {
+        self.all(path).into_iter().map(|element| element.text.trim()).filter(|text| !text.is_empty())
+    }
+
+    /// The first text at a path, or "".
+    pub fn first(&self, path: &str) -> &str {
+        self.texts(path).next().unwrap_or_default()
+    }
+}
+
+pub(super) struct Document {
+    pub root: String,
+    /// The root's attribute `dateGenerated`.
+    pub generated: String,
+    reader: quick_xml::Reader<Take<BufReader<Stream>>>,
+    buffer: Vec<u8>,
+    /// Open elements, including the root.
+    depth: usize,
+}
+
+enum Token {
+    Start(Element),
+    Text(String),
+    End,
+    EndOfFile,
+}
+
+impl Document {
+    /// Reads up to the root's start tag. `head` is the start of the text, which may declare its encoding.
+    pub fn open(text: Stream, head: &str, is_unicode: bool) -> Result<Self, Error> {
+        let text: Stream = match declared_encoding(head).filter(|_| !is_unicode) {
+            Some(encoding) => Box::new(transcoded(text, encoding)),
+            None => text,
+        };
+        let mut reader = quick_xml::Reader::from_reader(BufReader::new(text).take(RECORD_BYTES_MAX as u64));
+        reader.config_mut().expand_empty_elements = true;
+        let mut document = Self { root: String::new(), generated: String::new(), reader, buffer: Vec::new(), depth: 0 };
+        while document.root.is_empty() {
+            match document.token()? {
+                Token::Start(root) => document.root = root.name,
+                Token::EndOfFile => return Err(document.damaged("it has no root element")),
+                Token::Text(_) | Token::End => {}
+            }
+        }
+        Ok(document)
+    }
+
+    fn damaged(&self, cause: impl std::fmt::Display) -> Error {
+        let cause: String = cause.to_string().chars().filter(|next| !next.is_control()).take(200).collect();
+        let at = self.reader.buffer_position();
+        Error::Invalid(format!("the XML is truncated or corrupt at byte {at} ({cause}): get an intact copy"))
+    }
+
+    fn token(&mut self) -> Result<Token, Error> {
+        let mut buffer = std::mem::take(&mut self.buffer);
+        buffer.clear();
+        let event = self.reader.read_event_into(&mut buffer);
+        if self.reader.get_ref().limit() == 0 {
+            return Err(Error::TooLarge(format!("an XML entry is larger than {} MiB", RECORD_BYTES_MAX >> 20)));
+        }
+        let token = match event.map_err(|error| self.damaged(error))? {
+            Event::Start(tag) => {
+                self.depth += 1;
+                if self.depth == 1
+                    && let Ok(Some(date)) = tag.try_get_attribute("dateGenerated")
+                {
+                    self.generated = date.value.into_owned();
+                }
+                Token::Start(Element::new(&tag))
+            }
+            Event::End(_) => {
+                self.depth = self.depth.saturating_sub(1);
+                Token::End
+            }
+            Event::Text(text) => Token::Text(text.into_inner().into_owned()),
+            Event::CData(text) => Token::Text(text.into_inner().into_owned()),
+            Event::GeneralRef(name) => Token::Text(match (name.resolve_char_ref(), resolve_xml_entity(&name)) {
+                (Ok(Some(character)), _) => character.into(),
+                (Err(_), _) => char::REPLACEMENT_CHARACTER.into(),
+                (_, Some(text)) => text.into(),
+                _ => return Err(self.damaged(format_args!("the entity {} is not defined", quoted(&name)))),
+            }),
+            Event::DocType(name) if name.trim_start().to_lowercase().starts_with("html") => {
+                return Err(signature::unsupported("an HTML page", "the download may have been refused"));
+            }
+            Event::DocType(_) => {
+                return Err(signature::unsupported("XML with a DOCTYPE", "it can define entities, so it is refused"));
+            }
+            Event::Eof => Token::EndOfFile,
+            _ => Token::Text(String::new()),
+        };
+        self.buffer = buffer;
+        if self.depth > XML_DEPTH_MAX {
+            return Err(Error::TooLarge(format!("the XML is nested more than {XML_DEPTH_MAX} levels deep")));
+        }
+        Ok(token)
+    }
+
+    /// The next element with one of these names, at any depth. `None` after the end of an intact document.
+    pub fn next(&mut self, names: &[&str]) -> Result<Option<Element>, Error> {
+        loop {
+            if self.reader.buffer_position() > LIST_BYTES_MAX {
+                return Err(super::values::too_large());
+            }
+            self.reader.get_mut().set_limit(RECORD_BYTES_MAX as u64);
+            match self.token()? {
+                Token::Start(_) if self.depth == 1 => return Err(self.damaged("a second document follows the first")),
+                Token::Start(element) if names.contains(&element.name.as_str()) => return self.read(element).map(Some),
+                Token::EndOfFile if self.depth == 0 => return Ok(None),
+                Token::EndOfFile => return Err(self.damaged("the list does not end")),
+                _ => {}
+            }
+        }
+    }
+
+    fn read(&mut self, mut element: Element) -> Result<Element, Error> {
+        let (mut parents, mut count) = (Vec::new(), 0);
+        loop {
+            match self.token()? {
+                Token::Start(_) if count == XML_ENTRY_ELEMENTS_MAX => {
+                    return Err(Error::TooLarge(format!("an XML entry has more than {count} elements")));
+                }
+                Token::Start(child) => {
+                    count += 1;
+                    parents.push(std::mem::replace(&mut element, child));
+                }
+                Token::Text(text) => element.text.push_str(&text),
+                Token::End => {
+                    let Some(parent) = parents.pop() else { return Ok(element) };
+                    let child = std::mem::replace(&mut element, parent);
+                    element.children.push(child);
+                }
+                Token::EndOfFile => return Err(self.damaged("an entry does not end")),
+            }
+        }
+    }
+}
+
+/// A legacy encoding that the XML declaration names. Text that still claims UTF-16 has been converted to UTF-8.
+fn declared_encoding(head: &str) -> Option<&'static Encoding> {
+    let (declaration, _) = head.trim_start().strip_prefix("<?xml")?.split_once("?>")?;
+    let label = declaration.split_once("encoding")?.1.split(['"', '\'']).nth(1)?;
+    Encoding::for_label(label.as_bytes()).filter(|encoding| encoding.output_encoding() != UTF_8)
+}
