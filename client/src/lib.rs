@@ -10,6 +10,7 @@
 //! | Feature | Default | Adds |
 //! |---|---|---|
 //! | `json` | yes | the module `json` |
+//! | `screening` | yes | the module `screening`, which reads and screens passenger lists |
 //! | `cli` | yes | the program `alertctl` |
 //!
 //! - `call/`: one unary call: context, request ids, attempts, budgets.
@@ -34,6 +35,8 @@ pub mod metric;
 pub mod present;
 mod random;
 mod routing;
+#[cfg(feature = "screening")]
+pub mod screening;
 mod service;
 mod session;
 mod stream;

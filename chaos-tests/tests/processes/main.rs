@@ -29,4 +29,5 @@ mod stage;
 mod standard_clients;
 mod tool;
 mod visibility;
+mod watch_lists;
 mod wrong_clocks;

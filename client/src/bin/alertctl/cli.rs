@@ -78,6 +78,8 @@ pub enum Format {
     Table,
     /// The API messages in protobuf's canonical JSON.
     Json,
+    /// Comma-separated values; only for `screen`.
+    Csv,
 }
 
 /// A read level by its name.
@@ -106,10 +108,16 @@ impl From<Level> for pb::ReadLevel {
 pub enum Command {
     /// Import alerts from JSON, CSV or an Excel workbook.
     Import(command::import::Import),
+    /// Make one source equal to a published list: add, update, renew and cancel its alerts.
+    Sync(command::sync::Sync),
+    /// Show how old the synchronised sources are.
+    Sources(command::sources::Sources),
     /// Export the alerts visible to you, one JSON alert per line.
     Export(command::export::Export),
     /// Search for a person, document, vehicle, object or any number.
     Search(command::search::Search),
+    /// Check every traveller of a passenger or crew list.
+    Screen(command::screen::Screen),
     /// Show one alert in full.
     Get(command::alert::Get),
     /// List alerts.
@@ -134,6 +142,10 @@ pub enum Command {
     Restrict(command::change::Restrict),
     /// Lift a restriction.
     Lift(command::change::Lift),
+    /// Give a foreign alert's action effect in the United Kingdom.
+    Certify(command::certify::Certify),
+    /// Withdraw a foreign alert's effect in the United Kingdom.
+    Withdraw(command::certify::Withdraw),
     /// End alerts, leaving a tombstone without personal data.
     Cancel(command::change::Cancel),
     /// Remove alerts and their history permanently.

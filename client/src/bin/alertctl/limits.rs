@@ -32,6 +32,12 @@ pub const IMPORT_ENTRY_BYTES: usize = KIB;
 pub const IMPORT_READ_AHEAD: usize = 1024;
 /// Concurrent validation calls of `import --check`.
 pub const CHECK_CALLS_IN_FLIGHT: usize = 32;
+/// Concurrent calls of `sync` that renew, cancel or revive an alert.
+pub const SYNC_CALLS_IN_FLIGHT: usize = 32;
+/// Further attempts of `sync` to write an entry, each without the fields that the store rejected.
+pub const SYNC_REPAIRS_MAX: usize = 3;
+/// Rejected entries that a sync prints.
+pub const SYNC_REJECTIONS_SHOWN_MAX: usize = 100;
 /// An import stops if it has rejected this many records and accepted none.
 pub const REJECTED_AT_START_MAX: u64 = 100;
 /// Errors or warnings of one kind that an import prints.

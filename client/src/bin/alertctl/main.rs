@@ -65,6 +65,9 @@ fn main() -> ExitCode {
 
 async fn run(cli: Cli) -> Result<Exit, Failure> {
     let output = Output::new(cli.global.output);
+    if output.is_csv() && !matches!(cli.command, Command::Screen(_)) {
+        return Err(Failure::usage("only `screen` writes CSV: use -o table or -o json"));
+    }
     if let Command::Audit(audit) = &cli.command
         && let Some(done) = command::audit::offline(audit, &output)
     {
@@ -79,6 +82,9 @@ async fn run(cli: Cli) -> Result<Exit, Failure> {
     let app = App { client, config, output, yes: cli.global.yes };
     match cli.command {
         Command::Import(arguments) => command::import::run(&app, arguments).await,
+        Command::Sync(arguments) => command::sync::run(&app, arguments).await,
+        Command::Sources(arguments) => command::sources::run(&app, arguments).await,
+        Command::Screen(arguments) => command::screen::run(&app, arguments).await,
         Command::Export(arguments) => command::export::run(&app, arguments).await,
         Command::Search(arguments) => command::search::run(&app, arguments).await,
         Command::Get(arguments) => command::alert::get(&app, arguments).await,
@@ -100,6 +106,8 @@ async fn run(cli: Cli) -> Result<Exit, Failure> {
         Command::Extend(arguments) => command::change::extend(&app, arguments).await,
         Command::Restrict(arguments) => command::change::restrict(&app, arguments).await,
         Command::Lift(arguments) => command::change::lift(&app, arguments).await,
+        Command::Certify(arguments) => command::certify::certify(&app, arguments).await,
+        Command::Withdraw(arguments) => command::certify::withdraw(&app, arguments).await,
         Command::Cancel(arguments) => command::change::cancel(&app, arguments).await,
         Command::Erase(arguments) => command::change::erase(&app, arguments).await,
         Command::Status => command::cluster::status(&app).await,

@@ -33,6 +33,10 @@ impl Output {
         self.format == Format::Json
     }
 
+    pub fn is_csv(self) -> bool {
+        self.format == Format::Csv
+    }
+
     /// A message, or what a person reads of it.
     pub fn message<M>(self, message: &M, table: impl FnOnce(&M) -> String) -> Result<(), Failure>
     where

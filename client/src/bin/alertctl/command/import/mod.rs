@@ -5,10 +5,10 @@
 
 mod envelope;
 mod reader;
-mod record;
+pub(super) mod record;
 mod rejects;
 mod repeats;
-mod tables;
+pub(super) mod tables;
 mod tally;
 
 use std::{collections::BTreeMap, path::PathBuf};

@@ -1,0 +1,163 @@
+//! `alertctl sync`, `sources`, `screen`, `certify` and `withdraw` against a real node.
+
+use std::fs;
+
+use alert_client::json;
+use alert_harness::process::{LocalCluster, wait_until};
+use alert_proto::v1 as pb;
+use alert_synth::plain;
+use serde_json::{Value, json};
+
+use crate::{
+    desk::{Desk, Ran},
+    stage::LIMIT,
+};
+
+fn sample(name: &str) -> String {
+    format!("{}/../client/formats/tests/samples/{name}", env!("CARGO_MANIFEST_DIR"))
+}
+
+async fn cluster() -> LocalCluster {
+    let cluster = LocalCluster::builder().nodes(1).start().await.unwrap();
+    let desk = Desk::new(&cluster);
+    let is_enabled = async || Ok((bureau(&desk, &["sources"]).json()["isEnabled"] == true).then_some(()));
+    wait_until("source records are enabled", LIMIT, is_enabled).await.unwrap();
+    cluster
+}
+
+fn bureau(desk: &Desk, arguments: &[&str]) -> Ran {
+    desk.run("bureau", &[arguments, &["--purpose", "alert-management", "-o", "json"]].concat())
+}
+
+fn officer(desk: &Desk, arguments: &[&str]) -> Ran {
+    desk.run("search", &[arguments, &["--purpose", "border-control", "--read-level", "linearizable"]].concat())
+}
+
+/// Asserts the exit code, and every count that is not zero.
+#[track_caller]
+fn sync(desk: &Desk, source: &str, arguments: &[&str], code: i32, counts: Value) {
+    let ran = bureau(desk, &[&["sync", "--source", source], arguments].concat());
+    let names = ["added", "revived", "updated", "renewed", "cancelled", "kept", "unchanged", "rejected"];
+    let mut report = ran.json().as_object().unwrap().clone();
+    report.retain(|name, count| names.contains(&name.as_str()) && *count != 0);
+    assert_eq!((ran.code, Value::from(report)), (code, counts), "{ran:?}");
+}
+
+/// The best candidate for a number, or null.
+fn found(desk: &Desk, number: &str) -> Value {
+    officer(desk, &["search", "number", number, "-o", "json"]).json()["sources"][0]["candidates"][0].clone()
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_source_follows_its_list_and_loses_nothing_to_a_bad_file() {
+    let cluster = cluster().await;
+    let (desk, uk) = (&Desk::new(&cluster), "UK-SANCTIONS");
+    let [day1, day2, day3, cut] =
+        ["day1", "day2", "day3", "cut-off"].map(|it| sample(&format!("uk-sanctions/{it}.xml")));
+    sync(desk, uk, &[&day1, "--dry-run"], 0, json!({ "added": 4 }));
+    assert_eq!(found(desk, "ZX0000417"), Value::Null);
+    sync(desk, uk, &[&day1], 0, json!({ "added": 4 }));
+    sync(desk, uk, &[&day1], 0, json!({ "unchanged": 4 }));
+    let banned = found(desk, "ZX0000417");
+    assert_eq!((&banned["action"]["value"], &banned["version"]), (&json!("refuse-entry"), &json!("1")));
+    assert_eq!(found(desk, "000471")["action"]["value"], "report-presence");
+
+    sync(desk, uk, &[&day2], 0, json!({ "added": 1, "updated": 1, "cancelled": 1, "unchanged": 2 }));
+    assert_eq!(found(desk, "000471"), Value::Null);
+    for (file, cause) in [(&day1, "is older than"), (&cut, "truncated"), (&sample("interpol/refusal.html"), "HTML")] {
+        desk.refused("bureau", &["sync", "--source", uk, file, "--purpose", "alert-management"], 5, cause);
+    }
+    sync(desk, uk, &[&day3], 0, json!({ "revived": 1, "unchanged": 4 }));
+    assert_eq!(found(desk, "000471")["source"]["reference"], "ZZZ9002");
+
+    let text = fs::read_to_string(&day3).unwrap();
+    let nameless = desk.file("nameless.xml", text.replace("<Name6>Thawzelin</Name6>", ""));
+    sync(desk, uk, &[&nameless], 5, json!({ "rejected": 1, "unchanged": 4 }));
+    let short =
+        desk.file("short.xml", text.split_inclusive("</Designation>").next().unwrap().to_owned() + "</Designations>");
+    sync(desk, uk, &[&short], 5, json!({ "kept": 4, "unchanged": 1 }));
+    sync(desk, uk, &[&short, "--partial", "--yes"], 5, json!({ "kept": 4, "unchanged": 1 }));
+    sync(desk, uk, &[&short, "--yes"], 0, json!({ "cancelled": 4, "unchanged": 1 }));
+
+    assert_eq!(bureau(desk, &["sources", "set", uk, "--max-age", "1ms"]).code, 0);
+    let stale = officer(desk, &["search", "number", "ZX9999999"]).shows(&["NOT FULLY SEARCHED because UK-SANCTIONS"]);
+    assert_eq!((stale.code, officer(desk, &["sources"]).shows(&["STALE", "2026-08-06"]).code), (5, 5));
+    sync(desk, uk, &[&short, "--max-age", "2d"], 0, json!({ "unchanged": 1 }));
+    assert_eq!(officer(desk, &["search", "number", "ZX9999999"]).code, 0);
+}
+
+/// The rules know none of these source names, as in a cluster that an older release founded.
+#[tokio::test(flavor = "multi_thread")]
+async fn every_format_is_stored_under_any_source_name() {
+    let cluster = cluster().await;
+    let desk = &Desk::new(&cluster);
+    for (source, file, code, count) in [
+        ("A", "uk-sanctions/day3.xml", 0, 5),
+        ("B", "uk-sanctions/day1.csv", 0, 4),
+        ("C", "un-consolidated/list.xml", 0, 3),
+        ("D", "interpol/red-list-cut.json", 5, 3),
+        ("E", "interpol/yellow-detail.json", 0, 1),
+        ("F", "interpol/un-person-detail.json", 0, 1),
+        ("G", "ftm/entities.ftm.json", 0, 2),
+    ] {
+        sync(desk, source, &[&sample(file)], code, json!({ "added": count }));
+        sync(desk, source, &[&sample(file)], code, json!({ "unchanged": count }));
+    }
+    let before = found(desk, "ZX0000552");
+    sync(desk, "G", &[&sample("ftm/entities.delta.json")], 0, json!({ "updated": 2 }));
+    let after = found(desk, "ZX0000552");
+    assert_eq!((&after["alertId"], &after["source"]["reference"]), (&before["alertId"], &json!("NK-inventedMerged")));
+    let line = json!({ "op": "ADD", "entity": { "id": "d2", "schema": "Passport",
+        "properties": { "holder": ["NK-inventedMerged"], "number": ["ZX0000999"] } } });
+    sync(desk, "G", &[&desk.file("delta", line.to_string()), "--list-date", "2026-08-05"], 0, json!({ "updated": 1 }));
+    assert!(["ZX0000552", "ZX0000999"].iter().all(|number| found(desk, number)["alertId"] == before["alertId"]));
+
+    let cars = |rows: &str| desk.file("cars.csv", format!("Reference,Registration,Country of registration\n{rows}"));
+    let set = ["--set", "Category=object-seizure"];
+    sync(desk, "H", &[&cars("1,AB12CDE,GB\n2,XY34ZZZ,Narnia\n"), set[0], set[1]], 0, json!({ "added": 2 }));
+    sync(desk, "H", &[&cars("2,XY34ZZZ,Narnia\n"), set[0], set[1]], 0, json!({ "cancelled": 1, "unchanged": 1 }));
+    sync(desk, "H", &[&cars("1,AB12CDE,GB\n2,XY34ZZZ,FR\n"), set[0], set[1]], 0, json!({ "revived": 1, "updated": 1 }));
+
+    // A bad country costs that field. A bad handling code costs the alert, which must not be shown more widely.
+    let mut alerts = [1, 2].map(|number| plain::person(number, format!("R{number}")));
+    alerts[0].identities.as_mut().unwrap().identities[0].nationalities = vec![pb::Party::new("914")];
+    alerts[1].core.as_mut().unwrap().handling = vec![pb::Code::new("handling", "misspelt")];
+    let file = desk.file("alerts", alerts.map(|alert| json::to_string(&alert)).join("\n"));
+    sync(desk, "I", &[&file], 5, json!({ "added": 1, "rejected": 1 }));
+    bureau(desk, &["get", found(desk, &plain::passport(1))["alertId"].as_str().unwrap()]).shows(&["unknown-country"]);
+    assert_eq!(found(desk, &plain::passport(2)), Value::Null);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_flight_is_screened_and_a_certificate_changes_the_action() {
+    let cluster = cluster().await;
+    let desk = &Desk::new(&cluster);
+    let notices = sample("interpol/red-details.ndjson");
+    sync(desk, "INTERPOL-RED", &[&notices], 0, json!({ "added": 3 }));
+    let screen = |files: &[&str], format| {
+        let files = Vec::from_iter(files.iter().map(|file| sample(file)));
+        officer(desk, &[&["screen", "-o", format][..], &Vec::from_iter(files.iter().map(String::as_str))].concat())
+    };
+    let parts = ["paxlst/parts/part3.edi", "paxlst/parts/part1.edi", "paxlst/parts/part2.edi"];
+    let first = || screen(&parts, "json").json()["travellers"][0].clone();
+    let whole = screen(&parts, "json");
+    assert_eq!((whole.code, &whole.json()["travellers"][3]["verdict"]), (0, &json!("NO_HIT")), "{whole:?}");
+    assert_eq!((&first()["surname"], &first()["verdict"]), (&json!("VOSKRELLIN"), &json!("CANDIDATES")));
+    for format in ["table", "json", "csv"] {
+        assert_eq!(screen(&parts[..2], format).shows(&["part 2 is missing", "VOSKRELLIN"]).code, 5);
+    }
+    assert_eq!(screen(&["gar/report.xlsx"], "table").shows(&["CANDIDATES: 3 travellers"]).code, 0);
+    let zone = "P<SWEVOSKRELLIN<<ODMAR<TEVIL<<<<<<<<<<<<<<<<\nZX00005520SWE8103090M3103080<<<<<<<<<<<<<<00";
+    officer(desk, &["screen", &desk.file("zone", zone)]).shows(&["INTERPOL-RED 2099/90001"]);
+
+    let action = || first()["candidates"][0]["action"]["value"].clone();
+    let id = first()["candidates"][0]["alertId"].as_str().unwrap().to_owned();
+    assert_eq!(action(), "locate-and-report");
+    assert_eq!(bureau(desk, &["certify", &id, "--legal-basis", "Extradition Act 2003 s.74A"]).code, 0);
+    assert_eq!(action(), "arrest-provisional");
+    let changed = desk.file("changed", fs::read_to_string(&notices).unwrap().replace("Scar on", "Scars on"));
+    sync(desk, "INTERPOL-RED", &[&changed], 0, json!({ "updated": 1, "unchanged": 2 }));
+    assert_eq!(action(), "arrest-provisional", "a sync keeps the certificate");
+    assert_eq!([(); 2].map(|()| bureau(desk, &["withdraw", &id]).code), [0, 1]);
+    assert_eq!(action(), "locate-and-report");
+}

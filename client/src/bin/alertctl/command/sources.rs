@@ -1,0 +1,100 @@
+//! `alertctl sources`: the ages of the synchronised sources.
+
+use std::time::Duration;
+
+use alert_client::{pb, present};
+use clap::{Args, Subcommand};
+use jiff::{Span, SpanRelativeTo, Timestamp};
+
+use crate::{
+    App,
+    exit::{Exit, Failure},
+    output::{say, table},
+};
+
+/// Arguments of `sources`.
+#[derive(Args)]
+pub struct Sources {
+    #[command(subcommand)]
+    change: Option<Change>,
+}
+
+#[derive(Subcommand)]
+enum Change {
+    /// Change the maximum age of a source that your bureau synchronises.
+    Set {
+        /// The source's name.
+        source: String,
+        /// For example 36h or 7d, or "never".
+        #[arg(long, value_parser = max_age, value_name = "AGE")]
+        max_age: prost_types::Duration,
+    },
+    /// Stop tracking the age of a source that your bureau synchronises. Its alerts stay.
+    Forget {
+        /// The source's name.
+        source: String,
+    },
+}
+
+/// "36h", "7d", or "never", which is zero.
+pub fn max_age(text: &str) -> Result<prost_types::Duration, String> {
+    if text.eq_ignore_ascii_case("never") {
+        return Ok(prost_types::Duration::default());
+    }
+    let age = text.parse::<Span>().and_then(|span| span.to_duration(SpanRelativeTo::days_are_24_hours()));
+    let age = age.ok().and_then(|age| Duration::try_from(age).ok()).filter(|age| !age.is_zero());
+    age.and_then(|age| age.try_into().ok()).ok_or_else(|| "give an age such as 90m, 36h or 7d, or 'never'".to_owned())
+}
+
+pub async fn run(app: &App, arguments: Sources) -> Result<Exit, Failure> {
+    let is_change = arguments.change.is_some();
+    if let Some(change) = arguments.change {
+        let request = match change {
+            Change::Set { source, max_age } => {
+                pb::PutSourceRequest { source, max_age: Some(max_age), ..Default::default() }
+            }
+            Change::Forget { source } => {
+                app.confirm(&format!("Searches will no longer report that {source} is out of date."))?;
+                pb::PutSourceRequest { source, forget: true, ..Default::default() }
+            }
+        };
+        app.client.put_source(request).await?;
+    }
+    let answer = app.client.sources(pb::ListSourcesRequest::default()).await?;
+    if !answer.is_enabled {
+        say("warning: sources have no records until every node is upgraded");
+    }
+    let head =
+        ["SOURCE", "AUTHORITY", "STATE", "LIST DATE", "LAST COMPLETE SYNC", "AGE", "MAX AGE", "ENTRIES", "REJECTED"];
+    app.output.message(&answer, |answer| table(head, answer.sources.iter().map(row)))?;
+    Ok(if !is_change && answer.sources.iter().any(|source| source.is_stale) { Exit::Partial } else { Exit::Ok })
+}
+
+/// The day of a time in UTC.
+pub fn day(time: &prost_types::Timestamp) -> String {
+    time.to_string().split('T').next().unwrap_or_default().to_owned()
+}
+
+fn row(record: &pb::SourceRecord) -> [String; 9] {
+    let (sync, synced_at) = (record.last_sync.unwrap_or_default(), record.synced_at.unwrap_or_default());
+    [
+        record.source.clone(),
+        record.authority.clone(),
+        if record.is_stale { "STALE" } else { "fresh" }.to_owned(),
+        sync.list_date.as_ref().map_or("-".to_owned(), day),
+        present::time(&synced_at),
+        age(Timestamp::now().as_second().saturating_sub(synced_at.seconds)),
+        record.max_age.map_or("never".to_owned(), |max| age(max.seconds)),
+        sync.entries.to_string(),
+        sync.rejected.to_string(),
+    ]
+}
+
+fn age(seconds: i64) -> String {
+    match seconds.max(0) {
+        seconds @ ..120 => format!("{seconds} s"),
+        seconds @ ..7200 => format!("{} min", seconds / 60),
+        seconds @ ..259_200 => format!("{} h", seconds / 3600),
+        seconds => format!("{} d", seconds / 86_400),
+    }
+}

@@ -1,0 +1,176 @@
+//! `alertctl sync`: makes one source in the store equal to a published list.
+//!
+//! 1. `list` reads all files into a temporary file. A corrupt file stops the run before anything is written.
+//! 2. `plan` compares the list with an export of the source. Each stored alert carries the digest of its entry.
+//! 3. `apply` writes additions and updates first, and removals last.
+//! 4. A complete sync is recorded in the source's record.
+//!
+//! A run keeps no state of its own, so an interrupted one can be repeated.
+
+mod apply;
+mod list;
+mod plan;
+mod repair;
+mod report;
+
+use std::path::PathBuf;
+
+use alert_client::{pb, tonic::Code};
+use alert_formats::lists::Destination;
+use clap::Args;
+
+use self::{list::List, plan::Plan, report::Report};
+use super::{import::tables::Tables, sources};
+use crate::{
+    App, arguments,
+    exit::{Exit, Failure},
+    output::say,
+};
+
+/// Clocks and time zones differ, so a list may be dated up to a day ahead.
+const DATE_AHEAD_SECONDS_MAX: i64 = 86_400;
+
+/// Arguments of `sync`.
+#[derive(Args)]
+pub struct Sync {
+    /// The whole list: the UK Sanctions List, the UN Consolidated List, INTERPOL notices, FollowTheMoney, or files that
+    /// `import` reads. Several files make one list. "-" for standard input.
+    #[arg(required = true)]
+    files: Vec<PathBuf>,
+    /// The source system that the list replaces, such as UK-SANCTIONS, UN-SANCTIONS or INTERPOL-RED.
+    #[arg(long, value_name = "NAME", value_parser = source_name)]
+    source: String,
+    /// Print the difference; change nothing.
+    #[arg(long)]
+    dry_run: bool,
+    /// The files are only a part of the list: add and update, but remove nothing.
+    #[arg(long)]
+    partial: bool,
+    /// The share of the source's alerts that may be removed without --yes. One alert always may.
+    #[arg(long, value_name = "PERCENT", default_value_t = 10, value_parser = clap::value_parser!(u8).range(..=100))]
+    max_removed: u8,
+    /// The age at which searches report the source as out of date, such as 36h, or "never"; default: as before, or 7d.
+    #[arg(long, value_name = "AGE", value_parser = sources::max_age)]
+    max_age: Option<prost_types::Duration>,
+    /// The list's date; default: the date in the file, if it has one.
+    #[arg(long, value_name = "DATE", value_parser = arguments::time)]
+    list_date: Option<prost_types::Timestamp>,
+    /// Accept a list that is older than the one in the store.
+    #[arg(long)]
+    allow_older: bool,
+    #[command(flatten)]
+    tables: Tables,
+}
+
+fn source_name(text: &str) -> Result<String, String> {
+    let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b"-_./:+".contains(&byte);
+    let is_valid = (1..=alert_base::limits::CODE_BYTES_MAX).contains(&text.len()) && text.bytes().all(is_plain);
+    if is_valid { Ok(text.to_owned()) } else { Err("use 1 to 64 letters, digits or - _ . / : +".to_owned()) }
+}
+
+/// The list is refused as a whole.
+fn refused(message: impl std::fmt::Display) -> Failure {
+    Failure { exit: Exit::Partial, message: format!("{message}\nNothing was changed.") }
+}
+
+pub async fn run(app: &App, arguments: Sync) -> Result<Exit, Failure> {
+    let options = arguments.tables.options(&app.config);
+    let (_, authority) = options.owner.clone().ok_or_else(|| Failure::usage("sync needs a bureau's certificate"))?;
+    let destination = destination(app, &arguments.source, authority, options.today).await?;
+    let records = source_records(app).await?;
+    let mut report = Report::new(&destination.source, arguments.dry_run);
+    let read = || List::read(&arguments.files, &destination, options, &mut report);
+    let mut list = tokio::task::block_in_place(read)?;
+    list.date = arguments.list_date.or(list.date);
+    if arguments.partial {
+        list.partial = Some("--partial was given".to_owned());
+    }
+    let latest_seconds = jiff::Timestamp::now().as_second() + DATE_AHEAD_SECONDS_MAX;
+    if let Some(date) = list.date.filter(|date| date.seconds > latest_seconds) {
+        return Err(refused(format!("the list is dated {}, in the future: pass --list-date", sources::day(&date))));
+    }
+
+    let mut plan = Plan::new(app, &destination, &mut list).await?;
+    let is_ours = |record: &&pb::SourceRecord| {
+        record.source.eq_ignore_ascii_case(&destination.source) && record.authority == destination.authority
+    };
+    let record = records.iter().flatten().find(is_ours);
+    let recorded_date = record.and_then(|record| record.last_sync?.list_date);
+    if let Some(cause) = plan.older(&list, recorded_date).filter(|_| !arguments.allow_older) {
+        return Err(refused(format!("{cause}: get the current list, or pass --allow-older")));
+    }
+    let allowed = |count: usize| (count * usize::from(arguments.max_removed) / 100).max(1).min(count.saturating_sub(1));
+    let (gone, held) = (plan.gone.len(), plan.held.len());
+    let is_too_many = gone > allowed(held) && arguments.max_removed < 100 && !app.yes;
+    let too_many = || format!("{gone} of {held} alerts would be removed: check the file, then pass --yes");
+    report.incomplete = list.partial.clone().or_else(|| is_too_many.then(too_many));
+    report.describe(&list, &plan);
+    if report.incomplete.is_some() {
+        report.kept =
+            std::mem::take(&mut plan.gone).into_iter().map(|held| plan.held[held].key.reference.clone()).collect();
+    }
+
+    if arguments.dry_run {
+        report.predict(&list, &plan);
+    } else if let Err(failure) = apply::apply(app, &destination, &list, &plan, &mut report).await {
+        let exit = if failure.exit == Exit::Unknown { Exit::Unavailable } else { failure.exit };
+        return Err(Failure {
+            exit,
+            message: format!("{failure}\nThe sync was interrupted. It is safe to run it again."),
+        });
+    }
+    let entries = if list.is_delta { held + report.count(report::Change::Added) } else { report.entries };
+    if report.incomplete.is_none() && report.rejected > allowed(entries) {
+        report.incomplete = Some(format!("{} of {entries} entries were rejected", report.rejected));
+    }
+    // A delta keeps a source current, but cannot show that it was ever complete.
+    if !arguments.dry_run && report.incomplete.is_none() && (!list.is_delta || record.is_some()) {
+        if records.is_some() {
+            let entries = if list.is_delta { entries - report.count(report::Change::Cancelled) } else { entries };
+            let list_date = list.date.or(recorded_date.filter(|_| list.is_delta));
+            let sync = Some(pb::SourceSync { list_date, entries: entries as u64, rejected: report.rejected as u64 });
+            let source = destination.source.clone();
+            let request = pb::PutSourceRequest { source, sync, max_age: arguments.max_age, ..Default::default() };
+            app.client.put_source(request).await?;
+            report.is_recorded = true;
+        } else {
+            say("warning: the sync is not recorded, so searches cannot tell its age: finish upgrading every node");
+        }
+    }
+    report.print(app.output)?;
+    Ok(if report.incomplete.is_some() || report.rejected > 0 { Exit::Partial } else { Exit::Ok })
+}
+
+async fn destination(
+    app: &App,
+    source: &str,
+    authority: String,
+    today: alert_base::time::CivilDate,
+) -> Result<Destination, Failure> {
+    let (code_lists, minimum_fields) = Default::default();
+    let mut destination = Destination { source: source.to_owned(), authority, code_lists, minimum_fields, today };
+    for kind in [pb::RuleKind::CodeLists, pb::RuleKind::MinimumFields] {
+        let response = app.client.rules(pb::GetRulesRequest { kind: kind.into(), ..Default::default() }).await?;
+        match response.rules.and_then(|document| document.rules) {
+            Some(pb::rules::Rules::CodeLists(lists)) => destination.code_lists = lists,
+            Some(pb::rules::Rules::MinimumFields(rules)) => destination.minimum_fields = rules,
+            _ => {}
+        }
+    }
+    match destination.code("source-system", source) {
+        Some(known) => destination.source = known.value.clone(),
+        None => {
+            say(format_args!("warning: the code list \"source-system\" does not have {source}; check the spelling"))
+        }
+    }
+    Ok(destination)
+}
+
+/// `None` while the cluster has no source records, during an upgrade.
+async fn source_records(app: &App) -> Result<Option<Vec<pb::SourceRecord>>, Failure> {
+    match app.client.sources(pb::ListSourcesRequest::default()).await {
+        Ok(response) => Ok(response.is_enabled.then_some(response.sources)),
+        Err(error) if error.grpc == Code::Unimplemented => Ok(None),
+        Err(error) => Err(error.into()),
+    }
+}

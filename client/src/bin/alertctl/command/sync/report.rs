@@ -1,0 +1,141 @@
+//! Counts and prints what a sync did, or would do.
+
+use std::{collections::BTreeMap, fmt};
+
+use alert_client::present::one_line;
+use serde_json::json;
+
+use super::{list::List, plan::Plan};
+use crate::{
+    command::sources::day,
+    exit::Failure,
+    limits::{SHOWN_KINDS_MAX, SHOWN_PER_KIND_MAX, SYNC_REJECTIONS_SHOWN_MAX},
+    output::{Output, facts, say},
+};
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Change {
+    Added,
+    Revived,
+    Updated,
+    Renewed,
+    Cancelled,
+}
+
+impl Change {
+    const ALL: [Self; 5] = [Self::Added, Self::Revived, Self::Updated, Self::Renewed, Self::Cancelled];
+
+    pub fn name(self) -> &'static str {
+        ["added", "revived", "updated", "renewed", "cancelled"][self as usize]
+    }
+}
+
+#[derive(Default)]
+pub struct Report {
+    source: String,
+    is_dry_run: bool,
+    format: String,
+    list_date: Option<String>,
+    /// References, by [`Change`].
+    changes: [Vec<String>; 5],
+    unchanged: usize,
+    /// The number of warnings of each kind.
+    warnings: BTreeMap<String, u64>,
+    /// Entries in the list, readable or not.
+    pub entries: usize,
+    pub rejected: usize,
+    /// References of alerts that are not in the files, and were not removed.
+    pub kept: Vec<String>,
+    /// Why the source may still differ from the list.
+    pub incomplete: Option<String>,
+    pub is_recorded: bool,
+}
+
+impl Report {
+    pub fn new(source: &str, is_dry_run: bool) -> Self {
+        Self { source: source.to_owned(), is_dry_run, ..Self::default() }
+    }
+
+    pub fn add(&mut self, change: Change, reference: &str) {
+        self.changes[change as usize].push(reference.to_owned());
+    }
+
+    pub fn count(&self, change: Change) -> usize {
+        self.changes[change as usize].len()
+    }
+
+    pub fn warn(&mut self, kind: &str, message: fmt::Arguments<'_>) {
+        let is_shown_kind = self.warnings.len() < SHOWN_KINDS_MAX;
+        let count = self.warnings.entry(kind.to_owned()).or_default();
+        *count += 1;
+        if *count <= SHOWN_PER_KIND_MAX && is_shown_kind {
+            say(one_line(&format!("warning: {message}")));
+        }
+    }
+
+    pub fn reject(&mut self, reference: &str, cause: &str) {
+        self.rejected += 1;
+        if self.rejected <= SYNC_REJECTIONS_SHOWN_MAX {
+            say(one_line(&format!("{}: {cause}", format!("rejected {reference}").trim_end())));
+        }
+    }
+
+    pub fn describe(&mut self, list: &List, plan: &Plan) {
+        self.format = list.format.map_or("import format".to_owned(), |format| format.to_string());
+        self.list_date = list.date.as_ref().map(day);
+        self.unchanged = plan.unchanged;
+    }
+
+    /// Counts the plan as done. The store does not tell which additions would be revivals.
+    pub fn predict(&mut self, list: &List, plan: &Plan) {
+        for write in &plan.writes {
+            self.add(
+                if write.held.is_some() { Change::Updated } else { Change::Added },
+                &list.entries[write.entry].reference,
+            );
+        }
+        for (change, alerts) in [(Change::Renewed, &plan.due), (Change::Cancelled, &plan.gone)] {
+            alerts.iter().for_each(|index| self.add(change, &plan.held[*index].key.reference));
+        }
+    }
+
+    pub fn print(&self, output: Output) -> Result<(), Failure> {
+        for (kind, count) in self.warnings.iter().filter(|(_, count)| **count > SHOWN_PER_KIND_MAX) {
+            say(format_args!("warning: {} more of the kind {kind}", count - SHOWN_PER_KIND_MAX));
+        }
+        let changes = Change::ALL.map(|change| (change.name(), &self.changes[change as usize]));
+        let changes = || changes.into_iter().chain([("kept", &self.kept)]);
+        let counts = changes().map(|(name, references)| (name, references.len()));
+        let counts: Vec<_> = counts.chain([("unchanged", self.unchanged), ("rejected", self.rejected)]).collect();
+        let mut value = json!({
+            "source": self.source, "format": self.format, "listDate": self.list_date, "entries": self.entries,
+            "dryRun": self.is_dry_run, "complete": self.incomplete.is_none(), "incompleteBecause": self.incomplete,
+            "recorded": self.is_recorded, "warnings": self.warnings,
+        });
+        counts.iter().for_each(|(name, count)| value[name] = json!(count));
+        if output.is_json() {
+            changes().for_each(|(name, references)| value["references"][name] = json!(references));
+        }
+        output.value(&value, || {
+            let lines = changes().filter(|_| self.is_dry_run).flat_map(|(name, references)| {
+                references.iter().map(move |reference| format!("{name:<9}  {}\n", one_line(reference)))
+            });
+            let head = [
+                ("source", self.source.clone()),
+                ("format", self.format.clone()),
+                ("list date", self.list_date.clone().unwrap_or_default()),
+                ("entries", self.entries.to_string()),
+            ];
+            let facts = facts(head.into_iter().chain(counts.iter().map(|(name, count)| (*name, count.to_string()))));
+            format!("{}\n{facts}", lines.collect::<String>()).trim_start().to_owned()
+        })?;
+        if let Some(cause) = &self.incomplete {
+            let removed = if self.count(Change::Cancelled) == 0 { ", and removes nothing" } else { "" };
+            say(one_line(&format!("The sync is incomplete{removed}: {cause}.")));
+        }
+        if self.is_dry_run {
+            say("Dry run: nothing was changed.");
+        }
+        Ok(())
+    }
+}
