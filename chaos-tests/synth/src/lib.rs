@@ -19,6 +19,7 @@
 //! * `known`: fixed records that the demo and tests search for
 //! * `query`, `perturb`: queries that match a record, and realistic errors in them
 //! * `questions`, `kinds`: the border query mix, and the kinds of search used in speed benchmarks
+//! * `lists`: a sanctions list and a flight, in their published formats
 //! * `json`: the protobuf JSON mapping, one record per line
 
 mod birth;
@@ -28,6 +29,7 @@ pub mod codes;
 pub mod json;
 pub mod kinds;
 pub mod known;
+pub mod lists;
 pub mod names;
 mod numbers;
 mod object;

@@ -2,7 +2,7 @@
 
 use std::io::{self, BufWriter, Write};
 
-use alert_synth::{Generator, json::JsonWriter, known};
+use alert_synth::{Generator, json::JsonWriter, known, lists};
 use clap::Parser;
 
 /// Prints synthetic alerts as newline-delimited JSON (the protobuf JSON mapping of alertstore.v1.Alert).
@@ -26,6 +26,12 @@ struct Arguments {
     /// Start with the fixed records that the demo searches for.
     #[arg(long)]
     known: bool,
+    /// Print a sanctions list with this many entries instead, in the XML of the UK Sanctions List.
+    #[arg(long, value_name = "ENTRIES", conflicts_with_all = ["persons", "objects", "known", "flight"])]
+    list: Option<u64>,
+    /// Print a flight with this many passengers instead, in PAXLST. One in a hundred is on the list of the same seed.
+    #[arg(long, value_name = "PASSENGERS", conflicts_with_all = ["persons", "objects", "known"])]
+    flight: Option<u64>,
 }
 
 fn main() -> anyhow::Result<()> {
@@ -39,6 +45,12 @@ fn main() -> anyhow::Result<()> {
 
 fn write(arguments: &Arguments, mut out: impl Write) -> io::Result<()> {
     let (generator, writer) = (Generator::new(arguments.seed), JsonWriter::new());
+    if let Some(entries) = arguments.list {
+        lists::write_list(&generator, arguments.first..arguments.first + entries, &mut out)?;
+    }
+    if let Some(passengers) = arguments.flight {
+        lists::write_flight(&generator, passengers, &mut out)?;
+    }
     let (mut persons, mut objects) = (arguments.persons, arguments.objects);
     if arguments.known {
         for record in known::records() {

@@ -8,10 +8,12 @@
 //! * `spread`: counts the searches that each node answers
 //! * `failover`: kills the leader during continuous writes and searches
 //! * `proof`: reads every acknowledged write from every node
+//! * `lists`: syncs a sanctions list and screens a flight
 //! * `shutdown`: stops the cluster, or prints how to use it
 
 mod bureaus;
 mod failover;
+mod lists;
 mod load;
 mod proof;
 mod questions;
@@ -105,5 +107,6 @@ async fn show(cluster: &LocalCluster, options: Options, stage: &mut Stage) -> an
     questions::ask(cluster, stage).await?;
     spread::count_per_node(cluster, stage).await?;
     let run = failover::kill_the_leader(cluster, &bureaus, stage).await?;
-    proof::nothing_is_lost(cluster, &bureaus, &run, stage).await
+    proof::nothing_is_lost(cluster, &bureaus, &run, stage).await?;
+    lists::sync_and_screen(cluster, options.seed, stage).await
 }

@@ -1,0 +1,102 @@
+//! An invented sanctions list in the XML of the UK Sanctions List, and an invented flight in PAXLST.
+
+use std::io::{self, Write};
+
+use alert_proto::v1 as pb;
+
+use crate::{Generator, query::name_parts};
+
+/// The first numbers of the listed persons and of the other passengers. No other use of the generator reaches them.
+const FIRST_LISTED: u64 = 1 << 40;
+const FIRST_UNLISTED: u64 = 1 << 41;
+/// One passenger in so many is on the list.
+pub const LISTED_PASSENGER_EVERY: u64 = 100;
+
+struct Person {
+    given: String,
+    surname: String,
+    /// Year, month and day.
+    born: (u32, u32, u32),
+    is_female: bool,
+    nationality: String,
+    passport: String,
+}
+
+fn person(generator: &Generator, number: u64) -> Person {
+    let identity = generator.person(number).identities.and_then(|section| section.identities.into_iter().next());
+    let identity = identity.unwrap_or_default();
+    let is_latin = |form: &&pb::NameForm| matches!(form.script.as_str(), "" | "Latn");
+    let mut parts = identity.names.iter().find(is_latin).or(identity.names.first()).map(name_parts).unwrap_or_default();
+    let surname = parts.pop().unwrap_or_else(|| "Unnamed".to_owned());
+    let born = identity.birth_dates.first().cloned().unwrap_or_default();
+    let (series, first) = if number < FIRST_UNLISTED { ("ZL", FIRST_LISTED) } else { ("ZP", FIRST_UNLISTED) };
+    Person {
+        given: parts.join(" "),
+        surname,
+        born: (born.year.unwrap_or(1980), born.month.unwrap_or(1), born.day.unwrap_or(1).min(28)),
+        is_female: identity.gender.is_some_and(|gender| gender.value == "female"),
+        nationality: identity.nationalities.first().map_or("XXA".to_owned(), |party| party.code.clone()),
+        passport: format!("{series}{:07}", number - first),
+    }
+}
+
+/// Writes the entries with these numbers. Every entry has an asset freeze, and those with even numbers a travel ban.
+///
+/// # Errors
+/// The error of `out`.
+pub fn write_list(generator: &Generator, numbers: std::ops::Range<u64>, out: &mut impl Write) -> io::Result<()> {
+    let escaped = |text: &str| text.replace('&', "&amp;").replace('<', "&lt;");
+    writeln!(
+        out,
+        "<?xml version=\"1.0\" encoding=\"utf-8\"?>\n<Designations><DateGenerated>02/01/2026</DateGenerated>"
+    )?;
+    for number in numbers {
+        let Person { given, surname, born: (year, month, day), is_female, nationality, passport } =
+            person(generator, FIRST_LISTED + number);
+        let (given, surname) = (escaped(&given), escaped(&surname));
+        let (gender, is_banned) = (if is_female { "Female" } else { "Male" }, number % 2 == 0);
+        let measures = if is_banned { "Asset freeze|Travel Ban" } else { "Asset freeze" };
+        writeln!(
+            out,
+            "<Designation><DateDesignated>05/03/2022</DateDesignated><UniqueID>SYN{number:07}</UniqueID>\
+             <Names><Name><Name1>{given}</Name1><Name6>{surname}</Name6><NameType>Primary name</NameType></Name></Names>\
+             <RegimeName>The Invented (Sanctions) Regulations</RegimeName>\
+             <IndividualEntityShip>Individual</IndividualEntityShip><SanctionsImposed>{measures}</SanctionsImposed>\
+             <SanctionsImposedIndicators><TravelBan>{is_banned}</TravelBan></SanctionsImposedIndicators>\
+             <IndividualDetails><Individual><DOBs><DOB>{day:02}/{month:02}/{year}</DOB></DOBs>\
+             <PassportDetails><Passport><PassportNumber>{passport}</PassportNumber></Passport></PassportDetails>\
+             <Nationalities><Nationality>{nationality}</Nationality></Nationalities>\
+             <Genders><Gender>{gender}</Gender></Genders></Individual></IndividualDetails></Designation>"
+        )?;
+    }
+    writeln!(out, "</Designations>")
+}
+
+/// Writes one flight. Its passengers 1, 101, 201 and so on are the list's entries 0, 1, 2 and so on.
+///
+/// # Errors
+/// The error of `out`.
+pub fn write_flight(generator: &Generator, passengers: u64, out: &mut impl Write) -> io::Result<()> {
+    let escaped = |text: &str| {
+        ["?", "'", "+", ":"].iter().fold(text.to_uppercase(), |text, mark| text.replace(mark, &format!("?{mark}")))
+    };
+    writeln!(out, "UNA:+.? '\nUNB+UNOY:4+INVENTEDAIR+BORDER+260102:0715+1'\nUNH+1+PAXLST:D:05B:UN:IATA'\nBGM+745'")?;
+    writeln!(out, "TDT+20+ZZ417'\nLOC+125+ARN'\nDTM+189:2601020730:201'\nLOC+87+MAN'")?;
+    for index in 0..passengers {
+        let is_listed = index % LISTED_PASSENGER_EVERY == 0;
+        let number = if is_listed { FIRST_LISTED + index / LISTED_PASSENGER_EVERY } else { FIRST_UNLISTED + index };
+        let Person { given, surname, born: (year, month, day), is_female, nationality, passport } =
+            person(generator, number);
+        let (row, seat) = (index / 6 + 1, char::from(b'A' + (index % 6) as u8));
+        writeln!(
+            out,
+            "NAD+FL+++{}:{}'\nATT+2++{}'",
+            escaped(&surname),
+            escaped(&given),
+            if is_female { 'F' } else { 'M' }
+        )?;
+        writeln!(out, "DTM+329:{:02}{month:02}{day:02}'\nNAT+2+{nationality}'", year % 100)?;
+        writeln!(out, "RFF+SEA:{row}{seat}'\nDOC+P+{passport}'")?;
+    }
+    writeln!(out, "CNT+42:{passengers}'\nUNT+{}+1'\nUNZ+1+1'", 8 + 6 * passengers)
+}
