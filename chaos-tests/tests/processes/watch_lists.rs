@@ -113,7 +113,7 @@ async fn every_format_is_stored_under_any_source_name() {
     assert!(["ZX0000552", "ZX0000999"].iter().all(|number| found(desk, number)["alertId"] == before["alertId"]));
 
     let cars = |rows: &str| desk.file("cars.csv", format!("Reference,Registration,Country of registration\n{rows}"));
-    let set = ["--set", "Category=object-seizure"];
+    let set = ["--set=Owner country=GB", "--set=Category=object-seizure"];
     sync(desk, "H", &[&cars("1,AB12CDE,GB\n2,XY34ZZZ,Narnia\n"), set[0], set[1]], 0, json!({ "added": 2 }));
     sync(desk, "H", &[&cars("2,XY34ZZZ,Narnia\n"), set[0], set[1]], 0, json!({ "cancelled": 1, "unchanged": 1 }));
     sync(desk, "H", &[&cars("1,AB12CDE,GB\n2,XY34ZZZ,FR\n"), set[0], set[1]], 0, json!({ "revived": 1, "updated": 1 }));

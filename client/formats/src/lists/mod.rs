@@ -120,7 +120,7 @@ impl Reader {
             Content::Text { source, .. } => String::from_utf8_lossy(source.head(HEAD_BYTES)?).into_owned(),
             Content::Zip(_) => String::new(),
         };
-        let has = |key: &str| head.contains(&format!("\"{key}\""));
+        let has = |key: &str| head.split(&format!("\"{key}\"")).skip(1).any(|rest| rest.trim_start().starts_with(':'));
         let is_foreign_json = head.trim_start().starts_with(['{', '[']) && !has("core");
         let is_ftm = has("schema") && has("properties") || has("op") && has("entity");
         let (format, date) = match content {

@@ -1,4 +1,4 @@
-//! The UK General Aviation Report. Users insert rows, so the sections are found by their markers in column A.
+//! The UK General Aviation Report. Users insert rows, so the sections are found by their markers.
 
 use alert_base::time::CivilDate;
 
@@ -12,15 +12,43 @@ const TITLE: &str = "GENERAL AVIATION REPORT";
 const TITLE_ROWS_MAX: usize = 3;
 /// The first row of the crew, in a report without the marker "CREW".
 const CREW_ROW: u64 = 9;
+const MARKERS: [&str; 4] = ["CREW", "PASSENGERS", "TOTAL CREW", "TOTAL PASSENGERS"];
 
-const TYPE: usize = 0;
-const ISSUER: usize = 2;
-const NUMBER: usize = 3;
-const SURNAME: usize = 4;
-const FORENAMES: usize = 5;
-const SEX: usize = 6;
-const BORN: usize = 7;
-const NATIONALITY: usize = 9;
+/// The positions of a traveller's fields.
+struct Columns {
+    kind: usize,
+    issuer: usize,
+    number: usize,
+    surname: usize,
+    forenames: usize,
+    sex: usize,
+    born: usize,
+    nationality: usize,
+}
+
+impl Columns {
+    const TEMPLATE: Self =
+        Self { kind: 0, issuer: 2, number: 3, surname: 4, forenames: 5, sex: 6, born: 7, nationality: 9 };
+
+    /// Follows a header row, in case columns have been inserted or moved.
+    fn of(header: &Row) -> Self {
+        let find = |words: &[&str], usual: usize| {
+            let has_word = |text: &str| words.iter().any(|word| text.to_uppercase().contains(word));
+            header.cells.iter().find(|cell| has_word(&cell.text)).map_or(usual, |cell| cell.column)
+        };
+        let usual = Self::TEMPLATE;
+        Self {
+            kind: find(&["TYPE"], usual.kind),
+            issuer: find(&["ISSUING"], usual.issuer),
+            number: find(&["TD_NUMBER", "DOCUMENT NUMBER"], usual.number),
+            surname: find(&["SURNAME"], usual.surname),
+            forenames: find(&["FORENAME"], usual.forenames),
+            sex: find(&["SEX", "GENDER"], usual.sex),
+            born: find(&["DOB", "DATE OF BIRTH"], usual.born),
+            nationality: find(&["NATIONALITY"], usual.nationality),
+        }
+    }
+}
 
 fn is_column(text: &str) -> bool {
     ["SURNAME", "FORENAMES", "TD_NUMBER"].iter().any(|name| name.eq_ignore_ascii_case(text))
@@ -37,6 +65,7 @@ pub(super) fn is_report(table: &mut Table) -> bool {
 pub(super) fn read(table: &mut Table, today: CivilDate, manifest: &mut Manifest) -> Result<(), Error> {
     let (mut title, mut section): (Option<Row>, Option<Role>) = (None, None);
     let (mut has_crew_total, mut has_passenger_total) = (false, false);
+    let mut columns = Columns::TEMPLATE;
     table.read(is_column, |row| {
         let Some(title) = &title else {
             title = Some(row).filter(is_title);
@@ -49,8 +78,11 @@ pub(super) fn read(table: &mut Table, today: CivilDate, manifest: &mut Manifest)
             return Ok(());
         }
         let line = row.place.line - title.place.line + 1;
-        let marker = field::line(row.text(TYPE)).to_uppercase();
-        match (marker.trim_end_matches(':'), line) {
+        // A marker starts its row. Elsewhere, "Crew" is a surname or a remark.
+        let first = row.cells.first().filter(|cell| cell.column != columns.surname);
+        let first = first.map(|cell| field::line(&cell.text).to_uppercase()).unwrap_or_default();
+        let marker = MARKERS.into_iter().find(|marker| *marker == first.trim_end_matches([':', '.']));
+        match (marker.unwrap_or_default(), line) {
             ("CREW", _) => section = Some(Role::Crew),
             ("PASSENGERS", _) => section = Some(Role::Passenger),
             ("TOTAL CREW", _) => {
@@ -61,7 +93,7 @@ pub(super) fn read(table: &mut Table, today: CivilDate, manifest: &mut Manifest)
                 check_total(&row, false, manifest);
                 (has_passenger_total, section) = (true, None);
             }
-            _ if is_column(row.text(SURNAME)) => {}
+            _ if row.cells.iter().any(|cell| is_column(&cell.text)) => columns = Columns::of(&row),
             (_, 3) => manifest.to = field::line(row.text(1)),
             (_, 4) => (manifest.from, manifest.departs) = (field::line(row.text(1)), time(row.text(3), row.text(5))),
             (_, 5) => manifest.flight = field::line(row.text(1)),
@@ -69,11 +101,16 @@ pub(super) fn read(table: &mut Table, today: CivilDate, manifest: &mut Manifest)
                 let has = |column: &usize| !row.text(*column).is_empty();
                 let is_crew_row = !has_crew_total && line >= CREW_ROW;
                 // A traveller who was typed below a total is still on board.
-                let is_stray = line >= CREW_ROW && has(&SURNAME) && [NUMBER, FORENAMES, BORN].iter().any(has);
+                let is_stray = line >= CREW_ROW
+                    && has(&columns.surname)
+                    && [columns.number, columns.forenames, columns.born].iter().any(has);
                 let role = section.or(is_crew_row.then_some(Role::Crew)).or(is_stray.then_some(Role::Passenger));
                 // A row with only a preselected document type or a note is no traveller.
-                if let Some(role) = role.filter(|_| row.cells.iter().any(|cell| cell.column > ISSUER)) {
-                    manifest.add(traveller(&row, role, today))?;
+                let is_filled = has(&columns.surname)
+                    || has(&columns.number)
+                    || row.cells.iter().any(|cell| cell.column > columns.issuer);
+                if let Some(role) = role.filter(|_| is_filled) {
+                    manifest.add(traveller(&row, &columns, role, today))?;
                 }
             }
         }
@@ -98,14 +135,14 @@ fn check_total(row: &Row, is_crew: bool, manifest: &mut Manifest) {
     }
 }
 
-fn traveller(row: &Row, role: Role, today: CivilDate) -> Traveller {
+fn traveller(row: &Row, columns: &Columns, role: Role, today: CivilDate) -> Traveller {
     let mut traveller = Traveller { line: row.place.line, role, ..Traveller::default() };
-    traveller.named(row.text(SURNAME), [row.text(FORENAMES)]);
-    traveller.gender = field::gender(row.text(SEX));
-    traveller.born(row.text(BORN), today);
-    traveller.nationality(row.text(NATIONALITY));
-    if let Some(cell) = row.cells.iter().find(|cell| cell.column == NUMBER) {
-        document(&mut traveller, cell, field::document_kind(row.text(TYPE)), row.text(ISSUER));
+    traveller.named(row.text(columns.surname), [row.text(columns.forenames)]);
+    traveller.gender = field::gender(row.text(columns.sex));
+    traveller.born(row.text(columns.born), today);
+    traveller.nationality(row.text(columns.nationality));
+    if let Some(cell) = row.cells.iter().find(|cell| cell.column == columns.number) {
+        document(&mut traveller, cell, field::document_kind(row.text(columns.kind)), row.text(columns.issuer));
     }
     traveller
 }

@@ -87,7 +87,8 @@ impl Reader {
                 if bytes.len() > MANIFEST_BYTES_MAX {
                     return Err(Error::TooLarge(format!("the file is larger than {} MiB", MANIFEST_BYTES_MAX >> 20)));
                 }
-                let is_utf8 = is_unicode || bytes.utf8_chunks().all(|it| it.invalid().is_empty());
+                // In a mixture of encodings, the names with invalid bytes are reported as damaged.
+                let is_utf8 = is_unicode || bytes.is_ascii() || bytes.utf8_chunks().any(|it| !it.valid().is_ascii());
                 let text = if is_utf8 { String::from_utf8_lossy(&bytes) } else { WINDOWS_1252.decode(&bytes).0 };
                 let messages = paxlst::read(&text, &manifest.files[0], self.today)?;
                 if !messages.is_empty() {

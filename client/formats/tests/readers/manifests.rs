@@ -129,6 +129,17 @@ fn a_report_needs_its_markers_and_right_totals() {
 }
 
 #[test]
+fn a_report_with_moved_columns_is_read_by_its_header() {
+    let (header, row) = ("|CHECKED|SURNAME|TD_NUMBER|DOB|FORENAMES", "|yes|Crew|ZX0000804|21/01/1958|Anwe");
+    let rows =
+        ["||GENERAL AVIATION REPORT", "", "", "", "", "|TOTAL CREW", "|PASSENGERS", header, row, "|TOTAL PASSENGERS"];
+    let list = read(workbook(&[("GAR", sheet(&rows))]));
+    let [traveller] = &list.travellers[..] else { panic!("{list:?}") };
+    assert_eq!((traveller.name(), &*traveller.documents[0].number), ("Anwe Crew".into(), "ZX0000804"));
+    assert!(is_whole(&list) && traveller.birth_date.is_some(), "{list:?}");
+}
+
+#[test]
 fn a_missing_line_of_a_zone_affects_one_traveller() {
     let names = |list: &Manifest| Vec::from_iter(list.travellers.iter().map(Traveller::name));
     assert!(is_whole(&read(ZONES)));
