@@ -59,7 +59,8 @@ pub fn write_list(generator: &Generator, numbers: std::ops::Range<u64>, out: &mu
         writeln!(
             out,
             "<Designation><DateDesignated>05/03/2022</DateDesignated><UniqueID>SYN{number:07}</UniqueID>\
-             <Names><Name><Name1>{given}</Name1><Name6>{surname}</Name6><NameType>Primary name</NameType></Name></Names>\
+             <Names><Name><Name1>{given}</Name1><Name6>{surname}</Name6>\
+             <NameType>Primary name</NameType></Name></Names>\
              <RegimeName>The Invented (Sanctions) Regulations</RegimeName>\
              <IndividualEntityShip>Individual</IndividualEntityShip><SanctionsImposed>{measures}</SanctionsImposed>\
              <SanctionsImposedIndicators><TravelBan>{is_banned}</TravelBan></SanctionsImposedIndicators>\

@@ -31,8 +31,8 @@ use crate::{
     signature,
 };
 
-const EXPECTED: &str = "expected the UK Sanctions List, the UN Consolidated List, INTERPOL notices, FollowTheMoney, or a \
-                        file that `import` reads";
+const EXPECTED: &str = "expected the UK Sanctions List, the UN Consolidated List, INTERPOL notices, FollowTheMoney, \
+                        or a file that `import` reads";
 
 /// The format of a published list.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

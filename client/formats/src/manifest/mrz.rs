@@ -1,5 +1,5 @@
-//! Groups lines into machine-readable zones. The store parses and repairs each zone. Lines are grouped by their content,
-//! so a missing line affects one traveller only.
+//! Groups lines into machine-readable zones. The store parses and repairs each zone. Lines are grouped by their
+//! content, so a missing line affects one traveller only.
 
 use super::{Manifest, Traveller};
 use crate::{Error, field};

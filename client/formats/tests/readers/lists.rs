@@ -70,9 +70,9 @@ fn as_json(entry: &Entry) -> Value {
     let date = |date: &pb::BirthDate| {
         let qualifier = date.qualifier.as_ref().map(|code| &code.value);
         let (year, month, day, to) = (date.year, date.month, date.day, date.year_to);
-        compact(
-            json!({ "year": year, "month": month, "day": day, "qualifier": qualifier, "year_to": to, "as_given": date.as_given }),
-        )
+        compact(json!({
+            "year": year, "month": month, "day": day, "qualifier": qualifier, "year_to": to, "as_given": date.as_given,
+        }))
     };
     let names = entry.names.iter().map(|name| {
         let kind = match name.kind {

@@ -42,8 +42,9 @@ fn as_json(traveller: &Traveller) -> Value {
     let documents = documents.map(|it| compact(json!({ "type": it.kind, "number": it.number, "country": it.country })));
     compact(json!({
         "role": traveller.role.name(), "surname": traveller.surname, "given": traveller.given,
-        "birth_date": traveller.birth_date.map(|date| json!({ "year": date.year, "month": date.month, "day": date.day })),
-        "gender": traveller.gender, "nationality": traveller.nationalities.first(), "documents": Vec::from_iter(documents),
+        "birth_date": traveller.birth_date.map(|it| json!({ "year": it.year, "month": it.month, "day": it.day })),
+        "gender": traveller.gender, "nationality": traveller.nationalities.first(),
+        "documents": Vec::from_iter(documents),
         "booking": traveller.booking, "seat": traveller.seat, "other_birth_year": traveller.other_birth_year,
         "row": Some(traveller.line).filter(|line| *line > 0),
     }))
@@ -159,8 +160,8 @@ proptest! {
 
     #[test]
     fn a_damaged_list_loses_no_counted_traveller_silently(damage in damage()) {
-        for (file, count) in [(text("plain-05b").into(), 4), (text("teletype-02b").into(), 2), (sample("gar/report.xlsx"), 3)] {
-            let lists = read_all([damaged(file, &damage)]);
+        for (name, count) in [("paxlst/plain-05b.edi", 4), ("paxlst/teletype-02b.edi", 2), ("gar/report.xlsx", 3)] {
+            let lists = read_all([damaged(sample(name), &damage)]);
             let read: usize = lists.iter().map(|list| list.travellers.len()).sum();
             prop_assert!(read >= count || !lists.iter().all(is_whole), "{lists:?}");
         }

@@ -61,7 +61,8 @@ fn summary(result: &Screening) -> String {
     let count = |outcome| result.travellers.iter().filter(|found| found.outcome() == outcome).count();
     let is_hidden = result.outcome() == Outcome::Candidates && !result.is_complete();
     let mut text = format!(
-        "{}{}: {} travellers read; {} with candidates, {} not fully searched, {} with namesakes left out, {} without a hit",
+        "{}{}: {} travellers read; {} with candidates, {} not fully searched, {} with namesakes left out, \
+         {} without a hit",
         words(result.outcome()),
         if is_hidden { ", AND NOT FULLY SEARCHED" } else { "" },
         result.travellers.len(),
