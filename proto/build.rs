@@ -16,6 +16,7 @@ fn main() -> Result<(), Box<dyn Error>> {
         "context",
         "alerts",
         "search",
+        "multiplex",
         "feed",
         "hits",
         "agreements",
@@ -37,6 +38,8 @@ fn main() -> Result<(), Box<dyn Error>> {
     tonic_prost_build::configure()
         // Ordered maps: the same message must encode to the same bytes on every node.
         .btree_map(".")
+        .bytes(".alertstore.v1.FramedCall")
+        .bytes(".alertstore.v1.FramedResult")
         .bytes(".alertstore.v1.RaftFrame")
         .bytes(".alertstore.v1.ForwardRequest")
         .bytes(".alertstore.v1.ForwardResponse")

@@ -276,6 +276,11 @@ pub enum AuditError {
 pub trait AuditSink: Send + Sync + 'static {
     /// Comes back when the record is durable: only then may the answer leave.
     fn record(&self, entry: AuditEntry) -> BoxFuture<'_, Result<Receipt, AuditError>>;
+
+    /// Records several entries. Returns their receipts in order, when all are durable.
+    fn record_all(&self, entries: Vec<AuditEntry>) -> BoxFuture<'_, Result<Vec<Receipt>, AuditError>> {
+        Box::pin(futures::future::try_join_all(entries.into_iter().map(|entry| self.record(entry))))
+    }
 }
 
 /// What an auditor asks of this node's log.

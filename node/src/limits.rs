@@ -37,6 +37,19 @@ pub const BOUND_MAX: Duration = Duration::from_secs(3600);
 /// partner.
 pub const SERVED_STALENESS_MAX: Duration = Duration::from_secs(1);
 
+/// Largest frame that a client may send on a multiplexed stream, in bytes.
+pub const CALL_FRAME_BYTES_MAX: usize = 1024 * 1024;
+/// Largest request on a multiplexed stream, in bytes. A larger one would delay the calls behind it.
+pub const FRAMED_REQUEST_BYTES_MAX: usize = 64 * 1024;
+/// A frame of results is closed once it has this many bytes.
+pub const RESULT_FRAME_BYTES: usize = 256 * 1024;
+/// Most reads of a frame that share one task and one snapshot. A larger frame is split, so that it can use all cores.
+pub const FRAME_GROUP_READS_MAX: usize = 32;
+/// Most waiting frames that are handled as one.
+pub const FRAMES_MERGED_MAX: usize = 64;
+/// Most pairs of caller and agreement whose viewers are cached.
+pub const VIEWERS_CACHED_MAX: usize = 1024;
+
 /// Callers and agreements whose calls are counted.
 pub const QUOTAS_KEPT_MAX: usize = 65_536;
 /// Shortest time that a refused caller is told to wait.

@@ -6,7 +6,7 @@ use std::marker::PhantomData;
 
 use prost::{
     DecodeError, Message,
-    bytes::Buf,
+    bytes::{Buf, Bytes},
     encoding::{self, DecodeContext, WireType},
 };
 use tonic::{
@@ -77,6 +77,15 @@ impl<U: Message + Default + Parts> Decoder for BoundedDecoder<U> {
         check::<U>(message.chunk())?;
         self.0.decode(message)
     }
+}
+
+/// Decodes a message that arrived inside another one, with the same checks and errors as the services' codec.
+///
+/// # Errors
+/// The message is malformed, or would take too much memory.
+pub fn decode<U: Message + Default + Parts>(message: Bytes) -> Result<U, Status> {
+    check::<U>(&message)?;
+    U::decode(message).map_err(|error| Status::internal(error.to_string()))
 }
 
 fn check<U: Parts>(message: &[u8]) -> Result<(), Status> {

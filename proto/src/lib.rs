@@ -7,6 +7,7 @@ mod constructors;
 pub mod reflect;
 pub mod status;
 
+pub use codec::{Parts, decode};
 pub use constructors::InvalidDate;
 
 /// Package `alertstore.v1`: messages, clients and servers. The documentation of each item is copied from the `.proto`

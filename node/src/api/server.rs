@@ -4,9 +4,9 @@ use alert_core::pb::{
     agreement_service_server::AgreementServiceServer, alert_service_server::AlertServiceServer,
     audit_service_server::AuditServiceServer, cluster_service_server::ClusterServiceServer,
     feed_service_server::FeedServiceServer, hit_service_server::HitServiceServer,
-    rule_service_server::RuleServiceServer, search_service_server::SearchServiceServer,
-    source_service_server::SourceServiceServer, statistics_service_server::StatisticsServiceServer,
-    topology_service_server::TopologyServiceServer,
+    multiplex_service_server::MultiplexServiceServer, rule_service_server::RuleServiceServer,
+    search_service_server::SearchServiceServer, source_service_server::SourceServiceServer,
+    statistics_service_server::StatisticsServiceServer, topology_service_server::TopologyServiceServer,
 };
 use futures::stream;
 use tokio::sync::watch;
@@ -21,8 +21,8 @@ use super::{
 };
 use crate::{
     limits::{
-        CONNECTION_WINDOW_BYTES, KEEPALIVE_INTERVAL, KEEPALIVE_TIMEOUT, MESSAGE_BYTES_MAX, SHUTDOWN_GRACE,
-        STREAM_WINDOW_BYTES,
+        CALL_FRAME_BYTES_MAX, CONNECTION_WINDOW_BYTES, KEEPALIVE_INTERVAL, KEEPALIVE_TIMEOUT, MESSAGE_BYTES_MAX,
+        SHUTDOWN_GRACE, STREAM_WINDOW_BYTES,
     },
     ops::metric,
     seam::Listener,
@@ -61,6 +61,8 @@ pub async fn serve(
         RuleServiceServer AuditServiceServer StatisticsServiceServer TopologyServiceServer ClusterServiceServer
         SourceServiceServer
     };
+    let multiplex = MultiplexServiceServer::new(api.clone()).max_decoding_message_size(CALL_FRAME_BYTES_MAX);
+    let routes = routes.add_service(multiplex);
     let routes = routes.add_service(health).add_service(reflection_v1()).add_service(reflection_v1alpha());
 
     let places = Places::new(api.options().connections_max);
@@ -87,7 +89,8 @@ pub async fn serve(
         report_health(&reporter, false).await;
     };
     let serving = Server::builder()
-        .max_concurrent_streams(api.options().calls_per_connection_max)
+        // The multiplexed stream never ends, so it must not take the slot of a call.
+        .max_concurrent_streams(api.options().calls_per_connection_max.saturating_add(1))
         // Whoever gives up all its calls at once is no attacker.
         .http2_max_pending_accept_reset_streams(Some(api.options().calls_per_connection_max as usize))
         .initial_connection_window_size(CONNECTION_WINDOW_BYTES)

@@ -16,7 +16,7 @@ use alert_core::{
     mutants::Mutant,
     pb,
 };
-use tokio::sync::{mpsc, oneshot, watch};
+use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc, oneshot, watch};
 
 use super::{
     coverage::{self, Starts},
@@ -44,11 +44,19 @@ pub struct AuditOptions {
     pub history_file: PathBuf,
 }
 
-type Waiting = (AuditEntry, oneshot::Sender<Result<Receipt, AuditError>>);
+/// Records that were handed over together. They share one write and one fsync.
+struct Waiting {
+    entries: Vec<AuditEntry>,
+    reply: oneshot::Sender<Result<Vec<Receipt>, AuditError>>,
+    /// One permit for each record, until the writer takes them.
+    _room: OwnedSemaphorePermit,
+}
 
 /// The audit log of one node. Dropping it lets the writer finish what is queued.
 pub struct AuditLog {
-    queue: mpsc::Sender<Waiting>,
+    queue: mpsc::UnboundedSender<Waiting>,
+    /// Bounds the queue, in records.
+    room: Arc<Semaphore>,
     host: Host,
     options: AuditOptions,
     head: watch::Receiver<(u64, [u8; 32])>,
@@ -73,7 +81,8 @@ impl AuditLog {
             })
         };
         let history = Arc::new(history.await?);
-        let (queue, waiting) = mpsc::channel(limits::AUDIT_QUEUE_RECORDS_MAX);
+        let (queue, waiting) = mpsc::unbounded_channel();
+        let room = Arc::new(Semaphore::new(limits::AUDIT_QUEUE_RECORDS_MAX));
         let (failed, failure) = watch::channel(None);
         let (head_sender, head) = watch::channel((tail.chain.next_sequence - 1, tail.chain.head));
         let work = DiskWork::new(host.clock.clone());
@@ -89,7 +98,7 @@ impl AuditLog {
         };
         drop::<Tail>(tail);
         tokio::spawn(writer.run(waiting));
-        Ok(Self { queue, host, options, head, failure, beginnings: Arc::default(), history, work })
+        Ok(Self { queue, room, host, options, head, failure, beginnings: Arc::default(), history, work })
     }
 
     /// What this log has for its disk to do.
@@ -135,13 +144,20 @@ impl AuditLog {
 
 impl AuditSink for AuditLog {
     fn record(&self, entry: AuditEntry) -> BoxFuture<'_, Result<Receipt, AuditError>> {
+        Box::pin(async move { Ok(self.record_all(vec![entry]).await?.remove(0)) })
+    }
+
+    fn record_all(&self, entries: Vec<AuditEntry>) -> BoxFuture<'_, Result<Vec<Receipt>, AuditError>> {
         Box::pin(async move {
-            let (sender, receiver) = oneshot::channel();
-            self.queue.try_send((entry, sender)).map_err(|error| match error {
-                mpsc::error::TrySendError::Full(_) => AuditError::Overloaded,
-                mpsc::error::TrySendError::Closed(_) => AuditError::Unwritable("the log is closed".into()),
-            })?;
-            receiver.await.unwrap_or_else(|_| Err(AuditError::Unwritable("the log was closed".into())))
+            if entries.is_empty() {
+                return Ok(Vec::new());
+            }
+            let count = u32::try_from(entries.len()).unwrap_or(u32::MAX);
+            let _room = Arc::clone(&self.room).try_acquire_many_owned(count).map_err(|_| AuditError::Overloaded)?;
+            let (reply, receipts) = oneshot::channel();
+            let queued = self.queue.send(Waiting { entries, reply, _room });
+            queued.map_err(|_| AuditError::Unwritable("the log is closed".into()))?;
+            receipts.await.unwrap_or_else(|_| Err(AuditError::Unwritable("the log was closed".into())))
         })
     }
 }
@@ -282,7 +298,8 @@ impl Attempts {
     fn next(&mut self, search_id: AlertId) -> u32 {
         let count = self.counts.entry(search_id).or_default();
         *count += 1;
-        if *count == 1 {
+        let count = *count;
+        if count == 1 {
             self.order.push_back(search_id);
             if self.order.len() > limits::AUDIT_RECENT_QUESTIONS
                 && let Some(oldest) = self.order.pop_front()
@@ -290,7 +307,7 @@ impl Attempts {
                 self.counts.remove(&oldest);
             }
         }
-        self.counts.get(&search_id).copied().unwrap_or(1)
+        count
     }
 }
 
@@ -315,15 +332,20 @@ struct Writer {
 }
 
 impl Writer {
-    async fn run(mut self, mut waiting: mpsc::Receiver<Waiting>) {
-        let mut group = Vec::new();
-        while waiting.recv_many(&mut group, limits::AUDIT_GROUP_RECORDS_MAX).await > 0 {
-            let (entries, callers): (Vec<_>, Vec<_>) = group.drain(..).unzip();
+    async fn run(mut self, mut waiting: mpsc::UnboundedReceiver<Waiting>) {
+        while let Some(first) = waiting.recv().await {
+            let (mut entries, mut callers, mut next) = (Vec::new(), Vec::new(), Some(first));
+            while let Some(Waiting { entries: more, reply, .. }) = next {
+                callers.push((reply, more.len()));
+                entries.extend(more);
+                next = if entries.len() < limits::AUDIT_GROUP_RECORDS_MAX { waiting.try_recv().ok() } else { None };
+            }
             match self.write(entries).await {
                 Ok(receipts) => {
-                    for (caller, receipt) in callers.into_iter().zip(receipts) {
+                    let mut receipts = receipts.into_iter();
+                    for (caller, count) in callers {
                         // A caller that has gone needs no receipt; its record stands.
-                        let _ = caller.send(Ok(receipt));
+                        let _ = caller.send(Ok(receipts.by_ref().take(count).collect()));
                     }
                 }
                 Err(error) => {
@@ -332,7 +354,7 @@ impl Writer {
                         failed.get_or_insert_with(|| error.to_string());
                         is_first
                     });
-                    for caller in callers {
+                    for (caller, _) in callers {
                         let _ = caller.send(Err(error.clone()));
                     }
                 }

@@ -89,6 +89,21 @@ async fn every_record_is_on_disk_before_its_receipt_and_the_chain_goes_on_after_
 }
 
 #[tokio::test]
+async fn records_handed_over_together_get_their_own_receipts_and_count_against_the_queue() {
+    let directory = tempfile::tempdir().unwrap();
+    let log = open(directory.path()).await.unwrap();
+    let batches = [1..4, 4..4, 4..6].map(|numbers| log.record_all(numbers.map(entry).collect()));
+    let receipts = futures::future::try_join_all(batches).await.unwrap();
+    let sequences: Vec<Vec<_>> =
+        receipts.iter().map(|batch| batch.iter().filter_map(Receipt::sequence).collect()).collect();
+    assert_eq!(sequences, [vec![1, 2, 3], vec![], vec![4, 5]]);
+    assert_eq!(log.head().borrow().0, 5);
+    let too_many = vec![entry(6); limits::AUDIT_QUEUE_RECORDS_MAX + 1];
+    assert_eq!(log.record_all(too_many).await, Err(crate::backend::AuditError::Overloaded));
+    assert_eq!(log.record(entry(6)).await.unwrap().sequence(), Some(6));
+}
+
+#[tokio::test]
 async fn a_torn_end_is_cut_and_damage_before_it_is_refused_with_the_way_out() {
     let directory = tempfile::tempdir().unwrap();
     let log = open(directory.path()).await.unwrap();

@@ -29,6 +29,10 @@ metrics! {
     CALL_SECONDS: histogram = "alertstore_call_seconds";
     /// Public calls rejected, by method and error code (see docs/errors.md).
     REFUSALS: counter = "alertstore_refusals_total";
+    /// Calls received on multiplexed streams.
+    MULTIPLEXED_CALLS: counter = "alertstore_multiplexed_calls_total";
+    /// Frames received on multiplexed streams.
+    MULTIPLEXED_FRAMES: counter = "alertstore_multiplexed_frames_total";
     /// Configured limits, by name.
     LIMIT: gauge = "alertstore_limit";
     /// Calls in flight, by class.

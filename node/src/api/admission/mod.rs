@@ -4,12 +4,13 @@
 //! * `share`: limits on in-flight requests per class; a caller below its fair share is still admitted
 //! * `fair_queue`: thread work, a few jobs at a time, round-robin by caller
 //! * `quota`: rate, burst and daily quotas per caller and per agreement
-//! * `connections`: connection slots of the client port
+//! * `connections`: connection slots of the client port; `multiplexed`: one multiplexed stream per connection
 //!
 //! All limits are local to this node: each node counts a partner's quota separately.
 
 pub(super) mod connections;
 mod fair_queue;
+mod multiplexed;
 mod quota;
 mod share;
 
@@ -22,14 +23,19 @@ use alert_cluster_config::node::LimitsSection;
 use alert_core::{alert::Caller, pb};
 
 pub(super) use fair_queue::Turn;
+pub(super) use multiplexed::StreamSlot;
 use share::Share;
 pub(super) use share::Ticket;
 
 use self::{
     fair_queue::Turns,
+    multiplexed::StreamSlots,
     quota::{Quotas, Rate},
 };
-use super::errors::{ApiError, ApiResult, ErrorCode};
+use super::{
+    errors::{ApiError, ApiResult, ErrorCode},
+    request::peer::Peer,
+};
 use crate::{backend::Deadline, limits, ops::metric};
 
 /// Kinds of work that do not crowd each other out.
@@ -118,6 +124,7 @@ pub(super) struct Admission {
     caller_rate: Rate,
     callers: Quotas<CallerKey>,
     agreements: Quotas<String>,
+    stream_slots: StreamSlots,
 }
 
 impl Admission {
@@ -142,6 +149,7 @@ impl Admission {
             caller_rate: Rate { per_second: limits.caller_calls_per_s, burst: limits.caller_burst_calls, per_day: 0 },
             callers: Quotas::default(),
             agreements: Quotas::default(),
+            stream_slots: StreamSlots::default(),
         }
     }
 
@@ -151,6 +159,17 @@ impl Admission {
     /// `OVERLOADED`: there are too many, and this caller has its share.
     pub fn enter(&self, class: Class, caller: CallerKey) -> ApiResult<Ticket> {
         self.shares[class as usize].enter(caller)
+    }
+
+    /// Admits a multiplexed stream, until the slot is dropped.
+    ///
+    /// # Errors
+    /// `OVERLOADED`: the connection already has one.
+    pub fn enter_multiplexed(&self, connection: &Peer) -> ApiResult<StreamSlot> {
+        self.stream_slots.take(connection).ok_or_else(|| {
+            let error = ApiError::new(ErrorCode::Overloaded, "this connection already has a multiplexed stream");
+            Box::new(ApiError { retry_after: Some(limits::RETRY_AFTER_MIN), ..*error })
+        })
     }
 
     /// How many calls of a class are under way.

@@ -14,6 +14,8 @@ struct Counts {
     by_caller: HashMap<CallerKey, usize>,
     /// How long a call is under way, smoothed, in seconds.
     stay_s: f64,
+    /// Shows `all`. Kept here, so that a call does not look it up twice.
+    gauge: metrics::Gauge,
 }
 
 /// How many calls of one class are under way.
@@ -40,7 +42,8 @@ impl std::fmt::Debug for Share {
 
 impl Share {
     pub fn new(class: Class, most: usize) -> Self {
-        let counts = Counts { all: 0, by_caller: HashMap::new(), stay_s: 0.0 };
+        let gauge = metrics::gauge!(metric::UNDER_WAY, "class" => class.name());
+        let counts = Counts { all: 0, by_caller: HashMap::new(), stay_s: 0.0, gauge };
         Self { class, most, counts: Arc::new(Mutex::new(counts)) }
     }
 
@@ -68,7 +71,7 @@ impl Share {
         }
         counts.all += 1;
         *counts.by_caller.entry(caller).or_default() += 1;
-        metrics::gauge!(metric::UNDER_WAY, "class" => self.class.name()).set(counts.all as f64);
+        counts.gauge.set(counts.all as f64);
         Ok(Ticket { share: self.clone(), caller, since: Deadline::now() })
     }
 }
@@ -85,7 +88,7 @@ impl Drop for Ticket {
                 counts.by_caller.remove(&self.caller);
             }
         }
-        metrics::gauge!(metric::UNDER_WAY, "class" => self.share.class.name()).set(counts.all as f64);
+        counts.gauge.set(counts.all as f64);
     }
 }
 

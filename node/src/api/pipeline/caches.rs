@@ -12,6 +12,7 @@ use alert_core::{
 };
 use parking_lot::{Mutex, RwLock};
 
+use super::viewers::Viewers;
 use crate::api::errors::{ApiError, ApiResult};
 
 /// Rules by the revision at which they last changed; labels by number.
@@ -22,6 +23,7 @@ pub struct Caches {
     /// from a backup: hence the epoch.
     labels: RwLock<(u64, BTreeMap<LabelId, Arc<Label>>)>,
     origins: Mutex<Origins>,
+    pub viewers: Viewers,
 }
 
 /// The origins of the first `labels` labels of an epoch.

@@ -8,7 +8,7 @@ use bytes::Bytes;
 use prost::Message;
 use tonic::Status;
 
-use super::unary::{Api, Operate, Route};
+use super::unary::{Api, Operate, Origin, Route};
 use crate::{
     api::errors::{ApiError, ErrorCode},
     backend::{Deadline, ForwardedCaller, Leadership},
@@ -16,11 +16,11 @@ use crate::{
 };
 
 macro_rules! dispatch {
-    ($api:ident, $request:ident, $peer:ident, $deadline:ident: $($message:ident)*) => {
+    ($api:ident, $request:ident, $origin:ident: $($message:ident)*) => {
         match $request.method.as_str() {
             $(method if method == <pb::$message as Operate>::OPERATION.method => {
                 match pb::$message::decode($request.message) {
-                    Ok(message) => $api.unary_from(*$peer, $deadline, Box::new(message), Route::Forwarded).await
+                    Ok(message) => $api.unary_from(*$origin, Box::new(message)).await
                         .map(|reply| Bytes::from(reply.encode_to_vec())),
                     Err(_) => Err(ApiError::new(ErrorCode::RequestInvalid, "failed to decode the request").into()),
                 }
@@ -45,7 +45,7 @@ impl Api {
             Ok(peer) => {
                 let left = Duration::from_millis(u64::try_from(request.deadline_ms).unwrap_or(0));
                 let deadline = Deadline::now() + left.min(CALL_DEADLINE_MAX);
-                self.dispatch(request, Box::new(peer), deadline).await
+                self.dispatch(request, Box::new(Origin { peer, deadline, route: Route::Forwarded, frame: None })).await
             }
         };
         match answer {
@@ -59,13 +59,8 @@ impl Api {
         }
     }
 
-    async fn dispatch(
-        &self,
-        request: pb::ForwardRequest,
-        peer: Box<ForwardedCaller>,
-        deadline: Deadline,
-    ) -> Result<Bytes, Status> {
-        dispatch! { self, request, peer, deadline:
+    async fn dispatch(&self, request: pb::ForwardRequest, origin: Box<Origin>) -> Result<Bytes, Status> {
+        dispatch! { self, request, origin:
             CreateRequest UpdateRequest SubmitRequest ApproveRequest RejectRequest ExtendRequest RestrictRequest
             LiftRestrictionRequest CancelRequest EraseRequest WithdrawConsentRequest LinkRequest UnlinkRequest
             TransferOwnerRequest ImportRequest AcknowledgeRequest ReportHitRequest AnswerHitRequest ConverseRequest

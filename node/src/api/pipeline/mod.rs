@@ -2,9 +2,11 @@
 
 pub(super) mod caches;
 pub(super) mod forward;
+pub(super) mod frame;
 pub(super) mod read;
 pub(super) mod redact;
 pub(super) mod stream;
 pub(super) mod unary;
+pub(super) mod viewers;
 pub(super) mod worker;
 pub(super) mod write;

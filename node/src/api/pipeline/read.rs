@@ -1,18 +1,18 @@
 //! The read path: read level, agreement, viewer and response context.
 
-use std::{sync::Arc, task::Poll, time::Duration};
+use std::{pin::pin, sync::Arc, task::Poll, time::Duration};
 
 use alert_core::{
     alert::{Agreement, Role, RuleSet, Viewer, canonicalise, rules::lists},
     mutants::Mutant,
     pb,
     search::Normaliser,
-    state::{normaliser_in_force, read_agreement},
+    state::normaliser_in_force,
 };
 use alert_proto::reflect::Reflect;
 use futures::FutureExt;
 
-use super::{redact::known, unary::Api};
+use super::{frame::SharedToken, redact::known, unary::Api, viewers::Rights};
 use crate::{
     api::{
         admission::Class,
@@ -23,7 +23,7 @@ use crate::{
         },
         tokens::TokenKind,
     },
-    backend::{AuditEntry, Leadership, Level, ReadHandle, Receipt},
+    backend::{AuditEntry, Leadership, Level, ReadError, ReadHandle, Receipt},
     limits::{BOUND_MAX, SERVED_STALENESS_MAX, WORK_STALENESS_MAX},
 };
 
@@ -36,9 +36,9 @@ pub struct Reading {
     /// Outside the promise of one second: for national callers who asked for whatever is here, or whom policy rather gives
     /// an old answer than none.
     may_be_old: bool,
-    pub viewer: Viewer,
+    pub viewer: Arc<Viewer>,
     /// Present for partners.
-    pub agreement: Option<pb::Agreement>,
+    pub agreement: Option<Arc<pb::Agreement>>,
     pub rules: Arc<RuleSet>,
     /// The one in force in this state: queries are read by it, and no other.
     pub normaliser: Normaliser,
@@ -48,6 +48,8 @@ pub struct Reading {
     /// From when the state is, milliseconds since 1970: the time of the newest proof, or where there is none the last
     /// replicated time.
     pub as_of_ms: u64,
+    /// Set if the reads of a frame share this state.
+    token: Option<SharedToken>,
 }
 
 impl Reading {
@@ -108,6 +110,10 @@ impl Api {
             Level::Bounded(bound) => Level::Bounded(bound.min(SERVED_STALENESS_MAX)),
             level => level,
         };
+        if let (Some(frame), Level::Linearizable | Level::Bounded(_)) = (&call.frame, level) {
+            let (handle, token) = self.wait_for_state(call, frame.read(self, level, call.deadline)).await?;
+            return Ok(Reading { token: Some(token), ..self.look(call, handle, level)? });
+        }
         let mut handle = self.state(call, level).await?;
         if matches!(level, Level::Session { .. }) && !self.is_young(&handle) {
             handle = self.state(call, Level::Bounded(SERVED_STALENESS_MAX)).await?;
@@ -115,9 +121,14 @@ impl Api {
         self.look(call, handle, level)
     }
 
-    /// A state at `level`. A read that has to wait for one counts among those that wait.
+    /// A state at `level`.
     async fn state(&self, call: &Call, level: Level) -> ApiResult<ReadHandle> {
-        let mut read = self.store().read(level, call.deadline);
+        self.wait_for_state(call, self.store().read(level, call.deadline)).await
+    }
+
+    /// A read that has to wait for its state counts among those that wait.
+    async fn wait_for_state<T>(&self, call: &Call, read: impl Future<Output = Result<T, ReadError>>) -> ApiResult<T> {
+        let mut read = pin!(read);
         match futures::poll!(&mut read) {
             Poll::Ready(read) => Ok(read?),
             Poll::Pending => {
@@ -195,30 +206,27 @@ impl Api {
         if call.caller().role != Role::Policy {
             known("context.purpose", lists::PURPOSE, purpose, &rules)?;
         }
-        let agreement = if call.is_partner() {
-            // An agreement's suspension counts everywhere within a second of its acknowledgement.
-            if !self.is_young(&handle) {
-                let message =
-                    "this node cannot confirm that its state is fresh enough to serve a partner; retry on another node";
-                return Err(ApiError::new(ErrorCode::NoQuorum, message));
-            }
-            let agreement = read_agreement(&*handle.view, &call.context.message.agreement_id)?;
-            let agreement = in_force(call, purpose, agreement, [meta.time_ms, now_ms])?;
+        // An agreement's suspension counts everywhere within a second of its acknowledgement.
+        if call.is_partner() && !self.is_young(&handle) {
+            let message =
+                "this node cannot confirm that its state is fresh enough to serve a partner; retry on another node";
+            return Err(ApiError::new(ErrorCode::NoQuorum, message));
+        }
+        let Rights { mut viewer, agreement } =
+            self.caches().viewers.rights(call, self.store().cluster().epoch, &handle, &rules)?;
+        if let Some((stored, terms)) = agreement.as_deref().zip(viewer.agreement()) {
+            check_in_force(stored, terms, purpose, [meta.time_ms, now_ms])?;
             if call.begin_count() {
-                self.admission().count_agreement(&agreement.0, call.counts_as, self.now())?;
+                self.admission().count_agreement(stored, call.counts_as, self.now())?;
             }
-            Some(agreement)
-        } else {
-            None
-        };
-        let (agreement, seen) = agreement.unzip();
-        let mut caller = call.caller().clone();
+        }
         if Mutant::FilterSkippedOnFollower.is_planted()
             && !matches!(*self.store().leadership().borrow(), Leadership::Me { .. })
         {
+            let mut caller = call.caller().clone();
             caller.role = Role::Search;
+            viewer = Arc::new(Viewer::of_authority(caller, agreement.as_deref().map(Agreement::new), &rules));
         }
-        let viewer = Viewer::of_authority(caller, seen, &rules);
         Ok(Reading {
             handle,
             level: served(level),
@@ -229,6 +237,7 @@ impl Api {
             normaliser,
             now_ms,
             as_of_ms,
+            token: None,
         })
     }
 
@@ -269,6 +278,7 @@ impl Api {
     /// The whole context of an answer from `reading`.
     pub(crate) fn context_of(&self, call: &Call, reading: &Reading, receipt: Receipt) -> pb::AnswerContext {
         let versions = reading.rules.versions();
+        let revision = reading.handle.meta.revision;
         pb::AnswerContext {
             level: reading.level as i32,
             staleness_bound: match reading.level {
@@ -282,15 +292,26 @@ impl Api {
                 code_lists: versions.code_lists,
             }),
             without_quorum: reading.handle.without_quorum,
-            ..self.answer_context(call, reading.handle.meta.revision, receipt)
+            ..self.context_with(call, revision, receipt, reading.token.as_ref())
         }
     }
 
     /// The part of the context that every answer has.
     pub(crate) fn answer_context(&self, call: &Call, revision: u64, receipt: Receipt) -> pb::AnswerContext {
+        self.context_with(call, revision, receipt, None)
+    }
+
+    fn context_with(
+        &self,
+        call: &Call,
+        revision: u64,
+        receipt: Receipt,
+        token: Option<&SharedToken>,
+    ) -> pb::AnswerContext {
         let (cluster, node) = (self.store().cluster(), self.store().node());
+        let seal = || self.sealer().seal(TokenKind::Session, &cluster, revision);
         pb::AnswerContext {
-            token: self.sealer().seal(TokenKind::Session, &cluster, revision),
+            token: token.map_or_else(seal, |shared| shared.get_or_init(seal).clone()),
             cluster: cluster.cluster_id,
             epoch: cluster.epoch,
             // Gaps would tell a partner of changes that it may not see.
@@ -311,7 +332,11 @@ impl Api {
         outcome: tonic::Code,
     ) -> ApiResult<Receipt> {
         call.begin_audit();
-        Ok(self.audit_sink().record(self.audit_entry(call, disclosed, revision, outcome)).await?)
+        let entry = self.audit_entry(call, disclosed, revision, outcome);
+        Ok(match &call.frame {
+            Some(frame) => frame.record(entry).await?,
+            None => self.audit_sink().record(entry).await?,
+        })
     }
 
     /// What the audit log is told of a call.
@@ -363,20 +388,9 @@ fn bound(bound: &prost_types::Duration) -> ApiResult<Duration> {
         .ok_or_else(|| ApiError::field("read.bound", "OUT_OF_RANGE", "must be above zero and at most one hour"))
 }
 
-/// The agreement a partner calls under, if it is this partner's, in force at each of the `times_ms`, and allows the purpose. By the
-/// replicated time it begins on every node alike; by this node's clock it ends in time where nothing is applied any more.
-fn in_force(
-    call: &Call,
-    purpose: &str,
-    stored: Option<pb::Agreement>,
-    times_ms: [u64; 2],
-) -> ApiResult<(pb::Agreement, Agreement)> {
-    // An agreement that does not exist and one that is somebody else's answer alike.
-    let (stored, agreement) = stored
-        .map(|stored| (Agreement::new(&stored), stored))
-        .filter(|(agreement, _)| agreement.is_for(call.caller()))
-        .map(|(agreement, stored)| (stored, agreement))
-        .ok_or_else(|| ApiError::plain(ErrorCode::AgreementUnknown))?;
+/// Checks that an agreement is in force at each of the `times_ms`, and allows the purpose. By the replicated time it
+/// begins on every node alike; by this node's clock it ends in time where nothing is applied any more.
+fn check_in_force(stored: &pb::Agreement, agreement: &Agreement, purpose: &str, times_ms: [u64; 2]) -> ApiResult<()> {
     if !times_ms.into_iter().all(|at_ms| agreement.in_force(at_ms)) {
         let why = match stored.state() {
             pb::AgreementState::Active => "the agreement is outside its validity period",
@@ -389,5 +403,5 @@ fn in_force(
     if !agreement.allows_purpose(purpose) {
         return Err(ApiError::plain(ErrorCode::PurposeNotAllowed));
     }
-    Ok((stored, agreement))
+    Ok(())
 }

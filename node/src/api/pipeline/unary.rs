@@ -3,12 +3,13 @@
 use std::{sync::Arc, time::Duration};
 
 use alert_cluster_config::node::{LimitsSection, PolicySection};
+use alert_core::alert::{Caller, Role};
 use prost::Message;
 use tokio_util::sync::CancellationToken;
 use tonic::{Request, Response, Status};
-use tracing::Instrument;
+use tracing::{Instrument, Span};
 
-use super::caches::Caches;
+use super::{caches::Caches, frame::Frame};
 use crate::{
     api::{
         admission::{Admission, AdmissionLimits, Class, Now, Ticket},
@@ -164,30 +165,33 @@ impl Api {
         let started = Deadline::now();
         let deadline = deadline::of_call(request.metadata(), self.options().deadline_max);
         let result = match peer_of(&request) {
-            Ok(peer) => self.unary_from(peer, deadline, Box::new(request.into_inner()), Route::FromClient).await,
+            Ok(peer) => {
+                let origin = Origin { peer, deadline, route: Route::FromClient, frame: None };
+                self.unary_from(origin, Box::new(request.into_inner())).await
+            }
             Err(error) => Err(error.into()),
         };
         observe::call(M::OPERATION, result.as_ref().err(), started.elapsed());
         result.map(Response::new)
     }
 
-    /// The same for a caller that another node vouches for. The message is boxed: it is large, and a future that holds it
-    /// is moved several times.
-    pub(crate) async fn unary_from<M: Operate>(
-        &self,
-        peer: ForwardedCaller,
-        deadline: Deadline,
-        mut message: Box<M>,
-        route: Route,
-    ) -> Result<M::Reply, Status> {
+    /// Answers a call, however it arrived. The message is boxed: it is large, and a future that holds it is moved
+    /// several times.
+    pub(crate) async fn unary_from<M: Operate>(&self, origin: Origin, mut message: Box<M>) -> Result<M::Reply, Status> {
+        let Origin { peer, deadline, route, frame } = origin;
         let call = match Call::enter(M::OPERATION, peer, deadline, &mut *message) {
-            Ok(call) => call,
+            Ok(mut call) => {
+                call.frame = frame;
+                call
+            }
             Err(error) => {
                 observe::refused(M::OPERATION, &error);
                 return Err(error.into());
             }
         };
-        let span = call.span();
+        // Formatting a span costs a good part of an exact search. A read in a frame gets one only for logging a
+        // rejection, in `refuse`.
+        let span = if call.frame.is_some() { Span::none() } else { call.span() };
         async {
             // Where the call came from its caller is counted; there too a read is let in or refused before any work.
             let let_in = match route {
@@ -229,14 +233,24 @@ impl Api {
 
     /// Waits for the next step once an answer is found, where the caller is not to tell by its time what it leaves out.
     pub(crate) async fn keep_step(&self, call: &Call) {
-        if call.is_partner() || self.options().national_answers_in_steps {
+        if self.pads(call.caller()) {
             tokio::time::sleep_until(call.next_step()).await;
         }
+    }
+
+    /// True if this caller's response times are padded.
+    pub(crate) fn pads(&self, caller: &Caller) -> bool {
+        caller.role == Role::Partner || self.options().national_answers_in_steps
     }
 
     /// The last step of a call that failed here: the attempt goes into the audit log. Not so a call that was turned away
     /// because there are too many: it was not looked at, and a record for each would be work without a bound.
     pub(crate) async fn refuse(&self, call: &Call, error: Box<ApiError>) -> Box<ApiError> {
+        let span = if call.frame.is_some() { call.span() } else { Span::none() };
+        self.log_refusal(call, error).instrument(span).await
+    }
+
+    async fn log_refusal(&self, call: &Call, error: Box<ApiError>) -> Box<ApiError> {
         observe::refused(call.operation, &error);
         if !matches!(error.code, ErrorCode::AuditUnavailable | ErrorCode::Overloaded | ErrorCode::QuotaExceeded) {
             self.keep_step(call).await;
@@ -299,6 +313,15 @@ impl Drop for Change<'_> {
 /// The deadline came while a change was on its way: how far it got is not known.
 pub(crate) fn too_late_for_a_change() -> Box<ApiError> {
     Box::new(ApiError { maybe_applied: true, ..*ApiError::plain(ErrorCode::DeadlineExceeded) })
+}
+
+/// All that is known of a call before its message is read.
+pub(crate) struct Origin {
+    pub peer: ForwardedCaller,
+    pub deadline: Deadline,
+    pub route: Route,
+    /// Set for a read on a multiplexed stream.
+    pub frame: Option<Arc<Frame>>,
 }
 
 /// How a call came to this node.

@@ -1,6 +1,9 @@
 //! One request in flight: its caller, operation, purpose and deadline.
 
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{
+    Arc,
+    atomic::{AtomicBool, Ordering},
+};
 
 use alert_core::{
     alert::{Caller, Role},
@@ -18,6 +21,7 @@ use crate::{
     api::{
         admission::CallerKey,
         errors::{ApiError, ApiResult, ErrorCode},
+        pipeline::frame::Frame,
     },
     backend::{Deadline, ForwardedCaller},
     limits::ANSWER_STEP,
@@ -37,6 +41,8 @@ pub struct Call {
     /// Calls that it counts as under an agreement's quota: as its operation says; a batch its queries; a step of a stream
     /// nothing.
     pub counts_as: u32,
+    /// Set for a read on a multiplexed stream.
+    pub frame: Option<Arc<Frame>>,
     came: Deadline,
     caller_key: CallerKey,
     audited: AtomicBool,
@@ -64,6 +70,7 @@ impl Call {
             asked,
             asked_for_audit,
             counts_as: operation.counts_as(),
+            frame: None,
             came,
             caller_key,
             audited,
@@ -81,6 +88,7 @@ impl Call {
             asked: message.encode_to_vec(),
             asked_for_audit: message.for_audit(),
             counts_as: 0,
+            frame: None,
             came: Deadline::now(),
             caller_key: self.caller_key,
             audited: AtomicBool::new(false),
@@ -110,8 +118,7 @@ impl Call {
 
     /// When the next whole [`ANSWER_STEP`] since it came is over.
     pub fn next_step(&self) -> Deadline {
-        let steps = self.came.elapsed().as_micros() / ANSWER_STEP.as_micros() + 1;
-        self.came + ANSWER_STEP * steps as u32
+        next_step(self.frame.as_ref().map_or(self.came, |frame| frame.arrived()))
     }
 
     /// Makes a retry of this change have one effect: the request id with a hash of the method and of what was asked.
@@ -148,6 +155,12 @@ impl Call {
             search_id = %self.context.search_id,
         )
     }
+}
+
+/// The end of the current [`ANSWER_STEP`], counted from `arrived`.
+pub fn next_step(arrived: Deadline) -> Deadline {
+    let steps = arrived.elapsed().as_micros() / ANSWER_STEP.as_micros() + 1;
+    arrived + ANSWER_STEP * steps as u32
 }
 
 /// Who is at the other end of the connection that `request` came over.

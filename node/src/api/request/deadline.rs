@@ -32,8 +32,13 @@ fn timeout(metadata: &MetadataMap) -> Option<Duration> {
 /// When a unary call gives up: a little before its caller does, so that a typed error still arrives; after `longest` in
 /// any case.
 pub fn of_call(metadata: &MetadataMap, longest: Duration) -> Deadline {
-    let timeout = timeout(metadata).unwrap_or(CALL_DEADLINE_DEFAULT).min(longest);
-    Deadline::now() + timeout - ANSWER_MARGIN.min(timeout / 10)
+    after(Deadline::now(), timeout(metadata), longest)
+}
+
+/// The deadline of a call that `arrived` with this timeout, by the rules of [`of_call`].
+pub fn after(arrived: Deadline, timeout: Option<Duration>, longest: Duration) -> Deadline {
+    let timeout = timeout.unwrap_or(CALL_DEADLINE_DEFAULT).min(longest);
+    arrived + timeout - ANSWER_MARGIN.min(timeout / 10)
 }
 
 /// When a stream gives up: only if the caller says so.

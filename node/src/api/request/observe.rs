@@ -12,10 +12,15 @@ use crate::{
 
 /// A unary call ended.
 pub fn call(operation: &Operation, refused: Option<&Status>, took: Duration) {
-    let code = grpc_name(refused.map_or(Code::Ok, Status::code));
-    metrics::counter!(CALLS, "method" => operation.name, "code" => code).increment(1);
-    metrics::histogram!(CALL_SECONDS, "method" => operation.name).record(took.as_secs_f64());
-    tracing::debug!(operation = operation.name, code, took_us = took.as_micros() as u64, "call ended");
+    calls(operation, refused.map_or(Code::Ok, Status::code), took, 1);
+}
+
+/// `count` calls ended with the same code after the same time.
+pub fn calls(operation: &Operation, code: Code, took: Duration, count: usize) {
+    let code = grpc_name(code);
+    metrics::counter!(CALLS, "method" => operation.name, "code" => code).increment(count as u64);
+    metrics::histogram!(CALL_SECONDS, "method" => operation.name).record_many(took.as_secs_f64(), count);
+    tracing::debug!(operation = operation.name, code, count, took_us = took.as_micros() as u64, "call ended");
 }
 
 /// A call was refused here.

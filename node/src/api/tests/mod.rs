@@ -10,6 +10,7 @@ mod fake;
 mod forwarding;
 mod import_export;
 mod levels;
+mod multiplex;
 mod partners;
 mod promise;
 mod reading;

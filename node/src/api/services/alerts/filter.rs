@@ -51,7 +51,7 @@ impl Filter {
     pub fn resolve(&self, api: &Api, reading: &Reading) -> ApiResult<Self> {
         self.check_rights(&reading.viewer)?;
         // Partners cannot read the code lists, so they are offered the values of their agreement.
-        let granted = Self::granted(reading.agreement.as_ref());
+        let granted = Self::granted(reading.agreement.as_deref());
         let resolve = |field: &str, list: &str, texts: &BTreeSet<String>, granted: &BTreeSet<String>, has: Has| {
             let list = reading.rules.list(list);
             let mut values = BTreeSet::new();

@@ -111,7 +111,7 @@ impl Api {
                 continue;
             }
             let (api, mut state, held) = (self.clone(), reading.clone(), kept.clone());
-            state.viewer = viewer;
+            state.viewer = viewer.into();
             let work = move |gone: &Gone| api.first_shared(&state, &held, u64::MAX, gone);
             let waiting = self.work(call, Class::Feed, work).await?;
             let waiting = waiting.map(|since_ms| Duration::from_millis(reading.now_ms.saturating_sub(since_ms)));

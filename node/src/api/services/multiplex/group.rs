@@ -1,0 +1,123 @@
+//! Runs a group of calls concurrently on one task: the reads of one frame, or one write.
+
+use std::{future::poll_fn, panic::AssertUnwindSafe, pin::pin, sync::Arc, task::Poll};
+
+use alert_core::pb;
+use bytes::Bytes;
+use futures::{
+    FutureExt, StreamExt,
+    future::{AbortRegistration, Abortable, Aborted},
+    stream::FuturesUnordered,
+};
+use tokio::sync::mpsc;
+use tonic::{Code, Status};
+
+use super::methods::Method;
+use crate::{
+    api::{
+        errors::ApiError,
+        pipeline::{
+            frame::Frame,
+            unary::{Api, Origin, Route},
+        },
+        request::{call::next_step, observe, operations::Kind},
+    },
+    backend::{Deadline, ForwardedCaller},
+};
+
+/// A call that the stream has accepted.
+pub struct Accepted {
+    pub id: u64,
+    pub method: &'static Method,
+    pub deadline: Deadline,
+    pub request: Bytes,
+    pub cancellation: AbortRegistration,
+}
+
+impl Accepted {
+    pub fn is_read(&self) -> bool {
+        matches!(self.method.operation.kind, Kind::Read(_))
+    }
+}
+
+/// What the groups of one stream have in common.
+pub struct Caller {
+    pub api: Api,
+    pub peer: ForwardedCaller,
+    /// Bounded by the stream's limit on calls in flight.
+    pub results: mpsc::UnboundedSender<Vec<pb::FramedResult>>,
+}
+
+/// Returns when every call has sent its result. Each result is sent as soon as it is ready.
+pub async fn run(caller: Arc<Caller>, arrived: Deadline, calls: Vec<Accepted>) {
+    let earliest = calls.iter().filter(|call| call.is_read()).map(|call| call.deadline).min();
+    let frame = earliest.map(|deadline| Arc::new(Frame::new(arrived, deadline)));
+    let mut running: FuturesUnordered<_> = calls.into_iter().map(|call| answer(&caller, frame.clone(), call)).collect();
+    let mut hand_overs = FuturesUnordered::new();
+    poll_fn(|context| {
+        let mut finished = Vec::new();
+        loop {
+            while let Poll::Ready(Some(call)) = running.poll_next_unpin(context) {
+                finished.push(call);
+            }
+            hand_overs.extend(frame.as_ref().and_then(|frame| frame.hand_over(&caller.api)));
+            if hand_overs.poll_next_unpin(context) != Poll::Ready(Some(())) {
+                break;
+            }
+        }
+        if !finished.is_empty() {
+            report(&caller, arrived, finished);
+        }
+        if running.is_empty() { Poll::Ready(()) } else { Poll::Pending }
+    })
+    .await;
+}
+
+async fn answer(caller: &Caller, frame: Option<Arc<Frame>>, call: Accepted) -> (&'static Method, pb::FramedResult) {
+    let Accepted { id, method, deadline, request, cancellation } = call;
+    let padded_from = frame.as_ref().filter(|_| caller.api.pads(&caller.peer.caller)).map(|frame| frame.arrived());
+    let origin = Origin { peer: caller.peer.clone(), deadline, route: Route::FromClient, frame };
+    // A panic fails one call, as it would fail one unary call.
+    let work = AssertUnwindSafe((method.answer)(&caller.api, origin, request)).catch_unwind();
+    let mut work = pin!(Abortable::new(work, cancellation));
+    let (outcome, is_immediate) = match futures::poll!(&mut work) {
+        Poll::Ready(outcome) => (outcome, true),
+        Poll::Pending => (work.await, false),
+    };
+    let result = match outcome {
+        Ok(Ok(Ok(response))) => pb::FramedResult { id, response, ..Default::default() },
+        Ok(Ok(Err(status))) => failure(id, &status),
+        Ok(Err(_)) => failure(id, &ApiError::internal("a call panicked").into()),
+        Err(Aborted) => failure(id, &Status::cancelled("the caller cancelled the call")),
+    };
+    // The pipeline does not pad these results. Here their time would reveal how long the frame's other calls took.
+    let is_unpadded = is_immediate || matches!(Code::from(result.code), Code::Cancelled | Code::ResourceExhausted);
+    if let Some(arrived) = padded_from.filter(|_| is_unpadded) {
+        tokio::time::sleep_until(next_step(arrived)).await;
+    }
+    (method, result)
+}
+
+pub fn failure(id: u64, status: &Status) -> pb::FramedResult {
+    pb::FramedResult {
+        id,
+        code: status.code() as i32,
+        response: Bytes::new(),
+        error: status.message().into(),
+        error_details: Bytes::copy_from_slice(status.details()),
+    }
+}
+
+/// Records the metrics, once for each run of equal calls, and sends the results.
+fn report(caller: &Caller, arrived: Deadline, finished: Vec<(&'static Method, pb::FramedResult)>) {
+    let took = arrived.elapsed();
+    for equal in finished.chunk_by(|one, next| std::ptr::eq(one.0, next.0) && one.1.code == next.1.code) {
+        let (method, result) = &equal[0];
+        // A unary call that its caller cancels is not counted either.
+        if result.code != Code::Cancelled as i32 {
+            observe::calls(method.operation, Code::from(result.code), took, equal.len());
+        }
+    }
+    // It fails only if the stream has ended.
+    let _ = caller.results.send(finished.into_iter().map(|(_, result)| result).collect());
+}

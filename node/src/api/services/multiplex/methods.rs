@@ -1,0 +1,65 @@
+//! The methods that the stream carries. Each takes the path of its unary call.
+
+use alert_core::pb;
+use alert_proto::Parts;
+use bytes::Bytes;
+use prost::Message;
+use tonic::Status;
+
+use crate::{
+    api::{
+        pipeline::unary::{Api, Operate, Origin},
+        request::operations::Operation,
+    },
+    backend::BoxFuture,
+    limits::MESSAGE_BYTES_MAX,
+};
+
+type Encoded<'a> = BoxFuture<'a, Result<Bytes, Status>>;
+
+pub struct Method {
+    pub operation: &'static Operation,
+    /// Decodes the request, answers it and encodes the response.
+    pub answer: for<'a> fn(&'a Api, Origin, Bytes) -> Encoded<'a>,
+}
+
+/// The frequent calls with small messages. Pages and attachments stay unary: on the stream, their megabytes would delay
+/// every result behind them.
+pub static METHODS: [Method; 20] = [
+    method::<pb::SearchRequest>(),
+    method::<pb::GetRequest>(),
+    method::<pb::CreateRequest>(),
+    method::<pb::UpdateRequest>(),
+    method::<pb::CancelRequest>(),
+    method::<pb::SubmitRequest>(),
+    method::<pb::ApproveRequest>(),
+    method::<pb::RejectRequest>(),
+    method::<pb::ExtendRequest>(),
+    method::<pb::RestrictRequest>(),
+    method::<pb::LiftRestrictionRequest>(),
+    method::<pb::EraseRequest>(),
+    method::<pb::WithdrawConsentRequest>(),
+    method::<pb::LinkRequest>(),
+    method::<pb::UnlinkRequest>(),
+    method::<pb::TransferOwnerRequest>(),
+    method::<pb::AcknowledgeRequest>(),
+    method::<pb::ReportHitRequest>(),
+    method::<pb::AnswerHitRequest>(),
+    method::<pb::ConverseRequest>(),
+];
+
+const fn method<M: Operate + Parts>() -> Method {
+    Method { operation: M::OPERATION, answer: answer::<M> }
+}
+
+fn answer<M: Operate + Parts>(api: &Api, origin: Origin, request: Bytes) -> Encoded<'_> {
+    Box::pin(async move {
+        let message = Box::new(alert_proto::decode::<M>(request)?);
+        let response = api.unary_from(origin, message).await?.encode_to_vec();
+        if response.len() > MESSAGE_BYTES_MAX {
+            let message = format!("the response has {} bytes; at most {MESSAGE_BYTES_MAX} are allowed", response.len());
+            return Err(Status::out_of_range(message));
+        }
+        Ok(response.into())
+    })
+}
