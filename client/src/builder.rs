@@ -25,6 +25,7 @@ pub struct AlertClientBuilder {
     data_centre: Option<String>,
     cluster_id: Option<String>,
     connections_per_node: Option<usize>,
+    without_multiplexing: bool,
     connect_timeout: Option<Duration>,
     look_at_certificates: Option<Duration>,
     defaults: CallDefaults,
@@ -93,6 +94,13 @@ impl AlertClientBuilder {
     /// limits throughput.
     pub fn connections_per_node(mut self, connections: usize) -> Self {
         self.connections_per_node = Some(connections);
+        self
+    }
+
+    /// Sends every call as a unary RPC. By default, searches, gets and writes share one stream per connection, which
+    /// costs the client and the node less CPU.
+    pub fn without_multiplexing(mut self) -> Self {
+        self.without_multiplexing = true;
         self
     }
 
@@ -214,6 +222,7 @@ impl AlertClientBuilder {
         let settings = ConnectionSettings {
             connector,
             connections_per_node,
+            multiplexes: !self.without_multiplexing,
             connect_timeout: self.connect_timeout.unwrap_or(limits::CONNECT_TIMEOUT),
         };
         let cluster = Cluster { seeds: self.seeds, data_centre: self.data_centre, cluster_id: self.cluster_id };

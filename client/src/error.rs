@@ -141,6 +141,11 @@ impl Error {
         Self::unknown_outcome("the node does not respond to health checks".to_owned())
     }
 
+    /// An attempt whose multiplexed stream ended before its result arrived.
+    pub(crate) fn stream_broken(why: &str) -> Self {
+        Self::unknown_outcome(format!("the stream to the node broke: {why}"))
+    }
+
     /// A write at a node that leads no more.
     pub(crate) fn leader_moved() -> Self {
         Self::unknown_outcome("leadership moved to another node".to_owned())

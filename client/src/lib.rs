@@ -14,6 +14,7 @@
 //! | `cli` | yes | the program `alertctl` |
 //!
 //! - `call/`: one unary call: context, request ids, attempts, budgets.
+//! - `multiplex/`: the stream that concurrent calls share.
 //! - `routing/`: node selection and health states.
 //! - `stream/`: import, batch search, export, watch.
 //! - `service/`: the calls of each service.
@@ -32,6 +33,7 @@ mod error;
 pub mod json;
 pub mod limits;
 pub mod metric;
+mod multiplex;
 pub mod present;
 mod random;
 mod routing;

@@ -126,6 +126,12 @@ pub const CONNECTION_WINDOW_BYTES: u32 = 8 * 1024 * 1024;
 pub const HEADERS_BYTES_MAX: u32 = 64 * 1024;
 /// Maximum size of a response message. A full page of records fits in it.
 pub const MESSAGE_BYTES_MAX: usize = 64 * 1024 * 1024;
+/// A larger request goes as a unary call. On the multiplexed stream it would delay the calls behind it.
+pub const FRAMED_REQUEST_BYTES_MAX: usize = 64 * 1024;
+/// A frame of the multiplexed stream is closed once its requests have this many bytes. The node accepts 1 MiB.
+pub const CALL_FRAME_BYTES: usize = 256 * 1024;
+/// After the multiplexed stream failed to open, calls are unary for at least this long.
+pub const MULTIPLEX_REOPEN_PAUSE: Duration = Duration::from_secs(1);
 /// A new write waits while the oldest write in flight is this many ids behind. This keeps a slow retry inside the
 /// deduplication table, which holds a session's newest 4096 responses.
 pub const REQUEST_WINDOW: u64 = 3072;

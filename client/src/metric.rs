@@ -32,7 +32,8 @@ metrics! {
     RETRIES_HELD: counter = "alert_client_retries_held_total";
     /// Node ejections, by node and reason ("unreachable", "not-serving", "failing", "slow").
     EJECTIONS: counter = "alert_client_ejections_total";
-    /// Stream connections that were lost and replaced, by stream ("import", "batch", "export", "watch").
+    /// Stream connections that were lost and replaced, by stream ("import", "batch", "export", "watch",
+    /// "multiplex").
     STREAMS_LOST: counter = "alert_client_streams_lost_total";
 }
 

@@ -108,7 +108,10 @@ impl Client {
     /// A client of the cluster, seeded.
     pub fn connect(&self) -> AlertClient {
         let seeds: Vec<String> = self.recorder.nodes().into_iter().map(|id| address(id, CLIENT_PORT)).collect();
-        AlertClient::builder()
+        let builder = AlertClient::builder();
+        // One client in four sends unary calls, as older releases and other languages do.
+        let builder = if self.seed.is_multiple_of(4) { builder.without_multiplexing() } else { builder };
+        builder
             .seeds(seeds)
             .connector(std::sync::Arc::new(self.connector.clone()))
             .seed(self.seed)

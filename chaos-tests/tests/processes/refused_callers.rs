@@ -7,7 +7,7 @@ use alert_cluster_config::{
     dev_ca::{DevCa, Holder},
     identity::{Subject, roles},
 };
-use alert_harness::process::{LocalCluster, NodeProcess};
+use alert_harness::process::{LocalCluster, NodeProcess, wait_until};
 use alert_proto::v1 as pb;
 use alert_synth::known;
 
@@ -103,6 +103,17 @@ async fn certificates_open_only_what_their_authority_may_vouch_for() {
     let_in.search(pb::SearchRequest { query: Some(known::no_hit()), ..Default::default() }).await.unwrap();
 }
 
+/// Searches until the node has received a call on a multiplexed stream.
+async fn search_until_multiplexed(node: &NodeProcess, client: &AlertClient) {
+    let multiplexed = wait_until("a call on the multiplexed stream", Duration::from_secs(60), || async {
+        client.search(pb::SearchRequest { query: Some(known::no_hit()), ..Default::default() }).await.unwrap();
+        let metrics = node.ops("/metrics").await?.body;
+        let mut counts = metrics.lines().filter_map(|line| line.strip_prefix("alertstore_multiplexed_calls_total "));
+        Ok(counts.any(|count| count != "0").then_some(()))
+    });
+    multiplexed.await.unwrap();
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_certificate_that_is_denied_loses_the_connection_that_it_has() {
     let cluster = one().await;
@@ -112,7 +123,7 @@ async fn a_certificate_that_is_denied_loses_the_connection_that_it_has() {
     let holder = Holder::client(roles::SEARCH, "GB", "border-force", "gate-7");
     let client = impostor(&cluster, &uk, &holder, &port);
     let no_hit = || pb::SearchRequest { query: Some(known::no_hit()), ..Default::default() };
-    client.search(no_hit()).await.unwrap();
+    search_until_multiplexed(&node, &client).await;
     let other = at(&searcher(&cluster), &port);
     other.search(no_hit()).await.unwrap();
 

@@ -9,6 +9,7 @@ use super::{AnyAnswer, AnyCall, Kind};
 use crate::{
     error::{Error, codes},
     limits, metric,
+    multiplex::{Connection, Outcome},
     routing::{Expected, Node, Routing, Trouble},
 };
 
@@ -64,21 +65,12 @@ pub(super) async fn attempt(
     let shape = request.shape();
     counter!(metric::ATTEMPTS, "method" => shape.method, "cause" => cause.name()).increment(1);
     let began = Instant::now();
-    let time = terms.until.saturating_duration_since(began);
     let timed = matches!(shape.kind, Kind::Read) && !terms.is_bound;
     let under_way = node.begin().timed(terms.expected.filter(|_| timed));
-    let ends_at = terms.deadline.min(terms.until + limits::ATTEMPT_GRACE);
+    let connection = node.connection();
     let result = tokio::select! {
         biased;
-        answered = timeout_at(ends_at, request.send_once(node.channel(), time)) => match answered {
-            Ok(Ok(answer)) => Ok(answer),
-            // Connections keep the time that the node is told, and end the call in these words.
-            Ok(Err(status)) if status.code() == tonic::Code::Cancelled && Instant::now() >= terms.until => {
-                Err(Error::attempt_timeout(time))
-            }
-            Ok(Err(status)) => Err(Error::from_status(&status)),
-            Err(_) => Err(Error::attempt_timeout(time)),
-        },
+        result = send(&connection, request, &terms, began) => result,
         () = node.lost(), if !terms.is_bound && shape.kind != Kind::Admin => Err(Error::node_lost()),
         () = moved_away(routing, node.address()), if shape.kind == Kind::Write && !terms.is_bound => {
             Err(Error::leader_moved())
@@ -107,6 +99,39 @@ pub(super) async fn attempt(
         note_standing(routing, &node, result.as_ref().err(), shape.kind, began);
     }
     Done { node, cause, result, is_doubtful }
+}
+
+/// Sends the request on the connection's stream if that is open and carries it, and otherwise as a unary call.
+async fn send(
+    connection: &Connection,
+    request: Arc<dyn AnyCall>,
+    terms: &Terms,
+    began: Instant,
+) -> Result<AnyAnswer, Error> {
+    let timed_out = || Error::attempt_timeout(terms.until.saturating_duration_since(began));
+    if let Some(call) = connection.submit(&*request, terms.until) {
+        match timeout_at(terms.until, call).await.map_err(|_| timed_out())? {
+            Outcome::Response(bytes) => {
+                return request.decode_answer(bytes).map_err(|status| Error::from_status(&status));
+            }
+            Outcome::Failed(error) => return Err(error),
+            Outcome::NotSent => {}
+        }
+    }
+    let may_multiplex = request.shape().path.is_some();
+    let time = terms.until.saturating_duration_since(Instant::now());
+    let ends_at = terms.deadline.min(terms.until + limits::ATTEMPT_GRACE);
+    let result = timeout_at(ends_at, request.send_once(connection.channel(), time)).await.map_err(|_| timed_out())?;
+    // Only a node sends details.
+    let has_responded = result.as_ref().err().is_none_or(|status| !status.details().is_empty());
+    if may_multiplex && has_responded {
+        connection.start_stream();
+    }
+    result.map_err(|status| match status.code() {
+        // Connections keep the time that the node is told, and end the call in these words.
+        tonic::Code::Cancelled if Instant::now() >= terms.until => timed_out(),
+        _ => Error::from_status(&status),
+    })
 }
 
 async fn moved_away(routing: &Routing, address: &str) {

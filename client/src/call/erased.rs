@@ -3,6 +3,7 @@
 use std::{any::Any, sync::Arc, time::Duration};
 
 use alert_proto::v1 as pb;
+use bytes::Bytes;
 use futures::future::BoxFuture;
 use tonic::{Request, Status, transport::Channel};
 
@@ -15,6 +16,8 @@ pub(crate) type AnyAnswer = Box<dyn Any + Send>;
 #[derive(Clone, Copy)]
 pub(crate) struct Shape {
     pub method: &'static str,
+    /// The full gRPC name, if a multiplexed stream may carry the call.
+    pub path: Option<&'static str>,
     pub kind: Kind,
     pub is_large: bool,
     pub is_scan: bool,
@@ -27,7 +30,11 @@ pub(crate) trait AnyCall: Send + Sync {
     fn context(&mut self) -> Option<&mut Option<pb::CallContext>>;
     fn read_options(&mut self) -> Option<&mut Option<pb::ReadOptions>>;
     fn duplicate(&self) -> Box<dyn AnyCall>;
-    /// Sends it once.
+    /// The request for a multiplexed stream, unless it has more than `bytes_max` bytes.
+    fn encoded(&self, bytes_max: usize) -> Option<Bytes>;
+    /// Decodes a response from a multiplexed stream.
+    fn decode_answer(&self, response: Bytes) -> Result<AnyAnswer, Status>;
+    /// Sends it once, as an RPC of its own.
     fn send_once(self: Arc<Self>, channel: Channel, timeout: Duration)
     -> BoxFuture<'static, Result<AnyAnswer, Status>>;
 }
@@ -36,6 +43,7 @@ impl<C: Call> AnyCall for C {
     fn shape(&self) -> Shape {
         Shape {
             method: C::METHOD,
+            path: C::FRAMING.filter(|_| !C::IS_LARGE).map(|framing| framing.path),
             kind: C::KIND,
             is_large: C::IS_LARGE,
             is_scan: C::IS_SCAN,
@@ -53,6 +61,17 @@ impl<C: Call> AnyCall for C {
 
     fn duplicate(&self) -> Box<dyn AnyCall> {
         Box::new(self.clone())
+    }
+
+    fn encoded(&self, bytes_max: usize) -> Option<Bytes> {
+        (C::FRAMING?.encode)(self, bytes_max)
+    }
+
+    fn decode_answer(&self, response: Bytes) -> Result<AnyAnswer, Status> {
+        let framing = C::FRAMING.expect("only an encoded call has a response");
+        // The status that tonic gives a unary call.
+        let answer = (framing.decode)(response).map_err(|error| Status::internal(error.to_string()))?;
+        Ok(Box::new(answer))
     }
 
     fn send_once(

@@ -10,7 +10,8 @@ mod unary;
 
 use std::{future::Future, sync::Arc};
 
-use alert_proto::v1 as pb;
+use alert_proto::{Unary, v1 as pb};
+use bytes::Bytes;
 use tonic::{Request, Response, Status, transport::Channel};
 
 pub use self::context::CallDefaults;
@@ -51,6 +52,9 @@ pub(crate) trait Call: Clone + Send + Sync + 'static {
     /// Whether a node reads every record for it: another one would begin anew, so the first attempt has all the time.
     const IS_SCAN: bool = false;
 
+    /// How a multiplexed stream carries it; `None` if it is always sent on its own.
+    const FRAMING: Option<Framing<Self>> = None;
+
     /// The context field, in calls that have one.
     fn context_mut(&mut self) -> Option<&mut Option<pb::CallContext>> {
         None
@@ -71,6 +75,24 @@ pub(crate) trait Call: Clone + Send + Sync + 'static {
         channel: Channel,
         request: Request<Arc<Self>>,
     ) -> impl Future<Output = Result<Response<Self::Answer>, Status>> + Send;
+}
+
+/// The name and codec of a call with one request message and one response message.
+pub(crate) struct Framing<C: Call> {
+    pub path: &'static str,
+    /// Returns `None` if the request has more than this many bytes.
+    pub encode: fn(&C, usize) -> Option<Bytes>,
+    pub decode: fn(Bytes) -> Result<C::Answer, prost::DecodeError>,
+}
+
+impl<C: Call<Answer = <C as Unary>::Answer> + Unary> Framing<C> {
+    pub const fn new() -> Self {
+        Self {
+            path: C::PATH,
+            encode: |request, most| (request.encoded_len() <= most).then(|| request.encode_to_vec().into()),
+            decode: prost::Message::decode,
+        }
+    }
 }
 
 /// Declares unary calls: a public method of the client for each, the same of the blocking client, and its [`Call`].
@@ -108,6 +130,7 @@ macro_rules! calls {
             impl $crate::call::Call for alert_proto::v1::$request {
                 type Answer = alert_proto::v1::$answer;
                 const METHOD: &'static str = stringify!($method);
+                const FRAMING: Option<$crate::call::Framing<Self>> = Some($crate::call::Framing::new());
                 $crate::call::calls!(@kind $kind);
 
                 fn answer_context(answer: &Self::Answer) -> Option<&alert_proto::v1::AnswerContext> {

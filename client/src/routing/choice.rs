@@ -209,6 +209,7 @@ mod tests {
         let settings = ConnectionSettings {
             connector: Arc::new(PlaintextLoopback::default()),
             connections_per_node: 1,
+            multiplexes: true,
             connect_timeout: limits::CONNECT_TIMEOUT,
         };
         let cluster = Cluster {

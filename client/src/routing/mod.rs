@@ -44,6 +44,7 @@ use crate::{
 pub(crate) struct ConnectionSettings {
     pub connector: Arc<dyn Connector>,
     pub connections_per_node: usize,
+    pub multiplexes: bool,
     pub connect_timeout: Duration,
 }
 

@@ -19,14 +19,20 @@ use super::{
     latency::Expected,
     standing::{Favour, Standing, Trouble},
 };
-use crate::{connector::ConnectService, limits, metric};
+use crate::{
+    connector::ConnectService,
+    limits, metric,
+    multiplex::{Connection, CountingConnector},
+};
 
 /// A node that calls can be sent to. Connections open at first use.
 pub(crate) struct Node {
     address: Arc<str>,
     settings: ConnectionSettings,
     /// Empty until they are needed, and again after they are found dead.
-    channels: Mutex<Vec<Channel>>,
+    channels: Mutex<Vec<Arc<Connection>>>,
+    /// The connector of `settings`.
+    connects: Arc<CountingConnector>,
     /// See [`Self::channel_for_look`].
     spare: Mutex<Option<Channel>>,
     next: AtomicUsize,
@@ -73,9 +79,11 @@ impl Pace {
 
 impl Node {
     pub fn new(address: &str, settings: &ConnectionSettings) -> Self {
+        let connects = Arc::new(CountingConnector::new(settings.connector.clone()));
         Self {
             address: address.into(),
-            settings: settings.clone(),
+            settings: ConnectionSettings { connector: connects.clone(), ..settings.clone() },
+            connects,
             channels: Mutex::default(),
             spare: Mutex::default(),
             next: AtomicUsize::new(0),
@@ -89,12 +97,18 @@ impl Node {
         &self.address
     }
 
-    /// One of its connections, in turn.
+    /// The channel of [`Self::connection`].
     pub fn channel(&self) -> Channel {
+        self.connection().channel()
+    }
+
+    /// One of its connections, in turn.
+    pub fn connection(&self) -> Arc<Connection> {
         let mut channels = self.channels.lock();
         if channels.is_empty() {
             let count = self.settings.connections_per_node.clamp(1, limits::CONNECTIONS_PER_NODE_MAX);
-            channels.extend((0..count).map(|_| self.open()));
+            let connects = self.settings.multiplexes.then(|| self.connects.clone());
+            channels.extend((0..count).map(|_| Arc::new(Connection::new(self.open(), connects.clone()))));
         }
         channels[self.next.fetch_add(1, Ordering::Relaxed) % channels.len()].clone()
     }
@@ -350,6 +364,7 @@ mod tests {
         let settings = ConnectionSettings {
             connector: Arc::new(PlaintextLoopback::default()),
             connections_per_node: 1,
+            multiplexes: true,
             connect_timeout: limits::CONNECT_TIMEOUT,
         };
         Arc::new(Node::new("127.0.0.1:1", &settings))

@@ -8,6 +8,7 @@ mod every_field;
 mod fake;
 mod fuzz_import;
 mod json;
+mod multiplex;
 mod observed;
 mod present;
 mod routing;

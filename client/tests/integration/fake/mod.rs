@@ -3,6 +3,7 @@
 
 mod alerts;
 mod cluster;
+mod multiplex;
 mod node;
 mod search;
 
@@ -40,6 +41,11 @@ pub struct State {
     pub import_messages: usize,
     /// Contexts of all calls that reached a node, with the node's id.
     pub calls: Vec<(u64, pb::CallContext)>,
+    /// Frames that arrived on multiplexed streams.
+    pub frames: Vec<pb::CallFrame>,
+    /// Multiplexed streams that clients asked for, and those that are open.
+    pub streams_requested: usize,
+    pub streams_open: usize,
     /// How fresh the gets asked to be answered.
     pub reads: Vec<pb::ReadOptions>,
     pub behaviours: BTreeMap<u64, Behaviour>,

@@ -11,8 +11,9 @@ use std::{
 use alert_client::pb::{
     self, agreement_service_server::AgreementServiceServer, alert_service_server::AlertServiceServer,
     audit_service_server::AuditServiceServer, cluster_service_server::ClusterServiceServer,
-    feed_service_server::FeedServiceServer, search_service_server::SearchServiceServer,
-    statistics_service_server::StatisticsServiceServer, topology_service_server::TopologyServiceServer,
+    feed_service_server::FeedServiceServer, multiplex_service_server::MultiplexServiceServer,
+    search_service_server::SearchServiceServer, statistics_service_server::StatisticsServiceServer,
+    topology_service_server::TopologyServiceServer,
 };
 use futures::{Stream, StreamExt};
 use tokio::{
@@ -62,6 +63,12 @@ pub struct Behaviour {
     pub breaks_streams_after: Option<usize>,
     /// A stream says nothing more after so many messages of its own; everything else is answered.
     pub stalls_streams_after: Option<usize>,
+    /// The multiplexed stream fails to open with this status.
+    pub refuses_multiplexing: Option<Status>,
+    /// The multiplexed stream ends with this status, in place of its next result.
+    pub ends_multiplexing: Option<Status>,
+    /// Calls in flight on the multiplexed stream; `None` = [`CALLS_PER_CONNECTION`].
+    pub multiplexed_calls_max: Option<u32>,
     /// So many queries of batches are taken; the message that asks for more is refused, and then as many are taken again.
     pub quota: Option<usize>,
     /// Queries taken since the last refusal.
@@ -122,6 +129,7 @@ fn router(id: u64, state: Arc<Mutex<State>>) -> tonic::transport::server::Router
         .max_concurrent_streams(CALLS_PER_CONNECTION)
         .add_service(AlertServiceServer::new(service.clone()))
         .add_service(SearchServiceServer::new(service.clone()))
+        .add_service(MultiplexServiceServer::new(service.clone()))
         .add_service(FeedServiceServer::new(service.clone()))
         .add_service(ClusterServiceServer::new(service.clone()))
         .add_service(TopologyServiceServer::new(service.clone()))
