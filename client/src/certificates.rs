@@ -22,6 +22,9 @@ pub(crate) struct Certificates {
 
 impl Certificates {
     pub fn new(tls: Arc<ClientTls>, routing: Arc<Routing>) -> Self {
+        if let Some(warning) = tls.warning() {
+            warn!("{warning}");
+        }
         let in_use = Mutex::new(Arc::downgrade(&tls.config()));
         Self { tls, routing, in_use }
     }

@@ -50,6 +50,7 @@ settings! {
         /// The client's private key (PEM). Only the file's owner and group may have access to it.
         key: Option<PathBuf> = None, example "\"/etc/alertstore/tls/client.key\"";
         /// The cluster CA's certificate (PEM). The client connects only to nodes with a certificate from this CA.
+        /// Append the CA's CRL to the file to reject revoked nodes.
         cluster_ca: Option<PathBuf> = None, example "\"/etc/alertstore/tls/cluster-ca.pem\"";
         /// Serial numbers (hexadecimal) of node certificates to reject. Read when the client starts.
         deny_serials: Vec<String> = Vec::new();

@@ -12,8 +12,8 @@ use std::{
 use crate::tls::provider;
 use data_encoding::HEXLOWER;
 use rcgen::{
-    BasicConstraints, CertificateParams, DnType, ExtendedKeyUsagePurpose, IsCa, Issuer, KeyPair, KeyUsagePurpose,
-    SanType,
+    BasicConstraints, CertificateParams, CertificateRevocationListParams, DnType, ExtendedKeyUsagePurpose, IsCa,
+    Issuer, KeyIdMethod, KeyPair, KeyUsagePurpose, RevokedCertParams, SanType,
 };
 use rustls_pki_types::{CertificateDer, pem::PemObject};
 
@@ -55,7 +55,7 @@ pub struct DevCa {
     issuer: Issuer<'static, KeyPair>,
 }
 
-/// Whom a certificate is for.
+/// Whom a certificate is for. An empty text leaves its attribute out of the subject.
 #[derive(Debug, Clone)]
 pub struct Holder {
     /// OU: one of [`roles::ALL`]; what is not is issued all the same, for tests.
@@ -70,6 +70,10 @@ pub struct Holder {
     pub node_id: Option<u64>,
     /// Addresses and host names at which it answers.
     pub hosts: Vec<String>,
+    /// Further URIs among its subject alternative names.
+    pub uris: Vec<String>,
+    /// Its serial number. If unset: a unique one.
+    pub serial: Option<u64>,
     /// First moment of its validity.
     pub not_before: SystemTime,
     /// Last moment of its validity.
@@ -87,6 +91,8 @@ impl Holder {
             system: system.to_owned(),
             node_id: None,
             hosts: Vec::new(),
+            uris: Vec::new(),
+            serial: None,
             not_before: now - SLACK,
             not_after: now + DAY * u32::try_from(CERTIFICATE_DAYS).expect("a year has few days"),
         }
@@ -113,6 +119,41 @@ pub struct Issued {
 impl DevCa {
     /// A new CA, with a new key.
     pub fn new(name: &str) -> Result<Self, DevCaError> {
+        Self::create(name, BasicConstraints::Constrained(0), None)
+    }
+
+    /// A new root CA, which may have intermediate CAs.
+    pub fn root(name: &str) -> Result<Self, DevCaError> {
+        Self::create(name, BasicConstraints::Unconstrained, None)
+    }
+
+    /// A new issuing CA under this one, with the given serial number.
+    pub fn intermediate(&self, name: &str, serial: u64) -> Result<Self, DevCaError> {
+        Self::create(name, BasicConstraints::Constrained(0), Some((self, serial)))
+    }
+
+    /// A CRL in PEM form that revokes `serials`, and whose next update is due at `next_update`.
+    pub fn crl(&self, serials: &[u64], next_update: SystemTime) -> Result<String, DevCaError> {
+        let this_update = (next_update.min(SystemTime::now()) - SLACK).into();
+        let revoked = |serial: &u64| RevokedCertParams {
+            serial_number: (*serial).into(),
+            revocation_time: this_update,
+            reason_code: None,
+            invalidity_date: None,
+        };
+        let params = CertificateRevocationListParams {
+            this_update,
+            next_update: next_update.into(),
+            crl_number: (serials.len() as u64 + 1).into(),
+            issuing_distribution_point: None,
+            revoked_certs: serials.iter().map(revoked).collect(),
+            key_identifier_method: KeyIdMethod::Sha256,
+        };
+        let pem = params.signed_by(&self.issuer).and_then(|crl| crl.pem());
+        pem.map_err(|source| DevCaError::Certificate { holder: self.name.clone(), source })
+    }
+
+    fn create(name: &str, constraints: BasicConstraints, parent: Option<(&Self, u64)>) -> Result<Self, DevCaError> {
         let fault = |source| DevCaError::Certificate { holder: name.to_owned(), source };
         let key = KeyPair::generate().map_err(fault)?;
         let now = SystemTime::now();
@@ -120,11 +161,16 @@ impl DevCa {
         params.distinguished_name = rcgen::DistinguishedName::new();
         params.distinguished_name.push(DnType::OrganizationName, "development only");
         params.distinguished_name.push(DnType::CommonName, name);
-        params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
+        params.is_ca = IsCa::Ca(constraints);
         params.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
         params.not_before = (now - SLACK).into();
         params.not_after = (now + DAY * u32::try_from(AUTHORITY_DAYS).expect("ten years have few days")).into();
-        let certificate_pem = params.self_signed(&key).map_err(fault)?.pem();
+        params.serial_number = parent.map(|(_, serial)| serial.into());
+        let certificate = match parent {
+            Some((parent, _)) => params.signed_by(&key, &parent.issuer),
+            None => params.self_signed(&key),
+        };
+        let certificate_pem = certificate.map_err(fault)?.pem();
         Ok(Self { name: name.to_owned(), certificate_pem, issuer: Issuer::new(params, key) })
     }
 
@@ -174,12 +220,15 @@ impl DevCa {
             (DnType::OrganizationalUnitName, &holder.role),
             (DnType::CommonName, &holder.system),
         ] {
-            params.distinguished_name.push(kind, value.as_str());
+            if !value.is_empty() {
+                params.distinguished_name.push(kind, value.as_str());
+            }
         }
-        if let Some(node_id) = holder.node_id {
-            let uri = format!("{NODE_URI_PREFIX}{node_id}").try_into().map_err(fault)?;
-            params.subject_alt_names.push(SanType::URI(uri));
+        let node_uri = holder.node_id.map(|node_id| format!("{NODE_URI_PREFIX}{node_id}"));
+        for uri in node_uri.into_iter().chain(holder.uris.iter().cloned()) {
+            params.subject_alt_names.push(SanType::URI(uri.try_into().map_err(fault)?));
         }
+        params.serial_number = holder.serial.map(Into::into);
         params.is_ca = IsCa::ExplicitNoCa;
         params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
         params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ClientAuth];

@@ -268,6 +268,9 @@ impl DevCluster {
             countries: vec![country.to_owned()],
             roles: roles.iter().map(|role| (*role).to_owned()).collect(),
             authorities: None,
+            crl: None,
+            deny_serials: None,
+            identities: None,
         })
     }
 

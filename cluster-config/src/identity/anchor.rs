@@ -11,7 +11,7 @@ use rustls::{
 };
 use rustls_pki_types::{CertificateDer, UnixTime};
 
-use super::{Identity, IdentityError, Subject, roles, subject};
+use super::{Identity, IdentityError, IdentityRule, Revocations, Subject, roles, subject};
 
 /// What an anchor may assert.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -62,6 +62,8 @@ pub struct Anchor {
     verifier: Arc<dyn ClientCertVerifier>,
     /// Public keys of its certificates, to see that no two anchors share one.
     keys: BTreeSet<Vec<u8>>,
+    revocations: Revocations,
+    rules: Vec<IdentityRule>,
 }
 
 impl Anchor {
@@ -80,7 +82,19 @@ impl Anchor {
         let verifier = WebPkiClientVerifier::builder_with_provider(Arc::new(roots), crate::tls::provider())
             .build()
             .map_err(|error| format!("the CA '{name}' has no usable certificate: {error}"))?;
-        Ok(Self { name, binding, verifier, keys })
+        Ok(Self { name, binding, verifier, keys, revocations: Revocations::default(), rules: Vec::new() })
+    }
+
+    /// Refuses these certificates of the CA.
+    #[must_use]
+    pub fn with_revocations(self, revocations: Revocations) -> Self {
+        Self { revocations, ..self }
+    }
+
+    /// Maps the CA's certificates to identities. The binding applies to the result.
+    #[must_use]
+    pub fn with_rules(self, rules: Vec<IdentityRule>) -> Self {
+        Self { rules, ..self }
     }
 
     /// Its name in logs and in [`Identity::anchor`].
@@ -125,17 +139,23 @@ impl Anchors {
         let anchor = self.voucher(certificate, intermediates, now, &serial)?;
         // After the anchor, so that a stranger learns nothing of the list. An intermediate on it takes all that it
         // issued with it: without it in the chain, the chain would not have held.
-        self.check_denied(chain)?;
+        self.check_denied_anywhere(chain)?;
+        anchor.revocations.check(chain)?;
         let Subject { country, authority, system, role, node_id, serial } = {
-            let subject = Subject::of(certificate)?;
+            let subject = Subject::mapped(certificate, &anchor.rules)?;
             anchor.binding.check(&anchor.name, &subject)?;
             subject
         };
         Ok(Identity { country, authority, system, role, node_id, serial, anchor: anchor.name.clone() })
     }
 
-    /// Refuses a chain with a denied certificate in it.
+    /// Refuses a chain with a certificate that any of the anchors has denied or revoked.
     pub fn check_denied(&self, chain: &[CertificateDer<'_>]) -> Result<(), IdentityError> {
+        self.check_denied_anywhere(chain)?;
+        self.anchors.iter().try_for_each(|anchor| anchor.revocations.check(chain))
+    }
+
+    fn check_denied_anywhere(&self, chain: &[CertificateDer<'_>]) -> Result<(), IdentityError> {
         for certificate in chain {
             let serial = subject::serial_number(certificate)?;
             if self.denied.contains(&serial) {

@@ -51,8 +51,14 @@ pub enum IdentityError {
         /// Of the certificate, or of an intermediate one.
         serial: String,
     },
+    /// On a CRL of its CA.
+    #[error("certificate {serial} has been revoked by its CA")]
+    Revoked {
+        /// Of the certificate, or of an intermediate one.
+        serial: String,
+    },
     /// A part of the subject is missing, repeated or of the wrong form.
-    #[error("the subject of certificate {serial} has {what}")]
+    #[error("the subject of certificate {serial} has {what}; reissue it, or correct the CA's identity rules")]
     Subject {
         /// Of the certificate.
         serial: String,

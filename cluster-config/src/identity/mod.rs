@@ -7,16 +7,24 @@
 //!
 //! * [`roles`]: the role names
 //! * `subject`: parses a certificate's subject
+//! * `mapping`: derives an identity from another kind of subject, or from a SAN URI
+//! * `revocation`: a CA's CRLs and denied serial numbers
 //! * `anchor`: finds the issuing CA and checks that it may assert that identity
 
 mod anchor;
 mod error;
+mod mapping;
+mod revocation;
 pub mod roles;
 mod subject;
 
 pub use anchor::{Anchor, Anchors, Binding};
 pub use error::IdentityError;
+pub use mapping::IdentityRule;
+pub use revocation::Revocations;
+pub(crate) use revocation::split_denied;
 use rustls_pki_types::{CertificateDer, UnixTime};
+pub(crate) use subject::parse as parse_certificate;
 pub use subject::{Subject, is_country, is_name, normal_serial};
 
 /// What a node's number looks like among its certificate's names: this and the number.
@@ -58,10 +66,9 @@ pub fn expires_s(chain: &[CertificateDer<'_>]) -> Result<i64, IdentityError> {
 /// `node_id` where one is expected. Returns its number.
 pub fn check_node(chain: &[CertificateDer<'_>], node_id: Option<u64>) -> Result<u64, IdentityError> {
     let certificate = chain.first().ok_or(IdentityError::NoCertificate)?;
-    let subject = Subject::of(certificate)?;
-    match (subject.node_id, node_id) {
-        (None, _) => Err(IdentityError::NotANode { role: subject.role }),
-        (Some(found), Some(expected)) if found != expected => Err(IdentityError::OtherNode { expected, found }),
-        (Some(found), _) => Ok(found),
+    let found = subject::node_id(certificate)?;
+    match node_id {
+        Some(expected) if found != expected => Err(IdentityError::OtherNode { expected, found }),
+        _ => Ok(found),
     }
 }

@@ -10,7 +10,7 @@ use x509_parser::{
     x509::AttributeTypeAndValue,
 };
 
-use super::{IdentityError, NODE_URI_PREFIX, roles};
+use super::{IdentityError, IdentityRule, NODE_URI_PREFIX, mapping, roles};
 
 /// Most characters of a country's code: ISO 3166-1 has two, ICAO 9303 part 3 one to three.
 const COUNTRY_LETTERS_MAX: usize = 3;
@@ -37,15 +37,22 @@ pub struct Subject {
 impl Subject {
     /// Reads a certificate.
     pub fn of(certificate: &CertificateDer<'_>) -> Result<Self, IdentityError> {
+        Self::mapped(certificate, &[])
+    }
+
+    /// Reads a certificate through its CA's identity rules. The subject supplies the parts that no rule sets.
+    pub fn mapped(certificate: &CertificateDer<'_>, rules: &[IdentityRule]) -> Result<Self, IdentityError> {
         let parsed = parse(certificate)?;
         let serial = serial_of(&parsed);
-        let name = parsed.subject();
-        let country = one(name.iter_country(), "country (C)", &serial)?;
-        let authority = one(name.iter_organization(), "organisation (O)", &serial)?;
-        let system = one(name.iter_common_name(), "common name (CN)", &serial)?;
-        let role = one(name.iter_organizational_unit(), "organisational unit (OU)", &serial)?;
-
         let wrong = |what: &str| IdentityError::Subject { serial: serial.clone(), what: what.to_owned() };
+        let mapped = mapping::apply(rules, &parsed).map_err(wrong)?;
+        let name = parsed.subject();
+        let country = mapped.country.map_or_else(|| one(name.iter_country(), "country (C)", &serial), Ok)?;
+        let authority =
+            mapped.authority.map_or_else(|| one(name.iter_organization(), "organisation (O)", &serial), Ok)?;
+        let system = mapped.system.map_or_else(|| one(name.iter_common_name(), "common name (CN)", &serial), Ok)?;
+        let role = mapped.role.map_or_else(|| role_of(&parsed, &serial), Ok)?;
+
         if !is_country(&country) {
             return Err(wrong("a country (C) that is not 1 to 3 capital letters"));
         }
@@ -57,12 +64,26 @@ impl Subject {
         if !is_name(&system) {
             return Err(wrong("a common name (CN) that is not 1 to 64 letters, digits, dots, hyphens and underscores"));
         }
-        if !roles::ALL.contains(&role.as_str()) {
-            return Err(wrong("an organisational unit (OU) that is not a known role"));
-        }
         let node_id = node_number(&parsed, &role, &serial)?;
         Ok(Self { country, authority, system, role, node_id, serial })
     }
+}
+
+/// The id in a node's certificate. Reads only the role and the id, so that clients need no identity rules.
+pub(super) fn node_id(certificate: &CertificateDer<'_>) -> Result<u64, IdentityError> {
+    let parsed = parse(certificate)?;
+    let serial = serial_of(&parsed);
+    let role = role_of(&parsed, &serial)?;
+    node_number(&parsed, &role, &serial)?.ok_or(IdentityError::NotANode { role })
+}
+
+fn role_of(certificate: &X509Certificate<'_>, serial: &str) -> Result<String, IdentityError> {
+    let role = one(certificate.subject().iter_organizational_unit(), "organisational unit (OU)", serial)?;
+    if roles::ALL.contains(&role.as_str()) {
+        return Ok(role);
+    }
+    let what = "an organisational unit (OU) that is not a known role".to_owned();
+    Err(IdentityError::Subject { serial: serial.to_owned(), what })
 }
 
 /// A code of 1 to 3 capital letters.
@@ -97,15 +118,30 @@ pub(super) fn expires_s(certificate: &CertificateDer<'_>) -> Result<i64, Identit
     Ok(parse(certificate)?.validity().not_after.timestamp())
 }
 
-fn parse<'a>(certificate: &'a CertificateDer<'_>) -> Result<X509Certificate<'a>, IdentityError> {
+pub(crate) fn parse<'a>(certificate: &'a CertificateDer<'_>) -> Result<X509Certificate<'a>, IdentityError> {
     let unreadable = |reason: String| IdentityError::Unreadable { reason };
     let (rest, parsed) = X509Certificate::from_der(certificate).map_err(|error| unreadable(error.to_string()))?;
     if rest.is_empty() { Ok(parsed) } else { Err(unreadable("trailing bytes after the certificate".to_owned())) }
 }
 
-fn serial_of(certificate: &X509Certificate<'_>) -> String {
-    let digits = HEXLOWER.encode(certificate.raw_serial());
-    normal_serial(&digits).unwrap_or_else(|| "0".to_owned())
+pub(super) fn serial_of(certificate: &X509Certificate<'_>) -> String {
+    serial_text(certificate.raw_serial())
+}
+
+pub(super) fn serial_text(raw: &[u8]) -> String {
+    normal_serial(&HEXLOWER.encode(raw)).unwrap_or_else(|| "0".to_owned())
+}
+
+/// The URIs among the subject alternative names.
+pub(super) fn uris<'a>(certificate: &'a X509Certificate<'a>) -> impl Iterator<Item = &'a str> {
+    let names = certificate.extensions().iter().filter_map(|extension| match extension.parsed_extension() {
+        ParsedExtension::SubjectAlternativeName(names) => Some(&names.general_names),
+        _ => None,
+    });
+    names.flatten().filter_map(|name| match name {
+        GeneralName::URI(uri) => Some(*uri),
+        _ => None,
+    })
 }
 
 fn one<'a>(
@@ -123,18 +159,7 @@ fn one<'a>(
 
 fn node_number(certificate: &X509Certificate<'_>, role: &str, serial: &str) -> Result<Option<u64>, IdentityError> {
     let wrong = |what| IdentityError::NodeNumber { serial: serial.to_owned(), what };
-    let names = certificate
-        .extensions()
-        .iter()
-        .filter_map(|extension| match extension.parsed_extension() {
-            ParsedExtension::SubjectAlternativeName(names) => Some(&names.general_names),
-            _ => None,
-        })
-        .flatten();
-    let mut numbers = names.filter_map(|name| match name {
-        GeneralName::URI(uri) => uri.strip_prefix(NODE_URI_PREFIX),
-        _ => None,
-    });
+    let mut numbers = uris(certificate).filter_map(|uri| uri.strip_prefix(NODE_URI_PREFIX));
     match (role == roles::NODE, numbers.next(), numbers.next()) {
         (_, Some(_), Some(_)) => Err(wrong("more than one node id")),
         (true, None, _) => Err(wrong("the role 'node' but no node id")),

@@ -2,8 +2,9 @@
 //!
 //! * `sections`: the field definitions
 //! * `raft_times`: Raft timers, derived from the round-trip time
-//! * `validate`: constraints between fields
+//! * `validate`: constraints between fields; `ca_validate`: those of a CA's deny list and identity rules
 
+mod ca_validate;
 mod raft_times;
 mod sections;
 mod validate;
@@ -75,10 +76,12 @@ impl TlsSection {
             ("certificate", &self.certificate),
             ("key", &self.key),
             ("cluster_ca", &self.cluster_ca),
+            ("cluster_crl", &self.cluster_crl),
             ("token_key", &self.token_key),
         ];
         let own = own.into_iter().filter_map(|(field, path)| Some((field, path.as_deref()?)));
-        own.chain(self.client_cas.iter().map(|authority| ("client_cas", authority.path.as_path())))
+        let crls = self.client_cas.iter().filter_map(|authority| Some(("client_cas.crl", authority.crl.as_deref()?)));
+        own.chain(self.client_cas.iter().map(|authority| ("client_cas", authority.path.as_path()))).chain(crls)
     }
 }
 
@@ -108,6 +111,10 @@ impl Config for NodeConfig {
         let tls = &mut self.tls;
         for path in [&mut tls.certificate, &mut tls.key, &mut tls.cluster_ca, &mut tls.token_key].into_iter().flatten()
         {
+            *path = directory.join(&*path);
+        }
+        let crls = tls.client_cas.iter_mut().map(|authority| &mut authority.crl);
+        for path in crls.chain([&mut tls.cluster_crl]).flatten() {
             *path = directory.join(&*path);
         }
         for authority in &mut tls.client_cas {

@@ -5,7 +5,7 @@ use std::{net::SocketAddr, path::PathBuf};
 use serde::{Deserialize, Serialize};
 
 use super::NodeConfig;
-use crate::settings::settings;
+use crate::{identity::IdentityRule, settings::settings};
 
 settings! {
     /// The identity of this node and its cluster.
@@ -59,6 +59,9 @@ settings! {
         /// Retire audit records after this many days. The leader's value applies to all nodes. Without it, records are
         /// kept until `alertctl audit retire` is run.
         audit_retention_days: Option<u64> = None, 1 to 36_500, example "1096";
+        /// A data directory with less free space than this, in MiB, is nearly full. While the quorum depends on such a
+        /// node, new alerts are refused. If unset: a tenth of the file system, and at most 2048. 0 = no reserve.
+        disk_reserve_mib: Option<u64> = None, 0 to 1_073_741_824, example "2048";
         /// Size of the state's RocksDB block cache, in MiB. About half of the machine's memory is a good value.
         block_cache_mib: u64 = 512, 8 to 1_048_576;
         /// Total size of the state's RocksDB write buffers (memtables) across all column families, in MiB.
@@ -117,13 +120,23 @@ settings! {
         certificate: Option<PathBuf> = None, example "\"/etc/alertstore/tls/node.pem\"";
         /// This node's private key (PEM). Only the file's owner and group may have access to it.
         key: Option<PathBuf> = None, example "\"/etc/alertstore/tls/node.key\"";
-        /// The cluster CA's certificate (PEM). Only this CA may issue certificates for nodes and operators.
+        /// The cluster CA's certificate (PEM). Only this CA may issue certificates for nodes and operators. Every
+        /// certificate in the file is a trust root: give the issuing CA, not its chain.
         cluster_ca: Option<PathBuf> = None, example "\"/etc/alertstore/tls/cluster-ca.pem\"";
+        /// The cluster CA's certificate revocation list (CRL), in PEM or DER form.
+        cluster_crl: Option<PathBuf> = None, example "\"/etc/alertstore/tls/cluster-ca.crl\"";
+        /// Serial numbers (hexadecimal) of the cluster CA's certificates to reject.
+        cluster_deny_serials: Option<Vec<String>> = None, example "[\"0a:1f\"]";
+        /// Identity rules for the cluster CA, like `identities` of a client CA. A node's certificate always needs the
+        /// OU node.
+        cluster_identities: Option<Vec<IdentityRule>> = None,
+            example "[{ subject = [\"O=Home Office\"], authority = \"home-office\" }]";
         /// The key that authenticates and encrypts the tokens and cursors returned to clients: 64 hexadecimal digits,
         /// the same on every node. Only the file's owner and group may have access to it. A new key takes effect on
         /// reload, and tokens and cursors issued under the old key are then rejected.
         token_key: Option<PathBuf> = None, example "\"/etc/alertstore/tls/token.key\"";
-        /// Serial numbers (hexadecimal) of certificates to reject, whichever CA issued them.
+        /// Serial numbers (hexadecimal) of certificates to reject, whichever CA issued them. Two CAs can use the same
+        /// number, so prefer the list of the issuing CA.
         deny_serials: Vec<String> = Vec::new();
         /// The CAs that issue client certificates, each with the identities that it may assert.
         client_cas: Vec<ClientCa> = Vec::new();
@@ -134,7 +147,8 @@ settings! {
     /// A CA that issues client certificates. It is trusted only for the countries, roles and authorities listed here,
     /// and never for nodes or operators.
     required ClientCa {
-        /// The CA's certificate (PEM). The file may hold several during a CA rotation.
+        /// The CA's certificate (PEM). The file may hold several during a CA rotation. Each is a trust root: give the
+        /// issuing CA, not its chain.
         path: PathBuf;
         /// Countries or organisations (C) that the CA may assert.
         countries: Vec<String>;
@@ -143,6 +157,15 @@ settings! {
         roles: Vec<String>;
         /// Authorities (O) that the CA may assert. If unset: any.
         authorities: Option<Vec<String>>, example "[\"nca\", \"border-force\"]";
+        /// The CA's certificate revocation list (CRL), in PEM or DER form. A PEM file may hold several.
+        crl: Option<PathBuf>, example "\"/etc/alertstore/tls/uk-clients-ca.crl\"";
+        /// Serial numbers (hexadecimal) of this CA's certificates to reject. If the CA's file holds several issuers,
+        /// SERIAL@NAME selects the one with that common name.
+        deny_serials: Option<Vec<String>>, example "[\"0a:1f\"]";
+        /// Identity rules. The first rule whose `subject` attributes and SAN `uri` match a certificate sets its
+        /// `country`, `authority`, `system` or `role`. The rest comes from C, O, CN and OU. See docs/certificates.md.
+        identities: Option<Vec<IdentityRule>>,
+            example "[{ subject = [\"O=National Crime Agency\"], authority = \"nca\", role = \"bureau\" }]";
     }
 }
 
@@ -243,12 +266,18 @@ pub(super) fn sample() -> NodeConfig {
                     countries: texts(&["GB"]),
                     roles: texts(&["bureau", "search", "search-open", "auditor", "policy"]),
                     authorities: None,
+                    crl: None,
+                    deny_serials: None,
+                    identities: None,
                 },
                 ClientCa {
                     path: tls("partner-fr-ca.pem"),
                     countries: texts(&["FR"]),
                     roles: texts(&["partner"]),
                     authorities: None,
+                    crl: None,
+                    deny_serials: None,
+                    identities: None,
                 },
             ],
             ..TlsSection::default()

@@ -137,6 +137,9 @@ fn tls(config: &NodeConfig, faults: &mut Vec<Fault>) {
         ("tls.cluster_ca", tls.cluster_ca.is_some()),
         ("tls.token_key", tls.token_key.is_some()),
         ("tls.client_cas", !tls.client_cas.is_empty()),
+        ("tls.cluster_crl", tls.cluster_crl.is_some()),
+        ("tls.cluster_deny_serials", tls.cluster_deny_serials.is_some()),
+        ("tls.cluster_identities", tls.cluster_identities.is_some()),
     ];
     if tls.plaintext {
         for (path, _) in files.iter().filter(|(_, set)| *set) {
@@ -162,6 +165,7 @@ fn tls(config: &NodeConfig, faults: &mut Vec<Fault>) {
         client_ca(&path, authority, faults);
     }
     faults.extend(deny_faults(&tls.deny_serials));
+    super::ca_validate::check(tls, faults);
 }
 
 fn plaintext_addresses(config: &NodeConfig, faults: &mut Vec<Fault>) {

@@ -8,12 +8,17 @@ use std::{
 
 use data_encoding::HEXLOWER_PERMISSIVE;
 use rustls::sign::CertifiedKey;
-use rustls_pki_types::{CertificateDer, PrivateKeyDer, pem::PemObject};
+use rustls_pki_types::{CertificateDer, CertificateRevocationListDer, PrivateKeyDer, pem::PemObject};
 
 use super::{TlsError, provider};
 
 /// File mode bits that let strangers read, write or run.
 const OTHERS: u32 = 0o007;
+/// The first byte of a DER file.
+const DER_SEQUENCE: u8 = 0x30;
+
+/// The certificates and the CRLs of one file.
+type Contents = (Vec<CertificateDer<'static>>, Vec<CertificateRevocationListDer<'static>>);
 
 /// The files read so far, to tell whether a later reading found anything new.
 #[derive(Debug, Default, PartialEq, Eq)]
@@ -24,14 +29,30 @@ pub(super) struct Files {
 impl Files {
     /// Certificates of a file, in its order; at least one.
     pub fn certificates(&mut self, file: Named<'_>) -> Result<Vec<CertificateDer<'static>>, TlsError> {
-        let bytes = self.bytes(file)?;
-        let certificates = CertificateDer::pem_slice_iter(bytes)
-            .collect::<Result<Vec<_>, _>>()
+        Ok(self.ca(file)?.0)
+    }
+
+    /// A file with at least one certificate, and any number of CRLs.
+    pub fn ca(&mut self, file: Named<'_>) -> Result<Contents, TlsError> {
+        let contents = sections(self.bytes(file)?)
             .map_err(|error| file.fault(format!("is not a PEM certificate file: {error}")))?;
-        if certificates.is_empty() {
+        if contents.0.is_empty() {
             return Err(file.fault("holds no certificate"));
         }
-        Ok(certificates)
+        Ok(contents)
+    }
+
+    /// A file with one CRL in DER form, or with at least one CRL and any number of certificates in PEM form.
+    pub fn crls(&mut self, file: Named<'_>) -> Result<Contents, TlsError> {
+        let bytes = self.bytes(file)?;
+        if bytes.first() == Some(&DER_SEQUENCE) {
+            return Ok((Vec::new(), vec![bytes.to_vec().into()]));
+        }
+        let contents = sections(bytes).map_err(|error| file.fault(format!("is not a PEM file: {error}")))?;
+        if contents.1.is_empty() {
+            return Err(file.fault("holds no CRL"));
+        }
+        Ok(contents)
     }
 
     /// A certificate chain with its private key.
@@ -57,6 +78,11 @@ impl Files {
         self.read.push((file.path.to_owned(), bytes));
         Ok(self.read.last().map(|(_, bytes)| bytes.as_slice()).unwrap_or_default())
     }
+}
+
+fn sections(bytes: &[u8]) -> Result<Contents, rustls_pki_types::pem::Error> {
+    let certificates = CertificateDer::pem_slice_iter(bytes).collect::<Result<_, _>>()?;
+    Ok((certificates, CertificateRevocationListDer::pem_slice_iter(bytes).collect::<Result<_, _>>()?))
 }
 
 fn check_private(key: Named<'_>) -> Result<(), TlsError> {
@@ -86,7 +112,8 @@ impl<'a> Named<'a> {
         Self { field, path }
     }
 
-    fn fault(self, reason: impl Into<String>) -> TlsError {
+    /// An error about this file.
+    pub fn fault(self, reason: impl Into<String>) -> TlsError {
         TlsError::File { field: self.field, path: self.path.to_owned(), reason: reason.into() }
     }
 }

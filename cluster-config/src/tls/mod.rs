@@ -3,11 +3,13 @@
 //! * [`NodeTls`]: a node's two ports and its connector to other nodes
 //! * [`ClientTls`]: a client's connector
 //! * `verifier`: applies the checks of [`crate::identity`] during the handshake
+//! * `ca`: a CA with its CRLs, and the detection of chain files
 //! * `files`: reading certificates and keys
 //!
 //! Session resumption is disabled, because a resumed session would skip the certificate check and the deny list.
 //! Connections are long-lived, so a full handshake costs little.
 
+mod ca;
 mod client;
 mod files;
 mod node;
@@ -15,6 +17,7 @@ mod verifier;
 
 use std::{path::PathBuf, sync::Arc};
 
+pub use ca::CaStatus;
 pub use client::ClientTls;
 pub use node::{NodeTls, NodeTlsSet};
 use rustls::{CertificateError, OtherError, crypto::CryptoProvider};
@@ -58,7 +61,7 @@ pub enum TlsError {
 pub enum Reload {
     /// The files and settings are the same as before.
     Unchanged,
-    /// New connections use the new ones; those that are open stay as they are.
+    /// New connections use the new ones. The caller revalidates those that are open.
     Changed,
 }
 

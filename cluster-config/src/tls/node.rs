@@ -13,12 +13,13 @@ use rustls_pki_types::UnixTime;
 
 use super::{
     ALPN_HTTP2, Reload, TlsError,
+    ca::{Ca, CaSource, CaStatus},
     files::{Files, Named},
     provider, server_name,
     verifier::{ClientVerifier, NodeVerifier},
 };
 use crate::{
-    identity::{self, Anchor, Anchors, Binding},
+    identity::{self, Anchors, Binding},
     node::{NodeConfig, TlsSection},
 };
 
@@ -43,6 +44,10 @@ pub struct NodeTlsSet {
     pub token_key: [u8; 32],
     /// When this node's certificate, or one that vouches for it, runs out, in seconds since 1970.
     pub expires_s: i64,
+    /// The cluster CA, then the client CAs.
+    pub cas: Vec<CaStatus>,
+    key: Arc<CertifiedKey>,
+    verifier: Arc<NodeVerifier>,
     files: Files,
 }
 
@@ -76,6 +81,12 @@ impl NodeTls {
         self.current.read().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
+    /// Checks that peers and clients would accept this node's certificate now.
+    pub fn check_own(&self) -> Result<(), TlsError> {
+        let set = self.current();
+        check_own(&set.key, &set.raft_anchors, &set.verifier, &self.own)
+    }
+
     /// Reads all the files again. When anything is wrong with them, what was in use stays in use.
     pub fn reload(&self) -> Result<Reload, TlsError> {
         let section = self.section.lock().unwrap_or_else(PoisonError::into_inner).clone();
@@ -104,11 +115,20 @@ impl NodeTlsSet {
             Named::required(&section.key, "key")?,
         )?;
         let key = Arc::new(key);
-        let cluster_ca = files.certificates(Named::required(&section.cluster_ca, "cluster_ca")?)?;
+        let file = Named::required(&section.cluster_ca, "cluster_ca")?;
+        let source = CaSource {
+            name: CLUSTER_ANCHOR,
+            file,
+            crl: section.cluster_crl.as_deref().map(|path| Named::given(path, "cluster_crl")),
+            deny_serials: section.cluster_deny_serials.as_deref().unwrap_or_default(),
+            rules: section.cluster_identities.as_deref().unwrap_or_default(),
+        };
+        let mut cluster = Ca::read(&mut files, &source)?;
+        cluster.check_issues_directly(file, &key.cert[0]);
         let token_key = files.secret(Named::required(&section.token_key, "token_key")?)?;
 
-        let cluster = |binding| Anchor::new(CLUSTER_ANCHOR, &cluster_ca, binding).map_err(TlsError::Unfit);
-        let mut clients = vec![cluster(Binding::operators())?];
+        let mut clients = vec![cluster.anchor(Binding::operators())?];
+        let mut cas = vec![cluster.status.clone()];
         for authority in &section.client_cas {
             let binding = Binding {
                 roles: authority.roles.iter().cloned().collect(),
@@ -116,8 +136,16 @@ impl NodeTlsSet {
                 authorities: authority.authorities.as_ref().map(|names| names.iter().cloned().collect()),
             };
             let name = authority.path.file_stem().unwrap_or(authority.path.as_os_str()).to_string_lossy();
-            let certificates = files.certificates(Named::given(&authority.path, "client_cas"))?;
-            clients.push(Anchor::new(name, &certificates, binding).map_err(TlsError::Unfit)?);
+            let source = CaSource {
+                name: &name,
+                file: Named::given(&authority.path, "client_cas"),
+                crl: authority.crl.as_deref().map(|path| Named::given(path, "client_cas.crl")),
+                deny_serials: authority.deny_serials.as_deref().unwrap_or_default(),
+                rules: authority.identities.as_deref().unwrap_or_default(),
+            };
+            let ca = Ca::read(&mut files, &source)?;
+            clients.push(ca.anchor(binding)?);
+            cas.push(ca.status);
         }
         let port = |anchors| {
             Anchors::new(anchors, section.deny_serials.iter().map(String::as_str))
@@ -125,19 +153,23 @@ impl NodeTlsSet {
                 .map_err(TlsError::Unfit)
         };
         let client_anchors = port(clients)?;
-        let raft_anchors = port(vec![cluster(Binding::nodes())?])?;
-        let verifier = NodeVerifier::new(&cluster_ca, raft_anchors.clone()).map_err(TlsError::Unfit)?;
+        let raft_anchors = port(vec![cluster.anchor(Binding::nodes())?])?;
+        let verifier =
+            Arc::new(NodeVerifier::new(&cluster.certificates, raft_anchors.clone()).map_err(TlsError::Unfit)?);
         check_own(&key, &raft_anchors, &verifier, own)?;
         let expires_s = identity::expires_s(&key.cert).map_err(|error| TlsError::Unfit(error.to_string()))?;
 
         Ok(Self {
             client_port: Arc::new(server_config(key.clone(), client_anchors.clone())?),
             raft_port: Arc::new(server_config(key.clone(), raft_anchors.clone())?),
-            connector: Arc::new(connector_config(key, verifier)?),
+            connector: Arc::new(connector_config(key.clone(), verifier.clone())?),
             client_anchors,
             raft_anchors,
             token_key,
             expires_s,
+            cas,
+            key,
+            verifier,
             files,
         })
     }
@@ -186,12 +218,12 @@ fn server_config(key: Arc<CertifiedKey>, anchors: Arc<Anchors>) -> Result<Server
     Ok(config)
 }
 
-pub(super) fn connector_config(key: Arc<CertifiedKey>, verifier: NodeVerifier) -> Result<ClientConfig, TlsError> {
+pub(super) fn connector_config(key: Arc<CertifiedKey>, verifier: Arc<NodeVerifier>) -> Result<ClientConfig, TlsError> {
     let mut config = ClientConfig::builder_with_provider(provider())
         .with_protocol_versions(&[&TLS13])
         .map_err(|error| TlsError::Unfit(error.to_string()))?
         .dangerous() // rustls' word for a verifier of one's own; ours only adds to rustls' own.
-        .with_custom_certificate_verifier(Arc::new(verifier))
+        .with_custom_certificate_verifier(verifier)
         .with_client_cert_resolver(Arc::new(SingleCertAndKey::from(key)));
     config.alpn_protocols = vec![ALPN_HTTP2.to_vec()];
     config.resumption = Resumption::disabled();

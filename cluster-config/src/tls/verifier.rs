@@ -139,7 +139,18 @@ fn refusal(error: IdentityError) -> Error {
     let alert = match &error {
         IdentityError::Expired { .. } => CertificateError::Expired,
         IdentityError::UntrustedIssuer { .. } => CertificateError::UnknownIssuer,
-        _ => CertificateError::Other(OtherError(Arc::new(error))),
+        _ => CertificateError::Other(OtherError(Arc::new(Sentence(error)))),
     };
     Error::InvalidCertificate(alert)
+}
+
+/// rustls prints a nested error in its debug form, so this one's debug form is its message.
+#[derive(thiserror::Error)]
+#[error(transparent)]
+struct Sentence(IdentityError);
+
+impl std::fmt::Debug for Sentence {
+    fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        std::fmt::Display::fmt(&self.0, formatter)
+    }
 }

@@ -1,4 +1,5 @@
 //! Configuration files, and certificates in real TLS handshakes.
 
 mod node_config;
+mod pki;
 mod trust;

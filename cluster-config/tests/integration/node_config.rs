@@ -86,7 +86,7 @@ fn an_unknown_key_is_named_with_its_line_and_its_neighbours() {
     assert_eq!(
         fault("roles = [\"partner\"]", "roles = [\"partner\"]\ncountry = \"FR\""),
         "line 28: tls.client_cas[1].country: unknown key 'country' in [tls.client_cas]: valid keys are path, \
-         countries, roles, authorities"
+         countries, roles, authorities, crl, deny_serials, identities"
     );
     assert!(
         fault_with("[rafts]").starts_with("line 29: rafts: unknown key 'rafts' at the top level: valid keys are node,")
@@ -130,7 +130,7 @@ fn all_faults_come_at_once_in_the_order_of_the_lines() {
          line 7: node.site: unknown key 'site' in [node]: valid keys are cluster_id, id, name, data_centre\n  \
          line 28: tls.client_cas[1].roles: 'node' can be granted only by the cluster CA\n  \
          line 29: tls.client_cas[1].role: unknown key 'role' in [tls.client_cas]: valid keys are path, countries, \
-         roles, authorities"
+         roles, authorities, crl, deny_serials, identities"
     );
 }
 

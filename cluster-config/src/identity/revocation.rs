@@ -1,0 +1,158 @@
+//! The revoked certificates of one CA: its certificate revocation lists (CRLs) and its denied serial numbers.
+//!
+//! A CRL's signature is verified once, when it is loaded. So a wrong file fails the start or the reload, and not every
+//! later handshake. A CRL stays in force after its next update is due: refusing every caller would be an outage.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use rustls_pki_types::{CertificateDer, CertificateRevocationListDer};
+use x509_parser::{
+    certificate::X509Certificate,
+    oid_registry::OID_X509_EXT_DELTA_CRL_INDICATOR,
+    prelude::{FromDer, ParsedExtension},
+    revocation_list::CertificateRevocationList,
+};
+
+use super::{
+    IdentityError, normal_serial,
+    subject::{parse, serial_of, serial_text},
+};
+
+/// Serial numbers by the DER name of their issuer.
+type ByIssuer = BTreeMap<Vec<u8>, BTreeSet<String>>;
+
+/// The certificates that a CA has issued and that are no longer accepted.
+#[derive(Debug, Clone, Default)]
+pub struct Revocations {
+    revoked: ByIssuer,
+    denied: ByIssuer,
+    /// Holders' certificates that are denied under every issuer of this CA. Never an intermediate CA: its serial
+    /// number comes from another issuer, and may equal a holder's.
+    denied_holders: BTreeSet<String>,
+    /// Certificates of the CA file that a CRL revokes. A peer need not present them, so its chain cannot show this.
+    revoked_roots: Vec<CertificateDer<'static>>,
+    next_update_s: Option<i64>,
+}
+
+impl Revocations {
+    /// Adds CRLs. Each must be signed by one of `roots`, or by one of `intermediates` that leads to them. The error
+    /// completes a sentence about the file.
+    pub fn add_crls(
+        &mut self,
+        crls: &[CertificateRevocationListDer<'_>],
+        roots: &[CertificateDer<'_>],
+        intermediates: &[CertificateDer<'_>],
+    ) -> Result<(), String> {
+        let signers = signers(roots, intermediates);
+        for der in crls {
+            let (_, crl) = CertificateRevocationList::from_der(der)
+                .map_err(|error| format!("is not a CRL in PEM or DER form: {error}"))?;
+            check_crl(&crl, &signers)?;
+            let serials = crl.iter_revoked_certificates().map(|entry| serial_text(entry.raw_serial()));
+            self.revoked.entry(crl.issuer().as_raw().to_vec()).or_default().extend(serials);
+            let due_s = crl.next_update().map(|time| time.timestamp());
+            self.next_update_s = self.next_update_s.into_iter().chain(due_s).min();
+        }
+        let is_revoked = |root: &&CertificateDer<'_>| parse(root).is_ok_and(|root| is_listed(&self.revoked, &root));
+        self.revoked_roots = roots.iter().filter(is_revoked).map(|root| root.clone().into_owned()).collect();
+        Ok(())
+    }
+
+    /// Denies `SERIAL`, or `SERIAL@ISSUER` where the issuer is the common name of one of `roots`. The error is a
+    /// sentence.
+    pub fn deny(&mut self, entry: &str, roots: &[CertificateDer<'_>]) -> Result<(), String> {
+        let (serial, issuer) = split_denied(entry).ok_or_else(|| format!("'{entry}' is not a serial number"))?;
+        let Some(issuer) = issuer else {
+            self.denied_holders.insert(serial);
+            return Ok(());
+        };
+        let is_named = |root: &X509Certificate<'_>| {
+            root.subject().iter_common_name().any(|name| name.as_str().is_ok_and(|name| name == issuer))
+        };
+        let named: Vec<_> = roots.iter().filter_map(|root| parse(root).ok()).filter(is_named).collect();
+        if named.is_empty() {
+            return Err(format!(
+                "holds no CA with the common name '{issuer}', which the denied serial '{entry}' names"
+            ));
+        }
+        for root in named {
+            self.denied.entry(root.subject().as_raw().to_vec()).or_default().insert(serial.clone());
+        }
+        Ok(())
+    }
+
+    /// When the earliest update of a CRL is due, in seconds since 1970.
+    pub fn next_update_s(&self) -> Option<i64> {
+        self.next_update_s
+    }
+
+    /// Refuses a chain that holds a revoked or denied certificate, or that a revoked CA has issued.
+    pub(super) fn check(&self, chain: &[CertificateDer<'_>]) -> Result<(), IdentityError> {
+        for (position, certificate) in chain.iter().enumerate() {
+            let certificate = parse(certificate)?;
+            let serial = serial_of(&certificate);
+            if (position == 0 && self.denied_holders.contains(&serial)) || is_listed(&self.denied, &certificate) {
+                return Err(IdentityError::Denied { serial });
+            }
+            if is_listed(&self.revoked, &certificate) {
+                return Err(IdentityError::Revoked { serial });
+            }
+            for root in &self.revoked_roots {
+                let root = parse(root)?;
+                if has_issued(&root, &certificate) {
+                    return Err(IdentityError::Revoked { serial: serial_of(&root) });
+                }
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Splits an entry of a CA's deny list into its serial number and its optional issuer.
+pub(crate) fn split_denied(entry: &str) -> Option<(String, Option<&str>)> {
+    let (serial, issuer) = entry.split_once('@').map_or((entry, None), |(serial, issuer)| (serial, Some(issuer)));
+    Some((normal_serial(serial)?, issuer))
+}
+
+fn is_listed(list: &ByIssuer, certificate: &X509Certificate<'_>) -> bool {
+    // A root assigns its own serial number, and may have given the same one to a holder.
+    let is_root = certificate.is_ca() && certificate.issuer().as_raw() == certificate.subject().as_raw();
+    !is_root && list.get(certificate.issuer().as_raw()).is_some_and(|serials| serials.contains(&serial_of(certificate)))
+}
+
+fn has_issued(issuer: &X509Certificate<'_>, certificate: &X509Certificate<'_>) -> bool {
+    certificate.issuer().as_raw() == issuer.subject().as_raw()
+        && certificate.verify_signature(Some(issuer.public_key())).is_ok()
+}
+
+/// The roots, and the intermediate CAs that lead to them.
+fn signers<'a>(roots: &'a [CertificateDer<'_>], intermediates: &'a [CertificateDer<'_>]) -> Vec<X509Certificate<'a>> {
+    let mut signers: Vec<_> = roots.iter().filter_map(|root| parse(root).ok()).collect();
+    let mut rest: Vec<_> = intermediates.iter().filter_map(|der| parse(der).ok()).filter(|ca| ca.is_ca()).collect();
+    while let Some(at) = rest.iter().position(|ca| signers.iter().any(|signer| has_issued(signer, ca))) {
+        signers.push(rest.swap_remove(at));
+    }
+    signers
+}
+
+fn check_crl(crl: &CertificateRevocationList<'_>, signers: &[X509Certificate<'_>]) -> Result<(), String> {
+    let issuer = crl.issuer();
+    let named: Vec<_> = signers.iter().filter(|signer| signer.subject().as_raw() == issuer.as_raw()).collect();
+    if named.is_empty() {
+        return Err(format!(
+            "holds a CRL from '{issuer}', which is not this CA; if it is an intermediate CA, add its certificate to \
+             this file"
+        ));
+    }
+    if !named.iter().any(|signer| crl.verify_signature(signer.public_key()).is_ok()) {
+        return Err(format!("holds a CRL whose signature cannot be verified with the key of '{issuer}'"));
+    }
+    for extension in crl.extensions() {
+        let is_indirect =
+            matches!(extension.parsed_extension(), ParsedExtension::IssuingDistributionPoint(at) if at.indirect_crl);
+        if is_indirect || extension.oid == OID_X509_EXT_DELTA_CRL_INDICATOR {
+            return Err(format!("holds a delta or indirect CRL from '{issuer}'; use that CA's own complete CRL"));
+        }
+    }
+    Ok(())
+}
