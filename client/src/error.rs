@@ -44,6 +44,8 @@ pub mod codes {
     pub const TOKEN_FROM_FUTURE: &str = "TOKEN_FROM_FUTURE";
     /// The caller's quota is used up. This applies on every node.
     pub const QUOTA_EXCEEDED: &str = "QUOTA_EXCEEDED";
+    /// The cluster is short of disk space and refuses new alerts. Searches and other writes still work.
+    pub const DISK_FULL: &str = "DISK_FULL";
     /// The response to this request id is no longer in the deduplication table.
     pub const REQUEST_EXPIRED: &str = "REQUEST_EXPIRED";
 
@@ -266,7 +268,7 @@ impl Error {
 
     /// True where the node has no room for the call now. That the caller has used up its quota says nothing of the node.
     pub(crate) fn is_overload(&self) -> bool {
-        self.grpc == Code::ResourceExhausted && self.code != codes::QUOTA_EXCEEDED
+        self.grpc == Code::ResourceExhausted && self.code != codes::QUOTA_EXCEEDED && self.code != codes::DISK_FULL
     }
 
     /// True where another node may well answer what this one could not.

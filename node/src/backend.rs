@@ -170,6 +170,11 @@ pub trait Store: Send + Sync + 'static {
     /// The nodes and their addresses; `answered_by` set to this node.
     fn topology(&self) -> pb::Topology;
 
+    /// On the leader: why the cluster has no disk space for new alerts.
+    fn disk_shortage(&self) -> Option<String> {
+        None
+    }
+
     /// The normalisers that this node can read queries by.
     fn normalisers(&self) -> Normalisers {
         Normalisers::default()

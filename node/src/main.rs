@@ -3,12 +3,19 @@
 use std::{path::PathBuf, process::ExitCode};
 
 use alert_cluster_config::{Config, NodeConfig};
+use alert_node::ops::{finish_logging, signals};
 use clap::{CommandFactory, Parser, Subcommand, error::ErrorKind};
 
 /// A search makes hundreds of small pieces of memory and frees them on another thread: jemalloc is a tenth faster at that.
 /// RocksDB keeps the C library's, for jemalloc in its place hangs where that library's clock is a wrapped one.
 #[global_allocator]
 static MEMORY: tikv_jemallocator::Jemalloc = tikv_jemallocator::Jemalloc;
+
+/// Runs before `main` and before the initialisers of shared libraries, with the GNU C library.
+#[allow(unsafe_code, reason = "the loader calls the functions in this section")]
+#[used]
+#[unsafe(link_section = ".preinit_array")]
+static BLOCK_SIGNALS: extern "C" fn() = signals::block;
 
 /// One node of the alert store. Shuts down gracefully on SIGTERM and reloads its certificates on SIGHUP.
 #[derive(Parser)]
@@ -55,7 +62,13 @@ enum Verb {
 }
 
 fn main() -> ExitCode {
+    signals::block();
     let arguments = Arguments::parse();
+    if arguments.verb.is_none() && !arguments.check {
+        signals::prepare_node();
+    } else {
+        signals::unblock();
+    }
     let Some(path) = arguments.config else {
         // A required argument cannot also be one that may stand after the verb.
         Arguments::command()
@@ -80,10 +93,11 @@ fn main() -> ExitCode {
     match ended {
         Ok(said) => {
             said.iter().for_each(|sentence| println!("{sentence}"));
+            finish_logging(None);
             ExitCode::SUCCESS
         }
         Err(sentence) => {
-            eprintln!("alertd: {sentence}");
+            finish_logging(Some(&format!("alertd: {sentence}")));
             ExitCode::FAILURE
         }
     }

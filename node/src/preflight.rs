@@ -1,5 +1,5 @@
-//! Checks ports and directories before a node opens anything. Operating system errors give a cause but no remedy, so
-//! these errors add one.
+//! Checks ports, directories and resource limits before a node opens anything. Operating system errors give a cause but
+//! no remedy, so these errors add one.
 
 use std::{
     io::{self, ErrorKind},
@@ -7,10 +7,15 @@ use std::{
     path::PathBuf,
 };
 
-use alert_cluster_config::node::StorageSection;
+use alert_cluster_config::{NodeConfig, node::StorageSection};
 use thiserror::Error;
 
-use crate::{seam::FileSystem, storage::data_directory::make_directory};
+use crate::{ops::resources, seam::FileSystem, storage::data_directory::make_directory};
+
+/// File descriptors that a node needs beside its clients' connections: data files, handshakes and peers.
+const OTHER_FILES: u64 = 2048;
+/// Memory that a node needs beside the block cache and the write buffers, in MiB.
+const OTHER_MEMORY_MIB: u64 = 256;
 
 /// Why the machine does not let a node start. Each is one sentence that names the key of the configuration.
 #[derive(Debug, Error)]
@@ -36,6 +41,32 @@ pub fn check_directories(files: &dyn FileSystem, storage: &StorageSection) -> Re
         make_directory(files, path).map_err(|error| Obstacle::Directory { field, path: path.clone(), error })?;
     }
     Ok(())
+}
+
+/// The operating system's limits that this configuration can reach, each with its remedy. They are warnings, because a
+/// small store may never reach them.
+pub fn limit_warnings(config: &NodeConfig) -> Vec<String> {
+    let mut warnings = Vec::new();
+    let files = config.limits.connections_max + OTHER_FILES;
+    if let Some(max) = resources::open_files_max().filter(|max| *max < files) {
+        warnings.push(format!(
+            "the process may open {max} files, but needs up to {files}; raise the limit (LimitNOFILE, ulimit -n) or \
+             lower limits.connections_max"
+        ));
+    }
+    let memory_mib = config.storage.block_cache_mib + config.storage.write_buffer_mib + OTHER_MEMORY_MIB;
+    if let Some(max_mib) = resources::memory_bytes_max().map(|bytes| bytes >> 20).filter(|max| *max < memory_mib) {
+        warnings.push(format!(
+            "the process can get {max_mib} MiB of memory, but needs {memory_mib} MiB once its cache is full; add \
+             memory or lower storage.block_cache_mib"
+        ));
+    }
+    if let Some(bytes) = resources::file_bytes_max() {
+        warnings.push(format!(
+            "the node stops when a file reaches {bytes} bytes; remove the file size limit (LimitFSIZE, ulimit -f)"
+        ));
+    }
+    warnings
 }
 
 fn of_address(error: &io::Error) -> String {

@@ -5,9 +5,17 @@ use std::{fs::File, path::Path};
 use alert_cluster_config::{Config, NodeConfig};
 use tokio::signal::unix::{Signal, SignalKind, signal};
 
-use crate::{net::Transport, ops, server::Server};
+use crate::{
+    monitor::trust_warnings,
+    net::Transport,
+    ops::{self, metric},
+    preflight,
+    seam::{Clock, SystemClock},
+    server::Server,
+};
 
-/// What a configuration names is read as a start would read it: certificates, keys, the filter of the log.
+/// What a configuration names is read as a start would read it: certificates, keys, the filter of the log. Prints
+/// the warnings that a start would log.
 ///
 /// # Errors
 /// One sentence: why a node would not start with it, or would not take it over.
@@ -21,16 +29,26 @@ pub fn check(config: &NodeConfig) -> Result<(), String> {
     if !faults.is_empty() {
         return Err(faults.join("; "));
     }
-    Transport::open(config).map(drop).map_err(|error| error.to_string())
+    let transport = Transport::open(config).map_err(|error| error.to_string())?;
+    let trust = transport.tls().map(|tls| trust_warnings(&tls.current().cas, SystemClock.wall_ms()));
+    ops::resources::raise_open_files_max();
+    for warning in trust.into_iter().flatten().chain(preflight::limit_warnings(config)) {
+        eprintln!("alertd: warning: {warning}");
+    }
+    Ok(())
 }
 
-/// Runs a node until it is told to stop (SIGTERM, SIGINT), or has to. SIGHUP reads certificates, authorities, the deny
-/// list and the key of tokens again, as `path` names them.
+/// Runs a node until it is told to stop (SIGTERM, SIGINT), or has to. SIGHUP reads the section `[tls]` of `path`
+/// and its files again.
 ///
 /// # Errors
 /// One sentence: why it did not start, or why it had to stop.
 pub fn run(config: NodeConfig, path: &Path) -> Result<(), String> {
     ops::init_logging(config.log.format, &config.log.filter)?;
+    ops::resources::raise_open_files_max();
+    for warning in preflight::limit_warnings(&config) {
+        tracing::warn!("{warning}");
+    }
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build();
     runtime.map_err(|error| format!("failed to start the async runtime: {error}"))?.block_on(serve(config, path))
 }
@@ -38,6 +56,7 @@ pub fn run(config: NodeConfig, path: &Path) -> Result<(), String> {
 async fn serve(config: NodeConfig, path: &Path) -> Result<(), String> {
     let (mut terminate, mut interrupt, mut hangup) =
         (listen(SignalKind::terminate())?, listen(SignalKind::interrupt())?, listen(SignalKind::hangup())?);
+    ops::signals::hand_over();
     let metrics = ops::install_recorder()?;
     let server = Server::start(config, metrics).await.map_err(|error| error.to_string())?;
     let ended = loop {
@@ -46,15 +65,23 @@ async fn serve(config: NodeConfig, path: &Path) -> Result<(), String> {
             failure = server.failed() => break Err(failure),
             _ = terminate.recv() => break Ok(()),
             _ = interrupt.recv() => break Ok(()),
-            _ = hangup.recv() => match NodeConfig::load(path) {
-                Ok(config) => server.reload(&config),
-                Err(error) => tracing::error!(%error, "failed to reload the configuration"),
-            },
+            _ = hangup.recv() => reload(&server, path),
         }
     };
     tracing::info!("stopping");
     server.stop().await;
     ended
+}
+
+fn reload(server: &Server, path: &Path) {
+    let reloaded = match NodeConfig::load(path) {
+        Ok(config) => server.reload(&config).map_err(|error| ("certificates", error.to_string())),
+        Err(error) => Err(("configuration", error.to_string())),
+    };
+    metrics::gauge!(metric::RELOAD_FAILED).set(f64::from(u8::from(reloaded.is_err())));
+    if let Err((what, error)) = reloaded {
+        tracing::error!(%error, "failed to reload the {what}: the current certificates and revocations stay in use");
+    }
 }
 
 fn listen(kind: SignalKind) -> Result<Signal, String> {

@@ -10,6 +10,7 @@ use alert_cluster_config::{
     tls::{Reload, TlsError},
 };
 use alert_core::search::normalise::{scripts::wade_giles, variants};
+use futures::FutureExt;
 use metrics_exporter_prometheus::PrometheusHandle;
 use thiserror::Error;
 use tokio::{sync::watch, task::JoinHandle};
@@ -19,7 +20,7 @@ use crate::{
     api::{self, Api, ApiOptions, TokenSealer},
     assembly::{Assembly, AssemblyError, Blueprint},
     audit::AuditOptions,
-    monitor::{watch_machine, watch_node},
+    monitor::{self, DiskSpace, watch_certificates, watch_machine, watch_node, watch_stalls},
     net::{Port, TcpConnector, TcpServer, Transport},
     ops::{Health, OpsServer},
     preflight::{self, Obstacle},
@@ -78,12 +79,6 @@ impl Server {
         let tables = tokio::spawn(read_tables(Arc::clone(&host.blocking)));
         let (files, directories) = (Arc::clone(&host.files), config.storage.clone());
         run(&*host.blocking, Lane::Snapshot, move || preflight::check_directories(&*files, &directories)).await?;
-        let storage = &config.storage;
-        let directories = [
-            ("log", storage.log_directory.clone()),
-            ("state", storage.state_directory.clone()),
-            ("audit", storage.audit_directory.clone()),
-        ];
         let machine = host.clone();
         let assembly = Assembly::open(Blueprint {
             engines: Arc::new(RocksEngines::new(rocks_settings(&config))),
@@ -99,6 +94,8 @@ impl Server {
 
         let stopping = CancellationToken::new();
         let (failed, failure) = watch::channel(None);
+        let mut space = DiskSpace::new(node.clone(), health.clone(), Arc::clone(&machine.blocking), &config.storage);
+        space.measure().await;
         let raft_port = bind(&config, &transport, Port::Raft).await?;
         let client_port = bind(&config, &transport, Port::Client).await?;
         tracing::info!(
@@ -129,7 +126,16 @@ impl Server {
                 }
             }
         });
-        tokio::spawn(watch_machine(node.clone(), Arc::clone(&transport), machine, directories, stopping.clone()));
+        let disks =
+            [("log", storage.log.disk_work()), ("state", storage.state.disk_work()), ("audit", audit.disk_work())];
+        for watch in [
+            space.watch().boxed(),
+            watch_stalls(disks, raft_options(&config).timings.no_progress, health.clone()).boxed(),
+            watch_certificates(Arc::clone(&transport), machine.clock, health.clone()).boxed(),
+            watch_machine(node.clone(), machine.blocking, health.clone()).boxed(),
+        ] {
+            monitor::spawn(stopping.clone().run_until_cancelled_owned(watch), failed.clone());
+        }
         health.set_ready("started", true, "data directories are open and ports are bound");
         let watch = watch_node(
             node.clone(),
@@ -137,10 +143,10 @@ impl Server {
             audit.failure(),
             health,
             config.policy.local_without_quorum,
-            failed,
+            failed.clone(),
             stopping.clone(),
         );
-        tokio::spawn(watch);
+        monitor::spawn(watch, failed);
         Ok(Self {
             node,
             api,
@@ -162,18 +168,18 @@ impl Server {
         }
     }
 
-    /// Reads certificates, authorities, the deny list and the key of tokens again.
-    pub fn reload(&self, config: &NodeConfig) {
-        match self.transport.reload(config) {
-            Ok(Reload::Changed) => {
+    /// Reads certificates, CAs, CRLs, deny lists, identity rules and the token key again. An error changes nothing.
+    pub fn reload(&self, config: &NodeConfig) -> Result<(), TlsError> {
+        match self.transport.reload(config)? {
+            Reload::Changed => {
                 tracing::info!("certificates reloaded: new connections use the new ones");
                 if self.sealer.exchange(self.transport.token_key(&config.node.cluster_id)) {
                     tracing::info!("the token key changed: tokens issued under the old key are now rejected");
                 }
             }
-            Ok(Reload::Unchanged) => tracing::info!("certificates are unchanged"),
-            Err(error) => tracing::error!(%error, "failed to reload the certificates: the current ones stay in use"),
+            Reload::Unchanged => tracing::info!("certificates are unchanged"),
         }
+        Ok(())
     }
 
     /// Hands over the leadership, lets calls under way end, and closes everything in order.

@@ -161,6 +161,9 @@ codes! {
     QuotaExceeded = "QUOTA_EXCEEDED", ResourceExhausted, retry, never,
         "The quota of the caller or the agreement is exhausted. Nothing was written.",
         "Wait for `retry_after`. Do not switch nodes to avoid the quota.";
+    DiskFull = "DISK_FULL", ResourceExhausted, final_, never,
+        "A disk of the cluster is nearly full, so new alerts, imports and attachments are refused.",
+        "Tell the operator, and repeat the write once space is free. Searches and other writes still work.";
     NodeNotReady = "NODE_NOT_READY", Unavailable, retry, never,
         "The node is not ready: no quorum has confirmed its state since it started, it is installing a snapshot, or it \
          is not in a cluster.",

@@ -29,7 +29,7 @@ use crate::{
         AuditBackend, AuditEntry, AuditError, AuditPage, AuditQuestion, AuditSink, AuditVerdict, BoxFuture, Receipt,
     },
     limits,
-    ops::metric::{AUDIT_SYNC_SECONDS, AUDIT_SYNCS},
+    ops::metric::{AUDIT_SYNC_DURATION, AUDIT_SYNC_SECONDS, AUDIT_SYNCS},
     seam::{AppendFile, FileInfo, Host, Lane, run},
     storage::DiskWork,
 };
@@ -455,7 +455,9 @@ fn append(
     if !Mutant::AuditNotSynced.is_planted() {
         file.sync()?;
     }
-    metrics::histogram!(AUDIT_SYNC_SECONDS).record(host.clock.boot().saturating_sub(began).as_secs_f64());
+    let took_s = host.clock.boot().saturating_sub(began).as_secs_f64();
+    metrics::histogram!(AUDIT_SYNC_SECONDS).record(took_s);
+    metrics::histogram!(AUDIT_SYNC_DURATION).record(took_s);
     metrics::counter!(AUDIT_SYNCS).increment(1);
     Ok(())
 }

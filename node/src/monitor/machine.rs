@@ -1,51 +1,43 @@
-//! Monitors free disk space and certificate expiry. Either can stop an unattended node.
+//! Monitors the size of the state, and the process's use of open files and memory.
 
-use std::{path::PathBuf, sync::Arc, time::Duration};
+use std::{sync::Arc, time::Duration};
 
 use metrics::gauge;
-use tokio_util::sync::CancellationToken;
 
 use crate::{
-    net::Transport,
-    ops::metric,
+    ops::{Health, metric, resources},
     raft::RaftNode,
-    seam::{Host, Lane, run},
+    seam::{Blocking, Lane, run},
 };
 
-/// How often it is looked at.
-const INTERVAL: Duration = Duration::from_secs(10);
+const INTERVAL: Duration = Duration::from_secs(5);
+/// A node with fewer spare file descriptors is about to fail to accept connections and to open data files.
+const SPARE_FILES_MIN: u64 = 16;
 
-/// Keeps the metrics of disks and certificates up to date until the node stops. `directories`: what each is for, and
-/// where it is.
-pub async fn watch_machine(
-    node: RaftNode,
-    transport: Arc<Transport>,
-    host: Host,
-    directories: [(&'static str, PathBuf); 3],
-    stopping: CancellationToken,
-) {
-    let directories = Arc::new(directories);
+/// Keeps the check `files` and the metrics of the machine up to date.
+pub async fn watch_machine(node: RaftNode, blocking: Arc<dyn Blocking>, health: Health) {
     loop {
-        if let Some(expires_s) = transport.certificate_expires_s() {
-            gauge!(metric::CERTIFICATE_EXPIRES).set(expires_s as f64);
-        }
-        let (node, files, directories) = (node.clone(), Arc::clone(&host.files), Arc::clone(&directories));
-        let look = move || {
-            let state = node.state_figures();
-            gauge!(metric::STATE_BYTES).set(state.disk_bytes as f64);
-            gauge!(metric::COMPACTION_PENDING).set(state.compaction_pending_bytes as f64);
-            for (purpose, path) in &*directories {
-                match files.free_bytes(path) {
-                    Ok(free) => gauge!(metric::DISK_FREE, "directory" => *purpose).set(free as f64),
-                    Err(error) => tracing::warn!(path = %path.display(), %error, "failed to read the free disk space"),
-                }
-            }
-        };
-        run(&*host.blocking, Lane::Read, look).await;
-        tokio::select! {
-            biased;
-            () = stopping.cancelled() => return,
-            () = tokio::time::sleep(INTERVAL) => {}
-        }
+        let (node, health) = (node.clone(), health.clone());
+        run(&*blocking, Lane::Read, move || measure(&node, &health)).await;
+        tokio::time::sleep(INTERVAL).await;
     }
+}
+
+fn measure(node: &RaftNode, health: &Health) {
+    if let Some((open, max)) = resources::open_files().zip(resources::open_files_max()) {
+        gauge!(metric::OPEN_FILES).set(open as f64);
+        gauge!(metric::OPEN_FILES_MAX).set(max as f64);
+        health.set_ready(
+            "files",
+            open + SPARE_FILES_MIN <= max,
+            format!("{open} of {max} file descriptors are in use"),
+        );
+    }
+    if let Some((used, max)) = resources::memory_bytes().zip(resources::memory_bytes_max()) {
+        gauge!(metric::MEMORY).set(used as f64);
+        gauge!(metric::MEMORY_MAX).set(max as f64);
+    }
+    let state = node.state_figures();
+    gauge!(metric::STATE_BYTES).set(state.disk_bytes as f64);
+    gauge!(metric::COMPACTION_PENDING).set(state.compaction_pending_bytes as f64);
 }

@@ -1,8 +1,25 @@
 //! Background tasks that turn the state of the node and its machine into health checks and metrics.
 
+mod certificates;
+mod disks;
 mod machine;
 mod node;
 mod sources;
 
+use std::panic::AssertUnwindSafe;
+
+pub use certificates::{trust_warnings, watch_certificates};
+pub use disks::{DiskSpace, watch_stalls};
+use futures::FutureExt;
 pub use machine::watch_machine;
 pub use node::watch_node;
+use tokio::sync::watch;
+
+/// Runs a monitor. If it panics the node stops, because its checks would report their last results for ever.
+pub fn spawn(monitor: impl Future<Output: Send> + Send + 'static, failed: watch::Sender<Option<String>>) {
+    tokio::spawn(async move {
+        if AssertUnwindSafe(monitor).catch_unwind().await.is_err() {
+            failed.send_replace(Some("a health monitor panicked".into()));
+        }
+    });
+}

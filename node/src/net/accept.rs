@@ -57,6 +57,8 @@ async fn accept_loop(listener: TcpListener, transport: Arc<Transport>, port: Por
         };
         let (stream, remote) = match connection {
             Ok(connection) => connection,
+            // A TCP health check that has already reset its connection.
+            Err(error) if error.kind() == io::ErrorKind::ConnectionAborted => continue,
             Err(error) => {
                 tracing::warn!(%error, "failed to accept a connection");
                 tokio::time::sleep(Duration::from_millis(100)).await;
@@ -67,7 +69,8 @@ async fn accept_loop(listener: TcpListener, transport: Arc<Transport>, port: Por
         let (transport, accepted) = (Arc::clone(&transport), accepted.clone());
         handshakes.begin(remote, async move {
             match transport.accept(stream, port).await {
-                Ok((stream, peer)) => {
+                Ok(None) => {}
+                Ok(Some((stream, peer))) => {
                     let remote_address = remote.to_string();
                     // The server has stopped when nobody takes it.
                     let _ = accepted.send(Accepted { stream, peer, remote_address }).await;

@@ -1,14 +1,15 @@
-//! Revalidates open connections, and closes those whose certificate has since been denied or has expired.
+//! Revalidates open connections, and closes those whose certificate has since been revoked, has expired or maps to
+//! another identity.
 
 use std::{
     future::Future,
     io,
     pin::Pin,
-    sync::{Arc, Mutex, PoisonError, Weak},
+    sync::{Arc, Mutex, OnceLock, PoisonError, Weak},
     task::{Context, Poll},
 };
 
-use alert_cluster_config::identity::{self, Anchors};
+use alert_cluster_config::identity::{self, Anchors, Identity};
 use rustls_pki_types::CertificateDer;
 use tokio_util::sync::{CancellationToken, WaitForCancellationFutureOwned};
 
@@ -21,22 +22,34 @@ pub struct HeldConnections(Mutex<Vec<Weak<Held>>>);
 /// What a connection was let in by.
 struct Held {
     chain: Vec<CertificateDer<'static>>,
+    /// The identity that its calls have; set right after the connection is registered.
+    identity: OnceLock<Identity>,
     remote: String,
     revoked: CancellationToken,
 }
 
 impl HeldConnections {
-    /// `stream`, which ends once [`Self::check`] finds that `chain` no longer opens the port.
-    pub fn hold(&self, chain: Vec<CertificateDer<'static>>, remote: String, stream: Box<dyn Io>) -> Box<dyn Io> {
-        let held = Arc::new(Held { chain, remote, revoked: CancellationToken::new() });
-        let revoked = Box::pin(held.revoked.clone().cancelled_owned());
-        let mut all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        // What has ended is taken out whenever the list would have to grow.
-        if all.len() == all.capacity() {
-            all.retain(|held| held.strong_count() > 0);
+    /// Identifies the peer, and returns `stream`, which ends once [`Self::check`] finds that `chain` no longer opens the
+    /// port. `anchors` is called after the connection is registered, so a reload during the handshake cannot miss it.
+    pub fn hold(
+        &self,
+        chain: Vec<CertificateDer<'static>>,
+        remote: String,
+        stream: Box<dyn Io>,
+        anchors: impl FnOnce() -> Arc<Anchors>,
+    ) -> io::Result<(Box<dyn Io>, Identity)> {
+        let held = Arc::new(Held { chain, identity: OnceLock::new(), remote, revoked: CancellationToken::new() });
+        {
+            let mut all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+            // What has ended is taken out whenever the list would have to grow.
+            if all.len() == all.capacity() {
+                all.retain(|held| held.strong_count() > 0);
+            }
+            all.push(Arc::downgrade(&held));
         }
-        all.push(Arc::downgrade(&held));
-        Box::new(Ridden::new(stream, Revocable { revoked, _held: held }))
+        let identity = held.identify(&anchors()).map_err(io::Error::other)?;
+        let revoked = Box::pin(held.revoked.clone().cancelled_owned());
+        Ok((Box::new(Ridden::new(stream, Revocable { revoked, _held: held })), identity))
     }
 
     /// Ends those whose certificates `anchors` do not let in now.
@@ -46,14 +59,28 @@ impl HeldConnections {
             all.iter().filter_map(Weak::upgrade).collect()
         };
         for held in all {
-            if let Err(reason) = identity::peer_identity(&held.chain, anchors) {
+            if let Err(reason) = held.identify(anchors) {
                 tracing::warn!(
                     remote = held.remote,
-                    %reason,
+                    reason,
                     "closed a connection whose certificate is no longer valid"
                 );
                 held.revoked.cancel();
             }
+        }
+    }
+}
+
+impl Held {
+    /// The peer's identity, which must be the same every time.
+    fn identify(&self, anchors: &Anchors) -> Result<Identity, String> {
+        let now = identity::peer_identity(&self.chain, anchors).map_err(|error| error.to_string())?;
+        let first = self.identity.get_or_init(|| now.clone());
+        // The CA's file may have been renamed.
+        if *first == (Identity { anchor: first.anchor.clone(), ..now.clone() }) {
+            Ok(now)
+        } else {
+            Err(format!("certificate {} now maps to another identity", now.serial))
         }
     }
 }

@@ -4,7 +4,7 @@ use std::{io, sync::Arc, time::Duration};
 
 use alert_cluster_config::{
     NodeConfig,
-    identity::{self, Identity},
+    identity::{self, Anchors, Identity},
     plaintext,
     tls::{NodeTls, Reload, TlsError, server_name},
 };
@@ -59,16 +59,16 @@ impl Transport {
         }
     }
 
-    /// When this node's certificate runs out, in seconds since 1970; `None` without TLS.
-    pub fn certificate_expires_s(&self) -> Option<i64> {
+    /// The certificates and CAs; `None` without TLS.
+    pub fn tls(&self) -> Option<&NodeTls> {
         match self {
-            Self::Tls { tls, .. } => Some(tls.current().expires_s),
+            Self::Tls { tls, .. } => Some(tls),
             Self::Plaintext { .. } => None,
         }
     }
 
-    /// Reads all that `config.tls` names again: certificates, authorities, the deny list, the key of tokens. A connection
-    /// that they would not let in ends.
+    /// Reads all that `config.tls` names again: certificates, CAs, CRLs, deny lists, identity rules and the token key.
+    /// Closes the connections that they no longer admit, or that they give another identity.
     pub fn reload(&self, config: &NodeConfig) -> Result<Reload, TlsError> {
         match self {
             Self::Tls { tls, .. } => {
@@ -92,36 +92,42 @@ impl Transport {
         }
     }
 
-    /// The server's side of a new connection.
-    pub(super) async fn accept(&self, mut stream: TcpStream, port: Port) -> io::Result<(Box<dyn Io>, PeerIdentity)> {
-        stream.set_nodelay(true)?;
+    /// The server's side of a new connection. `None` if the peer hung up before its first byte, as a TCP health check
+    /// does.
+    pub(super) async fn accept(
+        &self,
+        mut stream: TcpStream,
+        port: Port,
+    ) -> io::Result<Option<(Box<dyn Io>, PeerIdentity)>> {
         let handshake = async {
+            if !stream.peek(&mut [0]).await.is_ok_and(|bytes| bytes > 0) {
+                return Ok(None);
+            }
+            stream.set_nodelay(true)?;
             match self {
                 Self::Plaintext { .. } => {
                     let identity = plaintext::parse(&read_line(&mut stream).await?).map_err(io::Error::other)?;
-                    Ok((Box::new(stream) as Box<dyn Io>, identity))
+                    Ok(Some((Box::new(stream) as Box<dyn Io>, identity)))
                 }
                 Self::Tls { tls, clients, nodes } => {
                     let set = tls.current();
-                    let (config, anchors, held) = match port {
-                        Port::Client => (&set.client_port, &set.client_anchors, clients),
-                        Port::Raft => (&set.raft_port, &set.raft_anchors, nodes),
+                    let (config, held) = match port {
+                        Port::Client => (&set.client_port, clients),
+                        Port::Raft => (&set.raft_port, nodes),
                     };
                     let remote = stream.peer_addr()?.to_string();
                     let stream = TlsAcceptor::from(Arc::clone(config)).accept(stream).await?;
-                    let chain = stream.get_ref().1.peer_certificates().unwrap_or_default();
-                    let identity = identity::peer_identity(chain, anchors).map_err(io::Error::other)?;
-                    let chain = owned(chain);
-                    Ok((held.hold(chain, remote, Box::new(stream)), identity))
+                    let chain = owned(stream.get_ref().1.peer_certificates().unwrap_or_default());
+                    held.hold(chain, remote, Box::new(stream), || anchors(tls, port)).map(Some)
                 }
             }
         };
-        let (stream, identity) = within(handshake).await?;
+        let Some((stream, identity)) = within(handshake).await? else { return Ok(None) };
         let peer = peer(identity)?;
         if port == Port::Raft && peer.node_id.is_none() {
             return Err(io::Error::other(format!("{} is not a node, and this port is for nodes only", peer.caller)));
         }
-        Ok((stream, peer))
+        Ok(Some((stream, peer)))
     }
 
     /// The client's side: this node calls another.
@@ -141,12 +147,21 @@ impl Transport {
                     let chain = stream.get_ref().1.peer_certificates().unwrap_or_default();
                     identity::check_node(chain, Some(target.node_id)).map_err(io::Error::other)?;
                     let chain = owned(chain);
-                    Ok(nodes.hold(chain, target.address.clone(), Box::new(stream)))
+                    Ok(nodes.hold(chain, target.address.clone(), Box::new(stream), || anchors(tls, Port::Raft))?.0)
                 }
             }
         };
         within(connection).await
     }
+}
+
+/// The anchors that are in force for `port` now.
+fn anchors(tls: &NodeTls, port: Port) -> Arc<Anchors> {
+    let set = tls.current();
+    Arc::clone(match port {
+        Port::Client => &set.client_anchors,
+        Port::Raft => &set.raft_anchors,
+    })
 }
 
 fn owned(chain: &[CertificateDer<'_>]) -> Vec<CertificateDer<'static>> {

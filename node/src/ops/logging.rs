@@ -1,9 +1,17 @@
 //! Logs: text for people, JSON for machines, to standard error.
 
-use std::io;
+use std::{thread, time::Duration};
 
 use alert_cluster_config::node::LogFormat;
 use tracing_subscriber::{EnvFilter, filter::LevelFilter, fmt, layer::SubscriberExt, util::SubscriberInitExt};
+
+use super::{
+    repeats::{self, Repeats},
+    stderr::{self, QueuedStderr},
+};
+
+/// How often suppressed and dropped lines are looked for.
+const REPORT_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Reads the filter of a configuration.
 pub fn log_filter(filter: &str) -> Result<EnvFilter, String> {
@@ -20,13 +28,34 @@ pub fn log_filter(filter: &str) -> Result<EnvFilter, String> {
 
 /// Starts logging for the process. `filter` is a directive such as `info` or `alert_node=debug,openraft=warn`.
 pub fn init_logging(format: LogFormat, filter: &str) -> Result<(), String> {
-    let registry = tracing_subscriber::registry().with(log_filter(filter)?);
-    let layer = fmt::layer().with_writer(io::stderr);
+    let registry = tracing_subscriber::registry().with(log_filter(filter)?).with(Repeats);
+    let layer = fmt::layer().with_writer(|| QueuedStderr);
     match format {
         LogFormat::Text => registry.with(layer.with_ansi(false)).try_init(),
         LogFormat::Json => registry.with(layer.json().flatten_event(true)).try_init(),
     }
-    .map_err(|error| format!("failed to start logging: {error}"))
+    .map_err(|error| format!("failed to start logging: {error}"))?;
+    let reporter = thread::Builder::new().name("alert-logging".into());
+    let started = stderr::start().and_then(|()| reporter.spawn(report_omitted_lines));
+    started.map(drop).map_err(|error| format!("failed to start logging: {error}"))
+}
+
+/// Writes the lines that are still queued, and then `last_line`. Call it before the process exits. It returns within
+/// seconds even if standard error is blocked.
+pub fn finish_logging(last_line: Option<&str>) {
+    repeats::summarise(true);
+    stderr::close(last_line);
+}
+
+fn report_omitted_lines() {
+    loop {
+        thread::sleep(REPORT_INTERVAL);
+        repeats::summarise(false);
+        let count = stderr::take_dropped();
+        if count > 0 {
+            tracing::warn!(count, "dropped log lines because standard error was blocked");
+        }
+    }
 }
 
 #[cfg(test)]

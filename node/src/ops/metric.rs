@@ -27,6 +27,8 @@ metrics! {
     CALLS: counter = "alertstore_calls_total";
     /// Latency of public calls, from arrival to response, in seconds, by method.
     CALL_SECONDS: histogram = "alertstore_call_seconds";
+    /// Histogram of the latency of public calls, in seconds, by method.
+    CALL_DURATION: histogram = "alertstore_call_duration_seconds";
     /// Public calls rejected, by method and error code (see docs/errors.md).
     REFUSALS: counter = "alertstore_refusals_total";
     /// Calls received on multiplexed streams.
@@ -75,18 +77,54 @@ metrics! {
     MEMBER_LAG: gauge = "alertstore_member_lag_entries";
     /// Duration of an fsync of the Raft log, in seconds.
     LOG_SYNC_SECONDS: histogram = "alertstore_log_sync_seconds";
+    /// Histogram of the duration of an fsync of the Raft log, in seconds.
+    LOG_SYNC_DURATION: histogram = "alertstore_log_sync_duration_seconds";
     /// Duration of an fsync of the audit log, in seconds.
     AUDIT_SYNC_SECONDS: histogram = "alertstore_audit_sync_seconds";
+    /// Histogram of the duration of an fsync of the audit log, in seconds.
+    AUDIT_SYNC_DURATION: histogram = "alertstore_audit_sync_duration_seconds";
     /// Time spent so far on the current disk operation, in seconds, by log ("log", "audit").
     DISK_WAIT: gauge = "alertstore_disk_wait_seconds";
     /// Free disk space, in bytes, by directory ("log", "state", "audit").
     DISK_FREE: gauge = "alertstore_disk_free_bytes";
+    /// Free inodes, by directory; absent if the file system has no limit.
+    DISK_FREE_INODES: gauge = "alertstore_disk_free_inodes";
+    /// Free space below which a disk counts as nearly full, in bytes, by directory.
+    DISK_RESERVE: gauge = "alertstore_disk_reserve_bytes";
+    /// 1 while a disk is nearly full, by directory.
+    DISK_LOW: gauge = "alertstore_disk_low";
+    /// 1 on the leader while it refuses new alerts for lack of disk space.
+    NEW_ALERTS_REFUSED: gauge = "alertstore_new_alerts_refused";
+    /// File descriptors in use.
+    OPEN_FILES: gauge = "alertstore_open_files";
+    /// Limit on file descriptors.
+    OPEN_FILES_MAX: gauge = "alertstore_open_files_max";
+    /// Resident memory of the process, in bytes.
+    MEMORY: gauge = "alertstore_memory_bytes";
+    /// Memory of the machine, or the lower limit of the process's control group, in bytes.
+    MEMORY_MAX: gauge = "alertstore_memory_max_bytes";
     /// Size of the state's files, in bytes.
     STATE_BYTES: gauge = "alertstore_state_bytes";
     /// Bytes of the state that compaction has yet to rewrite.
     COMPACTION_PENDING: gauge = "alertstore_compaction_pending_bytes";
     /// Expiry time of this node's certificate, in seconds since the Unix epoch.
     CERTIFICATE_EXPIRES: gauge = "alertstore_certificate_expires_seconds";
+    /// Earliest expiry time in a CA's file, in seconds since the Unix epoch, by CA.
+    CA_EXPIRES: gauge = "alertstore_ca_expires_seconds";
+    /// Time at which a CA's CRL is due for an update, in seconds since the Unix epoch, by CA; infinite without a CRL.
+    CRL_NEXT_UPDATE: gauge = "alertstore_crl_next_update_seconds";
+    /// 1 if a CA's file also trusts the siblings of the issuing CA, as a chain file does, by CA.
+    CA_TRUSTS_SIBLINGS: gauge = "alertstore_ca_trusts_siblings";
+    /// 1 if the last reload failed, so that new certificates and revocations are not in force.
+    RELOAD_FAILED: gauge = "alertstore_reload_failed";
+    /// Log lines lost because standard error was blocked or broken.
+    STDERR_DROPPED: counter = "alertstore_stderr_dropped_lines_total";
+    /// Repeated log lines that were counted in a summary instead of written.
+    STDERR_SUPPRESSED: counter = "alertstore_stderr_suppressed_lines_total";
+    /// Always 1; the label is the version of alertd.
+    BUILD_INFO: gauge = "alertstore_build_info";
+    /// Start time of the process, in seconds since the Unix epoch.
+    START_TIME: gauge = "alertstore_start_time_seconds";
     /// fsyncs of the Raft log.
     LOG_SYNCS: counter = "alertstore_log_syncs_total";
     /// Entries appended to the Raft log.

@@ -1,10 +1,15 @@
 //! Observability: logs, metrics, liveness and readiness. None of them contains personal data.
+//! Also the process's signals and resource limits.
 
 mod health;
 mod logging;
 pub mod metric;
+mod repeats;
+pub mod resources;
 mod server;
+pub mod signals;
+mod stderr;
 
 pub use health::{Check, Health};
-pub use logging::{init_logging, log_filter};
+pub use logging::{finish_logging, init_logging, log_filter};
 pub use server::{OpsServer, install_recorder};

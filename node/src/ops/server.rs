@@ -1,19 +1,39 @@
 //! The ops port: plain HTTP, `/livez`, `/readyz`, `/metrics`.
 
-use std::{convert::Infallible, fmt::Write, io, net::SocketAddr, time::Duration};
+use std::{
+    convert::Infallible,
+    fmt::Write,
+    io,
+    net::SocketAddr,
+    time::{Duration, SystemTime},
+};
 
 use http::{Method, Request, Response, StatusCode, header};
 use hyper::{body::Incoming, server::conn::http1, service::service_fn};
 use hyper_util::rt::{TokioIo, TokioTimer};
-use metrics_exporter_prometheus::{PrometheusBuilder, PrometheusHandle};
+use metrics_exporter_prometheus::{Matcher, PrometheusBuilder, PrometheusHandle};
 use tokio::{net::TcpListener, sync::Semaphore};
 
 use super::{Check, Health, metric};
 
+/// Latencies with this suffix are exported as histograms, and the others as summaries.
+const HISTOGRAM_SUFFIX: &str = "_duration_seconds";
+/// Upper bounds of the histograms' buckets, in seconds.
+const BUCKETS_S: [f64; 16] =
+    [0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1.0, 2.5, 5.0, 10.0];
+
 /// Installs the process-wide metrics recorder.
 pub fn install_recorder() -> Result<PrometheusHandle, String> {
-    let handle = PrometheusBuilder::new().install_recorder().map_err(|error| format!("metrics: {error}"))?;
+    let builder = PrometheusBuilder::new().set_buckets_for_metric(Matcher::Suffix(HISTOGRAM_SUFFIX.into()), &BUCKETS_S);
+    let handle = builder.and_then(PrometheusBuilder::install_recorder).map_err(|error| format!("metrics: {error}"))?;
     metric::describe();
+    metrics::gauge!(metric::BUILD_INFO, "version" => env!("CARGO_PKG_VERSION")).set(1.0);
+    metrics::gauge!(metric::START_TIME).set(SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default().as_secs() as f64);
+    // These exist from the start, so that an alert rule sees their first change.
+    metrics::gauge!(metric::READY).set(0.0);
+    metrics::gauge!(metric::RELOAD_FAILED).set(0.0);
+    metrics::counter!(metric::STDERR_DROPPED).increment(0);
+    metrics::counter!(metric::STDERR_SUPPRESSED).increment(0);
     Ok(handle)
 }
 
@@ -69,8 +89,8 @@ impl OpsServer {
 
 fn respond(request: &Request<Incoming>, health: &Health, metrics: &PrometheusHandle) -> Response<String> {
     let (status, body) = match (request.method(), request.uri().path()) {
-        (&Method::GET, "/livez") => checks(health.live()),
-        (&Method::GET, "/readyz") => checks(health.ready()),
+        (&Method::GET | &Method::HEAD, "/livez") => checks(health.live()),
+        (&Method::GET | &Method::HEAD, "/readyz") => checks(health.ready()),
         (&Method::GET, "/metrics") => (StatusCode::OK, metrics.render()),
         (&Method::GET, _) => (StatusCode::NOT_FOUND, "not found; use /livez, /readyz or /metrics\n".into()),
         _ => (StatusCode::METHOD_NOT_ALLOWED, "GET only\n".into()),

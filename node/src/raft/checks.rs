@@ -43,6 +43,9 @@ impl Inner {
         if let Some(damage) = self.snapshot_damage.borrow().clone() {
             checks.push(check("snapshot", false, damage));
         }
+        if let Some(shortage) = self.cluster.low_disks.own().or_else(|| self.disk_shortage()) {
+            checks.push(check("space", false, shortage));
+        }
         if let Some(detail) = self.next_index.describe() {
             checks.push(check("next index", true, detail));
         }

@@ -33,6 +33,7 @@ pub struct ClusterView {
     own_id: NodeId,
     clocks: Arc<VoterClocks>,
     time: TimeGuard,
+    pub(super) low_disks: super::disk_space::LowDisks,
     membership: ArcSwap<StoredMembership>,
     voters: ArcSwap<BTreeSet<NodeId>>,
     /// What is so, without regard to holds.
@@ -58,6 +59,7 @@ impl ClusterView {
             own_id,
             clocks,
             time,
+            low_disks: Default::default(),
             membership: ArcSwap::default(),
             voters: ArcSwap::default(),
             known: Mutex::default(),

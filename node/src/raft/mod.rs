@@ -6,10 +6,12 @@
 //! * [`propose`]: writes; [`read`]: reads; [`state_machine`], [`snapshot`]: the applied state
 //! * [`tasks`]: background tasks, most of them on the leader
 //! * [`leadership`]: the current leader; [`failure_detector`]: its liveness; [`divergence`]: the log divergence check
+//! * [`disk_space`]: nearly full disks
 //! * [`membership`], [`transfer`], [`admin`]: operator commands
 
 pub mod admin;
 mod checks;
+pub mod disk_space;
 pub mod divergence;
 pub mod failure_detector;
 pub mod leadership;

@@ -577,6 +577,10 @@ impl Store for RaftNode {
         }
     }
 
+    fn disk_shortage(&self) -> Option<String> {
+        self.0.disk_shortage()
+    }
+
     fn normalisers(&self) -> Normalisers {
         self.0.storage.state.normalisers()
     }

@@ -268,6 +268,7 @@ impl RaftService for RaftRpc {
         let asked: wire::ReadIndexAsked = decode(request.get_ref())?;
         // A heartbeat brings the clock too, but is answered after all that the log's disk has to do before.
         self.clocks.note(said.node_id, asked.wall_clock_ms);
+        self.cluster.low_disks.note(said.node_id, &request);
         let reply = if self.cluster.leads() {
             let deadline = Instant::now() + Duration::from_millis(asked.patience_ms);
             match self.pump.index(deadline).await {

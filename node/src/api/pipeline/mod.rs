@@ -1,6 +1,7 @@
 //! The steps that all services share: unary and streaming calls, reads, writes, redaction and forwarding.
 
 pub(super) mod caches;
+mod disk_space;
 pub(super) mod forward;
 pub(super) mod frame;
 pub(super) mod read;

@@ -115,7 +115,7 @@ impl Api {
     /// The same for a command that may be repeated as often as it likes, and is one of several of its call.
     pub(crate) async fn propose_unkeyed(&self, call: &Call, rules_revision: u64, command: Command) -> ApiResult<Done> {
         let proposal = Proposal { caller: Some(call.caller().clone()), request: None, rules_revision, command };
-        self.store().propose(proposal, call.deadline).await?.map_err(Into::into)
+        self.propose_if_room(call, proposal).await?.map_err(Into::into)
     }
 
     /// The same, with the state machine's rejection as it is.
@@ -127,7 +127,7 @@ impl Api {
     ) -> ApiResult<Result<Done, Rejection>> {
         let proposal =
             Proposal { caller: Some(call.caller().clone()), request: call.request_key(), rules_revision, command };
-        Ok(self.store().propose(proposal, call.deadline).await?)
+        self.propose_if_room(call, proposal).await
     }
 
     /// The state as this node has it, for its rules. Decides nothing that apply does not decide again.

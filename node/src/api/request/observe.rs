@@ -7,7 +7,7 @@ use tonic::{Code, Status};
 use super::operations::Operation;
 use crate::{
     api::errors::{ApiError, ErrorCode, grpc_name},
-    ops::metric::{CALL_SECONDS, CALLS, REFUSALS},
+    ops::metric::{CALL_DURATION, CALL_SECONDS, CALLS, REFUSALS},
 };
 
 /// A unary call ended.
@@ -20,6 +20,7 @@ pub fn calls(operation: &Operation, code: Code, took: Duration, count: usize) {
     let code = grpc_name(code);
     metrics::counter!(CALLS, "method" => operation.name, "code" => code).increment(count as u64);
     metrics::histogram!(CALL_SECONDS, "method" => operation.name).record_many(took.as_secs_f64(), count);
+    metrics::histogram!(CALL_DURATION, "method" => operation.name).record_many(took.as_secs_f64(), count);
     tracing::debug!(operation = operation.name, code, count, took_us = took.as_micros() as u64, "call ended");
 }
 

@@ -44,7 +44,7 @@ impl RaftProber {
                 if leader == self.cluster.own_id() {
                     own_quorum(self.raft.clone()).await
                 } else {
-                    ask(self.peers.clone(), leader, patience, self.clocks.own_ms()).await
+                    ask(self.peers.clone(), self.cluster.clone(), leader, patience, self.clocks.own_ms()).await
                 }
             };
             leader = tokio::select! {
@@ -61,11 +61,17 @@ async fn own_quorum(raft: Consensus) -> Result<u64, String> {
     Ok(linearizer.read_log_id().index())
 }
 
-async fn ask(peers: Peers, leader: NodeId, patience: Duration, wall_clock_ms: u64) -> Result<u64, String> {
+async fn ask(
+    peers: Peers,
+    cluster: Arc<ClusterView>,
+    leader: NodeId,
+    patience: Duration,
+    wall_clock_ms: u64,
+) -> Result<u64, String> {
     let connection =
         peers.connection(leader, ConnectionKind::Forward, patience).await.map_err(|error| error.to_string())?;
     let asked = wire::ReadIndexAsked { patience_ms: patience.as_millis() as u64, wall_clock_ms };
-    let frame = RaftFrame { payload: wire::encode(&asked) };
+    let frame = cluster.low_disks.request(RaftFrame { payload: wire::encode(&asked) });
     let reply = connection.client().read_index(frame).await.map_err(|status| status.message().to_owned())?;
     peers.note_contact(leader);
     match wire::decode(&reply.into_inner().payload).map_err(|error| error.to_string())? {

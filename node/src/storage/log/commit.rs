@@ -18,7 +18,7 @@ use tokio::sync::{Notify, oneshot};
 
 use super::{COMMITTED, END, ENTRIES, LogError, LogMarks, MARKS, PURGED, VOTE, entry};
 use crate::{
-    ops::metric::LOG_SYNC_SECONDS,
+    ops::metric::{LOG_SYNC_DURATION, LOG_SYNC_SECONDS},
     seam::{Host, Lane},
     storage::{
         DiskWork,
@@ -350,6 +350,7 @@ impl Shared {
         let took = self.host.clock.boot().saturating_sub(began);
         self.counters.syncs.fetch_add(1, Relaxed);
         metrics::histogram!(LOG_SYNC_SECONDS).record(took.as_secs_f64());
+        metrics::histogram!(LOG_SYNC_DURATION).record(took.as_secs_f64());
         synced
     }
 
