@@ -1,5 +1,5 @@
 # Alert rules for Prometheus. The job that scrapes the ops ports must be called "alertstore". The rules assume one
-# cluster per Prometheus; otherwise add a cluster label to each aggregation. docs/operating.md has the response to each
+# cluster per Prometheus; otherwise add a cluster label to each aggregation. docs/monitoring.md has the response to each
 # alert, under its name.
 groups:
   - name: alertstore
@@ -23,6 +23,11 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.instance }} is running but not ready. Its /readyz gives the reason."
+      - alert: AlertStoreRestarting
+        expr: changes(alertstore_start_time_seconds{job="alertstore"}[30m]) > 3
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.instance }} has started {{ $value }} times in 30 minutes."
       - alert: AlertStoreStateDamaged
         expr: alertstore_state_damaged{job="alertstore"} == 1
         labels: {severity: page}
@@ -57,6 +62,22 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.instance }} has {{ $value | humanize1024 }}B free for its {{ $labels.directory }} directory. The node stops when the disk is full."
+      - alert: AlertStoreDiskLow
+        expr: alertstore_disk_low{job="alertstore"} == 1
+        labels: {severity: page}
+        annotations:
+          summary: "The {{ $labels.directory }} directory of {{ $labels.instance }} is below its reserve of free space. The node stops when the disk is full."
+      - alert: AlertStoreNewAlertsRefused
+        expr: alertstore_new_alerts_refused{job="alertstore"} == 1
+        labels: {severity: page}
+        annotations:
+          summary: "The cluster refuses new alerts, imports and attachments because a disk is nearly full."
+      - alert: AlertStoreInodesLow
+        expr: alertstore_disk_free_inodes{job="alertstore"} < 10000
+        for: 15m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.instance }} has {{ $value }} free inodes for its {{ $labels.directory }} directory."
       - alert: AlertStoreDiskFilling
         # The state is rewritten daily, and the latest snapshot retains the old files meanwhile.
         expr: |
@@ -113,9 +134,61 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.instance }} returns INTERNAL for {{ $labels.method }}. This is a bug; the node's log has the details."
+      - alert: AlertStoreOpenFiles
+        expr: alertstore_open_files{job="alertstore"} / alertstore_open_files_max{job="alertstore"} > 0.8
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptors."
+      - alert: AlertStoreMemory
+        expr: alertstore_memory_bytes{job="alertstore"} / alertstore_memory_max_bytes{job="alertstore"} > 0.9
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of the memory that it can get."
+      - alert: AlertStoreLogLinesDropped
+        expr: increase(alertstore_stderr_dropped_lines_total{job="alertstore"}[10m]) > 0
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.instance }} drops log lines because its standard error is blocked or broken."
+      - alert: AlertStoreMixedVersions
+        expr: count(count by (version) (alertstore_build_info{job="alertstore"})) > 1
+        for: 1d
+        labels: {severity: ticket}
+        annotations:
+          summary: "The nodes have run different versions for a day."
       - alert: AlertStoreCertificateExpires
         expr: alertstore_certificate_expires_seconds{job="alertstore"} - time() < 14 * 86400
         for: 1h
         labels: {severity: ticket}
         annotations:
           summary: "The certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}. After that the node cannot take part in the cluster."
+      - alert: AlertStoreCertificateExpiresSoon
+        expr: alertstore_certificate_expires_seconds{job="alertstore"} - time() < 86400
+        for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: "The certificate of {{ $labels.instance }} expires within a day, or has expired."
+      - alert: AlertStoreCaExpires
+        expr: alertstore_ca_expires_seconds{job="alertstore"} - time() < 60 * 86400
+        for: 1h
+        labels: {severity: ticket}
+        annotations:
+          summary: "A certificate of the CA {{ $labels.ca }} on {{ $labels.instance }} expires in {{ $value | humanizeDuration }}."
+      - alert: AlertStoreCrlOverdue
+        expr: alertstore_crl_next_update_seconds{job="alertstore"} < time()
+        for: 15m
+        labels: {severity: ticket}
+        annotations:
+          summary: "The CRL of the CA {{ $labels.ca }} on {{ $labels.instance }} is overdue, so newer revocations are not in force."
+      - alert: AlertStoreCaTrustsSiblings
+        expr: alertstore_ca_trusts_siblings{job="alertstore"} == 1
+        labels: {severity: ticket}
+        annotations:
+          summary: "The file of the CA {{ $labels.ca }} on {{ $labels.instance }} also trusts other CAs under the same root. Its /readyz gives the remedy."
+      - alert: AlertStoreReloadFailed
+        expr: alertstore_reload_failed{job="alertstore"} == 1
+        for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: "The last reload of {{ $labels.instance }} failed, so new certificates and revocations are not in force."
