@@ -3,12 +3,14 @@
 use std::sync::Arc;
 
 use alert_proto::{Unary, v1 as pb};
-use futures::{StreamExt, stream::FuturesUnordered};
+use futures::{StreamExt, future::join_all, stream::FuturesUnordered};
 use tonic::{Request, Response, Status, transport::Channel};
 
 use crate::{
     AlertClient, Error,
     call::{Call, Kind, unary},
+    codes, limits,
+    routing::{is_same_cluster, separate_cluster},
 };
 
 /// Cluster administration. Changes go to the leader, or to the node set with [`Admin::at`]. They are retried only if
@@ -55,7 +57,40 @@ impl Admin {
         self.client.call(pb::StatusRequest::default()).await
     }
 
-    /// Adds an empty node as a learner, after an identity check.
+    /// Returns the status of one member of a topology, through a seed if only that reaches it.
+    ///
+    /// # Errors
+    /// [`Error`] if the call was rejected, got no response, or reached another node.
+    pub async fn status_of(&self, member: &pb::TopologyNode) -> Result<pb::StatusResponse, Error> {
+        let route = self.client.routing().route_to(member.node_id, &member.client_address);
+        let address = route.as_ref().map_or(&*member.client_address, |node| node.address());
+        let status = self.at(address).status().await?;
+        if status.node_id == member.node_id {
+            return Ok(status);
+        }
+        Err(Error::local(codes::CONNECTION, format!("{address} leads to node {} instead", status.node_id)))
+    }
+
+    /// Returns the status of `leader`, or of another member if no known address leads to the leader.
+    ///
+    /// # Errors
+    /// [`Error`] if the call was rejected or got no response.
+    pub async fn status_near(&self, leader: &pb::TopologyNode) -> Result<pb::StatusResponse, Error> {
+        match self.client.routing().route_to(leader.node_id, &leader.client_address) {
+            Some(node) => self.at(node.address()).status().await,
+            None => self.status().await,
+        }
+    }
+
+    /// Adds the empty node at an address. The leader promotes it once it has caught up, unless it is a read replica.
+    ///
+    /// # Errors
+    /// [`Error`] if the call was rejected or got no response.
+    pub async fn join(&self, node: pb::JoinRequest) -> Result<pb::JoinResponse, Error> {
+        self.client.call(node).await
+    }
+
+    /// Adds an empty node as a learner, after an identity check. It stays one until [`Admin::promote`] is called.
     ///
     /// # Errors
     /// [`Error`] if the call was rejected or got no response.
@@ -63,7 +98,7 @@ impl Admin {
         self.client.call(node).await
     }
 
-    /// Promotes a caught-up learner to voter.
+    /// Promotes a caught-up learner to voter. Does nothing if the node is a voter.
     ///
     /// # Errors
     /// [`Error`] if the call was rejected or got no response.
@@ -107,14 +142,16 @@ impl Admin {
     /// node, or the one set with [`Admin::at`], reports that it belongs to no cluster.
     ///
     /// # Errors
-    /// [`Error`] if no cluster member responded and at least one node could not be queried.
+    /// [`Error`] if no cluster member responded and at least one node could not be queried, or if the seeds
+    /// belong to separate clusters and none has a majority.
     pub async fn topology(&self) -> Result<pb::Topology, Error> {
         if self.client.defaults().only_node.is_some() {
             return self.client.call(pb::TopologyRequest {}).await;
         }
         // Each for itself: a node that lost its disk says that it is in no cluster, and the others know better.
-        let nodes = self.client.nodes().into_iter();
-        let mut asked: FuturesUnordered<_> = nodes.map(|node| self.topology_of(node.address)).collect();
+        self.client.routing().hear_seeds(limits::TOPOLOGY_FIRST_WAIT).await?;
+        let nodes = self.client.routing().known_nodes().into_iter();
+        let mut asked: FuturesUnordered<_> = nodes.map(|node| self.topology_of(node.address().to_owned())).collect();
         let (mut answer, mut unheard) = (pb::Topology::default(), None);
         while let Some(answered) = asked.next().await {
             match answered {
@@ -126,9 +163,26 @@ impl Admin {
         unheard.map_or(Ok(answer), Err)
     }
 
+    /// Returns the seeds and members that belong to another cluster or epoch than `topology`. Nodes that do not respond
+    /// are left out.
+    pub async fn separate_nodes(&self, topology: &pb::Topology) -> Vec<String> {
+        let nodes = self.client.routing().known_nodes();
+        let asked = nodes.iter().map(|node| async move {
+            let said = self.client.at_node(node.address()).call(pb::TopologyRequest {}).await.ok()?;
+            let is_same = is_same_cluster(topology, &said) && said.epoch == topology.epoch;
+            (!is_same && !said.nodes.is_empty()).then(|| node.address().to_owned())
+        });
+        join_all(asked).await.into_iter().flatten().collect()
+    }
+
     async fn topology_of(&self, address: String) -> Result<pb::Topology, Error> {
+        let routing = self.client.routing();
         let answer = self.client.at_node(&address).call(pb::TopologyRequest {}).await?;
-        self.client.routing().check_cluster(&address, &answer)?;
+        routing.check_cluster(&address, &answer)?;
+        routing.learn(&address, answer.clone());
+        if !answer.nodes.is_empty() && routing.is_foreign_topology(&answer) {
+            return Err(separate_cluster(&address));
+        }
         Ok(answer)
     }
 }
@@ -156,6 +210,7 @@ macro_rules! admin_calls {
 admin_calls! {
     Admin "admin_init" InitRequest with context;
     AdminRead "admin_status" StatusRequest with context;
+    Admin "admin_join" JoinRequest with context;
     Admin "admin_add_learner" AddLearnerRequest with context;
     Admin "admin_promote" PromoteRequest with context;
     Admin "admin_remove" RemoveRequest with context;

@@ -215,7 +215,8 @@ impl AlertClientBuilder {
             }
             Security::Section(section) => {
                 let opened = ClientTls::open(&section).map_err(|error| Error::configuration(error.to_string()))?;
-                Arc::new(TlsConnector::new(tls.insert(Arc::new(opened)).clone()))
+                let connector = TlsConnector::new(tls.insert(Arc::new(opened)).clone());
+                Arc::new(connector.expecting(section.server_name).map_err(Error::configuration)?)
             }
             Security::Connector(connector) => connector,
         };

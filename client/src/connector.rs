@@ -10,15 +10,12 @@ use std::{
 };
 
 use alert_cluster_config::{
-    plaintext,
+    plaintext, resolve,
     tls::{ClientTls, server_name},
 };
 use hyper_util::rt::TokioIo;
-use tokio::{
-    io::{AsyncBufReadExt, AsyncRead, AsyncWrite, AsyncWriteExt, BufReader, ReadBuf},
-    net::TcpStream,
-};
-use tokio_rustls::TlsConnector as RustlsConnector;
+use tokio::io::{AsyncBufReadExt, AsyncRead, AsyncWrite, AsyncWriteExt, BufReader, ReadBuf};
+use tokio_rustls::{TlsConnector as RustlsConnector, rustls::pki_types::ServerName};
 use tonic::transport::Uri;
 
 /// A bidirectional byte stream.
@@ -65,7 +62,7 @@ impl Connector for PlaintextLoopback {
     fn connect(&self, address: &str) -> BoxFuture<io::Result<Box<dyn Io>>> {
         let (address, line) = (address.to_owned(), self.line.clone());
         Box::pin(async move {
-            let mut stream = TcpStream::connect(&address).await?;
+            let mut stream = resolve::connect(&address).await?;
             if !stream.peer_addr()?.ip().is_loopback() {
                 return Err(io::Error::new(
                     io::ErrorKind::PermissionDenied,
@@ -83,23 +80,33 @@ impl Connector for PlaintextLoopback {
 #[derive(Clone)]
 pub struct TlsConnector {
     tls: Arc<ClientTls>,
+    /// Expected in certificates instead of the host that is dialled.
+    name: Option<ServerName<'static>>,
 }
 
 impl TlsConnector {
     /// Creates a connector. A node's certificate must be issued by the cluster CA and name the host part of its
     /// address.
     pub fn new(tls: Arc<ClientTls>) -> Self {
-        Self { tls }
+        Self { tls, name: None }
+    }
+
+    /// Expects `name`, if there is one, in every node's certificate.
+    pub(crate) fn expecting(self, name: Option<String>) -> Result<Self, String> {
+        let invalid = |name| format!("tls.server_name: '{name}' is not a valid host name");
+        let name = name.map(|name| ServerName::try_from(name.clone()).map_err(|_| invalid(name))).transpose()?;
+        Ok(Self { name, ..self })
     }
 }
 
 impl Connector for TlsConnector {
     fn connect(&self, address: &str) -> BoxFuture<io::Result<Box<dyn Io>>> {
+        let name = self.name.clone().map_or_else(|| server_name(address), Ok);
         let address = address.to_owned();
         let rustls = RustlsConnector::from(self.tls.config());
         Box::pin(async move {
-            let name = server_name(&address).map_err(|error| io::Error::new(io::ErrorKind::InvalidInput, error))?;
-            let stream = TcpStream::connect(&address).await?;
+            let name = name.map_err(|error| io::Error::new(io::ErrorKind::InvalidInput, error))?;
+            let stream = resolve::connect(&address).await?;
             stream.set_nodelay(true)?;
             // Our side of the handshake is over before the node has looked at our certificate, and a refusal that crosses
             // with a request is lost in a reset connection. So nothing is sent before the node has: it begins HTTP/2 with

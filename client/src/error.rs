@@ -22,7 +22,8 @@ pub mod codes {
     pub const CERTIFICATE: &str = "CERTIFICATE";
     /// A node returned a gRPC error without details.
     pub const STATUS: &str = "STATUS";
-    /// Every seed, or the node that the call names, belongs to a different cluster than the configured one.
+    /// Every seed, or the node that the call names, belongs to a different cluster than the configured one; or the
+    /// seeds belong to separate clusters.
     pub const OTHER_CLUSTER: &str = "OTHER_CLUSTER";
     /// The client's settings are invalid.
     pub const CONFIGURATION: &str = "CONFIGURATION";

@@ -56,6 +56,7 @@ json_messages!(
     HistoryEntry,
     HistoryResponse,
     InitResponse,
+    JoinResponse,
     ListAgreementsResponse,
     ListResponse,
     ListSourcesResponse,

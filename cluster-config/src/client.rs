@@ -52,6 +52,9 @@ settings! {
         /// The cluster CA's certificate (PEM). The client connects only to nodes with a certificate from this CA.
         /// Append the CA's CRL to the file to reject revoked nodes.
         cluster_ca: Option<PathBuf> = None, example "\"/etc/alertstore/tls/cluster-ca.pem\"";
+        /// The host name to expect in every node's certificate. Set it if the seeds are a tunnel or load balancer that
+        /// the certificates do not name. If unset: the host that is dialled.
+        server_name: Option<String> = None, example "\"node1.alerts.example\"";
         /// Serial numbers (hexadecimal) of node certificates to reject. Read when the client starts.
         deny_serials: Vec<String> = Vec::new();
     }

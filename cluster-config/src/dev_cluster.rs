@@ -80,6 +80,8 @@ pub struct DevCluster {
     pub cluster_id: String,
     /// Its nodes, and the seeds of its clients.
     pub nodes: Vec<DevNode>,
+    /// The setting `cluster.initial_members` of every node.
+    pub initial_members: Vec<String>,
     /// Countries of partners; each gets a CA and a client.
     pub partners: Vec<String>,
     /// Longest round trip between nodes, in milliseconds.
@@ -133,6 +135,7 @@ impl DevCluster {
             directory: directory.to_owned(),
             cluster_id: "dev".to_owned(),
             nodes,
+            initial_members: Vec::new(),
             partners: vec!["FR".to_owned()],
             round_trip_ms: 10,
             log_filter: "info".to_owned(),
@@ -200,6 +203,10 @@ impl DevCluster {
             },
             listen: ListenSection { client: node.client, raft: node.raft, ops: node.ops },
             advertise: AdvertiseSection::default(),
+            cluster: crate::node::ClusterSection {
+                initial_members: self.initial_members.clone(),
+                ..Default::default()
+            },
             storage: StorageSection {
                 log_directory: data("log"),
                 state_directory: data("state"),

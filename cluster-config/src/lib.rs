@@ -4,6 +4,7 @@
 //! * [`sample`]: the sample files, made from the same field table as the types
 //! * [`identity`]: the identity in a certificate, and which certificate authority (CA) may assert it
 //! * [`tls`]: mutual TLS 1.3, built on [`identity`]
+//! * [`resolve`]: name resolution for connections to nodes
 //! * `dev_ca` and `dev_cluster` (feature `dev`): certificates and configuration for development, tests and the demo
 //!
 //! The crate knows nothing about alerts. A role is only a name here ([`identity::roles`]); the node defines its rights.
@@ -22,6 +23,7 @@ mod load;
 mod locate;
 pub mod node;
 pub mod plaintext;
+pub mod resolve;
 pub mod sample;
 mod settings;
 pub mod tls;

@@ -73,7 +73,7 @@ pub enum ReadError {
     #[error("the token refers to a revision that this cluster has not reached")]
     TokenFromFuture,
     /// The level needs a quorum and there is none.
-    #[error("no quorum can be reached")]
+    #[error("no quorum can be reached; see docs/operating.md#lost-quorum")]
     NoQuorum,
     /// The deadline came first.
     #[error("the deadline passed while waiting for the read level")]
@@ -185,6 +185,11 @@ pub trait Store: Send + Sync + 'static {
 
     /// The cluster.
     fn cluster(&self) -> ClusterAbout;
+
+    /// The first fingerprint of the cluster's lineage; 0 = not known.
+    fn lineage(&self) -> u64 {
+        0
+    }
 
     /// Sends a call on to the leader, once. `Ok` is what the leader's [`crate::api::Api::handle_forwarded`] answered.
     ///
@@ -386,6 +391,8 @@ pub trait AdminBackend: Send + Sync + 'static {
     /// Forms a cluster of this one node; repeated, says so and does nothing.
     fn init(&self, deadline: Deadline) -> BoxFuture<'_, Result<pb::InitResponse, AdminError>>;
     fn status(&self) -> BoxFuture<'_, Result<pb::StatusResponse, AdminError>>;
+    /// Adds the empty node at an address.
+    fn join(&self, node: pb::JoinRequest, deadline: Deadline) -> BoxFuture<'_, Result<pb::JoinResponse, AdminError>>;
     fn add_learner(
         &self,
         node: pb::AddLearnerRequest,

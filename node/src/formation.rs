@@ -48,7 +48,10 @@ async fn ask(config: &NodeConfig) -> Result<InitResponse, String> {
     let stream = loop {
         match connector.connect(target.clone()).await {
             Ok(stream) => break stream,
-            Err(error) if error.kind() == ErrorKind::ConnectionRefused && Instant::now() < given_up => {
+            Err(error)
+                if [ErrorKind::ConnectionRefused, ErrorKind::TimedOut].contains(&error.kind())
+                    && Instant::now() < given_up =>
+            {
                 sleep(AGAIN).await;
             }
             Err(error) => return Err(unanswered(&error)),

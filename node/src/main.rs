@@ -35,6 +35,13 @@ struct Arguments {
 enum Verb {
     /// Initialise the cluster with this running node. Run it once, on the first node; repeating it changes nothing.
     Init,
+    /// Make this stopped node the only member of its cluster, after the quorum is lost for good. Says what may be lost,
+    /// and asks first.
+    Recover {
+        /// Do not ask for confirmation.
+        #[arg(long)]
+        yes: bool,
+    },
     /// Copy this node's latest snapshot to a directory. The node may be running. Use 'alertctl cluster snapshot' to
     /// create a new snapshot first.
     Backup {
@@ -82,6 +89,7 @@ fn main() -> ExitCode {
             checked.map(|()| Some(format!("{}: the configuration is valid", path.display())))
         }
         (Ok(config), Some(Verb::Init)) => alert_node::formation::init(&config).map(Some),
+        (Ok(config), Some(Verb::Recover { yes })) => alert_node::lost_quorum::recover(&config, yes).map(Some),
         (Ok(config), Some(Verb::Backup { to, erasures_only })) => {
             alert_node::recovery::back_up(&config, &to, erasures_only).map(Some)
         }

@@ -260,6 +260,7 @@ pub(crate) fn raft_options(config: &NodeConfig) -> RaftOptions {
     };
     let storage = &config.storage;
     let mut options = RaftOptions::new(&config.node.cluster_id, config.node.id, node, config.raft_times().into());
+    options.cluster = config.cluster.clone();
     options.log = storage.into();
     options.audit_retention = storage.audit_retention_days.map(|days| Duration::from_secs(days * 24 * 3600));
     options.integrity = storage.into();

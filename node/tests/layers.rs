@@ -5,7 +5,7 @@ use std::{fs, path::Path};
 /// A module may import only modules of later layers.
 const LAYERS: &[&[&str]] = &[
     &["main"],
-    &["process", "recovery"],
+    &["process", "recovery", "lost_quorum"],
     &["server"],
     &["assembly", "formation", "preflight"],
     &["monitor"],

@@ -18,6 +18,8 @@ mod health;
 mod killed;
 mod logs;
 mod lost_disk;
+mod lost_quorum;
+mod membership;
 mod national_copy;
 mod overload;
 mod pki;

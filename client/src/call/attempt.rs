@@ -76,6 +76,13 @@ pub(super) async fn attempt(
             Err(Error::leader_moved())
         }
     };
+    // A caller that names a node gets that node's response, whichever cluster it is in. A membership change may
+    // itself extend the lineage, and cannot be repeated.
+    let is_checked = !terms.is_bound && shape.kind != Kind::Admin;
+    let result = result.and_then(|answer| match (shape.answer_context)(&answer).filter(|_| is_checked) {
+        Some(context) => routing.check_answer(context).map(|()| answer),
+        None => Ok(answer),
+    });
     match &result {
         Ok(_) => {
             let latency = under_way.answered();

@@ -58,7 +58,8 @@ pub(crate) async fn run(
     manner: Manner<'_>,
     request: Box<dyn AnyCall>,
 ) -> Result<AnyAnswer, Error> {
-    Attempts::new(routing, budgets, manner).run(request).await
+    let only_node = manner.only_node;
+    Attempts::new(routing, budgets, manner).run(request).await.map_err(|error| routing.explain(error, only_node))
 }
 
 /// With a cluster's name configured, nothing is sent before a node of it has answered. A node that the caller names

@@ -118,20 +118,23 @@ impl Routing {
         Some(if one.cost(now) <= other.cost(now) { one } else { other })
     }
 
-    /// Every node of the topology (or the seeds, before there is one).
+    /// The usable nodes. If there are none, the members all the same, whose responses are then discarded.
     fn candidates(&self, now: Instant) -> Vec<Candidate> {
         let view = self.view();
-        view.addresses(&self.cluster.seeds)
+        let mut nodes = self.usable(&view);
+        if nodes.is_empty() {
+            nodes.extend(
+                view.addresses(&self.cluster.seeds).into_iter().map(|(address, site)| (self.node(address), site)),
+            );
+        }
+        nodes
             .into_iter()
-            .map(|(address, data_centre)| {
-                let node = self.node(address);
-                Candidate {
-                    favour: node.favour(now),
-                    is_unreachable: node.trouble() == Some(Trouble::Unreachable),
-                    is_near: self.is_near(data_centre),
-                    leads: view.leader_address() == Some(address),
-                    node,
-                }
+            .map(|(node, data_centre)| Candidate {
+                favour: node.favour(now),
+                is_unreachable: node.trouble() == Some(Trouble::Unreachable),
+                is_near: self.is_near(data_centre),
+                leads: view.leader_address() == Some(node.address()),
+                node,
             })
             .collect()
     }

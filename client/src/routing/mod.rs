@@ -4,8 +4,10 @@
 //! reports the result, and picks another node for its next attempt.
 
 mod choice;
+mod identity;
 mod latency;
 mod node;
+mod reach;
 mod standing;
 mod topology;
 mod watcher;
@@ -27,7 +29,9 @@ use tokio::{
 };
 
 pub use self::{choice::NodeView, standing::Trouble, topology::TopologyView};
+use self::{identity::Seeds, node::Said};
 pub(crate) use self::{
+    identity::{is_same_cluster, separate_cluster},
     latency::{Expected, Latencies},
     node::Node,
     standing::pause,
@@ -64,6 +68,7 @@ pub(crate) struct Routing {
     /// By address; a node stays for as long as the topology or the seeds name it.
     nodes: Mutex<BTreeMap<String, Arc<Node>>>,
     view: watch::Sender<Arc<TopologyView>>,
+    seeds: watch::Sender<Seeds>,
     refresh: Notify,
     /// Why the last look at a node found no cluster.
     failed_look: Mutex<Option<Error>>,
@@ -81,6 +86,7 @@ impl Routing {
             cluster,
             nodes: Mutex::new(BTreeMap::new()),
             view: watch::Sender::new(Arc::new(TopologyView::default())),
+            seeds: watch::Sender::default(),
             refresh: Notify::new(),
             failed_look: Mutex::new(None),
             used_at: Mutex::new(Instant::now()),
@@ -124,8 +130,7 @@ impl Routing {
     /// The node that is thought to lead, unless nobody is there.
     pub fn leader(&self) -> Option<Arc<Node>> {
         self.note_use();
-        let view = self.view();
-        let node = self.node(view.leader_address()?);
+        let node = self.route_to_leader(&self.view())?;
         node.is_reachable(Instant::now()).then_some(node)
     }
 
@@ -190,17 +195,29 @@ impl Routing {
         self.cluster.cluster_id.is_none() || self.view().topology().is_some()
     }
 
-    /// With a cluster's name configured, waits until a node of it has answered. Fails at once when every seed belongs to
-    /// another cluster or refuses this client's certificate.
+    /// Waits until the seeds agree on a cluster, and fails if no call may be sent.
     pub async fn find_cluster(&self, at_most: Duration) -> Result<(), Error> {
-        if self.has_found_cluster() {
-            return Ok(());
+        let began = Instant::now();
+        self.hear_seeds(at_most / 2).await?;
+        if !self.has_found_cluster() {
+            let found = self.find_named_cluster(began, at_most).await;
+            self.check_seeds().and(found)?;
         }
+        let view = self.view();
+        let mut members = view.topology().into_iter().flat_map(|topology| &topology.nodes).peekable();
+        let are_foreign =
+            members.peek().is_some() && members.all(|one| self.is_foreign_node(&self.node(&one.client_address)));
+        if are_foreign && self.usable(&view).is_empty() { Err(separate_cluster("every known node")) } else { Ok(()) }
+    }
+
+    /// Waits until a node of the configured cluster has answered. Fails at once when every seed belongs to another
+    /// cluster or refuses this client's certificate.
+    async fn find_named_cluster(&self, began: Instant, at_most: Duration) -> Result<(), Error> {
         self.refresh_soon();
         let mut view = self.view.subscribe();
         let seeds = self.cluster.seeds.as_slice();
         let known = |view: &Arc<TopologyView>| view.topology().is_some() || view.refused_by_all(seeds).is_some();
-        if timeout(at_most, view.wait_for(known)).await.is_err() {
+        if timeout(at_most.saturating_sub(began.elapsed()), view.wait_for(known)).await.is_err() {
             let why = self.view().refused_by_any().cloned().or_else(|| self.failed_look.lock().clone());
             return Err(Error::deadline(at_most, why));
         }
@@ -222,7 +239,7 @@ impl Routing {
 
     /// How many nodes a call can go to.
     pub fn node_count(&self) -> usize {
-        self.view().addresses(&self.cluster.seeds).len()
+        self.usable(&self.view()).len().max(1)
     }
 
     /// Follows what a refusing node says about who leads.
@@ -234,29 +251,31 @@ impl Routing {
             }
             None => false,
         });
-    }
-
-    /// True for a node of another cluster than the one configured or known, or of this one as it was before a restore.
-    fn is_foreign(&self, cluster_id: &str, epoch: u64) -> bool {
-        let expected = self.cluster.cluster_id.as_deref();
-        expected.is_some_and(|expected| expected != cluster_id) || self.view().is_foreign(cluster_id, epoch)
+        self.seek_leader();
     }
 
     /// True for an answer that another node may better: its node has no quorum, or belongs to another cluster.
     pub fn is_doubtful(&self, answer: &pb::AnswerContext) -> bool {
-        let names_cluster = !answer.cluster.is_empty();
-        answer.without_quorum || names_cluster && self.is_foreign(&answer.cluster, answer.epoch)
+        answer.without_quorum || self.check_answer(answer).is_err()
     }
 
     /// Takes in what the node at `address` answered.
     pub fn learn(&self, address: &str, topology: pb::Topology) {
+        let is_member = !topology.nodes.is_empty();
+        self.node(address).set_said(if is_member { Said::Topology(Arc::new(topology.clone())) } else { Said::Nothing });
         if let Err(why) = self.check_cluster(address, &topology) {
-            return self.note_refusal(address, why);
-        }
-        if topology.nodes.is_empty() {
+            self.note_refusal(address, why);
+        } else if !is_member {
             let why = Error::local(codes::NODE_NOT_READY, format!("{address} belongs to no cluster"));
-            return self.note_failed_look(address, why);
+            self.note_failed_look(address, why);
+        } else if self.view().topology().is_some() || self.cluster.seeds.iter().all(|seed| seed != address) {
+            // The seeds choose the first cluster together.
+            self.adopt(topology);
         }
+        self.count_seeds();
+    }
+
+    fn adopt(&self, topology: pb::Topology) {
         let mut learnt = false;
         self.view.send_if_modified(|view| match view.with_answer(topology, Instant::now()) {
             Some(changed) => {

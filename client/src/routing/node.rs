@@ -8,6 +8,7 @@ use std::{
     time::Duration,
 };
 
+use alert_proto::v1 as pb;
 use metrics::counter;
 use parking_lot::Mutex;
 use tokio::{sync::Notify, time::Instant};
@@ -38,7 +39,26 @@ pub(crate) struct Node {
     next: AtomicUsize,
     under_way: AtomicUsize,
     state: Mutex<State>,
+    said: Mutex<Said>,
     lost: Notify,
+}
+
+/// The result of the latest topology request to a node.
+#[derive(Clone)]
+pub(super) enum Said {
+    NotTried,
+    /// It failed, or the node is in no cluster.
+    Nothing,
+    Topology(Arc<pb::Topology>),
+}
+
+impl Said {
+    pub fn topology(self) -> Option<Arc<pb::Topology>> {
+        match self {
+            Self::Topology(topology) => Some(topology),
+            Self::NotTried | Self::Nothing => None,
+        }
+    }
 }
 
 struct State {
@@ -89,6 +109,7 @@ impl Node {
             next: AtomicUsize::new(0),
             under_way: AtomicUsize::new(0),
             state: Mutex::new(State { standing: Standing::default(), pace: None, heard_at: None, asked_at: None }),
+            said: Mutex::new(Said::NotTried),
             lost: Notify::new(),
         }
     }
@@ -166,6 +187,20 @@ impl Node {
 
     pub fn is_reachable(&self, now: Instant) -> bool {
         self.state.lock().standing.is_reachable(now)
+    }
+
+    /// True if it has responded, and has not been found unreachable since.
+    pub fn responds(&self) -> bool {
+        let state = self.state.lock();
+        state.heard_at.is_some() && state.standing.trouble() != Some(Trouble::Unreachable)
+    }
+
+    pub(super) fn said(&self) -> Said {
+        self.said.lock().clone()
+    }
+
+    pub(super) fn set_said(&self, said: Said) {
+        *self.said.lock() = said;
     }
 
     pub fn trouble(&self) -> Option<Trouble> {

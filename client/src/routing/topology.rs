@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use alert_proto::v1 as pb;
 use tokio::time::Instant;
 
+use super::is_same_cluster;
 use crate::{error::Error, limits};
 
 /// A view of the cluster. When topologies conflict, the higher epoch wins, then the higher term, then the one from the
@@ -90,7 +91,7 @@ impl TopologyView {
         }
         let from_leader = answer.leader_id != 0 && answer.answered_by == answer.leader_id;
         if let Some(known) = &self.topology {
-            if known.cluster_id != answer.cluster_id {
+            if !is_same_cluster(known, &answer) {
                 return None;
             }
             let is_older = (answer.epoch, answer.term) < (known.epoch, self.term);

@@ -18,7 +18,7 @@ use tokio::{
 use tonic::Status;
 use tracing::{debug, warn};
 
-use super::{Node, Routing};
+use super::{Node, Routing, node::Said};
 use crate::{
     error::{Error, codes},
     limits,
@@ -59,7 +59,7 @@ async fn watch(routing: Arc<Routing>) {
             ask_all_at = now + next_round(&routing);
         }
         let is_busy = routing.unused_for() < limits::BUSY_FOR;
-        for node in known_nodes(&routing) {
+        for node in routing.known_nodes() {
             if asks_all || needs_look(&node, is_busy, now) {
                 looks.push(Box::pin(look(node)));
             }
@@ -95,18 +95,6 @@ fn next_round(routing: &Routing) -> Duration {
     routing.random.jitter(limits::TOPOLOGY_INTERVAL, 0.8..1.2)
 }
 
-/// Those of the topology, and the seeds.
-fn known_nodes(routing: &Routing) -> Vec<Arc<Node>> {
-    let view = routing.view();
-    let seeds = &routing.cluster.seeds;
-    let named = view.addresses(seeds);
-    let mut addresses: Vec<&str> = named.iter().map(|(address, _)| *address).collect();
-    addresses.extend(seeds.iter().map(String::as_str));
-    addresses.sort_unstable();
-    addresses.dedup();
-    addresses.into_iter().map(|address| routing.node(address)).collect()
-}
-
 /// While calls are made, every node that was not heard of lately: one that no call has come to since it fell silent would
 /// be found out only by the call that then has to wait for it.
 fn needs_look(node: &Node, is_busy: bool, now: Instant) -> bool {
@@ -131,10 +119,17 @@ fn take_in(routing: &Routing, seen: Seen) {
             routing.note_failed_look(node.address(), error);
         }
     }
+    // A slow response does not take back what the node said before.
+    if matches!((&answer, node.said()), (Some(Err(_)), _) | (None, Said::NotTried)) {
+        node.set_said(Said::Nothing);
+        routing.count_seeds();
+    }
     match answer {
         Some(Ok(topology)) => {
             match why_not_read_from(&topology) {
-                None if routing.is_foreign(&topology.cluster_id, topology.epoch) => {
+                None if routing.is_foreign_topology(&topology) => {
+                    // A load balancer may choose a node of the right cluster next time.
+                    node.renew_connections();
                     if node.serves_not() {
                         let (cluster, epoch) = (&topology.cluster_id, topology.epoch);
                         warn!(

@@ -61,6 +61,12 @@ impl Course {
         self.client.session().note(answer, &mut self.mark);
     }
 
+    /// Rejects a response from another cluster, unless the caller named the node.
+    pub fn check(&self, answer: Option<&pb::AnswerContext>) -> Result<(), Error> {
+        let answer = answer.filter(|_| self.client.defaults().only_node.is_none());
+        answer.map_or(Ok(()), |answer| self.client.routing().check_answer(answer))
+    }
+
     /// The answer was a good one: whatever was lost before it is forgotten.
     pub fn begin_anew(&mut self) {
         self.tried.clear();
@@ -112,7 +118,7 @@ impl Course {
         if let Some(time) = stalled {
             let mut stalled = Error::deadline(time, Some(error));
             codes::STALLED.clone_into(&mut stalled.code);
-            return Err(stalled);
+            return Err(self.client.routing().explain(stalled, self.client.defaults().only_node.as_deref()));
         }
         let asked = error.retry_after.unwrap_or_default();
         if asked >= self.stall() {

@@ -314,6 +314,7 @@ impl<D: Duplex> Driver<D> {
     /// Tells the listener the answers of one message; true when it waited for any of them.
     async fn tell(&mut self, node: &Arc<Node>, response: D::Response) -> Result<bool, End> {
         let Answered { context, outcomes } = D::answers(response);
+        self.course.check(context.as_deref()).map_err(End::Lost)?;
         // Another node may better it.
         let is_doubtful = !self.kind.takes_old()
             && context.as_ref().is_some_and(|answer| self.course.client.routing().is_doubtful(answer));

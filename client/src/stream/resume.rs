@@ -64,7 +64,10 @@ impl<R: Resume> State<R> {
         let mut silence_max = stall;
         let waiting_since = Instant::now();
         loop {
-            let mut error = match self.step().await {
+            let stepped = self.step().await;
+            let checked = stepped
+                .and_then(|message| self.course.check(message.as_ref().and_then(R::answer_context)).map(|()| message));
+            let mut error = match checked {
                 // The request stays where it is: another node answers it from there.
                 Ok(Some(message)) if self.is_doubtful(&message) && self.has_another() => Error::doubtful(),
                 Ok(Some(message)) => {

@@ -72,6 +72,9 @@ enum Verb {
         /// Country codes of the partners.
         #[arg(long, value_delimiter = ',', default_value = "FR")]
         partners: Vec<String>,
+        /// List all nodes in cluster.initial_members, so that they form the cluster when they start.
+        #[arg(long)]
+        self_forming: bool,
     },
 }
 
@@ -108,8 +111,11 @@ fn run(verb: Verb) -> Result<(), Box<dyn std::error::Error>> {
             let (certificate, key) = issuer.issue(&holder)?.write(&out, &name)?;
             println!("{}\n{}", certificate.display(), key.display());
         }
-        Verb::DevCluster { out, nodes, base_port, data_centres, partners } => {
-            let cluster = DevCluster { partners, ..DevCluster::on_loopback(&out, nodes, &data_centres, base_port) };
+        Verb::DevCluster { out, nodes, base_port, data_centres, partners, self_forming } => {
+            let mut cluster = DevCluster { partners, ..DevCluster::on_loopback(&out, nodes, &data_centres, base_port) };
+            if self_forming {
+                cluster.initial_members = cluster.nodes.iter().map(|node| node.raft.to_string()).collect();
+            }
             let files = cluster.write()?;
             for path in files.nodes.iter().chain(files.clients.iter().map(|(_, path)| path)) {
                 println!("{}", path.display());

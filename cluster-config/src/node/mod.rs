@@ -15,8 +15,8 @@ use serde::{Deserialize, Serialize};
 
 pub use raft_times::RaftTimes;
 pub use sections::{
-    AdvertiseSection, ClientCa, LimitsSection, ListenSection, LogFormat, LogSection, NodeSection, PolicySection,
-    RaftSection, StorageSection, TlsSection,
+    AdvertiseSection, ClientCa, ClusterSection, LimitsSection, ListenSection, LogFormat, LogSection, NodeSection,
+    PolicySection, RaftSection, StorageSection, TlsSection,
 };
 
 use crate::{fault::Fault, load::Config, settings::SectionDoc};
@@ -32,6 +32,9 @@ pub struct NodeConfig {
     /// How others reach it.
     #[serde(default)]
     pub advertise: AdvertiseSection,
+    /// How the cluster forms, and where its leader runs.
+    #[serde(default)]
+    pub cluster: ClusterSection,
     /// What it keeps, and where.
     #[serde(default)]
     pub storage: StorageSection,
@@ -90,6 +93,7 @@ impl Config for NodeConfig {
         SectionDoc::of::<NodeSection>("node"),
         SectionDoc::of::<ListenSection>("listen"),
         SectionDoc::of::<AdvertiseSection>("advertise"),
+        SectionDoc::of::<ClusterSection>("cluster"),
         SectionDoc::of::<StorageSection>("storage"),
         SectionDoc::of::<RaftSection>("raft"),
         SectionDoc::of::<TlsSection>("tls"),

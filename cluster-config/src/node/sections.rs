@@ -47,6 +47,21 @@ settings! {
 }
 
 settings! {
+    /// How the cluster forms, and where its leader runs. Use the same values on every node.
+    optional ClusterSection {
+        /// The Raft addresses (host:port) of the first voters, at least two. They form the cluster once all of them are
+        /// running with empty directories. If empty: form the cluster with `alertd init`. A member also looks for
+        /// unreachable members at these addresses. Example: ["node1.alerts.example:7101", "node2.alerts.example:7101"].
+        initial_members: Vec<String> = Vec::new();
+        /// Data centres for the leader, best first. Leadership moves to a healthy voter in a better one.
+        preferred_data_centres: Vec<String> = Vec::new();
+        /// How long that voter must be healthy before leadership moves, in seconds. The wait doubles each time that
+        /// leadership does not stay there.
+        preferred_after_s: u64 = 60, 1 to 86_400;
+    }
+}
+
+settings! {
     /// Data directories and storage tuning. Each of the three directories may have its own disk; the log benefits most.
     /// No directory may be inside another. Relative paths are resolved against this file's directory.
     optional StorageSection {
@@ -253,6 +268,7 @@ pub(super) fn sample() -> NodeConfig {
             client: Some("node1.alerts.example:7100".into()),
             raft: Some("node1.alerts.example:7101".into()),
         },
+        cluster: ClusterSection::default(),
         storage: StorageSection::default(),
         raft: RaftSection::default(),
         tls: TlsSection {

@@ -21,6 +21,7 @@ pub(super) fn faults_of(config: &NodeConfig) -> Vec<Fault> {
     bounds(config, &mut faults);
     names(config, &mut faults);
     addresses(config, &mut faults);
+    cluster(config, &mut faults);
     directories(config, &mut faults);
     timers(config, &mut faults);
     tls(config, &mut faults);
@@ -39,11 +40,15 @@ fn bounds(config: &NodeConfig, faults: &mut Vec<Fault>) {
 }
 
 fn names(config: &NodeConfig, faults: &mut Vec<Fault>) {
-    for (path, text, dots) in [
+    let preferred = config.cluster.preferred_data_centres.iter();
+    let own = [
         ("node.cluster_id", &config.node.cluster_id, false),
         ("node.name", &config.node.name, true),
         ("node.data_centre", &config.node.data_centre, false),
-    ] {
+    ];
+    for (path, text, dots) in
+        own.into_iter().chain(preferred.map(|name| ("cluster.preferred_data_centres", name, false)))
+    {
         let fits = |letter: char| letter.is_ascii_lowercase() || letter.is_ascii_digit() || letter == '-';
         if text.is_empty() || text.len() > 63 || !text.chars().all(|letter| fits(letter) || (dots && letter == '.')) {
             let dots = if dots { ", dots" } else { "" };
@@ -76,6 +81,28 @@ fn addresses(config: &NodeConfig, faults: &mut Vec<Fault>) {
             }
             None => {}
         }
+    }
+}
+
+fn cluster(config: &NodeConfig, faults: &mut Vec<Fault>) {
+    const PATH: &str = "cluster.initial_members";
+    config.cluster.check_bounds("cluster", faults);
+    let members = &config.cluster.initial_members;
+    if members.len() == 1 {
+        let message = "needs at least two addresses, because a single node cannot tell a first start from a lost disk; \
+                       form a one-node cluster with 'alertd init'";
+        faults.push(Fault::at(PATH, message));
+    }
+    for (index, address) in members.iter().enumerate() {
+        let message = match host_and_port(address) {
+            Err(message) => message,
+            Ok(_) if members[..index].contains(address) => format!("{address} is listed twice"),
+            Ok((host, _)) if config.tls.plaintext && !is_loopback(host) => {
+                format!("{host} is not a loopback address, which tls.plaintext = true requires")
+            }
+            Ok(_) => continue,
+        };
+        faults.push(Fault::at(PATH, message));
     }
 }
 

@@ -141,7 +141,8 @@ codes! {
         "The token refers to a revision that the cluster has not reached.",
         "Start again without it.";
     NoLeader = "NO_LEADER", Unavailable, retry, never,
-        "No leader was found before the deadline. Nothing was written.",
+        "No leader was found before the deadline. Nothing was written. If this persists, there is no quorum; see \
+         docs/operating.md#lost-quorum.",
         "Retry on any node.";
     NotLeader = "NOT_LEADER", Unavailable, retry, never,
         "This node is not the leader and could not forward the request. Nothing was written.",

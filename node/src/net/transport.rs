@@ -133,7 +133,7 @@ impl Transport {
     /// The client's side: this node calls another.
     pub(super) async fn connect(&self, target: &PeerTarget) -> io::Result<Box<dyn Io>> {
         let connection = async {
-            let mut stream = TcpStream::connect(&target.address).await?;
+            let mut stream = alert_cluster_config::resolve::connect(&target.address).await?;
             stream.set_nodelay(true)?;
             match self {
                 Self::Plaintext { line } => {
@@ -145,7 +145,8 @@ impl Transport {
                     let connector = TlsConnector::from(Arc::clone(&tls.current().connector));
                     let stream = connector.connect(name, stream).await?;
                     let chain = stream.get_ref().1.peer_certificates().unwrap_or_default();
-                    identity::check_node(chain, Some(target.node_id)).map_err(io::Error::other)?;
+                    identity::check_node(chain, Some(target.node_id).filter(|id| *id != 0))
+                        .map_err(io::Error::other)?;
                     let chain = owned(chain);
                     Ok(nodes.hold(chain, target.address.clone(), Box::new(stream), || anchors(tls, Port::Raft))?.0)
                 }

@@ -51,6 +51,9 @@ impl Admin {
         if inner.raft.is_initialized().await.map_err(failed)? {
             return Ok(answer(false));
         }
+        if !inner.options.cluster.initial_members.is_empty() {
+            return self.await_formation(deadline).await.map(|()| answer(false));
+        }
         self.check_unknown(deadline).await?;
         let members = BTreeMap::from([(inner.options.node_id, inner.options.node.clone())]);
         match inner.raft.initialize(members).await {
@@ -71,6 +74,21 @@ impl Admin {
             sleep(LOOK).await;
         }
         Ok(answer(true))
+    }
+
+    /// A node with initial members never forms a cluster alone: the others may be forming one, or have one already.
+    async fn await_formation(&self, deadline: Deadline) -> Result<(), AdminError> {
+        let until = deadline.min(Instant::now() + self.0.options.timings.called_within() * 2);
+        while self.0.is_empty().await {
+            if Instant::now() + ASK_AGAIN >= until {
+                let waits = self.0.profile.formation_waits.lock().clone();
+                return Err(AdminError::Refused(format!(
+                    "cluster.initial_members is set, so this node forms a cluster only with those nodes: {waits}"
+                )));
+            }
+            sleep(LOOK).await;
+        }
+        Ok(())
     }
 
     /// A node that lost its disk looks like a new one until a member calls it, which knows the disk that it had. Its
@@ -202,6 +220,7 @@ impl Admin {
             ready: inner.reads.check_ready().is_ok() && !inner.pump.without_quorum(),
             checks: inner.checks(now.running_state.as_ref().err().map(ToString::to_string)),
             answer: None,
+            raft_address: inner.options.node.raft_address.clone(),
         })
     }
 
@@ -246,6 +265,13 @@ impl AdminBackend for Admin {
 
     fn status(&self) -> BoxFuture<'_, Result<pb::StatusResponse, AdminError>> {
         Box::pin(async { self.status_now() })
+    }
+
+    fn join(&self, node: pb::JoinRequest, deadline: Deadline) -> BoxFuture<'_, Result<pb::JoinResponse, AdminError>> {
+        Box::pin(async move {
+            let node_id = within(deadline, self.0.changes.join(&node, deadline)).await?;
+            Ok(pb::JoinResponse { node_id, members: self.members(), answer: None })
+        })
     }
 
     fn add_learner(

@@ -36,10 +36,11 @@ impl Inner {
         let mut checks = vec![
             unless("consensus", failure),
             unless("reads", self.reads.check_ready().err().map(|error| error.to_string())),
-            check("quorum", !self.pump.without_quorum(), self.pump.last_failure()),
+            check("quorum", !self.pump.without_quorum(), self.no_quorum().unwrap_or_else(|| self.pump.last_failure())),
             unless("state", self.storage.state.damage().or_else(|| self.hash_disagreement())),
             unless("time", self.cluster.time_guard().problem()),
         ];
+        checks.extend(self.membership_check());
         if let Some(damage) = self.snapshot_damage.borrow().clone() {
             checks.push(check("snapshot", false, damage));
         }

@@ -1,15 +1,11 @@
 //! Membership changes: one at a time, each validated before it is proposed.
 //!
-//! A node joins empty, as a learner, after a handshake. It can become a voter once it has caught up. A node id is never
+//! A node joins empty, as a learner (see `join`). It can become a voter once it has caught up. A node id is never
 //! reused, even after the node is removed.
 
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    sync::Arc,
-    time::Duration,
-};
+use std::{collections::BTreeSet, sync::Arc, time::Duration};
 
-use alert_core::{mutants::Mutant, pb};
+use alert_core::mutants::Mutant;
 use openraft::{
     ChangeMembers,
     async_runtime::WatchReceiver,
@@ -29,11 +25,8 @@ use super::{
     transport::peers::Peers,
 };
 use crate::{
-    backend::{AdminError, Deadline, Level},
-    storage::{
-        node_ids::read_used_node_ids,
-        types::{LogId, Node, NodeId, TypeConfig},
-    },
+    backend::{AdminError, Deadline},
+    storage::types::{LogId, Node, NodeId, TypeConfig},
 };
 
 /// Between two looks at a member's lag.
@@ -61,7 +54,7 @@ const FINISH_LOOK: Duration = Duration::from_secs(1);
 const FINISH_PATIENCE: Duration = Duration::from_secs(10);
 
 /// The right to change the membership.
-type Turn = OwnedMutexGuard<()>;
+pub(super) type Turn = OwnedMutexGuard<()>;
 
 /// Changes the membership. Clones share the right to do so.
 #[derive(Clone)]
@@ -72,74 +65,24 @@ pub struct MembershipChanges {
     pub(super) reads: Reads,
     pub(super) promotion: PromotionRule,
     pub(super) one_at_a_time: Arc<Mutex<()>>,
+    /// Held during a change that the leader makes by itself.
+    pub(super) automatic: Arc<Mutex<()>>,
 }
 
 impl MembershipChanges {
-    /// Adds an empty node as a learner.
-    ///
-    /// # Errors
-    /// Why it was not added.
-    pub async fn add_learner(&self, request: &pb::AddLearnerRequest, deadline: Deadline) -> Result<(), AdminError> {
-        let turn = self.turn()?;
-        let id = request.node_id;
-        if id == 0 || request.raft_address.is_empty() || request.client_address.is_empty() || request.name.is_empty() {
-            return Err(AdminError::Invalid("node id, name, raft address and client address are required".into()));
-        }
-        if self.cluster.node(id).is_some() {
-            return Err(AdminError::Refused(format!("node {id} is already a member")));
-        }
-        let taken = self
-            .cluster
-            .membership()
-            .membership()
-            .nodes()
-            .any(|(_, node)| node.raft_address == request.raft_address || node.name == request.name);
-        if taken {
-            return Err(AdminError::Refused("another member has this name or raft address".into()));
-        }
-        let read = self.reads.read(Level::Linearizable, deadline).await?;
-        let used = read_used_node_ids(&*read.view).map_err(|error| AdminError::Failed(error.to_string()))?;
-        if used.contains_key(&id) {
-            return Err(AdminError::Refused(format!(
-                "node id {id} was used before; ids are never reused, so choose a new one"
-            )));
-        }
-        let hello = self.peers.interview(id, &request.raft_address).await;
-        let hello = hello.map_err(|error| AdminError::Refused(error.to_string()))?;
-        if !hello.pristine {
-            return Err(AdminError::Refused(format!(
-                "node {id} at {} already holds cluster data; a node must join with empty directories",
-                request.raft_address
-            )));
-        }
-        if used.values().any(|incarnation| *incarnation == hello.incarnation) {
-            return Err(AdminError::Refused(format!(
-                "the data directory of node {id} belonged to an earlier member; a node must join with empty \
-                 directories"
-            )));
-        }
-        let node = Node {
-            raft_address: request.raft_address.clone(),
-            client_address: request.client_address.clone(),
-            name: request.name.clone(),
-            data_centre: request.data_centre.clone(),
-            incarnation: hello.incarnation,
-        };
-        self.change(turn, ChangeMembers::AddNodes(BTreeMap::from([(id, node)])), true, deadline).await
-    }
-
-    /// Makes a learner a voter, once it has kept up for long enough.
+    /// Makes a learner a voter, once it has kept up for long enough. A voter stays one: the leader may have promoted it
+    /// automatically.
     ///
     /// # Errors
     /// Why it was not promoted; that its lag did not stay small before the deadline, among others.
     pub async fn promote(&self, id: NodeId, deadline: Deadline) -> Result<(), AdminError> {
-        let turn = self.turn()?;
+        let turn = self.turn().await?;
         let membership = self.cluster.membership();
         if membership.get_node(&id).is_none() {
             return Err(AdminError::UnknownNode(id));
         }
         if membership.voter_ids().any(|voter| voter == id) {
-            return Err(AdminError::Refused(format!("node {id} is already a voter")));
+            return Ok(());
         }
         if !Mutant::VoterWithoutLearner.is_planted() {
             self.wait_until_it_keeps_up(id, deadline).await?;
@@ -152,7 +95,10 @@ impl MembershipChanges {
     /// # Errors
     /// Why it was not removed.
     pub async fn remove(&self, id: NodeId, deadline: Deadline) -> Result<(), AdminError> {
-        let turn = self.turn()?;
+        self.remove_in_turn(self.turn().await?, id, deadline).await
+    }
+
+    pub(super) async fn remove_in_turn(&self, turn: Turn, id: NodeId, deadline: Deadline) -> Result<(), AdminError> {
         let membership = self.cluster.membership();
         if membership.get_node(&id).is_none() {
             return Err(AdminError::UnknownNode(id));
@@ -175,11 +121,50 @@ impl MembershipChanges {
         self.change(turn, ChangeMembers::RemoveVoters(BTreeSet::from([id])), false, deadline).await
     }
 
-    /// The right to change the membership: on the leader, while no other change is under way, nor half made.
-    fn turn(&self) -> Result<Turn, AdminError> {
-        if !self.cluster.leads() {
-            return Err(AdminError::NotLeader { hint: self.cluster.hint() });
+    /// Makes a change of the leader's own, if the membership is still the one at `seen` and no other change is running.
+    pub(super) async fn change_if_idle(&self, seen: Option<LogId>, change: ChangeMembers<NodeId, Node>) {
+        let _automatic = self.automatic.lock().await;
+        if *self.cluster.membership().log_id() == seen
+            && !self.is_half_changed()
+            && let Some(turn) = self.free_turn()
+            && let Err(error) = self.change(turn, change, true, Instant::now() + FINISH_PATIENCE).await
+        {
+            tracing::warn!(%error, "an automatic membership change failed");
         }
+    }
+
+    /// True while no membership change is running.
+    pub(super) fn is_idle(&self) -> bool {
+        self.automatic.try_lock().is_ok_and(|_automatic| self.free_turn().is_some()) && !self.is_half_changed()
+    }
+
+    /// Says how many voters this node is connected to, if they are too few for a quorum.
+    pub(super) fn no_quorum(&self) -> Option<String> {
+        let own_id = self.cluster.own_id();
+        self.cluster.membership().membership().get_joint_config().iter().find_map(|voters| {
+            let reached = voters.iter().filter(|id| **id == own_id || self.peers.reachable(**id)).count();
+            let (all, needed) = (voters.len(), voters.len() / 2 + 1);
+            (all > 0 && reached < needed).then(|| {
+                format!(
+                    "no quorum: node {own_id} reaches {reached} of {all} voters and needs {needed}; see \
+                     docs/operating.md#lost-quorum"
+                )
+            })
+        })
+    }
+
+    pub(super) fn check_leads(&self) -> Result<(), AdminError> {
+        if let Some(reason) = self.no_quorum() {
+            return Err(AdminError::NotReady(reason));
+        }
+        if self.cluster.leads() { Ok(()) } else { Err(AdminError::NotLeader { hint: self.cluster.hint() }) }
+    }
+
+    /// The right to change the membership: on the leader, while no other change is under way, nor half made.
+    pub(super) async fn turn(&self) -> Result<Turn, AdminError> {
+        // An operator cannot foresee an automatic change, so the command waits for it instead of failing.
+        let _automatic = self.automatic.lock().await;
+        self.check_leads()?;
         match self.free_turn() {
             Some(turn) if !self.is_half_changed() => Ok(turn),
             _ => {
@@ -210,7 +195,7 @@ impl MembershipChanges {
     }
 
     /// True when another member can confirm a write at once: it is connected, and has nearly all of the log.
-    fn keeps_up(&self, id: NodeId) -> bool {
+    pub(super) fn keeps_up(&self, id: NodeId) -> bool {
         self.peers.reachable(id) && self.lag(id).is_some_and(|lag| lag <= self.promotion.lag_entries_max)
     }
 
@@ -249,7 +234,7 @@ impl MembershipChanges {
     }
 
     /// Makes the change, also when the caller no longer waits for it: half of it must not be all that is made.
-    async fn change(
+    pub(super) async fn change(
         &self,
         turn: Turn,
         change: ChangeMembers<NodeId, Node>,

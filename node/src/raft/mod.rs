@@ -7,21 +7,25 @@
 //! * [`tasks`]: background tasks, most of them on the leader
 //! * [`leadership`]: the current leader; [`failure_detector`]: its liveness; [`divergence`]: the log divergence check
 //! * [`disk_space`]: nearly full disks
-//! * [`membership`], [`transfer`], [`admin`]: operator commands
+//! * [`membership`], `join`, [`transfer`], [`admin`]: operator commands
+//! * `report`, `lineage`: what this node tells other nodes and clients about itself and its cluster
 
 pub mod admin;
 mod checks;
 pub mod disk_space;
 pub mod divergence;
 pub mod failure_detector;
+mod join;
 pub mod leadership;
 pub mod limits;
+mod lineage;
 pub mod membership;
 pub mod network;
 pub mod node;
 pub mod options;
 pub mod propose;
 pub mod read;
+mod report;
 pub mod server;
 pub mod service;
 pub mod snapshot;

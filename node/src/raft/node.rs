@@ -31,6 +31,7 @@ use super::{
     options::{OptionsError, RaftOptions},
     propose::Proposer,
     read::{Reads, prober::RaftProber, read_index::ReadPump},
+    report::{self, Profile},
     server,
     service::{ForwardHandler, RaftRpc},
     snapshot::{policy::SnapshotPolicy, receive::SnapshotReceiver, send::SnapshotSender},
@@ -39,11 +40,14 @@ use super::{
         Leader,
         audit_anchor::{Anchors, AuditHead},
         audit_retention::{AuditRetention, delete_retired},
+        discovery,
         disk_stall::StuckDisk,
         expiry::Due,
         feature_gate::CommandLevel,
         feed_compaction::FeedCompaction,
         hash_check::{Disagreement, HashCheck},
+        member_upkeep::MemberUpkeep,
+        preferred_leader::PreferredLeader,
         reindex::NextIndex,
         scrub::{Scrubber, StepDown},
         tick::Tick,
@@ -67,6 +71,7 @@ use crate::{
         engine::EngineFigures,
         log::LogFigures,
         node_ids::read_removed_node_ids,
+        recover,
         types::{LogId, NodeId},
     },
 };
@@ -78,6 +83,8 @@ pub enum StartError {
     Options(#[from] OptionsError),
     #[error("failed to start consensus: {0}")]
     Consensus(String),
+    #[error("a recovery of this node was interrupted; run 'alertd recover' again")]
+    Recovering,
 }
 
 /// What this node holds, and what it knows, while it leads, of the others.
@@ -101,6 +108,10 @@ impl LogWitness for Holdings {
         // What is applied is committed: nobody ever cuts it from a log.
         matched.min(now.last_applied).map_or(0, |id| id.index)
     }
+
+    fn epoch(&self) -> u64 {
+        self.storage.state.epoch()
+    }
 }
 
 /// One node's part in the cluster: the store and its administration to the rest of the node. Cheap to clone.
@@ -122,6 +133,7 @@ pub(super) struct Inner {
     pub(super) reads: Reads,
     pub(super) proposer: Proposer,
     pub(super) changes: MembershipChanges,
+    pub(super) profile: Profile,
     pub(super) transfers: Transfers,
     pub(super) next_index: NextIndex,
     snapshots: SnapshotReceiver,
@@ -153,6 +165,9 @@ impl RaftNode {
         connector: Arc<dyn Connector>,
     ) -> Result<Self, StartError> {
         let config = options.config()?;
+        if recover::is_unfinished(&*host.files, &storage.directory) {
+            return Err(StartError::Recovering);
+        }
         let incarnation = storage.directory.identity().incarnation.clone();
         options.node.incarnation = incarnation.clone();
         let own_id = options.node_id;
@@ -163,6 +178,7 @@ impl RaftNode {
         let hello = Arc::new(Hello::new(options.cluster_id.clone(), own_id, incarnation, known, clocks.clone()));
         let membership = storage.state.raft_meta().membership;
         hello.set_members(membership.membership());
+        hello.advertisements.set_own(&options.node, report::wants_vote(&*host.files, &storage.directory));
         let (came_up, peers_up) = mpsc::unbounded_channel();
         let peers = Peers::new(hello.clone(), connector, timings, came_up);
         let (damage, snapshot_damage) = watch::channel(None);
@@ -208,6 +224,7 @@ impl RaftNode {
                 stable_for: options.promote_after,
             },
             one_at_a_time: Arc::default(),
+            automatic: Arc::default(),
         };
         let transfers = Transfers {
             raft: raft.clone(),
@@ -244,6 +261,7 @@ impl RaftNode {
             reads: reads.clone(),
             proposer: proposer.clone(),
             changes,
+            profile: Profile::new(host.clone()),
             transfers,
             next_index: next_index.clone(),
             hash_disagreement: Disagreement::default(),
@@ -272,6 +290,11 @@ impl RaftNode {
         node.spawn(leader.clone().perform(FeedCompaction, stopping.clone()));
         node.spawn(leader.clone().perform(CommandLevel { peers: peers.clone(), known }, stopping.clone()));
         node.spawn(leader.clone().perform(unfinished, stopping.clone()));
+        node.spawn(leader.clone().perform(MemberUpkeep::new(node.0.clone()), stopping.clone()));
+        if !node.0.options.cluster.preferred_data_centres.is_empty() {
+            node.spawn(leader.clone().perform(PreferredLeader::new(node.0.clone()), stopping.clone()));
+        }
+        node.spawn(stopping.clone().run_until_cancelled_owned(discovery::run(node.0.clone())).map(drop));
         if let Some(retention) = node.0.options.audit_retention {
             node.spawn(leader.clone().perform(AuditRetention(retention), stopping.clone()));
         }
@@ -337,6 +360,7 @@ impl RaftNode {
     /// Hands the lead over when the disk of one of `logs` stands still, by the name of its directory: a leader's answers
     /// wait for both.
     pub fn watch_disks(&self, logs: Vec<(&'static str, DiskWork)>) {
+        self.0.profile.disks.get_or_init(|| logs.clone());
         let (cluster, transfers) = (self.0.cluster.clone(), self.0.transfers.clone());
         let watch = StuckDisk { cluster, transfers, logs, limit: self.0.options.timings.no_progress };
         self.spawn(watch.run(self.0.stopping.clone()));
@@ -573,6 +597,8 @@ impl Store for RaftNode {
                 })
                 .collect(),
             answered_by: self.0.options.node_id,
+            lineage: self.0.lineage().to_vec(),
+            no_quorum: self.0.no_quorum().unwrap_or_default(),
             ..Default::default()
         }
     }
@@ -592,6 +618,10 @@ impl Store for RaftNode {
 
     fn cluster(&self) -> ClusterAbout {
         ClusterAbout { cluster_id: self.0.options.cluster_id.clone(), epoch: self.0.epoch() }
+    }
+
+    fn lineage(&self) -> u64 {
+        self.0.lineage().first().copied().unwrap_or(0)
     }
 
     fn forward(

@@ -2,7 +2,7 @@
 
 use std::{sync::Arc, time::Duration};
 
-use alert_cluster_config::node::{LimitsSection, RaftTimes, StorageSection};
+use alert_cluster_config::node::{ClusterSection, LimitsSection, RaftTimes, StorageSection};
 use alert_core::mutants::Mutant;
 use openraft::{Config, SnapshotPolicy};
 use thiserror::Error;
@@ -199,6 +199,8 @@ pub struct RaftOptions {
     pub node_id: NodeId,
     /// This node's addresses and name; the incarnation is filled in from the data directory.
     pub node: Node,
+    /// Formation and the leader's place.
+    pub cluster: ClusterSection,
     pub timings: Timings,
     pub log: LogBounds,
     pub proposals: ProposalBounds,
@@ -222,6 +224,7 @@ impl RaftOptions {
             cluster_id: cluster_id.into(),
             node_id,
             node,
+            cluster: ClusterSection::default(),
             timings,
             log: LogBounds::default(),
             proposals: ProposalBounds::default(),

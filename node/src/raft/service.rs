@@ -4,8 +4,8 @@
 use std::{cmp::Ordering, pin::Pin, sync::Arc, time::Duration};
 
 use alert_core::pb::{
-    ForwardRequest, ForwardResponse, InitRequest, InitResponse, RaftFrame, RaftHello, SnapshotChunk, SnapshotInstalled,
-    SnapshotManifest, SnapshotWanted, raft_service_server::RaftService,
+    DescribeRequest, EnrolRequest, ForwardRequest, ForwardResponse, InitRequest, InitResponse, NodeReport, RaftFrame,
+    RaftHello, SnapshotChunk, SnapshotInstalled, SnapshotManifest, SnapshotWanted, raft_service_server::RaftService,
 };
 use futures::{Stream, StreamExt, future::BoxFuture};
 use openraft::{
@@ -175,6 +175,11 @@ fn connection<T>(request: &Request<T>) -> Result<&ConnectionInfo, Status> {
     request.extensions().get::<ConnectionInfo>().ok_or_else(|| Status::internal("the connection has no peer identity"))
 }
 
+fn require_node<T>(request: &Request<T>) -> Result<(), Status> {
+    let node_id = connection(request)?.peer.node_id;
+    node_id.map(drop).ok_or_else(|| Status::permission_denied("this port accepts only node certificates"))
+}
+
 type FrameStream = Pin<Box<dyn Stream<Item = Result<RaftFrame, Status>> + Send>>;
 
 #[tonic::async_trait]
@@ -212,6 +217,16 @@ impl RaftService for RaftRpc {
         let patience = self.admin.0.options.timings.form_patience();
         let formed = self.admin.init(Instant::now() + patience).await;
         formed.map(Response::new).map_err(|error| Status::failed_precondition(error.to_string()))
+    }
+
+    async fn describe(&self, request: Request<DescribeRequest>) -> Result<Response<NodeReport>, Status> {
+        require_node(&request)?;
+        Ok(Response::new(self.admin.0.report().await))
+    }
+
+    async fn enrol(&self, request: Request<EnrolRequest>) -> Result<Response<NodeReport>, Status> {
+        require_node(&request)?;
+        self.admin.0.enrol(request.into_inner()).await.map(Response::new).map_err(Status::failed_precondition)
     }
 
     async fn append(&self, request: Request<Streaming<RaftFrame>>) -> Result<Response<FrameStream>, Status> {

@@ -92,9 +92,17 @@ pub trait Listener: Send + 'static {
 /// Whom a connection is meant for.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PeerTarget {
+    /// 0 = any node.
     pub node_id: u64,
     /// host:port.
     pub address: String,
+}
+
+impl PeerTarget {
+    /// Whichever node listens at `address`.
+    pub fn any_at(address: &str) -> Self {
+        Self { node_id: 0, address: address.to_owned() }
+    }
 }
 
 /// Opens connections to other nodes.

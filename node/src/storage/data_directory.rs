@@ -194,6 +194,11 @@ impl DataDirectory {
         &self.identity
     }
 
+    /// The directory that holds the log database and the node's small marker files.
+    pub fn log_root(&self) -> &Path {
+        &self.log
+    }
+
     /// Where the log database lies.
     pub fn log_database(&self) -> PathBuf {
         self.log.join("log")

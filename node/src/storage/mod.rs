@@ -5,6 +5,7 @@
 //! * [`state`]: the state database: one batch per chunk of entries, and owned snapshots for readers
 //! * [`checkpoint`]: snapshots as hard-linked checkpoints: build, send, receive, install
 //! * [`backup`]: copies a checkpoint off the node, and creates a new cluster from it
+//! * [`recover`]: makes one survivor a cluster of its own
 //! * [`data_directory`]: the identity of a directory, and the marker of a suspect disk
 //! * [`records`]: the on-disk format of votes, log ids and memberships
 //! * `types`: the consensus types; `node_ids`: the ids of past and present members
@@ -22,6 +23,7 @@ pub mod log;
 pub mod node_ids;
 mod open;
 pub mod records;
+pub mod recover;
 pub mod state;
 #[cfg(test)]
 mod suite;

@@ -58,6 +58,7 @@ impl TopologyService for Service {
             answered_by: self.id,
             serves_no_reads_because: behaviour.serves_no_reads_because.clone(),
             staleness: staleness.try_into().ok(),
+            ..Default::default()
         }))
     }
 }
@@ -111,6 +112,9 @@ impl ClusterService for Service {
         Ok(Response::new(pb::TransferLeaderResponse { leader_id: state.leader, term: state.term, answer: None }))
     }
 
+    async fn join(&self, _: Request<pb::JoinRequest>) -> Result<Response<pb::JoinResponse>, Status> {
+        Err(Status::unimplemented("not in this fake"))
+    }
     async fn add_learner(&self, _: Request<pb::AddLearnerRequest>) -> Result<Response<pb::MembershipResponse>, Status> {
         Err(Status::unimplemented("not in this fake"))
     }

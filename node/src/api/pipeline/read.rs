@@ -314,6 +314,7 @@ impl Api {
             token: token.map_or_else(seal, |shared| shared.get_or_init(seal).clone()),
             cluster: cluster.cluster_id,
             epoch: cluster.epoch,
+            lineage: self.store().lineage(),
             // Gaps would tell a partner of changes that it may not see.
             revision: if call.is_partner() { 0 } else { revision },
             node: node.name,

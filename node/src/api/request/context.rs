@@ -223,6 +223,7 @@ public_requests! {
     StatisticsRequest;
     InitRequest;
     StatusRequest;
+    JoinRequest;
     AddLearnerRequest;
     PromoteRequest;
     RemoveRequest;

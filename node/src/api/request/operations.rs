@@ -121,6 +121,7 @@ operations! {
     STATISTICS = "StatisticsService"/"Report", "statistics", LINEARIZABLE, COUNTERS;
     INIT_CLUSTER = "ClusterService"/"Init", "init-cluster", Kind::KeyedWrite, OPERATOR;
     CLUSTER_STATUS = "ClusterService"/"Status", "cluster-status", BOUNDED, OPERATOR;
+    JOIN = "ClusterService"/"Join", "join", Kind::KeyedWrite, OPERATOR;
     ADD_LEARNER = "ClusterService"/"AddLearner", "add-learner", Kind::KeyedWrite, OPERATOR;
     PROMOTE = "ClusterService"/"Promote", "promote", Kind::KeyedWrite, OPERATOR;
     REMOVE_NODE = "ClusterService"/"Remove", "remove-node", Kind::KeyedWrite, OPERATOR;

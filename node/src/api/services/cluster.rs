@@ -61,7 +61,10 @@ macro_rules! admin_answers {
     };
 }
 
-admin_answers! { InitResponse StatusResponse MembershipResponse TransferLeaderResponse TriggerSnapshotResponse SetTimeResponse }
+admin_answers! {
+    InitResponse StatusResponse JoinResponse MembershipResponse TransferLeaderResponse TriggerSnapshotResponse
+    SetTimeResponse
+}
 
 impl Api {
     /// Lets an operator in, and keeps in the audit log who changed the cluster, and why. That its certificate is of the
@@ -114,6 +117,10 @@ impl ClusterService for Api {
 
     async fn status(&self, request: Request<pb::StatusRequest>) -> Result<Response<pb::StatusResponse>, Status> {
         self.administer(&operations::CLUSTER_STATUS, request, |admin, _, _| admin.status()).await
+    }
+
+    async fn join(&self, request: Request<pb::JoinRequest>) -> Result<Response<pb::JoinResponse>, Status> {
+        self.administer(&operations::JOIN, request, |admin, node, deadline| admin.join(node, deadline)).await
     }
 
     async fn add_learner(

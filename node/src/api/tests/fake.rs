@@ -294,6 +294,10 @@ impl AdminBackend for FakeAdmin {
         Box::pin(async { Ok(pb::StatusResponse { role: "leader".into(), ..Default::default() }) })
     }
 
+    fn join(&self, _: pb::JoinRequest, _: Deadline) -> BoxFuture<'_, Result<pb::JoinResponse, AdminError>> {
+        refused()
+    }
+
     fn add_learner(
         &self,
         _: pb::AddLearnerRequest,

@@ -2,11 +2,14 @@
 
 pub mod audit_anchor;
 pub mod audit_retention;
+pub(super) mod discovery;
 pub mod disk_stall;
 pub mod expiry;
 pub mod feature_gate;
 pub mod feed_compaction;
 pub mod hash_check;
+pub(super) mod member_upkeep;
+pub(super) mod preferred_leader;
 pub mod reindex;
 pub mod scrub;
 pub mod tick;
@@ -62,6 +65,14 @@ impl Leader {
                 changed = leadership.changed(), if !leads => if changed.is_err() { return },
                 () = sleep(pause), if leads => {}
             }
+        }
+    }
+
+    /// The term that this node leads in.
+    pub fn term(&self) -> Option<u64> {
+        match *self.cluster.leadership().borrow() {
+            Leadership::Me { term } => Some(term),
+            Leadership::Other(_) | Leadership::Unknown => None,
         }
     }
 

@@ -24,6 +24,7 @@ use thiserror::Error;
 use tokio::{sync::watch, time::Instant};
 
 use super::{
+    advertisements::Advertisements,
     clocks::VoterClocks,
     wire::{WIRE_VERSION, WIRE_VERSION_MAX, common_version},
 };
@@ -49,6 +50,11 @@ pub enum HelloError {
     )]
     Removed { node_id: NodeId },
     #[error(
+        "node {node_id} was a member before this cluster was recovered or restored: empty its directories and add it \
+         under a new id"
+    )]
+    EarlierEpoch { node_id: NodeId },
+    #[error(
         "node {node_id} has log entries up to {holds}, but had acknowledged entry {held}: its disk was rolled back or \
          lost synced writes; remove it and add it again under a new id"
     )]
@@ -73,10 +79,16 @@ pub trait LogWitness: Send + Sync {
 
     /// Up to which index a member is known to have held committed entries; 0 = not known.
     fn held_by(&self, node_id: NodeId) -> u64;
+
+    /// The epoch of this node's state.
+    fn epoch(&self) -> u64 {
+        1
+    }
 }
 
 /// Who this node is, and who the members are: what both ends of a hello are checked against.
 pub struct Hello {
+    pub advertisements: Advertisements,
     cluster_id: String,
     node_id: NodeId,
     incarnation: String,
@@ -105,6 +117,7 @@ impl Hello {
         clocks: Arc<VoterClocks>,
     ) -> Self {
         Self {
+            advertisements: Advertisements::default(),
             cluster_id,
             node_id,
             incarnation,
@@ -197,7 +210,20 @@ impl Hello {
             last_log_index: self.witness.get().map_or(0, |witness| witness.last_index()),
             to_held_index: self.held_by(to),
             command_level: self.command_level,
+            advertisement: self.advertisements.own(),
+            epoch: self.epoch(),
         }
+    }
+
+    fn epoch(&self) -> u64 {
+        self.witness.get().map_or(1, |witness| witness.epoch())
+    }
+
+    /// Refuses a node from before a recovery or restore, also one that joined too late to be listed as removed. A new
+    /// member has an earlier epoch until its first snapshot.
+    fn check_epoch(&self, hello: &RaftHello) -> Result<(), HelloError> {
+        let is_earlier = hello.epoch.max(1) < self.epoch() && self.member(hello.node_id).is_none();
+        if is_earlier { Err(HelloError::EarlierEpoch { node_id: hello.node_id }) } else { Ok(()) }
     }
 
     fn held_by(&self, node_id: NodeId) -> u64 {
@@ -231,6 +257,7 @@ impl Hello {
         if hello.to_node_id != self.node_id {
             return Err(HelloError::WrongNode { meant: hello.to_node_id, reached: self.node_id });
         }
+        self.check_epoch(hello)?;
         let wrong = !hello.to_incarnation.is_empty() && hello.to_incarnation != self.incarnation;
         if wrong && !Mutant::WipedDiskAccepted.is_planted() {
             let error = HelloError::OtherIncarnation {
@@ -243,6 +270,7 @@ impl Hello {
         }
         self.check_member(hello.node_id, &hello.incarnation)?;
         self.check_own(hello.to_held_index)?;
+        self.advertisements.note(hello.node_id, &hello.incarnation, hello.advertisement.as_ref());
         self.clocks.note(hello.node_id, hello.wall_clock_ms.max(0) as u64);
         Ok(())
     }
@@ -272,6 +300,7 @@ impl Hello {
                 return Err(HelloError::PutBack { node_id: target, holds, held });
             }
             self.check_own(answer.to_held_index)?;
+            self.advertisements.note(target, &answer.incarnation, answer.advertisement.as_ref());
         }
         self.clocks.note(target, answer.wall_clock_ms.max(0) as u64);
         Ok(())
@@ -414,6 +443,27 @@ mod tests {
         let still = node(1, "one", &[(1, "one"), (2, "two")]);
         still.set_removed(BTreeSet::from([2]));
         assert_eq!(still.check_caller(&two.say(1, "one"), 2), Ok(()));
+    }
+
+    #[test]
+    fn a_recovered_node_refuses_an_old_member_that_it_never_heard_of() {
+        struct Recovered;
+        impl LogWitness for Recovered {
+            fn last_index(&self) -> u64 {
+                0
+            }
+            fn held_by(&self, _: NodeId) -> u64 {
+                0
+            }
+            fn epoch(&self) -> u64 {
+                2
+            }
+        }
+        let recovered = node(1, "one", &[(1, "one"), (5, "five")]);
+        recovered.set_witness(Arc::new(Recovered));
+        let old = node(4, "four", &[(1, "one"), (4, "four")]).say(1, "one");
+        assert_eq!(recovered.check_caller(&old, 4), Err(HelloError::EarlierEpoch { node_id: 4 }));
+        assert_eq!(recovered.check_caller(&node(5, "five", &[]).say(1, "one"), 5), Ok(()), "a new member");
     }
 
     #[derive(Default)]

@@ -144,6 +144,11 @@ impl Peers {
         members.iter().for_each(|(id, node)| self.ensure(*id, node));
     }
 
+    /// Opens connections outside the pool.
+    pub fn connector(&self) -> &dyn Connector {
+        &*self.0.connector
+    }
+
     /// Ends every connection.
     pub fn close(&self) {
         self.0.table.lock().expect("held for this line only").clear();
@@ -251,12 +256,14 @@ impl Inner {
         up: &watch::Sender<Option<Connection>>,
     ) {
         let mut pause = DIAL_PAUSE.0;
+        let (mut failures, mut last_address) = (0, String::new());
         loop {
             // The membership in effect knows the newest address and incarnation.
-            let node = self.hello.member(node_id).unwrap_or_else(|| (**state.node.load()).clone());
+            let mut node = self.hello.member(node_id).unwrap_or_else(|| (**state.node.load()).clone());
+            node.raft_address = self.hello.advertisements.raft_address(node_id, &node, failures);
             match self.connect(node_id, kind, &node).await {
                 Ok((connection, driver)) => {
-                    pause = DIAL_PAUSE.0;
+                    (pause, failures) = (DIAL_PAUSE.0, 0);
                     *state.last_contact.lock().expect("held for this line only") = Some(Instant::now());
                     state.last_fault.lock().expect("held for this line only").clear();
                     tracing::debug!(node_id, ?kind, address = node.raft_address, "connected to a peer");
@@ -278,11 +285,14 @@ impl Inner {
                     tracing::info!(node_id, ?kind, "lost the connection to a peer");
                 }
                 Err(reason) => {
+                    failures += 1;
                     let mut last = state.last_fault.lock().expect("held for these lines only");
-                    if *last != reason {
+                    // Two addresses that fail in turn are logged once each.
+                    if *last != reason && (failures <= 2 || node.raft_address == last_address) {
                         tracing::warn!(node_id, ?kind, reason, "cannot connect to a peer");
-                        *last = reason;
                     }
+                    *last = reason;
+                    last_address = node.raft_address;
                 }
             }
             sleep(pause).await;

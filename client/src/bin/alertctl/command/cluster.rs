@@ -2,11 +2,12 @@
 
 use std::time::Duration;
 
-use alert_client::{Admin, Error, json, pb};
+use alert_client::{Error, json, pb};
 use clap::{Args, Subcommand};
 use futures::future::join_all;
+use tokio::time::{Instant, sleep};
 
-use super::membership;
+use super::{join, membership};
 use crate::{
     App,
     exit::{Exit, Failure},
@@ -15,8 +16,12 @@ use crate::{
 
 /// How long `status` waits for one node.
 const STATUS_PATIENCE: Duration = Duration::from_secs(2);
+/// How long a change waits for an election to end, and how often it checks.
+const ELECTION_WAIT: Duration = Duration::from_secs(10);
+const ELECTION_POLL: Duration = Duration::from_millis(200);
 /// Before the cluster is formed.
-const NO_CLUSTER: &str = "none of the contacted nodes belongs to a cluster; bootstrap one with 'cluster init'";
+const NO_CLUSTER: &str = "none of the contacted nodes belongs to a cluster; start every node of \
+                          cluster.initial_members, or bootstrap one with 'cluster init'";
 
 /// Arguments of `cluster`.
 #[derive(Args)]
@@ -29,25 +34,11 @@ pub struct Cluster {
 enum Verb {
     /// Bootstrap the cluster on the node given with --node; does nothing if the cluster exists.
     Init,
-    /// Add an empty node as a learner.
-    Add {
-        /// The new node's id; ids are never reused.
-        #[arg(long)]
-        id: u64,
-        /// The new node's name.
-        #[arg(long)]
-        name: String,
-        /// Its address for other nodes (host:port).
-        #[arg(long)]
-        raft_address: String,
-        /// Its address for clients (host:port).
-        #[arg(long)]
-        client_address: String,
-        /// Its data centre.
-        #[arg(long)]
-        data_centre: String,
-    },
-    /// Promote a caught-up learner to voter.
+    /// Add an empty node. It becomes a voter when it has caught up, unless it is a read replica.
+    Add(join::Add),
+    /// Replace a member with an empty node.
+    Replace(join::Replace),
+    /// Promote a caught-up learner to voter; does nothing if it is a voter.
     Promote {
         /// The learner's id.
         id: u64,
@@ -85,25 +76,25 @@ pub async fn run(app: &App, cluster: Cluster) -> Result<Exit, Failure> {
                 format!("cluster {} {done}", answer.cluster_id)
             })?;
         }
-        Verb::Add { id, name, raft_address, client_address, data_centre } => {
-            // A cluster that was not formed yet has no leader to wait for.
-            leader_address(&admin).await?;
-            let node =
-                pb::AddLearnerRequest { node_id: id, name, raft_address, client_address, data_centre, context: None };
-            members(app, &admin.add_learner(node).await?)?;
-        }
+        Verb::Add(arguments) => join::add(app, arguments).await?,
+        Verb::Replace(arguments) => join::replace(app, arguments).await?,
         Verb::Promote { id } => {
-            let leader = leader_status(&admin).await?;
+            let leader = leader_status(app).await?;
+            if membership::is_voter(&leader, id) {
+                say(format_args!("node {id} is already a voter; nothing changed"));
+                members(app, &pb::MembershipResponse { members: leader.members, answer: leader.answer })?;
+                return Ok(Exit::Ok);
+            }
             app.confirm(&membership::promotion(&leader, id).map_err(Failure::usage)?)?;
             members(app, &admin.promote(id).await?)?;
         }
         Verb::Remove { id } => {
-            let leader = leader_status(&admin).await?;
+            let leader = leader_status(app).await?;
             app.confirm(&membership::removal(&leader, id).map_err(Failure::usage)?)?;
             members(app, &admin.remove(id).await?)?;
         }
         Verb::TransferLeader { to } => {
-            let leader = leader_status(&admin).await?;
+            let leader = leader_status(app).await?;
             app.confirm(&membership::transfer(&leader, to).map_err(Failure::usage)?)?;
             let answer = admin.transfer_leader(to).await?;
             app.output.message(&answer, |answer| {
@@ -111,7 +102,7 @@ pub async fn run(app: &App, cluster: Cluster) -> Result<Exit, Failure> {
             })?;
         }
         Verb::SetTime => {
-            let leader = leader_status(&admin).await?;
+            let leader = leader_status(app).await?;
             let problem = leader.checks.iter().find(|check| check.name == "time" && !check.ok);
             let now = problem.map_or("the leader reports no problem with the time", |check| &check.detail);
             app.confirm(&format!(
@@ -137,25 +128,56 @@ pub async fn run(app: &App, cluster: Cluster) -> Result<Exit, Failure> {
     Ok(Exit::Ok)
 }
 
-/// What the leader knows of all members.
-async fn leader_status(admin: &Admin) -> Result<pb::StatusResponse, Failure> {
-    Ok(admin.at(&leader_address(admin).await?).status().await?)
-}
-
-async fn leader_address(admin: &Admin) -> Result<String, Failure> {
+/// What the leader knows of all members; with `--node`, what that node knows. Waits out an election, but fails at
+/// once if there is no quorum.
+pub async fn leader_status(app: &App) -> Result<pb::StatusResponse, Failure> {
+    let admin = app.client.admin();
     let topology = admin.topology().await?;
+    let unavailable = |message: &str| Failure { exit: Exit::Unavailable, message: message.to_owned() };
+    if topology.nodes.is_empty() {
+        return Err(unavailable(NO_CLUSTER));
+    }
+    if app.client.defaults().only_node.is_some() {
+        return if topology.no_quorum.is_empty() {
+            Ok(admin.status().await?)
+        } else {
+            Err(unavailable(&topology.no_quorum))
+        };
+    }
+    // The first node to respond may be cut off from the others, or have just started.
+    let mut topology = better_informed(app, topology).await;
+    let given_up = Instant::now() + app.client.defaults().deadline.unwrap_or(ELECTION_WAIT).min(ELECTION_WAIT);
+    while topology.leader_id == 0 && topology.no_quorum.is_empty() && Instant::now() < given_up {
+        sleep(ELECTION_POLL).await;
+        topology = better_informed(app, admin.topology().await?).await;
+    }
+    if !topology.no_quorum.is_empty() {
+        return Err(unavailable(&topology.no_quorum));
+    }
     let leader = topology.nodes.iter().find(|node| node.node_id == topology.leader_id);
-    leader.map(|leader| leader.client_address.clone()).ok_or_else(|| {
-        let message = if topology.nodes.is_empty() { NO_CLUSTER } else { "no leader is currently known; try again" };
-        Failure { exit: Exit::Unavailable, message: message.to_owned() }
-    })
+    let leader = leader.ok_or_else(|| unavailable("no leader is currently known; try again"))?;
+    Ok(admin.status_near(leader).await?)
 }
 
-fn members(app: &App, answer: &pb::MembershipResponse) -> Result<(), Failure> {
+/// `first` if it names a leader with a quorum; otherwise such a topology from another member, if there is one.
+async fn better_informed(app: &App, first: pb::Topology) -> pb::Topology {
+    let is_good = |topology: &pb::Topology| topology.leader_id != 0 && topology.no_quorum.is_empty();
+    if is_good(&first) {
+        return first;
+    }
+    let admin = app.client.with_deadline(STATUS_PATIENCE).admin();
+    let asked = first.nodes.iter().map(async |node| admin.at(&node.client_address).topology().await);
+    let others = join_all(asked).await.into_iter().flatten();
+    let mut others =
+        others.filter(|other| other.epoch == first.epoch && other.lineage.first() == first.lineage.first());
+    others.find(is_good).unwrap_or_else(|| first.clone())
+}
+
+pub fn members(app: &App, answer: &pb::MembershipResponse) -> Result<(), Failure> {
     app.output.message(answer, |answer| member_table(&answer.members))
 }
 
-fn member_table(members: &[pb::MemberStatus]) -> String {
+pub fn member_table(members: &[pb::MemberStatus]) -> String {
     table(
         ["NODE", "NAME", "KIND", "DATA CENTRE", "CLIENTS", "RAFT"],
         members.iter().map(|member| {
@@ -183,11 +205,9 @@ pub async fn status(app: &App) -> Result<Exit, Failure> {
     if topology.nodes.is_empty() {
         return Err(Failure { exit: Exit::Unavailable, message: NO_CLUSTER.to_owned() });
     }
-    let asked = topology.nodes.iter().map(async |node| {
-        let patience = app.client.defaults().deadline.unwrap_or(STATUS_PATIENCE);
-        app.client.with_deadline(patience).admin().at(&node.client_address).status().await
-    });
-    let statuses: Vec<Result<pb::StatusResponse, Error>> = join_all(asked).await;
+    let admin = app.client.with_deadline(app.client.defaults().deadline.unwrap_or(STATUS_PATIENCE)).admin();
+    let asked = topology.nodes.iter().map(|node| admin.status_of(node));
+    let (statuses, separate) = futures::join!(join_all(asked), admin.separate_nodes(&topology));
     let value = serde_json::json!({
         "topology": json::to_value(&topology),
         "nodes": statuses.iter().zip(&topology.nodes).map(|(status, node)| match status {
@@ -200,6 +220,13 @@ pub async fn status(app: &App) -> Result<Exit, Failure> {
         if let Err(error) = status {
             say(format_args!("node {} ({}): {error}", node.node_id, node.name));
         }
+    }
+    if !separate.is_empty() {
+        return Err(Failure::failed(format!(
+            "the nodes belong to separate clusters: {} is not part of the one above; see \
+             docs/operating.md#separate-clusters",
+            separate.join(", ")
+        )));
     }
     let are_well = statuses.iter().all(|status| status.as_ref().is_ok_and(is_well));
     Ok(if are_well { Exit::Ok } else { Exit::Partial })

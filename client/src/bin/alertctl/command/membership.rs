@@ -25,9 +25,9 @@ fn reachable(status: &pb::StatusResponse, member: &pb::MemberStatus) -> bool {
     member.reachable || member.node_id == status.node_id
 }
 
-/// Log entries that a member lacks, as the leader knows.
-fn behind(status: &pb::StatusResponse, member: &pb::MemberStatus) -> u64 {
-    status.last_log_index.saturating_sub(member.matched_index)
+/// Log entries that a member lacks, if the status is the leader's.
+fn behind(status: &pb::StatusResponse, member: &pb::MemberStatus) -> Option<u64> {
+    (status.node_id == status.leader_id).then(|| status.last_log_index.saturating_sub(member.matched_index))
 }
 
 /// For example "3 voters, quorum 2, 3 reachable: tolerates 1 more failure".
@@ -43,14 +43,16 @@ fn standing(voters: usize, reachable: usize) -> String {
     format!("{voters} {noun}, quorum {needed}, {reachable} reachable: {what}")
 }
 
-/// What a further voter does; an error when the node is no learner.
+/// True if the node is a voter.
+pub fn is_voter(status: &pb::StatusResponse, node_id: u64) -> bool {
+    voters(status).iter().any(|voter| voter.node_id == node_id)
+}
+
+/// What a further voter does; an error when the node is no member.
 pub fn promotion(status: &pb::StatusResponse, node_id: u64) -> Result<String, String> {
     let Some(member) = status.members.iter().find(|member| member.node_id == node_id) else {
         return Err(format!("node {node_id} is not a member of this cluster: add it first"));
     };
-    if member.kind == "voter" {
-        return Err(format!("{} is already a voter", member_name(member)));
-    }
     let before = voters(status);
     let up = before.iter().filter(|member| reachable(status, member)).count();
     let (now, after) = (before.len(), before.len() + 1);
@@ -76,8 +78,9 @@ pub fn removal(status: &pb::StatusResponse, node_id: u64) -> Result<String, Stri
     let mut text = format!("This removes {}, a {}. Its id can never be reused.\n", member_name(member), member.kind);
     let _ = writeln!(text, "  now:   {}", standing(before.len(), reachable_before));
     let _ = write!(text, "  after: {}", standing(after.len(), reachable_after));
-    for member in after.iter().filter(|member| member.node_id != status.node_id && behind(status, member) > 0) {
-        let (name, lacks) = (member_name(member), behind(status, member));
+    for member in after.iter().filter(|member| member.node_id != status.node_id) {
+        let Some(lacks) = behind(status, member).filter(|lacks| *lacks > 0) else { continue };
+        let name = member_name(member);
         let _ =
             write!(text, "\n  {name} is {lacks} log entries behind and cannot acknowledge writes until it catches up.");
     }
@@ -90,6 +93,23 @@ pub fn removal(status: &pb::StatusResponse, node_id: u64) -> Result<String, Stri
         text.push_str("\n  After this the cluster CANNOT WRITE until unreachable voters come back.");
     }
     Ok(text)
+}
+
+/// What replacing a member with the node at `address` does; an error when it is no member.
+pub fn replacement(status: &pb::StatusResponse, node_id: u64, address: &str) -> Result<String, String> {
+    let Some(member) = status.members.iter().find(|member| member.node_id == node_id) else {
+        return Err(format!("node {node_id} is not a member of this cluster"));
+    };
+    let voters = voters(status);
+    let up = voters.iter().filter(|member| reachable(status, member)).count();
+    Ok(format!(
+        "This replaces {}, a {}, with the node at {address}. The old id can never be reused.\n  now: {}\n  The old \
+         node is {}. It is removed last, or first if the new node has its name or Raft address.",
+        member_name(member),
+        member.kind,
+        standing(voters.len(), up),
+        if reachable(status, member) { "running" } else { "unreachable" },
+    ))
 }
 
 /// What a transfer of leadership does; an error when the node cannot lead.
@@ -109,7 +129,8 @@ pub fn transfer(status: &pb::StatusResponse, to: u64) -> Result<String, String> 
         if status.leader_id == to {
             return Err(format!("{} is already the leader", member_name(member)));
         }
-        let _ = write!(text, "{}, which is {} log entries behind.", member_name(member), behind(status, member));
+        let lag = behind(status, member).map(|lacks| format!(", which is {lacks} log entries behind"));
+        let _ = write!(text, "{}{}.", member_name(member), lag.unwrap_or_default());
         if !reachable(status, member) {
             text.push_str("\n  It is NOT REACHABLE: the transfer will fail.");
         }

@@ -10,6 +10,7 @@ pub mod cluster;
 pub mod export;
 pub mod hit;
 pub mod import;
+mod join;
 pub mod membership;
 pub mod relations;
 pub mod review;

@@ -1,0 +1,60 @@
+//! The addresses that this node and its peers advertise in their handshakes.
+//!
+//! A node that restarts at a new address is dialled there as soon as it has called. The membership cannot come first,
+//! because changing it may need that node's vote.
+
+use std::collections::BTreeMap;
+
+use alert_core::pb::Advertisement;
+use parking_lot::Mutex;
+
+use crate::storage::types::{Node, NodeId};
+
+/// This node's advertisement, and the latest one from each peer.
+#[derive(Default)]
+pub struct Advertisements {
+    own: Mutex<Option<Advertisement>>,
+    /// With the incarnation that sent it.
+    peers: Mutex<BTreeMap<NodeId, (String, Advertisement)>>,
+}
+
+impl Advertisements {
+    pub fn own(&self) -> Option<Advertisement> {
+        self.own.lock().clone()
+    }
+
+    pub fn set_own(&self, node: &Node, wants_vote: bool) {
+        let Node { raft_address, client_address, name, data_centre, .. } = node.clone();
+        *self.own.lock() = Some(Advertisement { name, data_centre, raft_address, client_address, wants_vote });
+    }
+
+    /// Records what a peer sent. A peer of release 0.1.0 sends nothing.
+    pub fn note(&self, id: NodeId, incarnation: &str, advertisement: Option<&Advertisement>) {
+        let mut peers = self.peers.lock();
+        match advertisement {
+            Some(advertisement) => peers.insert(id, (incarnation.to_owned(), advertisement.clone())),
+            None => peers.remove(&id),
+        };
+    }
+
+    /// The latest advertisement from the data directory that the membership lists for `id`.
+    pub fn of(&self, id: NodeId, member: &Node) -> Option<Advertisement> {
+        let peers = self.peers.lock();
+        let (incarnation, advertisement) = peers.get(&id)?;
+        (*incarnation == member.incarnation).then(|| advertisement.clone())
+    }
+
+    /// Where to dial a member after `failures` failed attempts. The advertised and the stored address take turns, so a
+    /// wrong advertisement cannot cut off a node that the stored address still reaches.
+    pub fn raft_address(&self, id: NodeId, member: &Node, failures: u64) -> String {
+        let advertised = self.of(id, member).filter(|_| failures.is_multiple_of(2));
+        advertised.map_or_else(|| member.raft_address.clone(), |advertised| advertised.raft_address)
+    }
+}
+
+/// `member` with the addresses and data centre of `advertisement`. The name stays, because the audit log is bound to
+/// it.
+pub fn moved(member: &Node, advertisement: &Advertisement) -> Node {
+    let Advertisement { raft_address, client_address, data_centre, .. } = advertisement.clone();
+    Node { raft_address, client_address, data_centre, ..member.clone() }
+}

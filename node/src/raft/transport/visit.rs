@@ -1,0 +1,57 @@
+//! Single calls to a node that may be known only by its address. They need a node certificate but no handshake.
+
+use std::time::Duration;
+
+use alert_core::pb::{DescribeRequest, EnrolRequest, NodeReport, raft_service_client::RaftServiceClient};
+use http::Uri;
+use thiserror::Error;
+use tokio::time::timeout;
+use tonic::{Code, Response, Status};
+
+use super::channel::Channel;
+use crate::seam::{Connector, PeerTarget};
+
+/// Time for the connection and the call.
+const VISIT_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// Why there is no report.
+#[derive(Debug, Clone, PartialEq, Eq, Error)]
+pub enum VisitError {
+    #[error("the node at {0} runs an older release; upgrade it")]
+    OlderRelease(String),
+    #[error("failed to query a Raft port at {address}: {reason}")]
+    Failed { address: String, reason: String },
+}
+
+/// Asks a node for its identity and condition.
+pub async fn describe(connector: &dyn Connector, target: PeerTarget) -> Result<NodeReport, VisitError> {
+    visit(connector, target, |mut client| async move { client.describe(DescribeRequest {}).await }).await
+}
+
+/// Tells an empty node whether to ask for promotion.
+pub async fn enrol(connector: &dyn Connector, target: PeerTarget, request: EnrolRequest) -> Result<(), VisitError> {
+    visit(connector, target, |mut client| async move { client.enrol(request).await }).await.map(drop)
+}
+
+async fn visit<F>(
+    connector: &dyn Connector,
+    target: PeerTarget,
+    call: impl FnOnce(RaftServiceClient<Channel>) -> F,
+) -> Result<NodeReport, VisitError>
+where
+    F: Future<Output = Result<Response<NodeReport>, Status>>,
+{
+    let address = target.address.clone();
+    let failed = |reason: String| VisitError::Failed { address: address.clone(), reason };
+    let attempt = async {
+        let stream = connector.connect(target).await.map_err(|error| failed(error.to_string()))?;
+        // The connection closes when the channel is dropped.
+        let (channel, _) = Channel::open(stream, VISIT_TIMEOUT).await.map_err(|error| failed(error.to_string()))?;
+        match call(RaftServiceClient::with_origin(channel, Uri::from_static("http://node"))).await {
+            Ok(report) => Ok(report.into_inner()),
+            Err(status) if status.code() == Code::Unimplemented => Err(VisitError::OlderRelease(address.clone())),
+            Err(status) => Err(failed(status.message().to_owned())),
+        }
+    };
+    timeout(VISIT_TIMEOUT, attempt).await.unwrap_or_else(|_| Err(failed(format!("no response in {VISIT_TIMEOUT:?}"))))
+}
