@@ -25,6 +25,7 @@ fn main() -> Result<(), Box<dyn Error>> {
         "audit",
         "statistics",
         "cluster",
+        "maintenance",
         "raft",
     ]
     .map(|name| format!("alertstore/v1/{name}.proto"));

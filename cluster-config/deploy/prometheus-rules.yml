@@ -105,6 +105,25 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "An fsync of the audit log takes {{ $value | humanizeDuration }} on {{ $labels.instance }}: every response waits for one."
+      - alert: AlertStoreBackupOld
+        # Suits hourly and daily backups, on any node.
+        expr: min(alertstore_backup_age_seconds{job="alertstore"}) > 26 * 3600
+        for: 1h
+        labels: {severity: ticket}
+        annotations:
+          summary: "No backup was stored for more than a day. Older backups are not deleted meanwhile, so erased data stays in them."
+      - alert: AlertStoreBackupFailing
+        expr: increase(alertstore_backup_failures_total{job="alertstore"}[2h]) > 1
+        for: 0m
+        labels: {severity: ticket}
+        annotations:
+          summary: "The task '{{ $labels.task }}' fails repeatedly on {{ $labels.instance }}; the node's log has the cause."
+      - alert: AlertStoreAuditArchiveBehind
+        expr: alertstore_audit_archive_age_seconds{job="alertstore"} > 900
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.instance }} has not copied its audit log for 15 minutes: newer records would be lost with its disk."
       - alert: AlertStoreCompactionBehind
         expr: alertstore_compaction_pending_bytes{job="alertstore"} > 20e9
         for: 15m

@@ -215,6 +215,7 @@ impl DevCluster {
                 write_buffer_mib: WRITE_BUFFER_MIB,
                 ..StorageSection::default()
             },
+            backup: crate::node::BackupSection::default(),
             raft: RaftSection { round_trip_ms: self.round_trip_ms, ..RaftSection::default() },
             tls: TlsSection {
                 certificate: Some(format!("tls/{name}.pem").into()),

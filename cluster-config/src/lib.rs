@@ -21,6 +21,8 @@ mod fault;
 pub mod identity;
 mod load;
 mod locate;
+#[cfg(feature = "manual")]
+pub mod manual;
 pub mod node;
 pub mod plaintext;
 pub mod resolve;

@@ -411,6 +411,23 @@ pub trait AdminBackend: Send + Sync + 'static {
     fn trigger_snapshot(&self, deadline: Deadline) -> BoxFuture<'_, Result<pb::TriggerSnapshotResponse, AdminError>>;
 }
 
+/// Encrypted backups and diagnostics of this node: for operators.
+pub trait MaintenanceBackend: Send + Sync + 'static {
+    /// Starts to build and verify a snapshot. Returns the id of the session.
+    fn begin_backup(&self) -> Result<String, AdminError>;
+    /// Returns the backup's index, or `None` if the verification is still running after a short wait.
+    fn await_backup<'a>(
+        &'a self,
+        session: &'a str,
+        deadline: Deadline,
+    ) -> BoxFuture<'a, Result<Option<Vec<u8>>, AdminError>>;
+    /// Returns one piece, encrypted to the recipients in this node's configuration.
+    fn read_backup<'a>(&'a self, session: &'a str, file: u32, piece: u32)
+    -> BoxFuture<'a, Result<Vec<u8>, AdminError>>;
+    fn end_backup(&self, session: &str, stored: bool) -> Result<(), AdminError>;
+    fn diagnostics(&self) -> pb::DiagnosticsResponse;
+}
+
 /// The message that carries a call to the leader.
 pub fn forward_request(
     method: &'static str,

@@ -1,6 +1,7 @@
 //! The alert store's node: the library and the server `alertd`. Each module imports only those listed after it.
 //!
 //! * `server`, `process`, `recovery`, `lost_quorum`, [`formation`], [`preflight`]: the commands of `alertd`
+//! * `maintenance`: encrypted backups, the audit archive and diagnostics
 //! * [`assembly`]: a node put together over any seams; [`monitor`]: health checks and metrics of a running node
 //! * [`api`]: gRPC services; [`raft`]: consensus; [`audit`]: the audit log
 //! * [`backend`]: the traits that `api` calls and that `raft` and `audit` implement
@@ -16,6 +17,8 @@ pub mod formation;
 pub mod limits;
 #[cfg(feature = "rocksdb")]
 pub mod lost_quorum;
+#[cfg(feature = "rocksdb")]
+pub mod maintenance;
 pub mod monitor;
 pub mod net;
 pub mod ops;

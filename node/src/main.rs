@@ -55,12 +55,14 @@ enum Verb {
     /// Create a new single-node cluster from a backup, after all nodes are lost. The node needs empty directories and a
     /// new id.
     Restore {
-        /// The backup directory.
+        /// The backup directory. With --identity, a store of encrypted backups: a directory or s3://BUCKET/PREFIX.
         #[arg(long, value_name = "DIRECTORY")]
         from: PathBuf,
+        #[command(flatten)]
+        encrypted: alert_node::maintenance::staging::Options,
         /// The erasures made since the backup: a newer backup, or a list from 'backup --erasures-only'. May be
         /// repeated.
-        #[arg(long, value_name = "PATH", required_unless_present = "erased_may_come_back")]
+        #[arg(long, value_name = "PATH", required_unless_present_any = ["erased_may_come_back", "identity"])]
         erasures: Vec<PathBuf>,
         /// Restore without an erasure list. Data erased after the backup will be served again.
         #[arg(long, conflicts_with = "erasures")]
@@ -70,6 +72,7 @@ enum Verb {
 
 fn main() -> ExitCode {
     signals::block();
+    alert_cluster_config::manual::write_if_asked::<Arguments>("alertd");
     let arguments = Arguments::parse();
     if arguments.verb.is_none() && !arguments.check {
         signals::prepare_node();
@@ -92,6 +95,12 @@ fn main() -> ExitCode {
         (Ok(config), Some(Verb::Recover { yes })) => alert_node::lost_quorum::recover(&config, yes).map(Some),
         (Ok(config), Some(Verb::Backup { to, erasures_only })) => {
             alert_node::recovery::back_up(&config, &to, erasures_only).map(Some)
+        }
+        (Ok(config), Some(Verb::Restore { from, encrypted, erasures, erased_may_come_back }))
+            if !encrypted.identity.is_empty() =>
+        {
+            alert_node::recovery::restore_encrypted(&config, &from, &encrypted, erasures, erased_may_come_back)
+                .map(Some)
         }
         (Ok(config), Some(Verb::Restore { from, erasures, .. })) => {
             alert_node::recovery::restore(&config, from, erasures).map(Some)

@@ -21,6 +21,7 @@ use crate::{
 /// One sentence: why a node would not start with it, or would not take it over.
 pub fn check(config: &NodeConfig) -> Result<(), String> {
     ops::log_filter(&config.log.filter)?;
+    crate::maintenance::Settings::read(&config.backup)?;
     // All files that are missing at once, and not one for each try.
     let fault = |(field, path): (&str, &Path)| {
         File::open(path).err().map(|error| format!("tls.{field}: {}: {error}", path.display()))
@@ -59,6 +60,7 @@ async fn serve(config: NodeConfig, path: &Path) -> Result<(), String> {
     ops::signals::hand_over();
     let metrics = ops::install_recorder()?;
     let server = Server::start(config, metrics).await.map_err(|error| error.to_string())?;
+    ops::systemd::started();
     let ended = loop {
         tokio::select! {
             biased;
@@ -69,6 +71,7 @@ async fn serve(config: NodeConfig, path: &Path) -> Result<(), String> {
         }
     };
     tracing::info!("stopping");
+    ops::systemd::stopping();
     server.stop().await;
     ended
 }

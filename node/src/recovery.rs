@@ -10,6 +10,7 @@ use alert_cluster_config::NodeConfig;
 use alert_core::alert::time::iso_text;
 
 use crate::{
+    maintenance::staging,
     seam::Host,
     server::{audit_options, data_directories, raft_options, rocks_settings},
     storage::{
@@ -42,12 +43,35 @@ pub fn back_up(config: &NodeConfig, to: &Path, erasures_only: bool) -> Result<St
     ))
 }
 
+/// Like [`restore`], from an encrypted backup in the store `from`. The erasure lists of newer backups are applied too.
+///
+/// # Errors
+/// One sentence.
+pub fn restore_encrypted(
+    config: &NodeConfig,
+    from: &Path,
+    options: &staging::Options,
+    mut erasures: Vec<PathBuf>,
+    erased_may_come_back: bool,
+) -> Result<String, String> {
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
+    let runtime = runtime.map_err(|error| format!("failed to start the async runtime: {error}"))?;
+    let location = from.to_string_lossy();
+    let staging = staging::stage(config, &location, options, !erasures.is_empty(), erased_may_come_back);
+    let staged = runtime.block_on(staging).map_err(|error| error.to_string())?;
+    erasures.extend(staged.erasures.iter().cloned());
+    Ok(format!("backup {}: {}", staged.id, restore(config, staged.backup.clone(), erasures)?))
+}
+
 /// Makes a new cluster of the node of `config` alone out of the backup `from`, without what `erasures` know to be erased
 /// since; and tells in one sentence what it begins with.
 ///
 /// # Errors
 /// One sentence.
 pub fn restore(config: &NodeConfig, from: PathBuf, erasures: Vec<PathBuf>) -> Result<String, String> {
+    if from.to_string_lossy().starts_with("s3://") || from.join("pieces").is_dir() {
+        return Err(format!("{} is a store of encrypted backups: pass the secret key with --identity", from.display()));
+    }
     let options = RestoreOptions {
         directories: data_directories(config),
         audit_directory: audit_options(config).directory,

@@ -20,6 +20,7 @@ use crate::{
     api::{self, Api, ApiOptions, TokenSealer},
     assembly::{Assembly, AssemblyError, Blueprint},
     audit::AuditOptions,
+    maintenance::{self, Maintenance},
     monitor::{self, DiskSpace, watch_certificates, watch_machine, watch_node, watch_stalls},
     net::{Port, TcpConnector, TcpServer, Transport},
     ops::{Health, OpsServer},
@@ -45,6 +46,8 @@ pub enum ServerError {
     Assembly(#[from] AssemblyError),
     #[error(transparent)]
     Machine(#[from] Obstacle),
+    #[error("{0}")]
+    Backup(String),
 }
 
 /// A running node.
@@ -54,6 +57,7 @@ pub struct Server {
     transport: Arc<Transport>,
     sealer: TokenSealer,
     storage: Storage,
+    maintenance: Arc<Maintenance>,
     stopping: CancellationToken,
     failure: watch::Receiver<Option<String>>,
     /// The client port and the raft port, until they are awaited.
@@ -65,6 +69,8 @@ impl Server {
     pub async fn start(config: NodeConfig, metrics: PrometheusHandle) -> Result<Self, ServerError> {
         let host = Host::real();
         let health = Health::default();
+        let settings = maintenance::Settings::read(&config.backup).map_err(ServerError::Backup)?;
+        let rendered = metrics.clone();
         let ops = OpsServer::bind(config.listen.ops, health.clone(), metrics)
             .await
             .map_err(|error| Obstacle::Listen { field: "ops", address: config.listen.ops, error })?;
@@ -90,7 +96,16 @@ impl Server {
             host,
             sealer: sealer.clone(),
         });
-        let Assembly { node, api, storage, audit } = assembly.await?;
+        let assembly = assembly.await?;
+        let maintenance = Maintenance::start(maintenance::Parts {
+            config: config.clone(),
+            settings,
+            assembly: assembly.clone(),
+            host: machine.clone(),
+            health: health.clone(),
+            metrics: Box::new(move || rendered.render()),
+        });
+        let Assembly { node, api, storage, audit } = assembly;
 
         let stopping = CancellationToken::new();
         let (failed, failure) = watch::channel(None);
@@ -153,6 +168,7 @@ impl Server {
             transport,
             sealer,
             storage,
+            maintenance,
             stopping,
             failure,
             ports: Mutex::new(Some((client_served, raft_served))),
@@ -199,6 +215,7 @@ impl Server {
         if tokio::time::timeout(PORTS_GRACE, raft_port).await.is_err() {
             tracing::warn!("peer connections were still open after {PORTS_GRACE:?}");
         }
+        self.maintenance.stop().await;
         if let Err(error) = self.storage.close().await {
             tracing::warn!(%error, "storage did not close cleanly");
         }

@@ -7,6 +7,7 @@ const LAYERS: &[&[&str]] = &[
     &["main"],
     &["process", "recovery", "lost_quorum"],
     &["server"],
+    &["maintenance"],
     &["assembly", "formation", "preflight"],
     &["monitor"],
     &["api", "raft", "audit"],

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use alert_client::AlertClient;
-use alert_harness::process::{ClusterBuilder, LocalCluster};
+use alert_harness::process::{ClusterBuilder, LocalCluster, wait_until};
 use alert_proto::v1 as pb;
 use alert_synth::codes::some_code;
 
@@ -17,6 +17,15 @@ pub const SOME: usize = 25;
 /// Three nodes as three data centres.
 pub fn three() -> ClusterBuilder {
     LocalCluster::builder().nodes(3)
+}
+
+/// Forms a cluster of started nodes once each responds on its client port, which is slow on a busy machine.
+pub async fn form_when_serving(cluster: &LocalCluster) {
+    for node in cluster.nodes() {
+        wait_until("the client port", LIMIT, || async { Ok(cluster.status(node.id()).await.ok()) }).await.unwrap();
+    }
+    cluster.form().await.unwrap();
+    cluster.wait_all_ready().await.unwrap();
 }
 
 /// The bureau of the National Crime Agency, which may write the numbered records.

@@ -4,6 +4,7 @@ mod alerts;
 mod attachments;
 mod audit;
 mod hits;
+mod maintenance;
 mod policy;
 mod search;
 mod sources;

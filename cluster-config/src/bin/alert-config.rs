@@ -85,6 +85,7 @@ enum Kind {
 }
 
 fn main() -> ExitCode {
+    alert_cluster_config::manual::write_if_asked::<Arguments>("alert-config");
     match run(Arguments::parse().verb) {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {

@@ -4,6 +4,7 @@
 //! * `raft_times`: Raft timers, derived from the round-trip time
 //! * `validate`: constraints between fields; `ca_validate`: those of a CA's deny list and identity rules
 
+mod backup;
 mod ca_validate;
 mod raft_times;
 mod sections;
@@ -13,6 +14,7 @@ use std::path::Path;
 
 use serde::{Deserialize, Serialize};
 
+pub use backup::BackupSection;
 pub use raft_times::RaftTimes;
 pub use sections::{
     AdvertiseSection, ClientCa, ClusterSection, LimitsSection, ListenSection, LogFormat, LogSection, NodeSection,
@@ -38,6 +40,9 @@ pub struct NodeConfig {
     /// What it keeps, and where.
     #[serde(default)]
     pub storage: StorageSection,
+    /// Encrypted backups and the audit archive.
+    #[serde(default, skip_serializing_if = "BackupSection::is_unused")]
+    pub backup: BackupSection,
     /// Raft's timing.
     #[serde(default)]
     pub raft: RaftSection,
@@ -95,6 +100,7 @@ impl Config for NodeConfig {
         SectionDoc::of::<AdvertiseSection>("advertise"),
         SectionDoc::of::<ClusterSection>("cluster"),
         SectionDoc::of::<StorageSection>("storage"),
+        SectionDoc::of::<BackupSection>("backup"),
         SectionDoc::of::<RaftSection>("raft"),
         SectionDoc::of::<TlsSection>("tls"),
         SectionDoc::list_of::<ClientCa>("tls.client_cas"),
@@ -112,6 +118,7 @@ impl Config for NodeConfig {
         for path in [&mut storage.log_directory, &mut storage.state_directory, &mut storage.audit_directory] {
             *path = directory.join(&*path);
         }
+        self.backup.resolve_paths(directory);
         let tls = &mut self.tls;
         for path in [&mut tls.certificate, &mut tls.key, &mut tls.cluster_ca, &mut tls.token_key].into_iter().flatten()
         {

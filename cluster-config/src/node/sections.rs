@@ -270,6 +270,7 @@ pub(super) fn sample() -> NodeConfig {
         },
         cluster: ClusterSection::default(),
         storage: StorageSection::default(),
+        backup: super::BackupSection::default(),
         raft: RaftSection::default(),
         tls: TlsSection {
             certificate: Some(tls("node.pem")),

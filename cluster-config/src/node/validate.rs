@@ -23,6 +23,7 @@ pub(super) fn faults_of(config: &NodeConfig) -> Vec<Fault> {
     addresses(config, &mut faults);
     cluster(config, &mut faults);
     directories(config, &mut faults);
+    config.backup.validate(&mut faults);
     timers(config, &mut faults);
     tls(config, &mut faults);
     if config.log.filter.trim().is_empty() {

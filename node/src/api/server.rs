@@ -4,9 +4,10 @@ use alert_core::pb::{
     agreement_service_server::AgreementServiceServer, alert_service_server::AlertServiceServer,
     audit_service_server::AuditServiceServer, cluster_service_server::ClusterServiceServer,
     feed_service_server::FeedServiceServer, hit_service_server::HitServiceServer,
-    multiplex_service_server::MultiplexServiceServer, rule_service_server::RuleServiceServer,
-    search_service_server::SearchServiceServer, source_service_server::SourceServiceServer,
-    statistics_service_server::StatisticsServiceServer, topology_service_server::TopologyServiceServer,
+    maintenance_service_server::MaintenanceServiceServer, multiplex_service_server::MultiplexServiceServer,
+    rule_service_server::RuleServiceServer, search_service_server::SearchServiceServer,
+    source_service_server::SourceServiceServer, statistics_service_server::StatisticsServiceServer,
+    topology_service_server::TopologyServiceServer,
 };
 use futures::stream;
 use tokio::sync::watch;
@@ -59,7 +60,7 @@ pub async fn serve(
     let routes = services! { api:
         AlertServiceServer SearchServiceServer FeedServiceServer HitServiceServer AgreementServiceServer
         RuleServiceServer AuditServiceServer StatisticsServiceServer TopologyServiceServer ClusterServiceServer
-        SourceServiceServer
+        SourceServiceServer MaintenanceServiceServer
     };
     let multiplex = MultiplexServiceServer::new(api.clone()).max_decoding_message_size(CALL_FRAME_BYTES_MAX);
     let routes = routes.add_service(multiplex);

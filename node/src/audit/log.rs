@@ -114,7 +114,7 @@ impl AuditLog {
 
     /// The head, and the files that it is the head of. Seen from the log's own lane nothing is half written. They are not read there:
     /// every answer waits for that lane.
-    async fn written(&self) -> io::Result<((u64, [u8; 32]), Vec<FileInfo>)> {
+    pub async fn written(&self) -> io::Result<((u64, [u8; 32]), Vec<FileInfo>)> {
         let (host, directory, head) = (self.host.clone(), self.options.directory.clone(), self.head.clone());
         run(&*self.host.blocking, Lane::Audit, move || {
             let head = *head.borrow();

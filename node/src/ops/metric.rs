@@ -125,6 +125,12 @@ metrics! {
     BUILD_INFO: gauge = "alertstore_build_info";
     /// Start time of the process, in seconds since the Unix epoch.
     START_TIME: gauge = "alertstore_start_time_seconds";
+    /// Age of this node's last stored backup, in seconds, by kind ("scheduled", "remote"); infinite if there is none.
+    BACKUP_AGE: gauge = "alertstore_backup_age_seconds";
+    /// Time since the audit log was last copied completely to its store, in seconds; infinite before the first copy.
+    AUDIT_ARCHIVE_AGE: gauge = "alertstore_audit_archive_age_seconds";
+    /// Failed attempts, by task ("backup", "retention", "audit").
+    BACKUP_FAILURES: counter = "alertstore_backup_failures_total";
     /// fsyncs of the Raft log.
     LOG_SYNCS: counter = "alertstore_log_syncs_total";
     /// Entries appended to the Raft log.

@@ -9,6 +9,7 @@ pub mod resources;
 mod server;
 pub mod signals;
 mod stderr;
+pub mod systemd;
 
 pub use health::{Check, Health};
 pub use logging::{finish_logging, init_logging, log_filter};

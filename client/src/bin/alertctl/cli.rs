@@ -168,6 +168,10 @@ pub enum Command {
     Status,
     /// Bootstrap the cluster and change its membership.
     Cluster(command::cluster::Cluster),
+    /// Take, list and verify encrypted backups.
+    Backup(command::backup::Backup),
+    /// Pack the status, configuration and metrics of every node for support, without personal data.
+    Diag(command::diag::Diag),
     /// Manage agreements with partners.
     Agreement(command::agreement::Agreement),
     /// Manage rules: code lists, retention, compatibility, minimum fields, search profile.

@@ -36,6 +36,7 @@ struct App {
 }
 
 fn main() -> ExitCode {
+    alert_cluster_config::manual::write_if_asked::<Cli>("alertctl");
     let cli = Cli::parse();
     let filter = if cli.global.verbose { "alert_client=debug" } else { "warn" };
     tracing_subscriber::fmt()
@@ -78,6 +79,11 @@ async fn run(cli: Cli) -> Result<Exit, Failure> {
     {
         return done;
     }
+    if let Command::Backup(backup) = &cli.command
+        && let Some(done) = command::backup::offline(backup, output).await
+    {
+        return done;
+    }
     let (client, config) = connect(&cli.global)?;
     let app = App { client, config, output, yes: cli.global.yes };
     match cli.command {
@@ -112,6 +118,8 @@ async fn run(cli: Cli) -> Result<Exit, Failure> {
         Command::Erase(arguments) => command::change::erase(&app, arguments).await,
         Command::Status => command::cluster::status(&app).await,
         Command::Cluster(arguments) => command::cluster::run(&app, arguments).await,
+        Command::Backup(arguments) => command::backup::run(&app, arguments).await,
+        Command::Diag(arguments) => command::diag::run(&app, arguments).await,
         Command::Agreement(arguments) => command::agreement::run(&app, arguments).await,
         Command::Rules(arguments) => command::rules::run(&app, arguments).await,
         Command::Audit(arguments) => command::audit::run(&app, arguments).await,

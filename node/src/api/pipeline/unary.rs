@@ -85,9 +85,13 @@ pub struct Api {
     inner: Arc<Inner>,
 }
 
+/// Filled by the server after assembly. It stays empty in the simulator.
+type MaintenanceSlot = std::sync::OnceLock<Arc<dyn crate::backend::MaintenanceBackend>>;
+
 struct Inner {
     parts: ApiParts,
     caches: Caches,
+    maintenance: MaintenanceSlot,
     admission: Admission,
     stopping: CancellationToken,
 }
@@ -106,7 +110,13 @@ impl Api {
     /// The services on top of `parts`.
     pub fn new(parts: ApiParts) -> Self {
         let admission = Admission::new(parts.options.admission);
-        let inner = Inner { parts, caches: Caches::default(), admission, stopping: CancellationToken::new() };
+        let inner = Inner {
+            parts,
+            caches: Caches::default(),
+            maintenance: MaintenanceSlot::new(),
+            admission,
+            stopping: CancellationToken::new(),
+        };
         Self { inner: Arc::new(inner) }
     }
 
@@ -124,6 +134,10 @@ impl Api {
 
     pub(crate) fn admin(&self) -> &dyn AdminBackend {
         &*self.inner.parts.admin
+    }
+
+    pub(crate) fn maintenance(&self) -> &MaintenanceSlot {
+        &self.inner.maintenance
     }
 
     pub(crate) fn host(&self) -> &Host {

@@ -221,6 +221,11 @@ public_requests! {
     AuditAnchorsRequest;
     RetireAuditRequest;
     StatisticsRequest;
+    BeginBackupRequest;
+    AwaitBackupRequest |_asked| Self::default();
+    ReadBackupRequest |asked| Self { session: String::new(), ..asked.clone() };
+    EndBackupRequest |asked| Self { session: String::new(), ..asked.clone() };
+    DiagnosticsRequest;
     InitRequest;
     StatusRequest;
     JoinRequest;

@@ -119,6 +119,11 @@ operations! {
     AUDIT_ANCHORS = "AuditService"/"Anchors", "audit-anchors", LINEARIZABLE, AUDITOR;
     RETIRE_AUDIT = "AuditService"/"Retire", "retire-audit", Kind::Write, POLICY;
     STATISTICS = "StatisticsService"/"Report", "statistics", LINEARIZABLE, COUNTERS;
+    BEGIN_BACKUP = "MaintenanceService"/"BeginBackup", "begin-backup", Kind::KeyedWrite, OPERATOR;
+    AWAIT_BACKUP = "MaintenanceService"/"AwaitBackup", "await-backup", BOUNDED, OPERATOR;
+    READ_BACKUP = "MaintenanceService"/"ReadBackup", "read-backup", BOUNDED, OPERATOR;
+    END_BACKUP = "MaintenanceService"/"EndBackup", "end-backup", Kind::KeyedWrite, OPERATOR;
+    DIAGNOSTICS = "MaintenanceService"/"Diagnostics", "diagnostics", BOUNDED, OPERATOR;
     INIT_CLUSTER = "ClusterService"/"Init", "init-cluster", Kind::KeyedWrite, OPERATOR;
     CLUSTER_STATUS = "ClusterService"/"Status", "cluster-status", BOUNDED, OPERATOR;
     JOIN = "ClusterService"/"Join", "join", Kind::KeyedWrite, OPERATOR;

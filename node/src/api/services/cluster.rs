@@ -42,7 +42,7 @@ impl TopologyService for Api {
 }
 
 /// An answer to an operator.
-trait AdminAnswer {
+pub(super) trait AdminAnswer {
     /// Says where it comes from. What was done without a quorum stays marked as such.
     fn set_answer(&mut self, answer: pb::AnswerContext);
 }
@@ -69,7 +69,7 @@ admin_answers! {
 impl Api {
     /// Lets an operator in, and keeps in the audit log who changed the cluster, and why. That its certificate is of the
     /// cluster's own authority was checked with the connection: no client authority is bound to the role of operator.
-    async fn administer<'a, M, R, F>(
+    pub(super) async fn administer<'a, M, R, F>(
         &'a self,
         operation: &'static Operation,
         request: Request<M>,

@@ -7,6 +7,7 @@ mod audit_coverage;
 pub(super) mod cluster;
 pub(super) mod feed;
 pub(super) mod hits;
+mod maintenance;
 mod multiplex;
 pub(super) mod rules;
 pub(super) mod search;

@@ -38,6 +38,8 @@ pub enum BackupError {
     UsedNode { node_id: NodeId, highest: NodeId },
     #[error("this node's state has diverged from the majority's: take the backup on another node")]
     Diverged,
+    #[error("the backup was cancelled")]
+    Aborted,
     #[error("{}: {error}", path.display())]
     Io { path: PathBuf, error: io::Error },
     #[error(transparent)]

@@ -1,6 +1,7 @@
 //! Backup and restore: copies a checkpoint off a node, and creates a new cluster from it.
 //!
 //! * [`take`]: copies the latest checkpoint, while its node may be running
+//! * [`Export`]: reads a checkpoint of the running node in pieces, for an encrypted backup
 //! * [`restore()`]: creates the data directories of a cluster's first node from a backup
 //! * `renew`: rebuilds the index of a backup from an older release
 //! * [`ErasureList`]: the erasures that a restore must apply again
@@ -21,6 +22,7 @@
 
 mod erasure_list;
 mod error;
+mod export;
 mod renew;
 mod restore;
 mod take;
@@ -29,6 +31,7 @@ mod tests;
 
 pub use erasure_list::ErasureList;
 pub use error::BackupError;
+pub use export::{Export, ExportFile, Inspection};
 #[cfg(test)]
 pub(super) use restore::restore_as;
 pub use restore::{RestoreOptions, Restored, restore};

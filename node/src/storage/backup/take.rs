@@ -167,11 +167,16 @@ fn look_at(
 ) -> Result<(Taken, ErasureList), BackupError> {
     let database = Database::open(engines, path, Access::ReadOnly, Release::default())?;
     check(&database, manifest)?;
+    summarise(&database, manifest)
+}
+
+/// Says what a checked database holds, and closes it.
+pub(super) fn summarise(database: &Arc<Database>, manifest: &Manifest) -> Result<(Taken, ErasureList), BackupError> {
     if read_divergence(&database.view()?).map_err(StateError::from)?.is_some() {
         return Err(BackupError::Diverged);
     }
     let meta = database.meta()?;
-    let erasures = ErasureList::of(&manifest.cluster_id, &database)?;
+    let erasures = ErasureList::of(&manifest.cluster_id, database)?;
     database.engine().close().map_err(CheckpointError::from)?;
     let taken = Taken {
         revision: meta.revision,

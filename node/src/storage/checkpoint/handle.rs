@@ -78,7 +78,7 @@ impl Checkpoint {
     }
 
     /// Its directory.
-    pub(super) fn path(&self) -> &Path {
+    pub(in crate::storage) fn path(&self) -> &Path {
         &self.held.path
     }
 

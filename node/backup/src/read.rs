@@ -1,0 +1,141 @@
+//! Lists, verifies and decrypts backups.
+
+use std::{
+    fs::{DirBuilder, File},
+    io::{self, Write},
+    os::unix::fs::{DirBuilderExt, OpenOptionsExt},
+    path::Path,
+};
+
+use futures::{StreamExt, stream};
+
+use crate::{
+    Error, Identities, Index, IndexFile, Store, limits,
+    store::{BACKUPS, Pieces, index_name, piece_name},
+};
+
+/// The backups in a store.
+#[derive(Debug, Default)]
+pub struct Catalogue {
+    /// Oldest state first.
+    pub backups: Vec<Index>,
+    /// One message for each index that cannot be parsed.
+    pub unreadable: Vec<String>,
+}
+
+impl Catalogue {
+    /// Returns the backup `id`, or the one with the newest state.
+    pub fn select(&self, id: Option<&str>) -> Result<&Index, Error> {
+        let found = match (id, self.unreadable.first()) {
+            (Some(id), _) => self.backups.iter().find(|index| index.id == id),
+            (None, Some(reason)) => {
+                return Err(Error::Corrupt(format!("the newest backup is unknown, so name one: {reason}")));
+            }
+            (None, None) => self.backups.last(),
+        };
+        found.ok_or_else(|| {
+            Error::NotFound(match id {
+                Some(id) => format!("the store has no readable backup '{id}'; see 'alertctl backup list'"),
+                None => "the store has no complete backup".into(),
+            })
+        })
+    }
+}
+
+impl Store {
+    /// Reads the indexes of all complete backups.
+    pub async fn catalogue(&self) -> Result<Catalogue, Error> {
+        self.indexes(BACKUPS).await
+    }
+
+    pub(crate) async fn indexes(&self, folder: &str) -> Result<Catalogue, Error> {
+        let mut catalogue = Catalogue::default();
+        for name in self.list(folder).await? {
+            if !name.ends_with(".json") {
+                continue;
+            }
+            // Another writer may have deleted it since the listing.
+            let Some(bytes) = self.get(&name).await? else { continue };
+            match Index::decode(&name, &bytes) {
+                Ok(index) if index_name(folder, &index.id) == name => catalogue.backups.push(index),
+                Ok(index) => catalogue.unreadable.push(format!("{name} holds the index of backup '{}'", index.id)),
+                Err(error) => catalogue.unreadable.push(error.to_string()),
+            }
+        }
+        catalogue.backups.sort_by_key(Index::position);
+        Ok(catalogue)
+    }
+
+    /// Reads every piece of a backup and checks its checksum. With `identities`, it also decrypts each file and checks
+    /// it against the checksum that the node computed. Returns one message for each corrupt file.
+    pub async fn verify(&self, index: &Index, identities: Option<&Identities>) -> Result<Vec<String>, Error> {
+        let (pieces, mut problems) = (self.pieces().await?, Vec::new());
+        for file in &index.files {
+            match self.read_file(index, file, &pieces, identities, &mut io::sink()).await {
+                Err(Error::Corrupt(problem)) => problems.push(problem),
+                other => other?,
+            }
+        }
+        Ok(problems)
+    }
+
+    /// Decrypts the files that `is_wanted` selects into the directory `to`, readable only by the owner.
+    pub async fn extract(
+        &self,
+        index: &Index,
+        identities: &Identities,
+        to: &Path,
+        is_wanted: impl Fn(&str) -> bool,
+    ) -> Result<(), Error> {
+        let pieces = self.pieces().await?;
+        for file in index.files.iter().filter(|file| is_wanted(&file.name)) {
+            let mut output = create_private(&to.join(&file.name))?;
+            self.read_file(index, file, &pieces, Some(identities), &mut output).await?;
+        }
+        Ok(())
+    }
+
+    async fn read_file(
+        &self,
+        index: &Index,
+        file: &IndexFile,
+        pieces: &Pieces,
+        identities: Option<&Identities>,
+        output: &mut impl Write,
+    ) -> Result<(), Error> {
+        let reads = stream::iter(0..file.pieces()).map(|piece| self.read_piece(file, piece, pieces));
+        let (mut reads, mut hasher) = (reads.buffered(limits::TRANSFERS_MAX), blake3::Hasher::new());
+        while let Some(encrypted) = reads.next().await {
+            let encrypted = encrypted?;
+            if let Some(identities) = identities {
+                let plaintext = identities.decrypt(&format!("{} of backup {}", file.name, index.id), &encrypted)?;
+                hasher.update(&plaintext);
+                output.write_all(&plaintext).map_err(Error::io(Path::new(&file.name)))?;
+            }
+        }
+        if identities.is_some() && index.file_id(hasher.finalize().as_bytes()) != file.id {
+            return Err(Error::Corrupt(format!("{}: the decrypted content differs from the node's file", file.name)));
+        }
+        Ok(())
+    }
+
+    /// Returns the first intact copy of a piece.
+    async fn read_piece(&self, file: &IndexFile, piece: u32, pieces: &Pieces) -> Result<Vec<u8>, Error> {
+        let mut problem = format!("piece {piece} is missing");
+        for name in pieces.get(&(file.id.clone(), piece)).into_iter().flatten() {
+            match self.get(name).await? {
+                Some(encrypted) if piece_name(&file.id, piece, &encrypted) == *name => return Ok(encrypted),
+                Some(_) => problem = format!("{name} is corrupt; delete it, so that no further backup reuses it"),
+                None => {}
+            }
+        }
+        Err(Error::Corrupt(format!("{}: {problem}", file.name)))
+    }
+}
+
+/// Creates a new file and its directories, accessible only to the owner.
+pub(crate) fn create_private(path: &Path) -> Result<File, Error> {
+    let parent = path.parent().unwrap_or(path);
+    DirBuilder::new().recursive(true).mode(0o700).create(parent).map_err(Error::io(parent))?;
+    File::options().write(true).create_new(true).mode(0o600).open(path).map_err(Error::io(path))
+}

@@ -1,0 +1,152 @@
+//! A directory or an S3 bucket, and the names of the objects in it.
+
+use std::{
+    collections::BTreeMap,
+    fmt, fs,
+    path::{Path, PathBuf},
+    sync::Arc,
+};
+
+use futures::{StreamExt, TryStreamExt, stream};
+use object_store::{ObjectStore, ObjectStoreExt, local::LocalFileSystem, path::Path as Key, prefix::PrefixStore};
+
+use crate::{Error, S3Options, index::is_plain, limits, s3};
+
+pub(crate) const BACKUPS: &str = "backups";
+pub(crate) const PENDING: &str = "pending";
+pub(crate) const PIECES: &str = "pieces";
+
+/// The place where backups or audit archives are stored. Cheap to clone.
+#[derive(Clone)]
+pub struct Store {
+    objects: Arc<dyn ObjectStore>,
+    location: String,
+    /// The root, if the store is a directory.
+    pub(crate) directory: Option<PathBuf>,
+}
+
+/// The stored pieces by file id and position. Concurrent writers may each have stored a copy.
+pub(crate) type Pieces = BTreeMap<(String, u32), Vec<String>>;
+
+enum Location<'a> {
+    Directory(&'a Path),
+    S3 { bucket: &'a str, prefix: Key },
+}
+
+impl<'a> Location<'a> {
+    fn parse(text: &'a str) -> Result<Self, Error> {
+        let invalid = || Error::Invalid(format!("'{text}' is neither a directory nor s3://BUCKET/PREFIX"));
+        let Some(rest) = text.strip_prefix("s3://") else {
+            let is_path = !text.is_empty() && !text.contains("://");
+            return is_path.then(|| Self::Directory(Path::new(text))).ok_or_else(invalid);
+        };
+        let (bucket, prefix) = rest.split_once('/').unwrap_or((rest, ""));
+        let prefix = Key::parse(prefix).ok().filter(|_| is_plain(bucket)).ok_or_else(invalid)?;
+        Ok(Self::S3 { bucket, prefix })
+    }
+}
+
+impl Store {
+    /// Validates a location and its options. It creates nothing and sends no request.
+    pub fn check(location: &str, options: &S3Options) -> Result<(), Error> {
+        match Location::parse(location)? {
+            Location::Directory(_) => Ok(()),
+            Location::S3 { bucket, .. } => s3::client(bucket, options).map(drop),
+        }
+    }
+
+    /// Opens a directory or `s3://BUCKET/PREFIX`. It sends no request.
+    pub fn open(location: &str, options: &S3Options) -> Result<Self, Error> {
+        let (objects, directory): (Arc<dyn ObjectStore>, _) = match Location::parse(location)? {
+            Location::Directory(path) => {
+                let missing = || Error::NotFound(format!("{location} is not a directory"));
+                let files = LocalFileSystem::new_with_prefix(path).ok().filter(|_| path.is_dir());
+                (Arc::new(files.ok_or_else(missing)?.with_fsync(true)), Some(path.to_owned()))
+            }
+            Location::S3 { bucket, prefix } => (Arc::new(PrefixStore::new(s3::client(bucket, options)?, prefix)), None),
+        };
+        Ok(Self { objects, location: location.to_owned(), directory })
+    }
+
+    /// Like [`Store::open`], but creates a missing directory. A bucket must exist.
+    pub fn create(location: &str, options: &S3Options) -> Result<Self, Error> {
+        if let Location::Directory(path) = Location::parse(location)? {
+            fs::create_dir_all(path).map_err(Error::io(path))?;
+        }
+        Self::open(location, options)
+    }
+
+    fn failed(&self, action: &str, name: &str, error: &object_store::Error) -> Error {
+        Error::Unavailable(format!("failed to {action} {name} in {self}: {error}"))
+    }
+
+    /// Writes an object atomically and durably.
+    pub(crate) async fn put(&self, name: &str, content: Vec<u8>) -> Result<(), Error> {
+        let written = self.objects.put(&name.into(), content.into()).await;
+        written.map(drop).map_err(|error| self.failed("write", name, &error))
+    }
+
+    /// Reads an object. Returns `None` if it does not exist.
+    pub(crate) async fn get(&self, name: &str) -> Result<Option<Vec<u8>>, Error> {
+        let found = match self.objects.get(&name.into()).await {
+            Err(object_store::Error::NotFound { .. }) => return Ok(None),
+            found => found.map_err(|error| self.failed("read", name, &error))?,
+        };
+        if found.meta.size > limits::OBJECT_BYTES_MAX {
+            return Err(Error::Corrupt(format!("{name} in {self} is too large: {} bytes", found.meta.size)));
+        }
+        found.bytes().await.map(|bytes| Some(bytes.into())).map_err(|error| self.failed("read", name, &error))
+    }
+
+    /// The names of all objects below `folder`, sorted.
+    pub(crate) async fn list(&self, folder: &str) -> Result<Vec<String>, Error> {
+        let listed = self.objects.list(Some(&folder.into())).map_ok(|object| object.location.to_string());
+        let mut names: Vec<String> = listed.try_collect().await.map_err(|error| self.failed("list", folder, &error))?;
+        names.sort();
+        Ok(names)
+    }
+
+    /// Deletes objects. One that is already gone is no error.
+    pub(crate) async fn delete(&self, names: Vec<String>) -> Result<(), Error> {
+        let keys: Vec<object_store::Result<Key>> = names.into_iter().map(|name| Ok(name.into())).collect();
+        let mut results = self.objects.delete_stream(stream::iter(keys).boxed());
+        while let Some(result) = results.next().await {
+            match result {
+                Ok(_) | Err(object_store::Error::NotFound { .. }) => {}
+                Err(error) => return Err(self.failed("delete", "objects", &error)),
+            }
+        }
+        Ok(())
+    }
+
+    /// Lists the pieces. Objects with other names are ignored, and so never deleted.
+    pub(crate) async fn pieces(&self) -> Result<Pieces, Error> {
+        let mut pieces = Pieces::new();
+        for name in self.list(PIECES).await? {
+            if let Some(key) = parse_piece_name(&name) {
+                pieces.entry(key).or_default().push(name);
+            }
+        }
+        Ok(pieces)
+    }
+}
+
+impl fmt::Display for Store {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.write_str(&self.location)
+    }
+}
+
+pub(crate) fn index_name(folder: &str, id: &str) -> String {
+    format!("{folder}/{id}.json")
+}
+
+pub(crate) fn piece_name(file_id: &str, piece: u32, encrypted: &[u8]) -> String {
+    format!("{PIECES}/{file_id}-{piece}-{}.age", &blake3::hash(encrypted).to_hex()[..32])
+}
+
+fn parse_piece_name(name: &str) -> Option<(String, u32)> {
+    let mut parts = name.strip_prefix(PIECES)?.strip_prefix('/')?.strip_suffix(".age")?.split('-');
+    let file_id = parts.next().filter(|id| blake3::Hash::from_hex(id).is_ok())?;
+    Some((file_id.to_owned(), parts.next()?.parse().ok()?))
+}

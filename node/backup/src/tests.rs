@@ -1,0 +1,203 @@
+use std::{
+    fs,
+    path::PathBuf,
+    sync::atomic::{AtomicU32, Ordering},
+    time::SystemTime,
+};
+
+use futures::future::BoxFuture;
+use tempfile::TempDir;
+
+use crate::{
+    limits::{DAY_MS, PIECE_BYTES},
+    *,
+};
+
+struct Fixture {
+    directory: TempDir,
+    store: Store,
+    recipients: Recipients,
+    identities: Identities,
+}
+
+struct Files {
+    index: Index,
+    content: Vec<Vec<u8>>,
+    recipients: Recipients,
+    /// The source fails after this many pieces.
+    budget: AtomicU32,
+}
+
+impl Source for Files {
+    fn piece(&self, file: u32, piece: u32) -> BoxFuture<'_, Result<Vec<u8>, Error>> {
+        Box::pin(async move {
+            if self.budget.load(Ordering::Relaxed) == 0 {
+                return Err(Error::Unavailable("the node is gone".into()));
+            }
+            self.budget.fetch_sub(1, Ordering::Relaxed);
+            let bytes = self.content[file as usize].chunks(PIECE_BYTES as usize).nth(piece as usize).unwrap();
+            Ok(self.recipients.encrypt(bytes))
+        })
+    }
+}
+
+impl Fixture {
+    fn new() -> Self {
+        let directory = TempDir::new().unwrap();
+        let store = Store::create(directory.path().join("store").to_str().unwrap(), &S3Options::default()).unwrap();
+        let (identity, recipient) = generate_identity();
+        let key = directory.path().join("key");
+        fs::write(&key, identity).unwrap();
+        let (recipients, identities) = (Recipients::parse(&[recipient]).unwrap(), Identities::read(&[key]).unwrap());
+        Self { directory, store, recipients, identities }
+    }
+
+    fn path(&self, name: &str) -> PathBuf {
+        self.directory.path().join(name)
+    }
+
+    /// A backup taken on `day`, with a retention of two days.
+    fn files(&self, day: u64, content: &[&[u8]]) -> Files {
+        let mut index = Index {
+            format: Index::FORMAT,
+            id: format!("day-{day}"),
+            cluster_id: "test".into(),
+            log_index: day,
+            taken_ms: day * DAY_MS,
+            state_ms: day * DAY_MS,
+            retention_days: 2,
+            recipients: self.recipients.texts(),
+            ..Index::default()
+        };
+        for (position, bytes) in content.iter().enumerate() {
+            let name = if position == 0 { ERASURES.into() } else { format!("state/{position}") };
+            let id = index.file_id(blake3::hash(bytes).as_bytes());
+            index.files.push(IndexFile { name, size_bytes: bytes.len() as u64, id });
+        }
+        let content = content.iter().map(|bytes| bytes.to_vec()).collect();
+        Files { index, content, recipients: self.recipients.clone(), budget: AtomicU32::new(u32::MAX) }
+    }
+
+    async fn write(&self, day: u64, content: &[&[u8]]) -> (Index, u64) {
+        let files = self.files(day, content);
+        let written = self.store.write(&files.index, &files).await.unwrap();
+        (files.index, written.pieces)
+    }
+
+    async fn problems(&self, index: &Index) -> Vec<String> {
+        self.store.verify(index, Some(&self.identities)).await.unwrap()
+    }
+}
+
+#[tokio::test]
+async fn files_of_any_size_come_back_and_unchanged_ones_are_stored_once() {
+    let fixture = Fixture::new();
+    let large: Vec<u8> = (0..=PIECE_BYTES).map(|position| (position % 251) as u8).collect();
+    assert_eq!(fixture.write(1, &[b"a", &large, b"", b"a"]).await.1, 3);
+    let (index, written) = fixture.write(2, &[b"b", &large, b""]).await;
+    assert_eq!(written, 1);
+    assert_eq!(fixture.store.catalogue().await.unwrap().select(None).unwrap(), &index);
+    fixture.store.extract(&index, &fixture.identities, &fixture.path("out"), |_| true).await.unwrap();
+    for (name, content) in [("out/erasures", &b"b"[..]), ("out/state/1", &large), ("out/state/2", b"")] {
+        assert!(fs::read(fixture.path(name)).unwrap() == content, "{name}");
+    }
+}
+
+#[tokio::test]
+async fn new_recipients_share_no_pieces_with_the_old_ones() {
+    let (old, new) = (Fixture::new(), Fixture::new());
+    old.write(1, &[b"a"]).await;
+    let files = new.files(2, &[b"a"]);
+    assert_eq!(old.store.write(&files.index, &files).await.unwrap().pieces, 1);
+    assert_eq!(old.store.verify(&files.index, Some(&new.identities)).await.unwrap(), [""; 0]);
+    assert!(matches!(old.store.verify(&files.index, Some(&old.identities)).await, Err(Error::Invalid(_))));
+}
+
+#[tokio::test]
+async fn retention_deletes_only_what_no_kept_or_running_backup_needs() {
+    let fixture = Fixture::new();
+    fixture.write(1, &[b"erased", b"shared"]).await;
+    let (kept, _) = fixture.write(3, &[b"three", b"shared"]).await;
+    let (abandoned, running) = (fixture.files(2, &[b"abandoned", b"x"]), fixture.files(4, &[b"running", b"y"]));
+    for files in [&abandoned, &running] {
+        files.budget.store(0, Ordering::Relaxed);
+        fixture.store.write(&files.index, files).await.unwrap_err();
+        let encrypted = fixture.recipients.encrypt(&files.content[0]);
+        fixture.store.put(&store::piece_name(&files.index.files[0].id, 0, &encrypted), encrypted).await.unwrap();
+    }
+    let (partial, foreign) = (fixture.path("store/pieces/a.age#1"), fixture.path("store/pieces/notes.txt"));
+    for path in [&partial, &foreign] {
+        fs::File::create(path).unwrap().set_modified(SystemTime::UNIX_EPOCH).unwrap();
+    }
+    let (newest, _) = fixture.write(5, &[b"five"]).await;
+
+    let clock_ahead = Index { taken_ms: 900 * DAY_MS, ..newest.clone() };
+    assert_eq!(fixture.store.prune(&clock_ahead).await.unwrap(), Pruned { backups: 1, pieces: 2 });
+    assert_eq!((partial.exists(), foreign.exists()), (false, true));
+    assert_eq!([fixture.problems(&kept).await, fixture.problems(&newest).await].concat(), [""; 0]);
+    running.budget.store(1, Ordering::Relaxed);
+    assert_eq!(fixture.store.write(&running.index, &running).await.unwrap().pieces, 1, "it resumes");
+}
+
+#[tokio::test]
+async fn an_unreadable_index_stops_retention_and_hides_no_backup() {
+    let fixture = Fixture::new();
+    fixture.write(1, &[b"old"]).await;
+    fs::write(fixture.path("store/backups/day-1.json"), "{").unwrap();
+    let (newest, _) = fixture.write(9, &[b"new"]).await;
+    assert!(fixture.store.prune(&newest).await.unwrap_err().to_string().contains("day-1.json"));
+    assert_eq!(fixture.store.pieces().await.unwrap().len(), 2);
+    let catalogue = fixture.store.catalogue().await.unwrap();
+    assert!(catalogue.select(None).is_err() && catalogue.select(Some("day-9")).is_ok());
+}
+
+#[tokio::test]
+async fn verify_finds_corrupt_missing_and_substituted_pieces() {
+    let fixture = Fixture::new();
+    let (index, _) = fixture.write(1, &[b"corrupt", b"missing", b"substituted", b"intact"]).await;
+    let pieces = fixture.store.pieces().await.unwrap();
+    let name = |file: usize| pieces[&(index.files[file].id.clone(), 0)][0].clone();
+    fixture.store.put(&name(0), b"noise".to_vec()).await.unwrap();
+    fixture.store.delete(vec![name(1), name(2)]).await.unwrap();
+    let other = fixture.recipients.encrypt(b"other");
+    fixture.store.put(&store::piece_name(&index.files[2].id, 0, &other), other).await.unwrap();
+    assert_eq!(fixture.store.verify(&index, None).await.unwrap().len(), 2);
+    let problems = fixture.problems(&index).await;
+    assert_eq!(problems.len(), 3);
+    for (problem, expected) in problems.iter().zip(["is corrupt", "is missing", "differs"]) {
+        assert!(problem.contains(expected), "{problem}");
+    }
+}
+
+#[tokio::test]
+async fn another_cluster_and_names_that_leave_the_directory_are_refused() {
+    let fixture = Fixture::new();
+    let (mut index, _) = fixture.write(1, &[b"a", b"b"]).await;
+    let mut other = fixture.files(2, &[b"a"]);
+    other.index.cluster_id = "other".into();
+    assert!(matches!(fixture.store.write(&other.index, &other).await, Err(Error::Invalid(_))));
+    for name in ["../a", "/a", "state/../../a", "", ERASURES] {
+        index.files[1].name = name.into();
+        assert!(Index::decode("index", &index.encode()).is_err(), "{name}");
+    }
+}
+
+#[tokio::test]
+async fn an_audit_archive_joins_overlapping_segments_and_reports_gaps() {
+    let fixture = Fixture::new();
+    let (store, to) = (&fixture.store, &fixture.recipients);
+    let mut unconfirmed = AuditWriter::resume(store, "1-log").await.unwrap();
+    let mut writer = AuditWriter::resume(store, "1-log").await.unwrap();
+    unconfirmed.append(store, to, "a", b"ab".to_vec()).await.unwrap();
+    for (file, bytes) in [("a", "abc"), ("a", "de"), ("b", "1"), ("b", "2"), ("b", "3")] {
+        writer.append(store, to, file, bytes.into()).await.unwrap();
+    }
+    fs::remove_file(fixture.path("store/audit/1-log/b/000000000001-000000000002.age")).unwrap();
+    let resumed = AuditWriter::resume(store, "1-log").await.unwrap();
+    assert_eq!([resumed.stored_bytes("a"), resumed.stored_bytes("b")], [5, 1]);
+
+    assert!(store.fetch_audit(&fixture.identities, Some(2), &fixture.path("out")).await.unwrap().is_empty());
+    let logs = store.fetch_audit(&fixture.identities, Some(1), &fixture.path("out")).await.unwrap();
+    assert_eq!(fs::read(fixture.path("out/1-log/a")).unwrap(), b"abcde");
+    assert!(matches!(&logs[0].problems[..], [gap] if gap.ends_with("bytes 1 to 2 are missing")), "{logs:?}");
+}

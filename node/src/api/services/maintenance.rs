@@ -1,0 +1,86 @@
+//! Encrypted backups and diagnostics, for operators. Neither exposes alerts.
+
+use alert_core::pb::{self, maintenance_service_server::MaintenanceService};
+use tonic::{Request, Response, Status};
+
+use super::cluster::AdminAnswer;
+use crate::{
+    api::{pipeline::unary::Api, request::operations},
+    backend::{AdminError, MaintenanceBackend},
+};
+
+macro_rules! answers {
+    ($($answer:ident)*) => {
+        $(impl AdminAnswer for pb::$answer {
+            fn set_answer(&mut self, answer: pb::AnswerContext) {
+                self.answer = Some(answer);
+            }
+        })*
+    };
+}
+
+answers! { BeginBackupResponse AwaitBackupResponse ReadBackupResponse EndBackupResponse DiagnosticsResponse }
+
+impl Api {
+    fn maintenance_backend(&self) -> Result<&dyn MaintenanceBackend, AdminError> {
+        let missing = || AdminError::Refused("this node offers no backups and no diagnostics".into());
+        self.maintenance().get().map(|backend| &**backend).ok_or_else(missing)
+    }
+}
+
+#[tonic::async_trait]
+impl MaintenanceService for Api {
+    /// The caller learns the session only once the audit record is durable, so no backup is read without one.
+    async fn begin_backup(
+        &self,
+        request: Request<pb::BeginBackupRequest>,
+    ) -> Result<Response<pb::BeginBackupResponse>, Status> {
+        self.administer(&operations::BEGIN_BACKUP, request, |_, _, _| async {
+            Ok(pb::BeginBackupResponse { session: self.maintenance_backend()?.begin_backup()?, answer: None })
+        })
+        .await
+    }
+
+    async fn await_backup(
+        &self,
+        request: Request<pb::AwaitBackupRequest>,
+    ) -> Result<Response<pb::AwaitBackupResponse>, Status> {
+        self.administer(&operations::AWAIT_BACKUP, request, |_, asked, deadline| async move {
+            let index = self.maintenance_backend()?.await_backup(&asked.session, deadline).await?;
+            Ok(pb::AwaitBackupResponse { index: index.unwrap_or_default(), answer: None })
+        })
+        .await
+    }
+
+    async fn read_backup(
+        &self,
+        request: Request<pb::ReadBackupRequest>,
+    ) -> Result<Response<pb::ReadBackupResponse>, Status> {
+        self.administer(&operations::READ_BACKUP, request, |_, asked, _| async move {
+            let encrypted = self.maintenance_backend()?.read_backup(&asked.session, asked.file, asked.piece).await?;
+            Ok(pb::ReadBackupResponse { encrypted, answer: None })
+        })
+        .await
+    }
+
+    async fn end_backup(
+        &self,
+        request: Request<pb::EndBackupRequest>,
+    ) -> Result<Response<pb::EndBackupResponse>, Status> {
+        self.administer(&operations::END_BACKUP, request, |_, asked, _| async move {
+            self.maintenance_backend()?.end_backup(&asked.session, asked.stored)?;
+            Ok(pb::EndBackupResponse::default())
+        })
+        .await
+    }
+
+    async fn diagnostics(
+        &self,
+        request: Request<pb::DiagnosticsRequest>,
+    ) -> Result<Response<pb::DiagnosticsResponse>, Status> {
+        self.administer(&operations::DIAGNOSTICS, request, |_, _, _| async {
+            Ok(self.maintenance_backend()?.diagnostics())
+        })
+        .await
+    }
+}

@@ -1,0 +1,33 @@
+//! Collects what support needs from one node. Nothing here reads the state, the Raft log, the audit log or a key.
+
+use std::fs;
+
+use alert_cluster_config::{Config, NodeConfig};
+use alert_core::pb;
+
+use crate::ops::Health;
+
+/// The kernel's files that describe the machine and this process.
+const MACHINE_FILES: [&str; 7] = [
+    "/proc/version",
+    "/proc/uptime",
+    "/proc/loadavg",
+    "/proc/meminfo",
+    "/proc/self/limits",
+    "/proc/self/status",
+    "/sys/devices/system/clocksource/clocksource0/current_clocksource",
+];
+
+pub fn collect(config: &NodeConfig, health: &Health, metrics: String) -> pb::DiagnosticsResponse {
+    let checks = health.ready().1.into_iter();
+    let health = checks.map(|(name, it)| format!("[{}] {name}: {}\n", if it.ok { "ok" } else { "FAILED" }, it.detail));
+    let section = |path| format!("# {path}\n{}\n", fs::read_to_string(path).unwrap_or_else(|error| error.to_string()));
+    let processors = std::thread::available_parallelism().map_or(0, usize::from);
+    pb::DiagnosticsResponse {
+        configuration: config.to_toml(),
+        health: health.collect(),
+        metrics,
+        machine: format!("# processors\n{processors}\n\n{}", MACHINE_FILES.map(section).concat()),
+        answer: None,
+    }
+}
