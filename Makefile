@@ -35,7 +35,7 @@ SPEED_SIZES ?= 100000
 SIM_SECONDS ?= 120
 FRESH ?= $$(printf '%d' "0x$$(git rev-parse --short=7 HEAD 2>/dev/null || echo 1)")
 
-.PHONY: drill upgrade-test check dist features light-client shellcheck test-deps
+.PHONY: drill upgrade-test check dist package features light-client shellcheck test-deps
 .PHONY: help speed quality quality-names demo test deps build fmt fmt-check clippy without-rocksdb deny sim sim-replay sim-test sim-fresh mutants
 
 help:
@@ -46,6 +46,7 @@ help:
 	@echo "make test          every test"
 	@echo "make upgrade-test  upgrade a cluster from release $(RELEASE) under load"
 	@echo "make dist          optimised programs with RocksDB linked statically, for packages and benchmarks"
+	@echo "make package       the Debian package, from the programs of make dist"
 	@echo "make sim           simulate $(SEEDS) clusters from seed $(FIRST) on (SEEDS=, FIRST=)"
 	@echo "make mutants       inject each mutant, and count the seeds until the simulator detects it"
 	@echo "make quality       recall and false positives, with FEBRL's data sets and baselines (QUALITY_PERSONS=)"
@@ -82,6 +83,9 @@ dist speed: export ROCKSDB_COMPILE = 1
 dist:
 	@.ci/deps
 	$(CARGO) build --profile dist --locked --bin alertd --bin alertctl --bin alert-config
+
+package: dist
+	cluster-config/package/build-deb "$(CARGO_TARGET_DIR)/dist" "$(CARGO_TARGET_DIR)/package"
 
 # Tests that this machine cannot run (it lacks root, loop devices or a program) pass; they are named at the end.
 NOT_RUN_FILE := $(CARGO_TARGET_DIR)/not-run.txt
@@ -167,18 +171,21 @@ without-rocksdb: deps
 light-client:
 	$(CARGO) clippy --locked -p alert-client --no-default-features -- -D warnings
 	@crates=$$(cargo tree --locked -p alert-client --no-default-features -e normal --prefix none) && \
-		! echo "$$crates" | grep -E '^(alert-core|axum|clap|prost-reflect|rcgen) '
+		! echo "$$crates" | grep -E '^(age|alert-core|axum|clap|object_store|prost-reflect|rcgen) '
 
 # workspace-features enables every feature that the workspace uses. If this fails, add the missing dependency there.
+# Lines that only workspace-features has are no error: where host and target share a crate, cargo tree shows the
+# dependencies of the one that it visits first.
 FEATURES = cargo tree --locked --prefix none --format '{p} {f}' $(1) | sed 's/ (\*)//' | grep . | grep -v ^alert-quality | sort -u
 
 features:
 	@bash -o pipefail -c "all=\$$($(call FEATURES,--workspace)) && ours=\$$($(call FEATURES,-p workspace-features)) && \
-		diff <(echo \"\$$all\") <(echo \"\$$ours\")"
+		! comm -23 <(echo \"\$$all\") <(echo \"\$$ours\") | grep ."
 
 shellcheck:
 	@.ci/deps lint
-	shellcheck --external-sources .ci/cargo .ci/cargo-deny .ci/deps .ci/env .ci/run .ci/upgrade-test
+	shellcheck --external-sources .ci/cargo .ci/cargo-deny .ci/deps .ci/env .ci/run .ci/upgrade-test \
+		$(addprefix cluster-config/package/,build-deb postinst prerm postrm)
 
 # Licences, sources and bans of dependencies.
 deny:

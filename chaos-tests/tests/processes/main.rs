@@ -24,6 +24,7 @@ mod lost_quorum;
 mod membership;
 mod national_copy;
 mod overload;
+mod package;
 mod pki;
 mod power_loss;
 mod refused_callers;
