@@ -92,7 +92,7 @@ async fn an_operator_takes_incremental_backups_that_only_the_key_holder_restores
     erase(&cluster, &erased).await;
     let later = create(&cluster, 3).await;
     let new = desk.done("operator", Form::Json, &["backup", "--to", "store"]).json();
-    assert_eq!((&old["alerts"], &new["nodeId"]), (&2.into(), &2.into()), "it returns to the same node");
+    assert_eq!((&old["alerts"], &new["nodeId"]), (&2.into(), &2.into()), "only node 2 has recipients");
     let [old_id, new_id] = [&old, &new].map(|backup| backup["id"].as_str().unwrap());
     let store = desk.path("store");
     let index = |id: &str| -> Value {

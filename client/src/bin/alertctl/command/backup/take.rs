@@ -3,7 +3,7 @@
 use alert_backup::{Error, Index, Source, Store, Written};
 use alert_base::time::iso_text;
 use alert_client::{AlertClient, pb};
-use futures::future::BoxFuture;
+use futures::future::{BoxFuture, join_all};
 
 use super::{Backup, inspect::summary};
 use crate::{
@@ -35,8 +35,7 @@ pub async fn run(app: &App, arguments: Backup) -> Result<Exit, Failure> {
     let store = Store::create(arguments.to.as_deref().unwrap_or_default(), &arguments.s3.options())?;
     // A store that refuses access should fail before the node does any work.
     let catalogue = store.catalogue().await?;
-    let client = app.client.at_node(choose_node(app, &catalogue.backups).await?);
-    let begun = client.begin_backup(pb::BeginBackupRequest::default()).await.map_err(repeatable)?;
+    let (client, begun) = begin(app, &catalogue.backups).await?;
     let session = Session { client, id: begun.session };
     let copied = copy(&session, &store).await;
     let end = pb::EndBackupRequest { session: session.id.clone(), stored: copied.is_ok(), context: None };
@@ -83,25 +82,33 @@ async fn copy(session: &Session, store: &Store) -> Result<(Index, Written), Fail
     Ok((index, written))
 }
 
-/// Returns `--node`, or else a ready node. The node of the last backup comes first, because only its files are in the
-/// store. Followers come before the leader.
-async fn choose_node(app: &App, backups: &[Index]) -> Result<String, Failure> {
-    if let Some(address) = &app.client.defaults().only_node {
-        return Ok(address.clone());
+/// Begins the backup on `--node`, or else on the first node that accepts it. The node of the last backup comes first,
+/// because only its files are in the store. Followers come before the leader, and nodes that are not ready come last.
+async fn begin(app: &App, backups: &[Index]) -> Result<(AlertClient, pb::BeginBackupResponse), Failure> {
+    let mut addresses = Vec::from_iter(app.client.defaults().only_node.clone());
+    if addresses.is_empty() {
+        let admin = app.client.admin();
+        let topology = admin.topology().await?;
+        let (last, leader) = (backups.last().map(|index| index.node_id), topology.leader_id);
+        let rank = async |node: pb::TopologyNode| {
+            let status = admin.at(&node.client_address).status().await;
+            let health = (status.is_err(), !status.is_ok_and(|status| status.ready));
+            (health, Some(node.node_id) != last, node.node_id == leader, node.client_address)
+        };
+        let mut ranked = join_all(topology.nodes.into_iter().map(rank)).await;
+        ranked.sort();
+        addresses.extend(ranked.into_iter().map(|(.., address)| address));
     }
-    let admin = app.client.admin();
-    let mut topology = admin.topology().await?;
-    let (last, leader) = (backups.last().map(|index| index.node_id), topology.leader_id);
-    topology.nodes.sort_by_key(|node| (Some(node.node_id) != last, node.node_id == leader));
-    for node in topology.nodes {
-        match admin.at(&node.client_address).status().await {
-            Ok(status) if status.ready => return Ok(node.client_address),
-            Err(error) if !error.is_unavailable() => return Err(error.into()),
-            _ => {}
+    let mut first_failure = None;
+    for address in addresses {
+        let client = app.client.at_node(address);
+        match client.begin_backup(pb::BeginBackupRequest::default()).await {
+            Ok(begun) => return Ok((client, begun)),
+            Err(error) => first_failure = first_failure.or(Some(repeatable(error))),
         }
     }
-    let message = "no node is ready; to back up the state that one node has, name it with --node".into();
-    Err(Failure { exit: Exit::Unavailable, message })
+    let message = "none of the contacted nodes belongs to a cluster".into();
+    Err(first_failure.unwrap_or(Failure { exit: Exit::Unavailable, message }))
 }
 
 /// A backup changes nothing in the cluster, so an unknown outcome only means "try again".
