@@ -98,14 +98,13 @@ async fn an_operator_takes_incremental_backups_that_only_the_key_holder_restores
     let index = |id: &str| -> Value {
         serde_json::from_slice(&fs::read(store.join(format!("backups/{id}.json"))).unwrap()).unwrap()
     };
-    let tables = |id: &str| -> Vec<Value> {
-        let files = index(id)["files"].as_array().unwrap().clone();
-        files.into_iter().filter(|file| file["name"].as_str().unwrap().ends_with(".sst")).collect()
-    };
-    assert!(tables(new_id).iter().any(|file| tables(old_id).contains(file)), "the backups share files");
+    // Which files are unchanged depends on RocksDB's compactions, but some always are.
+    let uploaded = |backup: &Value| backup["uploadedBytes"].as_u64().unwrap();
+    assert!(uploaded(&old) > old["sizeBytes"].as_u64().unwrap(), "the first backup is a full one: {old}");
+    assert!(uploaded(&new) < new["sizeBytes"].as_u64().unwrap(), "the second one is incremental: {new}");
     let pieces = files_in(&store.join("pieces"));
     let stored: u64 = pieces.iter().map(|path| path.metadata().unwrap().len()).sum();
-    assert_eq!(stored, old["uploadedBytes"].as_u64().unwrap() + new["uploadedBytes"].as_u64().unwrap());
+    assert_eq!(stored, uploaded(&old) + uploaded(&new));
     assert!(pieces.iter().all(|path| fs::read(path).unwrap().starts_with(b"age-encryption.org/v1\n")));
     let age = || async { Ok(metric(&second, "alertstore_backup_age_seconds{kind=\"remote\"}").await) };
     assert!(wait_until("the age metric", LIMIT, age).await.unwrap().is_finite());
