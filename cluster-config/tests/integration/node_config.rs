@@ -337,7 +337,8 @@ fn the_sample_files_are_those_that_the_tool_prints_and_can_be_loaded() {
 #[test]
 fn what_the_sample_shows_as_a_comment_is_valid_too() {
     // Examples stand as `# key = value`, and explanations never begin so.
-    let is_key = |text: &str| text.chars().all(|letter| letter.is_ascii_lowercase() || letter == '_');
+    let is_part = |letter: char| matches!(letter, 'a'..='z' | '0'..='9' | '_');
+    let is_key = |text: &str| text.starts_with(char::is_alphabetic) && text.chars().all(is_part);
     for text in [sample::of::<NodeConfig>(), sample::of::<ClientConfig>()] {
         let example = |line: &str| {
             line.strip_prefix("# ")
@@ -381,6 +382,9 @@ fn every_key_of_a_node_is_read_where_the_node_is_put_together() {
         let text = std::fs::read_to_string(root.join("src/node").join(file)).unwrap();
         code += text.split("impl Config for").next().unwrap();
     }
+    // The accessors that supply the defaults of [backup], without its validation.
+    let backup = std::fs::read_to_string(root.join("src/node/backup.rs")).unwrap();
+    code += &backup.split_once("fn is_unused").unwrap().0.replace("self.", "backup.");
     let is_read = |owner: &str, key: &str| {
         let place = format!("{owner}.{key}");
         let part_of_a_name = |letter: char| letter.is_ascii_alphanumeric() || letter == '_';
@@ -390,6 +394,7 @@ fn every_key_of_a_node_is_read_where_the_node_is_put_together() {
     };
     for section in NodeConfig::SECTIONS {
         let owners: &[&str] = match section.path {
+            "backup" => &["backup", "section"],
             "tls" => &["tls", "section"],
             "tls.client_cas" => &["authority"],
             path => &[path],
