@@ -71,7 +71,7 @@ impl PreferredLeader {
         let Inner { peers, changes, options, .. } = &*self.node;
         let ask = async {
             let connection = peers.connection(id, ConnectionKind::Control, Duration::ZERO).await.ok()?;
-            Some(connection.client().describe(DescribeRequest {}).await.ok()?.into_inner())
+            Some(connection.client().describe(DescribeRequest::default()).await.ok()?.into_inner())
         };
         let Ok(Some(report)) = timeout(options.timings.election_max, ask).await else { return false };
         report.fit_to_lead

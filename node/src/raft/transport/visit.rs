@@ -25,7 +25,7 @@ pub enum VisitError {
 
 /// Asks a node for its identity and condition.
 pub async fn describe(connector: &dyn Connector, target: PeerTarget) -> Result<NodeReport, VisitError> {
-    visit(connector, target, |mut client| async move { client.describe(DescribeRequest {}).await }).await
+    visit(connector, target, |mut client| async move { client.describe(DescribeRequest::default()).await }).await
 }
 
 /// Tells an empty node whether to ask for promotion.
