@@ -45,6 +45,8 @@ pub const FRAMED_REQUEST_BYTES_MAX: usize = 64 * 1024;
 pub const RESULT_FRAME_BYTES: usize = 256 * 1024;
 /// Most reads of a frame that share one task and one snapshot. A larger frame is split, so that it can use all cores.
 pub const FRAME_GROUP_READS_MAX: usize = 32;
+/// The same for callers whose response times are padded, so that a group's work fits well within one [`ANSWER_STEP`].
+pub const PADDED_GROUP_READS_MAX: usize = 4;
 /// Most waiting frames that are handled as one.
 pub const FRAMES_MERGED_MAX: usize = 64;
 /// Most pairs of caller and agreement whose viewers are cached.

@@ -89,11 +89,12 @@ pub async fn serve(
         api.stop();
         report_health(&reporter, false).await;
     };
+    // The multiplexed stream never ends, so it must not take the slot of a call.
+    let streams_max = api.options().calls_per_connection_max.saturating_add(1);
     let serving = Server::builder()
-        // The multiplexed stream never ends, so it must not take the slot of a call.
-        .max_concurrent_streams(api.options().calls_per_connection_max.saturating_add(1))
+        .max_concurrent_streams(streams_max)
         // Whoever gives up all its calls at once is no attacker.
-        .http2_max_pending_accept_reset_streams(Some(api.options().calls_per_connection_max as usize))
+        .http2_max_pending_accept_reset_streams(Some(streams_max as usize))
         .initial_connection_window_size(CONNECTION_WINDOW_BYTES)
         .initial_stream_window_size(STREAM_WINDOW_BYTES)
         .http2_keepalive_interval(Some(KEEPALIVE_INTERVAL))

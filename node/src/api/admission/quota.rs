@@ -54,8 +54,10 @@ impl<K: Hash + Eq + Clone> Quotas<K> {
         let spent = all.entry(key.clone()).or_insert(fresh);
         let earned = now.boot.saturating_sub(spent.at).as_secs_f64() * f64::from(rate.per_second);
         spent.tokens = (spent.tokens + earned).min(size);
+        // A call that is charged at its earlier arrival time must not bring back the previous day.
+        let is_latest = now.boot >= spent.at;
         spent.at = spent.at.max(now.boot);
-        if spent.day != now.wall_ms / DAY_MS {
+        if is_latest && spent.day != now.wall_ms / DAY_MS {
             (spent.day, spent.today) = (now.wall_ms / DAY_MS, 0);
         }
         if rate.per_day != 0 && spent.today + u64::from(calls) > rate.per_day {
@@ -116,6 +118,7 @@ mod tests {
         assert!(quotas.spend(&"x", rate, 1, at(DAY_MS / 2)).is_ok());
         assert!(quotas.spend(&"x", rate, 1, at(DAY_MS - 1)).is_err());
         assert!(quotas.spend(&"x", rate, 5, at(DAY_MS)).is_ok());
+        assert!(quotas.spend(&"x", rate, 1, at(DAY_MS - 1)).is_err(), "a late charge does not reset the count");
     }
 
     #[test]

@@ -45,7 +45,11 @@ impl Api {
             Ok(peer) => {
                 let left = Duration::from_millis(u64::try_from(request.deadline_ms).unwrap_or(0));
                 let deadline = Deadline::now() + left.min(CALL_DEADLINE_MAX);
-                self.dispatch(request, Box::new(Origin { peer, deadline, route: Route::Forwarded, frame: None })).await
+                self.dispatch(
+                    request,
+                    Box::new(Origin { peer, deadline, route: Route::Forwarded, frame: None, quota_time: None }),
+                )
+                .await
             }
         };
         match answer {

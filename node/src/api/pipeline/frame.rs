@@ -3,7 +3,10 @@
 
 use std::{
     fmt, mem,
-    sync::{Arc, OnceLock},
+    sync::{
+        Arc, OnceLock,
+        atomic::{AtomicBool, Ordering},
+    },
 };
 
 use futures::{FutureExt, future::Shared};
@@ -30,17 +33,35 @@ pub struct Frame {
     earliest_deadline: Deadline,
     reads: Mutex<Vec<(Level, SharedRead)>>,
     records: Mutex<Vec<(AuditEntry, AuditReply)>>,
+    needs_hold: AtomicBool,
 }
 
 impl Frame {
     pub fn new(arrived: Deadline, earliest_deadline: Deadline) -> Self {
-        Self { arrived, earliest_deadline, reads: Mutex::default(), records: Mutex::default() }
+        Self {
+            arrived,
+            earliest_deadline,
+            reads: Mutex::default(),
+            records: Mutex::default(),
+            needs_hold: AtomicBool::new(false),
+        }
     }
 
     /// When the frame arrived. Response-time padding counts from here: the start of a call would reveal how long the
     /// calls before it took.
     pub fn arrived(&self) -> Deadline {
         self.arrived
+    }
+
+    /// Asks the task that runs the frame to pause until the next padding step once it has polled all calls. A call's
+    /// own timer is not enough: it can expire while the other calls still occupy the task.
+    pub fn request_hold(&self) {
+        self.needs_hold.store(true, Ordering::Relaxed);
+    }
+
+    /// True if a hold was requested since the last time this was called.
+    pub fn take_hold_request(&self) -> bool {
+        self.needs_hold.swap(false, Ordering::Relaxed)
     }
 
     /// The frame's snapshot at `level`. A call that has more time than the shared read continues with its own.

@@ -217,7 +217,7 @@ impl Api {
         if let Some((stored, terms)) = agreement.as_deref().zip(viewer.agreement()) {
             check_in_force(stored, terms, purpose, [meta.time_ms, now_ms])?;
             if call.begin_count() {
-                self.admission().count_agreement(stored, call.counts_as, self.now())?;
+                self.admission().count_agreement(stored, call.counts_as, self.quota_time(call))?;
             }
         }
         if Mutant::FilterSkippedOnFollower.is_planted()

@@ -161,6 +161,12 @@ impl Api {
         Now { boot: self.host().clock.boot(), wall_ms: self.host().clock.wall_ms() }
     }
 
+    /// The time at which `call` is charged to its quotas. The calls of a frame share one, or `retry_after` would reveal
+    /// how long the earlier calls took.
+    pub(in crate::api) fn quota_time(&self, call: &Call) -> Now {
+        call.quota_time.unwrap_or_else(|| self.now())
+    }
+
     pub(crate) fn caches(&self) -> &Caches {
         &self.inner.caches
     }
@@ -180,7 +186,7 @@ impl Api {
         let deadline = deadline::of_call(request.metadata(), self.options().deadline_max);
         let result = match peer_of(&request) {
             Ok(peer) => {
-                let origin = Origin { peer, deadline, route: Route::FromClient, frame: None };
+                let origin = Origin { peer, deadline, route: Route::FromClient, frame: None, quota_time: None };
                 self.unary_from(origin, Box::new(request.into_inner())).await
             }
             Err(error) => Err(error.into()),
@@ -192,10 +198,11 @@ impl Api {
     /// Answers a call, however it arrived. The message is boxed: it is large, and a future that holds it is moved
     /// several times.
     pub(crate) async fn unary_from<M: Operate>(&self, origin: Origin, mut message: Box<M>) -> Result<M::Reply, Status> {
-        let Origin { peer, deadline, route, frame } = origin;
+        let Origin { peer, deadline, route, frame, quota_time } = origin;
         let call = match Call::enter(M::OPERATION, peer, deadline, &mut *message) {
             Ok(mut call) => {
                 call.frame = frame;
+                call.quota_time = quota_time;
                 call
             }
             Err(error) => {
@@ -238,7 +245,7 @@ impl Api {
     /// Counts a call against its caller's quota and the node's limits. Changes wait in the proposal queue, which has a
     /// limit of its own.
     fn let_in(&self, call: &Call) -> ApiResult<Option<Ticket>> {
-        self.admission().count_caller(call.caller_key(), 1, self.now())?;
+        self.admission().count_caller(call.caller_key(), 1, self.quota_time(call))?;
         match call.operation.kind {
             Kind::Read(_) => self.admission().enter(Class::Search, call.caller_key()).map(Some),
             Kind::Write | Kind::KeyedWrite => Ok(None),
@@ -248,6 +255,9 @@ impl Api {
     /// Waits for the next step once an answer is found, where the caller is not to tell by its time what it leaves out.
     pub(crate) async fn keep_step(&self, call: &Call) {
         if self.pads(call.caller()) {
+            if let Some(frame) = &call.frame {
+                frame.request_hold();
+            }
             tokio::time::sleep_until(call.next_step()).await;
         }
     }
@@ -336,6 +346,8 @@ pub(crate) struct Origin {
     pub route: Route,
     /// Set for a read on a multiplexed stream.
     pub frame: Option<Arc<Frame>>,
+    /// Set on a multiplexed stream: when the call's frame arrived.
+    pub(in crate::api) quota_time: Option<Now>,
 }
 
 /// How a call came to this node.

@@ -19,7 +19,7 @@ use super::{
 };
 use crate::{
     api::{
-        admission::CallerKey,
+        admission::{CallerKey, Now},
         errors::{ApiError, ApiResult, ErrorCode},
         pipeline::frame::Frame,
     },
@@ -43,6 +43,8 @@ pub struct Call {
     pub counts_as: u32,
     /// Set for a read on a multiplexed stream.
     pub frame: Option<Arc<Frame>>,
+    /// Set on a multiplexed stream: when the call's frame arrived.
+    pub(in crate::api) quota_time: Option<Now>,
     came: Deadline,
     caller_key: CallerKey,
     audited: AtomicBool,
@@ -71,6 +73,7 @@ impl Call {
             asked_for_audit,
             counts_as: operation.counts_as(),
             frame: None,
+            quota_time: None,
             came,
             caller_key,
             audited,
@@ -89,6 +92,7 @@ impl Call {
             asked_for_audit: message.for_audit(),
             counts_as: 0,
             frame: None,
+            quota_time: None,
             came: Deadline::now(),
             caller_key: self.caller_key,
             audited: AtomicBool::new(false),

@@ -87,6 +87,8 @@ pub struct FakeStore {
     pub peer: Mutex<Option<Api>>,
     /// The levels that reads asked for.
     pub levels: Mutex<Vec<Level>>,
+    /// Each read occupies its task for this many milliseconds. Needs paused time.
+    pub read_takes_ms: Mutex<u64>,
     /// Commands that were applied.
     pub proposals: AtomicU64,
 }
@@ -111,6 +113,7 @@ impl FakeStore {
             hangs: Mutex::new(false),
             peer: Mutex::new(None),
             levels: Mutex::new(Vec::new()),
+            read_takes_ms: Mutex::new(0),
             proposals: AtomicU64::new(0),
         }
     }
@@ -158,6 +161,12 @@ impl Store for FakeStore {
     fn read(&self, level: Level, deadline: Deadline) -> BoxFuture<'_, Result<ReadHandle, ReadError>> {
         Box::pin(async move {
             self.levels.lock().push(level);
+            let takes_ms = *self.read_takes_ms.lock();
+            if takes_ms > 0 {
+                self.clock.0.fetch_add(takes_ms, Ordering::Relaxed);
+                // The first poll moves the clock. Like computation, this lets no other task run.
+                let _ = futures::FutureExt::now_or_never(tokio::time::advance(Duration::from_millis(takes_ms)));
+            }
             let without_quorum = *self.no_quorum.lock();
             if without_quorum && !matches!(level, Level::Session { .. } | Level::Local) {
                 return Err(ReadError::NoQuorum);

@@ -33,7 +33,7 @@ use crate::{
         request::{call::Call, operations},
     },
     backend::{ForwardedCaller, Level},
-    limits::{ANSWER_STEP, CALL_FRAME_BYTES_MAX, FRAMED_REQUEST_BYTES_MAX},
+    limits::{ANSWER_STEP, CALL_FRAME_BYTES_MAX, FRAME_GROUP_READS_MAX, FRAMED_REQUEST_BYTES_MAX},
 };
 
 struct Client {
@@ -303,6 +303,53 @@ async fn every_result_for_a_partner_is_padded_from_the_arrival_of_its_frame() {
     let mut call = Call::enter(&operations::SEARCH, peer, arrived, &mut search(under("fr-1"))).unwrap();
     call.frame = Some(Arc::new(Frame::new(arrived, arrived)));
     assert_eq!(call.next_step(), arrived + ANSWER_STEP);
+}
+
+/// Two searches of a partner, at different levels so that each reads the store.
+fn two_reads(client: &Client) -> [pb::FramedCall; 2] {
+    let read = Some(pb::ReadOptions { level: pb::ReadLevel::Linearizable as i32, ..Default::default() });
+    [client.call(1, &search(under("fr-1"))), client.call(2, &pb::SearchRequest { read, ..search(under("fr-1")) })]
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_pass_that_outlasts_a_step_releases_nothing_before_the_next_step() {
+    let world = World::new();
+    world.agree("fr-1");
+    let mut client = Client::of(&world, partner()).await;
+    // The first call is done within the first step, and the pass ends within the second.
+    *world.store.read_takes_ms.lock() = 3;
+    let (began, records) = (Instant::now(), world.audit.entries.lock().len());
+    client.send(two_reads(&client));
+    let early = tokio::time::timeout_at(began + Duration::from_millis(9), client.results.message()).await;
+    assert!(early.is_err(), "{early:?}");
+    assert_eq!(world.audit.entries.lock().len(), records);
+    assert_eq!(client.outcomes(2).await, "1 Ok, 2 Ok");
+    assert!((ANSWER_STEP * 2..ANSWER_STEP * 3).contains(&began.elapsed()), "{:?}", began.elapsed());
+}
+
+#[tokio::test(start_paused = true)]
+async fn retry_after_does_not_depend_on_how_long_the_earlier_calls_of_the_frame_took() {
+    let retry_after = |result: &pb::FramedResult| detail_of(&status(result)).unwrap().retry_after;
+    let second = Some(prost_types::Duration { seconds: 1, nanos: 0 });
+
+    let world = World::new();
+    let quota = Some(pb::Quota { per_second: 1, burst: 1, per_day: 0 });
+    world.put_agreement(&pb::Agreement { quota, ..super::world::agreement("fr-1") });
+    let mut client = Client::of(&world, partner()).await;
+    *world.store.read_takes_ms.lock() = 3;
+    client.send(two_reads(&client));
+    assert_eq!(retry_after(&client.results(2).await[&2]), second);
+
+    // The caller's quota: in the same group, in the next group, and for a write.
+    let admission = AdmissionLimits { caller_calls_per_s: 1, caller_burst_calls: 1, ..AdmissionLimits::default() };
+    let world = World::with(ApiOptions { admission, ..ApiOptions::default() });
+    let mut client = Client::of(&world, nca()).await;
+    *world.store.read_takes_ms.lock() = 3;
+    let reads = (0..=FRAME_GROUP_READS_MAX as u64).map(|id| client.call(id, &search(context())));
+    client.send(reads.chain([client.call(1000, &create(1, 1))]));
+    for result in client.results(FRAME_GROUP_READS_MAX + 2).await.values().skip(1) {
+        assert_eq!(retry_after(result), second, "call {}", result.id);
+    }
 }
 
 #[tokio::test(start_paused = true)]

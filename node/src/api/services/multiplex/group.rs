@@ -1,6 +1,13 @@
 //! Runs a group of calls concurrently on one task: the reads of one frame, or one write.
 
-use std::{future::poll_fn, panic::AssertUnwindSafe, pin::pin, sync::Arc, task::Poll};
+use std::{
+    future::poll_fn,
+    mem,
+    panic::AssertUnwindSafe,
+    pin::{Pin, pin},
+    sync::Arc,
+    task::{Poll, ready},
+};
 
 use alert_core::pb;
 use bytes::Bytes;
@@ -9,12 +16,16 @@ use futures::{
     future::{AbortRegistration, Abortable, Aborted},
     stream::FuturesUnordered,
 };
-use tokio::sync::mpsc;
+use tokio::{
+    sync::mpsc,
+    time::{Sleep, sleep_until},
+};
 use tonic::{Code, Status};
 
 use super::methods::Method;
 use crate::{
     api::{
+        admission::Now,
         errors::ApiError,
         pipeline::{
             frame::Frame,
@@ -30,6 +41,7 @@ pub struct Accepted {
     pub id: u64,
     pub method: &'static Method,
     pub deadline: Deadline,
+    pub quota_time: Now,
     pub request: Bytes,
     pub cancellation: AbortRegistration,
 }
@@ -48,17 +60,34 @@ pub struct Caller {
     pub results: mpsc::UnboundedSender<Vec<pb::FramedResult>>,
 }
 
-/// Returns when every call has sent its result. Each result is sent as soon as it is ready.
+impl Caller {
+    pub fn is_padded(&self) -> bool {
+        self.api.pads(&self.peer.caller)
+    }
+}
+
+/// Returns when every call has sent its result. Each result is sent as soon as it is ready, except after a pass in
+/// which a call began its padding. Then results and audit records are held until the first step after that pass, so
+/// that their time does not reveal how long the pass took.
 pub async fn run(caller: Arc<Caller>, arrived: Deadline, calls: Vec<Accepted>) {
     let earliest = calls.iter().filter(|call| call.is_read()).map(|call| call.deadline).min();
     let frame = earliest.map(|deadline| Arc::new(Frame::new(arrived, deadline)));
     let mut running: FuturesUnordered<_> = calls.into_iter().map(|call| answer(&caller, frame.clone(), call)).collect();
     let mut hand_overs = FuturesUnordered::new();
+    let mut finished = Vec::new();
+    let mut hold: Option<Pin<Box<Sleep>>> = None;
     poll_fn(|context| {
-        let mut finished = Vec::new();
         loop {
+            if let Some(step) = &mut hold {
+                ready!(step.poll_unpin(context));
+                hold = None;
+            }
             while let Poll::Ready(Some(call)) = running.poll_next_unpin(context) {
                 finished.push(call);
+            }
+            if frame.as_ref().is_some_and(|frame| frame.take_hold_request()) {
+                hold = Some(Box::pin(sleep_until(next_step(arrived))));
+                continue;
             }
             hand_overs.extend(frame.as_ref().and_then(|frame| frame.hand_over(&caller.api)));
             if hand_overs.poll_next_unpin(context) != Poll::Ready(Some(())) {
@@ -66,7 +95,7 @@ pub async fn run(caller: Arc<Caller>, arrived: Deadline, calls: Vec<Accepted>) {
             }
         }
         if !finished.is_empty() {
-            report(&caller, arrived, finished);
+            report(&caller, arrived, mem::take(&mut finished));
         }
         if running.is_empty() { Poll::Ready(()) } else { Poll::Pending }
     })
@@ -74,9 +103,10 @@ pub async fn run(caller: Arc<Caller>, arrived: Deadline, calls: Vec<Accepted>) {
 }
 
 async fn answer(caller: &Caller, frame: Option<Arc<Frame>>, call: Accepted) -> (&'static Method, pb::FramedResult) {
-    let Accepted { id, method, deadline, request, cancellation } = call;
-    let padded_from = frame.as_ref().filter(|_| caller.api.pads(&caller.peer.caller)).map(|frame| frame.arrived());
-    let origin = Origin { peer: caller.peer.clone(), deadline, route: Route::FromClient, frame };
+    let Accepted { id, method, deadline, quota_time, request, cancellation } = call;
+    let padded = frame.clone().filter(|_| caller.is_padded());
+    let origin =
+        Origin { peer: caller.peer.clone(), deadline, route: Route::FromClient, frame, quota_time: Some(quota_time) };
     // A panic fails one call, as it would fail one unary call.
     let work = AssertUnwindSafe((method.answer)(&caller.api, origin, request)).catch_unwind();
     let mut work = pin!(Abortable::new(work, cancellation));
@@ -92,8 +122,9 @@ async fn answer(caller: &Caller, frame: Option<Arc<Frame>>, call: Accepted) -> (
     };
     // The pipeline does not pad these results. Here their time would reveal how long the frame's other calls took.
     let is_unpadded = is_immediate || matches!(Code::from(result.code), Code::Cancelled | Code::ResourceExhausted);
-    if let Some(arrived) = padded_from.filter(|_| is_unpadded) {
-        tokio::time::sleep_until(next_step(arrived)).await;
+    if let Some(frame) = padded.filter(|_| is_unpadded) {
+        frame.request_hold();
+        sleep_until(next_step(frame.arrived())).await;
     }
     (method, result)
 }

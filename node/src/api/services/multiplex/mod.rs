@@ -30,13 +30,16 @@ use self::{
 };
 use crate::{
     api::{
-        admission::StreamSlot,
+        admission::{Now, StreamSlot},
         errors::{ApiError, ApiResult, ErrorCode},
         pipeline::{stream::AnswerStream, unary::Api},
         request::{call::peer_of, deadline, peer::Peer},
     },
     backend::Deadline,
-    limits::{FRAME_GROUP_READS_MAX, FRAMED_REQUEST_BYTES_MAX, FRAMES_MERGED_MAX, RESULT_FRAME_BYTES, RETRY_AFTER_MIN},
+    limits::{
+        FRAME_GROUP_READS_MAX, FRAMED_REQUEST_BYTES_MAX, FRAMES_MERGED_MAX, PADDED_GROUP_READS_MAX, RESULT_FRAME_BYTES,
+        RETRY_AFTER_MIN,
+    },
     ops::metric,
 };
 
@@ -149,7 +152,7 @@ impl CallStream {
 
     /// Starts the calls of a frame, and of the frames that have already arrived behind it.
     fn receive(&mut self, mut next: Option<pb::CallFrame>) -> Result<(), Status> {
-        let arrived = Deadline::now();
+        let (arrived, quota_time) = (Deadline::now(), self.caller.api.now());
         let (mut reads, mut frames, mut calls) = (Vec::new(), 0, 0);
         loop {
             let Some(frame) = next else {
@@ -158,7 +161,7 @@ impl CallStream {
             };
             frames += 1;
             calls += frame.calls.len() as u64;
-            self.accept(frame, arrived, &mut reads)?;
+            self.accept(frame, arrived, quota_time, &mut reads)?;
             if frames == FRAMES_MERGED_MAX as u64 || !self.ready.is_empty() {
                 break;
             }
@@ -177,12 +180,19 @@ impl CallStream {
     ///
     /// # Errors
     /// The frame violates the protocol, which ends the stream.
-    fn accept(&mut self, frame: pb::CallFrame, arrived: Deadline, reads: &mut Vec<Accepted>) -> ApiResult<()> {
+    fn accept(
+        &mut self,
+        frame: pb::CallFrame,
+        arrived: Deadline,
+        quota_time: Now,
+        reads: &mut Vec<Accepted>,
+    ) -> ApiResult<()> {
         if frame.calls.len() > self.calls_max {
             let message = format!("{} calls in one frame; at most {} are allowed", frame.calls.len(), self.calls_max);
             return Err(ApiError::field("calls", "TOO_MANY", message));
         }
         let longest = self.caller.api.options().deadline_max;
+        let group_max = if self.caller.is_padded() { PADDED_GROUP_READS_MAX } else { FRAME_GROUP_READS_MAX };
         for call in frame.calls {
             let method = self.admit(&call);
             let Entry::Vacant(place) = self.in_flight.entry(call.id) else {
@@ -199,14 +209,14 @@ impl CallStream {
             };
             let timeout = (call.timeout_us > 0).then(|| Duration::from_micros(call.timeout_us));
             let deadline = deadline::after(arrived, timeout, longest);
-            let call = Accepted { id: call.id, method, deadline, request: call.request, cancellation };
+            let call = Accepted { id: call.id, method, deadline, quota_time, request: call.request, cancellation };
             if !call.is_read() {
                 // Validating a record takes long enough to delay the other calls of a group.
                 self.start(arrived, vec![call]);
                 continue;
             }
             reads.push(call);
-            if reads.len() == FRAME_GROUP_READS_MAX {
+            if reads.len() == group_max {
                 self.start(arrived, mem::take(reads));
             }
         }
