@@ -31,6 +31,8 @@ pub struct Revocations {
     denied_holders: BTreeSet<String>,
     /// Certificates of the CA file that a CRL revokes. A peer need not present them, so its chain cannot show this.
     revoked_roots: Vec<CertificateDer<'static>>,
+    /// The DER name and public key of each CA that signed a complete CRL.
+    covered: BTreeSet<(Vec<u8>, Vec<u8>)>,
     next_update_s: Option<i64>,
 }
 
@@ -47,7 +49,10 @@ impl Revocations {
         for der in crls {
             let (_, crl) = CertificateRevocationList::from_der(der)
                 .map_err(|error| format!("is not a CRL in PEM or DER form: {error}"))?;
-            check_crl(&crl, &signers)?;
+            let signer = check_crl(&crl, &signers)?;
+            if is_complete(&crl) {
+                self.covered.insert(signer);
+            }
             let serials = crl.iter_revoked_certificates().map(|entry| serial_text(entry.raw_serial()));
             self.revoked.entry(crl.issuer().as_raw().to_vec()).or_default().extend(serials);
             let due_s = crl.next_update().map(|time| time.timestamp());
@@ -86,6 +91,15 @@ impl Revocations {
         self.next_update_s
     }
 
+    /// The names of those `roots` that have signed no complete CRL.
+    pub fn without_crl(&self, roots: &[CertificateDer<'_>]) -> Vec<String> {
+        let roots = roots.iter().filter_map(|root| parse(root).ok());
+        roots
+            .filter(|root| !self.covered.contains(&name_and_key(root)))
+            .map(|root| root.subject().to_string())
+            .collect()
+    }
+
     /// Refuses a chain that holds a revoked or denied certificate, or that a revoked CA has issued.
     pub(super) fn check(&self, chain: &[CertificateDer<'_>]) -> Result<(), IdentityError> {
         for (position, certificate) in chain.iter().enumerate() {
@@ -115,9 +129,25 @@ pub(crate) fn split_denied(entry: &str) -> Option<(String, Option<&str>)> {
 }
 
 fn is_listed(list: &ByIssuer, certificate: &X509Certificate<'_>) -> bool {
-    // A root assigns its own serial number, and may have given the same one to a holder.
-    let is_root = certificate.is_ca() && certificate.issuer().as_raw() == certificate.subject().as_raw();
-    !is_root && list.get(certificate.issuer().as_raw()).is_some_and(|serials| serials.contains(&serial_of(certificate)))
+    // A root assigns its own serial number, and may have given the same one to a holder. A key-rollover certificate
+    // also names itself as its issuer, but another key signed it, and it can be revoked.
+    let is_root = || certificate.is_ca() && has_issued(certificate, certificate);
+    list.get(certificate.issuer().as_raw()).is_some_and(|serials| serials.contains(&serial_of(certificate)))
+        && !is_root()
+}
+
+fn name_and_key(ca: &X509Certificate<'_>) -> (Vec<u8>, Vec<u8>) {
+    (ca.subject().as_raw().to_vec(), ca.public_key().raw.to_vec())
+}
+
+/// False if the CRL's scope leaves out holders' certificates or some reasons for revocation.
+fn is_complete(crl: &CertificateRevocationList<'_>) -> bool {
+    !crl.extensions().iter().any(|extension| match extension.parsed_extension() {
+        ParsedExtension::IssuingDistributionPoint(scope) => {
+            scope.only_contains_ca_certs || scope.only_contains_attribute_certs || scope.only_some_reasons.is_some()
+        }
+        _ => false,
+    })
 }
 
 fn has_issued(issuer: &X509Certificate<'_>, certificate: &X509Certificate<'_>) -> bool {
@@ -135,7 +165,11 @@ fn signers<'a>(roots: &'a [CertificateDer<'_>], intermediates: &'a [CertificateD
     signers
 }
 
-fn check_crl(crl: &CertificateRevocationList<'_>, signers: &[X509Certificate<'_>]) -> Result<(), String> {
+/// Returns the name and key of the CA that signed the CRL.
+fn check_crl(
+    crl: &CertificateRevocationList<'_>,
+    signers: &[X509Certificate<'_>],
+) -> Result<(Vec<u8>, Vec<u8>), String> {
     let issuer = crl.issuer();
     let named: Vec<_> = signers.iter().filter(|signer| signer.subject().as_raw() == issuer.as_raw()).collect();
     if named.is_empty() {
@@ -144,9 +178,9 @@ fn check_crl(crl: &CertificateRevocationList<'_>, signers: &[X509Certificate<'_>
              this file"
         ));
     }
-    if !named.iter().any(|signer| crl.verify_signature(signer.public_key()).is_ok()) {
+    let Some(signer) = named.into_iter().find(|signer| crl.verify_signature(signer.public_key()).is_ok()) else {
         return Err(format!("holds a CRL whose signature cannot be verified with the key of '{issuer}'"));
-    }
+    };
     for extension in crl.extensions() {
         let is_indirect =
             matches!(extension.parsed_extension(), ParsedExtension::IssuingDistributionPoint(at) if at.indirect_crl);
@@ -154,5 +188,5 @@ fn check_crl(crl: &CertificateRevocationList<'_>, signers: &[X509Certificate<'_>
             return Err(format!("holds a delta or indirect CRL from '{issuer}'; use that CA's own complete CRL"));
         }
     }
-    Ok(())
+    Ok(name_and_key(signer))
 }

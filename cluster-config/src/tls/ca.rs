@@ -17,6 +17,8 @@ pub struct CaStatus {
     pub expires_s: Option<i64>,
     /// When the earliest update of its CRLs is due, in seconds since 1970.
     pub crl_next_update_s: Option<i64>,
+    /// If it uses CRLs: the names of the certificates in its file that have no complete one.
+    pub without_crl: Vec<String>,
     /// Set if the file also trusts the siblings of the issuing CA: the warning, with the remedy.
     pub sibling_warning: Option<String>,
 }
@@ -53,10 +55,12 @@ impl Ca {
             revocations.deny(entry, &certificates).map_err(|reason| file.fault(reason))?;
         }
         let parsed = certificates.iter().filter_map(|der| parse_certificate(der).ok());
+        let uses_crls = crl.is_some() || !appended.is_empty();
         let status = CaStatus {
             name: name.to_owned(),
             expires_s: parsed.map(|certificate| certificate.validity().not_after.timestamp()).min(),
             crl_next_update_s: revocations.next_update_s(),
+            without_crl: if uses_crls { revocations.without_crl(&certificates) } else { Vec::new() },
             sibling_warning: chain_warning(file, &certificates),
         };
         Ok(Self { certificates, status, revocations, rules: rules.to_vec() })

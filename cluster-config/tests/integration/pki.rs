@@ -154,3 +154,38 @@ fn a_revoked_intermediate_takes_its_certificates_with_it() {
     assert_eq!(identify(&tls, &revoked, &numbered(1), &[]), refusal(7));
     assert!(tls.current().cas.last().unwrap().sibling_warning.as_ref().unwrap().contains("is a chain file"));
 }
+
+#[test]
+fn a_key_rollover_certificate_can_be_revoked() {
+    let root = DevCa::root("Root").unwrap();
+    let (revoked, good) = (root.intermediate("Root", 7).unwrap(), root.intermediate("Root", 8).unwrap());
+    let crl = root.crl(&[7], SystemTime::now() + Duration::from_secs(60)).unwrap();
+    let tls = Node::trusting(&[&root]).with_crl(crl).unwrap();
+    assert_eq!(identify(&tls, &revoked, &numbered(1), &[&revoked]), "certificate 7 has been revoked by its CA");
+    assert_eq!(identify(&tls, &good, &numbered(1), &[&good]), ADMITTED);
+}
+
+#[test]
+fn a_ca_certificate_without_a_crl_is_reported_if_crls_are_used() {
+    let without_crl = |tls: Result<NodeTls, String>| tls.unwrap().current().cas.last().unwrap().without_crl.clone();
+    let due = SystemTime::now() + Duration::from_secs(60);
+    // The second CA has a new name, or only a new key.
+    for name in ["New", "Old"] {
+        let (old, new) = (DevCa::new("Old").unwrap(), DevCa::new(name).unwrap());
+        let node = Node::trusting(&[&old, &new]);
+        let (old_crl, new_crl) = (old.crl(&[], due).unwrap(), new.crl(&[], due).unwrap());
+        assert!(without_crl(node.open("")).is_empty());
+        let missing = without_crl(node.with_crl(&old_crl));
+        assert!(missing.len() == 1 && missing[0].contains(name), "{missing:?}");
+        assert!(without_crl(node.with_crl([old_crl, new_crl].concat())).is_empty());
+    }
+}
+
+/// The documented CRL update relies on this check before it renames a download into place.
+#[test]
+fn a_failed_crl_download_is_refused() {
+    let node = Node::trusting(&[&DevCa::new("CA").unwrap()]);
+    for download in ["", "<html>Service Unavailable</html>"] {
+        assert!(node.with_crl(download).unwrap_err().contains("holds no CRL"), "{download}");
+    }
+}

@@ -56,13 +56,16 @@ fn check_own(tls: &NodeTls, health: &Health, was_valid: bool) -> bool {
 pub fn trust_warnings(cas: &[CaStatus], now_ms: u64) -> Vec<String> {
     let passed = |time_s: Option<i64>| time_s.filter(|time_s| *time_s < (now_ms / 1000) as i64).map(date);
     let mut warnings = Vec::new();
-    for CaStatus { name, expires_s, crl_next_update_s, sibling_warning } in cas {
+    for CaStatus { name, expires_s, crl_next_update_s, without_crl, sibling_warning } in cas {
         warnings.extend(sibling_warning.clone());
         warnings.extend(
             passed(*expires_s).map(|at| format!("a certificate of the CA '{name}' expired at {at}; rotate the CA")),
         );
         warnings.extend(passed(*crl_next_update_s).map(|at| {
             format!("the CRL of the CA '{name}' was due for an update at {at}; install the current one and reload")
+        }));
+        warnings.extend(without_crl.iter().map(|issuer| {
+            format!("the CA '{name}' has no complete CRL from '{issuer}'; add it to the CRL file and reload")
         }));
     }
     warnings
