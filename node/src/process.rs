@@ -21,7 +21,7 @@ use crate::{
 /// One sentence: why a node would not start with it, or would not take it over.
 pub fn check(config: &NodeConfig) -> Result<(), String> {
     ops::log_filter(&config.log.filter)?;
-    crate::maintenance::Settings::read(&config.backup)?;
+    let backup = crate::maintenance::Settings::read(&config.backup)?;
     // All files that are missing at once, and not one for each try.
     let fault = |(field, path): (&str, &Path)| {
         File::open(path).err().map(|error| format!("tls.{field}: {}: {error}", path.display()))
@@ -33,7 +33,7 @@ pub fn check(config: &NodeConfig) -> Result<(), String> {
     let transport = Transport::open(config).map_err(|error| error.to_string())?;
     let trust = transport.tls().map(|tls| trust_warnings(&tls.current().cas, SystemClock.wall_ms()));
     ops::resources::raise_open_files_max();
-    for warning in trust.into_iter().flatten().chain(preflight::limit_warnings(config)) {
+    for warning in trust.into_iter().flatten().chain(preflight::limit_warnings(config)).chain(backup.warnings) {
         eprintln!("alertd: warning: {warning}");
     }
     Ok(())

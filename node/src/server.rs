@@ -70,6 +70,9 @@ impl Server {
         let host = Host::real();
         let health = Health::default();
         let settings = maintenance::Settings::read(&config.backup).map_err(ServerError::Backup)?;
+        for warning in &settings.warnings {
+            tracing::warn!("{warning}");
+        }
         let rendered = metrics.clone();
         let ops = OpsServer::bind(config.listen.ops, health.clone(), metrics)
             .await

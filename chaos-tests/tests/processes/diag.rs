@@ -2,6 +2,7 @@
 
 use std::{collections::BTreeMap, fs, io::Read};
 
+use alert_cluster_config::identity::IdentityRule;
 use alert_harness::traffic;
 use alert_proto::v1 as pb;
 use alert_synth::known;
@@ -25,6 +26,13 @@ fn unpack(desk: &Desk) -> BTreeMap<String, String> {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn diag_packs_every_reachable_node_and_no_personal_data() {
     let cluster = three().nodes(2).write().unwrap();
+    let rules = Some(vec![IdentityRule { subject: vec!["CN=Named Person".into()], ..IdentityRule::default() }]);
+    let node = cluster.node(1).unwrap();
+    node.configure(|config| {
+        config.tls.cluster_identities = rules.clone();
+        config.tls.client_cas[0].identities = rules.clone();
+    })
+    .unwrap();
     cluster.start_all().unwrap();
     form_when_serving(&cluster).await;
     let desk = Desk::new(&cluster);
@@ -46,6 +54,7 @@ async fn diag_packs_every_reachable_node_and_no_personal_data() {
     }
     let token_key = fs::read_to_string(cluster.node(1).unwrap().config().unwrap().tls.token_key.unwrap()).unwrap();
     let all = files.into_values().collect::<String>().to_lowercase();
+    assert!(!all.contains("named person"), "identity rules are left out");
     for secret in [reference, &created.alert_id, "officer-in-person", token_key.trim(), "PRIVATE KEY", "\"token\""] {
         assert!(!all.contains(&secret.to_lowercase()), "{secret}");
     }

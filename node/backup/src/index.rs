@@ -29,7 +29,7 @@ pub struct Index {
     pub state_ms: u64,
     /// True if no quorum confirmed that the state had every acknowledged write.
     pub without_quorum: bool,
-    /// Storing this backup deletes those that are more than this many days older.
+    /// How many days of backups its node wants kept. See [`crate::Store::prune`].
     pub retention_days: u64,
     /// The age public keys, sorted.
     pub recipients: Vec<String>,

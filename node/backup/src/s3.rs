@@ -72,7 +72,7 @@ fn invalid(path: &Path, reason: impl std::fmt::Display) -> Error {
     Error::Invalid(format!("{}: {reason}", path.display()))
 }
 
-fn endpoint(options: &S3Options) -> Result<reqwest::Url, Error> {
+pub(crate) fn endpoint(options: &S3Options) -> Result<reqwest::Url, Error> {
     let text = options.endpoint.as_deref().ok_or_else(|| {
         Error::Invalid("an S3 store needs an endpoint: pass --s3-endpoint, or set backup.s3_endpoint".into())
     })?;

@@ -47,6 +47,14 @@ impl<'a> Location<'a> {
 }
 
 impl Store {
+    /// Validates a location and its endpoint. It reads no file.
+    pub fn check_location(location: &str, options: &S3Options) -> Result<(), Error> {
+        match Location::parse(location)? {
+            Location::Directory(_) => Ok(()),
+            Location::S3 { .. } => s3::endpoint(options).map(drop),
+        }
+    }
+
     /// Validates a location and its options. It creates nothing and sends no request.
     pub fn check(location: &str, options: &S3Options) -> Result<(), Error> {
         match Location::parse(location)? {

@@ -140,6 +140,31 @@ async fn retention_deletes_only_what_no_kept_or_running_backup_needs() {
 }
 
 #[tokio::test]
+async fn an_empty_cluster_with_the_same_id_does_not_expire_the_real_backups() {
+    let fixture = Fixture::new();
+    let (real, _) = fixture.write(5, &[b"real"]).await;
+    let mut empty = fixture.files(20, &[b"empty"]);
+    empty.index.log_index = 1;
+    fixture.store.write(&empty.index, &empty).await.unwrap();
+    let error = fixture.store.prune(&empty.index).await.unwrap_err().to_string();
+    assert!(error.contains("day-5 is kept"), "{error}");
+    assert_eq!(fixture.store.catalogue().await.unwrap().select(None).unwrap(), &real);
+    assert_eq!(fixture.problems(&real).await, [""; 0]);
+}
+
+#[tokio::test]
+async fn the_longest_current_retention_of_any_node_applies() {
+    let fixture = Fixture::new();
+    // Node 2 keeps 90 days, until it lowers its own setting.
+    for (day, node_id, retention_days, expired) in [(1, 2, 90, 0), (10, 1, 2, 0), (11, 2, 2, 1)] {
+        let mut files = fixture.files(day, &[b"a"]);
+        (files.index.node_id, files.index.retention_days) = (node_id, retention_days);
+        fixture.store.write(&files.index, &files).await.unwrap();
+        assert_eq!(fixture.store.prune(&files.index).await.unwrap().backups, expired, "day {day}");
+    }
+}
+
+#[tokio::test]
 async fn an_unreadable_index_stops_retention_and_hides_no_backup() {
     let fixture = Fixture::new();
     fixture.write(1, &[b"old"]).await;

@@ -24,10 +24,20 @@ pub fn collect(config: &NodeConfig, health: &Health, metrics: String) -> pb::Dia
     let section = |path| format!("# {path}\n{}\n", fs::read_to_string(path).unwrap_or_else(|error| error.to_string()));
     let processors = std::thread::available_parallelism().map_or(0, usize::from);
     pb::DiagnosticsResponse {
-        configuration: config.to_toml(),
+        configuration: without_identity_rules(config).to_toml(),
         health: health.collect(),
         metrics,
         machine: format!("# processors\n{processors}\n\n{}", MACHINE_FILES.map(section).concat()),
         answer: None,
     }
+}
+
+/// Identity rules quote certificate subjects, which may name persons.
+fn without_identity_rules(config: &NodeConfig) -> NodeConfig {
+    let mut config = config.clone();
+    config.tls.cluster_identities = None;
+    for ca in &mut config.tls.client_cas {
+        ca.identities = None;
+    }
+    config
 }

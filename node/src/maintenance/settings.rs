@@ -7,6 +7,8 @@ use alert_cluster_config::node::BackupSection;
 pub struct Settings {
     pub(super) recipients: Option<Recipients>,
     pub(super) audit_recipients: Option<Recipients>,
+    /// Problems with the S3 credentials or CA file. They do not stop the node: each upload reads the files again.
+    pub warnings: Vec<String>,
 }
 
 impl Settings {
@@ -15,9 +17,13 @@ impl Settings {
     /// # Errors
     /// One sentence that names the setting.
     pub fn read(section: &BackupSection) -> Result<Self, String> {
+        let (options, mut warnings) = (s3_options(section), Vec::new());
         for (field, location) in [("store", &section.store), ("audit_store", &section.audit_store)] {
             if let Some(location) = location {
-                Store::check(location, &s3_options(section)).map_err(|error| format!("backup.{field}: {error}"))?;
+                Store::check_location(location, &options).map_err(|error| format!("backup.{field}: {error}"))?;
+                if let Err(error) = Store::check(location, &options) {
+                    warnings.push(format!("backup.{field}: {error}; uploads fail until this is fixed"));
+                }
             }
         }
         let parse = |field: &str, texts: &Option<Vec<String>>| {
@@ -25,7 +31,7 @@ impl Settings {
         };
         let recipients = parse("recipients", &section.recipients)?;
         let audit_recipients = parse("audit_recipients", &section.audit_recipients)?.or_else(|| recipients.clone());
-        Ok(Self { recipients, audit_recipients })
+        Ok(Self { recipients, audit_recipients, warnings })
     }
 }
 
@@ -44,4 +50,24 @@ pub fn s3_options(section: &BackupSection) -> S3Options {
 pub(super) async fn open_store(section: &BackupSection, location: &str) -> Result<Store, String> {
     let (location, options) = (location.to_owned(), s3_options(section));
     super::prepare::blocking(move || Store::create(&location, &options)).await
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_missing_credentials_file_is_a_warning_and_a_wrong_endpoint_is_an_error() {
+        let directory = tempfile::tempdir().unwrap();
+        let mut section = BackupSection {
+            store: Some("s3://bucket/prefix".into()),
+            s3_endpoint: Some("http://127.0.0.1:1".into()),
+            s3_credentials_file: Some(directory.path().join("missing-keys")),
+            ..Default::default()
+        };
+        let warnings = Settings::read(&section).unwrap().warnings;
+        assert!(warnings.len() == 1 && warnings[0].contains("missing-keys"), "{warnings:?}");
+        section.s3_endpoint = Some("no URL".into());
+        assert!(Settings::read(&section).is_err());
+    }
 }

@@ -3,11 +3,13 @@
 use std::{
     collections::BTreeSet,
     fs, io,
+    os::unix::fs::MetadataExt,
     path::{Path, PathBuf},
 };
 
 use alert_backup::{Catalogue, ERASURES, Error, Identities, Index, Store};
 use alert_cluster_config::NodeConfig;
+use tokio::signal::unix::{Signal, SignalKind, signal};
 
 use super::s3_options;
 use crate::{
@@ -29,7 +31,7 @@ pub struct Options {
     #[arg(long, value_name = "ID", requires = "identity")]
     pub backup: Option<String>,
     /// Where the decrypted backup is kept during the restore, on an encrypted disk; default: the parent of the state
-    /// directory.
+    /// directory, if that is on the same file system.
     #[arg(long, value_name = "DIRECTORY", requires = "identity")]
     pub work_directory: Option<PathBuf>,
 }
@@ -53,8 +55,62 @@ impl Drop for Staged {
     }
 }
 
+/// Listens for SIGINT and SIGTERM.
+struct Stop {
+    interrupt: Signal,
+    terminate: Signal,
+}
+
+impl Stop {
+    fn listen() -> io::Result<Self> {
+        Ok(Self { interrupt: signal(SignalKind::interrupt())?, terminate: signal(SignalKind::terminate())? })
+    }
+
+    async fn requested(&mut self) {
+        tokio::select! {
+            _ = self.interrupt.recv() => {}
+            _ = self.terminate.recv() => {}
+        }
+    }
+
+    /// From now on, a signal deletes `root` and ends the process. It needs a thread, because the restore blocks.
+    #[allow(unsafe_code, reason = "`process::exit` would run RocksDB's static destructors under its running threads")]
+    fn exit_when_requested(mut self, root: PathBuf) -> io::Result<()> {
+        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
+        std::thread::spawn(move || {
+            runtime.block_on(self.requested());
+            if let Err(error) = remove(&root) {
+                eprintln!("alertd: delete the decrypted backup by hand: {error}");
+            }
+            eprintln!("alertd: the restore was interrupted; empty the node's directories and try again");
+            // SAFETY: `_exit` has no preconditions.
+            unsafe { libc::_exit(1) }
+        });
+        Ok(())
+    }
+}
+
 /// Downloads and decrypts a backup and the newest erasure lists. `has_erasures` says that the operator gave a list.
+/// For the rest of the process, SIGINT and SIGTERM delete the decrypted files before it exits.
 pub async fn stage(
+    config: &NodeConfig,
+    location: &str,
+    options: &Options,
+    has_erasures: bool,
+    erased_may_come_back: bool,
+) -> Result<Staged, Error> {
+    let failed = |error: io::Error| Error::Io(format!("failed to install a signal handler: {error}"));
+    let mut stop = Stop::listen().map_err(failed)?;
+    // Dropping the download deletes its files.
+    let staged = tokio::select! {
+        staged = download(config, location, options, has_erasures, erased_may_come_back) => staged?,
+        () = stop.requested() => return Err(Error::Unavailable("the restore was interrupted".into())),
+    };
+    stop.exit_when_requested(staged.root.clone()).map_err(failed)?;
+    Ok(staged)
+}
+
+async fn download(
     config: &NodeConfig,
     location: &str,
     options: &Options,
@@ -121,12 +177,41 @@ fn staging_directory(config: &NodeConfig, options: &Options) -> Result<PathBuf, 
             return Err(Error::Invalid(DirectoryError::NotEmpty(directory.clone()).to_string()));
         }
     }
+    let state = &storage.state_directory;
+    if options.work_directory.is_none() && parent.is_some_and(|parent| on_different_devices(parent, state)) {
+        return Err(Error::Invalid(format!(
+            "the parent of {} is on another file system, which may not be encrypted: pass --work-directory with a \
+             directory on an encrypted disk",
+            state.display()
+        )));
+    }
     Ok(root)
+}
+
+/// False if one is missing: a state directory is then created on the file system of its parent.
+fn on_different_devices(one: &Path, other: &Path) -> bool {
+    let device = |path: &Path| fs::metadata(path).ok().map(|facts| facts.dev());
+    device(one).zip(device(other)).is_some_and(|(one, other)| one != other)
 }
 
 fn remove(directory: &Path) -> Result<(), Error> {
     match fs::remove_dir_all(directory) {
         Err(error) if error.kind() != io::ErrorKind::NotFound => Err(Error::io(directory)(error)),
         _ => Ok(()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_mount_point_is_on_another_device_than_its_parent() {
+        assert!(on_different_devices(Path::new("/"), Path::new("/proc")));
+        let parent = tempfile::tempdir().unwrap();
+        let state = parent.path().join("state");
+        assert!(!on_different_devices(parent.path(), &state));
+        fs::create_dir(&state).unwrap();
+        assert!(!on_different_devices(parent.path(), &state));
     }
 }
