@@ -68,6 +68,7 @@ impl Assembly {
         let node = RaftNode::start(raft, host.clone(), storage.clone(), connector).await?;
         let (log, state, audit_work) = (storage.log.disk_work(), storage.state.disk_work(), audit.disk_work());
         node.watch_disks(vec![("log", log), ("state", state), ("audit", audit_work)]);
+        node.watch_audit(audit.failure());
         node.anchor_audit(audit.head(), limits::AUDIT_ANCHOR_INTERVAL);
         node.retire_audit_files(Arc::clone(&audit) as _);
         let api = Api::new(ApiParts {

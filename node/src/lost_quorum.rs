@@ -7,12 +7,15 @@ use std::{
 };
 
 use alert_cluster_config::NodeConfig;
-use alert_core::alert::time::iso_text;
+use alert_core::{alert::time::iso_text, pb::NodeReport};
 use futures::future::join_all;
 
 use crate::{
     net::{TcpConnector, Transport},
-    raft::transport::visit::{VisitError, describe},
+    raft::{
+        LogEnd,
+        transport::visit::{VisitError, describe},
+    },
     seam::{Host, PeerTarget},
     server::{data_directories, raft_options, rocks_settings},
     storage::{
@@ -47,10 +50,11 @@ pub fn recover(config: &NodeConfig, confirmed: bool) -> Result<String, String> {
 
 async fn recover_open(config: &NodeConfig, host: &Host, storage: &Storage, confirmed: bool) -> Result<String, String> {
     let survey = recover::survey(storage).await.map_err(text)?;
+    let own_end = LogEnd::of(storage).await.map_err(text)?;
     if !recover::is_unfinished(&*host.files, &storage.directory) {
-        check_other_members(config, &survey).await?;
+        check_other_members(config, &survey, own_end).await?;
     }
-    eprintln!("{}", consequences(config, &survey));
+    eprintln!("{}", consequences(config, &survey, own_end));
     if !confirmed {
         confirm()?;
     }
@@ -66,13 +70,13 @@ async fn recover_open(config: &NodeConfig, host: &Host, storage: &Storage, confi
 }
 
 /// Refuses if the members that still respond show that recovery is needless, or that this is the wrong node for it.
-async fn check_other_members(config: &NodeConfig, survey: &Survey) -> Result<(), String> {
+async fn check_other_members(config: &NodeConfig, survey: &Survey, own_end: LogEnd) -> Result<(), String> {
     let own_id = config.node.id;
     let connector = TcpConnector::new(Arc::new(Transport::open(config).map_err(text)?));
     let others: Vec<_> = survey.membership.nodes().filter(|(id, _)| **id != own_id).collect();
     let targets = others.iter().map(|(id, node)| PeerTarget { node_id: **id, address: node.raft_address.clone() });
     let reports = join_all(targets.map(|target| describe(&connector, target))).await;
-    let (mut running, mut longest) = (vec![own_id], (survey.last_index, own_id));
+    let (mut running, mut responses) = (vec![own_id], Vec::new());
     for ((id, member), report) in others.into_iter().zip(reports) {
         match report {
             Ok(report) if report.incarnation != member.incarnation => {}
@@ -81,9 +85,7 @@ async fn check_other_members(config: &NodeConfig, survey: &Survey) -> Result<(),
             }
             Ok(report) => {
                 running.push(*id);
-                if report.last_log_index > longest.0 {
-                    longest = (report.last_log_index, *id);
-                }
+                responses.push(report);
             }
             Err(VisitError::OlderRelease(_)) => running.push(*id),
             Err(VisitError::Failed { .. }) => {}
@@ -93,24 +95,29 @@ async fn check_other_members(config: &NodeConfig, survey: &Survey) -> Result<(),
     if voter_sets.all(|voters| 2 * running.iter().filter(|id| voters.contains(id)).count() > voters.len()) {
         return Err(format!("the quorum is not lost: nodes {running:?} make one; start this node instead"));
     }
-    match longest {
-        (index, id) if id != own_id => Err(format!(
-            "node {id} has log entries up to {index}, but this node only up to {}; recover node {id} instead, or \
-             stop it",
-            survey.last_index
+    check_latest(own_end, &responses)
+}
+
+/// Refuses if another node has a later log.
+fn check_latest(own_end: LogEnd, reports: &[NodeReport]) -> Result<(), String> {
+    let ends = reports.iter().map(|one| (LogEnd { term: one.last_log_term, index: one.last_log_index }, one.node_id));
+    match ends.max() {
+        Some((end, id)) if end > own_end => Err(format!(
+            "the log of node {id} ends at {end}, but this node's at {own_end}; recover node {id} instead, or stop it"
         )),
         _ => Ok(()),
     }
 }
 
-fn consequences(config: &NodeConfig, survey: &Survey) -> String {
+fn consequences(config: &NodeConfig, survey: &Survey, own_end: LogEnd) -> String {
     let others = survey.membership.nodes().filter(|(id, _)| **id != config.node.id);
     let others: Vec<String> = others.map(|(id, node)| format!("node {id} ({})", node.name)).collect();
     let last_entry = iso_text(survey.last_entry_ms);
     format!(
         "This makes node {} ({}) the only member of cluster '{}'. It cannot be undone.\n\
          \x20 Removed for good: {}. Make sure that none of them runs or will start again.\n\
-         \x20 This node's log ends at index {}, at {last_entry}. Recover the survivor with the latest log.\n\
+         \x20 This node's log ends at {own_end}, at {last_entry}.\n\
+         \x20 Recover the survivor with the highest term and, among those, the highest index.\n\
          \x20 MAY BE LOST: writes acknowledged after {last_entry}. Alerts that were cancelled, restricted or erased\n\
          \x20 after that time would be in force again.\n\
          \x20 Log entries not known to be committed: {}. They are kept, even if their callers got an error.\n\
@@ -119,7 +126,6 @@ fn consequences(config: &NodeConfig, survey: &Survey) -> String {
         config.node.name,
         config.node.cluster_id,
         if others.is_empty() { "no other node".to_owned() } else { others.join(", ") },
-        survey.last_index,
         survey.unconfirmed_entries,
     )
 }
@@ -136,4 +142,21 @@ fn confirm() -> Result<(), String> {
 
 fn text(error: impl Display) -> String {
     error.to_string()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_later_term_beats_the_longer_log_of_a_deposed_leader() {
+        let against = |last_log_term, last_log_index| {
+            let other = NodeReport { node_id: 2, last_log_term, last_log_index, ..Default::default() };
+            check_latest(LogEnd { term: 3, index: 50 }, &[other])
+        };
+        assert_eq!(against(2, 90), Ok(()));
+        assert_eq!(against(3, 50), Ok(()));
+        assert!(against(3, 51).is_err());
+        assert!(against(4, 40).unwrap_err().contains("node 2 ends at term 4, index 40"));
+    }
 }

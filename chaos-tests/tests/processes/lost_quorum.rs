@@ -78,15 +78,13 @@ async fn one_survivor_is_recovered_into_a_cluster_that_refuses_the_old_members()
     assert!(cluster.status(1).await.unwrap().members.is_empty());
     wiped.kill().unwrap();
 
-    // An old member comes back with its disk.
-    started(&old).await;
-    old.wait_for_log("was a member before this cluster was recovered").await.unwrap();
-    assert_eq!(old.ops("/readyz").await.unwrap().status, 503);
-    let status = desk.run("operator", &["status"]);
-    assert!(status.code == 1 && status.talk.contains("separate clusters"), "{status:?}");
-    old.kill().unwrap();
+    // An old member comes back with its disk. It cannot be recovered too, and stops by itself.
     let (done, said) = recover(&old, &["--yes"]);
     assert!(!done && said.contains("node 2 was already recovered"), "{said}");
+    old.start().unwrap();
+    assert!(!old.wait_ended(LIMIT).await.unwrap().success());
+    let log = old.log_tail(200);
+    assert!(log.contains("was a member before this cluster was recovered"), "{log}");
 
     let new = cluster.write_node().unwrap();
     desk.done("operator", Form::Table, &["cluster", "add", &started(&new).await]);

@@ -112,6 +112,10 @@ impl LogWitness for Holdings {
     fn epoch(&self) -> u64 {
         self.storage.state.epoch()
     }
+
+    fn has_state(&self) -> bool {
+        self.storage.state.position().borrow().applied_index().is_some()
+    }
 }
 
 /// One node's part in the cluster: the store and its administration to the rest of the node. Cheap to clone.
@@ -364,6 +368,11 @@ impl RaftNode {
         let (cluster, transfers) = (self.0.cluster.clone(), self.0.transfers.clone());
         let watch = StuckDisk { cluster, transfers, logs, limit: self.0.options.timings.no_progress };
         self.spawn(watch.run(self.0.stopping.clone()));
+    }
+
+    /// Keeps a preferred data centre from drawing leadership to this node while its audit log cannot be written.
+    pub fn watch_audit(&self, failure: watch::Receiver<Option<String>>) {
+        self.0.profile.audit_failure.get_or_init(|| failure);
     }
 
     /// Administration.

@@ -1,15 +1,17 @@
 //! What this node tells others about itself, and whether it asks for promotion.
 
-use std::{path::PathBuf, sync::OnceLock};
+use std::{fmt, io, path::PathBuf, sync::OnceLock};
 
 use alert_core::pb;
+use openraft::storage::RaftLogStorage;
 use parking_lot::Mutex;
+use tokio::{sync::watch, time::Instant};
 
 use super::{lineage::Lineage, node::Inner};
 use crate::{
     seam::{FileSystem, Host, Lane, run},
     storage::{
-        DiskWork,
+        DiskWork, Storage,
         data_directory::{DataDirectory, replace_file},
     },
 };
@@ -25,6 +27,10 @@ pub(super) struct Profile {
     host: Host,
     /// Every disk that a leader's responses wait for.
     pub disks: OnceLock<Vec<(&'static str, DiskWork)>>,
+    /// Why the audit log cannot be written, if so.
+    pub audit_failure: OnceLock<watch::Receiver<Option<String>>>,
+    /// When a member of an existing cluster last announced itself to this node.
+    pub member_called_at: Mutex<Option<Instant>>,
     /// Why the initial members have not formed the cluster yet.
     pub formation_waits: Mutex<String>,
     pub lineage: Lineage,
@@ -32,7 +38,37 @@ pub(super) struct Profile {
 
 impl Profile {
     pub fn new(host: Host) -> Self {
-        Self { host, disks: OnceLock::new(), formation_waits: Mutex::default(), lineage: Lineage::default() }
+        Self {
+            host,
+            disks: OnceLock::new(),
+            audit_failure: OnceLock::new(),
+            member_called_at: Mutex::default(),
+            formation_waits: Mutex::default(),
+            lineage: Lineage::default(),
+        }
+    }
+}
+
+/// Where a log ends. Ordered by term first, as in an election: a deposed leader may have a longer log that lacks
+/// acknowledged writes.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct LogEnd {
+    pub term: u64,
+    pub index: u64,
+}
+
+impl LogEnd {
+    /// The last entry that `storage` holds, in its log or its state.
+    pub async fn of(storage: &Storage) -> io::Result<Self> {
+        let log = storage.log.clone().get_log_state().await?;
+        let last = log.last_log_id.max(log.last_purged_log_id).max(storage.state.raft_meta().last_applied);
+        Ok(last.map_or_else(Self::default, |id| Self { term: id.leader_id.term, index: id.index }))
+    }
+}
+
+impl fmt::Display for LogEnd {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(formatter, "term {}, index {}", self.term, self.index)
     }
 }
 
@@ -71,6 +107,8 @@ impl Inner {
 
     pub(super) async fn report(&self) -> pb::NodeReport {
         let settings = &self.options.cluster;
+        // A log that has failed is no candidate for a recovery.
+        let log_end = LogEnd::of(&self.storage).await.unwrap_or_default();
         pb::NodeReport {
             cluster_id: self.options.cluster_id.clone(),
             node_id: self.options.node_id,
@@ -81,7 +119,8 @@ impl Inner {
             preferred_data_centres: settings.preferred_data_centres.clone(),
             fit_to_lead: self.is_fit_to_lead(),
             epoch: self.epoch(),
-            last_log_index: self.storage.log.last_index(),
+            last_log_index: log_end.index,
+            last_log_term: log_end.term,
         }
     }
 
@@ -92,7 +131,12 @@ impl Inner {
         }
         // A wiped node looks new until a member of its old cluster has had time to call it.
         let has_just_started = self.started_at.elapsed() < called_within;
-        self.hello.estranged(called_within).or_else(|| has_just_started.then(|| "it has only just started".into()))
+        let is_claimed = self.profile.member_called_at.lock().is_some_and(|at| at.elapsed() <= called_within);
+        let claimed = "a member of an existing cluster lists it; add it with 'alertctl cluster add'";
+        self.hello
+            .estranged(called_within)
+            .or_else(|| is_claimed.then(|| claimed.into()))
+            .or_else(|| has_just_started.then(|| "it has only just started".into()))
     }
 
     fn is_fit_to_lead(&self) -> bool {
@@ -100,6 +144,8 @@ impl Inner {
         self.reads.check_ready().is_ok()
             && !self.pump.without_quorum()
             && self.snapshot_damage.borrow().is_none()
+            && self.profile.audit_failure.get().is_none_or(|failure| failure.borrow().is_none())
+            && self.cluster.low_disks.own().is_none()
             && disks.all(|(_, work)| work.age() < self.options.timings.election_max)
     }
 

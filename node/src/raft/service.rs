@@ -194,7 +194,7 @@ impl RaftService for RaftRpc {
         let hello = request.into_inner();
         if let Err(error) = self.hello.check_caller(&hello, certificate) {
             tracing::warn!(remote = info.remote_address, %error, "rejected a node's handshake");
-            return Err(Status::permission_denied(error.to_string()));
+            return Err(self.hello.refusal(&hello, &error));
         }
         let answer = self.hello.say(hello.node_id, &hello.incarnation);
         let said = SaidHello {
@@ -221,6 +221,9 @@ impl RaftService for RaftRpc {
 
     async fn describe(&self, request: Request<DescribeRequest>) -> Result<Response<NodeReport>, Status> {
         require_node(&request)?;
+        if request.into_inner().from_member {
+            *self.admin.0.profile.member_called_at.lock() = Some(Instant::now());
+        }
         Ok(Response::new(self.admin.0.report().await))
     }
 

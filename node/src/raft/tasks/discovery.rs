@@ -3,6 +3,9 @@
 //! The cluster forms only when *every* listed node responds, is empty and has the same list. A majority is not enough:
 //! two wiped nodes of three would form a second cluster beside the survivor. The node with the lowest id then writes
 //! the first membership, with all of them as voters.
+//!
+//! Members keep announcing themselves to the listed addresses. Nodes that were reinstalled there under new ids would
+//! otherwise form an empty cluster beside the real one.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -12,14 +15,15 @@ use std::{
 
 use alert_core::pb::NodeReport;
 use futures::future::join_all;
-use tokio::time::sleep;
+use tokio::time::{sleep, timeout};
 
 use crate::{
     raft::{
+        limits::DIAL_PAUSE,
         node::Inner,
         transport::{
             advertisements::moved,
-            visit::{VisitError, describe},
+            visit::{VisitError, announce, describe},
         },
     },
     seam::PeerTarget,
@@ -45,9 +49,30 @@ pub(in crate::raft) async fn run(node: Arc<Inner>) {
         sleep(FORM_INTERVAL).await;
     }
     node.profile.formation_waits.lock().clear();
+    let listed = &node.options.cluster.initial_members;
+    let announcements: Vec<_> = listed.iter().map(|address| keep_announcing(&node, address)).collect();
+    futures::future::join(join_all(announcements), keep_searching(&node)).await;
+}
+
+/// Calls `address` within every `Timings::called_within`, unless a connected member is there.
+async fn keep_announcing(node: &Inner, address: &str) {
+    loop {
+        let is_taken = node.hello.members().iter().any(|(id, member)| {
+            member.raft_address == address && (*id == node.options.node_id || node.peers.reachable(*id))
+        });
+        if !is_taken {
+            let call = announce(node.peers.connector(), PeerTarget::any_at(address));
+            // Often nothing runs there.
+            let _ = timeout(node.options.timings.connect, call).await;
+        }
+        sleep(DIAL_PAUSE.1).await;
+    }
+}
+
+async fn keep_searching(node: &Inner) {
     loop {
         sleep(SEARCH_INTERVAL).await;
-        find_moved_members(&node).await;
+        find_moved_members(node).await;
     }
 }
 

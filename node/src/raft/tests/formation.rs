@@ -20,7 +20,10 @@ use crate::{
         transport::{channel::Channel, wire::WIRE_VERSION},
     },
     seam::{Lane, PeerTarget},
-    storage::types::{Membership, NodeId, Payload},
+    storage::{
+        recover,
+        types::{Membership, NodeId, Payload},
+    },
 };
 
 fn refusal(error: AdminError) -> String {
@@ -144,6 +147,64 @@ async fn a_cluster_is_set_up_anew_under_the_same_ids_once_the_old_members_are_go
     }
     world.until("no old member calls any more", |world| world.node(1).estranged().is_none()).await;
     assert!(world.node(1).admin().init(soon(10)).await.unwrap().formed_now);
+}
+
+#[tokio::test(start_paused = true)]
+async fn empty_initial_members_form_no_cluster_until_the_member_that_lists_them_is_gone() {
+    let mut world = World::of(1).await;
+    world.kill(1).await;
+    world.initial_members = vec!["node-2:1".into(), "node-3:1".into()];
+    for id in 1..=3 {
+        world.start(id).await;
+    }
+    sleep(Duration::from_secs(20)).await;
+    let reason = world.node(2).0.report().await.cannot_form_because;
+    assert!(reason.contains("a member of an existing cluster lists it"), "{reason}");
+    world.kill(1).await;
+    world.until_status(3, "they form a cluster", |status| status.members.len() == 2).await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_majority_of_old_members_stops_when_it_meets_the_recovered_node() {
+    let mut world = World::of(3).await;
+    world.write(1, 7, 1).await.unwrap().unwrap();
+    for id in [2, 3] {
+        assert_eq!(world.read(id, Level::Linearizable, 7).await, Ok(Some(1)));
+    }
+    for id in [2, 3] {
+        world.kill(id).await;
+    }
+    world.node(1).stop().await;
+    let (storage, entry) = (world.storage(1), world.node(1).0.options.node.clone());
+    let survey = recover::survey(&storage).await.unwrap();
+    recover::recover(&world.host(1), &storage, &survey, entry).await.unwrap();
+    drop(storage);
+    world.kill(1).await;
+    for id in 1..=3 {
+        world.start(id).await;
+    }
+    for id in [2, 3] {
+        let has_left = |world: &World| world.node(id).failure().is_some_and(|why| why.contains("was recovered"));
+        world.until("the old member stops", has_left).await;
+    }
+    world.until_ready(1).await;
+    assert_eq!(world.read(1, Level::Linearizable, 7).await, Ok(Some(1)));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_node_reports_its_last_term_and_is_unfit_to_lead_without_its_audit_log() {
+    let world = World::of(1).await;
+    let (node, (failure, watched)) = (world.node(1), tokio::sync::watch::channel(None));
+    node.watch_audit(watched);
+    world.until_ready(1).await;
+    let report = node.0.report().await;
+    assert!(report.fit_to_lead);
+    assert_eq!(report.last_log_term, node.admin().status().await.unwrap().term);
+    node.set_low_disk(Some("the audit disk is nearly full".into()));
+    assert!(!node.0.report().await.fit_to_lead);
+    node.set_low_disk(None);
+    failure.send_replace(Some("no space left on device".to_owned()));
+    assert!(!node.0.report().await.fit_to_lead);
 }
 
 #[tokio::test(start_paused = true)]

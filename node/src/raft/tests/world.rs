@@ -100,6 +100,8 @@ pub struct World {
     pub lag_entries_max: Option<u64>,
     /// The longest election time-out; all other times follow from it.
     pub election_max: Duration,
+    /// `cluster.initial_members` of the nodes that start from now on.
+    pub initial_members: Vec<String>,
 }
 
 /// Makes the engines of a node.
@@ -150,6 +152,7 @@ impl World {
             on_threads: false,
             lag_entries_max: None,
             election_max: Duration::from_secs(1),
+            initial_members: Vec::new(),
         }
     }
 
@@ -252,6 +255,7 @@ impl World {
             incarnation: String::new(),
         };
         let mut options = RaftOptions::new("test", id, node, Timings::for_election_timeout(self.election_max));
+        options.cluster.initial_members.clone_from(&self.initial_members);
         options.log = self.log;
         options.time = self.time;
         options.audit_retention = self.audit_retention;

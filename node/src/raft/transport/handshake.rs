@@ -22,6 +22,7 @@ use alert_core::{mutants::Mutant, pb::RaftHello};
 use arc_swap::{ArcSwap, ArcSwapOption};
 use thiserror::Error;
 use tokio::{sync::watch, time::Instant};
+use tonic::{Status, metadata::MetadataValue};
 
 use super::{
     advertisements::Advertisements,
@@ -29,6 +30,9 @@ use super::{
     wire::{WIRE_VERSION, WIRE_VERSION_MAX, common_version},
 };
 use crate::storage::types::{LogId, Membership, Node, NodeId};
+
+/// Marks a refusal by the very data directory that the caller asked for, which has since been recovered without it.
+const SUPERSEDED: &str = "alertstore-superseded";
 
 /// Why two nodes do not talk.
 #[derive(Debug, Clone, PartialEq, Eq, Error)]
@@ -83,6 +87,11 @@ pub trait LogWitness: Send + Sync {
     /// The epoch of this node's state.
     fn epoch(&self) -> u64 {
         1
+    }
+
+    /// False until the first entry or snapshot is applied. Until then, the epoch means nothing.
+    fn has_state(&self) -> bool {
+        true
     }
 }
 
@@ -224,6 +233,25 @@ impl Hello {
     fn check_epoch(&self, hello: &RaftHello) -> Result<(), HelloError> {
         let is_earlier = hello.epoch.max(1) < self.epoch() && self.member(hello.node_id).is_none();
         if is_earlier { Err(HelloError::EarlierEpoch { node_id: hello.node_id }) } else { Ok(()) }
+    }
+
+    /// The response to a `hello` that [`Self::check_caller`] refused.
+    pub fn refusal(&self, hello: &RaftHello, error: &HelloError) -> Status {
+        let mut status = Status::permission_denied(error.to_string());
+        if matches!(error, HelloError::EarlierEpoch { .. }) && hello.to_incarnation == self.incarnation {
+            status.metadata_mut().insert(SUPERSEDED, MetadataValue::from_static("1"));
+        }
+        status
+    }
+
+    /// Leaves if a member refused what this node `said` because it was recovered. The old members could otherwise
+    /// elect a leader and serve beside it. A new member that is still installing its first snapshot stays.
+    pub fn note_refusal(&self, said: &RaftHello, status: &Status) {
+        if status.metadata().contains_key(SUPERSEDED)
+            && self.witness.get().is_some_and(|witness| witness.has_state() && witness.epoch() == said.epoch)
+        {
+            self.leave(&HelloError::EarlierEpoch { node_id: self.node_id });
+        }
     }
 
     fn held_by(&self, node_id: NodeId) -> u64 {
@@ -464,6 +492,16 @@ mod tests {
         let old = node(4, "four", &[(1, "one"), (4, "four")]).say(1, "one");
         assert_eq!(recovered.check_caller(&old, 4), Err(HelloError::EarlierEpoch { node_id: 4 }));
         assert_eq!(recovered.check_caller(&node(5, "five", &[]).say(1, "one"), 5), Ok(()), "a new member");
+
+        // The old member leaves, but only on the word of the data directory that it knows.
+        for (known_as, leaves) in [("one", true), ("another", false), ("", false)] {
+            let old = node(4, "four", &[(1, known_as), (4, "four")]);
+            old.set_witness(Known::of(9, 0));
+            let said = old.say(1, known_as);
+            let error = recovered.check_caller(&said, 4).unwrap_err();
+            old.note_refusal(&said, &recovered.refusal(&said, &error));
+            assert_eq!(old.is_put_back(), leaves, "{known_as}");
+        }
     }
 
     #[derive(Default)]

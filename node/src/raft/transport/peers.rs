@@ -334,6 +334,7 @@ impl Inner {
             let origin: Uri = format!("http://node-{node_id}").parse().expect("a name with a number is a URI");
             let said = self.hello.say(node_id, incarnation);
             let answer = client(channel.clone(), origin.clone()).hello(said.clone()).await;
+            let answer = answer.inspect_err(|status| self.hello.note_refusal(&said, status));
             let answer = answer.map_err(|status| status.message().to_owned())?.into_inner();
             self.hello.check_answer(&said, &answer).map_err(|error| error.to_string())?;
             let wire_version = super::handshake::wire_version(&answer).map_err(|error| error.to_string())?;

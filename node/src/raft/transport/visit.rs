@@ -28,6 +28,12 @@ pub async fn describe(connector: &dyn Connector, target: PeerTarget) -> Result<N
     visit(connector, target, |mut client| async move { client.describe(DescribeRequest::default()).await }).await
 }
 
+/// Tells a node that the caller is a member of a cluster, so that it forms no other.
+pub async fn announce(connector: &dyn Connector, target: PeerTarget) -> Result<(), VisitError> {
+    let request = DescribeRequest { from_member: true };
+    visit(connector, target, |mut client| async move { client.describe(request).await }).await.map(drop)
+}
+
 /// Tells an empty node whether to ask for promotion.
 pub async fn enrol(connector: &dyn Connector, target: PeerTarget, request: EnrolRequest) -> Result<(), VisitError> {
     visit(connector, target, |mut client| async move { client.enrol(request).await }).await.map(drop)
