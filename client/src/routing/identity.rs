@@ -2,9 +2,14 @@
 //!
 //! The client adopts a cluster once most seeds name it, or once every seed was tried and those that responded agree.
 //! Otherwise calls fail, because any choice might be the empty cluster that someone formed by mistake. After that,
-//! nodes of other clusters get no calls and their responses are discarded.
+//! nodes of other clusters get no calls and their responses are discarded. A cluster that most seeds have never
+//! named is used only while no seed names another.
 
-use std::{collections::BTreeSet, sync::Arc, time::Duration};
+use std::{
+    collections::BTreeSet,
+    sync::{Arc, atomic::Ordering},
+    time::Duration,
+};
 
 use alert_proto::v1 as pb;
 use tokio::time::timeout;
@@ -36,12 +41,19 @@ pub(crate) fn is_same_cluster(one: &pb::Topology, other: &pb::Topology) -> bool 
 
 type Answer<'a> = (&'a str, Arc<pb::Topology>);
 
-/// The verdict on the `answers` of `seeds` seeds, and the cluster to adopt unless one is `known`.
+/// True if most of `seeds` seeds name `cluster`.
+fn has_majority(answers: &[Answer<'_>], seeds: usize, cluster: &pb::Topology) -> bool {
+    2 * answers.iter().filter(|(_, said)| is_same_cluster(cluster, said)).count() > seeds
+}
+
+/// The verdict on the `answers` of `seeds` seeds, and the cluster to adopt unless one is `known`. `had_majority`: most
+/// seeds have named the known cluster before.
 fn judge<'a>(
     answers: &'a [Answer<'_>],
     seeds: usize,
     all_tried: bool,
     known: Option<&pb::Topology>,
+    had_majority: bool,
 ) -> (Seeds, Option<&'a pb::Topology>) {
     let of = |cluster: &pb::Topology, is_in: bool| -> Vec<&str> {
         answers.iter().filter(|(_, said)| is_same_cluster(cluster, said) == is_in).map(|(seed, _)| *seed).collect()
@@ -54,7 +66,8 @@ fn judge<'a>(
     };
     if let Some(known) = known {
         let others = of(known, false);
-        let is_outvoted = 2 * others.len() > seeds;
+        let is_confirmed = had_majority || has_majority(answers, seeds, known);
+        let is_outvoted = if is_confirmed { 2 * others.len() > seeds } else { !others.is_empty() };
         return (
             if is_outvoted { disagree(others, "the cluster that this client used".into()) } else { Seeds::Agree },
             None,
@@ -83,7 +96,11 @@ impl Routing {
             let all_tried = said.iter().all(|(_, said)| !matches!(said, Said::NotTried));
             let answers = said.into_iter().filter_map(|(seed, said)| Some((seed, said.topology()?)));
             let answers: Vec<Answer> = answers.filter(|(seed, said)| self.check_cluster(seed, said).is_ok()).collect();
-            let (now, adopted) = judge(&answers, seeds.len(), all_tried, self.view().topology());
+            let (view, had_majority) = (self.view(), self.had_seed_majority.load(Ordering::Relaxed));
+            let (now, adopted) = judge(&answers, seeds.len(), all_tried, view.topology(), had_majority);
+            if view.topology().or(adopted).is_some_and(|cluster| has_majority(&answers, seeds.len(), cluster)) {
+                self.had_seed_majority.store(true, Ordering::Relaxed);
+            }
             for (_, said) in answers.iter().filter(|(_, said)| adopted.is_some_and(|one| is_same_cluster(one, said))) {
                 self.adopt((**said).clone());
             }
@@ -158,7 +175,7 @@ mod tests {
     fn a_cluster_is_adopted_by_a_majority_of_the_seeds_or_by_all_that_respond() {
         let (stray, real, grown) = (("a", cluster(&[9])), ("b", cluster(&[1, 2])), ("c", cluster(&[1, 2, 3])));
         let verdict = |answers: &[Answer], all_tried, known: Option<&pb::Topology>| {
-            let (seeds, adopted) = judge(answers, 3, all_tried, known);
+            let (seeds, adopted) = judge(answers, 3, all_tried, known, true);
             (seeds, adopted.map(|adopted| adopted.lineage[0]))
         };
         let all = [stray.clone(), real.clone(), grown];
@@ -169,7 +186,11 @@ mod tests {
         assert!(matches!(verdict(&all[..2], true, None), (Seeds::Disagree(_), None)));
         assert_eq!(verdict(&all[..2], true, Some(&real.1)), (Seeds::Agree, None), "a running client stays");
         assert!(matches!(verdict(&all, true, Some(&stray.1)), (Seeds::Disagree(_), None)), "unless it is outvoted");
+        let unconfirmed = |answers: &[Answer], known: &pb::Topology| judge(answers, 3, true, Some(known), false).0;
+        assert_eq!(unconfirmed(&all[..1], &stray.1), Seeds::Agree);
+        assert!(matches!(unconfirmed(&all[..2], &stray.1), Seeds::Disagree(_)), "a slow seed contradicts the only one");
+        assert_eq!(unconfirmed(&all, &real.1), Seeds::Agree, "a majority settles it");
         let old_release = [real, ("c", cluster(&[]))];
-        assert_eq!(judge(&old_release, 3, false, None).0, Seeds::Agree);
+        assert_eq!(judge(&old_release, 3, false, None, false).0, Seeds::Agree);
     }
 }

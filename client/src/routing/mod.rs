@@ -69,6 +69,8 @@ pub(crate) struct Routing {
     nodes: Mutex<BTreeMap<String, Arc<Node>>>,
     view: watch::Sender<Arc<TopologyView>>,
     seeds: watch::Sender<Seeds>,
+    /// Set once most seeds have named the adopted cluster.
+    had_seed_majority: AtomicBool,
     refresh: Notify,
     /// Why the last look at a node found no cluster.
     failed_look: Mutex<Option<Error>>,
@@ -87,6 +89,7 @@ impl Routing {
             nodes: Mutex::new(BTreeMap::new()),
             view: watch::Sender::new(Arc::new(TopologyView::default())),
             seeds: watch::Sender::default(),
+            had_seed_majority: AtomicBool::new(false),
             refresh: Notify::new(),
             failed_look: Mutex::new(None),
             used_at: Mutex::new(Instant::now()),
