@@ -43,6 +43,14 @@ fn sync(desk: &Desk, source: &str, arguments: &[&str], code: i32, counts: Value)
     assert_eq!((ran.code, Value::from(report)), (code, counts), "{ran:?}");
 }
 
+/// A FollowTheMoney person whose passport number is its id.
+fn entity(id: &str, referents: &[&str], last_seen: &str) -> String {
+    let properties = json!({ "name": ["Odmar Voskrellin"], "passportNumber": [id] });
+    json!({ "id": id, "schema": "Person", "properties": properties, "referents": referents, "last_seen": last_seen })
+        .to_string()
+        + "\n"
+}
+
 /// The best candidate for a number, or null.
 fn found(desk: &Desk, number: &str) -> Value {
     officer(desk, &["search", "number", number, "-o", "json"]).json()["sources"][0]["candidates"][0].clone()
@@ -126,6 +134,20 @@ async fn every_format_is_stored_under_any_source_name() {
     sync(desk, "I", &[&file], 5, json!({ "added": 1, "rejected": 1 }));
     bureau(desk, &["get", found(desk, &plain::passport(1))["alertId"].as_str().unwrap()]).shows(&["unknown-country"]);
     assert_eq!(found(desk, &plain::passport(2)), Value::Null);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_entry_that_returns_after_a_merge_gets_its_own_alert() {
+    let cluster = cluster().await;
+    let desk = &Desk::new(&cluster);
+    let (old, merged, day) = ("ZX0000101", "ZX0000202", "2026-08-04");
+    sync(desk, "A", &[&desk.file("1", entity(old, &[], day))], 0, json!({ "added": 1 }));
+    sync(desk, "A", &[&desk.file("2", entity(merged, &[old], day))], 0, json!({ "updated": 1 }));
+    let both = desk.file("3", entity(old, &[], day) + &entity(merged, &[], day));
+    sync(desk, "A", &[&both], 0, json!({ "revived": 1, "unchanged": 1 }));
+    for reference in [old, merged] {
+        assert_eq!(found(desk, reference)["source"]["reference"], reference);
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]

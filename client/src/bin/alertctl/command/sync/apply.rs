@@ -1,10 +1,6 @@
 //! Writes the difference. Entries go through the import stream; the few that it cannot write get a call of their own.
 
-use std::{
-    collections::{HashMap, HashSet},
-    fs::File,
-    io,
-};
+use std::{collections::HashSet, fs::File, io};
 
 use alert_client::{Error, Timestamp, pb, present};
 use alert_formats::lists::Destination;
@@ -57,7 +53,6 @@ struct Writer<'a> {
     destination: &'a Destination,
     list: &'a List,
     plan: &'a Plan,
-    by_id: HashMap<&'a str, &'a Held>,
 }
 
 /// The change and the alert's id, or the reason for the rejection.
@@ -70,8 +65,7 @@ pub async fn apply(
     plan: &Plan,
     report: &mut Report,
 ) -> Result<(), Failure> {
-    let by_id = plan.held.iter().map(|held| (held.id.as_str(), held)).collect();
-    let written = Writer { app, destination, list, plan, by_id }.write_all(report).await?;
+    let written = Writer { app, destination, list, plan }.write_all(report).await?;
 
     // An import of a foreign alert has started a new period already.
     let due = plan.due.iter().map(|index| &plan.held[*index]);
@@ -156,7 +150,7 @@ impl<'a> Writer<'a> {
             while let Some(outcome) = StreamExt::next(&mut outcomes).await.transpose()? {
                 let write =
                     *streamed.get(outcome.line as usize).ok_or_else(|| Failure::failed("unknown import line"))?;
-                match self.imported(outcome) {
+                match self.imported(write, outcome) {
                     Ok(written) => settle(write, Ok(written)),
                     Err(call) => singles.push((write, call)),
                 }
@@ -175,13 +169,15 @@ impl<'a> Writer<'a> {
     }
 
     /// The change that an import made, or else the call to try next.
-    fn imported(&self, outcome: pb::ImportOutcome) -> Result<(Change, String), Call<'a>> {
+    fn imported(&self, write: Write, outcome: pb::ImportOutcome) -> Result<(Change, String), Call<'a>> {
         let has_expired = |fault: &pb::Fault| fault.code == "INVALID" && fault.field_path.ends_with("core.source");
         match outcome.status() {
             pb::ImportStatus::Created => Ok((Change::Added, outcome.alert_id)),
             pb::ImportStatus::Updated => Ok((Change::Updated, outcome.alert_id)),
             pb::ImportStatus::Unchanged => {
-                Err(self.by_id.get(&*outcome.alert_id).map_or(Call::Create, |it| Call::Update(it)))
+                // A former reference still leads to the renamed alert, which now belongs to another entry.
+                let own = write.held.map(|held| &self.plan.held[held]).filter(|held| held.id == outcome.alert_id);
+                Err(own.map_or(Call::Create, Call::Update))
             }
             _ if outcome.faults.iter().any(has_expired) => Err(Call::Create),
             _ => Err(Call::Import),
@@ -197,7 +193,7 @@ impl<'a> Writer<'a> {
                     let line = pb::ImportLine { line: 0, alert: Some(alert.clone()) };
                     let outcome = StreamExt::next(&mut self.app.client.import(stream::iter([line]))).await;
                     let outcome = outcome.ok_or_else(|| Failure::failed("the cluster ended the import early"))??;
-                    match self.imported(outcome.clone()) {
+                    match self.imported(write, outcome.clone()) {
                         Ok(written) => return Ok(Ok(written)),
                         Err(Call::Import) => outcome.faults,
                         Err(next) => {
