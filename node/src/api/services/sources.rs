@@ -87,7 +87,9 @@ impl Operate for pb::ListSourcesRequest {
         for record in reading.rules.sources() {
             let is_own = caller.role == Role::Bureau && caller.authority == record.authority;
             if is_own || matches!(caller.role, Role::Policy | Role::Operator) || api.relies_on(&reading, record)? {
-                sources.push(to_proto(record, reading.now_ms));
+                // The counts include alerts that other callers may not see.
+                let with_counts = is_own || caller.role == Role::Policy;
+                sources.push(to_proto(record, reading.now_ms, with_counts));
             }
         }
         let is_enabled = read_command_level(&*reading.handle.view)? >= SOURCE_RECORDS_LEVEL;
@@ -96,8 +98,9 @@ impl Operate for pb::ListSourcesRequest {
     }
 }
 
-fn to_proto(record: &SourceRecord, now_ms: u64) -> pb::SourceRecord {
+fn to_proto(record: &SourceRecord, now_ms: u64, with_counts: bool) -> pb::SourceRecord {
     let SourceSync { list_date_ms, entries, rejected } = record.sync;
+    let (entries, rejected) = if with_counts { (entries, rejected) } else { (0, 0) };
     pb::SourceRecord {
         source: record.system.clone(),
         authority: record.authority.clone(),

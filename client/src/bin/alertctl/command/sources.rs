@@ -77,6 +77,8 @@ pub fn day(time: &prost_types::Timestamp) -> String {
 
 fn row(record: &pb::SourceRecord) -> [String; 9] {
     let (sync, synced_at) = (record.last_sync.unwrap_or_default(), record.synced_at.unwrap_or_default());
+    // The store sends zeros to a caller that may not see the counts.
+    let count = |count: u64| if sync.entries == 0 { "-".to_owned() } else { count.to_string() };
     [
         record.source.clone(),
         record.authority.clone(),
@@ -85,8 +87,8 @@ fn row(record: &pb::SourceRecord) -> [String; 9] {
         present::time(&synced_at),
         age(Timestamp::now().as_second().saturating_sub(synced_at.seconds)),
         record.max_age.map_or("never".to_owned(), |max| age(max.seconds)),
-        sync.entries.to_string(),
-        sync.rejected.to_string(),
+        count(sync.entries),
+        count(sync.rejected),
     ]
 }
 
