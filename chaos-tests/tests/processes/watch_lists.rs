@@ -1,6 +1,9 @@
 //! `alertctl sync`, `sources`, `screen`, `certify` and `withdraw` against a real node.
 
-use std::fs;
+use std::{
+    fs,
+    time::{Duration, SystemTime},
+};
 
 use alert_client::json;
 use alert_harness::process::{LocalCluster, wait_until};
@@ -148,6 +151,27 @@ async fn an_entry_that_returns_after_a_merge_gets_its_own_alert() {
     for reference in [old, merged] {
         assert_eq!(found(desk, reference)["source"]["reference"], reference);
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_expired_alert_is_revived_only_on_request() {
+    let cluster = cluster().await;
+    let desk = &Desk::new(&cluster);
+    let file = |expiry: Option<SystemTime>| {
+        let mut alert = plain::person(1, "R1".to_owned());
+        alert.core.as_mut().unwrap().requested_expiry = expiry.map(Into::into);
+        desk.file("alerts", json::to_string(&alert))
+    };
+    let adds = |arguments: &[&str]| {
+        (bureau(desk, &[&["sync", "--source", "A"], arguments].concat()).json()["added"] == 1).then_some(())
+    };
+    let is_added = async || Ok(adds(&[&file(Some(SystemTime::now() + Duration::from_secs(3)))]));
+    wait_until("a short-lived alert is added", LIMIT, is_added).await.unwrap();
+    let lasting = file(None);
+    wait_until("it has expired", LIMIT, async || Ok(adds(&[&lasting, "--dry-run"]))).await.unwrap();
+    sync(desk, "A", &[&lasting], 5, json!({ "rejected": 1 }));
+    assert_eq!(found(desk, &plain::passport(1)), Value::Null);
+    sync(desk, "A", &[&lasting, "--revive-expired"], 0, json!({ "revived": 1 }));
 }
 
 #[tokio::test(flavor = "multi_thread")]

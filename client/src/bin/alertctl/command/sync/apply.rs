@@ -44,6 +44,8 @@ enum Call<'a> {
     Import,
     /// An import does not revive an alert that has ended.
     Create,
+    /// As `Create`, but the alert has expired. Its restrictions still apply, and only the store can read them.
+    CreateExpired,
     /// An import changes neither a reference, nor content whose source version is the same.
     Update(&'a Held),
 }
@@ -53,6 +55,7 @@ struct Writer<'a> {
     destination: &'a Destination,
     list: &'a List,
     plan: &'a Plan,
+    revive_expired: bool,
 }
 
 /// The change and the alert's id, or the reason for the rejection.
@@ -63,9 +66,10 @@ pub async fn apply(
     destination: &Destination,
     list: &List,
     plan: &Plan,
+    revive_expired: bool,
     report: &mut Report,
 ) -> Result<(), Failure> {
-    let written = Writer { app, destination, list, plan }.write_all(report).await?;
+    let written = Writer { app, destination, list, plan, revive_expired }.write_all(report).await?;
 
     // An import of a foreign alert has started a new period already.
     let due = plan.due.iter().map(|index| &plan.held[*index]);
@@ -179,7 +183,7 @@ impl<'a> Writer<'a> {
                 let own = write.held.map(|held| &self.plan.held[held]).filter(|held| held.id == outcome.alert_id);
                 Err(own.map_or(Call::Create, Call::Update))
             }
-            _ if outcome.faults.iter().any(has_expired) => Err(Call::Create),
+            _ if outcome.faults.iter().any(has_expired) => Err(Call::CreateExpired),
             _ => Err(Call::Import),
         }
     }
@@ -202,17 +206,28 @@ impl<'a> Writer<'a> {
                         }
                     }
                 }
-                Call::Create if alert.lifecycle.as_ref().is_some_and(|it| !it.restrictions.is_empty()) => {
+                Call::CreateExpired if !self.revive_expired => {
+                    return Ok(Err("its alert has expired, and a new one would lack its restrictions: raise its \
+                                   source version to keep them, or pass --revive-expired to drop them"
+                        .into()));
+                }
+                Call::Create | Call::CreateExpired
+                    if alert.lifecycle.as_ref().is_some_and(|it| !it.restrictions.is_empty()) =>
+                {
                     return Ok(
                         Err("its alert has ended; to revive it with its restrictions, raise its version".into()),
                     );
                 }
-                Call::Create => match rejection(self.app.client.create(pb::CreateRequest::new(alert.clone())).await)? {
-                    Ok(response) => return Ok(Ok((Change::Revived, response.alert_id))),
-                    // An import line that was resent after a lost response has created it.
-                    Err(error) if error.code == "DUPLICATE_SOURCE" => return Ok(Ok((Change::Added, String::new()))),
-                    Err(error) => faults_of(&error),
-                },
+                Call::Create | Call::CreateExpired => {
+                    match rejection(self.app.client.create(pb::CreateRequest::new(alert.clone())).await)? {
+                        Ok(response) => return Ok(Ok((Change::Revived, response.alert_id))),
+                        // An import line that was resent after a lost response has created it.
+                        Err(error) if error.code == "DUPLICATE_SOURCE" => {
+                            return Ok(Ok((Change::Added, String::new())));
+                        }
+                        Err(error) => faults_of(&error),
+                    }
+                }
                 Call::Update(held) => match rejection(self.update(held, alert.clone()).await)? {
                     Ok(id) => return Ok(Ok((Change::Updated, id))),
                     Err(error) => faults_of(&error),

@@ -58,6 +58,9 @@ pub struct Sync {
     /// Accept a list that is older than the one in the store.
     #[arg(long)]
     allow_older: bool,
+    /// Make new alerts for entries whose alerts have expired. They lack the old alerts' restrictions.
+    #[arg(long)]
+    revive_expired: bool,
     #[command(flatten)]
     tables: Tables,
 }
@@ -112,7 +115,9 @@ pub async fn run(app: &App, arguments: Sync) -> Result<Exit, Failure> {
 
     if arguments.dry_run {
         report.predict(&list, &plan);
-    } else if let Err(failure) = apply::apply(app, &destination, &list, &plan, &mut report).await {
+    } else if let Err(failure) =
+        apply::apply(app, &destination, &list, &plan, arguments.revive_expired, &mut report).await
+    {
         let exit = if failure.exit == Exit::Unknown { Exit::Unavailable } else { failure.exit };
         return Err(Failure {
             exit,
