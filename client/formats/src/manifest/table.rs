@@ -1,5 +1,7 @@
 //! A passenger list as CSV or a workbook, with a header row. It knows the column names of `import`, and a few more.
 
+use std::collections::BTreeMap;
+
 use alert_base::time::CivilDate;
 
 use super::{Manifest, Role, Traveller};
@@ -52,14 +54,30 @@ fn meaning(header: &str) -> Option<Meaning> {
     })
 }
 
+fn letters(header: &str) -> String {
+    header.to_lowercase().chars().filter(char::is_ascii_alphabetic).collect()
+}
+
+fn names_a_document(key: &str) -> bool {
+    ["passport", "doc", "visa", "card", "permit", "licen", "nationalid"].iter().any(|word| key.contains(word))
+        || key.starts_with("td")
+        || key.starts_with("id")
+}
+
+/// True if an unrecognised column may hold document numbers.
+fn may_hold_documents(header: &str) -> bool {
+    let key = letters(header);
+    names_a_document(&key) && !["date", "expir", "valid", "boarding"].iter().any(|word| key.contains(word))
+}
+
 /// Recognises headers such as "Visa no", "SecondPassportNumber" or "Passenger name".
 fn by_words(header: &str) -> Option<Meaning> {
-    let key: String = header.to_lowercase().chars().filter(char::is_ascii_alphabetic).collect();
+    let key = letters(header);
     let has = |words: &[&str]| words.iter().any(|word| key.contains(word));
-    let is_document =
-        has(&["passport", "doc", "visa", "card", "permit"]) || key.starts_with("td") || key.starts_with("id");
-    let is_number =
-        has(&["number"]) || ["no", "nr", "num", "passport", "visa", "document"].iter().any(|end| key.ends_with(end));
+    let is_document = names_a_document(&key);
+    let is_number = has(&["number"])
+        || ["no", "nr", "num", "passport", "visa", "document"].iter().any(|end| key.ends_with(end))
+        || key.ends_with("id") && !has(&["valid", "paid", "void"]);
     let person = ["passenger", "traveller", "traveler", "pax", "crew"].iter().find_map(|word| key.strip_prefix(word));
     Some(match &*key {
         _ if header.len() > 40 || header.contains([',', ';', '\t', '|']) => return None,
@@ -167,21 +185,32 @@ pub(super) fn document(traveller: &mut Traveller, cell: &Cell, kind: Option<&'st
 pub(super) fn read(table: &mut Table, today: CivilDate, manifest: &mut Manifest) -> Result<bool, Error> {
     let mut header: Option<Header> = None;
     let mut unread = Vec::new();
+    // The first row of each sheet that has had no header so far.
+    let mut headerless = BTreeMap::new();
     table.read(
         |text| meaning(text).is_some(),
         |row| {
             let current = header.as_ref().filter(|header| header.row.place.sheet == row.place.sheet);
+            if current.is_none() && !row.cells.is_empty() {
+                headerless.entry(row.place.sheet.clone()).or_insert_with(|| row.place.to_string());
+            }
             // A traveller's surname may be "Name" or "Last", so a later header needs several known columns.
             let is_header =
                 |new: &Header| current.is_none_or(|old| new.columns.len() > 2 || new.row.cells == old.row.cells);
             match (Header::new(&row).filter(is_header), current) {
                 (Some(new), _) => {
                     for cell in row.cells.iter().filter(|cell| meaning(&cell.text).is_none()) {
-                        let warning = format!("the column {} is not searched", quoted(&cell.text));
-                        if manifest.warnings.len() < NOTES_MAX && !manifest.warnings.contains(&warning) {
-                            manifest.warnings.push(warning);
+                        let note = format!("the column {} is not searched", quoted(&cell.text));
+                        let notes = if may_hold_documents(&cell.text) {
+                            &mut manifest.problems
+                        } else {
+                            &mut manifest.warnings
+                        };
+                        if notes.len() < NOTES_MAX && !notes.contains(&note) {
+                            notes.push(note);
                         }
                     }
+                    headerless.remove(&row.place.sheet);
                     header = Some(new);
                 }
                 (None, Some(current)) => manifest.add(current.traveller(&row, today))?,
@@ -195,6 +224,8 @@ pub(super) fn read(table: &mut Table, today: CivilDate, manifest: &mut Manifest)
     )?;
     if header.is_some() {
         manifest.problems.append(&mut unread);
+        let places = headerless.into_values().take(NOTES_MAX);
+        manifest.problems.extend(places.map(|place| format!("{place}: the sheet has no header, so it was not read")));
     }
     Ok(header.is_some())
 }

@@ -118,6 +118,28 @@ fn a_table_is_read_by_its_headers() {
 }
 
 #[test]
+fn an_unread_sheet_or_document_column_is_a_problem() {
+    let first = || ("One", sheet(&["Operator|Invented Air", "Surname|Forenames", "Voskrellin|Odmar"]));
+    assert!(is_whole(&read(workbook(&[first(), ("Two", sheet(&[]))]))));
+    for row in ["Thawzelin|Anwe", "Anwe Thawzelin", "Thawzelin|Anwe|Flight ZZ417"] {
+        let list = read(workbook(&[first(), ("Two", sheet(&[row]))]));
+        assert_has(&list.problems[0], "the sheet has no header");
+        assert_eq!(list.travellers.len(), 1);
+    }
+    let with = |column: &str| read(format!("Surname,Forenames,{column}\nVoskrellin,Odmar,ZX0000552\n"));
+    for column in ["Document ID", "Passport ID", "ID", "National ID"] {
+        let list = with(column);
+        assert!(is_whole(&list), "{list:?}");
+        assert_eq!(list.travellers[0].documents[0].number, "ZX0000552", "{column}");
+    }
+    for column in ["Passport details", "Travel doc"] {
+        assert_has(&with(column).problems[0], "is not searched");
+    }
+    let list = with("Passport valid");
+    assert!(is_whole(&list) && list.travellers[0].documents.is_empty(), "{list:?}");
+}
+
+#[test]
 fn a_report_needs_its_markers_and_right_totals() {
     let report = |last: &str| {
         let rows =
