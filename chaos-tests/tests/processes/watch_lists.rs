@@ -128,6 +128,9 @@ async fn every_format_is_stored_under_any_source_name() {
     sync(desk, "H", &[&cars("1,AB12CDE,GB\n2,XY34ZZZ,Narnia\n"), set[0], set[1]], 0, json!({ "added": 2 }));
     sync(desk, "H", &[&cars("2,XY34ZZZ,Narnia\n"), set[0], set[1]], 0, json!({ "cancelled": 1, "unchanged": 1 }));
     sync(desk, "H", &[&cars("1,AB12CDE,GB\n2,XY34ZZZ,FR\n"), set[0], set[1]], 0, json!({ "revived": 1, "updated": 1 }));
+    let book = sample("tables/two-sheets.xlsx");
+    sync(desk, "J", &[&book, set[0], set[1]], 0, json!({ "added": 2 }));
+    sync(desk, "J", &[&book, set[0], set[1], "--sheet=North", "--yes"], 5, json!({ "kept": 1, "unchanged": 1 }));
 
     // A bad country costs that field. A bad handling code costs the alert, which must not be shown more widely.
     let mut alerts = [1, 2].map(|number| plain::person(number, format!("R{number}")));

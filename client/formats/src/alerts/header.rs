@@ -18,7 +18,8 @@ impl Options {
         self.ignored.iter().any(|name| is_same(name, header))
     }
 
-    pub(super) fn selects(&self, sheet: &str) -> bool {
+    /// True if the sheet with this name is read.
+    pub fn selects(&self, sheet: &str) -> bool {
         self.sheets.is_empty() || self.sheets.iter().any(|name| is_same(name, sheet))
     }
 }

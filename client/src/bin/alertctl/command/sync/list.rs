@@ -260,8 +260,8 @@ impl Builder<'_> {
                 if table.ends_in_short_row(|header| Column::find(header).is_some())? {
                     return Err(Error::Invalid("the last row has too few cells: the file is truncated".to_owned()));
                 }
-                if !given.sheets.is_empty() && table.sheets().len() > given.sheets.len() {
-                    self.report.warn("note", format_args!("the alerts of the sheets that are not read count as gone"));
+                if table.sheets().iter().any(|sheet| !given.selects(&sheet.name)) {
+                    self.list.partial = Some("--sheet leaves out sheets, which may list other alerts".to_owned());
                 }
                 alerts::read_leniently(&mut table, &options, |place, row, dropped| {
                     let mut record = Record::from_row(place, row);
