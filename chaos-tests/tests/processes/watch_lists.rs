@@ -178,6 +178,19 @@ async fn an_expired_alert_is_revived_only_on_request() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn an_earlier_export_of_the_day_or_an_undated_delta_removes_nothing() {
+    let cluster = cluster().await;
+    let desk = &Desk::new(&cluster);
+    let evening = ["ZX0000101", "ZX0000202"].map(|id| entity(id, &[], "2026-08-04T18:00:00")).concat();
+    sync(desk, "A", &[&desk.file("evening", evening)], 0, json!({ "added": 2 }));
+    let morning = desk.file("morning", entity("ZX0000101", &[], "2026-08-04T06:00:00"));
+    desk.refused("bureau", &["sync", "--source", "A", &morning, "--purpose", "alert-management"], 5, "is older than");
+    let delta = desk.file("delta", json!({ "op": "DEL", "entity": { "id": "ZX0000202" } }).to_string());
+    sync(desk, "A", &[&delta], 5, json!({ "kept": 1 }));
+    sync(desk, "A", &[&delta, "--list-date", "2026-08-05"], 0, json!({ "cancelled": 1 }));
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_flight_is_screened_and_a_certificate_changes_the_action() {
     let cluster = cluster().await;
     let desk = &Desk::new(&cluster);

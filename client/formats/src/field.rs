@@ -91,6 +91,12 @@ pub(crate) fn date(text: &str) -> Option<pb::PartialDate> {
     iso.unwrap_or(text).parse().ok()
 }
 
+/// An ISO time, in UTC unless it has an offset, or else the start of the day that [`date`] reads.
+pub(crate) fn time(text: &str) -> Option<prost_types::Timestamp> {
+    let day = date(text)?.start_of_day()?;
+    Some(text.trim().parse().unwrap_or(day))
+}
+
 /// True if the date exists, and somebody can have been born on it.
 pub(crate) fn is_birth_date(date: &pb::PartialDate, today: CivilDate) -> bool {
     let days = date.month.map_or(Some(31), |month| days_in_month(date.year, month));

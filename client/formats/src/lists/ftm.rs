@@ -8,7 +8,7 @@ use std::{
 };
 
 use alert_base::time::CivilDate;
-use alert_proto::v1 as pb;
+use prost_types::Timestamp;
 use serde_json::Value;
 
 use super::{
@@ -36,8 +36,8 @@ fn entity(line: &Value) -> &Value {
     if line.get("op").is_some() { &line["entity"] } else { line }
 }
 
-/// Also returns the newest day on which the publisher saw an entity.
-pub(super) fn read(file: Stream, today: CivilDate, visit: Visit) -> Result<(Format, Option<pb::PartialDate>), Error> {
+/// Also returns the latest time at which the publisher saw an entity.
+pub(super) fn read(file: Stream, today: CivilDate, visit: Visit) -> Result<(Format, Option<Timestamp>), Error> {
     let mut copy = tempfile::tempfile()?;
     if io::copy(&mut file.take(LIST_BYTES_MAX + 1), &mut copy)? > LIST_BYTES_MAX {
         return Err(too_large());
@@ -83,7 +83,7 @@ pub(super) fn read(file: Stream, today: CivilDate, visit: Visit) -> Result<(Form
         let mut holders = attached.into_iter().filter(|(_, attached)| !attached.documents.is_empty());
         holders.try_for_each(|(holder, attached)| visit(Item::Documents(holder, attached.documents)))?;
     }
-    Ok((format, field::date(&last_seen)))
+    Ok((format, field::time(&last_seen)))
 }
 
 fn subject(schema: &str) -> Option<Subject> {

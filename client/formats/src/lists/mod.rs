@@ -16,7 +16,7 @@ mod xml;
 use std::{fmt, io::Read};
 
 use alert_base::time::CivilDate;
-use alert_proto::v1 as pb;
+use prost_types::Timestamp;
 
 pub use self::{
     alert::Destination,
@@ -84,8 +84,8 @@ pub enum Item {
 pub struct Summary {
     /// `None` if no file was a published list.
     pub format: Option<Format>,
-    /// The publisher's date. Of several files, the oldest.
-    pub date: Option<pb::PartialDate>,
+    /// The publisher's date, with the time of day if it gives one. Of several files, the oldest.
+    pub date: Option<Timestamp>,
     /// Why the files hold only a part of the list.
     pub partial: Option<String>,
 }
@@ -151,8 +151,8 @@ impl Reader {
         if let Some(earlier) = self.summary.format.replace(format).filter(|earlier| *earlier != format) {
             return Err(Error::Invalid(format!("its format is {format}, but an earlier file's is {earlier}")));
         }
-        let dates = self.summary.date.into_iter().chain(date.filter(|date| date.start_of_day().is_some()));
-        self.summary.date = dates.min_by_key(|date| (date.year, date.month, date.day));
+        let dates = self.summary.date.into_iter().chain(date);
+        self.summary.date = dates.min_by_key(|date| date.seconds);
         Ok(None)
     }
 

@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 
 use alert_base::time::CivilDate;
-use alert_proto::v1 as pb;
+use prost_types::Timestamp;
 
 use super::{
     Entry, Item, Listing, NameKind, Subject, Visit,
@@ -62,11 +62,11 @@ fn finish(mut entry: Entry, place: impl std::fmt::Display) -> Item {
 }
 
 /// Returns the list's date.
-pub(super) fn read_xml(xml: &mut Document, today: CivilDate, visit: Visit) -> Result<Option<pb::PartialDate>, Error> {
+pub(super) fn read_xml(xml: &mut Document, today: CivilDate, visit: Visit) -> Result<Option<Timestamp>, Error> {
     let (mut date, mut count) = (None, 0);
     while let Some(element) = xml.next(&["DateGenerated", "Designation"])? {
         if element.name == "DateGenerated" {
-            date = element.text.split_whitespace().next().and_then(field::date);
+            date = element.text.split_whitespace().next().and_then(field::time);
         } else {
             count += 1;
             visit(finish(designation(&element, today), format_args!("designation {count}")))?;
@@ -158,7 +158,7 @@ impl Header {
 fn rows(
     table: &mut Table,
     mut visit: impl FnMut(&Header, &Row) -> Result<(), Error>,
-) -> Result<Option<pb::PartialDate>, Error> {
+) -> Result<Option<Timestamp>, Error> {
     let (mut header, mut date, mut width) = (None, None, None);
     table.read(is_column, |row| {
         if is_header(&row) {
@@ -170,7 +170,7 @@ fn rows(
             }
             visit(header, &row)?;
         } else if let Some((_, text)) = row.text(0).split_once("Date:") {
-            date = field::date(text);
+            date = field::time(text);
         }
         Ok(())
     })?;
@@ -179,7 +179,7 @@ fn rows(
 
 /// Reads the table twice. The first pass counts the rows of each entry, so that the second holds only the entries whose
 /// rows have not ended.
-pub(super) fn read_table(table: &mut Table, today: CivilDate, visit: Visit) -> Result<Option<pb::PartialDate>, Error> {
+pub(super) fn read_table(table: &mut Table, today: CivilDate, visit: Visit) -> Result<Option<Timestamp>, Error> {
     let mut rows_left: HashMap<String, usize> = HashMap::new();
     rows(table, |header, row| {
         *rows_left.entry(header.text(row, "uniqueid").to_owned()).or_default() += 1;

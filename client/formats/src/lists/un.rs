@@ -2,6 +2,7 @@
 
 use alert_base::time::CivilDate;
 use alert_proto::v1 as pb;
+use prost_types::Timestamp;
 
 use super::{
     Entry, Listing, NameKind, Subject, Visit,
@@ -10,13 +11,13 @@ use super::{
 use crate::{Error, field};
 
 /// Returns the list's date.
-pub(super) fn read(xml: &mut Document, today: CivilDate, visit: Visit) -> Result<Option<pb::PartialDate>, Error> {
+pub(super) fn read(xml: &mut Document, today: CivilDate, visit: Visit) -> Result<Option<Timestamp>, Error> {
     let mut count = 0;
     while let Some(element) = xml.next(&["INDIVIDUAL", "ENTITY"])? {
         count += 1;
         visit(entry(&element, today).finish(format_args!("entry {count}")))?;
     }
-    Ok(field::date(&xml.generated))
+    Ok(field::time(&xml.generated))
 }
 
 fn entry(element: &Element, today: CivilDate) -> Entry {

@@ -116,7 +116,7 @@ fn every_sample_gives_its_expected_entries() {
         let (read, summary) = (entries(sample(name)), read(&[sample(name)]).unwrap().1);
         assert_eq!(summary.partial.is_some(), expected["complete"] == false, "{name}");
         if expected["generated"].is_string() {
-            assert_eq!(summary.date, Some(pb::PartialDate::ymd(2026, 8, 4)), "{name}");
+            assert_has(&summary.date.unwrap().to_string(), "2026-08-04T");
         }
         assert_eq!(read.len(), expected["entries"].as_array().unwrap().len(), "{name}");
         for (entry, expected) in read.iter().zip(expected["entries"].as_array().unwrap()) {
@@ -135,6 +135,14 @@ fn every_sample_gives_its_expected_entries() {
             assert_eq!(as_json(entry), expected, "{name}");
         }
     }
+}
+
+#[test]
+fn a_list_keeps_its_time_of_day() {
+    let time = |name| read(&[sample(name)]).unwrap().1.date.unwrap().to_string();
+    assert_eq!(time("uk-sanctions/day1.xml"), "2026-08-04T00:00:00Z");
+    assert_eq!(time("un-consolidated/list.xml"), "2026-08-04T00:00:09.554Z");
+    assert_eq!(time("ftm/entities.ftm.json"), "2026-08-04T08:00:01Z");
 }
 
 #[test]

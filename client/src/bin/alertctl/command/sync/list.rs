@@ -159,7 +159,7 @@ impl List {
             ));
         }
         (list.format, list.is_delta) = (summary.format, summary.format == Some(Format::FollowTheMoneyDelta));
-        list.date = summary.date.and_then(|date| date.start_of_day());
+        list.date = summary.date;
         list.partial = list.partial.or(summary.partial);
         if report.entries == 0 && list.format.is_none() {
             return Err(refused("the file has no entries; to end a source's alerts, use `cancel`"));

@@ -106,7 +106,11 @@ pub async fn run(app: &App, arguments: Sync) -> Result<Exit, Failure> {
     let (gone, held) = (plan.gone.len(), plan.held.len());
     let is_too_many = gone > allowed(held) && arguments.max_removed < 100 && !app.yes;
     let too_many = || format!("{gone} of {held} alerts would be removed: check the file, then pass --yes");
-    report.incomplete = list.partial.clone().or_else(|| is_too_many.then(too_many));
+    // A replayed delta would remove entries that have been listed again since.
+    let is_undated = list.is_delta && list.date.is_none() && gone > 0 && !app.yes;
+    let undated = || "the delta has no date, so it may be an old one: pass --list-date or --yes".to_owned();
+    report.incomplete =
+        list.partial.clone().or_else(|| is_too_many.then(too_many)).or_else(|| is_undated.then(undated));
     report.describe(&list, &plan);
     if report.incomplete.is_some() {
         report.kept =

@@ -7,7 +7,7 @@ use alert_client::{StreamExt, Timestamp, pb};
 use alert_formats::lists::Destination;
 
 use super::list::{Key, List, source, take_digest, temporary_file_failed};
-use crate::{App, command::sources::day, exit::Failure};
+use crate::{App, exit::Failure};
 
 /// A stored alert that has not ended.
 pub struct Held {
@@ -136,7 +136,7 @@ impl Plan {
     pub fn older(&self, list: &List, recorded: Option<Timestamp>) -> Option<String> {
         let newest = recorded.into_iter().chain(self.newest_date).max_by_key(|date| date.seconds);
         if let Some((date, newest)) = list.date.zip(newest).filter(|(date, newest)| date.seconds < newest.seconds) {
-            return Some(format!("the list of {} is older than the store's of {}", day(&date), day(&newest)));
+            return Some(format!("the list of {date} is older than the store's of {newest}"));
         }
         self.older_entry
             .as_ref()
