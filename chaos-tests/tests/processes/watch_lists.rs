@@ -95,6 +95,8 @@ async fn a_source_follows_its_list_and_loses_nothing_to_a_bad_file() {
     assert_eq!((stale.code, officer(desk, &["sources"]).shows(&["STALE", "2026-08-06"]).code), (5, 5));
     sync(desk, uk, &[&short, "--max-age", "2d"], 0, json!({ "unchanged": 1 }));
     assert_eq!(officer(desk, &["search", "number", "ZX9999999"]).code, 0);
+    sync(desk, uk, &[&short, "--partial", "--max-age", "1ms"], 5, json!({ "unchanged": 1 }));
+    assert_eq!(officer(desk, &["sources"]).code, 5, "an incomplete sync still sets the maximum age");
 }
 
 /// The rules know none of these source names, as in a cluster that an older release founded.
@@ -114,6 +116,8 @@ async fn every_format_is_stored_under_any_source_name() {
         sync(desk, source, &[&sample(file)], code, json!({ "added": count }));
         sync(desk, source, &[&sample(file)], code, json!({ "unchanged": count }));
     }
+    let cut = bureau(desk, &["sync", "--source", "D", &sample("interpol/red-list-cut.json"), "--max-age", "1d"]);
+    assert!(cut.talk.contains("D has never had a complete sync"), "{cut:?}");
     let before = found(desk, "ZX0000552");
     sync(desk, "G", &[&sample("ftm/entities.delta.json")], 0, json!({ "updated": 2 }));
     let after = found(desk, "ZX0000552");

@@ -145,6 +145,15 @@ pub async fn run(app: &App, arguments: Sync) -> Result<Exit, Failure> {
         } else {
             say("warning: the sync is not recorded, so searches cannot tell its age: finish upgrading every node");
         }
+    } else if !arguments.dry_run && record.is_none() {
+        say(format_args!(
+            "warning: {} has never had a complete sync, so it has no record and --max-age has no effect: searches \
+             will NOT report that it is incomplete or out of date. Sync the whole list.",
+            destination.source
+        ));
+    } else if !arguments.dry_run && arguments.max_age.is_some() {
+        let (source, max_age) = (destination.source.clone(), arguments.max_age);
+        app.client.put_source(pb::PutSourceRequest { source, max_age, ..Default::default() }).await?;
     }
     report.print(app.output)?;
     Ok(if report.incomplete.is_some() || report.rejected > 0 { Exit::Partial } else { Exit::Ok })
