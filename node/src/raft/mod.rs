@@ -39,6 +39,7 @@ pub mod transport;
 
 pub use node::{RaftNode, StartError};
 pub use options::{RaftOptions, Timings};
+#[cfg(feature = "rocksdb")]
 pub(crate) use report::LogEnd;
 pub use service::ForwardHandler;
 

@@ -301,8 +301,8 @@ async fn a_snapshot_may_take_any_time_while_it_moves_and_one_that_stood_still_is
     assert!(began.elapsed() > no_progress * 2, "{:?}: too fast to show anything", began.elapsed());
 
     world.start(3).await;
-    world.hold(3, Lane::Snapshot);
     world.join(1, 3).await.unwrap();
+    world.hold(3, Lane::Snapshot);
     sleep(no_progress * 20).await;
     assert_eq!(world.node(3).applied().borrow().revision, 0, "its disk takes nothing");
     world.release(3, Lane::Snapshot);
