@@ -10,13 +10,19 @@ pub mod conformance;
 mod error;
 pub mod memory;
 #[cfg(feature = "rocksdb")]
+mod prefix_filter;
+#[cfg(feature = "rocksdb")]
 pub mod rocks;
 #[cfg(all(test, feature = "rocksdb"))]
 mod rocks_loss_tests;
 #[cfg(feature = "rocksdb")]
 mod rocks_options;
 #[cfg(feature = "rocksdb")]
+mod rocks_snapshot;
+#[cfg(feature = "rocksdb")]
 mod rocks_synced;
+#[cfg(feature = "rocksdb")]
+mod rocks_upkeep;
 #[cfg(feature = "rocksdb")]
 mod rocks_wal;
 

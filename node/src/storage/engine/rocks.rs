@@ -1,24 +1,28 @@
-//! The RocksDB engine. Only this module and `rocks_options` use the RocksDB crate.
+//! The RocksDB engine. Only the `rocks*` modules use the RocksDB crate.
 
 use std::{
     fs::{File, TryLockError},
     path::{Path, PathBuf},
     sync::{
-        Arc,
+        Arc, Weak,
         atomic::{AtomicBool, Ordering},
     },
 };
 
+use parking_lot::Mutex;
 use rocksdb::{
-    ColumnFamily, ColumnFamilyDescriptor, DB, DBRawIterator, ErrorKind, Options, ReadOptions, Snapshot, WriteOptions,
-    checkpoint::Checkpoint, properties,
+    ColumnFamily, ColumnFamilyDescriptor, DB, ErrorKind, Options, WriteOptions, checkpoint::Checkpoint, properties,
 };
 
 pub use super::rocks_options::RocksSettings;
 use super::{
-    Access, Change, Engine, EngineCursor, EngineError, EngineFigures, EngineSnapshot, EngineSpec, Engines, FamilyIndex,
-    FamilySpec, Recovery, SYNCED_FILE, WriteBatch, rocks_options,
+    Access, Change, Engine, EngineError, EngineFigures, EngineSnapshot, EngineSpec, Engines, FamilyIndex, FamilySpec,
+    Recovery, SYNCED_FILE, WriteBatch,
+    prefix_filter::PrefixFilter,
+    rocks_options,
+    rocks_snapshot::{IdleIterators, RocksSnapshot},
     rocks_synced::{self, Synced},
+    rocks_upkeep::Upkeep,
     rocks_wal,
 };
 
@@ -35,10 +39,13 @@ impl RocksEngines {
     pub fn new(settings: RocksSettings) -> Self {
         Self { shared: rocks_options::Shared::new(settings) }
     }
-}
 
-impl Engines for RocksEngines {
-    fn open(&self, path: &Path, spec: &EngineSpec, access: Access) -> Result<Arc<dyn Engine>, EngineError> {
+    pub(super) fn open_rocks(
+        &self,
+        path: &Path,
+        spec: &EngineSpec,
+        access: Access,
+    ) -> Result<RocksEngine, EngineError> {
         let mut options = rocks_options::database(spec, access, &self.shared);
         let mut lock = None;
         // Fails where there is no database yet, or a corrupt one, which opening reports.
@@ -90,7 +97,14 @@ impl Engines for RocksEngines {
         };
         let db = opened.map_err(|error| open_error(path, &error))?;
         let synced = (access == Access::ReadWrite).then(|| Synced::open(path, db.latest_sequence_number()));
-        let core = Core {
+        let is_filtered =
+            access == Access::ReadWrite && spec.families.iter().any(|family| family.prefix_length.is_some());
+        let core = Arc::new(Core {
+            filter: PrefixFilter::new(
+                &spec.families,
+                if is_filtered { self.shared.settings.filter_bytes() } else { 0 },
+            ),
+            idle_iterators: Mutex::default(),
             synced: synced.transpose()?,
             db,
             name: spec.name,
@@ -100,8 +114,15 @@ impl Engines for RocksEngines {
             access,
             closed: AtomicBool::new(false),
             _lock: lock,
-        };
-        Ok(Arc::new(RocksEngine { core: Arc::new(core) }))
+        });
+        let upkeep = is_filtered.then(|| Upkeep::start(&core, self.shared.settings.block_cache_bytes)).flatten();
+        Ok(RocksEngine { upkeep: Mutex::new(upkeep), core })
+    }
+}
+
+impl Engines for RocksEngines {
+    fn open(&self, path: &Path, spec: &EngineSpec, access: Access) -> Result<Arc<dyn Engine>, EngineError> {
+        Ok(Arc::new(self.open_rocks(path, spec, access)?))
     }
 
     fn lock(&self, path: &Path) -> Result<Box<dyn Send>, EngineError> {
@@ -117,11 +138,14 @@ impl Engines for RocksEngines {
     }
 }
 
-struct Core {
-    db: DB,
+pub(super) struct Core {
+    pub db: DB,
+    pub filter: PrefixFilter,
+    /// The snapshots that have idle iterators. `None` until the upkeep thread is ready to drop them.
+    idle_iterators: Mutex<Option<Vec<Weak<IdleIterators>>>>,
     name: &'static str,
     path: PathBuf,
-    families: Vec<FamilySpec>,
+    pub families: Vec<FamilySpec>,
     unknown_families: Vec<String>,
     access: Access,
     /// `None` in a read-only database.
@@ -132,13 +156,13 @@ struct Core {
 }
 
 impl Core {
-    fn family(&self, index: FamilyIndex) -> &ColumnFamily {
+    pub fn family(&self, index: FamilyIndex) -> &ColumnFamily {
         // A read-only database of an older layout may lack the family. The default family is always empty.
         let handle = self.db.cf_handle(self.families[index].name).or_else(|| self.db.cf_handle(DEFAULT_FAMILY));
         handle.expect("the default family is always opened")
     }
 
-    fn error(&self, error: &rocksdb::Error) -> EngineError {
+    pub fn error(&self, error: &rocksdb::Error) -> EngineError {
         let place = format!("{} database {}", self.name, self.path.display());
         let reason = error.to_string();
         if let Some(shortage) = EngineError::of_shortage(&place, &reason) {
@@ -164,17 +188,32 @@ impl Core {
         Ok(())
     }
 
-    fn number(&self, name: &rocksdb::properties::PropName) -> u64 {
-        self.families
-            .iter()
-            .enumerate()
-            .filter_map(|(index, _)| self.db.property_int_value_cf(self.family(index), name).ok().flatten())
-            .sum()
+    /// 0 if RocksDB cannot report it.
+    pub fn property(&self, family: FamilyIndex, name: &properties::PropName) -> u64 {
+        self.db.property_int_value_cf(self.family(family), name).ok().flatten().unwrap_or(0)
+    }
+
+    fn number(&self, name: &properties::PropName) -> u64 {
+        (0..self.families.len()).map(|family| self.property(family, name)).sum()
+    }
+
+    /// Registers `idle` for the next [`Self::drop_idle_iterators`]. False if nothing calls that yet.
+    pub fn expire_later(&self, idle: &Arc<IdleIterators>) -> bool {
+        self.idle_iterators.lock().as_mut().map(|all| all.push(Arc::downgrade(idle))).is_some()
+    }
+
+    /// An iterator pins the memtables and SST files that it began with, including erased data.
+    pub fn drop_idle_iterators(&self) {
+        let all = self.idle_iterators.lock().replace(Vec::new());
+        for idle in all.iter().flatten().filter_map(Weak::upgrade) {
+            *idle.lock() = Vec::new();
+        }
     }
 }
 
-struct RocksEngine {
-    core: Arc<Core>,
+pub(super) struct RocksEngine {
+    upkeep: Mutex<Option<Upkeep>>,
+    pub core: Arc<Core>,
 }
 
 impl RocksEngine {
@@ -200,7 +239,10 @@ impl Engine for RocksEngine {
         let mut native = rocksdb::WriteBatch::with_capacity_bytes(batch.size_bytes());
         for change in &batch.changes {
             match change {
-                Change::Put(family, key, value) => native.put_cf(families[*family], key, value),
+                Change::Put(family, key, value) => {
+                    core.filter.add(*family, key);
+                    native.put_cf(families[*family], key, value);
+                }
                 Change::Delete(family, key) => native.delete_cf(families[*family], key),
                 Change::DeleteRange(family, from, to) => native.delete_range_cf(families[*family], from, to),
             }
@@ -253,122 +295,13 @@ impl Engine for RocksEngine {
         if self.core.closed.swap(true, Ordering::AcqRel) {
             return Ok(());
         }
+        drop(self.upkeep.lock().take());
         let flushed = match self.core.access {
             Access::ReadWrite => self.core.sync(),
             Access::ReadOnly => Ok(()),
         };
         self.core.db.cancel_all_background_work(true);
         flushed
-    }
-}
-
-/// A snapshot that owns its database. Fields are dropped in order: the snapshot before what it points into.
-struct RocksSnapshot {
-    options: ReadOptions,
-    snapshot: Snapshot<'static>,
-    core: Arc<Core>,
-}
-
-impl RocksSnapshot {
-    fn new(core: Arc<Core>) -> Self {
-        // SAFETY: the reference points into the allocation that `core` keeps alive and that never moves. It is stored
-        // beside `core`, in a field that is dropped before it, and never handed out with this lifetime.
-        #[allow(unsafe_code)]
-        let db: &'static DB = unsafe { &*std::ptr::from_ref(&core.db) };
-        let snapshot = db.snapshot();
-        let mut options = ReadOptions::default();
-        options.set_snapshot(&snapshot);
-        Self { options, snapshot, core }
-    }
-
-    fn iterator(&self, family: FamilyIndex, read_ahead_bytes: usize, within_prefix: bool) -> DBRawIterator<'_> {
-        let mut options = ReadOptions::default();
-        options.set_snapshot(&self.snapshot);
-        if within_prefix {
-            options.set_prefix_same_as_start(true);
-        } else {
-            options.set_total_order_seek(true);
-        }
-        if read_ahead_bytes > 0 {
-            options.set_readahead_size(read_ahead_bytes);
-            options.fill_cache(false);
-        }
-        self.core.db.raw_iterator_cf_opt(self.core.family(family), options)
-    }
-}
-
-impl EngineSnapshot for RocksSnapshot {
-    fn get(&self, family: FamilyIndex, key: &[u8]) -> Result<Option<Vec<u8>>, EngineError> {
-        let found = self.core.db.get_pinned_cf_opt(self.core.family(family), key, &self.options);
-        Ok(found.map_err(|error| self.core.error(&error))?.map(|value| value.to_vec()))
-    }
-
-    fn may_contain(&self, family: FamilyIndex, key: &[u8]) -> Result<bool, EngineError> {
-        Ok(self.core.db.key_may_exist_cf_opt(self.core.family(family), key, &self.options))
-    }
-
-    fn cursor(&self, family: FamilyIndex, read_ahead_bytes: usize) -> Box<dyn EngineCursor + '_> {
-        Box::new(RocksCursor {
-            snapshot: self,
-            family,
-            prefix_length: self.core.families[family].prefix_length,
-            read_ahead_bytes,
-            within_prefix: None,
-            total_order: None,
-            uses_prefix: false,
-            prefix: Vec::new(),
-            valid: false,
-        })
-    }
-}
-
-/// Two iterators, made when first needed: one that uses the filters and sees one prefix only, one that sees all.
-struct RocksCursor<'a> {
-    snapshot: &'a RocksSnapshot,
-    family: FamilyIndex,
-    prefix_length: Option<usize>,
-    read_ahead_bytes: usize,
-    within_prefix: Option<DBRawIterator<'a>>,
-    total_order: Option<DBRawIterator<'a>>,
-    uses_prefix: bool,
-    prefix: Vec<u8>,
-    valid: bool,
-}
-
-impl<'a> RocksCursor<'a> {
-    fn active(&self) -> Option<&DBRawIterator<'a>> {
-        if self.uses_prefix { self.within_prefix.as_ref() } else { self.total_order.as_ref() }
-    }
-
-    fn step(&mut self, step: impl FnOnce(&mut DBRawIterator<'a>)) -> Result<(), EngineError> {
-        let (snapshot, family, read_ahead) = (self.snapshot, self.family, self.read_ahead_bytes);
-        let uses_prefix = self.uses_prefix;
-        let slot = if uses_prefix { &mut self.within_prefix } else { &mut self.total_order };
-        let iterator = slot.get_or_insert_with(|| snapshot.iterator(family, read_ahead, uses_prefix));
-        step(iterator);
-        self.valid = iterator.key().is_some_and(|key| key.starts_with(&self.prefix));
-        if !self.valid {
-            iterator.status().map_err(|error| snapshot.core.error(&error))?;
-        }
-        Ok(())
-    }
-}
-
-impl EngineCursor for RocksCursor<'_> {
-    fn seek(&mut self, key: &[u8], prefix: &[u8]) -> Result<(), EngineError> {
-        debug_assert!(key.starts_with(prefix), "the prefix of a seek is a prefix of its key");
-        self.uses_prefix = self.prefix_length.is_some_and(|length| prefix.len() >= length);
-        self.prefix.clear();
-        self.prefix.extend_from_slice(prefix);
-        self.step(|iterator| iterator.seek(key))
-    }
-
-    fn entry(&self) -> Option<(&[u8], &[u8])> {
-        if self.valid { self.active()?.item() } else { None }
-    }
-
-    fn next(&mut self) -> Result<(), EngineError> {
-        if self.valid { self.step(|iterator| iterator.next()) } else { Ok(()) }
     }
 }
 

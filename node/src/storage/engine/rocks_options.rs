@@ -61,6 +61,13 @@ impl Default for RocksSettings {
     }
 }
 
+impl RocksSettings {
+    /// Size of the prefix filter. It is taken out of the block cache.
+    pub(super) fn filter_bytes(&self) -> usize {
+        (self.block_cache_bytes / 16).min(64 * MIB)
+    }
+}
+
 /// No family may grow beyond this part of what is granted for writes that are not in tables yet.
 const FAMILIES_SHARE: usize = 8;
 
@@ -82,7 +89,7 @@ impl Shared {
         let mut env = Env::new().expect("the default environment always exists");
         env.set_high_priority_background_threads(threads);
         env.set_low_priority_background_threads(threads);
-        let cache = Cache::new_lru_cache(settings.block_cache_bytes);
+        let cache = Cache::new_lru_cache(settings.block_cache_bytes - settings.filter_bytes());
         let buffers = WriteBufferManager::new_write_buffer_manager(settings.write_buffer_bytes, false);
         Self { settings, cache, buffers }
     }

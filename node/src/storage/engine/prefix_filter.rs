@@ -1,0 +1,93 @@
+//! An in-memory Bloom filter of the key prefixes in a database. It answers a seek into an empty posting list with one
+//! memory access, where RocksDB would ask the memtable and each level.
+//!
+//! Prefixes are only added, so the filter holds for every snapshot. A deleted prefix costs a seek until the next start.
+
+use std::{
+    hash::BuildHasher,
+    sync::atomic::{AtomicBool, AtomicU64, Ordering},
+};
+
+use foldhash::quality::RandomState;
+
+use super::{FamilyIndex, FamilySpec};
+
+/// Bits set for each prefix, all in one word.
+const BITS_PER_PREFIX: u32 = 4;
+
+pub(super) struct PrefixFilter {
+    words: Box<[AtomicU64]>,
+    hasher: RandomState,
+    families: Vec<Family>,
+}
+
+struct Family {
+    prefix_length: Option<usize>,
+    /// Set once the keys that were stored before the database was opened have been added.
+    is_complete: AtomicBool,
+}
+
+impl PrefixFilter {
+    /// An empty filter of about `bytes`, which excludes nothing until a family is complete.
+    pub fn new(families: &[FamilySpec], bytes: usize) -> Self {
+        let family = |spec: &FamilySpec| Family { prefix_length: spec.prefix_length, is_complete: false.into() };
+        Self {
+            words: (0..(bytes / size_of::<u64>()).max(1)).map(|_| AtomicU64::new(0)).collect(),
+            hasher: RandomState::default(),
+            families: families.iter().map(family).collect(),
+        }
+    }
+
+    /// With more keys than this, over a third of the empty lists would pass.
+    pub fn capacity_keys(&self) -> u64 {
+        self.words.len() as u64 * u64::from(u64::BITS) / 3
+    }
+
+    /// Adds the prefix of `key`. Call it before the key is written: publishing the write then publishes these bits.
+    pub fn add(&self, family: FamilyIndex, key: &[u8]) {
+        if let Some((word, mask)) = self.locate(family, key)
+            && word.load(Ordering::Relaxed) & mask != mask
+        {
+            word.fetch_or(mask, Ordering::Relaxed);
+        }
+    }
+
+    /// Declares that every key of `family` has been added.
+    pub fn complete(&self, family: FamilyIndex) {
+        self.families[family].is_complete.store(true, Ordering::Release);
+    }
+
+    /// True if no key of `family` starts with `prefix`, or ever did since the database was opened.
+    pub fn excludes(&self, family: FamilyIndex, prefix: &[u8]) -> bool {
+        self.families[family].is_complete.load(Ordering::Acquire)
+            && self.locate(family, prefix).is_some_and(|(word, mask)| word.load(Ordering::Relaxed) & mask != mask)
+    }
+
+    /// `None` if the family has no prefixes, or `key` is shorter than they are.
+    fn locate(&self, family: FamilyIndex, key: &[u8]) -> Option<(&AtomicU64, u64)> {
+        let prefix = key.get(..self.families[family].prefix_length?)?;
+        let hash = self.hasher.hash_one((family, prefix));
+        let word = ((hash >> 32) * self.words.len() as u64) >> 32;
+        let mask = (0..BITS_PER_PREFIX).fold(0, |mask, bit| mask | 1 << (hash >> (6 * bit) & 63));
+        Some((&self.words[word as usize], mask))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{super::Tuning, *};
+
+    #[test]
+    fn a_prefix_that_was_added_is_never_excluded_and_most_others_are() {
+        let spec = |prefix_length| FamilySpec { name: "f", prefix_length, tuning: Tuning::Index, personal_data: false };
+        let filter = PrefixFilter::new(&[spec(Some(4)), spec(None)], 16 * 1024);
+        (0..10_000_u32).for_each(|number| filter.add(0, &[&number.to_be_bytes()[..], b"tail"].concat()));
+        let excluded =
+            |from: u32| (from..from + 10_000).filter(|number| filter.excludes(0, &number.to_be_bytes())).count();
+        assert_eq!(excluded(10_000), 0, "stored keys may still be missing");
+        (0..2).for_each(|family| filter.complete(family));
+        assert_eq!(excluded(0), 0);
+        assert!(excluded(10_000) > 9000);
+        assert!(!filter.excludes(0, b"abc") && !filter.excludes(1, b"abcd"));
+    }
+}

@@ -1,0 +1,176 @@
+//! Reads from RocksDB: snapshots, and cursors that skip empty lists and reuse iterators.
+
+use std::sync::Arc;
+
+use parking_lot::Mutex;
+use rocksdb::{DB, DBRawIterator, ReadOptions, Snapshot};
+
+use super::{EngineCursor, EngineError, EngineSnapshot, FamilyIndex, rocks::Core};
+
+/// Prefix iterators of one snapshot that no cursor uses. Creating one costs several seeks.
+pub(super) type IdleIterators = Mutex<Vec<(FamilyIndex, DBRawIterator<'static>)>>;
+
+/// A snapshot that owns its database. Fields are dropped in order: the snapshot before what it points into.
+pub(super) struct RocksSnapshot {
+    idle: Arc<IdleIterators>,
+    options: ReadOptions,
+    snapshot: Snapshot<'static>,
+    db: &'static DB,
+    core: Arc<Core>,
+}
+
+impl RocksSnapshot {
+    pub fn new(core: Arc<Core>) -> Self {
+        // SAFETY: the reference points into the allocation that `core` keeps alive and that never moves. All that borrows
+        // it ends before `core` is dropped: the snapshot by the order of the fields, idle iterators in `drop`, and other
+        // iterators with their borrow of `self`.
+        #[allow(unsafe_code)]
+        let db: &'static DB = unsafe { &*std::ptr::from_ref(&core.db) };
+        let snapshot = db.snapshot();
+        let mut options = ReadOptions::default();
+        options.set_snapshot(&snapshot);
+        Self { idle: Arc::default(), options, snapshot, db, core }
+    }
+
+    /// An iterator at the first key of a whole family.
+    pub fn scan(&self, family: FamilyIndex, fills_cache: bool) -> DBRawIterator<'_> {
+        let mut iterator = self.iterator(family, false, |options| options.fill_cache(fills_cache));
+        iterator.seek_to_first();
+        iterator
+    }
+
+    fn iterator(
+        &self,
+        family: FamilyIndex,
+        within_prefix: bool,
+        set: impl FnOnce(&mut ReadOptions),
+    ) -> DBRawIterator<'static> {
+        let mut options = ReadOptions::default();
+        options.set_snapshot(&self.snapshot);
+        options.set_prefix_same_as_start(within_prefix);
+        options.set_total_order_seek(!within_prefix);
+        set(&mut options);
+        self.db.raw_iterator_cf_opt(self.core.family(family), options)
+    }
+
+    fn take_idle(&self, family: FamilyIndex) -> Option<DBRawIterator<'static>> {
+        let mut idle = self.idle.lock();
+        let at = idle.iter().position(|(of, _)| *of == family)?;
+        Some(idle.swap_remove(at).1)
+    }
+
+    fn keep_idle(&self, family: FamilyIndex, iterator: DBRawIterator<'static>) {
+        let mut idle = self.idle.lock();
+        // A list without capacity is new, or was emptied by the upkeep thread.
+        if idle.capacity() > 0 || self.core.expire_later(&self.idle) {
+            idle.push((family, iterator));
+        }
+    }
+}
+
+impl Drop for RocksSnapshot {
+    fn drop(&mut self) {
+        // The upkeep thread may hold the list for longer.
+        self.idle.lock().clear();
+    }
+}
+
+impl EngineSnapshot for RocksSnapshot {
+    fn get(&self, family: FamilyIndex, key: &[u8]) -> Result<Option<Vec<u8>>, EngineError> {
+        if self.core.filter.excludes(family, key) {
+            return Ok(None);
+        }
+        let found = self.db.get_pinned_cf_opt(self.core.family(family), key, &self.options);
+        Ok(found.map_err(|error| self.core.error(&error))?.map(|value| value.to_vec()))
+    }
+
+    fn may_contain(&self, family: FamilyIndex, key: &[u8]) -> Result<bool, EngineError> {
+        let is_excluded = self.core.filter.excludes(family, key);
+        Ok(!is_excluded && self.db.key_may_exist_cf_opt(self.core.family(family), key, &self.options))
+    }
+
+    fn cursor(&self, family: FamilyIndex, read_ahead_bytes: usize) -> Box<dyn EngineCursor + '_> {
+        Box::new(RocksCursor {
+            snapshot: self,
+            family,
+            prefix_length: self.core.families[family].prefix_length,
+            read_ahead_bytes,
+            within_prefix: None,
+            total_order: None,
+            uses_prefix: false,
+            prefix: Vec::new(),
+            valid: false,
+        })
+    }
+}
+
+/// Two iterators, made when first needed: one that uses the filters and sees one prefix only, one that sees all.
+struct RocksCursor<'a> {
+    snapshot: &'a RocksSnapshot,
+    family: FamilyIndex,
+    prefix_length: Option<usize>,
+    read_ahead_bytes: usize,
+    within_prefix: Option<DBRawIterator<'static>>,
+    total_order: Option<DBRawIterator<'static>>,
+    uses_prefix: bool,
+    prefix: Vec<u8>,
+    valid: bool,
+}
+
+impl RocksCursor<'_> {
+    fn step(&mut self, step: impl FnOnce(&mut DBRawIterator<'static>)) -> Result<(), EngineError> {
+        let (snapshot, family, read_ahead) = (self.snapshot, self.family, self.read_ahead_bytes);
+        let uses_prefix = self.uses_prefix;
+        let slot = if uses_prefix { &mut self.within_prefix } else { &mut self.total_order };
+        let iterator = slot.get_or_insert_with(|| {
+            let idle = (uses_prefix && read_ahead == 0).then(|| snapshot.take_idle(family)).flatten();
+            idle.unwrap_or_else(|| {
+                snapshot.iterator(family, uses_prefix, |options| {
+                    options.set_readahead_size(read_ahead);
+                    options.fill_cache(read_ahead == 0);
+                })
+            })
+        });
+        step(iterator);
+        self.valid = iterator.key().is_some_and(|key| key.starts_with(&self.prefix));
+        if !self.valid
+            && let Err(error) = iterator.status()
+        {
+            // A failed iterator is not reused.
+            *slot = None;
+            return Err(snapshot.core.error(&error));
+        }
+        Ok(())
+    }
+}
+
+impl Drop for RocksCursor<'_> {
+    fn drop(&mut self) {
+        if let Some(iterator) = self.within_prefix.take().filter(|_| self.read_ahead_bytes == 0) {
+            self.snapshot.keep_idle(self.family, iterator);
+        }
+    }
+}
+
+impl EngineCursor for RocksCursor<'_> {
+    fn seek(&mut self, key: &[u8], prefix: &[u8]) -> Result<(), EngineError> {
+        debug_assert!(key.starts_with(prefix), "the prefix of a seek is a prefix of its key");
+        if self.snapshot.core.filter.excludes(self.family, prefix) {
+            self.valid = false;
+            return Ok(());
+        }
+        self.uses_prefix = self.prefix_length.is_some_and(|length| prefix.len() >= length);
+        self.prefix.clear();
+        self.prefix.extend_from_slice(prefix);
+        self.step(|iterator| iterator.seek(key))
+    }
+
+    fn entry(&self) -> Option<(&[u8], &[u8])> {
+        let active = if self.uses_prefix { &self.within_prefix } else { &self.total_order };
+        if self.valid { active.as_ref()?.item() } else { None }
+    }
+
+    fn next(&mut self) -> Result<(), EngineError> {
+        if self.valid { self.step(|iterator| iterator.next()) } else { Ok(()) }
+    }
+}
