@@ -144,7 +144,7 @@ pub const IMPORT_MESSAGE_BYTES: usize = 512 * 1024;
 /// Maximum queries of a batch search in flight.
 pub const BATCH_WINDOW_QUERIES: usize = 512;
 /// Maximum queries in one batch search message. The node accepts 100.
-pub const BATCH_MESSAGE_QUERIES: usize = 50;
+pub const BATCH_MESSAGE_QUERIES: usize = 16;
 /// Items read ahead from a blocking caller's iterator.
 pub const ITERATOR_READ_AHEAD: usize = 64;
 /// Size of one attachment chunk.

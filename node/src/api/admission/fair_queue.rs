@@ -44,7 +44,6 @@ pub(in crate::api) struct Turn {
 
 impl Turns {
     pub fn new(class: Class, threads: usize, waiting_max: usize) -> Self {
-        let threads = threads.max(1);
         let state = State { free: threads, waiting: 0, queues: BTreeMap::new(), order: VecDeque::new(), work_s: 0.0 };
         Self { class, threads, waiting_max, state: Arc::new(Mutex::new(state)) }
     }
@@ -80,12 +79,24 @@ impl Turns {
         }
     }
 
+    /// A turn at once, if more than `reserved` threads are free.
+    pub fn take_unless(&self, reserved: usize) -> Option<Turn> {
+        let mut state = self.state.lock();
+        (state.free > reserved).then(|| {
+            state.free -= 1;
+            self.turn()
+        })
+    }
+
     fn turn(&self) -> Turn {
         Turn { turns: self.clone(), since: Deadline::now() }
     }
 
     fn show(&self, state: &State) {
-        metrics::gauge!(metric::WORK_WAITING, "class" => self.class.name()).set(state.waiting as f64);
+        // Spare threads have no queue, and must not overwrite the gauge of their class.
+        if self.waiting_max > 0 {
+            metrics::gauge!(metric::WORK_WAITING, "class" => self.class.name()).set(state.waiting as f64);
+        }
     }
 
     fn give_back(&self, worked: Duration) {

@@ -121,6 +121,8 @@ impl From<&Caller> for CallerKey {
 pub(super) struct Admission {
     shares: [Share; Class::ALL.len()],
     turns: [Turns; Class::ALL.len()],
+    /// The other half of the threads. Batches borrow those that no single read needs.
+    spare: Turns,
     caller_rate: Rate,
     callers: Quotas<CallerKey>,
     agreements: Quotas<String>,
@@ -145,7 +147,8 @@ impl Admission {
         };
         Self {
             shares: Class::ALL.map(|class| Share::new(class, most(class))),
-            turns: Class::ALL.map(|class| Turns::new(class, threads(class), limits.searches_waiting_max)),
+            turns: Class::ALL.map(|class| Turns::new(class, threads(class).max(1), limits.searches_waiting_max)),
+            spare: Turns::new(Class::Batch, limits.threads / 2, 0),
             caller_rate: Rate { per_second: limits.caller_calls_per_s, burst: limits.caller_burst_calls, per_day: 0 },
             callers: Quotas::default(),
             agreements: Quotas::default(),
@@ -173,7 +176,6 @@ impl Admission {
     }
 
     /// How many calls of a class are under way.
-    #[cfg(test)]
     pub fn under_way(&self, class: Class) -> usize {
         self.shares[class as usize].under_way()
     }
@@ -183,7 +185,13 @@ impl Admission {
     /// # Errors
     /// `OVERLOADED`: too much waits, and most of it is this caller's. `DEADLINE_EXCEEDED`.
     pub async fn turn(&self, class: Class, caller: CallerKey, deadline: Deadline) -> ApiResult<Turn> {
-        self.turns[class as usize].wait(caller, deadline).await
+        let turns = &self.turns[class as usize];
+        if class == Class::Batch
+            && let Some(turn) = turns.take_unless(0).or_else(|| self.spare.take_unless(self.under_way(Class::Search)))
+        {
+            return Ok(turn);
+        }
+        turns.wait(caller, deadline).await
     }
 
     /// Counts calls of a caller.

@@ -47,7 +47,6 @@ impl Share {
         Self { class, most, counts: Arc::new(Mutex::new(counts)) }
     }
 
-    #[cfg(test)]
     pub fn under_way(&self) -> usize {
         self.counts.lock().all
     }

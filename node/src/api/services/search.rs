@@ -73,7 +73,7 @@ impl SearchService for Api {
                 });
                 stream::iter(broken).chain(answers).boxed()
             })
-            .flatten_unordered(BATCH_MESSAGES_IN_FLIGHT);
+            .flatten_unordered(BATCH_MESSAGES_IN_FLIGHT.max(self.options().admission.threads));
         Ok(Response::new(Box::pin(answers)))
     }
 }

@@ -277,16 +277,25 @@ async fn streams_of_the_feed_are_bounded_and_one_that_ends_makes_room() {
 }
 
 #[tokio::test]
-async fn batches_get_half_of_the_threads_and_keep_no_single_search_waiting() {
+async fn batches_borrow_idle_threads_and_keep_no_single_search_waiting() {
     let world = with(AdmissionLimits { threads: 4, ..AdmissionLimits::default() });
     world.create(1, "arrest");
     let (admission, soon) = (world.api.admission(), Deadline::now() + Duration::from_secs(60));
     let border = CallerKey::from(&caller(Role::Search, "border-force"));
     let mut at_work = Vec::new();
-    while let Some(turn) = admission.turn(Class::Batch, border, soon).now_or_never() {
-        at_work.push(turn.unwrap());
+    let mut take_all = || {
+        at_work.extend(std::iter::from_fn(|| {
+            admission.turn(Class::Batch, border, soon).now_or_never().map(Result::unwrap)
+        }));
+        at_work.len()
+    };
+    let mut reads =
+        vec![admission.enter(Class::Search, border).unwrap(), admission.enter(Class::Search, border).unwrap()];
+    assert_eq!(take_all(), 2, "half of the threads, however many reads are in flight");
+    for threads in [3, 4] {
+        reads.pop();
+        assert_eq!(take_all(), threads);
     }
-    assert_eq!(at_work.len(), 2);
     let mut client = world.search(caller(Role::Search, "met")).await;
     let keyed = pb::KeyedQuery { key: "a".into(), query: search_by_name().query };
     let list = pb::SearchBatchRequest { queries: vec![keyed], ..passengers(&[]) };
