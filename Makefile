@@ -35,7 +35,7 @@ SPEED_SIZES ?= 100000
 SIM_SECONDS ?= 120
 FRESH ?= $$(printf '%d' "0x$$(git rev-parse --short=7 HEAD 2>/dev/null || echo 1)")
 
-.PHONY: drill upgrade-test check dist package features light-client shellcheck test-deps
+.PHONY: bench drill upgrade-test check dist package features light-client shellcheck test-deps
 .PHONY: help speed quality quality-names demo test deps build fmt fmt-check clippy without-rocksdb deny sim sim-replay sim-test sim-fresh mutants
 
 help:
@@ -47,6 +47,7 @@ help:
 	@echo "make upgrade-test  upgrade a cluster from release $(RELEASE) under load"
 	@echo "make dist          optimised programs with RocksDB linked statically, for packages and benchmarks"
 	@echo "make package       the Debian package, from the programs of make dist"
+	@echo "make bench         searches and writes beside etcd and PostgreSQL, and on 1 to 3 replicas (about 10 minutes)"
 	@echo "make sim           simulate $(SEEDS) clusters from seed $(FIRST) on (SEEDS=, FIRST=)"
 	@echo "make mutants       inject each mutant, and count the seeds until the simulator detects it"
 	@echo "make quality       recall and false positives, with FEBRL's data sets and baselines (QUALITY_PERSONS=)"
@@ -77,7 +78,13 @@ check: deps fmt-check
 upgrade-test: build
 	.ci/upgrade-test $(RELEASE) $(if $(FIXTURE),--fixture "$(FIXTURE)")
 
-# Packages and published benchmark figures never use a prebuilt RocksDB.
+# A system that is not installed is skipped, with a note.
+bench: deps
+	$(CARGO) build --release --workspace --locked --bin alertd --bin alert-bench
+	"$(CARGO_TARGET_DIR)/release/alert-bench" compare --against reads,writes,persons,replicas --readers 256 \
+		--clients 1,256 --rounds 5 --seconds 3
+
+# Packages and the in-process search figures never use a prebuilt RocksDB.
 dist speed: export ROCKSDB_COMPILE = 1
 
 dist:

@@ -10,6 +10,8 @@ use std::{
 
 /// Weight of each side; the default is 1024. Above it, so that what else runs on the machine disturbs less.
 const SHARES: u64 = 8192;
+/// Short, so that a throttled node still sends its heartbeats in time.
+const QUOTA_PERIOD_US: u64 = 20_000;
 /// Clock ticks of /proc are hundredths of a second on Linux, whatever the kernel's own.
 const TICK_US: u64 = 10_000;
 
@@ -44,28 +46,47 @@ pub fn written_bytes(pids: &[u32]) -> u64 {
     pids.iter().filter_map(of).sum()
 }
 
-/// Control groups for the two sides; removed when dropped.
-pub struct Sides {
+/// Control groups, which are removed when this is dropped.
+pub struct Groups {
     root: PathBuf,
     groups: Vec<PathBuf>,
 }
 
-impl Sides {
-    /// Puts us and the servers into groups of their own; `None` where that is not allowed.
+impl Groups {
+    /// Puts this process and the servers into separate groups. `None` without the permission.
     pub fn part(servers: &[u32]) -> Option<Self> {
-        let (root, weight) = controller()?;
-        let mut sides = Self { root, groups: Vec::new() };
-        for (name, pids) in [("clients", [std::process::id()].as_slice()), ("servers", servers)] {
-            let group = sides.root.join(format!("alert-bench-{}-{name}", std::process::id()));
-            fs::create_dir(&group).ok()?;
-            sides.groups.push(group.clone());
-            // The weight is a help, the division alone matters.
-            let _ = fs::write(group.join(weight), SHARES.to_string());
-            for pid in pids {
-                fs::write(group.join("cgroup.procs"), pid.to_string()).ok()?;
+        let mut groups = Self { root: controller()?.0, groups: Vec::new() };
+        groups.add("clients", &[std::process::id()])?;
+        groups.add("servers", servers)?;
+        Some(groups)
+    }
+
+    /// Limits each server to `cores`. `None` without the permission.
+    pub fn with_quota(servers: &[u32], cores: f64) -> Option<Self> {
+        let mut groups = Self::part(&[])?;
+        let quota_us = (cores * QUOTA_PERIOD_US as f64) as u64;
+        for pid in servers {
+            let group = groups.add(&format!("server-{pid}"), &[*pid])?;
+            if group.join("cpu.max").exists() {
+                fs::write(group.join("cpu.max"), format!("{quota_us} {QUOTA_PERIOD_US}")).ok()?;
+            } else {
+                fs::write(group.join("cpu.cfs_period_us"), QUOTA_PERIOD_US.to_string()).ok()?;
+                fs::write(group.join("cpu.cfs_quota_us"), quota_us.to_string()).ok()?;
             }
         }
-        Some(sides)
+        Some(groups)
+    }
+
+    fn add(&mut self, name: &str, pids: &[u32]) -> Option<PathBuf> {
+        let group = self.root.join(format!("alert-bench-{}-{name}", std::process::id()));
+        fs::create_dir(&group).ok()?;
+        self.groups.push(group.clone());
+        // The weight is optional: only the division matters.
+        let _ = fs::write(group.join(controller()?.1), SHARES.to_string());
+        for pid in pids {
+            fs::write(group.join("cgroup.procs"), pid.to_string()).ok()?;
+        }
+        Some(group)
     }
 }
 
@@ -80,7 +101,7 @@ fn controller() -> Option<(PathBuf, &'static str)> {
     offered.split_whitespace().any(|name| name == "cpu").then(|| (new.to_path_buf(), "cpu.weight"))
 }
 
-impl Drop for Sides {
+impl Drop for Groups {
     fn drop(&mut self) {
         for group in &self.groups {
             let inside = fs::read_to_string(group.join("cgroup.procs")).unwrap_or_default();

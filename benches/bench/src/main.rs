@@ -103,6 +103,9 @@ enum Command {
         /// Client counts for the durable write comparison.
         #[arg(long, value_delimiter = ',', default_value = "1,64,256")]
         clients: Vec<usize>,
+        /// Clients for the read comparison.
+        #[arg(long, default_value_t = 64)]
+        readers: usize,
         #[arg(long, default_value_t = 8)]
         connections: usize,
         #[arg(long, default_value_t = 5)]
@@ -162,8 +165,8 @@ async fn main() -> anyhow::Result<()> {
             let options = SearchesOptions { stored, is_filled, clients, connections, importing, time };
             searches::run(&target, &data, &options).await?
         }
-        Command::Compare { against, clients, connections, rounds, persons, objects } => {
-            let options = CompareOptions { against, clients, connections, rounds, time, persons, objects };
+        Command::Compare { against, clients, readers, connections, rounds, persons, objects } => {
+            let options = CompareOptions { against, clients, readers, connections, rounds, time, persons, objects };
             compare::run(&data, &options).await?
         }
         Command::Failover { rounds } => failover::run(&data, rounds).await?,

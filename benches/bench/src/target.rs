@@ -109,6 +109,15 @@ impl Target {
         Ok(AlertClient::builder().config(&config).connections_per_node(connections).build()?)
     }
 
+    /// A client that does not multiplex its calls.
+    ///
+    /// # Errors
+    /// There is no such client.
+    pub fn unary_client(&self, name: &str) -> anyhow::Result<AlertClient> {
+        let config = config_of(&self.configs, name)?;
+        Ok(AlertClient::builder().config(&config).connections_per_node(1).without_multiplexing().build()?)
+    }
+
     /// The certificates of a client.
     ///
     /// # Errors

@@ -110,7 +110,7 @@ pub async fn run(target: &Target, directory: &Path, options: &LoadOptions) -> an
         println!("storing {persons} persons and {objects} objects");
         target.import(futures::stream::iter(records.mixed(0..persons, 0..objects))).await?;
     }
-    let sides = target.cluster().and_then(|_| cpu::Sides::part(&target.pids()));
+    let sides = target.cluster().and_then(|_| cpu::Groups::part(&target.pids()));
     report.note(match (target.cluster(), &sides) {
         (None, _) => "The nodes' CPU time is unknown, because alert-bench did not start them.",
         (_, Some(_)) => "Client and servers are in separate control groups.",

@@ -3,6 +3,8 @@
 //! * [`rounds`]: alternates the systems and reports medians and ranges
 //! * `etcd`: durable writes and reads
 //! * `persons`, `recall`: person search compared with trigrams and double metaphone
+//! * `replicas`: the search rate with one, two and three serving replicas
+//! * `headline`: the summary
 //! * `copying`: import compared with `COPY`
 //!
 //! Each rate is shown next to a hardware baseline. Durability is on in every system. The store runs with audit and
@@ -10,8 +12,10 @@
 
 mod copying;
 mod etcd;
+mod headline;
 mod persons;
 mod recall;
+mod replicas;
 mod rounds;
 
 use std::{path::Path, time::Duration};
@@ -29,6 +33,7 @@ use crate::{
     target::{Records, Target},
 };
 use etcd::{Gets, Puts};
+use headline::Headline;
 use rounds::{Contender, Rounds};
 
 /// Of each floor.
@@ -45,6 +50,8 @@ pub enum Against {
     Persons,
     /// Import against PostgreSQL's COPY into the same indexes.
     Import,
+    /// A partner's searches on one, two and three replicas with equal CPU quotas.
+    Replicas,
 }
 
 /// How.
@@ -53,6 +60,8 @@ pub struct CompareOptions {
     pub against: Vec<Against>,
     /// Clients of the durable writes.
     pub clients: Vec<usize>,
+    /// Clients of the exact searches.
+    pub readers: usize,
     /// Connections, the same on both sides.
     pub connections: usize,
     pub rounds: usize,
@@ -71,6 +80,7 @@ pub struct CompareOptions {
 pub async fn run(directory: &Path, options: &CompareOptions) -> anyhow::Result<Report> {
     let mut report = Report::begin("compare", "Comparison with other systems");
     let records = Records::new(1);
+    let mut headline = Headline::default();
     let floors = floor::measure(directory, FLOOR_TIME).await?;
     report.table(floor::table(&floors));
     if options.against.contains(&Against::Writes) || options.against.contains(&Against::Reads) {
@@ -86,18 +96,25 @@ pub async fn run(directory: &Path, options: &CompareOptions) -> anyhow::Result<R
         let mut servers = target.pids();
         servers.extend(etcd.iter().flat_map(Etcd::pids));
         let _sides = part("Writes and reads", &servers, &mut report);
-        if options.against.contains(&Against::Writes) {
-            writes(&target, etcd.as_ref(), &records, options, &floors, &mut report).await?;
-        }
+        // Reads first: after the writes, both systems would still be compacting.
         if options.against.contains(&Against::Reads) {
-            reads(directory, &target, etcd.as_ref(), &records, options, &mut report).await?;
+            reads(directory, &target, etcd.as_ref(), &records, options, &mut report, &mut headline).await?;
+        }
+        if options.against.contains(&Against::Writes) {
+            writes(&target, etcd.as_ref(), &records, options, &floors, &mut report, &mut headline).await?;
         }
     }
     if options.against.contains(&Against::Persons) {
-        persons::compare(directory, &records, options, &floors, &mut report).await?;
+        persons::compare(directory, &records, options, &floors, &mut report, &mut headline).await?;
     }
     if options.against.contains(&Against::Import) {
         copying::compare(directory, &records, options, &floors, &mut report).await?;
+    }
+    if options.against.contains(&Against::Replicas) {
+        replicas::compare(directory, &records, options, &floors, &mut report).await?;
+    }
+    if !headline.0.rows.is_empty() {
+        report.table(headline.0);
     }
     Ok(report)
 }
@@ -112,8 +129,8 @@ fn skip(report: &mut Report, error: PeerError) -> anyhow::Result<()> {
 }
 
 /// Control groups for client and servers, until they are dropped; notes whether there are any.
-fn part(what: &str, servers: &[u32], report: &mut Report) -> Option<cpu::Sides> {
-    let sides = cpu::Sides::part(servers);
+fn part(what: &str, servers: &[u32], report: &mut Report) -> Option<cpu::Groups> {
+    let sides = cpu::Groups::part(servers);
     let how = match sides {
         Some(_) => "client and servers are in separate control groups",
         None => "client and servers share the CPUs: no permission to create control groups",
@@ -130,6 +147,7 @@ async fn writes(
     options: &CompareOptions,
     floors: &Floors,
     report: &mut Report,
+    headline: &mut Headline,
 ) -> anyhow::Result<()> {
     for &clients in &options.clients {
         let connections = options.connections.min(clients);
@@ -144,8 +162,9 @@ async fn writes(
             let title =
                 format!("Durable writes of {bytes} B, 3 nodes, {clients} clients over {connections} connections");
             let rounds = Rounds { clients, rounds: options.rounds, time: options.time };
-            let base = etcd.map(|_| 1);
-            report.table(rounds.run(&title, contenders, base, Floor::of_writes(floors, clients)).await?);
+            let results = rounds.run(contenders).await?;
+            report.table(results.table(&title, etcd.map(|_| 1), Floor::of_writes(floors, clients)));
+            headline.add(&results, 0, 1);
         }
     }
     Ok(())
@@ -158,16 +177,19 @@ async fn reads(
     records: &Records,
     options: &CompareOptions,
     report: &mut Report,
+    headline: &mut Headline,
 ) -> anyhow::Result<()> {
-    let (clients, connections) = (64, options.connections);
+    let (clients, connections) = (options.readers, options.connections);
     // A follower on both sides: most nodes are.
     let leader = target.leader().await?;
     let follower = target.addresses().iter().find(|address| **address != leader).unwrap_or(&leader).clone();
     let is_exact = |query: &pb::Query| query.vehicle.is_some() || !query.any_number.is_empty();
     let search = |level| Searches::for_strangers(target, records, level, connections, Some(&follower), is_exact);
+    let unary = search(pb::ReadLevel::Bounded)?.unary(target, &follower)?;
     let mut contenders = vec![
         Contender::new("exact search, bounded", search(pb::ReadLevel::Bounded)?.work(), target.pids()),
         Contender::new("exact search, linearizable", search(pb::ReadLevel::Linearizable)?.work(), target.pids()),
+        Contender::new("exact search, bounded, unary calls", unary.work(), target.pids()),
         Contender::new("empty call", floor::empty_calls(target, &follower, connections).await?, target.pids()),
     ];
     if let Some(etcd) = etcd {
@@ -183,7 +205,14 @@ async fn reads(
     let (path, time) = (directory.to_path_buf(), options.time);
     let bare = tokio::task::spawn_blocking(move || floor::bare_gets_per_second(&path, 100_000, time)).await??;
     let below = Floor { name: "bare RocksDB get, one thread", per_second: bare };
-    report.table(rounds.run(&title, contenders, Some(2), below).await?);
-    report.note(format!("Callers are '{}' with audit and mutual TLS on; etcd runs without TLS.", roles::SEARCH));
+    let results = rounds.run(contenders).await?;
+    report.table(results.table(&title, Some(3), below));
+    for (ours, peer) in [(0, 4), (1, 5), (2, 4)] {
+        headline.add(&results, ours, peer);
+    }
+    report.note(format!(
+        "Callers are '{}' with audit and mutual TLS on; etcd runs without TLS, and its client sends unary calls.",
+        roles::SEARCH
+    ));
     Ok(())
 }

@@ -24,7 +24,7 @@ use tokio_postgres::{
 };
 
 use super::{
-    CompareOptions, Rounds, part,
+    CompareOptions, Headline, Rounds, part,
     recall::{Recall, Tally, where_lower},
     rounds::Contender,
     skip,
@@ -115,6 +115,7 @@ pub(super) async fn compare(
     options: &CompareOptions,
     floors: &Floors,
     report: &mut Report,
+    headline: &mut Headline,
 ) -> anyhow::Result<()> {
     let cache = u32::try_from(Machine::look().memory_mib / 4).unwrap_or(u32::MAX);
     let settings = PostgresSettings { shared_buffers_mib: cache, ..PostgresSettings::default() };
@@ -164,7 +165,11 @@ pub(super) async fn compare(
     let title = format!("Non-matching searches, {} persons, {CLIENTS} clients, one server each", options.persons);
     let rounds = Rounds { clients: CLIENTS, rounds: options.rounds, time: options.time };
     let floor = Floor::of_calls(floors);
-    report.table(rounds.run(&title, contenders, Some(2), floor).await?);
+    let results = rounds.run(contenders).await?;
+    report.table(results.table(&title, Some(2), floor));
+    for (ours, peer) in [(0, 2), (0, 3), (1, 4)] {
+        headline.add(&results, ours, peer);
+    }
     report.table(found);
     report.note(where_lower(&our_recall, &their_recall));
     report

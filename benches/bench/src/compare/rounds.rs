@@ -44,19 +44,12 @@ pub(super) struct Round {
 }
 
 impl Rounds {
-    /// Runs all rounds and shows them as [`table`] does.
+    /// Runs all rounds.
     ///
     /// # Errors
     /// A contender did nothing but fail.
-    pub async fn run(
-        &self,
-        title: &str,
-        contenders: Vec<Contender>,
-        base: Option<usize>,
-        floor: Floor,
-    ) -> anyhow::Result<Table> {
-        let mut results: Vec<(&str, Vec<Round>)> =
-            contenders.iter().map(|contender| (contender.name.as_str(), Vec::new())).collect();
+    pub async fn run(&self, contenders: Vec<Contender>) -> anyhow::Result<Results> {
+        let mut results: Vec<_> = contenders.iter().map(|contender| (contender.name.clone(), Vec::new())).collect();
         let mut first = 0;
         for round in 0..self.rounds {
             for (contender, (_, results)) in contenders.iter().zip(&mut results) {
@@ -85,8 +78,36 @@ impl Rounds {
                 });
             }
         }
-        Ok(table(title, &results, base, floor))
+        Ok(Results { clients: self.clients, rounds: results })
     }
+}
+
+/// The rounds of each contender.
+pub(super) struct Results {
+    pub clients: usize,
+    pub rounds: Vec<(String, Vec<Round>)>,
+}
+
+impl Results {
+    /// See [`table`].
+    pub fn table(&self, title: &str, base: Option<usize>, floor: Floor) -> Table {
+        let named: Vec<_> = self.rounds.iter().map(|(name, rounds)| (name.as_str(), rounds.clone())).collect();
+        table(title, &named, base, floor)
+    }
+
+    pub fn median(&self, contender: usize, of: fn(&Round) -> f64) -> f64 {
+        median(self.rounds[contender].1.iter().map(of).collect())
+    }
+
+    /// The rate of `contender` divided by that of `base`.
+    pub fn ratio(&self, contender: usize, base: usize) -> f64 {
+        ratio(&self.rounds[contender].1, &self.rounds[base].1)
+    }
+}
+
+/// The median of the ratios of the rates, round by round.
+fn ratio(rounds: &[Round], base: &[Round]) -> f64 {
+    median(base.iter().zip(rounds).map(|(base, round)| round.rate / base.rate).collect())
 }
 
 /// Medians and spread by contender. `base` is the contender that the others' rates are divided by, round by round.
@@ -112,9 +133,7 @@ pub(super) fn table(title: &str, results: &[(&str, Vec<Round>)], base: Option<us
     for (name, rounds) in results {
         let all = |of: fn(&Round) -> f64| rounds.iter().map(of).collect::<Vec<f64>>();
         let rates = all(|round| round.rate);
-        let ratio = base.map(|base| {
-            median(results[base].1.iter().zip(rounds).map(|(base, round)| round.rate / base.rate).collect())
-        });
+        let ratio = base.map(|base| ratio(rounds, &results[base].1));
         let rate = median(rates.clone());
         table.push(row![
             *name,

@@ -57,6 +57,15 @@ impl Searches {
         Self::new(target, questions.into_strangers(), level, connections, at)
     }
 
+    /// The same searches at the node `at`, sent as unary calls.
+    ///
+    /// # Errors
+    /// A client's files are missing.
+    pub fn unary(self, target: &Target, at: &str) -> anyhow::Result<Self> {
+        let clients = self.clients.iter().map(|_| Ok(target.unary_client(roles::SEARCH)?.at_node(at)));
+        Ok(Self { clients: clients.collect::<anyhow::Result<_>>()?, ..self })
+    }
+
     /// As something that can be run.
     pub fn work(self) -> Arc<dyn Work> {
         Arc::new(self)
@@ -74,7 +83,7 @@ impl Work for Searches {
 }
 
 /// Asks and gives back which node answered. An error when it did not search every source.
-pub(super) async fn ask(client: &AlertClient, query: pb::Query, level: pb::ReadLevel) -> Result<String, String> {
+pub(crate) async fn ask(client: &AlertClient, query: pb::Query, level: pb::ReadLevel) -> Result<String, String> {
     let request = pb::SearchRequest {
         query: Some(query),
         read: Some(pb::ReadOptions { level: level as i32, ..Default::default() }),
