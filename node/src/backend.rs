@@ -291,6 +291,12 @@ pub trait AuditSink: Send + Sync + 'static {
     fn record_all(&self, entries: Vec<AuditEntry>) -> BoxFuture<'_, Result<Vec<Receipt>, AuditError>> {
         Box::pin(futures::future::try_join_all(entries.into_iter().map(|entry| self.record(entry))))
     }
+
+    /// Records that a write is about to be proposed. Returns when the record is durable.
+    fn record_intent(&self, entry: AuditEntry) -> BoxFuture<'_, Result<Receipt, AuditError>>;
+
+    /// Queues the outcome of a write whose intent is durable. It shares the next fsync, or gets its own shortly.
+    fn record_soon(&self, entry: AuditEntry) -> Result<(), AuditError>;
 }
 
 /// What an auditor asks of this node's log.

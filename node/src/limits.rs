@@ -92,7 +92,7 @@ pub const IMPORT_MESSAGES_IN_FLIGHT: usize = 4;
 pub const EXPORT_RECORDS_PER_MESSAGE: usize = 250;
 /// Queries of a batch that are answered in one turn.
 pub const BATCH_SLICE_QUERIES: usize = 16;
-/// Most messages of a batch search that are worked on at once.
+/// Messages of a batch search that are worked on at once. A node with more cores takes one for each core.
 pub const BATCH_MESSAGES_IN_FLIGHT: usize = 4;
 /// Events in one message of a watch.
 pub const WATCH_EVENTS_PER_MESSAGE: usize = 250;
@@ -103,6 +103,8 @@ pub const WATCH_PROGRESS_INTERVAL: Duration = Duration::from_secs(2);
 pub const AUDIT_QUEUE_RECORDS_MAX: usize = 65_536;
 /// Audit records that share one write and one fsync.
 pub const AUDIT_GROUP_RECORDS_MAX: usize = 1024;
+/// How long the outcome of a write waits for another record's fsync.
+pub const AUDIT_OUTCOME_DELAY_MAX: Duration = Duration::from_millis(20);
 /// Size at which the next audit file is begun, in bytes.
 pub const AUDIT_FILE_BYTES: u64 = 64 * 1024 * 1024;
 /// Questions of which the attempts are counted.

@@ -19,7 +19,7 @@ use tokio_util::sync::CancellationToken;
 use crate::{
     api::{self, Api, ApiOptions, TokenSealer},
     assembly::{Assembly, AssemblyError, Blueprint},
-    audit::AuditOptions,
+    audit::{AuditLog, AuditOptions},
     maintenance::{self, Maintenance},
     monitor::{self, DiskSpace, watch_certificates, watch_machine, watch_node, watch_stalls},
     net::{Port, TcpConnector, TcpServer, Transport},
@@ -57,6 +57,7 @@ pub struct Server {
     transport: Arc<Transport>,
     sealer: TokenSealer,
     storage: Storage,
+    audit: Arc<AuditLog>,
     maintenance: Arc<Maintenance>,
     stopping: CancellationToken,
     failure: watch::Receiver<Option<String>>,
@@ -171,6 +172,7 @@ impl Server {
             transport,
             sealer,
             storage,
+            audit,
             maintenance,
             stopping,
             failure,
@@ -219,6 +221,9 @@ impl Server {
             tracing::warn!("peer connections were still open after {PORTS_GRACE:?}");
         }
         self.maintenance.stop().await;
+        if tokio::time::timeout(PORTS_GRACE, self.audit.flush()).await.is_err() {
+            tracing::warn!("audit records were still queued after {PORTS_GRACE:?}");
+        }
         if let Err(error) = self.storage.close().await {
             tracing::warn!(%error, "storage did not close cleanly");
         }

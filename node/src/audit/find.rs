@@ -8,7 +8,7 @@ use std::{
 
 use alert_core::{
     alert::time::field_ms,
-    audit::{Question, discloses, is_by, merge_attempts},
+    audit::{Question, Selection, discloses, is_by, merge_attempts},
     pb,
 };
 
@@ -49,6 +49,7 @@ impl Page {
 pub struct Finder {
     question: AuditQuestion,
     page: Page,
+    selection: Selection,
     /// Questions met lately, and whether they belong to this page.
     recent: BTreeMap<Question, bool>,
     order: VecDeque<(u64, Question)>,
@@ -85,6 +86,7 @@ impl Finder {
         Self {
             question,
             page,
+            selection: Selection::default(),
             recent,
             order,
             found,
@@ -116,7 +118,8 @@ impl Finder {
     ) -> io::Result<Vec<FileInfo>> {
         if let AuditQuestion::Receipt { sequence, .. } = self.question {
             let place = files::holding(&listed, sequence);
-            return Ok(listed.into_iter().skip(place).take(1).collect());
+            // The outcome of an intent may be in the next file.
+            return Ok(listed.into_iter().skip(place).take(2).collect());
         }
         let first = files::holding(&listed, self.page.after);
         let begun = beginnings.of(files, &listed)?;
@@ -130,14 +133,15 @@ impl Finder {
         self.forget(at_ms);
         let is_full = self.is_full();
         let is_past = matches!(self.question, AuditQuestion::Receipt { sequence, .. } if record.sequence > sequence);
-        if is_full && are_apart(at_ms, self.last_ms) || is_past {
+        if is_full && are_apart(at_ms, self.last_ms) || is_past && !self.selection.is_open() {
             self.is_done = true;
             return false;
         }
         if !is_full {
             self.last = self.last.max(record.sequence);
         }
-        if !(self.page.from_ms..self.page.until_ms).contains(&at_ms) || !answers(&self.question, &record) {
+        let matches = (self.page.from_ms..self.page.until_ms).contains(&at_ms) && answers(&self.question, &record);
+        if !self.selection.takes(&record, matches) {
             return true;
         }
         let key = Question::of(&record);
@@ -182,6 +186,8 @@ impl Finder {
     pub fn finish(self, is_end: bool) -> AuditPage {
         let is_last = !self.is_full() && (is_end || self.is_done);
         let mut records = merge_attempts(self.found);
+        // A rejected write no longer names the alert that its intent named.
+        records.retain(|record| answers(&self.question, record));
         records.sort_by_key(|record| record.sequence);
         AuditPage { records, next: (!is_last).then_some(self.last), missing: Vec::new() }
     }

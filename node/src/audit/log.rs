@@ -16,7 +16,10 @@ use alert_core::{
     mutants::Mutant,
     pb,
 };
-use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc, oneshot, watch};
+use tokio::{
+    sync::{OwnedSemaphorePermit, Semaphore, mpsc, oneshot, watch},
+    time::{Instant, timeout_at},
+};
 
 use super::{
     coverage::{self, Starts},
@@ -47,7 +50,9 @@ pub struct AuditOptions {
 /// Records that were handed over together. They share one write and one fsync.
 struct Waiting {
     entries: Vec<AuditEntry>,
-    reply: oneshot::Sender<Result<Vec<Receipt>, AuditError>>,
+    are_intents: bool,
+    /// `None` if nobody waits for these records.
+    reply: Option<oneshot::Sender<Result<Vec<Receipt>, AuditError>>>,
     /// One permit for each record, until the writer takes them.
     _room: OwnedSemaphorePermit,
 }
@@ -112,9 +117,32 @@ impl AuditLog {
         self.failure.clone()
     }
 
+    /// Returns when all records queued so far are durable, or the log has failed.
+    pub async fn flush(&self) {
+        // A failure is reported through `failure`.
+        let _ = self.make_durable(Vec::new(), false).await;
+    }
+
+    async fn make_durable(&self, entries: Vec<AuditEntry>, are_intents: bool) -> Result<Vec<Receipt>, AuditError> {
+        let (reply, receipts) = oneshot::channel();
+        let _room = self.room_for(entries.len())?;
+        self.enqueue(Waiting { entries, are_intents, reply: Some(reply), _room })?;
+        receipts.await.unwrap_or_else(|_| Err(AuditError::Unwritable("the log was closed".into())))
+    }
+
+    fn room_for(&self, records: usize) -> Result<OwnedSemaphorePermit, AuditError> {
+        let count = u32::try_from(records).unwrap_or(u32::MAX);
+        Arc::clone(&self.room).try_acquire_many_owned(count).map_err(|_| AuditError::Overloaded)
+    }
+
+    fn enqueue(&self, waiting: Waiting) -> Result<(), AuditError> {
+        self.queue.send(waiting).map_err(|_| AuditError::Unwritable("the log is closed".into()))
+    }
+
     /// The head, and the files that it is the head of. Seen from the log's own lane nothing is half written. They are not read there:
     /// every answer waits for that lane.
     pub async fn written(&self) -> io::Result<((u64, [u8; 32]), Vec<FileInfo>)> {
+        self.flush().await;
         let (host, directory, head) = (self.host.clone(), self.options.directory.clone(), self.head.clone());
         run(&*self.host.blocking, Lane::Audit, move || {
             let head = *head.borrow();
@@ -152,13 +180,16 @@ impl AuditSink for AuditLog {
             if entries.is_empty() {
                 return Ok(Vec::new());
             }
-            let count = u32::try_from(entries.len()).unwrap_or(u32::MAX);
-            let _room = Arc::clone(&self.room).try_acquire_many_owned(count).map_err(|_| AuditError::Overloaded)?;
-            let (reply, receipts) = oneshot::channel();
-            let queued = self.queue.send(Waiting { entries, reply, _room });
-            queued.map_err(|_| AuditError::Unwritable("the log is closed".into()))?;
-            receipts.await.unwrap_or_else(|_| Err(AuditError::Unwritable("the log was closed".into())))
+            self.make_durable(entries, false).await
         })
+    }
+
+    fn record_intent(&self, entry: AuditEntry) -> BoxFuture<'_, Result<Receipt, AuditError>> {
+        Box::pin(async move { Ok(self.make_durable(vec![entry], true).await?.remove(0)) })
+    }
+
+    fn record_soon(&self, entry: AuditEntry) -> Result<(), AuditError> {
+        self.enqueue(Waiting { entries: vec![entry], are_intents: false, reply: None, _room: self.room_for(1)? })
     }
 }
 
@@ -334,18 +365,26 @@ struct Writer {
 impl Writer {
     async fn run(mut self, mut waiting: mpsc::UnboundedReceiver<Waiting>) {
         while let Some(first) = waiting.recv().await {
-            let (mut entries, mut callers, mut next) = (Vec::new(), Vec::new(), Some(first));
-            while let Some(Waiting { entries: more, reply, .. }) = next {
-                callers.push((reply, more.len()));
-                entries.extend(more);
-                next = if entries.len() < limits::AUDIT_GROUP_RECORDS_MAX { waiting.try_recv().ok() } else { None };
+            let (mut records, mut callers, mut next) = (Vec::new(), Vec::new(), Some(first));
+            let due = Instant::now() + limits::AUDIT_OUTCOME_DELAY_MAX;
+            while let Some(Waiting { entries, are_intents, reply, .. }) = next {
+                let from = records.len();
+                records.extend(entries.into_iter().map(|entry| self.record(entry, are_intents)));
+                callers.extend(reply.map(|reply| (reply, from..records.len())));
+                next = if records.len() >= limits::AUDIT_GROUP_RECORDS_MAX {
+                    None
+                } else if callers.is_empty() {
+                    timeout_at(due, waiting.recv()).await.ok().flatten()
+                } else {
+                    waiting.try_recv().ok()
+                };
             }
-            match self.write(entries).await {
-                Ok(receipts) => {
-                    let mut receipts = receipts.into_iter();
-                    for (caller, count) in callers {
+            match self.write(records).await {
+                Ok(mut receipts) => {
+                    for (caller, own) in callers {
+                        let own = receipts[own].iter_mut().map(|receipt| Receipt(std::mem::take(&mut receipt.0)));
                         // A caller that has gone needs no receipt; its record stands.
-                        let _ = caller.send(Ok(receipts.by_ref().take(count).collect()));
+                        let _ = caller.send(Ok(own.collect()));
                     }
                 }
                 Err(error) => {
@@ -362,11 +401,13 @@ impl Writer {
         }
     }
 
-    async fn write(&mut self, entries: Vec<AuditEntry>) -> Result<Vec<Receipt>, AuditError> {
+    async fn write(&mut self, mut records: Vec<pb::AuditRecord>) -> Result<Vec<Receipt>, AuditError> {
         if let Some(failed) = self.failed.borrow().clone() {
             return Err(AuditError::Unwritable(failed));
         }
-        let mut records: Vec<_> = entries.into_iter().map(|entry| self.record(entry)).collect();
+        if records.is_empty() {
+            return Ok(Vec::new());
+        }
         let mut tail = self.tail.take().expect("one write at a time, and each gives the tail back");
         let (host, directory, head) = (self.host.clone(), self.options.directory.clone(), self.head.clone());
         let history = Arc::clone(&self.history);
@@ -395,8 +436,8 @@ impl Writer {
         Ok(receipts)
     }
 
-    fn record(&mut self, entry: AuditEntry) -> pb::AuditRecord {
-        let attempt = self.attempts.next(entry.search_id);
+    fn record(&mut self, entry: AuditEntry, is_intent: bool) -> pb::AuditRecord {
+        let attempt = if is_intent { 0 } else { self.attempts.next(entry.search_id) };
         let is_in_vain = entry.outcome != tonic::Code::Ok && !entry.may_have_changed;
         let most = if is_in_vain { audit::ASKED_IN_VAIN_BYTES_MAX } else { audit::ASKED_BYTES_MAX };
         let is_too_long = entry.asked.len() > most;
@@ -424,7 +465,7 @@ impl Writer {
             disclosed: entry.disclosed,
             revision: entry.revision,
             attempt,
-            outcome: format!("{:?}", entry.outcome),
+            outcome: if is_intent { audit::PROPOSED.into() } else { format!("{:?}", entry.outcome) },
             ..Default::default()
         }
     }

@@ -212,6 +212,39 @@ async fn the_attempts_of_one_question_are_one_record() {
 }
 
 #[tokio::test]
+async fn an_intent_and_its_outcome_are_one_attempt_and_an_intent_alone_is_still_found() {
+    let directory = tempfile::tempdir().unwrap();
+    let log = open(directory.path()).await.unwrap();
+    let intent = |number| log.record_intent(AuditEntry { revision: 0, ..entry(number) });
+    // All three name one alert: a write that is applied, one that is rejected, and one that a crash interrupts.
+    let (applied, _, _) = (intent(1).await.unwrap(), intent(3).await.unwrap(), intent(5).await.unwrap());
+    log.record(AuditEntry { outcome: tonic::Code::Aborted, disclosed: Vec::new(), ..entry(3) }).await.unwrap();
+    log.record_soon(entry(1)).unwrap();
+    let find = async |question| {
+        let records = log.find(question, 0, u64::MAX, 0, 10).await.unwrap().records;
+        assert!(records.iter().all(|record| record.attempts.len() == 1 && record.attempt == 1), "{records:?}");
+        records
+            .iter()
+            .map(|record| format!("{} {} {}", record.sequence, record.outcome, record.revision))
+            .collect::<Vec<_>>()
+    };
+    assert_eq!(find(everything()).await, ["1 Ok 7", "2 Aborted 7", "3 Proposed 0"]);
+    assert_eq!(
+        find(AuditQuestion::WhoSaw { alert_id: AlertId::from_bytes([1; 16]) }).await,
+        ["1 Ok 7", "3 Proposed 0"]
+    );
+    assert_eq!(find(behind(applied)).await, ["1 Ok 7"]);
+}
+
+#[tokio::test]
+async fn an_outcome_becomes_durable_without_another_record() {
+    let directory = tempfile::tempdir().unwrap();
+    let log = open(directory.path()).await.unwrap();
+    log.record_soon(entry(1)).unwrap();
+    timeout(Duration::from_secs(60), log.head().wait_for(|(sequence, _)| *sequence == 1)).await.unwrap().unwrap();
+}
+
+#[tokio::test]
 async fn a_receipt_of_a_replaced_machine_leads_to_no_record_of_the_next_one_with_its_name() {
     let (old, new) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
     let old = open(old.path()).await.unwrap().record(entry(1)).await.unwrap();

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, HashSet};
 
 use prost::Message;
 
+use super::intent::remove_completed;
 use crate::{pb, time::field_ms};
 
 /// What makes two records attempts of one question: who asked what, for whom and why, under which id. The messages of a stream
@@ -50,8 +51,11 @@ pub fn merge_attempts(records: impl IntoIterator<Item = pb::AuditRecord>) -> Vec
 
 fn merge(mut records: Vec<pb::AuditRecord>) -> Option<pb::AuditRecord> {
     let mut attempts: Vec<pb::AuditAttempt> = records.iter().flat_map(attempts_of).collect();
-    attempts.sort_by_key(|attempt| (field_ms(&attempt.at), attempt.node.clone(), attempt.sequence));
+    let order = |attempt: &pb::AuditAttempt| (field_ms(&attempt.at), attempt.node.clone(), attempt.sequence);
+    attempts.sort_by_key(order);
     attempts.dedup_by(|a, b| (&a.node, a.sequence) == (&b.node, b.sequence));
+    remove_completed(&mut attempts);
+    attempts.sort_by_key(order);
     let whole = records.iter_mut().find(|record| record.asked_hash.is_empty());
     let whole = whole.map(|record| std::mem::take(&mut record.asked));
     let mut record =
@@ -62,6 +66,7 @@ fn merge(mut records: Vec<pb::AuditRecord>) -> Option<pb::AuditRecord> {
     record.disclosed = disclosed.filter(|disclosure| seen.insert(disclosure.encode_to_vec())).cloned().collect();
     let answered = attempts.iter().find(|attempt| attempt.outcome == "Ok").or(attempts.last())?;
     (record.outcome, record.revision) = (answered.outcome.clone(), answered.revision);
+    record.attempt = record.attempt.max(attempts[0].attempt);
     record.attempts = attempts;
     // Of a long question the attempts that were refused have the hash alone.
     if let Some(asked) = whole {

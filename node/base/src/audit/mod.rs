@@ -10,11 +10,13 @@
 mod attempts;
 mod chain;
 mod filter;
+mod intent;
 mod verify;
 
 pub use attempts::{Question, merge_attempts};
 pub use chain::{Chain, Frame, FrameError, read_frame};
 pub use filter::{discloses, is_by};
+pub use intent::{PROPOSED, Selection};
 use serde::{Deserialize, Serialize};
 pub use verify::{End, Fault, Report, Verifier};
 

@@ -4,6 +4,7 @@ pub(super) mod caches;
 mod disk_space;
 pub(super) mod forward;
 pub(super) mod frame;
+mod intent;
 pub(super) mod read;
 pub(super) mod redact;
 pub(super) mod stream;

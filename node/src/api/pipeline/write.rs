@@ -24,7 +24,7 @@ use crate::{
         errors::{ApiError, ApiResult, ErrorCode, detail_of},
         request::call::Call,
     },
-    backend::{Deadline, ForwardError, Leadership, Level},
+    backend::{Deadline, ForwardError, Leadership, Level, Receipt},
     limits::LEADER_POLL,
 };
 
@@ -84,8 +84,25 @@ impl Api {
         judge: impl FnOnce(&Reading) -> Judged,
     ) -> ApiResult<pb::WriteResponse> {
         let here = self.here(call).await?;
-        let (done, warnings) = self.propose_judged(call, &here, judge(&here)).await?;
-        self.write_response(call, &done, warnings).await
+        let (done, answer, warnings) = match judge(&here) {
+            Ok((command, warnings)) => {
+                let (done, answer) = self.propose_audited(call, here.handle.meta.rules_revision, command).await?;
+                (done, answer, warnings)
+            }
+            refused => {
+                let (done, warnings) = self.propose_judged(call, &here, refused).await?;
+                let answer = self.written(call, &done).await?;
+                (done, answer, warnings)
+            }
+        };
+        Ok(pb::WriteResponse {
+            answer: Some(answer),
+            alert_id: done.id.to_string(),
+            version: done.version,
+            state: done.state,
+            warnings,
+            repeated_request: done.repeated,
+        })
     }
 
     /// Puts a change through the log that was judged by the rules of `here`. One that they refuse may have been made by
@@ -161,8 +178,13 @@ impl Api {
             .audit(call, changed, revision, tonic::Code::Ok)
             .await
             .map_err(|error| Box::new(ApiError { maybe_applied: true, ..*error }))?;
+        Ok(self.write_context(call, revision, receipt))
+    }
+
+    /// The context of a write's response.
+    pub(super) fn write_context(&self, call: &Call, revision: u64, receipt: Receipt) -> pb::AnswerContext {
         let context = self.answer_context(call, revision, receipt);
-        Ok(pb::AnswerContext { level: pb::ReadLevel::Linearizable as i32, ..context })
+        pb::AnswerContext { level: pb::ReadLevel::Linearizable as i32, ..context }
     }
 
     /// A fresh id: the time and randomness of this node, the leader. A retry under the same request id is answered

@@ -48,6 +48,7 @@ pub struct Call {
     came: Deadline,
     caller_key: CallerKey,
     audited: AtomicBool,
+    has_intent: AtomicBool,
     counted: AtomicBool,
 }
 
@@ -77,6 +78,7 @@ impl Call {
             came,
             caller_key,
             audited,
+            has_intent: AtomicBool::new(false),
             counted,
         })
     }
@@ -96,6 +98,7 @@ impl Call {
             came: Deadline::now(),
             caller_key: self.caller_key,
             audited: AtomicBool::new(false),
+            has_intent: AtomicBool::new(false),
             counted: AtomicBool::new(false),
         }
     }
@@ -143,6 +146,16 @@ impl Call {
     /// True the first time: each answer or refusal has one attempt in the audit log.
     pub fn begin_audit(&self) -> bool {
         !self.audited.swap(true, Ordering::Relaxed)
+    }
+
+    /// True the first time: a write that is proposed again has one intent record, because it has one outcome.
+    pub fn begin_intent(&self) -> bool {
+        !self.has_intent.swap(true, Ordering::Relaxed)
+    }
+
+    /// True once [`Self::begin_intent`] was called.
+    pub fn has_intent(&self) -> bool {
+        self.has_intent.load(Ordering::Relaxed)
     }
 
     /// True the first time: however many states are read for it, it counts once under its agreement.

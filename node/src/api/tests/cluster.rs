@@ -192,6 +192,14 @@ impl AuditSink for NoAudit {
     fn record(&self, _: AuditEntry) -> BoxFuture<'_, Result<Receipt, AuditError>> {
         Box::pin(async { Ok(Receipt("receipt".into())) })
     }
+
+    fn record_intent(&self, entry: AuditEntry) -> BoxFuture<'_, Result<Receipt, AuditError>> {
+        self.record(entry)
+    }
+
+    fn record_soon(&self, _: AuditEntry) -> Result<(), AuditError> {
+        Ok(())
+    }
 }
 
 impl AuditBackend for NoAudit {

@@ -234,6 +234,7 @@ impl Store for FakeStore {
 #[derive(Default)]
 pub struct FakeAudit {
     pub entries: Mutex<Vec<AuditEntry>>,
+    pub intents: Mutex<Vec<AuditEntry>>,
     pub broken: Mutex<bool>,
     /// No record becomes durable.
     pub hangs: Mutex<bool>,
@@ -241,22 +242,35 @@ pub struct FakeAudit {
     pub takes: Mutex<Option<(Arc<FakeClock>, u64)>>,
 }
 
+impl FakeAudit {
+    async fn sync(&self, list: &Mutex<Vec<AuditEntry>>, node: &str, entry: AuditEntry) -> Result<Receipt, AuditError> {
+        if *self.hangs.lock() {
+            std::future::pending::<()>().await;
+        }
+        if *self.broken.lock() {
+            return Err(AuditError::Unwritable("no space".into()));
+        }
+        if let Some((clock, ms)) = &*self.takes.lock() {
+            clock.0.fetch_add(*ms, Ordering::Relaxed);
+        }
+        let mut entries = list.lock();
+        entries.push(entry);
+        Ok(Receipt::new(node, entries.len() as u64, &[0; 32]))
+    }
+}
+
 impl AuditSink for FakeAudit {
     fn record(&self, entry: AuditEntry) -> BoxFuture<'_, Result<Receipt, AuditError>> {
-        Box::pin(async move {
-            if *self.hangs.lock() {
-                std::future::pending::<()>().await;
-            }
-            if *self.broken.lock() {
-                return Err(AuditError::Unwritable("no space".into()));
-            }
-            if let Some((clock, ms)) = &*self.takes.lock() {
-                clock.0.fetch_add(*ms, Ordering::Relaxed);
-            }
-            let mut entries = self.entries.lock();
-            entries.push(entry);
-            Ok(Receipt::new("receipt", entries.len() as u64, &[0; 32]))
-        })
+        Box::pin(self.sync(&self.entries, "receipt", entry))
+    }
+
+    fn record_intent(&self, entry: AuditEntry) -> BoxFuture<'_, Result<Receipt, AuditError>> {
+        Box::pin(self.sync(&self.intents, "intent", entry))
+    }
+
+    fn record_soon(&self, entry: AuditEntry) -> Result<(), AuditError> {
+        self.entries.lock().push(entry);
+        Ok(())
     }
 }
 

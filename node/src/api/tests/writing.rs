@@ -215,6 +215,7 @@ async fn a_full_queue_says_when_to_come_back() {
     let detail = detail_of(&status).unwrap();
     assert_eq!((status.code(), detail.code.as_str()), (Code::ResourceExhausted, "OVERLOADED"));
     assert_eq!(detail.retry_after.unwrap().nanos, 250_000_000);
+    assert_eq!(world.audit.entries.lock().len(), world.audit.intents.lock().len(), "each intent has an outcome");
 }
 
 #[tokio::test]
@@ -223,6 +224,28 @@ async fn a_change_whose_audit_record_is_lost_may_have_been_applied() {
     *world.audit.broken.lock() = true;
     let detail = detail_of(&world.alerts(nca()).await.create(create(1, 1)).await.unwrap_err()).unwrap();
     assert_eq!((detail.code.as_str(), detail.maybe_applied), ("AUDIT_UNAVAILABLE", true));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_write_syncs_its_audit_record_while_it_is_proposed_and_waits_for_both() {
+    let world = World::new();
+    let mut alerts = world.alerts(nca()).await;
+    let wait = Duration::from_secs(1);
+    *world.store.hangs.lock() = true;
+    tokio::time::timeout(wait, alerts.create(create(1, 1))).await.expect_err("the proposal hangs");
+    assert_eq!(world.audit.intents.lock().len(), 1);
+
+    (*world.store.hangs.lock(), *world.audit.hangs.lock()) = (false, true);
+    tokio::time::timeout(wait, alerts.create(create(2, 2))).await.expect_err("the audit log hangs");
+    assert_eq!(world.store.proposals.load(Ordering::Relaxed), 2);
+
+    *world.audit.hangs.lock() = false;
+    let created = alerts.create(create(3, 3)).await.unwrap().into_inner();
+    assert!(created.answer.unwrap().receipt.starts_with("intent-2-"));
+    assert_eq!(world.audit.intents.lock()[1].disclosed[0].alert_id, created.alert_id);
+    // The intent of a repeated create names an id that was never used.
+    let repeated = alerts.create(create(3, 3)).await.unwrap().into_inner();
+    assert!(repeated.repeated_request && repeated.answer.unwrap().receipt.starts_with("receipt-"));
 }
 
 #[tokio::test]

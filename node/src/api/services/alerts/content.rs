@@ -10,10 +10,7 @@ use alert_core::{
         validate::{quality_flags, validate, validate_update},
     },
     pb,
-    state::{
-        Origin,
-        command::{Command, Done},
-    },
+    state::{Origin, command::Command},
 };
 use prost::Message;
 
@@ -113,23 +110,6 @@ impl Api {
             self.keep_stored_origin(here, &Origin::of(sent), alert)?;
         }
         Ok(alert)
-    }
-
-    /// The typed answer of a change of one alert.
-    pub(in crate::api) async fn write_response(
-        &self,
-        call: &Call,
-        done: &Done,
-        warnings: Vec<pb::Fault>,
-    ) -> ApiResult<pb::WriteResponse> {
-        Ok(pb::WriteResponse {
-            answer: Some(self.written(call, done).await?),
-            alert_id: done.id.to_string(),
-            version: done.version,
-            state: done.state,
-            warnings,
-            repeated_request: done.repeated,
-        })
     }
 }
 

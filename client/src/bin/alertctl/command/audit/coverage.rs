@@ -1,6 +1,9 @@
 //! Which nodes and periods an audit answer covers, and which it lacks.
 
-use alert_base::time::{field_ms, iso_text};
+use alert_base::{
+    audit::{Selection, merge_attempts},
+    time::{field_ms, iso_text},
+};
 use alert_client::{Timestamp, json, pb};
 
 use super::{Scope, archive::Archive};
@@ -31,11 +34,14 @@ impl Coverage {
         let (from_ms, until_ms) = (field_ms(&scope.from).unwrap_or(0), field_ms(&scope.until).unwrap_or(u64::MAX));
         let (mut coverage, mut found) = (Self { from_ms, until_ms, ..Self::default() }, Vec::new());
         for directory in &scope.archive {
+            let (mut selection, mut selected) = (Selection::default(), Vec::new());
             let archive = Archive::read(directory, |record| {
-                if (from_ms..until_ms).contains(&field_ms(&record.at).unwrap_or(0)) && wanted(&record) {
-                    found.push(record);
+                let matches = (from_ms..until_ms).contains(&field_ms(&record.at).unwrap_or(0)) && wanted(&record);
+                if selection.takes(&record, matches) {
+                    selected.push(record);
                 }
             })?;
+            found.extend(merge_attempts(selected).into_iter().filter(&wanted));
             // Beside running nodes, an archive needs to hold only what they lack.
             if scope.offline {
                 coverage.gaps.extend(archive.coverage().missing);
