@@ -29,6 +29,8 @@ use crate::{
 
 /// Ports from one node's first to the next one's.
 const PORTS_PER_NODE: u16 = 10;
+/// Offset of a node's HTTP port from its client port. The test harness puts proxies at 3 and 4.
+const HTTP_PORT_OFFSET: u16 = 5;
 /// Memory for blocks of a node's state, in MiB: several nodes share the machine.
 const BLOCK_CACHE_MIB: u64 = 64;
 /// Memory for a node's unwritten state, in MiB.
@@ -84,6 +86,8 @@ pub struct DevCluster {
     pub initial_members: Vec<String>,
     /// Countries of partners; each gets a CA and a client.
     pub partners: Vec<String>,
+    /// True: each node also serves the HTTP/JSON API, five ports above its client port.
+    pub http: bool,
     /// Longest round trip between nodes, in milliseconds.
     pub round_trip_ms: u64,
     /// What the nodes log.
@@ -137,6 +141,7 @@ impl DevCluster {
             nodes,
             initial_members: Vec::new(),
             partners: vec!["FR".to_owned()],
+            http: false,
             round_trip_ms: 10,
             log_filter: "info".to_owned(),
         }
@@ -194,6 +199,7 @@ impl DevCluster {
             client_cas.push(self.client_ca(&authority, country, &[roles::PARTNER])?);
         }
         let data = |kind: &str| PathBuf::from("data").join(&name).join(kind);
+        let http = SocketAddr::new(node.client.ip(), node.client.port().saturating_add(HTTP_PORT_OFFSET));
         let config = NodeConfig {
             node: NodeSection {
                 cluster_id: self.cluster_id.clone(),
@@ -201,7 +207,12 @@ impl DevCluster {
                 name: name.clone(),
                 data_centre: node.data_centre.clone(),
             },
-            listen: ListenSection { client: node.client, raft: node.raft, ops: node.ops },
+            listen: ListenSection {
+                client: node.client,
+                raft: node.raft,
+                ops: node.ops,
+                http: self.http.then_some(http),
+            },
             advertise: AdvertiseSection::default(),
             cluster: crate::node::ClusterSection {
                 initial_members: self.initial_members.clone(),

@@ -24,6 +24,21 @@ pub const KEEPALIVE_TIMEOUT: Duration = Duration::from_secs(10);
 /// How long calls under way may go on after the node was told to stop.
 pub const SHUTDOWN_GRACE: Duration = Duration::from_secs(10);
 
+/// Largest body of an HTTP request, in bytes.
+pub const HTTP_BODY_BYTES_MAX: usize = MESSAGE_BYTES_MAX;
+/// A larger body is read and discarded up to this size, because many clients read no response until they have sent it.
+pub const HTTP_DRAINED_BYTES_MAX: usize = 4 * HTTP_BODY_BYTES_MAX;
+/// Largest header section of an HTTP request, in bytes.
+pub const HTTP_HEADER_BYTES_MAX: u32 = 16 * 1024;
+/// Time within which the body of an HTTP request must arrive.
+pub const HTTP_BODY_TIMEOUT: Duration = Duration::from_secs(30);
+/// Time within which the headers of a connection's first request must arrive, and on HTTP/1.1 those of each next one.
+pub const HTTP_IDLE_TIMEOUT: Duration = Duration::from_secs(75);
+/// Most values in a JSON request. It bounds the memory of decoding, which is several hundred bytes per object.
+pub const JSON_VALUES_MAX: usize = 100_000;
+/// Largest message that is converted from or to JSON on the async runtime, in bytes. Larger ones go to a thread.
+pub const JSON_INLINE_BYTES_MAX: usize = 16 * 1024;
+
 /// Once half of the client port's connections are taken, one caller may have one in so many of all.
 pub const CALLER_CONNECTIONS_PART: usize = 4;
 /// Connections that one caller may have however few the port takes: more than the 32 and a spare one that one process of

@@ -1,6 +1,7 @@
 //! Builds a complete node from its configuration: storage, consensus, services and ports.
 
 use std::{
+    net::SocketAddr,
     sync::{Arc, Mutex},
     time::Duration,
 };
@@ -61,7 +62,7 @@ pub struct Server {
     maintenance: Arc<Maintenance>,
     stopping: CancellationToken,
     failure: watch::Receiver<Option<String>>,
-    /// The client port and the raft port, until they are awaited.
+    /// The client port with the HTTP port, and the raft port, until they are awaited.
     ports: Mutex<Option<(JoinHandle<()>, JoinHandle<()>)>>,
 }
 
@@ -115,13 +116,18 @@ impl Server {
         let (failed, failure) = watch::channel(None);
         let mut space = DiskSpace::new(node.clone(), health.clone(), Arc::clone(&machine.blocking), &config.storage);
         space.measure().await;
-        let raft_port = bind(&config, &transport, Port::Raft).await?;
-        let client_port = bind(&config, &transport, Port::Client).await?;
+        let raft_port = bind(config.listen.raft, &transport, Port::Raft).await?;
+        let client_port = bind(config.listen.client, &transport, Port::Client).await?;
+        let http_port = match config.listen.http {
+            Some(address) => Some(bind(address, &transport, Port::Http).await?),
+            None => None,
+        };
         tracing::info!(
             node = config.node.name,
             client = %config.listen.client,
             raft = %config.listen.raft,
             ops = %config.listen.ops,
+            http = config.listen.http.map(tracing::field::display),
             "node started"
         );
         let raft_served = tokio::spawn({
@@ -140,9 +146,19 @@ impl Server {
             let ready = health.watch_ready();
             async move {
                 let stop = async move { stopping.cancelled().await };
-                if let Err(error) = api::serve(api, Box::new(client_port), ready, stop).await {
-                    failed.send_replace(Some(format!("the client port failed: {error}")));
-                }
+                let grpc = async {
+                    if let Err(error) = api::serve(api.clone(), Box::new(client_port), ready, stop).await {
+                        failed.send_replace(Some(format!("the client port failed: {error}")));
+                    }
+                };
+                let http = async {
+                    if let Some(port) = http_port
+                        && let Err(error) = api::serve_http(api.clone(), Box::new(port)).await
+                    {
+                        failed.send_replace(Some(format!("the HTTP port failed: {error}")));
+                    }
+                };
+                tokio::join!(grpc, http);
             }
         });
         let disks =
@@ -239,10 +255,11 @@ async fn read_tables(blocking: Arc<dyn Blocking>) {
     run(&*blocking, Lane::Read, read).await;
 }
 
-async fn bind(config: &NodeConfig, transport: &Arc<Transport>, port: Port) -> Result<TcpServer, ServerError> {
-    let (field, address) = match port {
-        Port::Client => ("client", config.listen.client),
-        Port::Raft => ("raft", config.listen.raft),
+async fn bind(address: SocketAddr, transport: &Arc<Transport>, port: Port) -> Result<TcpServer, ServerError> {
+    let field = match port {
+        Port::Client => "client",
+        Port::Http => "http",
+        Port::Raft => "raft",
     };
     let bound = TcpServer::bind(address, Arc::clone(transport), port).await;
     Ok(bound.map_err(|error| Obstacle::Listen { field, address, error })?)

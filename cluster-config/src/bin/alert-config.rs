@@ -75,6 +75,9 @@ enum Verb {
         /// List all nodes in cluster.initial_members, so that they form the cluster when they start.
         #[arg(long)]
         self_forming: bool,
+        /// Also serve the HTTP/JSON API on each node, five ports above its first port.
+        #[arg(long)]
+        http: bool,
     },
 }
 
@@ -112,8 +115,9 @@ fn run(verb: Verb) -> Result<(), Box<dyn std::error::Error>> {
             let (certificate, key) = issuer.issue(&holder)?.write(&out, &name)?;
             println!("{}\n{}", certificate.display(), key.display());
         }
-        Verb::DevCluster { out, nodes, base_port, data_centres, partners, self_forming } => {
-            let mut cluster = DevCluster { partners, ..DevCluster::on_loopback(&out, nodes, &data_centres, base_port) };
+        Verb::DevCluster { out, nodes, base_port, data_centres, partners, self_forming, http } => {
+            let mut cluster =
+                DevCluster { partners, http, ..DevCluster::on_loopback(&out, nodes, &data_centres, base_port) };
             if self_forming {
                 cluster.initial_members = cluster.nodes.iter().map(|node| node.raft.to_string()).collect();
             }

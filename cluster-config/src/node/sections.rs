@@ -32,6 +32,8 @@ settings! {
         raft: SocketAddr;
         /// Liveness, readiness and metrics: plain HTTP, no personal data. Do not expose it outside the data centre.
         ops: SocketAddr;
+        /// The HTTP/JSON API: HTTPS with the same certificates as the client port. If unset: the API is off.
+        http: Option<SocketAddr>, example "\"0.0.0.0:7105\"";
     }
 }
 
@@ -187,8 +189,8 @@ settings! {
 settings! {
     /// Admission limits. Beyond them the node returns RESOURCE_EXHAUSTED with a retry delay.
     optional LimitsSection {
-        /// Maximum connections to the client port. Once half of the slots are in use, each caller is limited to a
-        /// quarter of the slots, or to 64 if that is more.
+        /// Maximum connections to the client port and the HTTP port together. Once half of the slots are in use, each
+        /// caller is limited to a quarter of the slots, or to 64 if that is more.
         connections_max: u64 = 4_096, 1 to 1_000_000;
         /// Maximum calls in flight on one connection.
         calls_per_connection_max: u64 = 256, 1 to 10_000;
@@ -263,6 +265,7 @@ pub(super) fn sample() -> NodeConfig {
             client: address(7100),
             raft: address(7101),
             ops: SocketAddr::from(([127, 0, 0, 1], 7102)),
+            http: None,
         },
         advertise: AdvertiseSection {
             client: Some("node1.alerts.example:7100".into()),

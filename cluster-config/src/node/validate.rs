@@ -62,8 +62,8 @@ fn names(config: &NodeConfig, faults: &mut Vec<Fault>) {
 fn addresses(config: &NodeConfig, faults: &mut Vec<Fault>) {
     let listen = &config.listen;
     let mut taken: BTreeMap<SocketAddr, &str> = BTreeMap::new();
-    for (path, address) in [("listen.client", listen.client), ("listen.raft", listen.raft), ("listen.ops", listen.ops)]
-    {
+    let required = [("listen.client", listen.client), ("listen.raft", listen.raft), ("listen.ops", listen.ops)];
+    for (path, address) in required.into_iter().chain(listen.http.map(|address| ("listen.http", address))) {
         if address.port() == 0 {
             faults.push(Fault::at(path, "port 0 would change at each start; set a fixed port"));
         } else if let Some(other) = taken.insert(address, path) {
@@ -172,6 +172,9 @@ fn tls(config: &NodeConfig, faults: &mut Vec<Fault>) {
     if tls.plaintext {
         for (path, _) in files.iter().filter(|(_, set)| *set) {
             faults.push(Fault::at(*path, "cannot be used with tls.plaintext = true; remove one of the two"));
+        }
+        if config.listen.http.is_some() {
+            faults.push(Fault::at("listen.http", "cannot be used with tls.plaintext = true; remove one of the two"));
         }
         plaintext_addresses(config, faults);
     } else {

@@ -29,8 +29,10 @@ use crate::{
     identity::{IdentityError, normal_serial},
 };
 
-/// The one protocol spoken: gRPC's.
+/// The protocol of gRPC, offered on every port.
 const ALPN_HTTP2: &[u8] = b"h2";
+/// Also offered on the HTTP port.
+const ALPN_HTTP1: &[u8] = b"http/1.1";
 
 /// Why TLS cannot be set up.
 #[derive(Debug, thiserror::Error)]

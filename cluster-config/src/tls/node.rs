@@ -12,7 +12,7 @@ use rustls::{
 use rustls_pki_types::UnixTime;
 
 use super::{
-    ALPN_HTTP2, Reload, TlsError,
+    ALPN_HTTP1, ALPN_HTTP2, Reload, TlsError,
     ca::{Ca, CaSource, CaStatus},
     files::{Files, Named},
     provider, server_name,
@@ -33,6 +33,8 @@ pub struct NodeTlsSet {
     pub client_port: Arc<ServerConfig>,
     /// Who may come to it.
     pub client_anchors: Arc<Anchors>,
+    /// For the HTTP port, which admits the same callers as the client port.
+    pub http_port: Arc<ServerConfig>,
     /// For the port of other nodes.
     pub raft_port: Arc<ServerConfig>,
     /// Who may come to it: nodes.
@@ -159,8 +161,13 @@ impl NodeTlsSet {
         check_own(&key, &raft_anchors, &verifier, own)?;
         let expires_s = identity::expires_s(&key.cert).map_err(|error| TlsError::Unfit(error.to_string()))?;
 
+        let client_port = server_config(key.clone(), client_anchors.clone())?;
+        let mut http_port = client_port.clone();
+        http_port.alpn_protocols.push(ALPN_HTTP1.to_vec());
+
         Ok(Self {
-            client_port: Arc::new(server_config(key.clone(), client_anchors.clone())?),
+            client_port: Arc::new(client_port),
+            http_port: Arc::new(http_port),
             raft_port: Arc::new(server_config(key.clone(), raft_anchors.clone())?),
             connector: Arc::new(connector_config(key.clone(), verifier.clone())?),
             client_anchors,

@@ -225,6 +225,18 @@ fn tls_needs_its_files() {
 }
 
 #[test]
+fn the_http_port_is_optional_and_needs_tls_and_an_address_of_its_own() {
+    assert_eq!(NodeConfig::parse(GOOD, "node.toml").unwrap().listen.http, None);
+    let with = |port: u16| GOOD.replace("7102\"\n", &format!("7102\"\nhttp = \"127.0.0.1:{port}\"\n"));
+    assert_eq!(faults(&with(7105)), [""; 0]);
+    assert_eq!(faults(&with(7100)), ["line 12: listen.http: 127.0.0.1:7100 is already used by listen.client"]);
+    assert_eq!(
+        faults(&(with(7105).split("[tls]").next().unwrap().to_owned() + "[tls]\nplaintext = true\n")),
+        ["line 12: listen.http: cannot be used with tls.plaintext = true; remove one of the two"]
+    );
+}
+
+#[test]
 fn plaintext_is_for_loopback_alone() {
     let plain = GOOD.split("[tls]").next().unwrap().to_owned() + "[tls]\nplaintext = true\n";
     assert_eq!(faults(&plain), [""; 0]);

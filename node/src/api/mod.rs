@@ -1,6 +1,6 @@
 //! The gRPC services. They reach the rest of the node only through the traits of [`crate::backend`].
 //!
-//! * `server`: the client port
+//! * `server`: the client port; `http`: the HTTP/JSON API in front of the same services
 //! * `request`: the caller, context and deadline of a call; `admission`: quotas, queues and connection slots
 //! * `pipeline`: the steps that all services share; `services`: one module for each service
 //! * `errors`: the error codes of docs/errors.md; `tokens`, `receipts`: encrypted tokens, cursors and audit receipts
@@ -8,6 +8,7 @@
 mod admission;
 mod error_format;
 mod errors;
+mod http;
 mod pipeline;
 mod receipts;
 mod rejections;
@@ -20,6 +21,7 @@ mod tokens;
 
 pub use admission::AdmissionLimits;
 pub use errors::{ApiError, CodeRow, ErrorCode, detail_of};
+pub use http::serve as serve_http;
 pub use pipeline::unary::{Api, ApiOptions, ApiParts};
 pub use request::peer::Peer;
 pub use server::serve;

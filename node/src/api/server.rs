@@ -1,5 +1,7 @@
 //! The client port: serves all services, health and reflection over authenticated connections.
 
+use std::io;
+
 use alert_core::pb::{
     agreement_service_server::AgreementServiceServer, alert_service_server::AlertServiceServer,
     audit_service_server::AuditServiceServer, cluster_service_server::ClusterServiceServer,
@@ -15,10 +17,10 @@ use tonic::{service::Routes, transport::Server};
 use tonic_health::{ServingStatus, server::HealthReporter};
 
 use super::{
-    admission::{CallerKey, connections::Places},
+    admission::CallerKey,
     error_format::ErrorFormat,
     pipeline::unary::Api,
-    request::peer::peer_stream,
+    request::peer::{PeerStream, peer_stream},
 };
 use crate::{
     limits::{
@@ -44,6 +46,30 @@ macro_rules! services {
     };
 }
 
+/// The services that the client port and the HTTP port share.
+pub(super) fn services(api: &Api) -> Routes {
+    services! { api:
+        AlertServiceServer SearchServiceServer FeedServiceServer HitServiceServer AgreementServiceServer
+        RuleServiceServer AuditServiceServer StatisticsServiceServer TopologyServiceServer ClusterServiceServer
+        SourceServiceServer MaintenanceServiceServer
+    }
+}
+
+/// Accepts the next connection that gets a slot.
+pub(super) async fn accept(api: &Api, listener: &mut dyn Listener) -> io::Result<PeerStream> {
+    loop {
+        let accepted = listener.accept().await?;
+        match api.connections().take(CallerKey::from(&accepted.peer.caller)) {
+            Ok(permit) => return Ok(peer_stream(accepted, permit)),
+            // Closed at once: the caller goes to another node.
+            Err(why) => {
+                metrics::counter!(metric::OVERLOADS, "class" => why.class()).increment(1);
+                tracing::warn!(remote = accepted.remote_address, caller = %accepted.peer.caller, "{why}");
+            }
+        }
+    }
+}
+
 /// Serves until `shutdown`, then lets the calls under way end, for [`SHUTDOWN_GRACE`] at most. The gRPC health service
 /// follows `ready`.
 pub async fn serve(
@@ -57,31 +83,14 @@ pub async fn serve(
     report_health(&reporter, ready_now).await;
     let following = tokio::spawn(follow_health(reporter.clone(), ready));
 
-    let routes = services! { api:
-        AlertServiceServer SearchServiceServer FeedServiceServer HitServiceServer AgreementServiceServer
-        RuleServiceServer AuditServiceServer StatisticsServiceServer TopologyServiceServer ClusterServiceServer
-        SourceServiceServer MaintenanceServiceServer
-    };
+    let routes = services(&api);
     let multiplex = MultiplexServiceServer::new(api.clone()).max_decoding_message_size(CALL_FRAME_BYTES_MAX);
     let routes = routes.add_service(multiplex);
     let routes = routes.add_service(health).add_service(reflection_v1()).add_service(reflection_v1alpha());
 
-    let places = Places::new(api.options().connections_max);
-    let incoming = Box::pin(stream::unfold((listener, places), |(mut listener, places)| async {
-        let accepted = loop {
-            match listener.accept().await {
-                Ok(accepted) => match places.take(CallerKey::from(&accepted.peer.caller)) {
-                    Ok(permit) => break Ok(peer_stream(accepted, permit)),
-                    // Closed at once: the caller goes to another node.
-                    Err(why) => {
-                        metrics::counter!(metric::OVERLOADS, "class" => why.class()).increment(1);
-                        tracing::warn!(remote = accepted.remote_address, caller = %accepted.peer.caller, "{why}");
-                    }
-                },
-                Err(error) => break Err(error),
-            }
-        };
-        Some((accepted, (listener, places)))
+    let incoming = Box::pin(stream::unfold((api.clone(), listener), |(api, mut listener)| async {
+        let accepted = accept(&api, &mut *listener).await;
+        Some((accepted, (api, listener)))
     }));
     let stopping = api.stopping().clone();
     let stop = async {

@@ -28,6 +28,8 @@ pub(super) const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(10);
 pub enum Port {
     /// Clients and operators.
     Client,
+    /// The same callers, over HTTP/JSON.
+    Http,
     /// Nodes.
     Raft,
 }
@@ -87,6 +89,8 @@ impl Transport {
             let set = tls.current();
             match port {
                 Port::Client => clients.check(&set.client_anchors),
+                // Its connections are held and checked with those of the client port.
+                Port::Http => {}
                 Port::Raft => nodes.check(&set.raft_anchors),
             }
         }
@@ -113,6 +117,7 @@ impl Transport {
                     let set = tls.current();
                     let (config, held) = match port {
                         Port::Client => (&set.client_port, clients),
+                        Port::Http => (&set.http_port, clients),
                         Port::Raft => (&set.raft_port, nodes),
                     };
                     let remote = stream.peer_addr()?.to_string();
@@ -160,7 +165,7 @@ impl Transport {
 fn anchors(tls: &NodeTls, port: Port) -> Arc<Anchors> {
     let set = tls.current();
     Arc::clone(match port {
-        Port::Client => &set.client_anchors,
+        Port::Client | Port::Http => &set.client_anchors,
         Port::Raft => &set.raft_anchors,
     })
 }

@@ -12,7 +12,7 @@ use tracing::{Instrument, Span};
 use super::{caches::Caches, frame::Frame};
 use crate::{
     api::{
-        admission::{Admission, AdmissionLimits, Class, Now, Ticket},
+        admission::{Admission, AdmissionLimits, Class, Now, Ticket, connections::Places},
         errors::{ApiError, ApiResult, ErrorCode},
         request::{
             call::{Call, peer_of},
@@ -93,6 +93,7 @@ struct Inner {
     caches: Caches,
     maintenance: MaintenanceSlot,
     admission: Admission,
+    connections: Places,
     stopping: CancellationToken,
 }
 
@@ -111,6 +112,7 @@ impl Api {
     pub fn new(parts: ApiParts) -> Self {
         let admission = Admission::new(parts.options.admission);
         let inner = Inner {
+            connections: Places::new(parts.options.connections_max),
             parts,
             caches: Caches::default(),
             maintenance: MaintenanceSlot::new(),
@@ -154,6 +156,11 @@ impl Api {
 
     pub(in crate::api) fn admission(&self) -> &Admission {
         &self.inner.admission
+    }
+
+    /// The connection slots, which the client port and the HTTP port share.
+    pub(in crate::api) fn connections(&self) -> &Places {
+        &self.inner.connections
     }
 
     /// Now, on this node's clocks.

@@ -8,6 +8,7 @@ mod cluster;
 mod copies;
 mod fake;
 mod forwarding;
+mod http;
 mod import_export;
 mod levels;
 mod multiplex;

@@ -50,7 +50,7 @@ pub(in crate::api) struct World {
     _stop: oneshot::Sender<()>,
 }
 
-struct MemoryListener(mpsc::UnboundedReceiver<Accepted>);
+pub(super) struct MemoryListener(pub mpsc::UnboundedReceiver<Accepted>);
 
 impl Listener for MemoryListener {
     fn accept(&mut self) -> crate::backend::BoxFuture<'_, io::Result<Accepted>> {
@@ -201,7 +201,7 @@ impl World {
 }
 
 /// The node's end of a connection of `caller`.
-fn accepted(caller: Caller, server: DuplexStream) -> Accepted {
+pub(super) fn accepted(caller: Caller, server: DuplexStream) -> Accepted {
     let peer = PeerIdentity { caller, node_id: None, certificate_serial: "0a".into() };
     Accepted { stream: Box::new(server), peer, remote_address: "memory".into() }
 }

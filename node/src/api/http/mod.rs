@@ -1,0 +1,20 @@
+//! The HTTP/JSON API. Each request is transcoded to protobuf and passed in-process to the gRPC services. Roles,
+//! agreements, quotas, deadlines, audit, response-time padding and forwarding therefore exist only once.
+//!
+//! * `server`: connections; `router`: the checks that all requests pass
+//! * `routes`: the table of paths, from which `openapi` generates `proto/openapi.json`
+//! * `transcode`: one call; `batch`: the streamed response of a batch search
+//! * `json`: the protobuf JSON mapping; `strict`: validation of request bodies; `failure`: error responses
+
+mod batch;
+mod failure;
+mod json;
+#[cfg(test)]
+mod openapi;
+mod router;
+mod routes;
+mod server;
+mod strict;
+mod transcode;
+
+pub use server::serve;

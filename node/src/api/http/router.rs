@@ -1,0 +1,110 @@
+//! Routes requests, and applies the checks and response headers that are common to all paths.
+
+use axum::{
+    Extension, Router,
+    body::Body,
+    extract::{DefaultBodyLimit, Request},
+    middleware::{self, Next},
+    response::{IntoResponse, Response},
+    routing::post,
+};
+use bytes::Bytes;
+use http::{HeaderMap, HeaderValue, StatusCode, header};
+use http_body_util::BodyExt;
+
+use super::{failure::Failure, routes::ROUTES, transcode::Transcoder};
+use crate::{
+    api::{
+        errors::{ApiError, ErrorCode},
+        pipeline::unary::Api,
+        request::peer::Peer,
+        server::services,
+    },
+    limits::{HTTP_BODY_BYTES_MAX, HTTP_BODY_TIMEOUT, HTTP_DRAINED_BYTES_MAX},
+};
+
+/// The whole API. Each request needs its [`Peer`] as an extension.
+pub fn router(api: &Api) -> Router {
+    let services = services(api).prepare();
+    let mut router = Router::new();
+    for route in ROUTES {
+        let transcoder = Transcoder::new(api.clone(), services.clone(), route);
+        let handler = move |Extension(peer): Extension<Peer>, headers: HeaderMap, body: Bytes| async move {
+            require_json(&headers)?;
+            transcoder.call(peer, &headers, body).await
+        };
+        router = router.route(route.path, post(handler));
+    }
+    router
+        .method_not_allowed_fallback(async || {
+            Failure::request(StatusCode::METHOD_NOT_ALLOWED, "WRONG_METHOD", "use POST with a JSON body")
+        })
+        .fallback(async || {
+            let message = "there is no such path; proto/openapi.json lists the paths";
+            Failure::request(StatusCode::NOT_FOUND, "UNKNOWN_PATH", message)
+        })
+        // `read_body` has applied the limit.
+        .layer(DefaultBodyLimit::disable())
+        .layer(middleware::from_fn(guard))
+}
+
+async fn guard(Extension(peer): Extension<Peer>, request: Request, next: Next) -> Response {
+    let mut response = match admit(request).await {
+        Ok(request) => next.run(request).await,
+        Err(failure) => failure.into_response(),
+    };
+    Failure::observe(&response, &peer);
+    let headers = response.headers_mut();
+    headers.insert(header::CONTENT_TYPE, HeaderValue::from_static("application/json"));
+    headers.insert(header::CACHE_CONTROL, HeaderValue::from_static("no-store"));
+    headers.insert(header::X_CONTENT_TYPE_OPTIONS, HeaderValue::from_static("nosniff"));
+    response
+}
+
+/// Returns the request with its body in memory. The body is read before any rejection: closing an HTTP/1.1 connection
+/// with unread data resets it, and the caller would not get the error.
+async fn admit(request: Request) -> Result<Request, Failure> {
+    let (parts, body) = request.into_parts();
+    let body = tokio::time::timeout(HTTP_BODY_TIMEOUT, read_body(body)).await.map_err(|_| Failure::slow_body())??;
+    // A browser presents its client certificate for any page that sends a request.
+    if parts.headers.contains_key(header::ORIGIN) {
+        let message = "requests from web pages are not allowed; call the API from a server, without an Origin header";
+        return Err(ApiError::new(ErrorCode::NotPermitted, message).into());
+    }
+    if parts.uri.query().is_some() {
+        let message = "query strings are not allowed, because URLs get logged; put all fields in the JSON body";
+        return Err(Failure::request(StatusCode::BAD_REQUEST, "QUERY_STRING", message));
+    }
+    Ok(Request::from_parts(parts, Body::from(body)))
+}
+
+async fn read_body(mut body: Body) -> Result<Vec<u8>, Failure> {
+    let (mut kept, mut received) = (Vec::new(), 0);
+    while received <= HTTP_DRAINED_BYTES_MAX
+        && let Some(frame) = body.frame().await
+    {
+        let broken = |_| Failure::request(StatusCode::BAD_REQUEST, "MALFORMED", "the body is incomplete");
+        let data = frame.map_err(broken)?.into_data().unwrap_or_default();
+        received += data.len();
+        if received <= HTTP_BODY_BYTES_MAX {
+            kept.extend_from_slice(&data);
+        }
+    }
+    if received > HTTP_BODY_BYTES_MAX {
+        let message = format!("the body must be at most {HTTP_BODY_BYTES_MAX} bytes");
+        return Err(Failure::request(StatusCode::PAYLOAD_TOO_LARGE, "TOO_LARGE", message));
+    }
+    Ok(kept)
+}
+
+/// A web page cannot send this content type to another site without a CORS preflight, and the API grants none.
+fn require_json(headers: &HeaderMap) -> Result<(), Failure> {
+    let content_type = headers.get(header::CONTENT_TYPE).and_then(|value| value.to_str().ok()).unwrap_or_default();
+    let content_type = content_type.to_ascii_lowercase().replace([' ', '\t', '"'], "");
+    let is_compressed = headers.get(header::CONTENT_ENCODING).is_some_and(|encoding| encoding != "identity");
+    if is_compressed || !["application/json", "application/json;charset=utf-8"].contains(&content_type.as_str()) {
+        let message = "send uncompressed UTF-8 with 'Content-Type: application/json'";
+        return Err(Failure::request(StatusCode::UNSUPPORTED_MEDIA_TYPE, "WRONG_CONTENT_TYPE", message));
+    }
+    Ok(())
+}
