@@ -17,6 +17,7 @@ mod examples;
 mod fixtures;
 mod formation;
 mod health;
+mod http_api;
 mod killed;
 mod logs;
 mod lost_disk;

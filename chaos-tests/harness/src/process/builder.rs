@@ -40,6 +40,7 @@ pub struct ClusterBuilder {
     nodes: u64,
     data_centres: Vec<String>,
     partners: Vec<String>,
+    http: bool,
     directory: Option<PathBuf>,
     binaries: Option<Binaries>,
     log_filter: String,
@@ -56,6 +57,7 @@ impl Default for ClusterBuilder {
             nodes: 3,
             data_centres: ["lon", "man", "edi"].map(str::to_owned).to_vec(),
             partners: vec!["FR".to_owned()],
+            http: false,
             directory: None,
             binaries: None,
             log_filter: "info".to_owned(),
@@ -84,6 +86,12 @@ impl ClusterBuilder {
     /// Countries of partners, each with an authority and a client "partner-CC". Default: FR.
     pub fn partners(mut self, countries: &[&str]) -> Self {
         self.partners = countries.iter().map(|country| (*country).to_owned()).collect();
+        self
+    }
+
+    /// Turns on the HTTP/JSON API of every node.
+    pub fn http(mut self) -> Self {
+        self.http = true;
         self
     }
 
@@ -150,6 +158,7 @@ impl ClusterBuilder {
         std::fs::create_dir_all(&logs).with_context(|| logs.display().to_string())?;
         let plan = DevCluster {
             partners: self.partners,
+            http: self.http,
             log_filter: self.log_filter,
             ..DevCluster::on_loopback(&directory, self.nodes, &self.data_centres, ports.first)
         };

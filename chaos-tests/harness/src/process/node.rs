@@ -128,6 +128,11 @@ impl NodeProcess {
         Ok(self.config()?.client_address())
     }
 
+    /// The address of its HTTP/JSON API.
+    pub fn http_address(&self) -> anyhow::Result<SocketAddr> {
+        self.config()?.listen.http.context("the node has no listen.http")
+    }
+
     /// Sets the `alertd` to run, from the next start on.
     pub fn set_program(&self, program: &Path) {
         self.lock().program = program.to_path_buf();

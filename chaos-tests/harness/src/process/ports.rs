@@ -12,8 +12,9 @@ use anyhow::{Context, bail};
 const FIRST: u16 = 20_000;
 /// Ports in a block: ten nodes, ten each.
 const BLOCK: u16 = 100;
-/// Of a node's ten: its client, raft and ops ports, and the links before the first two. Links outlive their cluster by a moment.
-const USED: u16 = 5;
+/// Of a node's ten: its client, raft and ops ports, the links before the first two, and its HTTP port. Links outlive
+/// their cluster by a moment.
+const USED: u16 = 6;
 /// Blocks: up to port 31,999; Linux's outgoing connections begin at 32,768.
 const BLOCKS: u16 = 120;
 
