@@ -107,7 +107,7 @@ pub const IMPORT_MESSAGES_IN_FLIGHT: usize = 4;
 pub const EXPORT_RECORDS_PER_MESSAGE: usize = 250;
 /// Queries of a batch that are answered in one turn.
 pub const BATCH_SLICE_QUERIES: usize = 16;
-/// Messages of a batch search that are worked on at once. A node with more cores takes one for each core.
+/// Messages of a batch search that are worked on at once. A node with more cores takes more.
 pub const BATCH_MESSAGES_IN_FLIGHT: usize = 4;
 /// Events in one message of a watch.
 pub const WATCH_EVENTS_PER_MESSAGE: usize = 250;

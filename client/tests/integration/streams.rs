@@ -288,7 +288,7 @@ async fn a_passenger_list_takes_old_answers_when_all_other_nodes_refuse_it() {
 #[tokio::test(start_paused = true)]
 async fn a_passenger_list_longer_than_the_quota_is_answered_in_its_time() {
     // One holds a few messages, the other less than one.
-    for quota in [100, 20] {
+    for quota in [100, 10] {
         let cluster = FakeCluster::in_memory(1);
         cluster.behave(1, |node| (node.quota, node.takes) = (Some(quota), Duration::from_millis(10)));
         let queries = (0..300).map(|seat| pb::KeyedQuery { key: format!("seat-{seat}"), query: None });

@@ -187,7 +187,9 @@ impl Finder {
         let is_last = !self.is_full() && (is_end || self.is_done);
         let mut records = merge_attempts(self.found);
         // A rejected write no longer names the alert that its intent named.
-        records.retain(|record| answers(&self.question, record));
+        if let AuditQuestion::WhoSaw { .. } = self.question {
+            records.retain(|record| answers(&self.question, record));
+        }
         records.sort_by_key(|record| record.sequence);
         AuditPage { records, next: (!is_last).then_some(self.last), missing: Vec::new() }
     }

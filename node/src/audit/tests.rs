@@ -234,6 +234,10 @@ async fn an_intent_and_its_outcome_are_one_attempt_and_an_intent_alone_is_still_
         ["1 Ok 7", "3 Proposed 0"]
     );
     assert_eq!(find(behind(applied)).await, ["1 Ok 7"]);
+    // A write whose caller left may have been applied.
+    intent(2).await.unwrap();
+    log.record_soon(AuditEntry { outcome: tonic::Code::Cancelled, disclosed: Vec::new(), ..entry(2) }).unwrap();
+    assert_eq!(find(AuditQuestion::WhoSaw { alert_id: AlertId::from_bytes([0; 16]) }).await, ["6 Cancelled 7"]);
 }
 
 #[tokio::test]

@@ -8,6 +8,9 @@ use crate::pb;
 /// The outcome of an intent record.
 pub const PROPOSED: &str = "Proposed";
 
+/// Outcomes that say whether the write took effect. After any other, the attempt keeps the alert that its intent named.
+const SETTLED: [&str; 5] = ["Ok", "Aborted", "FailedPrecondition", "AlreadyExists", "NotFound"];
+
 /// Selects records from one log, in order, and keeps each selected intent together with its outcome.
 #[derive(Default)]
 pub struct Selection {
@@ -39,14 +42,17 @@ impl Selection {
 pub(super) fn remove_completed(attempts: &mut Vec<pb::AuditAttempt>) {
     attempts.sort_by(|a, b| (&a.node, a.sequence).cmp(&(&b.node, b.sequence)));
     let mut kept: Vec<pb::AuditAttempt> = Vec::with_capacity(attempts.len());
-    for attempt in attempts.drain(..) {
+    for mut attempt in attempts.drain(..) {
         // Attempt 0 is an intent as it was written. One that was merged before has a number, and has no outcome.
         let is_intent =
             |other: &pb::AuditAttempt| other.node == attempt.node && other.outcome == PROPOSED && other.attempt == 0;
         if attempt.outcome != PROPOSED
             && let Some(at) = kept.iter().rposition(is_intent)
         {
-            kept.remove(at);
+            let intent = kept.remove(at);
+            if !SETTLED.contains(&attempt.outcome.as_str()) {
+                attempt.disclosed.extend(intent.disclosed);
+            }
         }
         kept.push(attempt);
     }

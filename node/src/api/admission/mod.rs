@@ -99,6 +99,13 @@ impl From<&LimitsSection> for AdmissionLimits {
     }
 }
 
+impl AdmissionLimits {
+    /// Messages of one batch that are worked on at once: one for each core, if those of all batches fit in the queue.
+    pub(in crate::api) fn batch_messages_in_flight(&self) -> usize {
+        self.threads.min(self.searches_waiting_max / self.batches_open_max.max(1)).max(limits::BATCH_MESSAGES_IN_FLIGHT)
+    }
+}
+
 impl Default for AdmissionLimits {
     fn default() -> Self {
         Self::from(&LimitsSection::default())

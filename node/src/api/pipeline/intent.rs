@@ -1,10 +1,13 @@
 //! Overlaps the two fsyncs of a write to one alert: its audit record is synced while the Raft log is.
 
+use std::pin::pin;
+
 use alert_core::{
     alert::AlertId,
     pb,
     state::command::{Command, Done},
 };
+use futures::{future::maybe_done, poll};
 
 use super::{unary::Api, write::changed};
 use crate::{
@@ -20,9 +23,14 @@ impl Api {
         rules_revision: u64,
         command: Command,
     ) -> ApiResult<(Done, pb::AnswerContext)> {
-        let id = alert_of(&command).filter(|_| call.begin_intent());
-        let (intent, done) = tokio::join!(biased; self.intend(call, id), self.propose(call, rules_revision, command));
-        let done = done?;
+        let id = alert_of(&command);
+        let mut proposed = pin!(maybe_done(self.propose(call, rules_revision, command)));
+        // A write that is refused at once, as by a full queue, must not add work for the audit log.
+        let _ = poll!(proposed.as_mut());
+        let is_refused = proposed.as_mut().output_mut().is_some_and(|done| done.is_err());
+        let id = id.filter(|_| !is_refused && call.begin_intent());
+        let (intent, ()) = tokio::join!(biased; self.intend(call, id), proposed.as_mut());
+        let done = proposed.take_output().expect("the join has completed the proposal")?;
         // A repeated create returns the id of its first attempt, which the intent does not name.
         if let Some(receipt) = intent.filter(|_| id == Some(done.id)) {
             let outcome = self.audit_entry(call, vec![changed(done.id, done.version)], done.revision, tonic::Code::Ok);

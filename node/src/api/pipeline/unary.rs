@@ -320,7 +320,7 @@ impl<'a> Change<'a> {
             Err(Refusal::Here(error)) => Err(self.api.refuse(self.call, error).await.into()),
         };
         self.is_open = false;
-        // An overloaded or deposed leader audits nothing, but an intent needs its outcome.
+        // A deposed leader audits nothing, but an intent needs its outcome.
         if self.call.has_intent() && self.call.begin_audit() {
             let code = answer.as_ref().err().map_or(tonic::Code::Unavailable, Status::code);
             if let Err(error) = self.api.audit_sink().record_soon(self.api.audit_entry(self.call, Vec::new(), 0, code))

@@ -22,22 +22,19 @@ use prost::Message as _;
 use tonic::{Request, Response, Status, Streaming};
 
 use super::search_batch::Message;
-use crate::{
-    api::{
-        admission::Class,
-        errors::{ApiError, ApiResult, ErrorCode, fault},
-        pipeline::{
-            read::Reading,
-            stream::AnswerStream,
-            unary::{Api, Operate},
-            worker::Gone,
-        },
-        request::{
-            call::Call,
-            operations::{self, Operation},
-        },
+use crate::api::{
+    admission::Class,
+    errors::{ApiError, ApiResult, ErrorCode, fault},
+    pipeline::{
+        read::Reading,
+        stream::AnswerStream,
+        unary::{Api, Operate},
+        worker::Gone,
     },
-    limits::BATCH_MESSAGES_IN_FLIGHT,
+    request::{
+        call::Call,
+        operations::{self, Operation},
+    },
 };
 
 /// The one source that this store answers for. Others may stand beside it later.
@@ -73,7 +70,7 @@ impl SearchService for Api {
                 });
                 stream::iter(broken).chain(answers).boxed()
             })
-            .flatten_unordered(BATCH_MESSAGES_IN_FLIGHT.max(self.options().admission.threads));
+            .flatten_unordered(self.options().admission.batch_messages_in_flight());
         Ok(Response::new(Box::pin(answers)))
     }
 }

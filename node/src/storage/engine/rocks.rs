@@ -295,12 +295,13 @@ impl Engine for RocksEngine {
         if self.core.closed.swap(true, Ordering::AcqRel) {
             return Ok(());
         }
-        drop(self.upkeep.lock().take());
         let flushed = match self.core.access {
             Access::ReadWrite => self.core.sync(),
             Access::ReadOnly => Ok(()),
         };
         self.core.db.cancel_all_background_work(true);
+        // After the cancellation, which wakes the thread if it waits to flush.
+        drop(self.upkeep.lock().take());
         flushed
     }
 }

@@ -19,6 +19,8 @@ const POLL_INTERVAL: Duration = Duration::from_secs(2);
 const FLUSH_ENTRIES_MIN: u64 = 20_000;
 /// A memtable is idle if it gained fewer entries between two polls.
 const IDLE_ENTRIES_MAX: u64 = 200;
+/// No memtable is flushed early while level 0 has this many files.
+const LEVEL_0_FILES_MAX: u64 = 8;
 /// The scan checks whether to stop after this many keys.
 const KEYS_PER_CHECK: usize = 4096;
 
@@ -101,7 +103,12 @@ fn warm_up(
 /// `before` is the size of the family's memtable at the last poll, in entries.
 fn flush_if_idle(core: &Core, family: FamilyIndex, before: &mut u64) {
     let entries = core.property(family, properties::NUM_ENTRIES_ACTIVE_MEM_TABLE);
-    if entries >= FLUSH_ENTRIES_MIN && entries.abs_diff(*before) < IDLE_ENTRIES_MAX {
+    // Stalled writes look idle too, and a flush would then block until compaction catches up.
+    let is_behind = || {
+        core.property(family, properties::NUM_IMMUTABLE_MEM_TABLE) > 0
+            || core.property(family, &properties::num_files_at_level(0)) >= LEVEL_0_FILES_MAX
+    };
+    if entries >= FLUSH_ENTRIES_MIN && entries.abs_diff(*before) < IDLE_ENTRIES_MAX && !is_behind() {
         let mut options = FlushOptions::default();
         options.set_wait(false);
         if let Err(error) = core.db.flush_cf_opt(core.family(family), &options) {
