@@ -4,13 +4,19 @@ use alert_base::spelling::fold;
 use alert_proto::v1 as pb;
 
 use super::{
+    Sheet,
     details::describe,
     escaped,
-    words::{code, field, joined, loud, owner, text},
+    words::{code, joined, loud, owner, text},
 };
 
 /// Formats a candidate: a heading line, then indented fields.
 pub fn candidate(found: &pb::Candidate) -> String {
+    candidate_sheet(found).text(3)
+}
+
+/// The heading and rows of [`candidate`].
+pub fn candidate_sheet(found: &pb::Candidate) -> Sheet {
     let found = &escaped(found);
     // If an identity matched, the class is that of an object which merely belongs to the subject.
     let class = code(&found.object_class).filter(|_| found.identity_kind.is_none());
@@ -22,10 +28,11 @@ pub fn candidate(found: &pb::Candidate) -> String {
         (pb::SubjectKind::Unspecified, None) => "alert".to_owned(),
     };
     let urgent = if code(&found.urgency).is_some() { "  URGENT" } else { "" };
-    let mut out = format!("{}  (score {}){urgent}\n", joined([kind, headline(found)], " "), points(found.score));
+    let mut out =
+        Sheet::new(format!("{}  (score {}){urgent}", joined([kind, headline(found)], " "), points(found.score)));
     let mut line = |label: &str, text: String| {
         if !text.is_empty() {
-            out.push_str(&field(label, &text, 3));
+            out.push(label, &text, false);
         }
     };
     let markers: Vec<String> = found.markers.iter().filter_map(marker).collect();

@@ -8,15 +8,17 @@ mod candidate;
 mod details;
 mod escape;
 mod record;
+mod sheet;
 mod verdict;
 mod words;
 
 use alert_proto::v1 as pb;
 
 pub use self::{
-    candidate::candidate,
+    candidate::{candidate, candidate_sheet},
     escape::{escaped, harmless, one_line},
-    record::{link, record, subject},
+    record::{link, record, record_sheet, subject},
+    sheet::{Row, Sheet},
     verdict::{Verdict, verdict},
     words::{country, date, fault, name, party, time},
 };
@@ -97,8 +99,8 @@ pub fn receipt(receipt: &str) -> String {
     receipt.chars().take(RECEIPT_CHARACTERS_SHOWN).chain(ELLIPSIS.chars()).collect()
 }
 
-/// Which node answered, how fresh, and the receipt.
-fn provenance(context: &pb::AnswerContext) -> String {
+/// Formats the responding node, the staleness and the receipt as one line in brackets.
+pub fn provenance(context: &pb::AnswerContext) -> String {
     let mut parts = Vec::new();
     if !context.node.is_empty() {
         let place = if context.data_centre.is_empty() { String::new() } else { format!(" in {}", context.data_centre) };

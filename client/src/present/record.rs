@@ -5,9 +5,10 @@ use std::mem::take;
 use alert_proto::{reflect::Reflect, v1 as pb};
 
 use super::{
+    Sheet,
     details::{describe, inline, rows},
     escaped,
-    words::{code, country, field, joined, loud, name, owner, party, text, time},
+    words::{code, country, joined, loud, name, owner, party, text, time},
 };
 
 /// The indent of a row, and of a row that belongs to the one above it.
@@ -16,12 +17,17 @@ const SUB_ROW: usize = 4;
 
 /// Formats every field of a record: state, action and subject first, administrative details last.
 pub fn record(record: &pb::AlertRecord) -> String {
+    record_sheet(record).text(ROW)
+}
+
+/// The heading and rows of [`record`].
+pub fn record_sheet(record: &pb::AlertRecord) -> Sheet {
     let mut record = escaped(record);
     let mut alert = record.alert.take().unwrap_or_default();
     let mut info = record.info.take().unwrap_or_default();
     let mut core = alert.core.take().unwrap_or_default();
     let mut life = alert.lifecycle.take().unwrap_or_default();
-    let mut page = Page(heading(&mut info, &mut core));
+    let mut page = Page(Sheet::new(heading(&mut info, &mut core)));
     // It repeats the id in the heading.
     alert.id.clear();
     page.head(&mut core, &mut info);
@@ -55,9 +61,9 @@ pub fn link(link: &pb::Link) -> String {
     let mut link = escaped(link);
     let (a, b, id) = (take(&mut link.alert_a), take(&mut link.alert_b), take(&mut link.id));
     let kind = link.kind.take().unwrap_or_default().value;
-    let mut page = Page(format!("  link        {a} - {b} {kind} ({id})\n"));
+    let mut page = Page(Sheet::new(format!("  link        {a} - {b} {kind} ({id})")));
     page.rest(&mut link, SUB_ROW);
-    page.0
+    page.0.text(ROW)
 }
 
 /// Names an alert's subject on one line: its name and date of birth, or its first object. A misused identity is never
@@ -84,16 +90,16 @@ fn heading(info: &mut pb::RecordInfo, core: &mut pb::Core) -> String {
     let state = info.state().as_str_name().trim_start_matches("ALERT_STATE_").replace('_', " ");
     info.state = 0;
     let category = loud(&core.category.take()).map(|category| format!("  {category}")).unwrap_or_default();
-    format!("ALERT {} version {}  {state}{category}\n", take(&mut info.id), take(&mut info.version))
+    format!("ALERT {} version {}  {state}{category}", take(&mut info.id), take(&mut info.version))
 }
 
-/// The text so far.
-struct Page(String);
+/// The rows so far.
+struct Page(Sheet);
 
 impl Page {
     fn row(&mut self, label: &str, text: &str) {
         if !text.trim().is_empty() {
-            self.0.push_str(&field(label, text, ROW));
+            self.0.push(label, text, false);
         }
     }
 
@@ -104,7 +110,7 @@ impl Page {
 
     /// One row for each field that is left in `message`.
     fn rest(&mut self, message: &mut dyn Reflect, indent: usize) {
-        rows(message).iter().for_each(|(label, text)| self.0.push_str(&field(label, text, indent)));
+        rows(message).iter().for_each(|(label, text)| self.0.push(label, text, indent == SUB_ROW));
     }
 
     fn head(&mut self, core: &mut pb::Core, info: &mut pb::RecordInfo) {
