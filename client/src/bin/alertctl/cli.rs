@@ -118,6 +118,8 @@ pub enum Command {
     Search(command::search::Search),
     /// Check every traveller of a passenger or crew list.
     Screen(command::screen::Screen),
+    /// Serve a web console on this computer that acts with your certificate.
+    Console(command::console::Arguments),
     /// Show one alert in full.
     Get(command::alert::Get),
     /// List alerts.

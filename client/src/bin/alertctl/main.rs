@@ -91,6 +91,7 @@ async fn run(cli: Cli) -> Result<Exit, Failure> {
         Command::Sync(arguments) => command::sync::run(&app, arguments).await,
         Command::Sources(arguments) => command::sources::run(&app, arguments).await,
         Command::Screen(arguments) => command::screen::run(&app, arguments).await,
+        Command::Console(arguments) => command::console::run(&app, arguments).await,
         Command::Export(arguments) => command::export::run(&app, arguments).await,
         Command::Search(arguments) => command::search::run(&app, arguments).await,
         Command::Get(arguments) => command::alert::get(&app, arguments).await,

@@ -8,6 +8,7 @@ pub mod backup;
 pub mod certify;
 pub mod change;
 pub mod cluster;
+pub mod console;
 pub mod diag;
 pub mod export;
 pub mod hit;

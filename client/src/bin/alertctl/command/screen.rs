@@ -47,7 +47,7 @@ pub async fn run(app: &App, arguments: Screen) -> Result<Exit, Failure> {
     Ok(if result.is_complete() { Exit::Ok } else { Exit::Partial })
 }
 
-fn title(list: &Manifest) -> String {
+pub fn title(list: &Manifest) -> String {
     let flight = format!("{} {}", list.flight, list.departs);
     if list.flight.is_empty() { list.files.join(", ") } else { flight.trim().to_owned() }
 }
@@ -79,11 +79,11 @@ fn summary(result: &Screening) -> String {
     text
 }
 
-fn born(found: &Screened) -> String {
+pub fn born(found: &Screened) -> String {
     found.traveller.birth_date.map(|date| present::date(date.year, date.month, date.day)).unwrap_or_default()
 }
 
-fn documents(found: &Screened) -> String {
+pub fn documents(found: &Screened) -> String {
     found.traveller.documents.iter().map(|document| document.number.as_str()).collect::<Vec<_>>().join("; ")
 }
 

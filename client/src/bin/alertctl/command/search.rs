@@ -169,7 +169,7 @@ fn verdict_name(verdict: &present::Verdict) -> &'static str {
     }
 }
 
-fn country_echoes(query: &pb::Query) -> Vec<String> {
+pub fn country_echoes(query: &pb::Query) -> Vec<String> {
     let nationalities = query.person.iter().flat_map(|person| &person.nationalities);
     let issuer = query.document.as_ref().and_then(|document| document.issuing_country.as_ref());
     let plate = query.vehicle.as_ref().and_then(|vehicle| vehicle.plate.as_ref()?.country.as_ref());

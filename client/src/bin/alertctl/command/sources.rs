@@ -75,7 +75,7 @@ pub fn day(time: &prost_types::Timestamp) -> String {
     time.to_string().split('T').next().unwrap_or_default().to_owned()
 }
 
-fn row(record: &pb::SourceRecord) -> [String; 9] {
+pub fn row(record: &pb::SourceRecord) -> [String; 9] {
     let (sync, synced_at) = (record.last_sync.unwrap_or_default(), record.synced_at.unwrap_or_default());
     // The store sends zeros to a caller that may not see the counts.
     let count = |count: u64| if sync.entries == 0 { "-".to_owned() } else { count.to_string() };
@@ -92,7 +92,7 @@ fn row(record: &pb::SourceRecord) -> [String; 9] {
     ]
 }
 
-fn age(seconds: i64) -> String {
+pub fn age(seconds: i64) -> String {
     match seconds.max(0) {
         seconds @ ..120 => format!("{seconds} s"),
         seconds @ ..7200 => format!("{} min", seconds / 60),

@@ -22,12 +22,12 @@ pub struct Coverage {
     archives: Vec<Archive>,
     gaps: Vec<pb::AuditGap>,
     /// A node answered without stating its coverage.
-    has_silent_node: bool,
+    pub has_silent_node: bool,
 }
 
 impl Coverage {
     /// Reads the archives of `scope`. Returns those of their records that are in its time range and match `wanted`.
-    pub fn of_archives(
+    pub(super) fn of_archives(
         scope: &Scope,
         wanted: impl Fn(&pb::AuditRecord) -> bool,
     ) -> Result<(Self, Vec<pb::AuditRecord>), Failure> {
@@ -85,7 +85,7 @@ impl Coverage {
         self.gaps.iter().filter(is_missing).collect()
     }
 
-    fn covered(&self) -> impl Iterator<Item = pb::AuditCoverage> {
+    pub fn covered(&self) -> impl Iterator<Item = pb::AuditCoverage> {
         let archives =
             self.archives.iter().map(|archive| pb::AuditCoverage { missing: Vec::new(), ..archive.coverage() });
         self.nodes.iter().cloned().chain(archives)

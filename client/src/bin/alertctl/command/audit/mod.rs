@@ -190,12 +190,8 @@ pub async fn run(app: &App, audit: Audit) -> Result<Exit, Failure> {
         Verb::WhoSaw { id, scope } => {
             let (mut coverage, mut found) = Coverage::of_archives(scope, wanted)?;
             let Scope { from, until, .. } = *scope;
-            let request =
-                pb::WhoSawRequest { alert_id: id.clone(), from, until, page_size: PAGE_RECORDS, ..Default::default() };
-            let asked = ask_nodes(app, &mut coverage, async |client, page_token| {
-                client.who_saw(pb::WhoSawRequest { page_token, ..request.clone() }).await
-            });
-            found.extend(asked.await?);
+            let request = pb::WhoSawRequest { alert_id: id.clone(), from, until, ..Default::default() };
+            found.extend(who_saw(app, &mut coverage, request).await?);
             query::print(app.output, found, &coverage)
         }
         Verb::Asked { country, authority, system, scope, .. } => {
@@ -222,6 +218,24 @@ pub async fn run(app: &App, audit: Audit) -> Result<Exit, Failure> {
             }
         }
     }
+}
+
+/// The disclosures of one alert in the logs of the running nodes, and the coverage of that answer.
+pub async fn disclosures(app: &App, request: pb::WhoSawRequest) -> Result<(Vec<pb::AuditRecord>, Coverage), Failure> {
+    let scope = Scope { from: request.from, until: request.until, ..Scope::default() };
+    let (mut coverage, _) = Coverage::of_archives(&scope, |_| false)?;
+    Ok((who_saw(app, &mut coverage, request).await?, coverage))
+}
+
+async fn who_saw(
+    app: &App,
+    coverage: &mut Coverage,
+    request: pb::WhoSawRequest,
+) -> Result<Vec<pb::AuditRecord>, Failure> {
+    ask_nodes(app, coverage, async |client, page_token| {
+        client.who_saw(pb::WhoSawRequest { page_token, page_size: PAGE_RECORDS, ..request.clone() }).await
+    })
+    .await
 }
 
 async fn what_did_ask(

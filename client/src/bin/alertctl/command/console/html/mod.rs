@@ -1,0 +1,129 @@
+//! The page frame and the components that pages share.
+
+pub mod fields;
+pub mod panel;
+
+use alert_client::{
+    pb,
+    present::{self, Row, one_line},
+};
+use maud::{DOCTYPE, Markup, html};
+
+use super::{Console, pages};
+
+/// The content of a page.
+pub struct Page {
+    /// Static, because the browser stores titles in its history.
+    pub title: &'static str,
+    /// The path of the menu entry that the page belongs to.
+    pub section: &'static str,
+    pub body: Markup,
+}
+
+/// The whole document.
+pub fn frame(console: &Console<'_>, page: &Page) -> Markup {
+    html! {
+        (DOCTYPE)
+        html lang="en-GB" {
+            head {
+                meta charset="utf-8";
+                meta name="viewport" content="width=device-width, initial-scale=1";
+                title { (page.title) " – Alert store" }
+                link rel="icon" href="data:,";
+                link rel="stylesheet" href="console.css";
+            }
+            body {
+                a.skip href="#main" { "Skip to main content" }
+                header { div.width {
+                    strong { "Alert store" }
+                    span {
+                        (one_line(&console.app.client.defaults().officer_ref))
+                        @if let Some(caller) = &console.caller { " · " (caller.authority) " · role: " (caller.role) }
+                    }
+                } }
+                nav aria-label="Sections" { div.width {
+                    @for section in pages::menu(console) {
+                        a href=(section.path) aria-current=[(section.path == page.section).then_some("page")] {
+                            (section.name)
+                        }
+                    }
+                } }
+                main #main .width tabindex="-1" { h1 { (page.title) } (page.body) }
+                footer { div.width {
+                    span { "Searches, and views of alerts, are recorded in the audit log." }
+                    a href="all" { "All pages" }
+                    form method="post" action="close" { button.secondary { "Close the console" } }
+                } }
+            }
+        }
+    }
+}
+
+/// A table of rows that are already markup.
+pub fn table(caption: &str, head: &[&str], rows: Markup) -> Markup {
+    html! {
+        table {
+            caption { (caption) }
+            thead { tr { @for name in head { th scope="col" { (name) } } } }
+            tbody { (rows) }
+        }
+    }
+}
+
+/// Table cells of untrusted text.
+pub fn cells<T: AsRef<str>>(values: impl IntoIterator<Item = T>) -> Markup {
+    html! { @for value in values { td { (one_line(value.as_ref())) } } }
+}
+
+/// The rows of a candidate or a record. Warnings and the action are emphasised.
+pub fn rows<'a>(rows: impl IntoIterator<Item = &'a Row>) -> Markup {
+    html! {
+        dl {
+            @for row in rows {
+                div.detail[row.is_detail].warning[is_warning(row)].action[is_action(row)] {
+                    dt { (match row.label.as_str() {
+                        "why" => "Why it matched",
+                        _ if is_action(row) => "Action to take",
+                        label => label,
+                    }) }
+                    dd { (row.text) }
+                }
+            }
+        }
+    }
+}
+
+pub fn is_warning(row: &Row) -> bool {
+    matches!(row.label.as_str(), "WARNING" | "RESTRICTED" | "ENDED" | "VICTIM") || row.text.starts_with("MISUSED")
+}
+
+pub fn is_action(row: &Row) -> bool {
+    !row.is_detail && row.label.eq_ignore_ascii_case("action")
+}
+
+/// Labelled values of untrusted text. Empty values are left out.
+pub fn facts<'a>(facts: impl IntoIterator<Item = (&'a str, String)>) -> Markup {
+    html! {
+        dl { @for (label, text) in facts { @if !text.is_empty() { div { dt { (label) } dd { (one_line(&text)) } } } } }
+    }
+}
+
+/// The responding node, the staleness and the receipt.
+pub fn provenance(answer: &Option<pb::AnswerContext>) -> Markup {
+    html! { @if let Some(answer) = answer { p.note { (present::provenance(&present::escaped(answer))) } } }
+}
+
+/// A time in UTC; empty if it is absent.
+pub fn time(time: &Option<prost_types::Timestamp>) -> String {
+    time.as_ref().map(present::time).unwrap_or_default()
+}
+
+/// A code as words; empty if it is absent.
+pub fn code(code: &Option<pb::Code>) -> String {
+    code.as_ref().map(|code| code.value.replace('-', " ")).unwrap_or_default()
+}
+
+/// "1 node", "2 nodes".
+pub fn count(count: usize, noun: &str) -> String {
+    format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
+}

@@ -1,0 +1,77 @@
+//! Parts of a result that searches and passenger lists share.
+
+use alert_client::{pb, present};
+use maud::{Markup, html};
+
+use super::search::QUERY_FIELDS;
+use crate::command::console::{
+    form::{CONTEXT_FIELDS, Form},
+    html::{
+        panel::{Tone, list, panel},
+        rows,
+    },
+};
+
+pub const CONFIRM: &str = "A candidate is not a hit. Confirm the identity before you act.";
+/// The fields that name a candidate and the search that found it.
+const CANDIDATE_FIELDS: [&str; 4] = ["alert", "version", "search-id", "receipt"];
+
+/// The search that found a candidate.
+pub struct Origin<'a> {
+    pub search_id: &'a str,
+    pub receipt: &'a str,
+    /// Set if several sources answered.
+    pub source_name: Option<&'a str>,
+    /// The record then opens in a new tab, because the result of an upload cannot be shown again.
+    pub is_from_list: bool,
+}
+
+pub fn not_fully_searched(reasons: &[String]) -> Markup {
+    let body = html! { p { strong { "There may be an alert that is not shown here." } } (list(reasons)) };
+    panel(Tone::Caution, "Not fully searched", body)
+}
+
+/// One candidate, with the button that opens its record.
+pub fn card(form: &Form, candidate: &pb::Candidate, origin: &Origin<'_>) -> Markup {
+    let sheet = present::candidate_sheet(candidate);
+    let values = [&candidate.alert_id, &candidate.version.to_string(), origin.search_id, origin.receipt];
+    html! {
+        article.candidate {
+            h3 { (sheet.heading) }
+            @if let Some(source) = origin.source_name { p.note { "From " (present::one_line(source)) } }
+            (rows(&sheet.rows))
+            form method="post" action="record" target=[origin.is_from_list.then_some("_blank")] {
+                @for (name, value) in CANDIDATE_FIELDS.iter().zip(values) {
+                    input type="hidden" name=(name) value=(value);
+                }
+                (search_fields(form))
+                button {
+                    "Open the record" span.unseen { " of " (sheet.heading) }
+                    @if origin.is_from_list { " (new tab)" }
+                }
+            }
+        }
+    }
+}
+
+/// Hidden fields that repeat the search.
+pub fn search_fields(form: &Form) -> Markup {
+    html! { (form.hidden(&QUERY_FIELDS)) (form.hidden(&CONTEXT_FIELDS)) }
+}
+
+/// Hidden fields that pass the candidate and its search on to the next page.
+pub fn candidate_fields(form: &Form) -> Markup {
+    html! { (form.hidden(&CANDIDATE_FIELDS)) (search_fields(form)) }
+}
+
+/// A button that repeats the search. Results are not cached, so the browser's own button cannot return to them.
+pub fn back_to_results(form: &Form) -> Markup {
+    html! {
+        @if QUERY_FIELDS.iter().any(|name| !form.get(name).is_empty()) {
+            form method="post" action="search" {
+                (search_fields(form))
+                button #back .secondary { "Back to the results" }
+            }
+        }
+    }
+}

@@ -1,0 +1,175 @@
+//! Reports a hit. One search, alert and outcome give at most one hit, however often the form is sent.
+
+use std::time::SystemTime;
+
+use alert_client::{AlertClient, pb, present};
+use maud::{Markup, html};
+
+use super::{candidates, hits};
+use crate::{
+    arguments::{self, code_if},
+    command::console::{
+        Console,
+        form::{FieldError, Form},
+        html::{
+            Page, code, facts,
+            fields::post,
+            panel::{self, Tone, panel},
+            time,
+        },
+    },
+};
+
+/// The default outcomes, for partners, who may not read the code lists.
+const OUTCOMES: [(&str, &str); 4] = [
+    ("confirmed", "Confirmed"),
+    ("action-taken", "Action taken"),
+    ("not-possible", "Action not possible"),
+    ("not-the-subject", "Not the subject"),
+];
+
+/// Paths in a hit that the store may reject, each with the name and label of its field in the form.
+const FAULT_FIELDS: [(&str, &str, &str); 6] = [
+    ("report.place.country", "country", "Country"),
+    ("report.time", "when", "Time"),
+    ("report.action_taken", "taken", "Action taken"),
+    ("report.circumstances", "circumstances", "Circumstances"),
+    ("reason_not_possible", "reason", "Why the action was not possible"),
+    ("report", "place", "Place"),
+];
+
+pub fn fields(console: &Console<'_>, form: &Form) -> Markup {
+    let mut outcomes = console.code_lists.choices("hit-outcome");
+    if outcomes.is_empty() {
+        outcomes.extend(OUTCOMES.map(|(value, label)| (value.to_owned(), label.to_owned())));
+    }
+    let fields = html! {
+        (candidates::candidate_fields(form))
+        (form.select("outcome", "Outcome", "Choose an outcome", &outcomes))
+        (form.input("place", "Place", "For example, Dover Eastern Docks, lane 4"))
+        (form.input("country", "Country (optional)", ""))
+        (form.input("when", "Time (optional)", "For example, 04/03/2026 14:30 GMT. If empty: the current time"))
+        (form.select("taken", "Action taken", "None", &console.code_lists.choices("action")))
+        (form.textarea("circumstances", "Circumstances (optional)", ""))
+        (form.textarea("reason", "If the action was not possible, why not?", ""))
+        button #send { "Send the report" }
+    };
+    html! { div.narrow { (post("report", fields)) } }
+}
+
+pub async fn submit(console: &Console<'_>, mut form: Form) -> Page {
+    let hit = hit(&mut form);
+    let page = |form: &Form, body| Page {
+        title: "Report a hit",
+        section: "search",
+        body: html! { (candidates::back_to_results(form)) (body) },
+    };
+    let again = |form: &Form, problem| page(form, html! { (problem) (fields(console, form)) });
+    if !form.errors.is_empty() {
+        return again(&form, panel(Tone::Failed, "Not reported", form.error_list()));
+    }
+    let (client, context) = (&console.app.client, form.context());
+    // The request id covers concurrent submissions, but the store forgets it after an hour.
+    if let Some(earlier) = earlier(client, &context, &hit).await {
+        return again(&form, already_reported(&earlier));
+    }
+    let keyed = pb::CallContext { request_id: Some(request_id(&hit)), ..context.clone() };
+    let error = match client.report_hit(pb::ReportHitRequest { context: Some(keyed), hit: Some(hit.clone()) }).await {
+        Ok(response) => {
+            let done =
+                panel(Tone::Clear, "Hit reported", html! { p { "The alert's owner can now read your report." } });
+            return page(&form, html! { (done) (details(&response.hit.unwrap_or(hit))) });
+        }
+        Err(error) => error,
+    };
+    if error.code == "REQUEST_ID_REUSED"
+        && let Some(earlier) = earlier(client, &context, &hit).await
+    {
+        return again(&form, already_reported(&earlier));
+    }
+    for fault in error.faults.iter().filter(|fault| !fault.warning) {
+        form.errors.push(field_error(fault));
+    }
+    let problem = if error.maybe_applied {
+        let advice = html! { p { "Send it again. It will not be stored twice." } (panel::cause(&error.into())) };
+        panel(Tone::Caution, "The report may not have arrived", advice)
+    } else if form.errors.is_empty() {
+        panel::failure("Not reported", error)
+    } else {
+        panel(Tone::Failed, "Not reported", form.error_list())
+    };
+    again(&form, problem)
+}
+
+fn field_error(fault: &pb::Fault) -> FieldError {
+    let path = fault.field_path.trim_start_matches("hit.");
+    match FAULT_FIELDS.iter().find(|(prefix, ..)| path.starts_with(prefix)) {
+        Some((_, "place", _)) if fault.code == "REQUIRED" => ("place", "Enter the place of the hit".to_owned()),
+        Some((_, name, label)) => (name, format!("{label}: {}", present::one_line(&fault.message))),
+        None => ("outcome", present::fault(fault)),
+    }
+}
+
+fn hit(form: &mut Form) -> pb::Hit {
+    if form.get("outcome").is_empty() {
+        form.errors.push(("outcome", "Choose an outcome".to_owned()));
+    }
+    let country = form.given("country").map(pb::Party::new);
+    let place = pb::Place { text: form.text("place"), country, ..Default::default() };
+    let report = pb::HitReport {
+        place: Some(place).filter(|place| *place != pb::Place::default()),
+        time: form.parse("when", "Time", arguments::time),
+        action_taken: code_if("action", form.given("taken")),
+        circumstances: form.text("circumstances"),
+        ..Default::default()
+    };
+    // Not every outcome needs a report, but a report needs a time.
+    let report = Some(report).filter(|report| *report != pb::HitReport::default());
+    pb::Hit {
+        alert_id: form.text("alert"),
+        version_seen: form.get("version").parse().unwrap_or_default(),
+        search_id: form.text("search-id"),
+        receipt: form.text("receipt"),
+        outcome: code_if("hit-outcome", form.given("outcome")),
+        reason_not_possible: form.text("reason"),
+        report: report.map(|it| pb::HitReport { time: it.time.or_else(|| Some(SystemTime::now().into())), ..it }),
+        ..Default::default()
+    }
+}
+
+fn request_id(hit: &pb::Hit) -> pb::RequestId {
+    let key = blake3::hash(format!("console hit {} {} {}", hit.search_id, hit.alert_id, code(&hit.outcome)).as_bytes());
+    pb::RequestId { session: key.as_bytes()[..16].to_vec(), sequence: 1 }
+}
+
+/// The stored hit with the same search, alert and outcome. A failed lookup must not keep a hit from being reported.
+async fn earlier(client: &AlertClient, context: &pb::CallContext, hit: &pb::Hit) -> Option<pb::Hit> {
+    let request =
+        pb::ListHitsRequest { context: Some(context.clone()), alert_id: hit.alert_id.clone(), ..Default::default() };
+    let is_same = |stored: &pb::Hit| stored.search_id == hit.search_id && stored.outcome == hit.outcome;
+    hits::list(client, request, is_same).await.ok()?.hits.pop()
+}
+
+fn already_reported(stored: &pb::Hit) -> Markup {
+    let advice = html! {
+        p { "This report is stored, and has not been changed. To add to it, use " code { "alertctl hit say" } "." }
+    };
+    html! { (panel(Tone::Found, "Already reported", advice)) (details(stored)) h2 { "Report another outcome" } }
+}
+
+fn details(hit: &pb::Hit) -> Markup {
+    let report = hit.report.clone().unwrap_or_default();
+    let place = report.place.unwrap_or_default();
+    facts([
+        ("Hit", hit.id.clone()),
+        ("Alert", format!("{} version {}", hit.alert_id, hit.version_seen)),
+        ("Outcome", code(&hit.outcome)),
+        ("Place", place.text),
+        ("Country", place.country.as_ref().map(present::country).unwrap_or_default()),
+        ("Time", time(&report.time)),
+        ("Action taken", code(&report.action_taken)),
+        ("Circumstances", report.circumstances),
+        ("Why not possible", hit.reason_not_possible.clone()),
+        ("Answer due", time(&hit.answer_due_at)),
+    ])
+}

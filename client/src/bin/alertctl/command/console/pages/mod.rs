@@ -1,0 +1,109 @@
+//! The pages, their paths and the menu.
+
+mod candidates;
+pub mod cluster;
+mod hit_report;
+mod hits;
+mod policy;
+mod record;
+mod screen;
+mod search;
+mod who_saw;
+
+use alert_cluster_config::identity::roles::{AUDITOR, BUREAU, OPERATOR, PARTNER, POLICY, SEARCH, SEARCH_OPEN};
+use maud::html;
+
+use super::{
+    Console,
+    form::Form,
+    html::{
+        Page,
+        panel::{self, Tone},
+    },
+};
+
+/// A menu entry.
+pub struct Section {
+    pub path: &'static str,
+    pub name: &'static str,
+    /// The roles that the nodes permit to use it.
+    roles: &'static [&'static str],
+}
+
+const READERS: &[&str] = &[BUREAU, SEARCH, SEARCH_OPEN, PARTNER];
+static SECTIONS: [Section; 7] = [
+    Section { path: "search", name: "Search", roles: READERS },
+    Section { path: "screen", name: "Passenger list", roles: READERS },
+    Section { path: "hits", name: "Overdue hits", roles: READERS },
+    Section { path: "cluster", name: "Cluster", roles: &[OPERATOR] },
+    Section { path: "agreements", name: "Agreements", roles: &[POLICY] },
+    Section { path: "sources", name: "Sources", roles: &[POLICY, OPERATOR, BUREAU, SEARCH, SEARCH_OPEN] },
+    Section { path: "who-saw", name: "Who saw an alert", roles: &[AUDITOR] },
+];
+
+/// The entries for the caller's role, or all if the role is not known.
+pub fn menu(console: &Console<'_>) -> impl Iterator<Item = &'static Section> {
+    let role = console.caller.as_ref().map(|caller| caller.role.as_str());
+    SECTIONS.iter().filter(move |section| role.is_none_or(|role| section.roles.contains(&role)))
+}
+
+pub async fn get(console: &Console<'_>, path: &str) -> Option<Page> {
+    let path = if path.is_empty() { menu(console).next().map_or("all", |first| first.path) } else { path };
+    if matches!(path, "search" | "screen") {
+        console.code_lists.load(&console.app.client).await;
+    }
+    let blank = Form::default();
+    Some(match path {
+        // The last two have lost their form, for example in a restored tab.
+        "search" | "record" | "report" => search::page(console, &blank, html! {}),
+        "screen" => screen::page(console, &blank, html! {}),
+        "hits" => hits::overdue(console).await,
+        "cluster" => cluster::page(console).await,
+        "agreements" => policy::agreements(console).await,
+        "sources" => policy::sources(console).await,
+        "who-saw" => who_saw::page(console, &blank, html! {}),
+        "all" => all(),
+        _ => return None,
+    })
+}
+
+pub async fn post(console: &Console<'_>, path: &str, form: Form) -> Option<Page> {
+    Some(match path {
+        "search" => search::submit(console, form).await,
+        "screen" => screen::submit(console, form).await,
+        "record" => record::show(console, form).await,
+        "report" => hit_report::submit(console, form).await,
+        "who-saw" => who_saw::submit(console, form).await,
+        "close" => {
+            console.closed.notify_one();
+            let body = html! { p { "Close this tab. To continue, run " code { "alertctl console" } " again." } };
+            Page { title: "The console is closed", section: "", body }
+        }
+        _ => return None,
+    })
+}
+
+/// Identity rules on the nodes can give a certificate another role than its subject names, so no page is locked here.
+fn all() -> Page {
+    let body = html! {
+        p { "The store decides what your certificate may see." }
+        ul { @for section in &SECTIONS {
+            li { a href=(section.path) { (section.name) } " – " (section.roles.join(", ")) }
+        } }
+    };
+    Page { title: "All pages", section: "", body }
+}
+
+pub fn not_found() -> Page {
+    Page { title: "Page not found", ..all() }
+}
+
+/// The response to a form that could not be read.
+pub fn unreadable(path: &str, reason: &str) -> Page {
+    let reason = html! { p { (reason) } };
+    let body = match path {
+        "search" | "screen" => panel::not_searched(reason),
+        _ => panel::panel(Tone::Failed, "Nothing was sent to the store", reason),
+    };
+    Page { title: "The form was not accepted", section: "", body }
+}

@@ -1,0 +1,108 @@
+//! One alert in full, with its photos and the form for a hit report.
+
+use alert_client::{pb, present};
+use data_encoding::BASE64;
+use maud::{Markup, html};
+
+use super::{candidates, hit_report};
+use crate::command::console::{
+    Console,
+    form::Form,
+    html::{
+        Page, code, facts,
+        fields::post,
+        is_action, is_warning,
+        panel::{self, Tone, panel},
+        provenance, rows,
+    },
+};
+
+/// Formats that cannot hold scripts.
+const PHOTO_TYPES: [&str; 3] = ["image/jpeg", "image/png", "image/webp"];
+
+pub async fn show(console: &Console<'_>, mut form: Form) -> Page {
+    let client = &console.app.client;
+    let request =
+        pb::GetRequest { context: Some(form.context()), with_links: true, ..pb::GetRequest::new(form.get("alert")) };
+    let (response, ()) = tokio::join!(client.get(request), console.code_lists.load(client));
+    let record = match response {
+        Ok(response) => record(console, &mut form, &response).await,
+        Err(error) if error.is_not_found() => panel::failure("This alert is no longer available", error),
+        Err(error) => panel::failure("The record could not be fetched", error),
+    };
+    let body = html! {
+        (candidates::back_to_results(&form))
+        (record)
+        // An officer who has acted must be able to report it, even if the alert has ended since.
+        h2 #report { "Report a hit" }
+        (hit_report::fields(console, &form))
+    };
+    Page { title: "Alert record", section: "search", body }
+}
+
+/// Also sets the version in `form` to the one that is shown.
+async fn record(console: &Console<'_>, form: &mut Form, response: &pb::GetResponse) -> Markup {
+    let record = response.record.clone().unwrap_or_default();
+    let (alert, info) = (record.alert.clone().unwrap_or_default(), record.info.clone().unwrap_or_default());
+    let has_changed = form.get("version") != info.version.to_string();
+    let is_active = info.state() == pb::AlertState::Active;
+    if is_active {
+        form.set("version", info.version.to_string());
+    }
+    let sheet = present::record_sheet(&record);
+    let urgent = [is_warning, is_action].into_iter().flat_map(|is| sheet.rows.iter().filter(move |row| is(row)));
+    let attachments = alert.attachments.iter().flat_map(|section| &section.attachments);
+    let photos: Vec<_> = attachments.filter(|it| PHOTO_TYPES.contains(&it.media_type.as_str())).collect();
+    let photo = match photos.iter().find(|photo| photo.content_hash == form.get("photo")) {
+        Some(wanted) => photo(console, form, wanted).await,
+        None => html! {},
+    };
+    let photo_buttons = html! {
+        (candidates::candidate_fields(form))
+        @for (number, photo) in (1..).zip(&photos) {
+            button.secondary name="photo" value=(photo.content_hash) { "Show image " (number) } " "
+        }
+    };
+    html! {
+        (panel::quorum_caution(&response.answer))
+        @if !is_active {
+            (panel(Tone::Caution, "This alert is not in force", html! { p { "Do not act on it." } }))
+        } @else if has_changed {
+            (panel(Tone::Caution, "This alert has changed since your search", html! { p { "Read the action again." } }))
+        }
+        article.candidate {
+            h2 { (present::subject(&alert)) }
+            p.note { (sheet.heading) }
+            (rows(urgent))
+            (photo)
+            @if !photos.is_empty() { (post("record", photo_buttons)) }
+            p { a href="#report" { "Report a hit" } }
+        }
+        h2 { "Full record" }
+        (rows(&sheet.rows))
+        (facts(response.links.iter().map(|link| ("Linked alert", linked(link, &info.id)))))
+        (provenance(&response.answer))
+    }
+}
+
+fn linked(link: &pb::Link, own_id: &str) -> String {
+    let other = if link.alert_a == own_id { &link.alert_b } else { &link.alert_a };
+    format!("{other} {}", code(&link.kind))
+}
+
+/// Fetched only on request, because each fetch is a disclosure. It is part of the page, so it has no URL.
+async fn photo(console: &Console<'_>, form: &Form, photo: &pb::AttachmentReference) -> Markup {
+    let request = pb::GetAttachmentRequest {
+        context: Some(form.context()),
+        alert_id: form.text("alert"),
+        content_hash: photo.content_hash.clone(),
+        ..Default::default()
+    };
+    match console.app.client.get_attachment(request).await {
+        Ok(found) => html! {
+            img.photo alt={ "Attached image " (present::one_line(&photo.description)) }
+                src={ "data:" (photo.media_type) ";base64," (BASE64.encode(&found.content)) };
+        },
+        Err(error) => panel::failure("The image could not be fetched", error),
+    }
+}

@@ -1,0 +1,129 @@
+//! Screens an uploaded passenger list.
+
+use std::{io::Cursor, mem::take};
+
+use alert_client::{
+    BatchOptions, pb, present,
+    screening::{self, Outcome, Screened, Screening},
+};
+use maud::{Markup, html};
+use uuid::Uuid;
+
+use super::candidates::{self, Origin};
+use crate::command::{
+    console::{
+        Console,
+        form::Form,
+        html::{
+            Page, cells, count,
+            panel::{self, Tone, list, panel, tag},
+            table,
+        },
+        limits::UPLOAD_BYTES_MAX,
+    },
+    screen::{born, documents, title},
+};
+
+pub fn page(console: &Console<'_>, form: &Form, results: Markup) -> Page {
+    let hint = format!(
+        "PAXLST with all its parts, a General Aviation Report, a table with a header row, or MRZ lines. Up to {} MiB.",
+        UPLOAD_BYTES_MAX >> 20
+    );
+    let files = html! { input type="file" id="files" name="files" multiple aria-describedby="files-help"; };
+    let body = html! {
+        @if !results.0.is_empty() { (results) h2 { "Screen another list" } }
+        form method="post" action="screen" enctype="multipart/form-data" autocomplete="off" spellcheck="false" {
+            (form.field("files", "Passenger or crew list", &hint, files))
+            (form.context_fields(console))
+            button #screen { "Screen the list" }
+        }
+    };
+    Page { title: "Screen a passenger list", section: "screen", body }
+}
+
+pub async fn submit(console: &Console<'_>, mut form: Form) -> Page {
+    let files = take(&mut form.files);
+    if files.is_empty() {
+        form.errors.push(("files", "Choose a file".to_owned()));
+        return page(console, &form, panel::not_searched(form.error_list()));
+    }
+    let read = tokio::task::spawn_blocking(move || {
+        let mut reader = screening::reader();
+        files.into_iter().for_each(|(name, content)| reader.read(&name, Cursor::new(content)));
+        reader.finish()
+    });
+    let Ok(lists) = read.await else {
+        return page(console, &form, panel::not_searched(html! { p { "The files could not be read." } }));
+    };
+    let search_id = Uuid::now_v7().to_string();
+    let context = Some(pb::CallContext { search_id: search_id.clone(), ..form.context() });
+    let results = match console.app.client.screen(BatchOptions { context, ..Default::default() }, lists).await {
+        Ok(screening) => results(&form, &search_id, &screening),
+        Err(error) => panel::not_searched(panel::cause(&error.into())),
+    };
+    page(console, &form, results)
+}
+
+fn results(form: &Form, search_id: &str, screening: &Screening) -> Markup {
+    let Screening { lists, travellers } = screening;
+    let position = |found: &Screened| match lists.len() {
+        1 => found.number.to_string(),
+        _ => format!("{} #{}", title(&lists[found.list]), found.number),
+    };
+    let warnings = lists.iter().flat_map(|it| it.warnings.iter().map(move |text| format!("{}: {text}", title(it))));
+    let warnings: Vec<_> = warnings.collect();
+    let origin = Origin { search_id, receipt: "", source_name: None, is_from_list: true };
+    let rows = html! {
+        @for found in travellers {
+            tr {
+                td { (match found.outcome() {
+                    Outcome::Candidates => tag(Tone::Found, &count(found.candidates.len(), "candidate")),
+                    Outcome::NotFullySearched => tag(Tone::Caution, "Not fully searched"),
+                    Outcome::PersonsLeftOut => tag(Tone::Caution, "Possible matches left out"),
+                    Outcome::NoHit => tag(Tone::Clear, "No hit"),
+                }) }
+                (cells([position(found), found.traveller.name(), born(found), documents(found)]))
+                (cells([found.traveller.seat.clone(), [&found.reasons[..], &found.warnings].concat().join("; ")]))
+            }
+        }
+    };
+    html! {
+        (verdict(screening))
+        @if !warnings.is_empty() { div.inset { h2 { "Notes on the list" } (list(warnings)) } }
+        @for found in travellers.iter().filter(|found| !found.candidates.is_empty()) {
+            @let traveller = format!("{}: {} {}", position(found), found.traveller.name(), born(found));
+            h2 { "Traveller " (present::one_line(&traveller)) }
+            @for candidate in &found.candidates { (candidates::card(form, candidate, &origin)) }
+        }
+        @if !travellers.is_empty() {
+            @let caption = format!("{} read", count(travellers.len(), "traveller"));
+            (table(&caption, &["Result", "No.", "Name", "Born", "Documents", "Seat", "Notes"], rows))
+        }
+    }
+}
+
+fn verdict(screening: &Screening) -> Markup {
+    let travellers = |wanted: fn(&Screened) -> bool| screening.travellers.iter().filter(|it| wanted(it)).count();
+    let (found, left_out) = (travellers(|it| !it.candidates.is_empty()), travellers(|it| it.coincidences > 0));
+    let lists = screening.lists.iter();
+    let problems = lists.flat_map(|it| it.problems.iter().map(move |problem| format!("{}: {problem}", title(it))));
+    let unsearched = Some(travellers(|it| !it.reasons.is_empty())).filter(|unsearched| *unsearched > 0);
+    let unsearched =
+        unsearched.map(|it| format!("{} could not be fully searched: see the table", count(it, "traveller")));
+    html! {
+        @if !screening.is_complete() { (candidates::not_fully_searched(&Vec::from_iter(problems.chain(unsearched)))) }
+        @if found > 0 {
+            @let heading = format!("Candidates for {}", count(found, "traveller"));
+            (panel(Tone::Found, &heading, html! { p { (candidates::CONFIRM) } }))
+        }
+        @if left_out > 0 {
+            (panel(Tone::Caution, "Possible matches left out", html! {
+                p { "Likely namesakes were left out for " (count(left_out, "traveller")) "." }
+                p { "Search by name to see them." }
+            }))
+        }
+        @if screening.outcome() == Outcome::NoHit {
+            (panel(Tone::Clear, "No hit", html! { p { "Every traveller was searched in full." } }))
+        }
+    }
+}
