@@ -7,6 +7,7 @@
 mod audit;
 mod audit_coverage;
 mod backup;
+mod console;
 mod damaged_log;
 mod damaged_state;
 mod demo;

@@ -540,7 +540,13 @@ async fn what_the_demo_says_when_it_leaves_the_cluster_running_works_as_printed(
         Ran::new(&[line], &output)
     };
     let commands: Vec<&str> = lines.iter().copied().filter(|line| line.starts_with("alertctl ")).collect();
-    assert_eq!(commands.len(), 5, "{text}");
+    let (consoles, commands): (Vec<&str>, Vec<&str>) = commands.iter().partition(|line| line.ends_with(" console"));
+    assert_eq!((commands.len(), consoles.len()), (5, 2), "{text}");
+    for line in consoles {
+        let mut command = Command::new("bash");
+        command.args(["-c", &format!("shopt -s expand_aliases\n{}\n{line}\n", settings.join("\n"))]);
+        assert!(crate::console::Console::spawn(command).url.starts_with("http://127.0.0.1:"), "{line}");
+    }
     for line in commands {
         let ran = shell(line);
         assert_eq!(ran.code, 0, "{ran:?}");

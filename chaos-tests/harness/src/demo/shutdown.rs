@@ -98,7 +98,11 @@ pub fn instructions(alertctl: &Path, directory: &Path, partner: &Path, pids: &[u
          \x20  As the National Crime Agency's bureau:\n\
          \x20    alertctl --config {at}/client-bureau.toml --purpose alert-management list\n\
          \x20  As an operator:\n\
-         \x20    alertctl --config {at}/client-operator.toml status\n\n\
+         \x20    alertctl --config {at}/client-operator.toml status\n\
+         \x20  In a browser (each command prints an address to open; Ctrl-C stops it):\n\
+         \x20    alertctl --config {at}/client-search.toml console\n\
+         \x20    alertctl --config {at}/client-operator.toml console\n\
+         \x20    The same works with client-bureau.toml, client-policy.toml and client-auditor.toml.\n\n\
          \x20  Logs are in {at}/logs. To stop the cluster and remove its files:\n\
          \x20    kill {pids}; for pid in {pids}; do while kill -0 $pid 2>/dev/null; do sleep 0.1; done; done; rm -r {at}\n"
     )
@@ -113,5 +117,6 @@ mod tests {
         let text = instructions(Path::new("/b/alertctl"), Path::new("/d"), Path::new("/d/p.toml"), &[7, 8]);
         assert!(text.contains("kill 7 8; for pid in 7 8; do") && text.ends_with("rm -r /d\n"), "{text}");
         assert!(text.contains("ALERTCTL_CONFIG=/d/client-search.toml"), "{text}");
+        assert!(text.contains("alertctl --config /d/client-operator.toml console\n"), "{text}");
     }
 }

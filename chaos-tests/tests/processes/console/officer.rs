@@ -1,0 +1,234 @@
+//! The pages for officers, bureaux, policy officers and auditors.
+
+use std::time::Duration;
+
+use alert_client::{AlertClient, NewAttachment};
+use alert_harness::{
+    demo::partner_agreement,
+    process::{LocalCluster, wait_until},
+};
+use alert_proto::v1 as pb;
+use alert_synth::known;
+use serde_json::json;
+
+use super::{Console, browser::Browser, start};
+use crate::{
+    desk::{Desk, Form},
+    stage::{LIMIT, bureau, ours},
+};
+
+const MARKUP: &str = r#""><img src=x onerror=alert(1)><b>Vexmarrow</b>"#;
+/// A PNG image of one pixel.
+const PIXEL: &str = "iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAAAAAA6fptVAAAACklEQVR4nGNoAAAAggCBd81ytgAAAABJRU5ErkJggg==";
+
+async fn create(client: &AlertClient, alert: pb::Alert, reference: &str) -> String {
+    client.create(pb::CreateRequest::new(ours(alert, reference))).await.unwrap();
+    client.get(pb::GetRequest::by_reference(reference)).await.unwrap().record.unwrap().info.unwrap().id
+}
+
+/// The wanted person, with a photo. Returns the alert's id.
+async fn create_wanted(client: &AlertClient) -> String {
+    let content = data_encoding::BASE64.decode(PIXEL.as_bytes()).unwrap();
+    let reference = pb::AttachmentReference {
+        content_hash: blake3::hash(&content).to_string(),
+        kind: Some(pb::Code::new("attachment-kind", "photo")),
+        media_type: "image/png".into(),
+        size_bytes: content.len() as u64,
+        ..Default::default()
+    };
+    let attachments = Some(pb::AttachmentSection { attachments: vec![reference.clone()] });
+    let alert_id = create(client, pb::Alert { attachments, ..known::wanted_holder().alert }, "wanted").await;
+    let photo = NewAttachment { context: None, alert_id: alert_id.clone(), reference, content: content.into() };
+    client.put_attachment(photo).await.unwrap();
+    alert_id
+}
+
+fn search(browser: &mut Browser, values: &[(&str, &str)]) {
+    browser.click("nav a[href=search]");
+    browser.fill(values);
+    browser.click("#search");
+}
+
+/// The heading, colour, border and icon of the first panel.
+fn verdict(browser: &mut Browser) -> Vec<serde_json::Value> {
+    let looks = "{ const panel = document.querySelector('.panel'), style = getComputedStyle(panel);
+        [panel.querySelector('h2').textContent, style.borderColor, style.borderStyle,
+         panel.querySelector('svg').innerHTML] }";
+    browser.eval(looks).as_array().unwrap().clone()
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_search_leads_to_one_hit_that_the_bureau_and_the_auditor_see() {
+    let Some(mut browser) = Browser::start("the console's search and hit report") else { return };
+    let cluster = start(LocalCluster::builder().nodes(1)).await;
+    let (desk, owner) = (Desk::new(&cluster), bureau(&cluster));
+    let alert_id = create_wanted(&owner).await;
+    let hits = async || owner.hits(pb::ListHitsRequest::default()).await.unwrap().hits;
+
+    // From the search to the report by keyboard alone.
+    let console = Console::start(&desk, "search");
+    browser.open(&console.url);
+    browser.inspect("search");
+    for (field, text) in [("#name", "Tamsin Quenthorp"), ("#born", "23/11/1987"), ("#case", "CASE-17")] {
+        browser.tab_to(field);
+        browser.type_text(text);
+    }
+    browser.enter();
+    browser.shows(&["1 candidate", "QUENTHORPE", "VIOLENT", "Action to take", "ARREST", "date of birth exact"]);
+    browser.wait("document.activeElement.matches('.panel')");
+    browser.inspect("candidates");
+    browser.tab_to(".candidate button");
+    browser.enter();
+    browser.shows(&["Full record", "507741268"]);
+    assert_eq!(browser.eval("document.title"), "Alert record – Alert store");
+    browser.inspect("record");
+    browser.tab_to("button[name=photo]");
+    browser.enter();
+    browser.wait("document.querySelector('.photo').naturalWidth === 1");
+    browser.tab_to("#outcome");
+    browser.type_keys("Conf");
+    browser.tab_to("#send");
+    browser.enter();
+    browser.shows(&["Not reported", "Enter the place of the hit"]);
+    browser.inspect("report-rejected");
+    assert_eq!(hits().await, []);
+    browser.tab_to("#place");
+    browser.type_text("Dover, lane 4");
+    browser.enter();
+    browser.shows(&["Hit reported", "Dover, lane 4"]);
+    browser.inspect("reported");
+
+    // A reload sends the form again. So does a double click, but before the first response.
+    browser.navigate(|browser| drop(browser.call("Page.reload", json!({}))));
+    browser.shows(&["Already reported"]);
+    let stored = hits().await;
+    assert_eq!(Vec::from_iter(stored.iter().map(|hit| (&hit.alert_id, hit.version_seen))), [(&alert_id, 1)]);
+    assert!(!stored[0].receipt.is_empty());
+    browser.fill(&[("outcome", "action-taken")]);
+    browser.eval(
+        "{ const body = new URLSearchParams(new FormData(document.getElementById('send').form));
+           Promise.all([1, 2, 3, 4].map(() => fetch('report', { method: 'POST', body }))) }",
+    );
+    assert_eq!(hits().await.len(), 2, "one more hit for the other outcome");
+    browser.click("#back");
+    browser.shows(&["1 candidate"]);
+
+    // A hit on an arrest alert is due at once.
+    let console = Console::start(&desk, "bureau");
+    browser.open(&console.url);
+    browser.click("nav a[href=hits]");
+    browser.shows(&["overdue hit", "Overdue by", &stored[0].id]);
+    browser.inspect("hits");
+
+    let console = Console::start(&desk, "auditor");
+    browser.open(&console.url);
+    browser.fill(&[("alert", &alert_id)]);
+    browser.click("#find");
+    browser.shows(&["search-desk", "CASE-17", "candidate, version 1", "record, version 1", "attachment, version 1"]);
+    assert!(!browser.text().contains("incomplete"));
+    browser.inspect("who-saw");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn results_are_unambiguous_and_limited_to_the_role() {
+    let Some(mut browser) = Browser::start("the console's verdicts and roles") else { return };
+    let cluster = start(LocalCluster::builder().nodes(1).partners(&[known::PARTNER])).await;
+    let (desk, owner) = (Desk::new(&cluster), bureau(&cluster));
+    create_wanted(&owner).await;
+    create(&owner, known::covert().alert, "covert").await;
+    create(&owner, known::stolen_van().alert, "van").await;
+    let mut marked_up = known::misspelt().alert;
+    marked_up.identities.as_mut().unwrap().identities[0].names = vec![pb::NameForm::full(MARKUP)];
+    let marked_up = create(&owner, marked_up, "markup").await;
+    let agreement = partner_agreement(&cluster).unwrap();
+    let put = pb::PutAgreementRequest { agreement: Some(agreement.clone()), ..Default::default() };
+    cluster.client("policy").unwrap().put_agreement(put).await.unwrap();
+
+    let officer = Console::start(&desk, "search");
+    browser.open(&officer.url);
+    let officer_home = browser.eval("location.href").as_str().unwrap().to_owned();
+    search(&mut browser, &[("mrz", &known::wanted_holder().query.mrz), ("plate", known::PLATE)]);
+    browser.shows(&["2 candidates", "Quenthorpe", "number (plate) matches exactly"]);
+    search(&mut browser, &[("document", "507741268"), ("issuer", "United Kingdom")]);
+    browser.shows(&["1 candidate", "Quenthorpe"]);
+
+    // Markup stays text: in the form, in the candidate and in the record.
+    search(&mut browser, &[("name", MARKUP), ("born", "14/05/1979")]);
+    assert_eq!(browser.eval("document.getElementById('name').value"), MARKUP);
+    for next in [".candidate button", "#back"] {
+        browser.shows(&[MARKUP]);
+        assert_eq!(browser.eval("document.querySelectorAll('img, b').length"), 0);
+        browser.inspect("markup");
+        browser.click(next);
+    }
+
+    // The alert ends between the search and the record.
+    desk.done("bureau", Form::Table, &["cancel", &marked_up, "--reason", "located", "--yes"]);
+    browser.click(".candidate button");
+    browser.shows(&["This alert is no", "Send the report"]);
+    assert!(!browser.text().contains("REFUSE ENTRY"));
+
+    let list = "Surname,Given names,Date of birth\nQuenthorpe,Tamsin,23/11/1987\nQuixwetherfold,Zebulonia,17/06/1966\n";
+    for (content, expected) in [
+        (list, &["Candidates for 1 traveller", "2 travellers read", "VIOLENT", "No hit"][..]),
+        ("", &["Not fully searched", "the file is empty"]),
+    ] {
+        browser.click("nav a[href=screen]");
+        browser.upload("files", &desk.file("flight.csv", content));
+        browser.click("#screen");
+        browser.shows(expected);
+        assert_eq!(browser.text().contains("No hit"), !content.is_empty());
+        browser.inspect(if content.is_empty() { "screen-empty" } else { "screen" });
+    }
+
+    // A partner gets "no hit" for a covert alert that the officer finds.
+    let covert = [("name", "Ottoline Brackenshaw-Meer"), ("born", "02/08/1991")];
+    search(&mut browser, &covert);
+    browser.shows(&["1 candidate"]);
+    let partner = Console::start(&desk, "partner-fr");
+    browser.open(&partner.url);
+    search(&mut browser, &covert);
+    let no_hit = verdict(&mut browser);
+    browser.inspect("no-hit");
+
+    let is_enabled = async || Ok(owner.sources(Default::default()).await?.is_enabled.then_some(()));
+    wait_until("source records are enabled", LIMIT, is_enabled).await.unwrap();
+    let (sync, max_age) = (Some(pb::SourceSync::default()), Duration::from_millis(1).try_into().ok());
+    owner.put_source(pb::PutSourceRequest { source: "UK".into(), sync, max_age, ..Default::default() }).await.unwrap();
+    let is_stale = async || Ok(owner.sources(Default::default()).await?.sources[0].is_stale.then_some(()));
+    wait_until("the source is stale", LIMIT, is_stale).await.unwrap();
+    browser.open(&officer_home);
+    search(&mut browser, &[("number", "ZX9999999")]);
+    let incomplete = verdict(&mut browser);
+    assert!(!browser.text().contains("No hit"));
+    browser.inspect("not-fully-searched");
+
+    let policy = Console::start(&desk, "policy");
+    browser.open(&policy.url);
+    browser.shows(&[&agreement.id, "In force", "FR (France)"]);
+    browser.inspect("agreements");
+    browser.click("nav a[href=sources]");
+    browser.shows(&["1 stale source", "Stale"]);
+    browser.inspect("sources");
+
+    // The menu does not offer these pages, and the store refuses them.
+    assert_eq!(browser.eval("document.querySelector('nav').textContent"), "AgreementsSources");
+    browser.click("a[href=all]");
+    browser.click("main a[href=cluster]");
+    browser.shows(&["role is not allowed"]);
+    let operator = Console::start(&desk, "operator");
+    browser.open(&operator.url);
+    browser.click("a[href=all]");
+    browser.click("main a[href=search]");
+    browser.fill(&[("document", "507741268")]);
+    browser.click("#search");
+    browser.shows(&["role is not allowed", "cannot read alerts"]);
+    assert!(!browser.text().to_lowercase().contains("quenthorpe"));
+    let refused = verdict(&mut browser);
+    browser.inspect("refused");
+
+    assert_eq!([&no_hit[0], &incomplete[0], &refused[0]], ["No hit", "Not fully searched", "Not searched"]);
+    for (a, b) in [(&no_hit, &incomplete), (&no_hit, &refused), (&incomplete, &refused)] {
+        assert!(a.iter().zip(b).all(|(a, b)| a != b), "words, colour, border and icon all differ: {a:?} {b:?}");
+    }
+}
