@@ -35,7 +35,7 @@ SPEED_SIZES ?= 100000
 SIM_SECONDS ?= 120
 FRESH ?= $$(printf '%d' "0x$$(git rev-parse --short=7 HEAD 2>/dev/null || echo 1)")
 
-.PHONY: bench drill upgrade-test check dist package features light-client shellcheck test-deps
+.PHONY: bench drill upgrade-test check dist package features light-client shellcheck web-lint test-deps
 .PHONY: help speed quality quality-names demo test deps build fmt fmt-check clippy without-rocksdb deny sim sim-replay sim-test sim-fresh mutants
 
 help:
@@ -53,7 +53,7 @@ help:
 	@echo "make quality       recall and false positives, with FEBRL's data sets and baselines (QUALITY_PERSONS=)"
 	@echo "make quality-names the same for published names and spellings, in over forty languages"
 	@echo "make speed         the latency of each kind of search on RocksDB, also during writes (SPEED_SIZES=)"
-	@echo "make fmt clippy deny   the other checks of .ci/run"
+	@echo "make fmt clippy deny web-lint   the other checks of .ci/run"
 
 # The profile and the features of the tests, so that they reuse this build.
 demo: deps
@@ -191,8 +191,12 @@ features:
 
 shellcheck:
 	@.ci/deps lint
-	shellcheck --external-sources .ci/cargo .ci/cargo-deny .ci/deps .ci/env .ci/run .ci/upgrade-test \
+	shellcheck --external-sources .ci/cargo .ci/cargo-deny .ci/deps .ci/env .ci/run .ci/upgrade-test .ci/web-lint \
 		$(addprefix cluster-config/package/,build-deb postinst prerm postrm)
+
+web-lint:
+	@.ci/deps web
+	.ci/web-lint
 
 # Licences, sources and bans of dependencies.
 deny:
