@@ -11,10 +11,13 @@ use axum::{body::Body, response::Response};
 use bytes::Bytes;
 use futures::{StreamExt, stream};
 use prost::Message;
+use tokio::{sync::mpsc, time::timeout};
+use tokio_stream::wrappers::ReceiverStream;
+use tokio_util::task::AbortOnDropHandle;
 use tonic::Streaming;
 
 use super::{failure::Failure, transcode::Transcoder};
-use crate::api::errors::{ApiError, ErrorCode};
+use crate::{api::errors::ApiError, limits::HTTP_PART_TIMEOUT};
 
 /// The keys of an encoded `SearchBatchRequest`. They must be unique, or one result could stand in for another.
 pub fn keys(request: Bytes) -> Result<BTreeSet<String>, Failure> {
@@ -41,19 +44,13 @@ pub async fn respond(
 ) -> Result<Response, Failure> {
     let mut batch = Batch { transcoder, responses, unanswered: keys, failed: 0 };
     let first = [br#"{"parts":["#.as_slice(), &batch.next_part().await?].concat();
-    let rest = stream::try_unfold(Some(batch), |batch| async {
-        let Some(mut batch) = batch else { return Ok(None) };
-        if batch.unanswered.is_empty() {
-            return Ok(Some((format!("],\"failedQueries\":{}}}\n", batch.failed).into_bytes(), None)));
-        }
-        let part = match batch.next_part().await {
-            Ok(part) => part,
-            // An error here aborts the response.
-            Err(failure) => batch.fail_unanswered(&failure).await.map_err(|_| ErrorCode::Internal.row().meaning)?,
-        };
-        Ok::<_, &str>(Some(([b",".as_slice(), &part].concat(), Some(batch))))
-    });
-    Ok(Response::new(Body::from_stream(stream::iter([Ok(first)]).chain(rest))))
+    let (sender, parts) = mpsc::channel(1);
+    // Dropping the body aborts the task, which cancels the search.
+    let task = AbortOnDropHandle::new(tokio::spawn(batch.send_rest(sender)));
+    // An error here aborts the response.
+    let end = stream::once(async { task.await.ok().flatten().ok_or("the batch was abandoned") });
+    let parts = stream::iter([first]).chain(ReceiverStream::new(parts));
+    Ok(Response::new(Body::from_stream(parts.map(Ok).chain(end))))
 }
 
 struct Batch {
@@ -65,6 +62,22 @@ struct Batch {
 }
 
 impl Batch {
+    /// Sends the remaining parts and returns the end of the body, or `None` if the caller stops reading.
+    ///
+    /// It needs a task of its own, because hyper does not poll a body while the caller is not reading. A search that is
+    /// not polled keeps its turn in the fair queue, and so blocks the batches of other callers.
+    async fn send_rest(mut self, parts: mpsc::Sender<Vec<u8>>) -> Option<Vec<u8>> {
+        while !self.unanswered.is_empty() {
+            let slot = timeout(HTTP_PART_TIMEOUT, parts.reserve()).await.ok()?.ok()?;
+            let part = match self.next_part().await {
+                Ok(part) => part,
+                Err(failure) => self.fail_unanswered(&failure).await.ok()?,
+            };
+            slot.send([b",".as_slice(), &part].concat());
+        }
+        Some(format!("],\"failedQueries\":{}}}\n", self.failed).into_bytes())
+    }
+
     async fn next_part(&mut self) -> Result<Vec<u8>, Failure> {
         let part = self.transcoder.next(&mut self.responses).await?;
         self.record(part).await

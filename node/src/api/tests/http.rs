@@ -29,8 +29,8 @@ use super::{
     world::{MemoryListener, accepted, agreement},
 };
 use crate::{
-    api::{ApiOptions, serve_http},
-    limits::{ANSWER_STEP, HTTP_BODY_BYTES_MAX, JSON_INLINE_BYTES_MAX},
+    api::{ApiOptions, admission::Class, serve_http},
+    limits::{ANSWER_STEP, HTTP_BODY_BYTES_MAX, HTTP_PART_TIMEOUT, JSON_INLINE_BYTES_MAX},
     seam::Accepted,
 };
 
@@ -335,6 +335,25 @@ async fn silent_slow_and_idle_connections_are_closed() {
         connection.write_all(sent.as_bytes()).await.unwrap();
         assert_eq!(until_closed(connection).await.split(' ').nth(1).unwrap_or_default(), status, "{sent}");
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_batch_whose_caller_stops_reading_is_aborted() {
+    let world = World::new();
+    world.create(1, "arrest");
+    let port = Port::of(&world);
+    let (mut stalled, server) = duplex(1024);
+    port.connect.send(accepted(nca(), server)).unwrap();
+    let body = json_of(&batch(100)).to_string();
+    let head = HEAD.replace("search", "search/batch").replace("length: 2", &format!("length: {}", body.len()));
+    stalled.write_all(format!("{head}{body}").as_bytes()).await.unwrap();
+    stalled.read_u8().await.unwrap();
+    assert_eq!(world.api.admission().under_way(Class::Batch), 1);
+
+    tokio::time::sleep(2 * HTTP_PART_TIMEOUT).await;
+    assert_eq!(world.api.admission().under_way(Class::Batch), 0);
+    let received = until_closed(stalled).await;
+    assert!(received.contains("200 OK") && !received.contains("failedQueries") && !received.ends_with("\r\n0\r\n\r\n"));
 }
 
 #[tokio::test(start_paused = true)]
