@@ -49,7 +49,7 @@ impl HeldConnections {
         }
         let identity = held.identify(&anchors()).map_err(io::Error::other)?;
         let revoked = Box::pin(held.revoked.clone().cancelled_owned());
-        Ok((Box::new(Ridden::new(stream, Revocable { revoked, _held: held })), identity))
+        Ok((Box::new(Ridden::new(stream, Revocable { revoked, held })), identity))
     }
 
     /// Ends those whose certificates `anchors` do not let in now.
@@ -88,7 +88,7 @@ impl Held {
 /// Ends a stream when its certificate is no longer good.
 struct Revocable {
     revoked: Pin<Box<WaitForCancellationFutureOwned>>,
-    _held: Arc<Held>,
+    held: Arc<Held>,
 }
 
 impl Rider for Revocable {
@@ -97,5 +97,29 @@ impl Rider for Revocable {
             Poll::Ready(()) => Err(io::Error::other("the peer's certificate is no longer valid")),
             Poll::Pending => Ok(()),
         }
+    }
+
+    /// Registers no waker, to keep writes cheap. Every connection reads first, and that read has registered one.
+    fn before_write(&mut self, context: &mut Context<'_>) -> io::Result<()> {
+        if self.held.revoked.is_cancelled() { self.before_read(context) } else { Ok(()) }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use tokio::io::{AsyncWriteExt, duplex};
+
+    use super::*;
+
+    #[tokio::test]
+    async fn nothing_is_written_to_a_revoked_peer() {
+        let token = CancellationToken::new();
+        let held = Held { chain: Vec::new(), identity: OnceLock::new(), remote: String::new(), revoked: token.clone() };
+        let rider = Revocable { revoked: Box::pin(token.clone().cancelled_owned()), held: Arc::new(held) };
+        let (stream, _peer) = duplex(64);
+        let mut stream = Ridden::new(Box::new(stream), rider);
+        stream.write_all(b"before").await.unwrap();
+        token.cancel();
+        assert!(stream.write_all(b"after").await.is_err());
     }
 }

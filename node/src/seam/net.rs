@@ -26,6 +26,14 @@ pub trait Rider: Send + Unpin + 'static {
     fn before_read(&mut self, _context: &mut Context<'_>) -> io::Result<()> {
         Ok(())
     }
+
+    /// The same before each write. HTTP/1.1 does not read while it has pipelined requests to serve.
+    ///
+    /// # Errors
+    /// Why the stream ends.
+    fn before_write(&mut self, _context: &mut Context<'_>) -> io::Result<()> {
+        Ok(())
+    }
 }
 
 /// A stream with its rider.
@@ -54,6 +62,7 @@ impl<R: Rider> AsyncRead for Ridden<R> {
 // No vectored writes: TLS copies in any case, and where there are none HTTP/2 puts more frames into one write.
 impl<R: Rider> AsyncWrite for Ridden<R> {
     fn poll_write(mut self: Pin<&mut Self>, context: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
+        self.rider.before_write(context)?;
         Pin::new(&mut self.stream).poll_write(context, bytes)
     }
 
