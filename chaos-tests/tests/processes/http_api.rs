@@ -129,11 +129,16 @@ async fn the_examples_for_other_languages_work() {
         let outcomes = "from search import *\n\
             response = search(sys.argv[1:], {'anyNumber': '500000001'})\n\
             show(response)\n\
+            response['sources'][0]['coincidences'] = 2\n\
+            response['warnings'].append({'message': 'check digit'})\n\
+            show(response)\n\
+            response['sources'][0]['coincidences'], response['warnings'] = 0, []\n\
             response['sources'].append({'status': 'SOURCE_STATUS_STALE', 'candidates': []})\n\
             show(response)\n\
             try: search(sys.argv[1:], {})\n\
             except RuntimeError as error: print(str(error).split(':')[0])";
-        assert_eq!(run(&["-c", outcomes]), "NO HIT\nNOT FULLY SEARCHED\nQUERY_INVALID\n");
+        let left_out = "WARNING check digit\nLIKELY NAMESAKES LEFT OUT: 2\nNO HIT, BUT PERSONS LEFT OUT";
+        assert_eq!(run(&["-c", outcomes]), format!("NO HIT\n{left_out}\nNOT FULLY SEARCHED\nQUERY_INVALID\n"));
     }
 
     cluster.wait_leader().await.unwrap();
