@@ -133,7 +133,7 @@ async fn the_examples_for_other_languages_work() {
             response['warnings'].append({'message': 'check digit'})\n\
             show(response)\n\
             response['sources'][0]['coincidences'], response['warnings'] = 0, []\n\
-            response['sources'].append({'status': 'SOURCE_STATUS_STALE', 'candidates': []})\n\
+            response['sources'].append({'status': 'SOURCE_STATUS_STALE', 'candidates': [], 'coincidences': 0})\n\
             show(response)\n\
             try: search(sys.argv[1:], {})\n\
             except RuntimeError as error: print(str(error).split(':')[0])";
