@@ -17,10 +17,16 @@ use crate::{
     ops::metric,
 };
 
+/// A turn on its way to a waiter. Empty if the waiter did not take it in time.
+type Offer = Arc<Mutex<Option<Turn>>>;
+
+/// A stream is polled only while its caller reads. One that has stalled loses its turn after this time.
+const OFFER_TIME_MAX: Duration = Duration::from_millis(250);
+
 struct State {
     free: usize,
     waiting: usize,
-    queues: BTreeMap<CallerKey, VecDeque<oneshot::Sender<Turn>>>,
+    queues: BTreeMap<CallerKey, VecDeque<oneshot::Sender<Offer>>>,
     /// Callers in the order of their turns; each that has a queue, once.
     order: VecDeque<CallerKey>,
     /// How long a piece of work takes, smoothed, in seconds.
@@ -53,11 +59,19 @@ impl Turns {
     /// # Errors
     /// `OVERLOADED`, `DEADLINE_EXCEEDED`.
     pub async fn wait(&self, caller: CallerKey, deadline: Deadline) -> ApiResult<Turn> {
+        loop {
+            if let Some(turn) = self.wait_once(caller, deadline).await? {
+                return Ok(turn);
+            }
+        }
+    }
+
+    async fn wait_once(&self, caller: CallerKey, deadline: Deadline) -> ApiResult<Option<Turn>> {
         let receiver = {
             let mut state = self.state.lock();
             if state.free > 0 {
                 state.free -= 1;
-                return Ok(self.turn());
+                return Ok(Some(self.turn()));
             }
             if state.waiting >= self.waiting_max && !state.make_room(caller) {
                 let wait = state.work_s * state.waiting as f64 / self.threads as f64;
@@ -70,7 +84,7 @@ impl Turns {
             receiver
         };
         match timeout_at(deadline, receiver).await {
-            Ok(Ok(turn)) => Ok(turn),
+            Ok(Ok(offer)) => Ok(offer.lock().take()),
             Ok(Err(_)) => {
                 let wait = self.state.lock().work_s;
                 Err(overloaded(self.class, Duration::from_secs_f64(wait)))
@@ -112,7 +126,17 @@ impl Turns {
         };
         // One that has gone meanwhile gives its turn back by itself.
         if let Some(sender) = next.take() {
-            drop(sender.send(self.turn()));
+            let offer = Arc::new(Mutex::new(Some(self.turn())));
+            if self.class != Class::Search
+                && let Ok(runtime) = tokio::runtime::Handle::try_current()
+            {
+                let offer = Arc::downgrade(&offer);
+                runtime.spawn(async move {
+                    tokio::time::sleep(OFFER_TIME_MAX).await;
+                    drop(offer.upgrade().and_then(|offer| offer.lock().take()));
+                });
+            }
+            drop(sender.send(offer));
         }
     }
 }
@@ -124,7 +148,7 @@ impl Drop for Turn {
 }
 
 impl State {
-    fn push(&mut self, caller: CallerKey, sender: oneshot::Sender<Turn>) {
+    fn push(&mut self, caller: CallerKey, sender: oneshot::Sender<Offer>) {
         let queue = self.queues.entry(caller).or_default();
         if queue.is_empty() {
             self.order.push_back(caller);
@@ -134,7 +158,7 @@ impl State {
     }
 
     /// The next that still waits: of the caller whose turn it is.
-    fn pop(&mut self) -> Option<oneshot::Sender<Turn>> {
+    fn pop(&mut self) -> Option<oneshot::Sender<Offer>> {
         while let Some(caller) = self.order.pop_front() {
             let queue = self.queues.get_mut(&caller).expect("a caller in the order has a queue");
             let next = queue.pop_front().expect("a caller in the order has work that waits");
@@ -226,6 +250,19 @@ mod tests {
         drop(at_work);
         let state = turns.state.lock();
         assert_eq!((state.free, state.waiting), (1, 0));
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_waiter_that_is_not_polled_loses_its_turn_and_waits_again() {
+        let turns = Turns::new(Class::Batch, 1, 100);
+        let at_work = turns.wait(CallerKey(1), soon()).await.unwrap();
+        let mut stalled = Box::pin(turns.wait(CallerKey(1), soon()));
+        assert!(stalled.as_mut().now_or_never().is_none());
+        drop(at_work);
+        let other = turns.wait(CallerKey(2), soon()).await.unwrap();
+        assert!(stalled.as_mut().now_or_never().is_none());
+        drop(other);
+        stalled.await.unwrap();
     }
 
     #[tokio::test(start_paused = true)]
