@@ -14,7 +14,7 @@ use crate::command::console::{
 
 pub const CONFIRM: &str = "A candidate is not a hit. Confirm the identity before you act.";
 /// The fields that name a candidate and the search that found it.
-const CANDIDATE_FIELDS: [&str; 4] = ["alert", "version", "search-id", "receipt"];
+const CANDIDATE_FIELDS: [&str; 5] = ["alert", "version", "search-id", "receipt", "traveller"];
 
 /// The search that found a candidate.
 pub struct Origin<'a> {
@@ -22,8 +22,9 @@ pub struct Origin<'a> {
     pub receipt: &'a str,
     /// Set if several sources answered.
     pub source_name: Option<&'a str>,
-    /// The record then opens in a new tab, because the result of an upload cannot be shown again.
-    pub is_from_list: bool,
+    /// The position in an upload, or empty. The record then opens in a new tab, because the result of an upload cannot
+    /// be shown again.
+    pub traveller: &'a str,
 }
 
 pub fn not_fully_searched(reasons: &[String]) -> Markup {
@@ -34,20 +35,21 @@ pub fn not_fully_searched(reasons: &[String]) -> Markup {
 /// One candidate, with the button that opens its record.
 pub fn card(form: &Form, candidate: &pb::Candidate, origin: &Origin<'_>) -> Markup {
     let sheet = present::candidate_sheet(candidate);
-    let values = [&candidate.alert_id, &candidate.version.to_string(), origin.search_id, origin.receipt];
+    let (version, is_from_list) = (candidate.version.to_string(), !origin.traveller.is_empty());
+    let values = [&candidate.alert_id, &version, origin.search_id, origin.receipt, origin.traveller];
     html! {
         article.candidate {
             h3 { (sheet.heading) }
             @if let Some(source) = origin.source_name { p.note { "From " (present::one_line(source)) } }
             (rows(&sheet.rows))
-            form method="post" action="record" target=[origin.is_from_list.then_some("_blank")] {
+            form method="post" action="record" target=[is_from_list.then_some("_blank")] {
                 @for (name, value) in CANDIDATE_FIELDS.iter().zip(values) {
                     input type="hidden" name=(name) value=(value);
                 }
                 (search_fields(form))
                 button {
                     "Open the record" span.unseen { " of " (sheet.heading) }
-                    @if origin.is_from_list { " (new tab)" }
+                    @if is_from_list { " (new tab)" }
                 }
             }
         }

@@ -1,8 +1,8 @@
-//! Reports a hit. One search, alert and outcome give at most one hit, however often the form is sent.
+//! Reports a hit. One search, traveller, alert and outcome give at most one hit, however often the form is sent.
 
 use std::time::SystemTime;
 
-use alert_client::{AlertClient, pb, present};
+use alert_client::{AlertClient, Error, pb, present};
 use maud::{Markup, html};
 
 use super::{candidates, hits};
@@ -68,13 +68,15 @@ pub async fn submit(console: &Console<'_>, mut form: Form) -> Page {
     if !form.errors.is_empty() {
         return again(&form, panel(Tone::Failed, "Not reported", form.error_list()));
     }
-    let (client, context) = (&console.app.client, form.context());
+    let (client, context, traveller) = (&console.app.client, form.context(), form.text("traveller"));
     // The request id covers concurrent submissions, but the store forgets it after an hour.
-    if let Some(earlier) = earlier(client, &context, &hit).await {
+    // A failed lookup must not keep a hit from being reported.
+    if let Ok(Some(earlier)) = earlier(client, &context, &hit, &traveller).await {
         return again(&form, already_reported(&earlier));
     }
-    let keyed = pb::CallContext { request_id: Some(request_id(&hit)), ..context.clone() };
-    let error = match client.report_hit(pb::ReportHitRequest { context: Some(keyed), hit: Some(hit.clone()) }).await {
+    let keyed = pb::CallContext { request_id: Some(request_id(&hit, &traveller)), ..context.clone() };
+    let mut error = match client.report_hit(pb::ReportHitRequest { context: Some(keyed), hit: Some(hit.clone()) }).await
+    {
         Ok(response) => {
             let done =
                 panel(Tone::Clear, "Hit reported", html! { p { "The alert's owner can now read your report." } });
@@ -82,10 +84,13 @@ pub async fn submit(console: &Console<'_>, mut form: Form) -> Page {
         }
         Err(error) => error,
     };
-    if error.code == "REQUEST_ID_REUSED"
-        && let Some(earlier) = earlier(client, &context, &hit).await
-    {
-        return again(&form, already_reported(&earlier));
+    if matches!(error.code.as_str(), "REQUEST_ID_REUSED" | "REQUEST_EXPIRED") {
+        match earlier(client, &context, &hit, &traveller).await {
+            Ok(Some(earlier)) => return again(&form, already_reported(&earlier)),
+            Ok(None) => {}
+            // An earlier submission arrived, and its result is unknown.
+            Err(_) => error.maybe_applied = true,
+        }
     }
     for fault in error.faults.iter().filter(|fault| !fault.warning) {
         form.errors.push(field_error(fault));
@@ -124,7 +129,11 @@ fn hit(form: &mut Form) -> pb::Hit {
         ..Default::default()
     };
     // Not every outcome needs a report, but a report needs a time.
-    let report = Some(report).filter(|report| *report != pb::HitReport::default());
+    let mut report = Some(report).filter(|report| *report != pb::HitReport::default());
+    // All travellers of an upload share one search id, and several may match one alert.
+    if let (Some(report), Some(traveller)) = (&mut report, form.given("traveller")) {
+        report.circumstances = format!("{traveller} {}", report.circumstances).trim_end().to_owned();
+    }
     pb::Hit {
         alert_id: form.text("alert"),
         version_seen: form.get("version").parse().unwrap_or_default(),
@@ -137,17 +146,29 @@ fn hit(form: &mut Form) -> pb::Hit {
     }
 }
 
-fn request_id(hit: &pb::Hit) -> pb::RequestId {
-    let key = blake3::hash(format!("console hit {} {} {}", hit.search_id, hit.alert_id, code(&hit.outcome)).as_bytes());
+fn request_id(hit: &pb::Hit, traveller: &str) -> pb::RequestId {
+    let key = format!("console hit {} {} {} {traveller}", hit.search_id, hit.alert_id, code(&hit.outcome));
+    let key = blake3::hash(key.as_bytes());
     pb::RequestId { session: key.as_bytes()[..16].to_vec(), sequence: 1 }
 }
 
-/// The stored hit with the same search, alert and outcome. A failed lookup must not keep a hit from being reported.
-async fn earlier(client: &AlertClient, context: &pb::CallContext, hit: &pb::Hit) -> Option<pb::Hit> {
+/// The stored hit that `hit` would repeat.
+async fn earlier(
+    client: &AlertClient,
+    context: &pb::CallContext,
+    hit: &pb::Hit,
+    traveller: &str,
+) -> Result<Option<pb::Hit>, Error> {
     let request =
         pb::ListHitsRequest { context: Some(context.clone()), alert_id: hit.alert_id.clone(), ..Default::default() };
-    let is_same = |stored: &pb::Hit| stored.search_id == hit.search_id && stored.outcome == hit.outcome;
-    hits::list(client, request, is_same).await.ok()?.hits.pop()
+    Ok(hits::list(client, request, |stored| repeats(hit, traveller, stored)).await?.hits.pop())
+}
+
+/// Compares two hits on one alert. A hit without a report does not name its traveller.
+fn repeats(hit: &pb::Hit, traveller: &str, stored: &pb::Hit) -> bool {
+    let circumstances = stored.report.as_ref().map_or("", |report| &report.circumstances);
+    let is_same_traveller = hit.report.is_none() || circumstances.starts_with(traveller);
+    stored.search_id == hit.search_id && stored.outcome == hit.outcome && is_same_traveller
 }
 
 fn already_reported(stored: &pb::Hit) -> Markup {
@@ -172,4 +193,26 @@ fn details(hit: &pb::Hit) -> Markup {
         ("Why not possible", hit.reason_not_possible.clone()),
         ("Answer due", time(&hit.answer_due_at)),
     ])
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn two_travellers_who_match_one_alert_give_two_hits() {
+        let reported = |traveller: &str, place: &str| {
+            let mut form = Form::from_urlencoded(b"search-id=s&alert=a&outcome=confirmed&circumstances=Held");
+            form.set("traveller", traveller);
+            form.set("place", place);
+            hit(&mut form)
+        };
+        let (first, other) = ("List 1, traveller 12.", "List 1, traveller 1.");
+        let stored = reported(first, "Dover");
+        assert_eq!(stored.report.as_ref().unwrap().circumstances, "List 1, traveller 12. Held");
+        assert!(repeats(&reported(first, "Dover, lane 4"), first, &stored));
+        assert!(!repeats(&reported(other, "Dover"), other, &stored));
+        assert_ne!(request_id(&stored, first), request_id(&stored, other));
+        assert!(repeats(&reported("", "Dover, lane 4"), "", &reported("", "Dover")), "a single search");
+    }
 }

@@ -72,7 +72,6 @@ fn results(form: &Form, search_id: &str, screening: &Screening) -> Markup {
     };
     let warnings = lists.iter().flat_map(|it| it.warnings.iter().map(move |text| format!("{}: {text}", title(it))));
     let warnings: Vec<_> = warnings.collect();
-    let origin = Origin { search_id, receipt: "", source_name: None, is_from_list: true };
     let rows = html! {
         @for found in travellers {
             tr {
@@ -93,6 +92,8 @@ fn results(form: &Form, search_id: &str, screening: &Screening) -> Markup {
         @for found in travellers.iter().filter(|found| !found.candidates.is_empty()) {
             @let traveller = format!("{}: {} {}", position(found), found.traveller.name(), born(found));
             h2 { "Traveller " (present::one_line(&traveller)) }
+            @let place = format!("List {}, traveller {}.", found.list + 1, found.number);
+            @let origin = Origin { search_id, receipt: "", source_name: None, traveller: &place };
             @for candidate in &found.candidates { (candidates::card(form, candidate, &origin)) }
         }
         @if !travellers.is_empty() {

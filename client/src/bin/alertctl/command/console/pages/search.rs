@@ -164,7 +164,7 @@ fn results(form: &Form, search_id: &str, response: &pb::SearchResponse, echoes: 
         @for source in &response.sources {
             @let source_name = (response.sources.len() > 1).then_some(source.source.as_str());
             @for candidate in &source.candidates {
-                (candidates::card(form, candidate, &Origin { search_id, receipt, source_name, is_from_list: false }))
+                (candidates::card(form, candidate, &Origin { search_id, receipt, source_name, traveller: "" }))
             }
         }
         (table("Sources", &["Source", "Search", "Candidates", "Data as of"], sources))
