@@ -33,6 +33,7 @@ async fn create_wanted(client: &AlertClient) -> String {
         content_hash: blake3::hash(&content).to_string(),
         kind: Some(pb::Code::new("attachment-kind", "photo")),
         media_type: "image/png".into(),
+        description: "Taken in custody".into(),
         size_bytes: content.len() as u64,
         ..Default::default()
     };
@@ -85,6 +86,7 @@ async fn a_search_leads_to_one_hit_that_the_bureau_and_the_auditor_see() {
     browser.tab_to("button[name=photo]");
     browser.enter();
     browser.wait("document.querySelector('.photo').naturalWidth === 1");
+    browser.wait("document.querySelector('.photo + dl').textContent.includes('Taken in custody')");
     browser.tab_to("#outcome");
     browser.type_keys("Conf");
     browser.tab_to("#send");

@@ -94,7 +94,9 @@ pub fn rows<'a>(rows: impl IntoIterator<Item = &'a Row>) -> Markup {
 }
 
 pub fn is_warning(row: &Row) -> bool {
-    matches!(row.label.as_str(), "WARNING" | "RESTRICTED" | "ENDED" | "VICTIM") || row.text.starts_with("MISUSED")
+    // A candidate has the word in capitals, and a record does not.
+    let is_misused = row.label == "identity" && row.text.to_lowercase().starts_with("misused");
+    matches!(row.label.as_str(), "WARNING" | "RESTRICTED" | "ENDED" | "VICTIM") || is_misused
 }
 
 pub fn is_action(row: &Row) -> bool {
@@ -126,4 +128,24 @@ pub fn code(code: &Option<pb::Code>) -> String {
 /// "1 node", "2 nodes".
 pub fn count(count: usize, noun: &str) -> String {
     format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_misused_identity_is_a_warning_in_a_candidate_and_in_a_record() {
+        for (kind, warnings) in [("misused", 1), ("confirmed", 0)] {
+            let kind = Some(pb::Code::new("identity-kind", kind));
+            let candidate = pb::Candidate { identity_kind: kind.clone(), ..Default::default() };
+            let identities = vec![pb::Identity { kind, ..Default::default() }];
+            let identities = Some(pb::IdentitySection { identities, ..Default::default() });
+            let record =
+                pb::AlertRecord { alert: Some(pb::Alert { identities, ..Default::default() }), ..Default::default() };
+            for sheet in [present::candidate_sheet(&candidate), present::record_sheet(&record)] {
+                assert_eq!(sheet.rows.iter().filter(|row| is_warning(row)).count(), warnings, "{sheet:?}");
+            }
+        }
+    }
 }

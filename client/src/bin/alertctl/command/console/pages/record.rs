@@ -102,6 +102,8 @@ async fn photo(console: &Console<'_>, form: &Form, photo: &pb::AttachmentReferen
         Ok(found) => html! {
             img.photo alt={ "Attached image " (present::one_line(&photo.description)) }
                 src={ "data:" (photo.media_type) ";base64," (BASE64.encode(&found.content)) };
+            // It may show someone other than the subject, such as the victim of a misused identity.
+            (facts([("Kind of image", code(&photo.kind)), ("Description", photo.description.clone())]))
         },
         Err(error) => panel::failure("The image could not be fetched", error),
     }
