@@ -150,7 +150,8 @@ pub fn asked(record: &pb::AuditRecord) -> Option<serde_json::Value> {
     if record.asked.is_empty() && !record.asked_hash.is_empty() {
         return None;
     }
-    let name = match record.operation.as_str() {
+    // A call to a live source has the request of the operation that caused it.
+    let name = match record.operation.trim_start_matches("live-") {
         "acknowledge-feed" => "Acknowledge".to_owned(),
         "converse-hit" => "Converse".to_owned(),
         "init-cluster" => "Init".to_owned(),

@@ -138,6 +138,14 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "The last complete sync of {{ $labels.source }} was {{ $value | humanizeDuration }} ago, so searches report 'not fully searched'. Ask {{ $labels.authority }} to run alertctl sync."
+      - alert: AlertStoreLiveSourceFailing
+        expr: |
+          sum by (instance, source) (rate(alertstore_live_source_calls_total{job="alertstore",outcome!~"ok|not-found"}[5m]))
+          > 0.1 * sum by (instance, source) (rate(alertstore_live_source_calls_total{job="alertstore"}[5m]))
+        for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: "Calls from {{ $labels.instance }} to live source {{ $labels.source }} fail, so searches report 'not fully searched'."
       - alert: AlertStoreOverloaded
         expr: rate(alertstore_overloads_total{job="alertstore"}[5m]) > 0
         for: 5m

@@ -304,6 +304,8 @@ pub trait AuditSink: Send + Sync + 'static {
 pub enum AuditQuestion {
     /// Every record given out of one alert.
     WhoSaw { alert_id: AlertId },
+    /// The same for an alert of a live source ("SOURCE:ID").
+    WhoSawRemote { alert_id: String },
     /// Everything one caller asked. Empty fields match all.
     WhatDidAsk { country: String, authority: String, system: String, role: String },
     /// The record that this receipt names, at this place in the log.

@@ -23,7 +23,7 @@ use crate::{
     audit::{AuditLog, AuditOptions},
     maintenance::{self, Maintenance},
     monitor::{self, DiskSpace, watch_certificates, watch_machine, watch_node, watch_stalls},
-    net::{Port, TcpConnector, TcpServer, Transport},
+    net::{Port, TcpConnector, TcpServer, TlsSourceConnector, Transport},
     ops::{Health, OpsServer},
     preflight::{self, Obstacle},
     raft::{RaftNode, RaftOptions},
@@ -111,6 +111,7 @@ impl Server {
             metrics: Box::new(move || rendered.render()),
         });
         let Assembly { node, api, storage, audit } = assembly;
+        api.connect_live_sources(Arc::new(TlsSourceConnector(Arc::clone(&transport))));
 
         let stopping = CancellationToken::new();
         let (failed, failure) = watch::channel(None);
@@ -210,6 +211,7 @@ impl Server {
         match self.transport.reload(config)? {
             Reload::Changed => {
                 tracing::info!("certificates reloaded: new connections use the new ones");
+                self.api.connect_live_sources(Arc::new(TlsSourceConnector(Arc::clone(&self.transport))));
                 if self.sealer.exchange(self.transport.token_key(&config.node.cluster_id)) {
                     tracing::info!("the token key changed: tokens issued under the old key are now rejected");
                 }

@@ -6,6 +6,7 @@
 
 mod backup;
 mod ca_validate;
+mod live_source;
 mod raft_times;
 mod sections;
 mod validate;
@@ -15,6 +16,7 @@ use std::path::Path;
 use serde::{Deserialize, Serialize};
 
 pub use backup::BackupSection;
+pub use live_source::LiveSourceTls;
 pub use raft_times::RaftTimes;
 pub use sections::{
     AdvertiseSection, ClientCa, ClusterSection, LimitsSection, ListenSection, LogFormat, LogSection, NodeSection,
@@ -89,6 +91,7 @@ impl TlsSection {
         ];
         let own = own.into_iter().filter_map(|(field, path)| Some((field, path.as_deref()?)));
         let crls = self.client_cas.iter().filter_map(|authority| Some(("client_cas.crl", authority.crl.as_deref()?)));
+        let own = own.chain(self.live_sources.iter().flatten().flat_map(LiveSourceTls::files));
         own.chain(self.client_cas.iter().map(|authority| ("client_cas", authority.path.as_path()))).chain(crls)
     }
 }
@@ -124,6 +127,7 @@ impl Config for NodeConfig {
         {
             *path = directory.join(&*path);
         }
+        tls.live_sources.iter_mut().flatten().for_each(|source| source.resolve_paths(directory));
         let crls = tls.client_cas.iter_mut().map(|authority| &mut authority.crl);
         for path in crls.chain([&mut tls.cluster_crl]).flatten() {
             *path = directory.join(&*path);

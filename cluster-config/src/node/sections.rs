@@ -4,7 +4,7 @@ use std::{net::SocketAddr, path::PathBuf};
 
 use serde::{Deserialize, Serialize};
 
-use super::NodeConfig;
+use super::{LiveSourceTls, NodeConfig};
 use crate::{identity::IdentityRule, settings::settings};
 
 settings! {
@@ -155,6 +155,10 @@ settings! {
         /// Serial numbers (hexadecimal) of certificates to reject, whichever CA issued them. Two CAs can use the same
         /// number, so prefer the list of the issuing CA.
         deny_serials: Vec<String> = Vec::new();
+        /// Certificates for calls to live sources. Each entry has the source's `name`, a client `certificate` and
+        /// `key` that the source admits, and the `ca` of its servers. See docs/live-sources.md.
+        live_sources: Option<Vec<LiveSourceTls>> = None,
+            example "[{ name = \"FR\", certificate = \"fr.pem\", key = \"fr.key\", ca = \"fr-ca.pem\" }]";
         /// The CAs that issue client certificates, each with the identities that it may assert.
         client_cas: Vec<ClientCa> = Vec::new();
     }

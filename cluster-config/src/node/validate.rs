@@ -26,6 +26,7 @@ pub(super) fn faults_of(config: &NodeConfig) -> Vec<Fault> {
     config.backup.validate(&mut faults);
     timers(config, &mut faults);
     tls(config, &mut faults);
+    super::live_source::validate(&config.tls, &mut faults);
     if config.log.filter.trim().is_empty() {
         faults.push(Fault::at("log.filter", "is empty; use 'info', or 'error' for the least output"));
     }

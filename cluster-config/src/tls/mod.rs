@@ -2,6 +2,7 @@
 //!
 //! * [`NodeTls`]: a node's two ports and its connector to other nodes
 //! * [`ClientTls`]: a client's connector
+//! * `live_source`: a node's connectors to live sources
 //! * `verifier`: applies the checks of [`crate::identity`] during the handshake
 //! * `ca`: a CA with its CRLs, and the detection of chain files
 //! * `files`: reading certificates and keys
@@ -12,6 +13,7 @@
 mod ca;
 mod client;
 mod files;
+mod live_source;
 mod node;
 mod verifier;
 

@@ -1,6 +1,9 @@
 //! TLS configuration of a node.
 
-use std::sync::{Arc, Mutex, PoisonError, RwLock};
+use std::{
+    collections::BTreeMap,
+    sync::{Arc, Mutex, PoisonError, RwLock},
+};
 
 use rustls::{
     CertificateError, ClientConfig, Error, ServerConfig,
@@ -15,7 +18,7 @@ use super::{
     ALPN_HTTP1, ALPN_HTTP2, Reload, TlsError,
     ca::{Ca, CaSource, CaStatus},
     files::{Files, Named},
-    provider, server_name,
+    live_source, provider, server_name,
     verifier::{ClientVerifier, NodeVerifier},
 };
 use crate::{
@@ -42,6 +45,8 @@ pub struct NodeTlsSet {
     /// For connections to other nodes. Verifies that the other end is a node of the name asked for; that it is the
     /// node meant is for [`crate::identity::check_node`] after the handshake.
     pub connector: Arc<ClientConfig>,
+    /// For connections to live sources, by source name in lower case.
+    pub live_sources: BTreeMap<String, Arc<ClientConfig>>,
     /// Seals the tokens and cursors given to clients.
     pub token_key: [u8; 32],
     /// When this node's certificate, or one that vouches for it, runs out, in seconds since 1970.
@@ -170,6 +175,7 @@ impl NodeTlsSet {
             http_port: Arc::new(http_port),
             raft_port: Arc::new(server_config(key.clone(), raft_anchors.clone())?),
             connector: Arc::new(connector_config(key.clone(), verifier.clone())?),
+            live_sources: live_source::connectors(&mut files, section.live_sources.as_deref().unwrap_or_default())?,
             client_anchors,
             raft_anchors,
             token_key,
@@ -225,7 +231,10 @@ fn server_config(key: Arc<CertifiedKey>, anchors: Arc<Anchors>) -> Result<Server
     Ok(config)
 }
 
-pub(super) fn connector_config(key: Arc<CertifiedKey>, verifier: Arc<NodeVerifier>) -> Result<ClientConfig, TlsError> {
+pub(super) fn connector_config(
+    key: Arc<CertifiedKey>,
+    verifier: Arc<dyn ServerCertVerifier>,
+) -> Result<ClientConfig, TlsError> {
     let mut config = ClientConfig::builder_with_provider(provider())
         .with_protocol_versions(&[&TLS13])
         .map_err(|error| TlsError::Unfit(error.to_string()))?

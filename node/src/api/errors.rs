@@ -182,6 +182,13 @@ codes! {
         "The audit record could not be made durable, so the response was withheld. A write may have been applied if \
          `maybe_applied` is set.",
         "Retry on another node. Retry a write with the same request id.";
+    SourceUnavailable = "SOURCE_UNAVAILABLE", Unavailable, final_, never,
+        "The live source that holds the alert gave no usable response. A hit report or message may have reached it if \
+         `maybe_applied` is set.",
+        "Try again later; another node would not help. Repeat a write with the same request id.";
+    SourceRefused = "SOURCE_REFUSED", FailedPrecondition, final_, never,
+        "The live source that holds the alert refused the call, or does not support it.",
+        "Read the message, and contact the alert's owner directly.";
     AdminRefused = "ADMIN_REFUSED", FailedPrecondition, final_, never,
         "The cluster's state does not allow this administrative action.",
         "Read the message and check the cluster status.";

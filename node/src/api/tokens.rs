@@ -36,6 +36,8 @@ pub enum TokenKind {
     Feed = b'f',
     /// A place in an audit log.
     Receipt = b'r',
+    /// A hit that a live source holds.
+    RemoteHit = b'h',
 }
 
 /// Seals and opens tokens. Every node of a cluster holds the same key. Clones share it.
@@ -77,15 +79,15 @@ impl TokenSealer {
         token
     }
 
-    /// The position in a token of this cluster, kind and epoch. That of a receipt is good in every epoch: it lies in an
-    /// audit log, and not in the state.
+    /// The position in a token of this cluster, kind and epoch. Receipts and remote hits are valid in every epoch,
+    /// because they refer to nothing in the state.
     ///
     /// # Errors
     /// `TOKEN_INVALID` for anything that was not sealed here for this use, `TOKEN_EPOCH` for another epoch.
     pub fn open<T: DeserializeOwned>(&self, kind: TokenKind, cluster: &ClusterAbout, token: &[u8]) -> ApiResult<T> {
         let body = self.unseal(kind, cluster, token).ok_or_else(|| ApiError::plain(ErrorCode::TokenInvalid))?;
         let body: Body<T> = codec::decode(&body).map_err(|_| ApiError::plain(ErrorCode::TokenInvalid))?;
-        if body.epoch != cluster.epoch && kind != TokenKind::Receipt {
+        if body.epoch != cluster.epoch && !matches!(kind, TokenKind::Receipt | TokenKind::RemoteHit) {
             return Err(ApiError::plain(ErrorCode::TokenEpoch));
         }
         Ok(body.position)

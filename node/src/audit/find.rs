@@ -198,6 +198,7 @@ impl Finder {
 fn answers(question: &AuditQuestion, record: &pb::AuditRecord) -> bool {
     match question {
         AuditQuestion::WhoSaw { alert_id } => discloses(record, &alert_id.to_string()),
+        AuditQuestion::WhoSawRemote { alert_id } => discloses(record, alert_id),
         AuditQuestion::WhatDidAsk { country, authority, system, role } => {
             is_by(record, [country, authority, system, role])
         }

@@ -69,6 +69,10 @@ metrics! {
     SOURCE_SYNCED: gauge = "alertstore_source_synced_seconds";
     /// Age at which a source is stale, in seconds, by source and authority; 0 = never.
     SOURCE_MAX_AGE: gauge = "alertstore_source_max_age_seconds";
+    /// Calls to live sources, by source and outcome (see docs/live-sources.md).
+    LIVE_SOURCE_CALLS: counter = "alertstore_live_source_calls_total";
+    /// Histogram of the latency of calls to live sources, in seconds, by source.
+    LIVE_SOURCE_DURATION: histogram = "alertstore_live_source_duration_seconds";
     /// Sequence number of the last durable audit record.
     AUDIT_SEQUENCE: gauge = "alertstore_audit_sequence";
     /// Upper bound on the staleness of this node's state, in seconds; infinite if no quorum has confirmed it.

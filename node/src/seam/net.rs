@@ -119,3 +119,19 @@ pub trait Connector: Send + Sync + 'static {
     /// Connects and checks that the other end's certificate is that of `target.node_id`.
     fn connect(&self, target: PeerTarget) -> BoxFuture<'static, io::Result<Box<dyn Io>>>;
 }
+
+/// One address of a live source.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct SourceTarget {
+    /// The source's name, which selects our client identity and the CA to trust.
+    pub source: String,
+    /// host:port.
+    pub address: String,
+    /// The name to expect in the server's certificate; `None` = the host.
+    pub server_name: Option<String>,
+}
+
+/// Opens mutually authenticated connections to live sources.
+pub trait SourceConnector: Send + Sync + 'static {
+    fn connect(&self, target: SourceTarget) -> BoxFuture<'static, io::Result<Box<dyn Io>>>;
+}

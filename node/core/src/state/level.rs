@@ -3,6 +3,8 @@
 //! supports a version, and proposes no command of that version earlier. A rolling upgrade therefore never gives a node
 //! an entry that it cannot read.
 
+use prost::Message;
+
 use super::{
     View, ViewError,
     command::{Command, Outcome},
@@ -10,22 +12,29 @@ use super::{
     family::{Family, sys},
     writer::Writer,
 };
-use crate::codec;
+use crate::{codec, pb};
 
 /// The highest level that this release knows.
 pub const COMMAND_LEVEL: u32 = 2;
 /// The feature version that introduced source records.
 pub const SOURCE_RECORDS_LEVEL: u32 = 2;
+/// The feature version that introduced live sources.
+const LIVE_SOURCES_LEVEL: u32 = 2;
 
 impl Command {
     /// The feature version that introduced it.
     pub fn level(&self) -> u32 {
         match self {
             Self::MarkHash | Self::ConfirmHash { .. } | Self::SetTime { .. } | Self::RetireAudit { .. } => 1,
+            Self::PutRules { rules, .. } if lists_live_sources(rules) => LIVE_SOURCES_LEVEL,
             Self::PutSource { .. } | Self::ForgetSource { .. } => SOURCE_RECORDS_LEVEL,
             _ => 0,
         }
     }
+}
+
+fn lists_live_sources(rules: &[u8]) -> bool {
+    pb::Rules::decode(rules).is_ok_and(|rules| matches!(rules.rules, Some(pb::rules::Rules::LiveSources(_))))
 }
 
 /// The level that the store uses.

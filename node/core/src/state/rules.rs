@@ -36,7 +36,7 @@ impl RuleCache {
     }
 }
 
-/// Every kind of rules there is.
+/// The kinds of rules that every cluster has. Live sources are optional.
 pub const RULE_KINDS: [pb::RuleKind; 5] = [
     pb::RuleKind::CodeLists,
     pb::RuleKind::Retention,
@@ -55,6 +55,7 @@ pub fn read_rules(view: &dyn View) -> Result<Option<RuleSet>, ViewError> {
     if documents.is_empty() {
         return Ok(None);
     }
+    documents.extend(read_rule_document(view, pb::RuleKind::LiveSources)?);
     let rules = rule_set(documents)?.with_next_profile(read_next_profile(view)?);
     Ok(Some(rules.with_sources(read_source_records(view)?)))
 }
@@ -119,5 +120,6 @@ pub fn rule_kind(rules: &pb::Rules) -> pb::RuleKind {
         Some(Rules::Compatibility(_)) => pb::RuleKind::Compatibility,
         Some(Rules::SearchProfile(_)) => pb::RuleKind::SearchProfile,
         Some(Rules::MinimumFields(_)) => pb::RuleKind::MinimumFields,
+        Some(Rules::LiveSources(_)) => pb::RuleKind::LiveSources,
     }
 }

@@ -14,6 +14,7 @@ use crate::{
     api::{
         admission::{Admission, AdmissionLimits, Class, Now, Ticket, connections::Places},
         errors::{ApiError, ApiResult, ErrorCode},
+        live::Links,
         request::{
             call::{Call, peer_of},
             context::PublicRequest,
@@ -24,7 +25,7 @@ use crate::{
     },
     backend::{AdminBackend, AuditBackend, AuditSink, Deadline, ForwardedCaller, Store},
     limits::ANSWER_MARGIN,
-    seam::Host,
+    seam::{Host, SourceConnector},
 };
 
 /// Choices of the node's configuration that the services follow.
@@ -92,6 +93,7 @@ struct Inner {
     parts: ApiParts,
     caches: Caches,
     maintenance: MaintenanceSlot,
+    links_to_sources: Links,
     admission: Admission,
     connections: Places,
     stopping: CancellationToken,
@@ -116,6 +118,7 @@ impl Api {
             parts,
             caches: Caches::default(),
             maintenance: MaintenanceSlot::new(),
+            links_to_sources: Links::default(),
             admission,
             stopping: CancellationToken::new(),
         };
@@ -140,6 +143,15 @@ impl Api {
 
     pub(crate) fn maintenance(&self) -> &MaintenanceSlot {
         &self.inner.maintenance
+    }
+
+    /// Calls live sources through `connector` from now on. Until the first call, they are all unreachable.
+    pub fn connect_live_sources(&self, connector: Arc<dyn SourceConnector>) {
+        self.inner.links_to_sources.connect_with(connector);
+    }
+
+    pub(in crate::api) fn links_to_sources(&self) -> &Links {
+        &self.inner.links_to_sources
     }
 
     pub(crate) fn host(&self) -> &Host {

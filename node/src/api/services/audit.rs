@@ -13,6 +13,7 @@ use super::alerts::Page;
 use crate::{
     api::{
         errors::{ApiError, ApiResult},
+        live::RemoteId,
         pipeline::{
             redact::{known_party, parse_id, time_ms, unknown_code},
             unary::{Api, Operate},
@@ -103,7 +104,10 @@ impl Operate for pb::WhoSawRequest {
     type Reply = pb::AuditRecords;
 
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
-        let question = AuditQuestion::WhoSaw { alert_id: parse_id("alert_id", &self.alert_id)? };
+        let question = match RemoteId::parse(&self.alert_id) {
+            Some(_) => AuditQuestion::WhoSawRemote { alert_id: self.alert_id.clone() },
+            None => AuditQuestion::WhoSaw { alert_id: parse_id("alert_id", &self.alert_id)? },
+        };
         let asked = Self { page_token: Vec::new(), page_size: 0, ..self.clone() }.encode_to_vec();
         let page = Page::open(api, call, self.page_size, &self.page_token, &asked)?;
         api.find_audit_records(call, question, [&self.from, &self.until], page).await

@@ -14,6 +14,7 @@ use crate::{
     api::{
         admission::Class,
         errors::{ApiError, ApiResult, ErrorCode},
+        live::RemoteId,
         pipeline::{
             read::Reading,
             redact::{free_text, given, parse_id},
@@ -165,6 +166,9 @@ impl Operate for pb::ReportHitRequest {
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         // The store begins the conversation.
         let mut hit = pb::Hit { conversation: Vec::new(), ..self.hit.clone().unwrap_or_default() };
+        if let Some(alert) = RemoteId::of_call(call, &hit.alert_id) {
+            return Box::pin(api.report_remote_hit(call, alert, &hit)).await;
+        }
         let alert = parse_id("hit.alert_id", &hit.alert_id)?;
         let reading = api.reading_at(call, Level::Linearizable).await?;
         canonicalise(&mut hit, &reading.rules);
@@ -202,6 +206,9 @@ impl Operate for pb::ConverseRequest {
     type Reply = pb::HitResponse;
 
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
+        if let Some(hit) = RemoteId::of_call(call, &self.hit_id) {
+            return Box::pin(api.converse_remote(call, hit, &self.text)).await;
+        }
         api.add_message(call, &self.hit_id, &self.text, |_| true, false).await
     }
 }
@@ -211,6 +218,9 @@ impl Operate for pb::GetHitRequest {
     type Reply = pb::HitResponse;
 
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
+        if let Some(hit) = RemoteId::of_call(call, &self.hit_id) {
+            return Box::pin(api.get_remote_hit(call, hit, self.read.as_ref())).await;
+        }
         let id = parse_id("hit_id", &self.hit_id)?;
         let reading = api.reading(call, self.read.as_ref()).await?;
         let (hit, _) = api.find_hit(&reading, id)?.ok_or_else(|| ApiError::not_found("hit"))?;

@@ -1,4 +1,5 @@
-//! Rules: code lists, retention, compatibility, minimum fields, the search profile. Replicated, versioned data.
+//! Rules: code lists, retention, compatibility, minimum fields, the search profile, live sources. Replicated,
+//! versioned data.
 
 use alert_core::{
     alert::validate::validate_rules,
@@ -33,7 +34,11 @@ fn document(view: &dyn View, kind: pb::RuleKind) -> ApiResult<pb::Rules> {
     if kind == pb::RuleKind::Unspecified {
         return Err(ApiError::field("kind", "REQUIRED", "the kind of rules is required"));
     }
-    read_rule_document(view, kind)?.ok_or_else(ApiError::not_founded)
+    // Live sources have no document until the first one is written.
+    let empty = pb::Rules { version: 0, rules: Some(pb::rules::Rules::LiveSources(pb::LiveSources::default())) };
+    read_rule_document(view, kind)?
+        .or((kind == pb::RuleKind::LiveSources).then_some(empty))
+        .ok_or_else(ApiError::not_founded)
 }
 
 /// The document that is decided and waits for its index.

@@ -7,7 +7,7 @@ use alert_core::{
     alert::{
         fault::{TOO_LARGE, TOO_LONG, TOO_MANY},
         time::{civil_date, from_ms},
-        validate::validate,
+        validate::{OWN_SOURCE, validate},
     },
     limits,
     pb::{self, search_service_server::SearchService},
@@ -25,6 +25,7 @@ use super::search_batch::Message;
 use crate::api::{
     admission::Class,
     errors::{ApiError, ApiResult, ErrorCode, fault},
+    live,
     pipeline::{
         read::Reading,
         stream::AnswerStream,
@@ -37,8 +38,8 @@ use crate::api::{
     },
 };
 
-/// The one source that this store answers for. Others may stand beside it later.
-pub const SOURCE: &str = "uk-alert-store";
+/// The source that this store answers for.
+pub const SOURCE: &str = OWN_SOURCE;
 
 #[tonic::async_trait]
 impl SearchService for Api {
@@ -91,18 +92,11 @@ impl Operate for pb::SearchRequest {
             return Err(ApiError::field("sources", "TOO_MANY", format!("at most {most} sources are allowed")));
         }
         let reading = api.reading(call, self.read.as_ref()).await?;
-        let parsed = parsed(&reading, self.query.as_ref())?;
-        let warnings = parsed.warnings.clone();
-        let (reading, (sources, disclosed)) = if parsed.persons.is_empty() {
-            // A few look-ups: less than it costs to change threads.
-            let answers = api.answers(&reading, &self.sources, &parsed, self.max_candidates, &Gone::default())?;
-            (reading, answers)
-        } else {
-            let (asker, sources, max_candidates) = (api.clone(), self.sources.clone(), self.max_candidates);
-            let work =
-                move |state: &Reading, gone: &Gone| asker.answers(state, &sources, &parsed, max_candidates, gone);
-            api.work_on(call, Class::Search, reading, work).await?
-        };
+        if live::applies(call, &reading) {
+            // Boxed, so that the future of a search without live sources stays small.
+            return Box::pin(api.search_with_live_sources(call, self, reading)).await;
+        }
+        let LocalResult { reading, sources, disclosed, warnings } = api.search_here(call, self, reading).await?;
         let answer = api.disclose(call, &reading, disclosed).await?;
         Ok(pb::SearchResponse { answer: Some(answer), sources, warnings })
     }
@@ -157,7 +151,38 @@ pub(crate) fn parsed(reading: &Reading, query: Option<&pb::Query>) -> ApiResult<
     Ok(parsed)
 }
 
+/// The result of a search of this store, and the state that it came from.
+pub(in crate::api) struct LocalResult {
+    pub reading: Reading,
+    pub sources: Vec<pb::SourceAnswer>,
+    pub disclosed: Vec<pb::AuditDisclosure>,
+    pub warnings: Vec<pb::Fault>,
+}
+
 impl Api {
+    /// Searches this store.
+    pub(in crate::api) async fn search_here(
+        &self,
+        call: &Call,
+        request: &pb::SearchRequest,
+        reading: Reading,
+    ) -> ApiResult<LocalResult> {
+        let parsed = parsed(&reading, request.query.as_ref())?;
+        let warnings = parsed.warnings.clone();
+        let (reading, (sources, disclosed)) = if parsed.persons.is_empty() {
+            // A few look-ups: less than it costs to change threads.
+            let answers =
+                self.answers(&reading, &request.sources, &parsed, request.max_candidates, &Gone::default())?;
+            (reading, answers)
+        } else {
+            let (asker, sources, max_candidates) = (self.clone(), request.sources.clone(), request.max_candidates);
+            let work =
+                move |state: &Reading, gone: &Gone| asker.answers(state, &sources, &parsed, max_candidates, gone);
+            self.work_on(call, Class::Search, reading, work).await?
+        };
+        Ok(LocalResult { reading, sources, disclosed, warnings })
+    }
+
     /// One answer for each source: this store's own, and "not entitled" for those asked for that it does not hold.
     fn answers(
         &self,

@@ -4,13 +4,15 @@
 //! message. The queries of a slice share its state, audit record, label decisions, cursors, records and key lookup
 //! order. Slices wait in their class's fair queue, so a passenger list delays neither an officer nor another list.
 
-use std::sync::Arc;
+use std::{collections::BTreeMap, sync::Arc};
 
 use alert_core::{
     limits::{BATCH_QUERIES_PER_MESSAGE_MAX, QUERY_BYTES_MAX, QUERY_TEXT_BYTES_MAX},
     pb,
     search::{Batch, SearchLimits},
 };
+use futures::future::{try_join, try_join_all};
+use parking_lot::Mutex;
 use prost::Message as _;
 use tonic::Status;
 
@@ -19,6 +21,7 @@ use crate::{
     api::{
         admission::Class,
         errors::{ApiError, ApiResult},
+        live::{self, Lane},
         pipeline::{
             read::Reading,
             stream::{StreamCall, over},
@@ -41,6 +44,8 @@ pub(crate) struct Message {
     waiting: Vec<pb::KeyedQuery>,
     /// Nothing was answered yet.
     first: bool,
+    /// The results of live sources, by encoded query. A query that is left for a later slice is not sent again.
+    remote: Mutex<BTreeMap<Vec<u8>, Vec<pb::SourceAnswer>>>,
 }
 
 /// What a slice comes to.
@@ -62,7 +67,7 @@ impl Message {
         mut queries: Vec<pb::KeyedQuery>,
     ) -> Self {
         queries.reverse();
-        Self { api, call, read, max_candidates, waiting: queries, first: true }
+        Self { api, call, read, max_candidates, waiting: queries, first: true, remote: Mutex::default() }
     }
 
     /// The next answers, and the rest of the message.
@@ -103,14 +108,73 @@ impl Message {
         }
         self.api.hold_back(call).await?;
         let reading = self.api.reading(call, self.read.as_ref()).await?;
-        let (api, max_candidates) = (self.api.clone(), self.max_candidates);
-        let work = move |state: &Reading, gone: &Gone| api.slice(state, max_candidates, queries, gone);
-        let (reading, slice) = self.api.work_on(call, Class::Batch, reading, work).await?;
+        let (reading, slice) = match live::applies(call, &reading) {
+            true => Box::pin(self.search_with_live_sources(call, reading, queries)).await?,
+            false => self.search_here(call, reading, queries).await?,
+        };
         let Slice { answered, answers, disclosed, left } = slice;
         // Logged with what was asked and answered here.
         let answered = call.about(&self.request(&answered));
         let answer = self.api.disclose(&answered, &reading, disclosed).await?;
         Ok((pb::SearchBatchResponse { answer: Some(answer), answers }, left))
+    }
+
+    async fn search_here(
+        &self,
+        call: &Call,
+        reading: Reading,
+        queries: Vec<pb::KeyedQuery>,
+    ) -> ApiResult<(Reading, Slice)> {
+        let (api, max_candidates) = (self.api.clone(), self.max_candidates);
+        let work = move |state: &Reading, gone: &Gone| api.slice(state, max_candidates, queries, gone);
+        self.api.work_on(call, Class::Batch, reading, work).await
+    }
+
+    /// If the sources took so long that the local results are stale, the store is searched again.
+    async fn search_with_live_sources(
+        &self,
+        call: &Call,
+        reading: Reading,
+        queries: Vec<pb::KeyedQuery>,
+    ) -> ApiResult<(Reading, Slice)> {
+        let remote = try_join_all(queries.iter().map(|keyed| self.ask_live_sources(call, &reading, keyed)));
+        let (_, mut local) = try_join(remote, self.search_here(call, reading.clone(), queries.clone())).await?;
+        if let Some(newer) = self.api.newer_after_wait(call, &local.0, self.read.as_ref()).await? {
+            local = self.search_here(call, newer, queries).await?;
+        }
+        let (reading, local) = local;
+        let mut slice = Slice { answered: Vec::new(), answers: Vec::new(), disclosed: Vec::new(), left: local.left };
+        let (mut remote, mut bytes) = (self.remote.lock(), 0);
+        for (keyed, mut answer) in local.answered.into_iter().zip(local.answers) {
+            let mut results = remote.get(&keyed.encode_to_vec()).cloned().unwrap_or_default();
+            live::withdraw_unentitled(call, &reading, &mut results);
+            answer.sources.extend(results);
+            bytes += answer.encoded_len();
+            // A refused query is small, and `keyed` may have lost its text.
+            if bytes > ANSWER_BYTES_MAX && !slice.answers.is_empty() && answer.error.is_none() {
+                slice.left.push(keyed);
+                continue;
+            }
+            slice.disclosed.extend(live::disclosures(&answer.sources));
+            slice.answers.push(answer);
+            slice.answered.push(keyed);
+        }
+        let left: Vec<_> = slice.left.iter().map(pb::KeyedQuery::encode_to_vec).collect();
+        remote.retain(|query, _| left.contains(query));
+        drop(remote);
+        Ok((reading, slice))
+    }
+
+    /// Adds the results of one query to `self.remote`. An invalid query does not leave the node.
+    async fn ask_live_sources(&self, call: &Call, reading: &Reading, keyed: &pb::KeyedQuery) -> ApiResult<()> {
+        let encoded = keyed.encode_to_vec();
+        let is_asked = self.remote.lock().contains_key(&encoded);
+        if let Some(query) = keyed.query.as_ref().filter(|query| !is_asked && parsed(reading, Some(query)).is_ok()) {
+            let results =
+                self.api.ask_live_sources(call, reading, query, &[], self.max_candidates, Lane::Batch).await?;
+            self.remote.lock().insert(encoded, results);
+        }
+        Ok(())
     }
 }
 

@@ -11,6 +11,7 @@ mod forwarding;
 mod http;
 mod import_export;
 mod levels;
+mod live_sources;
 mod multiplex;
 mod partners;
 mod promise;

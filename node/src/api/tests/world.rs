@@ -121,6 +121,13 @@ impl World {
         Endpoint::from_static("http://node").connect_with_connector(connector).await.unwrap()
     }
 
+    /// The client's end of a new connection of `caller`.
+    pub fn connection(&self, caller: Caller) -> DuplexStream {
+        let (client, server) = duplex(1024 * 1024);
+        assert!(self.connect.send(accepted(caller, server)).is_ok(), "the server is gone");
+        client
+    }
+
     /// A connection of `caller` over which nothing is asked; `None` where the node closes it at once.
     pub async fn idle_connection(&self, caller: Caller) -> Option<DuplexStream> {
         let (mut client, server) = duplex(1024);

@@ -19,7 +19,7 @@ const SUBJECT_CHARACTERS_MAX: usize = 100;
 /// Arguments of `get`.
 #[derive(Args)]
 pub struct Get {
-    /// The alert's id.
+    /// The alert's id; SOURCE:ID for a candidate of a live source.
     #[arg(required_unless_present = "reference", conflicts_with_all = ["reference", "source", "owner", "authority"])]
     id: Option<String>,
     /// Fetch the alert by its owner's reference instead of its id.

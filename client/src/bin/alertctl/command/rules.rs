@@ -45,6 +45,7 @@ enum Kind {
     Compatibility,
     SearchProfile,
     MinimumFields,
+    LiveSources,
 }
 
 impl From<Kind> for pb::RuleKind {
@@ -55,6 +56,7 @@ impl From<Kind> for pb::RuleKind {
             Kind::Compatibility => pb::RuleKind::Compatibility,
             Kind::SearchProfile => pb::RuleKind::SearchProfile,
             Kind::MinimumFields => pb::RuleKind::MinimumFields,
+            Kind::LiveSources => pb::RuleKind::LiveSources,
         }
     }
 }

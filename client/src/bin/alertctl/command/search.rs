@@ -19,7 +19,7 @@ pub struct Search {
     /// Maximum number of candidates; default: set by the search profile.
     #[arg(long, global = true, default_value_t = 0, hide_default_value = true)]
     max: u32,
-    /// Sources to search; default: all that you may search.
+    /// Sources to search: uk-alert-store or a live source; default: all that you may search.
     #[arg(long = "source", global = true)]
     sources: Vec<String>,
     /// The same as -o json.

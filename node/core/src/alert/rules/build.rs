@@ -48,6 +48,7 @@ pub(super) fn from_documents(documents: impl IntoIterator<Item = pb::Rules>) -> 
         search_profile: parts.search_profile.1,
         next_profile: None,
         sources: Vec::new(),
+        live_sources: (parts.live_sources.0, parts.live_sources.1.sources),
         sight_hash: sight_hash(&lists),
         lists,
         categories,
@@ -63,6 +64,8 @@ struct Parts {
     compatibility: (u64, pb::CompatibilityRules),
     search_profile: (u64, pb::SearchProfile),
     minimum_fields: (u64, pb::MinimumFieldRules),
+    /// Optional, unlike the kinds in [`KINDS`].
+    live_sources: (u64, pb::LiveSources),
 }
 
 /// Field names of the kinds in `pb::Rules`.
@@ -92,6 +95,10 @@ impl Parts {
             Some(Kind::MinimumFields(content)) => {
                 self.minimum_fields = (version, content);
                 KINDS[4]
+            }
+            Some(Kind::LiveSources(content)) => {
+                self.live_sources = (version, content);
+                "live_sources"
             }
         };
         if !self.seen.insert(kind) {

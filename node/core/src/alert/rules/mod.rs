@@ -52,6 +52,8 @@ pub struct RuleSet {
     /// A whole document: version and profile.
     next_profile: Option<pb::Rules>,
     sources: Vec<SourceRecord>,
+    /// Version and content. Version 0 = never written.
+    live_sources: (u64, Vec<pb::LiveSource>),
 }
 
 impl RuleSet {
@@ -65,7 +67,8 @@ impl RuleSet {
         Self::from_documents(Self::default_rules()).expect("the shipped rules are checked by a test")
     }
 
-    /// From the documents in force: exactly one of each kind. All faults at once; warnings are left out.
+    /// From the documents in force: exactly one of each kind, except that live sources are optional. All faults at
+    /// once; warnings are left out.
     pub fn from_documents(documents: impl IntoIterator<Item = pb::Rules>) -> Result<Self, Vec<pb::Fault>> {
         build::from_documents(documents)
     }
@@ -181,6 +184,16 @@ impl RuleSet {
     /// The records of the synchronised sources.
     pub fn sources(&self) -> &[SourceRecord] {
         &self.sources
+    }
+
+    /// The services that searches ask beside this store.
+    pub fn live_sources(&self) -> &[pb::LiveSource] {
+        &self.live_sources.1
+    }
+
+    /// The version of the document that lists them; 0 = there is none.
+    pub fn live_sources_version(&self) -> u64 {
+        self.live_sources.0
     }
 
     /// The document of the search profile that waits for its index.

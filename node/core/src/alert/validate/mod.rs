@@ -6,13 +6,14 @@
 //! * `core`, `person`, `object`, `rest`: the sections of an alert
 //! * `mangled`: text and numbers that a wrong encoding or a spreadsheet has damaged
 //! * `minimum`: minimum fields by category and source, and quality flags
-//! * `agreement`, `hit`, `rules`, `restriction`: the other stored messages
+//! * `agreement`, `hit`, `rules`, `live_sources`, `restriction`: the other stored messages
 
 mod agreement;
 mod checker;
 mod core;
 mod date;
 mod hit;
+mod live_sources;
 mod mangled;
 mod minimum;
 mod object;
@@ -32,6 +33,7 @@ pub use alert_base::{
 use checker::Checker;
 pub use checker::bad_character;
 pub use hit::validate_hit;
+pub use live_sources::{OWN_SOURCE, is_live_source_name};
 pub use mangled::is_spreadsheet_number;
 pub use minimum::{minimum_field_paths, quality_flags};
 use parts::{mrz, number, place, place_fields};

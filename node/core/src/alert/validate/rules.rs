@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::{is_forbidden, minimum};
+use super::{is_forbidden, live_sources, minimum};
 use crate::{
     alert::{
         EVERYWHERE, RuleSet,
@@ -58,6 +58,8 @@ pub(crate) fn rule_document_faults(rules: &pb::Rules, is_category: &dyn Fn(&str)
         Some(Kind::Compatibility(content)) => compatibility(content, is_category, &mut found),
         Some(Kind::SearchProfile(content)) => search_profile(content, &mut found),
         Some(Kind::MinimumFields(content)) => minimum_fields(content, is_category, &mut found),
+        // Checked only when it is written: a purpose that is withdrawn later must not invalidate the stored rules.
+        Some(Kind::LiveSources(_)) => {}
     }
     found
 }
@@ -70,6 +72,9 @@ pub fn validate_rules(rules: &pb::Rules, current: &RuleSet) -> Vec<pb::Fault> {
     if let Some(Kind::CodeLists(content)) = &rules.rules {
         succession(content, current, &mut found);
         handling(content, &mut found);
+    }
+    if let Some(Kind::LiveSources(content)) = &rules.rules {
+        found.extend(live_sources::faults(content, current));
     }
     found
 }

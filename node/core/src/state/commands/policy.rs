@@ -137,6 +137,7 @@ fn version_of(rules: &RuleSet, kind: pb::RuleKind) -> u64 {
         pb::RuleKind::Compatibility => versions.compatibility,
         pb::RuleKind::SearchProfile => rules.next_profile().map_or(versions.search_profile, |next| next.version),
         pb::RuleKind::MinimumFields => versions.minimum_fields,
+        pb::RuleKind::LiveSources => rules.live_sources_version(),
         pb::RuleKind::Unspecified => 0,
     }
 }

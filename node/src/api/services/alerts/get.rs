@@ -5,6 +5,7 @@ use alert_core::pb;
 use crate::api::{
     admission::Class,
     errors::{ApiError, ApiResult},
+    live::RemoteId,
     pipeline::{
         read::Reading,
         redact::{Seen, given_link, given_record, parse_id, short_text},
@@ -22,6 +23,9 @@ impl Operate for pb::GetRequest {
     type Reply = pb::GetResponse;
 
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
+        if let Some(alert) = RemoteId::of_call(call, &self.alert_id).filter(|_| self.reference.is_none()) {
+            return Box::pin(api.get_remote(call, alert, self.read.as_ref())).await;
+        }
         let (reading, seen) = find(self, api, call).await?;
         let id = seen.id;
         let record = api.record(&reading, &seen)?;

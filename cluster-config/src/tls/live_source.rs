@@ -1,0 +1,40 @@
+//! TLS for a node's calls to live sources. Each source has its own client identity and its own CA.
+
+use std::{collections::BTreeMap, sync::Arc};
+
+use rustls::{ClientConfig, RootCertStore, client::WebPkiServerVerifier};
+
+use super::{
+    TlsError,
+    files::{Files, Named},
+    node::connector_config,
+    provider,
+};
+use crate::{identity::check_node, node::LiveSourceTls};
+
+/// The connectors by source name in lower case.
+pub(super) fn connectors(
+    files: &mut Files,
+    sources: &[LiveSourceTls],
+) -> Result<BTreeMap<String, Arc<ClientConfig>>, TlsError> {
+    sources.iter().map(|source| Ok((source.name.to_ascii_lowercase(), Arc::new(connector(files, source)?)))).collect()
+}
+
+fn connector(files: &mut Files, source: &LiveSourceTls) -> Result<ClientConfig, TlsError> {
+    let [certificate, key, ca] = source.files().map(|(field, path)| Named::given(path, field));
+    let identity = files.certified_key(certificate, key)?;
+    if check_node(&identity.cert, None).is_ok() {
+        return Err(certificate.fault("is a node certificate; use a client certificate that the source admits"));
+    }
+    let (certificates, crls) = files.ca(ca)?;
+    let mut roots = RootCertStore::empty();
+    for root in certificates {
+        roots.add(root).map_err(|error| ca.fault(format!("has an unusable certificate: {error}")))?;
+    }
+    let verifier = WebPkiServerVerifier::builder_with_provider(Arc::new(roots), provider())
+        .with_crls(crls)
+        .allow_unknown_revocation_status()
+        .build()
+        .map_err(|error| ca.fault(format!("is unusable: {error}")))?;
+    connector_config(Arc::new(identity), verifier)
+}

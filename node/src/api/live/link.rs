@@ -1,0 +1,287 @@
+//! The connections to live sources, and one call over them.
+
+use std::{
+    error::Error,
+    fmt, io,
+    sync::{
+        Arc,
+        atomic::{AtomicUsize, Ordering},
+    },
+    time::Duration,
+};
+
+use alert_core::pb::{
+    self, alert_service_client::AlertServiceClient, hit_service_client::HitServiceClient,
+    search_service_client::SearchServiceClient,
+};
+use hyper_util::rt::TokioIo;
+use parking_lot::Mutex;
+use tokio::{
+    sync::{Semaphore, SemaphorePermit},
+    time::{sleep, timeout, timeout_at},
+};
+use tonic::{
+    Code, Request, Response, Status,
+    transport::{Channel, Endpoint},
+};
+
+use super::{
+    breaker::Breaker,
+    limits::{BATCH_QUERIES_IN_FLIGHT_MAX, CALLS_IN_FLIGHT_MAX, CONNECT_TIMEOUT, RESPONSE_BYTES_MAX},
+};
+use crate::{
+    api::{
+        errors::{ErrorCode, detail_of},
+        request::context::PublicRequest,
+    },
+    backend::{BoxFuture, Deadline},
+    limits::{ANSWER_MARGIN, KEEPALIVE_INTERVAL, KEEPALIVE_TIMEOUT, RETRY_AFTER_MIN},
+    seam::{SourceConnector, SourceTarget},
+};
+
+/// A request that can be sent to a live source.
+pub trait Outgoing: PublicRequest + Sync {
+    type Answer: Send;
+    /// The operation's name in the audit log.
+    const OPERATION: &'static str;
+
+    /// Adds the source's name, as our callers write it. The audit log keeps the request in this form.
+    fn name_source(&mut self, source: &str);
+
+    fn send(channel: Channel, request: Request<Self>) -> BoxFuture<'static, Result<Response<Self::Answer>, Status>>;
+}
+
+macro_rules! outgoing {
+    ($($request:ident -> $answer:ident = $operation:literal, $client:ident::$method:ident, $name:expr;)*) => {
+        $(impl Outgoing for pb::$request {
+            type Answer = pb::$answer;
+            const OPERATION: &'static str = $operation;
+
+            fn name_source(&mut self, source: &str) {
+                let name: fn(&mut Self, &str) = $name;
+                name(self, source);
+            }
+
+            fn send(
+                channel: Channel,
+                request: Request<Self>,
+            ) -> BoxFuture<'static, Result<Response<Self::Answer>, Status>> {
+                let mut client = $client::new(channel).max_decoding_message_size(RESPONSE_BYTES_MAX);
+                Box::pin(async move { client.$method(request).await })
+            }
+        })*
+    };
+}
+
+outgoing! {
+    SearchRequest -> SearchResponse = "live-search", SearchServiceClient::search,
+        |request, source| request.sources.push(source.into());
+    GetRequest -> GetResponse = "live-get", AlertServiceClient::get,
+        |request, source| prefix(&mut request.alert_id, source);
+    ReportHitRequest -> HitResponse = "live-report-hit", HitServiceClient::report,
+        |request, source| prefix(&mut request.hit.get_or_insert_default().alert_id, source);
+    GetHitRequest -> HitResponse = "live-get-hit", HitServiceClient::get,
+        |request, source| prefix(&mut request.hit_id, source);
+    ConverseRequest -> HitResponse = "live-converse-hit", HitServiceClient::converse,
+        |request, source| prefix(&mut request.hit_id, source);
+}
+
+fn prefix(id: &mut String, source: &str) {
+    *id = format!("{source}:{id}");
+}
+
+/// Why a source gave no usable response. It holds none of the source's own text.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Failure {
+    /// The circuit breaker is open. Nothing was sent.
+    Skipped,
+    /// Too many calls are in flight. Nothing was sent.
+    Busy,
+    TimedOut,
+    Unreachable,
+    Malformed,
+    NotFound,
+    /// With the name of an error code, or the description of a gRPC code.
+    Refused(&'static str),
+}
+
+impl Failure {
+    fn of(status: &Status, until: Deadline) -> Self {
+        match status.code() {
+            Code::DeadlineExceeded => Self::TimedOut,
+            // The channel enforces the request's timeout too, and reports it as a cancellation.
+            Code::Cancelled if Deadline::now() + ANSWER_MARGIN >= until => Self::TimedOut,
+            Code::Unavailable | Code::Unknown | Code::Cancelled => Self::Unreachable,
+            Code::Internal | Code::DataLoss | Code::OutOfRange | Code::Ok => Self::Malformed,
+            Code::NotFound => Self::NotFound,
+            code => {
+                let named = detail_of(status).unwrap_or_default().code;
+                let known = ErrorCode::ALL.iter().map(|code| code.row().name).find(|name| *name == named);
+                Self::Refused(known.unwrap_or(code.description()))
+            }
+        }
+    }
+
+    /// The label in metrics.
+    pub fn outcome(self) -> &'static str {
+        match self {
+            Self::Skipped => "skipped",
+            Self::Busy => "busy",
+            Self::TimedOut => "timed-out",
+            Self::Unreachable => "unreachable",
+            Self::Malformed => "malformed",
+            Self::NotFound => "not-found",
+            Self::Refused(_) => "refused",
+        }
+    }
+}
+
+impl fmt::Display for Failure {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.write_str(match self {
+            Self::Skipped => "it was skipped because recent calls to it failed",
+            Self::Busy => "too many calls to it are in flight",
+            Self::TimedOut => "no response arrived before the deadline",
+            Self::Unreachable => "it could not be reached",
+            Self::Malformed => "its response was malformed, too large or an internal error",
+            Self::NotFound => "it responded with NOT_FOUND",
+            Self::Refused(code) => return write!(formatter, "it refused the call: {code}"),
+        })
+    }
+}
+
+/// Single calls and batches have separate slots, so that a passenger list never displaces an officer's search.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Lane {
+    Single,
+    Batch,
+}
+
+/// The links to all sources. Each is made on first use, and again when its rule has changed.
+#[derive(Default)]
+pub struct Links(Mutex<Pool>);
+
+#[derive(Default)]
+struct Pool {
+    connector: Option<Arc<dyn SourceConnector>>,
+    links: Vec<Arc<Link>>,
+}
+
+impl Links {
+    /// Uses `connector` from now on. Open connections close when their calls have ended.
+    pub fn connect_with(&self, connector: Arc<dyn SourceConnector>) {
+        *self.0.lock() = Pool { connector: Some(connector), links: Vec::new() };
+    }
+
+    /// The link to `source`, which is one of `all`.
+    pub(super) fn to(&self, source: &pb::LiveSource, all: &[pb::LiveSource]) -> Arc<Link> {
+        let mut pool = self.0.lock();
+        pool.links.retain(|link| all.contains(&link.source));
+        if let Some(link) = pool.links.iter().find(|link| link.source.name == source.name) {
+            return Arc::clone(link);
+        }
+        let link = Arc::new(Link::new(source, pool.connector.as_ref()));
+        pool.links.push(Arc::clone(&link));
+        link
+    }
+}
+
+pub struct Link {
+    source: pb::LiveSource,
+    /// One for each address.
+    channels: Vec<Channel>,
+    /// The position of the channel in use. It moves on after a failure.
+    current: AtomicUsize,
+    single_slots: Semaphore,
+    batch_slots: Semaphore,
+    pub breaker: Mutex<Breaker>,
+}
+
+impl Link {
+    fn new(source: &pb::LiveSource, connector: Option<&Arc<dyn SourceConnector>>) -> Self {
+        let channel_to = |address: &String| {
+            let server_name = Some(source.server_name.clone()).filter(|name| !name.is_empty());
+            let target = SourceTarget { source: source.name.clone(), address: address.clone(), server_name };
+            channel(target, connector.cloned())
+        };
+        Self {
+            source: source.clone(),
+            channels: source.addresses.iter().map(channel_to).collect(),
+            current: AtomicUsize::new(0),
+            single_slots: Semaphore::new(CALLS_IN_FLIGHT_MAX),
+            batch_slots: Semaphore::new(BATCH_QUERIES_IN_FLIGHT_MAX),
+            breaker: Mutex::default(),
+        }
+    }
+
+    /// A slot for one call. Only a batch waits for it, at most until `until`.
+    pub async fn slot(&self, lane: Lane, until: Deadline) -> Option<SemaphorePermit<'_>> {
+        match lane {
+            Lane::Single => self.single_slots.try_acquire().ok(),
+            Lane::Batch => timeout_at(until, self.batch_slots.acquire()).await.ok()?.ok(),
+        }
+    }
+
+    /// Tries each address, and the first one twice, because its connection may have been closed while it was idle.
+    pub async fn call<M: Outgoing>(&self, message: &M, until: Deadline) -> Result<M::Answer, Failure> {
+        let mut failure = Failure::Unreachable;
+        for _ in 0..=self.channels.len() {
+            let position = self.current.load(Ordering::Relaxed);
+            let Some(channel) = self.channels.get(position) else { break };
+            let mut request = Request::new(message.clone());
+            request.set_timeout(until.saturating_duration_since(Deadline::now()));
+            let status = match timeout_at(until, M::send(channel.clone(), request)).await {
+                Ok(Ok(response)) => return Ok(response.into_inner()),
+                Ok(Err(status)) => status,
+                Err(_) => Status::deadline_exceeded(""),
+            };
+            failure = Failure::of(&status, until);
+            // Only an error of this side has a source. The message of any other is the remote side's text.
+            if let Some(error) = status.source().filter(|_| failure == Failure::Unreachable) {
+                let (source, address) = (&self.source.name, &self.source.addresses[position]);
+                tracing::warn!(source, address, error = root_cause(error), "failed to reach a live source");
+            }
+            if matches!(failure, Failure::Unreachable | Failure::TimedOut | Failure::Malformed) {
+                let next = (position + 1) % self.channels.len();
+                // It fails if another call has moved on already.
+                let _ = self.current.compare_exchange(position, next, Ordering::Relaxed, Ordering::Relaxed);
+            }
+            match retry_after(&status) {
+                Some(pause) if until.saturating_duration_since(Deadline::now()) > pause => sleep(pause).await,
+                _ if failure == Failure::Unreachable => {}
+                _ => break,
+            }
+        }
+        Err(failure)
+    }
+}
+
+/// How long an overloaded source asks us to wait.
+fn retry_after(status: &Status) -> Option<Duration> {
+    let asked = detail_of(status).filter(|_| status.code() == Code::ResourceExhausted)?.retry_after?;
+    Some(Duration::try_from(asked).ok()?.max(RETRY_AFTER_MIN))
+}
+
+fn root_cause(error: &(dyn Error + 'static)) -> String {
+    error.source().map_or_else(|| error.to_string(), root_cause)
+}
+
+/// A channel that connects on first use, and again after its connection is lost.
+fn channel(target: SourceTarget, connector: Option<Arc<dyn SourceConnector>>) -> Channel {
+    // The URI only supplies the request's scheme and authority. The connector does the TLS.
+    let origin = format!("https://{}", target.address).parse();
+    let mut endpoint = Endpoint::from_static("http://live-source")
+        .http2_keep_alive_interval(KEEPALIVE_INTERVAL)
+        .keep_alive_timeout(KEEPALIVE_TIMEOUT)
+        .keep_alive_while_idle(true);
+    if let Ok(origin) = origin {
+        endpoint = endpoint.origin(origin);
+    }
+    endpoint.connect_with_connector_lazy(tower::service_fn(move |_| {
+        let connecting = connector.as_ref().map(|connector| connector.connect(target.clone()));
+        async move {
+            let connecting = connecting.ok_or_else(|| io::Error::other("this node cannot call live sources"))?;
+            Ok::<_, io::Error>(TokioIo::new(timeout(CONNECT_TIMEOUT, connecting).await??))
+        }
+    }))
+}

@@ -1,0 +1,79 @@
+//! Live sources: other services that a United Kingdom caller's search asks beside this store. See docs/live-sources.md.
+//!
+//! * `search`: asks the entitled sources; `query`: the part of a query that a source gets
+//! * `record`: `Get` and hits on the alert of a live source
+//! * `relay`: one outgoing call, with its audit record, context and deadline
+//! * `link`: the connections to one source; `breaker`: skips a source while it is down
+//! * `untrusted`: turns a source's response into what a caller may be shown
+
+mod breaker;
+mod limits;
+mod link;
+mod query;
+mod record;
+mod relay;
+mod search;
+mod untrusted;
+
+use alert_core::{
+    alert::{rules::lists, validate::is_live_source_name},
+    pb,
+};
+pub(super) use link::{Lane, Links};
+pub(super) use search::{disclosures, withdraw_unentitled};
+
+use super::{pipeline::read::Reading, request::call::Call};
+
+/// The id of an alert or hit of a live source, written "SOURCE:ID". No local id has this form.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct RemoteId<'a> {
+    source: &'a str,
+    id: &'a str,
+}
+
+impl<'a> RemoteId<'a> {
+    pub fn parse(text: &'a str) -> Option<Self> {
+        let (source, id) = text.split_once(':')?;
+        let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b"-_./:+".contains(&byte);
+        let is_id = (1..=limits::ID_BYTES_MAX).contains(&id.len()) && id.bytes().all(is_plain);
+        (is_live_source_name(source) && is_id).then_some(Self { source, id })
+    }
+
+    /// The same for a caller that reaches live sources. For any other caller such an id is malformed.
+    pub fn of_call(call: &Call, text: &'a str) -> Option<Self> {
+        Self::parse(text).filter(|_| may_leave(call))
+    }
+
+    /// The id that callers get for a source's own id; `None` if that is not a valid id.
+    fn qualify(source: &pb::LiveSource, id: &str) -> Option<String> {
+        Some(format!("{}:{id}", source.name)).filter(|text| RemoteId::parse(text).is_some())
+    }
+}
+
+/// Partners never reach other sources, and a call that another store relayed goes no further.
+fn may_leave(call: &Call) -> bool {
+    !call.is_partner() && !call.context.message.relayed
+}
+
+/// True if this search may have live sources to ask. It is the only cost of a search without any.
+pub(super) fn applies(call: &Call, reading: &Reading) -> bool {
+    !reading.rules.live_sources().is_empty() && may_leave(call)
+}
+
+/// The call's purpose as the code list spells it.
+fn purpose<'a>(call: &'a Call, reading: &'a Reading) -> &'a str {
+    reading.rules.resolve(lists::PURPOSE, call.context.purpose())
+}
+
+/// The sources that this caller may ask for this purpose.
+fn entitled<'a>(call: &'a Call, reading: &'a Reading) -> Vec<&'a pb::LiveSource> {
+    let (caller, purpose) = (call.caller(), purpose(call, reading));
+    let has = |values: &[String], wanted: &str| values.iter().any(|value| value.eq_ignore_ascii_case(wanted));
+    let admits = |source: &&pb::LiveSource| {
+        may_leave(call)
+            && has(&source.roles, caller.role.name())
+            && (source.authorities.is_empty() || has(&source.authorities, &caller.authority))
+            && has(&source.purposes, purpose)
+    };
+    reading.rules.live_sources().iter().filter(admits).collect()
+}

@@ -1,0 +1,29 @@
+//! The part of a query that a live source gets.
+
+use alert_core::pb::{self, Leg};
+
+const LEGS: [Leg; 4] = [Leg::Document, Leg::Person, Leg::Vehicle, Leg::Object];
+
+/// `query` without the input of sub-queries that `source` is not asked; `None` if nothing is left. An MRZ is sent whole
+/// if its document or its holder is asked for.
+pub fn for_source(query: &pb::Query, source: &pb::LiveSource) -> Option<pb::Query> {
+    let runs =
+        |leg: Leg| source.legs.contains(&(leg as i32)) && (query.legs.is_empty() || query.legs.contains(&(leg as i32)));
+    let text_if = |is_sent: bool, text: &String| if is_sent { text.clone() } else { String::new() };
+    let input = pb::Query {
+        document: query.document.clone().filter(|_| runs(Leg::Document)),
+        mrz: text_if(runs(Leg::Document) || runs(Leg::Person), &query.mrz),
+        person: query.person.clone().filter(|_| runs(Leg::Person)),
+        vehicle: query.vehicle.clone().filter(|_| runs(Leg::Vehicle)),
+        object: query.object.clone().filter(|_| runs(Leg::Object)),
+        any_number: text_if(LEGS.into_iter().any(runs), &query.any_number),
+        ..Default::default()
+    };
+    if input == pb::Query::default() {
+        return None;
+    }
+    // Explicit legs also restrict the kinds of number that match, so they are sent only if they restrict anything.
+    let is_unrestricted = query.legs.is_empty() && LEGS.into_iter().all(runs);
+    let legs = LEGS.into_iter().filter(|leg| !is_unrestricted && runs(*leg)).map(|leg| leg as i32).collect();
+    Some(pb::Query { legs, mrz_with_coincidences: query.mrz_with_coincidences, ..input })
+}

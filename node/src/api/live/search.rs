@@ -1,0 +1,112 @@
+//! A search that asks live sources in parallel with the local store.
+
+use alert_core::{alert::time::from_ms, pb};
+use futures::future::{try_join, try_join_all};
+
+use super::{
+    entitled,
+    limits::CANDIDATES_MAX,
+    link::{Failure, Lane},
+    query,
+    relay::Relay,
+    untrusted,
+};
+use crate::api::{
+    errors::ApiResult,
+    pipeline::{read::Reading, unary::Api},
+    request::call::Call,
+    services::search::parsed,
+};
+
+impl Api {
+    /// Answers a search. If the sources took so long that the local result is stale, the store is searched again.
+    pub(in crate::api) async fn search_with_live_sources(
+        &self,
+        call: &Call,
+        request: &pb::SearchRequest,
+        reading: Reading,
+    ) -> ApiResult<pb::SearchResponse> {
+        let remote = async {
+            // An invalid query does not leave the node.
+            parsed(&reading, request.query.as_ref())?;
+            let query = request.query.clone().unwrap_or_default();
+            self.ask_live_sources(call, &reading, &query, &request.sources, request.max_candidates, Lane::Single).await
+        };
+        let (mut remote, mut local) = try_join(remote, self.search_here(call, request, reading.clone())).await?;
+        if let Some(newer) = self.newer_after_wait(call, &local.reading, request.read.as_ref()).await? {
+            local = self.search_here(call, request, newer).await?;
+        }
+        withdraw_unentitled(call, &local.reading, &mut remote);
+        local.disclosed.extend(disclosures(&remote));
+        // The local search reports every other name in the request as "not entitled".
+        local.sources.retain(|source| {
+            source.status() != pb::SourceStatus::NotEntitled
+                || !remote.iter().any(|asked| asked.source.eq_ignore_ascii_case(&source.source))
+        });
+        local.sources.extend(remote);
+        let answer = self.disclose(call, &local.reading, local.disclosed).await?;
+        Ok(pb::SearchResponse { answer: Some(answer), sources: local.sources, warnings: local.warnings })
+    }
+
+    /// One result for each source that the caller may ask this valid query. `named` restricts them unless it is empty.
+    pub(in crate::api) async fn ask_live_sources(
+        &self,
+        call: &Call,
+        reading: &Reading,
+        query: &pb::Query,
+        named: &[String],
+        max_candidates: u32,
+        lane: Lane,
+    ) -> ApiResult<Vec<pb::SourceAnswer>> {
+        let max_candidates = match max_candidates {
+            0 => reading.rules.search_profile().max_candidates,
+            asked => asked,
+        };
+        let query = reading.canonical(query);
+        let mut asking = Vec::new();
+        for source in entitled(call, reading) {
+            if (named.is_empty() || named.iter().any(|name| name.eq_ignore_ascii_case(&source.name)))
+                && let Some(query) = query::for_source(&query, source)
+            {
+                let relay = Relay { api: self, call, reading, source };
+                asking.push(ask(relay, query, max_candidates.min(CANDIDATES_MAX), lane));
+            }
+        }
+        try_join_all(asking).await
+    }
+}
+
+async fn ask(relay: Relay<'_>, query: pb::Query, max_candidates: u32, lane: Lane) -> ApiResult<pb::SourceAnswer> {
+    let Relay { reading, source, .. } = relay;
+    let request = pb::SearchRequest { query: Some(query), max_candidates, ..Default::default() };
+    let accept = |response| untrusted::search(response, source, reading, max_candidates);
+    Ok(relay.send(lane, request, accept).await?.unwrap_or_else(|failure| {
+        let status = match failure {
+            Failure::TimedOut => pb::SourceStatus::TimedOut,
+            _ => pb::SourceStatus::Unavailable,
+        };
+        pb::SourceAnswer { reason: failure.to_string(), ..without_candidates(&source.name, status, reading) }
+    }))
+}
+
+fn without_candidates(source: &str, status: pb::SourceStatus, reading: &Reading) -> pb::SourceAnswer {
+    let as_of = Some(from_ms(reading.as_of_ms));
+    pb::SourceAnswer { source: source.into(), as_of, status: status as i32, ..Default::default() }
+}
+
+/// Empties the results of sources that were removed or closed to the caller while they were being asked.
+pub fn withdraw_unentitled(call: &Call, reading: &Reading, answers: &mut [pb::SourceAnswer]) {
+    let entitled = entitled(call, reading);
+    for answer in answers.iter_mut().filter(|answer| entitled.iter().all(|source| source.name != answer.source)) {
+        *answer = without_candidates(&answer.source, pb::SourceStatus::NotEntitled, reading);
+    }
+}
+
+/// The candidates of these results, for the audit log.
+pub fn disclosures(answers: &[pb::SourceAnswer]) -> impl Iterator<Item = pb::AuditDisclosure> {
+    answers.iter().flat_map(|answer| &answer.candidates).map(|candidate| pb::AuditDisclosure {
+        alert_id: candidate.alert_id.clone(),
+        version: candidate.version,
+        what: "candidate".into(),
+    })
+}
