@@ -57,7 +57,7 @@ help:
 
 # The profile and the features of the tests, so that they reuse this build.
 demo: deps
-	$(CARGO) build --workspace --locked --bin alertd --bin alertctl --bin alert-demo
+	$(CARGO) build --workspace --locked --bin alertd --bin alertctl --bin alert-demo --example csv_source
 	"$(CARGO_TARGET_DIR)/debug/alert-demo" --seed $(SEED) --persons $(PERSONS) --objects $(OBJECTS) \
 		$(if $(filter-out 0 no false,$(KEEP)),--keep)
 

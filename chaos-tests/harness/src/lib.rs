@@ -2,10 +2,12 @@
 //!
 //! * [`process`]: starts, kills, pauses and inspects nodes, and injects disk and network faults
 //! * [`traffic`]: open-loop streams of writes and searches
+//! * [`stand_ins`]: the example adapter and a second cluster, as live sources
 //! * [`upgrade`]: rolling upgrades from a release, and fixtures of its data
 //! * [`demo`]: the program behind `make demo`
 
 pub mod demo;
 pub mod process;
+pub mod stand_ins;
 pub mod traffic;
 pub mod upgrade;

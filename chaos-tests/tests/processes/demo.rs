@@ -19,6 +19,7 @@ fn the_demo_runs_to_its_end_tells_the_gaps_and_leaves_nothing_behind() {
     assert_eq!(ran.code, 0, "{ran:?}");
     let ran = ran.shows(&["longest gap without an acknowledged write: ", "longest gap without an answered search: "]);
     let ran = ran.shows(&["alertctl sync --source UK-SANCTIONS", "refusal-of-entry: refuse-entry"]);
+    let ran = ran.shows(&["stand-ins, not INTERPOL", "[STAND-IN-PARTNER]", "STAND-IN-CSV is unavailable"]);
     let followers = ran.data.lines().filter_map(|line| line.split_once("follower  answered"));
     let answered: Vec<u32> = followers.map(|(_, count)| count.trim().parse().unwrap()).collect();
     assert!(answered.len() == 2 && answered.iter().all(|count| *count > 0), "{ran:?}");

@@ -20,6 +20,7 @@ mod formation;
 mod health;
 mod http_api;
 mod killed;
+mod live_sources;
 mod logs;
 mod lost_disk;
 mod lost_quorum;

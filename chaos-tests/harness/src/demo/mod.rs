@@ -9,11 +9,13 @@
 //! * `failover`: kills the leader during continuous writes and searches
 //! * `proof`: reads every acknowledged write from every node
 //! * `lists`: syncs a sanctions list and screens a flight
+//! * `live`: searches two stand-ins for live sources
 //! * `shutdown`: stops the cluster, or prints how to use it
 
 mod bureaus;
 mod failover;
 mod lists;
+mod live;
 mod load;
 mod proof;
 mod questions;
@@ -108,5 +110,6 @@ async fn show(cluster: &LocalCluster, options: Options, stage: &mut Stage) -> an
     spread::count_per_node(cluster, stage).await?;
     let run = failover::kill_the_leader(cluster, &bureaus, stage).await?;
     proof::nothing_is_lost(cluster, &bureaus, &run, stage).await?;
-    lists::sync_and_screen(cluster, options.seed, stage).await
+    lists::sync_and_screen(cluster, options.seed, stage).await?;
+    live::search_abroad(cluster, stage).await
 }
