@@ -13,7 +13,7 @@ use alert_core::{
     },
     pb::{
         self, agreement_service_server::AgreementService, alert_service_server::AlertService,
-        hit_service_server::HitService, rule_service_server::RuleService,
+        hit_service_server::HitService, rule_service_server::RuleService, source_service_server::SourceService,
     },
     state::{
         RULE_KINDS,
@@ -126,11 +126,35 @@ async fn everything(client: &mut Client, ids: &[String], hit_id: &str) -> Vec<(S
     found.push(("hit".into(), hit.hit.unwrap().encode_to_vec()));
     let agreements = call!(client, AgreementService::list, policy(), "pol", ListAgreementsRequest {});
     found.extend(agreements.agreements.iter().map(|one| (format!("agreement {}", one.id), one.encode_to_vec())));
-    for kind in RULE_KINDS {
+    for kind in RULE_KINDS.into_iter().chain([pb::RuleKind::LiveSources]) {
         let rules = call!(client, RuleService::get, policy(), "pol", GetRulesRequest { kind: kind as i32 });
         found.push((format!("rules {kind:?}"), rules.rules.unwrap().encode_to_vec()));
     }
     found
+}
+
+/// A live source with every field set.
+async fn put_live_source(client: &mut Client) {
+    // It needs the same feature version as source records.
+    let deadline = soon(60);
+    while !call!(client, SourceService::list, policy(), "pol", ListSourcesRequest {}).is_enabled {
+        assert!(tokio::time::Instant::now() < deadline, "the feature version was not enabled");
+        tokio::time::sleep(std::time::Duration::from_millis(100)).await;
+    }
+    let sources = vec![pb::LiveSource {
+        name: "ABROAD".into(),
+        party: Some(pb::Party::new("NL")),
+        addresses: vec!["127.0.0.1:1".into()],
+        server_name: "abroad.example".into(),
+        agreement_id: "with-uk".into(),
+        roles: vec!["search".into()],
+        authorities: vec!["met".into()],
+        purposes: vec!["immigration".into()],
+        legs: vec![pb::Leg::Document as i32],
+        deadline_ms: 300,
+    }];
+    let rules = Some(pb::Rules { version: 1, rules: Some(pb::rules::Rules::LiveSources(pb::LiveSources { sources })) });
+    assert_eq!(call!(client, RuleService::put, policy(), "pol", PutRulesRequest { rules: rules.clone() }).rules, rules);
 }
 
 /// Alerts about a person, an organisation and objects, with every field that a caller can set.
@@ -366,6 +390,7 @@ async fn every_field_of_every_stored_message_comes_back_through_restart_snapshot
         PutRulesRequest { rules: Some(lists.clone()), expected_version: 1 }
     );
     assert_eq!(pb::Rules { version: 1, ..put.rules.unwrap() }, lists);
+    put_live_source(&mut client).await;
     call!(
         client,
         AlertService::cancel,
