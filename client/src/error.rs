@@ -43,6 +43,8 @@ pub mod codes {
     pub const TOKEN_EPOCH: &str = "TOKEN_EPOCH";
     /// The token names a revision that the cluster has not reached.
     pub const TOKEN_FROM_FUTURE: &str = "TOKEN_FROM_FUTURE";
+    /// The caller's agreement is suspended, has ended, or is outside its validity period.
+    pub const AGREEMENT_NOT_IN_FORCE: &str = "AGREEMENT_NOT_IN_FORCE";
     /// The caller's quota is used up. This applies on every node.
     pub const QUOTA_EXCEEDED: &str = "QUOTA_EXCEEDED";
     /// The cluster is short of disk space and refuses new alerts. Searches and other writes still work.

@@ -47,6 +47,7 @@ macro_rules! json_messages {
 json_messages!(
     Agreement,
     AgreementResponse,
+    FeedEvent,
     Alert,
     AlertRecord,
     Candidate,

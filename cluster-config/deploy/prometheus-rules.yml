@@ -130,6 +130,26 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.instance }} writes faster than it compacts: searches slow down, and erased data stays on disk longer."
+      - alert: AlertStoreHitsOverdue
+        # An urgent hit is due at once, so the delay is the time that its owner has to answer.
+        expr: max(alertstore_hits_overdue{job="alertstore"}) > 0
+        for: 15m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $value }} hits are past their deadline for an answer. Ask the bureaux to run alertctl hit list --overdue."
+      - alert: AlertStoreSharingLate
+        # The minimum, because a node that lags has not seen the latest acknowledgements.
+        expr: min by (agreement) (alertstore_copies_late{job="alertstore"}) > 0
+        for: 1m
+        labels: {severity: ticket}
+        annotations:
+          summary: "A partner's copy is behind the sharing timescale of {{ $labels.agreement }}. alertctl agreement get names the system."
+      - alert: AlertStorePurgeOverdue
+        expr: min by (agreement) (alertstore_purge_overdue{job="alertstore"}) > 0
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "Agreement {{ $labels.agreement }} has ended, and the partner's proof of purge is overdue."
       - alert: AlertStoreSourceStale
         expr: |
           time() - max by (source, authority) (alertstore_source_synced_seconds{job="alertstore"})

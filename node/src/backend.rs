@@ -308,6 +308,9 @@ pub enum AuditQuestion {
     WhoSawRemote { alert_id: String },
     /// Everything one caller asked. Empty fields match all.
     WhatDidAsk { country: String, authority: String, system: String, role: String },
+    /// Everything that the partners of `country` asked under an agreement. Pages are large, and a request's attempts may
+    /// be spread over two of them.
+    UnderAgreement { agreement_id: String, country: String },
     /// The record that this receipt names, at this place in the log.
     Receipt { receipt: Receipt, sequence: u64 },
 }

@@ -127,6 +127,8 @@ pub const AUDIT_OUTCOME_DELAY_MAX: Duration = Duration::from_millis(20);
 pub const AUDIT_FILE_BYTES: u64 = 64 * 1024 * 1024;
 /// Questions of which the attempts are counted.
 pub const AUDIT_RECENT_QUESTIONS: usize = 65_536;
+/// Most bytes of audit records behind one page of an agreement's usage. Their counts take less than a tenth of that.
+pub const AUDIT_USAGE_BYTES_MAX: usize = 8 * 1024 * 1024;
 /// The head of the audit log goes through Raft at most so often.
 pub const AUDIT_ANCHOR_INTERVAL: Duration = Duration::from_secs(15);
 /// An auditor's page, or a part of a check, is given as it is when reading the log has taken so long: the next one goes

@@ -166,6 +166,7 @@ impl Server {
             [("log", storage.log.disk_work()), ("state", storage.state.disk_work()), ("audit", audit.disk_work())];
         for watch in [
             space.watch().boxed(),
+            monitor::watch_deadlines(node.clone(), machine.clone()).boxed(),
             watch_stalls(disks, raft_options(&config).timings.no_progress, health.clone()).boxed(),
             watch_certificates(Arc::clone(&transport), machine.clock, health.clone()).boxed(),
             watch_machine(node.clone(), machine.blocking, health.clone()).boxed(),

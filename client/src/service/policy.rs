@@ -13,8 +13,16 @@ calls! {
     write suspend_agreement(SuspendAgreementRequest) -> AgreementResponse;
     /// Resumes a suspended agreement.
     write resume_agreement(ResumeAgreementRequest) -> AgreementResponse;
-    /// Ends an agreement permanently, with the partner's proof that its copies are purged.
+    /// Ends an agreement permanently: erases the alerts received under it, and orders the partner to purge.
     write end_agreement(EndAgreementRequest) -> AgreementResponse;
+    /// Counts the hits, actions and late changes under an agreement.
+    scan agreement_report(AgreementReportRequest) -> AgreementReport;
+    /// Counts a partner's requests in one node's audit log; select the node with [`at_node`](Self::at_node).
+    ask agreement_usage(AgreementUsageRequest) -> AgreementUsage;
+    /// For partners: whether the caller's agreement has ended, so that its copies must be purged.
+    ask purge_order(GetPurgeOrderRequest) -> PurgeOrderResponse;
+    /// For partners: stores the proof that the calling system has purged its copy.
+    write confirm_purge(ConfirmPurgeRequest) -> PurgeOrderResponse;
 }
 
 calls! {

@@ -91,6 +91,16 @@ pub const FEED_DAYS_DEFAULT: u32 = 30;
 pub const FEED_DAYS_MAX: u32 = 3660;
 /// Most source records. `apply` depends on it, so a change needs a feature version.
 pub const SOURCE_RECORDS_MAX: usize = 256;
+/// Most sources that are or were received under agreements. `apply` depends on this and the next four limits.
+pub const RECEIVED_SOURCES_MAX: usize = 1024;
+/// Most records that one command examines while it erases the sources of an ended agreement.
+pub const SWEEP_RECORDS_PER_COMMAND: usize = 4096;
+/// That command starts no further erasure after this many revisions.
+pub const SWEEP_REVISIONS_PER_COMMAND: u64 = 128;
+/// Most feed entries examined to count the late changes of one copy.
+pub const LATE_SCAN_ENTRIES_MAX: usize = 16_384;
+/// Default time for a partner's proof of purge, in seconds (30 days).
+pub const PURGE_WITHIN_DEFAULT_S: i64 = 30 * 24 * 60 * 60;
 /// Maximum age of a new source record that states none, in milliseconds. `apply` depends on it too.
 pub const SOURCE_MAX_AGE_DEFAULT_MS: u64 = 7 * 24 * 60 * 60 * 1000;
 /// Most feed entries dropped by one command.

@@ -93,7 +93,7 @@ codes! {
         "Use the agreement of the caller's own country and authority.";
     AgreementNotInForce = "AGREEMENT_NOT_IN_FORCE", PermissionDenied, final_, never,
         "The agreement is suspended, has ended, or is outside its validity period.",
-        "Stop using it. Ask the agreement administrator when it will be in force again.";
+        "Stop using it. If `faults` holds `PURGE_ORDERED`, it has ended: purge your copies (docs/agreements.md).";
     PurposeNotAllowed = "PURPOSE_NOT_ALLOWED", PermissionDenied, final_, never,
         "The agreement does not allow the purpose of this call.",
         "Use a purpose that the agreement lists.";

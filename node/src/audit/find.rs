@@ -7,7 +7,7 @@ use std::{
 };
 
 use alert_core::{
-    alert::time::field_ms,
+    alert::{Role, time::field_ms},
     audit::{Question, Selection, discloses, is_by, merge_attempts},
     pb,
 };
@@ -17,7 +17,7 @@ use prost::Message;
 use super::files::{self, Beginnings};
 use crate::{
     backend::{AuditPage, AuditQuestion},
-    limits::{ANSWER_BYTES_MAX, AUDIT_ATTEMPTS_WITHIN, AUDIT_RECENT_QUESTIONS},
+    limits::{ANSWER_BYTES_MAX, AUDIT_ATTEMPTS_WITHIN, AUDIT_RECENT_QUESTIONS, AUDIT_USAGE_BYTES_MAX},
     seam::{FileInfo, FileSystem},
 };
 
@@ -106,7 +106,13 @@ impl Finder {
     }
 
     fn is_full(&self) -> bool {
-        self.is_closed || self.questions >= self.page.limit || self.bytes >= ANSWER_BYTES_MAX
+        let bytes_max = if self.is_for_counting() { AUDIT_USAGE_BYTES_MAX } else { ANSWER_BYTES_MAX };
+        self.is_closed || self.questions >= self.page.limit || self.bytes >= bytes_max
+    }
+
+    /// The reader of such pages merges attempts itself, so a page looks neither back nor ahead.
+    fn is_for_counting(&self) -> bool {
+        matches!(self.question, AuditQuestion::UnderAgreement { .. })
     }
 
     /// Which files of a log to read.
@@ -123,7 +129,9 @@ impl Finder {
         }
         let first = files::holding(&listed, self.page.after);
         let begun = beginnings.of(files, &listed)?;
-        let chosen = listed.into_iter().enumerate().filter(|(place, _)| self.page.reaches(*place, first, &begun));
+        let skipped = if self.is_for_counting() { first } else { 0 };
+        let chosen =
+            listed.into_iter().enumerate().skip(skipped).filter(|(place, _)| self.page.reaches(*place, first, &begun));
         Ok(chosen.map(|(_, file)| file).collect())
     }
 
@@ -133,7 +141,10 @@ impl Finder {
         self.forget(at_ms);
         let is_full = self.is_full();
         let is_past = matches!(self.question, AuditQuestion::Receipt { sequence, .. } if record.sequence > sequence);
-        if is_full && are_apart(at_ms, self.last_ms) || is_past && !self.selection.is_open() {
+        if self.is_for_counting() && record.sequence <= self.page.after {
+            return true;
+        }
+        if is_full && (self.is_for_counting() || are_apart(at_ms, self.last_ms)) || is_past && !self.selection.is_open() {
             self.is_done = true;
             return false;
         }
@@ -201,6 +212,10 @@ fn answers(question: &AuditQuestion, record: &pb::AuditRecord) -> bool {
         AuditQuestion::WhoSawRemote { alert_id } => discloses(record, alert_id),
         AuditQuestion::WhatDidAsk { country, authority, system, role } => {
             is_by(record, [country, authority, system, role])
+        }
+        AuditQuestion::UnderAgreement { agreement_id, country } => {
+            record.context.as_ref().is_some_and(|context| context.agreement_id == *agreement_id)
+                && is_by(record, [country, "", "", Role::Partner.name()])
         }
         AuditQuestion::Receipt { receipt, .. } => record.receipt == receipt.0,
     }

@@ -190,6 +190,27 @@ fn behind(receipt: Receipt) -> AuditQuestion {
 }
 
 #[tokio::test]
+async fn pages_under_an_agreement_hold_each_request_of_its_partner_once() {
+    let directory = tempfile::tempdir().unwrap();
+    let log = open(directory.path()).await.unwrap();
+    for number in 1..=24 {
+        let mut entry = AuditEntry { asked: vec![number; 512 * 1024], ..entry(number) };
+        entry.context.agreement_id = if number == 2 { "other" } else { "fr-1" }.into();
+        entry.caller.country = if number == 3 { "DE" } else { "FR" }.into();
+        log.record(entry).await.unwrap();
+    }
+    let question = AuditQuestion::UnderAgreement { agreement_id: "fr-1".into(), country: "FR".into() };
+    let (mut sequences, mut pages, mut next) = (Vec::new(), 0, Some(0));
+    while let Some(after) = next {
+        let page = log.find(question.clone(), 0, u64::MAX, after, usize::MAX).await.unwrap();
+        sequences.extend(page.records.iter().map(|record| record.sequence));
+        (pages, next) = (pages + 1, page.next);
+    }
+    assert!(pages > 1);
+    assert_eq!(sequences, Vec::from_iter([1].into_iter().chain(4..=24)));
+}
+
+#[tokio::test]
 async fn the_attempts_of_one_question_are_one_record() {
     let directory = tempfile::tempdir().unwrap();
     let log = open(directory.path()).await.unwrap();

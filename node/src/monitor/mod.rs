@@ -1,6 +1,7 @@
 //! Background tasks that turn the state of the node and its machine into health checks and metrics.
 
 mod certificates;
+mod deadlines;
 mod disks;
 mod machine;
 mod node;
@@ -9,6 +10,7 @@ mod sources;
 use std::panic::AssertUnwindSafe;
 
 pub use certificates::{trust_warnings, watch_certificates};
+pub use deadlines::watch_deadlines;
 pub use disks::{DiskSpace, watch_stalls};
 use futures::FutureExt;
 pub use machine::watch_machine;

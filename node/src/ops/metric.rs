@@ -65,6 +65,12 @@ metrics! {
     IS_LEADER: gauge = "alertstore_is_leader";
     /// Records, by state.
     ALERTS: gauge = "alertstore_alerts";
+    /// Unanswered hits whose deadline has passed.
+    HITS_OVERDUE: gauge = "alertstore_hits_overdue";
+    /// Copies for which a change has waited longer than the sharing timescale, by agreement.
+    COPIES_LATE: gauge = "alertstore_copies_late";
+    /// 1 while the proof of purge of an ended agreement is overdue, by agreement.
+    PURGE_OVERDUE: gauge = "alertstore_purge_overdue";
     /// Time of a source's last complete sync, in seconds since the Unix epoch, by source and authority.
     SOURCE_SYNCED: gauge = "alertstore_source_synced_seconds";
     /// Age at which a source is stale, in seconds, by source and authority; 0 = never.

@@ -143,11 +143,7 @@ impl AgreementService for Service {
         agreement.set_state(pb::AgreementState::Active);
         let mut state = self.state.lock().unwrap();
         state.agreements.insert(agreement.id.clone(), agreement.clone());
-        Ok(Response::new(pb::AgreementResponse {
-            answer: None,
-            agreement: Some(agreement),
-            acknowledgements: Vec::new(),
-        }))
+        Ok(Response::new(pb::AgreementResponse { answer: None, agreement: Some(agreement), ..Default::default() }))
     }
 
     async fn list(
@@ -173,7 +169,7 @@ impl AgreementService for Service {
         Ok(Response::new(pb::AgreementResponse {
             answer: None,
             agreement: Some(agreement.clone()),
-            acknowledgements: Vec::new(),
+            ..Default::default()
         }))
     }
 
@@ -181,6 +177,24 @@ impl AgreementService for Service {
         Err(Status::unimplemented("not in this fake"))
     }
     async fn resume(&self, _: Request<pb::ResumeAgreementRequest>) -> Result<Response<pb::AgreementResponse>, Status> {
+        Err(Status::unimplemented("not in this fake"))
+    }
+    async fn report(&self, _: Request<pb::AgreementReportRequest>) -> Result<Response<pb::AgreementReport>, Status> {
+        Err(Status::unimplemented("not in this fake"))
+    }
+    async fn usage(&self, _: Request<pb::AgreementUsageRequest>) -> Result<Response<pb::AgreementUsage>, Status> {
+        Err(Status::unimplemented("not in this fake"))
+    }
+    async fn get_purge_order(
+        &self,
+        _: Request<pb::GetPurgeOrderRequest>,
+    ) -> Result<Response<pb::PurgeOrderResponse>, Status> {
+        Err(Status::unimplemented("not in this fake"))
+    }
+    async fn confirm_purge(
+        &self,
+        _: Request<pb::ConfirmPurgeRequest>,
+    ) -> Result<Response<pb::PurgeOrderResponse>, Status> {
         Err(Status::unimplemented("not in this fake"))
     }
     async fn end(&self, _: Request<pb::EndAgreementRequest>) -> Result<Response<pb::AgreementResponse>, Status> {

@@ -42,6 +42,8 @@ fn plain_fields(part: &mut dyn Reflect, rules: &RuleSet) {
         resolve(&mut source.system, rules.list(lists::SOURCE_SYSTEM));
     } else if let Some(agreement) = part.downcast::<pb::Agreement>() {
         agreement.sources.iter_mut().for_each(|system| resolve(system, rules.list(lists::SOURCE_SYSTEM)));
+    } else if let Some(received) = part.downcast::<pb::ReceivedData>() {
+        received.sources.iter_mut().for_each(|system| resolve(system, rules.list(lists::SOURCE_SYSTEM)));
     } else if let Some(rights) = part.downcast::<pb::FieldRights>() {
         for field in &mut rights.fields {
             match field.split_once('.') {

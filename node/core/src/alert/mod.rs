@@ -5,6 +5,7 @@
 //! * `canonical`: rewrites the codes and countries of a request in their canonical spelling
 //! * `lifecycle`, `retention`: state transitions and expiry
 //! * `label`, `visibility`, `redact`: which alerts and which fields a caller may see
+//! * `received`: the sources that agreements govern
 //! * `victim`: consent of the victims of misused identities
 //! * `subject`: the name and dates of birth that a candidate shows
 //! * `check_digit`: check digits of identifiers
@@ -18,6 +19,7 @@ pub mod check_digit;
 mod id;
 mod label;
 pub mod lifecycle;
+mod received;
 mod record;
 mod redact;
 pub mod retention;
@@ -35,6 +37,7 @@ pub use caller::{Caller, Role};
 pub use canonical::{canonicalise, canonicalise_owner};
 pub use id::{AlertId, InvalidId};
 pub use label::{Label, LabelId, Partition, is_urgent, priority};
+pub use received::{ReceivedSource, ReceivedState, received_systems};
 pub(crate) use record::fields;
 pub use record::{Header, RecordError, Section, StoredAlert, retain_fields, sections, with_section};
 pub use redact::{Redacted, redact, shown_action};

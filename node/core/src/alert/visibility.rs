@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::{
-    Caller, Label, Partition, Role, RuleSet, party,
+    Caller, Label, Partition, ReceivedSource, Role, RuleSet, party,
     rules::codes::{attributes, lists},
     time,
 };
@@ -125,6 +125,11 @@ impl Agreement {
             && attachment.handling.as_ref().is_none_or(|handling| self.handling.contains(&handling.value))
     }
 
+    /// False if it covers no foreign-owned alert of this source, whatever the alert's other attributes.
+    fn may_cover(&self, source: &ReceivedSource) -> bool {
+        is_named(&self.sources, &source.system) && self.owners.iter().any(|owner| owner != UNITED_KINGDOM)
+    }
+
     fn lets_in(&self, label: &Label) -> bool {
         let named = |set: &BTreeSet<String>, value: &String| set.is_empty() || set.contains(value);
         self.categories.contains(&label.category)
@@ -158,6 +163,8 @@ pub struct Viewer {
     is_gateway: bool,
     /// Handling codes of alerts that are for other authorities of the United Kingdom.
     barred_handling: BTreeSet<String>,
+    /// [`Self::hidden_sources`].
+    hidden_sources: Vec<ReceivedSource>,
 }
 
 /// What a viewer may see of an alert.
@@ -181,13 +188,18 @@ impl Viewer {
         let country = party::canonical(&caller.country);
         let territory = agreement.as_ref().map_or_else(|| country.clone(), |agreement| agreement.territory.clone());
         let territories = BTreeSet::from([territory]);
-        Self { territories, caller, country, agreement, is_gateway: false, barred_handling: BTreeSet::new() }
+        let (barred_handling, hidden_sources) = Default::default();
+        Self { territories, caller, country, agreement, is_gateway: false, barred_handling, hidden_sources }
     }
 
     /// A viewer who is also what the rules say of its authority: a Scottish force stands in Scotland, and the national bureau
     /// keeps the alerts that come from abroad. The agreement's jurisdictions count as the rules mean them.
     pub fn of_authority(caller: Caller, agreement: Option<Agreement>, rules: &RuleSet) -> Self {
-        let viewer = Self::new(caller, agreement.map(|agreement| agreement.ruled_by(rules)));
+        let mut viewer = Self::new(caller, agreement.map(|agreement| agreement.ruled_by(rules)));
+        let matters = |source: &&ReceivedSource| {
+            source.is_hidden() && viewer.agreement.as_ref().is_none_or(|agreement| agreement.may_cover(source))
+        };
+        viewer.hidden_sources = rules.received().iter().filter(matters).cloned().collect();
         // A foreign authority may have the name of a British one.
         if viewer.country != UNITED_KINGDOM {
             return viewer;
@@ -243,8 +255,30 @@ impl Viewer {
         if covert { &[Partition::Open, Partition::Covert] } else { &[Partition::Open] }
     }
 
+    /// The received sources whose agreement is not in force. A partner's list leaves out the sources that its own
+    /// agreement cannot cover, so that their suspension does not restart its feed.
+    pub fn hidden_sources(&self) -> &[ReceivedSource] {
+        &self.hidden_sources
+    }
+
+    /// True if the alert was received under an agreement that is not in force. Not even its keeper sees it.
+    pub fn is_withheld(&self, label: &Label) -> bool {
+        self.hidden_sources.iter().any(|source| source.governs(&label.source, &label.owner_party))
+    }
+
+    /// True if a search would return alerts with this label, were the agreement of `source` in force.
+    pub fn misses(&self, source: &ReceivedSource, label: &Label) -> bool {
+        source.governs(&label.source, &label.owner_party)
+            && label.state == pb::AlertState::Active as i32
+            && self.sight_by_label(label) != Sight::Hidden
+    }
+
     /// **The** visibility decision.
     pub fn sight(&self, label: &Label) -> Sight {
+        if self.is_withheld(label) { Sight::Hidden } else { self.sight_by_label(label) }
+    }
+
+    fn sight_by_label(&self, label: &Label) -> Sight {
         let domestic = self.country == UNITED_KINGDOM;
         if self.owns(label) {
             return Sight::Owner;

@@ -4,7 +4,7 @@
 use super::{
     Meta, View, ViewError, Write, audit,
     command::{Answer, Batch, Command, Outcome, Proposal, Rejection},
-    commands::{hits, links, policy, sources},
+    commands::{hits, links, policy, received, sources},
     context::{Applied, Context, answered},
     family::{Family, parse_due},
     feed, hash_check, level,
@@ -52,9 +52,7 @@ fn apply_one(writer: &mut Writer<'_>, proposal: &Proposal) -> Result<Answer, Vie
             Seen::New(place) => Some((place, request)),
         },
     };
-    let mut rules_cache = std::mem::take(&mut writer.caches.rules);
-    let rules = rules_cache.get(writer.view(), &writer.meta);
-    writer.caches.rules = rules_cache;
+    let rules = writer.rules();
     let applied = match (execute_without_rules(writer, proposal), rules?) {
         (Some(applied), _) => applied,
         // Not kept under the request id: the same call succeeds a moment later.
@@ -169,7 +167,7 @@ fn due(step: &mut Context<'_, '_>) -> Applied {
         fallen.push((key.to_vec(), due, id));
         Ok(true)
     })?;
-    let outcome = if fallen.is_empty() { Outcome::Unchanged } else { Outcome::Changed };
+    let mut has_changed = !fallen.is_empty();
     for (key, due, id) in fallen {
         // What an earlier item of this very command has settled is no longer due.
         if step.writer.get(Family::Expiry, &key)?.is_some() {
@@ -177,11 +175,13 @@ fn due(step: &mut Context<'_, '_>) -> Applied {
             step.fall_due(due, id)?;
         }
     }
-    Ok(step.writer.done_without_id(outcome))
+    has_changed |= policy::end_lapsed(step)?;
+    has_changed |= received::refresh(step.writer)?;
+    has_changed |= received::sweep(step)?;
+    Ok(step.writer.done_without_id(if has_changed { Outcome::Changed } else { Outcome::Unchanged }))
 }
 
-/// When the next item falls due or the next agreement begins, in replicated milliseconds. An agreement needs no more than that the time
-/// goes on.
+/// When the next item falls due or an agreement needs the command `Due`, in replicated milliseconds.
 pub fn next_due_ms(view: &dyn View) -> Result<Option<u64>, ViewError> {
     let mut next = policy::next_agreement_ms(view)?;
     scan_prefix(view, Family::Expiry, b"", |key, _| {

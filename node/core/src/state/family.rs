@@ -229,6 +229,17 @@ pub fn next_rules(kind: i32) -> Vec<u8> {
     vec![kind as u8, b'n']
 }
 
+/// [`Family::Rules`]: all sources that agreements govern, as one value.
+pub const RECEIVED_SOURCES: &[u8] = b"received";
+
+/// [`Family::Rules`]: the key in [`Family::Alerts`] at which the erasure of ended sources continues; absent = the first.
+pub const SWEEP: &[u8] = b"sweep";
+
+/// [`Family::Rules`]: prefix of an agreement's counts of late changes. The hour since 1970 follows (8 bytes, big-endian).
+pub fn late_changes(agreement: &str) -> Vec<u8> {
+    key(&[b"overdue/", &text(agreement)])
+}
+
 /// [`Family::Rules`]: all source records, as one value.
 pub const SOURCE_RECORDS: &[u8] = b"s";
 

@@ -7,7 +7,7 @@ use super::{
     command::Outcome,
     context::Applied,
     family::{self, Family, sys},
-    scan_from, scan_prefix,
+    scan_from, scan_prefix, sharing,
     view::Cursor,
     writer::Writer,
 };
@@ -180,6 +180,9 @@ pub(super) fn acknowledge(
     {
         acknowledged.slowest_ms = now_ms.saturating_sub(oldest_ms);
         acknowledged.slowest_at_ms = now_ms;
+    }
+    if let Some(oldest_ms) = oldest_ms {
+        sharing::note_late(writer, caller, agreement, acknowledged.revision + 1..revision + 1, oldest_ms)?;
     }
     (acknowledged.revision, acknowledged.at_ms) = (revision, now_ms);
     // A change like any other: who waits for the answer's revision has it in sight.

@@ -16,6 +16,8 @@ use crate::{codec, pb};
 
 /// The highest level that this release knows.
 pub const COMMAND_LEVEL: u32 = 2;
+/// The feature version that introduced received sources, purge deadlines and the count of late changes.
+pub const AGREEMENT_DUTIES_LEVEL: u32 = 2;
 /// The feature version that introduced source records.
 pub const SOURCE_RECORDS_LEVEL: u32 = 2;
 /// The feature version that introduced live sources.

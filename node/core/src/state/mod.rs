@@ -23,6 +23,7 @@ mod migration;
 mod origin;
 mod requests;
 mod rules;
+mod sharing;
 #[cfg(test)]
 mod tests;
 mod view;
@@ -34,9 +35,11 @@ pub use audit::{Retirement, read_anchored_nodes, read_audit_anchors, read_retire
 pub use commands::{
     amend::PARENT_EXTENDED,
     attachments::{read_attachment, read_attachment_chunk},
-    hits::{Hits, read_hit, scan_hits},
+    hits::{Hits, count_overdue_hits, is_overdue, read_hit, scan_hits},
     links::read_links_of,
     policy::{read_agreement, read_agreements},
+    purge::purge_order,
+    received::read_received_sources,
     sources::read_source_records,
     upsert::read_source,
 };
@@ -46,7 +49,7 @@ pub use feed::{
 };
 pub use hash_check::{Divergence, HashMark, read_divergence, read_hash_mark};
 pub use indexing::{IndexBuild, IndexWork, index_families, index_work, normaliser_in_force};
-pub use level::{COMMAND_LEVEL, SOURCE_RECORDS_LEVEL, read_command_level};
+pub use level::{AGREEMENT_DUTIES_LEVEL, COMMAND_LEVEL, SOURCE_RECORDS_LEVEL, read_command_level};
 pub use meta::Meta;
 pub use migration::{MIGRATIONS, Migration, MigrationStep, read_layout};
 pub use origin::{Origin, read_reference};
@@ -54,5 +57,6 @@ pub use requests::done_before;
 pub use rules::{
     RULE_KINDS, RuleCache, founding, is_founded, read_next_profile, read_rule_document, read_rules, rule_kind,
 };
+pub use sharing::{count_late_copies, read_late_changes};
 pub use view::{Cursor, MemoryView, Overlay, View, ViewError, Write, scan_from, scan_prefix};
 pub use writer::{Caches, entry_hash, full_hash, read_label};

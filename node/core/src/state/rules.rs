@@ -56,7 +56,8 @@ pub fn read_rules(view: &dyn View) -> Result<Option<RuleSet>, ViewError> {
         return Ok(None);
     }
     documents.extend(read_rule_document(view, pb::RuleKind::LiveSources)?);
-    let rules = rule_set(documents)?.with_next_profile(read_next_profile(view)?);
+    let rules = rule_set(documents)?.with_received(super::read_received_sources(view)?);
+    let rules = rules.with_next_profile(read_next_profile(view)?);
     Ok(Some(rules.with_sources(read_source_records(view)?)))
 }
 

@@ -9,7 +9,7 @@ use super::{
     feed::{Change, FeedEntry},
 };
 use crate::{
-    alert::{AlertId, Label, LabelId},
+    alert::{AlertId, Label, LabelId, RuleSet},
     codec,
     search::Normalisers,
 };
@@ -65,6 +65,11 @@ impl<'a> Writer<'a> {
     /// What the batch has made of the state so far.
     pub fn view(&self) -> &Overlay<'a> {
         &self.overlay
+    }
+
+    /// The rules in force; `None` before the cluster is founded.
+    pub fn rules(&mut self) -> Result<Option<Arc<RuleSet>>, ViewError> {
+        self.caches.rules.get(&self.overlay, &self.meta)
     }
 
     pub fn get(&self, family: Family, key: &[u8]) -> Result<Option<Vec<u8>>, ViewError> {

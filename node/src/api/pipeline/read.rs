@@ -16,7 +16,7 @@ use super::{frame::SharedToken, redact::known, unary::Api, viewers::Rights};
 use crate::{
     api::{
         admission::Class,
-        errors::{ApiError, ApiResult, ErrorCode, duration},
+        errors::{ApiError, ApiResult, ErrorCode, duration, fault},
         request::{
             call::Call,
             operations::{DefaultLevel, Kind},
@@ -214,7 +214,9 @@ impl Api {
         }
         let Rights { mut viewer, agreement } =
             self.caches().viewers.rights(call, self.store().cluster().epoch, &handle, &rules)?;
-        if let Some((stored, terms)) = agreement.as_deref().zip(viewer.agreement()) {
+        if let Some((stored, terms)) = agreement.as_deref().zip(viewer.agreement())
+            && !call.operation.outlives_agreement()
+        {
             check_in_force(stored, terms, purpose, [meta.time_ms, now_ms])?;
             if call.begin_count() {
                 self.admission().count_agreement(stored, call.counts_as, self.quota_time(call))?;
@@ -399,7 +401,13 @@ fn check_in_force(stored: &pb::Agreement, agreement: &Agreement, purpose: &str, 
             pb::AgreementState::Ended => "the agreement has ended",
             pb::AgreementState::Unspecified => "the agreement is not in force",
         };
-        return Err(ApiError::new(ErrorCode::AgreementNotInForce, why));
+        let mut error = ApiError::new(ErrorCode::AgreementNotInForce, why);
+        // The code stays that of a suspension, so that older clients still stop.
+        if stored.state() == pb::AgreementState::Ended {
+            let order = "delete every alert held under this agreement, then send the proof of purge";
+            error.faults.push(fault("context.agreement_id", "PURGE_ORDERED", order));
+        }
+        return Err(error);
     }
     if !agreement.allows_purpose(purpose) {
         return Err(ApiError::plain(ErrorCode::PurposeNotAllowed));

@@ -211,6 +211,10 @@ public_requests! {
     SuspendAgreementRequest;
     ResumeAgreementRequest;
     EndAgreementRequest;
+    AgreementReportRequest;
+    AgreementUsageRequest;
+    GetPurgeOrderRequest;
+    ConfirmPurgeRequest;
     PutRulesRequest;
     GetRulesRequest;
     PutSourceRequest;

@@ -44,6 +44,7 @@ const READERS: &[Role] = &[Role::Bureau, Role::Search, Role::SearchOpen, Role::P
 const DOMESTIC: &[Role] = &[Role::Bureau, Role::Search, Role::SearchOpen];
 const BUREAU: &[Role] = &[Role::Bureau];
 const POLICY: &[Role] = &[Role::Policy];
+const PARTNER: &[Role] = &[Role::Partner];
 const AUDITOR: &[Role] = &[Role::Auditor];
 const RULE_READERS: &[Role] = &[Role::Policy, Role::Bureau, Role::Search, Role::SearchOpen];
 const SOURCE_READERS: &[Role] = &[Role::Policy, Role::Operator, Role::Bureau, Role::Search, Role::SearchOpen];
@@ -109,6 +110,10 @@ operations! {
     SUSPEND_AGREEMENT = "AgreementService"/"Suspend", "suspend-agreement", Kind::Write, POLICY;
     RESUME_AGREEMENT = "AgreementService"/"Resume", "resume-agreement", Kind::Write, POLICY;
     END_AGREEMENT = "AgreementService"/"End", "end-agreement", Kind::Write, POLICY;
+    REPORT_AGREEMENT = "AgreementService"/"Report", "report-agreement", LINEARIZABLE, POLICY;
+    AGREEMENT_USAGE = "AgreementService"/"Usage", "agreement-usage", BOUNDED, POLICY;
+    GET_PURGE_ORDER = "AgreementService"/"GetPurgeOrder", "get-purge-order", LINEARIZABLE, PARTNER;
+    CONFIRM_PURGE = "AgreementService"/"ConfirmPurge", "confirm-purge", Kind::Write, PARTNER;
     PUT_RULES = "RuleService"/"Put", "put-rules", Kind::Write, POLICY;
     GET_RULES = "RuleService"/"Get", "get-rules", LINEARIZABLE, RULE_READERS;
     PUT_SOURCE = "SourceService"/"Put", "put-source", Kind::Write, BUREAU;
@@ -177,6 +182,11 @@ impl Operation {
     /// it. Hits and places in the feed, which partners change too, name their caller themselves.
     pub fn may_have_changed(&self) -> bool {
         !matches!(self.kind, Kind::Read(_)) && !self.roles.contains(&Role::Partner)
+    }
+
+    /// True for the calls that a partner may make while its agreement is not in force. They disclose no alert.
+    pub fn outlives_agreement(&self) -> bool {
+        [&GET_PURGE_ORDER, &CONFIRM_PURGE].iter().any(|operation| operation.name == self.name)
     }
 
     /// True when the call carries a request id.
@@ -272,7 +282,9 @@ mod tests {
                 "report-hit",
                 "converse-hit",
                 "get-hit",
-                "list-hits"
+                "list-hits",
+                "get-purge-order",
+                "confirm-purge"
             ]
         );
     }

@@ -1,9 +1,12 @@
 //! The agreement service. An agreement defines a partner's rights. The policy role administers agreements.
 
 use alert_core::{
-    alert::{time::from_ms, validate::validate_agreement},
+    alert::{ReceivedState, time::from_ms, validate::validate_agreement},
     pb::{self, agreement_service_server::AgreementService},
-    state::{command::Command, read_agreement, read_agreements},
+    state::{
+        AGREEMENT_DUTIES_LEVEL, View, command::Command, purge_order, read_agreement, read_agreements,
+        read_command_level, read_received_sources,
+    },
 };
 use prost::Message;
 use tonic::{Request, Response, Status};
@@ -56,6 +59,31 @@ impl AgreementService for Api {
     async fn end(&self, request: Request<pb::EndAgreementRequest>) -> Result<Response<pb::AgreementResponse>, Status> {
         self.unary(request).await
     }
+
+    async fn report(
+        &self,
+        request: Request<pb::AgreementReportRequest>,
+    ) -> Result<Response<pb::AgreementReport>, Status> {
+        self.unary(request).await
+    }
+
+    async fn usage(&self, request: Request<pb::AgreementUsageRequest>) -> Result<Response<pb::AgreementUsage>, Status> {
+        self.unary(request).await
+    }
+
+    async fn get_purge_order(
+        &self,
+        request: Request<pb::GetPurgeOrderRequest>,
+    ) -> Result<Response<pb::PurgeOrderResponse>, Status> {
+        self.unary(request).await
+    }
+
+    async fn confirm_purge(
+        &self,
+        request: Request<pb::ConfirmPurgeRequest>,
+    ) -> Result<Response<pb::PurgeOrderResponse>, Status> {
+        self.unary(request).await
+    }
 }
 
 impl Api {
@@ -68,9 +96,9 @@ impl Api {
     ) -> ApiResult<pb::AgreementResponse> {
         let here = self.here(call).await?;
         let (done, _) = self.propose_judged(call, &here, judge(&here)).await?;
-        let agreement = read_agreement(&*self.applied_here(call).await?, id)?;
-        let answer = Some(self.written(call, &done).await?);
-        Ok(pb::AgreementResponse { answer, agreement, acknowledgements: Vec::new() })
+        let view = self.applied_here(call).await?;
+        let response = response(&*view, read_agreement(&*view, id)?, here.now_ms)?;
+        Ok(pb::AgreementResponse { answer: Some(self.written(call, &done).await?), ..response })
     }
 
     async fn set_agreement_state(
@@ -84,6 +112,41 @@ impl Api {
         let command = Command::SetAgreementState { id: id.into(), state: state as i32, purge_proof };
         self.change_agreement(call, id, |_| Ok((command, Vec::new()))).await
     }
+}
+
+/// An agreement with the state of its purge and erasure.
+fn response(view: &dyn View, agreement: Option<pb::Agreement>, now_ms: u64) -> ApiResult<pb::AgreementResponse> {
+    let Some(agreement) = agreement else { return Ok(pb::AgreementResponse::default()) };
+    let is_erasing = read_received_sources(view)?
+        .iter()
+        .any(|source| source.agreement == agreement.id && source.state == ReceivedState::Erasing);
+    let purge_order = purge_order(&agreement, now_ms);
+    Ok(pb::AgreementResponse { agreement: Some(agreement), purge_order, is_erasing, ..Default::default() })
+}
+
+/// The agreement that a request names in `agreement_id`.
+pub(super) fn named_agreement(reading: &Reading, id: &str) -> ApiResult<pb::Agreement> {
+    required_id(id)?;
+    read_agreement(&*reading.handle.view, id)?.ok_or_else(|| ApiError::not_found("agreement"))
+}
+
+/// Rejects a request that nodes of an older release would apply differently.
+pub(super) fn require_duties(reading: &Reading, what: &str) -> ApiResult<()> {
+    if read_command_level(&*reading.handle.view)? >= AGREEMENT_DUTIES_LEVEL {
+        return Ok(());
+    }
+    let message = format!("{what} need feature version {AGREEMENT_DUTIES_LEVEL}; upgrade every node first");
+    Err(ApiError::new(ErrorCode::Unimplemented, message))
+}
+
+/// A proof of purge whose texts are fit to be stored. `path` is its field in the request.
+pub(super) fn checked_proof(path: &str, proof: &pb::PurgeProof) -> ApiResult<pb::PurgeProof> {
+    Ok(pb::PurgeProof {
+        statement: free_text(&format!("{path}.statement"), &proof.statement)?,
+        stated_by: short_text(&format!("{path}.stated_by"), &proof.stated_by)?,
+        stated_at: proof.stated_at,
+        contents_hash: short_text(&format!("{path}.contents_hash"), &proof.contents_hash)?,
+    })
 }
 
 fn required_id(id: &str) -> ApiResult<()> {
@@ -106,6 +169,9 @@ impl Operate for pb::PutAgreementRequest {
             let agreement = here.canonical(agreement);
             let faults = validate_agreement(&agreement, &here.rules);
             let warnings = ApiError::unless_valid(ErrorCode::RecordInvalid, "agreement", faults)?;
+            if agreement.received.is_some() || agreement.purge_within.is_some() {
+                require_duties(here, "the fields received and purge_within")?;
+            }
             let (agreement, expected_version) = (agreement.encode_to_vec(), self.expected_version);
             Ok((Command::PutAgreement { agreement, expected_version }, warnings))
         })
@@ -118,13 +184,12 @@ impl Operate for pb::GetAgreementRequest {
     type Reply = pb::AgreementResponse;
 
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
-        required_id(&self.agreement_id)?;
         let reading = api.reading(call, self.read.as_ref()).await?;
-        let agreement = read_agreement(&*reading.handle.view, &self.agreement_id)?
-            .ok_or_else(|| ApiError::not_found("agreement"))?;
+        let agreement = named_agreement(&reading, &self.agreement_id)?;
         let acknowledgements = api.acknowledgements(call, &reading, &agreement).await?;
+        let response = response(&*reading.handle.view, Some(agreement), reading.now_ms)?;
         let answer = api.disclose(call, &reading, Vec::new()).await?;
-        Ok(pb::AgreementResponse { answer: Some(answer), agreement: Some(agreement), acknowledgements })
+        Ok(pb::AgreementResponse { answer: Some(answer), acknowledgements, ..response })
     }
 }
 
@@ -164,12 +229,8 @@ impl Operate for pb::EndAgreementRequest {
 
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let proof = self.purge_proof.as_ref().map(|proof| -> ApiResult<Vec<u8>> {
-            let proof = pb::PurgeProof {
-                statement: free_text("purge_proof.statement", &proof.statement)?,
-                stated_by: short_text("purge_proof.stated_by", &proof.stated_by)?,
-                stated_at: proof.stated_at.or_else(|| Some(from_ms(api.host().clock.wall_ms()))),
-                contents_hash: short_text("purge_proof.contents_hash", &proof.contents_hash)?,
-            };
+            let mut proof = checked_proof("purge_proof", proof)?;
+            proof.stated_at.get_or_insert_with(|| from_ms(api.host().clock.wall_ms()));
             Ok(proof.encode_to_vec())
         });
         api.set_agreement_state(call, &self.agreement_id, pb::AgreementState::Ended, proof.transpose()?).await

@@ -3,7 +3,7 @@
 use alert_core::{
     alert::{AlertId, Label, Sight, StoredAlert, canonicalise, party, validate::validate_hit},
     pb::{self, hit_service_server::HitService},
-    state::{Hits, command::Command, family::Family, read_hit, read_version, scan_hits},
+    state::{Hits, command::Command, family::Family, is_overdue, read_hit, read_version, scan_hits},
 };
 use prost::Message;
 use std::sync::Arc;
@@ -72,6 +72,9 @@ impl Api {
     /// since. Its authority may have open desks, or other agreements, that knew of no such alert.
     fn part(&self, reading: &Reading, hit: &pb::Hit) -> ApiResult<Option<Part>> {
         let Some(label) = self.label_of(reading, hit)? else { return Ok(None) };
+        if reading.viewer.is_withheld(&label) {
+            return Ok(None);
+        }
         if reading.viewer.owns(&label) {
             return Ok(Some(Part::Owner));
         }
@@ -239,11 +242,12 @@ impl Operate for pb::ListHitsRequest {
             "" => None,
             id => Some(parse_id("alert_id", id)?),
         };
-        let question = format!("{} {}", self.alert_id, self.unanswered_only);
+        let overdue = self.overdue;
+        let question = format!("{} {}{}", self.alert_id, self.unanswered_only, if overdue { " overdue" } else { "" });
         let page = Page::open(api, call, self.page_size, &self.page_token, question.as_bytes())?;
         let reading = api.reading(call, self.read.as_ref()).await?;
         let after = page.after.as_deref().and_then(AlertId::from_slice);
-        let (finder, limit, unanswered_only) = (api.clone(), page.size, self.unanswered_only);
+        let (finder, limit, unanswered_only) = (api.clone(), page.size, self.unanswered_only || overdue);
         let work = move |state: &Reading, gone: &Gone| {
             let (mut found, mut last) = (Vec::new(), None);
             let mut room = Room::new(limit, gone);
@@ -255,6 +259,7 @@ impl Operate for pb::ListHitsRequest {
             scan_hits(&*state.handle.view, hits, after, |id| -> ApiResult<bool> {
                 if let Some((hit, _)) = finder.find_hit(state, id)?
                     && !(unanswered_only && hit.answered_at.is_some())
+                    && (!overdue || is_overdue(&hit, state.now_ms))
                 {
                     room.take(hit.encoded_len());
                     found.push(hit);

@@ -8,6 +8,7 @@ use alert_core::{
     pb::{self, statistics_service_server::StatisticsService},
     state::{Hits, View, read_hit, scan_hits},
 };
+use prost_types::Timestamp;
 use tonic::{Request, Response, Status};
 
 use crate::{
@@ -62,12 +63,17 @@ fn span(request: &pb::StatisticsRequest) -> ApiResult<Option<Range<u64>>> {
     if request.from.is_none() && request.until.is_none() {
         return Ok(None);
     }
-    let from = time_ms("from", &request.from)?.unwrap_or(0);
-    let until = time_ms("until", &request.until)?.unwrap_or(u64::MAX);
+    time_range(&request.from, &request.until).map(Some)
+}
+
+/// The fields `from` and `until` of a request, in milliseconds since 1970.
+pub(super) fn time_range(from: &Option<Timestamp>, until: &Option<Timestamp>) -> ApiResult<Range<u64>> {
+    let from = time_ms("from", from)?.unwrap_or(0);
+    let until = time_ms("until", until)?.unwrap_or(u64::MAX);
     if until <= from {
         return Err(ApiError::field("until", "INCONSISTENT", "must be later than 'from'"));
     }
-    Ok(Some(from..until))
+    Ok(from..until)
 }
 
 /// Where a count goes on: with the first alert or hit, or after this one.
@@ -186,7 +192,7 @@ impl Counter {
     /// Whoever may not know of an alert does not count it. The policy role sees no alert and counts the open ones.
     fn may_count(&self, label: &Label) -> bool {
         match self.reading.viewer.caller().role {
-            Role::Policy => label.partition == Partition::Open,
+            Role::Policy => label.partition == Partition::Open && !self.reading.viewer.is_withheld(label),
             _ => self.reading.viewer.sight(label) != Sight::Hidden,
         }
     }

@@ -2,6 +2,7 @@
 //! consensus.
 
 mod admission;
+mod agreements;
 mod attachments;
 mod catching_up;
 mod cluster;

@@ -42,6 +42,8 @@ const NEVER_SET: &[(&str, &str)] = &[
     ("Alert.data_key_id", "reserved for erasure by destroying a key"),
     ("Tombstone.erased", "an erased record leaves no tombstone; reserved"),
     ("Agreement.purge_proof", "comes with the end of the agreement, which is the end of this story"),
+    ("Agreement.ended_at", "comes with the end of the agreement"),
+    ("Agreement.purged_copies", "comes after the end of the agreement"),
 ];
 
 /// The attachment that the records name.
@@ -255,6 +257,7 @@ fn agreement(filler: &mut Filler) -> pb::Agreement {
     let mut agreement: pb::Agreement = filler.fill("Agreement");
     // Given by the store.
     (agreement.state, agreement.version, agreement.purge_proof) = (0, 0, None);
+    (agreement.ended_at, agreement.purged_copies) = (None, Vec::new());
     agreement
 }
 
@@ -540,7 +543,8 @@ fn complete(filler: &Filler, found: &[(String, Vec<u8>)]) {
     for name in ["Alert", "Link", "Hit", "Agreement", "Rules"] {
         fields_of(&filler.descriptor(name), &mut all);
     }
-    all.retain(|field| !NEVER_SET.iter().any(|(known, _)| known == field) && !field.starts_with("PurgeProof."));
+    let is_of_purge = |field: &str| field.starts_with("PurgeProof.") || field.starts_with("PurgedCopy.");
+    all.retain(|field| !NEVER_SET.iter().any(|(known, _)| known == field) && !is_of_purge(field));
     let missing: Vec<_> = all.difference(&set).collect();
     assert!(missing.is_empty(), "not set anywhere: {missing:?}");
 }

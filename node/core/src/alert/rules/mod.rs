@@ -13,7 +13,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 pub use codes::{Category, CodeList, CodeStatus, Entry, attributes, lists};
 
-use super::{EVERYWHERE, Partition, SourceRecord};
+use super::{EVERYWHERE, Partition, ReceivedSource, SourceRecord};
 use crate::{limits, pb};
 
 /// Least urgent; also that of an unknown category.
@@ -40,6 +40,7 @@ pub struct RuleSet {
     versions: RuleSetVersions,
     lists: BTreeMap<String, CodeList>,
     sight_hash: [u8; 32],
+    received: Vec<ReceivedSource>,
     categories: BTreeMap<String, Category>,
     feed_days: u32,
     retention: Scoped<pb::RetentionRule>,
@@ -92,6 +93,17 @@ impl RuleSet {
     /// the actions' substitutes and the authorities that alone see a handling.
     pub fn sight_hash(&self) -> &[u8; 32] {
         &self.sight_hash
+    }
+
+    /// The same rules, with the sources that agreements govern.
+    pub fn with_received(mut self, received: Vec<ReceivedSource>) -> Self {
+        self.received = received;
+        self
+    }
+
+    /// The sources that agreements govern.
+    pub fn received(&self) -> &[ReceivedSource] {
+        &self.received
     }
 
     /// Whether a list holds a value.

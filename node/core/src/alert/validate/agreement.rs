@@ -5,7 +5,7 @@ use super::checker::{
     Need::{Optional, Required},
 };
 use crate::{
-    alert::{RuleSet, UNITED_KINGDOM, fault, rules::codes::lists},
+    alert::{RuleSet, UNITED_KINGDOM, fault, received_systems, rules::codes::lists},
     limits::LIST_ITEMS_MAX,
     pb,
 };
@@ -14,6 +14,7 @@ use alert_base::fields::{CANDIDATE_FIELDS, RECORD_FIELDS};
 const ATTACHMENT_KIND_PREFIX: &str = "attachments.";
 /// Searches per second that no partner reaches: one more digit than the largest member of the Schengen system makes.
 const PER_SECOND_MAX: u32 = 100_000;
+const PURGE_WITHIN_MAX_S: i64 = 3650 * 24 * 60 * 60;
 
 /// All faults of an agreement. Its version is the store's.
 pub fn validate_agreement(agreement: &pb::Agreement, rules: &RuleSet) -> Vec<pb::Fault> {
@@ -22,6 +23,7 @@ pub fn validate_agreement(agreement: &pb::Agreement, rules: &RuleSet) -> Vec<pb:
     check_all.token("id", &agreement.id, Required);
     partner(check_all, agreement);
     scope(check_all, agreement);
+    received(check_all, agreement);
     fields(check_all, agreement);
     check_all.text("legal_regime", &agreement.legal_regime, Required);
     check_all.text("transfer_basis", &agreement.transfer_basis, Required);
@@ -76,6 +78,22 @@ fn scope(check: &mut Checker, agreement: &pb::Agreement) {
             check.warn_at("covert", fault::INCONSISTENT, "is set, but no covert category is listed");
         }
         _ => {}
+    }
+}
+
+/// The sources that it governs. `apply` checks what depends on the state.
+fn received(check: &mut Checker, agreement: &pb::Agreement) {
+    let systems = received_systems(agreement);
+    check.each("received.sources", systems, LIST_ITEMS_MAX, |check, system| {
+        check.token("", system, Required);
+        if system.split('-').next().is_some_and(|first| first.eq_ignore_ascii_case("UK")) {
+            check.fault(fault::INCONSISTENT, "is a source of the United Kingdom, so it cannot be received");
+        } else if systems.iter().filter(|other| other.eq_ignore_ascii_case(system)).count() > 1 {
+            check.fault(fault::INCONSISTENT, "is listed twice");
+        }
+    });
+    if agreement.purge_within.is_some_and(|within| !(1..=PURGE_WITHIN_MAX_S).contains(&within.seconds)) {
+        check.fault_at("purge_within", fault::OUT_OF_RANGE, "must be between one second and 3650 days");
     }
 }
 

@@ -1,9 +1,14 @@
 //! Hits: the reported outcome of a match, and the messages about it.
 
+use std::collections::BTreeSet;
+
 use prost::Message;
 
 use crate::{
-    alert::{AlertId, Label, UNITED_KINGDOM, Viewer, is_urgent, party, time::from_ms},
+    alert::{
+        AlertId, Label, RuleSet, StoredAlert, UNITED_KINGDOM, Viewer, is_urgent, party,
+        time::{field_ms, from_ms},
+    },
     limits, pb,
     state::{
         Cursor, View, ViewError,
@@ -12,6 +17,7 @@ use crate::{
         context::{Applied, Context, check_length, invalid, undecodable},
         family::{self, Family},
         feed::Change,
+        read_label,
         view::{read_ids, scan_prefix},
         writer::Writer,
     },
@@ -150,6 +156,37 @@ pub fn read_hit(view: &dyn View, id: AlertId) -> Result<Option<pb::Hit>, ViewErr
     bytes
         .map(|bytes| pb::Hit::decode(bytes.as_slice()).map_err(|error| ViewError(format!("hit {id}: {error}"))))
         .transpose()
+}
+
+/// True if the owner has not answered the hit and its deadline has passed.
+pub fn is_overdue(hit: &pb::Hit, now_ms: u64) -> bool {
+    hit.answered_at.is_none() && field_ms(&hit.answer_due_at).is_some_and(|due_ms| due_ms <= now_ms)
+}
+
+/// The overdue hits of all owners. Hits on withheld alerts do not count, because nobody can answer them.
+pub fn count_overdue_hits(view: &dyn View, rules: &RuleSet, now_ms: u64) -> Result<u64, ViewError> {
+    // A hit is listed with its owner and with its reporter.
+    let mut unanswered = BTreeSet::new();
+    scan_prefix(view, Family::Hits, b"u", |key, _| {
+        unanswered.extend(key.last_chunk().copied().map(AlertId::from_bytes));
+        Ok(true)
+    })?;
+    let hidden: Vec<_> = rules.received().iter().filter(|source| source.is_hidden()).collect();
+    let mut count = 0;
+    for id in unanswered {
+        let Some(hit) = read_hit(view, id)?.filter(|hit| is_overdue(hit, now_ms)) else { continue };
+        if !hidden.is_empty()
+            && let Ok(alert) = hit.alert_id.parse::<AlertId>()
+            && let Some(bytes) = view.get(Family::Alerts, alert.as_bytes())?
+        {
+            let label = read_label(view, StoredAlert::decode_header(&bytes)?.label)?;
+            if hidden.iter().any(|source| source.governs(&label.source, &label.owner_party)) {
+                continue;
+            }
+        }
+        count += 1;
+    }
+    Ok(count)
 }
 
 /// Which hits to go through.

@@ -6,6 +6,8 @@ pub(super) mod attachments;
 pub(super) mod hits;
 pub(super) mod links;
 pub(super) mod policy;
+pub(super) mod purge;
+pub(super) mod received;
 pub(super) mod remove;
 pub(super) mod sources;
 pub(super) mod subject;

@@ -2,16 +2,22 @@
 
 use prost::Message;
 
+use super::{purge, received};
 use crate::{
-    alert::{AlertId, RuleSet, time::field_ms},
+    alert::{
+        AlertId, Role, RuleSet, received_systems,
+        time::{field_ms, from_ms},
+    },
+    limits::PURGE_WITHIN_DEFAULT_S,
     pb,
     state::{
-        Meta, View, ViewError,
+        AGREEMENT_DUTIES_LEVEL, Meta, View, ViewError,
         command::{Outcome, Rejection},
-        context::{Applied, Context, undecodable},
+        context::{Applied, Context, invalid, undecodable},
         family::{self, Family, sys},
         feed::Change,
         indexing::IndexBuild,
+        read_command_level,
         rules::rule_kind,
         scan_prefix,
     },
@@ -36,15 +42,62 @@ pub(crate) fn put_agreement(step: &mut Context<'_, '_>, agreement: &[u8], expect
     step.check_rules()?;
     let current = read_agreement(step.writer.view(), &agreement.id)?;
     check_version(current.as_ref().map_or(0, |current| current.version), expected_version)?;
-    match current {
+    match &current {
         Some(current) if current.state() == pb::AgreementState::Ended => {
             return Err(AGREEMENT_ENDED.into());
         }
         // Its state changes by suspend, resume and end alone.
-        Some(current) => (agreement.state, agreement.purge_proof) = (current.state, current.purge_proof),
+        Some(current) => (agreement.state, agreement.purge_proof) = (current.state, current.purge_proof.clone()),
         None => (agreement.state, agreement.purge_proof) = (pb::AgreementState::Active as i32, None),
     }
+    (agreement.ended_at, agreement.purged_copies) = (None, Vec::new());
+    if has_duties(step)? {
+        complete_terms(&mut agreement, current.as_ref(), step.now_ms())?;
+        received::check_claims(step, &agreement, current.as_ref())?;
+    } else {
+        // An older release drops these fields when it decodes the command.
+        (agreement.received, agreement.purge_within) = (None, None);
+    }
     store_agreement(step, agreement, expected_version)
+}
+
+fn has_duties(step: &Context<'_, '_>) -> Result<bool, ViewError> {
+    Ok(read_command_level(step.writer.view())? >= AGREEMENT_DUTIES_LEVEL)
+}
+
+/// Fills in the terms that a write leaves out. A client of an older release does not know them, and must not clear them.
+fn complete_terms(agreement: &mut pb::Agreement, current: Option<&pb::Agreement>, now_ms: u64) -> Applied<()> {
+    if agreement.received.is_none() {
+        agreement.received = current.and_then(|current| current.received.clone());
+    }
+    if field_ms(&agreement.valid_until).is_none_or(|until_ms| until_ms > now_ms) {
+        let default = prost_types::Duration { seconds: PURGE_WITHIN_DEFAULT_S, nanos: 0 };
+        agreement.purge_within.get_or_insert(current.and_then(|current| current.purge_within).unwrap_or(default));
+    } else if agreement.purge_within.is_some() || !received_systems(agreement).is_empty() {
+        // A mistyped date must not erase anything.
+        return Err(invalid("agreement.valid_until", "is in the past; give a later time, or end the agreement"));
+    }
+    Ok(())
+}
+
+/// When an agreement ends by itself. One without `purge_within` only falls out of force, and can be renewed.
+fn lapses_ms(agreement: &pb::Agreement) -> Option<u64> {
+    let ends = agreement.state() != pb::AgreementState::Ended && agreement.purge_within.is_some();
+    field_ms(&agreement.valid_until).filter(|_| ends)
+}
+
+/// Ends the agreements whose validity has run out. Returns true if there were any.
+pub(crate) fn end_lapsed(step: &mut Context<'_, '_>) -> Applied<bool> {
+    let mut has_ended = false;
+    for mut agreement in read_agreements(step.writer.view())? {
+        if lapses_ms(&agreement).is_some_and(|at_ms| at_ms <= step.now_ms()) {
+            (agreement.state, agreement.ended_at) = (pb::AgreementState::Ended as i32, agreement.valid_until);
+            let version = agreement.version;
+            store_agreement(step, agreement, version)?;
+            has_ended = true;
+        }
+    }
+    Ok(has_ended)
 }
 
 fn store_agreement(step: &mut Context<'_, '_>, mut agreement: pb::Agreement, version: u64) -> Applied {
@@ -54,6 +107,7 @@ fn store_agreement(step: &mut Context<'_, '_>, mut agreement: pb::Agreement, ver
     meta.agreements_revision = meta.revision;
     step.writer.tell(Change::Agreement { id: agreement.id.clone() });
     step.writer.set(Family::Agreements, family::agreement(&agreement.id), Some(agreement.encode_to_vec()))?;
+    received::refresh(step.writer)?;
     let outcome = if version == 0 { Outcome::Created } else { Outcome::Changed };
     Ok(step.done(NO_ID, version + 1, agreement.state, outcome))
 }
@@ -71,9 +125,17 @@ pub(crate) fn set_agreement_state(
     if agreement.state() == pb::AgreementState::Ended && state != pb::AgreementState::Ended as i32 {
         return Err(AGREEMENT_ENDED.into());
     }
+    let has_duties = has_duties(step)?;
+    if has_duties && state == pb::AgreementState::Ended as i32 && agreement.state != state {
+        agreement.ended_at = Some(from_ms(step.now_ms()));
+    }
     agreement.state = state;
     if let Some(proof) = purge_proof {
-        agreement.purge_proof = Some(pb::PurgeProof::decode(proof).map_err(undecodable)?);
+        let proof = pb::PurgeProof::decode(proof).map_err(undecodable)?;
+        match step.caller.filter(|caller| has_duties && caller.role == Role::Partner) {
+            Some(partner) => purge::add_proof(step.writer.view(), &mut agreement, partner, proof, step.now_ms())?,
+            None => agreement.purge_proof = Some(proof),
+        }
     }
     let version = agreement.version;
     store_agreement(step, agreement, version)
@@ -158,11 +220,15 @@ pub fn read_agreements(view: &dyn View) -> Result<Vec<pb::Agreement>, ViewError>
     Ok(agreements)
 }
 
-/// When the next agreement begins.
+/// When the next agreement begins or lapses; 0 while received sources have work pending.
 pub(crate) fn next_agreement_ms(view: &dyn View) -> Result<Option<u64>, ViewError> {
     let now_ms = Meta::read(view)?.time_ms;
-    let begin = read_agreements(view)?.into_iter().filter_map(|agreement| field_ms(&agreement.valid_from));
-    Ok(begin.filter(|begins_ms| *begins_ms > now_ms).min())
+    let agreements = read_agreements(view)?;
+    if received::has_work(view, &agreements, now_ms)? {
+        return Ok(Some(0));
+    }
+    let begin = agreements.iter().filter_map(|agreement| field_ms(&agreement.valid_from));
+    Ok(begin.filter(|begins_ms| *begins_ms > now_ms).chain(agreements.iter().filter_map(lapses_ms)).min())
 }
 
 fn decode_agreement(bytes: &[u8]) -> Result<pb::Agreement, ViewError> {

@@ -88,6 +88,7 @@ impl Context<'_, '_> {
     pub fn import(&mut self, id: AlertId, content: Vec<u8>, line_hash: u64) -> Applied {
         let alert = pb::Alert::decode(content.as_slice()).map_err(undecodable)?;
         self.check_owner_named(&alert)?;
+        self.check_source_open(&alert)?;
         let key = source_key(&alert);
         let done = self.import_line(id, content, alert, line_hash)?;
         if let Some(key) = key.filter(|_| line_hash != 0 && done.outcome != Outcome::Unchanged)
@@ -171,6 +172,7 @@ impl Context<'_, '_> {
         as_draft: bool,
         source: Option<SourceEntry>,
     ) -> Applied {
+        self.check_received(None, &alert)?;
         let planned = alert.core.as_ref().and_then(|core| field_ms(&core.valid_from));
         let starts_ms = planned.map_or(self.now_ms(), |start| start.max(self.now_ms()));
         let mut restrictions = alert.lifecycle.take().unwrap_or_default().restrictions;
@@ -333,6 +335,7 @@ impl Context<'_, '_> {
 
     /// Makes an alert known by the source of its new content `after`, which no other one may have.
     pub fn move_source(&mut self, id: AlertId, before: &pb::Alert, after: &pb::Alert) -> Applied<()> {
+        self.check_received(Some(before), after)?;
         if source_key(after) != source_key(before) {
             // One that has ended has it too: its next line would be taken for news of this one.
             if self.source_entry(after)?.is_some_and(|entry| entry.live || entry.id != id) {
@@ -341,6 +344,16 @@ impl Context<'_, '_> {
             self.put_source(id, before, false)?;
         }
         self.put_source(id, after, true)
+    }
+
+    /// Forgets that the alert `id` had the reference of `alert`, so that the source can deliver it again.
+    pub fn forget_source(&mut self, id: AlertId, alert: &pb::Alert) -> Applied<()> {
+        if let Some(key) = source_key(alert)
+            && self.read_entry(&key)?.is_some_and(|entry| entry.id == id)
+        {
+            self.writer.set(Family::Sources, key, None)?;
+        }
+        Ok(())
     }
 
     pub fn put_source(&mut self, id: AlertId, alert: &pb::Alert, live: bool) -> Applied<()> {

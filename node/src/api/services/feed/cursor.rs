@@ -38,6 +38,7 @@ impl Scope {
             part(agreement.id.as_bytes());
             part(&agreement.version.to_le_bytes());
         }
+        viewer.hidden_sources().iter().for_each(|source| part(source.system.as_bytes()));
         part(reading.rules.sight_hash());
         part(&filter.map(pb::AlertFilter::encode_to_vec).unwrap_or_default());
         Self(*hasher.finalize().as_bytes().first_chunk().expect("a BLAKE3 hash is longer than 8 bytes"))

@@ -261,8 +261,8 @@ const COMPACTED: &str = "COMPACTED";
 fn restart(code: &str) -> pb::FeedRestart {
     let how = match code {
         RESYNC => {
-            "the agreement, filter, caller's role or location, or code lists changed: export again, then watch \
-             from the export's feed cursor"
+            "the agreement, filter, caller's role or location, code lists or received sources changed: export again, \
+             then watch from the export's feed cursor"
         }
         _ => "the changes after this cursor are no longer kept: export again, then watch from the export's feed cursor",
     };

@@ -1,0 +1,48 @@
+//! Metrics for missed deadlines: answers to hits, sharing timescales and proofs of purge.
+
+use std::time::Duration;
+
+use alert_core::state::{ViewError, count_late_copies, count_overdue_hits, purge_order, read_agreements, read_rules};
+use metrics::gauge;
+use tokio::time::{Instant, sleep};
+
+use crate::{
+    backend::{Level, ReadHandle, Store},
+    ops::metric,
+    raft::RaftNode,
+    seam::{Host, Lane, run},
+};
+
+const INTERVAL: Duration = Duration::from_secs(5);
+/// The pause after a pass is at least this many times as long as the pass, so a large backlog costs little CPU time.
+const PAUSE_FACTOR: u32 = 50;
+const PAUSE_MAX: Duration = Duration::from_secs(300);
+
+/// Keeps the metrics up to date.
+pub async fn watch_deadlines(node: RaftNode, host: Host) {
+    loop {
+        let mut took = Duration::ZERO;
+        if let Ok(handle) = node.read(Level::Local, Instant::now() + INTERVAL).await {
+            let (started, now_ms) = (Instant::now(), handle.meta.time_ms.max(host.clock.wall_ms()));
+            if let Err(error) = run(&*host.blocking, Lane::Read, move || measure(&handle, now_ms)).await {
+                tracing::warn!(%error, "failed to count missed deadlines");
+            }
+            took = started.elapsed();
+        }
+        sleep((took * PAUSE_FACTOR).clamp(INTERVAL, PAUSE_MAX)).await;
+    }
+}
+
+fn measure(handle: &ReadHandle, now_ms: u64) -> Result<(), ViewError> {
+    let view = &*handle.view;
+    let Some(rules) = read_rules(view)? else { return Ok(()) };
+    // No label, so that the count reveals neither the owner nor the category of a covert alert.
+    gauge!(metric::HITS_OVERDUE).set(count_overdue_hits(view, &rules, now_ms)? as f64);
+    for agreement in read_agreements(view)? {
+        let labels = [("agreement", agreement.id.clone())];
+        gauge!(metric::COPIES_LATE, &labels).set(count_late_copies(view, &rules, &agreement, now_ms)? as f64);
+        let is_overdue = purge_order(&agreement, now_ms).is_some_and(|order| order.is_overdue);
+        gauge!(metric::PURGE_OVERDUE, &labels).set(f64::from(u8::from(is_overdue)));
+    }
+    Ok(())
+}
