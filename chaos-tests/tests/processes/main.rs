@@ -4,6 +4,7 @@
 //! The tests form one binary, so that it is linked once, with one module per guarantee. They start programs from the
 //! same build, so run `cargo build --workspace --bins --examples` first. `KEEP=1` keeps a cluster's files.
 
+mod agreements;
 mod audit;
 mod audit_coverage;
 mod backup;

@@ -15,7 +15,9 @@ Exit codes:
   3  not found
   4  unavailable, or the deadline passed: nothing was changed, try again
   5  partial success: rejected lines, not fully searched, or an unreachable or unhealthy node
-  6  outcome unknown: the write may have been applied, check before you retry";
+  6  outcome unknown: the write may have been applied, check before you retry
+  7  watch, copy: the agreement is not in force
+  8  copy: the agreement has ended, and the copy is purged";
 
 /// Command-line client of the alert store: alerts, searches, hits, agreements, rules, audit and cluster administration.
 #[derive(Parser)]
@@ -114,6 +116,10 @@ pub enum Command {
     Sources(command::sources::Sources),
     /// Export the alerts visible to you, one JSON alert per line.
     Export(command::export::Export),
+    /// Print changes to the alerts visible to you as they happen.
+    Watch(command::watch::Watch),
+    /// Keep a copy of the alerts visible to you in an SQLite database.
+    Copy(command::copy::Copy),
     /// Search for a person, document, vehicle, object or any number.
     Search(command::search::Search),
     /// Check every traveller of a passenger or crew list.

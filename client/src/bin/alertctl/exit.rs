@@ -21,6 +21,10 @@ pub enum Exit {
     Partial = 5,
     /// The change may have taken effect.
     Unknown = 6,
+    /// `watch` and `copy`: the caller's agreement is not in force.
+    NotInForce = 7,
+    /// `copy`: the agreement has ended, the copy is purged, and the store has the proof.
+    Purged = 8,
 }
 
 impl From<Exit> for ExitCode {

@@ -93,6 +93,8 @@ async fn run(cli: Cli) -> Result<Exit, Failure> {
         Command::Screen(arguments) => command::screen::run(&app, arguments).await,
         Command::Console(arguments) => command::console::run(&app, arguments).await,
         Command::Export(arguments) => command::export::run(&app, arguments).await,
+        Command::Watch(arguments) => command::watch::run(&app, arguments).await,
+        Command::Copy(arguments) => command::copy::run(&app, arguments).await,
         Command::Search(arguments) => command::search::run(&app, arguments).await,
         Command::Get(arguments) => command::alert::get(&app, arguments).await,
         Command::List(arguments) => command::alert::list(&app, arguments).await,

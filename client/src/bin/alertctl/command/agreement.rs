@@ -1,16 +1,20 @@
 //! `alertctl agreement`.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
-use alert_client::{pb, present};
+use alert_client::{json, pb, present};
 use clap::{Args, Subcommand};
 
+use super::agreement_report::{self, Report};
 use crate::{
     App,
     exit::{Exit, Failure},
-    input,
+    input, limits,
     output::{facts, table},
 };
+
+/// The keys that `get -o json` adds to an agreement, and that `put` ignores.
+const STATUS_KEYS: [&str; 3] = ["acknowledgements", "purgeOrder", "isErasing"];
 
 /// Arguments of `agreement`.
 #[derive(Args)]
@@ -29,13 +33,15 @@ enum Verb {
         #[arg(long)]
         expected_version: Option<u64>,
     },
-    /// Show one agreement.
+    /// Show one agreement, and how promptly each of the partner's copies acknowledges changes.
     Get {
         /// The agreement's id.
         id: String,
     },
     /// List all agreements.
     List,
+    /// Count the searches, disclosures, hits, late changes and actions under an agreement.
+    Report(Report),
     /// Suspend an agreement immediately.
     Suspend {
         /// The agreement's id.
@@ -49,19 +55,19 @@ enum Verb {
         /// The agreement's id.
         id: String,
     },
-    /// End an agreement permanently, with the partner's proof that its copies are purged.
+    /// End an agreement permanently: erase the alerts received under it, and order the partner to purge.
     End {
         /// The agreement's id.
         id: String,
-        /// The partner's purge statement.
-        #[arg(long)]
-        statement: String,
+        /// The partner's purge statement, if you have one. Run the command again when it arrives.
+        #[arg(long, requires = "stated_by")]
+        statement: Option<String>,
         /// The author of the statement.
-        #[arg(long)]
-        stated_by: String,
+        #[arg(long, requires = "statement")]
+        stated_by: Option<String>,
         /// Hash of the purged data, if available.
-        #[arg(long, default_value = "", hide_default_value = true)]
-        contents_hash: String,
+        #[arg(long, requires = "statement")]
+        contents_hash: Option<String>,
     },
 }
 
@@ -69,12 +75,20 @@ pub async fn run(app: &App, agreement: Agreement) -> Result<Exit, Failure> {
     let client = &app.client;
     let answer = match agreement.verb {
         Verb::List => return list(app).await,
+        Verb::Report(report) => return agreement_report::run(app, report).await,
         Verb::Put { file, expected_version } => {
-            let agreement: pb::Agreement = input::message(&file, "agreement")?;
+            let agreement = read(&file)?;
+            let receives = agreement.received.is_some();
             let expected_version = expected_version.unwrap_or(agreement.version);
             let request =
                 pb::PutAgreementRequest { agreement: Some(agreement), expected_version, ..Default::default() };
-            client.put_agreement(request).await?
+            let answer = client.put_agreement(request).await?;
+            if receives && answer.agreement.as_ref().is_some_and(|stored| stored.received.is_none()) {
+                let message = "a node of an older release stored the agreement without its received sources; upgrade \
+                               every node, then put it again";
+                return Err(Failure { exit: Exit::Partial, message: message.into() });
+            }
+            answer
         }
         Verb::Get { id } => {
             client.agreement(pb::GetAgreementRequest { agreement_id: id, ..Default::default() }).await?
@@ -87,18 +101,130 @@ pub async fn run(app: &App, agreement: Agreement) -> Result<Exit, Failure> {
             client.resume_agreement(pb::ResumeAgreementRequest { agreement_id: id, ..Default::default() }).await?
         }
         Verb::End { id, statement, stated_by, contents_hash } => {
-            app.confirm(&format!("This ends agreement {id} permanently: the partner loses all access under it."))?;
-            let purge_proof = Some(pb::PurgeProof { statement, stated_by, stated_at: None, contents_hash });
+            let current = client.agreement(pb::GetAgreementRequest { agreement_id: id.clone(), ..Default::default() });
+            app.confirm(&consequences(&current.await?.agreement.unwrap_or_default()))?;
+            let purge_proof = statement.zip(stated_by).map(|(statement, stated_by)| {
+                let contents_hash = contents_hash.unwrap_or_default();
+                pb::PurgeProof { statement, stated_by, stated_at: None, contents_hash }
+            });
             let request = pb::EndAgreementRequest { agreement_id: id, purge_proof, ..Default::default() };
             client.end_agreement(request).await?
         }
     };
-    if app.output.is_json() {
-        app.output.message(&answer.agreement.unwrap_or_default(), |_| String::new())?;
-    } else {
-        app.output.text(&one(&answer.agreement.unwrap_or_default()))?;
-    }
+    app.output.value(&to_json(&answer), || one(&answer))?;
     Ok(Exit::Ok)
+}
+
+/// Reads an agreement, which may be the output of `get -o json`.
+fn read(file: &Path) -> Result<pb::Agreement, Failure> {
+    let mut limit = limits::RECORD;
+    let mut text = input::text(file, limit.bytes_max)?;
+    // Any other file is parsed as it was written, so that errors name the right line.
+    if STATUS_KEYS.iter().any(|key| text.contains(&format!("\"{key}\"")))
+        && let Ok(serde_json::Value::Object(mut object)) = serde_json::from_str(&text)
+    {
+        object.retain(|key, _| !STATUS_KEYS.contains(&key.as_str()));
+        text = format!("{:#}", serde_json::Value::Object(object));
+    }
+    json::from_str_within(&text, &mut limit.entries_max)
+        .map_err(|error| Failure::usage(format!("{}: invalid agreement: {error}", file.display())))
+}
+
+/// The agreement, with those of [`STATUS_KEYS`] that have a value.
+fn to_json(answer: &pb::AgreementResponse) -> serde_json::Value {
+    let (response, mut value) = (json::to_value(answer), json::to_value(&answer.agreement.clone().unwrap_or_default()));
+    for key in STATUS_KEYS {
+        if let Some(status) = response.get(key) {
+            value[key] = status.clone();
+        }
+    }
+    value
+}
+
+fn consequences(agreement: &pb::Agreement) -> String {
+    let id = &agreement.id;
+    if agreement.state() == pb::AgreementState::Ended {
+        return format!("Agreement {id} has already ended. A statement that you give becomes its proof of purge.");
+    }
+    let erased = match received(agreement).as_str() {
+        "" => String::new(),
+        sources => format!(" Every foreign-owned alert of {sources} will be ERASED."),
+    };
+    format!("This ends agreement {id} permanently: the partner loses all access, and must purge its copies.{erased}")
+}
+
+fn received(agreement: &pb::Agreement) -> String {
+    agreement.received.as_ref().map(|received| received.sources.join(", ")).unwrap_or_default()
+}
+
+fn moment(time: &Option<prost_types::Timestamp>) -> String {
+    time.as_ref().map(present::time).unwrap_or_default()
+}
+
+/// For example "30d", "1h 30m" or "250ms".
+fn length(duration: &Option<prost_types::Duration>) -> String {
+    let Some(duration) = duration else { return String::new() };
+    let (seconds, ms) = (duration.seconds, i64::from(duration.nanos / 1_000_000));
+    let parts = [
+        (seconds / 86_400, "d"),
+        (seconds / 3600 % 24, "h"),
+        (seconds / 60 % 60, "m"),
+        (seconds % 60, "s"),
+        (ms, "ms"),
+    ];
+    let parts: Vec<_> =
+        parts.iter().filter(|(count, _)| *count != 0).map(|(count, unit)| format!("{count}{unit}")).collect();
+    if parts.is_empty() { "0s".to_owned() } else { parts.join(" ") }
+}
+
+fn one(answer: &pb::AgreementResponse) -> String {
+    let agreement = answer.agreement.clone().unwrap_or_default();
+    let mut parts = vec![terms(&agreement), end(answer, &agreement)];
+    if !answer.acknowledgements.is_empty() {
+        let rows = answer.acknowledgements.iter().map(|copy| {
+            [
+                format!("{}/{}", copy.authority, copy.system),
+                moment(&copy.acknowledged_at),
+                length(&copy.slowest),
+                length(&copy.oldest_waiting),
+                copy.within_timescale.map_or("", |is_within| if is_within { "yes" } else { "NO" }).to_owned(),
+            ]
+        });
+        parts.push(table(["COPY", "LAST ACKNOWLEDGED", "SLOWEST", "OLDEST WAITING", "WITHIN TIMESCALE"], rows));
+    }
+    parts.retain(|part| !part.is_empty());
+    parts.join("\n\n")
+}
+
+/// The state of the erasure and of the purge; empty unless the agreement has ended.
+fn end(answer: &pb::AgreementResponse, agreement: &pb::Agreement) -> String {
+    let Some(order) = &answer.purge_order else { return String::new() };
+    let stated =
+        |proof: &pb::PurgeProof| format!("{} by {}: {}", moment(&proof.stated_at), proof.stated_by, proof.statement);
+    let proof = match &agreement.purge_proof {
+        Some(proof) => stated(proof),
+        None if order.is_overdue => "OVERDUE".to_owned(),
+        None => "awaited".to_owned(),
+    };
+    let erasure = match (received(agreement).is_empty(), answer.is_erasing) {
+        (true, _) => "",
+        (false, true) => "in progress",
+        (false, false) => "complete",
+    };
+    let copies = agreement.purged_copies.iter().map(|copy| {
+        let proof = copy.proof.clone().unwrap_or_default();
+        (
+            "purged copy",
+            format!("{}/{} at {} {}", copy.authority, copy.system, moment(&proof.stated_at), proof.contents_hash),
+        )
+    });
+    let rows = [
+        ("ended", moment(&agreement.ended_at)),
+        ("erasure", erasure.to_owned()),
+        ("proof due", moment(&order.proof_due_at)),
+        ("proof of purge", proof),
+    ];
+    facts(rows.into_iter().chain(copies))
 }
 
 async fn list(app: &App) -> Result<Exit, Failure> {
@@ -111,7 +237,7 @@ async fn list(app: &App) -> Result<Exit, Failure> {
                 state(agreement),
                 agreement.partner.clone().unwrap_or_default().code,
                 values(&agreement.categories),
-                agreement.valid_until.as_ref().map(present::time).unwrap_or_default(),
+                moment(&agreement.valid_until),
             ]
         });
         table(["ID", "VERSION", "STATE", "PARTNER", "CATEGORIES", "VALID UNTIL"], rows)
@@ -127,7 +253,7 @@ fn values(codes: &[pb::Code]) -> String {
     codes.iter().map(|code| code.value.as_str()).collect::<Vec<_>>().join(", ")
 }
 
-fn one(agreement: &pb::Agreement) -> String {
+fn terms(agreement: &pb::Agreement) -> String {
     let quota = agreement.quota.unwrap_or_default();
     let limit = |value: u64| if value == 0 { "no limit".to_owned() } else { value.to_string() };
     let parties = |parties: &[pb::Party]| parties.iter().map(present::country).collect::<Vec<_>>().join(", ");
@@ -150,7 +276,11 @@ fn one(agreement: &pb::Agreement) -> String {
         ("transfer basis", agreement.transfer_basis.clone()),
         ("quota/second", limit(quota.per_second.into())),
         ("quota/day", limit(quota.per_day)),
-        ("valid from", agreement.valid_from.as_ref().map(present::time).unwrap_or_default()),
-        ("valid until", agreement.valid_until.as_ref().map(present::time).unwrap_or_default()),
+        ("sharing timescale", length(&agreement.sharing_timescale)),
+        ("actions expected", values(&agreement.actions_expected)),
+        ("received sources", received(agreement)),
+        ("purge within", length(&agreement.purge_within)),
+        ("valid from", moment(&agreement.valid_from)),
+        ("valid until", moment(&agreement.valid_until)),
     ])
 }

@@ -44,6 +44,9 @@ enum Verb {
         /// Only unanswered hits.
         #[arg(long)]
         unanswered: bool,
+        /// Only unanswered hits whose deadline has passed.
+        #[arg(long)]
+        overdue: bool,
         /// Maximum number of hits.
         #[arg(long, default_value_t = 100)]
         limit: u32,
@@ -142,7 +145,7 @@ impl Report {
 pub async fn run(app: &App, hit: Hit) -> Result<Exit, Failure> {
     let client = &app.client;
     let answer = match hit.verb {
-        Verb::List { alert, unanswered, limit } => return list(app, alert, unanswered, limit).await,
+        Verb::List { alert, unanswered, overdue, limit } => return list(app, alert, unanswered, overdue, limit).await,
         Verb::Report(report) => {
             client.report_hit(pb::ReportHitRequest { hit: Some(report.into_hit()?), ..Default::default() }).await?
         }
@@ -197,13 +200,15 @@ fn one(hit: &pb::Hit) -> String {
     text
 }
 
-async fn list(app: &App, alert_id: String, unanswered_only: bool, limit: u32) -> Result<Exit, Failure> {
+async fn list(app: &App, alert_id: String, unanswered: bool, overdue: bool, limit: u32) -> Result<Exit, Failure> {
     let mut answer = pb::ListHitsResponse::default();
     while answer.hits.len() < limit as usize {
         let missing = limit - answer.hits.len() as u32;
         let request = pb::ListHitsRequest {
             alert_id: alert_id.clone(),
-            unanswered_only,
+            // An older node ignores `overdue`, and then lists at least no answered hit.
+            unanswered_only: unanswered || overdue,
+            overdue,
             page_size: missing.min(PAGE_HITS),
             page_token: answer.next_page_token,
             ..Default::default()

@@ -1,6 +1,7 @@
 //! The commands, one file per group.
 
 pub mod agreement;
+mod agreement_report;
 pub mod alert;
 pub mod attachment;
 pub mod audit;
@@ -9,6 +10,7 @@ pub mod certify;
 pub mod change;
 pub mod cluster;
 pub mod console;
+pub mod copy;
 pub mod diag;
 pub mod export;
 pub mod hit;
@@ -23,3 +25,4 @@ pub mod search;
 pub mod sources;
 pub mod statistics;
 pub mod sync;
+pub mod watch;

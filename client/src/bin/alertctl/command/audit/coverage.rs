@@ -26,6 +26,11 @@ pub struct Coverage {
 }
 
 impl Coverage {
+    /// For a time range of the running nodes alone.
+    pub fn between(from: &Option<Timestamp>, until: &Option<Timestamp>) -> Self {
+        Self { from_ms: field_ms(from).unwrap_or(0), until_ms: field_ms(until).unwrap_or(u64::MAX), ..Self::default() }
+    }
+
     /// Reads the archives of `scope`. Returns those of their records that are in its time range and match `wanted`.
     pub(super) fn of_archives(
         scope: &Scope,

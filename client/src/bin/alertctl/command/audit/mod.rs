@@ -1,7 +1,7 @@
 //! `alertctl audit`: verifies, queries and retires audit logs.
 
 mod archive;
-mod coverage;
+pub(super) mod coverage;
 mod query;
 mod verify;
 
@@ -265,7 +265,7 @@ async fn retire(app: &App, before: prost_types::Timestamp) -> Result<Exit, Failu
 }
 
 /// Client ports of all nodes, or the one given with `--node`.
-async fn addresses(app: &App) -> Result<Vec<String>, Failure> {
+pub(super) async fn addresses(app: &App) -> Result<Vec<String>, Failure> {
     if let Some(address) = &app.client.defaults().only_node {
         return Ok(vec![address.clone()]);
     }
