@@ -150,13 +150,19 @@ async fn acknowledge(world: &World, caller: Caller, sequence: u64) {
 /// What each read path gives the gateway bureau of the French alert 1, and what the policy role counts.
 async fn traces(world: &World) -> [usize; 9] {
     let mut alerts = world.alerts(nca()).await;
-    let get = |number| pb::GetRequest { context: context(), alert_id: id(number).to_string(), ..Default::default() };
+    let get = |number| pb::GetRequest {
+        context: context(),
+        with_links: true,
+        alert_id: id(number).to_string(),
+        ..Default::default()
+    };
     let history = pb::HistoryRequest { context: context(), alert_id: id(1).to_string(), ..Default::default() };
     let list = pb::ListRequest { context: context(), ..Default::default() };
     let export = pb::ExportRequest { context: context(), ..Default::default() };
     let duplicates = pb::CheckDuplicatesRequest { context: context(), alert: Some(person(1, "arrest")), read: None };
     let duplicates = alerts.check_duplicates(duplicates).await.unwrap().into_inner().sources;
-    assert_eq!(duplicates.len() + duplicates[0].candidates.len(), 2, "either the duplicate or the notice");
+    let duplicate = duplicates[0].candidates.iter().filter(|found| found.alert_id == id(1).to_string()).count();
+    assert_eq!(duplicate + duplicates[1..].len(), 1, "either the duplicate or the notice");
     let count = async |caller| {
         let request = pb::StatisticsRequest { context: context(), ..Default::default() };
         let counts = StatisticsServiceClient::new(world.channel(caller).await).report(request).await.unwrap();
@@ -169,7 +175,7 @@ async fn traces(world: &World) -> [usize; 9] {
         alerts.history(history).await.iter().count(),
         alerts.list(list).await.unwrap().into_inner().records.len() - 1,
         alerts.export(export).await.unwrap().into_inner().message().await.unwrap().unwrap().records.len() - 1,
-        duplicates[0].candidates.len(),
+        duplicate,
         hits(world, false).await,
         count(nca()).await - 1,
         count(policy()).await - 1,
