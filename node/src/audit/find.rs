@@ -144,7 +144,8 @@ impl Finder {
         if self.is_for_counting() && record.sequence <= self.page.after {
             return true;
         }
-        if is_full && (self.is_for_counting() || are_apart(at_ms, self.last_ms)) || is_past && !self.selection.is_open() {
+        if is_full && (self.is_for_counting() || are_apart(at_ms, self.last_ms)) || is_past && !self.selection.is_open()
+        {
             self.is_done = true;
             return false;
         }

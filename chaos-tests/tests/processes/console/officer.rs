@@ -207,7 +207,7 @@ async fn results_are_unambiguous_and_limited_to_the_role() {
 
     let policy = Console::start(&desk, "policy");
     browser.open(&policy.url);
-    browser.shows(&[&agreement.id, "In force", "FR (France)"]);
+    browser.shows(&[&agreement.id, "In force", "FR (France)", "0 overdue or answered late"]);
     browser.inspect("agreements");
     browser.click("nav a[href=sources]");
     browser.shows(&["1 stale source", "Stale"]);

@@ -31,7 +31,12 @@ pub async fn agreements(console: &Console<'_>) -> Page {
                     Ok(details) => feed(&details.acknowledgements),
                     Err(error) => panel::failure("The partner's feed progress could not be fetched", error),
                 };
-                agreement(listed, feed)
+                let request = pb::AgreementReportRequest { agreement_id: listed.id.clone(), ..Default::default() };
+                let hits = match client.agreement_report(request).await {
+                    Ok(report) => late_hits(&report),
+                    Err(error) => panel::failure("The partner's hits could not be counted", error),
+                };
+                agreement(listed, html! { (hits) (feed) })
             });
             let cards: Vec<_> = cards.buffered(CALLS_IN_FLIGHT).collect().await;
             html! {
@@ -44,7 +49,7 @@ pub async fn agreements(console: &Console<'_>) -> Page {
     Page { title: "Agreements", section: "agreements", body }
 }
 
-fn agreement(agreement: &pb::Agreement, feed: Markup) -> Markup {
+fn agreement(agreement: &pb::Agreement, progress: Markup) -> Markup {
     let now_s = Timestamp::now().as_second();
     let (tone, state) = match agreement.state() {
         pb::AgreementState::Suspended => (Tone::Caution, "Suspended"),
@@ -81,9 +86,16 @@ fn agreement(agreement: &pb::Agreement, feed: Markup) -> Markup {
                 ("Valid until", time(&agreement.valid_until)),
                 ("Version", agreement.version.to_string()),
             ]))
-            (feed)
+            (progress)
         }
     }
+}
+
+/// The policy role may count hits, but not read them.
+fn late_hits(report: &pb::AgreementReport) -> Markup {
+    let tone = if report.hits_answered_late == 0 { Tone::Clear } else { Tone::Caution };
+    let late = format!("{} overdue or answered late", report.hits_answered_late);
+    html! { p { "Hits reported by the partner: " (report.hits) " " (tag(tone, &late)) } }
 }
 
 fn duration(duration: Option<prost_types::Duration>) -> String {
