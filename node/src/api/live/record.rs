@@ -36,9 +36,7 @@ impl Api {
     ) -> ApiResult<pb::GetResponse> {
         let reading = self.reading(call, options).await?;
         let relay = self.relay_to(call, &reading, "alert_id", alert)?;
-        let accept = |response| untrusted::record(response, relay.source, alert.id, &reading);
-        let record = relay.send(Lane::Single, pb::GetRequest::new(alert.id), accept).await?;
-        let record = record.map_err(|failure| error(relay, failure, "alert"))?;
+        let record = visible_record(relay, alert).await?;
         let info = record.info.clone().unwrap_or_default();
         let answer = self.disclose_remote(relay, options, "alert_id", alert, given(&info.id, info.version)).await?;
         Ok(pb::GetResponse { answer: Some(answer), record: Some(record), links: Vec::new() })
@@ -64,6 +62,10 @@ impl Api {
         };
         canonicalise(&mut hit, &reading.rules);
         ApiError::unless_valid(ErrorCode::RequestInvalid, "hit", validate_hit(&hit, &reading.rules, reading.now_ms))?;
+        // The source sees all our callers as one, so its response to a report would confirm a covert alert to anyone.
+        if !call.caller().role.sees_covert() {
+            visible_record(relay, alert).await?;
+        }
         let hit = Some(pb::Hit { alert_id: alert.id.into(), ..hit });
         self.change_remote_hit(relay, pb::ReportHitRequest { context: None, hit }, "alert").await
     }
@@ -183,6 +185,13 @@ impl Api {
             _ => Err(ApiError::not_found("hit")),
         }
     }
+}
+
+/// Fetches a record. One that the caller may not see is not found.
+async fn visible_record(relay: Relay<'_>, alert: RemoteId<'_>) -> ApiResult<pb::AlertRecord> {
+    let accept = |response| untrusted::record(response, relay.source, alert.id, relay.reading);
+    let record = relay.send(Lane::Single, pb::GetRequest::new(alert.id), accept).await?;
+    record.map_err(|failure| error(relay, failure, "alert"))
 }
 
 fn given(alert_id: &str, version: u64) -> pb::AuditDisclosure {

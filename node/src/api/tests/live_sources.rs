@@ -425,6 +425,14 @@ async fn a_record_of_a_source_has_no_local_effect_and_obeys_our_visibility() {
     assert!(get(Role::Search, &covert).await.is_ok());
     let missing = super::refusal(get(Role::SearchOpen, "0190b0a2-7c3d-7000-8000-000000000009").await);
     assert_eq!(super::refusal(get(Role::SearchOpen, &covert).await), missing);
+
+    let mut hits = HitServiceClient::new(world.channel(caller(Role::SearchOpen, "met")).await);
+    let report = |sequence, id: &str| pb::ReportHitRequest {
+        context: change(sequence),
+        hit: Some(hit(&format!("ABROAD:{id}"))),
+    };
+    assert_eq!(super::refusal(hits.report(report(1, &covert)).await), missing);
+    hits.report(report(2, &open)).await.unwrap();
 }
 
 #[tokio::test(start_paused = true)]
