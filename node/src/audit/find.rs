@@ -229,6 +229,14 @@ mod tests {
     use super::{super::tests::everything, *};
 
     #[test]
+    fn a_remote_alert_is_found_by_its_source_name_in_any_case() {
+        let given = pb::AuditDisclosure { alert_id: "ABROAD:R1".into(), version: 1, what: "candidate".into() };
+        let record = pb::AuditRecord { disclosed: vec![given], ..Default::default() };
+        let is_found = |id: &str| answers(&AuditQuestion::WhoSawRemote { alert_id: id.into() }, &record);
+        assert_eq!(["ABROAD:R1", "abroad:R1", "ABROAD:r1", "OTHER:R1"].map(is_found), [true, true, false, false]);
+    }
+
+    #[test]
     fn a_file_is_left_out_only_where_it_is_certain_that_it_holds_nothing_of_the_page() {
         const HOUR_MS: u64 = 60 * 60 * 1000;
         let read = |begun: [u64; 6], from: u64, until: u64, first: usize| {

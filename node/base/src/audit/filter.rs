@@ -4,7 +4,12 @@ use crate::{party, pb};
 
 /// True if the record gave out the alert with this id (hyphenated, lower case).
 pub fn discloses(record: &pb::AuditRecord, alert_id: &str) -> bool {
-    record.disclosed.iter().any(|disclosure| disclosure.alert_id == alert_id)
+    // In "SOURCE:ID", the name of the live source may be in any case, as in `Get`.
+    let remote = alert_id.split_once(':');
+    record.disclosed.iter().any(|disclosure| match remote.zip(disclosure.alert_id.split_once(':')) {
+        Some((wanted, given)) => wanted.0.eq_ignore_ascii_case(given.0) && wanted.1 == given.1,
+        None => disclosure.alert_id == alert_id,
+    })
 }
 
 /// True if the record's caller has this country, authority, system and role. An empty text matches any. Case is

@@ -170,7 +170,7 @@ pub fn offline(audit: &Audit, output: &Output) -> Option<Result<Exit, Failure>> 
         Verb::Verify { scope, .. } if scope.offline => {
             Some(Err(Failure::usage("to verify an archive without a cluster, run: audit verify DIRECTORY")))
         }
-        Verb::WhoSaw { id, scope } if scope.offline && uuid::Uuid::parse_str(id).is_err() => {
+        Verb::WhoSaw { id, scope } if scope.offline && !id.contains(':') && uuid::Uuid::parse_str(id).is_err() => {
             Some(Err(Failure::usage(format!("'{id}' is not an alert id"))))
         }
         Verb::WhoSaw { scope, .. } | Verb::Asked { scope, .. } if scope.offline => {
