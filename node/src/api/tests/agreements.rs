@@ -296,6 +296,22 @@ async fn the_validity_period_opens_a_source_and_then_ends_it() {
 }
 
 #[tokio::test]
+async fn a_lapsed_agreement_without_received_sources_can_be_renewed() {
+    let world = world();
+    let until = |at_ms| pb::Agreement { valid_until: Some(from_ms(at_ms)), ..agreement("fr-1") };
+    world.put_agreement(&until(START_MS + HOUR_MS));
+    pass(&world, 2 * HOUR_MS);
+    apply(&world, None, Command::Due).unwrap();
+    // It has no field that an older client does not know.
+    assert_eq!(stored(&world, "fr-1"), pb::Agreement { state: Active as i32, version: 1, ..until(START_MS + HOUR_MS) });
+    assert_eq!(get(&world, "fr-1").await.purge_order, None);
+
+    let agreement = until(START_MS + 3 * HOUR_MS).encode_to_vec();
+    world.run(nca(), Command::PutAgreement { agreement, expected_version: 1 });
+    assert_eq!(found(&world, partner(), under("fr-1")).await, (0, vec![]));
+}
+
+#[tokio::test]
 async fn an_agreement_cannot_claim_or_release_what_is_not_its_own() {
     let world = world();
     world.put_agreement(&receiving("fr", "FR-ALERTS"));

@@ -8,7 +8,6 @@ use crate::{
         AlertId, Role, RuleSet, received_systems,
         time::{field_ms, from_ms},
     },
-    limits::PURGE_WITHIN_DEFAULT_S,
     pb,
     state::{
         AGREEMENT_DUTIES_LEVEL, Meta, View, ViewError,
@@ -70,19 +69,17 @@ fn complete_terms(agreement: &mut pb::Agreement, current: Option<&pb::Agreement>
     if agreement.received.is_none() {
         agreement.received = current.and_then(|current| current.received.clone());
     }
-    if field_ms(&agreement.valid_until).is_none_or(|until_ms| until_ms > now_ms) {
-        let default = prost_types::Duration { seconds: PURGE_WITHIN_DEFAULT_S, nanos: 0 };
-        agreement.purge_within.get_or_insert(current.and_then(|current| current.purge_within).unwrap_or(default));
-    } else if agreement.purge_within.is_some() || !received_systems(agreement).is_empty() {
+    agreement.purge_within = agreement.purge_within.or(current.and_then(|current| current.purge_within));
+    if lapses_ms(agreement).is_some_and(|at_ms| at_ms <= now_ms) {
         // A mistyped date must not erase anything.
         return Err(invalid("agreement.valid_until", "is in the past; give a later time, or end the agreement"));
     }
     Ok(())
 }
 
-/// When an agreement ends by itself. One without `purge_within` only falls out of force, and can be renewed.
+/// When an agreement ends by itself. One that receives no source only falls out of force, and can be renewed.
 fn lapses_ms(agreement: &pb::Agreement) -> Option<u64> {
-    let ends = agreement.state() != pb::AgreementState::Ended && agreement.purge_within.is_some();
+    let ends = agreement.state() != pb::AgreementState::Ended && !received_systems(agreement).is_empty();
     field_ms(&agreement.valid_until).filter(|_| ends)
 }
 
