@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::UNITED_KINGDOM;
+use super::{UNITED_KINGDOM, party};
 use crate::pb;
 
 /// What its agreement currently allows for a received source.
@@ -44,6 +44,12 @@ impl ReceivedSource {
     pub fn has_ended(&self) -> bool {
         matches!(self.state, ReceivedState::Erasing | ReceivedState::Erased)
     }
+}
+
+/// True if the partner is an organisation, whose sources carry the alerts of many owners.
+pub fn is_with_organisation(agreement: &pb::Agreement) -> bool {
+    let partner = agreement.partner.as_ref().and_then(|partner| party::lookup(&partner.code));
+    partner.is_some_and(|partner| partner.kind == party::PartyKind::Organisation)
 }
 
 /// The source systems that an agreement names as received.

@@ -317,6 +317,8 @@ async fn an_agreement_cannot_claim_or_release_what_is_not_its_own() {
     world.put_agreement(&receiving("fr", "FR-ALERTS"));
     world.run(nca(), import(1, &french(1)));
     world.run(nca(), import(2, &of_source(2, "arrest", "PNC", "GB")));
+    world.run(nca(), import(3, &of_source(3, "arrest", "POOL", "FR")));
+    world.run(nca(), import(4, &of_source(4, "arrest", "POOL", "DE")));
     world.set_agreement("fr", Suspended);
     let mut client = world.agreements(policy()).await;
     let past = Some(from_ms(START_MS - 1));
@@ -324,6 +326,9 @@ async fn an_agreement_cannot_claim_or_release_what_is_not_its_own() {
         (receiving("x", "uk"), 0, "source of the United Kingdom"),
         (receiving("x", "UK-SANCTIONS"), 0, "source of the United Kingdom"),
         (receiving("x", "pnc"), 0, "only alerts of the United Kingdom"),
+        (receiving("x", "bilateral"), 0, "shared with other partners"),
+        (receiving("x", "INTERPOL-SLTD"), 0, "shared with other partners"),
+        (receiving("x", "pool"), 0, "shared with other owners"),
         (receiving("x", "fr-alerts"), 0, "received under agreement fr"),
         (receiving("x", ""), 0, "received.sources[0]"),
         (receiving("fr", "OTHER"), 2, "while the agreement is suspended"),
@@ -335,6 +340,7 @@ async fn an_agreement_cannot_claim_or_release_what_is_not_its_own() {
         let (.., message) = refusal(client.put(request).await);
         assert!(message.contains(words), "{message}");
     }
+    world.put_agreement(&pb::Agreement { partner: Some(pb::Party::new("EU")), ..receiving("eu", "POOL") });
     // A client that does not know the field leaves it as it is.
     world.run(nca(), Command::PutAgreement { agreement: agreement("fr").encode_to_vec(), expected_version: 2 });
     assert_eq!(stored(&world, "fr").received, receiving("fr", "FR-ALERTS").received);

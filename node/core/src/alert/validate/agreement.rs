@@ -5,7 +5,7 @@ use super::checker::{
     Need::{Optional, Required},
 };
 use crate::{
-    alert::{RuleSet, UNITED_KINGDOM, fault, received_systems, rules::codes::lists},
+    alert::{RuleSet, UNITED_KINGDOM, fault, is_with_organisation, received_systems, rules::codes::lists},
     limits::LIST_ITEMS_MAX,
     pb,
 };
@@ -86,8 +86,12 @@ fn received(check: &mut Checker, agreement: &pb::Agreement) {
     let systems = received_systems(agreement);
     check.each("received.sources", systems, LIST_ITEMS_MAX, |check, system| {
         check.token("", system, Required);
-        if system.split('-').next().is_some_and(|first| first.eq_ignore_ascii_case("UK")) {
+        let starts_with = |name: &str| system.split('-').next().is_some_and(|first| first.eq_ignore_ascii_case(name));
+        let is_international = ["INTERPOL", "UN", "OPENSANCTIONS"].into_iter().any(starts_with);
+        if starts_with("UK") {
             check.fault(fault::INCONSISTENT, "is a source of the United Kingdom, so it cannot be received");
+        } else if system.eq_ignore_ascii_case("BILATERAL") || is_international && !is_with_organisation(agreement) {
+            check.fault(fault::INCONSISTENT, "is shared with other partners; give this partner a source of its own");
         } else if systems.iter().filter(|other| other.eq_ignore_ascii_case(system)).count() > 1 {
             check.fault(fault::INCONSISTENT, "is listed twice");
         }

@@ -3,10 +3,13 @@
 //! The table is stored and cached with the rules, so visibility reads nothing extra. The *sweep* erases the alerts of
 //! ended agreements, one bounded step per `Due` command. Its position is replicated, so any leader continues it.
 
-use std::collections::{BTreeMap, btree_map::Entry};
+use std::collections::{BTreeMap, BTreeSet, btree_map::Entry};
 
 use crate::{
-    alert::{Agreement, AlertId, ReceivedSource, ReceivedState, StoredAlert, UNITED_KINGDOM, received_systems},
+    alert::{
+        Agreement, AlertId, ReceivedSource, ReceivedState, StoredAlert, UNITED_KINGDOM, is_with_organisation, party,
+        received_systems,
+    },
     codec,
     limits::{RECEIVED_SOURCES_MAX, SWEEP_RECORDS_PER_COMMAND, SWEEP_REVISIONS_PER_COMMAND},
     pb,
@@ -100,12 +103,21 @@ pub(super) fn check_claims(
                 return refuse(format!("{system} is still being erased; try again when that has finished"));
             }
             Some(source) => return refuse(format!("{system} is received under agreement {}", source.agreement)),
-            None if is_domestic(step, system)? => {
-                return refuse(format!(
-                    "{system} has held only alerts of the United Kingdom, so it cannot be received"
-                ));
+            None => {
+                let mut owners = owners_of(step, system)?;
+                if owners.remove(UNITED_KINGDOM) && owners.is_empty() {
+                    return refuse(format!(
+                        "{system} has held only alerts of the United Kingdom, so it cannot be received"
+                    ));
+                }
+                let partner = agreement.partner.as_ref().map(|partner| party::canonical(&partner.code));
+                if !is_with_organisation(agreement) && owners.iter().any(|owner| Some(owner) != partner.as_ref()) {
+                    return refuse(format!(
+                        "{system} is shared with other owners; give this partner a source of its own"
+                    ));
+                }
+                added += 1;
             }
-            None => added += 1,
         }
     }
     if table.len() + added > RECEIVED_SOURCES_MAX {
@@ -114,19 +126,16 @@ pub(super) fn check_claims(
     Ok(())
 }
 
-/// True if the source has had alerts, and the United Kingdom owned all of them.
-fn is_domestic(step: &Context<'_, '_>, system: &str) -> Result<bool, ViewError> {
-    let mut is_used = false;
+/// The parties that own or once owned an alert of the source.
+fn owners_of(step: &Context<'_, '_>, system: &str) -> Result<BTreeSet<String>, ViewError> {
+    let mut owners = BTreeSet::new();
     for id in 0..step.writer.meta.next_label {
         let label = read_label(step.writer.view(), id)?;
         if label.source.eq_ignore_ascii_case(system) {
-            if label.owner_party != UNITED_KINGDOM {
-                return Ok(false);
-            }
-            is_used = true;
+            owners.insert(label.owner_party.clone());
         }
     }
-    Ok(is_used)
+    Ok(owners)
 }
 
 impl Context<'_, '_> {
