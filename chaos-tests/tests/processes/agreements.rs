@@ -162,7 +162,8 @@ async fn a_copy_survives_kills_resyncs_stops_on_suspension_and_purges_at_the_end
 
     // A new version of the agreement needs a new export. Readers never see a part of it.
     let current = desk.file("current.json", policy(&["get", ID]).data);
-    assert!(text(&desk, "current.json").contains("withinTimescale"));
+    json::from_str::<pb::Agreement>(&text(&desk, "current.json")).unwrap();
+    assert!(policy(&["get", ID, "--status"]).data.contains("withinTimescale"));
     policy(&["put", &current]);
     until("the new export", || {
         assert_eq!(visible(&desk), Some(12));
@@ -205,8 +206,8 @@ async fn a_copy_survives_kills_resyncs_stops_on_suspension_and_purges_at_the_end
     reader.execute_batch("COMMIT").unwrap();
     assert_eq!(start().exit_code().await, Some(8), "{}", text(&desk, "copy.err"));
     assert!(!files_hold_alerts(&desk));
-    let ended = policy(&["get", ID]).json();
-    assert!(ended["purgeProof"]["statement"].as_str().unwrap().contains("deleted 12 alerts"), "{ended}");
+    let ended = policy(&["get", ID, "--status"]).json();
+    assert!(ended["agreement"]["purgeProof"]["statement"].as_str().unwrap().contains("deleted 12 alerts"), "{ended}");
     assert!(ended["purgeOrder"]["isOverdue"].is_null(), "{ended}");
     assert_eq!(desk.run(PARTNER, &["copy", "copy.db"]).code, 8);
 }

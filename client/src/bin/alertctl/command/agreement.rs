@@ -1,20 +1,17 @@
 //! `alertctl agreement`.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
-use alert_client::{json, pb, present};
+use alert_client::{pb, present};
 use clap::{Args, Subcommand};
 
 use super::agreement_report::{self, Report};
 use crate::{
     App,
     exit::{Exit, Failure},
-    input, limits,
+    input,
     output::{facts, table},
 };
-
-/// The keys that `get -o json` adds to an agreement, and that `put` ignores.
-const STATUS_KEYS: [&str; 3] = ["acknowledgements", "purgeOrder", "isErasing"];
 
 /// Arguments of `agreement`.
 #[derive(Args)]
@@ -37,6 +34,10 @@ enum Verb {
     Get {
         /// The agreement's id.
         id: String,
+        /// With `-o json`, print the whole response, with the state of the copies and of the purge; default: only the
+        /// agreement, which `put` accepts.
+        #[arg(long)]
+        status: bool,
     },
     /// List all agreements.
     List,
@@ -73,11 +74,12 @@ enum Verb {
 
 pub async fn run(app: &App, agreement: Agreement) -> Result<Exit, Failure> {
     let client = &app.client;
+    let with_status = matches!(agreement.verb, Verb::Get { status: true, .. });
     let answer = match agreement.verb {
         Verb::List => return list(app).await,
         Verb::Report(report) => return agreement_report::run(app, report).await,
         Verb::Put { file, expected_version } => {
-            let agreement = read(&file)?;
+            let agreement: pb::Agreement = input::message(&file, "agreement")?;
             let receives = agreement.received.is_some();
             let expected_version = expected_version.unwrap_or(agreement.version);
             let request =
@@ -90,7 +92,7 @@ pub async fn run(app: &App, agreement: Agreement) -> Result<Exit, Failure> {
             }
             answer
         }
-        Verb::Get { id } => {
+        Verb::Get { id, .. } => {
             client.agreement(pb::GetAgreementRequest { agreement_id: id, ..Default::default() }).await?
         }
         Verb::Suspend { id, reason } => {
@@ -111,34 +113,12 @@ pub async fn run(app: &App, agreement: Agreement) -> Result<Exit, Failure> {
             client.end_agreement(request).await?
         }
     };
-    app.output.value(&to_json(&answer), || one(&answer))?;
+    if app.output.is_json() && !with_status {
+        app.output.message(&answer.agreement.unwrap_or_default(), |_| String::new())?;
+    } else {
+        app.output.message(&answer, one)?;
+    }
     Ok(Exit::Ok)
-}
-
-/// Reads an agreement, which may be the output of `get -o json`.
-fn read(file: &Path) -> Result<pb::Agreement, Failure> {
-    let mut limit = limits::RECORD;
-    let mut text = input::text(file, limit.bytes_max)?;
-    // Any other file is parsed as it was written, so that errors name the right line.
-    if STATUS_KEYS.iter().any(|key| text.contains(&format!("\"{key}\"")))
-        && let Ok(serde_json::Value::Object(mut object)) = serde_json::from_str(&text)
-    {
-        object.retain(|key, _| !STATUS_KEYS.contains(&key.as_str()));
-        text = format!("{:#}", serde_json::Value::Object(object));
-    }
-    json::from_str_within(&text, &mut limit.entries_max)
-        .map_err(|error| Failure::usage(format!("{}: invalid agreement: {error}", file.display())))
-}
-
-/// The agreement, with those of [`STATUS_KEYS`] that have a value.
-fn to_json(answer: &pb::AgreementResponse) -> serde_json::Value {
-    let (response, mut value) = (json::to_value(answer), json::to_value(&answer.agreement.clone().unwrap_or_default()));
-    for key in STATUS_KEYS {
-        if let Some(status) = response.get(key) {
-            value[key] = status.clone();
-        }
-    }
-    value
 }
 
 fn consequences(agreement: &pb::Agreement) -> String {
