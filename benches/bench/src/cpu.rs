@@ -104,12 +104,24 @@ fn controller() -> Option<(PathBuf, &'static str)> {
 impl Drop for Groups {
     fn drop(&mut self) {
         for group in &self.groups {
-            let inside = fs::read_to_string(group.join("cgroup.procs")).unwrap_or_default();
-            for pid in inside.split_whitespace() {
-                // A process may have ended meanwhile.
-                let _ = fs::write(self.root.join("cgroup.procs"), pid);
+            let remove = || {
+                let inside = fs::read_to_string(group.join("cgroup.procs")).unwrap_or_default();
+                for pid in inside.split_whitespace() {
+                    // A process may have ended meanwhile.
+                    let _ = fs::write(self.root.join("cgroup.procs"), pid);
+                }
+                fs::remove_dir(group)
+            };
+            // A process that is exiting cannot be moved, and keeps its group for a moment.
+            let mut removed = remove();
+            for _ in 0..100 {
+                if removed.is_ok() {
+                    break;
+                }
+                std::thread::sleep(std::time::Duration::from_millis(50));
+                removed = remove();
             }
-            if let Err(error) = fs::remove_dir(group) {
+            if let Err(error) = removed {
                 eprintln!("{}: {error}", group.display());
             }
         }
