@@ -170,6 +170,10 @@ fn jurisdictions_and_substitutes_lead_somewhere() {
     // What stands in for an action has effect by itself: no chain of substitutes.
     let name = codes::attributes::WITHOUT_LOCAL_EFFECT;
     for (action, entry) in rules.list(lists::ACTION).unwrap().entries() {
+        assert!(
+            !action.starts_with("arrest") || entry.attribute(name).is_some(),
+            "a foreign {action} has no effect here"
+        );
         if let Some(other) = entry.attribute(name) {
             assert_eq!(rules.attribute(lists::ACTION, other, name), None, "{action} -> {other}");
         }
