@@ -35,10 +35,12 @@ impl Release {
     async fn start(&self, nodes: u64) -> anyhow::Result<LocalCluster> {
         let binaries = Binaries { alertd: self.program("alertd") };
         let cluster = LocalCluster::builder().nodes(nodes).binaries(binaries).write()?;
-        // It would refuse the configuration keys that were added since.
+        // It would refuse the configuration keys and sections that were added since.
         let sample = succeed(Command::new(self.program("alert-config")).args(["sample", "node"]).output()?)?;
-        let is_known =
-            |line: &&str| line.split_once(" = ").is_none_or(|(key, _)| sample.contains(&format!("{key} = ")));
+        let is_known = |line: &&str| match line.split_once(" = ") {
+            Some((key, _)) => sample.contains(&format!("{key} = ")),
+            None => !line.starts_with('[') || sample.contains(line),
+        };
         for node in cluster.nodes() {
             let text = fs::read_to_string(node.config_path())?;
             fs::write(node.config_path(), text.lines().filter(is_known).collect::<Vec<_>>().join("\n"))?;
