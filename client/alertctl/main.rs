@@ -1,18 +1,22 @@
 //! `alertctl`: the command-line tool for operators and bureaux.
 //!
 //! Data goes to standard output, as tables or with `-o json`. Messages and progress go to standard error. `command/`
-//! has one file per group of commands, and shared code is next to this file.
+//! has one file per group of commands. The three large commands, `console/`, `copy/` and `sync/`, and shared code are
+//! next to this file.
 
 mod arguments;
 mod cli;
 mod command;
 mod confirm;
+mod console;
+mod copy;
 mod countries;
 mod exit;
 mod files;
 mod input;
 mod limits;
 mod output;
+mod sync;
 
 use std::{io::IsTerminal, process::ExitCode};
 
@@ -88,13 +92,13 @@ async fn run(cli: Cli) -> Result<Exit, Failure> {
     let app = App { client, config, output, yes: cli.global.yes };
     match cli.command {
         Command::Import(arguments) => command::import::run(&app, arguments).await,
-        Command::Sync(arguments) => command::sync::run(&app, arguments).await,
+        Command::Sync(arguments) => sync::run(&app, arguments).await,
         Command::Sources(arguments) => command::sources::run(&app, arguments).await,
         Command::Screen(arguments) => command::screen::run(&app, arguments).await,
-        Command::Console(arguments) => command::console::run(&app, arguments).await,
+        Command::Console(arguments) => console::run(&app, arguments).await,
         Command::Export(arguments) => command::export::run(&app, arguments).await,
         Command::Watch(arguments) => command::watch::run(&app, arguments).await,
-        Command::Copy(arguments) => command::copy::run(&app, arguments).await,
+        Command::Copy(arguments) => copy::run(&app, arguments).await,
         Command::Search(arguments) => command::search::run(&app, arguments).await,
         Command::Get(arguments) => command::alert::get(&app, arguments).await,
         Command::List(arguments) => command::alert::list(&app, arguments).await,

@@ -4,17 +4,19 @@ use alert_client::{AlertClient, Error, pb, present};
 use jiff::Timestamp;
 use maud::{Markup, html};
 
-use crate::command::{
+use crate::{
+    command::sources::age,
     console::{
         Console,
         html::{
             Page, cells, code, count,
-            panel::{self, Tone, panel, tag},
+            panel::{
+                Tone, panel, tag, {self},
+            },
             table, time,
         },
         limits::ROWS_MAX,
     },
-    sources::age,
 };
 
 /// Hits of one call.

@@ -4,24 +4,30 @@ use std::{io::Cursor, mem::take};
 
 use alert_client::{
     BatchOptions, pb, present,
-    screening::{self, Outcome, Screened, Screening},
+    screening::{
+        Outcome, Screened, Screening, {self},
+    },
 };
 use maud::{Markup, html};
 use uuid::Uuid;
 
-use super::candidates::{self, Origin};
-use crate::command::{
+use super::candidates::{
+    Origin, {self},
+};
+use crate::{
+    command::screen::{born, documents, title},
     console::{
         Console,
         form::Form,
         html::{
             Page, cells, count,
-            panel::{self, Tone, list, panel, tag},
+            panel::{
+                Tone, list, panel, tag, {self},
+            },
             table,
         },
         limits::UPLOAD_BYTES_MAX,
     },
-    screen::{born, documents, title},
 };
 
 pub fn page(console: &Console<'_>, form: &Form, results: Markup) -> Page {

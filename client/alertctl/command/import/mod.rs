@@ -5,10 +5,10 @@
 
 mod envelope;
 mod reader;
-pub(super) mod record;
+pub mod record;
 mod rejects;
 mod repeats;
-pub(super) mod tables;
+pub mod tables;
 mod tally;
 
 use std::{collections::BTreeMap, path::PathBuf};

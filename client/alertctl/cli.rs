@@ -5,7 +5,7 @@ use std::{path::PathBuf, time::Duration};
 use alert_client::pb;
 use clap::{Args, Parser, Subcommand, ValueEnum};
 
-use crate::{arguments, command};
+use crate::{arguments, command, console, copy, sync};
 
 const AFTER_HELP: &str = "\
 Exit codes:
@@ -111,7 +111,7 @@ pub enum Command {
     /// Import alerts from JSON, CSV or an Excel workbook.
     Import(command::import::Import),
     /// Make one source equal to a published list: add, update, renew and cancel its alerts.
-    Sync(command::sync::Sync),
+    Sync(sync::Sync),
     /// Show how old the synchronised sources are.
     Sources(command::sources::Sources),
     /// Export the alerts visible to you, one JSON alert per line.
@@ -119,13 +119,13 @@ pub enum Command {
     /// Print changes to the alerts visible to you as they happen.
     Watch(command::watch::Watch),
     /// Keep a copy of the alerts visible to you in an SQLite database.
-    Copy(command::copy::Copy),
+    Copy(copy::Copy),
     /// Search for a person, document, vehicle, object or any number.
     Search(command::search::Search),
     /// Check every traveller of a passenger or crew list.
     Screen(command::screen::Screen),
     /// Serve a web console on this computer that acts with your certificate.
-    Console(command::console::Arguments),
+    Console(console::Arguments),
     /// Show one alert in full.
     Get(command::alert::Get),
     /// List alerts.

@@ -5,16 +5,20 @@ use futures::{StreamExt, stream};
 use jiff::Timestamp;
 use maud::{Markup, html};
 
-use crate::command::{
+use crate::{
+    command::sources::{
+        age, {self},
+    },
     console::{
         Console,
         html::{
             Page, cells, count, facts,
-            panel::{self, Tone, panel, tag},
+            panel::{
+                Tone, panel, tag, {self},
+            },
             table, time,
         },
     },
-    sources::{self, age},
 };
 
 /// Concurrent calls for the details of agreements.

@@ -4,7 +4,7 @@ use alert_client::{pb, present};
 use maud::{Markup, html};
 
 use super::search::QUERY_FIELDS;
-use crate::command::console::{
+use crate::console::{
     form::{CONTEXT_FIELDS, Form},
     html::{
         panel::{Tone, list, panel},

@@ -7,14 +7,18 @@ use maud::{Markup, html};
 
 use super::{candidates, hits};
 use crate::{
-    arguments::{self, code_if},
-    command::console::{
+    arguments::{
+        code_if, {self},
+    },
+    console::{
         Console,
         form::{FieldError, Form},
         html::{
             Page, code, facts,
             fields::post,
-            panel::{self, Tone, panel},
+            panel::{
+                Tone, panel, {self},
+            },
             time,
         },
     },

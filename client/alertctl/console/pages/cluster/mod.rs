@@ -9,7 +9,8 @@ use maud::{Markup, html};
 
 pub use self::monitor::Monitor;
 use self::monitor::{Node, Sample};
-use crate::command::{
+use crate::{
+    command::sources::age,
     console::{
         Console,
         html::{
@@ -18,7 +19,6 @@ use crate::command::{
             table,
         },
     },
-    sources::age,
 };
 
 /// As in the alert rules `AlertStoreCertificateExpires`, `AlertStoreBackupOld` and `AlertStoreMemberBehind`.

@@ -9,7 +9,7 @@ use tokio::{sync::Mutex, time::Instant};
 
 use super::metrics::{Load, Metrics};
 use crate::{
-    command::console::limits::{PLOT_WINDOW, PROBE_DEADLINE, SAMPLE_INTERVAL_MIN},
+    console::limits::{PLOT_WINDOW, PROBE_DEADLINE, SAMPLE_INTERVAL_MIN},
     exit::Failure,
 };
 

@@ -20,9 +20,9 @@ use alert_formats::lists::Destination;
 use clap::Args;
 
 use self::{list::List, plan::Plan, report::Report};
-use super::{import::tables::Tables, sources};
 use crate::{
     App, arguments,
+    command::{import::tables::Tables, sources},
     exit::{Exit, Failure},
     output::say,
 };

@@ -2,7 +2,7 @@
 
 use maud::{Markup, html};
 
-use crate::command::console::{Console, code_lists::Choice, form::Form};
+use crate::console::{Console, code_lists::Choice, form::Form};
 
 /// A form that posts to `action`. Browsers neither remember its values nor send them to a spelling service.
 pub fn post(action: &str, content: Markup) -> Markup {

@@ -11,19 +11,19 @@ use uuid::Uuid;
 
 use crate::{
     arguments,
-    command::{
-        audit,
-        console::{
-            Console,
-            form::Form,
-            html::{
-                Page, cells, code, count,
-                fields::post,
-                panel::{self, Tone, list, panel},
-                table, time,
+    command::audit,
+    console::{
+        Console,
+        form::Form,
+        html::{
+            Page, cells, code, count,
+            fields::post,
+            panel::{
+                Tone, list, panel, {self},
             },
-            limits::ROWS_MAX,
+            table, time,
         },
+        limits::ROWS_MAX,
     },
 };
 

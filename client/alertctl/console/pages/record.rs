@@ -5,14 +5,16 @@ use data_encoding::BASE64;
 use maud::{Markup, html};
 
 use super::{candidates, hit_report};
-use crate::command::console::{
+use crate::console::{
     Console,
     form::Form,
     html::{
         Page, code, facts,
         fields::post,
         is_action, is_warning,
-        panel::{self, Tone, panel},
+        panel::{
+            Tone, panel, {self},
+        },
         provenance, rows,
     },
 };

@@ -4,21 +4,23 @@ use alert_client::{pb, present};
 use maud::{Markup, html};
 use uuid::Uuid;
 
-use super::candidates::{self, Origin};
+use super::candidates::{
+    Origin, {self},
+};
 use crate::{
     arguments::code_if,
-    command::{
-        console::{
-            Console,
-            form::Form,
-            html::{
-                Page, cells, count,
-                fields::post,
-                panel::{self, Tone, list, panel, tag},
-                provenance, table, time,
+    command::search::country_echoes,
+    console::{
+        Console,
+        form::Form,
+        html::{
+            Page, cells, count,
+            fields::post,
+            panel::{
+                Tone, list, panel, tag, {self},
             },
+            provenance, table, time,
         },
-        search::country_echoes,
     },
 };
 

@@ -1,7 +1,7 @@
 //! `alertctl audit`: verifies, queries and retires audit logs.
 
 mod archive;
-pub(super) mod coverage;
+pub mod coverage;
 mod query;
 mod verify;
 
