@@ -1,6 +1,6 @@
 //! The alert store's node: the library and the server `alertd`. Each module imports only those listed after it.
 //!
-//! * `server`, `process`, `recovery`, `lost_quorum`, [`formation`], [`preflight`]: the commands of `alertd`
+//! * [`command`]: the commands of `alertd`; `server`, [`preflight`]: a node built from its configuration
 //! * `maintenance`: encrypted backups, the audit archive and diagnostics
 //! * [`assembly`]: a node put together over any seams; [`monitor`]: health checks and metrics of a running node
 //! * [`api`]: gRPC services; [`raft`]: consensus; [`audit`]: the audit log
@@ -13,22 +13,21 @@ pub mod api;
 pub mod assembly;
 pub mod audit;
 pub mod backend;
-pub mod formation;
+pub mod command;
 pub mod limits;
-#[cfg(feature = "rocksdb")]
-pub mod lost_quorum;
 #[cfg(feature = "rocksdb")]
 pub mod maintenance;
 pub mod monitor;
 pub mod net;
 pub mod ops;
 pub mod preflight;
-#[cfg(feature = "rocksdb")]
-pub mod process;
 pub mod raft;
-#[cfg(feature = "rocksdb")]
-pub mod recovery;
 pub mod seam;
 #[cfg(feature = "rocksdb")]
 pub mod server;
 pub mod storage;
+
+// The paths of release 0.2.0.
+pub use command::init as formation;
+#[cfg(feature = "rocksdb")]
+pub use command::{backup as recovery, recover as lost_quorum, serve as process};

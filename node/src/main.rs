@@ -3,7 +3,10 @@
 use std::{path::PathBuf, process::ExitCode};
 
 use alert_cluster_config::{Config, NodeConfig};
-use alert_node::ops::{finish_logging, signals};
+use alert_node::{
+    command,
+    ops::{finish_logging, signals},
+};
 use clap::{CommandFactory, Parser, Subcommand, error::ErrorKind};
 
 /// A search makes hundreds of small pieces of memory and frees them on another thread: jemalloc is a tenth faster at that.
@@ -88,24 +91,23 @@ fn main() -> ExitCode {
     let ended = match (NodeConfig::load(&path), arguments.verb) {
         (Err(error), _) => Err(error.to_string()),
         (Ok(config), _) if arguments.check => {
-            let checked = alert_node::process::check(&config);
+            let checked = command::serve::check(&config);
             checked.map(|()| Some(format!("{}: the configuration is valid", path.display())))
         }
-        (Ok(config), Some(Verb::Init)) => alert_node::formation::init(&config).map(Some),
-        (Ok(config), Some(Verb::Recover { yes })) => alert_node::lost_quorum::recover(&config, yes).map(Some),
+        (Ok(config), Some(Verb::Init)) => command::init::init(&config).map(Some),
+        (Ok(config), Some(Verb::Recover { yes })) => command::recover::recover(&config, yes).map(Some),
         (Ok(config), Some(Verb::Backup { to, erasures_only })) => {
-            alert_node::recovery::back_up(&config, &to, erasures_only).map(Some)
+            command::backup::back_up(&config, &to, erasures_only).map(Some)
         }
         (Ok(config), Some(Verb::Restore { from, encrypted, erasures, erased_may_come_back }))
             if !encrypted.identity.is_empty() =>
         {
-            alert_node::recovery::restore_encrypted(&config, &from, &encrypted, erasures, erased_may_come_back)
-                .map(Some)
+            command::backup::restore_encrypted(&config, &from, &encrypted, erasures, erased_may_come_back).map(Some)
         }
         (Ok(config), Some(Verb::Restore { from, erasures, .. })) => {
-            alert_node::recovery::restore(&config, from, erasures).map(Some)
+            command::backup::restore(&config, from, erasures).map(Some)
         }
-        (Ok(config), None) => alert_node::process::run(config, &path).map(|()| None),
+        (Ok(config), None) => command::serve::run(config, &path).map(|()| None),
     };
     match ended {
         Ok(said) => {

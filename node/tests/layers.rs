@@ -5,10 +5,10 @@ use std::{fs, path::Path};
 /// A module may import only modules of later layers.
 const LAYERS: &[&[&str]] = &[
     &["main"],
-    &["process", "recovery", "lost_quorum"],
+    &["command"],
     &["server"],
     &["maintenance"],
-    &["assembly", "formation", "preflight"],
+    &["assembly", "preflight"],
     &["monitor"],
     &["api", "raft", "audit"],
     &["backend", "storage"],

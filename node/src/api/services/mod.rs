@@ -1,7 +1,5 @@
 //! The gRPC services, one module each.
 
-mod agreement_report;
-mod agreement_usage;
 pub(super) mod agreements;
 pub(super) mod alerts;
 pub(super) mod audit;
@@ -11,8 +9,6 @@ pub(super) mod feed;
 pub(super) mod hits;
 mod maintenance;
 mod multiplex;
-mod purge;
-mod received;
 pub(super) mod rules;
 pub(super) mod search;
 pub(super) mod search_batch;

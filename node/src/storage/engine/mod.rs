@@ -13,18 +13,6 @@ pub mod memory;
 mod prefix_filter;
 #[cfg(feature = "rocksdb")]
 pub mod rocks;
-#[cfg(all(test, feature = "rocksdb"))]
-mod rocks_loss_tests;
-#[cfg(feature = "rocksdb")]
-mod rocks_options;
-#[cfg(feature = "rocksdb")]
-mod rocks_snapshot;
-#[cfg(feature = "rocksdb")]
-mod rocks_synced;
-#[cfg(feature = "rocksdb")]
-mod rocks_upkeep;
-#[cfg(feature = "rocksdb")]
-mod rocks_wal;
 
 use std::{path::Path, sync::Arc};
 

@@ -5,7 +5,8 @@ use std::sync::Arc;
 use parking_lot::Mutex;
 use rocksdb::{DB, DBRawIterator, ReadOptions, Snapshot};
 
-use super::{EngineCursor, EngineError, EngineSnapshot, FamilyIndex, rocks::Core};
+use super::Core;
+use crate::storage::engine::{EngineCursor, EngineError, EngineSnapshot, FamilyIndex};
 
 /// Prefix iterators of one snapshot that no cursor uses. Creating one costs several seeks.
 pub(super) type IdleIterators = Mutex<Vec<(FamilyIndex, DBRawIterator<'static>)>>;

@@ -8,11 +8,9 @@ use std::{
 
 use rand::{RngCore, SeedableRng, rngs::SmallRng};
 
-use super::{
-    Access, Engine, EngineError, EngineSpec, Engines, WriteBatch,
-    rocks::{RocksEngines, RocksSettings},
-};
+use super::{RocksEngines, RocksSettings};
 use crate::storage::{
+    engine::{Access, Engine, EngineError, EngineSpec, Engines, WriteBatch},
     log, state,
     testing::{copy_tree, until},
 };

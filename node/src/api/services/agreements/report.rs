@@ -13,7 +13,7 @@ use alert_core::{
     state::{Hits, is_overdue, read_hit, read_late_changes, read_version, scan_hits},
 };
 
-use super::{agreements::named_agreement, alerts::Room, statistics::time_range};
+use super::named_agreement;
 use crate::api::{
     admission::Class,
     errors::ApiResult,
@@ -24,8 +24,11 @@ use crate::api::{
     },
     request::{
         call::Call,
-        operations::{self, Operation},
+        operations::{
+            Operation, {self},
+        },
     },
+    services::{alerts::Room, statistics::time_range},
 };
 
 impl Operate for pb::AgreementReportRequest {

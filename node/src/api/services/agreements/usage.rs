@@ -7,11 +7,7 @@ use alert_core::{
 };
 use prost::Message;
 
-use super::{
-    agreements::named_agreement,
-    alerts::{Page, Room},
-    statistics::time_range,
-};
+use super::named_agreement;
 use crate::{
     api::{
         admission::Class,
@@ -23,7 +19,13 @@ use crate::{
         },
         request::{
             call::Call,
-            operations::{self, Operation},
+            operations::{
+                Operation, {self},
+            },
+        },
+        services::{
+            alerts::{Page, Room},
+            statistics::time_range,
         },
     },
     backend::{AuditPage, AuditQuestion, Level},

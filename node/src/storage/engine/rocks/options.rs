@@ -5,7 +5,7 @@ use rocksdb::{
     InfoLogger, LogLevel, Options, SliceTransform, WriteBufferManager,
 };
 
-use super::{Access, EngineSpec, FamilySpec, Recovery, Tuning};
+use crate::storage::engine::{Access, EngineSpec, FamilySpec, Recovery, Tuning};
 
 const MIB: usize = 1024 * 1024;
 

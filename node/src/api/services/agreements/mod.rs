@@ -1,5 +1,10 @@
 //! The agreement service. An agreement defines a partner's rights. The policy role administers agreements.
 
+mod purge;
+mod received;
+mod report;
+mod usage;
+
 use alert_core::{
     alert::{ReceivedState, time::from_ms, validate::validate_agreement},
     pb::{self, agreement_service_server::AgreementService},
@@ -125,13 +130,13 @@ fn response(view: &dyn View, agreement: Option<pb::Agreement>, now_ms: u64) -> A
 }
 
 /// The agreement that a request names in `agreement_id`.
-pub(super) fn named_agreement(reading: &Reading, id: &str) -> ApiResult<pb::Agreement> {
+fn named_agreement(reading: &Reading, id: &str) -> ApiResult<pb::Agreement> {
     required_id(id)?;
     read_agreement(&*reading.handle.view, id)?.ok_or_else(|| ApiError::not_found("agreement"))
 }
 
 /// Rejects a request that nodes of an older release would apply differently.
-pub(super) fn require_duties(reading: &Reading, what: &str) -> ApiResult<()> {
+fn require_duties(reading: &Reading, what: &str) -> ApiResult<()> {
     if read_command_level(&*reading.handle.view)? >= AGREEMENT_DUTIES_LEVEL {
         return Ok(());
     }
@@ -140,7 +145,7 @@ pub(super) fn require_duties(reading: &Reading, what: &str) -> ApiResult<()> {
 }
 
 /// A proof of purge whose texts are fit to be stored. `path` is its field in the request.
-pub(super) fn checked_proof(path: &str, proof: &pb::PurgeProof) -> ApiResult<pb::PurgeProof> {
+fn checked_proof(path: &str, proof: &pb::PurgeProof) -> ApiResult<pb::PurgeProof> {
     Ok(pb::PurgeProof {
         statement: free_text(&format!("{path}.statement"), &proof.statement)?,
         stated_by: short_text(&format!("{path}.stated_by"), &proof.stated_by)?,

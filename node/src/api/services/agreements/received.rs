@@ -13,7 +13,7 @@ use crate::api::{
 impl Api {
     /// One answer for each withheld source that has, or once had, an active alert that the caller would see. The source
     /// of an ended agreement is no longer part of the store, so it gets none.
-    pub(super) fn withheld_sources(&self, reading: &Reading) -> ApiResult<Vec<pb::SourceAnswer>> {
+    pub(in crate::api::services) fn withheld_sources(&self, reading: &Reading) -> ApiResult<Vec<pb::SourceAnswer>> {
         let (viewer, labels) = (&reading.viewer, self.labels(reading));
         let mut answers = Vec::new();
         for source in viewer.hidden_sources().iter().filter(|source| source.state == ReceivedState::Withheld) {

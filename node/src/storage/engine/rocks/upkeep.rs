@@ -4,15 +4,20 @@
 use std::{
     sync::{
         Arc,
-        mpsc::{self, RecvTimeoutError, TryRecvError},
+        mpsc::{
+            RecvTimeoutError, TryRecvError, {self},
+        },
     },
-    thread::{self, JoinHandle},
+    thread::{
+        JoinHandle, {self},
+    },
     time::Duration,
 };
 
 use rocksdb::{FlushOptions, properties};
 
-use super::{FamilyIndex, Tuning, rocks::Core, rocks_snapshot::RocksSnapshot};
+use super::{Core, snapshot::RocksSnapshot};
+use crate::storage::engine::{FamilyIndex, Tuning};
 
 const POLL_INTERVAL: Duration = Duration::from_secs(2);
 /// A smaller memtable is quick to seek, and not worth the compaction that follows a flush.
@@ -123,12 +128,10 @@ mod tests {
     use std::time::Instant;
 
     use super::{
-        super::{
-            Access, Engine, EngineSpec, Engines, FamilySpec, Recovery, WriteBatch,
-            rocks::{RocksEngines, RocksSettings},
-        },
+        super::{RocksEngines, RocksSettings},
         *,
     };
+    use crate::storage::engine::{Access, Engine, EngineSpec, Engines, FamilySpec, Recovery, WriteBatch};
 
     fn spec() -> EngineSpec {
         let index = FamilySpec { name: "index", prefix_length: Some(4), tuning: Tuning::Index, personal_data: false };

@@ -6,13 +6,15 @@
 //! too high.
 
 use std::{
-    fs::{self, File},
+    fs::{
+        File, {self},
+    },
     io,
     os::unix::fs::FileExt,
     path::Path,
 };
 
-use super::{EngineError, SYNCED_FILE};
+use crate::storage::engine::{EngineError, SYNCED_FILE};
 
 /// The open file.
 pub(super) struct Synced(File);

@@ -6,7 +6,7 @@ use alert_core::{
 };
 use prost::Message;
 
-use super::agreements::{checked_proof, require_duties};
+use super::{checked_proof, require_duties};
 use crate::{
     api::{
         errors::{ApiError, ApiResult, ErrorCode},
@@ -16,7 +16,9 @@ use crate::{
         },
         request::{
             call::Call,
-            operations::{self, Operation},
+            operations::{
+                Operation, {self},
+            },
         },
     },
     backend::Level,

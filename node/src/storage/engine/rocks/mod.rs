@@ -1,5 +1,13 @@
 //! The RocksDB engine. Only the `rocks*` modules use the RocksDB crate.
 
+#[cfg(test)]
+mod loss_tests;
+mod options;
+mod snapshot;
+mod synced;
+mod upkeep;
+mod wal;
+
 use std::{
     fs::{File, TryLockError},
     path::{Path, PathBuf},
@@ -14,16 +22,15 @@ use rocksdb::{
     ColumnFamily, ColumnFamilyDescriptor, DB, ErrorKind, Options, WriteOptions, checkpoint::Checkpoint, properties,
 };
 
-pub use super::rocks_options::RocksSettings;
+pub use self::options::RocksSettings;
+use self::{
+    snapshot::{IdleIterators, RocksSnapshot},
+    synced::Synced,
+    upkeep::Upkeep,
+};
 use super::{
     Access, Change, Engine, EngineError, EngineFigures, EngineSnapshot, EngineSpec, Engines, FamilyIndex, FamilySpec,
-    Recovery, SYNCED_FILE, WriteBatch,
-    prefix_filter::PrefixFilter,
-    rocks_options,
-    rocks_snapshot::{IdleIterators, RocksSnapshot},
-    rocks_synced::{self, Synced},
-    rocks_upkeep::Upkeep,
-    rocks_wal,
+    Recovery, SYNCED_FILE, WriteBatch, prefix_filter::PrefixFilter,
 };
 
 /// RocksDB's own family: it always exists, and nothing of ours is in it.
@@ -31,22 +38,17 @@ const DEFAULT_FAMILY: &str = "default";
 
 /// Opens RocksDB databases that share one block cache and one bound on write buffers.
 pub struct RocksEngines {
-    shared: rocks_options::Shared,
+    shared: options::Shared,
 }
 
 impl RocksEngines {
     /// With what the machine grants.
     pub fn new(settings: RocksSettings) -> Self {
-        Self { shared: rocks_options::Shared::new(settings) }
+        Self { shared: options::Shared::new(settings) }
     }
 
-    pub(super) fn open_rocks(
-        &self,
-        path: &Path,
-        spec: &EngineSpec,
-        access: Access,
-    ) -> Result<RocksEngine, EngineError> {
-        let mut options = rocks_options::database(spec, access, &self.shared);
+    fn open_rocks(&self, path: &Path, spec: &EngineSpec, access: Access) -> Result<RocksEngine, EngineError> {
+        let mut options = options::database(spec, access, &self.shared);
         let mut lock = None;
         // Fails where there is no database yet, or a corrupt one, which opening reports.
         let found = DB::list_cf(&options, path).unwrap_or_default();
@@ -59,14 +61,8 @@ impl RocksEngines {
             spec.families
                 .iter()
                 .filter(&is_opened)
-                .map(|family| {
-                    ColumnFamilyDescriptor::new(family.name, rocks_options::family(family, access, &self.shared))
-                })
-                .chain(
-                    unknown_families
-                        .iter()
-                        .map(|name| ColumnFamilyDescriptor::new(name, rocks_options::unknown_family())),
-                )
+                .map(|family| ColumnFamilyDescriptor::new(family.name, options::family(family, access, &self.shared)))
+                .chain(unknown_families.iter().map(|name| ColumnFamilyDescriptor::new(name, options::unknown_family())))
                 .chain([ColumnFamilyDescriptor::new(DEFAULT_FAMILY, Options::default())])
         };
         let opened = match access {
@@ -78,17 +74,17 @@ impl RocksEngines {
                 if spec.recovery == Recovery::RefuseDamage {
                     check_write_ahead_log(path)?;
                 }
-                if path.join("CURRENT").exists() && !rocks_synced::has_file(path, "log")? {
+                if path.join("CURRENT").exists() && !synced::has_file(path, "log")? {
                     // Before RocksDB changes anything, so that putting the files back still helps.
                     let is_log = spec.recovery == Recovery::RefuseDamage;
-                    if path.join(SYNCED_FILE).exists() || is_log && rocks_synced::has_file(path, "sst")? {
-                        return Err(rocks_synced::wal_missing(path));
+                    if path.join(SYNCED_FILE).exists() || is_log && synced::has_file(path, "sst")? {
+                        return Err(synced::wal_missing(path));
                     }
                     // A checkpoint may have no WAL file. The check for holes needs one, and opening creates it.
                     DB::open_cf_descriptors(&options, path, families()).map_err(|error| open_error(path, &error))?;
                 }
                 if spec.recovery == Recovery::KeepPrefix {
-                    options = rocks_options::stopping_at_holes(options);
+                    options = options::stopping_at_holes(options);
                 }
                 DB::open_cf_descriptors(&options, path, families())
             }
@@ -138,7 +134,7 @@ impl Engines for RocksEngines {
     }
 }
 
-pub(super) struct Core {
+struct Core {
     pub db: DB,
     pub filter: PrefixFilter,
     /// The snapshots that have idle iterators. `None` until the upkeep thread is ready to drop them.
@@ -211,7 +207,7 @@ impl Core {
     }
 }
 
-pub(super) struct RocksEngine {
+struct RocksEngine {
     upkeep: Mutex<Option<Upkeep>>,
     pub core: Arc<Core>,
 }
@@ -341,9 +337,9 @@ fn mend_manifest(path: &Path) -> Result<(), EngineError> {
 }
 
 /// Leaves the whole records of `file`: what follows them was never synced, so nobody relies on it.
-fn cut_torn_tail(file: &Path) -> std::io::Result<Result<(), rocks_wal::Damage>> {
+fn cut_torn_tail(file: &Path) -> std::io::Result<Result<(), wal::Damage>> {
     let bytes = std::fs::read(file)?;
-    let whole = match rocks_wal::whole_bytes(&bytes) {
+    let whole = match wal::whole_bytes(&bytes) {
         Ok(whole) => whole,
         Err(damage) => return Ok(Err(damage)),
     };

@@ -1,0 +1,116 @@
+//! Tasks that react to changes in this node: progress, damage, a rolled-back disk, reconnected peers.
+
+use std::time::Duration;
+
+use tokio::{sync::mpsc, time::Instant};
+use tokio_util::sync::CancellationToken;
+
+use super::RaftNode;
+use crate::{
+    backend::Applied,
+    raft::Consensus,
+    seam::{self, Host},
+    storage::{node_ids::read_removed_node_ids, types::LogId},
+};
+
+impl RaftNode {
+    /// A node whose disk was put back to an earlier state has forgotten what it promised, and one that has what the others
+    /// lost so has another state than theirs: neither shall come back with it.
+    pub(super) async fn mark_put_back(self, host: Host, stopping: CancellationToken) {
+        let mut put_back = self.0.hello.put_back();
+        let reason = tokio::select! {
+            biased;
+            () = stopping.cancelled() => return,
+            reason = put_back.wait_for(Option::is_some) => reason.ok().and_then(|reason| reason.clone()),
+        };
+        if let Some(reason) = reason {
+            let (directory, files) = (self.0.storage.directory.clone(), host.files.clone());
+            let mark = move || directory.mark_suspect(&*files, &reason);
+            // It would still vote for itself, and lead without what was committed.
+            let (stopped, ()) =
+                tokio::join!(self.0.raft.shutdown(), seam::run(&*host.blocking, seam::Lane::Snapshot, mark));
+            if let Err(error) = stopped {
+                tracing::warn!(%error, "consensus did not shut down cleanly");
+            }
+        }
+    }
+
+    /// A leader whose own snapshot is damaged brings no member up to date; the next leader sends its own.
+    pub(super) async fn hand_over_when_damaged(self, stopping: CancellationToken) {
+        let mut damage = self.0.snapshot_damage.clone();
+        loop {
+            tokio::select! {
+                biased;
+                () = stopping.cancelled() => return,
+                changed = damage.changed() => if changed.is_err() { return },
+            }
+            let reason = damage.borrow_and_update().clone().unwrap_or_default();
+            tracing::error!(reason, "transferring leadership because this node's snapshot is corrupt");
+            let patience = Instant::now() + self.0.options.timings.election_max;
+            if let Err(error) = self.0.transfers.transfer(0, patience).await {
+                tracing::warn!(%error, "failed to transfer leadership to a node that can send a snapshot");
+            }
+        }
+    }
+
+    /// Tells the hello which nodes were removed, once the membership in effect has been applied here.
+    fn note_removed(&self, applied_index: u64, known: &mut Option<LogId>) {
+        let membership = self.0.cluster.membership();
+        let Some(changed_at) = *membership.log_id() else { return };
+        if *known == Some(changed_at) || changed_at.index > applied_index {
+            return;
+        }
+        let view = self.0.storage.state.read().map_err(|error| error.to_string());
+        let removed = view
+            .and_then(|view| read_removed_node_ids(&view, membership.membership()).map_err(|error| error.to_string()));
+        match removed {
+            Ok(removed) => {
+                self.0.hello.set_removed(removed);
+                *known = Some(changed_at);
+            }
+            // Tried again at the next look.
+            Err(error) => tracing::warn!(%error, "failed to read the ids of removed nodes"),
+        }
+    }
+
+    /// Publishes readiness and progress to the services.
+    pub(super) async fn publish(self, stopping: CancellationToken) {
+        let mut position = self.0.storage.state.position();
+        let mut members_known = None;
+        loop {
+            let seen = *position.borrow_and_update();
+            let now = Applied { index: seen.applied_index().unwrap_or(0), revision: seen.revision };
+            self.note_removed(now.index, &mut members_known);
+            self.0.applied.send_if_modified(|applied| std::mem::replace(applied, now) != now);
+            let ready = self.0.reads.check_ready().is_ok();
+            if let Ok(view) = self.0.storage.state.read() {
+                self.0.cluster.time_guard().observe(view.meta().time_ms, ready);
+            }
+            self.0.ready.send_if_modified(|before| std::mem::replace(before, ready) != ready);
+            // Proofs do not announce themselves; until the first one the pump is looked at again soon.
+            let again = if ready { Duration::from_millis(500) } else { Duration::from_millis(10) };
+            tokio::select! {
+                biased;
+                () = stopping.cancelled() => break,
+                changed = position.changed() => if changed.is_err() { break },
+                () = tokio::time::sleep(again) => {}
+            }
+        }
+        self.0.ready.send_replace(false);
+    }
+}
+
+/// A peer whose entries can flow again is not left waiting for the end of a backoff.
+pub(super) async fn reset_backoffs(raft: Consensus, mut up: mpsc::UnboundedReceiver<u64>, stopping: CancellationToken) {
+    loop {
+        let node_id = tokio::select! {
+            biased;
+            () = stopping.cancelled() => return,
+            node_id = up.recv() => node_id,
+        };
+        let Some(node_id) = node_id else { return };
+        if raft.is_leader() && raft.trigger().reset_backoff([node_id]).await.is_err() {
+            return;
+        }
+    }
+}
