@@ -1,21 +1,14 @@
 //! Converts API messages to and from protobuf's canonical JSON: lowerCamelCase names, enum names, RFC 3339 times and
 //! base64 bytes.
 
-mod plain;
-mod read;
-
-use std::sync::LazyLock;
-
-use alert_proto::v1 as pb;
+use alert_proto::{
+    json::{CONTRACT, Cause, Invalid, Values, transcode},
+    v1 as pb,
+};
 use prost::Message;
-use prost_reflect::{DescriptorPool, DynamicMessage, MessageDescriptor, SerializeOptions};
+use prost_reflect::{DynamicMessage, MessageDescriptor, SerializeOptions};
 use serde::Serialize;
 use thiserror::Error;
-
-static POOL: LazyLock<DescriptorPool> = LazyLock::new(|| {
-    DescriptorPool::decode(alert_proto::DESCRIPTOR_SET)
-        .expect("the descriptor set was made by the build from the contracts themselves")
-});
 
 /// The text is not a valid message of the requested type.
 #[derive(Debug, Clone, Error, PartialEq, Eq)]
@@ -91,7 +84,7 @@ json_messages!(
 
 fn descriptor<M: JsonMessage>() -> MessageDescriptor {
     let name = format!("alertstore.v1.{}", M::NAME);
-    POOL.get_message_by_name(&name).expect("every message named here is one of the contracts")
+    CONTRACT.get_message_by_name(&name).expect("every message named here is one of the contracts")
 }
 
 /// Parses one message. Unknown fields and repeated keys are errors, so that no value is lost silently.
@@ -112,7 +105,14 @@ pub fn from_str<M: JsonMessage>(text: &str) -> Result<M, JsonError> {
 /// # Errors
 /// As [`from_str`], or the lists have more than `entries_left` entries in total.
 pub fn from_str_within<M: JsonMessage>(text: &str, entries_left: &mut usize) -> Result<M, JsonError> {
-    let bytes = read::transcode(&descriptor::<M>(), text, entries_left)?;
+    let bytes = transcode(&descriptor::<M>(), text.as_bytes(), entries_left, Values::Quoted);
+    let bytes = bytes.map_err(|Invalid { cause, field_path, message, line, column, .. }| JsonError {
+        field_path,
+        message,
+        line,
+        column,
+        is_too_large: cause == Cause::TooMany,
+    })?;
     M::decode(bytes.as_slice()).map_err(|error| JsonError {
         field_path: String::new(),
         message: error.to_string(),
@@ -160,7 +160,7 @@ pub fn asked(record: &pb::AuditRecord) -> Option<serde_json::Value> {
         "remove-node" => "Remove".to_owned(),
         operation => operation.split('-').flat_map(capitalised).collect(),
     };
-    let request = POOL.get_message_by_name(&format!("alertstore.v1.{name}Request"))?;
+    let request = CONTRACT.get_message_by_name(&format!("alertstore.v1.{name}Request"))?;
     let message = DynamicMessage::decode(request, record.asked.as_slice()).ok()?;
     serde_json::to_value(&message).ok()
 }

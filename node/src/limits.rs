@@ -37,8 +37,8 @@ pub const HTTP_BODY_TIMEOUT: Duration = Duration::from_secs(30);
 pub const HTTP_PART_TIMEOUT: Duration = Duration::from_secs(5);
 /// Time within which the headers of a connection's first request must arrive, and on HTTP/1.1 those of each next one.
 pub const HTTP_IDLE_TIMEOUT: Duration = Duration::from_secs(75);
-/// Most values in a JSON request. It bounds the memory of decoding, which is several hundred bytes per object.
-pub const JSON_VALUES_MAX: usize = 100_000;
+/// Most list entries in a JSON request. It bounds the memory of decoding, which is several hundred bytes per object.
+pub const JSON_ENTRIES_MAX: usize = 100_000;
 /// Largest message that is converted from or to JSON on the async runtime, in bytes. Larger ones go to a thread.
 pub const JSON_INLINE_BYTES_MAX: usize = 16 * 1024;
 

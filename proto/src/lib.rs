@@ -4,6 +4,8 @@
 
 mod codec;
 mod constructors;
+#[cfg(feature = "json")]
+pub mod json;
 pub mod reflect;
 pub mod status;
 

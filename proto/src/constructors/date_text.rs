@@ -46,19 +46,23 @@ impl InvalidDate {
     pub fn is_month_first(&self) -> bool {
         self.cause == Cause::MonthFirst
     }
-}
 
-impl fmt::Display for InvalidDate {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let advice = match self.cause {
+    /// How to correct the date. It does not quote the text.
+    pub(crate) fn advice(&self) -> &'static str {
+        match self.cause {
             Cause::Form => "use 17/05/1990, 17 May 1990, 1990-05-17, May 1990 or 1990, with '?' for unknown parts",
             Cause::ShortYear => "the year needs four digits, as in 17/05/1990",
             Cause::MonthFirst => "the month seems to come first; use day/month/year, as in 17/05/1990",
             Cause::OutOfRange => "no such day, month or year; use '?' for an unknown part, as in ??/05/1990",
             Cause::DayCount => "this looks like a spreadsheet's day count; format the cell as a date",
             Cause::TimeOfDay => "give the date without a time of day",
-        };
-        write!(formatter, "invalid date '{}': {advice}", self.text)
+        }
+    }
+}
+
+impl fmt::Display for InvalidDate {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(formatter, "invalid date '{}': {}", self.text, self.advice())
     }
 }
 

@@ -4,7 +4,7 @@
 //! * `server`: connections; `router`: the checks that all requests pass
 //! * `routes`: the table of paths, from which `openapi` generates `proto/openapi.json`
 //! * `transcode`: one call; `batch`: the streamed response of a batch search
-//! * `json`: the protobuf JSON mapping; `strict`: validation of request bodies; `failure`: error responses
+//! * `json`: the protobuf JSON mapping; `failure`: error responses
 
 mod batch;
 mod failure;
@@ -14,7 +14,6 @@ mod openapi;
 mod router;
 mod routes;
 mod server;
-mod strict;
 mod transcode;
 
 pub use server::serve;

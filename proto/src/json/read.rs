@@ -13,7 +13,7 @@ use prost_reflect::{DynamicMessage, FieldDescriptor, Kind, MessageDescriptor};
 use serde::de::{DeserializeSeed, Deserializer, Error, MapAccess, SeqAccess, Visitor};
 use serde_json::{Value, error::Category, json};
 
-use super::{JsonError, plain};
+use super::{Cause, Invalid, Values, plain};
 
 /// Characters of a key or value that an error quotes.
 const QUOTED_CHARACTERS_MAX: usize = 40;
@@ -21,39 +21,51 @@ const QUOTED_CHARACTERS_MAX: usize = 40;
 const SCALAR_BYTES_MAX: usize = 256;
 /// A nested message's length is written once it is known, into a varint of this fixed size.
 const LENGTH_BYTES: usize = 5;
+const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();
 
 /// Returns the encoded message. Each entry of a list or map is subtracted from `entries_left`.
-pub(super) fn transcode(
+///
+/// # Errors
+/// The text is not JSON, does not match the message type, or has more than `entries_left` entries.
+pub fn transcode(
     descriptor: &MessageDescriptor,
-    text: &str,
+    text: &[u8],
     entries_left: &mut usize,
-) -> Result<Vec<u8>, JsonError> {
-    let mut writer = Writer { bytes: Vec::new(), path: Vec::new(), entries_left: *entries_left, is_too_large: false };
-    let mut deserializer = serde_json::Deserializer::from_str(text);
+    values: Values,
+) -> Result<Vec<u8>, Invalid> {
+    let mut writer = Writer { bytes: Vec::new(), path: Vec::new(), entries_left: *entries_left, values, cause: None };
+    let mut deserializer = serde_json::Deserializer::from_slice(text.strip_prefix(BYTE_ORDER_MARK).unwrap_or(text));
     let read = deserializer.deserialize_any(Root(&mut writer, descriptor)).and_then(|()| deserializer.end());
     *entries_left = writer.entries_left;
     let Err(error) = read else { return Ok(writer.bytes) };
     let message = error.to_string();
     let message =
         message.strip_suffix(&format!(" at line {} column {}", error.line(), error.column())).unwrap_or(&message);
-    let is_syntax = error.classify() != Category::Data;
-    Err(JsonError {
-        field_path: writer.path_text(),
-        message: if is_syntax { format!("invalid JSON: {message}") } else { message.to_owned() },
-        line: error.line(),
-        column: error.column(),
-        is_too_large: writer.is_too_large,
-    })
+    let message = match (error.classify(), writer.cause) {
+        // serde's own error for a bare number quotes it.
+        (Category::Data, None) => "expected one JSON object".to_owned(),
+        (Category::Data, Some(_)) => message.to_owned(),
+        _ => format!("invalid JSON: {message}"),
+    };
+    let cause = writer.cause.unwrap_or(Cause::Malformed);
+    Err(Invalid { cause, field_path: writer.path_text(), message, line: error.line(), column: error.column() })
 }
 
-pub(super) fn quoted(text: &str) -> String {
-    let start: String = text.chars().take(QUOTED_CHARACTERS_MAX).collect();
-    format!("'{start}{}'", if start.len() < text.len() { "..." } else { "" })
+impl Values {
+    /// A string of the input, for an error.
+    pub(super) fn string(self, text: &str) -> String {
+        if self == Self::Withheld {
+            return "this string".to_owned();
+        }
+        let start: String = text.chars().take(QUOTED_CHARACTERS_MAX).collect();
+        format!("'{start}{}'", if start.len() < text.len() { "..." } else { "" })
+    }
 }
 
 enum Step {
     Field(FieldDescriptor),
     Index(usize),
+    Unknown(String),
 }
 
 struct Writer {
@@ -61,7 +73,9 @@ struct Writer {
     /// The way to the current value. An error leaves it as it is.
     path: Vec<Step>,
     entries_left: usize,
-    is_too_large: bool,
+    values: Values,
+    /// Set by the first error of this module.
+    cause: Option<Cause>,
 }
 
 impl Writer {
@@ -70,14 +84,21 @@ impl Writer {
         let step = |step: &Step| match step {
             Step::Field(field) => format!(".{}", field.name()),
             Step::Index(index) => format!("[{index}]"),
+            Step::Unknown(key) => format!(".{key}"),
         };
         self.path.iter().map(step).collect::<String>().trim_start_matches('.').to_owned()
     }
 
+    fn fail<E: Error>(&mut self, cause: Cause, message: impl fmt::Display) -> E {
+        self.cause = Some(cause);
+        E::custom(message)
+    }
+
     fn count_entry<E: Error>(&mut self) -> Result<(), E> {
-        self.is_too_large = self.entries_left == 0;
-        self.entries_left =
-            self.entries_left.checked_sub(1).ok_or_else(|| E::custom("too many list entries in total"))?;
+        self.entries_left = self
+            .entries_left
+            .checked_sub(1)
+            .ok_or_else(|| self.fail(Cause::TooMany, "too many list entries in total"))?;
         Ok(())
     }
 
@@ -97,10 +118,10 @@ impl Writer {
     fn fields<'de, A: MapAccess<'de>>(&mut self, message: &MessageDescriptor, mut map: A) -> Result<(), A::Error> {
         // The fields so far, and whether each has a value other than null.
         let mut seen: Vec<(FieldDescriptor, bool)> = Vec::new();
-        while let Some(field) = map.next_key_seed(Key(message))? {
+        while let Some(field) = map.next_key_seed(Key(self, message))? {
             self.path.push(Step::Field(field.clone()));
             if seen.iter().any(|(other, _)| other.number() == field.number()) {
-                return Err(A::Error::custom(format!("key '{}' appears twice", field.json_name())));
+                return Err(self.fail(Cause::Duplicate, format!("key '{}' appears twice", field.json_name())));
             }
             let length = self.bytes.len();
             map.next_value_seed(Slot { writer: self, field: &field, is_entry: false })?;
@@ -110,7 +131,9 @@ impl Writer {
                     .iter()
                     .find(|(other, has_value)| *has_value && other.containing_oneof().as_ref() == Some(&oneof))
             {
-                return Err(A::Error::custom(format!("cannot be given together with '{}'", other.json_name())));
+                return Err(
+                    self.fail(Cause::Duplicate, format!("cannot be given together with '{}'", other.json_name()))
+                );
             }
             seen.push((field, has_value));
             self.path.pop();
@@ -128,7 +151,11 @@ impl Writer {
         while let Some(key) = map.next_key::<String>()? {
             self.count_entry()?;
             if keys.contains(&key) {
-                return Err(A::Error::custom(format!("key {} appears twice", quoted(&key))));
+                let key = match self.values {
+                    Values::Quoted => format!("key {}", self.values.string(&key)),
+                    Values::Withheld => "a key".to_owned(),
+                };
+                return Err(self.fail(Cause::Duplicate, format!("{key} appears twice")));
             }
             self.nested(number, |writer| {
                 Slot { writer, field: &entry.map_entry_key_field(), is_entry: false }.visit_str(&key)?;
@@ -151,11 +178,15 @@ impl<'de> Visitor<'de> for Root<'_> {
     }
 
     fn visit_str<E: Error>(self, text: &str) -> Result<(), E> {
-        Err(E::custom(format!("expected one JSON object, found the string {}", quoted(text))))
+        let found = match self.0.values {
+            Values::Quoted => format!("the string {}", self.0.values.string(text)),
+            Values::Withheld => "a string".to_owned(),
+        };
+        Err(self.0.fail(Cause::Malformed, format!("expected one JSON object, found {found}")))
     }
 
     fn visit_seq<A: SeqAccess<'de>>(self, _: A) -> Result<(), A::Error> {
-        Err(A::Error::custom("expected one JSON object, found an array"))
+        Err(self.0.fail(Cause::Malformed, "expected one JSON object, found an array"))
     }
 
     fn visit_map<A: MapAccess<'de>>(self, map: A) -> Result<(), A::Error> {
@@ -164,7 +195,7 @@ impl<'de> Visitor<'de> for Root<'_> {
 }
 
 /// A key, which must name a field of the message.
-struct Key<'a>(&'a MessageDescriptor);
+struct Key<'a>(&'a mut Writer, &'a MessageDescriptor);
 
 impl<'de> DeserializeSeed<'de> for Key<'_> {
     type Value = FieldDescriptor;
@@ -182,10 +213,18 @@ impl Visitor<'_> for Key<'_> {
     }
 
     fn visit_str<E: Error>(self, key: &str) -> Result<FieldDescriptor, E> {
-        let field = self.0.get_field_by_json_name(key).or_else(|| self.0.get_field_by_name(key));
-        field.or_else(|| plain::field_by_alias(self.0, key)).ok_or_else(|| {
-            let names: Vec<_> = self.0.fields().map(|field| field.json_name().to_owned()).collect();
-            E::custom(format!("unknown field {}; the fields are {}", quoted(key), names.join(", ")))
+        let Self(writer, message) = self;
+        let field = message.get_field_by_json_name(key).or_else(|| message.get_field_by_name(key));
+        field.or_else(|| plain::field_by_alias(message, key)).ok_or_else(|| {
+            let names: Vec<_> = message.fields().map(|field| field.json_name().to_owned()).collect();
+            let unknown = if writer.values == Values::Quoted {
+                format!("unknown field {}", writer.values.string(key))
+            } else {
+                let printable = key.chars().filter(|character| !character.is_control());
+                writer.path.push(Step::Unknown(printable.take(QUOTED_CHARACTERS_MAX).collect()));
+                "unknown field".to_owned()
+            };
+            writer.fail(Cause::UnknownField, format!("{unknown}; the fields are {}", names.join(", ")))
         })
     }
 }
@@ -202,9 +241,13 @@ impl Slot<'_> {
         self.field.is_list() && !self.is_entry
     }
 
-    fn mismatch<E: Error>(&self, found: &str) -> E {
+    fn mismatch<E: Error>(self, found: &str) -> E {
         let expected = if self.is_list() { "a list".to_owned() } else { plain::expected(&self.field.kind()) };
-        E::custom(format!("expected {expected}, found {found}"))
+        let message = match self.writer.values {
+            Values::Quoted => format!("expected {expected}, found {found}"),
+            Values::Withheld => format!("expected {expected}"),
+        };
+        self.writer.fail(Cause::Malformed, message)
     }
 
     fn number<E: Error>(self, number: Value) -> Result<(), E> {
@@ -224,7 +267,8 @@ impl Slot<'_> {
         let value = if self.is_entry { Value::Array(vec![value]) } else { value };
         let alone = Value::Object([(self.field.name().to_owned(), value)].into_iter().collect());
         let message = DynamicMessage::deserialize(self.field.parent_message().clone(), alone);
-        message.map_err(|_| self.mismatch(found))?.encode(&mut self.writer.bytes).map_err(E::custom)
+        let Ok(message) = message else { return Err(self.mismatch(found)) };
+        message.encode(&mut self.writer.bytes).map_err(|error| self.writer.fail(Cause::Malformed, error))
     }
 }
 
@@ -267,19 +311,23 @@ impl<'de> Visitor<'de> for Slot<'_> {
     }
 
     fn visit_str<E: Error>(self, text: &str) -> Result<(), E> {
-        let (number, kind) = (self.field.number(), self.field.kind());
+        let (number, kind, values) = (self.field.number(), self.field.kind(), self.writer.values);
         match &kind {
             Kind::String if !self.is_list() => self.writer.nested(number, |writer| {
                 writer.bytes.extend(text.as_bytes());
                 Ok(())
             }),
-            Kind::Bytes => self.scalar(&quoted(text), json!(text)),
-            _ if text.len() > SCALAR_BYTES_MAX => Err(self.mismatch(&quoted(text))),
+            Kind::Bytes => self.scalar(&values.string(text), json!(text)),
+            _ if text.len() > SCALAR_BYTES_MAX => Err(self.mismatch(&values.string(text))),
             // One plain string may also stand for a list of one.
             Kind::Message(message) if plain::is_plain(message) => {
-                plain::encode(self.field, message, text, &mut self.writer.bytes).map_err(E::custom)
+                plain::encode(self.field, message, text, values, &mut self.writer.bytes)
+                    .map_err(|error| self.writer.fail(Cause::Malformed, error))
             }
-            _ => self.scalar(&quoted(text), json!(plain::canonical(&kind, text).map_err(E::custom)?)),
+            _ => match plain::canonical(&kind, text, values) {
+                Ok(canonical) => self.scalar(&values.string(text), json!(canonical)),
+                Err(error) => Err(self.writer.fail(Cause::Malformed, error)),
+            },
         }
     }
 

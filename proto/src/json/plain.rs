@@ -2,11 +2,11 @@
 
 use std::{borrow::Cow, collections::HashMap, sync::LazyLock};
 
-use alert_proto::v1 as pb;
 use prost::encoding::message;
 use prost_reflect::{EnumDescriptor, FieldDescriptor, Kind, MessageDescriptor};
 
-use super::{POOL, read::quoted};
+use super::{CONTRACT, Values};
+use crate::v1 as pb;
 
 const TIMESTAMP: &str = "google.protobuf.Timestamp";
 
@@ -14,7 +14,7 @@ const TIMESTAMP: &str = "google.protobuf.Timestamp";
 /// `List "category"`.
 static CODE_LISTS: LazyLock<HashMap<String, String>> = LazyLock::new(|| {
     let mut lists = HashMap::new();
-    for file in POOL.files() {
+    for file in CONTRACT.files() {
         let locations = file.file_descriptor_proto().source_code_info.iter().flat_map(|info| &info.location);
         let named: HashMap<_, _> = locations
             .filter_map(|location| Some((&location.path[..], list_in(location.leading_comments())?)))
@@ -48,10 +48,11 @@ pub(super) fn encode(
     field: &FieldDescriptor,
     kind: &MessageDescriptor,
     text: &str,
+    shown: Values,
     bytes: &mut Vec<u8>,
 ) -> Result<(), String> {
     let (number, text) = (field.number(), text.trim());
-    let date = || text.parse::<pb::PartialDate>().map_err(|error| error.to_string());
+    let date = || parse_date(text, shown);
     match kind.name() {
         // In a list of recipients or handling codes, an entry that vanished would widen the audience.
         _ if text.is_empty() && field.is_list() && kind.name() != "BirthDate" => return Err("is empty".to_owned()),
@@ -68,7 +69,7 @@ pub(super) fn encode(
 }
 
 /// The canonical JSON string for a time given as a date, or an enum value given by its short name.
-pub(super) fn canonical<'a>(kind: &Kind, text: &'a str) -> Result<Cow<'a, str>, String> {
+pub(super) fn canonical<'a>(kind: &Kind, text: &'a str, shown: Values) -> Result<Cow<'a, str>, String> {
     Ok(match kind {
         Kind::Enum(values) if values.get_value_by_name(text).is_none() => {
             let found = values.values().find(|value| {
@@ -78,12 +79,20 @@ pub(super) fn canonical<'a>(kind: &Kind, text: &'a str) -> Result<Cow<'a, str>, 
             found.map_or(text.into(), |value| value.name().to_owned().into())
         }
         Kind::Message(message) if message.full_name() == TIMESTAMP && !text.contains(':') => {
-            let date = text.parse::<pb::PartialDate>().map_err(|error| error.to_string())?;
-            let start =
-                date.start_of_day().ok_or_else(|| format!("{} needs a real day, a month and a year", quoted(text)));
+            let date = parse_date(text, shown)?;
+            let start = date
+                .start_of_day()
+                .ok_or_else(|| format!("{} needs a real day, a month and a year", shown.string(text)));
             start?.to_string().into()
         }
         _ => text.into(),
+    })
+}
+
+fn parse_date(text: &str, shown: Values) -> Result<pb::PartialDate, String> {
+    text.parse::<pb::PartialDate>().map_err(|error| match shown {
+        Values::Quoted => error.to_string(),
+        Values::Withheld => format!("invalid date: {}", error.advice()),
     })
 }
 
@@ -125,9 +134,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_code_in_a_file_that_users_write_has_a_list() {
-        let find = |name| POOL.get_message_by_name(&format!("alertstore.v1.{name}")).unwrap();
+    fn every_code_in_a_file_or_request_that_users_write_has_a_list() {
+        let find = |name| CONTRACT.get_message_by_name(&format!("alertstore.v1.{name}")).unwrap();
         let mut messages = Vec::from(["Alert", "Agreement", "HitReport"].map(find));
+        let http = ["SearchService", "AlertService", "HitService"];
+        for service in CONTRACT.services().filter(|service| http.contains(&service.name())) {
+            messages.extend(service.methods().map(|method| method.input()));
+        }
         let mut codes = 0;
         while let Some(message) = messages.pop() {
             for field in message.fields() {
