@@ -7,6 +7,7 @@
 //! * [`fields`]: field names in agreements
 //! * [`party`]: codes and names of countries and organisations
 //! * [`spelling`]: case-insensitive comparison, and suggestions for unknown values
+//! * [`spreadsheet`]: numbers that a spreadsheet has reformatted
 //! * [`time`]: timestamps and calendar dates
 //! * [`mutants`]: deliberate bugs that the simulator must detect
 
@@ -18,6 +19,7 @@ pub mod limits;
 pub mod mutants;
 pub mod party;
 pub mod spelling;
+pub mod spreadsheet;
 pub mod text;
 pub mod time;
 

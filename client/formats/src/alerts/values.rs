@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use alert_base::fault;
+use alert_base::{fault, spreadsheet::is_rounded};
 use alert_proto::v1 as pb;
 
 use super::{ASSUMED, Column, Converted, Options};
@@ -69,16 +69,6 @@ fn is_spreadsheet_error(text: &str) -> bool {
     let Some(rest) = text.strip_prefix('#') else { return false };
     let is_code = rest.ends_with(['!', '?']) && !rest.contains(|next: char| next.is_lowercase() || next == ' ');
     is_code || rest == "N/A" || rest.starts_with("##") && rest.chars().all(|next| next == '#')
-}
-
-/// "5.33191E+08" or "1E+15". "12E45" may be a real number.
-fn is_scientific(text: &str) -> bool {
-    let is_digits = |text: &str| !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
-    let Some((mantissa, exponent)) = text.split_once(['E', 'e']) else { return false };
-    let (whole, fraction) =
-        mantissa.split_once(['.', ',']).map_or((mantissa, None), |(whole, rest)| (whole, Some(rest)));
-    let signed = exponent.strip_prefix('+');
-    is_digits(whole) && is_digits(signed.unwrap_or(exponent)) && fraction.map_or(signed.is_some(), is_digits)
 }
 
 /// "1981-02-03", "03/02/1981", or "01-Mar", which is what a spreadsheet makes of the registration MAR 1.
@@ -252,7 +242,7 @@ impl<'a> Values<'a> {
             let exception = "if the value is right, start it with an apostrophe";
             let message = format!("{} was turned into a date by a spreadsheet: {advice}; {exception}", quoted(text));
             self.fault(column, fault::BAD_FORMAT, message);
-        } else if is_scientific(text) {
+        } else if is_rounded(text) {
             self.fault(column, fault::BAD_FORMAT, format!("{} was rounded by a spreadsheet: {advice}", quoted(text)));
         }
         text.to_owned()

@@ -1,6 +1,6 @@
 //! Finds document numbers in free text, such as "passport no. X123456 (expired 14 Jan. 2015)".
 
-use alert_base::limits::SHORT_TEXT_BYTES_MAX;
+use alert_base::{limits::SHORT_TEXT_BYTES_MAX, spreadsheet::is_rounded};
 
 use crate::field;
 
@@ -11,8 +11,7 @@ const SERIES_LETTERS_MAX: usize = 3;
 
 /// The numbers in one line of text. Remarks in brackets count only if there is no number outside them.
 pub(super) fn find(text: &str) -> Vec<String> {
-    // A spreadsheet has rounded "5.33191E+08".
-    if text.contains("E+") {
+    if is_rounded(text) {
         return Vec::new();
     }
     let mut depth = 0_usize;

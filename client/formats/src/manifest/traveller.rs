@@ -1,6 +1,6 @@
 //! One traveller, and the rules for reading a traveller's fields in every format.
 
-use alert_base::time::CivilDate;
+use alert_base::{spreadsheet::is_rounded, time::CivilDate};
 use alert_proto::v1 as pb;
 
 use super::Document;
@@ -150,7 +150,7 @@ impl Traveller {
     pub(super) fn document(&mut self, kind: Option<&'static str>, number: &str, country: &str) {
         let number = self.searchable(number.trim_start_matches(['\'', '=']).trim_matches('"'));
         let number = number.strip_suffix(".0").unwrap_or(&number).to_owned();
-        if number.to_uppercase().contains("E+") {
+        if is_rounded(&number) {
             self.problem(format!("a spreadsheet has rounded the document number {}", quoted(&number)));
         } else if self.documents.len() == TRAVELLER_VALUES_MAX {
             self.problem(format!("it has more than {TRAVELLER_VALUES_MAX} documents"));

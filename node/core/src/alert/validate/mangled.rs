@@ -4,29 +4,6 @@
 const WINDOWS_1252: &str = "€\u{81}‚ƒ„…†‡ˆ‰Š‹Œ\u{8d}Ž\u{8f}\u{90}‘’“”•–—˜™š›œ\u{9d}žŸ";
 /// How UTF-8 of accented letters and punctuation begins when read as Mac Roman or as a DOS code page.
 const OTHER_CODE_PAGES: [&str; 5] = ["√", "‚Ä", "├", "┼", "ÔÇ"];
-/// What spreadsheets put in a cell that they cannot compute or display.
-const CELL_ERRORS: [&str; 7] = ["#N/A", "#NAME?", "#VALUE!", "#REF!", "#NUM!", "#DIV/0!", "#NULL!"];
-/// Shorter numbers that end in ".0" may be real, such as a part's revision.
-const FLOAT_DIGITS_MIN: usize = 5;
-
-/// True if a spreadsheet has reformatted the number: scientific notation ("5.33191E+08"), a decimal ending
-/// ("533190426.0") or a cell error ("#VALUE!"). A serial number such as "12E345" is not one.
-pub fn is_spreadsheet_number(text: &str) -> bool {
-    let text = text.trim();
-    let is_digits = |part: &str| !part.is_empty() && part.bytes().all(|byte| byte.is_ascii_digit());
-    if let Some((mantissa, exponent)) = text.split_once(['E', 'e'])
-        && is_digits(exponent.strip_prefix(['+', '-']).unwrap_or(exponent))
-    {
-        match mantissa.split_once(['.', ',']) {
-            Some((whole, fraction)) => whole.len() == 1 && is_digits(whole) && is_digits(fraction),
-            None => is_digits(mantissa) && exponent.starts_with('+'),
-        }
-    } else if let Some((whole, fraction)) = text.split_once(['.', ',']) {
-        whole.len() >= FLOAT_DIGITS_MIN && is_digits(whole) && matches!(fraction, "0" | "00")
-    } else {
-        CELL_ERRORS.contains(&text)
-    }
-}
 
 /// True if the text looks like UTF-8 that was read in a single-byte encoding, such as "MÃ¼ller" for "Müller".
 pub(super) fn is_double_encoded(text: &str) -> bool {
@@ -104,16 +81,5 @@ mod tests {
     fn escapes_in_a_name_are_detected_and_an_ampersand_is_not() {
         assert!(["M&uuml;ller", "M&#252;ller", r"M\u00fcller"].into_iter().all(has_escapes));
         assert!(!["Smith & Sons; Ltd", "B&Q", r"A\unknown"].into_iter().any(has_escapes));
-    }
-
-    #[test]
-    fn reformatted_numbers_are_told_from_serial_numbers() {
-        for mangled in ["7.12345E+08", "7,12345e+08", " 7E+11 ", "7.1E11", "1.2E-05", "712345678.0", "#VALUE!"] {
-            assert!(is_spreadsheet_number(mangled), "{mangled}");
-        }
-        for real in ["712345678", "12E345", "1E-5", "E+08", "AB1.2E3", "712.345.000", "712,345,000", "12.0", "#12", ""]
-        {
-            assert!(!is_spreadsheet_number(real), "{real}");
-        }
     }
 }

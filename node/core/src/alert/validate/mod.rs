@@ -26,6 +26,7 @@ mod rules;
 use prost::Message;
 
 pub use agreement::validate_agreement;
+pub use alert_base::spreadsheet::is_spreadsheet_number;
 pub use alert_base::{
     fields::{CANDIDATE_FIELDS, RECORD_FIELDS},
     text::is_forbidden,
@@ -34,7 +35,6 @@ use checker::Checker;
 pub use checker::bad_character;
 pub use hit::validate_hit;
 pub use live_sources::{OWN_SOURCE, is_live_source_name};
-pub use mangled::is_spreadsheet_number;
 pub use minimum::{minimum_field_paths, quality_flags};
 use parts::{mrz, number, place, place_fields};
 pub use restriction::{validate_link, validate_owner, validate_restriction};
