@@ -47,8 +47,7 @@ pub fn run(kind: Kind, population: &Population, tasks: &[Task]) -> Result<Option
     Ok(match kind {
         Kind::Exact => Some(exact::run(population, tasks)),
         Kind::JaroWinkler => Some(jaro_winkler::run(population, tasks)),
-        Kind::PgTrgm | Kind::Dmetaphone if !postgres::is_there() => None,
-        Kind::PgTrgm | Kind::Dmetaphone => Some(postgres::run(kind, population, tasks)?),
+        Kind::PgTrgm | Kind::Dmetaphone => postgres::run(kind, population, tasks)?,
     })
 }
 

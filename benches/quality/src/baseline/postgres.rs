@@ -1,19 +1,11 @@
-//! PostgreSQL baselines. The server runs on a Unix socket in its own directory, which is removed at the end.
-//!
-//! Needs Debian's `postgresql` package (the server and the extensions `pg_trgm` and `fuzzystrmatch`). When run as root,
-//! this module installs the package if it is missing. It then runs the server as the user `postgres`, because
-//! PostgreSQL refuses to run as root.
+//! PostgreSQL baselines, with the extensions `pg_trgm` and `fuzzystrmatch`.
 
-use std::{
-    fmt::Write as _,
-    io::Write,
-    path::{Path, PathBuf},
-    process::{Command, Stdio},
-    time::Duration,
-};
+use std::{collections::BTreeSet, path::Path, pin::pin, time::Instant};
 
+use alert_peers::{Postgres, PostgresSettings};
 use alert_synth::query::sorted_words;
-use anyhow::{Context, Result, bail};
+use anyhow::Result;
+use tokio_postgres::{Client, SimpleQueryMessage, binary_copy::BinaryCopyInWriter, types::Type};
 
 use super::{Kind, born, rows};
 use crate::{
@@ -24,59 +16,42 @@ use crate::{
 /// Most searches of each series: an undated one takes a second and more.
 const SEARCHES_EACH_MAX: usize = 200;
 
-/// What installs the server.
-const INSTALL: &str = "apt-get update && apt-get install --yes --no-install-recommends postgresql";
-const PROGRAMS: &str = "/usr/lib/postgresql";
-
-/// The server's programs are here, or could be installed; otherwise says on stderr what would.
-pub fn is_there() -> bool {
-    let is_there = || Path::new(PROGRAMS).is_dir();
-    if !is_there() && is_root() {
-        eprintln!("installing PostgreSQL: {INSTALL}");
-        if let Err(error) = check(Command::new("sh").args(["-c", INSTALL])) {
-            eprintln!("{error:#}");
+/// Returns `None`, with a note on standard error, if PostgreSQL is not installed.
+#[tokio::main(flavor = "current_thread")]
+pub async fn run(kind: Kind, population: &Population, tasks: &[Task]) -> Result<Option<Outcome>> {
+    let more = vec![
+        ("max_parallel_workers_per_gather".into(), "0".into()),
+        ("pg_trgm.similarity_threshold".into(), SIMILAR_MIN.to_string()),
+    ];
+    let settings = PostgresSettings { shared_buffers_mib: 1024, more, ..Default::default() };
+    let server = match Postgres::start(Path::new("/var/tmp"), &settings).await {
+        Err(error) if error.is_not_installed() => {
+            eprintln!("the baseline '{}' is skipped: {error}", kind.name());
+            return Ok(None);
         }
-    }
-    if !is_there() {
-        eprintln!("PostgreSQL is not installed, so its baselines are skipped. Install it with: {INSTALL}");
-    }
-    is_there()
-}
-
-pub fn run(kind: Kind, population: &Population, tasks: &[Task]) -> Result<Outcome> {
-    let server = Server::start()?;
-    server.load(kind, population)?;
-    let tasks: Vec<&Task> = tasks
+        started => started?,
+    };
+    let client = server.connect().await?;
+    load(&client, kind, population).await?;
+    let tasks = tasks
         .chunk_by(|a, b| a.series == b.series)
         .flat_map(|series| series.iter().take(SEARCHES_EACH_MAX))
-        .filter(|task| !words(task).is_empty())
-        .collect();
-    let mut script = String::from("\\timing on\n");
-    for (at, task) in tasks.iter().enumerate() {
-        writeln!(script, "\\echo search {at}\n{};", select(kind, task))?;
-    }
-    let answers = server.sql(&script)?;
+        .filter(|task| !words(task).is_empty());
     let mut outcome = Outcome::default();
-    for answer in answers.split("search ").skip(1) {
-        let mut lines = answer.lines();
-        let at: usize =
-            lines.next().unwrap_or_default().trim().parse().context("invalid search number in psql's output")?;
-        let mut ids = Vec::new();
-        let mut took = Duration::ZERO;
-        for line in lines {
-            match line.strip_prefix("Time: ") {
-                Some(time) => {
-                    let milliseconds: f64 = time.split(' ').next().unwrap_or_default().parse()?;
-                    took = Duration::from_secs_f64(milliseconds / 1000.0);
-                }
-                None => ids.extend(line.trim().parse::<u64>()),
+    for task in tasks {
+        let (statement, started) = (select(kind, task), Instant::now());
+        let messages = client.simple_query(&statement).await?;
+        let took = started.elapsed();
+        let (mut ids, mut seen) = (Vec::new(), BTreeSet::new());
+        for message in messages {
+            if let SimpleQueryMessage::Row(row) = message {
+                ids.push(row.get(0).unwrap_or_default().parse::<u64>()?);
             }
         }
-        let mut seen = std::collections::BTreeSet::new();
         ids.retain(|id| seen.insert(*id));
-        outcome.file(tasks[at], |tally| tally.add_ids(&ids, tasks[at].wanted, took));
+        outcome.file(task, |tally| tally.add_ids(&ids, task.wanted, took));
     }
-    Ok(outcome)
+    Ok(Some(outcome))
 }
 
 fn words(task: &Task) -> String {
@@ -111,147 +86,33 @@ fn select(kind: Kind, task: &Task) -> String {
     }
 }
 
-struct Server {
-    folder: tempfile::TempDir,
-    programs: PathBuf,
-}
-
-impl Server {
-    fn start() -> Result<Self> {
-        let mut versions: Vec<PathBuf> = std::fs::read_dir(PROGRAMS)
-            .context(PROGRAMS)?
-            .filter_map(|entry| Some(entry.ok()?.path().join("bin")))
-            .collect();
-        versions.sort();
-        let programs = versions.pop().with_context(|| format!("PostgreSQL's programs are not in {PROGRAMS}"))?;
-        let folder = tempfile::Builder::new().prefix("alert-quality-").tempdir_in("/var/tmp")?;
-        let server = Self { folder, programs };
-        if is_root() {
-            check(Command::new("chown").arg("postgres").arg(server.folder.path()))?;
+async fn load(client: &Client, kind: Kind, population: &Population) -> Result<()> {
+    let table = "CREATE EXTENSION pg_trgm; CREATE EXTENSION fuzzystrmatch;
+                 CREATE UNLOGGED TABLE person (number integer, name text, year integer);";
+    client.batch_execute(table).await?;
+    let sink = client.copy_in("COPY person FROM STDIN BINARY").await?;
+    let mut writer = pin!(BinaryCopyInWriter::new(sink, &[Type::INT4, Type::TEXT, Type::INT4]));
+    for row in rows(population) {
+        writer
+            .as_mut()
+            .write(&[&i32::try_from(row.number)?, &row.name.replace('\\', ""), &i32::from(row.year)])
+            .await?;
+    }
+    writer.finish().await?;
+    let indexes = match kind {
+        Kind::PgTrgm => {
+            "CREATE INDEX ON person USING gin (name gin_trgm_ops); CREATE INDEX ON person (year); ANALYZE person;"
         }
-        let data = server.path("data");
-        check(
-            server
-                .command("initdb")
-                .args(["-A", "trust", "--no-sync", "-E", "UTF8", "--locale", "C.UTF-8", "-D"])
-                .arg(&data),
-        )?;
-        let options = format!(
-            "-k {} -c listen_addresses='' -c fsync=off -c shared_buffers=1GB -c work_mem=64MB -c maintenance_work_mem=512MB \
-             -c max_parallel_workers_per_gather=0 -c pg_trgm.similarity_threshold={SIMILAR_MIN}",
-            server.folder.path().display()
-        );
-        check(
-            server
-                .command("pg_ctl")
-                .args(["-w", "-s", "-t", "60", "-o", &options, "-l"])
-                .arg(server.path("log"))
-                .arg("-D")
-                .arg(&data)
-                .arg("start"),
-        )?;
-        Ok(server)
-    }
-
-    fn path(&self, name: &str) -> PathBuf {
-        self.folder.path().join(name)
-    }
-
-    fn command(&self, program: &str) -> Command {
-        as_postgres(&self.programs.join(program))
-    }
-
-    fn load(&self, kind: Kind, population: &Population) -> Result<()> {
-        self.sql(
-            "CREATE EXTENSION pg_trgm; CREATE EXTENSION fuzzystrmatch;
-             CREATE UNLOGGED TABLE person (number integer, name text, year integer);",
-        )?;
-        self.copy("COPY person FROM STDIN", population)?;
-        self.sql(match kind {
-            Kind::PgTrgm => {
-                "CREATE INDEX ON person USING gin (name gin_trgm_ops); CREATE INDEX ON person (year); ANALYZE person;"
-            }
-            _ => {
-                "CREATE UNLOGGED TABLE pair AS
-                   SELECT DISTINCT number, least(x.code, y.code) AS a, greatest(x.code, y.code) AS b, year
-                   FROM (SELECT number, year, array_agg(dmetaphone(word)) AS codes
-                         FROM (SELECT ctid AS row, number, year, regexp_split_to_table(name, ' ') AS word FROM person) AS words
-                         GROUP BY row, number, year) AS coded,
-                        unnest(codes) WITH ORDINALITY AS x(code, i), unnest(codes || ''::text) WITH ORDINALITY AS y(code, j)
-                   WHERE i < j;
-                 CREATE INDEX ON pair (a, b, year); ANALYZE pair;"
-            }
-        })?;
-        Ok(())
-    }
-
-    fn psql(&self) -> Command {
-        let mut command = self.command("psql");
-        command
-            .args(["-X", "-q", "-A", "-t", "-v", "ON_ERROR_STOP=1", "-h"])
-            .arg(self.folder.path())
-            .args(["-U", "postgres"]);
-        command.stdin(Stdio::piped()).stdout(Stdio::piped()).current_dir("/");
-        command
-    }
-
-    fn sql(&self, script: &str) -> Result<String> {
-        let mut child = self.psql().spawn().context("psql")?;
-        let mut input = child.stdin.take().context("psql's input")?;
-        let script = script.to_owned();
-        let writer = std::thread::spawn(move || input.write_all(script.as_bytes()));
-        let output = child.wait_with_output()?;
-        writer.join().map_err(|_| anyhow::anyhow!("the writer panicked"))??;
-        if !output.status.success() {
-            bail!("psql failed: {}", output.status);
+        _ => {
+            "CREATE UNLOGGED TABLE pair AS
+               SELECT DISTINCT number, least(x.code, y.code) AS a, greatest(x.code, y.code) AS b, year
+               FROM (SELECT number, year, array_agg(dmetaphone(word)) AS codes
+                     FROM (SELECT ctid AS row, number, year, regexp_split_to_table(name, ' ') AS word FROM person) AS words
+                     GROUP BY row, number, year) AS coded,
+                    unnest(codes) WITH ORDINALITY AS x(code, i), unnest(codes || ''::text) WITH ORDINALITY AS y(code, j)
+               WHERE i < j;
+             CREATE INDEX ON pair (a, b, year); ANALYZE pair;"
         }
-        Ok(String::from_utf8_lossy(&output.stdout).into_owned())
-    }
-
-    fn copy(&self, statement: &str, population: &Population) -> Result<()> {
-        let mut child = self.psql().args(["-c", statement]).spawn().context("psql")?;
-        let mut input = std::io::BufWriter::new(child.stdin.take().context("psql's input")?);
-        for row in rows(population) {
-            writeln!(input, "{}\t{}\t{}", row.number, row.name.replace('\\', ""), row.year)?;
-        }
-        drop(input);
-        if !child.wait()?.success() {
-            bail!("psql could not copy");
-        }
-        Ok(())
-    }
-}
-
-impl Drop for Server {
-    fn drop(&mut self) {
-        let mut stop = self.command("pg_ctl");
-        stop.args(["-w", "-s", "-m", "immediate", "-D"]).arg(self.path("data")).arg("stop");
-        if let Err(error) = check(&mut stop) {
-            eprintln!("PostgreSQL in {} was not stopped: {error}", self.folder.path().display());
-        }
-    }
-}
-
-fn is_root() -> bool {
-    std::env::var("USER").is_ok_and(|user| user == "root") || Path::new("/root").read_dir().is_ok()
-}
-
-fn as_postgres(program: &Path) -> Command {
-    let mut command = if is_root() {
-        let mut command = Command::new("runuser");
-        command.args(["-u", "postgres", "--"]).arg(program);
-        command
-    } else {
-        Command::new(program)
     };
-    command.current_dir("/");
-    command
-}
-
-fn check(command: &mut Command) -> Result<()> {
-    let status = command.stdout(Stdio::null()).status().with_context(|| format!("{command:?}"))?;
-    if !status.success() {
-        bail!("{command:?} ended with {status}");
-    }
-    Ok(())
+    Ok(client.batch_execute(indexes).await?)
 }
