@@ -95,6 +95,7 @@ package: dist
 	cluster-config/package/build-deb "$(CARGO_TARGET_DIR)/dist" "$(CARGO_TARGET_DIR)/package"
 
 # Tests that this machine cannot run (it lacks root, loop devices or a program) pass; they are named at the end.
+# With NOT_RUN_FAILS=1, as in .ci/run, they fail.
 NOT_RUN_FILE := $(CARGO_TARGET_DIR)/not-run.txt
 
 # The programs first: tests start them as real processes.

@@ -1,5 +1,6 @@
 //! Checks that each installed system starts, serves requests and stops.
 
+use alert_harness::process::not_run;
 use alert_peers::{Etcd, PeerError, Postgres, PostgresSettings};
 
 /// `None`, said aloud, when the peer is not on this machine.
@@ -7,7 +8,7 @@ fn here<T>(started: Result<T, PeerError>) -> Option<T> {
     match started {
         Ok(peer) => Some(peer),
         Err(error) if error.is_not_installed() => {
-            eprintln!("NOT RUN: {error}");
+            not_run("a system to compare with", &error.to_string());
             None
         }
         Err(error) => panic!("{error}"),
