@@ -89,7 +89,7 @@ dist speed: export ROCKSDB_COMPILE = 1
 
 dist:
 	@.ci/deps
-	$(CARGO) build --profile dist --locked --bin alertd --bin alertctl --bin alert-config
+	$(CARGO) build --profile dist --locked --bin alertd --bin alertctl --bin alert-config --bin alert-chaos
 
 package: dist
 	cluster-config/package/build-deb "$(CARGO_TARGET_DIR)/dist" "$(CARGO_TARGET_DIR)/package"

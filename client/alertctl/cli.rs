@@ -3,6 +3,7 @@
 use std::{path::PathBuf, time::Duration};
 
 use alert_client::pb;
+use alert_cluster_config::build_info;
 use clap::{Args, Parser, Subcommand, ValueEnum};
 
 use crate::{arguments, command, console, copy, sync};
@@ -21,7 +22,7 @@ Exit codes:
 
 /// Command-line client of the alert store: alerts, searches, hits, agreements, rules, audit and cluster administration.
 #[derive(Parser)]
-#[command(name = "alertctl", version, after_help = AFTER_HELP)]
+#[command(name = "alertctl", version = build_info::version_and_commit(), after_help = AFTER_HELP)]
 pub struct Cli {
     #[command(flatten)]
     pub global: Global,

@@ -40,6 +40,7 @@ struct App {
 }
 
 fn main() -> ExitCode {
+    alert_cluster_config::record_commit!();
     alert_cluster_config::manual::write_if_asked::<Cli>("alertctl");
     let cli = Cli::parse();
     let filter = if cli.global.verbose { "alert_client=debug" } else { "warn" };

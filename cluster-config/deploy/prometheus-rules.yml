@@ -199,7 +199,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} drops log lines because its standard error is blocked or broken."
       - alert: AlertStoreMixedVersions
-        expr: count(count by (version) (alertstore_build_info{job="alertstore"})) > 1
+        expr: count(count by (version, commit) (alertstore_build_info{job="alertstore"})) > 1
         for: 1d
         labels: {severity: ticket}
         annotations:

@@ -4,6 +4,7 @@
 //! * [`sample`]: the sample files, made from the same field table as the types
 //! * [`identity`]: the identity in a certificate, and which certificate authority (CA) may assert it
 //! * [`tls`]: mutual TLS 1.3, built on [`identity`]
+//! * [`build_info`]: the version and commit of the running program
 //! * [`resolve`]: name resolution for connections to nodes
 //! * `dev_ca` and `dev_cluster` (feature `dev`): certificates and configuration for development, tests and the demo
 //!
@@ -12,6 +13,7 @@
 #![warn(missing_docs)]
 
 mod address;
+pub mod build_info;
 pub mod client;
 #[cfg(feature = "dev")]
 pub mod dev_ca;

@@ -2,7 +2,7 @@
 
 use std::{path::PathBuf, process::ExitCode};
 
-use alert_cluster_config::{Config, NodeConfig};
+use alert_cluster_config::{Config, NodeConfig, build_info};
 use alert_node::{
     command,
     ops::{finish_logging, signals},
@@ -22,7 +22,7 @@ static BLOCK_SIGNALS: extern "C" fn() = signals::block;
 
 /// One node of the alert store. Shuts down gracefully on SIGTERM and reloads its certificates on SIGHUP.
 #[derive(Parser)]
-#[command(name = "alertd", version)]
+#[command(name = "alertd", version = build_info::version_and_commit())]
 struct Arguments {
     #[command(subcommand)]
     verb: Option<Verb>,
@@ -75,6 +75,7 @@ enum Verb {
 
 fn main() -> ExitCode {
     signals::block();
+    alert_cluster_config::record_commit!();
     alert_cluster_config::manual::write_if_asked::<Arguments>("alertd");
     let arguments = Arguments::parse();
     if arguments.verb.is_none() && !arguments.check {

@@ -65,7 +65,7 @@ pub async fn run(app: &App, Diag { to }: Diag) -> Result<Exit, Failure> {
     }
     let about = format!(
         "alertctl {}\ncollected at {}\nseeds: {}\n",
-        env!("CARGO_PKG_VERSION"),
+        alert_cluster_config::build_info::version_and_commit(),
         jiff::Timestamp::now(),
         app.config.cluster.seeds.join(", ")
     );

@@ -6,7 +6,7 @@
 use std::{path::PathBuf, process::ExitCode};
 
 use alert_cluster_config::{
-    ClientConfig, Config, ConfigError, NodeConfig,
+    ClientConfig, Config, ConfigError, NodeConfig, build_info,
     dev_ca::{DevCa, Holder},
     dev_cluster::DevCluster,
     identity::roles,
@@ -16,7 +16,7 @@ use clap::{Parser, Subcommand, ValueEnum};
 
 /// Prints sample configuration, validates configuration files, and creates development certificates and clusters.
 #[derive(Parser)]
-#[command(version)]
+#[command(version = build_info::version_and_commit())]
 struct Arguments {
     #[command(subcommand)]
     verb: Verb,
@@ -88,6 +88,7 @@ enum Kind {
 }
 
 fn main() -> ExitCode {
+    alert_cluster_config::record_commit!();
     alert_cluster_config::manual::write_if_asked::<Arguments>("alert-config");
     match run(Arguments::parse().verb) {
         Ok(()) => ExitCode::SUCCESS,

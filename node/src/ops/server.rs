@@ -8,6 +8,7 @@ use std::{
     time::{Duration, SystemTime},
 };
 
+use alert_cluster_config::build_info;
 use http::{Method, Request, Response, StatusCode, header};
 use hyper::{body::Incoming, server::conn::http1, service::service_fn};
 use hyper_util::rt::{TokioIo, TokioTimer};
@@ -27,7 +28,7 @@ pub fn install_recorder() -> Result<PrometheusHandle, String> {
     let builder = PrometheusBuilder::new().set_buckets_for_metric(Matcher::Suffix(HISTOGRAM_SUFFIX.into()), &BUCKETS_S);
     let handle = builder.and_then(PrometheusBuilder::install_recorder).map_err(|error| format!("metrics: {error}"))?;
     metric::describe();
-    metrics::gauge!(metric::BUILD_INFO, "version" => env!("CARGO_PKG_VERSION")).set(1.0);
+    metrics::gauge!(metric::BUILD_INFO, "version" => build_info::VERSION, "commit" => build_info::commit()).set(1.0);
     metrics::gauge!(metric::START_TIME).set(SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default().as_secs() as f64);
     // These exist from the start, so that an alert rule sees their first change.
     metrics::gauge!(metric::READY).set(0.0);

@@ -2,6 +2,7 @@
 
 use std::path::PathBuf;
 
+use alert_cluster_config::build_info;
 use alert_drill::scenario::{Kind, Target};
 use clap::{Args, Parser, Subcommand};
 
@@ -13,7 +14,7 @@ const EXIT_CODES: &str = "Exit codes:
 
 /// Runs failure drills against an alert store cluster, and reports whether its guarantees held.
 #[derive(Debug, Parser)]
-#[command(name = "alert-chaos", version, after_help = EXIT_CODES)]
+#[command(name = "alert-chaos", version = build_info::version_and_commit(), after_help = EXIT_CODES)]
 pub struct Cli {
     #[command(subcommand)]
     pub verb: Verb,

@@ -25,6 +25,8 @@ use crate::{
 
 #[tokio::main]
 async fn main() -> ExitCode {
+    alert_cluster_config::record_commit!();
+    alert_cluster_config::manual::write_if_asked::<Cli>("alert-chaos");
     // Clap's own exit code for bad usage is 2, which means "inconclusive" here.
     let verdict = match Cli::try_parse() {
         Ok(cli) => {
