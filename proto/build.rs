@@ -26,6 +26,7 @@ fn main() -> Result<(), Box<dyn Error>> {
         "statistics",
         "cluster",
         "maintenance",
+        "upgrade",
         "raft",
     ]
     .map(|name| format!("alertstore/v1/{name}.proto"));

@@ -62,13 +62,47 @@ impl Admin {
     /// # Errors
     /// [`Error`] if the call was rejected, got no response, or reached another node.
     pub async fn status_of(&self, member: &pb::TopologyNode) -> Result<pb::StatusResponse, Error> {
+        self.ask_member(member, pb::StatusRequest::default(), |status| status.node_id).await
+    }
+
+    /// Returns one node's build and feature versions.
+    ///
+    /// # Errors
+    /// [`Error`] if the call was rejected or got no response. A release before 0.3.0 returns the gRPC code
+    /// `Unimplemented`.
+    pub async fn versions(&self) -> Result<pb::Versions, Error> {
+        self.client.call(pb::GetVersionsRequest::default()).await
+    }
+
+    /// Returns the versions of one member of a topology, through a seed if only that reaches it.
+    ///
+    /// # Errors
+    /// As [`Admin::versions`], or the call reached another node.
+    pub async fn versions_of(&self, member: &pb::TopologyNode) -> Result<pb::Versions, Error> {
+        self.ask_member(member, pb::GetVersionsRequest::default(), |versions| versions.node_id).await
+    }
+
+    async fn ask_member<C: Call>(
+        &self,
+        member: &pb::TopologyNode,
+        request: C,
+        node_id: fn(&C::Answer) -> u64,
+    ) -> Result<C::Answer, Error> {
         let route = self.client.routing().route_to(member.node_id, &member.client_address);
         let address = route.as_ref().map_or(&*member.client_address, |node| node.address());
-        let status = self.at(address).status().await?;
-        if status.node_id == member.node_id {
-            return Ok(status);
+        let answer = self.client.at_node(address).call(request).await?;
+        if node_id(&answer) == member.node_id {
+            return Ok(answer);
         }
-        Err(Error::local(codes::CONNECTION, format!("{address} leads to node {} instead", status.node_id)))
+        Err(Error::local(codes::CONNECTION, format!("{address} leads to node {} instead", node_id(&answer))))
+    }
+
+    /// Enables the feature version of the nodes' release, even if they hold it. Older releases then refuse the data.
+    ///
+    /// # Errors
+    /// `ADMIN_REFUSED` if a member is unreachable or not upgraded; another [`Error`] if the call got no response.
+    pub async fn finalise_upgrade(&self) -> Result<pb::FinaliseUpgradeResponse, Error> {
+        self.client.call(pb::FinaliseUpgradeRequest::default()).await
     }
 
     /// Returns the status of `leader`, or of another member if no known address leads to the leader.
@@ -217,5 +251,7 @@ admin_calls! {
     Admin "admin_transfer_leader" TransferLeaderRequest with context;
     Admin "admin_set_time" SetTimeRequest with context;
     Admin "admin_trigger_snapshot" TriggerSnapshotRequest with context;
+    AdminRead "admin_versions" GetVersionsRequest with context;
+    Admin "admin_finalise_upgrade" FinaliseUpgradeRequest with context;
     AdminRead "admin_get" TopologyRequest;
 }

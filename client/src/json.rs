@@ -80,6 +80,8 @@ json_messages!(
     ListHitsResponse,
     PutAttachmentResponse,
     StatisticsResponse,
+    Versions,
+    FinaliseUpgradeResponse,
 );
 
 fn descriptor<M: JsonMessage>() -> MessageDescriptor {

@@ -204,6 +204,14 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "The nodes have run different versions for a day."
+      - alert: AlertStoreUpgradeNotFinalised
+        expr: >-
+          max(alertstore_feature_version{job="alertstore"})
+          < min(alertstore_feature_version_supported{job="alertstore"})
+        for: 7d
+        labels: {severity: ticket}
+        annotations:
+          summary: "The feature version has been held for a week. Run 'alertctl cluster finalise-upgrade'."
       - alert: AlertStoreCertificateExpires
         expr: alertstore_certificate_expires_seconds{job="alertstore"} - time() < 14 * 86400
         for: 1h

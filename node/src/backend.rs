@@ -419,6 +419,9 @@ pub trait AdminBackend: Send + Sync + 'static {
     ) -> BoxFuture<'_, Result<pb::TransferLeaderResponse, AdminError>>;
     /// Sets the replicated time to the voters' clocks.
     fn set_time(&self, deadline: Deadline) -> BoxFuture<'_, Result<pb::SetTimeResponse, AdminError>>;
+    fn versions(&self) -> Result<pb::Versions, AdminError>;
+    /// Enables the feature version of this release, even if nodes hold it.
+    fn finalise_upgrade(&self, deadline: Deadline) -> BoxFuture<'_, Result<pb::FinaliseUpgradeResponse, AdminError>>;
     fn trigger_snapshot(&self, deadline: Deadline) -> BoxFuture<'_, Result<pb::TriggerSnapshotResponse, AdminError>>;
 }
 

@@ -32,6 +32,8 @@ struct Arguments {
     /// Validate the configuration, report any errors, and exit.
     #[arg(long)]
     check: bool,
+    #[command(flatten)]
+    options: alert_node::server::StartOptions,
 }
 
 #[derive(Subcommand)]
@@ -108,7 +110,7 @@ fn main() -> ExitCode {
         (Ok(config), Some(Verb::Restore { from, erasures, .. })) => {
             command::backup::restore(&config, from, erasures).map(Some)
         }
-        (Ok(config), None) => command::serve::run(config, &path).map(|()| None),
+        (Ok(config), None) => command::serve::run_with(config, &path, &arguments.options).map(|()| None),
     };
     match ended {
         Ok(said) => {

@@ -51,6 +51,16 @@ pub enum ServerError {
     Backup(String),
 }
 
+/// Settings from the command line or the environment. They are not in the configuration file, because an older release
+/// refuses a file with unknown keys, and an operator may have to go back to it.
+#[derive(Debug, Clone, Default, clap::Args)]
+#[non_exhaustive]
+pub struct StartOptions {
+    /// Keep the cluster's feature version until 'alertctl cluster finalise-upgrade', so that an upgrade can be undone.
+    #[arg(long, env = "ALERTD_HOLD_FEATURE_VERSION", value_parser = clap::builder::BoolishValueParser::new())]
+    pub hold_feature_version: bool,
+}
+
 /// A running node.
 pub struct Server {
     node: RaftNode,
@@ -69,6 +79,15 @@ pub struct Server {
 impl Server {
     /// Opens everything and begins to serve. Ports are bound last, but the ops port: it tells how far the start is.
     pub async fn start(config: NodeConfig, metrics: PrometheusHandle) -> Result<Self, ServerError> {
+        Self::start_with(config, metrics, &StartOptions::default()).await
+    }
+
+    /// [`Server::start`] with options.
+    pub async fn start_with(
+        config: NodeConfig,
+        metrics: PrometheusHandle,
+        options: &StartOptions,
+    ) -> Result<Self, ServerError> {
         let host = Host::real();
         let health = Health::default();
         let settings = maintenance::Settings::read(&config.backup).map_err(ServerError::Backup)?;
@@ -95,7 +114,7 @@ impl Server {
             engines: Arc::new(RocksEngines::new(rocks_settings(&config))),
             directories: data_directories(&config),
             audit: audit_options(&config),
-            raft: raft_options(&config),
+            raft: RaftOptions { holds_feature_version: options.hold_feature_version, ..raft_options(&config) },
             connector: Arc::new(TcpConnector::new(Arc::clone(&transport))),
             options: ApiOptions::of(&config.limits, &config.policy),
             host,

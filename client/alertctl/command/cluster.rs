@@ -1,27 +1,27 @@
-//! `alertctl status` and `alertctl cluster`.
+//! `alertctl cluster`.
 
 use std::time::Duration;
 
-use alert_client::{Error, json, pb};
+use alert_client::{pb, tonic::Code};
 use clap::{Args, Subcommand};
 use futures::future::join_all;
 use tokio::time::{Instant, sleep};
 
-use super::{join, membership};
+use super::{join, membership, status};
 use crate::{
     App,
     exit::{Exit, Failure},
-    output::{facts, say, table},
+    output::{say, table},
 };
 
 /// How long `status` waits for one node.
-const STATUS_PATIENCE: Duration = Duration::from_secs(2);
+pub(super) const STATUS_PATIENCE: Duration = Duration::from_secs(2);
 /// How long a change waits for an election to end, and how often it checks.
 const ELECTION_WAIT: Duration = Duration::from_secs(10);
 const ELECTION_POLL: Duration = Duration::from_millis(200);
 /// Before the cluster is formed.
-const NO_CLUSTER: &str = "none of the contacted nodes belongs to a cluster; start every node of \
-                          cluster.initial_members, or bootstrap one with 'cluster init'";
+pub(super) const NO_CLUSTER: &str = "none of the contacted nodes belongs to a cluster; start every node of \
+                                     cluster.initial_members, or bootstrap one with 'cluster init'";
 
 /// Arguments of `cluster`.
 #[derive(Args)]
@@ -60,12 +60,15 @@ enum Verb {
     Snapshot,
     /// Set the replicated time to the nodes' clocks, after the check 'time' has failed.
     SetTime,
+    /// Enable the new feature version after an upgrade that held it. Older releases then refuse the data.
+    #[command(alias = "finalize-upgrade")]
+    FinaliseUpgrade,
 }
 
 pub async fn run(app: &App, cluster: Cluster) -> Result<Exit, Failure> {
     let admin = app.client.admin();
     match cluster.verb {
-        Verb::Status => return status(app).await,
+        Verb::Status => return status::run(app).await,
         Verb::Init => {
             if app.client.defaults().only_node.is_none() {
                 return Err(Failure::usage("specify the node to bootstrap the cluster on: --node host:port"));
@@ -115,6 +118,7 @@ pub async fn run(app: &App, cluster: Cluster) -> Result<Exit, Failure> {
                 format!("the replicated time is {time}; it was {previous}")
             })?;
         }
+        Verb::FinaliseUpgrade => finalise_upgrade(app).await?,
         Verb::Snapshot => {
             let answer = admin.trigger_snapshot().await?;
             app.output.message(&answer, |answer| {
@@ -126,6 +130,22 @@ pub async fn run(app: &App, cluster: Cluster) -> Result<Exit, Failure> {
         }
     }
     Ok(Exit::Ok)
+}
+
+async fn finalise_upgrade(app: &App) -> Result<(), Failure> {
+    leader_status(app).await?;
+    app.confirm(
+        "This enables the feature version of the nodes' release. It cannot be undone: a release that lacks that \
+         feature version then refuses the data.",
+    )?;
+    let answer = app.client.admin().finalise_upgrade().await.map_err(|error| match error.grpc {
+        Code::Unimplemented => Failure::failed("a node runs a release before 0.3.0; upgrade every node first"),
+        _ => error.into(),
+    })?;
+    app.output.message(&answer, |answer| match (answer.previous_feature_version, answer.feature_version) {
+        (previous, now) if previous == now => format!("the feature version is already {now}; nothing changed"),
+        (previous, now) => format!("the feature version is {now}; it was {previous}"),
+    })
 }
 
 /// What the leader knows of all members; with `--node`, what that node knows. Waits out an election, but fails at
@@ -191,112 +211,4 @@ pub fn member_table(members: &[pb::MemberStatus]) -> String {
             ]
         }),
     )
-}
-
-/// Every node's own words, side by side.
-pub async fn status(app: &App) -> Result<Exit, Failure> {
-    let admin = app.client.admin();
-    if let Some(address) = app.client.defaults().only_node.clone() {
-        let answer = admin.status().await?;
-        app.output.message(&answer, |answer| one(&address, answer))?;
-        return Ok(if is_well(&answer) { Exit::Ok } else { Exit::Partial });
-    }
-    let topology = admin.topology().await?;
-    if topology.nodes.is_empty() {
-        return Err(Failure { exit: Exit::Unavailable, message: NO_CLUSTER.to_owned() });
-    }
-    let admin = app.client.with_deadline(app.client.defaults().deadline.unwrap_or(STATUS_PATIENCE)).admin();
-    let asked = topology.nodes.iter().map(|node| admin.status_of(node));
-    let (statuses, separate) = futures::join!(join_all(asked), admin.separate_nodes(&topology));
-    let value = serde_json::json!({
-        "topology": json::to_value(&topology),
-        "nodes": statuses.iter().zip(&topology.nodes).map(|(status, node)| match status {
-            Ok(status) => json::to_value(status),
-            Err(error) => serde_json::json!({ "nodeId": node.node_id.to_string(), "error": error.code, "message": error.message }),
-        }).collect::<Vec<_>>(),
-    });
-    app.output.value(&value, || overview(&topology, &statuses))?;
-    for (node, status) in topology.nodes.iter().zip(&statuses) {
-        if let Err(error) = status {
-            say(format_args!("node {} ({}): {error}", node.node_id, node.name));
-        }
-    }
-    if !separate.is_empty() {
-        return Err(Failure::failed(format!(
-            "the nodes belong to separate clusters: {} is not part of the one above; see \
-             docs/operating.md#separate-clusters",
-            separate.join(", ")
-        )));
-    }
-    let are_well = statuses.iter().all(|status| status.as_ref().is_ok_and(is_well));
-    Ok(if are_well { Exit::Ok } else { Exit::Partial })
-}
-
-/// A node may serve and all the same have something that only a person mends: a damaged snapshot, a wrong clock.
-fn is_well(status: &pb::StatusResponse) -> bool {
-    status.ready && status.checks.iter().all(|check| check.ok)
-}
-
-fn overview(topology: &pb::Topology, statuses: &[Result<pb::StatusResponse, Error>]) -> String {
-    let leader = if topology.leader_id == 0 { "none".to_owned() } else { format!("node {}", topology.leader_id) };
-    let head = format!(
-        "cluster {}, epoch {}, term {}, leader {leader}\n\n",
-        topology.cluster_id, topology.epoch, topology.term
-    );
-    let rows = topology.nodes.iter().zip(statuses).map(|(node, status)| {
-        let kind = if node.voter { "voter" } else { "learner" };
-        let own = match status {
-            Ok(status) => [
-                status.role.clone(),
-                if status.ready { "yes" } else { "NO" }.to_owned(),
-                status.applied_index.to_string(),
-                status.revision.to_string(),
-                status.alerts.to_string(),
-                status.state_hash.chars().take(12).collect(),
-            ],
-            Err(error) => [error.code.clone(), "?".into(), "?".into(), "?".into(), "?".into(), "?".into()],
-        };
-        let [role, ready, applied, revision, alerts, hash] = own;
-        let id = node.node_id.to_string();
-        [id, node.name.clone(), node.data_centre.clone(), kind.to_owned(), role, ready, applied, revision, alerts, hash]
-    });
-    let head_line =
-        ["NODE", "NAME", "DATA CENTRE", "KIND", "ROLE", "READY", "APPLIED", "REVISION", "ALERTS", "STATE HASH"];
-    let nodes = table(head_line, rows);
-    let mut failing = Vec::new();
-    for (node, status) in topology.nodes.iter().zip(statuses) {
-        let checks = status.iter().flat_map(|status| &status.checks).filter(|check| !check.ok);
-        failing.extend(checks.map(|check| [node.node_id.to_string(), check.name.clone(), check.detail.clone()]));
-    }
-    if failing.is_empty() {
-        return format!("{head}{nodes}");
-    }
-    format!("{head}{nodes}\n\n{}", table(["NODE", "FAILING CHECK", "DETAIL"], failing))
-}
-
-fn one(address: &str, status: &pb::StatusResponse) -> String {
-    let facts = facts([
-        ("node", format!("{} at {address}", status.node_id)),
-        ("cluster", status.cluster_id.clone()),
-        ("epoch", status.epoch.to_string()),
-        ("role", status.role.clone()),
-        ("leader", status.leader_id.to_string()),
-        ("term", status.term.to_string()),
-        ("ready", if status.ready { "yes" } else { "NO" }.to_owned()),
-        ("last log index", status.last_log_index.to_string()),
-        ("committed index", status.committed_index.to_string()),
-        ("applied index", status.applied_index.to_string()),
-        ("snapshot index", status.snapshot_index.to_string()),
-        ("purged index", status.purged_index.to_string()),
-        ("revision", status.revision.to_string()),
-        ("alerts", status.alerts.to_string()),
-        ("state hash", status.state_hash.clone()),
-        ("incarnation", status.data_directory_incarnation.clone()),
-        ("version", status.version.clone()),
-    ]);
-    let checks = status.checks.iter().map(|check| {
-        let state = if check.ok { "ok" } else { "FAILS" };
-        [check.name.clone(), state.to_owned(), check.detail.clone()]
-    });
-    format!("{facts}\n\n{}\n\n{}", table(["CHECK", "STATE", "DETAIL"], checks), member_table(&status.members))
 }

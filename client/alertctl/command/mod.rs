@@ -22,4 +22,5 @@ pub mod screen;
 pub mod search;
 pub mod sources;
 pub mod statistics;
+pub mod status;
 pub mod watch;

@@ -9,7 +9,7 @@ use alert_core::pb::{
     maintenance_service_server::MaintenanceServiceServer, multiplex_service_server::MultiplexServiceServer,
     rule_service_server::RuleServiceServer, search_service_server::SearchServiceServer,
     source_service_server::SourceServiceServer, statistics_service_server::StatisticsServiceServer,
-    topology_service_server::TopologyServiceServer,
+    topology_service_server::TopologyServiceServer, upgrade_service_server::UpgradeServiceServer,
 };
 use futures::stream;
 use tokio::sync::watch;
@@ -51,7 +51,7 @@ pub(super) fn services(api: &Api) -> Routes {
     services! { api:
         AlertServiceServer SearchServiceServer FeedServiceServer HitServiceServer AgreementServiceServer
         RuleServiceServer AuditServiceServer StatisticsServiceServer TopologyServiceServer ClusterServiceServer
-        SourceServiceServer MaintenanceServiceServer
+        SourceServiceServer MaintenanceServiceServer UpgradeServiceServer
     }
 }
 

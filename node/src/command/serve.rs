@@ -11,7 +11,7 @@ use crate::{
     ops::{self, metric},
     preflight,
     seam::{Clock, SystemClock},
-    server::Server,
+    server::{Server, StartOptions},
 };
 
 /// What a configuration names is read as a start would read it: certificates, keys, the filter of the log. Prints
@@ -45,21 +45,28 @@ pub fn check(config: &NodeConfig) -> Result<(), String> {
 /// # Errors
 /// One sentence: why it did not start, or why it had to stop.
 pub fn run(config: NodeConfig, path: &Path) -> Result<(), String> {
+    run_with(config, path, &StartOptions::default())
+}
+
+/// [`run`] with options.
+pub fn run_with(config: NodeConfig, path: &Path, options: &StartOptions) -> Result<(), String> {
     ops::init_logging(config.log.format, &config.log.filter)?;
     ops::resources::raise_open_files_max();
     for warning in preflight::limit_warnings(&config) {
         tracing::warn!("{warning}");
     }
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build();
-    runtime.map_err(|error| format!("failed to start the async runtime: {error}"))?.block_on(serve(config, path))
+    runtime
+        .map_err(|error| format!("failed to start the async runtime: {error}"))?
+        .block_on(serve(config, path, options))
 }
 
-async fn serve(config: NodeConfig, path: &Path) -> Result<(), String> {
+async fn serve(config: NodeConfig, path: &Path, options: &StartOptions) -> Result<(), String> {
     let (mut terminate, mut interrupt, mut hangup) =
         (listen(SignalKind::terminate())?, listen(SignalKind::interrupt())?, listen(SignalKind::hangup())?);
     ops::signals::hand_over();
     let metrics = ops::install_recorder()?;
-    let server = Server::start(config, metrics).await.map_err(|error| error.to_string())?;
+    let server = Server::start_with(config, metrics, options).await.map_err(|error| error.to_string())?;
     ops::systemd::started();
     let ended = loop {
         tokio::select! {

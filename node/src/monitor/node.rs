@@ -8,7 +8,7 @@ use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
 
 use crate::{
-    backend::{Deadline, Leadership, Level, Store},
+    backend::{AdminBackend, Deadline, Leadership, Level, Store},
     ops::{Health, metric},
     raft::RaftNode,
 };
@@ -90,6 +90,11 @@ async fn look(node: &RaftNode, health: &Health, serves_without_quorum: bool, mem
     gauge!(metric::STATE_DAMAGED).set(f64::from(u8::from(damage.is_some())));
     gauge!(metric::HASH_DISAGREEMENT).set(f64::from(u8::from(node.hash_disagreement().is_some())));
     gauge!(metric::TIME_WRONG).set(f64::from(u8::from(time.is_some())));
+
+    if let Ok(versions) = node.admin().versions() {
+        gauge!(metric::FEATURE_VERSION).set(versions.feature_version);
+        gauge!(metric::FEATURE_VERSION_SUPPORTED).set(versions.feature_version_supported);
+    }
 
     let log = node.log_figures();
     counter!(metric::LOG_SYNCS).absolute(log.syncs);

@@ -133,6 +133,10 @@ metrics! {
     STDERR_SUPPRESSED: counter = "alertstore_stderr_suppressed_lines_total";
     /// Always 1; the label is the version of alertd.
     BUILD_INFO: gauge = "alertstore_build_info";
+    /// The cluster feature version in this node's state.
+    FEATURE_VERSION: gauge = "alertstore_feature_version";
+    /// The highest cluster feature version that this release supports.
+    FEATURE_VERSION_SUPPORTED: gauge = "alertstore_feature_version_supported";
     /// Start time of the process, in seconds since the Unix epoch.
     START_TIME: gauge = "alertstore_start_time_seconds";
     /// Age of this node's last stored backup, in seconds, by kind ("scheduled", "remote"); infinite if there is none.

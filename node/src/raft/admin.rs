@@ -247,9 +247,7 @@ impl Admin {
             Ok(Err(_)) => {
                 Err(AdminError::Refused("this needs a newer release on every node; finish the upgrade first".into()))
             }
-            Err(ProposeError::NotLeader { hint }) => Err(AdminError::NotLeader { hint }),
-            Err(ProposeError::MaybeApplied) => Err(AdminError::Unsettled),
-            Err(error) => Err(AdminError::NotReady(error.to_string())),
+            Err(error) => Err(error.into()),
         }
     }
 
@@ -314,6 +312,14 @@ impl AdminBackend for Admin {
         Box::pin(self.set_time_to_clocks(deadline))
     }
 
+    fn versions(&self) -> Result<pb::Versions, AdminError> {
+        self.0.versions()
+    }
+
+    fn finalise_upgrade(&self, deadline: Deadline) -> BoxFuture<'_, Result<pb::FinaliseUpgradeResponse, AdminError>> {
+        Box::pin(self.0.finalise_upgrade(deadline))
+    }
+
     fn trigger_snapshot(&self, deadline: Deadline) -> BoxFuture<'_, Result<pb::TriggerSnapshotResponse, AdminError>> {
         Box::pin(self.build_snapshot(deadline))
     }
@@ -321,4 +327,14 @@ impl AdminBackend for Admin {
 
 async fn within<T>(deadline: Deadline, action: impl Future<Output = Result<T, AdminError>>) -> Result<T, AdminError> {
     timeout_at(deadline, action).await.unwrap_or(Err(AdminError::DeadlineExceeded))
+}
+
+impl From<ProposeError> for AdminError {
+    fn from(error: ProposeError) -> Self {
+        match error {
+            ProposeError::NotLeader { hint } => Self::NotLeader { hint },
+            ProposeError::MaybeApplied => Self::Unsettled,
+            error => Self::NotReady(error.to_string()),
+        }
+    }
 }

@@ -7,7 +7,7 @@
 //! * [`tasks`]: background tasks, most of them on the leader
 //! * [`leadership`]: the current leader; [`failure_detector`]: its liveness; [`divergence`]: the log divergence check
 //! * [`disk_space`]: nearly full disks
-//! * [`membership`], `join`, [`transfer`], [`admin`]: operator commands
+//! * [`membership`], `join`, [`transfer`], `upgrade`, [`admin`]: operator commands
 //! * `report`, `lineage`: what this node tells other nodes and clients about itself and its cluster
 
 pub mod admin;
@@ -36,6 +36,7 @@ pub(crate) mod tests;
 pub mod time_guard;
 pub mod transfer;
 pub mod transport;
+mod upgrade;
 
 pub use node::{RaftNode, StartError};
 pub use options::{RaftOptions, Timings};

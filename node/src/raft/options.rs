@@ -215,6 +215,8 @@ pub struct RaftOptions {
     pub promote_lag_entries: u64,
     /// Bytes per second of a snapshot being sent; `None` = as fast as the connection.
     pub snapshot_bytes_per_second: Option<u64>,
+    /// True: only an operator enables a higher cluster feature version.
+    pub holds_feature_version: bool,
 }
 
 impl RaftOptions {
@@ -235,6 +237,7 @@ impl RaftOptions {
             promote_after: Duration::from_secs(2),
             promote_lag_entries: 200,
             snapshot_bytes_per_second: None,
+            holds_feature_version: false,
         }
     }
 

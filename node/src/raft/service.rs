@@ -205,7 +205,10 @@ impl RaftService for RaftRpc {
         if info.hello.set(said).is_err() {
             return Err(Status::failed_precondition("this connection has already completed its handshake"));
         }
-        Ok(Response::new(answer))
+        let mut response = Response::new(answer);
+        let supported = self.admin.0.storage.state.release().command_level;
+        response.metadata_mut().insert(wire::FEATURE_VERSION_HEADER, supported.into());
+        Ok(response)
     }
 
     async fn form(&self, request: Request<InitRequest>) -> Result<Response<InitResponse>, Status> {

@@ -239,6 +239,8 @@ public_requests! {
     TransferLeaderRequest;
     TriggerSnapshotRequest;
     SetTimeRequest;
+    GetVersionsRequest;
+    FinaliseUpgradeRequest;
 }
 
 /// Of a record only which one it is.

@@ -63,7 +63,7 @@ macro_rules! admin_answers {
 
 admin_answers! {
     InitResponse StatusResponse JoinResponse MembershipResponse TransferLeaderResponse TriggerSnapshotResponse
-    SetTimeResponse
+    SetTimeResponse Versions FinaliseUpgradeResponse
 }
 
 impl Api {

@@ -14,3 +14,4 @@ pub(super) mod search;
 pub(super) mod search_batch;
 pub(super) mod sources;
 pub(super) mod statistics;
+mod upgrade;

@@ -342,6 +342,14 @@ impl AdminBackend for FakeAdmin {
         Box::pin(async move { Err(AdminError::NotLeader { hint }) })
     }
 
+    fn versions(&self) -> Result<pb::Versions, AdminError> {
+        Ok(pb::Versions::default())
+    }
+
+    fn finalise_upgrade(&self, _: Deadline) -> BoxFuture<'_, Result<pb::FinaliseUpgradeResponse, AdminError>> {
+        Box::pin(async { Ok(pb::FinaliseUpgradeResponse::default()) })
+    }
+
     fn set_time(&self, _: Deadline) -> BoxFuture<'_, Result<pb::SetTimeResponse, AdminError>> {
         refused()
     }

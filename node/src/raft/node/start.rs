@@ -115,7 +115,7 @@ impl RaftNode {
         let timings = options.timings;
         let machine = StateMachine::new(storage.clone());
         let clocks = Arc::new(VoterClocks::new(host.clock.clone()));
-        let known = storage.state.release().command_level;
+        let known = if options.holds_feature_version { 0 } else { storage.state.release().command_level };
         let hello = Arc::new(Hello::new(options.cluster_id.clone(), own_id, incarnation, known, clocks.clone()));
         let membership = storage.state.raft_meta().membership;
         hello.set_members(membership.membership());

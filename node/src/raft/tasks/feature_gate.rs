@@ -6,7 +6,13 @@ use alert_core::state::{command::Command, read_command_level};
 use futures::future::join_all;
 
 use super::{Duty, Leader};
-use crate::raft::transport::peers::{ConnectionKind, Peers};
+use crate::{
+    raft::{
+        leadership::ClusterView,
+        transport::peers::{Connection, ConnectionKind, PeerError, Peers},
+    },
+    storage::types::NodeId,
+};
 
 /// Between two looks.
 const LOOK_INTERVAL: Duration = Duration::from_secs(1);
@@ -17,7 +23,7 @@ const PATIENCE: Duration = Duration::from_secs(1);
 /// cannot be reached may come back with another.
 pub struct CommandLevel {
     pub peers: Peers,
-    /// Of this node.
+    /// The level that this node announces.
     pub known: u32,
 }
 
@@ -38,10 +44,19 @@ impl Duty for CommandLevel {
 impl CommandLevel {
     /// `None` while a member cannot be asked.
     async fn known_by_all(&self, leader: &Leader) -> Option<u32> {
-        let members = leader.cluster.membership();
-        let others = members.nodes().map(|(id, _)| *id).filter(|id| *id != leader.cluster.own_id());
-        let asked = others.map(|id| self.peers.connection(id, ConnectionKind::Control, PATIENCE));
-        let levels = join_all(asked).await.into_iter().map(|connection| connection.ok().map(|it| it.command_level));
+        let others = other_members(&leader.cluster, &self.peers).await;
+        let levels = others.into_iter().map(|(_, connection)| connection.ok().map(|it| it.command_level));
         levels.chain([Some(self.known)]).min().flatten()
     }
+}
+
+/// The control connection to every other member, including learners.
+pub(in crate::raft) async fn other_members(
+    cluster: &ClusterView,
+    peers: &Peers,
+) -> Vec<(NodeId, Result<Connection, PeerError>)> {
+    let members = cluster.membership();
+    let others: Vec<_> = members.nodes().map(|(id, _)| *id).filter(|id| *id != cluster.own_id()).collect();
+    join_all(others.into_iter().map(async |id| (id, peers.connection(id, ConnectionKind::Control, PATIENCE).await)))
+        .await
 }

@@ -17,7 +17,7 @@ use tokio::{
     time::{Instant, sleep, timeout},
 };
 
-use super::{append_stream::AppendLink, channel::Channel, handshake::Hello};
+use super::{append_stream::AppendLink, channel::Channel, handshake::Hello, wire::FEATURE_VERSION_HEADER};
 use crate::{
     raft::{
         limits::{DIAL_PAUSE, RAFT_MESSAGE_BYTES_MAX},
@@ -60,8 +60,10 @@ pub struct Connection {
     origin: Uri,
     /// Set on [`ConnectionKind::Append`].
     pub append: Option<AppendLink>,
-    /// The highest level of commands that the peer's release knows.
+    /// The highest feature version that the peer lets a leader enable automatically.
     pub command_level: u32,
+    /// The highest feature version that the peer's release supports.
+    pub command_level_supported: u32,
     /// The newest wire version that both ends speak.
     pub wire_version: u32,
 }
@@ -335,11 +337,18 @@ impl Inner {
             let said = self.hello.say(node_id, incarnation);
             let answer = client(channel.clone(), origin.clone()).hello(said.clone()).await;
             let answer = answer.inspect_err(|status| self.hello.note_refusal(&said, status));
-            let answer = answer.map_err(|status| status.message().to_owned())?.into_inner();
+            let (headers, answer, _) = answer.map_err(|status| status.message().to_owned())?.into_parts();
+            let supported = headers.get(FEATURE_VERSION_HEADER).and_then(|value| value.to_str().ok()?.parse().ok());
             self.hello.check_answer(&said, &answer).map_err(|error| error.to_string())?;
             let wire_version = super::handshake::wire_version(&answer).map_err(|error| error.to_string())?;
-            let connection =
-                Connection { channel, origin, append: None, command_level: answer.command_level, wire_version };
+            let connection = Connection {
+                channel,
+                origin,
+                append: None,
+                command_level: answer.command_level,
+                command_level_supported: supported.unwrap_or(answer.command_level),
+                wire_version,
+            };
             Ok((connection, driver, answer))
         };
         timeout(self.timings.connect, attempt)

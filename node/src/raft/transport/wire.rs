@@ -22,6 +22,8 @@ pub const WIRE_VERSION: u32 = 1;
 /// The newest one. Raise it when a message gets a new form, and send that form only on connections whose agreed version
 /// allows it. Keep the old form for as long as an upgrade from a release that needs it is supported.
 pub const WIRE_VERSION_MAX: u32 = 1;
+/// In the response to a handshake: the highest feature version that the release supports. Absent before 0.3.0.
+pub const FEATURE_VERSION_HEADER: &str = "alertstore-feature-version";
 
 /// The newest version in both ranges; `None` if they do not overlap.
 pub fn common_version(ours: RangeInclusive<u32>, theirs: RangeInclusive<u32>) -> Option<u32> {
