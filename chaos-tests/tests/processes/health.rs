@@ -112,7 +112,7 @@ async fn limits_and_latencies_are_exported_and_the_log_stays_short() {
     bring_up(&cluster).await;
     let node = cluster.node(1).unwrap();
     create(&bureau(&cluster), known::numbered("metrics", 1)).await.unwrap();
-    let version = format!("alertstore_build_info{{version=\"{}\"}}", env!("CARGO_PKG_VERSION"));
+    let version = format!("alertstore_build_info{{version=\"{}\",commit=", env!("CARGO_PKG_VERSION"));
     for series in [
         version.as_str(),
         "alertstore_start_time_seconds",

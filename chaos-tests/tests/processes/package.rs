@@ -84,7 +84,12 @@ async fn the_installed_package_notifies_systemd_forms_a_cluster_and_answers_a_se
 
     check_unit(&root);
     let share = root.join("usr/share");
-    for (page, word) in [("alertd-restore", "identity"), ("alertctl-backup", "verify"), ("alert-config", "sample")] {
+    for (page, word) in [
+        ("alertd-restore", "identity"),
+        ("alertctl-backup", "verify"),
+        ("alert-config", "sample"),
+        ("alert-chaos", "watch"),
+    ] {
         let text = run(Command::new("gzip").arg("-dc").arg(share.join(format!("man/man1/{page}.1.gz"))));
         assert!(text.contains(".TH") && text.contains(word), "{page}");
     }
