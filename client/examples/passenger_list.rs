@@ -28,7 +28,9 @@ async fn main() -> anyhow::Result<()> {
     let mut answers = client.search_batch(BatchOptions::default(), stream::iter(manifest));
     let (mut complete, mut left_out, mut first_answer, mut to_look_at) = (0, 0, None, BTreeMap::new());
     while let Some(answer) = answers.next().await {
-        let BatchAnswer { answer, context } = answer?;
+        let found = answer?;
+        let verdict = present::Verdict::from(&found);
+        let BatchAnswer { answer, context } = found;
         first_answer.get_or_insert_with(|| started.elapsed());
         if context.is_some_and(|context| context.without_quorum) {
             println!("seat {}: the newest alerts may be missing, the node has no quorum", answer.key);
@@ -37,7 +39,6 @@ async fn main() -> anyhow::Result<()> {
             println!("seat {}: not searched: {}", answer.key, error.message);
             continue;
         }
-        let verdict = present::verdict(&answer.sources);
         complete += usize::from(verdict.is_complete());
         left_out += usize::from(verdict.coincidences() > 0);
         let candidates: Vec<_> = answer.sources.into_iter().flat_map(|source| source.candidates).collect();

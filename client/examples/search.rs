@@ -34,7 +34,7 @@ async fn main() -> anyhow::Result<()> {
     print!("{}", present::search(&answer));
 
     // "No hit" is only said when every source was searched to its end.
-    let verdict = present::verdict(&answer.sources);
+    let verdict = present::Verdict::from(&answer);
     if !verdict.is_complete() {
         anyhow::bail!("not fully searched: {verdict}");
     }

@@ -82,17 +82,13 @@ impl Screened {
         }
     }
 
-    fn add(&mut self, BatchAnswer { answer, context }: BatchAnswer) {
-        let verdict = present::verdict(&answer.sources);
+    fn add(&mut self, found: BatchAnswer) {
+        let (verdict, answer) = (present::Verdict::from(&found), found.answer);
         self.coincidences = self.coincidences.max(verdict.coincidences());
-        let mut reasons = match (answer.error, verdict) {
-            (Some(error), _) => vec![format!("a search was rejected: {}", error.message)],
-            (None, present::Verdict::NotFullySearched { reasons, .. }) => reasons,
-            (None, _) => Vec::new(),
+        let mut reasons = match verdict {
+            present::Verdict::NotFullySearched { reasons, .. } => reasons,
+            _ => Vec::new(),
         };
-        if context.is_some_and(|context| context.without_quorum) {
-            reasons.push("the node had no quorum, so the newest alerts may be missing".to_owned());
-        }
         reasons.retain(|reason| !self.reasons.contains(reason));
         self.reasons.extend(reasons);
         self.warnings.extend(answer.warnings.iter().map(present::fault));

@@ -139,7 +139,7 @@ pub async fn run(app: &App, search: Search) -> Result<Exit, Failure> {
         ..Default::default()
     };
     let answer = app.client.search(request).await?;
-    let verdict = present::verdict(&answer.sources);
+    let verdict = present::Verdict::from(&answer);
     let mut value = json::to_value(&answer);
     value["searchId"] = search_id.as_str().into();
     value["verdict"] = verdict_name(&verdict).into();

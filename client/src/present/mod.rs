@@ -65,7 +65,7 @@ pub fn keyed(found: &BatchAnswer) -> String {
 }
 
 fn answers(sources: &[pb::SourceAnswer], warnings: &[pb::Fault], context: Option<&pb::AnswerContext>) -> String {
-    let mut text = format!("{}\n", verdict(sources));
+    let mut text = format!("{}\n", verdict::of_response(sources, context));
     if context.is_some_and(|context| context.without_quorum) {
         text.push_str(&format!("{CAUTION}\n"));
     }

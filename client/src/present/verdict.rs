@@ -4,6 +4,8 @@ use std::fmt;
 
 use alert_proto::v1 as pb;
 
+use crate::BatchAnswer;
+
 /// The overall result of a search.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Verdict {
@@ -35,6 +37,11 @@ pub enum Verdict {
 }
 
 impl Verdict {
+    /// True only for a negative result: everything was searched, nothing was found and nobody was left out.
+    pub fn is_clear(&self) -> bool {
+        matches!(self, Verdict::NoHit { coincidences: 0, .. })
+    }
+
     /// True if every source was searched completely.
     pub fn is_complete(&self) -> bool {
         !matches!(self, Verdict::NotFullySearched { .. })
@@ -59,7 +66,21 @@ impl Verdict {
     }
 }
 
-/// Derives the verdict from the results of all sources.
+impl From<&pb::SearchResponse> for Verdict {
+    fn from(response: &pb::SearchResponse) -> Self {
+        of_response(&response.sources, response.answer.as_ref())
+    }
+}
+
+impl From<&BatchAnswer> for Verdict {
+    fn from(BatchAnswer { answer, context }: &BatchAnswer) -> Self {
+        let Some(error) = &answer.error else { return of_response(&answer.sources, context.as_deref()) };
+        let reasons = vec![format!("a search was rejected: {}", error.message)];
+        Self::NotFullySearched { count: 0, reasons, coincidences: 0 }
+    }
+}
+
+/// Derives the verdict from the sources alone. Prefer `Verdict::from(&response)`, which also covers a lost quorum.
 ///
 /// ```
 /// use alert_client::{pb, present};
@@ -71,11 +92,18 @@ impl Verdict {
 /// assert!(present::verdict(&[left_out]).to_string().starts_with("NO HIT, BUT PERSONS LEFT OUT: "));
 /// ```
 pub fn verdict(sources: &[pb::SourceAnswer]) -> Verdict {
+    of_response(sources, None)
+}
+
+pub(super) fn of_response(sources: &[pb::SourceAnswer], context: Option<&pb::AnswerContext>) -> Verdict {
     let count = sources.iter().map(|source| source.candidates.len()).sum();
     let coincidences = sources.iter().map(|source| u64::from(source.coincidences)).sum();
     let mut reasons: Vec<String> = sources.iter().filter_map(shortfall).collect();
     if sources.is_empty() {
         reasons.push("no source was searched".to_owned());
+    }
+    if context.is_some_and(|context| context.without_quorum) {
+        reasons.push("the node had no quorum, so the newest alerts may be missing".to_owned());
     }
     let names = || sources.iter().map(|source| source.source.clone()).collect();
     match (reasons.is_empty(), count) {

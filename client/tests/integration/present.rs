@@ -186,11 +186,9 @@ fn one_answer_of_a_batch_is_headed_by_its_key() {
     let mut clear = BatchAnswer { answer: clear, context: None };
     assert_eq!(present::keyed(&clear), "[12D] NO HIT: fully searched (UK)\n");
     clear.context = Some(Arc::new(pb::AnswerContext { without_quorum: true, ..Default::default() }));
-    assert_eq!(
-        present::keyed(&clear),
-        "[12D] NO HIT: fully searched (UK)\n\
-         CAUTION: answered without a quorum; newer alerts and cancellations may be missing.\n"
-    );
+    let text = present::keyed(&clear);
+    assert!(text.starts_with("[12D] NOT FULLY SEARCHED") && text.contains(present::CAUTION), "{text}");
+    assert!(![&clear, &refused].into_iter().any(|answer| present::Verdict::from(answer).is_clear()));
 }
 
 #[test]

@@ -175,14 +175,11 @@ fn results(form: &Form, search_id: &str, response: &pb::SearchResponse, echoes: 
 }
 
 fn verdict(response: &pb::SearchResponse) -> Markup {
-    let verdict = present::verdict(&response.sources);
-    let mut reasons = match &verdict {
+    let verdict = present::Verdict::from(response);
+    let reasons = match &verdict {
         present::Verdict::NotFullySearched { reasons, .. } => reasons.clone(),
         _ => Vec::new(),
     };
-    if response.answer.as_ref().is_some_and(|answer| answer.without_quorum) {
-        reasons.push("the node had no quorum, so the newest alerts and cancellations may be missing".to_owned());
-    }
     let (found, namesakes) = (verdict.count(), verdict.coincidences());
     let left_out = html! {
         @if namesakes > 0 {
