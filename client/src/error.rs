@@ -1,4 +1,4 @@
-//! The client's error type and error codes.
+//! The client's error type.
 
 use std::{
     fmt,
@@ -9,53 +9,7 @@ use std::{
 use alert_proto::v1 as pb;
 use tonic::{Code, Status};
 
-use crate::limits;
-
-/// The client's own error codes, and the cluster's codes that it acts on. `docs/errors.md` lists all codes.
-pub mod codes {
-    /// The deadline passed before a usable response arrived. [`ErrorInfo::cause`](super::ErrorInfo::cause) holds the
-    /// error of the last attempt.
-    pub const DEADLINE_EXCEEDED: &str = "DEADLINE_EXCEEDED";
-    /// The connection could not be opened, or it broke.
-    pub const CONNECTION: &str = "CONNECTION";
-    /// The node or the client rejected the other's certificate. Retrying does not help.
-    pub const CERTIFICATE: &str = "CERTIFICATE";
-    /// A node returned a gRPC error without details.
-    pub const STATUS: &str = "STATUS";
-    /// Every seed, or the node that the call names, belongs to a different cluster than the configured one; or the
-    /// seeds belong to separate clusters.
-    pub const OTHER_CLUSTER: &str = "OTHER_CLUSTER";
-    /// The client's settings are invalid.
-    pub const CONFIGURATION: &str = "CONFIGURATION";
-    /// A response violates the protocol, for example a stream that ends early.
-    pub const PROTOCOL: &str = "PROTOCOL";
-    /// The request cannot be sent, for example because an attachment is too large.
-    pub const REQUEST: &str = "REQUEST";
-    /// A stream had pending work and made no progress for too long.
-    pub const STALLED: &str = "STALLED";
-    /// From the cluster: the node is shutting down.
-    pub const STOPPING: &str = "STOPPING";
-    /// From the cluster: the node is not serving yet.
-    pub const NODE_NOT_READY: &str = "NODE_NOT_READY";
-    /// The token was not issued by this cluster for this use.
-    pub const TOKEN_INVALID: &str = "TOKEN_INVALID";
-    /// The token is from another epoch: the store has since been restored from a backup.
-    pub const TOKEN_EPOCH: &str = "TOKEN_EPOCH";
-    /// The token names a revision that the cluster has not reached.
-    pub const TOKEN_FROM_FUTURE: &str = "TOKEN_FROM_FUTURE";
-    /// The caller's agreement is suspended, has ended, or is outside its validity period.
-    pub const AGREEMENT_NOT_IN_FORCE: &str = "AGREEMENT_NOT_IN_FORCE";
-    /// The caller's quota is used up. This applies on every node.
-    pub const QUOTA_EXCEEDED: &str = "QUOTA_EXCEEDED";
-    /// The cluster is short of disk space and refuses new alerts. Searches and other writes still work.
-    pub const DISK_FULL: &str = "DISK_FULL";
-    /// The response to this request id is no longer in the deduplication table.
-    pub const REQUEST_EXPIRED: &str = "REQUEST_EXPIRED";
-
-    /// The codes that only the client produces.
-    pub const OWN: [&str; 8] =
-        [CONNECTION, CERTIFICATE, STATUS, OTHER_CLUSTER, CONFIGURATION, PROTOCOL, REQUEST, STALLED];
-}
+use crate::{codes, limits};
 
 /// A failed call. Dereferences to [`ErrorInfo`]. It is one pointer wide, to keep successful results small.
 #[derive(Clone)]
@@ -473,14 +427,5 @@ mod tests {
         assert!(untrusted.message.starts_with("the node's certificate is not trusted: UnknownIssuer"), "{untrusted}");
         // An alert that is about something else is a connection that broke.
         assert_eq!(told("received fatal alert: InternalError").code, codes::CONNECTION);
-    }
-
-    #[test]
-    fn every_code_of_the_client_is_in_the_document() {
-        let document = include_str!("../../docs/errors.md");
-        let (_, own) = document.split_once("## Errors of the client").unwrap();
-        let rows: Vec<&str> =
-            own.lines().filter_map(|line| line.strip_prefix("| `")?.split_once('`')).map(|(code, _)| code).collect();
-        assert_eq!(rows, codes::OWN);
     }
 }

@@ -27,6 +27,7 @@ mod builder;
 mod call;
 mod certificates;
 mod client;
+pub mod codes;
 mod connector;
 mod error;
 #[cfg(feature = "json")]
@@ -64,7 +65,7 @@ pub use self::{
     call::CallDefaults,
     client::AlertClient,
     connector::{BoxFuture, Connector, Io, PlaintextLoopback, TlsConnector},
-    error::{Error, ErrorInfo, codes},
+    error::{Error, ErrorInfo},
     routing::{NodeView, TopologyView, Trouble},
     service::{Attachment, NewAttachment},
     stream::{Answers, BatchAnswer, BatchOptions, ExportStream, ImportStream, WatchStream},

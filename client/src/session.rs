@@ -3,7 +3,7 @@
 use alert_proto::v1 as pb;
 use parking_lot::Mutex;
 
-use crate::error::codes;
+use crate::codes;
 
 #[derive(Default)]
 pub(crate) struct Session {

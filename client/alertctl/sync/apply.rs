@@ -2,7 +2,7 @@
 
 use std::{collections::HashSet, fs::File, io};
 
-use alert_client::{Error, Timestamp, pb, present};
+use alert_client::{Error, Timestamp, codes, pb, present};
 use alert_formats::lists::Destination;
 use futures::{StreamExt, stream};
 
@@ -113,7 +113,7 @@ async fn each<'a, F: Future<Output = Result<pb::WriteResponse, Error>>>(
         match rejection(result)? {
             Ok(_) => report.add(change, &held.key.reference),
             // It has ended meanwhile.
-            Err(error) if error.is_not_found() || error.code == "WRONG_STATE" => {}
+            Err(error) if error.is_not_found() || error.code == codes::WRONG_STATE => {}
             Err(error) => report.reject(&held.key.reference, &format!("not {}: {error}", change.name())),
         }
     }
@@ -222,7 +222,7 @@ impl<'a> Writer<'a> {
                     match rejection(self.app.client.create(pb::CreateRequest::new(alert.clone())).await)? {
                         Ok(response) => return Ok(Ok((Change::Revived, response.alert_id))),
                         // An import line that was resent after a lost response has created it.
-                        Err(error) if error.code == "DUPLICATE_SOURCE" => {
+                        Err(error) if error.code == codes::DUPLICATE_SOURCE => {
                             return Ok(Ok((Change::Added, String::new())));
                         }
                         Err(error) => faults_of(&error),

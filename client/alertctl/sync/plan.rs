@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 
 use alert_base::{spelling::fold, time::field_ms};
-use alert_client::{StreamExt, Timestamp, pb};
+use alert_client::{StreamExt, Timestamp, codes, pb};
 use alert_formats::lists::Destination;
 
 use super::list::{Key, List, source, take_digest, temporary_file_failed};
@@ -59,7 +59,7 @@ impl Plan {
             let records = match page {
                 // No alert has this source yet.
                 Err(error)
-                    if error.code == "UNKNOWN_CODE"
+                    if error.code == codes::UNKNOWN_CODE
                         && error.faults.iter().any(|it| it.field_path == "filter.sources") =>
                 {
                     break;

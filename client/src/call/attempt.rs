@@ -7,7 +7,8 @@ use tokio::time::{Instant, timeout_at};
 
 use super::{AnyAnswer, AnyCall, Kind};
 use crate::{
-    error::{Error, codes},
+    codes,
+    error::Error,
     limits, metric,
     multiplex::{Connection, Outcome},
     routing::{Expected, Node, Routing, Trouble},

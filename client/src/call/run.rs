@@ -21,7 +21,8 @@ use super::{
     erased::Shape,
 };
 use crate::{
-    error::{Error, codes},
+    codes,
+    error::Error,
     limits, metric,
     random::Random,
     routing::{Expected, Node, Routing, pause},

@@ -14,7 +14,10 @@ use std::{
     },
 };
 
-use alert_proto::v1::{self as pb, multiplex_service_client::MultiplexServiceClient};
+use alert_proto::v1::{
+    multiplex_service_client::MultiplexServiceClient,
+    {self as pb},
+};
 use metrics::counter;
 use parking_lot::Mutex;
 use tokio::{
@@ -28,8 +31,9 @@ use self::queue::{CallQueue, End};
 pub(crate) use self::queue::{Outcome, PendingCall};
 use crate::{
     call::AnyCall,
+    codes,
     connector::{BoxFuture, Connector, Io},
-    error::{Error, codes},
+    error::Error,
     limits, metric,
 };
 

@@ -15,7 +15,7 @@ use alert_proto::v1 as pb;
 use tokio::time::timeout;
 
 use super::{Node, Routing, node::Said};
-use crate::error::{Error, codes};
+use crate::{codes, error::Error};
 
 /// What the seeds say.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

@@ -37,11 +37,7 @@ pub(crate) use self::{
     standing::pause,
     watcher::Watcher,
 };
-use crate::{
-    connector::Connector,
-    error::{Error, codes},
-    random::Random,
-};
+use crate::{codes, connector::Connector, error::Error, random::Random};
 
 /// How connections are made and kept.
 #[derive(Clone)]

@@ -141,7 +141,7 @@ fn address_of(topology: &pb::Topology, node_id: u64) -> Option<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::error::codes;
+    use crate::codes;
 
     fn answer(term: u64, leader: u64, answered_by: u64, nodes: u64) -> pb::Topology {
         pb::Topology {

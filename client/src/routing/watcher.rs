@@ -9,7 +9,10 @@ use std::{
     time::Duration,
 };
 
-use alert_proto::v1::{self as pb, topology_service_client::TopologyServiceClient};
+use alert_proto::v1::{
+    topology_service_client::TopologyServiceClient,
+    {self as pb},
+};
 use futures::{StreamExt, future::BoxFuture, stream::FuturesUnordered};
 use tokio::{
     task::JoinHandle,
@@ -19,10 +22,7 @@ use tonic::Status;
 use tracing::{debug, warn};
 
 use super::{Node, Routing, node::Said};
-use crate::{
-    error::{Error, codes},
-    limits,
-};
+use crate::{codes, error::Error, limits};
 
 /// The task; it ends with the last handle of its client.
 pub(crate) struct Watcher(JoinHandle<()>);

@@ -3,14 +3,18 @@
 use std::sync::Arc;
 
 use alert_base::attachment::{hash_of, hash_text};
-use alert_proto::v1::{self as pb, alert_service_client::AlertServiceClient};
+use alert_proto::v1::{
+    alert_service_client::AlertServiceClient,
+    {self as pb},
+};
 use bytes::Bytes;
 use tonic::{Request, Response, Status, transport::Channel};
 
 use crate::{
     AlertClient,
     call::{Call, Kind},
-    error::{Error, codes},
+    codes,
+    error::Error,
     limits,
 };
 

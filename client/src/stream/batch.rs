@@ -2,18 +2,22 @@
 
 use std::sync::Arc;
 
-use alert_proto::v1::{self as pb, search_service_client::SearchServiceClient};
+use alert_proto::v1::{
+    search_service_client::SearchServiceClient,
+    {self as pb},
+};
 use futures::Stream;
 use prost::Message;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Response, Status, Streaming, transport::Channel};
 
-use super::duplex::{self, Answered, Answers, Duplex};
+use super::duplex::{
+    Answered, Answers, Duplex, {self},
+};
 use crate::{
     AlertClient,
     call::{fill_context, fill_read, takes_old},
-    error::codes,
-    limits,
+    codes, limits,
 };
 
 /// Options for a whole batch.

@@ -10,7 +10,8 @@ use tonic::Code;
 use crate::{
     AlertClient,
     call::backoff,
-    error::{Error, codes},
+    codes,
+    error::Error,
     limits, metric,
     routing::{Node, Trouble},
     session::{Demand, Mark},

@@ -26,13 +26,7 @@ use tonic::{Response, Status, Streaming, transport::Channel};
 use tracing::debug;
 
 use super::course::Course;
-use crate::{
-    AlertClient,
-    error::{Error, codes},
-    limits,
-    routing::Node,
-    session::Demand,
-};
+use crate::{AlertClient, codes, error::Error, limits, routing::Node, session::Demand};
 
 /// Messages on their way into a connection; what waits behind them is in the window.
 const MESSAGES_QUEUED: usize = 2;

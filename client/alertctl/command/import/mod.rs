@@ -14,7 +14,7 @@ mod tally;
 use std::{collections::BTreeMap, path::PathBuf};
 
 use alert_base::fault;
-use alert_client::{AlertClient, Error, pb};
+use alert_client::{AlertClient, Error, codes, pb};
 use clap::Args;
 use futures::{StreamExt, stream::BoxStream};
 use indicatif::{ProgressBar, ProgressStyle};
@@ -35,14 +35,14 @@ use crate::{
 /// Codes of rejections that depend on the caller or on the stored alerts. They do not show that the file is wrong.
 /// `INVALID` comes from the state machine, for example for an alert that has ended.
 const STATE_CODES: &[&str] = &[
-    "NOT_OWNER",
-    "DUPLICATE_SOURCE",
-    "OLDER_SOURCE",
-    "VERSION_CONFLICT",
-    "WRONG_STATE",
-    "ALREADY_EXISTS",
-    "NOT_FOUND",
-    "LIMIT_REACHED",
+    codes::NOT_OWNER,
+    codes::DUPLICATE_SOURCE,
+    codes::OLDER_SOURCE,
+    codes::VERSION_CONFLICT,
+    codes::WRONG_STATE,
+    codes::ALREADY_EXISTS,
+    codes::NOT_FOUND,
+    codes::LIMIT_REACHED,
     "INVALID",
 ];
 

@@ -1,6 +1,6 @@
 //! Panels and tags that state a result. Each tone has its own shape and border as well as its own colour.
 
-use alert_client::{pb, present};
+use alert_client::{codes, pb, present};
 use maud::{Markup, html};
 
 use crate::exit::Failure;
@@ -69,7 +69,7 @@ pub fn list<T: AsRef<str>>(items: impl IntoIterator<Item = T>) -> Markup {
 /// The explanation of a failed call.
 pub fn cause(failure: &Failure) -> Markup {
     html! {
-        @if failure.message.starts_with("NOT_PERMITTED") { p { "Your certificate's role is not allowed to do this." } }
+        @if failure.message.starts_with(codes::NOT_PERMITTED) { p { "Your certificate's role is not allowed to do this." } }
         @for line in failure.message.lines() { p.note { (present::one_line(line)) } }
     }
 }

@@ -2,7 +2,7 @@
 
 use std::time::SystemTime;
 
-use alert_client::{AlertClient, Error, pb, present};
+use alert_client::{AlertClient, Error, codes, pb, present};
 use maud::{Markup, html};
 
 use super::{candidates, hits};
@@ -88,7 +88,7 @@ pub async fn submit(console: &Console<'_>, mut form: Form) -> Page {
         }
         Err(error) => error,
     };
-    if matches!(error.code.as_str(), "REQUEST_ID_REUSED" | "REQUEST_EXPIRED") {
+    if matches!(error.code.as_str(), codes::REQUEST_ID_REUSED | codes::REQUEST_EXPIRED) {
         match earlier(client, &context, &hit, &traveller).await {
             Ok(Some(earlier)) => return again(&form, already_reported(&earlier)),
             Ok(None) => {}

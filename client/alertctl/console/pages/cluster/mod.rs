@@ -4,7 +4,7 @@ mod drawing;
 mod metrics;
 mod monitor;
 
-use alert_client::present::one_line;
+use alert_client::{codes, present::one_line};
 use maud::{Markup, html};
 
 pub use self::monitor::Monitor;
@@ -31,7 +31,7 @@ pub async fn page(console: &Console<'_>) -> Page {
     let content = match console.monitor.sample(&console.app.client).await {
         Err(failure) => live_panel(Tone::Failed, "The cluster could not be reached", cause(&failure)),
         Ok(sample) => match sample.nodes.iter().find_map(|node| node.status.as_ref().err()) {
-            Some(error) if error.code == "NOT_PERMITTED" && sample.statuses().next().is_none() => {
+            Some(error) if error.code == codes::NOT_PERMITTED && sample.statuses().next().is_none() => {
                 // Without the script, because each refused call is audited.
                 let body = live_panel(Tone::Failed, "The cluster cannot be shown", cause(&error.clone().into()));
                 return Page { title: "Cluster", section: "cluster", body };
