@@ -28,7 +28,7 @@ use tokio::{
 };
 use tokio_stream::wrappers::ReceiverStream;
 
-use crate::{AlertClient, AlertClientBuilder, BatchAnswer, BatchOptions, Error, limits};
+use crate::{AlertClient, AlertClientBuilder, BatchAnswer, BatchOptions, Error, Paged, limits};
 
 /// A blocking client. Cheap to clone: clones share all state and one background thread that refreshes the topology.
 /// Inside an async runtime, use [`AlertClient`] instead.
@@ -114,6 +114,11 @@ impl BlockingClient {
     /// Blocking [`AlertClient::watch`].
     pub fn watch(&self, request: pb::WatchRequest) -> impl Iterator<Item = Result<pb::WatchResponse, Error>> {
         self.iterate(self.client.watch(request))
+    }
+
+    /// See [`AlertClient::pages`].
+    pub fn pages<R: Paged>(&self, request: R) -> impl Iterator<Item = Result<R::Page, Error>> {
+        self.iterate(self.client.pages(request))
     }
 
     /// Reads `items` on a thread of their own: one that waits for a file or a user would hold up every call. What comes

@@ -16,7 +16,7 @@
 //! - `call/`: one unary call: context, request ids, attempts, budgets.
 //! - `multiplex/`: the stream that concurrent calls share.
 //! - `routing/`: node selection and health states.
-//! - `stream/`: import, batch search, export, watch.
+//! - `stream/`: import, batch search, export, watch, paged calls.
 //! - `service/`: the calls of each service.
 
 #![warn(missing_docs)]
@@ -68,7 +68,7 @@ pub use self::{
     error::{Error, ErrorInfo},
     routing::{NodeView, TopologyView, Trouble},
     service::{Attachment, NewAttachment},
-    stream::{Answers, BatchAnswer, BatchOptions, ExportStream, ImportStream, WatchStream},
+    stream::{Answers, BatchAnswer, BatchOptions, ExportStream, ImportStream, Listing, Paged, Pages, WatchStream},
 };
 
 /// The guide's code compiles.

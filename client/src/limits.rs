@@ -151,3 +151,6 @@ pub const ITERATOR_READ_AHEAD: usize = 64;
 pub const ATTACHMENT_CHUNK_BYTES: usize = 256 * 1024;
 /// Maximum attachment size that the store accepts and the client reads into memory.
 pub const ATTACHMENT_BYTES_MAX: usize = 16 * 1024 * 1024;
+
+/// Items per page in [`AlertClient::collect_pages`](crate::AlertClient::collect_pages), unless the request sets a size.
+pub const PAGE_ITEMS: u32 = 100;

@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 
 use alert_base::time::field_ms;
-use alert_client::{Timestamp, pb};
+use alert_client::{StreamExt, Timestamp, pb};
 use clap::Args;
 
 use super::audit::{addresses, coverage::Coverage};
@@ -60,23 +60,23 @@ impl Usage {
 /// Reads all logs side by side in time, so that memory does not grow with the time range.
 async fn usage(app: &App, arguments: &Report, coverage: &mut Coverage) -> Result<Usage, Failure> {
     let mut usage = Usage::default();
-    let mut logs: Vec<_> = addresses(app).await?.into_iter().map(|address| (0, address, Vec::new())).collect();
+    let (agreement_id, from, until) = (arguments.id.clone(), arguments.from, arguments.until);
+    let request = pb::AgreementUsageRequest { agreement_id, from, until, ..Default::default() };
+    let log = |address: String| (0, app.client.at_node(&address).pages(request.clone()), address);
+    let mut logs: Vec<_> = addresses(app).await?.into_iter().map(log).collect();
     loop {
-        logs.sort_by(|a, b| b.cmp(a));
-        let Some((reached_ms, address, page_token)) = logs.pop() else { return Ok(usage) };
+        logs.sort_by(|a, b| (b.0, &b.2).cmp(&(a.0, &a.2)));
+        let Some((reached_ms, mut pages, address)) = logs.pop() else { return Ok(usage) };
         usage.forget(reached_ms);
-        let (agreement_id, from, until) = (arguments.id.clone(), arguments.from, arguments.until);
-        let request = pb::AgreementUsageRequest { agreement_id, from, until, page_token, context: None };
-        match app.client.at_node(&address).agreement_usage(request).await {
-            Ok(page) => {
+        match pages.next().await {
+            Some(Ok(page)) => {
                 let reached_ms = field_ms(&page.reached).unwrap_or(reached_ms);
                 page.requests.iter().for_each(|request| usage.add(request, reached_ms));
                 coverage.add_node(app, page.coverage);
-                if !page.next_page_token.is_empty() {
-                    logs.push((reached_ms, address, page.next_page_token));
-                }
+                logs.push((reached_ms, pages, address));
             }
-            Err(error) => coverage.add_unreachable(&address, &Failure::from(error).message),
+            Some(Err(error)) => coverage.add_unreachable(&address, &Failure::from(error).message),
+            None => {}
         }
     }
 }

@@ -143,31 +143,13 @@ pub struct List {
 
 pub async fn list(app: &App, arguments: List) -> Result<Exit, Failure> {
     arguments.filter.echo();
-    alerts(app, arguments.limit, async |page_size, page_token| {
-        let filter = Some(arguments.filter.to_pb());
-        app.client.list(pb::ListRequest { filter, page_size, page_token, ..Default::default() }).await
-    })
-    .await
+    let request =
+        pb::ListRequest { filter: Some(arguments.filter.to_pb()), page_size: PAGE_RECORDS, ..Default::default() };
+    alerts(app, app.client.collect_pages(request, arguments.limit as usize).await?)
 }
 
-/// Shows up to `limit` alerts, asked for page by page: (size, token) -> page.
-pub async fn alerts(
-    app: &App,
-    limit: u32,
-    ask: impl AsyncFn(u32, Vec<u8>) -> Result<pb::ListResponse, alert_client::Error>,
-) -> Result<Exit, Failure> {
-    let mut answer = pb::ListResponse::default();
-    let limit = limit as usize;
-    while answer.records.len() < limit {
-        let missing = u32::try_from(limit - answer.records.len()).unwrap_or(PAGE_RECORDS);
-        let page = ask(missing.min(PAGE_RECORDS), answer.next_page_token).await?;
-        answer.answer = page.answer;
-        answer.records.extend(page.records);
-        answer.next_page_token = page.next_page_token;
-        if answer.next_page_token.is_empty() {
-            break;
-        }
-    }
+/// Shows a list of alerts.
+pub fn alerts(app: &App, answer: pb::ListResponse) -> Result<Exit, Failure> {
     app.output.message(&answer, |answer| {
         // Scripts read columns by position, so new ones go last.
         let head = ["ID", "VERSION", "STATE", "CATEGORY", "OWNER", "SOURCE", "EXPIRES", "AUTHORITY", "SUBJECT"];
@@ -216,22 +198,8 @@ pub struct History {
 }
 
 pub async fn history(app: &App, arguments: History) -> Result<Exit, Failure> {
-    let mut whole = pb::HistoryResponse::default();
-    loop {
-        let request = pb::HistoryRequest {
-            alert_id: arguments.id.clone(),
-            page_size: PAGE_RECORDS,
-            page_token: std::mem::take(&mut whole.next_page_token),
-            ..Default::default()
-        };
-        let page = app.client.history(request).await?;
-        whole.answer = page.answer;
-        whole.entries.extend(page.entries);
-        if page.next_page_token.is_empty() {
-            break;
-        }
-        whole.next_page_token = page.next_page_token;
-    }
+    let request = pb::HistoryRequest { alert_id: arguments.id, page_size: PAGE_RECORDS, ..Default::default() };
+    let whole = app.client.collect_pages(request, usize::MAX).await?;
     if arguments.full && !app.output.is_json() {
         for entry in &present::escaped(&whole).entries {
             let record = entry.record.as_ref().map(present::record).unwrap_or_default();

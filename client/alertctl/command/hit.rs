@@ -201,26 +201,11 @@ fn one(hit: &pb::Hit) -> String {
 }
 
 async fn list(app: &App, alert_id: String, unanswered: bool, overdue: bool, limit: u32) -> Result<Exit, Failure> {
-    let mut answer = pb::ListHitsResponse::default();
-    while answer.hits.len() < limit as usize {
-        let missing = limit - answer.hits.len() as u32;
-        let request = pb::ListHitsRequest {
-            alert_id: alert_id.clone(),
-            // An older node ignores `overdue`, and then lists at least no answered hit.
-            unanswered_only: unanswered || overdue,
-            overdue,
-            page_size: missing.min(PAGE_HITS),
-            page_token: answer.next_page_token,
-            ..Default::default()
-        };
-        let page = app.client.hits(request).await?;
-        answer.answer = page.answer;
-        answer.hits.extend(page.hits);
-        answer.next_page_token = page.next_page_token;
-        if answer.next_page_token.is_empty() {
-            break;
-        }
-    }
+    // An older node ignores `overdue`, and then lists at least no answered hit.
+    let unanswered_only = unanswered || overdue;
+    let request =
+        pb::ListHitsRequest { alert_id, unanswered_only, overdue, page_size: PAGE_HITS, ..Default::default() };
+    let answer = app.client.collect_pages(request, limit as usize).await?;
     app.output.message(&answer, |answer| {
         let rows = answer.hits.iter().map(|hit| {
             [

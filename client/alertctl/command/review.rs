@@ -59,9 +59,6 @@ pub struct Due {
 }
 
 pub async fn due(app: &App, arguments: Due) -> Result<Exit, Failure> {
-    alerts(app, arguments.limit, async |page_size, page_token| {
-        let request = pb::DueForReviewRequest { before: arguments.before, page_size, page_token, ..Default::default() };
-        app.client.due_for_review(request).await
-    })
-    .await
+    let request = pb::DueForReviewRequest { before: arguments.before, ..Default::default() };
+    alerts(app, app.client.collect_pages(request, arguments.limit as usize).await?)
 }

@@ -10,6 +10,7 @@ mod course;
 mod duplex;
 mod export;
 mod import;
+mod pages;
 mod resume;
 mod watch;
 
@@ -18,5 +19,6 @@ pub use self::{
     duplex::Answers,
     export::ExportStream,
     import::ImportStream,
+    pages::{Listing, Paged, Pages},
     watch::WatchStream,
 };

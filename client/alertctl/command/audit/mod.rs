@@ -232,10 +232,7 @@ async fn who_saw(
     coverage: &mut Coverage,
     request: pb::WhoSawRequest,
 ) -> Result<Vec<pb::AuditRecord>, Failure> {
-    ask_nodes(app, coverage, async |client, page_token| {
-        client.who_saw(pb::WhoSawRequest { page_token, page_size: PAGE_RECORDS, ..request.clone() }).await
-    })
-    .await
+    ask_nodes(app, coverage, pb::WhoSawRequest { page_size: PAGE_RECORDS, ..request }).await
 }
 
 async fn what_did_ask(
@@ -243,10 +240,7 @@ async fn what_did_ask(
     coverage: &mut Coverage,
     request: pb::WhatDidAskRequest,
 ) -> Result<Vec<pb::AuditRecord>, Failure> {
-    ask_nodes(app, coverage, async |client, page_token| {
-        client.what_did_ask(pb::WhatDidAskRequest { page_token, page_size: PAGE_RECORDS, ..request.clone() }).await
-    })
-    .await
+    ask_nodes(app, coverage, pb::WhatDidAskRequest { page_size: PAGE_RECORDS, ..request }).await
 }
 
 async fn retire(app: &App, before: prost_types::Timestamp) -> Result<Exit, Failure> {

@@ -4,7 +4,7 @@ use alert_base::{
     audit::merge_attempts,
     time::{field_ms, iso_text},
 };
-use alert_client::{AlertClient, json, pb};
+use alert_client::{Paged, StreamExt, json, pb};
 
 use super::{addresses, coverage::Coverage};
 use crate::{
@@ -21,28 +21,20 @@ const ASKED_CHARACTERS_MAX: usize = 160;
 pub async fn ask_nodes(
     app: &App,
     coverage: &mut Coverage,
-    ask: impl AsyncFn(AlertClient, Vec<u8>) -> Result<pb::AuditRecords, alert_client::Error>,
+    request: impl Paged<Page = pb::AuditRecords>,
 ) -> Result<Vec<pb::AuditRecord>, Failure> {
     let (mut found, mut unheard) = (Vec::new(), Vec::new());
     let addresses = addresses(app).await?;
     let count = addresses.len();
     for address in addresses {
-        let client = app.client.at_node(&address);
-        let mut page_token = Vec::new();
-        loop {
-            match ask(client.clone(), page_token).await {
+        let mut pages = app.client.at_node(&address).pages(request.clone());
+        while let Some(page) = pages.next().await {
+            match page {
                 Ok(page) => {
                     found.extend(page.records);
                     coverage.add_node(app, page.coverage);
-                    page_token = page.next_page_token;
-                    if page_token.is_empty() {
-                        break;
-                    }
                 }
-                Err(error) => {
-                    unheard.push((address, Failure::from(error)));
-                    break;
-                }
+                Err(error) => unheard.push((address.clone(), Failure::from(error))),
             }
         }
     }

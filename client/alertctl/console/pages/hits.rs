@@ -1,6 +1,6 @@
 //! Hits that wait for their owner's answer.
 
-use alert_client::{AlertClient, Error, pb, present};
+use alert_client::{AlertClient, Error, StreamExt, pb, present};
 use jiff::Timestamp;
 use maud::{Markup, html};
 
@@ -28,15 +28,15 @@ pub async fn list(
     request: pb::ListHitsRequest,
     wanted: impl Fn(&pb::Hit) -> bool,
 ) -> Result<pb::ListHitsResponse, Error> {
-    let (mut found, mut page_token) = (Vec::new(), Vec::new());
-    loop {
-        let mut page = client.hits(pb::ListHitsRequest { page_size: PAGE_HITS, page_token, ..request.clone() }).await?;
-        found.extend(page.hits.drain(..).filter(&wanted));
-        if page.next_page_token.is_empty() || found.len() >= ROWS_MAX {
-            return Ok(pb::ListHitsResponse { hits: found, ..page });
-        }
-        page_token = page.next_page_token;
+    let mut pages = client.pages(pb::ListHitsRequest { page_size: PAGE_HITS, ..request });
+    let mut found = pb::ListHitsResponse::default();
+    while found.hits.len() < ROWS_MAX
+        && let Some(page) = pages.next().await.transpose()?
+    {
+        found.hits.extend(page.hits.into_iter().filter(&wanted));
+        found = pb::ListHitsResponse { hits: found.hits, ..page };
     }
+    Ok(found)
 }
 
 /// The seconds by which the answer to a hit is late; `None` if it is not.
