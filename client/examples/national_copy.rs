@@ -8,56 +8,83 @@
 //! To see changes arrive, run `--example import` or `alertctl cancel` in another terminal. If you kill nodes or
 //! transfer leadership, no change is missed or repeated. An optional second argument is the run time in seconds.
 //!
-//! A copy applies the export, then the feed from the export's cursor. It stores the cursor in the same transaction as
-//! the data, and resumes from it after an outage. It reports its position with `acknowledge`, as proof that the sharing
-//! timescale was met. It exports again when the feed restarts, and stops when the agreement is no longer in force.
+//! The library runs the loop. This program supplies the storage, which a national system would keep in its database.
 
-use std::{collections::BTreeMap, env, path::Path, time::Duration};
+use std::{collections::BTreeMap, convert::Infallible, env, path::Path, time::Duration};
 
 use alert_client::{
-    AlertClient, ClientConfig, Config, Error, codes,
-    pb::{self, feed_event::Change, watch_response::Item},
+    AlertClient, ClientConfig, Config,
+    copy::{CopyError, End, NationalCopy, Status, Storage},
+    pb,
+    prost::Message,
 };
 use anyhow::{Context, bail};
-use futures::StreamExt;
-use prost::Message;
 
-/// When no node serves the feed, it is asked again after this.
-const PAUSE: Duration = Duration::from_secs(5);
-/// The cluster's code for an agreement under which nothing may be read.
-const AGREEMENT_NOT_IN_FORCE: &str = "AGREEMENT_NOT_IN_FORCE";
-
-/// What a national system would keep in its own database, with the cursor in the same transaction.
 #[derive(Default)]
-struct Copy {
+struct Memory {
     records: BTreeMap<String, pb::AlertRecord>,
-    cursor: Vec<u8>,
+    status: Status,
+    /// The open transaction. `None` deletes an alert.
+    changes: BTreeMap<String, Option<pb::AlertRecord>>,
 }
 
-impl Copy {
-    fn put(&mut self, record: pb::AlertRecord) {
-        if let Some(id) = record.info.as_ref().map(|info| info.id.clone()) {
-            self.records.insert(id, record);
-        }
+impl Storage for Memory {
+    type Error = Infallible;
+
+    async fn status(&mut self) -> Result<Status, Infallible> {
+        Ok(self.status.clone())
     }
 
-    fn apply(&mut self, event: pb::FeedEvent) {
-        match event.change {
-            Some(Change::Upsert(record)) => self.put(record),
-            // Cancelled, erased, or no longer for us: all alike.
-            Some(Change::Removal(_)) => drop(self.records.remove(&event.alert_id)),
-            None => {}
-        }
-        self.cursor = event.cursor;
+    async fn begin(&mut self) -> Result<(), Infallible> {
+        Ok(())
     }
 
-    /// Equal for equal contents: what partner and store can compare.
-    fn hash(&self) -> String {
+    async fn put(&mut self, id: &str, record: &pb::AlertRecord) -> Result<(), Infallible> {
+        self.changes.insert(id.to_owned(), Some(record.clone()));
+        Ok(())
+    }
+
+    async fn remove(&mut self, id: &str) -> Result<(), Infallible> {
+        self.changes.insert(id.to_owned(), None);
+        Ok(())
+    }
+
+    async fn clear(&mut self) -> Result<(), Infallible> {
+        self.changes = self.records.keys().map(|id| (id.clone(), None)).collect();
+        Ok(())
+    }
+
+    async fn commit(&mut self, status: &Status) -> Result<(), Infallible> {
+        let count = self.changes.len();
+        while let Some((id, change)) = self.changes.pop_first() {
+            match change {
+                Some(record) => self.records.insert(id, record),
+                None => self.records.remove(&id),
+            };
+        }
+        self.status = status.clone();
+        if count > 0 {
+            let (alerts, hash) = self.digest().await?;
+            println!("{count} changes: {alerts} alerts, hash {}", &hash[..16]);
+        }
+        Ok(())
+    }
+
+    async fn rollback(&mut self) -> Result<(), Infallible> {
+        self.changes.clear();
+        Ok(())
+    }
+
+    async fn digest(&mut self) -> Result<(u64, String), Infallible> {
         let mut hasher = blake3::Hasher::new();
         for record in self.records.values() {
             hasher.update(&record.encode_to_vec());
         }
-        hasher.finalize().to_hex()[..16].to_owned()
+        Ok((self.records.len() as u64, hasher.finalize().to_string()))
+    }
+
+    async fn scrub(&mut self) -> Result<Option<String>, Infallible> {
+        Ok(Some("The alerts were held in memory only, and are deleted.".to_owned()))
     }
 }
 
@@ -75,86 +102,24 @@ async fn main() -> anyhow::Result<()> {
         }
     };
     tokio::select! {
-        kept = keep(&client) => kept,
+        kept = tokio::spawn(keep(client)) => kept?,
         () = over => Ok(()),
         _ = tokio::signal::ctrl_c() => Ok(()),
     }
 }
 
 /// Keeps a copy for as long as there is an agreement to keep it under.
-async fn keep(client: &AlertClient) -> anyhow::Result<()> {
-    let mut copy = Copy::default();
-    loop {
-        let Err(error) = follow(client, &mut copy).await else { continue };
-        match error.code.as_str() {
-            AGREEMENT_NOT_IN_FORCE => bail!(
-                "the agreement is suspended, ended or outside its validity ({error}). What this copy holds ({} alerts) may \
-                 not be used now; when the agreement has ended, remove it and prove that to the store's operator",
-                copy.records.len()
-            ),
-            codes::TOKEN_EPOCH => {
-                println!("the store was restored from a backup: exporting everything again");
-                copy.cursor.clear();
-            }
-            codes::TOKEN_INVALID | codes::TOKEN_FROM_FUTURE => {
-                println!("this copy cannot resume ({error}); exporting everything again in {PAUSE:?}");
-                copy.cursor.clear();
-                tokio::time::sleep(PAUSE).await;
-            }
-            // The client has tried every node, for a minute. What is here stays, and so does the place in the feed.
-            _ if error.retryable => {
-                println!("no node is serving the feed ({error}); retrying in {PAUSE:?}");
-                tokio::time::sleep(PAUSE).await;
-            }
-            _ => return Err(error.into()),
-        }
-    }
-}
-
-/// Exports when there is no place in the feed to go on from, then follows it. Ends when the feed begins anew.
-async fn follow(client: &AlertClient, copy: &mut Copy) -> Result<(), Error> {
-    if copy.cursor.is_empty() {
-        // The old copy serves until the new one is whole.
-        *copy = fill(client).await?;
-        println!("{} alerts exported, hash {}", copy.records.len(), copy.hash());
-    }
-    let mut feed = client.watch(pb::WatchRequest { cursor: copy.cursor.clone(), ..Default::default() });
-    while let Some(message) = feed.next().await {
-        match message?.item {
-            Some(Item::Events(events)) => {
-                let count = events.events.len();
-                events.events.into_iter().for_each(|event| copy.apply(event));
-                println!("{count} changes: {} alerts, hash {}", copy.records.len(), copy.hash());
-            }
-            Some(Item::Progress(progress)) => copy.cursor = progress.cursor,
-            Some(Item::Restart(restart)) => {
-                println!("the feed restarted ({}): {}", restart.code, restart.how);
-                copy.cursor.clear();
-                return Ok(());
-            }
-            None => {}
-        }
-        // After the changes are safe here, and not before. When no node takes it now, the next one says the same and more.
-        let acknowledge = pb::AcknowledgeRequest { cursor: copy.cursor.clone(), ..Default::default() };
-        match client.acknowledge(acknowledge).await {
-            Err(error) if error.retryable => println!("not acknowledged yet: {error}"),
-            other => drop(other?),
-        }
+async fn keep(client: AlertClient) -> anyhow::Result<()> {
+    let mut copy = NationalCopy::new(client, Memory::default()).on_event(|event| println!("{event}"));
+    match copy.follow().await {
+        Ok(End::Purged(count)) => println!("the agreement has ended, and {count} alerts are purged"),
+        Ok(_) => {}
+        Err(CopyError::NotInForce(error)) => bail!(
+            "the agreement is suspended, ended or outside its validity ({error}). This copy ({} alerts) may not be \
+             used now",
+            copy.storage().records.len()
+        ),
+        Err(error) => return Err(error.into()),
     }
     Ok(())
-}
-
-/// An export is a scan while the store changes; its cursor is from before the scan, so that the feed behind it brings what
-/// the scan missed.
-async fn fill(client: &AlertClient) -> Result<Copy, Error> {
-    let mut copy = Copy::default();
-    let mut pages = client.export(pb::ExportRequest::default());
-    while let Some(page) = pages.next().await {
-        let page = page?;
-        page.records.into_iter().for_each(|record| copy.put(record));
-        if !page.feed_cursor.is_empty() {
-            copy.cursor = page.feed_cursor;
-        }
-    }
-    Ok(copy)
 }

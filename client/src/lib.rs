@@ -29,6 +29,7 @@ mod certificates;
 mod client;
 pub mod codes;
 mod connector;
+pub mod copy;
 mod error;
 #[cfg(feature = "json")]
 pub mod json;

@@ -1,0 +1,305 @@
+//! Keeps a national copy: export, follow the feed, acknowledge, and purge when the agreement ends.
+//!
+//! A service implements [`Storage`] for its database and runs a [`NationalCopy`]. `examples/national_copy.rs` shows
+//! both, and `docs/reads.md` explains why the copy is exact.
+
+mod outcome;
+mod storage;
+
+use std::time::Duration;
+
+use alert_proto::v1::{self as pb, feed_event::Change, watch_response::Item};
+use futures::StreamExt;
+use tokio::time::{Instant, sleep};
+
+pub use self::{
+    outcome::{CopyError, End, Event},
+    storage::{State, Status, Storage},
+};
+use crate::{AlertClient, Error, codes};
+
+/// The pause before a failed step is tried again.
+const PAUSE: Duration = Duration::from_secs(2);
+/// Progress marks are acknowledged at most this often, because each acknowledgement is a replicated write.
+const IDLE_ACKNOWLEDGE_INTERVAL: Duration = Duration::from_secs(30);
+/// How often to try again when calls are refused under an agreement that is neither suspended nor ended. One whose
+/// validity has just run out ends a moment later.
+const ACTIVE_RETRIES: u32 = 2;
+
+type Step<T, S> = Result<T, CopyError<<S as Storage>::Error>>;
+
+/// A copy of the alerts that one client may see.
+pub struct NationalCopy<S> {
+    client: AlertClient,
+    storage: S,
+    report: Box<dyn FnMut(Event) + Send>,
+    once: bool,
+    /// Refusals in a row under an agreement that is still active.
+    refusals: u32,
+}
+
+impl<S: Storage> NationalCopy<S> {
+    /// A copy under the client's agreement. Nothing happens until it is run.
+    pub fn new(client: AlertClient, storage: S) -> Self {
+        Self { client, storage, report: Box::new(|event| tracing::info!("{event}")), once: false, refusals: 0 }
+    }
+
+    /// Passes progress to `report` instead of logging it.
+    #[must_use]
+    pub fn on_event(self, report: impl FnMut(Event) + Send + 'static) -> Self {
+        Self { report: Box::new(report), ..self }
+    }
+
+    /// The storage.
+    pub fn storage(&self) -> &S {
+        &self.storage
+    }
+
+    /// Follows the feed until the agreement ends, and waits out any outage. Dropping the future loses nothing.
+    ///
+    /// # Errors
+    /// An error that a retry does not fix.
+    pub async fn follow(&mut self) -> Result<End, CopyError<S::Error>> {
+        self.run(false).await
+    }
+
+    /// Brings the copy up to date, and returns.
+    ///
+    /// # Errors
+    /// The first error, including an outage.
+    pub async fn catch_up(&mut self) -> Result<End, CopyError<S::Error>> {
+        self.run(true).await
+    }
+
+    async fn run(&mut self, once: bool) -> Step<End, S> {
+        (self.once, self.refusals) = (once, 0);
+        // An earlier run may have been dropped inside a transaction.
+        self.storage.rollback().await.map_err(CopyError::Storage)?;
+        loop {
+            let stepped = self.step().await;
+            match self.roll_back_failed(stepped).await {
+                Ok(Some(end)) => return Ok(end),
+                Ok(None) => {}
+                Err(CopyError::Call(error)) if error.retryable && !once => {
+                    let pause = error.retry_after.unwrap_or_default().max(PAUSE);
+                    (self.report)(Event::Unavailable(error));
+                    sleep(pause).await;
+                }
+                Err(error) => return Err(error),
+            }
+        }
+    }
+
+    async fn roll_back_failed<T>(&mut self, result: Step<T, S>) -> Step<T, S> {
+        let Err(error) = result else { return result };
+        match (error, self.storage.rollback().await) {
+            (CopyError::Call(_), Err(error)) => Err(CopyError::Storage(error)),
+            (first, _) => Err(first),
+        }
+    }
+
+    /// Does what the stored state calls for.
+    async fn step(&mut self) -> Step<Option<End>, S> {
+        let status = self.status().await?;
+        if matches!(status.state, State::Purging | State::Purged) {
+            return self.finish_purge(status).await.map(Some);
+        }
+        let done = if status.cursor.is_empty() { self.export(status).await } else { self.watch(status).await };
+        match self.roll_back_failed(done).await {
+            Err(CopyError::Call(error)) => self.recover(error).await.map(|()| None),
+            done => done,
+        }
+    }
+
+    async fn recover(&mut self, error: Error) -> Step<(), S> {
+        match error.code.as_str() {
+            codes::AGREEMENT_NOT_IN_FORCE => self.refused(error).await,
+            codes::TOKEN_EPOCH | codes::TOKEN_INVALID | codes::TOKEN_FROM_FUTURE => {
+                (self.report)(Event::CannotResume(error));
+                self.forget_cursor().await?;
+                sleep(PAUSE).await;
+                Ok(())
+            }
+            _ => Err(error.into()),
+        }
+    }
+
+    /// A storage that has never held a copy belongs to no agreement yet.
+    async fn status(&mut self) -> Step<Status, S> {
+        let status = self.storage.status().await.map_err(CopyError::Storage)?;
+        let (held, agreement) = (&status.agreement, self.client.defaults().agreement_id.clone());
+        if !status.cluster.is_empty() && *held != agreement {
+            return Err(CopyError::OtherCopy(format!("this is the copy for agreement '{held}', not '{agreement}'")));
+        }
+        Ok(Status { agreement, ..status })
+    }
+
+    async fn set_status(&mut self, status: &Status) -> Step<(), S> {
+        self.storage.begin().await.map_err(CopyError::Storage)?;
+        self.storage.commit(status).await.map_err(CopyError::Storage)
+    }
+
+    /// Makes the next step an export. A suspended copy stays locked until that export is complete.
+    async fn forget_cursor(&mut self) -> Step<(), S> {
+        let status = self.status().await?;
+        let state = if status.state == State::Current { State::Resyncing } else { status.state };
+        self.set_status(&Status { state, cursor: Vec::new(), ..status }).await
+    }
+
+    /// Replaces the contents in one transaction, so readers keep the old copy until the new one is complete.
+    async fn export(&mut self, mut status: Status) -> Step<Option<End>, S> {
+        let (mut pages, mut count) = (self.client.export(pb::ExportRequest::default()), 0);
+        self.storage.begin().await.map_err(CopyError::Storage)?;
+        self.storage.clear().await.map_err(CopyError::Storage)?;
+        while let Some(page) = pages.next().await.transpose()? {
+            bind_cluster(&mut status, &page.answer)?;
+            for record in &page.records {
+                self.put(record).await?;
+            }
+            (status.cursor, count) = (page.feed_cursor, count + page.records.len());
+        }
+        if status.cursor.is_empty() {
+            return Err(Error::protocol("the export ended without a feed cursor; the copy is unchanged").into());
+        }
+        status.state = State::Current;
+        self.storage.commit(&status).await.map_err(CopyError::Storage)?;
+        (self.report)(Event::Exported(count));
+        Ok(None)
+    }
+
+    async fn put(&mut self, record: &pb::AlertRecord) -> Step<(), S> {
+        let (Some(info), Some(_)) = (&record.info, &record.alert) else {
+            return Err(Error::protocol("the store sent an incomplete record; the copy is unchanged").into());
+        };
+        self.storage.put(&info.id, record).await.map_err(CopyError::Storage)
+    }
+
+    async fn apply(&mut self, event: &pb::FeedEvent) -> Step<(), S> {
+        match &event.change {
+            Some(Change::Upsert(record)) => self.put(record).await,
+            Some(Change::Removal(_)) => self.storage.remove(&event.alert_id).await.map_err(CopyError::Storage),
+            // Skipping it would make the copy wrong without a sign.
+            None => Err(Error::protocol("the feed has an unknown kind of change; upgrade this client").into()),
+        }
+    }
+
+    /// Applies the feed until it must be opened again.
+    async fn watch(&mut self, mut status: Status) -> Step<Option<End>, S> {
+        let mut feed = self.client.watch(pb::WatchRequest { cursor: status.cursor.clone(), ..Default::default() });
+        // `None` while the store may not know of something that the copy holds.
+        let mut acknowledged: Option<Instant> = None;
+        while let Some(message) = feed.next().await.transpose()? {
+            self.refusals = 0;
+            let (events, as_of) = match message.item {
+                Some(Item::Events(events)) => (events.events, None),
+                Some(Item::Progress(progress)) => {
+                    status.cursor = progress.cursor;
+                    (Vec::new(), progress.as_of)
+                }
+                Some(Item::Restart(restart)) => {
+                    (self.report)(Event::Restarted(restart.code));
+                    return self.forget_cursor().await.map(|()| None);
+                }
+                None => continue,
+            };
+            bind_cluster(&mut status, &message.answer)?;
+            self.storage.begin().await.map_err(CopyError::Storage)?;
+            for event in &events {
+                self.apply(event).await?;
+                status.cursor.clone_from(&event.cursor);
+            }
+            (status.state, status.as_of) = (State::Current, as_of.or(status.as_of));
+            self.storage.commit(&status).await.map_err(CopyError::Storage)?;
+
+            // Only after the commit: an acknowledgement states that the changes are durable here.
+            let is_due = acknowledged.is_none_or(|at| at.elapsed() >= IDLE_ACKNOWLEDGE_INTERVAL);
+            if is_due || self.once || !events.is_empty() {
+                acknowledged = self.acknowledge(&status.cursor).await?;
+            }
+            if self.once && as_of.is_some() {
+                return Ok(Some(End::UpToDate));
+            }
+            // A busy feed sends no progress marks, but a new watch begins with one if it has nothing to send.
+            if self.once && !events.is_empty() {
+                break;
+            }
+        }
+        Ok(None)
+    }
+
+    /// Returns when the store recorded the cursor, or `None` if a later acknowledgement must make up for this one.
+    async fn acknowledge(&mut self, cursor: &[u8]) -> Result<Option<Instant>, Error> {
+        let request = pb::AcknowledgeRequest { cursor: cursor.to_vec(), ..Default::default() };
+        match self.client.acknowledge(request).await {
+            Ok(_) => Ok(Some(Instant::now())),
+            Err(error) if error.retryable && !self.once => {
+                (self.report)(Event::NotAcknowledged(error));
+                Ok(None)
+            }
+            Err(error) => Err(error),
+        }
+    }
+
+    /// Locks the copy, then asks whether it must be purged. An error alone never deletes anything.
+    async fn refused(&mut self, refusal: Error) -> Step<(), S> {
+        let mut status = Status { state: State::Suspended, ..self.status().await? };
+        self.set_status(&status).await?;
+        let response = match self.client.purge_order(pb::GetPurgeOrderRequest::default()).await {
+            Ok(response) => response,
+            Err(error) if error.retryable && !self.once => return Err(error.into()),
+            Err(error) => {
+                (self.report)(Event::PurgeOrderUnknown(error));
+                return Err(CopyError::NotInForce(refusal));
+            }
+        };
+        if response.order.as_ref().is_some_and(|order| order.agreement_id == status.agreement) {
+            bind_cluster(&mut status, &response.answer)?;
+            (self.report)(Event::Purging(status.agreement.clone()));
+            return self.begin_purge(status).await.map_err(CopyError::Storage);
+        }
+        self.refusals += 1;
+        if response.state() != pb::AgreementState::Active || self.refusals > ACTIVE_RETRIES {
+            return Err(CopyError::NotInForce(refusal));
+        }
+        sleep(PAUSE).await;
+        Ok(())
+    }
+
+    /// Deletes every alert, and keeps their count and hash for the proof.
+    async fn begin_purge(&mut self, mut status: Status) -> Result<(), S::Error> {
+        (status.purged_alerts, status.purged_hash) = self.storage.digest().await?;
+        self.storage.begin().await?;
+        self.storage.clear().await?;
+        self.storage.commit(&Status { state: State::Purging, cursor: Vec::new(), as_of: None, ..status }).await
+    }
+
+    /// Removes the traces of the deleted alerts, and only then sends the proof. Safe to repeat.
+    async fn finish_purge(&mut self, mut status: Status) -> Step<End, S> {
+        while status.state == State::Purging {
+            let Some(statement) = self.storage.scrub().await.map_err(CopyError::Storage)? else {
+                if self.once {
+                    return Err(CopyError::ScrubBlocked);
+                }
+                (self.report)(Event::ScrubBlocked);
+                sleep(PAUSE).await;
+                continue;
+            };
+            let (stated_by, contents_hash) = (self.client.defaults().officer_ref.clone(), status.purged_hash.clone());
+            let proof = pb::PurgeProof { statement, stated_by, stated_at: None, contents_hash };
+            self.client.confirm_purge(pb::ConfirmPurgeRequest { proof: Some(proof), context: None }).await?;
+            status.state = State::Purged;
+            self.set_status(&status).await?;
+        }
+        Ok(End::Purged(status.purged_alerts))
+    }
+}
+
+/// Binds the copy to the cluster of its first response, so that no other cluster can replace or purge it.
+fn bind_cluster<E>(status: &mut Status, answer: &Option<pb::AnswerContext>) -> Result<(), CopyError<E>> {
+    let (held, cluster) = (&status.cluster, answer.as_ref().map_or("", |answer| &answer.cluster));
+    if !held.is_empty() && held != cluster {
+        return Err(CopyError::OtherCopy(format!("this is a copy of cluster '{held}', not '{cluster}'")));
+    }
+    cluster.clone_into(&mut status.cluster);
+    Ok(())
+}
