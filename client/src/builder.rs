@@ -2,7 +2,12 @@
 
 use std::{sync::Arc, time::Duration};
 
-use alert_cluster_config::{ClientConfig, client::ClientTlsSection, host_and_port, plaintext, tls::ClientTls};
+use alert_cluster_config::{
+    ClientConfig,
+    client::ClientTlsSection,
+    host_and_port, plaintext,
+    tls::{ClientPem, ClientTls},
+};
 use tokio::runtime::Handle;
 
 use crate::{
@@ -22,6 +27,7 @@ use crate::{
 pub struct AlertClientBuilder {
     seeds: Vec<String>,
     security: Security,
+    pem: Option<ClientPem>,
     data_centre: Option<String>,
     cluster_id: Option<String>,
     connections_per_node: Option<usize>,
@@ -63,6 +69,17 @@ impl AlertClientBuilder {
     /// a certificate, overwrite its files.
     pub fn tls(mut self, files: ClientTlsSection) -> Self {
         self.security = Security::Section(files);
+        self
+    }
+
+    /// Uses mutual TLS with certificates from memory. They take the place of the files in [`config`](Self::config) or
+    /// [`tls`](Self::tls), whose `server_name` and `deny_serials` still apply. Rotate them with
+    /// [`AlertClient::replace_certificates`].
+    pub fn tls_pem(mut self, pem: ClientPem) -> Self {
+        if matches!(self.security, Security::NotSaid) {
+            self.security = Security::Section(ClientTlsSection::default());
+        }
+        self.pem = Some(pem);
         self
     }
 
@@ -214,12 +231,19 @@ impl AlertClientBuilder {
                 Arc::new(PlaintextLoopback::calling_as(caller).map_err(Error::configuration)?)
             }
             Security::Section(section) => {
-                let opened = ClientTls::open(&section).map_err(|error| Error::configuration(error.to_string()))?;
+                let opened = match &self.pem {
+                    Some(pem) => ClientTls::from_pem(&section, pem),
+                    None => ClientTls::open(&section),
+                };
+                let opened = opened.map_err(|error| Error::configuration(error.to_string()))?;
                 let connector = TlsConnector::new(tls.insert(Arc::new(opened)).clone());
                 Arc::new(connector.expecting(section.server_name).map_err(Error::configuration)?)
             }
             Security::Connector(connector) => connector,
         };
+        if self.pem.is_some() && tls.is_none() {
+            return Err(Error::configuration("tls_pem cannot be combined with plaintext or a custom connector"));
+        }
         let settings = ConnectionSettings {
             connector,
             connections_per_node,

@@ -5,7 +5,7 @@ use std::{
     time::Duration,
 };
 
-use alert_cluster_config::tls::ClientTls;
+use alert_cluster_config::tls::{ClientPem, ClientTls};
 use parking_lot::Mutex;
 use tokio::{task::JoinHandle, time::sleep};
 use tracing::{info, warn};
@@ -27,6 +27,11 @@ impl Certificates {
         }
         let in_use = Mutex::new(Arc::downgrade(&tls.config()));
         Self { tls, routing, in_use }
+    }
+
+    pub fn replace(&self, pem: &ClientPem) -> Result<bool, Error> {
+        self.tls.replace(pem).map_err(|error| Error::configuration(error.to_string()))?;
+        self.reload()
     }
 
     /// Reads the files again; when they changed, the next calls get new connections. True when anything had changed,

@@ -2,7 +2,7 @@
 
 use std::{sync::Arc, time::Duration};
 
-use alert_cluster_config::tls::ClientTls;
+use alert_cluster_config::tls::{ClientPem, ClientTls};
 use alert_proto::v1 as pb;
 use futures::future::BoxFuture;
 use metrics::{counter, histogram};
@@ -187,6 +187,18 @@ impl AlertClient {
     /// `CONFIGURATION` if a file is unusable. The previous certificates stay in use.
     pub fn reload_certificates(&self) -> Result<bool, Error> {
         self.shared.certificates.as_ref().map_or(Ok(false), |kept| kept.reload())
+    }
+
+    /// Like [`reload_certificates`](Self::reload_certificates), but from memory. No file is read afterwards.
+    ///
+    /// # Errors
+    /// `CONFIGURATION` if `pem` is unusable or the client does not use TLS. The previous certificates stay in use.
+    pub fn replace_certificates(&self, pem: &ClientPem) -> Result<bool, Error> {
+        self.shared
+            .certificates
+            .as_ref()
+            .ok_or_else(|| Error::configuration("this client does not use TLS"))?
+            .replace(pem)
     }
 
     pub(crate) fn routing(&self) -> &Arc<Routing> {

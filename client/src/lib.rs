@@ -46,7 +46,9 @@ mod session;
 mod stream;
 
 pub use alert_cluster_config::{
-    self as config, ClientConfig, Config, ConfigError, client::ClientTlsSection, tls::ClientTls,
+    self as config, ClientConfig, Config, ConfigError,
+    client::ClientTlsSection,
+    tls::{ClientPem, ClientTls},
 };
 pub use alert_proto::{InvalidDate, v1 as pb};
 // The crates whose types appear in this crate's signatures, so that callers need not match their versions.

@@ -6,7 +6,7 @@ use std::{
     time::Duration,
 };
 
-use alert_client::{AlertClient, ClientConfig, Connector, codes, pb};
+use alert_client::{AlertClient, ClientConfig, ClientPem, Connector, codes, pb};
 use alert_cluster_config::{
     Config, NodeConfig,
     dev_ca::{DevCa, Holder},
@@ -157,4 +157,27 @@ async fn a_client_without_the_clusters_trust_is_not_let_in() {
     assert_eq!((error.code.as_str(), error.message.as_str()), (codes::CERTIFICATE, sentence), "{error}");
     assert!(!error.retryable && !error.maybe_applied, "{error}");
     assert!(guarded.cluster.state().calls.is_empty());
+}
+
+#[tokio::test]
+async fn certificates_from_memory_are_used_and_rotated() {
+    let guarded = Guarded::new().await;
+    let read = |file: &str| std::fs::read(guarded.directory.path().join(file)).unwrap();
+    let pem = |certificate, key| ClientPem::new(read(certificate), read(key), read("ca/cluster.pem"));
+    let builder =
+        || AlertClient::builder().seeds(guarded.cluster.addresses()).tls_pem(pem("tls/bureau.pem", "tls/bureau.key"));
+    assert!(builder().plaintext_loopback().build().is_err());
+    let client = builder().officer_ref("officer-1").purpose("border-control").build().unwrap();
+    let presented = async || {
+        client.search(pb::SearchRequest::new(pb::Query::document("1"))).await.unwrap();
+        guarded.last_certificate()
+    };
+    let first = presented().await;
+    assert!(!client.reload_certificates().unwrap());
+
+    let error = client.replace_certificates(&pem("tls/search.pem", "tls/bureau.key")).unwrap_err();
+    assert!(error.message.starts_with("tls.key: (in memory): does not match"), "{error}");
+    assert_eq!(presented().await, first);
+    assert!(client.replace_certificates(&pem("tls/search.pem", "tls/search.key")).unwrap());
+    assert_ne!(presented().await, first);
 }

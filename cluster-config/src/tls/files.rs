@@ -1,7 +1,7 @@
 //! Certificates and keys in PEM files.
 
 use std::{
-    fs,
+    fmt, fs,
     os::unix::fs::PermissionsExt,
     path::{Path, PathBuf},
 };
@@ -21,9 +21,16 @@ const DER_SEQUENCE: u8 = 0x30;
 type Contents = (Vec<CertificateDer<'static>>, Vec<CertificateRevocationListDer<'static>>);
 
 /// The files read so far, to tell whether a later reading found anything new.
-#[derive(Debug, Default, PartialEq, Eq)]
+#[derive(Default, PartialEq, Eq)]
 pub(super) struct Files {
     read: Vec<(PathBuf, Vec<u8>)>,
+}
+
+/// Leaves out the contents, which include private keys.
+impl fmt::Debug for Files {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.debug_list().entries(self.read.iter().map(|(path, _)| path)).finish()
+    }
 }
 
 impl Files {
@@ -74,7 +81,10 @@ impl Files {
     }
 
     fn bytes(&mut self, file: Named<'_>) -> Result<&[u8], TlsError> {
-        let bytes = fs::read(file.path).map_err(|error| file.fault(format!("cannot be read: {error}")))?;
+        let bytes = match file.content {
+            Some(content) => content.to_vec(),
+            None => fs::read(file.path).map_err(|error| file.fault(format!("cannot be read: {error}")))?,
+        };
         self.read.push((file.path.to_owned(), bytes));
         Ok(self.read.last().map(|(_, bytes)| bytes.as_slice()).unwrap_or_default())
     }
@@ -86,6 +96,9 @@ fn sections(bytes: &[u8]) -> Result<Contents, rustls_pki_types::pem::Error> {
 }
 
 fn check_private(key: Named<'_>) -> Result<(), TlsError> {
+    if key.content.is_some() {
+        return Ok(());
+    }
     let facts = fs::metadata(key.path).map_err(|error| key.fault(format!("cannot be read: {error}")))?;
     let mode = facts.permissions().mode();
     if mode & OTHERS != 0 {
@@ -99,17 +112,24 @@ fn check_private(key: Named<'_>) -> Result<(), TlsError> {
 pub(super) struct Named<'a> {
     field: &'static str,
     path: &'a Path,
+    /// Set if it is in memory instead of a file.
+    content: Option<&'a [u8]>,
 }
 
 impl<'a> Named<'a> {
     /// A file that the configuration must name.
     pub fn required(path: &'a Option<PathBuf>, field: &'static str) -> Result<Self, TlsError> {
-        path.as_deref().map(|path| Self { field, path }).ok_or(TlsError::Missing { field })
+        path.as_deref().map(|path| Self::given(path, field)).ok_or(TlsError::Missing { field })
     }
 
     /// A file that the configuration does name.
     pub fn given(path: &'a Path, field: &'static str) -> Self {
-        Self { field, path }
+        Self { field, path, content: None }
+    }
+
+    /// PEM text in place of a file.
+    pub fn in_memory(content: &'a [u8], field: &'static str) -> Self {
+        Self { field, path: Path::new("(in memory)"), content: Some(content) }
     }
 
     /// An error about this file.

@@ -20,7 +20,7 @@ mod verifier;
 use std::{path::PathBuf, sync::Arc};
 
 pub use ca::CaStatus;
-pub use client::ClientTls;
+pub use client::{ClientPem, ClientTls};
 pub use node::{NodeTls, NodeTlsSet};
 use rustls::{CertificateError, OtherError, crypto::CryptoProvider};
 use rustls_pki_types::ServerName;
