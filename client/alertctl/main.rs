@@ -20,7 +20,7 @@ mod sync;
 
 use std::{io::IsTerminal, process::ExitCode};
 
-use alert_client::{AlertClient, ClientConfig};
+use alert_client::{AlertClient, ClientConfig, TraceContext};
 use clap::Parser;
 use tracing_subscriber::EnvFilter;
 
@@ -140,7 +140,8 @@ fn connect(global: &Global) -> Result<(AlertClient, ClientConfig), Failure> {
         return Err(Failure::usage("no configuration: give --config client.toml, or set ALERTCTL_CONFIG"));
     };
     let config = input::config(path)?;
-    let client = AlertClient::builder().config(&config).build()?;
+    let trace = std::env::var("TRACEPARENT").ok().and_then(|text| TraceContext::parse(&text));
+    let client = AlertClient::builder().config(&config).build()?.with_trace_context(move || trace);
     let client = client.with_defaults(|defaults| {
         let set = |field: &mut String, given: &Option<String>| {
             if let Some(given) = given {

@@ -3,7 +3,7 @@
 use std::{sync::Arc, time::Duration};
 
 use alert_cluster_config::tls::{ClientPem, ClientTls};
-use alert_proto::v1 as pb;
+use alert_proto::{TraceContext, v1 as pb};
 use futures::future::BoxFuture;
 use metrics::{counter, histogram};
 use tokio::time::timeout;
@@ -12,7 +12,9 @@ use tracing::{Instrument, field, info_span};
 use crate::{
     Admin,
     builder::AlertClientBuilder,
-    call::{self, AnyAnswer, AnyCall, Budgets, Call, CallDefaults, Kind, Manner, RequestIds},
+    call::{
+        AnyAnswer, AnyCall, Budgets, Call, CallDefaults, Kind, Manner, RequestIds, {self},
+    },
     certificates::{Certificates, Reloader},
     error::Error,
     limits, metric,
@@ -52,6 +54,7 @@ use crate::{
 pub struct AlertClient {
     shared: Arc<Shared>,
     defaults: Arc<CallDefaults>,
+    trace: Option<Arc<dyn Fn() -> Option<TraceContext> + Send + Sync>>,
 }
 
 struct Shared {
@@ -90,7 +93,7 @@ impl AlertClient {
             _watcher: watcher,
             _reloader: reloader,
         };
-        Self { shared: Arc::new(shared), defaults: Arc::new(defaults) }
+        Self { shared: Arc::new(shared), defaults: Arc::new(defaults), trace: None }
     }
 
     /// Returns a handle with other call defaults. It shares this client's connections.
@@ -110,7 +113,7 @@ impl AlertClient {
     pub fn with_defaults(&self, change: impl FnOnce(&mut CallDefaults)) -> Self {
         let mut defaults = (*self.defaults).clone();
         change(&mut defaults);
-        Self { shared: self.shared.clone(), defaults: Arc::new(defaults) }
+        Self { shared: self.shared.clone(), defaults: Arc::new(defaults), trace: self.trace.clone() }
     }
 
     /// Returns a handle with one deadline for all calls. With a zero deadline, calls fail immediately with
@@ -130,6 +133,17 @@ impl AlertClient {
     #[must_use]
     pub fn at_node(&self, address: impl Into<String>) -> Self {
         self.with_defaults(|defaults| defaults.only_node = Some(address.into()))
+    }
+
+    /// Returns a handle that sends a W3C trace context with its calls. `current` is called on the caller's task when a
+    /// call or stream starts, so it can return the current span of any tracing library, or a fixed value.
+    #[must_use]
+    pub fn with_trace_context(&self, current: impl Fn() -> Option<TraceContext> + Send + Sync + 'static) -> Self {
+        Self { trace: Some(Arc::new(current)), ..self.clone() }
+    }
+
+    pub(crate) fn trace_context(&self) -> Option<TraceContext> {
+        self.trace.as_ref().and_then(|current| current())
     }
 
     /// The defaults for this handle's calls.
@@ -258,6 +272,7 @@ impl AlertClient {
 
         let takes_old = request.read_options().is_some_and(|read| call::takes_old(read.as_ref()));
         let manner = Manner {
+            trace: self.trace_context(),
             only_node: self.defaults.only_node.as_deref(),
             takes_first_answer: takes_old || self.defaults.only_node.is_some(),
             limit: limit.saturating_sub(started.elapsed()),

@@ -24,7 +24,7 @@ use crate::{
     maintenance::{self, Maintenance},
     monitor::{self, DiskSpace, watch_certificates, watch_machine, watch_node, watch_stalls},
     net::{Port, TcpConnector, TcpServer, TlsSourceConnector, Transport},
-    ops::{Health, OpsServer},
+    ops::{Health, OpsServer, otlp},
     preflight::{self, Obstacle},
     raft::{RaftNode, RaftOptions},
     seam::{Blocking, Host, Lane, run},
@@ -59,6 +59,9 @@ pub struct StartOptions {
     /// Keep the cluster's feature version until 'alertctl cluster finalise-upgrade', so that an upgrade can be undone.
     #[arg(long, env = "ALERTD_HOLD_FEATURE_VERSION", value_parser = clap::builder::BoolishValueParser::new())]
     pub hold_feature_version: bool,
+    /// Export the spans of calls to this OTLP/HTTP collector, such as http://127.0.0.1:4318.
+    #[arg(long, env = "ALERTD_OTLP_ENDPOINT", value_name = "URL")]
+    pub otlp_endpoint: Option<otlp::Endpoint>,
 }
 
 /// A running node.

@@ -8,9 +8,11 @@ mod constructors;
 pub mod json;
 pub mod reflect;
 pub mod status;
+mod trace;
 
 pub use codec::{Parts, decode};
 pub use constructors::InvalidDate;
+pub use trace::TraceContext;
 
 /// Package `alertstore.v1`: messages, clients and servers. The documentation of each item is copied from the `.proto`
 /// files.

@@ -40,6 +40,7 @@ mod simulation;
 mod stage;
 mod standard_clients;
 mod tool;
+mod traces;
 mod versions;
 mod visibility;
 mod watch_lists;

@@ -2,6 +2,7 @@
 
 use std::{sync::Arc, time::Duration};
 
+use alert_proto::TraceContext;
 use metrics::counter;
 use tokio::time::{Instant, timeout_at};
 
@@ -52,6 +53,7 @@ pub(super) struct Terms {
     /// The caller named this node: nothing but time ends the attempt.
     pub is_bound: bool,
     pub expected: Option<Expected>,
+    pub trace: Option<TraceContext>,
 }
 
 /// Sends the request once. Ends when the node answers, when its time is over, when the node is given up for lost, and, for
@@ -117,7 +119,7 @@ async fn send(
     began: Instant,
 ) -> Result<AnyAnswer, Error> {
     let timed_out = || Error::attempt_timeout(terms.until.saturating_duration_since(began));
-    if let Some(call) = connection.submit(&*request, terms.until) {
+    if let Some(call) = connection.submit(&*request, terms.until, terms.trace) {
         match timeout_at(terms.until, call).await.map_err(|_| timed_out())? {
             Outcome::Response(bytes) => {
                 return request.decode_answer(bytes).map_err(|status| Error::from_status(&status));
@@ -129,7 +131,9 @@ async fn send(
     let may_multiplex = request.shape().path.is_some();
     let time = terms.until.saturating_duration_since(Instant::now());
     let ends_at = terms.deadline.min(terms.until + limits::ATTEMPT_GRACE);
-    let result = timeout_at(ends_at, request.send_once(connection.channel(), time)).await.map_err(|_| timed_out())?;
+    let result = timeout_at(ends_at, request.send_once(connection.channel(), time, terms.trace))
+        .await
+        .map_err(|_| timed_out())?;
     // Only a node sends details.
     let has_responded = result.as_ref().err().is_none_or(|status| !status.details().is_empty());
     if may_multiplex && has_responded {

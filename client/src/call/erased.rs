@@ -2,12 +2,12 @@
 
 use std::{any::Any, sync::Arc, time::Duration};
 
-use alert_proto::v1 as pb;
+use alert_proto::{TraceContext, v1 as pb};
 use bytes::Bytes;
 use futures::future::BoxFuture;
-use tonic::{Request, Status, transport::Channel};
+use tonic::{Status, transport::Channel};
 
-use super::{Call, Kind};
+use super::{Call, Kind, traced};
 
 /// The [`Call::Answer`] of some call.
 pub(crate) type AnyAnswer = Box<dyn Any + Send>;
@@ -35,8 +35,12 @@ pub(crate) trait AnyCall: Send + Sync {
     /// Decodes a response from a multiplexed stream.
     fn decode_answer(&self, response: Bytes) -> Result<AnyAnswer, Status>;
     /// Sends it once, as an RPC of its own.
-    fn send_once(self: Arc<Self>, channel: Channel, timeout: Duration)
-    -> BoxFuture<'static, Result<AnyAnswer, Status>>;
+    fn send_once(
+        self: Arc<Self>,
+        channel: Channel,
+        timeout: Duration,
+        trace: Option<TraceContext>,
+    ) -> BoxFuture<'static, Result<AnyAnswer, Status>>;
 }
 
 impl<C: Call> AnyCall for C {
@@ -78,8 +82,9 @@ impl<C: Call> AnyCall for C {
         self: Arc<Self>,
         channel: Channel,
         timeout: Duration,
+        trace: Option<TraceContext>,
     ) -> BoxFuture<'static, Result<AnyAnswer, Status>> {
-        let mut request = Request::new(self);
+        let mut request = traced(self, trace);
         request.set_timeout(timeout);
         Box::pin(async move { Ok(Box::new(C::send(channel, request).await?.into_inner()) as AnyAnswer) })
     }

@@ -10,7 +10,7 @@ mod unary;
 
 use std::{future::Future, sync::Arc};
 
-use alert_proto::{Unary, v1 as pb};
+use alert_proto::{TraceContext, Unary, v1 as pb};
 use bytes::Bytes;
 use tonic::{Request, Response, Status, transport::Channel};
 
@@ -22,6 +22,15 @@ pub(crate) use self::{
     run::{Budgets, Manner, backoff, find_cluster, run},
     unary::unary,
 };
+
+/// A gRPC request with the header `traceparent`.
+pub(crate) fn traced<M>(message: M, trace: Option<TraceContext>) -> Request<M> {
+    let mut request = Request::new(message);
+    if let Some(trace) = trace {
+        trace.add_to_metadata(request.metadata_mut());
+    }
+    request
+}
 
 /// Where a call may go and when it may be repeated.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

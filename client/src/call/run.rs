@@ -8,7 +8,7 @@
 use std::{future::Future, ops::ControlFlow, pin::Pin, sync::Arc, time::Duration};
 
 use alert_base::mutants::Mutant;
-use alert_proto::v1 as pb;
+use alert_proto::{TraceContext, v1 as pb};
 use futures::{StreamExt, stream::FuturesUnordered};
 use metrics::counter;
 use tokio::time::{Instant, sleep_until};
@@ -50,6 +50,7 @@ pub(crate) struct Manner<'a> {
     pub takes_first_answer: bool,
     pub limit: Duration,
     pub may_hedge: bool,
+    pub trace: Option<TraceContext>,
 }
 
 /// Sends `request` until it is answered, refused for good, or out of time.
@@ -75,7 +76,7 @@ pub(crate) async fn find_cluster(
     if routing.has_found_cluster() {
         return Ok(());
     }
-    let manner = Manner { only_node, takes_first_answer: true, limit, may_hedge: false };
+    let manner = Manner { only_node, takes_first_answer: true, limit, may_hedge: false, trace: None };
     let asked = Arc::new(pb::TopologyRequest {});
     let topology =
         answer_of::<pb::TopologyRequest>(Attempts::new(routing, budgets, manner).all(asked, &mut None).await?);
@@ -321,7 +322,8 @@ impl<'a> Attempts<'a> {
         };
         let is_bound = self.manner.only_node.is_some();
         let until = if is_bound { self.deadline } else { self.deadline.min(now + pause(first, limit, self.count - 1)) };
-        let terms = Terms { until, deadline: self.deadline, is_bound, expected: self.expected };
+        let terms =
+            Terms { until, deadline: self.deadline, is_bound, expected: self.expected, trace: self.manner.trace };
         Box::pin(attempt(self.routing, node, request, cause, terms))
     }
 

@@ -14,9 +14,12 @@ use std::{
     },
 };
 
-use alert_proto::v1::{
-    multiplex_service_client::MultiplexServiceClient,
-    {self as pb},
+use alert_proto::{
+    TraceContext,
+    v1::{
+        multiplex_service_client::MultiplexServiceClient,
+        {self as pb},
+    },
 };
 use metrics::counter;
 use parking_lot::Mutex;
@@ -68,9 +71,9 @@ impl Connection {
     }
 
     /// Queues a call on the stream. Returns `None` if the stream is not open or does not carry this call.
-    pub fn submit(&self, request: &dyn AnyCall, until: Instant) -> Option<PendingCall> {
+    pub fn submit(&self, request: &dyn AnyCall, until: Instant, trace: Option<TraceContext>) -> Option<PendingCall> {
         let queue = self.stream.lock().as_ref()?.queue.clone();
-        queue.submit(request, until)
+        queue.submit(request, until, trace)
     }
 
     /// Starts the stream in the background, unless it is running or was refused.

@@ -8,7 +8,7 @@ use std::{
     task::{Context, Poll, Waker, ready},
 };
 
-use alert_proto::v1 as pb;
+use alert_proto::{TraceContext, v1 as pb};
 use bytes::Bytes;
 use futures::{Stream, stream};
 use parking_lot::{Mutex, MutexGuard};
@@ -77,10 +77,22 @@ impl CallQueue {
     }
 
     /// Returns `None` if the stream is not open or does not carry this call.
-    pub fn submit(self: Arc<Self>, request: &dyn AnyCall, until: Instant) -> Option<PendingCall> {
+    pub fn submit(
+        self: Arc<Self>,
+        request: &dyn AnyCall,
+        until: Instant,
+        trace: Option<TraceContext>,
+    ) -> Option<PendingCall> {
         let (terms, path) = (self.terms.get()?, request.shape().path?);
         let method = terms.methods.iter().position(|method| method == path)? as u32;
-        let request = request.encoded(limits::FRAMED_REQUEST_BYTES_MAX.min(terms.request_bytes_max as usize))?;
+        let bytes_max = limits::FRAMED_REQUEST_BYTES_MAX.min(terms.request_bytes_max as usize);
+        let mut request = request.encoded(bytes_max)?;
+        if let Some(trace) = trace {
+            trace.add_to_message(&mut request);
+        }
+        if request.len() > bytes_max {
+            return None;
+        }
         let (reply, outcome) = oneshot::channel();
         let mut state = self.state.lock();
         if state.end.is_some() {

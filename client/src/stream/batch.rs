@@ -9,7 +9,7 @@ use alert_proto::v1::{
 use futures::Stream;
 use prost::Message;
 use tokio_stream::wrappers::ReceiverStream;
-use tonic::{Response, Status, Streaming, transport::Channel};
+use tonic::{Request, Response, Status, Streaming, transport::Channel};
 
 use super::duplex::{
     Answered, Answers, Duplex, {self},
@@ -119,7 +119,7 @@ impl Duplex for Batch {
 
     async fn open(
         channel: Channel,
-        requests: ReceiverStream<pb::SearchBatchRequest>,
+        requests: Request<ReceiverStream<pb::SearchBatchRequest>>,
     ) -> Result<Response<Streaming<pb::SearchBatchResponse>>, Status> {
         SearchServiceClient::new(channel)
             .max_decoding_message_size(limits::MESSAGE_BYTES_MAX)

@@ -2,7 +2,7 @@
 
 use std::{slice, sync::Arc, time::Duration};
 
-use alert_proto::v1 as pb;
+use alert_proto::{TraceContext, v1 as pb};
 use metrics::counter;
 use tokio::time::sleep;
 use tonic::Code;
@@ -20,6 +20,8 @@ use crate::{
 /// What a stream keeps while its connections come and go.
 pub(super) struct Course {
     pub client: AlertClient,
+    /// The span in which the stream was started.
+    pub trace: Option<TraceContext>,
     /// What was filled in for the session.
     demand: Demand,
     mark: Mark,
@@ -32,7 +34,7 @@ pub(super) struct Course {
 impl Course {
     pub fn new(client: AlertClient, demand: Demand) -> Self {
         let mark = client.session().mark();
-        Self { client, demand, mark, tried: Vec::new(), failures: 0 }
+        Self { trace: client.trace_context(), client, demand, mark, tried: Vec::new(), failures: 0 }
     }
 
     /// The whole stream gives up when nothing moves for this long.

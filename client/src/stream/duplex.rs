@@ -22,11 +22,11 @@ use tokio::{
     time::{Instant, sleep_until},
 };
 use tokio_stream::wrappers::ReceiverStream;
-use tonic::{Response, Status, Streaming, transport::Channel};
+use tonic::{Request, Response, Status, Streaming, transport::Channel};
 use tracing::debug;
 
 use super::course::Course;
-use crate::{AlertClient, codes, error::Error, limits, routing::Node, session::Demand};
+use crate::{AlertClient, call::traced, codes, error::Error, limits, routing::Node, session::Demand};
 
 /// Messages on their way into a connection; what waits behind them is in the window.
 const MESSAGES_QUEUED: usize = 2;
@@ -69,7 +69,7 @@ pub(crate) trait Duplex: Send + Sync + 'static {
     fn takes_old(&self) -> bool;
     fn open(
         channel: Channel,
-        requests: ReceiverStream<Self::Request>,
+        requests: Request<ReceiverStream<Self::Request>>,
     ) -> impl Future<Output = Result<Response<Streaming<Self::Response>>, Status>> + Send;
 }
 
@@ -335,7 +335,7 @@ impl<D: Duplex> Driver<D> {
     async fn connection(&mut self, node: &Arc<Node>, moved_at: &mut Instant) -> Result<(), End> {
         let (sender, receiver) = mpsc::channel(MESSAGES_QUEUED);
         let mut sender = Some(sender);
-        let mut opening = Box::pin(D::open(node.channel(), ReceiverStream::new(receiver)));
+        let mut opening = Box::pin(D::open(node.channel(), traced(ReceiverStream::new(receiver), self.course.trace)));
         let mut answers: Option<Streaming<D::Response>> = None;
         let mut to_send: VecDeque<u64> = self.window.items.keys().copied().collect();
         let mut is_first = true;

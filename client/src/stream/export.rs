@@ -2,11 +2,16 @@
 
 use std::{pin::Pin, time::Duration};
 
-use alert_proto::v1::{self as pb, alert_service_client::AlertServiceClient};
+use alert_proto::v1::{
+    alert_service_client::AlertServiceClient,
+    {self as pb},
+};
 use futures::Stream;
-use tonic::{Response, Status, Streaming, transport::Channel};
+use tonic::{Request, Response, Status, Streaming, transport::Channel};
 
-use super::resume::{self, Resume};
+use super::resume::{
+    Resume, {self},
+};
 use crate::{
     AlertClient, Error,
     call::{fill_context, fill_read, takes_old},
@@ -51,8 +56,8 @@ impl Resume for pb::ExportRequest {
     const SILENCE_MAX: Option<Duration> = None;
     const IS_ENDLESS: bool = false;
 
-    async fn open(self, channel: Channel) -> Result<Response<Streaming<pb::ExportResponse>>, Status> {
-        AlertServiceClient::new(channel).max_decoding_message_size(limits::MESSAGE_BYTES_MAX).export(self).await
+    async fn open(channel: Channel, request: Request<Self>) -> Result<Response<Streaming<pb::ExportResponse>>, Status> {
+        AlertServiceClient::new(channel).max_decoding_message_size(limits::MESSAGE_BYTES_MAX).export(request).await
     }
 
     fn advance(&mut self, page: &pb::ExportResponse) {

@@ -3,13 +3,18 @@
 use std::sync::Arc;
 
 use alert_base::{fault, limits::RECORD_BYTES_MAX};
-use alert_proto::v1::{self as pb, alert_service_client::AlertServiceClient};
+use alert_proto::v1::{
+    alert_service_client::AlertServiceClient,
+    {self as pb},
+};
 use futures::Stream;
 use prost::Message;
 use tokio_stream::wrappers::ReceiverStream;
-use tonic::{Response, Status, Streaming, transport::Channel};
+use tonic::{Request, Response, Status, Streaming, transport::Channel};
 
-use super::duplex::{self, Answered, Answers, Duplex};
+use super::duplex::{
+    Answered, Answers, Duplex, {self},
+};
 use crate::{AlertClient, call::fill_context, limits, session::Demand};
 
 /// The outcomes of an import, in any order.
@@ -110,7 +115,7 @@ impl Duplex for Import {
 
     async fn open(
         channel: Channel,
-        requests: ReceiverStream<pb::ImportRequest>,
+        requests: Request<ReceiverStream<pb::ImportRequest>>,
     ) -> Result<Response<Streaming<pb::ImportResponse>>, Status> {
         AlertServiceClient::new(channel).import(requests).await
     }

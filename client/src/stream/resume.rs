@@ -5,11 +5,11 @@ use std::{future::Future, sync::Arc, time::Duration};
 use alert_proto::v1 as pb;
 use futures::{Stream, stream::try_unfold};
 use tokio::time::{Instant, sleep, timeout};
-use tonic::{Response, Status, Streaming, transport::Channel};
+use tonic::{Request, Response, Status, Streaming, transport::Channel};
 use tracing::debug;
 
 use super::course::Course;
-use crate::{AlertClient, error::Error, routing::Node, session::Demand};
+use crate::{AlertClient, call::traced, error::Error, routing::Node, session::Demand};
 
 /// One kind of one-way stream.
 pub(crate) trait Resume: Clone + Send + Sync + 'static {
@@ -24,7 +24,10 @@ pub(crate) trait Resume: Clone + Send + Sync + 'static {
     const IS_ENDLESS: bool;
 
     /// The request's context and read options were filled in before the stream began.
-    fn open(self, channel: Channel) -> impl Future<Output = Result<Response<Streaming<Self::Message>>, Status>> + Send;
+    fn open(
+        channel: Channel,
+        request: Request<Self>,
+    ) -> impl Future<Output = Result<Response<Streaming<Self::Message>>, Status>> + Send;
     /// Moves the request to behind `message`.
     fn advance(&mut self, message: &Self::Message);
     fn answer_context(message: &Self::Message) -> Option<&pb::AnswerContext>;
@@ -123,7 +126,8 @@ impl<R: Resume> State<R> {
             None => {
                 self.course.client.find_cluster(self.course.stall()).await?;
                 let node = self.course.choose(false);
-                let opened = match timeout(patience, self.request.clone().open(node.channel())).await {
+                let request = traced(self.request.clone(), self.course.trace);
+                let opened = match timeout(patience, R::open(node.channel(), request)).await {
                     Ok(opened) => opened.map_err(|status| Error::from_status(&status)),
                     Err(_) => Err(Error::attempt_timeout(patience)),
                 };

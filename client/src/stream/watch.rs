@@ -2,11 +2,17 @@
 
 use std::{pin::Pin, time::Duration};
 
-use alert_proto::v1::{self as pb, feed_service_client::FeedServiceClient, watch_response::Item};
+use alert_proto::v1::{
+    feed_service_client::FeedServiceClient,
+    watch_response::Item,
+    {self as pb},
+};
 use futures::Stream;
-use tonic::{Response, Status, Streaming, transport::Channel};
+use tonic::{Request, Response, Status, Streaming, transport::Channel};
 
-use super::resume::{self, Resume};
+use super::resume::{
+    Resume, {self},
+};
 use crate::{AlertClient, Error, call::fill_context, limits, session::Demand};
 
 /// Messages of the feed.
@@ -43,8 +49,8 @@ impl Resume for pb::WatchRequest {
     const SILENCE_MAX: Option<Duration> = Some(limits::WATCH_SILENCE_MAX);
     const IS_ENDLESS: bool = true;
 
-    async fn open(self, channel: Channel) -> Result<Response<Streaming<pb::WatchResponse>>, Status> {
-        FeedServiceClient::new(channel).max_decoding_message_size(limits::MESSAGE_BYTES_MAX).watch(self).await
+    async fn open(channel: Channel, request: Request<Self>) -> Result<Response<Streaming<pb::WatchResponse>>, Status> {
+        FeedServiceClient::new(channel).max_decoding_message_size(limits::MESSAGE_BYTES_MAX).watch(request).await
     }
 
     fn advance(&mut self, message: &pb::WatchResponse) {

@@ -8,7 +8,7 @@ use tokio::signal::unix::{Signal, SignalKind, signal};
 use crate::{
     monitor::trust_warnings,
     net::Transport,
-    ops::{self, metric},
+    ops::{self, metric, otlp::Exporter},
     preflight,
     seam::{Clock, SystemClock},
     server::{Server, StartOptions},
@@ -55,6 +55,7 @@ pub fn run_with(config: NodeConfig, path: &Path, options: &StartOptions) -> Resu
     for warning in preflight::limit_warnings(&config) {
         tracing::warn!("{warning}");
     }
+    let _exporter = options.otlp_endpoint.as_ref().map(|url| Exporter::start(url, &config.node)).transpose()?;
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build();
     runtime
         .map_err(|error| format!("failed to start the async runtime: {error}"))?

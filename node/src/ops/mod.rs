@@ -4,12 +4,15 @@
 mod health;
 mod logging;
 pub mod metric;
+#[cfg(feature = "rocksdb")]
+pub mod otlp;
 mod repeats;
 pub mod resources;
 mod server;
 pub mod signals;
 mod stderr;
 pub mod systemd;
+pub mod trace;
 
 pub use health::{Check, Health};
 pub use logging::{finish_logging, init_logging, log_filter};

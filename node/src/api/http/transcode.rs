@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use alert_proto::TraceContext;
 use axum::{body::Body, response::Response};
 use bytes::{Buf, BufMut, Bytes};
 use http::{HeaderMap, StatusCode, uri::PathAndQuery};
@@ -47,12 +48,13 @@ impl Transcoder {
     pub async fn call(self, peer: Peer, headers: &HeaderMap, body: Bytes) -> Result<Response, Failure> {
         let deadline = timeout(headers)?.map(|timeout| Deadline::now() + timeout);
         let request = self.decode(&peer, body, deadline).await?;
+        let trace = headers.get(TraceContext::HEADER).and_then(|value| TraceContext::parse(value.to_str().ok()?));
         if self.route.is_batch() {
             let keys = batch::keys(request.clone())?;
-            let responses = self.start(peer, request, deadline).await?;
+            let responses = self.start(peer, request, deadline, trace).await?;
             return batch::respond(self, keys, responses).await;
         }
-        let mut responses = self.start(peer, request, deadline).await?;
+        let mut responses = self.start(peer, request, deadline, trace).await?;
         let response = self.next(&mut responses).await?;
         let mut json = self.encode(response).await?;
         json.push(b'\n');
@@ -75,9 +77,18 @@ impl Transcoder {
     }
 
     /// On the wire, a unary call is a stream of one message in each direction.
-    async fn start(&self, peer: Peer, message: Bytes, deadline: Option<Deadline>) -> Result<Streaming<Bytes>, Failure> {
+    async fn start(
+        &self,
+        peer: Peer,
+        message: Bytes,
+        deadline: Option<Deadline>,
+        trace: Option<TraceContext>,
+    ) -> Result<Streaming<Bytes>, Failure> {
         let mut request = Request::new(tokio_stream::once(message));
         request.extensions_mut().insert(peer);
+        if let Some(trace) = trace {
+            trace.add_to_metadata(request.metadata_mut());
+        }
         if let Some(deadline) = deadline {
             request.set_timeout(deadline.saturating_duration_since(Deadline::now()));
         }

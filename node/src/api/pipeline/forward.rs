@@ -4,6 +4,7 @@
 use std::time::Duration;
 
 use alert_core::{codec, pb};
+use alert_proto::TraceContext;
 use bytes::Bytes;
 use prost::Message;
 use tonic::Status;
@@ -45,11 +46,9 @@ impl Api {
             Ok(peer) => {
                 let left = Duration::from_millis(u64::try_from(request.deadline_ms).unwrap_or(0));
                 let deadline = Deadline::now() + left.min(CALL_DEADLINE_MAX);
-                self.dispatch(
-                    request,
-                    Box::new(Origin { peer, deadline, route: Route::Forwarded, frame: None, quota_time: None }),
-                )
-                .await
+                let trace = TraceContext::from_message(&request.message);
+                let origin = Origin { peer, deadline, trace, route: Route::Forwarded, frame: None, quota_time: None };
+                self.dispatch(request, Box::new(origin)).await
             }
         };
         match answer {

@@ -132,6 +132,7 @@ impl Api {
         match futures::poll!(&mut read) {
             Poll::Ready(read) => Ok(read?),
             Poll::Pending => {
+                let _stage = call.trace.stage("wait for state");
                 let _waits = self.admission().enter(Class::Linearizable, call.caller_key())?;
                 Ok(read.await?)
             }
@@ -334,6 +335,7 @@ impl Api {
         revision: u64,
         outcome: tonic::Code,
     ) -> ApiResult<Receipt> {
+        let _stage = call.trace.stage("audit");
         call.begin_audit();
         let entry = self.audit_entry(call, disclosed, revision, outcome);
         Ok(match &call.frame {

@@ -3,6 +3,7 @@
 
 use std::pin::Pin;
 
+use alert_proto::TraceContext;
 use futures::{Stream, StreamExt, TryStreamExt, stream};
 use tonic::{Request, Status, Streaming};
 use tracing::Instrument;
@@ -56,8 +57,9 @@ impl Api {
         let entered = (|| {
             let deadline = deadline::of_stream(request.metadata());
             let peer = peer_of(&request)?;
+            let trace = TraceContext::from_metadata(request.metadata());
             let mut message = request.into_inner();
-            let call = Call::enter(operation, peer, deadline::of_step(deadline), &mut message)?;
+            let call = Call::enter_traced(operation, peer, deadline::of_step(deadline), trace, &mut message)?;
             self.admission().count_caller(call.caller_key(), 1, self.now())?;
             let class = operation.stream_class();
             let _ticket = class.map(|class| self.admission().enter(class, call.caller_key())).transpose()?;

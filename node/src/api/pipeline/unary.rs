@@ -4,6 +4,7 @@ use std::{sync::Arc, time::Duration};
 
 use alert_cluster_config::node::{LimitsSection, PolicySection};
 use alert_core::alert::{Caller, Role};
+use alert_proto::TraceContext;
 use prost::Message;
 use tokio_util::sync::CancellationToken;
 use tonic::{Request, Response, Status};
@@ -13,7 +14,7 @@ use super::{caches::Caches, frame::Frame};
 use crate::{
     api::{
         admission::{Admission, AdmissionLimits, Class, Now, Ticket, connections::Places},
-        errors::{ApiError, ApiResult, ErrorCode},
+        errors::{ApiError, ApiResult, ErrorCode, grpc_name},
         live::Links,
         request::{
             call::{Call, peer_of},
@@ -205,7 +206,8 @@ impl Api {
         let deadline = deadline::of_call(request.metadata(), self.options().deadline_max);
         let result = match peer_of(&request) {
             Ok(peer) => {
-                let origin = Origin { peer, deadline, route: Route::FromClient, frame: None, quota_time: None };
+                let trace = TraceContext::from_metadata(request.metadata());
+                let origin = Origin { peer, deadline, trace, route: Route::FromClient, frame: None, quota_time: None };
                 self.unary_from(origin, Box::new(request.into_inner())).await
             }
             Err(error) => Err(error.into()),
@@ -217,8 +219,8 @@ impl Api {
     /// Answers a call, however it arrived. The message is boxed: it is large, and a future that holds it is moved
     /// several times.
     pub(crate) async fn unary_from<M: Operate>(&self, origin: Origin, mut message: Box<M>) -> Result<M::Reply, Status> {
-        let Origin { peer, deadline, route, frame, quota_time } = origin;
-        let call = match Call::enter(M::OPERATION, peer, deadline, &mut *message) {
+        let Origin { peer, deadline, trace, route, frame, quota_time } = origin;
+        let call = match Call::enter_traced(M::OPERATION, peer, deadline, trace, &mut *message) {
             Ok(mut call) => {
                 call.frame = frame;
                 call.quota_time = quota_time;
@@ -295,6 +297,7 @@ impl Api {
 
     async fn log_refusal(&self, call: &Call, error: Box<ApiError>) -> Box<ApiError> {
         observe::refused(call.operation, &error);
+        call.trace.fail(error.code.row().name);
         if !matches!(error.code, ErrorCode::AuditUnavailable | ErrorCode::Overloaded | ErrorCode::QuotaExceeded) {
             self.keep_step(call).await;
             // A refusal gives nothing out: it waits for its record while its caller waits, and no longer.
@@ -328,7 +331,10 @@ impl<'a> Change<'a> {
     pub async fn end<T>(mut self, result: Result<T, Refusal>) -> Result<T, Status> {
         let answer = match result {
             Ok(reply) => Ok(reply),
-            Err(Refusal::AtLeader(status)) => Err(status),
+            Err(Refusal::AtLeader(status)) => {
+                self.call.trace.fail(grpc_name(status.code()));
+                Err(status)
+            }
             Err(Refusal::Here(error)) => Err(self.api.refuse(self.call, error).await.into()),
         };
         self.is_open = false;
@@ -370,6 +376,7 @@ pub(crate) fn too_late_for_a_change() -> Box<ApiError> {
 pub(crate) struct Origin {
     pub peer: ForwardedCaller,
     pub deadline: Deadline,
+    pub trace: Option<TraceContext>,
     pub route: Route,
     /// Set for a read on a multiplexed stream.
     pub frame: Option<Arc<Frame>>,

@@ -49,7 +49,11 @@ impl Api {
                     }
                 }
                 Leadership::Other(hint) => {
-                    let bytes = encoded.get_or_insert_with(|| with_context(call, message)).clone();
+                    let mut bytes = encoded.get_or_insert_with(|| with_context(call, message)).clone();
+                    let stage = call.trace.stage("forward");
+                    if let Some(context) = stage.context() {
+                        context.add_to_message(&mut bytes);
+                    }
                     let peer = call.peer.clone();
                     let method = call.operation.method;
                     match self.store().forward(hint.clone(), method, bytes, peer, call.deadline).await {

@@ -9,6 +9,7 @@ use alert_core::{
     alert::{Caller, Role},
     state::command::RequestKey,
 };
+use alert_proto::TraceContext;
 use tonic::Request;
 use tracing::Span;
 
@@ -25,6 +26,7 @@ use crate::{
     },
     backend::{Deadline, ForwardedCaller},
     limits::ANSWER_STEP,
+    ops::trace::Trace,
 };
 
 /// A call that was let in: its role opens the operation and its context is complete.
@@ -45,6 +47,7 @@ pub struct Call {
     pub frame: Option<Arc<Frame>>,
     /// Set on a multiplexed stream: when the call's frame arrived.
     pub(in crate::api) quota_time: Option<Now>,
+    pub trace: Trace,
     came: Deadline,
     caller_key: CallerKey,
     audited: AtomicBool,
@@ -75,12 +78,27 @@ impl Call {
             counts_as: operation.counts_as(),
             frame: None,
             quota_time: None,
+            trace: Trace::default(),
             came,
             caller_key,
             audited,
             has_intent: AtomicBool::new(false),
             counted,
         })
+    }
+
+    /// [`Call::enter`] within a new span, whose parent is the caller's.
+    pub fn enter_traced<M: PublicRequest>(
+        operation: &'static Operation,
+        peer: ForwardedCaller,
+        deadline: Deadline,
+        parent: Option<TraceContext>,
+        message: &mut M,
+    ) -> ApiResult<Self> {
+        let trace = Trace::call(operation.method, peer.caller.role.name(), parent);
+        let call =
+            Self::enter(operation, peer, deadline, message).inspect_err(|error| trace.fail(error.code.row().name))?;
+        Ok(Self { trace, ..call })
     }
 
     /// One step of a stream: the same caller and context, another deadline and question.
@@ -95,6 +113,7 @@ impl Call {
             counts_as: 0,
             frame: None,
             quota_time: None,
+            trace: self.trace.clone(),
             came: Deadline::now(),
             caller_key: self.caller_key,
             audited: AtomicBool::new(false),
@@ -170,6 +189,7 @@ impl Call {
             operation = self.operation.name,
             caller = %self.caller(),
             search_id = %self.context.search_id,
+            traceparent = self.trace.context().map(tracing::field::display),
         )
     }
 }

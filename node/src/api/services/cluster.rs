@@ -2,8 +2,13 @@
 
 use alert_core::{
     alert::Role,
-    pb::{self, cluster_service_server::ClusterService, topology_service_server::TopologyService},
+    pb::{
+        cluster_service_server::ClusterService,
+        topology_service_server::TopologyService,
+        {self},
+    },
 };
+use alert_proto::TraceContext;
 use tonic::{Request, Response, Status};
 use tracing::Instrument;
 
@@ -15,7 +20,9 @@ use crate::{
             call::{Call, peer_of},
             context::PublicRequest,
             deadline, observe,
-            operations::{self, Kind, Operation},
+            operations::{
+                Kind, Operation, {self},
+            },
         },
     },
     backend::{AdminBackend, AdminError, Deadline, Level, Receipt},
@@ -82,8 +89,9 @@ impl Api {
     {
         let deadline = deadline::of_call(request.metadata(), CALL_DEADLINE_MAX);
         let peer = peer_of(&request)?;
+        let trace = TraceContext::from_metadata(request.metadata());
         let mut asked = request.into_inner();
-        let call = Call::enter(operation, peer, deadline, &mut asked)
+        let call = Call::enter_traced(operation, peer, deadline, trace, &mut asked)
             .inspect_err(|error| observe::refused(operation, error))?;
         // The cluster goes on with it whether or not the operator waits for the answer.
         let change = Change::begin(self, &call);

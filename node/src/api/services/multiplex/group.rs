@@ -10,6 +10,7 @@ use std::{
 };
 
 use alert_core::pb;
+use alert_proto::TraceContext;
 use bytes::Bytes;
 use futures::{
     FutureExt, StreamExt,
@@ -105,8 +106,8 @@ pub async fn run(caller: Arc<Caller>, arrived: Deadline, calls: Vec<Accepted>) {
 async fn answer(caller: &Caller, frame: Option<Arc<Frame>>, call: Accepted) -> (&'static Method, pb::FramedResult) {
     let Accepted { id, method, deadline, quota_time, request, cancellation } = call;
     let padded = frame.clone().filter(|_| caller.is_padded());
-    let origin =
-        Origin { peer: caller.peer.clone(), deadline, route: Route::FromClient, frame, quota_time: Some(quota_time) };
+    let (peer, trace) = (caller.peer.clone(), TraceContext::from_message(&request));
+    let origin = Origin { peer, deadline, trace, route: Route::FromClient, frame, quota_time: Some(quota_time) };
     // A panic fails one call, as it would fail one unary call.
     let work = AssertUnwindSafe((method.answer)(&caller.api, origin, request)).catch_unwind();
     let mut work = pin!(Abortable::new(work, cancellation));
