@@ -3,16 +3,21 @@
 
 use std::sync::Arc;
 
-use alert_core::pb;
+use alert_core::{
+    pb,
+    search::normalise::{scripts::wade_giles, variants},
+};
 use thiserror::Error;
 
 use crate::{
     api::{Api, ApiOptions, ApiParts, TokenSealer},
-    audit::{self, AuditLog, AuditOptions},
+    audit::{
+        AuditLog, AuditOptions, {self},
+    },
     backend::BoxFuture,
     limits,
     raft::{ForwardHandler, RaftNode, RaftOptions, StartError},
-    seam::{Connector, Host, Lane, run},
+    seam::{Blocking, Connector, Host, Lane, run},
     storage::{OpenError, Storage, data_directory::DirectoryOptions, engine::Engines},
 };
 
@@ -83,6 +88,15 @@ impl Assembly {
         node.set_forward_handler(Arc::new(Forwarded(api.clone())));
         Ok(Self { node, api, storage, audit })
     }
+}
+
+/// Reads what searches keep for the life of the process, which takes longer than a caller may wait.
+pub async fn read_tables(blocking: Arc<dyn Blocking>) {
+    let read = || {
+        variants::groups("");
+        wade_giles::in_pinyin([""]);
+    };
+    run(&*blocking, Lane::Read, read).await;
 }
 
 /// Calls that other nodes send on, answered by the services.

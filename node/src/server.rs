@@ -10,7 +10,6 @@ use alert_cluster_config::{
     NodeConfig,
     tls::{Reload, TlsError},
 };
-use alert_core::search::normalise::{scripts::wade_giles, variants};
 use futures::FutureExt;
 use metrics_exporter_prometheus::PrometheusHandle;
 use thiserror::Error;
@@ -18,16 +17,24 @@ use tokio::{sync::watch, task::JoinHandle};
 use tokio_util::sync::CancellationToken;
 
 use crate::{
-    api::{self, Api, ApiOptions, TokenSealer},
-    assembly::{Assembly, AssemblyError, Blueprint},
+    api::{
+        Api, ApiOptions, TokenSealer, {self},
+    },
+    assembly::{Assembly, AssemblyError, Blueprint, read_tables},
     audit::{AuditLog, AuditOptions},
-    maintenance::{self, Maintenance},
-    monitor::{self, DiskSpace, watch_certificates, watch_machine, watch_node, watch_stalls},
+    maintenance::{
+        Maintenance, {self},
+    },
+    monitor::{
+        DiskSpace, watch_certificates, watch_machine, watch_node, watch_stalls, {self},
+    },
     net::{Port, TcpConnector, TcpServer, TlsSourceConnector, Transport},
     ops::{Health, OpsServer, otlp},
-    preflight::{self, Obstacle},
+    preflight::{
+        Obstacle, {self},
+    },
     raft::{RaftNode, RaftOptions},
-    seam::{Blocking, Host, Lane, run},
+    seam::{Host, Lane, run},
     storage::{
         Storage,
         data_directory::DirectoryOptions,
@@ -269,15 +276,6 @@ impl Server {
             tracing::warn!(%error, "storage did not close cleanly");
         }
     }
-}
-
-/// Reads what searches keep for the life of the process, which takes longer than a caller may wait.
-async fn read_tables(blocking: Arc<dyn Blocking>) {
-    let read = || {
-        variants::groups("");
-        wade_giles::in_pinyin([""]);
-    };
-    run(&*blocking, Lane::Read, read).await;
 }
 
 async fn bind(address: SocketAddr, transport: &Arc<Transport>, port: Port) -> Result<TcpServer, ServerError> {

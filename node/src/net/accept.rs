@@ -29,10 +29,14 @@ pub struct TcpServer {
 impl TcpServer {
     /// Binds `address` and begins to accept.
     pub async fn bind(address: SocketAddr, transport: Arc<Transport>, port: Port) -> io::Result<Self> {
-        let listener = TcpListener::bind(address).await?;
+        Ok(Self::on(TcpListener::bind(address).await?, transport, port))
+    }
+
+    /// Begins to accept on a bound socket.
+    pub fn on(listener: TcpListener, transport: Arc<Transport>, port: Port) -> Self {
         let (sender, accepted) = mpsc::channel(BACKLOG);
         tokio::spawn(accept_loop(listener, transport, port, sender));
-        Ok(Self { accepted })
+        Self { accepted }
     }
 }
 
