@@ -35,7 +35,7 @@ SPEED_SIZES ?= 100000
 SIM_SECONDS ?= 120
 FRESH ?= $$(printf '%d' "0x$$(git rev-parse --short=7 HEAD 2>/dev/null || echo 1)")
 
-.PHONY: bench drill upgrade-test check dist package features light-client shellcheck web-lint test-deps
+.PHONY: bench drill upgrade-test check dist package features light-client shellcheck web-lint test-deps resolve-check semver-check
 .PHONY: help speed quality quality-names demo test deps build fmt fmt-check clippy without-rocksdb deny sim sim-replay sim-test sim-fresh mutants
 
 help:
@@ -45,6 +45,7 @@ help:
 	@echo "make check         formatting, clippy and unit tests; P=alert-core selects one crate"
 	@echo "make test          every test"
 	@echo "make upgrade-test  upgrade a cluster from release $(RELEASE) under load"
+	@echo "make semver-check  compare the client's public API with release $(lastword $(RELEASE))"
 	@echo "make dist          optimised programs with RocksDB linked statically, for packages and benchmarks"
 	@echo "make package       the Debian package, from the programs of make dist"
 	@echo "make bench         searches and writes beside etcd and PostgreSQL, and on 1 to 3 replicas (about 10 minutes)"
@@ -181,10 +182,17 @@ light-client:
 	@crates=$$(cargo tree --locked -p alert-client --no-default-features -e normal --prefix none) && \
 		! echo "$$crates" | grep -E '^(age|alert-core|axum|clap|object_store|prost-reflect|rcgen) '
 
+resolve-check:
+	.ci/resolve-check
+
+# Outside .ci/run, because it builds the tool and two versions of each crate.
+semver-check:
+	.ci/semver-check $(lastword $(RELEASE))
+
 # workspace-features enables every feature that the workspace uses. If this fails, add the missing dependency there.
 # Lines that only workspace-features has are no error: where host and target share a crate, cargo tree shows the
 # dependencies of the one that it visits first.
-FEATURES = cargo tree --locked --prefix none --format '{p} {f}' $(1) | sed 's/ (\*)//' | grep . | grep -v ^alert-quality | sort -u
+FEATURES = cargo tree --locked --prefix none --format '{p} {f}' $(1) | sed 's/ (\*)//' | grep . | grep -v -e ^alert-quality -e ^released-examples | sort -u
 
 features:
 	@bash -o pipefail -c "all=\$$($(call FEATURES,--workspace)) && ours=\$$($(call FEATURES,-p workspace-features)) && \
@@ -193,7 +201,7 @@ features:
 shellcheck:
 	@.ci/deps lint
 	shellcheck --external-sources .ci/cargo .ci/cargo-deny .ci/deps .ci/env .ci/run .ci/upgrade-test .ci/web-lint \
-		$(addprefix cluster-config/package/,build-deb postinst prerm postrm)
+		.ci/resolve-check .ci/semver-check $(addprefix cluster-config/package/,build-deb postinst prerm postrm)
 
 web-lint:
 	@.ci/deps web
