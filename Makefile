@@ -9,8 +9,8 @@ CARGO := .ci/cargo
 P ?=
 SELECTED = $(if $(P),$(addprefix -p ,$(P) workspace-features),--workspace)
 
-# The commit of the release that `make upgrade-test` starts from.
-RELEASE ?= ca5bf11
+# The commits of the releases, oldest first: 0.1.0 and 0.2.0. `make upgrade-test` starts from each.
+RELEASE ?= ca5bf11 bdff472
 
 # `make demo KEEP=1` leaves the cluster running. The other settings make it smaller, for a quick look.
 KEEP ?=
@@ -44,7 +44,7 @@ help:
 	@echo "make drill         kill the leader of a local cluster under load, and write a report (SCENARIO=)"
 	@echo "make check         formatting, clippy and unit tests; P=alert-core selects one crate"
 	@echo "make test          every test"
-	@echo "make upgrade-test  upgrade a cluster from release $(RELEASE) under load"
+	@echo "make upgrade-test  upgrade a cluster from each release under load (RELEASE=)"
 	@echo "make semver-check  compare the client's public API with release $(lastword $(RELEASE))"
 	@echo "make dist          optimised programs with RocksDB linked statically, for packages and benchmarks"
 	@echo "make package       the Debian package, from the programs of make dist"
@@ -77,7 +77,7 @@ check: deps fmt-check
 
 # Outside .ci/run, because it builds the release too. FIXTURE=FILE records that release's data instead.
 upgrade-test: build
-	.ci/upgrade-test $(RELEASE) $(if $(FIXTURE),--fixture "$(FIXTURE)")
+	for release in $(RELEASE); do .ci/upgrade-test $$release $(if $(FIXTURE),--fixture "$(FIXTURE)") || exit; done
 
 # A system that is not installed is skipped, with a note.
 bench: deps

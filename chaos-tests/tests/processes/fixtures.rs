@@ -6,7 +6,10 @@ use std::{
     process::Command,
 };
 
-use alert_core::state::family::{FIRST_LAYOUT_VERSION, LAYOUT_VERSION};
+use alert_core::state::{
+    COMMAND_LEVEL,
+    family::{FIRST_LAYOUT_VERSION, LAYOUT_VERSION},
+};
 use alert_harness::{
     process::{LocalCluster, NodeProcess, wait_until},
     traffic::create,
@@ -15,18 +18,39 @@ use alert_harness::{
 use alert_synth::known;
 
 use crate::{
-    desk::Desk,
+    desk::{Desk, Form},
     stage::{LIMIT, bureau},
 };
 
-/// Every layout must have a fixture.
+/// The storage layout and feature version of each fixture: releases 0.1.0 and 0.2.0.
+const FORMATS: [(u32, u32); 2] = [(5, 0), (5, 2)];
+
 fn fixtures() -> impl Iterator<Item = PathBuf> {
     let directory = Path::new(env!("CARGO_MANIFEST_DIR")).join("fixtures");
-    (FIRST_LAYOUT_VERSION..=LAYOUT_VERSION).map(move |layout| directory.join(format!("layout-{layout}.tar.gz")))
+    FORMATS.into_iter().map(move |(layout, level)| directory.join(format!("layout-{layout}-features-{level}.tar.gz")))
+}
+
+/// Release 0.1.0 has no intent records, encrypted backups, audit archives or national copies.
+fn fixtures_since_0_2_0() -> impl Iterator<Item = PathBuf> {
+    fixtures().skip(1)
+}
+
+#[test]
+fn every_layout_and_the_current_feature_version_have_a_fixture() {
+    assert!((FIRST_LAYOUT_VERSION..=LAYOUT_VERSION).all(|layout| FORMATS.iter().any(|format| format.0 == layout)));
+    assert!(FORMATS.contains(&(LAYOUT_VERSION, COMMAND_LEVEL)));
 }
 
 fn cluster(nodes: u64) -> LocalCluster {
     LocalCluster::builder().nodes(nodes).configure(|config| config.storage.scrub_interval_s = 1).write().unwrap()
+}
+
+fn copy_directories(place: &Path, node: &NodeProcess) {
+    for (name, directory) in DIRECTORIES.iter().zip(node.directories().unwrap()) {
+        fs::create_dir_all(&directory).unwrap();
+        let copy = Command::new("cp").arg("-a").arg(place.join(name).join(".")).arg(directory).status();
+        assert!(copy.unwrap().success());
+    }
 }
 
 async fn assert_has_everything(cluster: &LocalCluster, node: &NodeProcess, expected: &Expected) {
@@ -46,11 +70,7 @@ async fn the_data_directory_and_the_audit_log_of_every_release_open_whole() {
     for fixture in fixtures() {
         let (cluster, place) = (cluster(1), tempfile::tempdir().unwrap());
         let (expected, node) = (Expected::unpack(&fixture, place.path()).unwrap(), cluster.node(1).unwrap());
-        for (name, directory) in DIRECTORIES.iter().zip(node.directories().unwrap()) {
-            fs::create_dir_all(&directory).unwrap();
-            let copy = Command::new("cp").arg("-a").arg(place.path().join(name).join(".")).arg(directory).status();
-            assert!(copy.unwrap().success());
-        }
+        copy_directories(place.path(), &node);
         assert_has_everything(&cluster, &node, &expected).await;
 
         let (desk, address) = (Desk::new(&cluster), node.client_address().unwrap());
@@ -75,5 +95,53 @@ async fn the_backup_of_every_release_restores_whole() {
             node.run_verb(&["restore", "--from", backup.to_str().unwrap(), "--erased-may-come-back"]).unwrap();
         assert!(restored.status.success(), "{restored:?}");
         assert_has_everything(&cluster, &node, &expected).await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_encrypted_backup_and_the_audit_archive_of_every_release_open_whole() {
+    for fixture in fixtures_since_0_2_0() {
+        let cluster = cluster(2);
+        let (desk, node) = (Desk::new(&cluster), cluster.node(2).unwrap());
+        let expected = Expected::unpack(&fixture, &desk.path("")).unwrap();
+        let [store, identity] = ["store", "identity"].map(|name| desk.path(name).display().to_string());
+        let restored = node.run_verb(&["restore", "--from", &store, "--identity", &identity, "--erased-may-come-back"]);
+        assert!(restored.as_ref().unwrap().status.success(), "{restored:?}");
+        assert_has_everything(&cluster, &node, &expected).await;
+
+        let fetch = ["backup", "fetch-audit", &store, "--identity", &identity, "--to", "fetched"];
+        let archive = desk.done("auditor", Form::Json, &fetch).value(Form::Json, "/logs/0/directory", "");
+        desk.done("auditor", Form::Table, &["audit", "verify", &archive]).shows(&["intact"]);
+        let log = fs::read(desk.path(&archive).join("audit-00000000000000000001.log")).unwrap();
+        assert!(String::from_utf8_lossy(&log).contains("Proposed"), "the log has intent records");
+        let who_saw = ["audit", "who-saw", &expected.disclosed, "--offline", "--archive", &archive, "-o", "json"];
+        let found = desk.run("auditor", &who_saw).shows(&[&expected.receipt]).json();
+        let creates: Vec<_> =
+            found["records"].as_array().unwrap().iter().filter(|record| record["operation"] == "create").collect();
+        assert!(matches!(creates[..], [record] if record["outcome"] == "Ok"), "intent and outcome merge: {found}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_national_copy_of_every_release_resumes_from_its_cursor() {
+    for fixture in fixtures_since_0_2_0() {
+        let cluster = cluster(1);
+        let (desk, node) = (Desk::new(&cluster), cluster.node(1).unwrap());
+        let expected = Expected::unpack(&fixture, &desk.path("")).unwrap();
+        let records = || -> Vec<String> {
+            let copy = rusqlite::Connection::open(desk.path("copy.sqlite")).unwrap();
+            let mut select = copy.prepare("SELECT record FROM alerts").unwrap();
+            select.query_map([], |row| row.get(0)).unwrap().map(Result::unwrap).collect()
+        };
+        let before = records();
+        copy_directories(&desk.path(""), &node);
+        node.configure(|config| config.tls.token_key = Some(desk.path("token.key"))).unwrap();
+        assert_has_everything(&cluster, &node, &expected).await;
+
+        let ran = desk.run("partner-fr", &["copy", "--once", "copy.sqlite", "--node", &node.client_address().unwrap()]);
+        assert!(ran.code == 0 && !ran.talk.contains("cannot resume"), "{ran:?}");
+        let after = records();
+        assert!(before.len() > 5 && before.iter().all(|record| after.contains(record)));
+        assert_eq!(after.len(), before.len() + 1);
     }
 }

@@ -1,7 +1,8 @@
 //! A small store that a release wrote, with the answers that this release gave.
 //!
 //! The archive holds `log/`, `state/` and `audit/` of one node that was killed, a `backup/` of the same state, and
-//! `expected.json`.
+//! `expected.json`. From release 0.2.0 on, it also holds a `store/` with an encrypted backup and an audit archive, their
+//! `identity`, a partner's `copy.sqlite`, and the `token.key` of its cursor. The keys protect nothing else.
 
 use std::{fs, path::Path, process::Command, time::Duration};
 
@@ -46,6 +47,8 @@ enum Question {
     },
     Hit(String),
     Agreement(String),
+    Sources,
+    LiveSources,
 }
 
 impl Question {
@@ -92,6 +95,16 @@ impl Question {
                     .await
                     .map(|answer| json::to_value(&answer.agreement.unwrap_or_default()))
             }
+            Self::Sources => {
+                let answer = client("policy")?.sources(pb::ListSourcesRequest::default()).await;
+                answer.map(|answer| {
+                    json::to_value(&pb::ListSourcesResponse { sources: answer.sources, ..Default::default() })
+                })
+            }
+            Self::LiveSources => {
+                let request = pb::GetRulesRequest { kind: pb::RuleKind::LiveSources.into(), ..Default::default() };
+                client("policy")?.rules(request).await.map(|answer| json::to_value(&answer.rules.unwrap_or_default()))
+            }
         };
         match answer {
             Err(error) if error.is_not_found() => Ok(error.code.clone().into()),
@@ -117,11 +130,16 @@ impl Expected {
     }
 }
 
-/// Fills a node of `release` and writes its files to `file`.
+/// Fills a node of `release`, which is 0.2.0 or later, and writes its files to `file`.
 pub async fn write(release: &Release, file: &Path) -> anyhow::Result<()> {
     let cluster = release.start(1).await?;
     let (node, place) = (cluster.node(1)?, tempfile::tempdir()?);
-    let (questions, receipt, disclosed) = fill(&cluster).await?;
+    let path = |name: &str| place.path().join(name).display().to_string();
+    let alertctl = async |client, arguments: &[&str]| succeed(release.alertctl(&cluster, client, arguments).await?);
+    let (mut questions, receipt, disclosed) = fill(&cluster).await?;
+    questions.extend(fill_feature_version_2(&cluster).await?);
+    alertctl("partner-fr", &["copy", "--once", &path("copy.sqlite")]).await?;
+    fs::copy(node.config()?.tls.token_key.context("the token key")?, path("token.key"))?;
     // A search may be up to a second stale.
     tokio::time::sleep(Duration::from_secs(2)).await;
     let mut answers = Vec::new();
@@ -138,10 +156,18 @@ pub async fn write(release: &Release, file: &Path) -> anyhow::Result<()> {
     for (name, directory) in DIRECTORIES.iter().zip(node.directories()?) {
         succeed(Command::new("cp").arg("-a").arg(directory).arg(place.path().join(name)).output()?)?;
     }
+    let recipient = alertctl("operator", &["backup", "keygen", &path("identity")]).await?;
+    let (recipients, store) = ([recipient.trim()], path("store"));
+    let backup =
+        format!("[backup]\nrecipients = {recipients:?}\naudit_recipients = {recipients:?}\naudit_store = {store:?}");
+    fs::write(node.config_path(), format!("{}\n{backup}\n", fs::read_to_string(node.config_path())?))?;
     node.start()?;
     node.wait_ready().await?;
     cluster.client("operator")?.admin().trigger_snapshot().await?;
     succeed(node.run_verb(&["backup".as_ref(), "--to".as_ref(), place.path().join("backup").as_os_str()])?)?;
+    alertctl("operator", &["backup", "--to", &store]).await?;
+    // A stopping node uploads the rest of its audit log.
+    node.terminate(Duration::from_secs(60)).await?;
     // RocksDB's own text logs name this machine's paths.
     let tar = ["--exclude=LOG", "--exclude=LOG.old.*", "--owner=0", "--group=0", "--numeric-owner", "-czf"];
     succeed(Command::new("tar").args(tar).arg(file).arg("-C").arg(place.path()).arg(".").output()?).map(drop)
@@ -188,6 +214,30 @@ async fn fill(cluster: &LocalCluster) -> anyhow::Result<(Vec<Question>, String, 
     questions.push(Question::Hit(hit.id));
     questions.extend(ids.into_iter().map(Question::Record));
     Ok((questions, found.answer.unwrap_or_default().receipt, van))
+}
+
+/// Writes a source record, a live source, and an ended agreement with a received source. Returns the questions about them.
+async fn fill_feature_version_2(cluster: &LocalCluster) -> anyhow::Result<[Question; 3]> {
+    let (bureau, policy) = (manager(cluster, "bureau")?, manager(cluster, "policy")?);
+    let sync = Some(pb::SourceSync { entries: 3, ..Default::default() });
+    // A maximum age of zero never makes it stale.
+    let source =
+        pb::PutSourceRequest { source: "UK".into(), sync, max_age: Some(Default::default()), ..Default::default() };
+    bureau.put_source(source).await?;
+
+    // No search of the fixture has this purpose, so the address is never called.
+    let rules = r#"{"liveSources": {"sources": [{"name": "NL-LIVE", "party": "NL", "addresses": ["127.0.0.1:1"],
+        "roles": ["search"], "purposes": ["police-check"], "legs": ["document"]}]}}"#;
+    policy.put_rules(pb::PutRulesRequest { rules: Some(json::from_str(rules)?), ..Default::default() }).await?;
+
+    let agreement_id = "agreement-be".to_owned();
+    let (partner, received) =
+        (Some(pb::Party::new("BE")), Some(pb::ReceivedData { sources: vec!["BE-ALERTS".into()] }));
+    let agreement = Some(pb::Agreement { partner, received, ..open_agreement(agreement_id.clone()) });
+    policy.put_agreement(pb::PutAgreementRequest { agreement, ..Default::default() }).await?;
+    let end = pb::EndAgreementRequest { agreement_id: agreement_id.clone(), ..Default::default() };
+    policy.end_agreement(end).await?;
+    Ok([Question::Sources, Question::LiveSources, Question::Agreement(agreement_id)])
 }
 
 /// Updates an alert with a photo, and uploads that.

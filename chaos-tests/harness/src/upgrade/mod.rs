@@ -31,6 +31,13 @@ impl Release {
         self.directory.join(name)
     }
 
+    /// Runs this build's `alertctl` as `client`, in the cluster's directory.
+    async fn alertctl(&self, cluster: &LocalCluster, client: &str, arguments: &[&str]) -> anyhow::Result<Output> {
+        let mut command = tokio::process::Command::new(self.program("alertctl"));
+        command.env("ALERTCTL_CONFIG", cluster.client_config_path(client)?).current_dir(cluster.directory());
+        Ok(command.args(arguments).output().await?)
+    }
+
     /// Starts and bootstraps a cluster of this build.
     async fn start(&self, nodes: u64) -> anyhow::Result<LocalCluster> {
         let binaries = Binaries { alertd: self.program("alertd") };

@@ -1,14 +1,14 @@
-//! Upgrades a three-node cluster one node at a time, under reads and writes.
+//! Upgrades a three-node cluster one node at a time, under reads and writes, as `docs/upgrading.md` describes.
 
-use std::{process::Command, time::Duration};
+use std::{path::Path, time::Duration};
 
-use alert_client::{AlertClient, pb};
+use alert_client::pb;
 use alert_synth::known;
 use anyhow::{Context, ensure};
 
 use super::{Release, manager, succeed};
 use crate::{
-    process::{Binaries, LocalCluster, wait_until},
+    process::{Binaries, LocalCluster, NodeProcess, wait_until},
     traffic,
 };
 
@@ -35,26 +35,43 @@ pub async fn run(old: &Release) -> anyhow::Result<()> {
     let operator = cluster.client("operator")?;
     println!("Three nodes of the old build are running.");
 
-    for node in cluster.nodes() {
+    let switch = async |node: &NodeProcess, program: &Path| {
         writes.more(CALLS, LIMIT).await?;
         searches.more(CALLS, LIMIT).await?;
         node.terminate(LIMIT).await?;
-        node.set_program(&new);
+        node.set_program(program);
+        node.set_environment("ALERTD_HOLD_FEATURE_VERSION", "true");
         node.start()?;
         node.wait_ready().await?;
         old_alertctl_works(old, &cluster, &node.client_address()?, &van).await?;
-        // The new build leads old followers. At the next step an old node may lead new ones.
+        // Each build leads followers of the other, and leaves a snapshot for the other to open.
         if cluster.wait_leader().await? != node.id() {
             operator.admin().transfer_leader(node.id()).await?;
         }
-        let is_last = node.id() == 3;
-        ensure!(is_last || !has_new_commands(&operator).await?, "a new command was accepted while an old node ran");
+        operator.admin().at(node.client_address()?).trigger_snapshot().await?;
+        anyhow::Ok(())
+    };
+    let (first, previous) = (cluster.node(1)?, old.program("alertd"));
+    switch(&first, &new).await?;
+    let before = operator.admin().at(first.client_address()?).versions().await?;
+    let has_new_features = before.feature_version < before.feature_version_supported;
+    ensure!(!has_new_features || operator.admin().finalise_upgrade().await.is_err(), "finalised beside an old node");
+    switch(&first, &previous).await?;
+    println!("Node 1 was upgraded, led the cluster, and went back to the old build.");
+
+    for node in cluster.nodes() {
+        switch(&node, &new).await?;
         println!("Node {} runs the new build, and the old alertctl works against it.", node.id());
     }
-    wait_until("the new cluster feature version", LIMIT, || async {
-        Ok(has_new_commands(&operator).await?.then_some(()))
-    })
-    .await?;
+    switch(&first, &previous).await?;
+    switch(&first, &new).await?;
+    println!(
+        "With all nodes upgraded and feature version {} held, node 1 could still go back.",
+        before.feature_version
+    );
+    let finalised = operator.admin().finalise_upgrade().await?;
+    ensure!(finalised.previous_feature_version == before.feature_version, "the feature version was not held");
+    println!("The upgrade is finalised at feature version {}.", finalised.feature_version);
     writes.more(CALLS, LIMIT).await?;
 
     let (writes, searches) = (writes.stop().await?, searches.stop().await?);
@@ -72,29 +89,19 @@ pub async fn run(old: &Release) -> anyhow::Result<()> {
         searches.good.len()
     );
 
-    let node = cluster.node(1)?;
-    node.terminate(LIMIT).await?;
-    node.set_program(&old.program("alertd"));
-    node.start()?;
-    ensure!(!node.wait_ended(LIMIT).await?.success(), "the old build started on upgraded data");
-    println!("The old build refuses the upgraded data: {}", node.log_tail(1).trim());
-    Ok(())
-}
-
-/// `SetTime` needs cluster feature version 1. With correct clocks it changes nothing.
-async fn has_new_commands(operator: &AlertClient) -> anyhow::Result<bool> {
-    match operator.admin().set_time().await {
-        Ok(_) => Ok(true),
-        Err(error) if error.message.contains("finish the upgrade") => Ok(false),
-        Err(error) => Err(error.into()),
+    if has_new_features {
+        first.terminate(LIMIT).await?;
+        first.set_program(&previous);
+        first.start()?;
+        ensure!(!first.wait_ended(LIMIT).await?.success(), "the old build started on upgraded data");
+        println!("The old build refuses the upgraded data: {}", first.log_tail(1).trim());
     }
+    Ok(())
 }
 
 async fn old_alertctl_works(old: &Release, cluster: &LocalCluster, node: &str, alert_id: &str) -> anyhow::Result<()> {
     let alertctl = async |client: &str, arguments: &[&str]| {
-        let mut command = Command::new(old.program("alertctl"));
-        command.env("ALERTCTL_CONFIG", cluster.client_config_path(client)?).args(arguments).args(["--node", node]);
-        anyhow::Ok(tokio::task::spawn_blocking(move || command.output()).await??)
+        old.alertctl(cluster, client, &[arguments, &["--node", node]].concat()).await
     };
     for (client, arguments, expected) in [
         ("search", &["search", "vehicle", "--plate", known::PLATE][..], alert_id),
