@@ -80,7 +80,7 @@ impl TestStore {
         let stored = self.policy().put_agreement(request).await.expect("the store refused the agreement");
         let pb::Agreement { id, partner, authorities, purposes, .. } = stored.agreement.unwrap_or_default();
         let (country, authority) =
-            (partner.unwrap_or_default().code, authorities.first().map_or("police", String::as_str));
+            (partner.unwrap_or_default().code, authorities.first().map_or("police", |authority| &authority.value));
         let purpose = purposes.first().map_or("", |purpose| &purpose.value);
         self.client(&format!("{country}/{authority}/test/partner"), purpose)
             .with_defaults(|defaults| defaults.agreement_id = id)

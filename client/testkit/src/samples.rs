@@ -22,8 +22,8 @@ pub fn missing_person(forenames: &str, surname: &str, born: PartialDate) -> Aler
 
 /// A stolen passport, which is to be seized.
 pub fn stolen_passport(issuing_country: &str, number: &str) -> Alert {
-    let passport = Detail::IssuedDocument(IdentityDocument::new("passport", issuing_country, number));
-    Alert::object(core("object-seizure", "theft"), Object::new("issued-document", "stolen", passport), "seize")
+    let passport = Detail::Document(IdentityDocument::new("passport", issuing_country, number));
+    Alert::object(core("object-seizure", "theft"), Object::new("document-issued", "stolen", passport), "seize")
 }
 
 /// A stolen number plate, which is to be seized.
