@@ -47,6 +47,7 @@ impl Api {
     /// `None` if there is no alert to name, or the record failed. The outcome is then synced before the response.
     async fn intend(&self, call: &Call, id: Option<AlertId>) -> Option<Receipt> {
         let entry = self.audit_entry(call, vec![changed(id?, 0)], 0, tonic::Code::Ok);
+        let _stage = call.trace.stage("audit");
         self.audit_sink().record_intent(entry).await.ok()
     }
 }
