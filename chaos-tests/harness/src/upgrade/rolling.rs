@@ -62,6 +62,16 @@ pub async fn run(old: &Release) -> anyhow::Result<()> {
     for node in cluster.nodes() {
         switch(&node, &new).await?;
         println!("Node {} runs the new build, and the old alertctl works against it.", node.id());
+        // Without node 2, a majority needs node 1, which is upgraded first, and node 3, which is upgraded last.
+        let middle = cluster.node(2)?;
+        if cluster.wait_leader().await? != middle.id() {
+            operator.admin().transfer_leader(middle.id()).await?;
+        }
+        middle.kill()?;
+        writes.more(CALLS, LIMIT).await?;
+        println!("The leader was killed, and node {} was elected.", cluster.wait_leader().await?);
+        middle.start()?;
+        middle.wait_ready().await?;
     }
     switch(&first, &previous).await?;
     switch(&first, &new).await?;
