@@ -28,6 +28,7 @@ fn main() -> Result<(), Box<dyn Error>> {
         "maintenance",
         "upgrade",
         "raft",
+        "link",
     ]
     .map(|name| format!("alertstore/v1/{name}.proto"));
     println!("cargo:rerun-if-changed=alertstore");

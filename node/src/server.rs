@@ -196,7 +196,7 @@ impl Server {
         for watch in [
             space.watch().boxed(),
             monitor::watch_deadlines(node.clone(), machine.clone()).boxed(),
-            watch_stalls(disks, raft_options(&config).timings.no_progress, health.clone()).boxed(),
+            watch_stalls(node.clone(), disks, raft_options(&config).timings.no_progress, health.clone()).boxed(),
             watch_certificates(Arc::clone(&transport), machine.clock, health.clone()).boxed(),
             watch_machine(node.clone(), machine.blocking, health.clone()).boxed(),
         ] {

@@ -7,6 +7,7 @@ use metrics::gauge;
 
 use crate::{
     backend::Store,
+    limits::SERVED_STALENESS_MAX,
     ops::{
         Health, metric,
         resources::{DiskUsage, disk_usage},
@@ -107,12 +108,20 @@ fn shortage_of(usage: DiskUsage, reserve_bytes: u64, was_low: bool) -> Option<St
 }
 
 /// Fails readiness while a disk has been busy with one operation for `limit`. Calls that need the disk hang meanwhile.
-pub async fn watch_stalls(disks: [(&'static str, DiskWork); 3], limit: Duration, health: Health) {
+pub async fn watch_stalls(node: RaftNode, disks: [(&'static str, DiskWork); 3], limit: Duration, health: Health) {
     loop {
         match disks.iter().map(|(name, work)| (name, work.age())).find(|(_, age)| *age >= limit) {
             Some((name, age)) => {
                 let detail = format!("the disk of the {name} directory has stalled for {} s", age.as_secs());
                 health.set_ready("disks", false, detail);
+            }
+            // A response would be stale before its audit record is durable, or the state before it is applied.
+            None if node.disk_latency() > SERVED_STALENESS_MAX => {
+                health.set_ready(
+                    "disks",
+                    false,
+                    format!("an fsync takes about {} ms", node.disk_latency().as_millis()),
+                );
             }
             None => health.set_ready("disks", true, "responding"),
         }

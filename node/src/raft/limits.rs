@@ -9,6 +9,8 @@ pub const RAFT_MESSAGE_BYTES_MAX: usize = 8 << 20;
 pub const STREAM_WINDOW_BYTES: u32 = 16 << 20;
 /// Bytes that may be under way on one connection between nodes.
 pub const CONNECTION_WINDOW_BYTES: u32 = 32 << 20;
+/// Largest HTTP/2 frame between nodes. Only whole frames count as a sign of life, so one must cross a thin link quickly.
+pub const FRAME_BYTES_MAX: u32 = 32 << 10;
 /// Most calls under way at once on one connection between nodes.
 pub const CONNECTION_STREAMS_MAX: u32 = 4096;
 /// Append requests that are under way to one follower before the next waits for a reply.

@@ -2,7 +2,7 @@
 //!
 //! * [`node`]: [`RaftNode`], the store and its administration as the rest of the node sees them
 //! * [`options`], [`limits`]: settings
-//! * [`transport`], [`network`]: calls to other nodes; [`server`], [`service`]: calls from other nodes
+//! * [`transport`], [`network`]: calls to other nodes; [`server`], [`service`], `link_service`: calls from other nodes
 //! * [`propose`]: writes; [`read`]: reads; [`state_machine`], [`snapshot`]: the applied state
 //! * [`tasks`]: background tasks, most of them on the leader
 //! * [`leadership`]: the current leader; [`failure_detector`]: its liveness; [`divergence`]: the log divergence check
@@ -19,6 +19,7 @@ mod join;
 pub mod leadership;
 pub mod limits;
 mod lineage;
+mod link_service;
 pub mod membership;
 pub mod network;
 pub mod node;

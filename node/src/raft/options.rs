@@ -25,7 +25,7 @@ pub struct Timings {
     pub leader_timeout: Duration,
     /// A connection, or a stream of entries or of snapshot bytes, that makes no progress for so long is given up.
     pub no_progress: Duration,
-    /// Longest wait for a connection to a peer to come up.
+    /// After this long, another attempt to connect to a peer starts.
     pub connect: Duration,
 }
 
@@ -33,6 +33,11 @@ impl Timings {
     /// From the longest election time-out.
     pub fn for_election_timeout(election_max: Duration) -> Self {
         RaftTimes::for_election_timeout(election_max).into()
+    }
+
+    /// An attempt to connect is given up after this long. It takes four round trips.
+    pub fn connect_max(&self) -> Duration {
+        self.connect * 4
     }
 
     /// Every member that reaches a node calls it at least so often while it is refused, and so soon after its start: an
@@ -138,10 +143,14 @@ impl Default for ProposalBounds {
 pub struct ReadBounds {
     /// Least time between two probes while readers wait.
     pub probe_spacing: Duration,
-    /// Probes under way at once.
+    /// With this many in flight, probes are sent only every `slow_spacing`.
     pub probes_in_flight: usize,
-    /// A probe without an answer for so long has failed.
+    /// Between two probes while responses are slow. It adds to the staleness of a distant node.
+    pub slow_spacing: Duration,
+    /// A probe is overdue after this long, or after twice the latency of the last one. Its response still counts.
     pub probe_timeout: Duration,
+    /// A probe is given up after this long.
+    pub probe_lifetime: Duration,
     /// A probe is sent so often even when nobody waits: staleness, readiness and loss of the quorum are always known.
     pub idle_probe: Duration,
     /// Without a successful probe for so long, the node is without a quorum.
@@ -156,6 +165,8 @@ impl ReadBounds {
         Self {
             probe_spacing: Duration::from_millis(2),
             probes_in_flight: 4,
+            slow_spacing: Duration::from_millis(25),
+            probe_lifetime: timings.no_progress,
             probe_timeout: timings.election_min.max(Duration::from_millis(100)),
             idle_probe: Duration::from_millis(250),
             quorum_lost_after: Duration::from_secs(1),

@@ -7,7 +7,7 @@ use openraft::storage::RaftLogStorage;
 use parking_lot::Mutex;
 use tokio::{sync::watch, time::Instant};
 
-use super::{lineage::Lineage, node::Inner};
+use super::{lineage::Lineage, node::Inner, tasks::slow_leader::DiskLatency};
 use crate::{
     seam::{FileSystem, Host, Lane, run},
     storage::{
@@ -27,6 +27,7 @@ pub(super) struct Profile {
     host: Host,
     /// Every disk that a leader's responses wait for.
     pub disks: OnceLock<Vec<(&'static str, DiskWork)>>,
+    pub disk_latency: DiskLatency,
     /// Why the audit log cannot be written, if so.
     pub audit_failure: OnceLock<watch::Receiver<Option<String>>>,
     /// When a member of an existing cluster last announced itself to this node.
@@ -41,6 +42,7 @@ impl Profile {
         Self {
             host,
             disks: OnceLock::new(),
+            disk_latency: DiskLatency::default(),
             audit_failure: OnceLock::new(),
             member_called_at: Mutex::default(),
             formation_waits: Mutex::default(),
@@ -117,7 +119,7 @@ impl Inner {
             cannot_form_because: self.cannot_form_because().await.unwrap_or_default(),
             initial_members: settings.initial_members.clone(),
             preferred_data_centres: settings.preferred_data_centres.clone(),
-            fit_to_lead: self.is_fit_to_lead(),
+            fit_to_lead: self.is_healthy() && !self.pump.without_quorum() && !self.is_slow(),
             epoch: self.epoch(),
             last_log_index: log_end.index,
             last_log_term: log_end.term,
@@ -139,10 +141,10 @@ impl Inner {
             .or_else(|| has_just_started.then(|| "it has only just started".into()))
     }
 
-    fn is_fit_to_lead(&self) -> bool {
+    /// True if its own state and disks allow this node to lead.
+    pub(super) fn is_healthy(&self) -> bool {
         let mut disks = self.profile.disks.get().into_iter().flatten();
         self.reads.check_ready().is_ok()
-            && !self.pump.without_quorum()
             && self.snapshot_damage.borrow().is_none()
             && self.profile.audit_failure.get().is_none_or(|failure| failure.borrow().is_none())
             && self.cluster.low_disks.own().is_none()

@@ -1,17 +1,22 @@
 //! The Raft port: accepts and serves connections from other nodes.
 
 use std::{
-    sync::{Arc, OnceLock},
+    sync::{
+        Arc, OnceLock,
+        atomic::{AtomicU64, Ordering},
+    },
     time::Duration,
 };
 
-use alert_core::pb::raft_service_server::RaftServiceServer;
+use alert_core::pb::{peer_link_service_server::PeerLinkServiceServer, raft_service_server::RaftServiceServer};
 use futures::stream;
 use tokio_util::sync::CancellationToken;
 use tonic::transport::{Server, server::Connected};
 
 use super::{
-    limits::{CONNECTION_STREAMS_MAX, CONNECTION_WINDOW_BYTES, RAFT_MESSAGE_BYTES_MAX, STREAM_WINDOW_BYTES},
+    limits::{
+        CONNECTION_STREAMS_MAX, CONNECTION_WINDOW_BYTES, FRAME_BYTES_MAX, RAFT_MESSAGE_BYTES_MAX, STREAM_WINDOW_BYTES,
+    },
     service::RaftRpc,
 };
 use crate::{
@@ -34,9 +39,14 @@ pub struct ConnectionInfo {
     pub peer: PeerIdentity,
     pub remote_address: String,
     pub(super) hello: Arc<OnceLock<SaidHello>>,
+    pub(super) received_bytes: Arc<AtomicU64>,
 }
 
-impl Rider for ConnectionInfo {}
+impl Rider for ConnectionInfo {
+    fn after_read(&mut self, bytes: usize) {
+        self.received_bytes.fetch_add(bytes as u64, Ordering::Relaxed);
+    }
+}
 
 impl Connected for Ridden<ConnectionInfo> {
     type ConnectInfo = ConnectionInfo;
@@ -60,10 +70,14 @@ pub async fn serve(
         let accepted = listener.accept().await;
         let ended = accepted.is_err();
         let item = accepted.map(|Accepted { stream, peer, remote_address }| {
-            Ridden::new(stream, ConnectionInfo { peer, remote_address, hello: Arc::default() })
+            Ridden::new(
+                stream,
+                ConnectionInfo { peer, remote_address, hello: Arc::default(), received_bytes: Arc::default() },
+            )
         });
         if ended { None } else { Some((item, listener)) }
     });
+    let link = PeerLinkServiceServer::new(service.clone());
     let service = RaftServiceServer::new(service)
         .max_decoding_message_size(RAFT_MESSAGE_BYTES_MAX)
         .max_encoding_message_size(RAFT_MESSAGE_BYTES_MAX);
@@ -71,10 +85,11 @@ pub async fn serve(
         .initial_stream_window_size(STREAM_WINDOW_BYTES)
         .initial_connection_window_size(CONNECTION_WINDOW_BYTES)
         .max_concurrent_streams(CONNECTION_STREAMS_MAX)
-        .max_frame_size(1 << 20)
+        .max_frame_size(FRAME_BYTES_MAX)
         .http2_keepalive_interval(Some(no_progress / 2))
         .http2_keepalive_timeout(Some(no_progress / 2))
         .add_service(service)
+        .add_service(link)
         .serve_with_incoming_shutdown(incoming, stopping.cancelled_owned())
         .await
 }

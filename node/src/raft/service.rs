@@ -25,7 +25,7 @@ use super::{
     leadership::ClusterView,
     limits::{ANCHOR_PATIENCE, APPEND_WORK_WINDOW},
     propose::Proposer,
-    read::read_index::ReadPump,
+    read::{pair, read_index::ReadPump},
     server::{ConnectionInfo, SaidHello},
     snapshot::receive::SnapshotReceiver,
     tasks::{
@@ -88,7 +88,7 @@ fn stopped(error: impl std::fmt::Display) -> Status {
 
 impl RaftRpc {
     /// Who calls, as its hello on this connection said.
-    fn caller<T>(&self, request: &Request<T>) -> Result<SaidHello, Status> {
+    pub(super) fn caller<T>(&self, request: &Request<T>) -> Result<SaidHello, Status> {
         let info = connection(request)?;
         let said = info.hello.get().ok_or_else(|| Status::failed_precondition("the handshake must come first"))?;
         if !said.knows_us {
@@ -171,7 +171,7 @@ impl RaftRpc {
     }
 }
 
-fn connection<T>(request: &Request<T>) -> Result<&ConnectionInfo, Status> {
+pub(super) fn connection<T>(request: &Request<T>) -> Result<&ConnectionInfo, Status> {
     request.extensions().get::<ConnectionInfo>().ok_or_else(|| Status::internal("the connection has no peer identity"))
 }
 
@@ -290,7 +290,9 @@ impl RaftService for RaftRpc {
         // A heartbeat brings the clock too, but is answered after all that the log's disk has to do before.
         self.clocks.note(said.node_id, asked.wall_clock_ms);
         self.cluster.low_disks.note(said.node_id, &request);
-        let reply = if self.cluster.leads() {
+        let reply = if let Some(index) = pair::read_index(&self.raft, said.node_id, request.metadata()).await {
+            wire::ReadIndexReply::Index(index)
+        } else if self.cluster.leads() {
             let deadline = Instant::now() + Duration::from_millis(asked.patience_ms);
             match self.pump.index(deadline).await {
                 Ok(index) => wire::ReadIndexReply::Index(index),

@@ -21,6 +21,8 @@ use crate::{
 const LOOK: Duration = Duration::from_millis(2);
 /// A voter that answered within so long is alive.
 const ALIVE_WITHIN: Duration = Duration::from_millis(1000);
+/// A full window of entries may be queued behind the window that is in flight.
+const DRAIN_LATENCIES: u32 = 3;
 
 /// Transfers the leadership.
 #[derive(Clone)]
@@ -29,7 +31,7 @@ pub struct Transfers {
     pub(super) cluster: Arc<ClusterView>,
     pub(super) peers: Peers,
     pub(super) in_flight: watch::Receiver<usize>,
-    /// Longest wait for the entries under way, and for the candidate to have them.
+    /// Longest wait for the entries under way, and for the candidate to have them, beyond the measured latencies.
     pub(super) drain: Duration,
 }
 
@@ -57,7 +59,9 @@ impl Transfers {
         }
         // From here on new proposals wait; they go to the new leader, or on here if the transfer fails.
         let _hold = self.cluster.hold();
-        let prepared = Instant::now() + self.drain;
+        let measured = candidates.iter().filter_map(|id| self.peers.measured(*id));
+        let latency = measured.map(|peer| peer.round_trip + peer.leader_latency.unwrap_or_default()).min();
+        let prepared = Instant::now() + self.drain + latency.unwrap_or_default() * DRAIN_LATENCIES;
         let mut in_flight = self.in_flight.clone();
         // Entries that are still under way then will be answered all the same, or as `MaybeApplied`.
         let _ = timeout_at(prepared.min(deadline), in_flight.wait_for(|in_flight| *in_flight == 0)).await;

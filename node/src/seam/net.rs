@@ -27,7 +27,10 @@ pub trait Rider: Send + Unpin + 'static {
         Ok(())
     }
 
-    /// The same before each write. HTTP/1.1 does not read while it has pipelined requests to serve.
+    /// Called with the size of each read.
+    fn after_read(&mut self, _bytes: usize) {}
+
+    /// [`Rider::before_read`] for each write. HTTP/1.1 does not read while it has pipelined requests to serve.
     ///
     /// # Errors
     /// Why the stream ends.
@@ -55,7 +58,10 @@ impl<R> Ridden<R> {
 impl<R: Rider> AsyncRead for Ridden<R> {
     fn poll_read(mut self: Pin<&mut Self>, context: &mut Context<'_>, into: &mut ReadBuf<'_>) -> Poll<io::Result<()>> {
         self.rider.before_read(context)?;
-        Pin::new(&mut self.stream).poll_read(context, into)
+        let before = into.filled().len();
+        let read = Pin::new(&mut self.stream).poll_read(context, into);
+        self.rider.after_read(into.filled().len() - before);
+        read
     }
 }
 

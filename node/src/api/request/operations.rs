@@ -215,7 +215,7 @@ mod tests {
 
     /// Calls of nodes, and the question where the nodes are, which programs ask to find their way: without a context.
     /// The multiplexed stream only carries other calls, each with its own context.
-    const APART: [&str; 3] = ["RaftService", "TopologyService", "MultiplexService"];
+    const APART: [&str; 4] = ["RaftService", "PeerLinkService", "TopologyService", "MultiplexService"];
 
     fn contract() -> prost_types::FileDescriptorSet {
         prost_types::FileDescriptorSet::decode(alert_proto::DESCRIPTOR_SET).unwrap()

@@ -169,6 +169,11 @@ impl RaftNode {
         self.0.reads.age()
     }
 
+    /// The recent fsync time of the Raft log or the audit log, whichever is slower. Zero while both are mostly idle.
+    pub fn disk_latency(&self) -> Duration {
+        self.0.profile.disk_latency.current()
+    }
+
     /// Every other member's name with the log entries that it lacks, as the leader knows; 0 on a node that does not lead.
     pub fn member_lags(&self) -> Vec<(String, u64)> {
         use openraft::async_runtime::WatchReceiver;

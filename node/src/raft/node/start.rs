@@ -38,6 +38,7 @@ use crate::{
             preferred_leader::PreferredLeader,
             reindex::NextIndex,
             scrub::{Scrubber, StepDown},
+            slow_leader::SlowLeader,
             tick::Tick,
         },
         time_guard::TimeGuard,
@@ -239,6 +240,8 @@ impl RaftNode {
         if let Some(retention) = node.0.options.audit_retention {
             node.spawn(leader.clone().perform(AuditRetention(retention), stopping.clone()));
         }
+        node.spawn(stopping.clone().run_until_cancelled_owned(node.0.clone().sample_disks()).map(drop));
+        node.spawn(leader.clone().perform(SlowLeader::new(node.0.clone()), stopping.clone()));
         node.spawn(leader.perform(Tick, stopping.clone()));
         node.spawn(policy.run(stopping.clone()));
         node.spawn(reset_backoffs(raft, peers_up, stopping.clone()));

@@ -6,7 +6,7 @@ use alert_core::pb::RaftFrame;
 use futures::{FutureExt, future::BoxFuture};
 use openraft::raft::ReadPolicy;
 
-use super::read_index::Prober;
+use super::{pair, read_index::Prober};
 use crate::{
     raft::{
         Consensus,
@@ -44,7 +44,8 @@ impl RaftProber {
                 if leader == self.cluster.own_id() {
                     own_quorum(self.raft.clone()).await
                 } else {
-                    ask(self.peers.clone(), self.cluster.clone(), leader, patience, self.clocks.own_ms()).await
+                    ask(&self.raft, self.peers.clone(), self.cluster.clone(), leader, patience, self.clocks.own_ms())
+                        .await
                 }
             };
             leader = tokio::select! {
@@ -62,6 +63,7 @@ async fn own_quorum(raft: Consensus) -> Result<u64, String> {
 }
 
 async fn ask(
+    raft: &Consensus,
     peers: Peers,
     cluster: Arc<ClusterView>,
     leader: NodeId,
@@ -71,7 +73,8 @@ async fn ask(
     let connection =
         peers.connection(leader, ConnectionKind::Forward, patience).await.map_err(|error| error.to_string())?;
     let asked = wire::ReadIndexAsked { patience_ms: patience.as_millis() as u64, wall_clock_ms };
-    let frame = cluster.low_disks.request(RaftFrame { payload: wire::encode(&asked) });
+    let mut frame = cluster.low_disks.request(RaftFrame { payload: wire::encode(&asked) });
+    pair::add_term(raft, frame.metadata_mut()).await;
     let reply = connection.client().read_index(frame).await.map_err(|status| status.message().to_owned())?;
     peers.note_contact(leader);
     match wire::decode(&reply.into_inner().payload).map_err(|error| error.to_string())? {

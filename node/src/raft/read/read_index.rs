@@ -1,9 +1,9 @@
 //! The ReadIndex batcher: one request serves every reader that arrived before it was sent.
 //!
 //! A ReadIndex request (a *probe*) returns the commit index after a quorum has confirmed the leader. Every node sends
-//! them, including the leader. While readers wait, one is sent every few milliseconds. Only a few are in flight, each
-//! with a short deadline, so a lost response causes little delay. If a request sent at t0 returns index c, a state that
-//! has applied c is as fresh as t0. This bounds staleness without synchronised clocks.
+//! them, including the leader. While readers wait, one is sent every few milliseconds. An overdue request lets readers
+//! fail fast, but its response still counts, however slow the link. If a request sent at t0 returns index c, a state
+//! that has applied c is as fresh as t0. This bounds staleness without synchronised clocks.
 
 use std::{
     sync::{Arc, Mutex},
@@ -63,6 +63,8 @@ struct State {
     last_failure: String,
     /// The probe that was settled last failed.
     last_attempt_failed: bool,
+    /// How long the last successful probe took.
+    latency: Duration,
     stopped: bool,
 }
 
@@ -155,8 +157,9 @@ impl ReadPump {
 
     /// Sends probes until `stopping`.
     pub async fn run(self, prober: Arc<dyn Prober>, stopping: CancellationToken) {
-        let mut under_way: FuturesUnordered<BoxFuture<'static, (Probe, Result<u64, String>)>> = FuturesUnordered::new();
+        let mut under_way = FuturesUnordered::new();
         let mut sent_at = Instant::now().checked_sub(self.bounds.idle_probe).unwrap_or_else(Instant::now);
+        let mut overdue = FuturesUnordered::new();
         let mut covered = 0;
         loop {
             let now = Instant::now();
@@ -164,21 +167,33 @@ impl ReadPump {
             if next <= now {
                 let probe = self.start_probe();
                 (sent_at, covered) = (now, probe.order);
-                let patience = self.bounds.probe_timeout;
-                let answer = timeout(patience, prober.probe(patience));
-                under_way.push(Box::pin(async move {
-                    let answer = answer.await;
-                    (probe, answer.unwrap_or_else(|_| Err(format!("no response within {patience:?}"))))
-                }));
+                let (patience, lifetime) = (self.overdue_after(), self.bounds.probe_lifetime);
+                let mut request = prober.probe(lifetime);
+                under_way.push(async move {
+                    match timeout(patience, &mut request).await {
+                        Ok(answer) => (probe, answer, None),
+                        Err(_) => (
+                            probe,
+                            Err(format!("no response within {patience:?}")),
+                            Some(timeout_at(now + lifetime, request)),
+                        ),
+                    }
+                });
                 continue;
             }
             tokio::select! {
                 biased;
-                Some((probe, answer)) = under_way.next(), if !under_way.is_empty() => {
+                Some((probe, answer, late)) = under_way.next(), if !under_way.is_empty() => {
                     if answer.is_err() {
                         covered = 0;
                     }
                     self.settle(probe, answer);
+                    overdue.extend(late.map(|late| async move { (probe, late.await) }));
+                }
+                Some((probe, late)) = overdue.next(), if !overdue.is_empty() => {
+                    if let Ok(Ok(index)) = late {
+                        self.settle(probe, Ok(index));
+                    }
                 }
                 () = stopping.cancelled() => break,
                 () = self.wake.notified() => {}
@@ -197,12 +212,19 @@ impl ReadPump {
         let uncovered = state.waiters.iter().any(|waiter| waiter.arrived > covered);
         let full = under_way >= self.bounds.probes_in_flight;
         let pause = match (state.waiters.is_empty(), uncovered || under_way == 0) {
-            _ if full => return Instant::now() + self.bounds.probe_timeout,
+            // A slow response has used up much of the freshness bound, so the next one must follow closely.
+            (true, _) if state.latency > self.bounds.idle_probe => self.bounds.slow_spacing,
+            (false, _) if full => self.bounds.slow_spacing,
             (true, _) => self.bounds.idle_probe,
             (false, true) => self.bounds.probe_spacing,
             (false, false) => self.bounds.probe_spacing * COVERED_SPACINGS,
         };
         sent_at + pause
+    }
+
+    fn overdue_after(&self) -> Duration {
+        let latency = self.state.lock().expect("held for this line only").latency;
+        (latency * 2).min(self.bounds.quorum_lost_after).max(self.bounds.probe_timeout)
     }
 
     fn start_probe(&self) -> Probe {
@@ -219,6 +241,7 @@ impl ReadPump {
         let served = match answer {
             Ok(index) => {
                 state.last_failure.clear();
+                state.latency = self.clock.boot().saturating_sub(probe.sent_at);
                 let late = Mutant::BoundFromAnswer.is_planted();
                 let sent_at = if late { self.clock.boot() } else { probe.sent_at };
                 let proof = Proof { sent_at, index };

@@ -6,7 +6,7 @@ use std::{sync::Arc, time::Duration};
 use alert_core::pb::{SnapshotChunk, SnapshotManifest, SnapshotPart, SnapshotWanted};
 use tokio::{
     sync::{mpsc, watch},
-    time::{Instant, sleep_until, timeout},
+    time::{Instant, sleep_until},
 };
 use tokio_stream::wrappers::ReceiverStream;
 
@@ -15,6 +15,7 @@ use crate::{
         limits::SNAPSHOT_CHUNKS_QUEUED,
         state_machine::Snapshot,
         transport::{
+            link::Progress,
             peers::{ConnectionKind, Peers},
             wire,
         },
@@ -49,18 +50,20 @@ impl SnapshotSender {
     /// In words. Trying again goes on where this stopped.
     pub async fn send(&self, peers: &Peers, target: NodeId, vote: Vote, snapshot: Snapshot) -> Result<Vote, String> {
         let connection = peers.connection(target, ConnectionKind::Snapshot, self.no_progress).await;
-        let mut client = connection.map_err(|error| error.to_string())?.client();
+        let connection = connection.map_err(|error| error.to_string())?;
+        let (mut client, progress) = (connection.client(), &connection.progress);
         let pin = snapshot.snapshot.pin();
         let offer = SnapshotManifest {
             manifest: pin.checkpoint().manifest().encode(),
             vote: wire::encode(&VoteRecord::from(&vote)).to_vec(),
         };
-        let offered = timeout(self.no_progress * 4, client.snapshot_offer(offer)).await;
-        let offered = offered.map_err(|_| "no response to the snapshot offer".to_owned())?;
+        progress.note();
+        let offered = progress.unless_stalled(self.no_progress * 4, client.snapshot_offer(offer)).await;
+        let offered = offered.ok_or_else(|| "no response to the snapshot offer".to_owned())?;
         let SnapshotWanted { missing, transfer_id } =
             offered.map_err(|status| status.message().to_owned())?.into_inner();
         let (chunks, queue) = mpsc::channel(SNAPSHOT_CHUNKS_QUEUED);
-        let feeding = self.feed(pin.checkpoint(), missing, transfer_id, chunks);
+        let feeding = self.feed(pin.checkpoint(), missing, transfer_id, chunks, progress);
         let sending = client.snapshot_files(ReceiverStream::new(queue));
         tokio::pin!(feeding, sending);
         // The feeder notices when nothing moves. A receiver that has gone does not answer the connection's pings.
@@ -78,9 +81,11 @@ impl SnapshotSender {
             None => {
                 let bytes = pin.checkpoint().manifest().size_bytes();
                 let patience = self.no_progress * 4 + Duration::from_secs(bytes / VERIFY_BYTES_PER_SECOND_MIN);
-                timeout(patience, sending)
+                progress.note();
+                progress
+                    .unless_stalled(patience, sending)
                     .await
-                    .map_err(|_| format!("the snapshot was not installed within {patience:?}"))?
+                    .ok_or_else(|| format!("the snapshot was not installed within {patience:?}"))?
             }
         };
         let installed = answer.map_err(|status| status.message().to_owned())?.into_inner();
@@ -94,6 +99,7 @@ impl SnapshotSender {
         missing: Vec<SnapshotPart>,
         transfer_id: String,
         chunks: mpsc::Sender<SnapshotChunk>,
+        progress: &Progress,
     ) -> Result<(), String> {
         let mut pace = Pace { bytes_per_second: self.bytes_per_second, next: Instant::now() };
         // Names the transfer, even where every file is there already.
@@ -120,10 +126,11 @@ impl SnapshotSender {
                 pace.wait_for(data.len()).await;
                 let next = offset + data.len() as u64;
                 let chunk = SnapshotChunk { transfer_id: String::new(), file, offset, data: data.into() };
-                match timeout(self.no_progress, chunks.send(chunk)).await {
-                    Ok(Ok(())) => offset = next,
-                    Ok(Err(_)) => return Ok(()),
-                    Err(_) => return Err(format!("no progress for {:?}", self.no_progress)),
+                progress.note();
+                match progress.unless_stalled(self.no_progress, chunks.send(chunk)).await {
+                    Some(Ok(())) => offset = next,
+                    Some(Err(_)) => return Ok(()),
+                    None => return Err(format!("no progress for {:?}", self.no_progress)),
                 }
             }
             let sent = &checkpoint.manifest().files[file as usize];

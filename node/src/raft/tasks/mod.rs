@@ -12,6 +12,7 @@ pub(super) mod member_upkeep;
 pub(super) mod preferred_leader;
 pub mod reindex;
 pub mod scrub;
+pub(super) mod slow_leader;
 pub mod tick;
 
 use std::{future::Future, sync::Arc, time::Duration};

@@ -17,6 +17,8 @@ pub(crate) mod pipes;
 mod put_back;
 mod reading;
 mod same_answers;
+mod shaping;
+mod slow;
 mod snapshots;
 mod time;
 pub(crate) mod world;

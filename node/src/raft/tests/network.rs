@@ -137,7 +137,7 @@ async fn link() -> (AppendLink, Follower) {
     tokio::spawn(server.serve_with_incoming(incoming));
     let (channel, _driver) = Channel::open(Box::new(ours), NO_PROGRESS).await.unwrap();
     let client = RaftServiceClient::with_origin(channel, Uri::from_static("http://node-2"));
-    (AppendLink::open(client, NO_PROGRESS).await.unwrap(), follower)
+    (AppendLink::open(client, Default::default(), NO_PROGRESS).await.unwrap(), follower)
 }
 
 fn frame(number: u8) -> Bytes {

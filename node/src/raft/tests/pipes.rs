@@ -10,6 +10,7 @@ use std::{
         atomic::{AtomicU64, Ordering},
     },
     task::{Context, Poll},
+    time::Duration,
 };
 
 use alert_core::alert::{Caller, Role};
@@ -19,6 +20,7 @@ use tokio_util::{
     sync::{CancellationToken, WaitForCancellationFutureOwned},
 };
 
+use super::shaping::{self, Shape};
 use crate::{
     seam::{Accepted, Connector, Io, Listener, PeerIdentity, PeerTarget, Ridden, Rider},
     storage::types::NodeId,
@@ -32,6 +34,8 @@ struct State {
     /// Open connections, in the order in which they were opened.
     open: Vec<Open>,
     cut: BTreeSet<(NodeId, NodeId)>,
+    /// By sender and receiver.
+    shapes: BTreeMap<(NodeId, NodeId), Arc<parking_lot::Mutex<Shape>>>,
 }
 
 /// An open connection.
@@ -81,6 +85,15 @@ impl Pipes {
         between.map(|open| open.sent.load(Ordering::Relaxed)).collect()
     }
 
+    /// Shapes the link between two nodes. The first call for a pair must come before they connect.
+    pub fn shape(&self, a: NodeId, b: NodeId, round_trip: Duration, bits_per_second: Option<u32>) {
+        let mut state = self.0.lock().unwrap();
+        for direction in [(a, b), (b, a)] {
+            let mut shape = state.shapes.entry(direction).or_default().lock();
+            (shape.delay, shape.bits_per_second) = (round_trip / 2, bits_per_second);
+        }
+    }
+
     /// The two nodes reach each other again.
     pub fn heal(&self, a: NodeId, b: NodeId) {
         self.0.lock().unwrap().cut.remove(&pair(a, b));
@@ -124,6 +137,11 @@ impl Connector for PipeConnector {
     fn connect(&self, target: PeerTarget) -> Pin<Box<dyn Future<Output = io::Result<Box<dyn Io>>> + Send>> {
         let (network, from) = (self.network.clone(), self.node);
         Box::pin(async move {
+            // TCP and TLS take one round trip each.
+            let delay = network.0.lock().unwrap().shapes.get(&(from, target.node_id)).map(|shape| shape.lock().delay);
+            if let Some(delay) = delay {
+                tokio::time::sleep(delay * 4).await;
+            }
             let connected = {
                 let mut state = network.0.lock().unwrap();
                 let refused = || io::Error::from(io::ErrorKind::ConnectionRefused);
@@ -132,7 +150,10 @@ impl Connector for PipeConnector {
                     None
                 } else {
                     let alive = CancellationToken::new();
-                    let (ours, theirs) = duplex(PIPE_BYTES);
+                    let (ours, theirs) = match state.shapes.get(&(from, to)) {
+                        Some(there) => shaping::connection(there.clone(), state.shapes[&(to, from)].clone()),
+                        None => duplex(PIPE_BYTES),
+                    };
                     let sent = Arc::<AtomicU64>::default();
                     state.open.push(Open { from, to, alive: alive.clone(), sent: sent.clone() });
                     let ours = InspectWriter::new(ours, move |bytes: &[u8]| {

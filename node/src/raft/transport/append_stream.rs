@@ -12,13 +12,10 @@ use std::{
 use alert_core::pb::{RaftFrame, raft_service_client::RaftServiceClient};
 use bytes::Bytes;
 use thiserror::Error;
-use tokio::{
-    sync::{mpsc, oneshot, watch},
-    time::{Instant, timeout_at},
-};
+use tokio::sync::{mpsc, oneshot, watch};
 use tokio_stream::wrappers::UnboundedReceiverStream;
 
-use super::channel::Channel;
+use super::{channel::Channel, link::Progress};
 
 /// Why a request got no reply.
 #[derive(Debug, Clone, PartialEq, Eq, Error)]
@@ -34,8 +31,6 @@ pub enum LinkError {
 struct State {
     /// Replies that are owed, oldest first.
     owed: VecDeque<oneshot::Sender<Bytes>>,
-    /// When the last reply came, or the first request of an idle stream left.
-    progress_at: Instant,
     ended: Option<String>,
 }
 
@@ -44,6 +39,8 @@ struct State {
 pub struct AppendLink {
     frames: mpsc::UnboundedSender<RaftFrame>,
     state: Arc<Mutex<State>>,
+    /// Also counts each reply, and the first request of an idle stream.
+    progress: Progress,
     no_progress: Duration,
     /// Told when the stream must be given up.
     give_up: Arc<watch::Sender<bool>>,
@@ -62,13 +59,17 @@ impl AppendLink {
     ///
     /// # Errors
     /// The peer refused it.
-    pub async fn open(mut client: RaftServiceClient<Channel>, no_progress: Duration) -> Result<Self, tonic::Status> {
+    pub async fn open(
+        mut client: RaftServiceClient<Channel>,
+        progress: Progress,
+        no_progress: Duration,
+    ) -> Result<Self, tonic::Status> {
         let (frames, requests) = mpsc::unbounded_channel();
         let mut replies = client.append(UnboundedReceiverStream::new(requests)).await?.into_inner();
-        let state = Arc::new(Mutex::new(State { owed: VecDeque::new(), progress_at: Instant::now(), ended: None }));
+        let state = Arc::new(Mutex::new(State { owed: VecDeque::new(), ended: None }));
         let (life, alive) = watch::channel(());
         let give_up = Arc::new(watch::channel(false).0);
-        let link = Self { frames, state: state.clone(), no_progress, give_up, alive };
+        let link = Self { frames, state: state.clone(), progress: progress.clone(), no_progress, give_up, alive };
         let mut given_up = link.give_up.subscribe();
         tokio::spawn(async move {
             let why = loop {
@@ -80,7 +81,7 @@ impl AppendLink {
                 match reply {
                     Ok(Some(frame)) => {
                         let mut state = state.lock().expect("held for these lines only");
-                        state.progress_at = Instant::now();
+                        progress.note();
                         let Some(owed) = state.owed.pop_front() else {
                             break "received an unexpected reply".to_owned();
                         };
@@ -106,7 +107,7 @@ impl AppendLink {
         let mut state = self.state.lock().expect("held for these lines only");
         if state.ended.is_none() {
             if state.owed.is_empty() {
-                state.progress_at = Instant::now();
+                self.progress.note();
             }
             // Under the lock: the order of the queue is the order of the wire.
             if self.frames.send(RaftFrame { payload }).is_ok() {
@@ -134,25 +135,16 @@ impl AppendLink {
 }
 
 impl Reply {
-    /// The reply, once the stream comes to it. Gives the stream up when nothing has come back on it for too long.
+    /// The reply, once the stream comes to it. Gives the stream up when it has made no progress for too long.
     ///
     /// # Errors
     /// See [`LinkError`].
     pub async fn wait(self) -> Result<Bytes, LinkError> {
-        let Self { mut receiver, link } = self;
-        loop {
-            let patience = link.state.lock().expect("held for this line only").progress_at + link.no_progress;
-            match timeout_at(patience, &mut receiver).await {
-                Ok(Ok(reply)) => return Ok(reply),
-                Ok(Err(_)) => return Err(LinkError::Ended(link.end())),
-                Err(_) => {
-                    let moved = link.state.lock().expect("held for this line only").progress_at + link.no_progress;
-                    if moved <= Instant::now() {
-                        link.give_up();
-                        return Err(LinkError::NoProgress(link.no_progress));
-                    }
-                }
-            }
-        }
+        let Self { receiver, link } = self;
+        let Some(reply) = link.progress.unless_stalled(link.no_progress, receiver).await else {
+            link.give_up();
+            return Err(LinkError::NoProgress(link.no_progress));
+        };
+        reply.map_err(|_| LinkError::Ended(link.end()))
     }
 }

@@ -19,7 +19,7 @@ use tonic::body::Body;
 use tower::Service;
 
 use crate::{
-    raft::limits::{CONNECTION_WINDOW_BYTES, STREAM_WINDOW_BYTES},
+    raft::limits::{CONNECTION_WINDOW_BYTES, FRAME_BYTES_MAX, STREAM_WINDOW_BYTES},
     seam::Io,
 };
 
@@ -40,7 +40,7 @@ impl Channel {
             .timer(TokioTimer::new())
             .initial_stream_window_size(STREAM_WINDOW_BYTES)
             .initial_connection_window_size(CONNECTION_WINDOW_BYTES)
-            .max_frame_size(1 << 20)
+            .max_frame_size(FRAME_BYTES_MAX)
             .keep_alive_interval(no_progress / 2)
             .keep_alive_timeout(no_progress / 2)
             .keep_alive_while_idle(true)

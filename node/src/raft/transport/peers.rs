@@ -3,12 +3,16 @@
 
 use std::{
     collections::BTreeMap,
+    future::{pending, ready},
     sync::{Arc, Mutex},
     time::Duration,
 };
 
-use alert_core::pb::{RaftHello, raft_service_client::RaftServiceClient};
+use alert_core::pb::{
+    RaftHello, peer_link_service_client::PeerLinkServiceClient, raft_service_client::RaftServiceClient,
+};
 use arc_swap::ArcSwap;
+use futures::{StreamExt, future::OptionFuture, stream::FuturesUnordered};
 use http::Uri;
 use thiserror::Error;
 use tokio::{
@@ -17,7 +21,15 @@ use tokio::{
     time::{Instant, sleep, timeout},
 };
 
-use super::{append_stream::AppendLink, channel::Channel, handshake::Hello, wire::FEATURE_VERSION_HEADER};
+use super::{
+    append_stream::AppendLink,
+    channel::Channel,
+    handshake::Hello,
+    link::{
+        Measured, Progress, {self},
+    },
+    wire::FEATURE_VERSION_HEADER,
+};
 use crate::{
     raft::{
         limits::{DIAL_PAUSE, RAFT_MESSAGE_BYTES_MAX},
@@ -66,12 +78,32 @@ pub struct Connection {
     pub command_level_supported: u32,
     /// The newest wire version that both ends speak.
     pub wire_version: u32,
+    /// Follows the bytes that the peer receives, on [`ConnectionKind::Append`] and [`ConnectionKind::Snapshot`].
+    pub progress: Progress,
 }
 
 impl Connection {
     /// A client on it.
     pub fn client(&self) -> RaftServiceClient<Channel> {
         client(self.channel.clone(), self.origin.clone())
+    }
+
+    /// Measures the link until the connection ends.
+    async fn run(&self, kind: ConnectionKind, state: &PeerState) {
+        let measuring = async {
+            let client = PeerLinkServiceClient::with_origin(self.channel.clone(), self.origin.clone());
+            match kind {
+                ConnectionKind::Control => link::ping(client, &state.measured).await,
+                ConnectionKind::Append | ConnectionKind::Snapshot => self.progress.follow(client).await,
+                ConnectionKind::Forward => pending().await,
+            }
+        };
+        tokio::select! {
+            biased;
+            () = self.channel.closed() => {}
+            Some(()) = OptionFuture::from(self.append.as_ref().map(AppendLink::ended)) => {}
+            never = measuring => match never {},
+        }
     }
 }
 
@@ -86,6 +118,7 @@ struct PeerState {
     node: ArcSwap<Node>,
     last_contact: Mutex<Option<Instant>>,
     last_fault: Mutex<String>,
+    measured: parking_lot::Mutex<Option<Measured>>,
 }
 
 struct Peer {
@@ -210,6 +243,27 @@ impl Peers {
         self.peer(node_id).is_ok_and(|peer| peer.connections[&ConnectionKind::Control].borrow().is_some())
     }
 
+    /// The latest measurements of a connected peer.
+    pub fn measured(&self, node_id: NodeId) -> Option<Measured> {
+        self.peer(node_id).ok()?.state.measured.lock().filter(|_| self.reachable(node_id))
+    }
+
+    /// The round trip to a peer; zero if it is not known.
+    pub fn round_trip(&self, node_id: NodeId) -> Duration {
+        self.measured(node_id).map_or(Duration::ZERO, |measured| measured.round_trip)
+    }
+
+    /// The round trip in which this node reaches a majority of `voters`; `None` if it reaches none.
+    pub fn quorum_round_trip(&self, voters: impl Iterator<Item = NodeId>) -> Option<Duration> {
+        let round_trip = |id| match self.measured(id) {
+            _ if id == self.0.hello.node_id() => Duration::ZERO,
+            measured => measured.map_or(Duration::MAX, |measured| measured.round_trip),
+        };
+        let mut round_trips: Vec<_> = voters.map(round_trip).collect();
+        round_trips.sort();
+        round_trips.get(round_trips.len() / 2).copied().filter(|round_trip| *round_trip < Duration::MAX)
+    }
+
     /// Why the last attempt to connect to a peer failed; empty when none did.
     pub fn last_fault(&self, node_id: NodeId) -> String {
         self.peer(node_id)
@@ -222,10 +276,9 @@ impl Peers {
     /// # Errors
     /// It cannot be reached, or is refused.
     pub async fn interview(&self, node_id: NodeId, address: &str) -> Result<RaftHello, PeerError> {
-        let (_, _, hello) = self
-            .0
-            .dial(node_id, address.to_owned(), "")
-            .await
+        let dialled = timeout(self.0.timings.connect_max(), self.0.dial(node_id, address.to_owned(), "")).await;
+        let (_, _, hello) = dialled
+            .unwrap_or_else(|_| Err(timed_out(address)))
             .map_err(|reason| PeerError::Unreachable { node_id, reason })?;
         Ok(hello)
     }
@@ -237,6 +290,7 @@ impl Inner {
             node: ArcSwap::from_pointee(node.clone()),
             last_contact: Mutex::default(),
             last_fault: Mutex::default(),
+            measured: Default::default(),
         });
         let mut connections = BTreeMap::new();
         let mut tasks = Vec::new();
@@ -259,12 +313,19 @@ impl Inner {
     ) {
         let mut pause = DIAL_PAUSE.0;
         let (mut failures, mut last_address) = (0, String::new());
+        let mut attempts = FuturesUnordered::new();
         loop {
             // The membership in effect knows the newest address and incarnation.
             let mut node = self.hello.member(node_id).unwrap_or_else(|| (**state.node.load()).clone());
             node.raft_address = self.hello.advertisements.raft_address(node_id, &node, failures);
-            match self.connect(node_id, kind, &node).await {
+            // A slow attempt goes on beside the next one, because over a long link every attempt is slow.
+            attempts.push(timeout(self.timings.connect_max(), self.connect(node_id, kind, node.clone())));
+            let mut finished = attempts.by_ref().filter_map(|attempt| ready(attempt.ok()));
+            let outcome = timeout(self.timings.connect, finished.next()).await.ok().flatten();
+            let is_slow = outcome.is_none();
+            match outcome.unwrap_or_else(|| Err(timed_out(&node.raft_address))) {
                 Ok((connection, driver)) => {
+                    attempts.clear();
                     (pause, failures) = (DIAL_PAUSE.0, 0);
                     *state.last_contact.lock().expect("held for this line only") = Some(Instant::now());
                     state.last_fault.lock().expect("held for this line only").clear();
@@ -274,14 +335,7 @@ impl Inner {
                         // Nobody listens any more when the node stops.
                         let _ = self.came_up.send(node_id);
                     }
-                    match &connection.append {
-                        Some(link) => tokio::select! {
-                            biased;
-                            () = connection.channel.closed() => {}
-                            () = link.ended() => {}
-                        },
-                        None => connection.channel.closed().await,
-                    }
+                    connection.run(kind, state).await;
                     up.send_replace(None);
                     drop(driver);
                     tracing::info!(node_id, ?kind, "lost the connection to a peer");
@@ -297,7 +351,9 @@ impl Inner {
                     last_address = node.raft_address;
                 }
             }
-            sleep(pause).await;
+            if !is_slow {
+                sleep(pause).await;
+            }
             pause = (pause * 2).min(DIAL_PAUSE.1);
         }
     }
@@ -306,12 +362,12 @@ impl Inner {
         &self,
         node_id: NodeId,
         kind: ConnectionKind,
-        node: &Node,
+        node: Node,
     ) -> Result<(Connection, DriverGuard), String> {
         let (mut connection, driver, _) = self.dial(node_id, node.raft_address.clone(), &node.incarnation).await?;
         if kind == ConnectionKind::Append {
-            let opened = timeout(self.timings.connect, AppendLink::open(connection.client(), self.timings.no_progress));
-            let link = opened.await.map_err(|_| "the append stream did not open in time".to_owned())?;
+            let link =
+                AppendLink::open(connection.client(), connection.progress.clone(), self.timings.no_progress).await;
             connection.append = Some(link.map_err(|status| status.message().to_owned())?);
         }
         Ok((connection, driver))
@@ -324,37 +380,37 @@ impl Inner {
         address: String,
         incarnation: &str,
     ) -> Result<(Connection, DriverGuard, RaftHello), String> {
-        let attempt = async {
-            let stream = self
-                .connector
-                .connect(PeerTarget { node_id, address: address.clone() })
-                .await
-                .map_err(|error| format!("{address}: {error}"))?;
-            let (channel, driver) =
-                Channel::open(stream, self.timings.no_progress).await.map_err(|error| format!("{address}: {error}"))?;
-            let driver = DriverGuard(driver);
-            let origin: Uri = format!("http://node-{node_id}").parse().expect("a name with a number is a URI");
-            let said = self.hello.say(node_id, incarnation);
-            let answer = client(channel.clone(), origin.clone()).hello(said.clone()).await;
-            let answer = answer.inspect_err(|status| self.hello.note_refusal(&said, status));
-            let (headers, answer, _) = answer.map_err(|status| status.message().to_owned())?.into_parts();
-            let supported = headers.get(FEATURE_VERSION_HEADER).and_then(|value| value.to_str().ok()?.parse().ok());
-            self.hello.check_answer(&said, &answer).map_err(|error| error.to_string())?;
-            let wire_version = super::handshake::wire_version(&answer).map_err(|error| error.to_string())?;
-            let connection = Connection {
-                channel,
-                origin,
-                append: None,
-                command_level: answer.command_level,
-                command_level_supported: supported.unwrap_or(answer.command_level),
-                wire_version,
-            };
-            Ok((connection, driver, answer))
-        };
-        timeout(self.timings.connect, attempt)
+        let stream = self
+            .connector
+            .connect(PeerTarget { node_id, address: address.clone() })
             .await
-            .unwrap_or_else(|_| Err(format!("{address}: the connection attempt timed out")))
+            .map_err(|error| format!("{address}: {error}"))?;
+        let (channel, driver) =
+            Channel::open(stream, self.timings.no_progress).await.map_err(|error| format!("{address}: {error}"))?;
+        let driver = DriverGuard(driver);
+        let origin: Uri = format!("http://node-{node_id}").parse().expect("a name with a number is a URI");
+        let said = self.hello.say(node_id, incarnation);
+        let answer = client(channel.clone(), origin.clone()).hello(said.clone()).await;
+        let answer = answer.inspect_err(|status| self.hello.note_refusal(&said, status));
+        let (headers, answer, _) = answer.map_err(|status| status.message().to_owned())?.into_parts();
+        let supported = headers.get(FEATURE_VERSION_HEADER).and_then(|value| value.to_str().ok()?.parse().ok());
+        self.hello.check_answer(&said, &answer).map_err(|error| error.to_string())?;
+        let wire_version = super::handshake::wire_version(&answer).map_err(|error| error.to_string())?;
+        let connection = Connection {
+            channel,
+            origin,
+            append: None,
+            progress: Progress::default(),
+            command_level: answer.command_level,
+            command_level_supported: supported.unwrap_or(answer.command_level),
+            wire_version,
+        };
+        Ok((connection, driver, answer))
     }
+}
+
+fn timed_out(address: &str) -> String {
+    format!("{address}: the connection attempt timed out")
 }
 
 /// Ends a connection's driver when the connection is given up.

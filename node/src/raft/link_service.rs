@@ -1,0 +1,41 @@
+//! Answers the measurements of `transport::link`.
+
+use std::sync::atomic::Ordering;
+
+use alert_core::pb::{self, peer_link_service_server::PeerLinkService};
+use futures::{
+    StreamExt,
+    stream::{self, BoxStream},
+};
+use tokio::time::sleep;
+use tonic::{Request, Response, Status};
+
+use super::service::{RaftRpc, connection};
+
+/// Reports within the progress timeout. They come before the sender's HTTP/2 keep-alive is due, whose ping would wait
+/// behind its own data.
+const REPORTS_PER_TIMEOUT: u32 = 4;
+
+#[tonic::async_trait]
+impl PeerLinkService for RaftRpc {
+    type ReceivedStream = BoxStream<'static, Result<pb::PeerReceived, Status>>;
+
+    async fn ping(&self, request: Request<pb::PeerPing>) -> Result<Response<pb::PeerPong>, Status> {
+        self.caller(&request)?;
+        let latency = self.admin.0.offered_latency();
+        Ok(Response::new(pb::PeerPong { leader_latency_us: latency.map(|latency| latency.as_micros() as u64) }))
+    }
+
+    async fn received(
+        &self,
+        request: Request<pb::PeerReceivedRequest>,
+    ) -> Result<Response<Self::ReceivedStream>, Status> {
+        self.caller(&request)?;
+        let interval = self.no_progress / REPORTS_PER_TIMEOUT;
+        let reports = stream::repeat(connection(&request)?.received_bytes.clone()).then(move |bytes| async move {
+            sleep(interval).await;
+            Ok(pb::PeerReceived { bytes: bytes.load(Ordering::Relaxed) })
+        });
+        Ok(Response::new(reports.take_until(self.stopping.clone().cancelled_owned()).boxed()))
+    }
+}

@@ -1,0 +1,60 @@
+//! Delay and limited bandwidth for the in-memory network.
+
+use std::{sync::Arc, time::Duration};
+
+use parking_lot::Mutex;
+use tokio::{
+    io::{self, AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt, DuplexStream},
+    sync::mpsc,
+    time::{Instant, sleep_until},
+};
+
+const PACKET_BYTES: usize = 4096;
+/// As large as a socket's buffer, so that a sender cannot tell from its writes what has arrived.
+const BUFFER_BYTES: usize = 4 << 20;
+
+/// One direction between two nodes. All their connections share its bandwidth.
+#[derive(Default)]
+pub struct Shape {
+    pub delay: Duration,
+    pub bits_per_second: Option<u32>,
+    free_at: Option<Instant>,
+}
+
+/// The two ends of a connection with these directions.
+pub fn connection(there: Arc<Mutex<Shape>>, back: Arc<Mutex<Shape>>) -> (DuplexStream, DuplexStream) {
+    let ((ours, near), (theirs, far)) = (io::duplex(BUFFER_BYTES), io::duplex(BUFFER_BYTES));
+    let (near, far) = (io::split(near), io::split(far));
+    tokio::spawn(async move { tokio::try_join!(carry(near.0, far.1, &there), carry(far.0, near.1, &back)) });
+    (ours, theirs)
+}
+
+async fn carry(
+    mut from: impl AsyncRead + Unpin,
+    mut to: impl AsyncWrite + Unpin,
+    shape: &Mutex<Shape>,
+) -> io::Result<()> {
+    let (packets, mut in_flight) = mpsc::unbounded_channel();
+    let send = async move {
+        let mut buffer = [0; PACKET_BYTES];
+        while let length @ 1.. = from.read(&mut buffer).await? {
+            let (sent_at, delay) = {
+                let (mut shape, now) = (shape.lock(), Instant::now());
+                let takes = shape.bits_per_second.map(|rate| Duration::from_secs(8 * length as u64) / rate);
+                let sent_at = shape.free_at.unwrap_or(now).max(now) + takes.unwrap_or_default();
+                (*shape.free_at.insert(sent_at), shape.delay)
+            };
+            sleep_until(sent_at).await;
+            let _ = packets.send((sent_at + delay, buffer[..length].to_vec()));
+        }
+        Ok(())
+    };
+    let deliver = async {
+        while let Some((due, packet)) = in_flight.recv().await {
+            sleep_until(due).await;
+            to.write_all(&packet).await?;
+        }
+        to.shutdown().await
+    };
+    tokio::try_join!(send, deliver).map(drop)
+}

@@ -1,0 +1,206 @@
+//! Long links, thin links and slow disks.
+
+use std::{convert::Infallible, time::Duration};
+
+use futures::{StreamExt, future::join_all, stream};
+use tokio::time::{Instant, sleep};
+
+use super::world::{World, soon};
+use crate::{
+    backend::{AdminBackend, Leadership, Level, Store},
+    limits::SERVED_STALENESS_MAX,
+    seam::Lane,
+    storage::{DiskWork, types::NodeId},
+};
+
+const NEAR: Duration = Duration::from_millis(2);
+const FAR: Duration = Duration::from_millis(300);
+const SECOND: Duration = Duration::from_secs(1);
+
+/// Node 1 is the leader. `round_trip` is also the configured one, so [`NEAR`] gives the default timings.
+async fn cluster(voters: u64, round_trip: Duration) -> World {
+    let mut world = World::new();
+    world.election_max = world.election_max.max(round_trip * 20);
+    for (a, b) in (1..=voters).flat_map(|a| (1..a).map(move |b| (a, b))) {
+        world.pipes.shape(a, b, round_trip, None);
+    }
+    let world = world.formed(voters).await;
+    sleep(3 * SECOND).await;
+    world
+}
+
+/// The highest term with a leader, and that leader.
+fn leader(world: &World) -> Option<(u64, NodeId)> {
+    let leads = |id| match *world.node(id).leadership().borrow() {
+        Leadership::Me { term } => Some((term, id)),
+        _ => None,
+    };
+    world.running().into_iter().filter_map(leads).max()
+}
+
+/// Runs `test` while up to 50 writes a second go to the leader.
+async fn under_writes<T>(world: &World, test: impl Future<Output = T>) -> T {
+    let values = stream::iter(1..).then(async |value| {
+        sleep(SECOND / 50).await;
+        value
+    });
+    let writes = values.for_each_concurrent(64, async |value| {
+        if let Some((_, id)) = leader(world) {
+            // A write may fail during a transfer.
+            let _ = world.write(id, 7, value).await;
+        }
+    });
+    tokio::select! {
+        result = test => result,
+        () = writes => unreachable!(),
+    }
+}
+
+/// Reads on every node for `time`, at the level of a search. Each state must be fresh enough to be served.
+async fn assert_searches_work(world: &World, time: Duration) {
+    let until = Instant::now() + time;
+    join_all(world.running().into_iter().map(async |id| {
+        while Instant::now() < until {
+            let state = world.node(id).read(Level::Bounded(SERVED_STALENESS_MAX), soon(1)).await;
+            let state = state.unwrap_or_else(|error| panic!("node {id}: {error}"));
+            let age = state.age_at(world.host(id).clock.boot()).unwrap();
+            assert!(age <= SERVED_STALENESS_MAX && !state.without_quorum, "node {id}: {age:?}");
+            sleep(Duration::from_millis(37)).await;
+        }
+    }))
+    .await;
+}
+
+/// Makes each write of these nodes' Raft logs take up to `fsync`.
+async fn slow_logs(world: &World, nodes: &[NodeId], fsync: Duration) -> Infallible {
+    loop {
+        nodes.iter().for_each(|id| world.hold(*id, Lane::Log));
+        sleep(fsync).await;
+        nodes.iter().for_each(|id| world.release(*id, Lane::Log));
+    }
+}
+
+async fn with_slow_logs(world: &World, nodes: &[NodeId], fsync: Duration, test: impl Future<Output = ()>) {
+    for id in world.running() {
+        world.node(id).watch_disks(vec![("log", world.storage(id).log.disk_work())]);
+    }
+    tokio::select! {
+        () = under_writes(world, test) => {}
+        never = slow_logs(world, nodes, fsync) => match never {},
+    }
+}
+
+async fn assert_hands_over_once(world: &World) {
+    let (term, _) = leader(world).unwrap();
+    sleep(5 * SECOND).await;
+    let next = leader(world).unwrap();
+    assert!(next.0 == term + 1 && next.1 != 1, "{next:?} after term {term}");
+    sleep(20 * SECOND).await;
+    assert_eq!(leader(world), Some(next));
+}
+
+#[tokio::test(start_paused = true)]
+async fn distant_voters_serve_searches_keep_their_leader_and_replace_a_dead_one() {
+    for voters in [3, 5] {
+        let mut world = cluster(voters, FAR).await;
+        let before = leader(&world);
+        under_writes(&world, assert_searches_work(&world, 10 * SECOND)).await;
+        assert_eq!(leader(&world), before);
+        world.write(1, 8, 1).await.unwrap().unwrap();
+        assert_eq!(world.read(3, Level::Linearizable, 8).await, Ok(Some(1)));
+
+        world.kill(1).await;
+        sleep(8 * SECOND).await;
+        assert_searches_work(&world, 2 * SECOND).await;
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_follower_confirms_the_leader_only_if_the_two_are_a_quorum() {
+    let world = cluster(3, FAR).await;
+    let began = Instant::now();
+    world.read(2, Level::Linearizable, 7).await.unwrap();
+    assert!(began.elapsed() < FAR * 3 / 2, "one round trip");
+
+    // The leader's lease is still valid when the read arrives.
+    let world = cluster(5, NEAR).await;
+    [1, 2].into_iter().for_each(|minority| (3..=5).for_each(|other| world.pipes.cut(minority, other)));
+    assert!(world.read(2, Level::Linearizable, 7).await.is_err());
+}
+
+#[tokio::test(start_paused = true)]
+async fn leadership_is_transferred_under_load_over_long_links() {
+    let world = cluster(3, FAR).await;
+    under_writes(&world, async {
+        for to in [2, 3, 1, 3, 2, 1] {
+            sleep(2 * SECOND).await;
+            let admin = world.node(world.leader().await).admin();
+            assert_eq!(admin.transfer_leader(to, soon(10)).await.unwrap().leader_id, to);
+        }
+    })
+    .await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_leader_with_long_links_hands_over_and_no_search_fails() {
+    let world = cluster(3, NEAR).await;
+    [2, 3].into_iter().for_each(|other| world.pipes.shape(1, other, FAR, None));
+    let test = async { tokio::join!(assert_hands_over_once(&world), assert_searches_work(&world, 10 * SECOND)) };
+    under_writes(&world, test).await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_leader_with_a_slow_log_hands_over() {
+    let world = cluster(3, NEAR).await;
+    with_slow_logs(&world, &[1], 2 * SECOND, assert_hands_over_once(&world)).await;
+    assert!(world.node(1).disk_latency() > SERVED_STALENESS_MAX, "so it is not ready");
+}
+
+#[tokio::test(start_paused = true)]
+async fn slow_followers_or_equally_slow_nodes_serve_searches_and_keep_their_leader() {
+    for slow in [&[2, 3][..], &[1, 2, 3]] {
+        let world = cluster(3, NEAR).await;
+        let before = leader(&world);
+        with_slow_logs(&world, slow, FAR, assert_searches_work(&world, 15 * SECOND)).await;
+        assert_eq!(leader(&world), before);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn audit_disks_that_are_slow_only_under_a_leader_do_not_make_leadership_circle() {
+    let world = cluster(3, NEAR).await;
+    let disks = [1, 2, 3].map(|id| (id, DiskWork::new(world.host(id).clock)));
+    disks.iter().for_each(|(id, disk)| world.node(*id).watch_disks(vec![("audit", disk.clone())]));
+    let (first_term, _) = leader(&world).unwrap();
+    for _ in 0..30 {
+        let leads = world.leader().await;
+        disks.iter().for_each(|(id, disk)| if *id == leads { disk.begin() } else { disk.end() });
+        sleep(2 * SECOND).await;
+    }
+    assert_eq!(leader(&world).unwrap().0, first_term + 2, "each node is tried once");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_follower_catches_up_at_one_megabit_by_log_and_by_snapshot() {
+    for by_snapshot in [false, true] {
+        let mut world = cluster(3, NEAR).await;
+        world.kill(3).await;
+        for key in (0..30_000).step_by(500) {
+            let written = join_all((key..key + 500).map(|key| world.write(1, key, 1))).await;
+            assert!(written.iter().all(|answer| matches!(answer, Ok(Ok(_)))));
+        }
+        if by_snapshot {
+            let built = world.node(1).admin().trigger_snapshot(soon(10)).await.unwrap();
+            world.cut_log(1, built.snapshot_index).await;
+        }
+        let (before, applied) = (leader(&world), world.node(1).applied().borrow().index);
+        world.pipes.shape(1, 3, FAR, Some(1_000_000));
+        world.start(3).await;
+        let (began, mut progress) = (Instant::now(), world.node(3).applied());
+        tokio::time::timeout(120 * SECOND, progress.wait_for(|now| now.index >= applied)).await.unwrap().unwrap();
+        // A connection that was given up no longer counts, so this shows that nothing was sent twice.
+        let sending = Duration::from_micros(8 * world.pipes.sent(1, 3).iter().sum::<u64>());
+        assert!(sending > 8 * SECOND && began.elapsed() < sending + 8 * SECOND, "{sending:?} of {:?}", began.elapsed());
+        assert_eq!(leader(&world), before);
+    }
+}
