@@ -13,14 +13,19 @@ pub const MESSAGE_BYTES_MAX: usize = 4 * 1024 * 1024;
 pub const ANSWER_BYTES_MAX: usize = 2 * 1024 * 1024;
 /// Most bytes of the faults in a refusal: they travel in headers, and many clients take no more than 8 KiB of these.
 pub const REFUSAL_FAULTS_BYTES_MAX: usize = 4 * 1024;
+/// Bytes of requests that one caller may have in memory. Other callers still get their fair share, up to twice as much
+/// in total.
+pub const REQUEST_BYTES_MAX: usize = 64 * 1024 * 1024;
+/// A request of up to this size does not count: the limit on calls per connection bounds those.
+pub const SMALL_REQUEST_BYTES_MAX: usize = 4 * 1024;
 /// HTTP/2 receive window of a connection, in bytes.
 pub const CONNECTION_WINDOW_BYTES: u32 = 4 * 1024 * 1024;
 /// HTTP/2 receive window of a call, in bytes.
 pub const STREAM_WINDOW_BYTES: u32 = 1024 * 1024;
 /// How often a quiet connection is pinged.
 pub const KEEPALIVE_INTERVAL: Duration = Duration::from_secs(20);
-/// How long a ping may take before the connection is closed.
-pub const KEEPALIVE_TIMEOUT: Duration = Duration::from_secs(10);
+/// How long a ping may take before the connection is closed. It may wait behind a full window: 17 s at 512 kbit/s.
+pub const KEEPALIVE_TIMEOUT: Duration = Duration::from_secs(30);
 /// How long calls under way may go on after the node was told to stop.
 pub const SHUTDOWN_GRACE: Duration = Duration::from_secs(10);
 

@@ -17,7 +17,7 @@ use tonic::{service::Routes, transport::Server};
 use tonic_health::{ServingStatus, server::HealthReporter};
 
 use super::{
-    admission::CallerKey,
+    admission::{CallerKey, request_memory::RequestMemory},
     error_format::ErrorFormat,
     pipeline::unary::Api,
     request::peer::{PeerStream, peer_stream},
@@ -108,7 +108,7 @@ pub async fn serve(
         .initial_stream_window_size(STREAM_WINDOW_BYTES)
         .http2_keepalive_interval(Some(KEEPALIVE_INTERVAL))
         .http2_keepalive_timeout(Some(KEEPALIVE_TIMEOUT))
-        .serve_with_incoming_shutdown(ErrorFormat(routes.prepare()), incoming, stop);
+        .serve_with_incoming_shutdown(ErrorFormat(RequestMemory(api.clone(), routes.prepare())), incoming, stop);
     let grace = async {
         stopping.cancelled().await;
         tokio::time::sleep(SHUTDOWN_GRACE).await;

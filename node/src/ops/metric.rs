@@ -39,6 +39,8 @@ metrics! {
     LIMIT: gauge = "alertstore_limit";
     /// Calls in flight, by class.
     UNDER_WAY: gauge = "alertstore_calls_under_way";
+    /// Memory reserved for large requests, in bytes.
+    REQUEST_BYTES: gauge = "alertstore_request_bytes";
     /// Jobs waiting for a thread, by class.
     WORK_WAITING: gauge = "alertstore_work_waiting";
     /// Calls and connections rejected because the node is overloaded, by class.

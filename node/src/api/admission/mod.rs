@@ -4,6 +4,7 @@
 //! * `share`: limits on in-flight requests per class; a caller below its fair share is still admitted
 //! * `fair_queue`: thread work, a few jobs at a time, round-robin by caller
 //! * `quota`: rate, burst and daily quotas per caller and per agreement
+//! * `request_memory`: the memory of gRPC requests that are being read or served
 //! * `connections`: connection slots of the client port; `multiplexed`: one multiplexed stream per connection
 //!
 //! All limits are local to this node: each node counts a partner's quota separately.
@@ -12,6 +13,7 @@ pub(super) mod connections;
 mod fair_queue;
 mod multiplexed;
 mod quota;
+pub(super) mod request_memory;
 mod share;
 
 use std::{
@@ -49,6 +51,8 @@ pub(super) enum Class {
     Batch,
     /// Streams of the feed and of exports.
     Feed,
+    /// The bytes of large requests. It is no kind of work, so it is not in [`Class::ALL`].
+    RequestBytes,
 }
 
 impl Class {
@@ -61,6 +65,7 @@ impl Class {
             Class::Search => "search",
             Class::Batch => "batch",
             Class::Feed => "feed",
+            Class::RequestBytes => "request-bytes",
         }
     }
 }
@@ -134,6 +139,7 @@ pub(super) struct Admission {
     callers: Quotas<CallerKey>,
     agreements: Quotas<String>,
     stream_slots: StreamSlots,
+    request_bytes: Share,
 }
 
 impl Admission {
@@ -143,6 +149,7 @@ impl Admission {
             Class::Search => limits.searches_waiting_max,
             Class::Batch => limits.batches_open_max,
             Class::Feed => limits.feeds_open_max,
+            Class::RequestBytes => limits::REQUEST_BYTES_MAX,
         };
         for class in Class::ALL {
             metrics::gauge!(metric::LIMIT, "limit" => class.name()).set(most(class) as f64);
@@ -150,7 +157,7 @@ impl Admission {
         // Searches have as many threads as there are; longer work leaves them half.
         let threads = |class| match class {
             Class::Linearizable | Class::Search => limits.threads,
-            Class::Batch | Class::Feed => limits.threads.div_ceil(2),
+            _ => limits.threads.div_ceil(2),
         };
         Self {
             shares: Class::ALL.map(|class| Share::new(class, most(class))),
@@ -160,6 +167,7 @@ impl Admission {
             callers: Quotas::default(),
             agreements: Quotas::default(),
             stream_slots: StreamSlots::default(),
+            request_bytes: Share::new(Class::RequestBytes, most(Class::RequestBytes)),
         }
     }
 
@@ -169,6 +177,16 @@ impl Admission {
     /// `OVERLOADED`: there are too many, and this caller has its share.
     pub fn enter(&self, class: Class, caller: CallerKey) -> ApiResult<Ticket> {
         self.shares[class as usize].enter(caller)
+    }
+
+    /// Reserves memory for a request before it is read. A small request needs no ticket, so searches go on.
+    ///
+    /// # Errors
+    /// `OVERLOADED`: the memory for requests is in use, and this caller has its share.
+    pub fn reserve(&self, caller: CallerKey, bytes: usize) -> ApiResult<Option<Ticket>> {
+        // A larger message is refused for its size.
+        let bytes = bytes.min(limits::MESSAGE_BYTES_MAX);
+        (bytes > limits::SMALL_REQUEST_BYTES_MAX).then(|| self.request_bytes.enter_weighted(caller, bytes)).transpose()
     }
 
     /// Admits a multiplexed stream, until the slot is dropped.

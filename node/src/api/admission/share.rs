@@ -31,6 +31,7 @@ pub(in crate::api) struct Share {
 pub(in crate::api) struct Ticket {
     share: Share,
     caller: CallerKey,
+    weight: usize,
     since: Deadline,
 }
 
@@ -42,7 +43,10 @@ impl std::fmt::Debug for Share {
 
 impl Share {
     pub fn new(class: Class, most: usize) -> Self {
-        let gauge = metrics::gauge!(metric::UNDER_WAY, "class" => class.name());
+        let gauge = match class {
+            Class::RequestBytes => metrics::gauge!(metric::REQUEST_BYTES),
+            _ => metrics::gauge!(metric::UNDER_WAY, "class" => class.name()),
+        };
         let counts = Counts { all: 0, by_caller: HashMap::new(), stay_s: 0.0, gauge };
         Self { class, most, counts: Arc::new(Mutex::new(counts)) }
     }
@@ -56,6 +60,11 @@ impl Share {
     /// # Errors
     /// `OVERLOADED`.
     pub fn enter(&self, caller: CallerKey) -> ApiResult<Ticket> {
+        self.enter_weighted(caller, 1)
+    }
+
+    /// [`Share::enter`] for a request that counts as `weight`, which is at least 1.
+    pub fn enter_weighted(&self, caller: CallerKey, weight: usize) -> ApiResult<Ticket> {
         let mut counts = self.counts.lock();
         let own = counts.by_caller.get(&caller).copied().unwrap_or(0);
         if counts.all >= self.most {
@@ -68,10 +77,10 @@ impl Share {
                 return Err(overloaded(self.class, stay));
             }
         }
-        counts.all += 1;
-        *counts.by_caller.entry(caller).or_default() += 1;
+        counts.all += weight;
+        *counts.by_caller.entry(caller).or_default() += weight;
         counts.gauge.set(counts.all as f64);
-        Ok(Ticket { share: self.clone(), caller, since: Deadline::now() })
+        Ok(Ticket { share: self.clone(), caller, weight, since: Deadline::now() })
     }
 }
 
@@ -79,10 +88,10 @@ impl Drop for Ticket {
     fn drop(&mut self) {
         let stayed = self.since.elapsed().as_secs_f64();
         let mut counts = self.share.counts.lock();
-        counts.all -= 1;
+        counts.all -= self.weight;
         counts.stay_s += (stayed - counts.stay_s) / 16.0;
         if let Some(own) = counts.by_caller.get_mut(&self.caller) {
-            *own -= 1;
+            *own -= self.weight;
             if *own == 0 {
                 counts.by_caller.remove(&self.caller);
             }

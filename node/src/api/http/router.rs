@@ -2,9 +2,11 @@
 
 use axum::{
     Extension, Router,
-    body::Body,
-    extract::{DefaultBodyLimit, Request},
-    middleware::{self, Next},
+    body::{Body, HttpBody},
+    extract::{DefaultBodyLimit, Request, State},
+    middleware::{
+        Next, {self},
+    },
     response::{IntoResponse, Response},
     routing::post,
 };
@@ -15,12 +17,13 @@ use http_body_util::BodyExt;
 use super::{failure::Failure, routes::ROUTES, transcode::Transcoder};
 use crate::{
     api::{
+        admission::{CallerKey, Ticket},
         errors::{ApiError, ErrorCode},
         pipeline::unary::Api,
         request::peer::Peer,
         server::services,
     },
-    limits::{HTTP_BODY_BYTES_MAX, HTTP_BODY_TIMEOUT, HTTP_DRAINED_BYTES_MAX},
+    limits::{HTTP_BODY_BYTES_MAX, HTTP_BODY_TIMEOUT, HTTP_DRAINED_BYTES_MAX, SMALL_REQUEST_BYTES_MAX},
 };
 
 /// The whole API. Each request needs its [`Peer`] as an extension.
@@ -45,12 +48,12 @@ pub fn router(api: &Api) -> Router {
         })
         // `read_body` has applied the limit.
         .layer(DefaultBodyLimit::disable())
-        .layer(middleware::from_fn(guard))
+        .layer(middleware::from_fn_with_state(api.clone(), guard))
 }
 
-async fn guard(Extension(peer): Extension<Peer>, request: Request, next: Next) -> Response {
-    let mut response = match admit(request).await {
-        Ok(request) => next.run(request).await,
+async fn guard(State(api): State<Api>, Extension(peer): Extension<Peer>, request: Request, next: Next) -> Response {
+    let mut response = match admit(&api, &peer, request).await {
+        Ok((request, _ticket)) => next.run(request).await,
         Err(failure) => failure.into_response(),
     };
     Failure::observe(&response, &peer);
@@ -63,9 +66,10 @@ async fn guard(Extension(peer): Extension<Peer>, request: Request, next: Next) -
 
 /// Returns the request with its body in memory. The body is read before any rejection: closing an HTTP/1.1 connection
 /// with unread data resets it, and the caller would not get the error.
-async fn admit(request: Request) -> Result<Request, Failure> {
+async fn admit(api: &Api, peer: &Peer, request: Request) -> Result<(Request, Option<Ticket>), Failure> {
     let (parts, body) = request.into_parts();
-    let body = tokio::time::timeout(HTTP_BODY_TIMEOUT, read_body(body)).await.map_err(|_| Failure::slow_body())??;
+    let reading = read_body(api, CallerKey::from(&peer.0.caller), body);
+    let (body, ticket) = tokio::time::timeout(HTTP_BODY_TIMEOUT, reading).await.map_err(|_| Failure::slow_body())??;
     // A browser presents its client certificate for any page that sends a request.
     if parts.headers.contains_key(header::ORIGIN) {
         let message = "requests from web pages are not allowed; call the API from a server, without an Origin header";
@@ -75,18 +79,22 @@ async fn admit(request: Request) -> Result<Request, Failure> {
         let message = "query strings are not allowed, because URLs get logged; put all fields in the JSON body";
         return Err(Failure::request(StatusCode::BAD_REQUEST, "QUERY_STRING", message));
     }
-    Ok(Request::from_parts(parts, Body::from(body)))
+    Ok((Request::from_parts(parts, Body::from(body)), ticket))
 }
 
-async fn read_body(mut body: Body) -> Result<Vec<u8>, Failure> {
-    let (mut kept, mut received) = (Vec::new(), 0);
+async fn read_body(api: &Api, caller: CallerKey, mut body: Body) -> Result<(Vec<u8>, Option<Ticket>), Failure> {
+    let expected = body.size_hint().exact().map_or(HTTP_BODY_BYTES_MAX, |bytes| bytes as usize);
+    let (mut kept, mut received, mut ticket) = (Vec::new(), 0, Ok(None));
     while received <= HTTP_DRAINED_BYTES_MAX
         && let Some(frame) = body.frame().await
     {
         let broken = |_| Failure::request(StatusCode::BAD_REQUEST, "MALFORMED", "the body is incomplete");
         let data = frame.map_err(broken)?.into_data().unwrap_or_default();
         received += data.len();
-        if received <= HTTP_BODY_BYTES_MAX {
+        if received > SMALL_REQUEST_BYTES_MAX && matches!(ticket, Ok(None)) {
+            ticket = api.admission().reserve(caller, expected);
+        }
+        if received <= HTTP_BODY_BYTES_MAX && ticket.is_ok() {
             kept.extend_from_slice(&data);
         }
     }
@@ -94,7 +102,7 @@ async fn read_body(mut body: Body) -> Result<Vec<u8>, Failure> {
         let message = format!("the body must be at most {HTTP_BODY_BYTES_MAX} bytes");
         return Err(Failure::request(StatusCode::PAYLOAD_TOO_LARGE, "TOO_LARGE", message));
     }
-    Ok(kept)
+    Ok((kept, ticket?))
 }
 
 /// A web page cannot send this content type to another site without a CORS preflight, and the API grants none.

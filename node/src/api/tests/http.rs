@@ -30,7 +30,10 @@ use super::{
 };
 use crate::{
     api::{ApiOptions, admission::Class, serve_http},
-    limits::{ANSWER_STEP, HTTP_BODY_BYTES_MAX, HTTP_PART_TIMEOUT, JSON_INLINE_BYTES_MAX},
+    limits::{
+        ANSWER_STEP, HTTP_BODY_BYTES_MAX, HTTP_PART_TIMEOUT, JSON_INLINE_BYTES_MAX, MESSAGE_BYTES_MAX,
+        REQUEST_BYTES_MAX,
+    },
     seam::Accepted,
 };
 
@@ -381,4 +384,32 @@ async fn a_stopping_node_finishes_the_requests_in_flight() {
     busy.write_all(b"{}").await.unwrap();
     assert!(until_closed(busy).await.contains("CONTEXT_INVALID"));
     port.served.await.unwrap().unwrap();
+}
+
+#[tokio::test(start_paused = true)]
+async fn unfinished_large_requests_use_up_only_their_callers_memory_on_both_ports() {
+    let world = World::new();
+    let (port, mut flooder) = (Port::of(&world), world.search(nca()).await);
+    let mut unfinished = tokio::task::JoinSet::new();
+    for _ in 0..REQUEST_BYTES_MAX / MESSAGE_BYTES_MAX {
+        let prefix = [&[0][..], &(MESSAGE_BYTES_MAX as u32).to_be_bytes()].concat();
+        let parts =
+            futures::StreamExt::chain(futures::stream::iter([io::Result::Ok(prefix)]), futures::stream::pending());
+        let body = tonic::body::Body::new(axum::body::Body::from_stream(parts));
+        let request = Request::post("/alertstore.v1.SearchService/Search").body(body).unwrap();
+        unfinished.spawn(tower::ServiceExt::oneshot(world.channel(nca()).await, request));
+    }
+    // Virtual time advances once the node has read all that was sent.
+    tokio::time::sleep(ANSWER_STEP).await;
+
+    let large = || pb::SearchRequest { query: Some(pb::Query::mrz("<".repeat(100_000))), ..search(context()) };
+    assert_eq!(super::refusal_code(flooder.search(large()).await), "OVERLOADED");
+    assert_eq!(port.send(nca(), post("/v1/search"), " ".repeat(100_000)).await.error(), "429 OVERLOADED");
+    flooder.search(search(context())).await.unwrap();
+    let mut other = world.search(caller(Role::Search, "border-force")).await;
+    assert_eq!(super::refusal_code(other.search(large()).await), "QUERY_INVALID", "it was read");
+
+    drop(unfinished);
+    tokio::time::sleep(ANSWER_STEP).await;
+    assert_eq!(super::refusal_code(flooder.search(large()).await), "QUERY_INVALID");
 }
