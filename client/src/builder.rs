@@ -121,7 +121,7 @@ impl AlertClientBuilder {
         self
     }
 
-    /// Timeout for opening a connection, including the handshake; default 2 s.
+    /// Timeout for opening a connection, including the handshake; default 4 s.
     pub fn connect_timeout(mut self, timeout: Duration) -> Self {
         self.connect_timeout = Some(timeout);
         self

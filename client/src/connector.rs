@@ -18,6 +18,8 @@ use tokio::io::{AsyncBufReadExt, AsyncRead, AsyncWrite, AsyncWriteExt, BufReader
 use tokio_rustls::{TlsConnector as RustlsConnector, rustls::pki_types::ServerName};
 use tonic::transport::Uri;
 
+use crate::routing::progress::Progress;
+
 /// A bidirectional byte stream.
 pub trait Io: AsyncRead + AsyncWrite + Send + Unpin + 'static {}
 
@@ -130,6 +132,7 @@ pub(crate) struct ConnectService {
     pub(crate) address: Arc<str>,
     /// Kept here and not by tonic, so that it counts as "no connection, nothing was sent".
     pub(crate) timeout: Duration,
+    pub(crate) received: Progress,
 }
 
 impl tower::Service<Uri> for ConnectService {
@@ -143,10 +146,10 @@ impl tower::Service<Uri> for ConnectService {
 
     fn call(&mut self, _: Uri) -> Self::Future {
         let connection = self.connector.connect(&self.address);
-        let timeout = self.timeout;
+        let (timeout, received) = (self.timeout, self.received.clone());
         Box::pin(async move {
             match tokio::time::timeout(timeout, connection).await {
-                Ok(connection) => connection.map(|stream| TokioIo::new(PlainWrites(stream))),
+                Ok(connection) => connection.map(|stream| TokioIo::new(PlainWrites(stream, received))),
                 Err(_) => Err(io::Error::new(io::ErrorKind::TimedOut, format!("no connection within {timeout:?}"))),
             }
         })
@@ -154,11 +157,12 @@ impl tower::Service<Uri> for ConnectService {
 }
 
 /// A stream that takes no vectored writes. HTTP/2 puts more frames into one write then, and TLS copies them in any case.
-pub(crate) struct PlainWrites(Box<dyn Io>);
+pub(crate) struct PlainWrites(Box<dyn Io>, Progress);
 
 impl AsyncRead for PlainWrites {
     fn poll_read(mut self: Pin<&mut Self>, context: &mut Context<'_>, into: &mut ReadBuf<'_>) -> Poll<io::Result<()>> {
-        Pin::new(&mut self.0).poll_read(context, into)
+        let before = into.filled().len();
+        Pin::new(&mut self.0).poll_read(context, into).map_ok(|()| self.1.add(into.filled().len() - before))
     }
 }
 

@@ -87,12 +87,19 @@ pub const EJECTION_MAX: Duration = Duration::from_secs(10);
 pub const TRIAL: Duration = Duration::from_secs(1);
 /// While the client is busy, a node that has been silent for this long gets a health check.
 pub const LOOK_INTERVAL: Duration = Duration::from_millis(200);
-/// Health check timeout. A node that misses it is ejected.
+/// No timeout for a node is shorter than this many of its measured round trips. A call on a new connection takes four.
+pub const TIMEOUT_ROUND_TRIPS: u32 = 5;
+/// Cap on the measured round trip, because a node that was paused responds very late once.
+pub const ROUND_TRIP_MAX: Duration = Duration::from_secs(1);
+/// The response to an overdue health check still counts for this long.
+pub const LOOK_LATE_MAX: Duration = Duration::from_secs(5);
+/// Shortest health check timeout. A node that misses it, and sends no data either, is ejected.
 pub const LOOK_TIMEOUT: Duration = Duration::from_millis(400);
 /// With this many calls in flight on a node, health checks use a separate connection. A node runs 256 calls per
 /// connection at once and queues the rest.
 pub const LOOK_ALONE_FROM: usize = 128;
-/// After this many consecutive missed health checks, the node's calls in flight are abandoned and retried elsewhere.
+/// After this many consecutive missed health checks, the node's calls in flight are abandoned and retried elsewhere,
+/// provided that another node responds.
 pub const MISSES_UNTIL_LOST: u32 = 2;
 /// Consecutive internal errors on reads that eject a node. Fewer could be caused by one bad request.
 pub const FAULTS_UNTIL_OUT: u32 = 5;
@@ -111,11 +118,12 @@ pub const TOPOLOGY_FIRST_WAIT: Duration = Duration::from_millis(1000);
 /// If the leader has not confirmed the topology for this long, a topology from any node in the same term replaces it.
 pub const TOPOLOGY_STALE: Duration = Duration::from_secs(15);
 /// Timeout for opening a connection, including the handshake.
-pub const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
+pub const CONNECT_TIMEOUT: Duration = Duration::from_secs(4);
 /// A keepalive ping is sent after a connection has been idle for this long.
 pub const KEEPALIVE_INTERVAL: Duration = Duration::from_secs(5);
-/// The connection is closed if a keepalive ping gets no reply within this time.
-pub const KEEPALIVE_TIMEOUT: Duration = Duration::from_secs(3);
+/// The connection is closed if a keepalive ping gets no reply within this time. A ping may wait behind a full
+/// window, which takes 17 s at 512 kbit/s. Health checks detect a dead node much sooner.
+pub const KEEPALIVE_TIMEOUT: Duration = Duration::from_secs(20);
 /// Maximum connections to one node.
 pub const CONNECTIONS_PER_NODE_MAX: usize = 32;
 /// HTTP/2 flow-control window of one stream. A full import message or its response fits in it.
@@ -141,6 +149,8 @@ pub const IMPORT_WINDOW_LINES: usize = 2048;
 pub const IMPORT_MESSAGE_LINES: usize = 128;
 /// Maximum total size of the lines in one import message.
 pub const IMPORT_MESSAGE_BYTES: usize = 512 * 1024;
+/// Each timeout cuts the messages of an import or batch to a quarter, down to this size.
+pub const SHRUNK_MESSAGE_BYTES_MIN: usize = 16 * 1024;
 /// Maximum queries of a batch search in flight.
 pub const BATCH_WINDOW_QUERIES: usize = 512;
 /// Maximum queries in one batch search message. The node accepts 100.

@@ -4,7 +4,7 @@ use std::{sync::Arc, time::Duration};
 
 use alert_proto::TraceContext;
 use metrics::counter;
-use tokio::time::{Instant, timeout_at};
+use tokio::time::{Instant, sleep_until, timeout_at};
 
 use super::{AnyAnswer, AnyCall, Kind};
 use crate::{
@@ -71,9 +71,10 @@ pub(super) async fn attempt(
     let timed = matches!(shape.kind, Kind::Read) && !terms.is_bound;
     let under_way = node.begin().timed(terms.expected.filter(|_| timed));
     let connection = node.connection();
+    let _upload = (shape.is_large && shape.kind == Kind::Write).then(|| node.begin_upload());
     let result = tokio::select! {
         biased;
-        result = send(&connection, request, &terms, began) => result,
+        result = send(&node, &connection, request, &terms, began) => result,
         () = node.lost(), if !terms.is_bound && shape.kind != Kind::Admin => Err(Error::node_lost()),
         () = moved_away(routing, node.address()), if shape.kind == Kind::Write && !terms.is_bound => {
             Err(Error::leader_moved())
@@ -113,6 +114,7 @@ pub(super) async fn attempt(
 
 /// Sends the request on the connection's stream if that is open and carries it, and otherwise as a unary call.
 async fn send(
+    node: &Node,
     connection: &Connection,
     request: Arc<dyn AnyCall>,
     terms: &Terms,
@@ -130,10 +132,13 @@ async fn send(
     }
     let may_multiplex = request.shape().path.is_some();
     let time = terms.until.saturating_duration_since(Instant::now());
-    let ends_at = terms.deadline.min(terms.until + limits::ATTEMPT_GRACE);
-    let result = timeout_at(ends_at, request.send_once(connection.channel(), time, terms.trace))
-        .await
-        .map_err(|_| timed_out())?;
+    // The node's timeout covers its work. The response may take longer to arrive.
+    let result = tokio::select! {
+        biased;
+        result = request.send_once(connection.channel(), time, terms.trace) => result,
+        () = node.received.stalled(time + limits::ATTEMPT_GRACE) => return Err(timed_out()),
+        () = sleep_until(terms.deadline) => return Err(timed_out()),
+    };
     // Only a node sends details.
     let has_responded = result.as_ref().err().is_none_or(|status| !status.details().is_empty());
     if may_multiplex && has_responded {
@@ -166,7 +171,8 @@ fn note_standing(routing: &Routing, node: &Arc<Node>, error: Option<&Error>, kin
     if error.is_loss() {
         // A caller in a hurry, and a leader that moved, say nothing of a node that others have just heard.
         let was_silent = node.heard_at().is_none_or(|heard| heard < began);
-        let in_a_hurry = error.grpc == tonic::Code::DeadlineExceeded && began.elapsed() < limits::LOOK_TIMEOUT;
+        let in_a_hurry =
+            error.grpc == tonic::Code::DeadlineExceeded && began.elapsed() < node.timeout(limits::LOOK_TIMEOUT);
         if was_silent && !in_a_hurry {
             node.fall(Trouble::Unreachable, Duration::ZERO);
         }

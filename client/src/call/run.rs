@@ -320,6 +320,7 @@ impl<'a> Attempts<'a> {
             // It cannot be repeated after a silence, so it may take all the time there is.
             Kind::Admin => limit,
         };
+        let first = node.timeout(first);
         let is_bound = self.manner.only_node.is_some();
         let until = if is_bound { self.deadline } else { self.deadline.min(now + pause(first, limit, self.count - 1)) };
         let terms =

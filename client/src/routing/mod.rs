@@ -7,6 +7,7 @@ mod choice;
 mod identity;
 mod latency;
 mod node;
+pub(crate) mod progress;
 mod reach;
 mod standing;
 mod topology;

@@ -18,6 +18,7 @@ use tracing::info;
 use super::{
     ConnectionSettings,
     latency::Expected,
+    progress::Progress,
     standing::{Favour, Standing, Trouble},
 };
 use crate::{
@@ -41,6 +42,10 @@ pub(crate) struct Node {
     state: Mutex<State>,
     said: Mutex<Said>,
     lost: Notify,
+    /// Over all its connections.
+    pub received: Progress,
+    /// Each upload holds a clone.
+    uploads: Arc<()>,
 }
 
 /// The result of the latest topology request to a node.
@@ -64,6 +69,8 @@ impl Said {
 struct State {
     standing: Standing,
     pace: Option<Pace>,
+    /// The latency of its last health check, or of a faster call since. Zero until it is measured.
+    round_trip: Duration,
     /// Its last word, whatever it was.
     heard_at: Option<Instant>,
     /// When a call last began there, or was given up without a word.
@@ -108,9 +115,17 @@ impl Node {
             spare: Mutex::default(),
             next: AtomicUsize::new(0),
             under_way: AtomicUsize::new(0),
-            state: Mutex::new(State { standing: Standing::default(), pace: None, heard_at: None, asked_at: None }),
+            state: Mutex::new(State {
+                standing: Standing::default(),
+                pace: None,
+                round_trip: Duration::ZERO,
+                heard_at: None,
+                asked_at: None,
+            }),
             said: Mutex::new(Said::NotTried),
             lost: Notify::new(),
+            received: Progress::default(),
+            uploads: Arc::default(),
         }
     }
 
@@ -137,10 +152,24 @@ impl Node {
     /// The connection that a sign of life is asked for over. Usually one of the calls', so that one without another end is
     /// found; behind very many calls the question would wait, and a node that works would be taken for lost.
     pub fn channel_for_look(&self) -> Channel {
-        if self.calls_under_way() < limits::LOOK_ALONE_FROM {
+        if self.calls_under_way() < limits::LOOK_ALONE_FROM && Arc::strong_count(&self.uploads) == 1 {
             return self.channel();
         }
         self.spare.lock().get_or_insert_with(|| self.open()).clone()
+    }
+
+    /// While the guard lives, health checks use a separate connection, because they would wait behind the upload.
+    pub fn begin_upload(&self) -> Arc<()> {
+        self.uploads.clone()
+    }
+
+    /// A timeout for this node: `at_least`, or longer if the node is far away.
+    pub fn timeout(&self, at_least: Duration) -> Duration {
+        at_least.max(self.state.lock().round_trip * limits::TIMEOUT_ROUND_TRIPS)
+    }
+
+    pub fn set_round_trip(&self, latency: Duration) {
+        self.state.lock().round_trip = latency.min(limits::ROUND_TRIP_MAX);
     }
 
     /// Further calls get new connections; those under way keep theirs to their end.
@@ -167,6 +196,7 @@ impl Node {
                 connector: self.settings.connector.clone(),
                 address: self.address.clone(),
                 timeout: self.settings.connect_timeout,
+                received: self.received.clone(),
             })
     }
 
@@ -293,18 +323,20 @@ impl Node {
     }
 
     /// A look at it, sent at `sent_at`, stayed without an answer. Counts unless something else was heard of it since. True
-    /// when it falls out of favour now.
-    pub fn missed(&self, sent_at: Instant) -> bool {
+    /// when it falls out of favour now. Its calls are abandoned only if `another_responds`.
+    pub fn missed(&self, sent_at: Instant, another_responds: bool) -> bool {
         let (fell, is_lost) = self.change(|state, now| {
             if state.heard_at.is_some_and(|heard| heard >= sent_at) {
                 return (false, false);
             }
             (state.standing.found_in(Trouble::Unreachable, now), state.standing.missed())
         });
-        if is_lost {
-            info!(node = self.address(), "node is unresponsive; abandoning its calls in flight");
-            // A connection that lost its other end recovers late or never; the next word goes over a new one.
+        // A connection that lost its other end recovers late or never. A first one may still be opening.
+        if is_lost && self.heard_at().is_some() {
             self.renew_connections();
+        }
+        if is_lost && another_responds {
+            info!(node = self.address(), "node is unresponsive; abandoning its calls in flight");
             self.lost.notify_waiters();
         }
         fell
@@ -367,7 +399,9 @@ impl UnderWay {
     /// The node answered; its latency.
     pub fn answered(mut self) -> Duration {
         self.answered = true;
-        self.began.elapsed()
+        let (latency, mut state) = (self.began.elapsed(), self.node.state.lock());
+        state.round_trip = state.round_trip.min(latency);
+        latency
     }
 }
 
@@ -462,14 +496,14 @@ mod tests {
         });
         tokio::task::yield_now().await;
         let sent_at = Instant::now();
-        node.missed(sent_at);
+        node.missed(sent_at, true);
         assert_eq!(node.trouble(), Some(Trouble::Unreachable));
         assert!(!waiting.is_finished());
-        node.missed(sent_at);
+        node.missed(sent_at, true);
         waiting.await.unwrap();
         node.heard();
         assert_eq!(node.trouble(), None);
-        node.missed(sent_at);
+        node.missed(sent_at, true);
         assert_eq!(node.trouble(), None, "it was heard after that look was sent");
     }
 }

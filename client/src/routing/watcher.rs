@@ -5,6 +5,7 @@
 //! while calls wait for it, and detects its recovery without risking a call.
 
 use std::{
+    collections::{BTreeMap, BTreeSet},
     sync::{Arc, atomic::Ordering},
     time::Duration,
 };
@@ -13,7 +14,7 @@ use alert_proto::v1::{
     topology_service_client::TopologyServiceClient,
     {self as pb},
 };
-use futures::{StreamExt, future::BoxFuture, stream::FuturesUnordered};
+use futures::{FutureExt, StreamExt, future::BoxFuture, stream::FuturesUnordered};
 use tokio::{
     task::JoinHandle,
     time::{Instant, sleep_until, timeout},
@@ -43,12 +44,18 @@ impl Drop for Watcher {
 struct Seen {
     node: Arc<Node>,
     sent_at: Instant,
-    /// `None`: nothing within [`limits::LOOK_TIMEOUT`].
+    /// `None`: nothing within the node's timeout.
     answer: Option<Result<pb::Topology, Status>>,
 }
 
+/// A topology request in flight.
+type Pending = BoxFuture<'static, Result<pb::Topology, Status>>;
+
 async fn watch(routing: Arc<Routing>) {
-    let mut looks: FuturesUnordered<BoxFuture<'static, Seen>> = FuturesUnordered::new();
+    let mut looks = FuturesUnordered::new();
+    // At most one overdue check for each address.
+    let (mut overdue, mut has_overdue) = (FuturesUnordered::new(), BTreeSet::new());
+    let mut checked_at: BTreeMap<String, Instant> = BTreeMap::new();
     let mut all_asked_at: Option<Instant> = None;
     let mut ask_all_at = Instant::now();
     loop {
@@ -60,8 +67,12 @@ async fn watch(routing: Arc<Routing>) {
         }
         let is_busy = routing.unused_for() < limits::BUSY_FOR;
         for node in routing.known_nodes() {
-            if asks_all || needs_look(&node, is_busy, now) {
-                looks.push(Box::pin(look(node)));
+            // A distant node is checked less often, as its timeout is longer.
+            let spacing = (node.timeout(limits::LOOK_TIMEOUT) - limits::LOOK_TIMEOUT) / 4;
+            let is_due = checked_at.get(node.address()).is_none_or(|at| now >= *at + spacing);
+            if asks_all || is_due && needs_look(&node, is_busy, now) {
+                checked_at.insert(node.address().to_owned(), now);
+                looks.push(look(node));
             }
         }
         let mut wake = if is_busy { ask_all_at.min(now + limits::LOOK_INTERVAL / 2) } else { ask_all_at };
@@ -69,7 +80,18 @@ async fn watch(routing: Arc<Routing>) {
         loop {
             tokio::select! {
                 biased;
-                Some(seen) = looks.next(), if !looks.is_empty() => take_in(&routing, seen),
+                Some((seen, late)) = looks.next(), if !looks.is_empty() => {
+                    if let Some(late) = late && has_overdue.insert(seen.node.address().to_owned()) {
+                        let (node, sent_at) = (seen.node.clone(), seen.sent_at);
+                        let late = timeout(limits::LOOK_LATE_MAX, late);
+                        overdue.push(late.map(move |answer| Seen { node, sent_at, answer: answer.ok() }));
+                    }
+                    take_in(&routing, seen);
+                }
+                Some(seen) = overdue.next(), if !overdue.is_empty() => {
+                    has_overdue.remove(seen.node.address());
+                    take_in_late(&routing, seen);
+                }
                 () = routing.refresh.notified() => {
                     // However many calls fail, the nodes are not asked more often than this.
                     let soonest = all_asked_at.map_or(now, |at| at + limits::TOPOLOGY_INTERVAL_MIN);
@@ -102,11 +124,29 @@ fn needs_look(node: &Node, is_busy: bool, now: Instant) -> bool {
     !heard_lately && (is_busy || node.trouble().is_some() || node.owes_a_word(limits::LOOK_INTERVAL, now))
 }
 
-async fn look(node: Arc<Node>) -> Seen {
+/// Also returns the request if it is overdue.
+async fn look(node: Arc<Node>) -> (Seen, Option<Pending>) {
     let sent_at = Instant::now();
     let mut client = TopologyServiceClient::new(node.channel_for_look());
-    let answer = timeout(limits::LOOK_TIMEOUT, client.get(pb::TopologyRequest {})).await.ok();
-    Seen { node, sent_at, answer: answer.map(|answer| answer.map(tonic::Response::into_inner)) }
+    let mut request = async move { Ok(client.get(pb::TopologyRequest {}).await?.into_inner()) }.boxed();
+    let answer = tokio::select! {
+        biased;
+        answer = &mut request => Some(answer),
+        () = node.received.stalled(node.timeout(limits::LOOK_TIMEOUT)) => None,
+    };
+    let late = answer.is_none().then_some(request);
+    (Seen { node, sent_at, answer }, late)
+}
+
+/// A late response always counts. A late failure counts only if the node has not been heard since.
+fn take_in_late(routing: &Routing, seen: Seen) {
+    let is_newest = seen.node.heard_at().is_none_or(|heard| heard <= seen.sent_at);
+    match seen.answer {
+        None if is_newest => seen.node.renew_connections(),
+        None => {}
+        Some(Err(_)) if !is_newest => {}
+        Some(_) => take_in(routing, seen),
+    }
 }
 
 fn take_in(routing: &Routing, seen: Seen) {
@@ -126,6 +166,7 @@ fn take_in(routing: &Routing, seen: Seen) {
     }
     match answer {
         Some(Ok(topology)) => {
+            node.set_round_trip(sent_at.elapsed());
             match why_not_read_from(&topology) {
                 None if routing.is_foreign_topology(&topology) => {
                     // A load balancer may choose a node of the right cluster next time.
@@ -163,7 +204,9 @@ fn take_in(routing: &Routing, seen: Seen) {
 }
 
 fn miss(routing: &Routing, node: &Node, sent_at: Instant) {
-    if node.missed(sent_at) {
+    let another_responds =
+        routing.known_nodes().iter().any(|other| other.address() != node.address() && other.responds());
+    if node.missed(sent_at, another_responds) {
         // Perhaps it led: another may have taken over.
         routing.refresh_soon();
     }

@@ -149,6 +149,7 @@ pub(crate) fn start<D: Duplex>(
         out: sender,
         has_begun: false,
         in_turn: None,
+        message_bytes: D::MESSAGE_BYTES,
     };
     Answers { receiver, task: Some(tokio::spawn(driver.run())) }
 }
@@ -207,6 +208,8 @@ struct Driver<D: Duplex> {
     out: mpsc::Sender<Result<D::Outcome, Error>>,
     /// A node may have worked on what has no answer.
     has_begun: bool,
+    /// It shrinks after a timeout, because the link may be too thin for a whole message.
+    message_bytes: usize,
     /// Set once a quota ran out: a message has at most so many items and leaves when the one before it is answered. What
     /// else is under way when a quota runs out was counted, and its answers are lost with the connection.
     in_turn: Option<usize>,
@@ -335,6 +338,7 @@ impl<D: Duplex> Driver<D> {
     async fn connection(&mut self, node: &Arc<Node>, moved_at: &mut Instant) -> Result<(), End> {
         let (sender, receiver) = mpsc::channel(MESSAGES_QUEUED);
         let mut sender = Some(sender);
+        let _upload = D::TO_LEADER.then(|| node.begin_upload());
         let mut opening = Box::pin(D::open(node.channel(), traced(ReceiverStream::new(receiver), self.course.trace)));
         let mut answers: Option<Streaming<D::Response>> = None;
         let mut to_send: VecDeque<u64> = self.window.items.keys().copied().collect();
@@ -353,7 +357,7 @@ impl<D: Duplex> Driver<D> {
             let may_gather = has_room && self.source.is_some() && self.window.items.len() > to_send.len();
             let gathers = may_gather && Instant::now() < gather_until;
             let has_turn = self.in_turn.is_none() || self.window.items.len() <= to_send.len();
-            let patience = self.course.patience();
+            let patience = node.timeout(self.course.patience());
             tokio::select! {
                 biased;
                 opened = &mut opening, if answers.is_none() => match opened {
@@ -412,6 +416,7 @@ impl<D: Duplex> Driver<D> {
                 }
                 () = sleep_until(gather_until), if gathers && !to_send.is_empty() => {}
                 () = sleep_until(silent_since + patience), if !self.window.items.is_empty() => {
+                    self.message_bytes = (self.message_bytes / 4).max(limits::SHRUNK_MESSAGE_BYTES_MIN);
                     return Err(End::Lost(Error::attempt_timeout(patience)));
                 }
                 () = node.lost() => return Err(End::Lost(Error::node_lost())),
@@ -429,7 +434,7 @@ impl<D: Duplex> Driver<D> {
         {
             if let Some(item) = self.window.items.get(place) {
                 bytes += D::bytes(item);
-                if bytes > D::MESSAGE_BYTES && !items.is_empty() {
+                if bytes > self.message_bytes && !items.is_empty() {
                     // The first of the next message.
                     break;
                 }

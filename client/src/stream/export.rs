@@ -7,7 +7,7 @@ use alert_proto::v1::{
     {self as pb},
 };
 use futures::Stream;
-use tonic::{Request, Response, Status, Streaming, transport::Channel};
+use tonic::{Request, Response, Status, Streaming};
 
 use super::resume::{
     Resume, {self},
@@ -16,6 +16,7 @@ use crate::{
     AlertClient, Error,
     call::{fill_context, fill_read, takes_old},
     limits,
+    routing::progress::CountingChannel,
 };
 
 /// The pages of an export, each with a resume token.
@@ -56,7 +57,10 @@ impl Resume for pb::ExportRequest {
     const SILENCE_MAX: Option<Duration> = None;
     const IS_ENDLESS: bool = false;
 
-    async fn open(channel: Channel, request: Request<Self>) -> Result<Response<Streaming<pb::ExportResponse>>, Status> {
+    async fn open(
+        channel: CountingChannel,
+        request: Request<Self>,
+    ) -> Result<Response<Streaming<pb::ExportResponse>>, Status> {
         AlertServiceClient::new(channel).max_decoding_message_size(limits::MESSAGE_BYTES_MAX).export(request).await
     }
 

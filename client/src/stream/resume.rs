@@ -4,12 +4,21 @@ use std::{future::Future, sync::Arc, time::Duration};
 
 use alert_proto::v1 as pb;
 use futures::{Stream, stream::try_unfold};
-use tokio::time::{Instant, sleep, timeout};
-use tonic::{Request, Response, Status, Streaming, transport::Channel};
+use tokio::time::{Instant, timeout};
+use tonic::{Request, Response, Status, Streaming};
 use tracing::debug;
 
 use super::course::Course;
-use crate::{AlertClient, call::traced, error::Error, routing::Node, session::Demand};
+use crate::{
+    AlertClient,
+    call::traced,
+    error::Error,
+    routing::{
+        Node,
+        progress::{CountingChannel, Progress},
+    },
+    session::Demand,
+};
 
 /// One kind of one-way stream.
 pub(crate) trait Resume: Clone + Send + Sync + 'static {
@@ -25,7 +34,7 @@ pub(crate) trait Resume: Clone + Send + Sync + 'static {
 
     /// The request's context and read options were filled in before the stream began.
     fn open(
-        channel: Channel,
+        channel: CountingChannel,
         request: Request<Self>,
     ) -> impl Future<Output = Result<Response<Streaming<Self::Message>>, Status>> + Send;
     /// Moves the request to behind `message`.
@@ -43,6 +52,7 @@ struct State<R: Resume> {
     course: Course,
     request: R,
     connection: Option<(Arc<Node>, Streaming<R::Message>)>,
+    received: Progress,
     is_over: bool,
 }
 
@@ -52,7 +62,13 @@ pub(crate) fn start<R: Resume>(
     request: R,
     demand: Demand,
 ) -> impl Stream<Item = Result<R::Message, Error>> + Send + 'static {
-    let state = State { course: Course::new(client, demand), request, connection: None, is_over: false };
+    let state = State {
+        course: Course::new(client, demand),
+        request,
+        connection: None,
+        received: Progress::default(),
+        is_over: false,
+    };
     try_unfold(state, |mut state| async move {
         if state.is_over {
             return Ok(None);
@@ -127,7 +143,9 @@ impl<R: Resume> State<R> {
                 self.course.client.find_cluster(self.course.stall()).await?;
                 let node = self.course.choose(false);
                 let request = traced(self.request.clone(), self.course.trace);
-                let opened = match timeout(patience, R::open(node.channel(), request)).await {
+                let (channel, patience) =
+                    (CountingChannel(node.channel(), self.received.clone()), node.timeout(patience));
+                let opened = match timeout(patience, R::open(channel, request)).await {
                     Ok(opened) => opened.map_err(|status| Error::from_status(&status)),
                     Err(_) => Err(Error::attempt_timeout(patience)),
                 };
@@ -140,12 +158,12 @@ impl<R: Resume> State<R> {
                 }
             }
         };
-        let silence = R::SILENCE_MAX.unwrap_or(patience);
+        let silence = R::SILENCE_MAX.unwrap_or(node.timeout(patience));
         tokio::select! {
             biased;
             received = messages.message() => received.map_err(|status| Error::from_status(&status)),
             () = node.lost() => Err(Error::node_lost()),
-            () = sleep(silence) => Err(Error::attempt_timeout(silence)),
+            () = self.received.stalled(silence) => Err(Error::attempt_timeout(silence)),
         }
     }
 }

@@ -8,12 +8,12 @@ use alert_proto::v1::{
     {self as pb},
 };
 use futures::Stream;
-use tonic::{Request, Response, Status, Streaming, transport::Channel};
+use tonic::{Request, Response, Status, Streaming};
 
 use super::resume::{
     Resume, {self},
 };
-use crate::{AlertClient, Error, call::fill_context, limits, session::Demand};
+use crate::{AlertClient, Error, call::fill_context, limits, routing::progress::CountingChannel, session::Demand};
 
 /// Messages of the feed.
 pub type WatchStream = Pin<Box<dyn Stream<Item = Result<pb::WatchResponse, Error>> + Send>>;
@@ -49,7 +49,10 @@ impl Resume for pb::WatchRequest {
     const SILENCE_MAX: Option<Duration> = Some(limits::WATCH_SILENCE_MAX);
     const IS_ENDLESS: bool = true;
 
-    async fn open(channel: Channel, request: Request<Self>) -> Result<Response<Streaming<pb::WatchResponse>>, Status> {
+    async fn open(
+        channel: CountingChannel,
+        request: Request<Self>,
+    ) -> Result<Response<Streaming<pb::WatchResponse>>, Status> {
         FeedServiceClient::new(channel).max_decoding_message_size(limits::MESSAGE_BYTES_MAX).watch(request).await
     }
 

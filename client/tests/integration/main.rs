@@ -4,6 +4,7 @@ mod alertctl;
 mod blocking;
 mod calls;
 mod constructors;
+mod distant;
 mod every_field;
 mod fake;
 mod fuzz_import;
@@ -12,5 +13,7 @@ mod multiplex;
 mod observed;
 mod present;
 mod routing;
+#[path = "../../../node/src/raft/tests/shaping.rs"]
+mod shaping;
 mod streams;
 mod tls;
