@@ -20,4 +20,7 @@ pub mod report;
 pub mod scenario;
 pub mod stop;
 
-pub use load::alerts::{SOURCE_SYSTEM, drill_alerts, remove_drill_alerts};
+pub use load::{
+    alerts::{SOURCE_SYSTEM, drill_alerts, remove_drill_alerts},
+    probe::Probe,
+};

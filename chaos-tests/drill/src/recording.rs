@@ -45,6 +45,8 @@ pub struct Recording {
     pub polls: Vec<Poll>,
     /// Searches that returned a drill alert.
     pub leaks: u64,
+    /// `None` on an existing cluster, where the drill writes no active alerts.
+    pub sightings: Option<Vec<Sighting>>,
     pub alerts_removed: u64,
     /// Why the drill ended early.
     pub aborted: Option<String>,
@@ -94,6 +96,20 @@ pub struct CallRecord {
     /// The error code; `None` for success.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub error: Option<String>,
+}
+
+/// Whether an alert was served, more than a second after its creation or cancellation was acknowledged.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct Sighting {
+    pub alert: String,
+    /// False if it was cancelled.
+    pub is_active: bool,
+    /// Before that write was sent.
+    pub written_us: u64,
+    pub seen_us: u64,
+    /// The node that was searched; `None` = the feed.
+    pub node: Option<u64>,
+    pub found: bool,
 }
 
 /// One status request to one node.

@@ -28,6 +28,8 @@ pub struct Clients {
     pub partner: Option<AlertClient>,
     /// The bureau's authority, which owns the drill alerts.
     pub authority: String,
+    /// True if the drill owns the cluster, and so may write active alerts.
+    pub is_local: bool,
 }
 
 /// The clients that prefer the nodes of one site.

@@ -125,6 +125,7 @@ impl<'a> Drill<'a> {
             members: observed.all_members.values().cloned().collect(),
             polls: mem::take(&mut observed.polls),
             calls,
+            sightings: self.clients.is_local.then(|| mem::take(&mut *self.results.sightings.lock())),
             leaks: self.results.leaks.load(Ordering::Relaxed),
             history: self.results.registers.history(),
             ..self.recording

@@ -5,6 +5,9 @@ use serde::Serialize;
 use super::{FaultResult, Leadership, SiteService};
 use crate::recording::{Recording, Service};
 
+/// The limit on gaps in a scenario that sets none and keeps its quorum.
+const GAP_MAX_MS_DEFAULT: u32 = 10_000;
+
 /// One objective of the scenario.
 #[derive(Debug, Serialize)]
 pub struct Objective {
@@ -23,6 +26,7 @@ pub(super) fn compare(
     leaders: &[Leadership],
 ) -> Vec<Objective> {
     let wanted = recording.scenario.objectives;
+    let default_gap = (!recording.scenario.loses_quorum).then_some(GAP_MAX_MS_DEFAULT);
     let of = |service| services.iter().filter(move |site| site.service == service && site.total.calls > 0);
     let gap = |service| of(service).map(|site| site.longest_gap_ms).reduce(f64::max);
     let p99 = |service| of(service).filter_map(|site| site.p99_with_failures_ms).reduce(f64::max);
@@ -38,8 +42,8 @@ pub(super) fn compare(
         Some(Objective { name, limit, measured, met: measured.map(|measured| measured >= limit) })
     };
     let objectives = [
-        at_most("write_gap_max_ms", wanted.write_gap_max_ms, gap(Service::Write)),
-        at_most("search_gap_max_ms", wanted.search_gap_max_ms, gap(Service::Search)),
+        at_most("write_gap_max_ms", wanted.write_gap_max_ms.or(default_gap), gap(Service::Write)),
+        at_most("search_gap_max_ms", wanted.search_gap_max_ms.or(default_gap), gap(Service::Search)),
         at_most("write_p99_max_ms", wanted.write_p99_max_ms, p99(Service::Write)),
         at_most("search_p99_max_ms", wanted.search_p99_max_ms, p99(Service::Search)),
         at_least("write_availability_min_percent", wanted.write_availability_min_percent, availability(Service::Write)),

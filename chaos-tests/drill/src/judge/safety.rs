@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 
 use alert_history::{
-    Call, CheckerBounds, Findings, History, Operation, Outcome, Verdict, check_levels, check_linearizable,
+    Call, Change, CheckerBounds, Findings, History, Operation, Outcome, Verdict, check_levels, check_linearizable,
 };
 use serde::Serialize;
 
 use crate::{
-    recording::{CallRecord, Injection, Recording, Service},
+    recording::{CallRecord, Injection, Recording, Service, Sighting},
     scenario::Kind,
 };
 
@@ -16,13 +16,17 @@ use crate::{
 const CLOCK_ERROR_US: u64 = 1000;
 
 /// The result of the safety checks.
-#[derive(Debug, Serialize)]
+#[derive(Debug, Default, Serialize)]
 pub struct Safety {
     pub writes_acknowledged: u64,
     pub writes_lost: u64,
+    /// Acknowledged writes that were not read back, and so may be lost.
+    pub writes_unknown: u64,
     /// Writes acknowledged after a backup began, which its restore loses by design. They are not in `writes_lost`.
     pub writes_lost_to_restore: u64,
     pub checks: Vec<Check>,
+    /// The guarantees that this kind of drill cannot check.
+    pub unknown: Vec<&'static str>,
 }
 
 /// One guarantee.
@@ -36,7 +40,7 @@ pub struct Check {
 
 pub(super) fn check(recording: &Recording) -> Safety {
     let restores: Vec<&Injection> = recording.faults.iter().filter(|one| one.fault.kind == Kind::Restore).collect();
-    let mut safety = Safety { writes_acknowledged: 0, writes_lost: 0, writes_lost_to_restore: 0, checks: Vec::new() };
+    let mut safety = Safety::default();
     let durability = check_durability(recording, &restores, &mut safety);
     let history = until_restores(&recording.history, &restores);
     let checks = [
@@ -47,7 +51,44 @@ pub(super) fn check(recording: &Recording) -> Safety {
         ("searches return no drill alert", check_leaks(recording)),
     ];
     safety.checks = checks.map(|(name, findings)| Check { name, verdict: findings.verdict(), findings }).into();
+    for (name, is_active, in_feed) in [
+        ("searches find active alerts", true, false),
+        ("searches return no cancelled alert", false, false),
+        ("the feed delivers active alerts", true, true),
+        ("the feed removes cancelled alerts", false, true),
+    ] {
+        let Some(sightings) = &recording.sightings else {
+            safety.unknown.push(name);
+            continue;
+        };
+        let of_kind = sightings.iter().filter(|seen| seen.is_active == is_active && seen.node.is_none() == in_feed);
+        let findings = check_sightings(of_kind, &restores);
+        safety.checks.push(Check { name, verdict: findings.verdict(), findings });
+    }
     safety
+}
+
+/// A restore between the write and the sighting may have undone the write.
+fn check_sightings<'a>(sightings: impl Iterator<Item = &'a Sighting>, restores: &[&Injection]) -> Findings {
+    let mut findings = Findings::default();
+    for seen in sightings {
+        if restores.iter().any(|restore| seen.seen_us >= restore.started_us && seen.written_us < restore.injected_us) {
+            continue;
+        }
+        findings.checked += 1;
+        let (alert, place) =
+            (&seen.alert, seen.node.map_or_else(|| "the feed".to_owned(), |node| format!("node {node}")));
+        match (seen.is_active, seen.found) {
+            (true, false) => {
+                findings.violation("missed hit", seen.seen_us, format!("{place} missed the active alert {alert}"))
+            }
+            (false, true) => {
+                findings.violation("cancellation", seen.seen_us, format!("{place} served the cancelled alert {alert}"))
+            }
+            _ => {}
+        }
+    }
+    findings
 }
 
 /// Compares each acknowledged write with the oldest version that any node returned in the final reads.
@@ -83,6 +124,7 @@ fn check_durability(recording: &Recording, restores: &[&Injection], safety: &mut
             findings.violation("lost write", write.called_us, what);
         }
     }
+    safety.writes_unknown = unread;
     if unread > 0 {
         findings.inconclusive.push(format!("{unread} acknowledged writes were not read back"));
     }
@@ -111,11 +153,33 @@ fn until_restores(history: &History, restores: &[&Injection]) -> History {
 
 fn check_read_levels(history: &History) -> Findings {
     let mut findings = check_levels(history, CLOCK_ERROR_US);
+    check_values(history, &mut findings);
     let is_bounded = |read: &Operation| matches!(read.call, Call::Read { level: alert_history::Level::Bounded { .. } });
     if !history.operations.iter().any(is_bounded) {
         findings.inconclusive.push("no bounded read was answered".to_owned());
     }
     findings
+}
+
+/// A read at any level returns a value that a write gave to that version, or may have given.
+fn check_values(history: &History, findings: &mut Findings) {
+    let mut written = BTreeMap::new();
+    for write in &history.operations {
+        if let Call::Write { change: Change::Set(value), .. } = write.call {
+            written.entry((&write.alert, value)).or_insert_with(Vec::new).push(write.outcome);
+        }
+    }
+    for read in &history.operations {
+        let Outcome::Found { version: version @ 1.., value, .. } = read.outcome else { continue };
+        let outcomes = written.get(&(&read.alert, value)).map_or(&[][..], Vec::as_slice);
+        if !outcomes.contains(&Outcome::Written { version }) && !outcomes.contains(&Outcome::Unknown) {
+            let what = format!(
+                "alert {}: version {version} was read with the value {value}, which no write gave it",
+                read.alert
+            );
+            findings.violation("invented value", read.called_us, what);
+        }
+    }
 }
 
 /// Two statuses with the same epoch and applied index must have the same state hash.

@@ -5,7 +5,7 @@ use alert_history::{Call, Change, Expects, Level, Operation, Outcome};
 use super::*;
 use crate::{
     plan::Topology,
-    recording::{CallRecord, Injection, Poll, Service, Status},
+    recording::{CallRecord, Injection, Poll, Service, Sighting, Status},
     scenario::{Fault, Kind, Shape, Target},
 };
 
@@ -205,4 +205,48 @@ fn a_restore_may_lose_only_writes_after_the_start_of_its_backup() {
     };
     assert_eq!(restored_to(2), (Verdict::Held, 0, 1));
     assert_eq!(restored_to(1), (Verdict::Violated, 1, 1));
+}
+
+#[test]
+fn a_long_outage_is_violated_without_any_objective_and_is_stated() {
+    let report = assert_verdict(Verdict::Violated, "write_gap_max_ms is 10000", |recording| {
+        let last = recording.calls[0].clone();
+        let failed = (100..350)
+            .flat_map(|tenth| [Service::Write, Service::Search].map(|service| (service, tenth * SECOND / 10)));
+        recording.calls.extend(failed.map(|(service, called_us)| CallRecord {
+            service,
+            called_us,
+            error: Some("CONNECTION".into()),
+            ..last
+        }));
+        recording.measured_until_us = 35 * SECOND;
+    });
+    assert!(crate::report::text(&report).contains("Longest outage at any site: writes 25.10 s, searches 25.10 s."));
+}
+
+#[test]
+fn a_missed_hit_a_served_cancelled_alert_and_an_invented_value_are_violations() {
+    for (node, is_active, reason) in [
+        (Some(2), true, "node 2 missed the active alert"),
+        (Some(3), false, "node 3 served the cancelled alert"),
+        (None, true, "the feed missed the active alert"),
+        (None, false, "the feed served the cancelled alert"),
+    ] {
+        let seen =
+            Sighting { alert: "b".into(), is_active, written_us: 0, seen_us: 2 * SECOND, node, found: !is_active };
+        assert_verdict(Verdict::Violated, reason, |recording| recording.sightings = Some(vec![seen]));
+    }
+    for value in [2, 99] {
+        assert_verdict(Verdict::Violated, "which no write gave it", |recording| {
+            recording.history.operations[3].outcome = Outcome::Found { version: 1, value, staleness_us: None };
+        });
+    }
+}
+
+#[test]
+fn what_was_not_checked_is_unknown() {
+    assert_verdict(Verdict::Inconclusive, "searches find active alerts", |it| it.sightings = Some(Vec::new()));
+    let report = assert_verdict(Verdict::Inconclusive, "not read back", |it| it.final_reads_from_us = 99 * SECOND);
+    let text = crate::report::text(&report);
+    assert!(text.contains("writes lost: unknown; 3 of 3") && text.contains("only drafts: searches find"), "{text}");
 }

@@ -2,12 +2,13 @@
 
 pub mod alerts;
 mod flood;
+pub mod probe;
 mod registers;
 
 use std::{
     sync::{
         Arc,
-        atomic::{AtomicU64, Ordering},
+        atomic::{AtomicBool, AtomicU64, Ordering},
     },
     time::Duration,
 };
@@ -18,16 +19,18 @@ use alert_history::Level;
 use anyhow::Context;
 use futures::{StreamExt, TryStreamExt, future::try_join_all, stream};
 use parking_lot::Mutex;
+use tokio::task::JoinHandle;
 
 pub use flood::Flood;
 pub use registers::Registers;
 
+use self::probe::Probe;
 use crate::{
     cluster::Clients,
     monitor::Observed,
     plan::Member,
     progress::Clock,
-    recording::{CallRecord, Service},
+    recording::{CallRecord, Service, Sighting},
     scenario,
 };
 
@@ -42,12 +45,19 @@ pub struct Results {
     pub calls: Mutex<Vec<CallRecord>>,
     /// Searches that returned a drill alert.
     pub leaks: AtomicU64,
+    pub sightings: Mutex<Vec<Sighting>>,
     clock: Clock,
 }
 
 impl Results {
     pub fn new(run: &str, authority: &str, clock: Clock) -> Self {
-        Self { registers: Registers::new(run, authority, clock), calls: Mutex::default(), leaks: 0.into(), clock }
+        Self {
+            registers: Registers::new(run, authority, clock),
+            calls: Mutex::default(),
+            leaks: 0.into(),
+            sightings: Mutex::default(),
+            clock,
+        }
     }
 
     /// Records a call. Returns its result in the form that a [`Stream`] takes.
@@ -85,6 +95,8 @@ pub struct Load {
     /// Writes and searches, each with its description.
     served: Vec<(String, Stream)>,
     reads: Vec<Stream>,
+    is_stopping: Arc<AtomicBool>,
+    probe: Option<JoinHandle<()>>,
 }
 
 impl Load {
@@ -96,7 +108,12 @@ impl Load {
     ) -> Self {
         let deadline = Duration::from_millis(settings.deadline_ms.into());
         let every = |per_s: u32| Duration::from_secs(1) / per_s;
-        let mut load = Self { served: Vec::new(), reads: Vec::new() };
+        let is_stopping = Arc::<AtomicBool>::default();
+        let probe = clients.is_local.then(|| {
+            let probe = Probe::new(&clients.sites[0].bureau, &clients.sites[0].search, results.clock);
+            tokio::spawn(run_probe(probe, results.clone(), observed.clone(), is_stopping.clone()))
+        });
+        let mut load = Self { served: Vec::new(), reads: Vec::new(), is_stopping, probe };
         for (index, site) in clients.sites.iter().enumerate() {
             let (bureau, searcher) = (site.bureau.with_deadline(deadline), site.search.with_deadline(deadline));
             let shared = (results.clone(), bureau.clone());
@@ -127,7 +144,25 @@ impl Load {
     /// Stops all streams at once, and waits for the calls in flight.
     pub async fn stop(self) -> anyhow::Result<()> {
         let streams = self.served.into_iter().map(|(_, stream)| stream).chain(self.reads);
-        try_join_all(streams.map(Stream::stop)).await.map(drop)
+        self.is_stopping.store(true, Ordering::Relaxed);
+        try_join_all(streams.map(Stream::stop)).await?;
+        try_join_all(self.probe).await.map(drop).context("the probe failed")
+    }
+}
+
+/// Its last two rounds begin after the load has ended, so that even a short drill sees an alert come and go.
+async fn run_probe(
+    mut probe: Probe,
+    results: Arc<Results>,
+    observed: Arc<Mutex<Observed>>,
+    is_stopping: Arc<AtomicBool>,
+) {
+    let mut last_rounds = 2;
+    while last_rounds > 0 {
+        last_rounds -= u32::from(is_stopping.load(Ordering::Relaxed));
+        let members = observed.lock().topology().members;
+        let sightings = probe.round(&members).await;
+        results.sightings.lock().extend(sightings);
     }
 }
 

@@ -12,7 +12,7 @@ pub(super) fn page(report: &Report) -> String {
     let [name, description, cluster, started_at, repeat] =
         [&report.name, &report.scenario.description, &report.cluster, &report.started_at, &report.repeat]
             .map(|text| escape(text));
-    let (verdict, durability, removed) = (report.verdict, tables::durability(report), report.alerts_removed);
+    let (verdict, summary, removed) = (report.verdict, tables::summary(report), report.alerts_removed);
     let reasons: String = report.reasons.iter().map(|reason| format!("<li>{}</li>", escape(reason))).collect();
     let [guarantees, objectives, faults, services] =
         [tables::guarantees, tables::objectives, tables::faults, tables::services].map(|of| table(&of(report)));
@@ -38,7 +38,7 @@ pub(super) fn page(report: &Report) -> String {
 </head>
 <body>
 <h1>Drill {name} <span id="verdict" class="{verdict}">{verdict}</span></h1>
-<p>{description} <b>{durability}</b></p>
+<p>{description} <b>{summary}</b></p>
 <p class="note">On {cluster}. Started at {started_at}. Load sent: {sent:.0} %. Drill alerts removed: {removed}.</p>
 <ul>{reasons}</ul>
 <div class="columns">{guarantees}{objectives}</div>

@@ -28,7 +28,7 @@ pub fn text(report: &Report) -> String {
     let tables: String =
         tables.iter().filter(|table| !table.rows.is_empty()).map(|table| format!("\n{table}")).collect();
     let reasons: String = report.reasons.iter().map(|reason| format!("\n  - {reason}")).collect();
-    format!("{tables}\n{}\nVerdict: {}{reasons}", tables::durability(report), report.verdict)
+    format!("{tables}\n{}\nVerdict: {}{reasons}", tables::summary(report), report.verdict)
 }
 
 /// Escapes text for HTML and SVG.

@@ -5,6 +5,7 @@ use std::fmt;
 use crate::{
     judge::{Report, Safety},
     progress::seconds,
+    recording::Service,
 };
 
 pub(super) struct Table {
@@ -36,9 +37,28 @@ pub(super) fn time(milliseconds: Option<f64>) -> String {
     }
 }
 
-pub(super) fn durability(report: &Report) -> String {
-    let Safety { writes_acknowledged, writes_lost, writes_lost_to_restore, .. } = report.safety;
-    let line = format!("Acknowledged writes lost: {writes_lost} of {writes_acknowledged}.");
+/// The lines that stand beside the verdict.
+pub(super) fn summary(report: &Report) -> String {
+    let [writes, searches] = [Service::Write, Service::Search].map(|service| {
+        let sites = report.services.iter().filter(|site| site.service == service && site.total.calls > 0);
+        sites.map(|site| site.longest_gap_ms).reduce(f64::max).map_or_else(|| "unknown".to_owned(), |ms| time(Some(ms)))
+    });
+    let mut lines =
+        vec![durability(report), format!("Longest outage at any site: writes {writes}, searches {searches}.")];
+    if !report.safety.unknown.is_empty() {
+        lines.push(format!("Unknown, because the drill wrote only drafts: {}.", report.safety.unknown.join("; ")));
+    }
+    lines.join("\n")
+}
+
+fn durability(report: &Report) -> String {
+    let Safety { writes_acknowledged, writes_lost, writes_lost_to_restore, writes_unknown, .. } = report.safety;
+    let unread = format!("{writes_unknown} of {writes_acknowledged} were not read back");
+    let line = match (writes_lost, writes_unknown) {
+        (_, 0) => format!("Acknowledged writes lost: {writes_lost} of {writes_acknowledged}."),
+        (0, _) => format!("Acknowledged writes lost: unknown; {unread}."),
+        _ => format!("Acknowledged writes lost: at least {writes_lost}; {unread}."),
+    };
     if writes_lost_to_restore == 0 {
         return line;
     }

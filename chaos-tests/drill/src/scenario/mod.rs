@@ -67,7 +67,7 @@ impl Default for Load {
     }
 }
 
-/// Service levels that every site must meet. An absent one is not checked.
+/// Service levels that every site must meet. The gaps have a default; any other absent one is not checked.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Objectives {

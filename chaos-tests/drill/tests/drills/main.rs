@@ -4,8 +4,10 @@
 //! * `usage`: the verbs that start no cluster, and bad input
 //! * `local`: drills on a cluster that the program starts, planted anomalies, and the report in a browser
 //! * `existing`: drills on a cluster that the test starts
+//! * `probe`: the search for active alerts, against a node that gives wrong answers
 
 mod existing;
 mod local;
+mod probe;
 mod program;
 mod usage;

@@ -42,7 +42,7 @@ pub async fn connect(file: &ClusterFile) -> anyhow::Result<(Clients, Topology)> 
     };
     let sites = topology.sites().into_iter().map(site).collect::<Result<_, _>>()?;
     let partner = file.clients.partner.as_ref().map(|path| client_of(file, path, None)).transpose()?;
-    Ok((Clients { operator, sites, partner, authority: file.authority.clone() }, topology))
+    Ok((Clients { operator, sites, partner, authority: file.authority.clone(), is_local: false }, topology))
 }
 
 fn client_of(file: &ClusterFile, path: &Path, site: Option<&str>) -> anyhow::Result<AlertClient> {

@@ -114,6 +114,7 @@ impl Local {
         };
         let has_overload = self.scenario.uses(|kind| kind == Kind::Overload);
         Ok(Clients {
+            is_local: true,
             operator: self.client("operator", None)?,
             sites: self.scenario.cluster.sites.iter().map(site).collect::<Result<_, _>>()?,
             partner: has_overload.then(|| self.client(&partner_name(), None)).transpose()?,
