@@ -145,7 +145,8 @@ mod tests {
         while let Some(message) = messages.pop() {
             for field in message.fields() {
                 let Kind::Message(inner) = field.kind() else { continue };
-                if inner.name() == "Code" {
+                // The list of a make depends on the class of the object.
+                if inner.name() == "Code" && field.full_name() != "alertstore.v1.ObjectQuery.make" {
                     assert!(
                         CODE_LISTS.contains_key(field.full_name()),
                         "the comment of {} names no list",
