@@ -332,7 +332,7 @@ impl Node {
             (state.standing.found_in(Trouble::Unreachable, now), state.standing.missed())
         });
         // A connection that lost its other end recovers late or never. A first one may still be opening.
-        if is_lost && self.heard_at().is_some() {
+        if is_lost && (another_responds || self.heard_at().is_some()) {
             self.renew_connections();
         }
         if is_lost && another_responds {
