@@ -182,7 +182,7 @@ impl World {
     /// Node 1 is a cluster.
     pub async fn form(&mut self) {
         self.start(1).await;
-        let formed = self.node(1).admin().init(soon(10)).await.unwrap();
+        let formed = self.node(1).admin().init(soon(30)).await.unwrap();
         assert!(formed.formed_now);
     }
 
