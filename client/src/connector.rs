@@ -14,11 +14,19 @@ use alert_cluster_config::{
     tls::{ClientTls, server_name},
 };
 use hyper_util::rt::TokioIo;
-use tokio::io::{AsyncBufReadExt, AsyncRead, AsyncWrite, AsyncWriteExt, BufReader, ReadBuf};
+use parking_lot::Mutex;
+use tokio::{
+    io::{AsyncBufReadExt, AsyncRead, AsyncWrite, AsyncWriteExt, BufReader, ReadBuf},
+    time::Instant,
+};
 use tokio_rustls::{TlsConnector as RustlsConnector, rustls::pki_types::ServerName};
 use tonic::transport::Uri;
 
 use crate::routing::progress::Progress;
+
+/// After a connect times out, further connects of that channel fail at once for this long. tonic reports the failure to
+/// one queued call and connects again for the next, so the calls would otherwise wait for one timeout each, in sequence.
+const SHARE_TIMEOUT_FOR: Duration = Duration::from_millis(50);
 
 /// A bidirectional byte stream.
 pub trait Io: AsyncRead + AsyncWrite + Send + Unpin + 'static {}
@@ -133,6 +141,7 @@ pub(crate) struct ConnectService {
     /// Kept here and not by tonic, so that it counts as "no connection, nothing was sent".
     pub(crate) timeout: Duration,
     pub(crate) received: Progress,
+    pub(crate) timed_out_at: Arc<Mutex<Option<Instant>>>,
 }
 
 impl tower::Service<Uri> for ConnectService {
@@ -145,12 +154,19 @@ impl tower::Service<Uri> for ConnectService {
     }
 
     fn call(&mut self, _: Uri) -> Self::Future {
+        let (timeout, received, timed_out_at) = (self.timeout, self.received.clone(), self.timed_out_at.clone());
+        let timed_out = move || io::Error::new(io::ErrorKind::TimedOut, format!("no connection within {timeout:?}"));
+        if timed_out_at.lock().is_some_and(|at| at.elapsed() < SHARE_TIMEOUT_FOR) {
+            return Box::pin(std::future::ready(Err(timed_out())));
+        }
         let connection = self.connector.connect(&self.address);
-        let (timeout, received) = (self.timeout, self.received.clone());
         Box::pin(async move {
             match tokio::time::timeout(timeout, connection).await {
                 Ok(connection) => connection.map(|stream| TokioIo::new(PlainWrites(stream, received))),
-                Err(_) => Err(io::Error::new(io::ErrorKind::TimedOut, format!("no connection within {timeout:?}"))),
+                Err(_) => {
+                    *timed_out_at.lock() = Some(Instant::now());
+                    Err(timed_out())
+                }
             }
         })
     }

@@ -197,6 +197,7 @@ impl Node {
                 address: self.address.clone(),
                 timeout: self.settings.connect_timeout,
                 received: self.received.clone(),
+                timed_out_at: Arc::default(),
             })
     }
 
