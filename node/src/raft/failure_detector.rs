@@ -1,8 +1,8 @@
 //! Detects a failed leader sooner than openraft's election timer.
 //!
 //! openraft has one setting for two purposes: the time that a follower waits for heartbeats, and the time that a leader
-//! waits for acknowledgements. Acknowledgements wait for the follower's disk, so that setting must stay long, or a slow
-//! fsync would cause an election. Heartbeats wait for no disk, so this detector can give up on them much sooner.
+//! waits for acknowledgements. That setting must outlast a round trip. Heartbeats arrive at the same rate at any
+//! distance, so this detector can give up on them much sooner.
 //!
 //! A follower suspects its leader after `leader_timeout` without a message, or after one missed heartbeat if its
 //! connection to the leader is closed too. It then ends the leader's lease and starts a pre-vote. The pre-vote succeeds
@@ -24,7 +24,7 @@ const TICKS_PER_HEARTBEAT: u32 = 5;
 const CLOSED_TICKS: u32 = 7;
 /// The first candidate waits this long, so that the other voters suspect the leader too.
 const CAMPAIGN_DELAY_TICKS: u32 = 1;
-/// Voters campaign in turn, this far apart, to avoid split votes. A heartbeat interval is at least two round trips.
+/// Voters campaign in turn, to avoid split votes. A turn lasts this long, or two round trips if that is longer.
 const TURN_TICKS: u32 = TICKS_PER_HEARTBEAT;
 /// After this many turns for each voter, only openraft's timer starts further elections.
 const ROUNDS_MAX: u32 = 4;
@@ -86,6 +86,7 @@ impl FailureDetector {
         let tick = timings.heartbeat / TICKS_PER_HEARTBEAT;
         let timeout_ticks = timings.leader_timeout.div_duration_f64(tick).ceil() as u32;
         let metrics = raft.server_metrics();
+        let mut turn_ticks = TURN_TICKS;
         while stopping.run_until_cancelled(sleep(tick)).await.is_some() {
             let (vote, membership) = {
                 let now = metrics.borrow_watched();
@@ -95,16 +96,18 @@ impl FailureDetector {
             let is_connected = peers.reachable(leader);
             let limit_ticks = if is_connected { timeout_ticks } else { CLOSED_TICKS.min(timeout_ticks) };
             let candidates: Vec<NodeId> = membership.voter_ids().filter(|id| *id != leader).collect();
-            let campaign_ticks = TURN_TICKS * ROUNDS_MAX * candidates.len() as u32;
+            let campaign_ticks = turn_ticks * ROUNDS_MAX * candidates.len() as u32;
             let suspected_ticks = self.tick((&vote).into(), limit_ticks).filter(|ticks| *ticks < campaign_ticks);
             // Without the lease, openraft's timer could fire at once and out of turn, and split the vote.
             raft.runtime_config().elect(suspected_ticks.is_none());
             let Some(suspected_ticks) = suspected_ticks else { continue };
             let result = if suspected_ticks == 0 {
+                let farthest = candidates.iter().map(|id| peers.round_trip(*id)).max().unwrap_or_default();
+                turn_ticks = TURN_TICKS.max((farthest * 2).div_duration_f64(tick) as u32);
                 tracing::warn!(leader, is_connected, "the leader is silent");
                 // A transfer to any other node ends the lease here, and has no other effect.
                 raft.handle_transfer_leader(TransferLeaderRequest::new(vote, leader, None)).await.map(drop)
-            } else if whose_turn(&candidates, suspected_ticks) == Some(own_id) {
+            } else if whose_turn(&candidates, suspected_ticks, turn_ticks) == Some(own_id) {
                 // The metrics lag while a vote is being synced. A campaign after that vote would depose its winner.
                 match raft.with_raft_state(move |state| *state.vote_ref() == vote).await {
                     Ok(true) => raft.trigger().elect(true).await,
@@ -121,9 +124,9 @@ impl FailureDetector {
 }
 
 /// The voter that starts a pre-vote at this tick of a suspicion, if any.
-fn whose_turn(candidates: &[NodeId], suspected_ticks: u32) -> Option<NodeId> {
-    let ticks = suspected_ticks.checked_sub(CAMPAIGN_DELAY_TICKS).filter(|ticks| ticks.is_multiple_of(TURN_TICKS))?;
-    candidates.iter().copied().cycle().nth((ticks / TURN_TICKS) as usize)
+fn whose_turn(candidates: &[NodeId], suspected_ticks: u32, turn_ticks: u32) -> Option<NodeId> {
+    let ticks = suspected_ticks.checked_sub(CAMPAIGN_DELAY_TICKS).filter(|ticks| ticks.is_multiple_of(turn_ticks))?;
+    candidates.iter().copied().cycle().nth((ticks / turn_ticks) as usize)
 }
 
 #[cfg(test)]
@@ -155,8 +158,8 @@ mod tests {
 
     #[test]
     fn voters_campaign_one_at_a_time() {
-        let turns: Vec<_> = (0..16).filter_map(|tick| Some((tick, whose_turn(&[2, 5], tick)?))).collect();
+        let turns: Vec<_> = (0..16).filter_map(|tick| Some((tick, whose_turn(&[2, 5], tick, TURN_TICKS)?))).collect();
         assert_eq!(turns, [(1, 2), (6, 5), (11, 2)]);
-        assert_eq!(whose_turn(&[], 1), None);
+        assert_eq!(whose_turn(&[], 1, TURN_TICKS), None);
     }
 }

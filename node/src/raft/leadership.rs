@@ -11,12 +11,13 @@ use std::{
 
 use alert_core::pb;
 use arc_swap::ArcSwap;
-use openraft::{ServerState, async_runtime::WatchReceiver, raft::ReadPolicy};
+use openraft::{ServerState, async_runtime::WatchReceiver};
 use tokio::{sync::watch, time::sleep};
 use tokio_util::sync::CancellationToken;
 
 use super::{
     Consensus,
+    read::confirm::Unconfirmed,
     time_guard::TimeGuard,
     transport::{clocks::VoterClocks, handshake::Hello, peers::Peers},
 };
@@ -241,7 +242,7 @@ impl ClusterView {
 
 /// Comes back when a quorum has confirmed that this node leads.
 async fn quorum_confirms(raft: &Consensus) {
-    while raft.get_read_linearizer(ReadPolicy::ReadIndex).await.is_err() {
+    while Unconfirmed::read(raft).await.is_err() {
         sleep(QUORUM_RETRY).await;
     }
 }

@@ -1,16 +1,11 @@
 //! openraft's network clients: handles on the pool of open connections. Creating one does not connect, because openraft
 //! creates them inside its core, again for each vote.
 
-use std::{
-    collections::VecDeque,
-    future::Future,
-    sync::{Arc, Mutex},
-    time::Duration,
-};
+use std::{future::Future, sync::Arc, time::Duration};
 
-use alert_core::{codec::CodecError, mutants::Mutant, pb::RaftFrame};
+use alert_core::{codec::CodecError, pb::RaftFrame};
 use bytes::Bytes;
-use futures::{Stream, StreamExt, future};
+use futures::{Stream, StreamExt, stream};
 use openraft::{
     OptionalSend,
     base::{BoxFuture, BoxStream},
@@ -22,7 +17,10 @@ use openraft::{
     },
 };
 use serde::{Serialize, de::DeserializeOwned};
-use tokio::time::timeout;
+use tokio::{
+    task::JoinSet,
+    time::{Instant, timeout, timeout_at},
+};
 use tonic::{Code, Status};
 
 use super::{
@@ -42,6 +40,7 @@ use crate::storage::{
 };
 
 type Error = RPCError<TypeConfig>;
+type Appended = Result<StreamAppendResult<TypeConfig>, Error>;
 
 /// Makes the handles.
 #[derive(Clone)]
@@ -65,6 +64,8 @@ pub struct PeerHandle {
     network: Network,
     target: NodeId,
     traffic: Traffic,
+    /// Heartbeats in flight. Each ends with its reply and the time of arrival.
+    heartbeats: JoinSet<(Appended, Instant)>,
 }
 
 impl RaftNetworkFactory<TypeConfig> for Network {
@@ -86,7 +87,7 @@ impl RaftNetworkFactory<TypeConfig> for Network {
 impl Network {
     fn handle(&self, target: NodeId, node: &Node, traffic: Traffic) -> PeerHandle {
         self.peers.ensure(target, node);
-        PeerHandle { network: self.clone(), target, traffic }
+        PeerHandle { network: self.clone(), target, traffic, heartbeats: JoinSet::new() }
     }
 }
 
@@ -117,52 +118,66 @@ fn from_status(status: &Status) -> Error {
     }
 }
 
-impl PeerHandle {
-    /// One call with its reply, within `patience`.
+impl Network {
+    /// One call on the control connection. It waits up to `connect` for the connection, and then for the reply until
+    /// the peer counts as stalled.
     async fn call<Q: Serialize, A: DeserializeOwned>(
         &self,
+        target: NodeId,
         call: Call,
-        question: &Q,
-        patience: Duration,
+        request: &Q,
+        connect: Duration,
     ) -> Result<A, Error> {
-        let payload = wire::encode(question);
-        let attempt = async {
-            let connection = self.network.peers.connection(self.target, ConnectionKind::Control, patience).await;
-            let mut client = connection.map_err(|error| unreachable(&error))?.client();
-            let frame = RaftFrame { payload };
-            let reply = match call {
+        let frame = RaftFrame { payload: wire::encode(request) };
+        let connection = self.peers.connection(target, ConnectionKind::Control, connect).await;
+        let mut client = connection.map_err(|error| unreachable(&error))?.client();
+        let reply = async {
+            match call {
                 Call::Heartbeat => client.heartbeat(frame).await,
                 Call::Vote => client.vote(frame).await,
                 Call::PreVote => client.pre_vote(frame).await,
                 Call::Transfer => client.transfer_leader(frame).await,
-            };
-            let reply = reply.map_err(|status| from_status(&status))?.into_inner();
-            self.network.peers.note_contact(self.target);
-            wire::decode::<A>(&reply.payload).map_err(|error| malformed(&error))
+            }
         };
-        match timeout(patience, attempt).await {
-            Ok(answer) => answer,
-            Err(_) => Err(self.timed_out(rpc_type(call), patience)),
-        }
+        let limit = self.peers.reply_timeout(target);
+        let reply = timeout(limit, reply).await.map_err(|_| self.timed_out(target, rpc_type(call), limit))?;
+        let reply = reply.map_err(|status| from_status(&status))?.into_inner();
+        self.peers.note_contact(target);
+        wire::decode(&reply.payload).map_err(|error| malformed(&error))
     }
 
-    fn timed_out(&self, action: RPCTypes, timeout: Duration) -> Error {
-        RPCError::Timeout(Timeout { action, id: self.network.own_id, target: self.target, timeout })
+    fn timed_out(&self, target: NodeId, action: RPCTypes, timeout: Duration) -> Error {
+        RPCError::Timeout(Timeout { action, id: self.own_id, target, timeout })
     }
 
-    /// One heartbeat, or probe of the leader's lease, over the control connection.
-    async fn heartbeat(
-        network: Network,
+    /// Sends one heartbeat and returns its own reply.
+    pub(super) async fn heartbeat(
+        self,
         target: NodeId,
         request: AppendEntriesRequest<TypeConfig>,
-        patience: Duration,
-    ) -> Result<StreamAppendResult<TypeConfig>, Error> {
+        connect: Duration,
+    ) -> Appended {
         let (previous, last) = ends(&request);
-        let handle = PeerHandle { network, target, traffic: Traffic::Heartbeats };
-        let question = wire::AppendRequest::from(request);
-        let answer: wire::HeartbeatReply = handle.call(Call::Heartbeat, &question, patience).await?;
-        handle.network.clocks.note(target, answer.wall_clock_ms);
+        let answer: wire::HeartbeatReply =
+            self.call(target, Call::Heartbeat, &wire::AppendRequest::from(request), connect).await?;
+        self.clocks.note(target, answer.wall_clock_ms);
         into_result(answer.reply, previous, last)
+    }
+}
+
+impl PeerHandle {
+    /// Sends a heartbeat and returns the next reply within `interval`, which on a long link answers an earlier one. So
+    /// heartbeats keep their rate at any distance. The replies renew openraft's lease, on which no read relies.
+    async fn pipelined_heartbeat(&mut self, request: AppendEntriesRequest<TypeConfig>, interval: Duration) -> Appended {
+        let call = self.network.clone().heartbeat(self.target, request, interval);
+        self.heartbeats.spawn(async { (call.await, Instant::now()) });
+        let until = Instant::now() + interval;
+        while let Ok(Some(Ok((reply, arrived)))) = timeout_at(until, self.heartbeats.join_next()).await {
+            if arrived.elapsed() < interval {
+                return reply;
+            }
+        }
+        Err(self.network.timed_out(self.target, RPCTypes::AppendEntries, interval))
     }
 }
 
@@ -174,42 +189,9 @@ fn ends(request: &AppendEntriesRequest<TypeConfig>) -> (Option<Id>, Option<Id>) 
     (previous, request.entries.last().map(|entry| entry.log_id).or(previous))
 }
 
-/// The requests of one session of replication that have no reply yet: the last entry of each, oldest first.
-///
-/// openraft takes a reply that names an entry for the answer to every request that ends there or before. A request without
-/// entries, which only tells how far the log is committed, ends where the one before it does. So a reply from before the
-/// leader was cut off would count as heard after it, a quorum of such as proof that the leader still leads, and a read of
-/// its old state as linearizable. A reply is therefore held back while a later request ends at the same entry: the answer
-/// to that one says as much.
-#[derive(Default)]
-struct Unanswered(Mutex<VecDeque<Option<Id>>>);
-
-impl Unanswered {
-    fn sent(&self, last: Option<Id>) {
-        self.0.lock().expect("held for this line only").push_back(last);
-    }
-
-    /// The reply to the oldest of them; `None` when it is held back.
-    fn pass(
-        &self,
-        reply: Result<StreamAppendResult<TypeConfig>, Error>,
-    ) -> Option<Result<StreamAppendResult<TypeConfig>, Error>> {
-        let mut unanswered = self.0.lock().expect("held in this function only");
-        unanswered.pop_front();
-        let says_as_much = |matching: &Option<Id>| unanswered.front().is_some_and(|last| last <= matching);
-        let is_held_back =
-            matches!(&reply, Ok(Ok(matching)) if says_as_much(matching)) && !Mutant::ReplyFromBefore.is_planted();
-        (!is_held_back).then_some(reply)
-    }
-}
-
 // The size of the error is openraft's choice, and so is the signature that it goes into.
 #[allow(clippy::result_large_err)]
-fn into_result(
-    reply: wire::AppendReply,
-    previous: Option<Id>,
-    last: Option<Id>,
-) -> Result<StreamAppendResult<TypeConfig>, Error> {
+fn into_result(reply: wire::AppendReply, previous: Option<Id>, last: Option<Id>) -> Appended {
     if reply == wire::AppendReply::Conflict && previous.is_none() {
         // Nothing can conflict with the very beginning; openraft would panic on it.
         return Err(RPCError::Network(NetworkError::from_string(
@@ -235,8 +217,10 @@ impl RaftNetworkV2<TypeConfig> for PeerHandle {
         request: AppendEntriesRequest<TypeConfig>,
         option: RPCOption,
     ) -> Result<AppendEntriesResponse<TypeConfig>, Error> {
-        let answer: wire::HeartbeatReply =
-            self.call(Call::Heartbeat, &wire::AppendRequest::from(request), option.soft_ttl()).await?;
+        let answer: wire::HeartbeatReply = self
+            .network
+            .call(self.target, Call::Heartbeat, &wire::AppendRequest::from(request), option.soft_ttl())
+            .await?;
         Ok(answer.reply.into())
     }
 
@@ -244,50 +228,43 @@ impl RaftNetworkV2<TypeConfig> for PeerHandle {
         &'s mut self,
         input: S,
         option: RPCOption,
-    ) -> BoxFuture<'s, Result<BoxStream<'s, Result<StreamAppendResult<TypeConfig>, Error>>, Error>>
+    ) -> BoxFuture<'s, Result<BoxStream<'s, Appended>, Error>>
     where
         S: Stream<Item = AppendEntriesRequest<TypeConfig>> + OptionalSend + Unpin + 'static,
     {
-        let (network, target) = (self.network.clone(), self.target);
         if self.traffic == Traffic::Heartbeats {
-            let patience = option.hard_ttl();
-            return Box::pin(async move {
-                let replies = input.then(move |request| Self::heartbeat(network.clone(), target, request, patience));
-                Ok(Box::pin(replies) as BoxStream<'s, _>)
+            let interval = option.hard_ttl();
+            let replies = stream::unfold((self, input), move |(handle, mut input)| async move {
+                let reply = handle.pipelined_heartbeat(input.next().await?, interval).await;
+                Some((reply, (handle, input)))
             });
+            return Box::pin(async { Ok(Box::pin(replies) as BoxStream<'s, _>) });
         }
+        let (network, target) = (self.network.clone(), self.target);
         Box::pin(async move {
             let connection = network.peers.connection(target, ConnectionKind::Append, option.hard_ttl()).await;
             let connection = connection.map_err(|error| unreachable(&error))?;
             let link = connection.append.expect("a connection for entries is published with its stream");
-            let own_id = network.own_id;
-            let unanswered = Arc::<Unanswered>::default();
-            let sent = Arc::clone(&unanswered);
             // Submitting here, where the input is pulled, makes the order of the wire that of the pulls; `buffered`
             // bounds the window, keeps the order of replies, and drops the input with itself.
             let replies = input
                 .map(move |request| {
                     let (previous, last) = ends(&request);
-                    sent.sent(last);
                     let reply = link.submit(wire::encode(&wire::AppendRequest::from(request)));
                     let network = network.clone();
                     async move {
                         let payload: Bytes = reply.wait().await.map_err(|error| match error {
                             LinkError::Ended(_) => RPCError::Unreachable(Unreachable::from_string(error.to_string())),
-                            LinkError::NoProgress(timeout) => RPCError::Timeout(Timeout {
-                                action: RPCTypes::AppendEntries,
-                                id: own_id,
-                                target,
-                                timeout,
-                            }),
+                            LinkError::NoProgress(timeout) => {
+                                network.timed_out(target, RPCTypes::AppendEntries, timeout)
+                            }
                         })?;
                         network.peers.note_contact(target);
                         let reply = wire::decode(&payload).map_err(|error| malformed(&error))?;
                         into_result(reply, previous, last)
                     }
                 })
-                .buffered(APPEND_WINDOW)
-                .filter_map(move |reply| future::ready(unanswered.pass(reply)));
+                .buffered(APPEND_WINDOW);
             Ok(Box::pin(replies) as BoxStream<'s, _>)
         })
     }
@@ -297,7 +274,8 @@ impl RaftNetworkV2<TypeConfig> for PeerHandle {
         request: VoteRequest<TypeConfig>,
         option: RPCOption,
     ) -> Result<VoteResponse<TypeConfig>, Error> {
-        let answer: wire::VoteReply = self.call(Call::Vote, &wire::VoteAsked::from(request), option.soft_ttl()).await?;
+        let answer: wire::VoteReply =
+            self.network.call(self.target, Call::Vote, &wire::VoteAsked::from(request), option.soft_ttl()).await?;
         Ok(answer.into())
     }
 
@@ -307,7 +285,7 @@ impl RaftNetworkV2<TypeConfig> for PeerHandle {
         option: RPCOption,
     ) -> Result<VoteResponse<TypeConfig>, Error> {
         let answer: wire::VoteReply =
-            self.call(Call::PreVote, &wire::VoteAsked::from(request), option.soft_ttl()).await?;
+            self.network.call(self.target, Call::PreVote, &wire::VoteAsked::from(request), option.soft_ttl()).await?;
         Ok(answer.into())
     }
 
@@ -338,39 +316,10 @@ impl RaftNetworkV2<TypeConfig> for PeerHandle {
         request: TransferLeaderRequest<TypeConfig>,
         option: RPCOption,
     ) -> Result<TransferLeaderResponse<TypeConfig>, Error> {
-        let answer: wire::TransferReply =
-            self.call(Call::Transfer, &wire::TransferAsked::from(request), option.soft_ttl()).await?;
+        let answer: wire::TransferReply = self
+            .network
+            .call(self.target, Call::Transfer, &wire::TransferAsked::from(request), option.soft_ttl())
+            .await?;
         Ok(answer.into())
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use openraft::raft::StreamAppendError;
-
-    use crate::storage::types::log_id;
-
-    use super::*;
-
-    fn id(index: u64) -> Option<Id> {
-        Some(log_id(1, index))
-    }
-
-    #[test]
-    fn a_reply_is_no_answer_to_a_later_request() {
-        let unanswered = Unanswered::default();
-        // Entries up to 5, twice how far the log is committed, entries up to 7.
-        [id(5), id(5), id(5), id(7)].into_iter().for_each(|last| unanswered.sent(last));
-        let mut replies = [id(5), id(5), id(5), id(7)].map(|matching| unanswered.pass(Ok(Ok(matching)))).into_iter();
-        assert!(
-            replies.next().unwrap().is_none() && replies.next().unwrap().is_none(),
-            "a later request ends there too"
-        );
-        let mut passed = || replies.next().unwrap().unwrap().unwrap().unwrap();
-        assert_eq!((passed(), passed()), (id(5), id(7)));
-
-        [id(8), id(8)].into_iter().for_each(|last| unanswered.sent(last));
-        let conflict = unanswered.pass(Ok(Err(StreamAppendError::Conflict(id(7).unwrap()))));
-        assert!(matches!(conflict, Some(Ok(Err(_)))), "a refusal is never held back");
     }
 }

@@ -25,7 +25,7 @@ use super::{
     leadership::ClusterView,
     limits::{ANCHOR_PATIENCE, APPEND_WORK_WINDOW},
     propose::Proposer,
-    read::{pair, read_index::ReadPump},
+    read::{confirm, read_index::ReadPump},
     server::{ConnectionInfo, SaidHello},
     snapshot::receive::SnapshotReceiver,
     tasks::{
@@ -148,6 +148,20 @@ impl RaftRpc {
         Ok(response.into())
     }
 
+    /// openraft replies only once all earlier entries are on disk. A heartbeat's reply acknowledges no entry, so it
+    /// leaves as soon as this node has the leader's vote and the previous entry.
+    async fn answer_heartbeat(&self, request: wire::AppendRequest) -> Result<wire::AppendReply, Status> {
+        let (vote, previous, is_empty) = (request.vote, request.previous, request.entries.is_empty());
+        let agrees = self.raft.with_raft_state(move |state| {
+            vote == state.vote_ref().into() && previous.is_none_or(|id| state.log_ids.get(id.index) == Some(id.into()))
+        });
+        tokio::select! {
+            biased;
+            reply = self.append_entries(request) => reply,
+            Ok(true) = agrees, if is_empty => Ok(wire::AppendReply::Success),
+        }
+    }
+
     /// Keeps this node from following a leader that lacks what is committed here.
     fn check_history(&self, request: &wire::AppendRequest) -> Result<(), Status> {
         let leader = request.vote;
@@ -256,7 +270,7 @@ impl RaftService for RaftRpc {
 
     async fn heartbeat(&self, request: Request<RaftFrame>) -> Result<Response<RaftFrame>, Status> {
         let said = self.caller(&request)?;
-        let reply = self.append_entries(decode(request.get_ref())?).await?;
+        let reply = self.answer_heartbeat(decode(request.get_ref())?).await?;
         tracing::trace!(from = said.node_id, "heartbeat");
         let reply = wire::HeartbeatReply { reply, wall_clock_ms: self.clocks.own_ms() };
         Ok(Response::new(frame(&reply)))
@@ -287,10 +301,9 @@ impl RaftService for RaftRpc {
     async fn read_index(&self, request: Request<RaftFrame>) -> Result<Response<RaftFrame>, Status> {
         let said = self.caller(&request)?;
         let asked: wire::ReadIndexAsked = decode(request.get_ref())?;
-        // A heartbeat brings the clock too, but is answered after all that the log's disk has to do before.
         self.clocks.note(said.node_id, asked.wall_clock_ms);
         self.cluster.low_disks.note(said.node_id, &request);
-        let reply = if let Some(index) = pair::read_index(&self.raft, said.node_id, request.metadata()).await {
+        let reply = if let Some(index) = confirm::by_follower(&self.raft, said.node_id, request.metadata()).await {
             wire::ReadIndexReply::Index(index)
         } else if self.cluster.leads() {
             let deadline = Instant::now() + Duration::from_millis(asked.patience_ms);

@@ -23,6 +23,8 @@ const LOOK: Duration = Duration::from_millis(2);
 const ALIVE_WITHIN: Duration = Duration::from_millis(1000);
 /// A full window of entries may be queued behind the window that is in flight.
 const DRAIN_LATENCIES: u32 = 3;
+/// Up to six to drain the entries in flight, and two for the election.
+const TRANSFER_ROUND_TRIPS: u32 = 8;
 
 /// Transfers the leadership.
 #[derive(Clone)]
@@ -36,6 +38,12 @@ pub struct Transfers {
 }
 
 impl Transfers {
+    /// The deadline of a transfer that starts now, and that may take `base` between nodes at one site.
+    pub fn deadline(&self, base: Duration) -> Deadline {
+        let round_trip = self.peers.quorum_round_trip(self.cluster.membership().voter_ids());
+        Instant::now() + base + round_trip.unwrap_or_default() * TRANSFER_ROUND_TRIPS
+    }
+
     /// To `to`, or (0) to the best voter; the new leader's id and term once it leads.
     ///
     /// # Errors

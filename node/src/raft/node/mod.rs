@@ -214,7 +214,7 @@ impl RaftNode {
         if !self.0.cluster.leads() || self.0.cluster.membership().voter_ids().count() < 2 {
             return;
         }
-        let patience = Instant::now() + self.0.options.timings.election_max;
+        let patience = self.0.transfers.deadline(self.0.options.timings.election_max);
         if let Err(error) = self.0.transfers.transfer(0, patience).await {
             tracing::info!(%error, "failed to transfer leadership before shutdown");
         }

@@ -22,8 +22,10 @@ use crate::{
         network::Network,
         options::{OptionsError, RaftOptions},
         propose::Proposer,
-        read::{Reads, prober::RaftProber, read_index::ReadPump},
-        report::{self, Profile},
+        read::{Reads, confirm::HeartbeatRounds, prober::RaftProber, read_index::ReadPump},
+        report::{
+            Profile, {self},
+        },
         snapshot::{policy::SnapshotPolicy, receive::SnapshotReceiver, send::SnapshotSender},
         state_machine::StateMachine,
         tasks::{
@@ -130,6 +132,7 @@ impl RaftNode {
             damage: Arc::new(damage),
         };
         let network = Network { own_id, peers: peers.clone(), clocks: clocks.clone(), snapshots };
+        let rounds = Arc::new(HeartbeatRounds::new(network.clone()));
         let raft = Consensus::new(own_id, config, network, storage.log.clone(), machine.clone()).await;
         let raft = raft.map_err(|error| StartError::Consensus(error.to_string()))?;
         let initialized = raft.is_initialized().await.map_err(|error| StartError::Consensus(error.to_string()))?;
@@ -186,8 +189,13 @@ impl RaftNode {
             installing: machine.installing(),
         };
         let next_index = NextIndex::new(storage.state.clone());
-        let prober =
-            RaftProber { raft: raft.clone(), cluster: cluster.clone(), peers: peers.clone(), clocks: clocks.clone() };
+        let prober = RaftProber {
+            raft: raft.clone(),
+            cluster: cluster.clone(),
+            peers: peers.clone(),
+            clocks: clocks.clone(),
+            rounds,
+        };
         let node = Self(Arc::new(Inner {
             snapshots: snapshots_in,
             snapshot_damage,

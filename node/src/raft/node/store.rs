@@ -137,7 +137,7 @@ impl Inner {
         // A leader that transferred its leadership still responds, so it gets some time. A failed one never does.
         let replaced = async {
             self.cluster.successor_of(to.node_id).await;
-            tokio::time::sleep(self.options.timings.heartbeat).await;
+            tokio::time::sleep(self.options.timings.heartbeat + self.peers.round_trip(to.node_id)).await;
         };
         let answer = tokio::select! {
             biased;

@@ -2,14 +2,16 @@
 
 use std::time::Duration;
 
-use tokio::{sync::mpsc, time::Instant};
+use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 
 use super::RaftNode;
 use crate::{
     backend::Applied,
     raft::Consensus,
-    seam::{self, Host},
+    seam::{
+        Host, {self},
+    },
     storage::{node_ids::read_removed_node_ids, types::LogId},
 };
 
@@ -46,7 +48,7 @@ impl RaftNode {
             }
             let reason = damage.borrow_and_update().clone().unwrap_or_default();
             tracing::error!(reason, "transferring leadership because this node's snapshot is corrupt");
-            let patience = Instant::now() + self.0.options.timings.election_max;
+            let patience = self.0.transfers.deadline(self.0.options.timings.election_max);
             if let Err(error) = self.0.transfers.transfer(0, patience).await {
                 tracing::warn!(%error, "failed to transfer leadership to a node that can send a snapshot");
             }

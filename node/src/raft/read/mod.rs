@@ -1,7 +1,7 @@
 //! Serves reads at every level from this node's own state, on leader, follower and learner alike.
 
+pub(super) mod confirm;
 pub mod freshness;
-pub(super) mod pair;
 pub mod prober;
 pub mod read_index;
 

@@ -4,9 +4,11 @@ use std::{sync::Arc, time::Duration};
 
 use alert_core::pb::RaftFrame;
 use futures::{FutureExt, future::BoxFuture};
-use openraft::raft::ReadPolicy;
 
-use super::{pair, read_index::Prober};
+use super::{
+    confirm::{self, HeartbeatRounds},
+    read_index::Prober,
+};
 use crate::{
     raft::{
         Consensus,
@@ -27,6 +29,7 @@ pub struct RaftProber {
     pub(crate) cluster: Arc<ClusterView>,
     pub(crate) peers: Peers,
     pub(crate) clocks: Arc<VoterClocks>,
+    pub(crate) rounds: Arc<HeartbeatRounds>,
 }
 
 impl Prober for RaftProber {
@@ -42,7 +45,7 @@ impl RaftProber {
         loop {
             let request = async {
                 if leader == self.cluster.own_id() {
-                    own_quorum(self.raft.clone()).await
+                    self.rounds.read_index(&self.raft).await
                 } else {
                     ask(&self.raft, self.peers.clone(), self.cluster.clone(), leader, patience, self.clocks.own_ms())
                         .await
@@ -57,11 +60,6 @@ impl RaftProber {
     }
 }
 
-async fn own_quorum(raft: Consensus) -> Result<u64, String> {
-    let linearizer = raft.get_read_linearizer(ReadPolicy::ReadIndex).await.map_err(|error| error.to_string())?;
-    Ok(linearizer.read_log_id().index())
-}
-
 async fn ask(
     raft: &Consensus,
     peers: Peers,
@@ -74,7 +72,7 @@ async fn ask(
         peers.connection(leader, ConnectionKind::Forward, patience).await.map_err(|error| error.to_string())?;
     let asked = wire::ReadIndexAsked { patience_ms: patience.as_millis() as u64, wall_clock_ms };
     let mut frame = cluster.low_disks.request(RaftFrame { payload: wire::encode(&asked) });
-    pair::add_term(raft, frame.metadata_mut()).await;
+    confirm::add_term(raft, frame.metadata_mut()).await;
     let reply = connection.client().read_index(frame).await.map_err(|status| status.message().to_owned())?;
     peers.note_contact(leader);
     match wire::decode(&reply.into_inner().payload).map_err(|error| error.to_string())? {

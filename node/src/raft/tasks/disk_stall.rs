@@ -4,7 +4,7 @@
 use std::{sync::Arc, time::Duration};
 
 use metrics::gauge;
-use tokio::time::{Instant, sleep};
+use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
 
 use crate::{
@@ -48,7 +48,7 @@ impl StuckDisk {
             if let Some((name, work)) = stuck.filter(|_| self.cluster.leads()) {
                 hold.get_or_insert_with(|| self.cluster.hold());
                 tracing::error!(log = name, age = ?work.age(), "the disk has stalled: transferring leadership");
-                if let Err(error) = self.transfers.transfer(0, Instant::now() + self.limit).await {
+                if let Err(error) = self.transfers.transfer(0, self.transfers.deadline(self.limit)).await {
                     tracing::warn!(%error, "failed to transfer leadership after a disk stall");
                 }
                 pause = self.limit;

@@ -19,8 +19,8 @@ use crate::{
     storage::types::NodeId,
 };
 
-/// The timeout of one request to a voter.
-const ANSWER_TIMEOUT: Duration = Duration::from_secs(1);
+/// How long a request waits for a connection to a voter.
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 /// A voter that has not applied the mark yet is asked so many times, with this pause.
 const ATTEMPTS: u32 = 10;
 const PAUSE: Duration = Duration::from_millis(200);
@@ -91,10 +91,10 @@ impl Duty for HashCheck {
 /// The hash that a voter noted in `round`; `None` if it does not answer or lags.
 async fn hash_of(peers: &Peers, node: NodeId, round: u64) -> Option<u128> {
     for _ in 0..ATTEMPTS {
-        let connection = peers.connection(node, ConnectionKind::Forward, ANSWER_TIMEOUT).await.ok()?;
+        let connection = peers.connection(node, ConnectionKind::Forward, CONNECT_TIMEOUT).await.ok()?;
         let mut client = connection.client();
         let asked = client.hash_mark(RaftFrame { payload: wire::encode(&()) });
-        let reply = timeout(ANSWER_TIMEOUT, asked).await.ok()?.ok()?;
+        let reply = timeout(peers.reply_timeout(node), asked).await.ok()?.ok()?;
         match wire::decode::<Option<HashMark>>(&reply.into_inner().payload).ok()? {
             Some(mark) if mark.round == round => return Some(mark.hash),
             _ => sleep(PAUSE).await,

@@ -106,7 +106,7 @@ impl Duty for PreferredLeader {
             tracing::info!(to = id, "moving leadership to a preferred data centre");
             self.backoff.note_transfer();
             self.healthy.clear();
-            let deadline = Instant::now() + self.node.options.timings.no_progress;
+            let deadline = self.node.transfers.deadline(self.node.options.timings.no_progress);
             if let Err(error) = self.node.transfers.transfer(id, deadline).await {
                 tracing::warn!(%error, to = id, "failed to move leadership to a preferred data centre");
             }

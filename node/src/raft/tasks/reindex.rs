@@ -38,8 +38,8 @@ const LOOK_INTERVAL: Duration = Duration::from_millis(500);
 const ERROR_PAUSE: Duration = Duration::from_secs(5);
 /// Shortest pause between two pieces of work.
 const PAUSE_MIN: Duration = Duration::from_millis(1);
-/// Patience with one member's answer.
-const ANSWER_PATIENCE: Duration = Duration::from_secs(1);
+/// How long a request waits for a connection to a member.
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 /// Patience with the switch.
 const SWITCH_PATIENCE: Duration = Duration::from_secs(5);
 
@@ -174,7 +174,7 @@ impl NextIndex {
 async fn ask(peers: &Peers, node: NodeId, normaliser: u32) -> Result<wire::IndexReply, String> {
     let answer = async {
         let connection = peers
-            .connection(node, ConnectionKind::Forward, ANSWER_PATIENCE)
+            .connection(node, ConnectionKind::Forward, CONNECT_TIMEOUT)
             .await
             .map_err(|error| error.to_string())?;
         let frame = RaftFrame { payload: wire::encode(&wire::IndexAsked { normaliser }) };
@@ -182,5 +182,5 @@ async fn ask(peers: &Peers, node: NodeId, normaliser: u32) -> Result<wire::Index
         peers.note_contact(node);
         wire::decode(&reply.into_inner().payload).map_err(|error| error.to_string())
     };
-    timeout(2 * ANSWER_PATIENCE, answer).await.unwrap_or_else(|_| Err("the request timed out".into()))
+    timeout(peers.reply_timeout(node), answer).await.unwrap_or_else(|_| Err("the request timed out".into()))
 }

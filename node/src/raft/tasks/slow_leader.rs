@@ -106,7 +106,7 @@ impl Duty for SlowLeader {
         tracing::warn!(to, ?latency, ?disk, "this leader is much slower than a follower: transferring leadership");
         *node.profile.disk_latency.at_last_transfer.lock() = Some((Instant::now(), disk));
         let transferred =
-            node.transfers.transfer(to, Instant::now() + node.options.timings.no_progress + latency).await;
+            node.transfers.transfer(to, node.transfers.deadline(node.options.timings.no_progress + disk)).await;
         let Err(error) = transferred else { return INTERVAL };
         tracing::warn!(%error, to, "failed to transfer leadership to a faster node");
         RETRY_AFTER

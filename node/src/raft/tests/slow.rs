@@ -17,10 +17,9 @@ const NEAR: Duration = Duration::from_millis(2);
 const FAR: Duration = Duration::from_millis(300);
 const SECOND: Duration = Duration::from_secs(1);
 
-/// Node 1 is the leader. `round_trip` is also the configured one, so [`NEAR`] gives the default timings.
+/// Node 1 is the leader. The timings are the defaults.
 async fn cluster(voters: u64, round_trip: Duration) -> World {
-    let mut world = World::new();
-    world.election_max = world.election_max.max(round_trip * 20);
+    let world = World::new();
     for (a, b) in (1..=voters).flat_map(|a| (1..a).map(move |b| (a, b))) {
         world.pipes.shape(a, b, round_trip, None);
     }
@@ -114,7 +113,7 @@ async fn distant_voters_serve_searches_keep_their_leader_and_replace_a_dead_one(
         assert_eq!(world.read(3, Level::Linearizable, 8).await, Ok(Some(1)));
 
         world.kill(1).await;
-        sleep(8 * SECOND).await;
+        sleep(3 * SECOND).await;
         assert_searches_work(&world, 2 * SECOND).await;
     }
 }
@@ -150,8 +149,12 @@ async fn a_leader_with_long_links_hands_over_while_its_followers_serve_searches(
     let world = cluster(3, NEAR).await;
     [2, 3].into_iter().for_each(|other| world.pipes.shape(1, other, FAR, None));
     let test = async {
-        tokio::join!(assert_hands_over_once(&world), assert_searches_work_on(&world, vec![2, 3], 10 * SECOND));
-        // As leader, node 1 lacked the replies to its heartbeats, which openraft discards when they are late.
+        tokio::join!(
+            assert_hands_over_once(&world),
+            assert_searches_work(&world, 2 * SECOND),
+            assert_searches_work_on(&world, vec![2, 3], 10 * SECOND)
+        );
+        // Node 1 learns of its successor only after a round trip.
         assert_searches_work(&world, 5 * SECOND).await;
     };
     under_writes(&world, test).await;
@@ -166,10 +169,10 @@ async fn a_leader_with_a_slow_log_hands_over() {
 
 #[tokio::test(start_paused = true)]
 async fn slow_followers_or_equally_slow_nodes_serve_searches_and_keep_their_leader() {
-    for slow in [&[2, 3][..], &[1, 2, 3]] {
+    for (slow, fsync) in [(&[2, 3][..], FAR), (&[1, 2, 3], FAR), (&[2, 3], 2 * SECOND), (&[1, 2, 3], 2 * SECOND)] {
         let world = cluster(3, NEAR).await;
         let before = leader(&world);
-        with_slow_logs(&world, slow, FAR, assert_searches_work(&world, 15 * SECOND)).await;
+        with_slow_logs(&world, slow, fsync, assert_searches_work(&world, 15 * SECOND)).await;
         assert_eq!(leader(&world), before);
     }
 }
@@ -208,4 +211,42 @@ async fn a_follower_catches_up_at_one_megabit_by_log_and_by_snapshot() {
         assert!(sending > 8 * SECOND && began.elapsed() < sending + 8 * SECOND, "{sending:?} of {:?}", began.elapsed());
         assert_eq!(leader(&world), before);
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn voters_with_slow_logs_replace_a_dead_leader() {
+    for (round_trip, fsync) in [(NEAR, FAR), (FAR, FAR), (NEAR, 2 * FAR)] {
+        let mut world = cluster(3, round_trip).await;
+        world.kill(1).await;
+        let test = async {
+            sleep(8 * SECOND).await;
+            assert_searches_work(&world, 5 * SECOND).await;
+        };
+        with_slow_logs(&world, &[2, 3], fsync, test).await;
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn replies_from_before_a_read_do_not_confirm_the_leader() {
+    let world = cluster(3, FAR).await;
+    under_writes(&world, async {
+        sleep(SECOND).await;
+        // The replies that are on their way still arrive.
+        for follower in [2, 3] {
+            world.node(follower).0.raft.shutdown().await.unwrap();
+        }
+        assert!(world.read(1, Level::Linearizable, 7).await.is_err());
+    })
+    .await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_distant_leader_hands_over_before_it_stops() {
+    let world = cluster(3, FAR).await;
+    under_writes(&world, async {
+        sleep(SECOND).await;
+        world.node(1).shutdown_leadership().await;
+        assert!(matches!(*world.node(1).leadership().borrow(), Leadership::Other(_)));
+    })
+    .await;
 }

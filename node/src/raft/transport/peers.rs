@@ -253,6 +253,11 @@ impl Peers {
         self.measured(node_id).map_or(Duration::ZERO, |measured| measured.round_trip)
     }
 
+    /// How long any call to this peer waits for its reply.
+    pub fn reply_timeout(&self, node_id: NodeId) -> Duration {
+        self.0.timings.no_progress + self.round_trip(node_id)
+    }
+
     /// The round trip in which this node reaches a majority of `voters`; `None` if it reaches none.
     pub fn quorum_round_trip(&self, voters: impl Iterator<Item = NodeId>) -> Option<Duration> {
         let round_trip = |id| match self.measured(id) {

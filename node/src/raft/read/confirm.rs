@@ -1,0 +1,111 @@
+//! The leader's side of ReadIndex: confirms with a quorum that no newer leader was elected before a read began.
+//!
+//! Each member of the quorum must have been in the leader's term at some time after the read began. The leader reads
+//! its own term. A follower that asks sends its term along, which with two or three voters completes the quorum. Any
+//! other voter is sent a heartbeat, and only the reply to that heartbeat counts. No clock is involved.
+//!
+//! openraft's own ReadIndex is not used. It allows one heartbeat in flight, and it can take the reply to an earlier
+//! request for the reply to a later one.
+
+use std::{collections::BTreeMap, sync::Arc, time::Duration};
+
+use alert_core::mutants::Mutant;
+use futures::{StreamExt, stream::FuturesUnordered};
+use openraft::raft::{AppendEntriesRequest, linearizable_read::LinearizerOption};
+use parking_lot::Mutex;
+use tokio::{sync::Semaphore, time::timeout};
+use tonic::metadata::MetadataMap;
+
+use crate::{
+    raft::{Consensus, network::Network},
+    storage::types::{NodeId, StoredMembership, Vote},
+};
+
+/// Older releases neither send nor read this header.
+const TERM_HEADER: &str = "alertstore-term";
+/// A heartbeat holds one of a voter's slots until its reply, or for [`SLOT_TIME`]. So a slow voter gets at most 50 a
+/// second, which is more than the batcher sends while it waits for a slow quorum.
+const SLOTS: usize = 4;
+const SLOT_TIME: Duration = Duration::from_millis(80);
+
+/// A read index that no quorum has confirmed yet.
+pub struct Unconfirmed {
+    index: u64,
+    vote: Vote,
+    membership: Arc<StoredMembership>,
+}
+
+impl Unconfirmed {
+    /// Fails unless this node is the leader and has heard from a quorum within the election timeout. A leader that
+    /// cannot receive thus sends no more heartbeats, and its followers elect another.
+    pub async fn read(raft: &Consensus) -> Result<Self, String> {
+        let leased = LinearizerOption::new(None, false).with_wait_timeout(Duration::ZERO);
+        let index = *raft.get_read_linearizer(leased).await.map_err(|error| error.to_string())?.read_log_id();
+        let state = raft.with_raft_state(|state| (*state.vote_ref(), state.membership_state.effective().clone()));
+        let (vote, membership) = state.await.map_err(|error| error.to_string())?;
+        if index.log_id().leader_id.term != vote.leader_id.term {
+            return Err("this node has just lost leadership".into());
+        }
+        Ok(Self { index: index.index(), vote, membership })
+    }
+
+    /// True if the leader and `followers` are a majority of each voter set.
+    fn is_quorum(&self, followers: &[NodeId]) -> bool {
+        let confirms = |id: &&NodeId| **id == self.vote.leader_id.voted_for || followers.contains(id);
+        let mut configs = self.membership.membership().get_joint_config().iter();
+        configs.all(|voters| 2 * voters.iter().filter(confirms).count() > voters.len())
+    }
+}
+
+/// Adds this node's current term to a ReadIndex request. The metrics could be older than a granted vote.
+pub async fn add_term(raft: &Consensus, headers: &mut MetadataMap) {
+    if let Ok(term) = raft.with_raft_state(|state| state.vote_ref().leader_id.term).await {
+        headers.insert(TERM_HEADER, term.into());
+    }
+}
+
+/// The read index, if this node is the leader and forms a quorum with the asking `follower`.
+pub async fn by_follower(raft: &Consensus, follower: NodeId, headers: &MetadataMap) -> Option<u64> {
+    let term: u64 = headers.get(TERM_HEADER)?.to_str().ok()?.parse().ok()?;
+    let read = Unconfirmed::read(raft).await.ok()?;
+    (read.vote.leader_id.term == term && read.is_quorum(&[follower])).then_some(read.index)
+}
+
+/// Confirms read indexes by rounds of heartbeats, which may overlap.
+pub struct HeartbeatRounds {
+    network: Network,
+    slots: Mutex<BTreeMap<NodeId, Arc<Semaphore>>>,
+}
+
+impl HeartbeatRounds {
+    pub fn new(network: Network) -> Self {
+        Self { network, slots: Mutex::default() }
+    }
+
+    /// The read index, or the reason why there is none.
+    pub async fn read_index(&self, raft: &Consensus) -> Result<u64, String> {
+        let read = Unconfirmed::read(raft).await?;
+        let followers = read.membership.voter_ids().filter(|id| *id != self.network.own_id);
+        let mut replies: FuturesUnordered<_> = followers.map(|id| self.ask(id, read.vote)).collect();
+        let mut confirmed = Vec::new();
+        while !read.is_quorum(&confirmed) && !Mutant::ReplyFromBefore.is_planted() {
+            confirmed.extend(replies.next().await.ok_or("no quorum confirmed this node as the leader")?);
+        }
+        Ok(read.index)
+    }
+
+    /// Returns `voter` if it accepts `vote`.
+    async fn ask(&self, voter: NodeId, vote: Vote) -> Option<NodeId> {
+        let slots = self.slots.lock().entry(voter).or_insert_with(|| Arc::new(Semaphore::new(SLOTS))).clone();
+        let slot = slots.acquire_owned().await.ok()?;
+        let request = AppendEntriesRequest { vote, prev_log_id: None, entries: Vec::new(), leader_commit: None };
+        let mut call = Box::pin(self.network.clone().heartbeat(voter, request, SLOT_TIME));
+        // The call outlives a round that others complete. A peer closes a connection with many cancelled calls.
+        let reply = tokio::spawn(async move {
+            let early = timeout(SLOT_TIME, &mut call).await;
+            drop(slot);
+            if let Ok(reply) = early { reply } else { call.await }
+        });
+        matches!(reply.await, Ok(Ok(Ok(_)))).then_some(voter)
+    }
+}
