@@ -35,10 +35,11 @@ pub const HTTP_BODY_BYTES_MAX: usize = MESSAGE_BYTES_MAX;
 pub const HTTP_DRAINED_BYTES_MAX: usize = 4 * HTTP_BODY_BYTES_MAX;
 /// Largest header section of an HTTP request, in bytes.
 pub const HTTP_HEADER_BYTES_MAX: u32 = 16 * 1024;
-/// Time within which the body of an HTTP request must arrive.
+/// Each byte that is transferred extends an HTTP timeout by this much, so a link of 256 kbit/s never times out.
+pub const HTTP_TIME_PER_BYTE: Duration = Duration::from_micros(32);
+/// Time within which the body of an HTTP request must arrive, plus [`HTTP_TIME_PER_BYTE`].
 pub const HTTP_BODY_TIMEOUT: Duration = Duration::from_secs(30);
-/// Time for which a batch search over HTTP waits for its caller to read a part. It is below [`CALL_DEADLINE_DEFAULT`],
-/// so that the batches queued behind a stalled one do not time out.
+/// Time for which a batch search over HTTP waits for its caller to read a part, plus [`HTTP_TIME_PER_BYTE`].
 pub const HTTP_PART_TIMEOUT: Duration = Duration::from_secs(5);
 /// Time within which the headers of a connection's first request must arrive, and on HTTP/1.1 those of each next one.
 pub const HTTP_IDLE_TIMEOUT: Duration = Duration::from_secs(75);

@@ -11,13 +11,18 @@ use axum::{body::Body, response::Response};
 use bytes::Bytes;
 use futures::{StreamExt, stream};
 use prost::Message;
-use tokio::{sync::mpsc, time::timeout};
-use tokio_stream::wrappers::ReceiverStream;
+use tokio::{
+    sync::{mpsc, oneshot},
+    time::timeout,
+};
 use tokio_util::task::AbortOnDropHandle;
 use tonic::Streaming;
 
 use super::{failure::Failure, transcode::Transcoder};
-use crate::{api::errors::ApiError, limits::HTTP_PART_TIMEOUT};
+use crate::{
+    api::errors::ApiError,
+    limits::{HTTP_PART_TIMEOUT, HTTP_TIME_PER_BYTE},
+};
 
 /// The keys of an encoded `SearchBatchRequest`. They must be unique, or one result could stand in for another.
 pub fn keys(request: Bytes) -> Result<BTreeSet<String>, Failure> {
@@ -44,12 +49,18 @@ pub async fn respond(
 ) -> Result<Response, Failure> {
     let mut batch = Batch { transcoder, responses, unanswered: keys, failed: 0 };
     let first = [br#"{"parts":["#.as_slice(), &batch.next_part().await?].concat();
-    let (sender, parts) = mpsc::channel(1);
+    let (demand, demands) = mpsc::channel(1);
     // Dropping the body aborts the task, which cancels the search.
-    let task = AbortOnDropHandle::new(tokio::spawn(batch.send_rest(sender)));
+    let task = AbortOnDropHandle::new(tokio::spawn(batch.send_rest(demands, first.len())));
     // An error here aborts the response.
     let end = stream::once(async { task.await.ok().flatten().ok_or("the batch was abandoned") });
-    let parts = stream::iter([first]).chain(ReceiverStream::new(parts));
+    // A part is made only when hyper asks for it, so none becomes stale in a queue.
+    let rest = stream::unfold(demand, async |demand| {
+        let (slot, part) = oneshot::channel();
+        demand.send(slot).await.ok()?;
+        Some((part.await.ok()?, demand))
+    });
+    let parts = stream::iter([first]).chain(rest);
     Ok(Response::new(Body::from_stream(parts.map(Ok).chain(end))))
 }
 
@@ -66,14 +77,20 @@ impl Batch {
     ///
     /// It needs a task of its own, because hyper does not poll a body while the caller is not reading. A search that is
     /// not polled keeps its turn in the fair queue, and so blocks the batches of other callers.
-    async fn send_rest(mut self, parts: mpsc::Sender<Vec<u8>>) -> Option<Vec<u8>> {
+    async fn send_rest(
+        mut self,
+        mut demands: mpsc::Receiver<oneshot::Sender<Vec<u8>>>,
+        mut sent_bytes: usize,
+    ) -> Option<Vec<u8>> {
         while !self.unanswered.is_empty() {
-            let slot = timeout(HTTP_PART_TIMEOUT, parts.reserve()).await.ok()?.ok()?;
+            let slot =
+                timeout(HTTP_PART_TIMEOUT + HTTP_TIME_PER_BYTE * sent_bytes as u32, demands.recv()).await.ok()??;
             let part = match self.next_part().await {
                 Ok(part) => part,
                 Err(failure) => self.fail_unanswered(&failure).await.ok()?,
             };
-            slot.send([b",".as_slice(), &part].concat());
+            sent_bytes += part.len();
+            slot.send([b",".as_slice(), &part].concat()).ok()?;
         }
         Some(format!("],\"failedQueries\":{}}}\n", self.failed).into_bytes())
     }

@@ -45,7 +45,7 @@ impl Failure {
 
     /// The body did not arrive in time.
     pub fn slow_body() -> Self {
-        let message = format!("the body did not arrive within {HTTP_BODY_TIMEOUT:?}; nothing was written");
+        let message = format!("the body arrived too slowly, or stalled for {HTTP_BODY_TIMEOUT:?}; nothing was written");
         Self { status: StatusCode::REQUEST_TIMEOUT, ..ApiError::new(ErrorCode::DeadlineExceeded, message).into() }
     }
 

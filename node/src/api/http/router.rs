@@ -13,6 +13,7 @@ use axum::{
 use bytes::Bytes;
 use http::{HeaderMap, HeaderValue, StatusCode, header};
 use http_body_util::BodyExt;
+use tokio::time::{Instant, timeout_at};
 
 use super::{failure::Failure, routes::ROUTES, transcode::Transcoder};
 use crate::{
@@ -23,7 +24,9 @@ use crate::{
         request::peer::Peer,
         server::services,
     },
-    limits::{HTTP_BODY_BYTES_MAX, HTTP_BODY_TIMEOUT, HTTP_DRAINED_BYTES_MAX, SMALL_REQUEST_BYTES_MAX},
+    limits::{
+        HTTP_BODY_BYTES_MAX, HTTP_BODY_TIMEOUT, HTTP_DRAINED_BYTES_MAX, HTTP_TIME_PER_BYTE, SMALL_REQUEST_BYTES_MAX,
+    },
 };
 
 /// The whole API. Each request needs its [`Peer`] as an extension.
@@ -68,8 +71,7 @@ async fn guard(State(api): State<Api>, Extension(peer): Extension<Peer>, request
 /// with unread data resets it, and the caller would not get the error.
 async fn admit(api: &Api, peer: &Peer, request: Request) -> Result<(Request, Option<Ticket>), Failure> {
     let (parts, body) = request.into_parts();
-    let reading = read_body(api, CallerKey::from(&peer.0.caller), body);
-    let (body, ticket) = tokio::time::timeout(HTTP_BODY_TIMEOUT, reading).await.map_err(|_| Failure::slow_body())??;
+    let (body, ticket) = read_body(api, CallerKey::from(&peer.0.caller), body).await?;
     // A browser presents its client certificate for any page that sends a request.
     if parts.headers.contains_key(header::ORIGIN) {
         let message = "requests from web pages are not allowed; call the API from a server, without an Origin header";
@@ -85,12 +87,14 @@ async fn admit(api: &Api, peer: &Peer, request: Request) -> Result<(Request, Opt
 async fn read_body(api: &Api, caller: CallerKey, mut body: Body) -> Result<(Vec<u8>, Option<Ticket>), Failure> {
     let expected = body.size_hint().exact().map_or(HTTP_BODY_BYTES_MAX, |bytes| bytes as usize);
     let (mut kept, mut received, mut ticket) = (Vec::new(), 0, Ok(None));
+    let mut deadline = Instant::now() + HTTP_BODY_TIMEOUT;
     while received <= HTTP_DRAINED_BYTES_MAX
-        && let Some(frame) = body.frame().await
+        && let Some(frame) = timeout_at(deadline, body.frame()).await.map_err(|_| Failure::slow_body())?
     {
         let broken = |_| Failure::request(StatusCode::BAD_REQUEST, "MALFORMED", "the body is incomplete");
         let data = frame.map_err(broken)?.into_data().unwrap_or_default();
         received += data.len();
+        deadline = (deadline + HTTP_TIME_PER_BYTE * data.len() as u32).min(Instant::now() + HTTP_BODY_TIMEOUT);
         if received > SMALL_REQUEST_BYTES_MAX && matches!(ticket, Ok(None)) {
             ticket = api.admission().reserve(caller, expected);
         }

@@ -7,7 +7,7 @@ pub const DEADLINE_DEFAULT: Duration = Duration::from_millis(500);
 /// The end of a call's time is kept for the local search and its audit record: this much, or a quarter if that is less.
 pub const LOCAL_RESERVE: Duration = Duration::from_millis(250);
 /// Timeout for opening a connection, including the handshake. It may outlast the call that started it.
-pub const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
+pub const CONNECT_TIMEOUT: Duration = Duration::from_secs(4);
 
 /// Most single calls in flight to one source. Each holds a search slot, of which a slow source must not take all.
 pub const CALLS_IN_FLIGHT_MAX: usize = 96;

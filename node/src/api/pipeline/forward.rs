@@ -22,7 +22,7 @@ macro_rules! dispatch {
             $(method if method == <pb::$message as Operate>::OPERATION.method => {
                 match pb::$message::decode($request.message) {
                     Ok(message) => $api.unary_from(*$origin, Box::new(message)).await
-                        .map(|reply| Bytes::from(reply.encode_to_vec())),
+                        .map(|reply| Bytes::from(reply.value.encode_to_vec())),
                     Err(_) => Err(ApiError::new(ErrorCode::RequestInvalid, "failed to decode the request").into()),
                 }
             })*

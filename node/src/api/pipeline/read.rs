@@ -274,6 +274,9 @@ impl Api {
         let receipt = self.audit(call, disclosed, reading.handle.meta.revision, tonic::Code::Ok).await?;
         if shows {
             self.check_leaves(reading)?;
+            if let Some(proven_at) = reading.handle.proven_at.filter(|_| !reading.may_be_old) {
+                call.fresh_until.get_or_init(|| proven_at + SERVED_STALENESS_MAX);
+            }
         }
         Ok(self.context_of(call, reading, receipt))
     }

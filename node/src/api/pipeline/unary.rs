@@ -213,12 +213,16 @@ impl Api {
             Err(error) => Err(error.into()),
         };
         observe::call(M::OPERATION, result.as_ref().err(), started.elapsed());
-        result.map(Response::new)
+        result.map(|reply| Response::new(reply.value))
     }
 
     /// Answers a call, however it arrived. The message is boxed: it is large, and a future that holds it is moved
     /// several times.
-    pub(crate) async fn unary_from<M: Operate>(&self, origin: Origin, mut message: Box<M>) -> Result<M::Reply, Status> {
+    pub(crate) async fn unary_from<M: Operate>(
+        &self,
+        origin: Origin,
+        mut message: Box<M>,
+    ) -> Result<Expiring<M::Reply>, Status> {
         let Origin { peer, deadline, trace, route, frame, quota_time } = origin;
         let call = match Call::enter_traced(M::OPERATION, peer, deadline, trace, &mut *message) {
             Ok(mut call) => {
@@ -257,7 +261,7 @@ impl Api {
                 }
                 (Kind::Write | Kind::KeyedWrite, Route::FromClient) => self.through_leader(&call, &*message).await,
             };
-            change.end(result).await
+            Ok(Expiring { value: change.end(result).await?, fresh_until: call.fresh_until.get().copied() })
         }
         .instrument(span)
         .await
@@ -370,6 +374,24 @@ impl Drop for Change<'_> {
 /// The deadline came while a change was on its way: how far it got is not known.
 pub(crate) fn too_late_for_a_change() -> Box<ApiError> {
     Box::new(ApiError { maybe_applied: true, ..*ApiError::plain(ErrorCode::DeadlineExceeded) })
+}
+
+/// A response that must be checked again if it waits in a queue.
+pub(crate) struct Expiring<T> {
+    pub value: T,
+    /// See [`Call::fresh_until`].
+    pub fresh_until: Option<Duration>,
+}
+
+impl<T> Expiring<T> {
+    /// A response that discloses no alert.
+    pub fn never(value: T) -> Self {
+        Self { value, fresh_until: None }
+    }
+
+    pub fn map<U>(self, convert: impl FnOnce(T) -> U) -> Expiring<U> {
+        Expiring { value: convert(self.value), fresh_until: self.fresh_until }
+    }
 }
 
 /// All that is known of a call before its message is read.

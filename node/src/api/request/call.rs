@@ -1,8 +1,11 @@
 //! One request in flight: its caller, operation, purpose and deadline.
 
-use std::sync::{
-    Arc,
-    atomic::{AtomicBool, Ordering},
+use std::{
+    sync::{
+        Arc, OnceLock,
+        atomic::{AtomicBool, Ordering},
+    },
+    time::Duration,
 };
 
 use alert_core::{
@@ -48,6 +51,8 @@ pub struct Call {
     /// Set on a multiplexed stream: when the call's frame arrived.
     pub(in crate::api) quota_time: Option<Now>,
     pub trace: Trace,
+    /// Set once alerts are disclosed: the time since boot after which the response must not leave the node.
+    pub fresh_until: OnceLock<Duration>,
     came: Deadline,
     caller_key: CallerKey,
     audited: AtomicBool,
@@ -82,6 +87,7 @@ impl Call {
             came,
             caller_key,
             audited,
+            fresh_until: OnceLock::new(),
             has_intent: AtomicBool::new(false),
             counted,
         })
@@ -117,6 +123,7 @@ impl Call {
             came: Deadline::now(),
             caller_key: self.caller_key,
             audited: AtomicBool::new(false),
+            fresh_until: OnceLock::new(),
             has_intent: AtomicBool::new(false),
             counted: AtomicBool::new(false),
         }

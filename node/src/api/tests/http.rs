@@ -413,3 +413,21 @@ async fn unfinished_large_requests_use_up_only_their_callers_memory_on_both_port
     tokio::time::sleep(ANSWER_STEP).await;
     assert_eq!(super::refusal_code(flooder.search(large()).await), "QUERY_INVALID");
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_large_body_may_take_minutes_unless_it_only_trickles() {
+    let world = World::new();
+    let port = Port::of(&world);
+    let body = format!("{}{}", json_of(&search(context())), " ".repeat(3_000_000));
+    let head = HEAD.replace("length: 2", &format!("length: {}", body.len()));
+    for (bytes_per_second, status) in [(64_000, "200"), (1_000, "408")] {
+        let mut connection = port.connection(nca());
+        for chunk in format!("{head}{body}").as_bytes().chunks(bytes_per_second) {
+            if connection.write_all(chunk).await.is_err() {
+                break;
+            }
+            tokio::time::sleep(std::time::Duration::from_secs(1)).await;
+        }
+        assert_eq!(until_closed(connection).await.split(' ').nth(1), Some(status));
+    }
+}

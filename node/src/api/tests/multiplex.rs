@@ -11,17 +11,25 @@ use std::{
 
 use alert_core::{
     alert::Caller,
-    pb::{self, multiplex_service_client::MultiplexServiceClient, search_service_client::SearchServiceClient},
+    pb::{
+        multiplex_service_client::MultiplexServiceClient,
+        search_service_client::SearchServiceClient,
+        {self},
+    },
 };
 use alert_proto::Unary;
 use futures::FutureExt;
+use hyper_util::rt::TokioIo;
 use prost::Message;
 use tokio::{
     sync::mpsc,
     time::{Instant, sleep},
 };
 use tokio_stream::wrappers::UnboundedReceiverStream;
-use tonic::{Code, Status, Streaming, transport::Channel};
+use tonic::{
+    Code, Status, Streaming,
+    transport::{Channel, Endpoint},
+};
 
 use super::{World, context, create, nca, partner, search, under};
 use crate::{
@@ -33,7 +41,7 @@ use crate::{
         request::{call::Call, operations},
     },
     backend::{ForwardedCaller, Level},
-    limits::{ANSWER_STEP, CALL_FRAME_BYTES_MAX, FRAME_GROUP_READS_MAX, FRAMED_REQUEST_BYTES_MAX},
+    limits::{ANSWER_STEP, CALL_FRAME_BYTES_MAX, FRAME_GROUP_READS_MAX, FRAMED_REQUEST_BYTES_MAX, RESULT_FRAME_BYTES},
 };
 
 struct Client {
@@ -439,4 +447,24 @@ async fn a_client_that_closes_its_side_still_gets_its_results() {
     client.calls = mpsc::unbounded_channel().0;
     assert_eq!(client.outcomes(1).await, "1 DEADLINE_EXCEEDED");
     assert_eq!(client.results.message().await.unwrap(), None);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_hit_that_waits_on_a_stalled_stream_is_not_sent_once_it_is_stale() {
+    let world = World::new();
+    let alert_id = world.create(1, "arrest");
+    let mut connection = Some(TokioIo::new(world.connection(nca())));
+    let connector = tower::service_fn(move |_| std::future::ready(connection.take().ok_or("only one connection")));
+    let endpoint = Endpoint::from_static("http://node").initial_stream_window_size(64);
+    let mut client = Client::over(endpoint.connect_with_connector(connector).await.unwrap()).await.unwrap();
+    (2..=20).for_each(|number| drop(world.create(number, "arrest")));
+    client.send((1..=250).map(|id| client.call(id, &search(context()))));
+    settle().await;
+    world.cancel(&alert_id);
+    world.clock.0.fetch_add(2000, Ordering::Relaxed);
+    let (sent, withheld): (Vec<_>, Vec<_>) =
+        client.results(250).await.into_values().partition(|result| result.code == 0);
+    assert!(!withheld.is_empty() && withheld.iter().all(|result| outcome(result) == "BEHIND"));
+    let bytes: usize = sent.iter().map(Message::encoded_len).sum();
+    assert!(bytes < 3 * RESULT_FRAME_BYTES, "{bytes} bytes: more than the two frames that HTTP/2 had taken");
 }

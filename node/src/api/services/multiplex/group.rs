@@ -30,7 +30,7 @@ use crate::{
         errors::ApiError,
         pipeline::{
             frame::Frame,
-            unary::{Api, Origin, Route},
+            unary::{Api, Expiring, Origin, Route},
         },
         request::{call::next_step, observe, operations::Kind},
     },
@@ -58,7 +58,7 @@ pub struct Caller {
     pub api: Api,
     pub peer: ForwardedCaller,
     /// Bounded by the stream's limit on calls in flight.
-    pub results: mpsc::UnboundedSender<Vec<pb::FramedResult>>,
+    pub results: mpsc::UnboundedSender<Vec<Expiring<pb::FramedResult>>>,
 }
 
 impl Caller {
@@ -103,7 +103,11 @@ pub async fn run(caller: Arc<Caller>, arrived: Deadline, calls: Vec<Accepted>) {
     .await;
 }
 
-async fn answer(caller: &Caller, frame: Option<Arc<Frame>>, call: Accepted) -> (&'static Method, pb::FramedResult) {
+async fn answer(
+    caller: &Caller,
+    frame: Option<Arc<Frame>>,
+    call: Accepted,
+) -> (&'static Method, Expiring<pb::FramedResult>) {
     let Accepted { id, method, deadline, quota_time, request, cancellation } = call;
     let padded = frame.clone().filter(|_| caller.is_padded());
     let (peer, trace) = (caller.peer.clone(), TraceContext::from_message(&request));
@@ -116,13 +120,14 @@ async fn answer(caller: &Caller, frame: Option<Arc<Frame>>, call: Accepted) -> (
         Poll::Pending => (work.await, false),
     };
     let result = match outcome {
-        Ok(Ok(Ok(response))) => pb::FramedResult { id, response, ..Default::default() },
+        Ok(Ok(Ok(response))) => response.map(|response| pb::FramedResult { id, response, ..Default::default() }),
         Ok(Ok(Err(status))) => failure(id, &status),
         Ok(Err(_)) => failure(id, &ApiError::internal("a call panicked").into()),
         Err(Aborted) => failure(id, &Status::cancelled("the caller cancelled the call")),
     };
     // The pipeline does not pad these results. Here their time would reveal how long the frame's other calls took.
-    let is_unpadded = is_immediate || matches!(Code::from(result.code), Code::Cancelled | Code::ResourceExhausted);
+    let is_unpadded =
+        is_immediate || matches!(Code::from(result.value.code), Code::Cancelled | Code::ResourceExhausted);
     if let Some(frame) = padded.filter(|_| is_unpadded) {
         frame.request_hold();
         sleep_until(next_step(frame.arrived())).await;
@@ -130,24 +135,24 @@ async fn answer(caller: &Caller, frame: Option<Arc<Frame>>, call: Accepted) -> (
     (method, result)
 }
 
-pub fn failure(id: u64, status: &Status) -> pb::FramedResult {
-    pb::FramedResult {
+pub fn failure(id: u64, status: &Status) -> Expiring<pb::FramedResult> {
+    Expiring::never(pb::FramedResult {
         id,
         code: status.code() as i32,
         response: Bytes::new(),
         error: status.message().into(),
         error_details: Bytes::copy_from_slice(status.details()),
-    }
+    })
 }
 
 /// Records the metrics, once for each run of equal calls, and sends the results.
-fn report(caller: &Caller, arrived: Deadline, finished: Vec<(&'static Method, pb::FramedResult)>) {
+fn report(caller: &Caller, arrived: Deadline, finished: Vec<(&'static Method, Expiring<pb::FramedResult>)>) {
     let took = arrived.elapsed();
-    for equal in finished.chunk_by(|one, next| std::ptr::eq(one.0, next.0) && one.1.code == next.1.code) {
+    for equal in finished.chunk_by(|one, next| std::ptr::eq(one.0, next.0) && one.1.value.code == next.1.value.code) {
         let (method, result) = &equal[0];
         // A unary call that its caller cancels is not counted either.
-        if result.code != Code::Cancelled as i32 {
-            observe::calls(method.operation, Code::from(result.code), took, equal.len());
+        if result.value.code != Code::Cancelled as i32 {
+            observe::calls(method.operation, Code::from(result.value.code), took, equal.len());
         }
     }
     // It fails only if the stream has ended.

@@ -8,14 +8,14 @@ use tonic::Status;
 
 use crate::{
     api::{
-        pipeline::unary::{Api, Operate, Origin},
+        pipeline::unary::{Api, Expiring, Operate, Origin},
         request::operations::Operation,
     },
     backend::BoxFuture,
     limits::MESSAGE_BYTES_MAX,
 };
 
-type Encoded<'a> = BoxFuture<'a, Result<Bytes, Status>>;
+type Encoded<'a> = BoxFuture<'a, Result<Expiring<Bytes>, Status>>;
 
 pub struct Method {
     pub operation: &'static Operation,
@@ -55,11 +55,12 @@ const fn method<M: Operate + Parts>() -> Method {
 fn answer<M: Operate + Parts>(api: &Api, origin: Origin, request: Bytes) -> Encoded<'_> {
     Box::pin(async move {
         let message = Box::new(alert_proto::decode::<M>(request)?);
-        let response = api.unary_from(origin, message).await?.encode_to_vec();
-        if response.len() > MESSAGE_BYTES_MAX {
-            let message = format!("the response has {} bytes; at most {MESSAGE_BYTES_MAX} are allowed", response.len());
+        let response = api.unary_from(origin, message).await?.map(|reply| Bytes::from(reply.encode_to_vec()));
+        let bytes = response.value.len();
+        if bytes > MESSAGE_BYTES_MAX {
+            let message = format!("the response has {bytes} bytes; at most {MESSAGE_BYTES_MAX} are allowed");
             return Err(Status::out_of_range(message));
         }
-        Ok(response.into())
+        Ok(response)
     })
 }

@@ -17,7 +17,10 @@ use std::{
     time::Duration,
 };
 
-use alert_core::pb::{self, multiplex_service_server::MultiplexService};
+use alert_core::pb::{
+    multiplex_service_server::MultiplexService,
+    {self},
+};
 use futures::{FutureExt, StreamExt, future::AbortHandle, stream};
 use prost::Message;
 use tokio::{sync::mpsc, task::JoinSet};
@@ -32,7 +35,10 @@ use crate::{
     api::{
         admission::{Now, StreamSlot},
         errors::{ApiError, ApiResult, ErrorCode},
-        pipeline::{stream::AnswerStream, unary::Api},
+        pipeline::{
+            stream::AnswerStream,
+            unary::{Api, Expiring},
+        },
         request::{call::peer_of, deadline, peer::Peer},
     },
     backend::Deadline,
@@ -73,9 +79,9 @@ struct CallStream {
     /// Calls whose results have not been passed to the transport, by id.
     in_flight: BTreeMap<u64, AbortHandle>,
     groups: JoinSet<()>,
-    finished: mpsc::UnboundedReceiver<Vec<pb::FramedResult>>,
+    finished: mpsc::UnboundedReceiver<Vec<Expiring<pb::FramedResult>>>,
     /// Results for the next frames.
-    ready: VecDeque<pb::FramedResult>,
+    ready: VecDeque<Expiring<pb::FramedResult>>,
     _slot: StreamSlot,
 }
 
@@ -127,7 +133,7 @@ impl CallStream {
         Ok(Some(self.pack()))
     }
 
-    async fn collect(&mut self, results: Vec<pb::FramedResult>) {
+    async fn collect(&mut self, results: Vec<Expiring<pb::FramedResult>>) {
         self.ready.extend(results);
         if self.ready.len() < self.in_flight.len() {
             // One fsync finishes many groups. Those that are runnable now can share this frame.
@@ -140,9 +146,14 @@ impl CallStream {
 
     fn pack(&mut self) -> pb::ResultFrame {
         let (mut results, mut bytes) = (Vec::with_capacity(self.ready.len()), 0);
+        let now = self.caller.api.host().clock.boot();
         while bytes < RESULT_FRAME_BYTES
-            && let Some(result) = self.ready.pop_front()
+            && let Some(Expiring { value: mut result, fresh_until }) = self.ready.pop_front()
         {
+            if fresh_until.is_some_and(|until| now > until) {
+                let message = "the result became stale while it waited for the caller to read the stream; retry";
+                result = failure(result.id, &ApiError::new(ErrorCode::Behind, message).into()).value;
+            }
             bytes += result.encoded_len();
             self.in_flight.remove(&result.id);
             results.push(result);
