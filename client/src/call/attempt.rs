@@ -3,10 +3,11 @@
 use std::{sync::Arc, time::Duration};
 
 use alert_proto::TraceContext;
+use futures::{FutureExt, future::BoxFuture};
 use metrics::counter;
 use tokio::time::{Instant, sleep_until, timeout_at};
 
-use super::{AnyAnswer, AnyCall, Kind};
+use super::{AnyAnswer, AnyCall, Kind, erased::Shape};
 use crate::{
     codes,
     error::Error,
@@ -44,6 +45,8 @@ pub(super) struct Done {
     pub result: Result<AnyAnswer, Error>,
     /// The answer is one that another node may better.
     pub is_doubtful: bool,
+    /// The response to an attempt that timed out or whose leader was replaced. It may still arrive.
+    pub late: Option<BoxFuture<'static, Result<AnyAnswer, Error>>>,
 }
 
 /// Until when an attempt may take, and what ends it sooner.
@@ -70,13 +73,27 @@ pub(super) async fn attempt(
     let began = Instant::now();
     let timed = matches!(shape.kind, Kind::Read) && !terms.is_bound;
     let under_way = node.begin().timed(terms.expected.filter(|_| timed));
-    let connection = node.connection();
     let _upload = (shape.is_large && shape.kind == Kind::Write).then(|| node.begin_upload());
+    let mut response = send(node.connection(), request, terms.deadline, terms.trace).boxed();
+    let time = terms.until.saturating_duration_since(began);
+    let overdue = async {
+        match shape.path {
+            Some(_) => sleep_until(terms.until).await,
+            // A second copy of a large response would only slow the first one down.
+            None => node.received.stalled(time + limits::ATTEMPT_GRACE).await,
+        }
+    };
+    let mut late = None;
     let result = tokio::select! {
         biased;
-        result = send(&node, &connection, request, &terms, began) => result,
+        result = &mut response => result,
+        _ = timeout_at(terms.deadline, overdue) => {
+            late = Some(response);
+            Err(Error::attempt_timeout(time))
+        }
         () = node.lost(), if !terms.is_bound && shape.kind != Kind::Admin => Err(Error::node_lost()),
         () = moved_away(routing, node.address()), if shape.kind == Kind::Write && !terms.is_bound => {
+            late = Some(response);
             Err(Error::leader_moved())
         }
     };
@@ -109,20 +126,25 @@ pub(super) async fn attempt(
     } else {
         note_standing(routing, &node, result.as_ref().err(), shape.kind, began);
     }
-    Done { node, cause, result, is_doubtful }
+    Done { node, cause, result, is_doubtful, late }
+}
+
+/// True if a late response settles its call: it comes from the right cluster, and no other node would better it.
+pub(super) fn is_final(routing: &Routing, shape: Shape, answer: &AnyAnswer) -> bool {
+    (shape.answer_context)(answer).is_none_or(|context| {
+        routing.check_answer(context).is_ok() && !(shape.kind == Kind::Read && routing.is_doubtful(context))
+    })
 }
 
 /// Sends the request on the connection's stream if that is open and carries it, and otherwise as a unary call.
 async fn send(
-    node: &Node,
-    connection: &Connection,
+    connection: Arc<Connection>,
     request: Arc<dyn AnyCall>,
-    terms: &Terms,
-    began: Instant,
+    deadline: Instant,
+    trace: Option<TraceContext>,
 ) -> Result<AnyAnswer, Error> {
-    let timed_out = || Error::attempt_timeout(terms.until.saturating_duration_since(began));
-    if let Some(call) = connection.submit(&*request, terms.until, terms.trace) {
-        match timeout_at(terms.until, call).await.map_err(|_| timed_out())? {
+    if let Some(call) = connection.submit(&*request, deadline, trace) {
+        match call.await {
             Outcome::Response(bytes) => {
                 return request.decode_answer(bytes).map_err(|status| Error::from_status(&status));
             }
@@ -131,14 +153,8 @@ async fn send(
         }
     }
     let may_multiplex = request.shape().path.is_some();
-    let time = terms.until.saturating_duration_since(Instant::now());
-    // The node's timeout covers its work. The response may take longer to arrive.
-    let result = tokio::select! {
-        biased;
-        result = request.send_once(connection.channel(), time, terms.trace) => result,
-        () = node.received.stalled(time + limits::ATTEMPT_GRACE) => return Err(timed_out()),
-        () = sleep_until(terms.deadline) => return Err(timed_out()),
-    };
+    let time = deadline.saturating_duration_since(Instant::now());
+    let result = request.send_once(connection.channel(), time, trace).await;
     // Only a node sends details.
     let has_responded = result.as_ref().err().is_none_or(|status| !status.details().is_empty());
     if may_multiplex && has_responded {
@@ -146,7 +162,7 @@ async fn send(
     }
     result.map_err(|status| match status.code() {
         // Connections keep the time that the node is told, and end the call in these words.
-        tonic::Code::Cancelled if Instant::now() >= terms.until => timed_out(),
+        tonic::Code::Cancelled if Instant::now() >= deadline => Error::attempt_timeout(time),
         _ => Error::from_status(&status),
     })
 }

@@ -3,7 +3,8 @@
 //! A failed read moves to another node, and backs off only after every node has been tried. A slow read is hedged on a
 //! second node, and the first response wins. A write goes to the leader and follows leader hints. It is retried under
 //! the same request id until its outcome is known or its deadline passes. An administration call is retried only if it
-//! cannot have taken effect. All calls of a client share the retry and hedge budgets.
+//! cannot have taken effect. A timeout starts another attempt, but the late response still counts. All calls of a client
+//! share the retry and hedge budgets.
 
 use std::{future::Future, ops::ControlFlow, pin::Pin, sync::Arc, time::Duration};
 
@@ -16,7 +17,7 @@ use tracing::{Span, debug};
 
 use super::{
     AnyAnswer, AnyCall, Kind, answer_of,
-    attempt::{Cause, Done, Terms, attempt},
+    attempt::{Cause, Done, Terms, attempt, is_final},
     budget::Budget,
     erased::Shape,
 };
@@ -172,6 +173,7 @@ impl<'a> Attempts<'a> {
         let mut running: Running<'a> = FuturesUnordered::new();
         let mut next = Some(Launch { at: Instant::now(), cause: Cause::First, costs_budget: false });
         let mut hedge_at = None;
+        let mut late = FuturesUnordered::new();
         loop {
             // At once means now: a timer that is due already still rings at the next full millisecond.
             if let Some(launch) = next.take_if(|launch| launch.at <= Instant::now()) {
@@ -195,7 +197,13 @@ impl<'a> Attempts<'a> {
             }
             tokio::select! {
                 biased;
-                Some(done) = running.next(), if !running.is_empty() => {
+                Some(result) = late.next(), if !late.is_empty() => {
+                    if let Ok(answer) = result && is_final(self.routing, shape, &answer) {
+                        return Ok(answer);
+                    }
+                }
+                Some(mut done) = running.next(), if !running.is_empty() => {
+                    late.extend(done.late.take());
                     match self.conclude(shape, done, running.is_empty(), doubtful) {
                         ControlFlow::Break(result) => return result,
                         ControlFlow::Continue(launch) => next = launch,
@@ -224,7 +232,7 @@ impl<'a> Attempts<'a> {
         was_alone: bool,
         doubtful: &mut Option<AnyAnswer>,
     ) -> ControlFlow<Result<AnyAnswer, Error>, Option<Launch>> {
-        let Done { node, cause, result, is_doubtful } = done;
+        let Done { node, cause, result, is_doubtful, .. } = done;
         let now = Instant::now();
         let is_enough = !is_doubtful || self.manner.takes_first_answer;
         let error = match result {

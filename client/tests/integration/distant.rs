@@ -76,3 +76,19 @@ async fn an_import_and_an_export_run_at_the_speed_of_the_link() {
         assert!(began.elapsed() < limit, "export: {:?} of {limit:?}", began.elapsed());
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_response_counts_after_its_attempt_has_timed_out() {
+    let cluster = FakeCluster::in_memory(3);
+    (1..=3).for_each(|id| cluster.behave(id, |node| node.takes = Duration::from_secs(4)));
+    for builder in [cluster.builder(), cluster.builder().seed(99).without_multiplexing()] {
+        let client = builder.build().unwrap().with_deadline(Duration::from_secs(5));
+        for _ in 0..3 {
+            client.search(pb::SearchRequest::new(pb::Query::document("1"))).await.unwrap();
+            let effects = cluster.state().effects;
+            client.create(pb::CreateRequest::new(passport(&effects.to_string(), 1))).await.unwrap();
+            sleep(Duration::from_secs(5)).await;
+            assert_eq!(cluster.state().effects, effects + 1);
+        }
+    }
+}

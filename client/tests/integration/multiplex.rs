@@ -92,11 +92,11 @@ async fn waiting_calls_share_a_frame_and_each_gets_its_own_result() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_lone_call_is_sent_at_once_with_the_time_of_its_attempt() {
+async fn a_lone_call_is_sent_at_once_with_its_deadline() {
     let cluster = FakeCluster::in_memory(1);
     let client = connected(cluster.builder()).await;
     search(&client).await.unwrap();
-    assert_eq!(u128::from(cluster.state().frames[0].calls[0].timeout_us), limits::READ_ATTEMPT.as_micros());
+    assert_eq!(u128::from(cluster.state().frames[0].calls[0].timeout_us), limits::READ_DEADLINE.as_micros());
 }
 
 #[tokio::test(start_paused = true)]
