@@ -104,6 +104,9 @@ impl Server {
         for warning in &settings.warnings {
             tracing::warn!("{warning}");
         }
+        if options.hold_feature_version {
+            tracing::info!("holding the feature version until 'alertctl cluster finalise-upgrade'");
+        }
         let rendered = metrics.clone();
         let ops = OpsServer::bind(config.listen.ops, health.clone(), metrics)
             .await

@@ -62,7 +62,8 @@ pub async fn run(app: &App, arguments: Sources) -> Result<Exit, Failure> {
     }
     let answer = app.client.sources(pb::ListSourcesRequest::default()).await?;
     if !answer.is_enabled {
-        say("warning: sources have no records until every node is upgraded");
+        say("warning: sources have no records until every node is upgraded; if the feature version is held, run \
+             'alertctl cluster finalise-upgrade'");
     }
     let head =
         ["SOURCE", "AUTHORITY", "STATE", "LIST DATE", "LAST COMPLETE SYNC", "AGE", "MAX AGE", "ENTRIES", "REJECTED"];

@@ -55,7 +55,8 @@ pub fn run_with(config: NodeConfig, path: &Path, options: &StartOptions) -> Resu
     for warning in preflight::limit_warnings(&config) {
         tracing::warn!("{warning}");
     }
-    let _exporter = options.otlp_endpoint.as_ref().map(|url| Exporter::start(url, &config.node)).transpose()?;
+    let endpoint = options.otlp_endpoint.as_ref().filter(|url| url.is_set());
+    let _exporter = endpoint.map(|url| Exporter::start(url, &config.node)).transpose()?;
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build();
     runtime
         .map_err(|error| format!("failed to start the async runtime: {error}"))?

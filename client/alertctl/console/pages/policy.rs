@@ -153,7 +153,7 @@ fn source_ages(response: &pb::ListSourcesResponse) -> Markup {
             }))
         }
         @if !response.is_enabled {
-            p { "Sources have no records until every node is upgraded." }
+            p { "Sources have no records until every node is upgraded and the upgrade is finalised." }
         } @else if response.sources.is_empty() {
             p { "No synchronised list is visible to you." }
         } @else {
