@@ -7,6 +7,8 @@ use std::time::Duration;
 
 use rand::{Rng, SeedableRng, rngs::SmallRng, seq::SliceRandom};
 
+use crate::sim::lasting::Lasting;
+
 /// A kind of fault.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Kind {
@@ -108,6 +110,8 @@ pub struct Plan {
     pub quiet: Duration,
     /// So many log bytes make a snapshot due; few, so that runs have snapshots.
     pub snapshot_after_bytes: u64,
+    /// Follows the other faults in one run of three.
+    pub lasting: Option<Lasting>,
 }
 
 impl Plan {
@@ -137,6 +141,7 @@ impl Plan {
             quiet: Duration::from_millis(random.random_range(200..900)),
             snapshot_after_bytes: bounds[random.random_range(0..bounds.len())],
             faults,
+            lasting: Lasting::ALL.get(random.random_range(0..3 * Lasting::ALL.len())).copied(),
         }
     }
 }

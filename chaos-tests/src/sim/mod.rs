@@ -3,6 +3,7 @@
 
 pub mod disk;
 mod handover;
+pub mod lasting;
 mod load;
 pub mod machine;
 pub mod net;
@@ -10,6 +11,8 @@ mod observer;
 pub mod panics;
 mod process;
 mod run;
+#[path = "../../../node/src/raft/tests/shaping.rs"]
+mod shaping;
 mod time;
 mod world;
 

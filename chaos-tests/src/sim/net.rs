@@ -16,6 +16,8 @@ use parking_lot::Mutex;
 use tokio::time::sleep;
 use turmoil::net::{TcpListener, TcpStream};
 
+use super::shaping::{self, Shape};
+
 /// Ports of every node.
 pub const CLIENT_PORT: u16 = 7001;
 pub const RAFT_PORT: u16 = 7002;
@@ -42,9 +44,35 @@ struct Known {
     callers: BTreeMap<IpAddr, PeerIdentity>,
     /// (from, to) by host name: messages do not arrive.
     cut: BTreeSet<(String, String)>,
+    /// Both directions of the connections that a host opens to a node. `None` in a run that shapes no link.
+    shapes: Option<BTreeMap<(String, u64), Shapes>>,
 }
 
+type Shapes = [Arc<Mutex<Shape>>; 2];
+
 impl Directory {
+    /// With `is_shaped`, [`Self::shape`] acts on the links between nodes.
+    pub fn new(is_shaped: bool) -> Self {
+        Self(Arc::new(Mutex::new(Known { shapes: is_shaped.then(BTreeMap::new), ..Known::default() })))
+    }
+
+    /// Sets the added round trip and the bandwidth of the connections that one node opens to another.
+    pub fn shape(&self, from: u64, to: u64, round_trip: Duration, bits_per_second: Option<u32>) {
+        for shape in self.shapes(&node_name(from), to).expect("the run shapes its links") {
+            let mut shape = shape.lock();
+            (shape.delay, shape.bits_per_second) = (round_trip / 2, bits_per_second);
+        }
+    }
+
+    /// A new process has a new clock, and shapes hold times.
+    pub fn forget_shapes(&self, host: &str) {
+        self.0.lock().shapes.iter_mut().for_each(|shapes| shapes.retain(|(from, _), _| from != host));
+    }
+
+    fn shapes(&self, from: &str, to: u64) -> Option<Shapes> {
+        Some(self.0.lock().shapes.as_mut()?.entry((from.to_owned(), to)).or_default().clone())
+    }
+
     /// Notes a node.
     pub fn add_node(&self, id: u64, ip: IpAddr) {
         let name = node_name(id);
@@ -138,7 +166,12 @@ impl Connector for SimConnector {
             if target.address != address(target.node_id, RAFT_PORT) {
                 return Err(io::Error::other("the other end has the certificate of another node"));
             }
-            Ok(Box::new(this.open(target.address).await?) as Box<dyn Io>)
+            let shapes = this.directory.shapes(&this.from, target.node_id);
+            let mut stream = this.open(target.address).await?;
+            let Some([there, back]) = shapes else { return Ok(Box::new(stream) as Box<dyn Io>) };
+            let (near, mut far) = shaping::connection(there, back);
+            tokio::spawn(async move { tokio::io::copy_bidirectional(&mut far, &mut stream).await });
+            Ok(Box::new(near))
         })
     }
 }

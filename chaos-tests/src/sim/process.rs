@@ -49,6 +49,7 @@ pub struct Surroundings {
 /// Runs a node until it fails by itself, or its machine crashes.
 pub async fn run(machine: Arc<Machine>, around: Surroundings) -> turmoil::Result {
     let name = node_name(machine.id);
+    around.directory.forget_shapes(&name);
     let assembly = match Assembly::open(blueprint(&machine, &around)).await {
         Ok(assembly) => assembly,
         Err(error) => {

@@ -155,7 +155,7 @@ fn course(world: &mut World, nemesis: &mut Nemesis, plan: &Plan, findings: &mut 
             }
         }
     }
-    liveness(world, nemesis, findings)
+    liveness(world, nemesis, plan, findings)
 }
 
 fn form(world: &mut World, plan: &Plan, findings: &mut Findings) -> Result<(), String> {
@@ -201,7 +201,7 @@ fn form(world: &mut World, plan: &Plan, findings: &mut Findings) -> Result<(), S
 }
 
 /// Everything is healed: the cluster must elect, converge, serve, and hold all that was acknowledged.
-fn liveness(world: &mut World, nemesis: &mut Nemesis, findings: &mut Findings) -> Result<(), String> {
+fn liveness(world: &mut World, nemesis: &mut Nemesis, plan: &Plan, findings: &mut Findings) -> Result<(), String> {
     nemesis.heal_all(world);
     let down: Vec<u64> = world.machines.keys().copied().collect();
     for id in down {
@@ -218,7 +218,13 @@ fn liveness(world: &mut World, nemesis: &mut Nemesis, findings: &mut Findings) -
         findings.violation("liveness", world.time.now_us(), words);
     }
     let mut converged = true;
-    if writes && nemesis.plans(Kind::Transfer) {
+    if let Some(lasting) = plan.lasting.filter(|_| writes) {
+        converged = world.step_until(Duration::from_secs(90), |world| stands(world, nemesis, WRITES_UNDER_WAY))?;
+        if converged {
+            lasting.check_availability(world, &standing_members(world), findings)?;
+        }
+    }
+    if writes && converged && nemesis.plans(Kind::Transfer) {
         // Writers still write, so that the members are never all at one index.
         converged = world.step_until(Duration::from_secs(90), |world| stands(world, nemesis, WRITES_UNDER_WAY))?;
         if converged {

@@ -51,7 +51,7 @@ pub struct World {
     pub machines: BTreeMap<u64, Arc<Machine>>,
     pub standing: BTreeMap<u64, Standing>,
     pub random: SmallRng,
-    directory: Directory,
+    pub directory: Directory,
     around: Surroundings,
     seed: u64,
     clients: BTreeSet<String>,
@@ -78,7 +78,7 @@ impl World {
         });
         let observer = Observer::new(time.clone(), timeline.clone());
         let recorder = Recorder::new(time.clone(), timeline.clone());
-        let directory = Directory::default();
+        let directory = Directory::new(plan.lasting.is_some());
         let around = Surroundings {
             directory: directory.clone(),
             observer: observer.clone(),
