@@ -169,7 +169,7 @@ fn expand(fault: &Fault, topology: &Topology) -> Vec<Fault> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scenario::{Kind, SHIPPED};
+    use crate::scenario::{Kind, SHIPPED, SOAK_KINDS, Soak};
 
     fn plan(nodes: u64, faults: &[(&str, f64)]) -> anyhow::Result<Vec<Vec<u64>>> {
         let faults = faults.iter().map(|(target, at_s)| Fault::new(Kind::Kill, target.parse().unwrap(), *at_s, 5.0));
@@ -211,7 +211,12 @@ mod tests {
     #[test]
     fn a_shipped_scenario_declares_a_lost_quorum_exactly_if_it_loses_it() {
         for (name, text) in SHIPPED {
-            let scenario = Scenario::parse(text).unwrap();
+            let mut scenario = Scenario::parse(text).unwrap();
+            if scenario.random.is_some() {
+                let soak = Soak { seed: 1, duration_s: 600.0, kinds: SOAK_KINDS.to_vec(), target: None };
+                scenario = soak.scenario(scenario).unwrap();
+                assert!(scenario.faults.chunks_exact(2).all(|pair| pair[1].at_s < pair[0].end_s()), "{name}");
+            }
             let steps = steps(&scenario, &Topology::of_shape(&scenario.cluster)).unwrap();
             assert_eq!(steps.iter().any(|step| !step.quorum.is_kept()), scenario.loses_quorum, "{name}");
         }

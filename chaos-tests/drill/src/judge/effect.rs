@@ -22,10 +22,13 @@ pub(super) fn confirm(recording: &Recording, outages: &[Outage], injection: &Inj
         Kind::Slow => ("answered more slowly", |during, node| during.is_slower(node)),
         Kind::ClockJump => ("had a wrong clock", |during, node| during.has_wrong_clock(node)),
         Kind::DiskStall => ("stalled", |during, node| during.is_down(node) || during.has_stalled(node)),
+        Kind::SlowDisk | Kind::SlowAuditDisk => ("slowed down", |during, node| {
+            during.is_down(node) || during.has_stalled(node) || during.is_slower(node) || during.applies_in_steps(node)
+        }),
         Kind::Replace => ("left the membership", |during, node| during.is_replaced(node)),
         Kind::Restore => ("gave way to a new epoch", |during, _| during.has_new_epoch()),
         // A node that only lost its quorum is not ready either, but it still responds.
-        Kind::Kill | Kind::Stop | Kind::Pause | Kind::PowerLoss => {
+        Kind::Kill | Kind::Stop | Kind::Pause | Kind::PowerLoss | Kind::FallBehind => {
             ("stayed down until healing", |during, node| during.is_down(node) && during.ends_silent(node))
         }
         Kind::Isolate | Kind::PartitionOutbound | Kind::PartitionInbound | Kind::DiskFull => {
@@ -108,6 +111,17 @@ impl During<'_> {
                 last.called_us >= first.called_us + STALL_MIN_US
                     && self.status_at(last.called_us).is_some_and(|newest| newest.applied_index > status.applied_index)
             })
+    }
+
+    /// Entries are applied after their fsync, so the applied index moves in fewer polls than before the fault.
+    fn applies_in_steps(&self, node: u64) -> bool {
+        let moving_share = |select: &dyn Fn(&Poll) -> bool| {
+            let own: Vec<_> = self.recording.statuses().filter(|(poll, _)| poll.node == node && select(poll)).collect();
+            let moves = own.windows(2).filter(|pair| pair[0].1.applied_index != pair[1].1.applied_index);
+            moves.count() as f64 / own.len() as f64
+        };
+        let before = self.recording.measured_from_us..self.injection.started_us;
+        moving_share(&|poll| self.covers(poll)) < 0.7 * moving_share(&|poll| before.contains(&poll.called_us))
     }
 
     fn is_replaced(&self, node: u64) -> bool {

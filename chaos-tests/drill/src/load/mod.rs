@@ -36,6 +36,7 @@ use crate::{
 
 /// Each site must have this many writes and searches answered before the first fault.
 const WARM_UP_CALLS: usize = 5;
+const PROBE_DEADLINE_MIN: Duration = Duration::from_secs(1);
 const FINAL_READS_IN_FLIGHT: usize = 8;
 const FINAL_READ_DEADLINE: Duration = Duration::from_secs(30);
 
@@ -96,7 +97,7 @@ pub struct Load {
     served: Vec<(String, Stream)>,
     reads: Vec<Stream>,
     is_stopping: Arc<AtomicBool>,
-    probe: Option<JoinHandle<()>>,
+    probe: Option<JoinHandle<anyhow::Result<()>>>,
 }
 
 impl Load {
@@ -110,7 +111,12 @@ impl Load {
         let every = |per_s: u32| Duration::from_secs(1) / per_s;
         let is_stopping = Arc::<AtomicBool>::default();
         let probe = clients.is_local.then(|| {
-            let probe = Probe::new(&clients.sites[0].bureau, &clients.sites[0].search, results.clock);
+            let probe = Probe::new(
+                &clients.sites[0].bureau,
+                &clients.sites[0].search,
+                results.clock,
+                deadline.max(PROBE_DEADLINE_MIN),
+            );
             tokio::spawn(run_probe(probe, results.clone(), observed.clone(), is_stopping.clone()))
         });
         let mut load = Self { served: Vec::new(), reads: Vec::new(), is_stopping, probe };
@@ -146,7 +152,7 @@ impl Load {
         let streams = self.served.into_iter().map(|(_, stream)| stream).chain(self.reads);
         self.is_stopping.store(true, Ordering::Relaxed);
         try_join_all(streams.map(Stream::stop)).await?;
-        try_join_all(self.probe).await.map(drop).context("the probe failed")
+        try_join_all(self.probe).await.context("the probe failed")?.into_iter().collect()
     }
 }
 
@@ -156,7 +162,8 @@ async fn run_probe(
     results: Arc<Results>,
     observed: Arc<Mutex<Observed>>,
     is_stopping: Arc<AtomicBool>,
-) {
+) -> anyhow::Result<()> {
+    probe.export().await.context("failed to export the alerts")?;
     let mut last_rounds = 2;
     while last_rounds > 0 {
         last_rounds -= u32::from(is_stopping.load(Ordering::Relaxed));
@@ -164,6 +171,7 @@ async fn run_probe(
         let sightings = probe.round(&members).await;
         results.sightings.lock().extend(sightings);
     }
+    Ok(())
 }
 
 /// Reads from every member in turn, also from one under a fault, at the linearizable and the bounded level.

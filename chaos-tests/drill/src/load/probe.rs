@@ -19,7 +19,6 @@ use crate::{plan::Member, progress::Clock, recording::Sighting};
 
 /// The store promises one second.
 const FRESH_AFTER: Duration = Duration::from_millis(1050);
-const DEADLINE: Duration = Duration::from_secs(1);
 
 /// An alert whose last write was acknowledged.
 struct Written {
@@ -33,21 +32,30 @@ pub struct Probe {
     searcher: AlertClient,
     copy: NationalCopy<Ids>,
     clock: Clock,
+    deadline: Duration,
     rounds: u64,
     active: Option<Written>,
 }
 
 impl Probe {
-    pub fn new(bureau: &AlertClient, searcher: &AlertClient, clock: Clock) -> Self {
-        let (bureau, searcher) = (bureau.with_deadline(DEADLINE), searcher.with_deadline(DEADLINE));
+    pub fn new(bureau: &AlertClient, searcher: &AlertClient, clock: Clock, deadline: Duration) -> Self {
         Self {
             copy: NationalCopy::new(searcher.clone(), Ids::default()),
-            bureau,
-            searcher,
+            bureau: bureau.with_deadline(deadline),
+            searcher: searcher.with_deadline(deadline),
+            deadline,
             clock,
             rounds: 0,
             active: None,
         }
+    }
+
+    /// Exports the stored alerts, for as long as the export makes progress.
+    pub async fn export(&mut self) -> anyhow::Result<()> {
+        // A copy without an agreement cannot be suspended or purged.
+        let _ = self.copy.catch_up().await?;
+        self.clock.say(format!("exported {} alerts", self.copy.storage().committed.len()));
+        Ok(())
     }
 
     /// A failed call or an incomplete search gives no sighting: the store promises nothing for those.
@@ -55,7 +63,7 @@ impl Probe {
         let written_us = self.clock.now_us();
         let (cancelled, created) = (self.cancel().await, self.create().await);
         sleep(FRESH_AFTER).await;
-        let has_feed = matches!(timeout(DEADLINE, self.copy.catch_up()).await, Ok(Ok(_)));
+        let has_feed = matches!(timeout(self.deadline, self.copy.catch_up()).await, Ok(Ok(_)));
         let mut sightings = Vec::new();
         for alert in cancelled.iter().chain(&created) {
             let searches =

@@ -6,7 +6,7 @@ use anyhow::{bail, ensure};
 use clap::ValueEnum;
 use serde::{Deserialize, Serialize};
 
-use super::{SECONDS_MAX, within};
+use super::{ALERTS_MAX, KBIT_PER_S, SECONDS_MAX, within};
 
 /// A shorter fault could fall between the polls that confirm its effect.
 const DURATION_MIN_S: f64 = 2.0;
@@ -29,9 +29,17 @@ pub enum Kind {
     Replace,
     Restore,
     Overload,
+    SlowDisk,
+    SlowAuditDisk,
+    FallBehind,
 }
 
 impl Kind {
+    /// True if the fault takes the key `delay_ms`.
+    pub fn has_delay(self) -> bool {
+        matches!(self, Self::Slow | Self::SlowDisk | Self::SlowAuditDisk)
+    }
+
     /// True if the fault acts on links and not on the node itself.
     pub fn is_network(self) -> bool {
         matches!(self, Self::Isolate | Self::PartitionOutbound | Self::PartitionInbound | Self::Slow)
@@ -114,18 +122,32 @@ pub struct Fault {
     pub target: Option<Target>,
     pub at_s: f64,
     pub for_s: f64,
-    /// For `slow`: the added delay in each direction.
+    /// For `slow`: the added delay in each direction. For a slow disk: that of each fsync.
     pub delay_ms: Option<u32>,
     /// For `clock-jump`; negative sets the clock back.
     pub offset_s: Option<i64>,
     /// For `overload`.
     pub searches_per_s: Option<u32>,
+    /// For `fall-behind`: the alerts that are imported while the node is down.
+    pub alerts: Option<u32>,
+    /// For `fall-behind`: the bandwidth of its links to other nodes from its restart on.
+    pub kbit_per_s: Option<u32>,
 }
 
 impl Fault {
     /// A fault without parameters.
     pub fn new(kind: Kind, target: Target, at_s: f64, for_s: f64) -> Self {
-        Self { kind, target: Some(target), at_s, for_s, delay_ms: None, offset_s: None, searches_per_s: None }
+        Self {
+            kind,
+            target: Some(target),
+            at_s,
+            for_s,
+            delay_ms: None,
+            offset_s: None,
+            searches_per_s: None,
+            alerts: None,
+            kbit_per_s: None,
+        }
     }
 
     pub fn end_s(&self) -> f64 {
@@ -137,9 +159,11 @@ impl Fault {
         within("for_s", self.for_s, DURATION_MIN_S..=SECONDS_MAX)?;
         let keys = [
             ("target", self.target.is_some(), self.kind != Kind::Overload),
-            ("delay_ms", self.delay_ms.is_some(), self.kind == Kind::Slow),
+            ("delay_ms", self.delay_ms.is_some(), self.kind.has_delay()),
             ("offset_s", self.offset_s.is_some(), self.kind == Kind::ClockJump),
             ("searches_per_s", self.searches_per_s.is_some(), self.kind == Kind::Overload),
+            ("alerts", self.alerts.is_some(), self.kind == Kind::FallBehind),
+            ("kbit_per_s", self.kbit_per_s.is_some(), self.kind == Kind::FallBehind),
         ];
         for (key, is_set, is_needed) in keys {
             match (is_set, is_needed) {
@@ -150,6 +174,8 @@ impl Fault {
         }
         self.delay_ms.map_or(Ok(()), |delay_ms| within("delay_ms", delay_ms, 10..=10_000))?;
         self.searches_per_s.map_or(Ok(()), |rate| within("searches_per_s", rate, 1..=100_000))?;
+        self.alerts.map_or(Ok(()), |alerts| within("alerts", alerts, 1..=ALERTS_MAX))?;
+        self.kbit_per_s.map_or(Ok(()), |rate| within("kbit_per_s", rate, KBIT_PER_S))?;
         ensure!(
             self.offset_s.is_none_or(|offset_s| offset_s.unsigned_abs() >= 2),
             "offset_s must be 2 or more, ahead or back"
@@ -165,6 +191,8 @@ impl fmt::Display for Fault {
         self.target.iter().try_for_each(|target| write!(f, " {target}"))?;
         self.delay_ms.iter().try_for_each(|delay_ms| write!(f, " by {delay_ms} ms"))?;
         self.offset_s.iter().try_for_each(|offset_s| write!(f, " by {offset_s:+} s"))?;
+        self.alerts.iter().try_for_each(|alerts| write!(f, " by {alerts} alerts"))?;
+        self.kbit_per_s.iter().try_for_each(|rate| write!(f, " at {rate} kbit/s"))?;
         self.searches_per_s.iter().try_for_each(|rate| write!(f, " with {rate} searches/s"))
     }
 }

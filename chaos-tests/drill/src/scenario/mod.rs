@@ -11,10 +11,12 @@ use serde::{Deserialize, Serialize};
 
 pub use fault::{Fault, Kind, Target};
 pub use shipped::SHIPPED;
-pub use soak::{SOAK_KINDS, Soak};
+pub use soak::{Random, SOAK_KINDS, Soak};
 
 /// The longest time that a scenario may name: one day.
 pub const SECONDS_MAX: f64 = 86_400.0;
+const ALERTS_MAX: u32 = 1_000_000;
+const KBIT_PER_S: RangeInclusive<u32> = 64..=1_000_000;
 
 /// A drill's description.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
@@ -26,6 +28,8 @@ pub struct Scenario {
     pub cluster: Shape,
     pub load: Load,
     pub faults: Vec<Fault>,
+    /// Generates the faults, as a soak does.
+    pub random: Option<Random>,
     pub objectives: Objectives,
     pub abort: Abort,
 }
@@ -39,11 +43,24 @@ pub struct Shape {
     pub sites: Vec<String>,
     /// Between any two sites.
     pub round_trip_ms: u32,
+    /// Added between the sites' clients and every node.
+    pub client_round_trip_ms: u32,
+    /// The bandwidth between one site's clients and one node.
+    pub client_kbit_per_s: Option<u32>,
+    /// Imported before the drill. A client exports them under the load.
+    pub alerts: u32,
 }
 
 impl Default for Shape {
     fn default() -> Self {
-        Self { nodes: 3, sites: ["lon", "man", "edi"].map(str::to_owned).to_vec(), round_trip_ms: 0 }
+        Self {
+            nodes: 3,
+            sites: ["lon", "man", "edi"].map(str::to_owned).to_vec(),
+            round_trip_ms: 0,
+            client_round_trip_ms: 0,
+            client_kbit_per_s: None,
+            alerts: 0,
+        }
     }
 }
 
@@ -126,6 +143,14 @@ impl Scenario {
         within("the number of cluster.sites", cluster.sites.len() as u64, 1..=cluster.nodes)?;
         ensure!(BTreeSet::from_iter(&cluster.sites).len() == cluster.sites.len(), "cluster.sites names a site twice");
         within("cluster.round_trip_ms", cluster.round_trip_ms, 0..=400)?;
+        within("cluster.client_round_trip_ms", cluster.client_round_trip_ms, 0..=2000)?;
+        cluster.client_kbit_per_s.map_or(Ok(()), |rate| within("cluster.client_kbit_per_s", rate, KBIT_PER_S))?;
+        within("cluster.alerts", cluster.alerts, 0..=ALERTS_MAX)?;
+        if let Some(random) = self.random {
+            ensure!(self.faults.is_empty(), "a scenario has either [random] or [[faults]]: remove one");
+            within("random.duration_s", random.duration_s.into(), 15.0..=SECONDS_MAX)?;
+            within("random.at_once", random.at_once, 1..=3)?;
+        }
         within("load.writes_per_s", load.writes_per_s, 1..=1000)?;
         within("load.searches_per_s", load.searches_per_s, 1..=1000)?;
         within("load.reads_per_s", load.reads_per_s, 1..=1000)?;

@@ -2,6 +2,7 @@
 
 use anyhow::{Context, ensure};
 use rand::{Rng, SeedableRng, rngs::StdRng, seq::IndexedRandom};
+use serde::{Deserialize, Serialize};
 
 use super::{Fault, Kind, SECONDS_MAX, Scenario, Target, within};
 
@@ -10,6 +11,17 @@ pub const SOAK_KINDS: [Kind; 7] =
     [Kind::Kill, Kind::Stop, Kind::Pause, Kind::Isolate, Kind::PartitionOutbound, Kind::PartitionInbound, Kind::Slow];
 /// The time without a fault before each fault.
 const QUIET_S: f64 = 3.0;
+/// Between the starts of overlapping faults.
+const STAGGER_S: f64 = 0.5;
+
+/// The `[random]` table of a scenario.
+#[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Random {
+    pub duration_s: u32,
+    /// The faults that overlap, each on another node.
+    pub at_once: usize,
+}
 
 /// The settings of a soak.
 #[derive(Debug, Clone)]
@@ -22,30 +34,35 @@ pub struct Soak {
 }
 
 impl Soak {
-    /// Replaces the faults of `base` with random ones that never overlap.
+    /// Replaces the faults of `base` with random ones. They overlap only if its `[random]` table says so.
     pub fn scenario(&self, base: Scenario) -> anyhow::Result<Scenario> {
         within("--duration-s", self.duration_s, 15.0..=SECONDS_MAX)?;
-        for kind in [Kind::Replace, Kind::Restore, Kind::Overload] {
+        for kind in [Kind::Replace, Kind::Restore, Kind::Overload, Kind::FallBehind] {
             ensure!(!self.kinds.contains(&kind), "a soak cannot repeat the kind {kind}: run its scenario instead");
         }
         ensure!(self.target != Some(Target::Each), "a soak cannot use the target each: choose another");
         let mut random = StdRng::seed_from_u64(self.seed);
         let mut faults: Vec<Fault> = Vec::new();
+        let at_once = base.random.map_or(1, |random| random.at_once);
         loop {
             let kind = *self.kinds.choose(&mut random).context("a soak needs a kind of fault: name one in --faults")?;
-            let role = if random.random_bool(0.6) { Target::Leader } else { Target::Follower };
-            let at_s = faults.last().map_or(0.0, Fault::end_s) + QUIET_S;
+            let overlapping = &faults[faults.len() - faults.len() % at_once..];
+            let is_leader_free = overlapping.iter().all(|fault| fault.target != Some(Target::Leader));
+            let role = if random.random_bool(0.6) && is_leader_free { Target::Leader } else { Target::Follower };
+            let after_all_s = faults.iter().map(Fault::end_s).fold(0.0, f64::max) + QUIET_S;
+            let at_s = overlapping.last().map_or(after_all_s, |before| before.at_s + STAGGER_S);
             // A node takes several seconds to notice a disk or clock fault.
             let is_gradual = matches!(kind, Kind::DiskFull | Kind::DiskStall | Kind::ClockJump);
             let for_s = if is_gradual { 10 } else { random.random_range(4..=7) };
             let fault = Fault {
-                delay_ms: (kind == Kind::Slow).then(|| random.random_range(50..=150)),
+                delay_ms: kind.has_delay().then(|| random.random_range(50..=150)),
                 offset_s: (kind == Kind::ClockJump).then(|| random.random_range(60..=3600)),
                 ..Fault::new(kind, self.target.clone().unwrap_or(role), at_s, for_s.into())
             };
             if fault.end_s() > self.duration_s {
-                let description = format!("{} random faults, one at a time, from seed {}.", faults.len(), self.seed);
-                return Ok(Scenario { description, faults, ..base });
+                let description =
+                    format!("{} random faults, {at_once} at a time, from seed {}.", faults.len(), self.seed);
+                return Ok(Scenario { description, faults, random: None, ..base });
             }
             faults.push(fault);
         }

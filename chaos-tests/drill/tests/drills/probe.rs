@@ -16,7 +16,12 @@ async fn a_node_that_never_finds_an_alert_is_a_violation() {
     let (written, searched) = tokio::try_join!(start(), start()).unwrap();
     let address = searched.node(1).unwrap().client_address().unwrap();
     let members = [Member { id: 1, name: "node1".into(), site: "lon".into(), address, voter: true }];
-    let mut probe = Probe::new(&written.client("bureau").unwrap(), &searched.client("search").unwrap(), Clock::start());
+    let mut probe = Probe::new(
+        &written.client("bureau").unwrap(),
+        &searched.client("search").unwrap(),
+        Clock::start(),
+        std::time::Duration::from_secs(1),
+    );
     let mut recording = Recording::default();
     // On a busy machine a round may time out.
     for _ in 0..30 {

@@ -1,5 +1,5 @@
-//! Disk fault injection: makes fsync and fdatasync of one file fail with EIO or stall. It uses `strace` to intercept
-//! only these system calls.
+//! Disk fault injection: makes fsync and fdatasync of one file fail with EIO, stall or take longer. It uses `strace`
+//! to intercept only these system calls.
 
 use std::{
     fs,
@@ -25,15 +25,18 @@ pub enum Ailment {
     Fails,
     /// The kernel does not answer.
     StandsStill,
+    /// The kernel answers this much later.
+    Slow(Duration),
 }
 
 impl Ailment {
     /// What `strace` does to the call.
-    fn injected(self) -> &'static str {
+    fn injected(self) -> String {
         match self {
-            Self::Fails => "error=EIO",
+            Self::Fails => "error=EIO".into(),
             // An hour, in microseconds: longer than any test.
-            Self::StandsStill => "delay_enter=3600000000",
+            Self::StandsStill => "delay_enter=3600000000".into(),
+            Self::Slow(delay) => format!("delay_enter={}", delay.as_micros()),
         }
     }
 }

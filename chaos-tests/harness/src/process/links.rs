@@ -1,5 +1,5 @@
 //! Network partitions without root. A small TCP proxy in front of each node's ports identifies the process behind each
-//! connection. It holds back the bytes of a partitioned link and delays those of a slow link.
+//! connection. It holds back the bytes of a partitioned link, delays those of a slow link and paces those of a thin one.
 //!
 //! A partitioned link drops no data and closes no connection, which is how total packet loss looks to an application.
 //! Both ends wait, and resume when the link heals. A new connection over a partitioned link opens, because the kernel
@@ -22,7 +22,7 @@ use tokio::{
         TcpListener, TcpStream,
         tcp::{OwnedReadHalf, OwnedWriteHalf},
     },
-    sync::{mpsc, watch},
+    sync::{Mutex, mpsc, watch},
     task::{JoinHandle, JoinSet},
     time::{Instant, sleep_until},
 };
@@ -36,6 +36,8 @@ const CLIENT_PROXY: u16 = 3;
 const RAFT_PROXY: u16 = 4;
 /// Bytes that are carried at a time.
 const CHUNK_BYTES: usize = 64 * 1024;
+/// The same on a thin link.
+const PACKET_BYTES: usize = 4096;
 
 /// Chunks on their way over a slow link, at most.
 const CHUNKS_UNDER_WAY: usize = 256;
@@ -45,6 +47,25 @@ const CHUNKS_UNDER_WAY: usize = 256;
 struct Faults {
     cut: BTreeSet<(u64, u64)>,
     late: BTreeMap<(u64, u64), Duration>,
+    thin: BTreeMap<(u64, u64), Arc<Bandwidth>>,
+}
+
+/// The capacity of one directed link. Its connections take turns.
+#[derive(Debug)]
+struct Bandwidth {
+    kbit_per_s: u32,
+    free_at: Mutex<Instant>,
+}
+
+impl Bandwidth {
+    /// Returns when the link has sent this many more bytes.
+    async fn send(&self, bytes: usize) {
+        let mut free_at = self.free_at.lock().await;
+        // A timer that fires late must not lower the rate.
+        let start = (*free_at).max(Instant::now() - Duration::from_millis(2));
+        *free_at = start + Duration::from_millis(8 * bytes as u64) / self.kbit_per_s;
+        sleep_until(*free_at).await;
+    }
 }
 
 impl Faults {
@@ -54,6 +75,7 @@ impl Faults {
 }
 
 /// The links between the nodes of a cluster, and between its clients and each node. Dropping it closes all of them.
+#[derive(Default)]
 pub struct Links {
     faults: watch::Sender<Faults>,
     nodes: Nodes,
@@ -62,13 +84,15 @@ pub struct Links {
 }
 
 /// The nodes behind proxies. Each proxy also sees the nodes that are added later.
-type Nodes = watch::Sender<Vec<Arc<NodeProcess>>>;
+type Nodes = watch::Sender<Vec<Process>>;
+
+/// A node's id, and a function that returns its current process id.
+type Process = (u64, Box<dyn Fn() -> Option<u32> + Send + Sync>);
 
 impl Links {
     /// Puts proxies in front of all nodes of a cluster that is written and not yet started, on the current runtime.
     pub async fn of(cluster: &LocalCluster) -> anyhow::Result<Self> {
-        let mut links =
-            Self { faults: watch::Sender::new(Faults::default()), nodes: Nodes::default(), proxies: BTreeMap::new() };
+        let mut links = Self::default();
         for node in cluster.nodes() {
             links.add(&node).await?;
         }
@@ -80,7 +104,8 @@ impl Links {
         let config = node.config()?;
         let (client, raft) = (config.listen.client, config.listen.raft);
         let at = |offset| SocketAddr::new(client.ip(), client.port() + offset);
-        self.nodes.send_modify(|nodes| nodes.push(node.clone()));
+        let process = node.clone();
+        self.add_process(node.id(), move || process.pid());
         for (behind, before) in [(client, at(CLIENT_PROXY)), (raft, at(RAFT_PROXY))] {
             self.listen(before, None, node.id(), behind).await?;
         }
@@ -97,7 +122,13 @@ impl Links {
         self.listen(SocketAddr::new(behind.ip(), 0), Some(from), node.id(), behind).await
     }
 
-    async fn listen(
+    /// Makes the connections of a process count as coming from node `id`.
+    pub fn add_process(&self, id: u64, pid: impl Fn() -> Option<u32> + Send + Sync + 'static) {
+        self.nodes.send_modify(|nodes| nodes.push((id, Box::new(pid))));
+    }
+
+    /// Opens a proxy at `at` to the port `behind` of node `to`, and returns its address.
+    pub async fn listen(
         &mut self,
         at: SocketAddr,
         from: Option<u64>,
@@ -137,6 +168,13 @@ impl Links {
         });
     }
 
+    /// Limits the bandwidth from `from` to `to`.
+    pub fn throttle(&self, from: u64, to: u64, kbit_per_s: u32) {
+        self.faults.send_modify(|faults| {
+            faults.thin.insert((from, to), Arc::new(Bandwidth { kbit_per_s, free_at: Instant::now().into() }));
+        });
+    }
+
     /// Neither hears the other.
     pub fn cut_both_ways(&self, one: u64, other: u64) {
         self.cut(one, other);
@@ -145,8 +183,8 @@ impl Links {
 
     /// The node hears no other node, and none hears it. Clients still reach it.
     pub fn part_from_nodes(&self, node: u64) {
-        for other in self.nodes.borrow().iter().filter(|other| other.id() != node) {
-            self.cut_both_ways(node, other.id());
+        for other in self.nodes.borrow().iter().filter(|other| other.0 != node) {
+            self.cut_both_ways(node, other.0);
         }
     }
 
@@ -224,7 +262,12 @@ type Chunk = (Instant, Vec<u8>);
 async fn take(mut from: OwnedReadHalf, chunks: mpsc::Sender<Chunk>, link: (u64, u64), faults: watch::Receiver<Faults>) {
     let mut chunk = vec![0; CHUNK_BYTES];
     loop {
-        let count = from.read(&mut chunk).await.unwrap_or(0);
+        let thin = faults.borrow().thin.get(&link).cloned();
+        let most = if thin.is_some() { PACKET_BYTES } else { CHUNK_BYTES };
+        let count = from.read(&mut chunk[..most]).await.unwrap_or(0);
+        if let Some(bandwidth) = thin {
+            bandwidth.send(count).await;
+        }
         let late = faults.borrow().late.get(&link).copied().unwrap_or_default();
         if chunks.send((Instant::now() + late, chunk[..count].to_vec())).await.is_err() || count == 0 {
             return;
@@ -254,7 +297,7 @@ async fn give(
 }
 
 /// Which node's process has the connection from `peer` to `here`; [`CLIENTS`] for our own and all that is none.
-fn process_of(peer: SocketAddr, here: SocketAddr, nodes: &[Arc<NodeProcess>]) -> anyhow::Result<u64> {
+fn process_of(peer: SocketAddr, here: SocketAddr, nodes: &[Process]) -> anyhow::Result<u64> {
     let wanted = format!("{} {}", in_table(peer)?, in_table(here)?);
     // Proxies wait for this, and the table grows with each connection that times out. So stop at the first match.
     let table = BufReader::new(fs::File::open("/proc/net/tcp").context("/proc/net/tcp: partitions need Linux")?);
@@ -266,8 +309,8 @@ fn process_of(peer: SocketAddr, here: SocketAddr, nodes: &[Arc<NodeProcess>]) ->
         let Ok(files) = fs::read_dir(format!("/proc/{pid}/fd")) else { return false };
         files.flatten().any(|file| fs::read_link(file.path()).is_ok_and(|target| target.as_os_str() == socket.as_str()))
     };
-    let node = nodes.iter().find(|node| node.pid().is_some_and(holds));
-    Ok(node.map_or(CLIENTS, |node| node.id()))
+    let node = nodes.iter().find(|(_, pid)| pid().is_some_and(holds));
+    Ok(node.map_or(CLIENTS, |(id, _)| *id))
 }
 
 /// As /proc/net/tcp writes it: the address in the machine's byte order, hexadecimal.

@@ -380,6 +380,15 @@ impl NodeProcess {
         files.max_by_key(|path| number(path)).with_context(|| format!("{} holds no log file", log.display()))
     }
 
+    /// The audit file that is being written.
+    pub fn audit_log_file(&self) -> anyhow::Result<PathBuf> {
+        let [.., audit] = self.directories()?;
+        let files = self.files()?.into_iter().filter(|file| file.path.starts_with(&audit));
+        let numbered = files
+            .filter_map(|file| Some((alert_base::audit::first_sequence(file.path.file_name()?.to_str()?)?, file.path)));
+        numbered.max().map(|(_, path)| path).with_context(|| format!("{} holds no audit file", audit.display()))
+    }
+
     /// Removes all that it keeps, as a new disk would. It must not run.
     pub fn wipe(&self) -> anyhow::Result<()> {
         if self.state() != State::Stopped {

@@ -31,7 +31,11 @@ pub fn missing(file: Option<&ClusterFile>, kind: Kind) -> Option<String> {
 
 impl Job {
     pub fn of_scenario(scenario: &str, place: &Place) -> anyhow::Result<Self> {
-        Self::new(&["run", scenario], Scenario::load(scenario)?, place)
+        let (name, loaded) = Scenario::load(scenario)?;
+        let Some(random) = loaded.random else { return Self::new(&["run", scenario], (name, loaded), place) };
+        let (duration_s, scenario) = (random.duration_s, Some(scenario.to_owned()));
+        let options = SoakOptions { duration_s, seed: None, faults: Vec::new(), target: None, scenario };
+        Ok(Self { name, ..Self::of_soak(options, place)? })
     }
 
     pub fn of_soak(options: SoakOptions, place: &Place) -> anyhow::Result<Self> {
@@ -80,7 +84,7 @@ impl Job {
 
     /// Describes the cluster.
     pub fn cluster(&self) -> String {
-        let Shape { nodes, sites, round_trip_ms } = &self.scenario.cluster;
+        let Shape { nodes, sites, round_trip_ms, .. } = &self.scenario.cluster;
         match (&self.file, round_trip_ms) {
             (Some(file), _) => format!("the existing cluster {}", file.cluster_id),
             (None, 0) => format!("a local cluster of {nodes} nodes in {}", sites.join(", ")),

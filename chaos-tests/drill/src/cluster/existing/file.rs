@@ -19,7 +19,12 @@ use crate::{
 /// The placeholders that the drill fills in for every fault.
 const BUILT_IN: [&str; 4] = ["id", "name", "site", "for_s"];
 /// The placeholders of one kind of fault.
-const OF_KIND: [(Kind, &str); 2] = [(Kind::Slow, "delay_ms"), (Kind::ClockJump, "offset_s")];
+const OF_KIND: [(Kind, &str); 4] = [
+    (Kind::Slow, "delay_ms"),
+    (Kind::SlowDisk, "delay_ms"),
+    (Kind::SlowAuditDisk, "delay_ms"),
+    (Kind::ClockJump, "offset_s"),
+];
 
 /// The content of a cluster file. Relative paths start at the file's directory.
 #[derive(Debug, Deserialize)]
@@ -120,6 +125,7 @@ impl ClusterFile {
     /// Why this file cannot inject a kind of fault; `None` if it can.
     pub fn missing(&self, kind: Kind) -> Option<String> {
         match self.faults.get(&kind) {
+            _ if kind == Kind::FallBehind => Some("it imports active alerts, so it needs a local cluster".to_owned()),
             None if kind == Kind::Overload => {
                 self.clients.partner.is_none().then(|| "the cluster file has no clients.partner".to_owned())
             }

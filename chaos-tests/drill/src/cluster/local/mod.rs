@@ -19,7 +19,9 @@ use alert_harness::{
     demo::{partner_agreement, partner_name},
     process::{Ailment, FakeClock, LocalCluster, LoopDisk, NodeProcess, SickDisk, State},
 };
-use anyhow::Context;
+use alert_synth::known;
+use anyhow::{Context, ensure};
+use futures::{TryStreamExt, stream};
 
 use self::network::Network;
 use super::{Clients, Injector, SiteClients, client};
@@ -41,7 +43,7 @@ const AUTHORITY: &str = "nca";
 pub fn missing(kind: Kind) -> Option<String> {
     match kind {
         _ if needs_disks(kind) => LoopDisk::missing(),
-        Kind::DiskStall => SickDisk::missing(),
+        Kind::DiskStall | Kind::SlowDisk | Kind::SlowAuditDisk => SickDisk::missing(),
         Kind::ClockJump => FakeClock::missing(),
         _ => None,
     }
@@ -68,12 +70,10 @@ impl Local {
     pub async fn start(scenario: &Scenario) -> anyhow::Result<Self> {
         let shape = &scenario.cluster;
         let sites: Vec<&str> = shape.sites.iter().map(String::as_str).collect();
-        let round_trip_ms = shape.round_trip_ms.into();
-        let builder = LocalCluster::builder().nodes(shape.nodes).data_centres(&sites);
-        let cluster = builder
-            .configure(move |config| config.raft.round_trip_ms = config.raft.round_trip_ms.max(round_trip_ms))
-            .write()?;
-        let needs_proxies = shape.round_trip_ms > 0 || scenario.uses(Kind::is_network);
+        let cluster = LocalCluster::builder().nodes(shape.nodes).data_centres(&sites).write()?;
+        let needs_proxies = shape.round_trip_ms + shape.client_round_trip_ms > 0
+            || shape.client_kbit_per_s.is_some()
+            || scenario.uses(|kind| kind.is_network() || kind == Kind::FallBehind);
         let network = if needs_proxies { Some(Network::of(&cluster, shape).await?) } else { None };
         let (stalls, disks, clocks) = Default::default();
         let mut local = Self { scenario: scenario.clone(), stalls, cluster, network, disks, clocks, backup: None };
@@ -81,6 +81,7 @@ impl Local {
             local.equip(&node)?;
         }
         local.cluster.bring_up().await?;
+        local.import("stored", shape.alerts).await?;
         if scenario.uses(|kind| kind == Kind::Overload) {
             let quota = Some(pb::Quota { per_second: PARTNER_SEARCHES_PER_S, ..Default::default() });
             let agreement = Some(pb::Agreement { quota, ..partner_agreement(&local.cluster)? });
@@ -88,6 +89,21 @@ impl Local {
             local.client("policy", None)?.put_agreement(request).await.context("failed to put the agreement")?;
         }
         Ok(local)
+    }
+
+    /// Imports number plates whose references start with `run`.
+    async fn import(&self, run: &str, alerts: u32) -> anyhow::Result<()> {
+        if alerts == 0 {
+            return Ok(());
+        }
+        let run = run.to_owned();
+        let lines =
+            (1..=alerts.into()).map(move |line| pb::ImportLine { line, alert: Some(known::numbered(&run, line)) });
+        let mut results = self.client("bureau", None)?.import(stream::iter(lines));
+        while let Some(result) = results.try_next().await.context("failed to import alerts")? {
+            ensure!(!result.alert_id.is_empty(), "an imported alert was rejected: {:?}", result.faults);
+        }
+        Ok(())
     }
 
     /// Gives a node that is not yet started its own disk and clock, if a fault needs them.
@@ -155,6 +171,15 @@ impl Injector for Local {
         let nodes = self.processes(targets)?;
         match fault.kind {
             Kind::Kill => nodes.iter().try_for_each(|node| node.kill()),
+            Kind::FallBehind => {
+                let (network, kbit_per_s) =
+                    self.network.as_ref().zip(fault.kbit_per_s).context("no link to throttle")?;
+                for node in &nodes {
+                    node.kill()?;
+                    network.throttle_node(node.id(), kbit_per_s);
+                }
+                self.import(&format!("backlog-{:.0}", fault.at_s), fault.alerts.unwrap_or(0)).await
+            }
             Kind::Stop => {
                 futures::future::try_join_all(nodes.iter().map(|node| node.terminate(STOP_LIMIT))).await.map(drop)
             }
@@ -163,10 +188,14 @@ impl Injector for Local {
                 self.set_network_fault(targets, Some(fault))
             }
             Kind::DiskFull => nodes.iter().try_for_each(|node| self.disks[&node.id()].fill()),
-            Kind::DiskStall => {
+            Kind::DiskStall | Kind::SlowDisk | Kind::SlowAuditDisk => {
                 for node in &nodes {
                     let pid = node.pid().with_context(|| format!("node {} is not running", node.id()))?;
-                    let stall = SickDisk::inject(pid, &node.raft_log_file()?, Ailment::StandsStill).await?;
+                    let file =
+                        if fault.kind == Kind::SlowAuditDisk { node.audit_log_file() } else { node.raft_log_file() };
+                    let delay = fault.delay_ms.map(|delay_ms| Duration::from_millis(delay_ms.into()));
+                    let stall =
+                        SickDisk::inject(pid, &file?, delay.map_or(Ailment::StandsStill, Ailment::Slow)).await?;
                     self.stalls.insert(node.id(), stall);
                 }
                 Ok(())
@@ -193,7 +222,7 @@ impl Injector for Local {
             Kind::Restore => return self.restore(targets).await,
             kind if kind.is_network() => return self.set_network_fault(targets, None),
             Kind::ClockJump => return nodes.iter().try_for_each(|node| self.clocks[&node.id()].set_offset(0)),
-            Kind::DiskStall => {
+            Kind::DiskStall | Kind::SlowDisk | Kind::SlowAuditDisk => {
                 self.stalls.retain(|id, _| !ids(targets).contains(id));
                 return Ok(());
             }

@@ -17,7 +17,7 @@ type Routes = Arc<Mutex<BTreeMap<(u64, String), String>>>;
 /// Proxies on all links between nodes, and between each site's clients and the nodes.
 pub(super) struct Network {
     links: Links,
-    one_way_delay: Duration,
+    shape: Shape,
     /// The site of each node and of each site's clients. [`CLIENTS`] is the operator, who is in no site.
     sites: BTreeMap<u64, Option<String>>,
     routes: Routes,
@@ -31,7 +31,7 @@ impl Network {
         let clients = (FIRST_SITE..).zip(shape.sites.iter().cloned().map(Some));
         let mut network = Self {
             links: Links::of(cluster).await?,
-            one_way_delay: Duration::from_millis(shape.round_trip_ms.into()) / 2,
+            shape: shape.clone(),
             sites: clients.chain([(CLIENTS, None)]).collect(),
             routes: Routes::default(),
             faults: BTreeMap::new(),
@@ -52,6 +52,9 @@ impl Network {
         for clients in self.sites.keys().copied().filter(|id| !is_node(*id)) {
             let proxy = self.links.add_client_link(clients, node).await?;
             self.routes.lock().insert((clients, node.client_address()?), proxy.to_string());
+            if let Some(kbit_per_s) = self.shape.client_kbit_per_s.filter(|_| clients != CLIENTS) {
+                self.throttle(clients, node.id(), kbit_per_s);
+            }
         }
         self.sites.insert(node.id(), Some(node.config()?.node.data_centre));
         self.apply();
@@ -63,6 +66,16 @@ impl Network {
         let found = self.sites.iter().find(|(id, name)| !is_node(**id) && name.as_deref() == site);
         let tls = TlsConnector::new(Arc::new(ClientTls::open(&config.tls)?));
         Ok(Arc::new(SiteConnector { clients: found.map_or(CLIENTS, |(id, _)| *id), routes: self.routes.clone(), tls }))
+    }
+
+    /// Limits the bandwidth between a node and each other node for the rest of the drill.
+    pub fn throttle_node(&self, node: u64, kbit_per_s: u32) {
+        self.sites.keys().filter(|id| is_node(**id)).for_each(|other| self.throttle(node, *other, kbit_per_s));
+    }
+
+    fn throttle(&self, one: u64, other: u64, kbit_per_s: u32) {
+        self.links.throttle(one, other, kbit_per_s);
+        self.links.throttle(other, one, kbit_per_s);
     }
 
     /// Sets or, with `None`, removes the fault of these nodes.
@@ -79,7 +92,9 @@ impl Network {
                 let (sender, receiver) = (self.faults.get(&from), self.faults.get(&to));
                 let is_remote = from_site.is_some() && to_site.is_some() && from_site != to_site;
                 let added_ms = [sender, receiver].into_iter().filter_map(|fault| fault?.delay_ms).max().unwrap_or(0);
-                let base = if is_remote { self.one_way_delay } else { Duration::ZERO };
+                let sites_ms = if is_remote { self.shape.round_trip_ms } else { 0 };
+                let client_ms = if from.max(to) >= FIRST_SITE { self.shape.client_round_trip_ms } else { 0 };
+                let base = Duration::from_millis((sites_ms + client_ms).into()) / 2;
                 self.links.delay(from, to, base + Duration::from_millis(added_ms.into()));
                 let cuts = |fault: Option<&Fault>, one_way: Kind, peer: u64| {
                     fault.is_some_and(|fault| fault.kind == Kind::Isolate || (fault.kind == one_way && is_node(peer)))
