@@ -11,6 +11,7 @@ use alert_bench::{
         grow::{self, GrowOptions},
         load::{self, Level, LoadOptions, Mix},
         searches::{self, SearchesOptions},
+        slow,
     },
     compare::{self, Against, CompareOptions},
     floor,
@@ -117,6 +118,8 @@ enum Command {
         #[arg(long, default_value_t = 10_000)]
         objects: u64,
     },
+    /// Slows the links and disks of the store and of etcd, and counts the calls that succeed. Disks need root.
+    Slow,
     /// Kills and pauses the leader of the store and of etcd, and measures the gaps in writes and reads.
     Failover {
         /// Failovers for each system and kind of fault.
@@ -169,6 +172,7 @@ async fn main() -> anyhow::Result<()> {
             let options = CompareOptions { against, clients, readers, connections, rounds, time, persons, objects };
             compare::run(&data, &options).await?
         }
+        Command::Slow => slow::run(&data).await?,
         Command::Failover { rounds } => failover::run(&data, rounds).await?,
         Command::Grow { sizes, persons_per_hundred } => {
             grow::run(&data, &GrowOptions { sizes, persons_per_hundred, time }).await?

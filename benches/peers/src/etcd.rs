@@ -3,12 +3,13 @@
 use std::{
     ffi::OsString,
     fs::File,
+    net::Ipv4Addr,
     path::{Path, PathBuf},
     process::{Child, Command, Stdio},
     time::{Duration, Instant},
 };
 
-use alert_harness::process::{signal, spawn};
+use alert_harness::process::{Links, signal, spawn};
 use http::uri::PathAndQuery;
 use tempfile::TempDir;
 use tonic::{
@@ -54,7 +55,7 @@ pub struct Etcd {
     members: Vec<Child>,
     launches: Vec<Launch>,
     client_addresses: Vec<String>,
-    _directory: TempDir,
+    directory: TempDir,
 }
 
 impl Etcd {
@@ -71,6 +72,23 @@ impl Etcd {
     /// # Errors
     /// See [`PeerError`].
     pub async fn start_with(parent: &Path, flags: &[&str]) -> Result<Self, PeerError> {
+        Self::launch(parent, flags, None).await
+    }
+
+    /// Like [`Etcd::start`], with the members' traffic going through `links`. There, member 0 is node 1.
+    ///
+    /// # Errors
+    /// See [`PeerError`].
+    pub async fn start_behind(parent: &Path, links: &mut Links) -> Result<Self, PeerError> {
+        Self::launch(parent, &[], Some(links)).await
+    }
+
+    /// The first segment of a member's write-ahead log, which holds 64 MB.
+    pub fn log_file(&self, member: usize) -> PathBuf {
+        self.directory.path().join(format!("m{member}/member/wal/0000000000000000-0000000000000000.wal"))
+    }
+
+    async fn launch(parent: &Path, flags: &[&str], mut links: Option<&mut Links>) -> Result<Self, PeerError> {
         let program =
             programs::find("etcd", &[]).ok_or(PeerError::NotInstalled { program: "etcd", install: INSTALL })?;
         let io = |error| PeerError::Io { path: parent.to_path_buf(), error };
@@ -78,8 +96,16 @@ impl Etcd {
         let ports = programs::free_ports(2 * MEMBERS).map_err(io)?;
         let (client_ports, peer_ports) = ports.split_at(MEMBERS);
         let address = |port: u16| format!("http://127.0.0.1:{port}");
+        let mut advertised = peer_ports.to_vec();
+        if let Some(links) = &mut links {
+            for (node, port) in (1..).zip(&mut advertised) {
+                let at = |port| (Ipv4Addr::LOCALHOST, port).into();
+                let proxy = links.listen(at(0), None, node, at(*port)).await;
+                *port = proxy.map_err(|error| io(std::io::Error::other(error)))?.port();
+            }
+        }
         let cluster: Vec<String> =
-            peer_ports.iter().enumerate().map(|(member, port)| format!("m{member}={}", address(*port))).collect();
+            advertised.iter().enumerate().map(|(member, port)| format!("m{member}={}", address(*port))).collect();
         let mut launches = Vec::new();
         for member in 0..MEMBERS {
             let log = directory.path().join(format!("m{member}.log"));
@@ -91,7 +117,7 @@ impl Etcd {
                 .args(["--listen-client-urls", &address(client_ports[member])])
                 .args(["--advertise-client-urls", &address(client_ports[member])])
                 .args(["--listen-peer-urls", &address(peer_ports[member])])
-                .args(["--initial-advertise-peer-urls", &address(peer_ports[member])])
+                .args(["--initial-advertise-peer-urls", &address(advertised[member])])
                 .args(["--initial-cluster", &cluster.join(",")])
                 .args(["--initial-cluster-state", "new", "--log-level", "warn", "--logger", "zap"])
                 .args(["--quota-backend-bytes", &BACKEND_BYTES_MAX.to_string()])
@@ -99,9 +125,15 @@ impl Etcd {
             let arguments = command.get_args().map(OsString::from).collect();
             launches.push(Launch { program: program.clone(), arguments, log });
         }
-        let members = launches.iter().map(Launch::spawn).collect::<Result<_, _>>()?;
+        let mut members = Vec::new();
+        for (node, launch) in (1..).zip(&launches) {
+            let member = launch.spawn()?;
+            let pid = member.id();
+            links.iter().for_each(|links| links.add_process(node, move || Some(pid)));
+            members.push(member);
+        }
         let client_addresses = client_ports.iter().map(|port| address(*port)).collect();
-        let mut etcd = Self { members, launches, client_addresses, _directory: directory };
+        let mut etcd = Self { members, launches, client_addresses, directory };
         etcd.wait_ready().await?;
         Ok(etcd)
     }

@@ -5,3 +5,4 @@ pub mod failover;
 pub mod grow;
 pub mod load;
 pub mod searches;
+pub mod slow;
