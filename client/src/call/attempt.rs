@@ -73,8 +73,8 @@ pub(super) async fn attempt(
     let began = Instant::now();
     let timed = matches!(shape.kind, Kind::Read) && !terms.is_bound;
     let under_way = node.begin().timed(terms.expected.filter(|_| timed));
-    let _upload = (shape.is_large && shape.kind == Kind::Write).then(|| node.begin_upload());
-    let mut response = send(node.connection(), request, terms.deadline, terms.trace).boxed();
+    let connection = if shape.is_large { node.bulk_connection() } else { node.connection() };
+    let mut response = send(connection, request, terms.deadline, terms.trace).boxed();
     let time = terms.until.saturating_duration_since(began);
     let overdue = async {
         match shape.path {

@@ -328,7 +328,8 @@ impl<'a> Attempts<'a> {
             // It cannot be repeated after a silence, so it may take all the time there is.
             Kind::Admin => limit,
         };
-        let first = node.timeout(first);
+        // However distant the node, half of the deadline is left for another one.
+        let first = node.timeout(first).min(first.max(limit / 2));
         let is_bound = self.manner.only_node.is_some();
         let until = if is_bound { self.deadline } else { self.deadline.min(now + pause(first, limit, self.count - 1)) };
         let terms =

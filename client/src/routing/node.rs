@@ -33,6 +33,8 @@ pub(crate) struct Node {
     settings: ConnectionSettings,
     /// Empty until they are needed, and again after they are found dead.
     channels: Mutex<Vec<Arc<Connection>>>,
+    /// See [`Self::bulk_connection`].
+    bulk: Mutex<Vec<Arc<Connection>>>,
     /// The connector of `settings`.
     connects: Arc<CountingConnector>,
     /// See [`Self::channel_for_look`].
@@ -44,8 +46,6 @@ pub(crate) struct Node {
     lost: Notify,
     /// Over all its connections.
     pub received: Progress,
-    /// Each upload holds a clone.
-    uploads: Arc<()>,
 }
 
 /// The result of the latest topology request to a node.
@@ -112,6 +112,7 @@ impl Node {
             settings: ConnectionSettings { connector: connects.clone(), ..settings.clone() },
             connects,
             channels: Mutex::default(),
+            bulk: Mutex::default(),
             spare: Mutex::default(),
             next: AtomicUsize::new(0),
             under_way: AtomicUsize::new(0),
@@ -125,7 +126,6 @@ impl Node {
             said: Mutex::new(Said::NotTried),
             lost: Notify::new(),
             received: Progress::default(),
-            uploads: Arc::default(),
         }
     }
 
@@ -140,7 +140,17 @@ impl Node {
 
     /// One of its connections, in turn.
     pub fn connection(&self) -> Arc<Connection> {
-        let mut channels = self.channels.lock();
+        self.next_of(&self.channels)
+    }
+
+    /// A connection for imports, exports, feeds and attachments. On a thin link, a search or a health check would wait
+    /// for seconds behind their data.
+    pub fn bulk_connection(&self) -> Arc<Connection> {
+        self.next_of(&self.bulk)
+    }
+
+    fn next_of(&self, pool: &Mutex<Vec<Arc<Connection>>>) -> Arc<Connection> {
+        let mut channels = pool.lock();
         if channels.is_empty() {
             let count = self.settings.connections_per_node.clamp(1, limits::CONNECTIONS_PER_NODE_MAX);
             let connects = self.settings.multiplexes.then(|| self.connects.clone());
@@ -152,15 +162,10 @@ impl Node {
     /// The connection that a sign of life is asked for over. Usually one of the calls', so that one without another end is
     /// found; behind very many calls the question would wait, and a node that works would be taken for lost.
     pub fn channel_for_look(&self) -> Channel {
-        if self.calls_under_way() < limits::LOOK_ALONE_FROM && Arc::strong_count(&self.uploads) == 1 {
+        if self.calls_under_way() < limits::LOOK_ALONE_FROM {
             return self.channel();
         }
         self.spare.lock().get_or_insert_with(|| self.open()).clone()
-    }
-
-    /// While the guard lives, health checks use a separate connection, because they would wait behind the upload.
-    pub fn begin_upload(&self) -> Arc<()> {
-        self.uploads.clone()
     }
 
     /// A timeout for this node: `at_least`, or longer if the node is far away.
@@ -175,6 +180,7 @@ impl Node {
     /// Further calls get new connections; those under way keep theirs to their end.
     pub fn renew_connections(&self) {
         self.channels.lock().clear();
+        self.bulk.lock().clear();
         *self.spare.lock() = None;
     }
 

@@ -338,8 +338,9 @@ impl<D: Duplex> Driver<D> {
     async fn connection(&mut self, node: &Arc<Node>, moved_at: &mut Instant) -> Result<(), End> {
         let (sender, receiver) = mpsc::channel(MESSAGES_QUEUED);
         let mut sender = Some(sender);
-        let _upload = D::TO_LEADER.then(|| node.begin_upload());
-        let mut opening = Box::pin(D::open(node.channel(), traced(ReceiverStream::new(receiver), self.course.trace)));
+        let connection = if D::TO_LEADER { node.bulk_connection() } else { node.connection() };
+        let mut opening =
+            Box::pin(D::open(connection.channel(), traced(ReceiverStream::new(receiver), self.course.trace)));
         let mut answers: Option<Streaming<D::Response>> = None;
         let mut to_send: VecDeque<u64> = self.window.items.keys().copied().collect();
         let mut is_first = true;
@@ -410,7 +411,8 @@ impl<D: Duplex> Driver<D> {
                         to_send.clear();
                         continue;
                     };
-                    let items = self.next_message(&mut to_send);
+                    // The first message shares its timeout with opening the connection.
+                    let items = self.next_message(&mut to_send, self.message_bytes / if is_first { 4 } else { 1 });
                     permit.send(self.kind.message(is_first, items));
                     is_first = false;
                 }
@@ -426,7 +428,7 @@ impl<D: Duplex> Driver<D> {
     }
 
     /// Takes as many items off `to_send` as one message holds, at least one.
-    fn next_message(&self, to_send: &mut VecDeque<u64>) -> Vec<D::Item> {
+    fn next_message(&self, to_send: &mut VecDeque<u64>, bytes_max: usize) -> Vec<D::Item> {
         let mut items = Vec::new();
         let mut bytes = 0;
         while items.len() < self.in_turn.unwrap_or(D::MESSAGE_ITEMS)
@@ -434,7 +436,7 @@ impl<D: Duplex> Driver<D> {
         {
             if let Some(item) = self.window.items.get(place) {
                 bytes += D::bytes(item);
-                if bytes > self.message_bytes && !items.is_empty() {
+                if bytes > bytes_max && !items.is_empty() {
                     // The first of the next message.
                     break;
                 }

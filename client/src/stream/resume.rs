@@ -144,7 +144,7 @@ impl<R: Resume> State<R> {
                 let node = self.course.choose(false);
                 let request = traced(self.request.clone(), self.course.trace);
                 let (channel, patience) =
-                    (CountingChannel(node.channel(), self.received.clone()), node.timeout(patience));
+                    (CountingChannel(node.bulk_connection().channel(), self.received.clone()), node.timeout(patience));
                 let opened = match timeout(patience, R::open(channel, request)).await {
                     Ok(opened) => opened.map_err(|status| Error::from_status(&status)),
                     Err(_) => Err(Error::attempt_timeout(patience)),

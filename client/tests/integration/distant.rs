@@ -71,7 +71,13 @@ async fn an_import_and_an_export_run_at_the_speed_of_the_link() {
         assert!(began.elapsed() < limit, "import: {:?} of {limit:?}", began.elapsed());
 
         let began = Instant::now();
-        let records = client.export(pb::ExportRequest::default()).map(|page| page.unwrap().records).concat().await;
+        let export = client.export(pb::ExportRequest::default()).map(|page| page.unwrap().records).concat();
+        let searches = async {
+            for node in cluster.addresses().iter().cycle().take(9) {
+                client.at_node(node).search(pb::SearchRequest::new(pb::Query::document("1"))).await.unwrap();
+            }
+        };
+        let (records, ()) = tokio::join!(export, searches);
         assert_eq!(records.len() as u64, count);
         assert!(began.elapsed() < limit, "export: {:?} of {limit:?}", began.elapsed());
     }
