@@ -30,7 +30,7 @@ const WARM_UP: Duration = Duration::from_millis(400);
 const IN_FLIGHT: Duration = Duration::from_millis(600);
 const RECOVERY_LIMIT: Duration = Duration::from_secs(30);
 /// etcd drops a request that it forwarded to a failed leader, and reports that only after seconds.
-pub(super) const ETCD_CALL_TIMEOUT: Duration = Duration::from_secs(1);
+const ETCD_CALL_TIMEOUT: Duration = Duration::from_secs(1);
 /// etcd requires five heartbeats in an election timeout.
 const ETCD_SAME_TIMEOUT: [&str; 2] = ["--election-timeout=400", "--heartbeat-interval=80"];
 
@@ -76,7 +76,12 @@ impl Subject for Store<'_> {
 }
 
 /// Streams of puts and of linearizable gets to the members other than `leader`.
-pub(super) async fn etcd_load(etcd: &Etcd, leader: usize, interval: Duration) -> anyhow::Result<[Stream; 2]> {
+pub(super) async fn etcd_load(
+    etcd: &Etcd,
+    leader: usize,
+    interval: Duration,
+    deadline: Duration,
+) -> anyhow::Result<[Stream; 2]> {
     let mut survivors = Vec::new();
     for member in (0..etcd.members()).filter(|member| *member != leader) {
         survivors.push(etcd.client(member).await?);
@@ -90,7 +95,7 @@ pub(super) async fn etcd_load(etcd: &Etcd, leader: usize, interval: Duration) ->
                 if writes { client.put(key, vec![7; 512]).await } else { client.get(key, false).await.map(drop) }
             };
             async move {
-                timeout(ETCD_CALL_TIMEOUT, call).await??;
+                timeout(deadline, call).await??;
                 anyhow::Ok(None)
             }
         })
@@ -106,7 +111,7 @@ impl Subject for EtcdSubject {
     /// Calls go only to the members that will survive. That spares etcd the time that a client needs to reconnect.
     async fn start_load(&mut self, _round: u32) -> anyhow::Result<[Stream; 2]> {
         self.leader = self.etcd.leader().await?;
-        etcd_load(&self.etcd, self.leader, CALL_INTERVAL).await
+        etcd_load(&self.etcd, self.leader, CALL_INTERVAL, ETCD_CALL_TIMEOUT).await
     }
 
     fn fail_leader(&self, fault: Fault) -> anyhow::Result<()> {

@@ -15,13 +15,15 @@ use anyhow::Context;
 use futures::future::try_join_all;
 use tokio::time::sleep;
 
-use super::failover::{ETCD_CALL_TIMEOUT, etcd_load};
+use super::failover::etcd_load;
 use crate::{
     report::{Report, Table},
     row,
 };
 
 const CALL_INTERVAL: Duration = Duration::from_millis(50);
+/// Long enough that a slow response is not counted as a failure.
+const DEADLINE: Duration = Duration::from_secs(5);
 const FAULT_TIME: Duration = Duration::from_secs(15);
 const WARM_UP_CALLS: usize = 40;
 
@@ -105,7 +107,7 @@ async fn store(cluster: &LocalCluster) -> anyhow::Result<Subject> {
     for node in cluster.nodes() {
         logs.push((node.pid().context("a node has stopped")?, node.raft_log_file()?));
     }
-    let client = |role| anyhow::Ok(cluster.client(role)?.with_deadline(ETCD_CALL_TIMEOUT));
+    let client = |role| anyhow::Ok(cluster.client(role)?.with_deadline(DEADLINE));
     let streams = [
         traffic::writes(client(roles::BUREAU)?, "slow", CALL_INTERVAL),
         traffic::searches(client(roles::SEARCH)?, CALL_INTERVAL),
@@ -116,7 +118,7 @@ async fn store(cluster: &LocalCluster) -> anyhow::Result<Subject> {
 async fn etcd(etcd: &Etcd, links: Links) -> anyhow::Result<Subject> {
     let leader = etcd.leader().await?;
     let logs = etcd.pids().into_iter().enumerate().map(|(member, pid)| (pid, etcd.log_file(member))).collect();
-    let streams = etcd_load(etcd, leader, CALL_INTERVAL).await?;
+    let streams = etcd_load(etcd, leader, CALL_INTERVAL, DEADLINE).await?;
     Ok(Subject { name: "etcd", links, leader: leader as u64 + 1, logs, streams })
 }
 
@@ -127,7 +129,7 @@ async fn etcd(etcd: &Etcd, links: Links) -> anyhow::Result<Subject> {
 pub async fn run(data: &Path) -> anyhow::Result<Report> {
     let mut report = Report::begin("slow", "Slow links and disks");
     let columns = ["fault", "system", "writes ok %", "p50 ms", "gap ms", "reads ok %", "p50 ms", "gap ms"];
-    let mut table = Table::new(format!("{FAULT_TIME:?} of each fault; deadline {ETCD_CALL_TIMEOUT:?}"), &columns);
+    let mut table = Table::new(format!("{FAULT_TIME:?} of each fault; deadline {DEADLINE:?}"), &columns);
     for fault in FAULTS {
         if let (Fault::FollowerDisks(_) | Fault::LeaderDisk(_), Some(reason)) = (fault.1, SickDisk::missing()) {
             report.note(format!("{} was skipped: {reason}", fault.0));
