@@ -457,14 +457,20 @@ async fn a_hit_that_waits_on_a_stalled_stream_is_not_sent_once_it_is_stale() {
     let connector = tower::service_fn(move |_| std::future::ready(connection.take().ok_or("only one connection")));
     let endpoint = Endpoint::from_static("http://node").initial_stream_window_size(64);
     let mut client = Client::over(endpoint.connect_with_connector(connector).await.unwrap()).await.unwrap();
-    (2..=20).for_each(|number| drop(world.create(number, "arrest")));
+    for number in 2..=20 {
+        let mut same_passport = create(0, 1).alert.unwrap();
+        same_passport.core.as_mut().unwrap().source.as_mut().unwrap().reference = format!("copy-{number}");
+        world.create_alert(number, same_passport);
+    }
     client.send((1..=250).map(|id| client.call(id, &search(context()))));
     settle().await;
     world.cancel(&alert_id);
     world.clock.0.fetch_add(2000, Ordering::Relaxed);
     let (sent, withheld): (Vec<_>, Vec<_>) =
         client.results(250).await.into_values().partition(|result| result.code == 0);
-    assert!(!withheld.is_empty() && withheld.iter().all(|result| outcome(result) == "BEHIND"));
+    let mut outcomes: Vec<_> = withheld.iter().map(outcome).collect();
+    outcomes.dedup();
+    assert_eq!(outcomes, ["BEHIND"]);
     let bytes: usize = sent.iter().map(Message::encoded_len).sum();
     assert!(bytes < 3 * RESULT_FRAME_BYTES, "{bytes} bytes: more than the two frames that HTTP/2 had taken");
 }
