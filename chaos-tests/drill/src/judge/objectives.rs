@@ -3,9 +3,12 @@
 use serde::Serialize;
 
 use super::{FaultResult, Leadership, SiteService};
-use crate::recording::{Recording, Service};
+use crate::{
+    recording::{Recording, Service},
+    scenario::Kind,
+};
 
-/// The limit on gaps in a scenario that sets none and keeps its quorum.
+/// The limit on gaps in a scenario that sets none and keeps its quorum, or only slows it.
 const GAP_MAX_MS_DEFAULT: u32 = 10_000;
 
 /// One objective of the scenario.
@@ -26,7 +29,9 @@ pub(super) fn compare(
     leaders: &[Leadership],
 ) -> Vec<Objective> {
     let wanted = recording.scenario.objectives;
-    let default_gap = (!recording.scenario.loses_quorum).then_some(GAP_MAX_MS_DEFAULT);
+    let faults_only_delay =
+        recording.scenario.uses(Kind::has_delay) && !recording.scenario.uses(|kind| !kind.has_delay());
+    let default_gap = (!recording.scenario.loses_quorum || faults_only_delay).then_some(GAP_MAX_MS_DEFAULT);
     let of = |service| services.iter().filter(move |site| site.service == service && site.total.calls > 0);
     let gap = |service| of(service).map(|site| site.longest_gap_ms).reduce(f64::max);
     let p99 = |service| of(service).filter_map(|site| site.p99_with_failures_ms).reduce(f64::max);

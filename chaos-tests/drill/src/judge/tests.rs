@@ -250,3 +250,14 @@ fn what_was_not_checked_is_unknown() {
     let text = crate::report::text(&report);
     assert!(text.contains("writes lost: unknown; 3 of 3") && text.contains("only drafts: searches find"), "{text}");
 }
+
+#[test]
+fn a_majority_that_is_only_slow_keeps_the_default_objectives() {
+    for (kind, has_default) in [(Kind::SlowDisk, true), (Kind::Kill, false)] {
+        let mut recording = leader_killed();
+        recording.scenario.loses_quorum = true;
+        recording.scenario.faults = vec![Fault { kind, ..recording.faults[0].fault.clone() }];
+        let objectives = judge(&recording).objectives;
+        assert_eq!(objectives.iter().any(|objective| objective.name == "search_gap_max_ms"), has_default);
+    }
+}

@@ -54,7 +54,9 @@ impl Probe {
     pub async fn export(&mut self) -> anyhow::Result<()> {
         // A copy without an agreement cannot be suspended or purged.
         let _ = self.copy.catch_up().await?;
-        self.clock.say(format!("exported {} alerts", self.copy.storage().committed.len()));
+        if let count @ 1.. = self.copy.storage().committed.len() {
+            self.clock.say(format!("exported {count} alerts"));
+        }
         Ok(())
     }
 
