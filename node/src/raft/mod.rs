@@ -1,7 +1,7 @@
 //! Consensus, built on openraft.
 //!
 //! * [`node`]: [`RaftNode`], the store and its administration as the rest of the node sees them
-//! * [`options`], [`limits`], [`runtime`]: settings
+//! * [`options`], [`limits`]: settings
 //! * [`transport`], [`network`]: calls to other nodes; [`server`], [`service`], `link_service`: calls from other nodes
 //! * [`propose`]: writes; [`read`]: reads; [`state_machine`], [`snapshot`]: the applied state
 //! * [`tasks`]: background tasks, most of them on the leader
@@ -27,7 +27,6 @@ pub mod options;
 pub mod propose;
 pub mod read;
 mod report;
-pub mod runtime;
 pub mod server;
 pub mod service;
 pub mod snapshot;

@@ -83,7 +83,7 @@ pub struct Applied {
 }
 
 /// The runtime that consensus runs on.
-pub type Runtime = crate::raft::runtime::Runtime;
+pub type Runtime = super::raft_runtime::Runtime;
 
 openraft::declare_raft_types!(
     /// The type configuration of the store: one leader in a term, so a log id is (term, index).

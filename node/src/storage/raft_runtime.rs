@@ -1,7 +1,7 @@
 //! Tokio as openraft's runtime, without openraft's timeouts on calls to peers.
 //!
 //! openraft drops a vote request after the shortest election timeout, so voters that are further apart, or whose fsync
-//! takes longer, would never elect a leader. Here a late vote counts, and `network` decides when a call has failed.
+//! takes longer, would never elect a leader. Here a late vote counts, and the network layer sets the timeout.
 
 use std::time::Duration;
 
