@@ -12,6 +12,7 @@
 
 pub mod admin;
 mod checks;
+mod common_prefix;
 pub mod disk_space;
 pub mod divergence;
 pub mod failure_detector;

@@ -24,6 +24,7 @@ use tokio::{
 use tonic::{Code, Status};
 
 use super::{
+    common_prefix::CommonPrefixes,
     limits::APPEND_WINDOW,
     snapshot::send::SnapshotSender,
     state_machine::Snapshot,
@@ -49,6 +50,7 @@ pub struct Network {
     pub(super) peers: Peers,
     pub(super) clocks: Arc<VoterClocks>,
     pub(super) snapshots: SnapshotSender,
+    pub(super) prefixes: Arc<CommonPrefixes>,
 }
 
 /// What a handle carries.
@@ -248,11 +250,13 @@ impl RaftNetworkV2<TypeConfig> for PeerHandle {
             // Submitting here, where the input is pulled, makes the order of the wire that of the pulls; `buffered`
             // bounds the window, keeps the order of replies, and drops the input with itself.
             let replies = input
-                .map(move |request| {
+                .map(move |mut request| {
                     let (previous, last) = ends(&request);
-                    let reply = link.submit(wire::encode(&wire::AppendRequest::from(request)));
+                    let has_all = network.prefixes.trim(target, &mut request);
+                    let reply = (!has_all).then(|| link.submit(wire::encode(&wire::AppendRequest::from(request))));
                     let network = network.clone();
                     async move {
+                        let Some(reply) = reply else { return Ok(Ok(last)) };
                         let payload: Bytes = reply.wait().await.map_err(|error| match error {
                             LinkError::Ended(_) => RPCError::Unreachable(Unreachable::from_string(error.to_string())),
                             LinkError::NoProgress(timeout) => {
@@ -261,6 +265,9 @@ impl RaftNetworkV2<TypeConfig> for PeerHandle {
                         })?;
                         network.peers.note_contact(target);
                         let reply = wire::decode(&payload).map_err(|error| malformed(&error))?;
+                        if reply == wire::AppendReply::Conflict {
+                            network.prefixes.forget(target);
+                        }
                         into_result(reply, previous, last)
                     }
                 })
@@ -274,9 +281,13 @@ impl RaftNetworkV2<TypeConfig> for PeerHandle {
         request: VoteRequest<TypeConfig>,
         option: RPCOption,
     ) -> Result<VoteResponse<TypeConfig>, Error> {
-        let answer: wire::VoteReply =
-            self.network.call(self.target, Call::Vote, &wire::VoteAsked::from(request), option.soft_ttl()).await?;
-        Ok(answer.into())
+        let answer: wire::VoteReply = self
+            .network
+            .call(self.target, Call::Vote, &wire::VoteAsked::from(request.clone()), option.soft_ttl())
+            .await?;
+        let reply = answer.into();
+        self.network.prefixes.note_vote(self.target, &request, &reply);
+        Ok(reply)
     }
 
     async fn pre_vote(

@@ -131,7 +131,8 @@ impl RaftNode {
             bytes_per_second: options.snapshot_bytes_per_second,
             damage: Arc::new(damage),
         };
-        let network = Network { own_id, peers: peers.clone(), clocks: clocks.clone(), snapshots };
+        let network =
+            Network { own_id, peers: peers.clone(), clocks: clocks.clone(), snapshots, prefixes: Arc::default() };
         let rounds = Arc::new(HeartbeatRounds::new(network.clone()));
         let raft = Consensus::new(own_id, config, network, storage.log.clone(), machine.clone()).await;
         let raft = raft.map_err(|error| StartError::Consensus(error.to_string()))?;

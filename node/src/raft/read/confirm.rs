@@ -10,7 +10,11 @@
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
 use alert_core::mutants::Mutant;
-use futures::{StreamExt, stream::FuturesUnordered};
+use futures::{
+    FutureExt, StreamExt,
+    future::{BoxFuture, Shared},
+    stream::FuturesUnordered,
+};
 use openraft::raft::{AppendEntriesRequest, linearizable_read::LinearizerOption};
 use parking_lot::Mutex;
 use tokio::{sync::Semaphore, time::timeout};
@@ -24,7 +28,7 @@ use crate::{
 /// Older releases neither send nor read this header.
 const TERM_HEADER: &str = "alertstore-term";
 /// A heartbeat holds one of a voter's slots until its reply, or for [`SLOT_TIME`]. So a slow voter gets at most 50 a
-/// second, which is more than the batcher sends while it waits for a slow quorum.
+/// second. Rounds that wait for a slot share one heartbeat, so no queue forms.
 const SLOTS: usize = 4;
 const SLOT_TIME: Duration = Duration::from_millis(80);
 
@@ -74,12 +78,21 @@ pub async fn by_follower(raft: &Consensus, follower: NodeId, headers: &MetadataM
 /// Confirms read indexes by rounds of heartbeats, which may overlap.
 pub struct HeartbeatRounds {
     network: Network,
-    slots: Mutex<BTreeMap<NodeId, Arc<Semaphore>>>,
+    voters: Mutex<BTreeMap<NodeId, Arc<Voter>>>,
+}
+
+/// Yields the voter's id if it accepted the heartbeat.
+type Reply = Shared<BoxFuture<'static, Option<NodeId>>>;
+
+struct Voter {
+    slots: Semaphore,
+    /// The heartbeat that has not been sent yet.
+    unsent: Mutex<Option<(Vote, Reply)>>,
 }
 
 impl HeartbeatRounds {
     pub fn new(network: Network) -> Self {
-        Self { network, slots: Mutex::default() }
+        Self { network, voters: Mutex::default() }
     }
 
     /// The read index, or the reason why there is none.
@@ -94,18 +107,30 @@ impl HeartbeatRounds {
         Ok(read.index)
     }
 
-    /// Returns `voter` if it accepts `vote`.
-    async fn ask(&self, voter: NodeId, vote: Vote) -> Option<NodeId> {
-        let slots = self.slots.lock().entry(voter).or_insert_with(|| Arc::new(Semaphore::new(SLOTS))).clone();
-        let slot = slots.acquire_owned().await.ok()?;
-        let request = AppendEntriesRequest { vote, prev_log_id: None, entries: Vec::new(), leader_commit: None };
-        let mut call = Box::pin(self.network.clone().heartbeat(voter, request, SLOT_TIME));
+    /// The reply to a heartbeat that is sent after this call.
+    fn ask(&self, id: NodeId, vote: Vote) -> Reply {
+        let new = || Arc::new(Voter { slots: Semaphore::new(SLOTS), unsent: Mutex::default() });
+        let voter = self.voters.lock().entry(id).or_insert_with(new).clone();
+        let mut unsent = voter.unsent.lock();
+        if let Some((_, reply)) = unsent.as_ref().filter(|(other, _)| *other == vote) {
+            return reply.clone();
+        }
         // The call outlives a round that others complete. A peer closes a connection with many cancelled calls.
-        let reply = tokio::spawn(async move {
-            let early = timeout(SLOT_TIME, &mut call).await;
-            drop(slot);
-            if let Ok(reply) = early { reply } else { call.await }
-        });
-        matches!(reply.await, Ok(Ok(Ok(_)))).then_some(voter)
+        let call = tokio::spawn(send(self.network.clone(), voter.clone(), id, vote));
+        let reply = call.map(|accepted| accepted.ok().flatten()).boxed().shared();
+        *unsent = Some((vote, reply.clone()));
+        reply
     }
+}
+
+async fn send(network: Network, voter: Arc<Voter>, id: NodeId, vote: Vote) -> Option<NodeId> {
+    let slot = voter.slots.acquire().await.ok()?;
+    // A round that begins from now on needs a later heartbeat.
+    voter.unsent.lock().take();
+    let request = AppendEntriesRequest { vote, prev_log_id: None, entries: Vec::new(), leader_commit: None };
+    let mut call = Box::pin(network.heartbeat(id, request, SLOT_TIME));
+    let early = timeout(SLOT_TIME, &mut call).await;
+    drop(slot);
+    let reply = if let Ok(reply) = early { reply } else { call.await };
+    matches!(reply, Ok(Ok(_))).then_some(id)
 }

@@ -103,6 +103,25 @@ async fn assert_hands_over_once(world: &World) {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_distant_successor_of_a_silent_leader_serves_soon_however_long_the_log() {
+    let mut world = World::new();
+    let links = || (1..=5).flat_map(|a| (1..a).map(move |b| (a, b)));
+    links().for_each(|(a, b)| world.pipes.shape(a, b, NEAR, None));
+    world = world.formed(5).await;
+    for value in 0..3000 {
+        world.write(1, 7, value).await.unwrap().unwrap();
+    }
+    links().for_each(|(a, b)| world.pipes.shape(a, b, FAR, Some(1_000_000)));
+    sleep(10 * SECOND).await;
+    let (term, old) = leader(&world).unwrap();
+    let others: Vec<_> = (1..=5).filter(|id| *id != old).collect();
+    others.iter().for_each(|id| world.pipes.shape(old, *id, 100 * SECOND, None));
+    world.until("a new leader", |world| leader(world).is_some_and(|(next, _)| next > term)).await;
+    sleep(4 * FAR).await;
+    assert_searches_work_on(&world, others, 2 * SECOND).await;
+}
+
+#[tokio::test(start_paused = true)]
 async fn distant_voters_serve_searches_keep_their_leader_and_replace_a_dead_one() {
     for voters in [3, 5] {
         let mut world = cluster(voters, FAR).await;
