@@ -4,6 +4,7 @@
 
 mod codec;
 mod constructors;
+mod findings;
 #[cfg(feature = "json")]
 pub mod json;
 pub mod reflect;
@@ -12,6 +13,7 @@ mod trace;
 
 pub use codec::{Parts, decode};
 pub use constructors::InvalidDate;
+pub use findings::Findings;
 pub use trace::TraceContext;
 
 /// Package `alertstore.v1`: messages, clients and servers. The documentation of each item is copied from the `.proto`

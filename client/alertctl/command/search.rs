@@ -142,7 +142,7 @@ pub async fn run(app: &App, search: Search) -> Result<Exit, Failure> {
     let verdict = present::Verdict::from(&answer);
     let mut value = json::to_value(&answer);
     value["searchId"] = search_id.as_str().into();
-    value["verdict"] = verdict_name(&verdict).into();
+    value["verdict"] = alert_proto::Findings::of(&answer.sources, answer.answer.as_ref()).verdict().into();
     value["verdictText"] = verdict.to_string().into();
     let output = if search.json { Output::new(Format::Json) } else { app.output };
     output.value(&value, || {
@@ -157,16 +157,6 @@ pub async fn run(app: &App, search: Search) -> Result<Exit, Failure> {
         eprintln!("use --with-coincidences to show the likely namesakes");
     }
     Ok(if verdict.is_complete() { Exit::Ok } else { Exit::Partial })
-}
-
-/// The verdict for programs. Only `NO_HIT` is a negative result.
-fn verdict_name(verdict: &present::Verdict) -> &'static str {
-    match (verdict.is_complete(), verdict.count(), verdict.coincidences()) {
-        (false, _, _) => "NOT_FULLY_SEARCHED",
-        (true, 0, 0) => "NO_HIT",
-        (true, 0, _) => "PERSONS_LEFT_OUT",
-        (true, _, _) => "CANDIDATES",
-    }
 }
 
 pub fn country_echoes(query: &pb::Query) -> Vec<String> {

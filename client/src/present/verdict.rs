@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use alert_proto::v1 as pb;
+use alert_proto::{Findings, v1 as pb};
 
 use crate::BatchAnswer;
 
@@ -74,9 +74,7 @@ impl From<&pb::SearchResponse> for Verdict {
 
 impl From<&BatchAnswer> for Verdict {
     fn from(BatchAnswer { answer, context }: &BatchAnswer) -> Self {
-        let Some(error) = &answer.error else { return of_response(&answer.sources, context.as_deref()) };
-        let reasons = vec![format!("a search was rejected: {}", error.message)];
-        Self::NotFullySearched { count: 0, reasons, coincidences: 0 }
+        with_sources(Findings::of_batch(answer, context.as_deref()), &answer.sources)
     }
 }
 
@@ -96,49 +94,16 @@ pub fn verdict(sources: &[pb::SourceAnswer]) -> Verdict {
 }
 
 pub(super) fn of_response(sources: &[pb::SourceAnswer], context: Option<&pb::AnswerContext>) -> Verdict {
-    let count = sources.iter().map(|source| source.candidates.len()).sum();
-    let coincidences = sources.iter().map(|source| u64::from(source.coincidences)).sum();
-    let mut reasons: Vec<String> = sources.iter().filter_map(shortfall).collect();
-    if sources.is_empty() {
-        reasons.push("no source was searched".to_owned());
-    }
-    if context.is_some_and(|context| context.without_quorum) {
-        reasons.push("the node had no quorum, so the newest alerts may be missing".to_owned());
-    }
+    with_sources(Findings::of(sources, context), sources)
+}
+
+fn with_sources(findings: Findings, sources: &[pb::SourceAnswer]) -> Verdict {
+    let Findings { count, coincidences, reasons, .. } = findings;
     let names = || sources.iter().map(|source| source.source.clone()).collect();
     match (reasons.is_empty(), count) {
         (false, _) => Verdict::NotFullySearched { count, reasons, coincidences },
         (true, 0) => Verdict::NoHit { sources: names(), coincidences },
         (true, _) => Verdict::Candidates { count, sources: names(), coincidences },
-    }
-}
-
-/// Why a source was not searched to the end; `None` when it was.
-fn shortfall(source: &pb::SourceAnswer) -> Option<String> {
-    let name = &source.source;
-    let because = |text: &str| {
-        let reason = if source.reason.is_empty() { String::new() } else { format!(" ({})", source.reason) };
-        Some(format!("{name} {text}{reason}"))
-    };
-    match source.status() {
-        pb::SourceStatus::Complete => None,
-        pb::SourceStatus::Truncated => {
-            let cut = source.truncation.clone().unwrap_or_default();
-            let limit = match (cut.limit.as_str(), cut.limit_value) {
-                ("query", _) => return Some(format!("{name} could not search all of the query: {}", cut.narrow_by)),
-                ("", _) => String::new(),
-                ("candidates", value) => format!(" after {}", candidates(usize::try_from(value).unwrap_or(usize::MAX))),
-                (limit, value) => format!(" at its limit of {value} {limit}"),
-            };
-            let narrow =
-                if cut.narrow_by.is_empty() { String::new() } else { format!("; to narrow it: {}", cut.narrow_by) };
-            Some(format!("{name} was truncated{limit}{narrow}"))
-        }
-        pb::SourceStatus::Unavailable => because("is unavailable"),
-        pb::SourceStatus::TimedOut => because("did not answer in time"),
-        pb::SourceStatus::NotEntitled => because("may not be searched by this caller"),
-        pb::SourceStatus::Stale => because("is out of date"),
-        pb::SourceStatus::Unspecified => because("did not say whether it was searched"),
     }
 }
 

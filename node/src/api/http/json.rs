@@ -26,11 +26,11 @@ pub fn decode(descriptor: MessageDescriptor, json: &[u8]) -> ApiResult<Vec<u8>> 
 
 /// Converts a response to JSON. Default values are written, so that an empty list of candidates is explicit.
 pub fn encode(descriptor: MessageDescriptor, protobuf: &[u8]) -> ApiResult<Vec<u8>> {
-    let message = DynamicMessage::decode(descriptor, protobuf).map_err(ApiError::internal)?;
+    let message = DynamicMessage::decode(descriptor.clone(), protobuf).map_err(ApiError::internal)?;
     let mut serializer = serde_json::Serializer::new(Vec::new());
     let options = SerializeOptions::new().skip_default_fields(false);
     message.serialize_with_options(&mut serializer, &options).map_err(ApiError::internal)?;
-    Ok(serializer.into_inner())
+    super::verdict::add(descriptor.name(), protobuf, serializer.into_inner())
 }
 
 #[cfg(test)]

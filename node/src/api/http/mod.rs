@@ -15,5 +15,6 @@ mod router;
 mod routes;
 mod server;
 mod transcode;
+mod verdict;
 
 pub use server::serve;

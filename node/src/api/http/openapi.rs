@@ -126,8 +126,15 @@ impl Schemas {
         if self.0.contains_key(message.name()) {
             return reference(message.name());
         }
-        let properties: BTreeMap<_, _> =
+        let mut properties: BTreeMap<_, _> =
             message.fields().map(|field| (field.json_name().to_owned(), self.field(&field))).collect();
+        if matches!(message.name(), "SearchResponse" | "KeyedAnswer") {
+            let names = ["CANDIDATES", "NOT_FULLY_SEARCHED", "PERSONS_LEFT_OUT", "NO_HIT"];
+            let verdict = json!({ "type": "string", "enum": names, "description": "Only `NO_HIT` means clear." });
+            let reasons =
+                json!({ "type": "array", "items": { "type": "string" }, "description": "What was not searched." });
+            properties.extend([("verdict".to_owned(), verdict), ("reasons".to_owned(), reasons)]);
+        }
         let mut description = comment(&message.parent_file(), message.path());
         for oneof in message.oneofs().filter(|oneof| oneof.fields().len() > 1) {
             let names: Vec<_> = oneof.fields().map(|field| format!("`{}`", field.json_name())).collect();
