@@ -40,6 +40,15 @@ pub fn open(path: &Path) -> Result<(Box<dyn Read + Send>, u64), Failure> {
     Ok((Box::new(file), size))
 }
 
+/// As [`open`], for a file whose encoding the user may have named.
+pub fn open_as(path: &Path, encoding: Option<alert_formats::Encoding>) -> Result<(Box<dyn Read + Send>, u64), Failure> {
+    let (file, size) = open(path)?;
+    match encoding {
+        Some(encoding) => Ok((encoding.decode(file).map_err(|error| unusable(path, error))?, 0)),
+        None => Ok((file, size)),
+    }
+}
+
 /// Reads an alert, an agreement or a hit report from a JSON file. `what` names it in errors.
 pub fn message<M: JsonMessage>(path: &Path, what: &str) -> Result<M, Failure> {
     message_within(path, what, limits::RECORD)

@@ -227,3 +227,52 @@ async fn a_flight_is_screened_and_a_certificate_changes_the_action() {
     assert_eq!([(); 2].map(|()| bureau(desk, &["withdraw", &id]).code), [0, 1]);
     assert_eq!(action(), "locate-and-report");
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn other_names_vehicles_and_ships_are_screened_and_companies_are_not() {
+    let cluster = cluster().await;
+    let desk = &Desk::new(&cluster);
+    let entities = [
+        ("Person", json!({ "name": ["Marisol Quenneby"], "birthDate": ["1987-11-23"], "notes": ["Passport Q604417"] })),
+        ("Vehicle", json!({ "registrationNumber": ["ZZ19 QXV"] })),
+        ("Vessel", json!({ "name": ["Morvane Star"], "previousName": ["Keldra Bay"] })),
+        ("Company", json!({ "name": ["Al Brennoc Trust"] })),
+    ];
+    let lines =
+        entities.map(|(id, properties)| json!({ "id": id, "schema": id, "properties": properties }).to_string());
+    sync(desk, "OPENSANCTIONS", &[&desk.file("list", lines.join("\n"))], 0, json!({ "added": 4 }));
+    let list = desk.file(
+        "ferry.csv",
+        "Vessel,Keldra Bay\nSurname,Forenames,Maiden name,DOB,PPT,Registration\nBrown,Marisol,Quenneby,23/11/1987,,\n\
+         Orlend,Maud,,,Q604417 (FRA),\nVantrey,Pim,,,,ZZ19 QXV\nBrennoc,Albert,,19/10/1958,,\n",
+    );
+    for format in ["table", "json", "csv"] {
+        let shown = ["'PPT' is not recognised", "Marisol Quenneby", "name and date"];
+        assert_eq!(officer(desk, &["screen", &list, "-o", format]).shows(&shown).code, 5);
+    }
+    let ran = officer(desk, &["screen", &list, "-o", "json", "--column", "PPT=Passport number"]);
+    let mut rows = ran.json()["travellers"].as_array().unwrap().clone();
+    rows.sort_by_key(|row| row["number"].as_u64());
+    let matches = Value::from_iter(rows.iter().map(|row| row["candidates"][0]["matchedOn"].clone()));
+    assert_eq!((ran.code, matches), (0, json!(["registration", "name and date", "document", "registration", null])));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_doubtful_table_removes_no_alert_and_no_document() {
+    let cluster = cluster().await;
+    let (desk, source) = (&Desk::new(&cluster), "OPENSANCTIONS");
+    let row = |number| format!("R{number},locate,Orlend,22/08/1951,61204750{number},GB,note {number}\n");
+    let header = "Reference,Category,Surname,Date of birth,Passport number,Issuing country,Note\n";
+    let text = header.to_owned() + &String::from_iter((1..=4).map(row));
+    sync(desk, source, &[&desk.file("whole", &text)], 0, json!({ "added": 4 }));
+    let quoted = desk.file("quoted", text.replace("note 1", "\"no").replace("note 2", "\"note 2\""));
+    sync(desk, source, &[&quoted, "--yes"], 5, json!({ "updated": 1, "kept": 1, "unchanged": 2 }));
+    let bare = desk.file("bare", text.replace("612047501,GB", ",").replace("612047502,GB", ","));
+    desk.refused(
+        "bureau",
+        &["sync", "--source", source, &bare, "--purpose", "alert-management"],
+        5,
+        "2 of 4 documents",
+    );
+    assert_eq!(found(desk, "612047502")["source"]["reference"], "R2");
+}

@@ -4,10 +4,10 @@ use std::path::PathBuf;
 
 use alert_client::{
     BatchOptions, json, pb, present,
-    screening::{self, Manifest, Outcome, Screened, Screening},
+    screening::{self, Columns, Manifest, Namesakes, Outcome, Screened, Screening},
 };
 use clap::Args;
-use serde_json::{Value, json};
+use serde_json::json;
 use uuid::Uuid;
 
 use crate::{
@@ -24,21 +24,47 @@ pub struct Screen {
     /// lines. "-" for standard input.
     #[arg(required = true)]
     files: Vec<PathBuf>,
+    /// The column that one of the file's headers stands for, such as 'PPT No=Passport number'; may be repeated.
+    #[arg(long = "column", value_name = "HEADER=COLUMN")]
+    renamed: Vec<String>,
+    /// A column that holds nothing to search, by its header or as "column C"; may be repeated.
+    #[arg(long = "ignore-column", value_name = "HEADER")]
+    ignored: Vec<String>,
+    /// The encoding of text that is not Unicode, such as windows-1251; default: guessed.
+    #[arg(long, value_name = "NAME")]
+    encoding: Option<alert_formats::Encoding>,
+    /// Also show likely namesakes: partial matches on a common name, suppressed by default.
+    #[arg(long)]
+    with_coincidences: bool,
 }
 
 pub async fn run(app: &App, arguments: Screen) -> Result<Exit, Failure> {
-    let mut reader = screening::reader();
+    let mut columns = Columns::default();
+    for text in &arguments.renamed {
+        let parts = text.rsplit_once('=').ok_or_else(|| "expected HEADER=COLUMN, such as Nom=Surname".to_owned());
+        let renamed = parts.and_then(|(header, column)| columns.rename(header, column));
+        renamed.map_err(|error| Failure::usage(format!("--column: {error}")))?;
+    }
+    arguments.ignored.iter().for_each(|header| columns.ignore(header));
+    let mut reader = screening::reader().with_columns(columns);
     for path in &arguments.files {
-        reader.read(&path.display().to_string(), input::open(path)?.0);
+        reader.read(&path.display().to_string(), input::open_as(path, arguments.encoding)?.0);
     }
     let search_id = Uuid::now_v7().to_string();
     let context = Some(pb::CallContext { search_id: search_id.clone(), ..Default::default() });
-    let result = app.client.screen(BatchOptions { context, ..Default::default() }, reader.finish()).await?;
+    let namesakes = if arguments.with_coincidences { Namesakes::Show } else { Namesakes::Count };
+    let result =
+        app.client.screen_lists(BatchOptions { context, ..Default::default() }, reader.into_lists(), namesakes).await?;
     if app.output.is_csv() {
         app.output.text(&csv(&result))?;
         say(summary(&result));
+    } else if app.output.is_json() {
+        app.output.text(&to_json(&result, &search_id))?;
     } else {
-        app.output.value(&to_json(&result, &search_id), || text(&result))?;
+        app.output.text(&text(&result))?;
+    }
+    if result.travellers.iter().any(|found| found.coincidences > 0) {
+        say("use --with-coincidences to show the likely namesakes");
     }
     for list in &result.lists {
         list.warnings.iter().for_each(|it| say(present::one_line(&format!("warning: {}: {it}", title(list)))));
@@ -60,12 +86,13 @@ fn words(outcome: Outcome) -> String {
 fn summary(result: &Screening) -> String {
     let count = |outcome| result.travellers.iter().filter(|found| found.outcome() == outcome).count();
     let is_hidden = result.outcome() == Outcome::Candidates && !result.is_complete();
+    let read = result.travellers.iter().filter(|found| !found.is_craft()).count();
     let mut text = format!(
-        "{}{}: {} travellers read; {} with candidates, {} not fully searched, {} with namesakes left out, \
+        "{}{}: {read} {} read; {} with candidates, {} not fully searched, {} with namesakes left out, \
          {} without a hit",
         words(result.outcome()),
         if is_hidden { ", AND NOT FULLY SEARCHED" } else { "" },
-        result.travellers.len(),
+        if read == 1 { "traveller" } else { "travellers" },
         count(Outcome::Candidates),
         count(Outcome::NotFullySearched),
         count(Outcome::PersonsLeftOut),
@@ -95,16 +122,39 @@ fn value(code: &Option<pb::Code>) -> String {
     code.as_ref().map(|code| code.value.clone()).unwrap_or_default()
 }
 
-fn text(result: &Screening) -> String {
-    let position = |found: &Screened| match result.lists.len() {
-        1 => found.number.to_string(),
-        _ => format!("{} #{}", title(&result.lists[found.list]), found.number),
+fn matched_name(candidate: &pb::Candidate) -> String {
+    if candidate.name.is_empty() { candidate.title.clone() } else { candidate.name.clone() }
+}
+
+fn role(found: &Screened) -> &'static str {
+    if found.is_craft() { "craft" } else { found.traveller.role.name() }
+}
+
+/// Each candidate with what it matched on, the number of persons left out, and why the search was incomplete.
+pub fn details(found: &Screened) -> Vec<String> {
+    let candidate = |it: &pb::Candidate| {
+        format!(
+            "{}: {} ({}, by {})",
+            value(&it.category),
+            value(&it.action),
+            matched_name(it),
+            screening::matched_on(it)
+        )
     };
+    let left_out = (found.coincidences > 0).then(|| format!("{} left out", found.coincidences));
+    found.candidates.iter().map(candidate).chain(left_out).chain(found.reasons.clone()).collect()
+}
+
+pub fn position(lists: &[Manifest], found: &Screened) -> String {
+    let number = if found.is_craft() { role(found).to_owned() } else { found.number.to_string() };
+    if lists.len() == 1 { number } else { format!("{} #{number}", title(&lists[found.list])) }
+}
+
+fn text(result: &Screening) -> String {
+    let position = |found| position(&result.lists, found);
     let rows = result.travellers.iter().map(|found| {
-        let alerts = joined(found, |it| format!("{}: {}", value(&it.category), value(&it.action)));
-        let details: Vec<_> = [alerts].into_iter().chain(found.reasons.clone()).filter(|it| !it.is_empty()).collect();
         let (name, seat) = (found.traveller.name(), found.traveller.seat.clone());
-        [words(found.outcome()), position(found), name, born(found), documents(found), seat, details.join("; ")]
+        [words(found.outcome()), position(found), name, born(found), documents(found), seat, details(found).join("; ")]
     });
     let mut text = summary(result);
     if !result.travellers.is_empty() {
@@ -122,13 +172,18 @@ fn text(result: &Screening) -> String {
     text
 }
 
-fn to_json(result: &Screening, search_id: &str) -> Value {
+fn to_json(result: &Screening, search_id: &str) -> String {
     let list = |list: &Manifest| {
         json!({
             "files": list.files, "flight": list.flight, "from": list.from, "to": list.to, "departs": list.departs,
             "declared": list.declared, "complete": list.problems.is_empty(), "problems": list.problems,
             "warnings": list.warnings,
         })
+    };
+    let candidate = |candidate: &pb::Candidate| {
+        let mut value = json::to_value(candidate);
+        value["matchedOn"] = screening::matched_on(candidate).into();
+        value
     };
     let traveller = |found: &Screened| {
         let traveller = &found.traveller;
@@ -138,19 +193,24 @@ fn to_json(result: &Screening, search_id: &str) -> Value {
         json!({
             "verdict": found.outcome().name(), "complete": found.reasons.is_empty(), "reasons": found.reasons,
             "list": found.list, "number": found.number, "line": Some(traveller.line).filter(|line| *line > 0),
-            "role": traveller.role.name(), "surname": traveller.surname, "given": traveller.given, "birthDate": born,
+            "role": role(found), "surname": traveller.surname, "given": traveller.given, "birthDate": born,
             "otherBirthYear": traveller.other_birth_year, "gender": traveller.gender,
             "nationalities": traveller.nationalities, "documents": Vec::from_iter(documents), "mrz": traveller.mrz,
             "seat": traveller.seat, "booking": traveller.booking, "warnings": found.warnings,
-            "candidates": Vec::from_iter(found.candidates.iter().map(json::to_value)),
+            "candidates": Vec::from_iter(found.candidates.iter().map(candidate)),
             "coincidences": found.coincidences,
         })
     };
-    json!({
+    let head = json!({
         "searchId": search_id, "verdict": result.outcome().name(), "complete": result.is_complete(),
         "lists": Vec::from_iter(result.lists.iter().map(list)),
-        "travellers": Vec::from_iter(result.travellers.iter().map(traveller)),
-    })
+    });
+    // One JSON tree of all travellers would take ten times the memory of its text.
+    let mut text = format!("{head:#}").trim_end_matches(['}', '\n']).to_owned() + ",\n  \"travellers\": [";
+    for (index, found) in result.travellers.iter().enumerate() {
+        text += &format!("{}\n{:#}", if index == 0 { "" } else { "," }, traveller(found)).replace('\n', "\n    ");
+    }
+    text + "\n  ]\n}"
 }
 
 /// A quoted cell on one line. An apostrophe keeps a spreadsheet from reading it as a formula, even one that splits the
@@ -165,13 +225,13 @@ fn cell(text: &str) -> String {
 
 /// One row for each traveller, and one for each incomplete list, so that the file alone never looks clear.
 fn csv(result: &Screening) -> String {
-    let row = |cells: [String; 14]| cells.map(|text| cell(&text)).join(",");
+    let row = |cells: [String; 17]| cells.map(|text| cell(&text)).join(",");
     let traveller = |found: &Screened| {
         row([
             found.outcome().name().to_owned(),
             title(&result.lists[found.list]),
             found.number.to_string(),
-            found.traveller.role.name().to_owned(),
+            role(found).to_owned(),
             found.traveller.surname.clone(),
             found.traveller.given.join(" "),
             born(found),
@@ -182,15 +242,19 @@ fn csv(result: &Screening) -> String {
             joined(found, |it| value(&it.action)),
             joined(found, |it| it.score.to_string()),
             found.reasons.join("; "),
+            joined(found, matched_name),
+            joined(found, |it| screening::matched_on(it).to_owned()),
+            found.coincidences.to_string(),
         ])
     };
     let list = |list: &Manifest| {
-        let mut cells: [String; 14] = Default::default();
+        let mut cells: [String; 17] = Default::default();
         (cells[0], cells[1]) = (Outcome::NotFullySearched.name().to_owned(), title(list));
         cells[13] = list.problems.join("; ");
         row(cells)
     };
-    let head = "verdict,list,number,role,surname,given,born,documents,seat,alerts,categories,actions,scores,reasons";
+    let head = "verdict,list,number,role,surname,given,born,documents,seat,alerts,categories,actions,scores,reasons,\
+                matched_names,matched_on,left_out";
     let (hits, others) = result.travellers.split_at(result.travellers.partition_point(|it| !it.candidates.is_empty()));
     let incomplete = result.lists.iter().filter(|list| !list.problems.is_empty()).map(list);
     let rows = hits.iter().map(traveller).chain(incomplete).chain(others.iter().map(traveller));

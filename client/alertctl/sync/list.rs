@@ -17,7 +17,7 @@ use alert_formats::{
     lists::{Destination, Format, Item, Reader},
 };
 
-use super::{refused, report::Report};
+use super::{loss::Details, refused, report::Report};
 use crate::{command::import::record::Record, exit::Failure, input};
 
 /// Starts the keyword that holds the digest of an alert's entry.
@@ -85,6 +85,7 @@ pub struct Listed {
     pub digest: u128,
     pub source_version: u64,
     pub slot: Slot,
+    pub details: Details,
 }
 
 pub struct List {
@@ -116,6 +117,7 @@ pub fn temporary_file_failed(error: io::Error) -> Failure {
 impl List {
     pub fn read(
         files: &[PathBuf],
+        encoding: Option<alert_formats::Encoding>,
         destination: &Destination,
         options: Options,
         report: &mut Report,
@@ -143,7 +145,9 @@ impl List {
                 error => refused(format_args!("{}: {error}", path.display())),
             };
             let entries_before = builder.report.entries;
-            if let Some(input) = reader.read(input::open(path)?.0, |item| builder.item(item)).map_err(failed)? {
+            if let Some(input) =
+                reader.read(input::open_as(path, encoding)?.0, |item| builder.item(item)).map_err(failed)?
+            {
                 has_import_format = true;
                 builder.import(input, &options).map_err(failed)?;
                 if builder.report.entries == entries_before && files.len() > 1 {
@@ -181,7 +185,7 @@ impl List {
         source.received_at = None;
         let (reference, source_version) = (source.reference.clone(), source.source_version);
         let digest = u128::from_le_bytes(blake3::hash(&alert.encode_to_vec()).as_bytes().as_chunks().0[0]);
-        Ok(Listed { reference, digest, source_version, slot })
+        Ok(Listed { reference, digest, source_version, slot, details: Details::of(&alert) })
     }
 }
 
@@ -259,6 +263,9 @@ impl Builder<'_> {
                 }
                 if table.ends_in_short_row(|header| Column::find(header).is_some())? {
                     return Err(Error::Invalid("the last row has too few cells: the file is truncated".to_owned()));
+                }
+                if let Some(doubt) = table.doubt(|header| Column::find(header).is_some())? {
+                    self.list.partial = Some(doubt);
                 }
                 if table.sheets().iter().any(|sheet| !given.selects(&sheet.name)) {
                     self.list.partial = Some("--sheet leaves out sheets, which may list other alerts".to_owned());

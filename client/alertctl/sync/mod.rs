@@ -9,6 +9,7 @@
 
 mod apply;
 mod list;
+mod loss;
 mod plan;
 mod repair;
 mod report;
@@ -46,7 +47,7 @@ pub struct Sync {
     /// The files are only a part of the list: add and update, but remove nothing.
     #[arg(long)]
     partial: bool,
-    /// The share of the source's alerts that may be removed without --yes. One alert always may.
+    /// The share of the source's alerts, documents or dates that may be removed without --yes. One always may.
     #[arg(long, value_name = "PERCENT", default_value_t = 10, value_parser = clap::value_parser!(u8).range(..=100))]
     max_removed: u8,
     /// The age at which searches report the source as out of date, such as 36h, or "never"; default: as before, or 7d.
@@ -77,12 +78,13 @@ fn refused(message: impl std::fmt::Display) -> Failure {
 }
 
 pub async fn run(app: &App, arguments: Sync) -> Result<Exit, Failure> {
+    let encoding = arguments.tables.encoding;
     let options = arguments.tables.options(&app.config);
     let (_, authority) = options.owner.clone().ok_or_else(|| Failure::usage("sync needs a bureau's certificate"))?;
     let destination = destination(app, &arguments.source, authority, options.today).await?;
     let records = source_records(app).await?;
     let mut report = Report::new(&destination.source, arguments.dry_run);
-    let read = || List::read(&arguments.files, &destination, options, &mut report);
+    let read = || List::read(&arguments.files, encoding, &destination, options, &mut report);
     let mut list = tokio::task::block_in_place(read)?;
     list.date = arguments.list_date.or(list.date);
     if arguments.partial {
@@ -101,6 +103,9 @@ pub async fn run(app: &App, arguments: Sync) -> Result<Exit, Failure> {
     let recorded_date = record.and_then(|record| record.last_sync?.list_date);
     if let Some(cause) = plan.older(&list, recorded_date).filter(|_| !arguments.allow_older) {
         return Err(refused(format!("{cause}: get the current list, or pass --allow-older")));
+    }
+    if let Some(loss) = plan.loss.beyond(arguments.max_removed).filter(|_| !app.yes) {
+        return Err(refused(format!("{loss}: check the file, then pass --yes")));
     }
     let allowed = |count: usize| (count * usize::from(arguments.max_removed) / 100).max(1).min(count.saturating_sub(1));
     let (gone, held) = (plan.gone.len(), plan.held.len());

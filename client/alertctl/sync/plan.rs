@@ -6,7 +6,10 @@ use alert_base::{spelling::fold, time::field_ms};
 use alert_client::{StreamExt, Timestamp, codes, pb};
 use alert_formats::lists::Destination;
 
-use super::list::{Key, List, source, take_digest, temporary_file_failed};
+use super::{
+    list::{Key, List, source, take_digest, temporary_file_failed},
+    loss::{Details, Loss},
+};
 use crate::{App, exit::Failure};
 
 /// A stored alert that has not ended.
@@ -18,6 +21,7 @@ pub struct Held {
     digest: Option<u128>,
     source_version: u64,
     is_due: bool,
+    details: Details,
 }
 
 /// An entry to write, with the stored alert that it replaces.
@@ -36,6 +40,7 @@ pub struct Plan {
     pub due: Vec<usize>,
     pub gone: Vec<usize>,
     pub unchanged: usize,
+    pub loss: Loss,
     /// The date of the newest published list that wrote an alert.
     newest_date: Option<Timestamp>,
     /// The reference of an entry with a lower source version than its alert.
@@ -96,9 +101,10 @@ impl Plan {
             keep_documents(list, &key, &alert)?;
         }
         let is_due = is_due(&alert, now_ms);
+        let details = Details::of(&alert);
         let notes = alert.internal.map(Box::new);
         let source_version = source.source_version;
-        self.held.push(Held { id: info.id, key, notes, digest, source_version, is_due });
+        self.held.push(Held { id: info.id, key, notes, digest, source_version, is_due, details });
         Ok(())
     }
 
@@ -117,6 +123,10 @@ impl Plan {
             } else if held.is_due {
                 self.due.push(index);
             }
+        }
+        for (held, entry) in self.held.iter().map(|held| (held, list.by_key.get(&held.key))) {
+            let changed = entry.map(|entry| &list.entries[*entry]).filter(|listed| held.digest != Some(listed.digest));
+            self.loss.add(held.details, changed.map_or(held.details, |listed| listed.details));
         }
         for (entry, listed) in list.entries.iter().enumerate() {
             let index = held_of.get(&entry).copied();

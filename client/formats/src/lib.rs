@@ -12,6 +12,7 @@
 
 pub mod alerts;
 mod decode;
+mod encoding;
 mod error;
 pub mod field;
 mod input;
@@ -19,10 +20,12 @@ pub mod json;
 pub mod limits;
 pub mod lists;
 pub mod manifest;
+mod numbers;
 mod place;
 mod signature;
 pub mod table;
 
+pub use encoding::Encoding;
 pub use error::Error;
 pub use input::{Input, read_text};
 pub use place::Place;

@@ -71,7 +71,7 @@ pub struct Import {
 pub async fn run(app: &App, arguments: Import) -> Result<Exit, Failure> {
     let name = arguments.file.display().to_string();
     let mut rejects = Rejects::new(&arguments.file, arguments.rejected, arguments.check)?;
-    let (file, size) = input::open(&arguments.file)?;
+    let (file, size) = input::open_as(&arguments.file, arguments.tables.encoding)?;
     let progress = bar(size);
     let settings = reader::Settings {
         tables: arguments.tables.options(&app.config),

@@ -24,6 +24,9 @@ pub struct Tables {
     /// Read only this sheet; may be repeated. Default: every sheet.
     #[arg(long = "sheet", value_name = "NAME")]
     sheets: Vec<String>,
+    /// The encoding of text that is not Unicode, such as windows-1251; default: guessed.
+    #[arg(long, value_name = "NAME")]
+    pub encoding: Option<alert_formats::Encoding>,
 }
 
 fn default(text: &str) -> Result<(Column, String), String> {
@@ -38,7 +41,7 @@ fn renamed(text: &str) -> Result<(String, Column), String> {
 
 impl Tables {
     pub fn options(self, config: &ClientConfig) -> Options {
-        let Self { defaults, renamed, ignored, sheets } = self;
+        let Self { defaults, renamed, ignored, sheets, .. } = self;
         let today = civil_date(jiff::Timestamp::now().as_millisecond().try_into().unwrap_or_default());
         Options { defaults, renamed, ignored, sheets, owner: caller(config), today }
     }

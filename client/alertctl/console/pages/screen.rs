@@ -15,7 +15,7 @@ use super::candidates::{
     Origin, {self},
 };
 use crate::{
-    command::screen::{born, documents, title},
+    command::screen::{born, details, documents, position, title},
     console::{
         Console,
         form::Form,
@@ -56,14 +56,19 @@ pub async fn submit(console: &Console<'_>, mut form: Form) -> Page {
     let read = tokio::task::spawn_blocking(move || {
         let mut reader = screening::reader();
         files.into_iter().for_each(|(name, content)| reader.read(&name, Cursor::new(content)));
-        reader.finish()
+        reader.into_lists()
     });
     let Ok(lists) = read.await else {
         return page(console, &form, panel::not_searched(html! { p { "The files could not be read." } }));
     };
     let search_id = Uuid::now_v7().to_string();
     let context = Some(pb::CallContext { search_id: search_id.clone(), ..form.context() });
-    let results = match console.app.client.screen(BatchOptions { context, ..Default::default() }, lists).await {
+    let results = match console
+        .app
+        .client
+        .screen_lists(BatchOptions { context, ..Default::default() }, lists, screening::Namesakes::Count)
+        .await
+    {
         Ok(screening) => results(&form, &search_id, &screening),
         Err(error) => panel::not_searched(panel::cause(&error.into())),
     };
@@ -72,10 +77,7 @@ pub async fn submit(console: &Console<'_>, mut form: Form) -> Page {
 
 fn results(form: &Form, search_id: &str, screening: &Screening) -> Markup {
     let Screening { lists, travellers } = screening;
-    let position = |found: &Screened| match lists.len() {
-        1 => found.number.to_string(),
-        _ => format!("{} #{}", title(&lists[found.list]), found.number),
-    };
+    let position = |found| position(lists, found);
     let warnings = lists.iter().flat_map(|it| it.warnings.iter().map(move |text| format!("{}: {text}", title(it))));
     let warnings: Vec<_> = warnings.collect();
     let rows = html! {
@@ -88,7 +90,7 @@ fn results(form: &Form, search_id: &str, screening: &Screening) -> Markup {
                     Outcome::NoHit => tag(Tone::Clear, "No hit"),
                 }) }
                 (cells([position(found), found.traveller.name(), born(found), documents(found)]))
-                (cells([found.traveller.seat.clone(), [&found.reasons[..], &found.warnings].concat().join("; ")]))
+                (cells([found.traveller.seat.clone(), [&details(found)[..], &found.warnings].concat().join("; ")]))
             }
         }
     };

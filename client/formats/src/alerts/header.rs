@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use super::{Column, Options, columns::key};
 use crate::{
     Place,
-    table::{Row, column_letters},
+    table::{HIDDEN_ROWS, Row, column_letters},
 };
 
 impl Options {
@@ -24,7 +24,7 @@ impl Options {
     }
 }
 
-pub(super) fn is_same(one: &str, other: &str) -> bool {
+pub(crate) fn is_same(one: &str, other: &str) -> bool {
     let shared = key(one);
     one == other || !shared.is_empty() && shared == key(other)
 }
@@ -71,15 +71,14 @@ impl Header {
         if width < expected {
             doubts.push(format!("the row has only {width} of {expected} cells: check that it is complete"));
         }
-        let is_like_a_row = |line: &str| [',', ';', '\t', '|'].iter().any(|mark| line.split(*mark).count() >= expected);
-        if row.cells.iter().any(|cell| cell.text.lines().skip(1).any(is_like_a_row)) {
-            doubts.push("a quoted cell seems to contain other rows: check that its quote is closed".to_owned());
+        if row.may_hide_rows(expected) {
+            doubts.push(HIDDEN_ROWS.to_owned());
         }
         doubts
     }
 }
 
-fn unnamed(position: usize) -> String {
+pub(crate) fn unnamed(position: usize) -> String {
     format!("column {}", column_letters(position))
 }
 

@@ -12,6 +12,7 @@ mod values;
 use alert_base::{fault, time::CivilDate};
 use alert_proto::v1 as pb;
 
+pub(crate) use self::header::{is_same, unnamed};
 pub use self::{columns::Column, survey::survey};
 use self::{
     header::{Headers, Line},

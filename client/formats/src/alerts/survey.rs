@@ -42,7 +42,7 @@ pub fn survey(table: &mut Table, options: &Options) -> Result<Vec<String>, Error
             names.join(", ")
         )));
     }
-    let mut survey = Survey { needs_example: table.is_windows_1252(), ..Survey::default() };
+    let mut survey = Survey { guessed: table.guessed_encoding(), ..Survey::default() };
     let mut headers = Headers::new(options);
     table.read(
         |header| options.column(header).is_some(),
@@ -67,8 +67,8 @@ pub fn survey(table: &mut Table, options: &Options) -> Result<Vec<String>, Error
 #[derive(Default)]
 struct Survey {
     notes: Vec<String>,
-    /// The file is Windows-1252, and no note has shown one of its characters yet.
-    needs_example: bool,
+    /// The guessed encoding, until a note has shown one of its characters.
+    guessed: Option<&'static str>,
     has_header: bool,
     is_header_checked: bool,
     /// The rows above the first header of the current sheet.
@@ -138,10 +138,9 @@ impl Survey {
                 Meaning::Known(column) if DATES.contains(&column) => self.dates.add(&row.place, cell),
                 _ => {}
             }
-            if self.needs_example && !cell.text.is_ascii() {
-                self.needs_example = false;
+            if let Some(encoding) = self.guessed.take_if(|_| !cell.text.is_ascii()) {
                 self.note(format!(
-                    "the file is not UTF-8, so it is read as Windows-1252; if {} ({}) is wrong, save it as CSV UTF-8",
+                    "the file is not UTF-8, so it is read as {encoding}; if {} ({}) is wrong, pass --encoding",
                     quoted(&cell.text),
                     row.place
                 ));

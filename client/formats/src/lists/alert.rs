@@ -6,7 +6,7 @@
 use std::collections::HashSet;
 
 use alert_base::{
-    limits::{DOCUMENTS_MAX, IDENTITIES_MAX, LIST_ITEMS_MAX, LONG_TEXT_BYTES_MAX, NAME_FORMS_MAX},
+    limits::{DOCUMENTS_MAX, IDENTITIES_MAX, LIST_ITEMS_MAX, LONG_TEXT_BYTES_MAX, NAME_FORMS_MAX, OBJECTS_MAX},
     time::CivilDate,
 };
 use alert_proto::v1::{self as pb, object::Detail};
@@ -140,7 +140,8 @@ impl Destination {
                 pb::SubjectKind::Organisation
             }
             Subject::Ship | Subject::Aircraft | Subject::Vehicle => {
-                alert.objects = Some(pb::ObjectSection { objects: vec![parts.object()] });
+                alert.objects =
+                    Some(pb::ObjectSection { objects: [vec![parts.object()], parts.other_ship_names()].concat() });
                 pb::SubjectKind::Object
             }
         };
@@ -285,6 +286,23 @@ impl<'a> Parts<'a> {
         organisations[0].registration_numbers =
             self.at_most(&numbers, LIST_ITEMS_MAX).iter().map(registration).collect();
         organisations
+    }
+
+    /// A boat has one searchable name, so each further name is an object of its own.
+    fn other_ship_names(&mut self) -> Vec<pb::Object> {
+        let mut seen = HashSet::new();
+        let names = self.entry.names.iter().filter(|_| self.entry.subject == Subject::Ship).map(Name::text);
+        let names: Vec<_> = names.filter(|name| seen.insert(name.to_uppercase())).collect();
+        let object = |name: &String| {
+            let name = field::shortened(name, alert_base::limits::SHORT_TEXT_BYTES_MAX).to_owned();
+            pb::Object {
+                class: code("object-class", "boat"),
+                detail: Some(Detail::Boat(pb::Boat { name, ..Default::default() })),
+                description: format!("Another name of {}", names[0]),
+                ..Default::default()
+            }
+        };
+        self.at_most(&names, OBJECTS_MAX).iter().skip(1).map(object).collect()
     }
 
     fn object(&mut self) -> pb::Object {

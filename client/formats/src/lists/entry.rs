@@ -4,8 +4,8 @@
 use alert_base::{limits::SHORT_TEXT_BYTES_MAX, time::CivilDate};
 use alert_proto::v1 as pb;
 
-use super::{Item, numbers};
-use crate::{error::quoted, field, limits::ENTRY_ITEMS_MAX};
+use super::Item;
+use crate::{error::quoted, field, limits::ENTRY_ITEMS_MAX, numbers};
 
 /// What an entry is about.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -272,6 +272,18 @@ impl Entry {
         };
         for number in numbers.into_iter().filter(|number| !number.is_empty()) {
             self.push(|entry| &mut entry.numbers, number);
+        }
+    }
+
+    /// Adds the passports that a remark on a person names. Call it after [`Entry::document`], which knows the issuer.
+    pub(super) fn remark(&mut self, text: &str) {
+        if self.subject != Subject::Person {
+            return;
+        }
+        for number in numbers::passports(&field::line(text)) {
+            if self.documents.iter().all(|known| known.number != number) {
+                self.push(|entry| &mut entry.documents, Document { kind: Some("passport"), number, country: None });
+            }
         }
     }
 

@@ -160,6 +160,7 @@ fn entry(entity: &Value, subject: Subject, attached: Option<Attached>, today: Ci
     if subject == Subject::Aircraft {
         all("serialNumber").for_each(|number| entry.number(&number));
     }
+    all("notes").for_each(|text| entry.remark(&text));
     entry.note("Topics", &all("topics").collect::<Vec<_>>().join(", "));
     attached.notes.into_iter().for_each(|note| entry.push(|entry| &mut entry.notes, note));
     attached.flaws.into_iter().for_each(|flaw| entry.flaw(flaw.flag, flaw.message));

@@ -7,9 +7,9 @@ mod alert;
 mod entry;
 mod ftm;
 mod interpol;
-mod numbers;
 mod uk;
 mod un;
+mod unsupported;
 mod values;
 mod xml;
 
@@ -120,6 +120,7 @@ impl Reader {
             Content::Text { source, .. } => String::from_utf8_lossy(source.head(HEAD_BYTES)?).into_owned(),
             Content::Zip(_) => String::new(),
         };
+        unsupported::refuse(&head)?;
         let has = |key: &str| head.split(&format!("\"{key}\"")).skip(1).any(|rest| rest.trim_start().starts_with(':'));
         let is_foreign_json = head.trim_start().starts_with(['{', '[']) && !has("core");
         let is_ftm = has("schema") && has("properties") || has("op") && has("entity");
@@ -142,7 +143,10 @@ impl Reader {
             }
             content => match Input::from_content(content)? {
                 Input::Table(mut table) => match uk::is_list(&mut table) {
-                    true => (Format::UkSanctions, uk::read_table(&mut table, self.today, &mut visit)?),
+                    true => {
+                        self.summary.partial = self.summary.partial.take().or(table.doubt(uk::is_column)?);
+                        (Format::UkSanctions, uk::read_table(&mut table, self.today, &mut visit)?)
+                    }
                     false => return Ok(Some(Input::Table(table))),
                 },
                 json @ Input::Json(_) => return Ok(Some(json)),
@@ -161,6 +165,6 @@ impl Reader {
     /// # Errors
     /// The error of `visit`.
     pub fn finish(self, mut visit: impl FnMut(Item) -> Result<(), Error>) -> Result<Summary, Error> {
-        Ok(Summary { partial: self.notices.finish(&mut visit)?, ..self.summary })
+        Ok(Summary { partial: self.notices.finish(&mut visit)?.or(self.summary.partial), ..self.summary })
     }
 }

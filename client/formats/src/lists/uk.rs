@@ -18,8 +18,23 @@ use crate::{
 
 /// The header is within so many rows of the top.
 const TITLE_ROWS_MAX: usize = 10;
-/// Without one of these columns, a table would lose names or travel bans.
-const REQUIRED_COLUMNS: [&str; 5] = ["Unique ID", "Name 6", "Name 1", "Designation Type", "Sanctions Imposed"];
+/// Without one of these columns, a table would lose names, dates, numbers or travel bans.
+const REQUIRED_COLUMNS: [&str; 14] = [
+    "Unique ID",
+    "Name 6",
+    "Name 1",
+    "Designation Type",
+    "Sanctions Imposed",
+    "Name 2",
+    "Name 3",
+    "Name 4",
+    "Name 5",
+    "Name non-latin script",
+    "D.O.B",
+    "Passport number",
+    "National Identifier number",
+    "IMO number",
+];
 
 fn start(reference: &str, kind: &str) -> Entry {
     let mut entry = Entry::new(reference, Subject::Person, Listing::Sanctions);
@@ -101,6 +116,7 @@ fn designation(element: &Element, today: CivilDate) -> Entry {
         for number in person.texts("NationalIdentifierDetails/NationalIdentifier/NationalIdentifierNumber") {
             entry.document(Some("identity-card"), number, "");
         }
+        person.texts("PassportDetails/Passport/PassportAdditionalInformation").for_each(|text| entry.remark(text));
         for place in person.all("BirthDetails/Location") {
             entry.birth_place(&[place.first("TownOfBirth"), place.first("CountryOfBirth")]);
         }
@@ -113,6 +129,7 @@ fn designation(element: &Element, today: CivilDate) -> Entry {
     element.texts(numbers).for_each(|text| entry.number(text));
     entry.regime = entry.short(element.first("RegimeName"));
     entry.listed = field::date(element.first("DateDesignated"));
+    entry.remark(element.first("OtherInformation"));
     entry.note("UN reference", element.first("UNReferenceNumber"));
     entry.note("Other information", element.first("OtherInformation"));
     entry.note("Statement of reasons", element.first("UKStatementofReasons"));
@@ -124,7 +141,7 @@ fn key(header: &str) -> String {
     header.chars().filter(char::is_ascii_alphanumeric).map(|next| next.to_ascii_lowercase()).collect()
 }
 
-fn is_column(header: &str) -> bool {
+pub(super) fn is_column(header: &str) -> bool {
     REQUIRED_COLUMNS.iter().any(|name| name.eq_ignore_ascii_case(header))
 }
 
@@ -221,6 +238,8 @@ fn add_row<'a>(entry: &mut Entry, text: &dyn Fn(&str) -> &'a str, today: CivilDa
     entry.number(text("businessregistrationnumbers"));
     entry.regime = entry.short(text("regimename"));
     entry.listed = field::date(text("datedesignated"));
+    entry.remark(text("passportadditionalinformation"));
+    entry.remark(text("otherinformation"));
     entry.note("UN reference", text("unreferencenumber"));
     entry.note("Other information", text("otherinformation"));
     entry.note("Statement of reasons", text("ukstatementofreasons"));

@@ -49,6 +49,9 @@ fn entry(element: &Element, today: CivilDate) -> Entry {
         let country = document.texts("ISSUING_COUNTRY").next().unwrap_or_else(|| document.first("COUNTRY_OF_ISSUE"));
         entry.document(kind, document.first("NUMBER"), country);
     }
+    for path in ["INDIVIDUAL_DOCUMENT/NOTE", "INDIVIDUAL_ALIAS/NOTE", "INDIVIDUAL_DATE_OF_BIRTH/NOTE", "COMMENTS1"] {
+        element.texts(path).for_each(|text| entry.remark(text));
+    }
     entry.regime = entry.short(&format!("United Nations Security Council {}", element.first("UN_LIST_TYPE")));
     entry.listed = field::date(element.first("LISTED_ON"));
     entry.note("Comments", element.first("COMMENTS1"));

@@ -1,6 +1,8 @@
 //! Splits UN/EDIFACT text into segments. It skips teletype headers and mail footers, and ignores line breaks, which may
 //! fall inside a tag.
 
+use encoding_rs::Encoding;
+
 use crate::limits::{SEGMENT_BYTES_MAX, SEGMENT_VALUES_MAX};
 
 #[derive(Clone, Copy)]
@@ -35,6 +37,36 @@ impl Segment {
     pub fn code(&self, element: usize) -> String {
         self.text(element, 0).to_uppercase()
     }
+
+    /// True if a value ends in the tag of a name, date or document and a qualifier follows: a terminator is missing.
+    pub fn hides_segment(&self) -> bool {
+        (1..self.elements.len()).any(|element| {
+            let value = self.components(element).last().unwrap_or_default().to_uppercase();
+            let is_qualifier = (1..=3).contains(&self.text(element + 1, 0).len());
+            is_qualifier && ["NAD", "DOC", "DTM"].iter().any(|tag| value.ends_with(tag))
+        })
+    }
+}
+
+/// The part of ISO 8859 that the first UNB segment declares.
+pub(super) fn character_set(file: &[u8]) -> Option<&'static Encoding> {
+    let header = file.windows(8).find(|bytes| bytes.starts_with(b"UNB") && bytes[4..].starts_with(b"UNO"))?;
+    let (_, part) = b"CDEFGHIJK".iter().zip([1, 2, 5, 7, 3, 4, 6, 8, 9]).find(|(level, _)| **level == header[7])?;
+    Encoding::for_label(format!("iso-8859-{part}").as_bytes())
+}
+
+/// The number of travellers' NAD segments anywhere in the text, also outside an interchange.
+pub(super) fn count_travellers(text: &str) -> usize {
+    let is_start = |bytes: &&[u8]| {
+        let is_role = [b"FL", b"FM", b"DD"].iter().any(|role| bytes[5..7].eq_ignore_ascii_case(*role));
+        let is_code = bytes[7] == bytes[4] || bytes[8] == bytes[4];
+        !bytes[0].is_ascii_alphabetic()
+            && bytes[1..4].eq_ignore_ascii_case(b"NAD")
+            && bytes[4].is_ascii_punctuation()
+            && is_role
+            && is_code
+    };
+    text.as_bytes().windows(9).filter(is_start).count()
 }
 
 /// The segments of all interchanges in a text.

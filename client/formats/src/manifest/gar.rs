@@ -1,11 +1,18 @@
 //! The UK General Aviation Report. Users insert rows, so the sections are found by their markers.
 
+use std::collections::BTreeMap;
+
 use alert_base::time::CivilDate;
 
-use super::{Manifest, Role, Traveller, table::document};
+use super::{
+    Columns, List, Manifest, Role,
+    columns::Meaning,
+    margin,
+    row::{Account, Header},
+};
 use crate::{
-    Error, field,
-    table::{Row, Table},
+    Error, Place, field,
+    table::{Cell, CellKind, Row, Table},
 };
 
 const TITLE: &str = "GENERAL AVIATION REPORT";
@@ -14,41 +21,9 @@ const TITLE_ROWS_MAX: usize = 3;
 const CREW_ROW: u64 = 9;
 const MARKERS: [&str; 4] = ["CREW", "PASSENGERS", "TOTAL CREW", "TOTAL PASSENGERS"];
 
-/// The positions of a traveller's fields.
-struct Columns {
-    kind: usize,
-    issuer: usize,
-    number: usize,
-    surname: usize,
-    forenames: usize,
-    sex: usize,
-    born: usize,
-    nationality: usize,
-}
-
-impl Columns {
-    const TEMPLATE: Self =
-        Self { kind: 0, issuer: 2, number: 3, surname: 4, forenames: 5, sex: 6, born: 7, nationality: 9 };
-
-    /// Follows a header row, in case columns have been inserted or moved.
-    fn of(header: &Row) -> Self {
-        let find = |words: &[&str], usual: usize| {
-            let has_word = |text: &str| words.iter().any(|word| text.to_uppercase().contains(word));
-            header.cells.iter().find(|cell| has_word(&cell.text)).map_or(usual, |cell| cell.column)
-        };
-        let usual = Self::TEMPLATE;
-        Self {
-            kind: find(&["TYPE"], usual.kind),
-            issuer: find(&["ISSUING"], usual.issuer),
-            number: find(&["TD_NUMBER", "DOCUMENT NUMBER"], usual.number),
-            surname: find(&["SURNAME"], usual.surname),
-            forenames: find(&["FORENAME"], usual.forenames),
-            sex: find(&["SEX", "GENDER"], usual.sex),
-            born: find(&["DOB", "DATE OF BIRTH"], usual.born),
-            nationality: find(&["NATIONALITY"], usual.nationality),
-        }
-    }
-}
+/// The columns of the template, for a section without a header.
+const TEMPLATE: &str = "TD_TYPE|NATURE|TD_ISSUING COUNTRY|TD_NUMBER|SURNAME|FORENAMES|SEX|DOB|PLACE OF BIRTH|NATIONALITY|\
+                        TD_EXPIRY DATE|ADDRESS";
 
 fn is_column(text: &str) -> bool {
     ["SURNAME", "FORENAMES", "TD_NUMBER"].iter().any(|name| name.eq_ignore_ascii_case(text))
@@ -62,26 +37,75 @@ pub(super) fn is_report(table: &mut Table) -> bool {
     table.first_rows(TITLE_ROWS_MAX, is_column).iter().any(is_title)
 }
 
-pub(super) fn read(table: &mut Table, today: CivilDate, manifest: &mut Manifest) -> Result<(), Error> {
-    let (mut title, mut section): (Option<Row>, Option<Role>) = (None, None);
-    let (mut has_crew_total, mut has_passenger_total) = (false, false);
-    let mut columns = Columns::TEMPLATE;
-    table.read(is_column, |row| {
-        let Some(title) = &title else {
-            title = Some(row).filter(is_title);
-            return Ok(());
+fn template(columns: &Columns) -> Result<Header<'_>, Error> {
+    let cell = |(column, text): (usize, &str)| Cell { column, text: text.to_owned(), kind: CellKind::Text };
+    let row = Row { place: Place::default(), cells: TEMPLATE.split('|').enumerate().map(cell).collect(), width: None };
+    Header::new(&row, columns).ok_or_else(|| Error::Invalid("the column SURNAME cannot be left out".to_owned()))
+}
+
+/// A further sheet. It is harmless if it explains the columns or lists countries, and has no traveller.
+#[derive(Default)]
+struct OtherSheet {
+    first: Place,
+    rows: usize,
+    /// Rows that name a column or a country, or hold a sentence.
+    guidance_rows: usize,
+    has_travellers: bool,
+}
+
+impl OtherSheet {
+    fn add(&mut self, row: &Row, columns: &Columns, today: CivilDate) {
+        let is_guidance = |cell: &Cell| {
+            let is_country = cell.text.len() > 3 && field::country(&cell.text).is_some();
+            columns.by_header(&cell.text).is_some() || is_country || is_sentence(cell)
         };
-        if row.place.sheet != title.place.sheet {
-            if row.cells.iter().any(|cell| is_column(&cell.text)) {
-                manifest.problems.push(format!("{}: only the first sheet is read", row.place));
-            }
+        self.rows += 1;
+        self.guidance_rows += usize::from(row.cells.iter().any(is_guidance));
+        let is_header =
+            !row.cells.iter().any(is_sentence) && Header::new(row, columns).is_some_and(|it| it.personal() > 1);
+        self.has_travellers |= is_header || margin::has_personal_data(row, today);
+    }
+
+    fn account(&self) -> Account {
+        if !self.has_travellers && 2 * self.guidance_rows > self.rows {
+            return Account::Harmless;
+        }
+        Account::Doubt("the sheet may list travellers, but only the report's first sheet is read".to_owned())
+    }
+}
+
+fn is_sentence(cell: &Cell) -> bool {
+    cell.text.split_whitespace().count() > 4
+}
+
+pub(super) fn read(table: &mut Table, columns: &Columns, today: CivilDate, list: &mut List) -> Result<(), Error> {
+    let title =
+        table.first_rows(TITLE_ROWS_MAX, is_column).into_iter().find(is_title).map(|row| row.place).unwrap_or_default();
+    let (mut section, mut has_crew_total, mut has_passenger_total) = (None, false, false);
+    let (mut header, mut others) = (template(columns)?, BTreeMap::new());
+    table.read(is_column, |row| {
+        if row.place.sheet != title.sheet {
+            let new = || OtherSheet { first: row.place.clone(), ..OtherSheet::default() };
+            others.entry(row.place.sheet.clone()).or_insert_with(new).add(&row, columns, today);
             return Ok(());
         }
-        let line = row.place.line - title.place.line + 1;
+        let line = (row.place.line + 1).saturating_sub(title.line);
+        let filled = |is_wanted: fn(Meaning) -> bool| {
+            row.cells.iter().any(|cell| header.meaning(cell.column).is_some_and(is_wanted))
+        };
+        let has_surname = filled(|it| it == Meaning::Surname);
+        let has_details = filled(|it| matches!(it, Meaning::Number(_) | Meaning::Given | Meaning::Born));
+        // A traveller who was typed below a total, or beside a marker, is still on board.
+        let is_stray = line >= CREW_ROW && has_surname && has_details;
+        let is_note = !has_surname && !has_details && row.cells.iter().all(is_sentence);
         // A marker starts its row. Elsewhere, "Crew" is a surname or a remark.
-        let first = row.cells.first().filter(|cell| cell.column != columns.surname);
+        let is_surname = |cell: &&Cell| {
+            header.meaning(cell.column) == Some(Meaning::Surname) && cell.text.eq_ignore_ascii_case("crew")
+        };
+        let first = row.cells.first().filter(|cell| !is_surname(cell));
         let first = first.map(|cell| field::line(&cell.text).to_uppercase()).unwrap_or_default();
         let marker = MARKERS.into_iter().find(|marker| *marker == first.trim_end_matches([':', '.']));
+        let manifest = &mut list.manifest;
         match (marker.unwrap_or_default(), line) {
             ("CREW", _) => section = Some(Role::Crew),
             ("PASSENGERS", _) => section = Some(Role::Passenger),
@@ -93,29 +117,28 @@ pub(super) fn read(table: &mut Table, today: CivilDate, manifest: &mut Manifest)
                 check_total(&row, false, manifest);
                 (has_passenger_total, section) = (true, None);
             }
-            _ if row.cells.iter().any(|cell| is_column(&cell.text)) => columns = Columns::of(&row),
             (_, 3) => manifest.to = field::line(row.text(1)),
             (_, 4) => (manifest.from, manifest.departs) = (field::line(row.text(1)), time(row.text(3), row.text(5))),
             (_, 5) => manifest.flight = field::line(row.text(1)),
-            _ => {
-                let has = |column: &usize| !row.text(*column).is_empty();
-                let is_crew_row = !has_crew_total && line >= CREW_ROW;
-                // A traveller who was typed below a total is still on board.
-                let is_stray = line >= CREW_ROW
-                    && has(&columns.surname)
-                    && [columns.number, columns.forenames, columns.born].iter().any(has);
-                let role = section.or(is_crew_row.then_some(Role::Crew)).or(is_stray.then_some(Role::Passenger));
-                // A row with only a preselected document type or a note is no traveller.
-                let is_filled = has(&columns.surname)
-                    || has(&columns.number)
-                    || row.cells.iter().any(|cell| cell.column > columns.issuer);
-                if let Some(role) = role.filter(|_| is_filled) {
-                    manifest.add(traveller(&row, &columns, role, today))?;
-                }
-            }
+            _ => {}
         }
+        let role = section.or((!has_crew_total && line >= CREW_ROW).then_some(Role::Crew));
+        let account = if let Some(new) = Header::new(&row, columns).filter(|new| new.personal() > 2) {
+            header = new;
+            margin::read(&row, today, list)
+        } else if is_stray || role.is_some() && marker.is_none() && !is_note {
+            header.read(&row, role.unwrap_or_default(), today, list)?
+        } else if (3..=5).contains(&line) {
+            // These rows hold the flight's dates and a telephone number.
+            Account::Harmless
+        } else {
+            margin::read(&row, today, list)
+        };
+        list.note(&row.place, account);
         Ok::<_, Error>(())
     })?;
+    others.values().for_each(|sheet| list.note(&sheet.first, sheet.account()));
+    let manifest = &mut list.manifest;
     for (is_there, marker) in [(has_crew_total, "TOTAL CREW"), (has_passenger_total, "TOTAL PASSENGERS")] {
         manifest
             .problems
@@ -133,18 +156,6 @@ fn check_total(row: &Row, is_crew: bool, manifest: &mut Manifest) {
             manifest.problems.push(format!("{}: the total is {declared}, but the section has {read}", row.place));
         }
     }
-}
-
-fn traveller(row: &Row, columns: &Columns, role: Role, today: CivilDate) -> Traveller {
-    let mut traveller = Traveller { line: row.place.line, role, ..Traveller::default() };
-    traveller.named(row.text(columns.surname), [row.text(columns.forenames)]);
-    traveller.gender = field::gender(row.text(columns.sex));
-    traveller.born(row.text(columns.born), today);
-    traveller.nationality(row.text(columns.nationality));
-    if let Some(cell) = row.cells.iter().find(|cell| cell.column == columns.number) {
-        document(&mut traveller, cell, field::document_kind(row.text(columns.kind)), row.text(columns.issuer));
-    }
-    traveller
 }
 
 /// Joins a date and a time. A time cell reads as a time on the workbook's first day.

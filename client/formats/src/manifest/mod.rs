@@ -3,24 +3,34 @@
 //! Whatever can be read is returned, so that it can be searched. Anything that may hide a traveller, a name or a
 //! document is a *problem*: the traveller or the list must then not be reported as clear.
 
+mod columns;
 mod edifact;
 mod gar;
+mod list;
+mod margin;
 mod mrz;
+mod names;
 mod parts;
 mod paxlst;
+mod row;
 mod table;
 mod traveller;
 
 use std::io::{Cursor, Read};
 
 use alert_base::time::CivilDate;
-use encoding_rs::WINDOWS_1252;
+use encoding_rs::UTF_8;
 
-pub use self::traveller::{Role, Traveller};
+pub use self::{
+    columns::Columns,
+    list::{Extras, List},
+    traveller::{Role, Traveller},
+};
 pub use crate::lists::Document;
 use crate::{
     Error,
     decode::{Content, content},
+    encoding,
     limits::{MANIFEST_BYTES_MAX, TRAVELLERS_MAX},
     signature,
     table::Table,
@@ -55,66 +65,99 @@ pub struct Manifest {
 /// Reads passenger lists from any number of files, and joins the parts of a PAXLST list in any order.
 pub struct Reader {
     today: CivilDate,
-    manifests: Vec<Manifest>,
+    columns: Columns,
+    lists: Vec<List>,
     messages: Vec<paxlst::Message>,
 }
 
 impl Reader {
     /// `today` decides the century of a two-digit year of birth.
     pub fn new(today: CivilDate) -> Self {
-        Self { today, manifests: Vec::new(), messages: Vec::new() }
+        Self { today, columns: Columns::default(), lists: Vec::new(), messages: Vec::new() }
+    }
+
+    /// Renames or ignores columns in every table.
+    #[must_use]
+    pub fn with_columns(self, columns: Columns) -> Self {
+        Self { columns, ..self }
     }
 
     /// Detects the format of a file and reads it. A file that cannot be read becomes a list with that problem.
     pub fn read(&mut self, name: &str, file: impl Read + Send + 'static) {
-        let mut manifest = Manifest { files: vec![name.to_owned()], ..Manifest::default() };
-        match self.read_into(&mut manifest, file) {
+        let mut list = List::from(Manifest { files: vec![name.to_owned()], ..Manifest::default() });
+        let result = self.read_into(&mut list, file);
+        let manifest = &mut list.manifest;
+        match result {
             Ok(true) => return,
             Ok(false) if manifest.travellers.is_empty() => manifest.problems.push("it lists no traveller".to_owned()),
             Ok(false) => {}
             Err(error) => manifest.problems.push(error.to_string()),
         }
-        self.manifests.push(manifest);
+        self.lists.push(list);
     }
 
     /// Returns true if the file holds PAXLST messages, which are joined later.
-    fn read_into(&mut self, manifest: &mut Manifest, file: impl Read + Send + 'static) -> Result<bool, Error> {
-        let mut table = match content(file)? {
-            Content::Zip(source) => Table::workbook(source.into_stream())?,
-            Content::Text { source, is_unicode } => {
-                let mut bytes = Vec::new();
-                source.into_stream().take(MANIFEST_BYTES_MAX as u64 + 1).read_to_end(&mut bytes)?;
-                if bytes.len() > MANIFEST_BYTES_MAX {
-                    return Err(Error::TooLarge(format!("the file is larger than {} MiB", MANIFEST_BYTES_MAX >> 20)));
-                }
-                // In a mixture of encodings, the names with invalid bytes are reported as damaged.
-                let is_utf8 = is_unicode || bytes.is_ascii() || bytes.utf8_chunks().any(|it| !it.valid().is_ascii());
-                let text = if is_utf8 { String::from_utf8_lossy(&bytes) } else { WINDOWS_1252.decode(&bytes).0 };
-                let messages = paxlst::read(&text, &manifest.files[0], self.today)?;
-                if !messages.is_empty() {
-                    self.messages.extend(messages);
-                    return Ok(true);
-                }
-                if mrz::is_zones(&text) {
-                    return mrz::read(&text, manifest).map(|()| false);
-                }
-                if text.trim().is_empty() {
-                    return Err(Error::Invalid("the file is empty".to_owned()));
-                }
-                Table::delimited(Box::new(Cursor::new(bytes)), is_unicode)?
+    fn read_into(&mut self, list: &mut List, file: impl Read + Send + 'static) -> Result<bool, Error> {
+        let (source, is_unicode) = match content(file)? {
+            Content::Zip(source) => {
+                return self.read_table(Table::workbook(source.into_stream())?, list).map(|()| false);
+            }
+            Content::Text { source, is_unicode } => (source, is_unicode),
+        };
+        let mut bytes = Vec::new();
+        source.into_stream().take(MANIFEST_BYTES_MAX as u64 + 1).read_to_end(&mut bytes)?;
+        if bytes.len() > MANIFEST_BYTES_MAX {
+            return Err(Error::TooLarge(format!("the file is larger than {} MiB", MANIFEST_BYTES_MAX >> 20)));
+        }
+        // In a mixture of encodings, the names with invalid bytes are reported as damaged.
+        let guessed = if is_unicode { None } else { encoding::guess(&bytes[..])? };
+        let declared = guessed.and_then(|_| edifact::character_set(&bytes));
+        let used = declared.or(guessed).unwrap_or(UTF_8);
+        let text = used.decode(&bytes).0;
+        // Senders also declare a character set that they do not use.
+        let is_guess = guessed.is_some_and(|guessed| declared.is_none() || guessed.decode(&bytes).0 != text);
+        let check_encoding = |list: &mut List| {
+            if is_guess {
+                list.doubt_encoding(used.name());
             }
         };
+        let messages = paxlst::read(&text, &list.manifest.files[0], self.today)?;
+        if !messages.is_empty() {
+            for message in messages {
+                let mut list = List::from(message.manifest);
+                check_encoding(&mut list);
+                self.messages.push(paxlst::Message { manifest: list.manifest, ..message });
+            }
+            return Ok(true);
+        }
+        let result = if mrz::is_zones(&text) {
+            mrz::read(&text, &mut list.manifest)
+        } else if text.trim().is_empty() {
+            Err(Error::Invalid("the file is empty".to_owned()))
+        } else {
+            self.read_table(Table::delimited(Box::new(Cursor::new(text.into_owned())), true)?, list)
+        };
+        check_encoding(list);
+        result.map(|()| false)
+    }
+
+    fn read_table(&self, mut table: Table, list: &mut List) -> Result<(), Error> {
         if gar::is_report(&mut table) {
-            gar::read(&mut table, self.today, manifest)?;
-        } else if !table::read(&mut table, self.today, manifest)? {
+            gar::read(&mut table, &self.columns, self.today, list)?;
+        } else if !table::read(&mut table, &self.columns, self.today, list)? {
             return Err(signature::unsupported("no passenger list", EXPECTED));
         }
-        Ok(false)
+        Ok(())
     }
 
     /// One list for each flight or file.
+    pub fn into_lists(self) -> Vec<List> {
+        parts::join(self.messages).into_iter().map(List::from).chain(self.lists).collect()
+    }
+
+    /// As [`Reader::into_lists`], but other names and vehicles become problems, because a manifest cannot hold them.
     pub fn finish(self) -> Vec<Manifest> {
-        parts::join(self.messages).into_iter().chain(self.manifests).collect()
+        self.into_lists().into_iter().map(Manifest::from).collect()
     }
 }
 

@@ -4,7 +4,7 @@ use alert_base::time::CivilDate;
 
 use super::{
     Manifest, Role, Traveller,
-    edifact::{Segment, Segments, unwrapped},
+    edifact::{Segment, Segments, count_travellers, unwrapped},
     too_many,
 };
 use crate::{Error, error::quoted, field, limits::TRAVELLERS_MAX};
@@ -88,6 +88,10 @@ pub(super) fn read(text: &str, file: &str, today: CivilDate) -> Result<Vec<Messa
     } else if interchange.is_some() {
         problem = Some("the file is cut off: it has no UNZ segment".to_owned());
     }
+    let read: usize = messages.iter().map(|message| message.manifest.travellers.len()).sum();
+    if problem.is_none() && count_travellers(&text) > read {
+        problem = Some("a traveller is outside any message, or within another segment".to_owned());
+    }
     match (messages.last_mut(), problem) {
         (Some(last), Some(problem)) => last.manifest.problems.push(problem),
         (None, Some(problem)) => return Err(Error::Invalid(problem)),
@@ -114,6 +118,12 @@ impl Open {
     }
 
     fn end_traveller(&mut self) {
+        if let Some(traveller) = &mut self.traveller
+            && self.issuer.is_some()
+            && traveller.documents.iter().all(|it| it.country != self.issuer)
+        {
+            traveller.problem("an issuing country has no document: a DOC segment is missing".to_owned());
+        }
         self.message.manifest.travellers.extend(self.traveller.take().map(Traveller::checked));
         self.issuer = None;
     }
@@ -139,8 +149,14 @@ impl Open {
         let (declared, read) = (trailer.text(1, 0), self.segments + 1);
         self.message.has_all_segments = declared.parse() == Ok(read);
         if !self.message.has_all_segments {
-            let warning = format!("UNT declares {} segments, but the message has {read}", quoted(declared));
-            self.message.manifest.warnings.push(warning);
+            let manifest = &mut self.message.manifest;
+            // Some senders put an unrelated number here. A message that had lost most of its segments would show it.
+            let are_complete = manifest.travellers.iter().all(|it| it.birth_date.is_some() && !it.documents.is_empty());
+            let is_loss = declared
+                .parse()
+                .map_or(!are_complete, |count: u64| count > read && (count <= 2 * read || !are_complete));
+            let notes = if is_loss { &mut manifest.problems } else { &mut manifest.warnings };
+            notes.push(format!("UNT declares {} segments, but the message has {read}", quoted(declared)));
         }
         self.message
     }
@@ -149,6 +165,9 @@ impl Open {
         self.segments += 1;
         if !segment.is_whole || !TAGS.contains(&tag) {
             return self.problem(format!("the segment {} is damaged", quoted(tag)));
+        }
+        if segment.hides_segment() {
+            self.problem(format!("the segment {tag} has no terminator, and hides the next one"));
         }
         let qualifier = segment.code(1);
         // The value follows the qualifier as a component, or as the next element: "CNT+42:8" or "CNT+42+8".
@@ -180,9 +199,15 @@ impl Open {
             ("DOC", _, Some(traveller)) => {
                 let count = traveller.documents.len();
                 let lacks_type = segment.text(2, 0).is_empty() && qualifier.len() > 3;
-                traveller.document(document_kind(&qualifier), segment.text(if lacks_type { 1 } else { 2 }, 0), "");
+                let number = segment.text(if lacks_type { 1 } else { 2 }, 0);
+                traveller.document(document_kind(&qualifier), number, "");
+                segment.components(2).skip(1).for_each(|text| {
+                    traveller.documents_among(text);
+                });
+                let is_listed = traveller.documents.iter().any(|known| known.number == number);
                 match traveller.documents.get_mut(count) {
                     Some(document) => document.country = self.issuer.take(),
+                    None if is_listed => {}
                     None => traveller.problem("a document has no number".to_owned()),
                 }
             }
@@ -194,6 +219,7 @@ impl Open {
                 }
             }
             ("DOC", _, None) | ("DTM", "329", None) => self.problem(format!("a {tag} segment belongs to no traveller")),
+            // The other segments of `TAGS` describe the journey, contacts and baggage.
             _ => {}
         }
     }

@@ -3,11 +3,13 @@
 use alert_base::{spreadsheet::is_rounded, time::CivilDate};
 use alert_proto::v1 as pb;
 
-use super::Document;
-use crate::{error::quoted, field, limits::TRAVELLER_VALUES_MAX};
+use super::{Document, names};
+use crate::{encoding::is_garbled, error::quoted, field, limits::TRAVELLER_VALUES_MAX, numbers};
 
 /// A two-digit year has a second reading if that implies no higher age than this.
 const AGE_YEARS_MAX: u32 = 110;
+/// A longer passport number has been run together with another value.
+const PASSPORT_CHARACTERS_MAX: usize = 11;
 
 /// Why the traveller is on board.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -89,19 +91,29 @@ impl Traveller {
     }
 
     /// The text of a name or a number; empty if it is a placeholder or a spreadsheet's error.
-    fn searchable(&mut self, text: &str) -> String {
+    pub(super) fn searchable(&mut self, text: &str) -> String {
         let is_error = text.starts_with('#') && (text.ends_with(['!', '?', '#']) || text == "#N/A");
-        if is_error || text.contains(char::REPLACEMENT_CHARACTER) {
+        // A program writes "?" for each character that its encoding lacks.
+        if is_error || text.contains([char::REPLACEMENT_CHARACTER, '?']) || is_garbled(text) {
             self.problem(format!("{} is damaged", quoted(text)));
         }
         Some(field::line(text)).filter(|text| !is_error && text.contains(char::is_alphanumeric)).unwrap_or_default()
     }
 
+    fn name_part(&mut self, text: &str) -> String {
+        // The store repairs the digits that a scanner misread in an MRZ.
+        if self.mrz.is_empty() && (names::is_placeholder(text) || text.contains(char::is_numeric)) {
+            self.problem(format!("{} is not a name", quoted(text)));
+            self.documents_among(text);
+        }
+        self.searchable(text)
+    }
+
     /// "FNU" and "LNU" mean that there is no first or last name.
     pub(super) fn named<'a>(&mut self, surname: &str, given: impl IntoIterator<Item = &'a str>) {
         let is_name = |text: &String| !["", "FNU", "LNU", "N/A"].iter().any(|none| none.eq_ignore_ascii_case(text));
-        self.surname = Some(self.searchable(surname)).filter(is_name).unwrap_or_default();
-        let given: Vec<_> = given.into_iter().map(|name| self.searchable(name)).filter(is_name).collect();
+        self.surname = Some(self.name_part(surname)).filter(is_name).unwrap_or_default();
+        let given: Vec<_> = given.into_iter().map(|name| self.name_part(name)).filter(is_name).collect();
         self.given = given;
     }
 
@@ -152,16 +164,48 @@ impl Traveller {
         let number = number.strip_suffix(".0").unwrap_or(&number).to_owned();
         if is_rounded(&number) {
             self.problem(format!("a spreadsheet has rounded the document number {}", quoted(&number)));
-        } else if self.documents.len() == TRAVELLER_VALUES_MAX {
-            self.problem(format!("it has more than {TRAVELLER_VALUES_MAX} documents"));
         } else if !field::is_placeholder(&number) {
             let country = self.country(country);
-            self.documents.push(Document { kind, number, country });
+            let is_joined = |word: &str| {
+                let has_label = word.chars().take_while(|next| next.is_alphabetic()).count() > 3 && word.len() > 9;
+                let is_long = word.chars().count() > PASSPORT_CHARACTERS_MAX;
+                word.contains(char::is_numeric)
+                    && (kind == Some("passport") && is_long || matches!(kind, None | Some("passport")) && has_label)
+            };
+            let is_number = number.contains(|next: char| next.is_numeric() && next != '0') && !number.contains('*');
+            if !is_number || number.split(|next: char| !next.is_alphanumeric()).any(is_joined) {
+                self.problem(format!("{} is not a document number", quoted(&number)));
+            }
+            let readings = [numbers::find(&number), numbers::find(&number.to_uppercase())].concat();
+            [number]
+                .into_iter()
+                .chain(readings)
+                .for_each(|number| self.add_document(Document { kind, number, country }));
         }
     }
 
+    /// Adds the document numbers in a text that is not meant to have any. Returns true if it has one.
+    pub(super) fn documents_among(&mut self, text: &str) -> bool {
+        let found = numbers::among_words(text);
+        found
+            .iter()
+            .for_each(|number| self.add_document(Document { kind: None, number: number.clone(), country: None }));
+        !found.is_empty()
+    }
+
+    fn add_document(&mut self, document: Document) {
+        let key = |it: &Document| (it.kind, it.country, numbers::compact(&it.number));
+        if self.documents.iter().any(|known| key(known) == key(&document)) {
+            return;
+        }
+        if self.documents.len() == TRAVELLER_VALUES_MAX {
+            return self.problem(format!("it has more than {TRAVELLER_VALUES_MAX} documents"));
+        }
+        self.documents.push(document);
+    }
+
     pub(super) fn checked(mut self) -> Self {
-        if self.mrz.is_empty() && !self.name().contains(char::is_alphabetic) {
+        if self.mrz.is_empty() && !names::identifies(&self.name()) {
             self.problem("it has no readable name".to_owned());
         }
         self
@@ -169,7 +213,7 @@ impl Traveller {
 }
 
 /// Reads YYMMDD, DD/MM/YY or DD-Mon-YY. The year of the result is below 100, and a part that is zero is unknown.
-fn with_short_year(text: &str) -> Option<pb::PartialDate> {
+pub(super) fn with_short_year(text: &str) -> Option<pb::PartialDate> {
     if text.len() == 6 && text.bytes().all(|byte| byte.is_ascii_digit()) {
         let part = |at: usize| text[at..at + 2].parse::<u32>().ok();
         let known = |at| part(at).filter(|number| *number > 0);

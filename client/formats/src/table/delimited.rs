@@ -1,15 +1,16 @@
-//! CSV with any separator, in Unicode or Windows-1252.
+//! CSV with any separator, in Unicode or a legacy encoding.
 
 use std::io::{self, BufReader, Bytes, Read, Seek};
 
 use csv::{ByteRecord, ReaderBuilder};
-use encoding_rs::WINDOWS_1252;
+use encoding_rs::Encoding;
 use tempfile::SpooledTempFile;
 
 use super::{Cell, CellKind, Row};
 use crate::{
     Error, Place,
     decode::transcoded,
+    encoding,
     limits::{COLUMNS_MAX, HEAD_BYTES, ROW_BYTES_MAX},
 };
 
@@ -19,7 +20,7 @@ const QUOTES: &[u8] = b"\"'";
 
 pub(super) struct Delimited {
     copy: SpooledTempFile,
-    pub is_windows_1252: bool,
+    pub guessed: Option<&'static Encoding>,
 }
 
 #[derive(Clone, Copy)]
@@ -30,16 +31,15 @@ struct Dialect {
 
 impl Delimited {
     pub fn new(mut copy: SpooledTempFile, is_unicode: bool) -> Result<Self, Error> {
-        let is_windows_1252 = !is_unicode && is_legacy_text(&mut copy)?;
-        Ok(Self { copy, is_windows_1252 })
+        let guessed = if is_unicode { None } else { encoding::guess(&mut copy)? };
+        Ok(Self { copy, guessed })
     }
 
     fn text(&mut self) -> io::Result<Box<dyn Read + '_>> {
         self.copy.rewind()?;
-        Ok(if self.is_windows_1252 {
-            Box::new(transcoded(&mut self.copy, WINDOWS_1252))
-        } else {
-            Box::new(&mut self.copy)
+        Ok(match self.guessed {
+            Some(encoding) => Box::new(transcoded(&mut self.copy, encoding)),
+            None => Box::new(&mut self.copy),
         })
     }
 
@@ -54,26 +54,6 @@ impl Delimited {
         let is_declaration = move |row: &Row| declared.is_some() && row.place.line == 1;
         Ok(Rows::new(self.text()?, dialect).filter(move |row| !row.as_ref().is_ok_and(is_declaration)))
     }
-}
-
-/// True if the text has bytes that are invalid in UTF-8, and no character that needs UTF-8. Text with both is a
-/// mixture, and Windows-1252 would garble its UTF-8 rows.
-fn is_legacy_text(text: &mut impl Read) -> io::Result<bool> {
-    let mut has_invalid_bytes = false;
-    let mut block = Vec::new();
-    while text.take(HEAD_BYTES as u64).read_to_end(&mut block)? > 0 {
-        // The block may end within a character.
-        let mut tail = Vec::new();
-        for chunk in block.utf8_chunks() {
-            if !chunk.valid().is_ascii() {
-                return Ok(false);
-            }
-            has_invalid_bytes |= !tail.is_empty();
-            tail = chunk.invalid().to_vec();
-        }
-        block = tail;
-    }
-    Ok(has_invalid_bytes || !block.is_empty())
 }
 
 /// Excel's first line `sep=;`.

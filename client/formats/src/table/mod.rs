@@ -80,6 +80,39 @@ impl Row {
     pub fn text(&self, column: usize) -> &str {
         self.cells.iter().find(|cell| cell.column == column).map_or("", |cell| &cell.text)
     }
+
+    /// True if a cell of several lines looks like rows of a table `width` cells wide, as between two stray quotes.
+    pub(crate) fn may_hide_rows(&self, width: usize) -> bool {
+        let per_row = width.saturating_sub(1);
+        let hides = |cell: &Cell, mark: char| {
+            let all = |text: &str| text.matches(mark).count();
+            // In prose and addresses, a space or a line break follows a comma.
+            let bare = |text: &str| text.split(mark).skip(1).filter(|rest| !rest.starts_with([' ', '\n'])).count();
+            let Some((_, last)) = cell.text.rsplit_once('\n') else {
+                // After a ditto mark, the line break was at the edge of the cell, and has been trimmed.
+                let is_at_edge = cell.column == 0 || cell.column >= per_row;
+                let is_open = cell.text.ends_with(mark) || cell.text.starts_with(mark);
+                let has_date =
+                    || cell.text.split(mark).any(|it| crate::field::date(it).is_some_and(|it| it.day.is_some()));
+                return is_at_edge
+                    && all(&cell.text) >= per_row.max(1)
+                    && (is_open || bare(&cell.text) >= per_row.max(2) || has_date());
+            };
+            let first = cell.text.lines().next().unwrap_or_default();
+            let is_aligned = all(first) + cell.column >= per_row
+                && all(last) >= cell.column
+                && all(&cell.text) >= per_row * cell.text.matches('\n').count();
+            let is_short = self.width.is_some_and(|own| own < width) && all(&cell.text) > 0;
+            is_aligned || is_short || bare(&cell.text) >= per_row || bare(last) >= cell.column.max(2)
+        };
+        self.cells.iter().any(|cell| ",;\t|^~\x1f".chars().any(|mark| hides(cell, mark)))
+    }
+}
+
+pub(crate) const HIDDEN_ROWS: &str = "a quoted cell seems to contain other rows: check that its quote is closed";
+
+pub(crate) fn guessed(encoding: &str) -> String {
+    format!("the file's encoding was guessed as {encoding}: save it as UTF-8, or pass --encoding")
 }
 
 /// The letters of a column, as a spreadsheet shows them: "A" for 0, "AA" for 26.
@@ -109,7 +142,31 @@ impl Table {
 
     /// True for CSV that is not Unicode, and is read as Windows-1252.
     pub fn is_windows_1252(&self) -> bool {
-        matches!(&self.0, Format::Delimited(delimited) if delimited.is_windows_1252)
+        self.guessed_encoding() == Some(encoding_rs::WINDOWS_1252.name())
+    }
+
+    /// The encoding that was guessed for CSV that is not Unicode.
+    pub fn guessed_encoding(&self) -> Option<&'static str> {
+        match &self.0 {
+            Format::Delimited(delimited) => delimited.guessed.map(encoding_rs::Encoding::name),
+            Format::Workbook(_) => None,
+        }
+    }
+
+    /// Why records may be missing or garbled although the table can be read. `is_column` is as for [`Table::read`].
+    ///
+    /// # Errors
+    /// As [`Table::read`].
+    pub fn doubt(&mut self, is_column: impl Fn(&str) -> bool) -> Result<Option<String>, Error> {
+        let (mut doubt, mut width) = (None, 2);
+        self.read(is_column, |row| {
+            width = width.max(row.cells.last().map_or(0, |cell| cell.column + 1));
+            if doubt.is_none() && row.may_hide_rows(width) {
+                doubt = Some(format!("{}: {HIDDEN_ROWS}", row.place));
+            }
+            Ok::<_, Error>(())
+        })?;
+        Ok(doubt.or(self.guessed_encoding().map(guessed)))
     }
 
     /// Up to `count` rows from the top, to detect a layout. Damage ends them early; a full read reports it.

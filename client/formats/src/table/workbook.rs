@@ -25,6 +25,7 @@ const UNCALCULATED: &str = "#UNCALCULATED!";
 pub(super) struct Workbook {
     xlsx: Xlsx<BufReader<SpooledTempFile>>,
     has_merged_cells: bool,
+    needs_calculation: bool,
 }
 
 pub(super) fn damaged(error: impl std::fmt::Display) -> Error {
@@ -35,13 +36,13 @@ pub(super) fn damaged(error: impl std::fmt::Display) -> Error {
 impl Workbook {
     pub fn open(copy: SpooledTempFile) -> Result<Self, Error> {
         let mut file = BufReader::new(copy);
-        let has_merged_cells = workbook_size::check(&mut file)?.has_merged_cells;
+        let workbook_size::Size { has_merged_cells, needs_calculation, .. } = workbook_size::check(&mut file)?;
         file.rewind()?;
         let xlsx = Xlsx::new(file).map_err(damaged)?;
         if xlsx.sheets_metadata().len() > SHEETS_MAX {
             return Err(Error::TooLarge(format!("the workbook has more than {SHEETS_MAX} sheets: split it")));
         }
-        Ok(Self { xlsx, has_merged_cells })
+        Ok(Self { xlsx, has_merged_cells, needs_calculation })
     }
 
     pub fn sheets(&self) -> Vec<Sheet> {
@@ -76,10 +77,16 @@ impl Workbook {
         let mut reader = self.xlsx.worksheet_cells_reader(name).map_err(damaged)?;
         let (mut row, mut bytes) = (new_row(0), 0);
         while let Some(found) = reader.next_cell_with_formula_metadata().map_err(damaged)? {
-            let (text, kind) = match found.value {
-                DataRef::Empty if found.formula.is_some() => (UNCALCULATED.to_owned(), CellKind::Text),
-                value => text_of(value),
+            let has_no_value = matches!(found.value, DataRef::Empty);
+            let is_stand_in = match &found.value {
+                DataRef::Float(number) => *number == 0.0,
+                DataRef::DateTime(time) => time.as_f64() == 0.0,
+                DataRef::String(text) => text.is_empty(),
+                _ => false,
             };
+            let is_uncalculated = found.formula.is_some() && (has_no_value || self.needs_calculation && is_stand_in);
+            let (text, kind) =
+                if is_uncalculated { (UNCALCULATED.to_owned(), CellKind::Text) } else { text_of(found.value) };
             let Some(cell) = Cell::new(found.pos.1 as usize, &text, kind) else { continue };
             if line(found.pos.0) != row.place.line {
                 finish(std::mem::replace(&mut row, new_row(line(found.pos.0))))?;

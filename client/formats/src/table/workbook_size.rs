@@ -27,6 +27,8 @@ pub(super) struct Size {
     unpacked_bytes: usize,
     loaded_bytes: usize,
     pub has_merged_cells: bool,
+    /// The writer left the formulas for Excel to calculate, and may have stored 0 or "" as their results.
+    pub needs_calculation: bool,
 }
 
 /// The memory that `calamine` needs for one element, apart from its text. 0 if it does not keep the element.
@@ -107,6 +109,8 @@ impl Size {
                         return Err(too_large("a font name, sheet name or number format is too long".to_owned()));
                     }
                     self.has_merged_cells |= name == "mergeCell";
+                    self.needs_calculation |=
+                        name == "calcPr" && matches!(tag.try_get_attribute("fullCalcOnLoad"), Ok(Some(_)));
                     self.loaded_bytes += loaded_bytes(name);
                     let is_start = matches!(event, Ok(Event::Start(_)));
                     if is_start && item.is_none() && matches!(name, "row" | "c" | "si" | "definedName") {

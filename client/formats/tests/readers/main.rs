@@ -7,5 +7,6 @@ mod files;
 mod json;
 mod lists;
 mod manifests;
+mod planted;
 mod tables;
 mod workbooks;

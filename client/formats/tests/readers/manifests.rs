@@ -107,7 +107,6 @@ fn a_truncated_message_is_never_whole() {
 fn a_table_is_read_by_its_headers() {
     let list = read(TABLE);
     assert!(is_whole(&list), "{list:?}");
-    assert_eq!(list.warnings, ["the column 'Meal' is not searched"]);
     let [first, second] = &list.travellers[..] else { panic!("{list:?}") };
     assert_eq!((first.name(), first.birth_date), ("Odmar Voskrellin".into(), Some(pb::PartialDate::ymd(1981, 3, 9))));
     assert_eq!(Vec::from_iter(first.documents.iter().map(|it| &*it.number)), ["ZX0000552", "ZV0000019"]);
@@ -133,9 +132,10 @@ fn an_unread_sheet_or_document_column_is_a_problem() {
         assert_eq!(list.travellers[0].documents[0].number, "ZX0000552", "{column}");
     }
     for column in ["Passport details", "Travel doc"] {
-        assert_has(&with(column).problems[0], "is not searched");
+        assert_has(&with(column).travellers[0].problems[0], "is not recognised");
     }
-    let list = with("Passport valid");
+    assert!(!is_whole(&with("Passport valid")));
+    let list = read("Surname,Forenames,Passport valid\nVoskrellin,Odmar,01/02/2030\n");
     assert!(is_whole(&list) && list.travellers[0].documents.is_empty(), "{list:?}");
 }
 

@@ -44,7 +44,7 @@ fn windows_1252_is_read_with_a_warning_wherever_its_first_letter_is() {
         let text = PERSONS.replace("R/2", &format!("{}R/2", "\n".repeat(padding)));
         let read = Rows::of(text.chars().map(|letter| letter as u8).collect::<Vec<_>>());
         assert_eq!(read.alerts(), Rows::of(PERSONS).alerts());
-        assert_has(&read.notes[0], &format!("Windows-1252; if 'Åsa' (line {})", padding + 3));
+        assert_has(&read.notes[0], &format!("windows-1252; if 'Åsa' (line {})", padding + 3));
     }
 }
 

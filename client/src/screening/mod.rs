@@ -5,7 +5,7 @@
 //! # async fn example(client: AlertClient) -> Result<(), Box<dyn std::error::Error>> {
 //! let mut reader = screening::reader();
 //! reader.read("flight.edi", std::fs::File::open("flight.edi")?);
-//! let result = client.screen(BatchOptions::default(), reader.finish()).await?;
+//! let result = client.screen_lists(BatchOptions::default(), reader.into_lists(), screening::Namesakes::Count).await?;
 //! for found in &result.travellers {
 //!     println!("{}: {}", found.traveller.name(), found.outcome().name());
 //! }
@@ -14,11 +14,17 @@
 //! # }
 //! ```
 
-use std::cmp::Reverse;
+mod queries;
 
-use alert_base::time::civil_date;
-pub use alert_formats::manifest::{Document, Manifest, Reader, Role, Traveller};
+use std::{cmp::Reverse, collections::BTreeSet};
+
+use alert_base::{spelling::fold, time::civil_date};
+pub use alert_formats::{
+    Encoding,
+    manifest::{Columns, Document, Extras, List, Manifest, Reader, Role, Traveller},
+};
 use futures::{StreamExt, stream};
+use prost::Message;
 
 use crate::{AlertClient, BatchAnswer, BatchOptions, Error, pb, present};
 
@@ -52,12 +58,37 @@ impl Outcome {
     }
 }
 
+/// What to do with likely namesakes: partial matches on a common name.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Namesakes {
+    /// Leave them out, and report their number.
+    Count,
+    /// Return them as candidates.
+    Show,
+}
+
+/// What a candidate matched on: "document", "registration", "name and date", "name and similar date" or "name alone".
+pub fn matched_on(candidate: &pb::Candidate) -> &'static str {
+    let Some(why) = &candidate.explanation else { return "not stated" };
+    let is_transport = candidate
+        .object_class
+        .as_ref()
+        .is_some_and(|it| matches!(&*it.value, "aircraft" | "boat" | "vehicle" | "number-plate"));
+    match &*why.date {
+        _ if !why.number_kind.is_empty() && is_transport => "registration",
+        _ if !why.number_kind.is_empty() => "document",
+        "exact" => "name and date",
+        "day-month-swapped" | "digit" | "year" | "year-near" => "name and similar date",
+        _ => "name alone",
+    }
+}
+
 /// The result for one traveller.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct Screened {
     /// The index of its list in [`Screening::lists`].
     pub list: usize,
-    /// Its position in that list, counted from 1.
+    /// Its position in that list, counted from 1. See [`Screened::is_craft`] for 0.
     pub number: usize,
     /// As read from the list.
     pub traveller: Traveller,
@@ -82,6 +113,19 @@ impl Screened {
         }
     }
 
+    /// True for the list's aircraft or ship, which is reported only if it has candidates. Its name is the surname.
+    pub fn is_craft(&self) -> bool {
+        self.number == 0
+    }
+
+    /// Lists file some persons as legal entities, so an organisation with exactly the traveller's name stays.
+    fn is_other_organisation(&self, candidate: &pb::Candidate) -> bool {
+        let words = |name: &str| name.split_whitespace().map(fold).collect::<BTreeSet<_>>();
+        candidate.subject_kind() == pb::SubjectKind::Organisation
+            && candidate.explanation.as_ref().is_some_and(|why| why.number_kind.is_empty())
+            && words(&candidate.title) != words(&self.traveller.name())
+    }
+
     fn add(&mut self, found: BatchAnswer) {
         let (verdict, answer) = (present::Verdict::from(&found), found.answer);
         self.coincidences = self.coincidences.max(verdict.coincidences());
@@ -92,10 +136,13 @@ impl Screened {
         reasons.retain(|reason| !self.reasons.contains(reason));
         self.reasons.extend(reasons);
         self.warnings.extend(answer.warnings.iter().map(present::fault));
-        self.candidates.extend(answer.sources.into_iter().flat_map(|source| source.candidates));
+        let candidates = answer.sources.into_iter().flat_map(|source| source.candidates);
+        let candidates: Vec<_> = candidates.filter(|candidate| !self.is_other_organisation(candidate)).collect();
+        self.candidates.extend(candidates);
         self.candidates.sort_by(|a, b| a.alert_id.cmp(&b.alert_id).then(b.score.cmp(&a.score)));
         self.candidates.dedup_by(|other, best| other.alert_id == best.alert_id);
         self.candidates.sort_by_key(|candidate| Reverse(candidate.score));
+        self.candidates.shrink_to_fit();
     }
 }
 
@@ -123,66 +170,55 @@ impl Screening {
     }
 }
 
-/// The searches for one traveller. Sub-queries are independent, so a name shares a query with a document.
-fn queries(traveller: &Traveller) -> Vec<pb::Query> {
-    let names: Vec<String> =
-        traveller.given.iter().chain([&traveller.surname]).filter(|it| !it.is_empty()).cloned().collect();
-    let person = |birth_date| pb::PersonQuery {
-        names: names.clone(),
-        birth_date,
-        gender: traveller.gender.map(|gender| pb::Code::new("gender", gender)),
-        nationalities: traveller.nationalities.iter().copied().map(pb::Party::new).collect(),
-        ..Default::default()
-    };
-    let other_date = traveller.birth_date.zip(traveller.other_birth_year);
-    let other_date = other_date.map(|(date, year)| Some(pb::PartialDate { year: Some(year), ..date }));
-    // A zone searches its holder too, with the date of birth.
-    let has_name = !names.is_empty() && (traveller.mrz.is_empty() || traveller.birth_date.is_some());
-    let mut persons = [traveller.birth_date].into_iter().chain(other_date).filter(|_| has_name).map(person);
-    // Lists and alerts often disagree about a document's type, so any type matches.
-    let mut documents = traveller.documents.iter().map(|document| pb::DocumentQuery {
-        number: document.number.clone(),
-        issuing_country: document.country.map(pb::Party::new),
-        r#type: None,
-    });
-    let pairs = std::iter::repeat_with(|| pb::Query {
-        person: persons.next(),
-        document: documents.next(),
-        ..Default::default()
-    });
-    let mut queries: Vec<_> = pairs.take_while(|query| query.person.is_some() || query.document.is_some()).collect();
-    // The number of an identity card is often its holder's national number.
-    for card in traveller.documents.iter().filter(|document| document.kind == Some("identity-card")) {
-        let person = pb::PersonQuery { national_number: card.number.clone(), ..Default::default() };
-        queries.push(pb::Query { person: Some(person), ..Default::default() });
-    }
-    queries.extend((!traveller.mrz.is_empty()).then(|| pb::Query::mrz(&traveller.mrz)));
-    queries
-}
-
 impl AlertClient {
     /// Searches for every traveller of `lists` in one batch.
     ///
     /// # Errors
     /// The batch was rejected or no node responded. Nobody is then clear.
-    pub async fn screen(&self, options: BatchOptions, mut lists: Vec<Manifest>) -> Result<Screening, Error> {
-        let (mut travellers, mut batch, mut unanswered) = (Vec::new(), Vec::new(), Vec::new());
-        for (list, manifest) in lists.iter_mut().enumerate() {
-            for (number, traveller) in (1..).zip(std::mem::take(&mut manifest.travellers)) {
-                let queries = queries(&traveller);
-                let (mut reasons, warnings) = (traveller.problems.clone(), traveller.warnings.clone());
-                if queries.is_empty() && reasons.is_empty() {
-                    reasons.push("it has neither a name nor a document".to_owned());
-                }
-                for query in queries {
-                    batch.push(pb::KeyedQuery { key: batch.len().to_string(), query: Some(query) });
-                    unanswered.push(Some(travellers.len()));
-                }
-                travellers.push(Screened { list, number, traveller, reasons, warnings, ..Screened::default() });
+    pub async fn screen(&self, options: BatchOptions, lists: Vec<Manifest>) -> Result<Screening, Error> {
+        self.screen_lists(options, lists.into_iter().map(List::from).collect(), Namesakes::Count).await
+    }
+
+    /// As [`AlertClient::screen`], with the other names, vehicles and craft of [`Reader::into_lists`].
+    ///
+    /// # Errors
+    /// As [`AlertClient::screen`].
+    pub async fn screen_lists(
+        &self,
+        options: BatchOptions,
+        lists: Vec<List>,
+        namesakes: Namesakes,
+    ) -> Result<Screening, Error> {
+        let (mut manifests, mut travellers, mut batch, mut unanswered) =
+            (Vec::new(), Vec::new(), Vec::new(), Vec::new());
+        let mut add = |list, number, traveller: Traveller, queries: Vec<pb::Query>| {
+            let (mut reasons, warnings) = (traveller.problems.clone(), traveller.warnings.clone());
+            if queries.is_empty() && reasons.is_empty() {
+                reasons.push("it has neither a name nor a document".to_owned());
             }
+            // An encoded query takes a tenth of the memory.
+            batch.extend(queries.iter().map(Message::encode_to_vec));
+            unanswered.resize(batch.len(), Some(travellers.len()));
+            travellers.push(Screened { list, number, traveller, reasons, warnings, ..Screened::default() });
+        };
+        for (list, List { mut manifest, mut extras, mut craft, .. }) in lists.into_iter().enumerate() {
+            for (index, traveller) in std::mem::take(&mut manifest.travellers).into_iter().enumerate() {
+                let extras = extras.remove(&index).unwrap_or_default();
+                let queries = queries::of_traveller(&traveller, &extras, namesakes == Namesakes::Show);
+                add(list, index + 1, traveller, queries);
+            }
+            craft.extend(Some(manifest.flight.clone()).filter(|flight| !flight.is_empty()));
+            for name in craft {
+                add(list, 0, Traveller { surname: name.clone(), ..Traveller::default() }, queries::of_craft(&name));
+            }
+            manifests.push(manifest);
         }
         if !batch.is_empty() {
-            let mut answers = self.search_batch(options, stream::iter(batch));
+            let keyed = |(key, query): (usize, Vec<u8>)| pb::KeyedQuery {
+                key: key.to_string(),
+                query: pb::Query::decode(&query[..]).ok(),
+            };
+            let mut answers = self.search_batch(options, stream::iter(batch.into_iter().enumerate().map(keyed)));
             while let Some(answer) = StreamExt::next(&mut answers).await.transpose()? {
                 let asked = answer.answer.key.parse().ok().and_then(|key: usize| unanswered.get_mut(key)?.take());
                 if let Some(index) = asked {
@@ -193,32 +229,19 @@ impl AlertClient {
         for index in unanswered.into_iter().flatten() {
             travellers[index].reasons.push("a search got no response".to_owned());
         }
-        travellers.sort_by_key(|found| (found.outcome(), Reverse(found.candidates.first().map(|best| best.score))));
-        Ok(Screening { lists, travellers })
+        for craft in travellers.extract_if(.., |found| found.is_craft() && found.candidates.is_empty()) {
+            let problem = |reason| format!("the search for {} was incomplete: {reason}", craft.traveller.surname);
+            manifests[craft.list].problems.extend(craft.reasons.iter().map(problem));
+        }
+        travellers
+            .sort_by_cached_key(|found| (found.outcome(), Reverse(found.candidates.first().map(|best| best.score))));
+        Ok(Screening { lists: manifests, travellers })
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn both_centuries_and_every_document_are_searched() {
-        let document = |kind, number: &str| Document { kind: Some(kind), number: number.into(), country: None };
-        let child = Traveller {
-            surname: "THAWZELIN".into(),
-            birth_date: Some(pb::PartialDate::ymd(2024, 5, 11)),
-            other_birth_year: Some(1924),
-            documents: vec![document("passport", "P1"), document("visa", "V2"), document("identity-card", "I3")],
-            ..Traveller::default()
-        };
-        let queries = queries(&child);
-        let persons = || queries.iter().filter_map(|query| query.person.as_ref());
-        assert_eq!(Vec::from_iter(persons().filter_map(|person| person.birth_date?.year)), [2024, 1924]);
-        assert_eq!(persons().next_back().unwrap().national_number, "I3");
-        let numbers = queries.iter().filter_map(|query| Some(query.document.as_ref()?.number.as_str()));
-        assert_eq!(Vec::from_iter(numbers), ["P1", "V2", "I3"]);
-    }
 
     #[test]
     fn a_list_with_a_problem_is_never_clear() {

@@ -1,0 +1,170 @@
+//! The meaning of a passenger list's columns. It knows the column names of `import`, and a few more.
+
+use crate::{
+    alerts::{Column, is_same, unnamed},
+    error::quoted,
+    field,
+};
+
+/// A header with one of these words describes the journey or a contact.
+const UNUSED_WORDS: [&str; 19] = [
+    "address",
+    "street",
+    "postcode",
+    "zip",
+    "phone",
+    "telephone",
+    "tel",
+    "mobile",
+    "email",
+    "mail",
+    "contact",
+    "kin",
+    "ticket",
+    "booking",
+    "reservation",
+    "locator",
+    "bag",
+    "baggage",
+    "flyer",
+];
+/// A header made only of these words describes the journey or the traveller.
+const DESCRIPTIVE_WORDS: &str = "age airline airport arrival berth birth boarding cabin carrier city class code country date \
+    deck departure destination disembarkation embarkation fare flight from meal no number of or origin place port \
+    position post rank rating residence status time title to town transit voyage weight";
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Meaning {
+    Surname,
+    Given,
+    FullName,
+    /// A maiden name or an alias.
+    OtherName,
+    /// "Other names", which are middle names on some forms and aliases on others.
+    GivenOrOther,
+    Born,
+    BornMonthFirst,
+    Sex,
+    Nationality,
+    Number(Option<&'static str>),
+    DocumentType,
+    Issuer,
+    Mrz,
+    Vehicle,
+    /// The aircraft or ship.
+    Craft,
+    Remark,
+    Seat,
+    Booking,
+    Role,
+    /// Of no use to a search, unless a document number has strayed into it.
+    Descriptive,
+    /// Of no use to a search, whatever it holds.
+    Unused,
+}
+
+/// The user's word on columns. Each is named by its header, or by its letter as in "column C".
+#[derive(Debug, Clone, Default)]
+pub struct Columns(Vec<(String, Meaning)>);
+
+impl Columns {
+    /// Reads the file's column `header` as the known column `column`.
+    ///
+    /// # Errors
+    /// `column` is not a known column.
+    pub fn rename(&mut self, header: &str, column: &str) -> Result<(), String> {
+        let known = "Surname, Forenames, Full name, Alias, Date of birth, Sex, Nationality, Document number, \
+                     Issuing country, MRZ, Registration or Remarks";
+        let meaning = meaning(column).ok_or_else(|| format!("{} is not a column; use {known}", quoted(column)))?;
+        self.0.push((header.to_owned(), meaning));
+        Ok(())
+    }
+
+    /// Declares that a column holds nothing to search.
+    pub fn ignore(&mut self, header: &str) {
+        self.0.push((header.to_owned(), Meaning::Unused));
+    }
+
+    fn given(&self, header: &str) -> Option<Meaning> {
+        self.0.iter().find(|(name, _)| is_same(name, header)).map(|(_, meaning)| *meaning)
+    }
+
+    pub(super) fn by_header(&self, header: &str) -> Option<Meaning> {
+        self.given(header).or_else(|| meaning(header))
+    }
+
+    pub(super) fn by_position(&self, position: usize) -> Option<Meaning> {
+        if self.0.is_empty() { None } else { self.given(&unnamed(position)) }
+    }
+}
+
+pub(super) fn meaning(header: &str) -> Option<Meaning> {
+    // Forms number their headers: "4. Family name".
+    let header = header.trim_start_matches(|next: char| !next.is_alphabetic() && !",;\t|".contains(next));
+    if header.len() > 80 || header.contains([',', ';', '\t', '|']) {
+        return None;
+    }
+    Some(match Column::find(header) {
+        Some(Column::Surname) => Meaning::Surname,
+        Some(Column::Forenames | Column::MiddleNames) => Meaning::Given,
+        Some(Column::FullName) => Meaning::FullName,
+        Some(Column::Aliases) => Meaning::OtherName,
+        Some(Column::DateOfBirth) => Meaning::Born,
+        Some(Column::Sex) => Meaning::Sex,
+        Some(Column::Nationality) => Meaning::Nationality,
+        Some(Column::DocumentNumber) => Meaning::Number(None),
+        Some(Column::PassportNumber) => Meaning::Number(Some("passport")),
+        Some(Column::DocumentType) => Meaning::DocumentType,
+        Some(Column::IssuingCountry) => Meaning::Issuer,
+        Some(Column::Registration | Column::Vin) => Meaning::Vehicle,
+        Some(Column::Note) => Meaning::Remark,
+        Some(Column::IssueDate | Column::PlaceOfBirth | Column::RegistrationCountry) => Meaning::Descriptive,
+        Some(Column::Make | Column::Model | Column::Colour | Column::VehicleType) => Meaning::Descriptive,
+        _ => return by_words(&header.to_lowercase()),
+    })
+}
+
+/// Recognises headers such as "visa no", "secondpassportnumber" or "passenger name".
+fn by_words(header: &str) -> Option<Meaning> {
+    let words: Vec<_> = header.split(|next: char| !next.is_alphabetic()).filter(|word| !word.is_empty()).collect();
+    let key = words.concat();
+    let has = |parts: &[&str]| parts.iter().any(|part| key.contains(part));
+    let has_word = |wanted: &[&str]| words.iter().any(|word| wanted.contains(word));
+    let is_document = has(&["passport", "doc", "visa", "card", "permit", "licen", "nationalid"])
+        || key.starts_with("td")
+        || key.starts_with("id");
+    let is_number = has(&["number"])
+        || ["no", "nr", "num", "passport", "visa", "document"].iter().any(|end| key.ends_with(end))
+        || key.ends_with("id") && !has(&["valid", "paid", "void"]);
+    let says_number = has(&["number"]) || has_word(&["no", "nr"]);
+    let person = ["passenger", "traveller", "traveler", "pax", "crew"].iter().find_map(|word| key.strip_prefix(word));
+    Some(match &*key {
+        "" | "no" | "number" | "code" => return None,
+        "mrz" | "mrzline" | "machinereadablezone" => Meaning::Mrz,
+        "seat" | "seatnumber" | "seatno" => Meaning::Seat,
+        "pnr" | "booking" | "bookingreference" | "bookingref" => Meaning::Booking,
+        "role" | "type" | "travellertype" | "passengertype" => Meaning::Role,
+        "given" | "first" | "middle" => Meaning::Given,
+        "othernames" | "othername" => Meaning::GivenOrOther,
+        "last" | "family" | "surnames" => Meaning::Surname,
+        "nat" => Meaning::Nationality,
+        _ if has(&["name"]) && has(&["maiden", "birth", "former", "previous", "nick", "married"]) => Meaning::OtherName,
+        _ if has(&["birth", "dob"]) && has(&["mmdd"]) && !has(&["yymmdd"]) => Meaning::BornMonthFirst,
+        _ if has(&["birth"]) && has(&["date"]) || key.starts_with("dob") => Meaning::Born,
+        _ if has_word(&["ship", "vessel", "aircraft", "tail", "imo"]) && !has(&["type", "flag", "list"]) => {
+            Meaning::Craft
+        }
+        _ if has_word(&["plate"]) || has_word(&["vehicle", "car", "trailer"]) && has(&["reg"]) => Meaning::Vehicle,
+        _ if is_document && says_number => Meaning::Number(field::document_kind(&key)),
+        _ if has(&["expir", "valid", "nature"]) || is_document && has(&["date"]) => Meaning::Descriptive,
+        _ if key.ends_with("issued") || key.ends_with("issuedon") => Meaning::Descriptive,
+        _ if is_document && has(&["type"]) => Meaning::DocumentType,
+        _ if has(&["issu"]) && !has(&["date"]) || is_document && has(&["country"]) => Meaning::Issuer,
+        _ if is_document && is_number => Meaning::Number(field::document_kind(&key)),
+        _ if !is_document && has_word(&UNUSED_WORDS) && (!has(&["name"]) || has_word(&["contact", "kin"])) => {
+            Meaning::Unused
+        }
+        _ if words.iter().all(|word| DESCRIPTIVE_WORDS.split(' ').any(|it| it == *word)) => Meaning::Descriptive,
+        _ => return person.filter(|rest| rest.contains("name")).and_then(meaning),
+    })
+}

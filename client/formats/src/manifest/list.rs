@@ -1,0 +1,109 @@
+//! A list with everything to search, including the values for which [`Manifest`] and [`Traveller`] have no field.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::{Manifest, Traveller, row::Account};
+use crate::{
+    Error, Place, field,
+    limits::{NOTES_MAX, TRAVELLER_VALUES_MAX},
+    numbers, table,
+};
+
+/// Further values of one traveller.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Extras {
+    /// Maiden names and aliases: whole names or single ones.
+    pub other_names: Vec<String>,
+    /// Each reading of the plates and VINs.
+    pub vehicles: BTreeSet<String>,
+}
+
+impl Extras {
+    pub(super) fn add_vehicle(&mut self, text: &str) {
+        let words: Vec<_> = text.split_whitespace().take(TRAVELLER_VALUES_MAX).collect();
+        // A plate has up to three groups, and may stand beside a country or a make.
+        let runs = (1..=3).flat_map(|length| words.windows(length)).map(|run| run.join(" "));
+        let is_plate = |run: &String| (6..=10).contains(&numbers::compact(run).len()) && run.contains(char::is_numeric);
+        self.vehicles.extend(runs.filter(is_plate).chain((text.len() > 1).then(|| text.to_owned())));
+    }
+}
+
+/// One flight or file.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct List {
+    /// The travellers and the problems.
+    pub manifest: Manifest,
+    /// By the traveller's index in the manifest.
+    pub extras: BTreeMap<usize, Extras>,
+    /// Names and numbers of the aircraft, ship or coach, beside [`Manifest::flight`].
+    pub craft: BTreeSet<String>,
+}
+
+impl From<Manifest> for List {
+    fn from(manifest: Manifest) -> Self {
+        Self { manifest, ..Self::default() }
+    }
+}
+
+/// Each value that a manifest cannot hold becomes a problem.
+impl From<List> for Manifest {
+    fn from(List { mut manifest, extras, craft }: List) -> Self {
+        let problem = |what: &str| format!("its {what} can only be searched by `screen_lists`");
+        for (_, traveller) in manifest.travellers.iter_mut().enumerate().filter(|(index, _)| extras.contains_key(index))
+        {
+            traveller.problem(problem("other names and vehicles"));
+        }
+        manifest.problems.extend((!craft.is_empty()).then(|| problem("aircraft or ship")));
+        manifest
+    }
+}
+
+impl List {
+    pub(super) fn add(&mut self, mut traveller: Traveller, mut extras: Extras) -> Result<(), Error> {
+        if extras.other_names.len().max(extras.vehicles.len()) > TRAVELLER_VALUES_MAX {
+            traveller.problem(format!("it has more than {TRAVELLER_VALUES_MAX} other names or vehicles"));
+            extras.other_names.truncate(TRAVELLER_VALUES_MAX);
+            extras.vehicles = extras.vehicles.into_iter().take(TRAVELLER_VALUES_MAX).collect();
+        }
+        self.manifest.add(traveller)?;
+        if extras != Extras::default() {
+            self.extras.insert(self.manifest.travellers.len() - 1, extras);
+        }
+        Ok(())
+    }
+
+    pub(super) fn add_craft(&mut self, text: &str) {
+        let text = field::line(text);
+        if !field::is_placeholder(&text) && text.contains(char::is_alphanumeric) {
+            // "MV Keldra Bay", "IMO 1234567".
+            let prefixed =
+                text.split_once(' ').filter(|(prefix, rest)| numbers::compact(prefix).len() <= 3 && rest.len() > 3);
+            self.craft.extend(prefixed.map(|(_, rest)| rest.to_owned()));
+            self.craft.insert(text);
+        }
+    }
+
+    pub(super) fn note(&mut self, place: &Place, account: Account) {
+        if let Account::Doubt(doubt) = account
+            && self.manifest.problems.len() < NOTES_MAX
+        {
+            self.manifest.problems.push(format!("{place}: {doubt}"));
+        }
+    }
+
+    /// Marks each traveller with a searched value that another encoding would read differently.
+    pub(super) fn doubt_encoding(&mut self, encoding: &str) {
+        for (index, traveller) in self.manifest.travellers.iter_mut().enumerate() {
+            let extras = self.extras.get(&index).into_iter().flat_map(|it| it.other_names.iter().chain(&it.vehicles));
+            let numbers = traveller.documents.iter().map(|document| &document.number);
+            if !traveller.name().is_ascii() || extras.chain(numbers).any(|text| !text.is_ascii()) {
+                traveller.problem(table::guessed(encoding));
+            }
+        }
+        if self.craft.iter().any(|text| !text.is_ascii()) {
+            self.manifest.problems.push(table::guessed(encoding));
+        }
+    }
+}

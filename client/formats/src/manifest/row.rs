@@ -1,0 +1,282 @@
+//! Reads a traveller from a row of a table. Every cell is visited, and must be given an [`Account`].
+
+use std::collections::BTreeMap;
+
+use alert_base::time::CivilDate;
+
+use super::{
+    Extras, List, Role, Traveller,
+    columns::{Columns, Meaning},
+    traveller::with_short_year,
+};
+use crate::{
+    Error,
+    alerts::unnamed,
+    error::quoted,
+    field, numbers,
+    table::{Cell, CellKind, HIDDEN_ROWS, Row},
+};
+
+/// What became of a cell or a row.
+#[must_use]
+pub(super) enum Account {
+    Searched,
+    /// It holds no name or number that an alert could match.
+    Harmless,
+    Doubt(String),
+}
+
+pub(super) struct Header<'a> {
+    pub row: Row,
+    meanings: BTreeMap<usize, Meaning>,
+    columns: &'a Columns,
+}
+
+/// A traveller whose row is being read.
+#[derive(Default)]
+struct Draft<'a> {
+    traveller: Traveller,
+    extras: Extras,
+    surnames: Vec<&'a str>,
+    given: Vec<&'a str>,
+    full: Vec<&'a str>,
+    craft: Vec<&'a str>,
+}
+
+/// A row number, a count, a seat or a tick.
+pub(super) fn is_trivial(text: &str) -> bool {
+    let (letters, digits) = (text.matches(char::is_alphabetic).count(), text.matches(char::is_numeric).count());
+    let is_answer = ["yes", "no", "true", "false"].iter().any(|word| word.eq_ignore_ascii_case(text));
+    text.is_ascii() && !text.contains("??") && letters <= 1 && letters + digits <= 4
+        || is_answer
+        || field::is_placeholder(text)
+}
+
+fn is_date(text: &str) -> bool {
+    let date = field::date(text).filter(|date| date.year.is_some_and(|year| (1850..2100).contains(&year)));
+    date.or_else(|| with_short_year(text)).is_some_and(|date| date.month <= Some(12) && date.day <= Some(31))
+}
+
+impl<'a> Header<'a> {
+    /// `None` unless the row names a column of names or zones.
+    pub fn new(row: &Row, columns: &'a Columns) -> Option<Self> {
+        let meanings = row.cells.iter().filter_map(|cell| Some((cell.column, columns.by_header(&cell.text)?)));
+        let header = Self { row: row.clone(), meanings: meanings.collect(), columns };
+        let is_name = |cell: &Cell| {
+            matches!(header.meaning(cell.column), Some(Meaning::Surname | Meaning::FullName | Meaning::Mrz))
+        };
+        (header.known() > 0 && row.cells.iter().any(is_name)).then_some(header)
+    }
+
+    /// The number of recognised headers.
+    pub fn known(&self) -> usize {
+        self.meanings.len()
+    }
+
+    /// The number of headers of names, dates and documents. A traveller's values are hardly ever such words.
+    pub fn personal(&self) -> usize {
+        use Meaning::{Born, FullName, Given, Nationality, Number, Sex, Surname};
+        self.meanings
+            .values()
+            .filter(|it| matches!(it, Surname | Given | FullName | Born | Sex | Nationality | Number(_)))
+            .count()
+    }
+
+    pub fn meaning(&self, column: usize) -> Option<Meaning> {
+        self.columns.by_position(column).or_else(|| self.meanings.get(&column).copied())
+    }
+
+    pub fn width(&self) -> usize {
+        self.row.cells.last().map_or(0, |cell| cell.column + 1)
+    }
+
+    /// True for a form's unused row, with at most its number and preselected values.
+    fn is_blank(&self, row: &Row) -> bool {
+        row.cells.iter().all(|cell| match self.meaning(cell.column) {
+            None | Some(Meaning::Descriptive | Meaning::Unused) => is_trivial(&cell.text),
+            Some(Meaning::DocumentType) => field::document_kind(&cell.text).is_some() && cell.text.len() < 15,
+            Some(_) => false,
+        })
+    }
+
+    /// Adds the row's traveller to the list, with a problem for each doubtful cell.
+    pub fn read(&self, row: &Row, role: Role, today: CivilDate, list: &mut List) -> Result<Account, Error> {
+        if self.is_blank(row) {
+            return Ok(Account::Harmless);
+        }
+        let mut draft =
+            Draft { traveller: Traveller { line: row.place.line, role, ..Traveller::default() }, ..Draft::default() };
+        for cell in &row.cells {
+            if let Account::Doubt(doubt) = self.read_cell(row, cell, today, &mut draft) {
+                draft.traveller.problem(doubt);
+            }
+        }
+        let is_short = self.meanings.keys().any(|column| row.width.is_some_and(|width| *column >= width));
+        let is_beyond = |cell: &Cell| {
+            self.row.width.is_some_and(|width| cell.column >= width) && self.meaning(cell.column).is_none()
+        };
+        if is_short || row.cells.iter().any(is_beyond) {
+            draft.traveller.problem("its row does not have the header's number of cells".to_owned());
+        }
+        let is_one_zone = self.width() == 1 && (1..=3).contains(&draft.traveller.mrz.lines().count());
+        draft.name();
+        draft.craft.iter().for_each(|craft| list.add_craft(craft));
+        list.add(draft.traveller, draft.extras)?;
+        Ok(if !is_one_zone && row.may_hide_rows(self.width()) {
+            Account::Doubt(HIDDEN_ROWS.to_owned())
+        } else {
+            Account::Searched
+        })
+    }
+
+    fn read_cell<'r>(&self, row: &Row, cell: &'r Cell, today: CivilDate, draft: &mut Draft<'r>) -> Account {
+        let (text, traveller) = (cell.text.as_str(), &mut draft.traveller);
+        let Some(meaning) = self.meaning(cell.column) else { return self.unknown(row, cell, traveller) };
+        match meaning {
+            Meaning::Surname => draft.surnames.push(text),
+            Meaning::Given => draft.given.push(text),
+            Meaning::FullName => draft.full.push(text),
+            Meaning::OtherName | Meaning::GivenOrOther => {
+                draft.given.extend((meaning == Meaning::GivenOrOther).then_some(text));
+                draft.extras.other_names.extend(values(traveller, text, &[';', '|', '/', '\n']));
+            }
+            Meaning::Born => traveller.born(text, today),
+            Meaning::BornMonthFirst => match text.split(['/', '.', '-']).collect::<Vec<_>>()[..] {
+                [month, day, year] if month.len() <= 2 => traveller.born(&format!("{day}/{month}/{year}"), today),
+                _ => traveller.born(text, today),
+            },
+            Meaning::Number(kind) => return self.document(row, cell, kind, traveller),
+            Meaning::Mrz => traveller.mrz = format!("{}\n{text}", traveller.mrz).trim().to_owned(),
+            Meaning::Vehicle => {
+                for plate in values(traveller, text, &[';', '|', '/', ',', '+', '&', '(', ')', '\n']) {
+                    draft.extras.add_vehicle(&plate);
+                }
+            }
+            Meaning::Craft => draft.craft.push(text),
+            Meaning::Remark => {
+                traveller.documents_among(text);
+                let words: Vec<_> = text.split_whitespace().collect();
+                let runs = words.split(|word| !word.starts_with(char::is_uppercase) || word.contains(char::is_numeric));
+                draft
+                    .extras
+                    .other_names
+                    .extend(runs.filter(|run| (2..=5).contains(&run.len())).map(|run| run.join(" ")));
+            }
+            Meaning::Booking => {
+                traveller.booking = field::line(text);
+                return Account::Harmless;
+            }
+            Meaning::Unused => return Account::Harmless,
+            Meaning::Sex
+            | Meaning::Nationality
+            | Meaning::Seat
+            | Meaning::Role
+            | Meaning::DocumentType
+            | Meaning::Issuer
+            | Meaning::Descriptive => {
+                return self.describe(cell, meaning, traveller);
+            }
+        }
+        Account::Searched
+    }
+
+    /// Reads a cell that should hold neither a name nor a number.
+    fn describe(&self, cell: &Cell, meaning: Meaning, traveller: &mut Traveller) -> Account {
+        let text = cell.text.as_str();
+        match meaning {
+            Meaning::Sex => traveller.gender = field::gender(text),
+            Meaning::Nationality => text.split([';', '|', '/']).for_each(|it| traveller.nationality(it)),
+            Meaning::Seat => traveller.seat = field::line(text),
+            Meaning::Role if text.to_lowercase().contains("crew") => traveller.role = Role::Crew,
+            _ => {}
+        }
+        if meaning != Meaning::Descriptive && text.len() >= 8 && is_date(text) {
+            return Account::Doubt(format!("{} holds a date: the row's cells may have shifted", self.label(cell)));
+        }
+        let is_time =
+            text.split_once(' ').is_some_and(|(date, time)| is_date(date) && time.contains(':') && time.len() <= 11);
+        if is_date(text) || is_time || !traveller.documents_among(text) {
+            return Account::Harmless;
+        }
+        Account::Doubt(format!("{} holds {}, which may be a document number", self.label(cell), quoted(text)))
+    }
+
+    fn unknown(&self, row: &Row, cell: &Cell, traveller: &mut Traveller) -> Account {
+        let is_row_number = cell.text.parse::<u64>().is_ok_and(|number| number <= row.place.line);
+        if is_trivial(&cell.text) || is_row_number {
+            return Account::Harmless;
+        }
+        traveller.documents_among(&cell.text);
+        Account::Doubt(format!(
+            "{} is not recognised: rename it, or pass --column or --ignore-column",
+            self.label(cell)
+        ))
+    }
+
+    fn label(&self, cell: &Cell) -> String {
+        match self.row.text(cell.column) {
+            "" => unnamed(cell.column),
+            header => format!("the column {}", quoted(header)),
+        }
+    }
+
+    fn document(&self, row: &Row, cell: &Cell, kind: Option<&'static str>, traveller: &mut Traveller) -> Account {
+        // The n-th columns of type and issuer belong to the n-th column of numbers.
+        let nth = self.meanings.range(..cell.column).filter(|(_, it)| matches!(it, Meaning::Number(_))).count();
+        let of =
+            |wanted| self.meanings.iter().filter(|(_, it)| **it == wanted).nth(nth).map_or("", |(at, _)| row.text(*at));
+        let kind = kind.or(field::document_kind(of(Meaning::DocumentType)));
+        let parts: Vec<_> =
+            cell.text.split([';', '|', '\n']).flat_map(|it| it.split(", ")).flat_map(|it| it.split(" / ")).collect();
+        // A line break may also fall within one number.
+        if parts.len() > 1 && parts.iter().all(|part| !numbers::among_words(part).is_empty()) {
+            parts.into_iter().for_each(|part| traveller.document(kind, part, ""));
+        } else {
+            traveller.document(kind, &cell.text, of(Meaning::Issuer));
+        }
+        match cell.kind {
+            CellKind::Date => {
+                return Account::Doubt("a spreadsheet has turned the document number into a date".to_owned());
+            }
+            CellKind::Number => {
+                traveller.warn("the document number is in a numeric cell, which drops leading zeros".into())
+            }
+            CellKind::Text => {}
+        }
+        Account::Searched
+    }
+}
+
+fn values(traveller: &mut Traveller, text: &str, separators: &[char]) -> Vec<String> {
+    if field::is_placeholder(text) || traveller.searchable(text).is_empty() {
+        return Vec::new();
+    }
+    text.split(separators).map(field::line).filter(|value| value.contains(char::is_alphanumeric)).collect()
+}
+
+impl Draft<'_> {
+    /// Beside a surname, "Name" is the given name. Beside both, it repeats them or is another name.
+    fn name(&mut self) {
+        let (surname, full) = (self.surnames.join(" "), self.full.join(" "));
+        let known: Vec<_> = self
+            .surnames
+            .iter()
+            .chain(&self.given)
+            .flat_map(|it| it.split_whitespace())
+            .map(numbers::compact)
+            .collect();
+        let new: Vec<_> = full.split_whitespace().filter(|word| !known.contains(&numbers::compact(word))).collect();
+        if surname.is_empty() {
+            // Lists often leave the surname out below a relative's.
+            if full.is_empty() && !self.given.is_empty() {
+                self.traveller.problem("it has no surname; write LNU if there is none".to_owned());
+            }
+            self.traveller.named(&full, self.given.clone());
+        } else if self.given.is_empty() {
+            self.traveller.named(&surname, new);
+        } else {
+            self.traveller.named(&surname, self.given.clone());
+            self.extras.other_names.extend((!new.is_empty()).then(|| self.traveller.searchable(&full)));
+        }
+    }
+}

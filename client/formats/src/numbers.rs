@@ -1,0 +1,179 @@
+//! Finds document numbers in free text, such as "passport no. X123456 (expired 14 Jan. 2015)".
+
+use std::collections::HashSet;
+
+use alert_base::{limits::SHORT_TEXT_BYTES_MAX, spreadsheet::is_rounded};
+
+use crate::field;
+
+/// Among words, a shorter number is more likely a day or a count.
+const CHARACTERS_MIN: usize = 4;
+/// Longest run of capitals that counts as a number's series, as in "AB 123456".
+const SERIES_LETTERS_MAX: usize = 3;
+
+/// With fewer letters and digits, a part of a text does not stand for a number of its own.
+const WHOLE_CHARACTERS_MIN: usize = 6;
+/// A number this long is complete without the series before it.
+const LONG_CHARACTERS_MIN: usize = 8;
+/// The words after "passport" in which a remark names its number.
+const REMARK_WORDS_MAX: usize = 8;
+
+/// Every plausible reading of the numbers in a field for numbers. Each number comes first as it is written.
+pub(crate) fn find(text: &str) -> Vec<String> {
+    let mut seen = HashSet::new();
+    let all = written(text).into_iter().flat_map(|number| [vec![number.clone()], parts(&number)].concat());
+    all.filter(|number| seen.insert(compact(number))).collect()
+}
+
+/// As [`find`], for text that need not hold a number. Dates, seats and flight numbers do not count.
+pub(crate) fn among_words(text: &str) -> Vec<String> {
+    if digits(text) < CHARACTERS_MIN {
+        return Vec::new();
+    }
+    find(&field::line(text)).into_iter().filter(|number| is_like_a_document(number)).collect()
+}
+
+/// The numbers that a remark gives as those of passports.
+pub(crate) fn passports(remark: &str) -> Vec<String> {
+    let words: Vec<_> = remark.split_whitespace().collect();
+    let starts = (0..words.len()).filter(|at| field::document_kind(words[*at]) == Some("passport"));
+    let clause = |start: usize| {
+        // A list of numbers may be of any length. A full stop after more than an abbreviation ends it.
+        let (mut plain, mut has_ended) = (0, false);
+        let is_within = |word: &&str| {
+            plain += usize::from(digits(word) == 0);
+            !std::mem::replace(&mut has_ended, word.ends_with('.') && word.len() > 5) && plain <= REMARK_WORDS_MAX
+        };
+        words[start..].iter().copied().take(8 * REMARK_WORDS_MAX).take_while(is_within).collect::<Vec<_>>().join(" ")
+    };
+    starts.flat_map(|start| among_words(&clause(start))).collect()
+}
+
+/// The letters and digits, in capitals.
+pub(crate) fn compact(text: &str) -> String {
+    text.chars().filter(|next| next.is_alphanumeric()).flat_map(char::to_uppercase).collect()
+}
+
+fn digits(text: &str) -> usize {
+    text.chars().filter(|next| next.is_numeric()).count()
+}
+
+fn length(text: &str) -> usize {
+    text.chars().filter(|next| next.is_alphanumeric()).count()
+}
+
+fn is_like_a_document(text: &str) -> bool {
+    let is_short_date = text.split(['/', '.', '-', ' ']).all(|part| part.len() <= 3) && length(text) <= 7;
+    let digits_min = if length(text) >= LONG_CHARACTERS_MIN { CHARACTERS_MIN } else { CHARACTERS_MIN + 1 };
+    length(text) >= WHOLE_CHARACTERS_MIN && digits(text) >= digits_min && !is_date(text) && !is_short_date
+}
+
+fn is_date(text: &str) -> bool {
+    (text.len() == 4 || text.contains(['/', '.', '-', ' ']))
+        && field::date(text).is_some_and(|date| date.year.is_some_and(|year| (1900..2100).contains(&year)))
+}
+
+/// The numbers within `run` if it is several numbers, or a number beside a country, a label or a date.
+fn parts(run: &str) -> Vec<String> {
+    let is_whole = |text: &str| length(text) >= WHOLE_CHARACTERS_MIN && digits(text) > 0;
+    let tokens = |text| str::split(text, |next: char| !next.is_alphanumeric()).filter(|it| !it.is_empty()).collect();
+    let all: Vec<&str> = tokens(run);
+    let is_several = all.iter().filter(|token| is_whole(token)).count() > 1;
+    let mut groups = vec![all.clone()];
+    groups.extend(run.split(['/', ',', '|', '&', '+']).map(tokens));
+    groups.extend(all.split_inclusive(|token| is_whole(token)).map(<[_]>::to_vec));
+    groups.extend(all.iter().map(|token| vec![*token]));
+    let mut found = Vec::new();
+    for group in &groups {
+        let has_digit = |token: &&str| digits(token) > 0;
+        let Some((first, last)) = group.iter().position(has_digit).zip(group.iter().rposition(has_digit)) else {
+            continue;
+        };
+        found.extend((0..=first).map(|start| group[start..=last].join(" ")));
+    }
+    let is_complete = |part: &String| {
+        let has_series = part.starts_with(char::is_alphabetic);
+        is_whole(part) && !is_date(part) && (is_several || has_series || length(part) >= LONG_CHARACTERS_MIN)
+    };
+    found.retain(is_complete);
+    found
+}
+
+/// The runs of digits and series in one line. Beside a number, only a likely document counts within brackets.
+fn written(text: &str) -> Vec<String> {
+    if is_rounded(text) {
+        return Vec::new();
+    }
+    let mut depth = 0_usize;
+    let mut is_outside = |next: char| {
+        depth += usize::from(next == '(');
+        let is_outside = depth == 0;
+        depth = depth.saturating_sub(usize::from(next == ')'));
+        is_outside
+    };
+    // The check digit of "A123456(7)" is part of the number.
+    let has_remark = text.contains(" (") || text.starts_with('(');
+    let outside: String = text.chars().map(|next| if is_outside(next) || !has_remark { next } else { ' ' }).collect();
+    let mut found = in_clauses(&outside);
+    if found.is_empty() {
+        return in_clauses(&text.replace(['(', ')'], " "));
+    }
+    if has_remark {
+        found.extend(in_clauses(&text.replace(['(', ')'], ";")).into_iter().filter(|it| is_like_a_document(it)));
+    }
+    found
+}
+
+fn in_clauses(text: &str) -> Vec<String> {
+    let text = text.replace(", ", ";").replace(" / ", ";");
+    let numbers = text.split(';').flat_map(in_clause);
+    numbers.filter(|number| number.len() <= SHORT_TEXT_BYTES_MAX).collect()
+}
+
+fn in_clause(clause: &str) -> Vec<String> {
+    let clause =
+        ["no.", "No.", "NO.", "№", "#", ":"].iter().fold(clause.to_owned(), |text, mark| text.replace(mark, " ; "));
+    let words: Vec<&str> = clause.split_whitespace().map(|word| word.trim_matches(['.', ',', '\'', '"'])).collect();
+    let has_digit = |text: &str| text.contains(char::is_numeric);
+    let is_series = |word: &str| {
+        word.chars().count() <= SERIES_LETTERS_MAX
+            && word != "ID"
+            && word.chars().all(|next| next.is_uppercase() || next == '-')
+    };
+    let runs: Vec<_> = words.split(|word| !has_digit(word) && !is_series(word)).collect();
+    let is_alone = runs.len() == 1;
+    let is_number = |text: &String| has_digit(text) && (is_alone || text.len() >= CHARACTERS_MIN && !is_date(text));
+    runs.into_iter().map(|run| run.join(" ").trim().to_owned()).filter(is_number).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn a_remark_gives_only_the_numbers_beside_the_word_passport() {
+        let remark = "File 7700123. Holds passport no. Q604417 since 14/01/2019. Phone 02079460100";
+        assert_eq!(super::passports(remark), ["Q604417"]);
+    }
+
+    #[test]
+    fn numbers_are_found_among_words_and_dates_are_not() {
+        for (text, numbers) in [
+            ("Z 000471", &["Z 000471"][..]),
+            ("123 (Expired 14 Jan. 2015)", &["123"]),
+            ("diplomatic passport no.ZX0000417 issued on 14 Jan. 2015", &["ZX0000417"]),
+            ("OR 123456 expires 01/02/2020", &["OR 123456"]),
+            ("A1234, B5678 and C9012", &["A1234", "B5678", "C9012"]),
+            ("K123456(7)", &["K123456(7)", "K123456"]),
+            ("QD1843007/QD5600441", &["QD1843007/QD5600441", "QD1843007", "QD5600441"]),
+            ("0417702 1288190", &["0417702 1288190", "0417702", "1288190"]),
+            ("NR 79 1100492", &["NR 79 1100492", "79 1100492"]),
+            ("FRA ZX4410927", &["FRA ZX4410927", "ZX4410927"]),
+            ("AB1234567 (old: ZX4410927)", &["AB1234567", "ZX4410927"]),
+            ("old passport (X99887)", &["X99887"]),
+            ("19810309", &["19810309"]),
+            ("not available", &[]),
+            ("5.33191E+08", &[]),
+        ] {
+            assert_eq!(super::find(text), numbers, "{text}");
+        }
+    }
+}
