@@ -409,6 +409,13 @@ fn a_name_in_another_script_or_joined_otherwise_is_no_doubt_beside_a_date_that_a
 }
 
 #[test]
+fn two_compounds_with_a_full_date_find_a_record_with_a_year_or_no_date() {
+    for recorded in [Some(year(1964)), None] {
+        assert!(finds("Nur Tashmir Gul Zarwani", recorded, "NURTASHMIR GULZARWANI", Some(date(1964, 5, 12))));
+    }
+}
+
+#[test]
 fn joined_names_are_found_by_a_wrong_digit_though_many_of_one_surname_were_born_that_year() {
     for (name, asked, other) in [
         ("Annemarie Smith", "Anne Marie Smith", "Smith"),

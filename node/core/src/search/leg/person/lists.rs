@@ -100,6 +100,9 @@ const PAIR_MAX: u64 = 50;
 /// who have a typing error in that, besides writing the name in two.
 const FIRST_HALF_MAX: u64 = 200;
 
+/// A token with fewer splits has under seven letters, and is rarely a compound.
+const COMPOUND_SPLITS_MIN: usize = 4;
+
 /// The lists of a query, the most selective first.
 pub(crate) fn lists(head: Head, query: &PersonQuery, plan: &Plan, profile: &pb::SearchProfile) -> Vec<List> {
     let is_all_asked = query.with_coincidences || profile.coincidence_ppm_max == 0 || plan.tokens.len() < 2;
@@ -488,6 +491,13 @@ impl Lists {
             let others = plan.tokens.iter().filter(|token| !run.has(token.at));
             if let Some(other) = others.max_by_key(|token| (token.signs, Reverse(token.at))) {
                 self.pair(class, other.class, windows, true);
+            }
+        }
+        // If both tokens are compounds, neither is in the record. The two parts of the shorter one lead to it.
+        if let [a, b] = plan.tokens.as_slice() {
+            let splits = if a.splits.len() <= b.splits.len() { &a.splits } else { &b.splits };
+            for Split { halves: [first, second], .. } in splits.iter().filter(|_| splits.len() >= COMPOUND_SPLITS_MIN) {
+                self.pair(*first, *second, windows, false);
             }
         }
         // Two names as one word, in either order.
