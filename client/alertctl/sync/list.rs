@@ -61,6 +61,10 @@ pub fn take_digest(alert: &mut pb::Alert) -> Option<u128> {
     digest
 }
 
+fn hash(bytes: &[u8]) -> u128 {
+    u128::from_le_bytes(blake3::hash(bytes).as_bytes().as_chunks().0[0])
+}
+
 pub fn put_digest(alert: &mut pb::Alert, digest: u128) {
     alert.internal.get_or_insert_default().keywords.push(format!("{DIGEST_PREFIX}{digest:032x}"));
 }
@@ -94,8 +98,8 @@ pub struct List {
     /// In the order of the files.
     pub entries: Vec<Listed>,
     pub by_key: HashMap<Key, usize>,
-    /// Entries by a reference that they had before a merge.
-    pub by_former_reference: HashMap<String, usize>,
+    /// Entries by the hash of a reference that they had before a merge. A list may have millions of these.
+    by_former_reference: BTreeMap<u128, usize>,
     /// References of entries that cannot be read. They are still listed.
     pub unreadable: HashSet<String>,
     /// References that a delta removes.
@@ -127,7 +131,7 @@ impl List {
             file_bytes: 0,
             entries: Vec::new(),
             by_key: HashMap::new(),
-            by_former_reference: HashMap::new(),
+            by_former_reference: BTreeMap::new(),
             unreadable: HashSet::new(),
             deleted: HashSet::new(),
             documents: BTreeMap::new(),
@@ -171,6 +175,11 @@ impl List {
         Ok(list)
     }
 
+    /// The entry that had this reference before a merge.
+    pub fn formerly(&self, reference: &str) -> Option<&usize> {
+        self.by_former_reference.get(&hash(reference.as_bytes()))
+    }
+
     /// Writes an alert to the temporary file.
     pub fn store(&mut self, mut alert: pb::Alert) -> io::Result<Listed> {
         take_digest(&mut alert);
@@ -184,7 +193,7 @@ impl List {
         let source = alert.core.get_or_insert_default().source.get_or_insert_default();
         source.received_at = None;
         let (reference, source_version) = (source.reference.clone(), source.source_version);
-        let digest = u128::from_le_bytes(blake3::hash(&alert.encode_to_vec()).as_bytes().as_chunks().0[0]);
+        let digest = hash(&alert.encode_to_vec());
         Ok(Listed { reference, digest, source_version, slot, details: Details::of(&alert) })
     }
 }
@@ -203,7 +212,9 @@ impl Builder<'_> {
                     self.report.warn(flaw.flag, format_args!("{}: {}", entry.reference, flaw.message));
                 }
                 let index = self.add(self.destination.alert(&entry))?;
-                self.list.by_former_reference.extend(entry.former_references.into_iter().map(|former| (former, index)));
+                self.list
+                    .by_former_reference
+                    .extend(entry.former_references.iter().map(|former| (hash(former.as_bytes()), index)));
             }
             Item::Unreadable { reference, cause } => self.unreadable(reference, &cause),
             Item::Deleted(reference) => drop(self.list.deleted.insert(reference)),

@@ -114,7 +114,7 @@ impl Plan {
         let mut held_of: HashMap<usize, usize> = by_key.collect();
         for (index, held) in self.held.iter().enumerate() {
             let reference = &held.key.reference;
-            let merged_into = list.by_former_reference.get(reference);
+            let merged_into = list.formerly(reference);
             // An entry with a new reference keeps its alert, unless it has one already.
             let mut is_renamed = || merged_into.is_some_and(|entry| *held_of.entry(*entry).or_insert(index) == index);
             let is_listed = list.by_key.contains_key(&held.key) || list.unreadable.contains(reference) || is_renamed();
@@ -168,7 +168,7 @@ fn is_due(alert: &pb::Alert, now_ms: u64) -> bool {
 /// A delta lists a person and a passport separately, and repeats neither when only the other changes. So the new
 /// content is the listed or else the stored alert, with the documents of both.
 fn keep_documents(list: &mut List, key: &Key, held: &pb::Alert) -> std::io::Result<()> {
-    let entry = list.by_key.get(key).or_else(|| list.by_former_reference.get(&key.reference)).copied();
+    let entry = list.by_key.get(key).or_else(|| list.formerly(&key.reference)).copied();
     let added = list.documents.remove(&key.reference).unwrap_or_default();
     let mut alert = match entry {
         Some(entry) => list.entries[entry].slot.read(&list.file)?,

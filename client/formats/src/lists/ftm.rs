@@ -2,7 +2,6 @@
 //! copied to an anonymous temporary file and read twice.
 
 use std::{
-    collections::BTreeMap,
     fs::File,
     io::{self, Read, Seek},
 };
@@ -12,19 +11,11 @@ use prost_types::Timestamp;
 use serde_json::Value;
 
 use super::{
-    Document, Entry, Flaw, Format, Item, Listing, NameKind, Subject, Visit,
+    Entry, Format, Item, Listing, NameKind, Subject, Visit,
+    ftm_attached::{Attached, Attachments},
     values::{parse, text, texts, too_large, unreadable},
 };
 use crate::{Error, decode::Stream, field, json::Records, limits::LIST_BYTES_MAX};
-
-/// What other entities say about a subject.
-#[derive(Default)]
-struct Attached {
-    documents: Vec<Document>,
-    notes: Vec<String>,
-    flaws: Vec<Flaw>,
-    is_sanctioned: bool,
-}
 
 fn records(copy: &mut File) -> Result<Records, Error> {
     copy.rewind()?;
@@ -42,14 +33,14 @@ pub(super) fn read(file: Stream, today: CivilDate, visit: Visit) -> Result<(Form
     if io::copy(&mut file.take(LIST_BYTES_MAX + 1), &mut copy)? > LIST_BYTES_MAX {
         return Err(too_large());
     }
-    let mut attached: BTreeMap<String, Attached> = BTreeMap::new();
+    let mut attached = Attachments::new()?;
     for record in records(&mut copy)? {
         let record = record?;
         if (record.text.contains("\"holder\"") || record.text.contains("\"Sanction\""))
             && let Ok(line) = parse(&record)
             && line["op"] != "DEL"
         {
-            attach(entity(&line), &mut attached);
+            attached.add(entity(&line))?;
         }
     }
     let (mut format, mut last_seen) = (Format::FollowTheMoney, String::new());
@@ -70,7 +61,7 @@ pub(super) fn read(file: Stream, today: CivilDate, visit: Visit) -> Result<(Form
         let (id, schema) = (field::line(&text(&entity["id"])), text(&entity["schema"]));
         match subject(&schema).filter(|_| entity["target"] != false) {
             _ if line["op"] == "DEL" => visit(Item::Deleted(id))?,
-            Some(subject) => visit(entry(entity, subject, attached.remove(&id), today).finish(&record.place))?,
+            Some(subject) => visit(entry(entity, subject, attached.take(&id)?, today).finish(&record.place))?,
             None if is_delta && subject(&schema).is_some() => visit(Item::Deleted(id))?,
             None if schema.is_empty() || entity["target"] == true && !is_unsearchable(&schema) => {
                 let cause = format!("{}: the entity's schema is missing or unknown", record.place);
@@ -80,8 +71,12 @@ pub(super) fn read(file: Stream, today: CivilDate, visit: Visit) -> Result<(Form
         }
     }
     if format == Format::FollowTheMoneyDelta {
-        let mut holders = attached.into_iter().filter(|(_, attached)| !attached.documents.is_empty());
-        holders.try_for_each(|(holder, attached)| visit(Item::Documents(holder, attached.documents)))?;
+        while let Some(holder) = attached.any_subject() {
+            let documents = attached.take(&holder)?.found.documents;
+            if !documents.is_empty() {
+                visit(Item::Documents(holder, documents))?;
+            }
+        }
     }
     Ok((format, field::time(&last_seen)))
 }
@@ -102,29 +97,8 @@ fn is_unsearchable(schema: &str) -> bool {
     matches!(schema, "CryptoWallet" | "Security" | "Address" | "BankAccount" | "Position" | "RealEstate" | "Asset")
 }
 
-fn attach(entity: &Value, attached: &mut BTreeMap<String, Attached>) {
+fn entry(entity: &Value, subject: Subject, attached: Attached, today: CivilDate) -> Entry {
     let all = |name: &str| texts(&entity["properties"][name]);
-    let (mut found, schema) = (Entry::default(), text(&entity["schema"]));
-    let is_sanction = schema == "Sanction";
-    if is_sanction {
-        let facts = ["authority", "program", "authorityId", "provisions", "reason"].into_iter().flat_map(all);
-        found.note("Listing", &facts.collect::<Vec<_>>().join("; "));
-    } else if let Some(kind) = field::document_kind(&schema) {
-        let country = all("country").next().unwrap_or_default().to_uppercase();
-        all("number").chain(all("passportNumber")).for_each(|number| found.document(Some(kind), &number, &country));
-    }
-    for subject in all(if is_sanction { "entity" } else { "holder" }) {
-        let subject = attached.entry(subject).or_default();
-        subject.documents.extend_from_slice(&found.documents);
-        subject.notes.extend_from_slice(&found.notes);
-        subject.flaws.extend_from_slice(&found.flaws);
-        subject.is_sanctioned |= is_sanction;
-    }
-}
-
-fn entry(entity: &Value, subject: Subject, attached: Option<Attached>, today: CivilDate) -> Entry {
-    let all = |name: &str| texts(&entity["properties"][name]);
-    let attached = attached.unwrap_or_default();
     let has_topic = |topic: &str| all("topics").any(|given| given == topic);
     // Another state's travel ban has no effect here, so this format never means "refuse entry".
     let listing = match () {
@@ -153,7 +127,7 @@ fn entry(entity: &Value, subject: Subject, attached: Option<Attached>, today: Ci
         .flat_map(all)
         .for_each(|it| entry.nationality(&it.to_uppercase()));
     all("birthPlace").for_each(|place| entry.birth_place(&[&place]));
-    attached.documents.into_iter().for_each(|document| entry.push(|entry| &mut entry.documents, document));
+    attached.found.documents.into_iter().for_each(|document| entry.push(|entry| &mut entry.documents, document));
     all("passportNumber").for_each(|number| entry.document(Some("passport"), &number, ""));
     all("idNumber").for_each(|number| entry.document(Some("identity-card"), &number, ""));
     all(if subject == Subject::Ship { "imoNumber" } else { "registrationNumber" }).for_each(|it| entry.number(&it));
@@ -162,7 +136,7 @@ fn entry(entity: &Value, subject: Subject, attached: Option<Attached>, today: Ci
     }
     all("notes").for_each(|text| entry.remark(&text));
     entry.note("Topics", &all("topics").collect::<Vec<_>>().join(", "));
-    attached.notes.into_iter().for_each(|note| entry.push(|entry| &mut entry.notes, note));
-    attached.flaws.into_iter().for_each(|flaw| entry.flaw(flaw.flag, flaw.message));
+    attached.found.notes.into_iter().for_each(|note| entry.push(|entry| &mut entry.notes, note));
+    attached.found.flaws.into_iter().for_each(|flaw| entry.flaw(flaw.flag, flaw.message));
     entry
 }

@@ -6,6 +6,7 @@
 mod alert;
 mod entry;
 mod ftm;
+mod ftm_attached;
 mod interpol;
 mod uk;
 mod un;

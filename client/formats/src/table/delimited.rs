@@ -64,12 +64,14 @@ fn declared_separator(head: &[u8]) -> Option<u8> {
         .filter(|byte| name.eq_ignore_ascii_case(b"sep=") && byte.is_ascii() && !b"\r\n".contains(byte))
 }
 
-/// The dialect with the most known column names in one row; on a tie, the first.
+/// The dialect with the most known column names in one row; on a tie, the first. Headers have spaces within them, so
+/// any other separator that reveals two names beats the space.
 fn dialect(head: &[u8], separators: &[u8], is_column: &dyn Fn(&str) -> bool) -> Dialect {
     let score = |dialect: &Dialect| {
         let is_known = |cell: &&Cell| !cell.text.starts_with(['\'', '"']) && is_column(&cell.text);
         let rows = Rows::new(head, *dialect).map_while(Result::ok);
-        rows.map(|row| row.cells.iter().filter(is_known).count()).max()
+        let known = rows.map(|row| row.cells.iter().filter(is_known).count()).max();
+        (dialect.separator != b' ' && known > Some(1), known)
     };
     let all = QUOTES.iter().flat_map(|&quote| separators.iter().map(move |&separator| Dialect { separator, quote }));
     all.rev().max_by_key(score).expect("there is at least one separator and one quote")

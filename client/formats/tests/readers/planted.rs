@@ -85,7 +85,7 @@ fn every_plausible_reading_is_searched() {
         ("Name,Name at birth\nMarisol Brown,Quenneby", "MARISOLQUENNEBY"),
         ("Surname,Forenames\nBrown (née Quenneby),Marisol", "MARISOLQUENNEBY"),
         ("Surname,Forenames\nQuenneby,MRSMARISOL", "MARISOLQUENNEBY"),
-        ("1. Family name,2. Given names\nDrovnik,SAIFMR", "SAIFDROVNIK"),
+        ("1. Family name,2. Given names,3. Type of travel document\nDrovnik,SAIFMR,Passport", "SAIFDROVNIK"),
         ("Name,Car registration\nMaud Orlend,Ford ZZ19 QXV (GB)", "ZZ19QXV"),
         ("Name of ship,MV Keldra Bay\nSurname,Forenames\nOrlend,Maud", "KELDRABAY"),
     ] {
