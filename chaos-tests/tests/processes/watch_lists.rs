@@ -275,4 +275,7 @@ async fn a_doubtful_table_removes_no_alert_and_no_document() {
         "2 of 4 documents",
     );
     assert_eq!(found(desk, "612047502")["source"]["reference"], "R2");
+    let two = desk.file("two", text.replace("612047501", "612047501 / QC3777772 (FRA)"));
+    sync(desk, source, &[&two], 0, json!({ "updated": 1, "unchanged": 3 }));
+    assert_eq!(found(desk, "QC3777772")["source"]["reference"], "R1");
 }

@@ -36,14 +36,20 @@ pub(crate) fn among_words(text: &str) -> Vec<String> {
 /// The numbers that a remark gives as those of passports.
 pub(crate) fn passports(remark: &str) -> Vec<String> {
     let words: Vec<_> = remark.split_whitespace().collect();
-    let starts = (0..words.len()).filter(|at| field::document_kind(words[*at]) == Some("passport"));
+    let starts = (0..words.len()).filter(|at| {
+        field::document_kind(words[*at]) == Some("passport") || words[*at].eq_ignore_ascii_case("document")
+    });
     let clause = |start: usize| {
         // A list of numbers may be of any length. A full stop after more than an abbreviation ends it.
         let (mut plain, mut has_ended) = (0, false);
         let is_within = |word: &&str| {
+            has_ended |= matches!(&*compact(word), "PHONE" | "TELEPHONE" | "TEL" | "USD" | "EUR" | "GBP");
             plain += usize::from(digits(word) == 0);
             !std::mem::replace(&mut has_ended, word.ends_with('.') && word.len() > 5) && plain <= REMARK_WORDS_MAX
         };
+        // "QB2000005 (French passport)".
+        let bracket = (start.saturating_sub(2)..=start).find(|at| words[*at].starts_with('('));
+        let start = bracket.map_or(start, |at| at.saturating_sub(1));
         words[start..].iter().copied().take(8 * REMARK_WORDS_MAX).take_while(is_within).collect::<Vec<_>>().join(" ")
     };
     starts.flat_map(|start| among_words(&clause(start))).collect()
@@ -64,12 +70,16 @@ fn length(text: &str) -> usize {
 
 fn is_like_a_document(text: &str) -> bool {
     let is_short_date = text.split(['/', '.', '-', ' ']).all(|part| part.len() <= 3) && length(text) <= 7;
+    // "2015-2025", or a decree's "1234/2019".
+    let is_dated = text
+        .split_once(['-', '/'])
+        .is_some_and(|(start, year)| start.len() <= 4 && digits(start) == start.len() && is_date(year));
     let digits_min = if length(text) >= LONG_CHARACTERS_MIN { CHARACTERS_MIN } else { CHARACTERS_MIN + 1 };
-    length(text) >= WHOLE_CHARACTERS_MIN && digits(text) >= digits_min && !is_date(text) && !is_short_date
+    length(text) >= WHOLE_CHARACTERS_MIN && digits(text) >= digits_min && !is_date(text) && !is_short_date && !is_dated
 }
 
 fn is_date(text: &str) -> bool {
-    (text.len() == 4 || text.contains(['/', '.', '-', ' ']))
+    (text.len() == 4 || digits(text) < text.len())
         && field::date(text).is_some_and(|date| date.year.is_some_and(|year| (1900..2100).contains(&year)))
 }
 
@@ -152,6 +162,10 @@ mod tests {
     fn a_remark_gives_only_the_numbers_beside_the_word_passport() {
         let remark = "File 7700123. Holds passport no. Q604417 since 14/01/2019. Phone 02079460100";
         assert_eq!(super::passports(remark), ["Q604417"]);
+        assert_eq!(
+            super::passports("Holds QB2000005 (French passport) valid 2015-2025, phone 07700900456"),
+            ["QB2000005"]
+        );
     }
 
     #[test]

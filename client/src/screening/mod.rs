@@ -201,13 +201,14 @@ impl AlertClient {
             unanswered.resize(batch.len(), Some(travellers.len()));
             travellers.push(Screened { list, number, traveller, reasons, warnings, ..Screened::default() });
         };
-        for (list, List { mut manifest, mut extras, mut craft, .. }) in lists.into_iter().enumerate() {
+        for (list, read) in lists.into_iter().enumerate() {
+            let craft = read.craft_readings();
+            let List { mut manifest, mut extras, .. } = read;
             for (index, traveller) in std::mem::take(&mut manifest.travellers).into_iter().enumerate() {
                 let extras = extras.remove(&index).unwrap_or_default();
                 let queries = queries::of_traveller(&traveller, &extras, namesakes == Namesakes::Show);
                 add(list, index + 1, traveller, queries);
             }
-            craft.extend(Some(manifest.flight.clone()).filter(|flight| !flight.is_empty()));
             for name in craft {
                 add(list, 0, Traveller { surname: name.clone(), ..Traveller::default() }, queries::of_craft(&name));
             }

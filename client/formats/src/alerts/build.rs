@@ -7,6 +7,7 @@ use alert_base::{fault, party, spelling, time::CivilDate};
 use alert_proto::v1::{self as pb, object::Detail};
 
 use super::{Column, Converted, values::Values};
+use crate::numbers;
 
 const NAMES: &[Column] = &[Column::Surname, Column::Forenames, Column::MiddleNames, Column::FullName];
 const DOCUMENT_NUMBERS: &[Column] = &[Column::DocumentNumber, Column::PassportNumber];
@@ -284,7 +285,17 @@ fn documents(values: &mut Values, is_person: bool) -> Vec<pb::IdentityDocument> 
         ..Default::default()
     };
     let second = other.map(|number| pb::IdentityDocument { r#type: Some(passport()), number, ..Default::default() });
-    [first].into_iter().chain(second).collect()
+    [first].into_iter().chain(second).flat_map(readings).collect()
+}
+
+/// The document as written, and one for each number within a cell such as "QC3000001 / QC3777772 (FRA)".
+fn readings(document: pb::IdentityDocument) -> Vec<pb::IdentityDocument> {
+    let written = numbers::compact(&document.number);
+    let others = numbers::among_words(&document.number).into_iter().filter(|it| numbers::compact(it) != written);
+    [document.clone()]
+        .into_iter()
+        .chain(others.map(|number| pb::IdentityDocument { number, ..document.clone() }))
+        .collect()
 }
 
 fn vehicle(values: &mut Values, is_person: bool) -> pb::Vehicle {

@@ -116,7 +116,9 @@ fn designation(element: &Element, today: CivilDate) -> Entry {
         for number in person.texts("NationalIdentifierDetails/NationalIdentifier/NationalIdentifierNumber") {
             entry.document(Some("identity-card"), number, "");
         }
-        person.texts("PassportDetails/Passport/PassportAdditionalInformation").for_each(|text| entry.remark(text));
+        person
+            .texts("PassportDetails/Passport/PassportAdditionalInformation")
+            .for_each(|text| entry.remark(&format!("passport {text}")));
         for place in person.all("BirthDetails/Location") {
             entry.birth_place(&[place.first("TownOfBirth"), place.first("CountryOfBirth")]);
         }
@@ -238,7 +240,7 @@ fn add_row<'a>(entry: &mut Entry, text: &dyn Fn(&str) -> &'a str, today: CivilDa
     entry.number(text("businessregistrationnumbers"));
     entry.regime = entry.short(text("regimename"));
     entry.listed = field::date(text("datedesignated"));
-    entry.remark(text("passportadditionalinformation"));
+    entry.remark(&format!("passport {}", text("passportadditionalinformation")));
     entry.remark(text("otherinformation"));
     entry.note("UN reference", text("unreferencenumber"));
     entry.note("Other information", text("otherinformation"));

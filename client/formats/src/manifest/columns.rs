@@ -31,7 +31,8 @@ const UNUSED_WORDS: [&str; 19] = [
 /// A header made only of these words describes the journey or the traveller.
 const DESCRIPTIVE_WORDS: &str = "age airline airport arrival berth birth boarding cabin carrier city class code country date \
     deck departure destination disembarkation embarkation fare flight from meal no number of or origin place port \
-    position post rank rating residence status time title to town transit voyage weight";
+    position post rank rating residence status time title to town transit voyage weight \
+    assistance check in make model on pick point sign special up vehicle";
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Meaning {
@@ -101,6 +102,10 @@ impl Columns {
 pub(super) fn meaning(header: &str) -> Option<Meaning> {
     // Forms number their headers: "4. Family name".
     let header = header.trim_start_matches(|next: char| !next.is_alphabetic() && !",;\t|".contains(next));
+    // The IMO's crew and passenger lists.
+    if header.eq_ignore_ascii_case("family name, given names") {
+        return Some(Meaning::FullName);
+    }
     if header.len() > 80 || header.contains([',', ';', '\t', '|']) {
         return None;
     }
@@ -130,7 +135,7 @@ fn by_words(header: &str) -> Option<Meaning> {
     let key = words.concat();
     let has = |parts: &[&str]| parts.iter().any(|part| key.contains(part));
     let has_word = |wanted: &[&str]| words.iter().any(|word| wanted.contains(word));
-    let is_document = has(&["passport", "doc", "visa", "card", "permit", "licen", "nationalid"])
+    let is_document = has(&["passport", "doc", "visa", "card", "permit", "licen", "nationalid", "seaman"])
         || key.starts_with("td")
         || key.starts_with("id");
     let is_number = has(&["number"])
@@ -143,10 +148,11 @@ fn by_words(header: &str) -> Option<Meaning> {
         "mrz" | "mrzline" | "machinereadablezone" => Meaning::Mrz,
         "seat" | "seatnumber" | "seatno" => Meaning::Seat,
         "pnr" | "booking" | "bookingreference" | "bookingref" => Meaning::Booking,
-        "role" | "type" | "travellertype" | "passengertype" => Meaning::Role,
+        "role" | "type" | "travellertype" | "passengertype" | "paxtype" => Meaning::Role,
         "given" | "first" | "middle" => Meaning::Given,
         "othernames" | "othername" => Meaning::GivenOrOther,
         "last" | "family" | "surnames" => Meaning::Surname,
+        "vehicle" | "car" | "trailer" | "coach" | "coachreg" => Meaning::Vehicle,
         "nat" => Meaning::Nationality,
         _ if has(&["name"]) && has(&["maiden", "birth", "former", "previous", "nick", "married"]) => Meaning::OtherName,
         _ if has(&["birth", "dob"]) && has(&["mmdd"]) && !has(&["yymmdd"]) => Meaning::BornMonthFirst,

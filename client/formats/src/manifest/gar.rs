@@ -139,6 +139,9 @@ pub(super) fn read(table: &mut Table, columns: &Columns, today: CivilDate, list:
     })?;
     others.values().for_each(|sheet| list.note(&sheet.first, sheet.account()));
     let manifest = &mut list.manifest;
+    if super::names::is_placeholder(&manifest.flight) {
+        manifest.problems.push("the aircraft's registration is a placeholder".to_owned());
+    }
     for (is_there, marker) in [(has_crew_total, "TOTAL CREW"), (has_passenger_total, "TOTAL PASSENGERS")] {
         manifest
             .problems

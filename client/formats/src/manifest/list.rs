@@ -19,14 +19,36 @@ pub struct Extras {
     pub vehicles: BTreeSet<String>,
 }
 
-impl Extras {
-    pub(super) fn add_vehicle(&mut self, text: &str) {
-        let words: Vec<_> = text.split_whitespace().take(TRAVELLER_VALUES_MAX).collect();
+/// Each plausible reading of a text that names a vehicle, an aircraft or a ship.
+pub(super) fn transport_readings(text: &str) -> BTreeSet<String> {
+    let mut found = BTreeSet::new();
+    let is_given = |text: &str| !field::is_placeholder(text) && numbers::compact(text).len() > 1;
+    let parts = text.split([';', '|', '/', ',', '+', '&', '(', ')', '\n']).take(TRAVELLER_VALUES_MAX).map(field::line);
+    for part in parts.filter(|part| is_given(text) && is_given(part)) {
+        let words: Vec<_> = part.split([' ', '-']).take(TRAVELLER_VALUES_MAX).collect();
         // A plate has up to three groups, and may stand beside a country or a make.
         let runs = (1..=3).flat_map(|length| words.windows(length)).map(|run| run.join(" "));
-        let is_plate = |run: &String| (6..=10).contains(&numbers::compact(run).len()) && run.contains(char::is_numeric);
-        self.vehicles.extend(runs.filter(is_plate).chain((text.len() > 1).then(|| text.to_owned())));
+        found.extend(
+            runs.filter(|run| (6..=10).contains(&numbers::compact(run).len()) && run.contains(char::is_numeric)),
+        );
+        found.extend(part.split(' ').filter(|word| is_aircraft_mark(word)).map(str::to_owned));
+        // "MV Keldra Bay".
+        let prefixed = part.split_once(' ').filter(|(prefix, rest)| {
+            numbers::compact(prefix).len() <= 3 && rest.len() > 3 && !rest.contains(char::is_numeric)
+        });
+        found.extend(prefixed.map(|(_, rest)| rest.to_owned()));
+        found.insert(part);
     }
+    found
+}
+
+/// True for a registration such as G-ABCD or ZZ-QXV.
+pub(super) fn is_aircraft_mark(word: &str) -> bool {
+    word.split_once('-').is_some_and(|(state, mark)| {
+        (1..=2).contains(&state.len())
+            && (3..=4).contains(&mark.len())
+            && mark.bytes().all(|it| it.is_ascii_uppercase())
+    })
 }
 
 /// One flight or file.
@@ -74,15 +96,13 @@ impl List {
         Ok(())
     }
 
+    /// Each reading of the names and numbers of the aircraft, ship or coach, including the manifest's flight.
+    pub fn craft_readings(&self) -> BTreeSet<String> {
+        self.craft.iter().chain([&self.manifest.flight]).flat_map(|text| transport_readings(text)).collect()
+    }
+
     pub(super) fn add_craft(&mut self, text: &str) {
-        let text = field::line(text);
-        if !field::is_placeholder(&text) && text.contains(char::is_alphanumeric) {
-            // "MV Keldra Bay", "IMO 1234567".
-            let prefixed =
-                text.split_once(' ').filter(|(prefix, rest)| numbers::compact(prefix).len() <= 3 && rest.len() > 3);
-            self.craft.extend(prefixed.map(|(_, rest)| rest.to_owned()));
-            self.craft.insert(text);
-        }
+        self.craft.extend((!transport_readings(text).is_empty()).then(|| text.to_owned()));
     }
 
     pub(super) fn note(&mut self, place: &Place, account: Account) {

@@ -5,6 +5,7 @@ use alert_base::time::CivilDate;
 use super::{
     List,
     columns::{Meaning, meaning},
+    list::is_aircraft_mark,
     row::Account,
 };
 use crate::{
@@ -64,11 +65,43 @@ pub(super) fn has_personal_data(row: &Row, today: CivilDate) -> bool {
         .any(is_personal)
 }
 
+/// True for "Driver: Maud Orlend", in one cell or two.
+fn names_crew(row: &Row) -> bool {
+    let parts: Vec<_> =
+        row.cells.iter().flat_map(|cell| cell.text.split(':')).filter(|part| !part.is_empty()).collect();
+    let is_role = |text: &str| ["DRIVER", "CAPTAIN", "MASTER", "PILOT", "SKIPPER"].contains(&&*numbers::compact(text));
+    parts.windows(2).any(|pair| is_role(pair[0]) && pair[1].trim().contains(' '))
+}
+
+/// True for a page number, a time of printing, an end mark or the label of a signature.
+pub(super) fn is_footer(row: &Row) -> bool {
+    let [cell] = &row.cells[..] else { return false };
+    let text = cell.text.to_lowercase();
+    let words: Vec<_> = text.split(|next: char| !next.is_alphabetic()).filter(|word| !word.is_empty()).collect();
+    !text.contains('\n')
+        && matches!(
+            words[..],
+            ["page", "of"]
+                | ["printed"]
+                | ["printed", "on" | "at"]
+                | ["end", "of", _]
+                | ["date", "and", "signature", ..]
+        )
+}
+
 /// Takes the aircraft or ship from a row that is no traveller's.
 pub(super) fn read(row: &Row, today: CivilDate, list: &mut List) -> Account {
     let craft = labelled(row).filter(|(label, _)| matches!(label, Meaning::Craft | Meaning::Vehicle));
     craft.for_each(|(_, value)| list.add_craft(value));
-    if has_personal_data(row, today) {
+    for cell in row.cells.iter().filter(|cell| !cell.text.ends_with(':')) {
+        let words: Vec<_> = cell.text.split_whitespace().collect();
+        words.iter().filter(|word| is_aircraft_mark(word)).for_each(|word| list.add_craft(word));
+        if let Some(at) = words.iter().position(|word| ["MV", "MS", "MT", "COACH"].contains(&&*numbers::compact(word)))
+        {
+            list.add_craft(&words[at + 1..].join(" "));
+        }
+    }
+    if has_personal_data(row, today) || names_crew(row) {
         return Account::Doubt(
             "the row may be a traveller, but it is outside the table, so it was not read".to_owned(),
         );

@@ -152,7 +152,7 @@ impl Reader {
 
     /// One list for each flight or file.
     pub fn into_lists(self) -> Vec<List> {
-        parts::join(self.messages).into_iter().map(List::from).chain(self.lists).collect()
+        parts::join(self.messages).into_iter().chain(self.lists).collect()
     }
 
     /// As [`Reader::into_lists`], but other names and vehicles become problems, because a manifest cannot hold them.

@@ -30,7 +30,11 @@ const ROLES: [&str; 8] = ["PAX", "GUEST", "CHILD", "BABY", "CREW", "DRIVER", "NA
 pub(super) fn is_placeholder(name: &str) -> bool {
     let key = compact(name);
     let is_ditto = key.is_empty() && name.contains(['"', '\'', '〃', '”', '“', '^', '*']);
-    is_ditto || PLACEHOLDERS.contains(&&*key) || key.len() > 1 && key.bytes().all(|byte| byte == b'X')
+    is_ditto
+        || name == "same"
+        || name.eq_ignore_ascii_case("-do-")
+        || PLACEHOLDERS.contains(&&*key)
+        || key.len() > 1 && key.bytes().all(|byte| byte == b'X')
 }
 
 /// True if a whole name has a word that can identify somebody.

@@ -2,12 +2,12 @@
 
 use std::collections::{BTreeSet, HashMap};
 
-use super::{Manifest, paxlst::Message};
+use super::{List, Manifest, paxlst::Message};
 
 /// PAXLST numbers parts with two digits.
 const PARTS_MAX: u32 = 99;
 
-pub(super) fn join(messages: Vec<Message>) -> Vec<Manifest> {
+pub(super) fn join(messages: Vec<Message>) -> Vec<List> {
     let mut lists: Vec<Vec<Message>> = Vec::new();
     let mut by_key = HashMap::new();
     for message in messages {
@@ -22,7 +22,7 @@ pub(super) fn join(messages: Vec<Message>) -> Vec<Manifest> {
     lists.into_iter().map(list).collect()
 }
 
-fn list(mut parts: Vec<Message>) -> Manifest {
+fn list(mut parts: Vec<Message>) -> List {
     // Of a part that was sent twice, the intact copy comes first.
     parts.sort_by_key(|part| (part.part, part.manifest.problems.len()));
     parts.dedup_by(|copy, first| copy.part == first.part && copy.manifest.travellers == first.manifest.travellers);
@@ -51,6 +51,8 @@ fn list(mut parts: Vec<Message>) -> Manifest {
     if may_continue && !parts.last().is_some_and(|part| part.is_final) {
         list.problems.push(format!("the final part is missing: part {last} is not marked as final"));
     }
+    let mut list = List::from(list);
+    parts.iter().flat_map(|part| &part.craft).for_each(|craft| list.add_craft(craft));
     list
 }
 

@@ -19,6 +19,8 @@ const TAGS: [&str; 21] = [
 #[derive(Debug, Clone, Default)]
 pub(super) struct Message {
     pub manifest: Manifest,
+    /// The numbers and names of the means of transport.
+    pub craft: Vec<String>,
     pub sender: String,
     pub common_reference: String,
     /// The document code of BGM: passengers, crew, and so on.
@@ -181,7 +183,10 @@ impl Open {
                 }
                 self.message.kind = qualifier;
             }
-            ("TDT", ..) => set_once(&mut manifest.flight, segment.code(2)),
+            ("TDT", ..) => {
+                set_once(&mut manifest.flight, segment.code(2));
+                self.message.craft.extend([0, 3].map(|component| segment.text(8, component).to_owned()));
+            }
             ("LOC", "125", _) => set_once(&mut manifest.from, segment.code(2)),
             ("LOC", "87", _) => manifest.to = segment.code(2),
             ("DTM", "189", _) => set_once(&mut manifest.departs, time(value)),
@@ -196,6 +201,12 @@ impl Open {
             ("NAT", _, Some(traveller)) => traveller.nationality(value),
             ("RFF", "AVF", Some(traveller)) => traveller.booking = value.to_owned(),
             ("RFF", "SEA", Some(traveller)) => traveller.seat = value.to_owned(),
+            ("RFF", _, Some(traveller)) if qualifier != "ABO" => {
+                traveller.documents_among(value);
+            }
+            ("FTX", _, Some(traveller)) if qualifier != "BAG" => {
+                traveller.documents_among(&Vec::from_iter(segment.components(4)).join(" "));
+            }
             ("DOC", _, Some(traveller)) => {
                 let count = traveller.documents.len();
                 let lacks_type = segment.text(2, 0).is_empty() && qualifier.len() > 3;
@@ -235,6 +246,9 @@ impl Open {
         let mut traveller = Traveller { role, ..Traveller::default() };
         let has_text = |element: &usize| segment.components(*element).any(|text| !text.is_empty());
         let element = [4, 3, 2].into_iter().find(has_text).unwrap_or(4);
+        if element == 4 && has_text(&3) {
+            traveller.problem("its NAD segment has two names".to_owned());
+        }
         // The sixth component is a format code.
         traveller.named(segment.text(element, 0), segment.components(element).skip(1).take(4));
         self.traveller = Some(traveller);

@@ -7,6 +7,7 @@ use alert_base::time::CivilDate;
 use super::{
     Extras, List, Role, Traveller,
     columns::{Columns, Meaning},
+    list::{is_aircraft_mark, transport_readings},
     traveller::with_short_year,
 };
 use crate::{
@@ -138,7 +139,7 @@ impl<'a> Header<'a> {
             Meaning::FullName => draft.full.push(text),
             Meaning::OtherName | Meaning::GivenOrOther => {
                 draft.given.extend((meaning == Meaning::GivenOrOther).then_some(text));
-                draft.extras.other_names.extend(values(traveller, text, &[';', '|', '/', '\n']));
+                draft.extras.other_names.extend(other_names(traveller, text));
             }
             Meaning::Born => traveller.born(text, today),
             Meaning::BornMonthFirst => match text.split(['/', '.', '-']).collect::<Vec<_>>()[..] {
@@ -148,8 +149,8 @@ impl<'a> Header<'a> {
             Meaning::Number(kind) => return self.document(row, cell, kind, traveller),
             Meaning::Mrz => traveller.mrz = format!("{}\n{text}", traveller.mrz).trim().to_owned(),
             Meaning::Vehicle => {
-                for plate in values(traveller, text, &[';', '|', '/', ',', '+', '&', '(', ')', '\n']) {
-                    draft.extras.add_vehicle(&plate);
+                if !traveller.searchable(text).is_empty() {
+                    draft.extras.vehicles.extend(transport_readings(text));
                 }
             }
             Meaning::Craft => draft.craft.push(text),
@@ -174,6 +175,7 @@ impl<'a> Header<'a> {
             | Meaning::DocumentType
             | Meaning::Issuer
             | Meaning::Descriptive => {
+                draft.craft.extend(is_aircraft_mark(text).then_some(text));
                 return self.describe(cell, meaning, traveller);
             }
         }
@@ -247,11 +249,11 @@ impl<'a> Header<'a> {
     }
 }
 
-fn values(traveller: &mut Traveller, text: &str, separators: &[char]) -> Vec<String> {
+fn other_names(traveller: &mut Traveller, text: &str) -> Vec<String> {
     if field::is_placeholder(text) || traveller.searchable(text).is_empty() {
         return Vec::new();
     }
-    text.split(separators).map(field::line).filter(|value| value.contains(char::is_alphanumeric)).collect()
+    text.split([';', '|', '/', '\n']).map(field::line).filter(|value| value.contains(char::is_alphanumeric)).collect()
 }
 
 impl Draft<'_> {

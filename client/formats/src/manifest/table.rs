@@ -39,6 +39,7 @@ pub(super) fn read(table: &mut Table, columns: &Columns, today: CivilDate, list:
                 (None, Some(_), Some(total)) => {
                     Account::Doubt(format!("the total is {total}, but the list has {count}"))
                 }
+                (None, Some(_), None) if margin::is_footer(&row) => margin::read(&row, today, list),
                 (None, Some(current), None) => current.read(&row, Role::Passenger, today, list)?,
                 (None, None, _) => {
                     headerless.entry(row.place.sheet.clone()).or_insert_with(|| row.place.clone());

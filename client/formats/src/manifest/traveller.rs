@@ -164,7 +164,7 @@ impl Traveller {
         let number = number.strip_suffix(".0").unwrap_or(&number).to_owned();
         if is_rounded(&number) {
             self.problem(format!("a spreadsheet has rounded the document number {}", quoted(&number)));
-        } else if !field::is_placeholder(&number) {
+        } else if !field::is_placeholder(&number) && !number.eq_ignore_ascii_case("not required") {
             let country = self.country(country);
             let is_joined = |word: &str| {
                 let has_label = word.chars().take_while(|next| next.is_alphabetic()).count() > 3 && word.len() > 9;
@@ -172,7 +172,9 @@ impl Traveller {
                 word.contains(char::is_numeric)
                     && (kind == Some("passport") && is_long || matches!(kind, None | Some("passport")) && has_label)
             };
-            let is_number = number.contains(|next: char| next.is_numeric() && next != '0') && !number.contains('*');
+            let is_number = number.contains(|next: char| next.is_numeric() && next != '0')
+                && !number.contains('*')
+                && !number.to_uppercase().contains("XXXX");
             if !is_number || number.split(|next: char| !next.is_alphanumeric()).any(is_joined) {
                 self.problem(format!("{} is not a document number", quoted(&number)));
             }

@@ -47,7 +47,7 @@ fn is_doubted(lists: &[List]) -> bool {
 fn searched(lists: &[List]) -> Vec<String> {
     let mut all = Vec::new();
     for list in lists {
-        all.extend(list.craft.clone());
+        all.extend(list.craft_readings());
         for (index, traveller) in list.manifest.travellers.iter().enumerate() {
             let extras = list.extras.get(&index).cloned().unwrap_or_default();
             all.extend(traveller.name_readings(&extras.other_names).iter().map(|names| names.concat()));
@@ -87,6 +87,11 @@ fn every_plausible_reading_is_searched() {
         ("Surname,Forenames\nQuenneby,MRSMARISOL", "MARISOLQUENNEBY"),
         ("1. Family name,2. Given names,3. Type of travel document\nDrovnik,SAIFMR,Passport", "SAIFDROVNIK"),
         ("Name,Car registration\nMaud Orlend,Ford ZZ19 QXV (GB)", "ZZ19QXV"),
+        ("Name,Trailer\nMaud Orlend,GB-ZZ19QXV\nPage 1 of 1", "ZZ19QXV"),
+        ("Crew list M/V Keldra Bay (Panama)\nSurname,Forenames\nOrlend,Maud", "KELDRABAY"),
+        ("Manifest ZZ-QXV\nSurname,Forenames\nOrlend,Maud", "ZZQXV"),
+        (&PAXLST.replace("BGM+745", "TDT+20+V1+1+++++:::KELDRA BAY"), "KELDRABAY"),
+        (&PAXLST.replace("NAT+2+FRA", "FTX+AAI+++PASSPORT QB2000005"), "QB2000005"),
         ("Name of ship,MV Keldra Bay\nSurname,Forenames\nOrlend,Maud", "KELDRABAY"),
     ] {
         assert_searches(file, value);
@@ -105,6 +110,9 @@ fn placeholders_and_damaged_values_are_doubts() {
         "TBA,TBA,",
         "Orlend,t.b.c.,",
         "Guest,2,",
+        "-do-,Maud,",
+        "Orlend,Ãëåá,",
+        "Orlend,Maud,XXXXX0927",
         ",Maud,",
         "??czy??k,Jan,",
         "MÃ¼ller,Jan,",
