@@ -260,7 +260,7 @@ async fn other_names_vehicles_and_ships_are_screened_and_companies_are_not() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_doubtful_table_removes_no_alert_and_no_document() {
     let cluster = cluster().await;
-    let (desk, source) = (&Desk::new(&cluster), "OPENSANCTIONS");
+    let (desk, source) = (&Desk::new(&cluster), "UK");
     let row = |number| format!("R{number},locate,Orlend,22/08/1951,61204750{number},GB,note {number}\n");
     let header = "Reference,Category,Surname,Date of birth,Passport number,Issuing country,Note\n";
     let text = header.to_owned() + &String::from_iter((1..=4).map(row));
