@@ -205,7 +205,7 @@ fn to_json(result: &Screening, search_id: &str) -> String {
         "searchId": search_id, "verdict": result.outcome().name(), "complete": result.is_complete(),
         "lists": Vec::from_iter(result.lists.iter().map(list)),
     });
-    // One JSON tree of all travellers would take ten times the memory of its text.
+    // One JSON tree of all travellers would take much more memory than its text.
     let mut text = format!("{head:#}").trim_end_matches(['}', '\n']).to_owned() + ",\n  \"travellers\": [";
     for (index, found) in result.travellers.iter().enumerate() {
         text += &format!("{}\n{:#}", if index == 0 { "" } else { "," }, traveller(found)).replace('\n', "\n    ");

@@ -196,7 +196,7 @@ impl AlertClient {
             if queries.is_empty() && reasons.is_empty() {
                 reasons.push("it has neither a name nor a document".to_owned());
             }
-            // An encoded query takes a tenth of the memory.
+            // An encoded query takes less memory.
             batch.extend(queries.iter().map(Message::encode_to_vec));
             unanswered.resize(batch.len(), Some(travellers.len()));
             travellers.push(Screened { list, number, traveller, reasons, warnings, ..Screened::default() });
