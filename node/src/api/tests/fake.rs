@@ -236,6 +236,8 @@ pub struct FakeAudit {
     pub entries: Mutex<Vec<AuditEntry>>,
     pub intents: Mutex<Vec<AuditEntry>>,
     pub broken: Mutex<bool>,
+    /// The log breaks once it has so many records.
+    pub capacity: Mutex<Option<usize>>,
     /// No record becomes durable.
     pub hangs: Mutex<bool>,
     /// Each record takes so many milliseconds of this clock.
@@ -247,7 +249,7 @@ impl FakeAudit {
         if *self.hangs.lock() {
             std::future::pending::<()>().await;
         }
-        if *self.broken.lock() {
+        if *self.broken.lock() || *self.capacity.lock() == Some(list.lock().len()) {
             return Err(AuditError::Unwritable("no space".into()));
         }
         if let Some((clock, ms)) = &*self.takes.lock() {

@@ -306,8 +306,8 @@ async fn a_batch_that_fails_after_its_first_part_gives_each_remaining_query_the_
     let world = World::new();
     world.create(1, "arrest");
     let port = Port::of(&world);
+    *world.audit.capacity.lock() = Some(1);
     let response = port.start(nca(), post("/v1/search/batch"), json_of(&batch(100)).to_string()).await;
-    *world.audit.broken.lock() = true;
     let body = Reply::read(response).await.ok();
     let answers = answers(&body);
     let (failed, searched): (Vec<&Value>, Vec<&Value>) = answers.iter().partition(|answer| answer["error"].is_object());
