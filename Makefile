@@ -35,7 +35,7 @@ SPEED_SIZES ?= 100000
 SIM_SECONDS ?= 120
 FRESH ?= $$(printf '%d' "0x$$(git rev-parse --short=7 HEAD 2>/dev/null || echo 1)")
 
-.PHONY: bench drill upgrade-test check dist package features light-client shellcheck web-lint test-deps resolve-check semver-check
+.PHONY: fuzz bench drill upgrade-test check dist package features light-client shellcheck web-lint test-deps resolve-check semver-check
 .PHONY: help speed quality quality-names demo test deps build fmt fmt-check clippy without-rocksdb deny sim sim-replay sim-test sim-fresh mutants
 
 help:
@@ -46,6 +46,7 @@ help:
 	@echo "make test          every test"
 	@echo "make upgrade-test  upgrade a cluster from each release under load (RELEASE=)"
 	@echo "make semver-check  compare the client's public API with release $(lastword $(RELEASE))"
+	@echo "make fuzz          fuzz the PAXLST, MRZ and table parsers for ten minutes each"
 	@echo "make dist          optimised programs with RocksDB linked statically, for packages and benchmarks"
 	@echo "make package       the Debian package, from the programs of make dist"
 	@echo "make bench         searches and writes beside etcd and PostgreSQL, and on 1 to 3 replicas (about 10 minutes)"
@@ -170,7 +171,7 @@ fmt-check:
 	$(CARGO) fmt --all --check
 
 clippy: deps
-	$(CARGO) clippy --workspace --locked --all-targets -- -D warnings
+	$(CARGO) clippy --workspace --locked --all-targets --features alert-formats/fuzz -- -D warnings
 
 # The node builds without RocksDB, on the engine in memory alone: what the simulator is built on.
 without-rocksdb: deps
@@ -186,6 +187,9 @@ resolve-check:
 	.ci/resolve-check
 
 # Outside .ci/run, because it builds the tool and two versions of each crate.
+fuzz:
+	.ci/fuzz 600 paxlst mrz table
+
 semver-check:
 	.ci/semver-check $(lastword $(RELEASE))
 
@@ -201,7 +205,7 @@ features:
 shellcheck:
 	@.ci/deps lint
 	shellcheck --external-sources .ci/cargo .ci/cargo-deny .ci/deps .ci/env .ci/run .ci/upgrade-test .ci/web-lint \
-		.ci/resolve-check .ci/semver-check $(addprefix cluster-config/package/,build-deb postinst prerm postrm)
+		.ci/fuzz .ci/resolve-check .ci/semver-check $(addprefix cluster-config/package/,build-deb postinst prerm postrm)
 
 web-lint:
 	@.ci/deps web

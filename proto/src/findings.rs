@@ -15,6 +15,9 @@ pub struct Findings {
 }
 
 impl Findings {
+    /// The code of a warning that names a source or a sub-query that was not asked. Show it beside the verdict.
+    pub const NOT_ASKED: &'static str = "NOT_ASKED";
+
     /// The findings of one search.
     pub fn of(sources: &[pb::SourceAnswer], context: Option<&pb::AnswerContext>) -> Self {
         let count = sources.iter().map(|source| source.candidates.len()).sum();

@@ -3,6 +3,7 @@
 use std::io::{self, Write};
 
 use alert_proto::v1 as pb;
+use serde_json::json;
 
 use crate::{Generator, query::name_parts};
 
@@ -71,6 +72,30 @@ pub fn write_list(generator: &Generator, numbers: std::ops::Range<u64>, out: &mu
         )?;
     }
     writeln!(out, "</Designations>")
+}
+
+/// Writes the persons of [`write_list`] as FollowTheMoney entities, each with a passport and three sanctions.
+///
+/// # Errors
+/// The error of `out`.
+pub fn write_entities(generator: &Generator, numbers: std::ops::Range<u64>, out: &mut impl Write) -> io::Result<()> {
+    let reason = "An invented statement of reasons. ".repeat(20);
+    for number in numbers {
+        let Person { given, surname, born: (year, month, day), passport, .. } =
+            person(generator, FIRST_LISTED + number);
+        let (id, name, born) =
+            (format!("syn-{number}"), format!("{given} {surname}"), format!("{year}-{month:02}-{day:02}"));
+        let mut entity = |suffix: &str, schema: &str, properties| {
+            let (id, target) = (format!("{id}{suffix}"), suffix.is_empty());
+            writeln!(out, "{}", json!({ "id": id, "schema": schema, "target": target, "properties": properties }))
+        };
+        entity("", "Person", json!({ "name": [name], "birthDate": [born], "topics": ["sanction"] }))?;
+        entity("-passport", "Passport", json!({ "holder": [id], "number": [passport] }))?;
+        for program in ["-a", "-b", "-c"] {
+            entity(program, "Sanction", json!({ "entity": [id], "program": [program], "reason": [reason] }))?;
+        }
+    }
+    Ok(())
 }
 
 /// Writes one flight. Its passengers 1, 101, 201 and so on are the list's entries 0, 1, 2 and so on.

@@ -29,6 +29,9 @@ struct Arguments {
     /// Print a sanctions list with this many entries instead, in the XML of the UK Sanctions List.
     #[arg(long, value_name = "ENTRIES", conflicts_with_all = ["persons", "objects", "known", "flight"])]
     list: Option<u64>,
+    /// Print the list as FollowTheMoney entities instead.
+    #[arg(long, requires = "list")]
+    ftm: bool,
     /// Print a flight with this many passengers instead, in PAXLST. One in a hundred is on the list of the same seed.
     #[arg(long, value_name = "PASSENGERS", conflicts_with_all = ["persons", "objects", "known"])]
     flight: Option<u64>,
@@ -46,7 +49,8 @@ fn main() -> anyhow::Result<()> {
 fn write(arguments: &Arguments, mut out: impl Write) -> io::Result<()> {
     let (generator, writer) = (Generator::new(arguments.seed), JsonWriter::new());
     if let Some(entries) = arguments.list {
-        lists::write_list(&generator, arguments.first..arguments.first + entries, &mut out)?;
+        let write = if arguments.ftm { lists::write_entities } else { lists::write_list };
+        write(&generator, arguments.first..arguments.first + entries, &mut out)?;
     }
     if let Some(passengers) = arguments.flight {
         lists::write_flight(&generator, passengers, &mut out)?;

@@ -98,6 +98,7 @@ fn summary(result: &Screening) -> String {
         count(Outcome::PersonsLeftOut),
         count(Outcome::NoHit),
     );
+    result.not_asked().iter().for_each(|line| text += &format!("\n{line}"));
     for list in &result.lists {
         for problem in &list.problems {
             text += &format!("\nINCOMPLETE LIST {}", present::one_line(&format!("{}: {problem}", title(list))));
@@ -203,7 +204,7 @@ fn to_json(result: &Screening, search_id: &str) -> String {
     };
     let head = json!({
         "searchId": search_id, "verdict": result.outcome().name(), "complete": result.is_complete(),
-        "lists": Vec::from_iter(result.lists.iter().map(list)),
+        "lists": Vec::from_iter(result.lists.iter().map(list)), "notAsked": result.not_asked(),
     });
     // One JSON tree of all travellers would take much more memory than its text.
     let mut text = format!("{head:#}").trim_end_matches(['}', '\n']).to_owned() + ",\n  \"travellers\": [";
@@ -225,7 +226,7 @@ fn cell(text: &str) -> String {
 
 /// One row for each traveller, and one for each incomplete list, so that the file alone never looks clear.
 fn csv(result: &Screening) -> String {
-    let row = |cells: [String; 17]| cells.map(|text| cell(&text)).join(",");
+    let row = |cells: [String; 18]| cells.map(|text| cell(&text)).join(",");
     let traveller = |found: &Screened| {
         row([
             found.outcome().name().to_owned(),
@@ -245,16 +246,17 @@ fn csv(result: &Screening) -> String {
             joined(found, matched_name),
             joined(found, |it| screening::matched_on(it).to_owned()),
             found.coincidences.to_string(),
+            Vec::from_iter(found.not_asked()).join("; "),
         ])
     };
     let list = |list: &Manifest| {
-        let mut cells: [String; 17] = Default::default();
+        let mut cells: [String; 18] = Default::default();
         (cells[0], cells[1]) = (Outcome::NotFullySearched.name().to_owned(), title(list));
         cells[13] = list.problems.join("; ");
         row(cells)
     };
     let head = "verdict,list,number,role,surname,given,born,documents,seat,alerts,categories,actions,scores,reasons,\
-                matched_names,matched_on,left_out";
+                matched_names,matched_on,left_out,not_asked";
     let (hits, others) = result.travellers.split_at(result.travellers.partition_point(|it| !it.candidates.is_empty()));
     let incomplete = result.lists.iter().filter(|list| !list.problems.is_empty()).map(list);
     let rows = hits.iter().map(traveller).chain(incomplete).chain(others.iter().map(traveller));

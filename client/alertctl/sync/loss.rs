@@ -1,18 +1,30 @@
 //! Detects a list that keeps its entries but loses their documents or dates, as after a change of its format.
 
+use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher, Hash};
+
 use alert_client::pb;
 
-/// The number of an alert's documents, and of its dates of birth.
+/// An alert's documents and its dates of birth, each as a set of 64 hash buckets. A replaced value counts as lost.
 #[derive(Debug, Clone, Copy)]
-pub struct Details([u32; 2]);
+pub struct Details([u64; 2]);
+
+fn buckets(values: impl Iterator<Item = impl Hash>) -> u64 {
+    values.fold(0, |set, value| set | 1 << (BuildHasherDefault::<DefaultHasher>::default().hash_one(value) % 64))
+}
 
 impl Details {
     pub fn of(alert: &pb::Alert) -> Self {
         let identities = || alert.identities.iter().flat_map(|section| &section.identities);
-        let documents = identities().map(|identity| identity.documents.len()).sum::<usize>();
-        // Aliases repeat the dates. An unreadable date keeps its year, so only full ones count.
-        let dates = identities().map(|it| it.birth_dates.iter().filter(|date| date.day.is_some()).count()).max();
-        Self([documents as u32, dates.unwrap_or(0) as u32])
+        let objects =
+            alert.objects.iter().flat_map(|section| &section.objects).filter_map(|object| match &object.detail {
+                Some(pb::object::Detail::Document(document)) => Some(document),
+                _ => None,
+            });
+        let documents = identities().flat_map(|identity| &identity.documents).chain(objects);
+        let numbers = documents.map(|it| it.number.to_uppercase().replace(|next: char| !next.is_alphanumeric(), ""));
+        // An unreadable date keeps its year, so only full ones count.
+        let dates = identities().flat_map(|identity| &identity.birth_dates).filter(|date| date.day.is_some());
+        Self([buckets(numbers), buckets(dates.map(|date| (date.year, date.month, date.day)))])
     }
 }
 
@@ -26,8 +38,8 @@ pub struct Loss {
 impl Loss {
     pub fn add(&mut self, stored: Details, listed: Details) {
         for kind in 0..2 {
-            self.stored[kind] += u64::from(stored.0[kind]);
-            self.lost[kind] += u64::from(stored.0[kind].saturating_sub(listed.0[kind]));
+            self.stored[kind] += u64::from(stored.0[kind].count_ones());
+            self.lost[kind] += u64::from((stored.0[kind] & !listed.0[kind]).count_ones());
         }
     }
 
@@ -36,5 +48,24 @@ impl Loss {
         let kind = (0..2).find(|kind| self.lost[*kind] > (self.stored[*kind] * u64::from(percent) / 100).max(1))?;
         let what = ["documents", "dates of birth"][kind];
         Some(format!("{} of {} {what} would be lost", self.lost[kind], self.stored[kind]))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_replaced_number_is_lost_and_a_reformatted_one_is_not() {
+        let details = |number: String| {
+            let detail = Some(pb::object::Detail::Document(pb::IdentityDocument { number, ..Default::default() }));
+            let objects = vec![pb::Object { detail, ..Default::default() }];
+            Details::of(&pb::Alert { objects: Some(pb::ObjectSection { objects }), ..Default::default() })
+        };
+        for (series, is_lost) in [("zx ", false), ("AB", true)] {
+            let mut loss = Loss::default();
+            (0..50).for_each(|it| loss.add(details(format!("ZX{it}")), details(format!("{series}{it}"))));
+            assert_eq!(loss.beyond(20).is_some(), is_lost);
+        }
     }
 }

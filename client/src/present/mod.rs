@@ -12,7 +12,7 @@ mod sheet;
 mod verdict;
 mod words;
 
-use alert_proto::v1 as pb;
+use alert_proto::{Findings, v1 as pb};
 
 pub use self::{
     candidate::{candidate, candidate_sheet},
@@ -64,11 +64,28 @@ pub fn keyed(found: &BatchAnswer) -> String {
     format!("[{}] {body}", answer.key)
 }
 
+/// The start of each line of [`not_asked`].
+pub(crate) const NOT_ASKED: &str = "NOT ASKED: ";
+
+/// One line for each source or sub-query that a search left out. Show them beside the verdict.
+pub fn not_asked(warnings: &[pb::Fault]) -> impl Iterator<Item = String> {
+    warnings
+        .iter()
+        .filter(|it| it.code == Findings::NOT_ASKED)
+        .map(|it| format!("{NOT_ASKED}{}", one_line(&it.message)))
+}
+
+/// One line for each warning of a search, except those of [`not_asked`].
+pub fn query_notes(warnings: &[pb::Fault]) -> impl Iterator<Item = String> {
+    warnings.iter().filter(|it| it.code != Findings::NOT_ASKED).map(fault)
+}
+
 fn answers(sources: &[pb::SourceAnswer], warnings: &[pb::Fault], context: Option<&pb::AnswerContext>) -> String {
     let mut text = format!("{}\n", verdict::of_response(sources, context));
     if context.is_some_and(|context| context.without_quorum) {
         text.push_str(&format!("{CAUTION}\n"));
     }
+    not_asked(warnings).for_each(|line| text.push_str(&format!("{line}\n")));
     let many_sources = sources.len() > 1;
     let mut number = 0;
     for source in sources {
@@ -81,8 +98,8 @@ fn answers(sources: &[pb::SourceAnswer], warnings: &[pb::Fault], context: Option
     if number > 0 {
         text.push_str("\nA candidate is not a hit: confirm the identity before you act.\n");
     }
-    for warning in warnings {
-        text.push_str(&format!("Note on the query: {}\n", fault(warning)));
+    for warning in query_notes(warnings) {
+        text.push_str(&format!("Note on the query: {warning}\n"));
     }
     if let Some(context) = context {
         text.push_str(&provenance(context));

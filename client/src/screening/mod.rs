@@ -118,6 +118,11 @@ impl Screened {
         self.number == 0
     }
 
+    /// Those of [`Screened::warnings`] that name a source or sub-query that was not asked.
+    pub fn not_asked(&self) -> impl Iterator<Item = &str> {
+        self.warnings.iter().map(String::as_str).filter(|it| it.starts_with(present::NOT_ASKED))
+    }
+
     /// Lists file some persons as legal entities, so an organisation with exactly the traveller's name stays.
     fn is_other_organisation(&self, candidate: &pb::Candidate) -> bool {
         let words = |name: &str| name.split_whitespace().map(fold).collect::<BTreeSet<_>>();
@@ -135,7 +140,11 @@ impl Screened {
         };
         reasons.retain(|reason| !self.reasons.contains(reason));
         self.reasons.extend(reasons);
-        self.warnings.extend(answer.warnings.iter().map(present::fault));
+        for warning in present::query_notes(&answer.warnings).chain(present::not_asked(&answer.warnings)) {
+            if !self.warnings.contains(&warning) {
+                self.warnings.push(warning);
+            }
+        }
         let candidates = answer.sources.into_iter().flat_map(|source| source.candidates);
         let candidates: Vec<_> = candidates.filter(|candidate| !self.is_other_organisation(candidate)).collect();
         self.candidates.extend(candidates);
@@ -161,6 +170,11 @@ impl Screening {
         !self.lists.is_empty()
             && self.lists.iter().all(|list| list.problems.is_empty())
             && self.travellers.iter().all(|traveller| traveller.reasons.is_empty())
+    }
+
+    /// The sources and sub-queries that were not asked, for any traveller.
+    pub fn not_asked(&self) -> BTreeSet<&str> {
+        self.travellers.iter().flat_map(Screened::not_asked).collect()
     }
 
     /// The most urgent verdict. It is never [`Outcome::NoHit`] unless the screening is complete.

@@ -18,10 +18,15 @@ pub(super) fn of_traveller(traveller: &Traveller, extras: &Extras, with_coincide
     let dates: Vec<_> = [traveller.birth_date].into_iter().chain(other_date).collect();
     let mut readings = traveller.name_readings(&extras.other_names);
     // A zone searches its holder too, with the date of birth.
-    let is_in_zone = |names: &Vec<String>| {
-        names.iter().flat_map(|name| name.split(' ')).all(|word| traveller.mrz.contains(&word.to_uppercase()))
+    let holder = format!("{}<<{}", traveller.surname, traveller.given.join("<")).replace(' ', "<").to_uppercase();
+    let is_holder = |line: &str| {
+        let fields = [line.get(..), line.get(5..line.len().min(44)), line.get(60..)];
+        fields.into_iter().flatten().any(|field| field.trim_end_matches('<') == holder.trim_end_matches('<'))
     };
-    readings.retain(|names| traveller.birth_date.is_some() || !is_in_zone(names));
+    if traveller.birth_date.is_none() && traveller.mrz.lines().any(is_holder) {
+        let own = traveller.name_readings(&[]);
+        readings.retain(|names| !own.contains(names));
+    }
     let mut persons = readings.iter().flat_map(|names| dates.iter().map(move |date| (names, *date))).map(person);
     // Lists and alerts often disagree about a document's type, so any type matches.
     let mut documents = traveller.documents.iter().map(|document| pb::DocumentQuery {

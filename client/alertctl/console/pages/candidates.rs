@@ -77,3 +77,11 @@ pub fn back_to_results(form: &Form) -> Markup {
         }
     }
 }
+
+/// The negative verdict. It says `complete` only if every source got the whole query.
+pub fn no_hit(complete: &str, not_asked: &[impl AsRef<str>]) -> Markup {
+    if not_asked.is_empty() {
+        return panel(Tone::Clear, "No hit", html! { p { (complete) } });
+    }
+    panel(Tone::Clear, "No hit in the sources that were asked", list(not_asked))
+}

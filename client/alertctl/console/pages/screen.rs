@@ -40,6 +40,7 @@ pub fn page(console: &Console<'_>, form: &Form, results: Markup) -> Page {
         @if !results.0.is_empty() { (results) h2 { "Screen another list" } }
         form method="post" action="screen" enctype="multipart/form-data" autocomplete="off" spellcheck="false" {
             (form.field("files", "Passenger or crew list", &hint, files))
+            (form.checkbox("namesakes", "Also show likely namesakes"))
             (form.context_fields(console))
             button #screen { "Screen the list" }
         }
@@ -63,15 +64,12 @@ pub async fn submit(console: &Console<'_>, mut form: Form) -> Page {
     };
     let search_id = Uuid::now_v7().to_string();
     let context = Some(pb::CallContext { search_id: search_id.clone(), ..form.context() });
-    let results = match console
-        .app
-        .client
-        .screen_lists(BatchOptions { context, ..Default::default() }, lists, screening::Namesakes::Count)
-        .await
-    {
-        Ok(screening) => results(&form, &search_id, &screening),
-        Err(error) => panel::not_searched(panel::cause(&error.into())),
-    };
+    let namesakes = form.given("namesakes").map_or(screening::Namesakes::Count, |_| screening::Namesakes::Show);
+    let results =
+        match console.app.client.screen_lists(BatchOptions { context, ..Default::default() }, lists, namesakes).await {
+            Ok(screening) => results(&form, &search_id, &screening),
+            Err(error) => panel::not_searched(panel::cause(&error.into())),
+        };
     page(console, &form, results)
 }
 
@@ -128,11 +126,11 @@ fn verdict(screening: &Screening) -> Markup {
         @if left_out > 0 {
             (panel(Tone::Caution, "Possible matches left out", html! {
                 p { "Likely namesakes were left out for " (count(left_out, "traveller")) "." }
-                p { "Search by name to see them." }
+                p { "To see them, tick " a href="#namesakes" { "Also show likely namesakes" } " and screen again." }
             }))
         }
         @if screening.outcome() == Outcome::NoHit {
-            (panel(Tone::Clear, "No hit", html! { p { "Every traveller was searched in full." } }))
+            (candidates::no_hit("Every traveller was searched in full.", &Vec::from_iter(screening.not_asked())))
         }
     }
 }

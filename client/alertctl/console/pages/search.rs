@@ -145,7 +145,7 @@ fn query(form: &mut Form) -> pb::Query {
 
 fn results(form: &Form, search_id: &str, response: &pb::SearchResponse, echoes: &[String]) -> Markup {
     let receipt = response.answer.as_ref().map_or("", |answer| &answer.receipt);
-    let notes = response.warnings.iter().map(present::fault).chain(echoes.iter().cloned()).collect::<Vec<_>>();
+    let notes = present::query_notes(&response.warnings).chain(echoes.iter().cloned()).collect::<Vec<_>>();
     let terms = QUERY_FIELDS.iter().filter(|name| **name != "namesakes").filter_map(|name| form.given(name));
     let terms = Vec::from_iter(terms);
     let sources = html! {
@@ -181,6 +181,7 @@ fn verdict(response: &pb::SearchResponse) -> Markup {
         _ => Vec::new(),
     };
     let (found, namesakes) = (verdict.count(), verdict.coincidences());
+    let not_asked = Vec::from_iter(present::not_asked(&response.warnings));
     let left_out = html! {
         @if namesakes > 0 {
             p { "Left out as likely namesakes: " (namesakes) ". One of them may be the person sought." }
@@ -194,8 +195,9 @@ fn verdict(response: &pb::SearchResponse) -> Markup {
         } @else if namesakes > 0 {
             (panel(Tone::Caution, "Possible matches left out", left_out))
         } @else if reasons.is_empty() {
-            (panel(Tone::Clear, "No hit", html! { p { "Every source was searched in full." } }))
+            (candidates::no_hit("Every source was searched in full.", &not_asked))
         }
+        @if !verdict.is_clear() && !not_asked.is_empty() { div.inset { (list(&not_asked)) } }
     }
 }
 

@@ -45,6 +45,7 @@ pub(super) enum Meaning {
     GivenOrOther,
     Born,
     BornMonthFirst,
+    BornAndPlace,
     Sex,
     Nationality,
     Number(Option<&'static str>),
@@ -52,6 +53,8 @@ pub(super) enum Meaning {
     Issuer,
     Mrz,
     Vehicle,
+    /// A make, model or type, beside which lists often write the plate.
+    VehicleDetail,
     /// The aircraft or ship.
     Craft,
     Remark,
@@ -124,7 +127,7 @@ pub(super) fn meaning(header: &str) -> Option<Meaning> {
         Some(Column::Registration | Column::Vin) => Meaning::Vehicle,
         Some(Column::Note) => Meaning::Remark,
         Some(Column::IssueDate | Column::PlaceOfBirth | Column::RegistrationCountry) => Meaning::Descriptive,
-        Some(Column::Make | Column::Model | Column::Colour | Column::VehicleType) => Meaning::Descriptive,
+        Some(Column::Make | Column::Model | Column::Colour | Column::VehicleType) => Meaning::VehicleDetail,
         _ => return by_words(&header.to_lowercase()),
     })
 }
@@ -156,6 +159,7 @@ fn by_words(header: &str) -> Option<Meaning> {
         "nat" => Meaning::Nationality,
         _ if has(&["name"]) && has(&["maiden", "birth", "former", "previous", "nick", "married"]) => Meaning::OtherName,
         _ if has(&["birth", "dob"]) && has(&["mmdd"]) && !has(&["yymmdd"]) => Meaning::BornMonthFirst,
+        _ if has(&["birth"]) && has(&["date"]) && has(&["place"]) => Meaning::BornAndPlace,
         _ if has(&["birth"]) && has(&["date"]) || key.starts_with("dob") => Meaning::Born,
         _ if has_word(&["ship", "vessel", "aircraft", "tail", "imo"]) && !has(&["type", "flag", "list"]) => {
             Meaning::Craft

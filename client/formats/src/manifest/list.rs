@@ -4,7 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::{Manifest, Traveller, row::Account};
 use crate::{
-    Error, Place, field,
+    Error, Place,
+    error::quoted,
+    field,
     limits::{NOTES_MAX, TRAVELLER_VALUES_MAX},
     numbers, table,
 };
@@ -23,9 +25,9 @@ pub struct Extras {
 pub(super) fn transport_readings(text: &str) -> BTreeSet<String> {
     let mut found = BTreeSet::new();
     let is_given = |text: &str| !field::is_placeholder(text) && numbers::compact(text).len() > 1;
-    let parts = text.split([';', '|', '/', ',', '+', '&', '(', ')', '\n']).take(TRAVELLER_VALUES_MAX).map(field::line);
+    let parts = text.split([';', '|', '/', ',', '+', '&', '(', ')', '\n']).map(field::line);
     for part in parts.filter(|part| is_given(text) && is_given(part)) {
-        let words: Vec<_> = part.split([' ', '-']).take(TRAVELLER_VALUES_MAX).collect();
+        let words: Vec<_> = part.split([' ', '-']).collect();
         // A plate has up to three groups, and may stand beside a country or a make.
         let runs = (1..=3).flat_map(|length| words.windows(length)).map(|run| run.join(" "));
         found.extend(
@@ -40,6 +42,17 @@ pub(super) fn transport_readings(text: &str) -> BTreeSet<String> {
         found.insert(part);
     }
     found
+}
+
+/// The readings that may be plates, in a text that need not hold one.
+pub(super) fn plates_among(text: &str) -> impl Iterator<Item = String> {
+    transport_readings(text).into_iter().filter(|reading| {
+        let is_group = |word: &str| word.len() <= 3 || word.contains(char::is_numeric);
+        let count = |is_kind: fn(char) -> bool| reading.matches(is_kind).count();
+        reading.split(' ').all(is_group)
+            && count(char::is_alphabetic) >= 3
+            && (2..=4).contains(&count(char::is_numeric))
+    })
 }
 
 /// True for a registration such as G-ABCD or ZZ-QXV.
@@ -102,7 +115,12 @@ impl List {
     }
 
     pub(super) fn add_craft(&mut self, text: &str) {
-        self.craft.extend((!transport_readings(text).is_empty()).then(|| text.to_owned()));
+        let readings = transport_readings(text).len();
+        if readings <= TRAVELLER_VALUES_MAX {
+            self.craft.extend((readings > 0).then(|| text.to_owned()));
+        } else if self.manifest.problems.len() < NOTES_MAX {
+            self.manifest.problems.push(format!("{} names too many aircraft or ships to search", quoted(text)));
+        }
     }
 
     pub(super) fn note(&mut self, place: &Place, account: Account) {

@@ -35,6 +35,20 @@ pub(super) fn has_label(row: &Row) -> bool {
     labelled(row).next().is_some() || row.cells.iter().any(is_label)
 }
 
+/// True for a form's numbered labels, such as "1.1 Name of ship", whose values are in the next row.
+pub(super) fn is_box_labels(row: &Row) -> bool {
+    let is_numbered = |cell: &Cell| {
+        cell.text.split_once(' ').is_some_and(|(number, _)| number.contains('.') && number.parse::<f32>().is_ok())
+    };
+    row.cells.len() > 1 && row.cells.iter().all(is_numbered) && has_label(row)
+}
+
+/// `values` with each cell preceded by its label from the row above; `None` if a cell has no label.
+pub(super) fn with_labels(labels: &Row, values: &Row) -> Option<Row> {
+    let pair = |cell: &Cell| Some([labels.cells.iter().find(|it| it.column == cell.column)?.clone(), cell.clone()]);
+    Some(Row { cells: values.cells.iter().map(pair).collect::<Option<Vec<_>>>()?.concat(), ..values.clone() })
+}
+
 /// True if a cell is a date of birth or a document number, or lists one among a few other values.
 pub(super) fn has_personal_data(row: &Row, today: CivilDate) -> bool {
     let is_explained = |cell: &&Cell| {

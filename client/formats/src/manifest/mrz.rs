@@ -8,6 +8,9 @@ use crate::{Error, field};
 const CARD_LINE_MAX: usize = 33;
 /// A longer line holds a whole zone.
 const LINE_MAX: usize = 60;
+const ZONE_CHARACTERS_MAX: usize = 90;
+/// The characters that a scanner may add to a line.
+const SCAN_ERRORS_MAX: usize = 2;
 
 pub(super) fn is_zones(text: &str) -> bool {
     let is_zone = |line: &str| line.contains("<<") && line.chars().all(|it| it.is_alphanumeric() || "< ".contains(it));
@@ -55,6 +58,10 @@ pub(super) fn read(text: &str, manifest: &mut Manifest) -> Result<(), Error> {
         match name.map(|name| name.split_once("<<").unwrap_or((name, ""))) {
             Some((surname, given)) => traveller.named(&surname.replace('<', " "), given.split('<')),
             None => traveller.problem("the line is not part of a complete MRZ".to_owned()),
+        }
+        let length_max = [ZONE_CHARACTERS_MAX, 44, 30][count - 1] + SCAN_ERRORS_MAX;
+        if texts[..count].iter().any(|line| line.trim_end_matches('<').matches(|it| it != ' ').count() > length_max) {
+            traveller.problem("a line has text beside the MRZ".to_owned());
         }
         manifest.add(traveller)?;
         window.drain(..count);

@@ -60,6 +60,16 @@ fn alternatives(name: &str) -> Vec<String> {
     Some(Vec::from_iter(runs.filter(|name| identifies(name)))).filter(|names| names.len() > 1).unwrap_or_default()
 }
 
+/// The names in a remark: each run of capitalised words, and the words after a link such as "aka".
+pub(super) fn in_remark(text: &str) -> Vec<String> {
+    let words: Vec<_> = text.split_whitespace().collect();
+    let runs = words.split(|word| !word.starts_with(char::is_uppercase) || word.contains(char::is_numeric));
+    let linked =
+        words.split(|word| LINKS[2..].contains(&&*compact(word))).skip(1).map(|rest| &rest[..rest.len().min(3)]);
+    let names = runs.filter(|run| (2..=5).contains(&run.len())).chain(linked).map(|run| run.join(" "));
+    names.filter(|name| identifies(name)).collect()
+}
+
 impl Traveller {
     /// The names to search, each in its parts: as written, without a title, and with each of `other_names`.
     pub fn name_readings(&self, other_names: &[String]) -> Vec<Vec<String>> {

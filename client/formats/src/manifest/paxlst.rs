@@ -5,15 +5,10 @@ use alert_base::time::CivilDate;
 use super::{
     Manifest, Role, Traveller,
     edifact::{Segment, Segments, count_travellers, unwrapped},
+    row::Account,
     too_many,
 };
-use crate::{Error, error::quoted, field, limits::TRAVELLERS_MAX};
-
-/// Every segment that PAXLST allows within a message. Any other is damage, and may have been a document.
-const TAGS: [&str; 21] = [
-    "ATT", "AUT", "BGM", "CNT", "COM", "CPI", "CTA", "DOC", "DTM", "EMP", "FTX", "GEI", "GID", "GIS", "LOC", "MEA",
-    "NAD", "NAT", "QTY", "RFF", "TDT",
-];
+use crate::{Error, error::quoted, field, limits::TRAVELLERS_MAX, numbers};
 
 /// One message: a whole list, or one part of it.
 #[derive(Debug, Clone, Default)]
@@ -165,12 +160,20 @@ impl Open {
 
     fn add(&mut self, tag: &str, segment: &Segment, today: CivilDate) {
         self.segments += 1;
-        if !segment.is_whole || !TAGS.contains(&tag) {
-            return self.problem(format!("the segment {} is damaged", quoted(tag)));
-        }
-        if segment.hides_segment() {
+        if segment.is_whole && segment.hides_segment() {
             self.problem(format!("the segment {tag} has no terminator, and hides the next one"));
         }
+        if let Account::Doubt(doubt) = self.read(tag, segment, today) {
+            self.problem(doubt);
+        }
+    }
+
+    fn read(&mut self, tag: &str, segment: &Segment, today: CivilDate) -> Account {
+        let damaged = || Account::Doubt(format!("the segment {} is damaged", quoted(tag)));
+        if !segment.is_whole {
+            return damaged();
+        }
+        let free_text = || Vec::from_iter(segment.components(4)).join(" ");
         let qualifier = segment.code(1);
         // The value follows the qualifier as a component, or as the next element: "CNT+42:8" or "CNT+42+8".
         let value = Some(segment.text(1, 1)).filter(|text| !text.is_empty()).unwrap_or_else(|| segment.text(2, 0));
@@ -205,7 +208,7 @@ impl Open {
                 traveller.documents_among(value);
             }
             ("FTX", _, Some(traveller)) if qualifier != "BAG" => {
-                traveller.documents_among(&Vec::from_iter(segment.components(4)).join(" "));
+                traveller.documents_among(&free_text());
             }
             ("DOC", _, Some(traveller)) => {
                 let count = traveller.documents.len();
@@ -229,10 +232,19 @@ impl Open {
                     _ => self.issuer = issuer,
                 }
             }
-            ("DOC", _, None) | ("DTM", "329", None) => self.problem(format!("a {tag} segment belongs to no traveller")),
-            // The other segments of `TAGS` describe the journey, contacts and baggage.
-            _ => {}
+            ("DOC" | "NAT", _, None) | ("DTM", "329", None) => {
+                return Account::Doubt(format!("a {tag} segment belongs to no traveller"));
+            }
+            ("FTX", _, None) if !numbers::passports(&free_text()).is_empty() => {
+                return Account::Doubt("a passport in an FTX segment belongs to no traveller".to_owned());
+            }
+            // These describe the journey, contacts and baggage.
+            ("ATT" | "AUT" | "CNT" | "COM" | "CPI" | "CTA" | "DTM" | "EMP" | "FTX" | "GEI" | "GID" | "GIS", ..)
+            | ("LOC" | "MEA" | "QTY" | "RFF", ..) => return Account::Harmless,
+            // PAXLST has no other segment, so this may have been a document.
+            _ => return damaged(),
         }
+        Account::Searched
     }
 
     fn start_traveller(&mut self, role: &str, segment: &Segment) {

@@ -7,7 +7,8 @@ use alert_base::time::CivilDate;
 use super::{
     Extras, List, Role, Traveller,
     columns::{Columns, Meaning},
-    list::{is_aircraft_mark, transport_readings},
+    list::{is_aircraft_mark, plates_among, transport_readings},
+    names,
     traveller::with_short_year,
 };
 use crate::{
@@ -18,7 +19,7 @@ use crate::{
     table::{Cell, CellKind, HIDDEN_ROWS, Row},
 };
 
-/// What became of a cell or a row.
+/// What became of a cell, a row or a segment.
 #[must_use]
 pub(super) enum Account {
     Searched,
@@ -94,7 +95,7 @@ impl<'a> Header<'a> {
     /// True for a form's unused row, with at most its number and preselected values.
     fn is_blank(&self, row: &Row) -> bool {
         row.cells.iter().all(|cell| match self.meaning(cell.column) {
-            None | Some(Meaning::Descriptive | Meaning::Unused) => is_trivial(&cell.text),
+            None | Some(Meaning::Descriptive | Meaning::VehicleDetail | Meaning::Unused) => is_trivial(&cell.text),
             Some(Meaning::DocumentType) => field::document_kind(&cell.text).is_some() && cell.text.len() < 15,
             Some(_) => false,
         })
@@ -156,12 +157,22 @@ impl<'a> Header<'a> {
             Meaning::Craft => draft.craft.push(text),
             Meaning::Remark => {
                 traveller.documents_among(text);
-                let words: Vec<_> = text.split_whitespace().collect();
-                let runs = words.split(|word| !word.starts_with(char::is_uppercase) || word.contains(char::is_numeric));
-                draft
-                    .extras
-                    .other_names
-                    .extend(runs.filter(|run| (2..=5).contains(&run.len())).map(|run| run.join(" ")));
+                traveller.documents_among(&text.to_uppercase());
+                draft.extras.other_names.extend(names::in_remark(text));
+                draft.extras.vehicles.extend(plates_among(text));
+            }
+            Meaning::VehicleDetail => {
+                draft.extras.vehicles.extend(plates_among(text));
+                return self.describe(cell, Meaning::Descriptive, traveller);
+            }
+            Meaning::BornAndPlace => {
+                let words: Vec<_> = text.split([' ', ',', '\n']).filter(|word| !word.is_empty()).collect();
+                let mut runs = [3, 1].into_iter().flat_map(|length| words.windows(length)).map(|run| run.join(" "));
+                let digits = |text: &str| text.matches(char::is_numeric).count();
+                traveller.born(
+                    &runs.find(|run| is_date(run) && digits(run) == digits(text)).unwrap_or(text.to_owned()),
+                    today,
+                );
             }
             Meaning::Booking => {
                 traveller.booking = field::line(text);

@@ -18,7 +18,7 @@ pub(super) fn read(table: &mut Table, columns: &Columns, today: CivilDate, list:
     let mut header: Option<Header> = None;
     // The first row of each sheet that has had no header so far.
     let mut headerless = BTreeMap::new();
-    let mut before_section = 0;
+    let (mut before_section, mut box_labels) = (0, None);
     table.read(
         |text| columns.by_header(text).is_some(),
         |row| {
@@ -43,7 +43,11 @@ pub(super) fn read(table: &mut Table, columns: &Columns, today: CivilDate, list:
                 (None, Some(current), None) => current.read(&row, Role::Passenger, today, list)?,
                 (None, None, _) => {
                     headerless.entry(row.place.sheet.clone()).or_insert_with(|| row.place.clone());
-                    if row.cells.len() == 1 || margin::has_label(&row) {
+                    let labels = std::mem::replace(&mut box_labels, margin::is_box_labels(&row).then(|| row.clone()));
+                    let boxes = labels.filter(|_| box_labels.is_none()).and_then(|it| margin::with_labels(&it, &row));
+                    if let Some(boxes) = boxes {
+                        margin::read(&boxes, today, list)
+                    } else if row.cells.len() == 1 || margin::has_label(&row) {
                         margin::read(&row, today, list)
                     } else {
                         Account::Doubt("the row has no header above it, so it was not read".to_owned())

@@ -81,6 +81,12 @@ fn every_plausible_reading_is_searched() {
     }
     for (file, value) in [
         ("Name,Remarks\nMaud Orlend,also holds ZX4410927", NUMBER),
+        ("Name,Remarks\nMaud Orlend,old ppt zx 441 0927", NUMBER),
+        ("Name,Remarks\nMaud Orlend,drives ZZ19 QXV", "ZZ19QXV"),
+        ("Name,Remarks\nMaud Orlend,aka marisol quenneby", "MARISOLQUENNEBY"),
+        ("Name,Vehicle type\nMaud Orlend,Van ZZ19 QXV", "ZZ19QXV"),
+        ("Name,Date and place of birth\nMaud Orlend,22 Aug 1951 Ely", "MAUDORLEND"),
+        ("1.1 Name of ship,1.2 IMO number\nKeldra Bay,9074729\nSurname,Forenames\nOrlend,Maud", "KELDRABAY"),
         ("Surname,Forenames,Maiden name\nBrown,Marisol,Quenneby", "MARISOLQUENNEBY"),
         ("Name,Name at birth\nMarisol Brown,Quenneby", "MARISOLQUENNEBY"),
         ("Surname,Forenames\nBrown (née Quenneby),Marisol", "MARISOLQUENNEBY"),
@@ -122,6 +128,8 @@ fn placeholders_and_damaged_values_are_doubts() {
     ] {
         assert!(is_doubted(&read(format!("Surname,Forenames,Passport\n{row}\n"))), "{row}");
     }
+    assert!(!is_doubted(&read(ZONES)) && is_doubted(&read(format!("{ZONES} QB2000005"))));
+    assert!(is_doubted(&read(PAXLST.replace("BGM+745", "FTX+AAI+++PASSPORT QB2000005"))));
     let mut parts = workbook_parts(&[("One", sheet(&["Name|Alias", "Maud Orlend|<c><f>Z1</f><v>0</v></c>"]))]);
     for (_, xml) in &mut parts {
         *xml = xml.replace("</sheets>", r#"</sheets><calcPr fullCalcOnLoad="1"/>"#);

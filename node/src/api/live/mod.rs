@@ -1,6 +1,7 @@
 //! Live sources: other services that a United Kingdom caller's search asks beside this store. See docs/live-sources.md.
 //!
 //! * `search`: asks the entitled sources; `query`: the part of a query that a source gets
+//! * `not_asked`: names the sources and sub-queries that a search left out
 //! * `record`: `Get` and hits on the alert of a live source
 //! * `relay`: one outgoing call, with its audit record, context and deadline
 //! * `link`: the connections to one source; `breaker`: skips a source while it is down
@@ -9,6 +10,7 @@
 mod breaker;
 mod limits;
 mod link;
+pub(super) mod not_asked;
 mod query;
 mod record;
 mod relay;
@@ -65,15 +67,24 @@ fn purpose<'a>(call: &'a Call, reading: &'a Reading) -> &'a str {
     reading.rules.resolve(lists::PURPOSE, call.context.purpose())
 }
 
+fn has(values: &[String], wanted: &str) -> bool {
+    values.iter().any(|value| value.eq_ignore_ascii_case(wanted))
+}
+
+/// The sources that this caller may ask for some purpose. No response names any other.
+fn known<'a>(call: &'a Call, reading: &'a Reading) -> impl Iterator<Item = &'a pb::LiveSource> {
+    reading.rules.live_sources().iter().filter(|source| {
+        may_leave(call)
+            && has(&source.roles, call.caller().role.name())
+            && (source.authorities.is_empty() || has(&source.authorities, &call.caller().authority))
+    })
+}
+
+fn admits_purpose(call: &Call, reading: &Reading, source: &pb::LiveSource) -> bool {
+    has(&source.purposes, purpose(call, reading))
+}
+
 /// The sources that this caller may ask for this purpose.
 fn entitled<'a>(call: &'a Call, reading: &'a Reading) -> Vec<&'a pb::LiveSource> {
-    let (caller, purpose) = (call.caller(), purpose(call, reading));
-    let has = |values: &[String], wanted: &str| values.iter().any(|value| value.eq_ignore_ascii_case(wanted));
-    let admits = |source: &&pb::LiveSource| {
-        may_leave(call)
-            && has(&source.roles, caller.role.name())
-            && (source.authorities.is_empty() || has(&source.authorities, &caller.authority))
-            && has(&source.purposes, purpose)
-    };
-    reading.rules.live_sources().iter().filter(admits).collect()
+    known(call, reading).filter(|source| admits_purpose(call, reading, source)).collect()
 }

@@ -7,7 +7,7 @@ use super::{
     entitled,
     limits::CANDIDATES_MAX,
     link::{Failure, Lane},
-    query,
+    not_asked, query,
     relay::Relay,
     untrusted,
 };
@@ -44,6 +44,9 @@ impl Api {
                 || !remote.iter().any(|asked| asked.source.eq_ignore_ascii_case(&source.source))
         });
         local.sources.extend(remote);
+        local
+            .warnings
+            .extend(request.query.iter().flat_map(|it| not_asked::sources(call, &reading, it, &request.sources)));
         let answer = self.disclose(call, &local.reading, local.disclosed).await?;
         Ok(pb::SearchResponse { answer: Some(answer), sources: local.sources, warnings: local.warnings })
     }

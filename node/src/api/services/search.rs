@@ -149,6 +149,7 @@ pub(crate) fn parsed(reading: &Reading, query: Option<&pb::Query>) -> ApiResult<
     let mut parsed = query::parse(query, civil_date(reading.handle.meta.time_ms).year, reading.normaliser)
         .map_err(|faults| ApiError::faulty(ErrorCode::QueryInvalid, faults))?;
     parsed.read_codes(&reading.rules);
+    parsed.warnings.extend(live::not_asked::by_query(query));
     Ok(parsed)
 }
 

@@ -149,6 +149,7 @@ impl Message {
             let mut results = remote.get(&keyed.encode_to_vec()).cloned().unwrap_or_default();
             live::withdraw_unentitled(call, &reading, &mut results);
             answer.sources.extend(results);
+            answer.warnings.extend(keyed.query.iter().flat_map(|it| live::not_asked::sources(call, &reading, it, &[])));
             bytes += answer.encoded_len();
             // A refused query is small, and `keyed` may have lost its text.
             if bytes > ANSWER_BYTES_MAX && !slice.answers.is_empty() && answer.error.is_none() {

@@ -509,3 +509,29 @@ async fn the_rules_are_versioned_validated_and_need_feature_version_2() {
     let level = |rules: &pb::Rules| Command::PutRules { rules: rules.encode_to_vec(), expected_version: 0 }.level();
     assert_eq!((level(&document(Vec::new())), level(&alert_core::alert::RuleSet::default_rules()[1])), (2, 0));
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_result_names_what_was_not_asked_unless_the_caller_may_not_know_the_source() {
+    let (world, ..) = scripted();
+    let messages = |warnings: &[pb::Fault]| Vec::from_iter(warnings.iter().map(|it| it.message.as_str())).join("; ");
+    let warnings = async |query, sources: &[&str]| {
+        let sources = sources.iter().map(|name| (*name).to_owned()).collect();
+        let request = pb::SearchRequest { context: context(), query: Some(query), sources, ..Default::default() };
+        messages(&world.search(nca()).await.search(request).await.unwrap().into_inner().warnings)
+    };
+    let (name, document) = (pb::Query::person("Anna Berg"), pb::Query::document("P123456"));
+    assert_eq!(warnings(document.clone(), &[]).await, "");
+    let expected = "ABROAD was not asked for names and personal numbers";
+    assert_eq!(warnings(name.clone(), &[]).await, expected);
+    assert_eq!(messages(&batch(&world, vec![name.clone()]).await[0].warnings), expected);
+    assert_eq!(
+        warnings(document.clone(), &[NAME]).await,
+        "uk-alert-store was not asked: the request names other sources"
+    );
+    put(&world, vec![pb::LiveSource { purposes: vec!["police-check".into()], ..rule() }], 1);
+    assert_eq!(warnings(document.clone(), &[]).await, "ABROAD was not asked: it is not open to this purpose");
+    put(&world, vec![pb::LiveSource { roles: vec!["search".into()], ..rule() }], 2);
+    assert_eq!(warnings(name.clone(), &[]).await, "");
+    let restricted = pb::Query { document: document.document, legs: vec![pb::Leg::Person as i32], ..name };
+    assert_eq!(warnings(restricted, &[]).await, "uk-alert-store was not asked for documents");
+}

@@ -1,0 +1,46 @@
+//! Warnings that name the sources and sub-queries that a search left out.
+
+use alert_core::pb::{self, Leg};
+use alert_proto::Findings;
+
+use super::{admits_purpose, known};
+use crate::api::{pipeline::read::Reading, request::call::Call, services::search::SOURCE};
+
+fn warning(message: String) -> pb::Fault {
+    pb::Fault { field_path: String::new(), code: Findings::NOT_ASKED.into(), message, warning: true }
+}
+
+/// The warning for a source that runs only `legs`, if the query has input for others.
+fn of_legs(source: &str, query: &pb::Query, legs: &[i32]) -> Option<pb::Fault> {
+    let has_mrz = !query.mrz.is_empty();
+    let inputs = [
+        (Leg::Document, "documents", query.document.is_some() || has_mrz),
+        (Leg::Person, "names and personal numbers", query.person.is_some() || has_mrz),
+        (Leg::Vehicle, "vehicles", query.vehicle.is_some()),
+        (Leg::Object, "objects", query.object.is_some()),
+    ];
+    let given = inputs.into_iter().filter(|(_, _, is_given)| *is_given || !query.any_number.is_empty());
+    let left: Vec<_> = given.filter(|(leg, ..)| !legs.contains(&(*leg as i32))).map(|(_, name, _)| name).collect();
+    (!left.is_empty()).then(|| warning(format!("{source} was not asked for {}", left.join(", "))))
+}
+
+/// The warning for input that the query's own `legs` exclude.
+pub fn by_query(query: &pb::Query) -> Option<pb::Fault> {
+    if query.legs.is_empty() { None } else { of_legs(SOURCE, query, &query.legs) }
+}
+
+/// One warning for each source that the caller may know of, and that did not get the whole query.
+pub fn sources(call: &Call, reading: &Reading, query: &pb::Query, named: &[String]) -> Vec<pb::Fault> {
+    let unnamed = |source: &str| {
+        let is_named = named.is_empty() || named.iter().any(|name| name.eq_ignore_ascii_case(source));
+        (!is_named).then(|| warning(format!("{source} was not asked: the request names other sources")))
+    };
+    let live = known(call, reading).filter_map(|source| {
+        if !admits_purpose(call, reading, source) {
+            return Some(warning(format!("{} was not asked: it is not open to this purpose", source.name)));
+        }
+        let legs = source.legs.iter().copied().filter(|leg| query.legs.is_empty() || query.legs.contains(leg));
+        unnamed(&source.name).or_else(|| of_legs(&source.name, query, &Vec::from_iter(legs)))
+    });
+    unnamed(SOURCE).into_iter().chain(live).collect()
+}
