@@ -27,6 +27,7 @@ fn main() -> Result<(), Box<dyn Error>> {
         "cluster",
         "maintenance",
         "upgrade",
+        "recovery",
         "raft",
         "link",
     ]

@@ -105,6 +105,15 @@ impl Admin {
         self.client.call(pb::FinaliseUpgradeRequest::default()).await
     }
 
+    /// Accepts a possible loss of writes, so that searches are complete again. `loss` is the detail of the status check
+    /// of that name.
+    ///
+    /// # Errors
+    /// `ADMIN_REFUSED` if the period has changed; another [`Error`] if the call got no response.
+    pub async fn accept_loss(&self, loss: &str) -> Result<pb::AcceptLossResponse, Error> {
+        self.client.call(pb::AcceptLossRequest { loss: loss.into(), context: None }).await
+    }
+
     /// Returns the status of `leader`, or of another member if no known address leads to the leader.
     ///
     /// # Errors
@@ -253,5 +262,6 @@ admin_calls! {
     Admin "admin_trigger_snapshot" TriggerSnapshotRequest with context;
     AdminRead "admin_versions" GetVersionsRequest with context;
     Admin "admin_finalise_upgrade" FinaliseUpgradeRequest with context;
+    Admin "admin_accept_loss" AcceptLossRequest with context;
     AdminRead "admin_get" TopologyRequest;
 }

@@ -82,6 +82,7 @@ json_messages!(
     StatisticsResponse,
     Versions,
     FinaliseUpgradeResponse,
+    AcceptLossResponse,
 );
 
 fn descriptor<M: JsonMessage>() -> MessageDescriptor {

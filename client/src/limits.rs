@@ -164,3 +164,5 @@ pub const ATTACHMENT_BYTES_MAX: usize = 16 * 1024 * 1024;
 
 /// Items per page in [`AlertClient::collect_pages`](crate::AlertClient::collect_pages), unless the request sets a size.
 pub const PAGE_ITEMS: u32 = 100;
+/// A node whose state no quorum has confirmed for this long no longer keeps the client from a later epoch.
+pub(crate) const QUORUM_SILENCE_MAX: Duration = Duration::from_secs(10);

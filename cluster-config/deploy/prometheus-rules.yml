@@ -112,6 +112,18 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "No backup was stored for more than a day. Older backups are not deleted meanwhile, so erased data stays in them."
+      - alert: AlertStorePossibleLoss
+        expr: max(alertstore_possible_loss{job="alertstore"}) == 1
+        for: 0m
+        labels: {severity: page}
+        annotations:
+          summary: "The store may have lost writes, so no search is complete. 'alertctl status' names the period."
+      - alert: AlertStoreLogShippingBehind
+        expr: min(alertstore_restore_loss_seconds{job="alertstore"}) > 60
+        for: 10m
+        labels: {severity: ticket}
+        annotations:
+          summary: "A restore would lose more than a minute of writes."
       - alert: AlertStoreBackupFailing
         expr: increase(alertstore_backup_failures_total{job="alertstore"}[2h]) > 1
         for: 0m

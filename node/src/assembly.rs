@@ -70,12 +70,15 @@ impl Assembly {
             .await?
         };
         let audit = Arc::new(AuditLog::open(host.clone(), audit).await?);
+        let has_audit_store = raft.has_audit_store;
         let node = RaftNode::start(raft, host.clone(), storage.clone(), connector).await?;
         let (log, state, audit_work) = (storage.log.disk_work(), storage.state.disk_work(), audit.disk_work());
         node.watch_disks(vec![("log", log), ("state", state), ("audit", audit_work)]);
         node.watch_audit(audit.failure());
         node.anchor_audit(audit.head(), limits::AUDIT_ANCHOR_INTERVAL);
-        node.retire_audit_files(Arc::clone(&audit) as _);
+        if !has_audit_store {
+            node.retire_audit_files(Arc::clone(&audit) as _);
+        }
         let api = Api::new(ApiParts {
             store: Arc::new(node.clone()),
             audit: Arc::clone(&audit) as _,

@@ -422,6 +422,12 @@ pub trait AdminBackend: Send + Sync + 'static {
     fn versions(&self) -> Result<pb::Versions, AdminError>;
     /// Enables the feature version of this release, even if nodes hold it.
     fn finalise_upgrade(&self, deadline: Deadline) -> BoxFuture<'_, Result<pb::FinaliseUpgradeResponse, AdminError>>;
+    /// Accepts the possible loss that the status describes as `loss`.
+    fn accept_loss(
+        &self,
+        loss: String,
+        deadline: Deadline,
+    ) -> BoxFuture<'_, Result<pb::AcceptLossResponse, AdminError>>;
     fn trigger_snapshot(&self, deadline: Deadline) -> BoxFuture<'_, Result<pb::TriggerSnapshotResponse, AdminError>>;
 }
 

@@ -46,9 +46,11 @@ enum Verb {
         /// Do not ask for confirmation.
         #[arg(long)]
         yes: bool,
+        #[command(flatten)]
+        members: command::guard::Members,
     },
-    /// Copy this node's latest snapshot to a directory. The node may be running. Use 'alertctl cluster snapshot' to
-    /// create a new snapshot first.
+    /// Copy everything that this stopped node holds to a directory. A running node gives its latest snapshot, so use
+    /// 'alertctl cluster snapshot' first.
     Backup {
         /// The backup directory. It must not exist yet, and should be on another disk.
         #[arg(long, value_name = "PATH")]
@@ -59,20 +61,7 @@ enum Verb {
     },
     /// Create a new single-node cluster from a backup, after all nodes are lost. The node needs empty directories and a
     /// new id.
-    Restore {
-        /// The backup directory. With --identity, a store of encrypted backups: a directory or s3://BUCKET/PREFIX.
-        #[arg(long, value_name = "DIRECTORY")]
-        from: PathBuf,
-        #[command(flatten)]
-        encrypted: alert_node::maintenance::staging::Options,
-        /// The erasures made since the backup: a newer backup, or a list from 'backup --erasures-only'. May be
-        /// repeated.
-        #[arg(long, value_name = "PATH", required_unless_present_any = ["erased_may_come_back", "identity"])]
-        erasures: Vec<PathBuf>,
-        /// Restore without an erasure list. Data erased after the backup will be served again.
-        #[arg(long, conflicts_with = "erasures")]
-        erased_may_come_back: bool,
-    },
+    Restore(command::restore::Restore),
 }
 
 fn main() -> ExitCode {
@@ -98,18 +87,13 @@ fn main() -> ExitCode {
             checked.map(|()| Some(format!("{}: the configuration is valid", path.display())))
         }
         (Ok(config), Some(Verb::Init)) => command::init::init(&config).map(Some),
-        (Ok(config), Some(Verb::Recover { yes })) => command::recover::recover(&config, yes).map(Some),
+        (Ok(config), Some(Verb::Recover { yes, members })) => {
+            command::recover::recover_with(&config, yes, &members).map(Some)
+        }
         (Ok(config), Some(Verb::Backup { to, erasures_only })) => {
             command::backup::back_up(&config, &to, erasures_only).map(Some)
         }
-        (Ok(config), Some(Verb::Restore { from, encrypted, erasures, erased_may_come_back }))
-            if !encrypted.identity.is_empty() =>
-        {
-            command::backup::restore_encrypted(&config, &from, &encrypted, erasures, erased_may_come_back).map(Some)
-        }
-        (Ok(config), Some(Verb::Restore { from, erasures, .. })) => {
-            command::backup::restore(&config, from, erasures).map(Some)
-        }
+        (Ok(config), Some(Verb::Restore(restore))) => restore.run(&config).map(Some),
         (Ok(config), None) => command::serve::run_with(config, &path, &arguments.options).map(|()| None),
     };
     match ended {

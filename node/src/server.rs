@@ -139,6 +139,7 @@ impl Server {
             settings,
             assembly: assembly.clone(),
             host: machine.clone(),
+            transport: transport.clone(),
             health: health.clone(),
             metrics: Box::new(move || rendered.render()),
         });
@@ -329,6 +330,8 @@ pub(crate) fn raft_options(config: &NodeConfig) -> RaftOptions {
     let storage = &config.storage;
     let mut options = RaftOptions::new(&config.node.cluster_id, config.node.id, node, config.raft_times().into());
     options.cluster = config.cluster.clone();
+    options.has_backup_store = config.backup.store.is_some();
+    options.has_audit_store = config.backup.audit_store.is_some();
     options.log = storage.into();
     options.audit_retention = storage.audit_retention_days.map(|days| Duration::from_secs(days * 24 * 3600));
     options.integrity = storage.into();

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use rand::{Rng, SeedableRng, rngs::SmallRng, seq::SliceRandom};
 
-use crate::sim::lasting::Lasting;
+use crate::sim::{lasting::Lasting, mistake::Mistake};
 
 /// A kind of fault.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -112,6 +112,8 @@ pub struct Plan {
     pub snapshot_after_bytes: u64,
     /// Follows the other faults in one run of three.
     pub lasting: Option<Lasting>,
+    /// Ends one run of four.
+    pub mistake: Option<Mistake>,
 }
 
 impl Plan {
@@ -142,6 +144,7 @@ impl Plan {
             snapshot_after_bytes: bounds[random.random_range(0..bounds.len())],
             faults,
             lasting: Lasting::ALL.get(random.random_range(0..3 * Lasting::ALL.len())).copied(),
+            mistake: Mistake::ALL.get(random.random_range(0..4 * Mistake::ALL.len())).copied(),
         }
     }
 }

@@ -68,7 +68,7 @@ pub fn to_a_laggard(world: &mut World, voters: &[u64], findings: &mut Findings) 
 }
 
 /// Writes that were called and acknowledged since: whoever was cut off then has none of them.
-fn written_since(world: &World, moment_us: u64) -> usize {
+pub(super) fn written_since(world: &World, moment_us: u64) -> usize {
     let history = world.recorder.history();
     history.operations.iter().filter(|write| write.is_acknowledged() && write.called_us > moment_us).count()
 }

@@ -15,7 +15,7 @@ use parking_lot::Mutex;
 use rand::{Rng, RngCore, SeedableRng, rngs::SmallRng};
 use tokio::{sync::mpsc, time::sleep};
 
-use super::{disk::SimDisk, time::SimTime};
+use super::{disk::SimDisk, mistake::Mistake, time::SimTime};
 
 /// Wall clock at the start of a simulation, milliseconds since 1970.
 pub const START_MS: u64 = 1_790_000_000_000;
@@ -37,6 +37,8 @@ pub struct Machine {
     pub slow_disk_ms: AtomicU64,
     /// No lane moves: the process is paused.
     pub paused: AtomicBool,
+    /// The operator makes it before the next start.
+    pub mistake: Mutex<Option<Mistake>>,
     processes: AtomicU64,
     seed: u64,
 }
@@ -52,6 +54,7 @@ impl Machine {
             drift: Mutex::default(),
             slow_disk_ms: AtomicU64::new(0),
             paused: AtomicBool::new(false),
+            mistake: Mutex::default(),
             processes: AtomicU64::new(0),
             seed,
         })

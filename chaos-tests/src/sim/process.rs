@@ -13,6 +13,7 @@ use tokio::time::sleep;
 
 use super::{
     machine::{AUDIT, LOG, Machine, STATE},
+    mistake::{self, Mistake},
     net::{CLIENT_PORT, Directory, RAFT_PORT, SimConnector, SimListener, address, node_name},
     observer::Observer,
 };
@@ -50,6 +51,10 @@ pub struct Surroundings {
 pub async fn run(machine: Arc<Machine>, around: Surroundings) -> turmoil::Result {
     let name = node_name(machine.id);
     around.directory.forget_shapes(&name);
+    let mistake = *machine.mistake.lock();
+    if let Some(mistake) = mistake {
+        return run_fork(mistake, &machine, &around).await;
+    }
     let assembly = match Assembly::open(blueprint(&machine, &around)).await {
         Ok(assembly) => assembly,
         Err(error) => {
@@ -73,6 +78,18 @@ pub async fn run(machine: Arc<Machine>, around: Surroundings) -> turmoil::Result
     watching.abort();
     around.timeline.note(&name, format!("stopped itself: {failure}"));
     Ok(())
+}
+
+/// A fork has a log of its own, so the observer does not compare it with the cluster.
+async fn run_fork(mistake: Mistake, machine: &Arc<Machine>, around: &Surroundings) -> turmoil::Result {
+    let mut blueprint = blueprint(machine, around);
+    mistake.make(&mut blueprint).await?;
+    let assembly = Assembly::open(blueprint).await?;
+    serve(&assembly, &around.directory).await?;
+    *machine.mistake.lock() = None;
+    alert_node::backend::Store::ready(&assembly.node).wait_for(|is_ready| *is_ready).await?;
+    around.observer.violation(mistake::RULE, format!("the fork of node {} serves", machine.id));
+    std::future::pending().await
 }
 
 async fn serve(assembly: &Assembly, directory: &Directory) -> io::Result<()> {

@@ -232,6 +232,14 @@ fn liveness(world: &mut World, nemesis: &mut Nemesis, plan: &Plan, findings: &mu
             handover::to_a_laggard(world, &voters, findings)?;
         }
     }
+    if let Some(mistake) = plan.mistake.filter(|_| writes && converged) {
+        converged = world.step_until(Duration::from_secs(90), |world| stands(world, nemesis, WRITES_UNDER_WAY))?;
+        let members = standing_members(world);
+        if let Some(victim) = world.pick(&members).filter(|_| converged) {
+            mistake.check(world, victim, &members, findings)?;
+            nemesis.leave(world, victim, "it is a fork");
+        }
+    }
     world.recorder.end_traffic();
     converged = converged && world.step_until(Duration::from_secs(90), |world| stands(world, nemesis, 0))?;
     if !converged {

@@ -24,7 +24,7 @@ use crate::{
 const DAY_MS: u64 = 24 * 3600 * 1000;
 
 /// Generates a key pair. Returns the identity file and the recipient.
-fn keygen(desk: &Desk, name: &str) -> (String, String) {
+pub fn keygen(desk: &Desk, name: &str) -> (String, String) {
     let recipient = desk.done("operator", Form::Table, &["backup", "keygen", name]).data.trim().to_owned();
     (desk.path(name).display().to_string(), recipient)
 }
@@ -33,7 +33,7 @@ async fn create(cluster: &LocalCluster, number: u64) -> String {
     traffic::create(&bureau(cluster), known::numbered("backed-up", number)).await.unwrap().alert_id
 }
 
-async fn erase(cluster: &LocalCluster, alert_id: &str) {
+pub async fn erase(cluster: &LocalCluster, alert_id: &str) {
     let request = pb::EraseRequest { alert_id: alert_id.into(), ground: "court order".into(), ..Default::default() };
     bureau(cluster).erase(request).await.unwrap();
 }
@@ -49,17 +49,17 @@ fn restore(node: &NodeProcess, arguments: &[&str]) -> Ran {
 }
 
 /// Kills all nodes, and writes the configuration of an empty one.
-fn lose_all(cluster: &LocalCluster) -> Arc<NodeProcess> {
+pub fn lose_all(cluster: &LocalCluster) -> Arc<NodeProcess> {
     cluster.kill_all().unwrap();
     cluster.nodes().iter().for_each(|node| node.wipe().unwrap());
     cluster.write_node().unwrap()
 }
 
-fn files_in(directory: &Path) -> Vec<PathBuf> {
+pub fn files_in(directory: &Path) -> Vec<PathBuf> {
     fs::read_dir(directory).unwrap().map(|entry| entry.unwrap().path()).collect()
 }
 
-async fn metric(node: &NodeProcess, series: &str) -> Option<f64> {
+pub async fn metric(node: &NodeProcess, series: &str) -> Option<f64> {
     let text = node.ops("/metrics").await.unwrap().body;
     text.lines().find_map(|line| line.strip_prefix(series)?.trim().parse().ok())
 }

@@ -22,8 +22,8 @@ use crate::{
     stage::{LIMIT, bureau},
 };
 
-/// The storage layout and feature version of each fixture: releases 0.1.0 and 0.2.0.
-const FORMATS: [(u32, u32); 2] = [(5, 0), (5, 2)];
+/// The storage layout and feature version of each fixture: releases 0.1.0, 0.2.0 and 0.3.0.
+const FORMATS: [(u32, u32); 3] = [(5, 0), (5, 2), (5, 3)];
 
 fn fixtures() -> impl Iterator<Item = PathBuf> {
     let directory = Path::new(env!("CARGO_MANIFEST_DIR")).join("fixtures");
@@ -43,6 +43,13 @@ fn every_layout_and_the_current_feature_version_have_a_fixture() {
 
 fn cluster(nodes: u64) -> LocalCluster {
     LocalCluster::builder().nodes(nodes).configure(|config| config.storage.scrub_interval_s = 1).write().unwrap()
+}
+
+/// A drill, because another test may be using the fixture's old addresses.
+fn restore(node: &NodeProcess, arguments: &[&str]) -> String {
+    let restored = node.run_verb(&[&["restore", "--drill", "--erased-may-come-back"], arguments].concat()).unwrap();
+    assert!(restored.status.success(), "{restored:?}");
+    String::from_utf8(restored.stdout).unwrap()
 }
 
 fn copy_directories(place: &Path, node: &NodeProcess) {
@@ -91,9 +98,7 @@ async fn the_backup_of_every_release_restores_whole() {
         let (cluster, place) = (cluster(2), tempfile::tempdir().unwrap());
         let (expected, node) = (Expected::unpack(&fixture, place.path()).unwrap(), cluster.node(2).unwrap());
         let backup = place.path().join("backup");
-        let restored =
-            node.run_verb(&["restore", "--from", backup.to_str().unwrap(), "--erased-may-come-back"]).unwrap();
-        assert!(restored.status.success(), "{restored:?}");
+        restore(&node, &["--from", backup.to_str().unwrap()]);
         assert_has_everything(&cluster, &node, &expected).await;
     }
 }
@@ -105,8 +110,9 @@ async fn the_encrypted_backup_and_the_audit_archive_of_every_release_open_whole(
         let (desk, node) = (Desk::new(&cluster), cluster.node(2).unwrap());
         let expected = Expected::unpack(&fixture, &desk.path("")).unwrap();
         let [store, identity] = ["store", "identity"].map(|name| desk.path(name).display().to_string());
-        let restored = node.run_verb(&["restore", "--from", &store, "--identity", &identity, "--erased-may-come-back"]);
-        assert!(restored.as_ref().unwrap().status.success(), "{restored:?}");
+        node.configure(|config| config.tls.token_key = Some(desk.path("token.key"))).unwrap();
+        let said = restore(&node, &["--from", &store, "--identity", &identity]);
+        assert_eq!(said.contains(" 0 log entries"), !desk.path("store/log").exists(), "{said}");
         assert_has_everything(&cluster, &node, &expected).await;
 
         let fetch = ["backup", "fetch-audit", &store, "--identity", &identity, "--to", "fetched"];

@@ -78,13 +78,15 @@ async fn one_survivor_is_recovered_into_a_cluster_that_refuses_the_old_members()
     assert!(cluster.status(1).await.unwrap().members.is_empty());
     wiped.kill().unwrap();
 
-    // An old member comes back with its disk. It cannot be recovered too, and stops by itself.
+    // An old member comes back with its disk. It cannot be recovered too, and does not serve.
     let (done, said) = recover(&old, &["--yes"]);
     assert!(!done && said.contains("node 2 was already recovered"), "{said}");
     old.start().unwrap();
-    assert!(!old.wait_ended(LIMIT).await.unwrap().success());
-    let log = old.log_tail(200);
-    assert!(log.contains("was a member before this cluster was recovered"), "{log}");
+    old.wait_for_log("node 2 runs a restored or recovered copy").await.unwrap();
+    let local = client.at_node(old.client_address().unwrap()).with_deadline(Duration::from_secs(2));
+    let error = local.get(pb::GetRequest::new(&written[0].alert_id)).await.unwrap_err();
+    assert!(error.message.contains("was a member before this cluster was recovered"), "{error}");
+    old.kill().unwrap();
 
     let new = cluster.write_node().unwrap();
     desk.done("operator", Form::Table, &["cluster", "add", &started(&new).await]);

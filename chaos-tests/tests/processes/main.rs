@@ -14,6 +14,7 @@ mod damaged_state;
 mod demo;
 mod desk;
 mod diag;
+mod disasters;
 mod encrypted_backup;
 mod examples;
 mod fixtures;

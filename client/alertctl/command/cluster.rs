@@ -63,6 +63,8 @@ enum Verb {
     /// Enable the new feature version after an upgrade that held it. Older releases then refuse the data.
     #[command(alias = "finalize-upgrade")]
     FinaliseUpgrade,
+    /// Accept that a restore or recovery may have lost writes. Until then, every search is "not fully searched".
+    AcceptLoss,
 }
 
 pub async fn run(app: &App, cluster: Cluster) -> Result<Exit, Failure> {
@@ -119,6 +121,7 @@ pub async fn run(app: &App, cluster: Cluster) -> Result<Exit, Failure> {
             })?;
         }
         Verb::FinaliseUpgrade => finalise_upgrade(app).await?,
+        Verb::AcceptLoss => accept_loss(app).await?,
         Verb::Snapshot => {
             let answer = admin.trigger_snapshot().await?;
             app.output.message(&answer, |answer| {
@@ -130,6 +133,20 @@ pub async fn run(app: &App, cluster: Cluster) -> Result<Exit, Failure> {
         }
     }
     Ok(Exit::Ok)
+}
+
+async fn accept_loss(app: &App) -> Result<(), Failure> {
+    let loss =
+        leader_status(app).await?.checks.into_iter().find(|check| check.name == "loss").unwrap_or_default().detail;
+    if let Some((period, _)) = loss.split_once(';') {
+        app.confirm(&format!(
+            "Now: {period}.\nThis lets searches say \"no hit\" again. First have the owners resend the alerts, \
+             cancellations and erasures of that period."
+        ))?;
+    }
+    app.output.message(&app.client.admin().accept_loss(&loss).await?, |answer| {
+        if answer.accepted_now { "the loss is accepted" } else { "there is no loss to accept; nothing changed" }.into()
+    })
 }
 
 async fn finalise_upgrade(app: &App) -> Result<(), Failure> {

@@ -4,6 +4,8 @@
 //! Otherwise calls fail, because any choice might be the empty cluster that someone formed by mistake. After that,
 //! nodes of other clusters get no calls and their responses are discarded. A cluster that most seeds have never
 //! named is used only while no seed names another.
+//!
+//! A later epoch replaces an earlier one only once that has no working quorum. It may be a restore made by mistake.
 
 use std::{
     collections::BTreeSet,
@@ -15,7 +17,7 @@ use alert_proto::v1 as pb;
 use tokio::time::timeout;
 
 use super::{Node, Routing, node::Said};
-use crate::{codes, error::Error};
+use crate::{codes, error::Error, limits};
 
 /// What the seeds say.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -37,6 +39,12 @@ pub(super) fn are_related(one: &[u64], other: &[u64]) -> bool {
 /// True for two topologies of one cluster, of any epochs.
 pub(crate) fn is_same_cluster(one: &pb::Topology, other: &pb::Topology) -> bool {
     one.cluster_id == other.cluster_id && are_related(&one.lineage, &other.lineage)
+}
+
+/// True if the responding node serves reads, and a quorum has recently confirmed its state.
+fn has_quorum(said: &pb::Topology) -> bool {
+    let staleness = said.staleness.and_then(|staleness| Duration::try_from(staleness).ok());
+    said.no_quorum.is_empty() && staleness.is_some_and(|staleness| staleness < limits::QUORUM_SILENCE_MAX)
 }
 
 type Answer<'a> = (&'a str, Arc<pb::Topology>);
@@ -95,17 +103,41 @@ impl Routing {
             let said: Vec<_> = seeds.iter().map(|seed| (*seed, self.node(seed).said())).collect();
             let all_tried = said.iter().all(|(_, said)| !matches!(said, Said::NotTried));
             let answers = said.into_iter().filter_map(|(seed, said)| Some((seed, said.topology()?)));
-            let answers: Vec<Answer> = answers.filter(|(seed, said)| self.check_cluster(seed, said).is_ok()).collect();
+            let mut answers: Vec<Answer> =
+                answers.filter(|(seed, said)| self.check_cluster(seed, said).is_ok()).collect();
+            answers.sort_by_key(|(_, said)| said.epoch);
             let (view, had_majority) = (self.view(), self.had_seed_majority.load(Ordering::Relaxed));
-            let (now, adopted) = judge(&answers, seeds.len(), all_tried, view.topology(), had_majority);
+            let (mut now, adopted) = judge(&answers, seeds.len(), all_tried, view.topology(), had_majority);
             if view.topology().or(adopted).is_some_and(|cluster| has_majority(&answers, seeds.len(), cluster)) {
                 self.had_seed_majority.store(true, Ordering::Relaxed);
             }
             for (_, said) in answers.iter().filter(|(_, said)| adopted.is_some_and(|one| is_same_cluster(one, said))) {
                 self.adopt((**said).clone());
             }
+            if let Some(seed) = self.view().topology().and_then(|known| self.quorum_before(known.epoch)) {
+                now = Seeds::Disagree(format!(
+                    "the seeds belong to separate clusters: {} still has a quorum from before the restore or recovery \
+                     that this client followed; see docs/operating.md#separate-clusters",
+                    seed.address()
+                ));
+            }
             std::mem::replace(verdict, now.clone()) != now
         });
+    }
+
+    /// A node of the known cluster that has a working quorum in an epoch before `epoch`.
+    fn quorum_before(&self, epoch: u64) -> Option<Arc<Node>> {
+        let view = self.view();
+        let known = view.topology().filter(|_| epoch > 1)?;
+        let is_earlier =
+            |said: Arc<pb::Topology>| said.epoch < epoch && is_same_cluster(known, &said) && has_quorum(&said);
+        self.known_nodes().into_iter().find(|node| node.responds() && node.said().topology().is_some_and(is_earlier))
+    }
+
+    /// True for a later epoch than the known one, while that still works.
+    pub(super) fn is_fork(&self, epoch: u64) -> bool {
+        let is_later = self.view.borrow().topology().is_some_and(|known| epoch > known.epoch);
+        is_later && self.quorum_before(epoch).is_some()
     }
 
     /// Waits until enough seeds were tried, which takes one health check at most. Fails if they disagree.
@@ -126,6 +158,9 @@ impl Routing {
     /// True for a node of another cluster than the one configured or known, or of this one before a restore or
     /// recovery.
     fn is_foreign(&self, cluster_id: &str, epoch: u64, lineage: &[u64]) -> bool {
+        if self.is_fork(epoch) {
+            return true;
+        }
         let (expected, view) = (self.cluster.cluster_id.as_deref(), self.view.borrow());
         expected.is_some_and(|expected| expected != cluster_id)
             || view.is_foreign(cluster_id, epoch)
@@ -157,7 +192,7 @@ impl Routing {
 /// The error for a node that is not of the client's cluster.
 pub(crate) fn separate_cluster(node: &str) -> Error {
     let message = format!(
-        "{node} belongs to a separate cluster, or to this one before a restore or recovery; see \
+        "{node} belongs to a separate cluster, or is on the other side of a restore or recovery; see \
          docs/operating.md#separate-clusters"
     );
     Error::local(codes::OTHER_CLUSTER, message)

@@ -276,6 +276,9 @@ impl Routing {
     }
 
     fn adopt(&self, topology: pb::Topology) {
+        if self.is_fork(topology.epoch) {
+            return;
+        }
         let mut learnt = false;
         self.view.send_if_modified(|view| match view.with_answer(topology, Instant::now()) {
             Some(changed) => {

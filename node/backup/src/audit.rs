@@ -6,9 +6,13 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use crate::{Error, Identities, Recipients, Store, index::is_plain, read::create_private};
+use alert_base::audit::{first_sequence, read_frame};
+use serde::{Deserialize, Serialize};
+
+use crate::{Error, Identities, Recipients, Store, index::is_plain, read::create_private, store::checksum};
 
 const AUDIT: &str = "audit";
+const MARKER: &str = "audit/marker";
 
 /// One stored byte range of a file.
 struct Segment<'a> {
@@ -28,11 +32,28 @@ impl<'a> Segment<'a> {
     }
 }
 
+/// The newest byte range of an archive. A node cannot decrypt the archive, so it compares its own log with this.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AuditHead {
+    pub file: String,
+    pub start: u64,
+    pub end: u64,
+    checksum: String,
+}
+
+impl AuditHead {
+    /// True if `bytes` are those of the range.
+    pub fn matches(&self, bytes: &[u8]) -> bool {
+        self.checksum == checksum(bytes)
+    }
+}
+
 /// Appends to the archive of one audit log.
 pub struct AuditWriter {
     log: String,
     /// The bytes stored without a gap, by file name.
     stored: BTreeMap<String, u64>,
+    head: Option<AuditHead>,
 }
 
 impl AuditWriter {
@@ -48,7 +69,21 @@ impl AuditWriter {
                 *end = segment.end.max(*end);
             }
         }
-        Ok(Self { log: log.to_owned(), stored })
+        let head = match store.get_json(&head_name(log)).await {
+            Err(Error::Corrupt(_)) => None,
+            head => head?,
+        };
+        Ok(Self { log: log.to_owned(), stored, head })
+    }
+
+    /// `None` for an empty archive, and for one of release 0.2.0.
+    pub fn head(&self) -> Option<&AuditHead> {
+        self.head.as_ref()
+    }
+
+    /// False if the store has lost this writer's last upload, or is no longer the same store.
+    pub async fn is_current(&self, store: &Store) -> Result<bool, Error> {
+        Ok(store.get_json(&head_name(&self.log)).await? == self.head)
     }
 
     /// The name of the log.
@@ -65,6 +100,13 @@ impl AuditWriter {
     pub async fn append(&mut self, store: &Store, to: &Recipients, file: &str, bytes: Vec<u8>) -> Result<(), Error> {
         let (start, to) = (self.stored_bytes(file), to.clone());
         let end = start + bytes.len() as u64;
+        if first_sequence(file).is_some() && self.head.as_ref().is_none_or(|head| (&*head.file, head.end) < (file, end))
+        {
+            // First, so that no stored byte is ever beyond the head.
+            let head = AuditHead { file: file.to_owned(), start, end, checksum: checksum(&bytes) };
+            store.put_json(&head_name(&self.log), &head).await?;
+            self.head = Some(head);
+        }
         let encrypted = tokio::task::spawn_blocking(move || to.encrypt(&bytes)).await;
         let encrypted = encrypted.map_err(|error| Error::Io(error.to_string()))?;
         store.put(&format!("{AUDIT}/{}/{file}/{start:012}-{end:012}.age", self.log), encrypted).await?;
@@ -73,16 +115,30 @@ impl AuditWriter {
     }
 }
 
+fn head_name(log: &str) -> String {
+    format!("{AUDIT}/{log}/head.json")
+}
+
 /// A copy of one audit directory.
 #[derive(Debug)]
 pub struct FetchedLog {
     pub directory: PathBuf,
     pub bytes: u64,
-    /// One message for each file that ends early, because a segment is missing or corrupt.
+    /// One message for each byte range that is missing or corrupt.
     pub problems: Vec<String>,
 }
 
 impl Store {
+    /// True if [`Store::mark_as_archive`] was called on this store.
+    pub async fn is_archive(&self) -> Result<bool, Error> {
+        Ok(self.get(MARKER).await?.is_some())
+    }
+
+    /// Writes the object by which nodes tell an audit store from its empty mount point.
+    pub async fn mark_as_archive(&self) -> Result<(), Error> {
+        self.put(MARKER, b"Audit archives of an alert store.\n".into()).await
+    }
+
     /// Decrypts the archived logs, or those of one node, into one new directory each below `to`.
     pub async fn fetch_audit(
         &self,
@@ -98,10 +154,7 @@ impl Store {
         for log in segments.chunk_by(|one, next| one.log == next.log) {
             let mut fetched = FetchedLog { directory: to.join(log[0].log), bytes: 0, problems: Vec::new() };
             for file in log.chunk_by(|one, next| one.file == next.file) {
-                match self.fetch_file(identities, file, &mut fetched).await {
-                    Err(Error::Corrupt(problem)) => fetched.problems.push(problem),
-                    other => other?,
-                }
+                self.fetch_file(identities, file, &mut fetched).await?;
             }
             logs.push(fetched);
         }
@@ -111,27 +164,50 @@ impl Store {
     /// Segments may overlap: an upload that seemed to fail may have been stored.
     async fn fetch_file(&self, keys: &Identities, segments: &[Segment<'_>], log: &mut FetchedLog) -> Result<(), Error> {
         let path = log.directory.join(segments[0].file);
-        let (mut output, mut length) = (None, 0);
-        for &Segment { object, start, end, .. } in segments {
+        let (mut content, mut length, problems_before) = (Vec::new(), 0, log.problems.len());
+        for segment in segments {
+            let Segment { start, end, .. } = *segment;
             if end <= length {
                 continue;
             }
-            if start > length {
-                return Err(Error::Corrupt(format!("{}: bytes {length} to {start} are missing", path.display())));
-            }
-            let encrypted = self.get(object).await?.ok_or_else(|| Error::Corrupt(format!("{object} is missing")))?;
-            let plaintext = keys.decrypt(object, &encrypted)?;
-            if plaintext.len() as u64 != end - start {
-                return Err(Error::Corrupt(format!("{object} has the wrong length")));
-            }
-            let file = match &mut output {
-                Some(file) => file,
-                None => output.insert(create_private(&path)?),
+            let plaintext = match self.read_range(keys, segment).await {
+                Err(Error::Corrupt(problem)) => {
+                    log.problems.push(problem);
+                    continue;
+                }
+                plaintext => plaintext?,
             };
-            file.write_all(&plaintext[(length - start) as usize..]).map_err(Error::io(&path))?;
-            log.bytes += end - length;
+            if start > length {
+                log.problems.push(format!("{}: bytes {length} to {start} are missing", path.display()));
+            }
+            content.extend(&plaintext[length.saturating_sub(start) as usize..]);
             length = end;
         }
-        Ok(())
+        if log.problems.len() > problems_before {
+            content = whole_records(&content);
+        }
+        log.bytes += content.len() as u64;
+        create_private(&path)?.write_all(&content).map_err(Error::io(&path))
     }
+
+    async fn read_range(
+        &self,
+        keys: &Identities,
+        &Segment { object, start, end, .. }: &Segment<'_>,
+    ) -> Result<Vec<u8>, Error> {
+        let encrypted = self.get(object).await?.ok_or_else(|| Error::Corrupt(format!("{object} is missing")))?;
+        let plaintext = Some(keys.decrypt(object, &encrypted)?).filter(|it| it.len() as u64 == end - start);
+        plaintext.ok_or_else(|| Error::Corrupt(format!("{object} has the wrong length")))
+    }
+}
+
+/// Drops the records that a hole has cut. The broken hash chain still shows the hole to every reader.
+fn whole_records(mut bytes: &[u8]) -> Vec<u8> {
+    let mut whole = Vec::new();
+    while !bytes.is_empty() {
+        let length = read_frame(bytes).map_or(0, |frame| frame.length);
+        whole.extend(&bytes[..length]);
+        bytes = &bytes[length.max(1)..];
+    }
+    whole
 }

@@ -23,6 +23,14 @@ pub enum Error {
 }
 
 impl Error {
+    /// The error for an object whose signature is missing or wrong.
+    pub fn unverified(what: &str) -> Self {
+        Self::Invalid(format!(
+            "{what} is not signed with this node's token key, so it may be forged: configure the cluster's token key, \
+             or pass '--signatures ignore' if that key is lost or was changed"
+        ))
+    }
+
     /// Converts a failure of the local file `path`.
     pub fn io(path: &Path) -> impl FnOnce(io::Error) -> Self + use<> {
         let path = path.display().to_string();

@@ -34,6 +34,15 @@ pub struct Index {
     /// The age public keys, sorted.
     pub recipients: Vec<String>,
     pub files: Vec<IndexFile>,
+    /// See [`crate::Owner`]. Release 0.2.0 wrote neither this field nor the next two.
+    #[serde(default)]
+    pub lineage: Vec<u64>,
+    /// The replicated time of the state's last erasure, or 0 if it has none.
+    #[serde(default)]
+    pub last_erasure_ms: Option<u64>,
+    /// See [`crate::Signed`].
+    #[serde(default)]
+    pub signature: String,
 }
 
 /// One file of a backup.
@@ -68,6 +77,11 @@ impl Index {
     /// The plaintext size of all files.
     pub fn size_bytes(&self) -> u64 {
         self.files.iter().fold(0, |sum, file| sum.saturating_add(file.size_bytes))
+    }
+
+    /// The backup has every write that was acknowledged before this time.
+    pub fn complete_ms(&self) -> u64 {
+        if self.without_quorum { self.state_ms } else { self.taken_ms }
     }
 
     /// Sorts backups by the position of their state, whatever the clocks said.

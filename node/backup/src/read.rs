@@ -11,7 +11,7 @@ use futures::{StreamExt, stream};
 
 use crate::{
     Error, Identities, Index, IndexFile, Store, limits,
-    store::{BACKUPS, Pieces, index_name, piece_name},
+    store::{BACKUPS, Pieces, index_name},
 };
 
 /// The backups in a store.
@@ -95,6 +95,15 @@ impl Store {
         Ok(())
     }
 
+    /// Decrypts one small file of a backup into memory.
+    pub async fn read_small(&self, index: &Index, identities: &Identities, name: &str) -> Result<Vec<u8>, Error> {
+        let file = index.files.iter().find(|file| file.name == name && file.size_bytes <= limits::OBJECT_BYTES_MAX);
+        let file = file.ok_or_else(|| Error::Corrupt(format!("backup {} has no {name}", index.id)))?;
+        let mut content = Vec::new();
+        self.read_file(index, file, &self.pieces().await?, Some(identities), &mut content).await?;
+        Ok(content)
+    }
+
     async fn read_file(
         &self,
         index: &Index,
@@ -123,10 +132,11 @@ impl Store {
     async fn read_piece(&self, file: &IndexFile, piece: u32, pieces: &Pieces) -> Result<Vec<u8>, Error> {
         let mut problem = format!("piece {piece} is missing");
         for name in pieces.get(&(file.id.clone(), piece)).into_iter().flatten() {
-            match self.get(name).await? {
-                Some(encrypted) if piece_name(&file.id, piece, &encrypted) == *name => return Ok(encrypted),
-                Some(_) => problem = format!("{name} is corrupt; delete it, so that no further backup reuses it"),
-                None => {}
+            match self.get_intact(name).await {
+                Ok(Some(encrypted)) => return Ok(encrypted),
+                Ok(None) => {}
+                Err(Error::Corrupt(corrupt)) => problem = corrupt,
+                Err(error) => return Err(error),
             }
         }
         Err(Error::Corrupt(format!("{}: {problem}", file.name)))

@@ -8,8 +8,9 @@ use std::{
 };
 
 use crate::{
-    Error, Index, Store,
-    limits::{DAY_MS, PENDING_MS_MAX},
+    Error, Index, Segment, Store,
+    limits::{DAY_MS, ERASURE_DELAY_MS, KEPT_BACKUPS_MIN, PENDING_MS_MAX},
+    log::LOG,
     store::{BACKUPS, PENDING, PIECES, index_name},
 };
 
@@ -26,10 +27,14 @@ impl Store {
     ///
     /// The longest retention among each node's newest backup applies. An expired backup with a later state than
     /// `newest` is kept and reported as an error: the writer may be an empty cluster that took the place of a lost one.
+    ///
+    /// The last [`KEPT_BACKUPS_MIN`] backups stay for up to twice as long, unless they may hold an erased alert. Log
+    /// segments stay while an earlier backup of their epoch does.
     pub async fn prune(&self, newest: &Index) -> Result<Pruned, Error> {
         // A writer creates a pending index, then pieces, then the final index. In this order of reading, every listed
         // piece that is in use appears in one of the two lists of indexes.
         let pieces = self.pieces().await?;
+        let segments = self.list(LOG).await?;
         let pending = self.indexes(PENDING).await?;
         let complete = self.indexes(BACKUPS).await?;
 
@@ -39,12 +44,21 @@ impl Store {
             days.insert(index.node_id, index.retention_days);
         }
         let retention_ms = days.into_values().fold(0, u64::max).saturating_mul(DAY_MS);
-        let mut ahead = None;
+        let is_older =
+            |index: &Index, age_ms: u64| index.retention_time_ms().saturating_add(age_ms) < newest.retention_time_ms();
+        let is_spared = |index: &Index| {
+            complete.backups.iter().rev().take(KEPT_BACKUPS_MIN).any(|last| last.id == index.id)
+                && !is_older(index, retention_ms.saturating_mul(2))
+                && newest.last_erasure_ms.is_some_and(|at_ms| at_ms.saturating_add(ERASURE_DELAY_MS) < index.state_ms)
+        };
+        let (mut ahead, mut oldest_kept) = (None, BTreeMap::new());
         let (mut needed, mut expired, mut pruned) = (BTreeSet::new(), Vec::new(), Pruned::default());
         for (folder, catalogue, keep_ms) in [(PENDING, &pending, PENDING_MS_MAX), (BACKUPS, &complete, retention_ms)] {
             for index in &catalogue.backups {
-                let is_old = index.retention_time_ms().saturating_add(keep_ms) < newest.retention_time_ms();
-                let is_ahead = folder == BACKUPS && index.position() > newest.position();
+                let is_old = is_older(index, keep_ms) && !is_spared(index);
+                // With a lineage, a later epoch is an abandoned fork of this cluster.
+                let is_fork = index.epoch != newest.epoch && !index.lineage.is_empty();
+                let is_ahead = folder == BACKUPS && !is_fork && index.position() > newest.position();
                 if is_old && is_ahead {
                     ahead = Some(&index.id);
                 }
@@ -52,6 +66,8 @@ impl Store {
                     expired.push(index_name(folder, &index.id));
                     pruned.backups += usize::from(folder == BACKUPS);
                 } else {
+                    let oldest = oldest_kept.entry(index.epoch).or_insert(index.log_index);
+                    *oldest = index.log_index.min(*oldest);
                     needed.extend(index.files.iter().map(|file| file.id.as_str()));
                 }
             }
@@ -67,9 +83,18 @@ impl Store {
             }
         }
         pruned.pieces = unused.len();
+        let is_unused = |segment: &Segment| oldest_kept.get(&segment.epoch).is_none_or(|it| segment.last_index <= *it);
+        unused.extend(segments.into_iter().filter_map(Segment::parse).filter(is_unused).map(|segment| segment.name));
         self.delete(unused).await?;
-        if let Some(directory) = self.directory.as_ref().map(|root| root.join(PIECES)) {
-            let removed = tokio::task::spawn_blocking(move || remove_partial_files(&directory)).await;
+        if let Some(directory) = self.directory.clone() {
+            let remove = move || {
+                let epochs = fs::read_dir(directory.join(LOG)).into_iter().flatten().flatten().map(|it| it.path());
+                epochs
+                    .filter(|it| it.is_dir())
+                    .chain([directory.join(PIECES)])
+                    .try_for_each(|it| remove_partial_files(&it))
+            };
+            let removed = tokio::task::spawn_blocking(remove).await;
             removed.map_err(|error| Error::Io(error.to_string()))??;
         }
         if let Some(id) = ahead {

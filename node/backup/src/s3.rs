@@ -6,8 +6,8 @@ use std::{
 };
 
 use object_store::{
-    Certificate, ClientOptions, RetryConfig,
-    aws::{AmazonS3, AmazonS3Builder},
+    BackoffConfig, Certificate, ClientOptions, RetryConfig,
+    aws::{AmazonS3, AmazonS3Builder, Checksum},
 };
 
 use crate::{Error, limits};
@@ -97,13 +97,15 @@ pub(crate) fn client(bucket: &str, options: &S3Options) -> Result<AmazonS3, Erro
         let certificates = certificates.ok_or_else(|| invalid(path, "expected CA certificates in PEM format"))?;
         http = certificates.into_iter().fold(http, ClientOptions::with_root_certificate);
     }
-    let retry =
-        RetryConfig { max_retries: limits::S3_RETRIES_MAX, retry_timeout: limits::S3_TIMEOUT, ..Default::default() };
+    let backoff = BackoffConfig { max_backoff: limits::S3_BACKOFF_MAX, ..Default::default() };
+    let retry = RetryConfig { max_retries: usize::MAX, retry_timeout: limits::S3_RETRY_TIME, backoff };
     let mut builder = AmazonS3Builder::new()
         .with_bucket_name(bucket)
         .with_endpoint(endpoint)
         .with_region(options.region.as_deref().unwrap_or("us-east-1"))
         .with_client_options(http)
+        // A bucket with Object Lock refuses an upload without a checksum.
+        .with_checksum_algorithm(Checksum::SHA256)
         .with_retry(retry);
     if let Credentials::Keys { id, secret, token } = credentials {
         builder = builder.with_access_key_id(id).with_secret_access_key(secret);

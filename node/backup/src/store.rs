@@ -4,11 +4,13 @@ use std::{
     collections::BTreeMap,
     fmt, fs,
     path::{Path, PathBuf},
+    pin::pin,
     sync::Arc,
 };
 
 use futures::{StreamExt, TryStreamExt, stream};
 use object_store::{ObjectStore, ObjectStoreExt, local::LocalFileSystem, path::Path as Key, prefix::PrefixStore};
+use serde::{Serialize, de::DeserializeOwned};
 
 use crate::{Error, S3Options, index::is_plain, limits, s3};
 
@@ -23,6 +25,9 @@ pub struct Store {
     location: String,
     /// The root, if the store is a directory.
     pub(crate) directory: Option<PathBuf>,
+    /// See [`Store::with_cache`].
+    cache: Option<PathBuf>,
+    notify: Option<fn(String)>,
 }
 
 /// The stored pieces by file id and position. Concurrent writers may each have stored a copy.
@@ -73,7 +78,7 @@ impl Store {
             }
             Location::S3 { bucket, prefix } => (Arc::new(PrefixStore::new(s3::client(bucket, options)?, prefix)), None),
         };
-        Ok(Self { objects, location: location.to_owned(), directory })
+        Ok(Self { objects, location: location.to_owned(), directory, cache: None, notify: None })
     }
 
     /// Like [`Store::open`], but creates a missing directory. A bucket must exist.
@@ -84,19 +89,42 @@ impl Store {
         Self::open(location, options)
     }
 
+    /// Keeps the encrypted objects that are read from S3 in `directory`, so that a repeated restore resumes.
+    #[must_use]
+    pub fn with_cache(self, directory: PathBuf) -> Self {
+        Self { cache: self.directory.is_none().then_some(directory), ..self }
+    }
+
+    /// Calls `notify` with a message when a request is slow, because retries can take minutes.
+    #[must_use]
+    pub fn with_notices(self, notify: fn(String)) -> Self {
+        Self { notify: Some(notify), ..self }
+    }
+
+    async fn request<T>(&self, request: impl Future<Output = T>) -> T {
+        let mut request = pin!(request);
+        if let Some(notify) = self.notify {
+            match tokio::time::timeout(limits::SLOW_NOTICE_AFTER, &mut request).await {
+                Ok(done) => return done,
+                Err(_) => notify(format!("{self} is slow or failing; still trying")),
+            }
+        }
+        request.await
+    }
+
     fn failed(&self, action: &str, name: &str, error: &object_store::Error) -> Error {
         Error::Unavailable(format!("failed to {action} {name} in {self}: {error}"))
     }
 
     /// Writes an object atomically and durably.
     pub(crate) async fn put(&self, name: &str, content: Vec<u8>) -> Result<(), Error> {
-        let written = self.objects.put(&name.into(), content.into()).await;
+        let written = self.request(self.objects.put(&name.into(), content.into())).await;
         written.map(drop).map_err(|error| self.failed("write", name, &error))
     }
 
     /// Reads an object. Returns `None` if it does not exist.
     pub(crate) async fn get(&self, name: &str) -> Result<Option<Vec<u8>>, Error> {
-        let found = match self.objects.get(&name.into()).await {
+        let found = match self.request(self.objects.get(&name.into())).await {
             Err(object_store::Error::NotFound { .. }) => return Ok(None),
             found => found.map_err(|error| self.failed("read", name, &error))?,
         };
@@ -106,10 +134,45 @@ impl Store {
         found.bytes().await.map(|bytes| Some(bytes.into())).map_err(|error| self.failed("read", name, &error))
     }
 
+    /// Reads an object whose name ends in its checksum, and checks that.
+    pub(crate) async fn get_intact(&self, name: &str) -> Result<Option<Vec<u8>>, Error> {
+        let is_intact = |bytes: &Vec<u8>| name.ends_with(&format!("-{}.age", checksum(bytes)));
+        let cached = self.cache.as_ref().map(|cache| (cache, cache.join(checksum(name.as_bytes()))));
+        if let Some(bytes) = cached.as_ref().and_then(|(_, file)| fs::read(file).ok()).filter(is_intact) {
+            return Ok(Some(bytes));
+        }
+        let Some(bytes) = self.get(name).await? else { return Ok(None) };
+        if !is_intact(&bytes) {
+            return Err(Error::Corrupt(format!("{name} is corrupt")));
+        }
+        if let Some((cache, file)) = cached {
+            fs::create_dir_all(cache).and_then(|()| fs::write(&file, &bytes)).map_err(Error::io(&file))?;
+        }
+        Ok(Some(bytes))
+    }
+
+    pub(crate) async fn get_json<T: DeserializeOwned>(&self, name: &str) -> Result<Option<T>, Error> {
+        let parsed = self.get(name).await?.map(|bytes| serde_json::from_slice(&bytes)).transpose();
+        parsed.map_err(|error| Error::Corrupt(format!("{name} in {self} is corrupt: {error}")))
+    }
+
+    pub(crate) async fn put_json(&self, name: &str, value: &impl Serialize) -> Result<(), Error> {
+        self.put(name, serde_json::to_vec_pretty(value).expect("it has only strings and numbers")).await
+    }
+
     /// The names of all objects below `folder`, sorted.
     pub(crate) async fn list(&self, folder: &str) -> Result<Vec<String>, Error> {
-        let listed = self.objects.list(Some(&folder.into())).map_ok(|object| object.location.to_string());
-        let mut names: Vec<String> = listed.try_collect().await.map_err(|error| self.failed("list", folder, &error))?;
+        self.list_after(folder, None).await
+    }
+
+    /// As [`Store::list`], without the names up to `offset`.
+    pub(crate) async fn list_after(&self, folder: &str, offset: Option<&str>) -> Result<Vec<String>, Error> {
+        let listed = match offset {
+            Some(offset) => self.objects.list_with_offset(Some(&folder.into()), &offset.into()),
+            None => self.objects.list(Some(&folder.into())),
+        };
+        let listed = self.request(listed.map_ok(|object| object.location.to_string()).try_collect());
+        let mut names: Vec<String> = listed.await.map_err(|error| self.failed("list", folder, &error))?;
         names.sort();
         Ok(names)
     }
@@ -150,7 +213,11 @@ pub(crate) fn index_name(folder: &str, id: &str) -> String {
 }
 
 pub(crate) fn piece_name(file_id: &str, piece: u32, encrypted: &[u8]) -> String {
-    format!("{PIECES}/{file_id}-{piece}-{}.age", &blake3::hash(encrypted).to_hex()[..32])
+    format!("{PIECES}/{file_id}-{piece}-{}.age", checksum(encrypted))
+}
+
+pub(crate) fn checksum(bytes: &[u8]) -> String {
+    blake3::hash(bytes).to_hex()[..32].to_owned()
 }
 
 fn parse_piece_name(name: &str) -> Option<(String, u32)> {

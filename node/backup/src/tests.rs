@@ -226,3 +226,50 @@ async fn an_audit_archive_joins_overlapping_segments_and_reports_gaps() {
     assert_eq!(fs::read(fixture.path("out/1-log/a")).unwrap(), b"abcde");
     assert!(matches!(&logs[0].problems[..], [gap] if gap.ends_with("bytes 1 to 2 are missing")), "{logs:?}");
 }
+
+#[tokio::test]
+async fn a_store_without_a_marker_is_adopted_only_by_a_cluster_that_has_come_as_far() {
+    let fixture = Fixture::new();
+    fixture.write(5, &[b"a"]).await;
+    for (lineage, log_index, is_accepted) in
+        [(vec![9], 4, false), (vec![1], 5, true), (vec![1, 2], 0, true), (vec![9], 99, false)]
+    {
+        let claimed = fixture.store.claim(&Owner { cluster_id: "test".into(), lineage }, (0, log_index)).await;
+        assert_eq!(claimed.is_ok(), is_accepted, "{log_index}");
+    }
+}
+
+#[tokio::test]
+async fn the_last_backups_and_their_log_outlive_retention_unless_an_alert_was_erased() {
+    for (day, erasure_day, kept) in [(13, 0, 2), (13, 11, 1), (13, 8, 1), (15, 0, 1)] {
+        let fixture = Fixture::new();
+        fixture.write(10, &[b"old"]).await;
+        for indexes in [9..=10, 11..=12, 13..=20] {
+            let keys = (fixture.recipients.clone(), SigningKey::derive(&[1; 32]));
+            fixture.store.put_segment(0, indexes, Vec::new(), keys).await.unwrap();
+        }
+        let newest = Index { last_erasure_ms: Some(erasure_day * DAY_MS), ..fixture.write(day, &[b"new"]).await.0 };
+        fixture.store.prune(&newest).await.unwrap();
+        assert_eq!(fixture.store.catalogue().await.unwrap().backups.len(), kept, "{day} {erasure_day}");
+        assert_eq!(fixture.store.segments(0, 0).await.unwrap().len(), kept);
+    }
+}
+
+#[tokio::test]
+async fn the_log_reaches_across_overlaps_but_not_holes_and_cannot_be_forged() {
+    let Fixture { store, recipients, identities, directory: _directory } = Fixture::new();
+    let [key, other] = [1, 2].map(|byte| SigningKey::derive(&[byte; 32]));
+    for indexes in [1..=4, 3..=9, 5..=6, 11..=12] {
+        store.put_segment(1, indexes, b"entries".into(), (recipients.clone(), key.clone())).await.unwrap();
+    }
+    assert_eq!([store.verify_log(1, 4).await.unwrap(), store.verify_log(1, 10).await.unwrap()], [9, 12]);
+    let segment = store.segments(1, 4).await.unwrap().remove(0);
+    assert_eq!(store.read_segment(&segment, &identities, Some(&key)).await.unwrap(), b"entries");
+    store.read_segment(&segment, &identities, Some(&other)).await.unwrap_err();
+    store.put(&segment.name, b"noise".into()).await.unwrap();
+    assert_eq!(store.verify_log(1, 4).await.unwrap(), 6);
+    let index = Index::default().signed(&key);
+    assert!(
+        index.is_signed_by(&key) && !index.is_signed_by(&other) && !Index { alerts: 1, ..index }.is_signed_by(&key)
+    );
+}

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use futures::{StreamExt, future::BoxFuture, stream::FuturesUnordered};
 
 use crate::{
-    Error, Index, Store, limits,
+    Error, Index, Owner, Store, limits,
     store::{BACKUPS, PENDING, index_name, piece_name},
 };
 
@@ -26,13 +26,7 @@ impl Store {
     /// Copies the pieces that the store lacks, and then writes the index. After a failure, the next backup reuses the
     /// pieces that were copied.
     pub async fn write(&self, index: &Index, source: &dyn Source) -> Result<Written, Error> {
-        let catalogue = self.catalogue().await?;
-        if let Some(other) = catalogue.backups.iter().find(|other| other.cluster_id != index.cluster_id) {
-            return Err(Error::Invalid(format!(
-                "{self} holds backups of cluster '{}': give cluster '{}' its own directory or prefix",
-                other.cluster_id, index.cluster_id
-            )));
-        }
+        self.claim(&Owner::of(index), (index.epoch, index.log_index)).await?;
         let pending = index_name(PENDING, &index.id);
         self.put(&pending, index.encode()).await?;
         let mut written = Written::default();

@@ -1,5 +1,4 @@
-//! `alertd backup` and `alertd restore`: disaster recovery after the loss of all nodes. Both run on a node's machine.
-//! docs/backup.md gives the procedure and schedule.
+//! `alertd backup`: an unencrypted backup on a node's machine. docs/backup.md gives the procedure.
 
 use std::{
     path::{Path, PathBuf},
@@ -9,38 +8,63 @@ use std::{
 use alert_cluster_config::NodeConfig;
 use alert_core::alert::time::iso_text;
 
+use super::{guard, restore::Restore};
 use crate::{
     maintenance::staging,
     seam::Host,
-    server::{audit_options, data_directories, raft_options, rocks_settings},
+    server::{data_directories, rocks_settings},
     storage::{
-        backup::{self, RestoreOptions},
-        engine::{Engines, rocks::RocksEngines},
+        Stopped,
+        backup::{self, BackupError, Taken},
+        data_directory::DirectoryOptions,
+        engine::{EngineError, Engines, rocks::RocksEngines},
     },
 };
 
-/// Copies the newest snapshot of the node of `config`, which may run, to the directory `to`, or with `erasures_only` its
-/// erasure list alone to the file `to`; and tells in one sentence what that holds.
+/// Copies the newest snapshot of a running node, or everything that a stopped one holds, to the directory `to`. With
+/// `erasures_only` it writes just the erasure list to the file `to`. Says in one sentence what that holds.
 ///
 /// # Errors
 /// One sentence.
 pub fn back_up(config: &NodeConfig, to: &Path, erasures_only: bool) -> Result<String, String> {
     let (host, node) = (Host::real(), data_directories(config));
-    let engines = RocksEngines::new(rocks_settings(config));
+    let engines: Arc<dyn Engines> = Arc::new(RocksEngines::new(rocks_settings(config)));
     let take = if erasures_only { backup::take_erasures } else { backup::take };
-    let taken = take(&*host.files, &engines, &node, to).map_err(|error| error.to_string())?;
+    let take =
+        |node: &DirectoryOptions| take(&*host.files, &*engines, node, to).map(|it| summary(it, to, erasures_only));
+    guard::run(async {
+        anyhow::ensure!(!to.exists(), BackupError::Exists(to.into()));
+        if matches!(engines.lock(&node.log.join("log")), Err(EngineError::InUse(_))) {
+            eprintln!("alertd: the node is running, so writes after its last snapshot are not included");
+            return Ok(take(&node)?);
+        }
+        let stopped = Stopped::open(&host, &engines, &node)?;
+        let copy = DirectoryOptions {
+            state: to.components().collect::<PathBuf>().with_added_extension("salvage"),
+            ..node.clone()
+        };
+        let salvaged = backup::salvage(&stopped, &copy.state).await.map(|log_problem| (take(&copy), log_problem));
+        host.files.remove_directory(&copy.state)?;
+        match salvaged? {
+            (said, None) => Ok(said?),
+            (said, Some(problem)) => anyhow::bail!("{}; later writes may be missing from it: {problem}", said?),
+        }
+    })
+}
+
+fn summary(taken: Taken, to: &Path, erasures_only: bool) -> String {
     let (at, erasures) = (iso_text(taken.at_ms), taken.erasures);
     if erasures_only {
-        return Ok(format!("{}: {erasures} erasures, complete up to {at}", to.display()));
+        return format!("{}: {erasures} erasures, complete up to {at}", to.display());
     }
-    Ok(format!(
+    format!(
         "{}: state as of {at}, revision {}, log index {}, {} alerts, {erasures} erasures, {} bytes",
         to.display(),
         taken.revision,
         taken.log_index,
         taken.alerts,
         taken.size_bytes
-    ))
+    )
 }
 
 /// Like [`restore`], from an encrypted backup in the store `from`. The erasure lists of newer backups are applied too.
@@ -51,16 +75,11 @@ pub fn restore_encrypted(
     config: &NodeConfig,
     from: &Path,
     options: &staging::Options,
-    mut erasures: Vec<PathBuf>,
+    erasures: Vec<PathBuf>,
     erased_may_come_back: bool,
 ) -> Result<String, String> {
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
-    let runtime = runtime.map_err(|error| format!("failed to start the async runtime: {error}"))?;
-    let location = from.to_string_lossy();
-    let staging = staging::stage(config, &location, options, !erasures.is_empty(), erased_may_come_back);
-    let staged = runtime.block_on(staging).map_err(|error| error.to_string())?;
-    erasures.extend(staged.erasures.iter().cloned());
-    Ok(format!("backup {}: {}", staged.id, restore(config, staged.backup.clone(), erasures)?))
+    Restore { from: from.into(), encrypted: options.clone(), erasures, erased_may_come_back, ..Restore::default() }
+        .run(config)
 }
 
 /// Makes a new cluster of the node of `config` alone out of the backup `from`, without what `erasures` know to be erased
@@ -69,29 +88,5 @@ pub fn restore_encrypted(
 /// # Errors
 /// One sentence.
 pub fn restore(config: &NodeConfig, from: PathBuf, erasures: Vec<PathBuf>) -> Result<String, String> {
-    if from.to_string_lossy().starts_with("s3://") || from.join("pieces").is_dir() {
-        return Err(format!("{} is a store of encrypted backups: pass the secret key with --identity", from.display()));
-    }
-    let options = RestoreOptions {
-        directories: data_directories(config),
-        audit_directory: audit_options(config).directory,
-        node: raft_options(config).node,
-        from,
-        erasures,
-    };
-    let engines: Arc<dyn Engines> = Arc::new(RocksEngines::new(rocks_settings(config)));
-    let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build();
-    let runtime = runtime.map_err(|error| format!("failed to start the async runtime: {error}"))?;
-    let restored = runtime.block_on(backup::restore(&Host::real(), &engines, &options));
-    let restored = restored.map_err(|error| error.to_string())?;
-    Ok(format!(
-        "cluster '{}' restored as of {}, in epoch {}: {} alerts, {} erased again; start node '{}', then add others with \
-         'alertctl cluster add'",
-        config.node.cluster_id,
-        iso_text(restored.backup_ms),
-        restored.epoch,
-        restored.alerts,
-        restored.erased_again,
-        config.node.name
-    ))
+    Restore { from, erasures, ..Restore::default() }.run(config)
 }

@@ -2,8 +2,12 @@
 
 #[cfg(feature = "rocksdb")]
 pub mod backup;
+#[cfg(feature = "rocksdb")]
+pub mod guard;
 pub mod init;
 #[cfg(feature = "rocksdb")]
 pub mod recover;
+#[cfg(feature = "rocksdb")]
+pub mod restore;
 #[cfg(feature = "rocksdb")]
 pub mod serve;

@@ -2,14 +2,15 @@
 
 use std::{fmt::Display, sync::Arc, time::Duration};
 
-use alert_backup::{Index, IndexFile, Recipients, Source, limits::PIECE_BYTES};
+use alert_backup::{Index, IndexFile, Recipients, Signed, SigningKey, Source, limits::PIECE_BYTES};
 use alert_cluster_config::NodeConfig;
 use alert_core::alert::time::iso_text;
 use data_encoding::HEXLOWER;
 
 use crate::{
     assembly::Assembly,
-    backend::{AdminBackend, AdminError, BoxFuture, Deadline},
+    backend::{AdminBackend, AdminError, BoxFuture, Deadline, Store},
+    net::Transport,
     raft::RaftNode,
     seam::Host,
     storage::{
@@ -28,6 +29,7 @@ const CACHE_BYTES: usize = 16 << 20;
 pub struct Preparer {
     node: RaftNode,
     checkpoints: CheckpointStore,
+    transport: Arc<Transport>,
     host: Host,
     recipients: Recipients,
     /// The fields that all indexes of this node share.
@@ -54,7 +56,13 @@ impl Drop for AbortOnDrop {
 }
 
 impl Preparer {
-    pub fn new(config: &NodeConfig, assembly: &Assembly, host: &Host, recipients: Recipients) -> Self {
+    pub fn new(
+        config: &NodeConfig,
+        assembly: &Assembly,
+        host: &Host,
+        transport: Arc<Transport>,
+        recipients: Recipients,
+    ) -> Self {
         let template = Index {
             format: Index::FORMAT,
             cluster_id: config.node.cluster_id.clone(),
@@ -64,7 +72,15 @@ impl Preparer {
             ..Index::default()
         };
         let (node, checkpoints) = (assembly.node.clone(), assembly.storage.checkpoints.clone());
-        Self { node, checkpoints, host: host.clone(), recipients, template, verifying: tokio::sync::Mutex::default() }
+        Self {
+            node,
+            checkpoints,
+            transport,
+            host: host.clone(),
+            recipients,
+            template,
+            verifying: tokio::sync::Mutex::default(),
+        }
     }
 
     /// Builds a snapshot with every acknowledged write, and verifies it. Without a quorum it fails if `needs_quorum`,
@@ -73,6 +89,9 @@ impl Preparer {
         let _verifying = self.verifying.lock().await;
         if let Some(damage) = self.node.damage() {
             return Err(format!("this node's state is damaged, so take the backup on another node: {damage}"));
+        }
+        if let Some(reason) = self.node.fences().reason() {
+            return Err(format!("this node takes no backup, because {reason}"));
         }
         let taken_ms = self.host.clock.wall_ms();
         let built = self.node.admin().trigger_snapshot(Deadline::now() + SNAPSHOT_TIMEOUT).await;
@@ -102,12 +121,15 @@ impl Preparer {
             taken_ms,
             state_ms: export.taken.at_ms,
             without_quorum,
+            lineage: self.node.topology().lineage,
+            last_erasure_ms: Some(export.last_erasure_ms),
             ..self.template.clone()
         };
         for file in &export.files {
             let id = index.file_id(&file.checksum);
             index.files.push(IndexFile { name: file.name.clone(), size_bytes: file.size_bytes, id });
         }
+        let index = index.signed(&SigningKey::derive(&self.transport.token_key(&self.template.cluster_id)));
         Ok(Prepared { index, export: Arc::new(export), host: self.host.clone(), recipients: self.recipients.clone() })
     }
 }

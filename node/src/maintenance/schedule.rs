@@ -1,78 +1,146 @@
-//! Takes backups on a schedule. The store holds the time of the last one, so a restart does not reset the schedule.
+//! Takes backups on a schedule, and verifies what is stored. The store holds the time of the last backup, so a restart
+//! does not reset the schedule. A new epoch, a new token key or a hole in the shipped log makes a backup due at once.
 
 use std::{sync::Arc, time::Duration};
 
-use alert_backup::Index;
+use alert_backup::{Index, Signed, Store};
 use alert_core::{
     alert::{AlertId, Caller, Role, UNITED_KINGDOM},
     pb,
 };
-use tokio::time::{sleep, timeout};
+use anyhow::{Context, anyhow};
+use tokio::time::{Instant, sleep, timeout, timeout_at};
 
-use super::{Maintenance, failures, prepare::Preparer, sessions::LIFETIME_MAX, settings::open_store};
+use super::{Maintenance, destination::Destination, failures, log_shipping, prepare::Preparer, sessions::LIFETIME_MAX};
 use crate::{
     audit::AuditLog,
     backend::{AuditEntry, AuditSink},
 };
 
-/// The pause after a failure, unless the interval is shorter.
-const RETRY_AFTER: Duration = Duration::from_secs(300);
+/// The pause after a failure doubles between these bounds, and never exceeds the interval.
+const RETRY_AFTER: (Duration, Duration) = (Duration::from_secs(5), Duration::from_secs(300));
+/// The time between two verifications of new log segments.
+const VERIFY_INTERVAL: Duration = Duration::from_secs(30);
+
+/// What a restore would start from.
+#[derive(Clone, Copy)]
+pub struct Base {
+    /// The newest backup has every write that was acknowledged before this time.
+    pub complete_ms: u64,
+    /// The log after it was found intact up to here; `None` if it has a hole.
+    pub intact_index: Option<u64>,
+}
+
+struct Schedule {
+    node: Arc<Maintenance>,
+    preparer: Arc<Preparer>,
+    audit: Arc<AuditLog>,
+    destination: Arc<Destination>,
+    /// The last piece that was verified.
+    cursor: String,
+}
 
 /// Runs until it is cancelled.
-pub async fn run(node: Arc<Maintenance>, preparer: Arc<Preparer>, audit: Arc<AuditLog>, location: String) {
-    let interval = node.config.backup.interval();
-    let (backup_failures, retention_failures) = (failures("backup"), failures("retention"));
+pub async fn run(node: Arc<Maintenance>, preparer: Arc<Preparer>, audit: Arc<AuditLog>, destination: Arc<Destination>) {
+    let [backup_failures, ..] = ["backup", "retention", "verify"].map(failures);
+    let mut schedule = Schedule { node: node.clone(), preparer, audit, destination, cursor: String::new() };
+    let mut pause = RETRY_AFTER.0;
     loop {
-        let attempt = timeout(LIFETIME_MAX, take_if_due(&node, &preparer, &audit, &location, &retention_failures));
-        match attempt.await.unwrap_or_else(|_| Err(format!("it took longer than {LIFETIME_MAX:?}"))) {
-            Ok(pause) => sleep(pause).await,
-            Err(error) => {
-                backup_failures.increment(1);
-                tracing::error!(error, "the scheduled backup failed");
-                sleep(RETRY_AFTER.min(interval)).await;
-            }
+        // A node that was removed or cut off must not keep storing an old state, which may hold erased data.
+        let _ = node.health.watch_ready().wait_for(|is_ready| *is_ready).await;
+        if node.is_drill() {
+            return;
         }
+        let Err(error) = schedule.step().await else {
+            pause = RETRY_AFTER.0;
+            continue;
+        };
+        backup_failures.increment(1);
+        tracing::error!(error = format!("{error:#}"), "the scheduled backup failed");
+        sleep(pause.min(node.config.backup.interval())).await;
+        pause = RETRY_AFTER.1.min(pause * 2);
     }
 }
 
-/// Returns the time until the next backup is due.
-async fn take_if_due(
-    node: &Maintenance,
-    preparer: &Preparer,
-    audit: &AuditLog,
-    location: &str,
-    retention_failures: &metrics::Counter,
-) -> Result<Duration, String> {
-    let (config, interval) = (&node.config, node.config.backup.interval());
-    let store = open_store(&config.backup, location).await?;
-    let catalogue = store.catalogue().await.map_err(|error| error.to_string())?;
-    let now_ms = node.host.clock.wall_ms();
-    let is_own = |index: &&Index| index.cluster_id == config.node.cluster_id && index.node_id == config.node.id;
-    // A backup from the future was taken while the clock was wrong, and must not suspend the schedule.
-    let times = catalogue.backups.iter().filter(is_own).map(|index| index.taken_ms);
-    let last_ms = times.filter(|taken_ms| *taken_ms <= now_ms).max();
-    node.scheduled_ms.send_replace(last_ms);
-    if let Some(pause) = last_ms.and_then(|last_ms| interval.checked_sub(Duration::from_millis(now_ms - last_ms))) {
-        return Ok(pause);
+impl Schedule {
+    async fn open(&self) -> anyhow::Result<Store> {
+        self.destination.for_backups(&self.node).await?.context("there is no quorum")
     }
 
-    // A node that was removed or cut off must not keep storing an old state, which may hold erased data.
-    let _ = node.health.watch_ready().wait_for(|is_ready| *is_ready).await;
-    let backup = preparer.prepare(true).await?;
-    let index = backup.index.clone();
-    audit.record(audit_entry(node, &index, location)).await.map_err(|error| error.to_string())?;
-    let written = store.write(&index, &backup).await.map_err(|error| error.to_string())?;
-    drop(backup);
-    node.scheduled_ms.send_replace(Some(index.taken_ms));
-    tracing::info!(id = index.id, size_bytes = index.size_bytes(), uploaded_bytes = written.bytes, "backup stored");
-    match store.prune(&index).await {
-        Ok(pruned) => tracing::debug!(backups = pruned.backups, pieces = pruned.pieces, "deleted expired backups"),
-        Err(error) => {
-            retention_failures.increment(1);
-            tracing::error!(%error, "failed to delete expired backups");
+    /// Takes a backup if one is due. Otherwise verifies the log until one may be.
+    async fn step(&mut self) -> anyhow::Result<()> {
+        let (node, store) = (self.node.clone(), self.open().await?);
+        // The shipped log should begin before the first backup.
+        let mut position = node.position.subscribe();
+        let _ = timeout(2 * log_shipping::INTERVAL, position.wait_for(Option::is_some)).await;
+        let (epoch, key) = (node.storage.state.epoch(), node.signing_key());
+        let mut backups = store.catalogue().await?.backups;
+        backups.retain(|index| index.epoch == epoch && index.is_signed_by(&key));
+        // A backup from the future was taken while the clock was wrong, and must not suspend the schedule.
+        let now_ms = node.host.clock.wall_ms();
+        let own = backups.iter().filter(|index| index.node_id == node.config.node.id && index.taken_ms <= now_ms);
+        let last_ms = own.map(|index| index.taken_ms).max();
+        node.scheduled_ms.send_replace(last_ms);
+        let age = Duration::from_millis(now_ms - last_ms.unwrap_or(0));
+        let due = Instant::now() + node.config.backup.interval().saturating_sub(age);
+        let Some(newest) = backups.last() else {
+            node.base.send_replace(None);
+            return self.take().await;
+        };
+        let mut intact = self.verify_log(newest, newest.log_index).await?;
+        if intact.is_none() {
+            failures("verify").increment(1);
+            tracing::error!(after = newest.id, "the shipped log has a hole: taking a new backup");
         }
+        if intact.is_none() || Instant::now() >= due {
+            return self.take().await;
+        }
+        while let Some(index) = intact
+            && Instant::now() < due
+            && newest.is_signed_by(&node.signing_key())
+        {
+            let is_cut = position.wait_for(|it| it.as_ref().is_some_and(|it| it.base_index > index));
+            let _ = timeout_at(due.min(Instant::now() + VERIFY_INTERVAL), is_cut).await;
+            intact = self.verify_log(newest, index).await?;
+        }
+        Ok(())
     }
-    Ok(interval.saturating_sub(Duration::from_millis(node.host.clock.wall_ms().saturating_sub(index.taken_ms))))
+
+    /// Verifies the shipped log after `index`, and returns its end; `None` if it has a hole.
+    async fn verify_log(&self, backup: &Index, index: u64) -> anyhow::Result<Option<u64>> {
+        let shipped = self.node.position.borrow().as_ref().map_or(0, |position| position.last_index);
+        let reach = if shipped > index { self.open().await?.verify_log(backup.epoch, index).await? } else { index };
+        let intact_index = Some(reach).filter(|reach| *reach >= shipped);
+        self.node.base.send_replace(Some(Base { complete_ms: backup.complete_ms(), intact_index }));
+        Ok(intact_index)
+    }
+
+    async fn take(&mut self) -> anyhow::Result<()> {
+        timeout(LIFETIME_MAX, self.store_backup()).await.map_err(|_| anyhow!("it took longer than {LIFETIME_MAX:?}"))?
+    }
+
+    async fn store_backup(&mut self) -> anyhow::Result<()> {
+        let backup = self.preparer.prepare(true).await.map_err(anyhow::Error::msg)?;
+        let (index, store) = (backup.index.clone(), self.open().await?);
+        self.audit.record(audit_entry(&self.node, &index, &self.destination.location)).await?;
+        let written = store.write(&index, &backup).await?;
+        let corrupt = store.drop_corrupt_pieces(&index, &mut self.cursor).await?;
+        if !corrupt.is_empty() {
+            failures("verify").increment(1);
+            tracing::error!(?corrupt, "the backup store had corrupt pieces: uploading them again");
+            store.write(&index, &backup).await?;
+        }
+        drop(backup);
+        tracing::info!(id = index.id, size_bytes = index.size_bytes(), uploaded_bytes = written.bytes, "backup stored");
+        match store.prune(&index).await {
+            Ok(pruned) => tracing::debug!(backups = pruned.backups, pieces = pruned.pieces, "deleted expired backups"),
+            Err(error) => {
+                failures("retention").increment(1);
+                tracing::error!(%error, "failed to delete expired backups");
+            }
+        }
+        Ok(())
+    }
 }
 
 fn audit_entry(node: &Maintenance, index: &Index, location: &str) -> AuditEntry {

@@ -46,12 +46,6 @@ pub fn s3_options(section: &BackupSection) -> S3Options {
     }
 }
 
-/// Opens a store on a blocking thread, because a network mount may stall. This reads the credentials again.
-pub(super) async fn open_store(section: &BackupSection, location: &str) -> Result<Store, String> {
-    let (location, options) = (location.to_owned(), s3_options(section));
-    super::prepare::blocking(move || Store::create(&location, &options)).await
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -2,25 +2,43 @@
 
 use std::{io, path::Path, sync::Arc};
 
-use alert_backup::{AuditWriter, Recipients, limits::PIECE_BYTES};
-use alert_core::audit::LOG_ID_FILE;
+use alert_backup::{AuditWriter, Recipients, Store, limits::PIECE_BYTES};
+use alert_core::{audit::LOG_ID_FILE, state::read_retirement};
+use anyhow::{anyhow, ensure};
 
-use super::{Maintenance, failures, prepare::blocking, settings::open_store};
-use crate::audit::AuditLog;
+use super::{Maintenance, destination::Destination, failures, prepare::blocking};
+use crate::{audit::AuditLog, backend::AuditBackend, seam::FileInfo};
 
 /// The files that identify an audit directory.
 const IDENTITY_FILES: [&str; 2] = [LOG_ID_FILE, "identity.json"];
+/// After this many rounds the archive is listed again, so that its holes are filled.
+const ROUNDS_PER_LISTING: u32 = 360;
 
-/// Runs until the node stops, and copies once more then.
-pub async fn run(node: Arc<Maintenance>, audit: Arc<AuditLog>, location: String, recipients: Recipients) {
-    let (failures, mut writer) = (failures("audit"), None);
-    loop {
+struct Archiver {
+    node: Arc<Maintenance>,
+    audit: Arc<AuditLog>,
+    destination: Destination,
+    recipients: Recipients,
+    /// `None` after a failure: the next round then asks the store what it has.
+    writer: Option<AuditWriter>,
+    retired_ms: u64,
+}
+
+/// Runs until the node stops, and copies once more then. It also deletes retired files, once they are archived.
+pub async fn run(node: Arc<Maintenance>, audit: Arc<AuditLog>, destination: Destination, recipients: Recipients) {
+    let mut archiver = Archiver { node: node.clone(), audit, destination, recipients, writer: None, retired_ms: 0 };
+    let failures = failures("audit");
+    for round in 0.. {
         let (is_last, begun_ms) = (node.stopping.is_cancelled(), node.host.clock.wall_ms());
-        match ship(&node, &audit, &location, &recipients, &mut writer).await {
+        if node.is_drill() {
+            return;
+        }
+        archiver.writer.take_if(|_| round % ROUNDS_PER_LISTING == 0);
+        match archiver.round().await {
             Ok(()) => node.shipped_ms.send_modify(|at_ms| *at_ms = Some(begun_ms)),
             Err(error) => {
                 failures.increment(1);
-                tracing::error!(error, "failed to copy the audit log to its store");
+                tracing::error!(error = format!("{error:#}"), "failed to copy the audit log to its store");
             }
         }
         if is_last {
@@ -30,57 +48,103 @@ pub async fn run(node: Arc<Maintenance>, audit: Arc<AuditLog>, location: String,
     }
 }
 
-async fn ship(
-    node: &Maintenance,
-    audit: &AuditLog,
-    location: &str,
-    recipients: &Recipients,
-    writer: &mut Option<AuditWriter>,
-) -> Result<(), String> {
-    let store = open_store(&node.config.backup, location).await?;
-    let (_, written) = audit.written().await.map_err(|error| error.to_string())?;
-    if written.is_empty() {
-        return Ok(());
-    }
-    let directory = &node.config.storage.audit_directory;
-    let log_id = read(node, &directory.join(LOG_ID_FILE), 0, PIECE_BYTES).await?;
-    let log = format!("{}-{}", node.config.node.id, String::from_utf8_lossy(&log_id).trim());
-    let writer = match writer {
-        Some(writer) if writer.log() == log => writer,
-        _ => writer.insert(AuditWriter::resume(&store, &log).await.map_err(|error| error.to_string())?),
-    };
-    for name in IDENTITY_FILES {
-        if writer.stored_bytes(name) == 0 {
-            let bytes = read(node, &directory.join(name), 0, PIECE_BYTES).await?;
-            writer.append(&store, recipients, name, bytes).await.map_err(|error| error.to_string())?;
+fn name_of(file: &FileInfo) -> String {
+    file.path.file_name().unwrap_or_default().to_string_lossy().into_owned()
+}
+
+impl Archiver {
+    async fn round(&mut self) -> anyhow::Result<()> {
+        let retirement = read_retirement(&self.node.storage.state.read()?)?;
+        let retire_ms = retirement.map(|it| it.before_ms).filter(|before_ms| *before_ms > self.retired_ms);
+        let known = self.writer.take().filter(|_| retire_ms.is_none());
+        let (_, written) = self.audit.written().await?;
+        if written.is_empty() {
+            return Ok(());
         }
-    }
-    let mut outcome = Ok(());
-    for file in written {
-        let name = file.path.file_name().unwrap_or_default().to_string_lossy();
-        if writer.stored_bytes(&name) > file.size_bytes {
-            outcome = Err(format!("{name} is shorter than its copy in {store}: the audit log has lost records"));
-        }
-        while let start = writer.stored_bytes(&name)
-            && start < file.size_bytes
-        {
-            let bytes = read(node, &file.path, start, PIECE_BYTES.min(file.size_bytes - start)).await?;
-            // After a failed write the file may end in a torn record, which the next start removes.
-            if audit.failure().borrow().is_some() {
-                return Err("the audit log is not writable".into());
+        let store = self.destination.for_audit().await?;
+        let log_id =
+            read(&self.node, &self.node.config.storage.audit_directory.join(LOG_ID_FILE), 0, PIECE_BYTES).await?;
+        let log = format!("{}-{}", self.node.config.node.id, String::from_utf8_lossy(&log_id).trim());
+        let mut writer = match known.filter(|writer| writer.log().starts_with(&log)) {
+            Some(writer) => {
+                ensure!(writer.is_current(&store).await?, "{store} has lost the last upload; it will be repeated");
+                writer
             }
-            writer.append(&store, recipients, &name, bytes).await.map_err(|error| error.to_string())?;
+            None => self.resume(&store, &log, &written).await?,
+        };
+        self.upload(&store, &mut writer, &written).await?;
+        // A mount may have dropped meanwhile.
+        self.destination.for_audit().await?;
+        if let Some(before_ms) = retire_ms {
+            self.audit.retire(before_ms).await?;
+            self.retired_ms = before_ms;
         }
+        self.writer = Some(writer);
+        Ok(())
     }
-    outcome
+
+    /// Finds the archive that this log continues. A log that was rolled back gets a new one, so both stay readable.
+    async fn resume(&self, store: &Store, log: &str, written: &[FileInfo]) -> anyhow::Result<AuditWriter> {
+        let (mut writer, mut branch) = (AuditWriter::resume(store, log).await?, 1);
+        while !self.continues(&writer, written).await? {
+            branch += 1;
+            writer = AuditWriter::resume(store, &format!("{log}-{branch}")).await?;
+        }
+        if branch > 1 && writer.head().is_none() {
+            failures("audit").increment(1);
+            tracing::error!(
+                archive = writer.log(),
+                "the audit log lacks records of its archive: starting a new archive"
+            );
+        }
+        Ok(writer)
+    }
+
+    async fn continues(&self, writer: &AuditWriter, written: &[FileInfo]) -> anyhow::Result<bool> {
+        let Some(head) = writer.head() else {
+            return Ok(written.iter().all(|file| writer.stored_bytes(&name_of(file)) <= file.size_bytes));
+        };
+        Ok(match written.iter().find(|file| name_of(file) == head.file) {
+            Some(file) if file.size_bytes < head.end => false,
+            Some(file) => {
+                head.matches(&read(&self.node, &file.path, head.start, head.end.saturating_sub(head.start)).await?)
+            }
+            None => head.file < name_of(&written[0]),
+        })
+    }
+
+    async fn upload(&self, store: &Store, writer: &mut AuditWriter, written: &[FileInfo]) -> anyhow::Result<()> {
+        for name in IDENTITY_FILES {
+            if writer.stored_bytes(name) == 0 {
+                let bytes =
+                    read(&self.node, &self.node.config.storage.audit_directory.join(name), 0, PIECE_BYTES).await?;
+                writer.append(store, &self.recipients, name, bytes).await?;
+            }
+        }
+        for file in written {
+            let name = name_of(file);
+            while let start = writer.stored_bytes(&name)
+                && start < file.size_bytes
+            {
+                let bytes = read(&self.node, &file.path, start, PIECE_BYTES.min(file.size_bytes - start)).await?;
+                // After a failed write the file may end in a torn record, which the next start removes.
+                ensure!(self.audit.failure().borrow().is_none(), "the audit log is not writable");
+                writer.append(store, &self.recipients, &name, bytes).await?;
+            }
+        }
+        let cut = written.iter().find(|file| writer.stored_bytes(&name_of(file)) > file.size_bytes).map(name_of);
+        cut.map_or(Ok(()), |name| {
+            Err(anyhow!("{name} is shorter than its copy in {store}: the audit log has lost records"))
+        })
+    }
 }
 
 /// Reads at least one byte, and at most `length`.
-async fn read(node: &Maintenance, path: &Path, offset: u64, length: u64) -> Result<Vec<u8>, String> {
+async fn read(node: &Maintenance, path: &Path, offset: u64, length: u64) -> anyhow::Result<Vec<u8>> {
     let (files, owned) = (Arc::clone(&node.host.files), path.to_owned());
     let read = move || match files.read_at(&owned, offset, length as usize)? {
         bytes if bytes.is_empty() => Err(io::Error::from(io::ErrorKind::UnexpectedEof)),
         bytes => Ok(bytes),
     };
-    blocking(read).await.map_err(|error| format!("{}: {error}", path.display()))
+    blocking(read).await.map_err(|error| anyhow!("{}: {error}", path.display()))
 }

@@ -3,33 +3,42 @@
 use std::{
     collections::BTreeSet,
     fs, io,
-    os::unix::fs::MetadataExt,
+    os::unix::fs::{DirBuilderExt, MetadataExt},
     path::{Path, PathBuf},
 };
 
-use alert_backup::{Catalogue, ERASURES, Error, Identities, Index, Store};
+use alert_backup::{ERASURES, Error, Plan, Segment, limits::TRANSFERS_MAX};
 use alert_cluster_config::NodeConfig;
+use futures::{StreamExt, stream};
 use tokio::signal::unix::{Signal, SignalKind, signal};
 
-use super::s3_options;
+use super::selection::{Selection, Signatures, Until};
 use crate::{
     seam::Host,
-    storage::data_directory::{DirectoryError, is_empty},
+    storage::{backup::Replay, data_directory::check_free},
 };
 
 /// The name of the temporary directory. It is fixed, so that the next restore removes what a killed one left.
 const STAGING: &str = "alertd-restore.tmp";
+/// The directory beside it for encrypted downloads. It outlives a failed download, so that the next one resumes.
+const CACHE: &str = "alertd-restore.cache";
 
 /// The options of a restore from a store.
-#[derive(clap::Args)]
+#[derive(Clone, Default, clap::Args)]
 #[group(skip)]
 pub struct Options {
     /// A file with the age secret key of an encrypted backup; --from then names a store. May be repeated.
     #[arg(long, value_name = "FILE")]
     pub identity: Vec<PathBuf>,
-    /// The id of the backup in the store; default: the newest.
+    /// The id of the backup in the store; default: the newest. Without --until, no log is replayed after it.
     #[arg(long, value_name = "ID", requires = "identity")]
     pub backup: Option<String>,
+    /// Replay the log up to this time, such as 2026-08-04T09:30:00Z, or to its 'end'. Later erasures still apply.
+    #[arg(long, value_name = "TIME", requires = "identity")]
+    pub until: Option<Until>,
+    /// Which backups to trust.
+    #[arg(long, value_enum, default_value_t, requires = "identity")]
+    pub signatures: Signatures,
     /// Where the decrypted backup is kept during the restore, on an encrypted disk; default: the parent of the state
     /// directory, if that is on the same file system.
     #[arg(long, value_name = "DIRECTORY", requires = "identity")]
@@ -45,6 +54,7 @@ pub struct Staged {
     pub backup: PathBuf,
     /// The erasure lists of newer backups.
     pub erasures: Vec<PathBuf>,
+    pub replay: Replay,
 }
 
 impl Drop for Staged {
@@ -82,7 +92,7 @@ impl Stop {
             if let Err(error) = remove(&root) {
                 eprintln!("alertd: delete the decrypted backup by hand: {error}");
             }
-            eprintln!("alertd: the restore was interrupted; empty the node's directories and try again");
+            eprintln!("alertd: the restore was interrupted; run it again");
             // SAFETY: `_exit` has no preconditions.
             unsafe { libc::_exit(1) }
         });
@@ -90,11 +100,11 @@ impl Stop {
     }
 }
 
-/// Downloads and decrypts a backup and the newest erasure lists. `has_erasures` says that the operator gave a list.
+/// Downloads and decrypts a backup, its log and the newest erasure lists. `has_erasures` says that the operator gave a list.
 /// For the rest of the process, SIGINT and SIGTERM delete the decrypted files before it exits.
 pub async fn stage(
     config: &NodeConfig,
-    location: &str,
+    selection: Selection,
     options: &Options,
     has_erasures: bool,
     erased_may_come_back: bool,
@@ -103,7 +113,7 @@ pub async fn stage(
     let mut stop = Stop::listen().map_err(failed)?;
     // Dropping the download deletes its files.
     let staged = tokio::select! {
-        staged = download(config, location, options, has_erasures, erased_may_come_back) => staged?,
+        staged = download(config, selection, options, has_erasures, erased_may_come_back) => staged?,
         () = stop.requested() => return Err(Error::Unavailable("the restore was interrupted".into())),
     };
     stop.exit_when_requested(staged.root.clone()).map_err(failed)?;
@@ -112,56 +122,111 @@ pub async fn stage(
 
 async fn download(
     config: &NodeConfig,
-    location: &str,
+    mut from: Selection,
     options: &Options,
     has_erasures: bool,
     erased_may_come_back: bool,
 ) -> Result<Staged, Error> {
-    let identities = Identities::read(&options.identity)?;
-    let store = Store::open(location, &s3_options(&config.backup))?;
-    let catalogue = store.catalogue().await?;
-    let index = catalogue.select(options.backup.as_deref())?;
-    if index.cluster_id != config.node.cluster_id {
-        let (found, wanted) = (&index.cluster_id, &config.node.cluster_id);
-        let message = format!("{store} belongs to cluster '{found}', but the configuration says '{wanted}'");
-        return Err(Error::Invalid(message));
-    }
     let root = staging_directory(config, options)?;
+    let cache = root.with_file_name(CACHE);
+    from.store = from.store.with_cache(cache.clone());
     remove(&root)?;
-    let mut staged = Staged { id: index.id.clone(), backup: root.join("backup"), erasures: Vec::new(), root };
-
-    let mut problems = catalogue.unreadable.clone();
-    let mut epochs = BTreeSet::new();
-    // A list contains all earlier lists of its epoch, so the newest readable one of each epoch is enough.
-    for newer in newer_than(&catalogue, index) {
-        if !epochs.contains(&newer.epoch) {
-            let directory = staged.root.join("erasures").join(&newer.id);
-            match store.extract(newer, &identities, &directory, |name| name == ERASURES).await {
-                Ok(()) => {
-                    epochs.insert(newer.epoch);
-                    staged.erasures.push(directory);
-                }
-                Err(Error::Corrupt(problem) | Error::Invalid(problem)) => problems.push(problem),
-                Err(error) => return Err(error),
-            }
-        }
-    }
+    fs::DirBuilder::new().recursive(true).mode(0o700).create(&root).map_err(Error::io(&root))?;
+    let id = from.index.id.clone();
+    let mut staged = Staged { id, backup: root.join("backup"), erasures: Vec::new(), replay: Replay::default(), root };
+    let mut problems = from.catalogue.unreadable.clone();
+    problems.extend(staged.add_erasure_lists(&from).await?);
+    problems.extend(staged.add_log(&from).await?);
     if !erased_may_come_back {
         let advice = "alerts erased since would come back; pass --erased-may-come-back to accept that";
         if let Some(problem) = problems.first() {
             return Err(Error::Corrupt(format!("a newer erasure list cannot be read ({problem}): {advice}")));
         }
-        if staged.erasures.is_empty() && !has_erasures {
-            return Err(Error::Invalid(format!("no erasure list is newer than backup {}: {advice}", index.id)));
+        if staged.erasures.is_empty() && !has_erasures && from.position(from.index.epoch).is_none() {
+            return Err(Error::Invalid(format!("no erasure list is newer than backup {}: {advice}", staged.id)));
         }
     }
-    store.extract(index, &identities, &staged.backup, |_| true).await?;
-    Ok(staged)
+    from.store.extract(&from.index, &from.identities, &staged.backup, |_| true).await.map_err(|error| match error {
+        Error::Corrupt(problem) => {
+            Error::Corrupt(format!("{problem}; restore an older backup with '--backup ID --until end'"))
+        }
+        other => other,
+    })?;
+    remove(&cache).map(|()| staged)
 }
 
-/// The backups with a later state than `index`, newest first.
-fn newer_than<'a>(catalogue: &'a Catalogue, index: &'a Index) -> impl Iterator<Item = &'a Index> {
-    catalogue.backups.iter().rev().filter(|other| other.state_ms > index.state_ms)
+impl Staged {
+    /// Decrypts the lists of newer backups, and returns why any cannot be read.
+    async fn add_erasure_lists(&mut self, from: &Selection) -> Result<Vec<String>, Error> {
+        let (mut epochs, mut problems) = (BTreeSet::new(), Vec::new());
+        // A list contains all earlier lists of its epoch, so the newest readable one of each epoch is enough.
+        for newer in from.catalogue.backups.iter().rev().filter(|other| other.state_ms > from.index.state_ms) {
+            if epochs.contains(&newer.epoch) {
+                continue;
+            }
+            let directory = self.root.join("erasures").join(&newer.id);
+            let extracted = from.store.extract(newer, &from.identities, &directory, |name| name == ERASURES).await;
+            match from.check_signature(newer).and(extracted) {
+                Ok(()) => {
+                    epochs.insert(newer.epoch);
+                    self.erasures.push(directory);
+                }
+                Err(Error::Corrupt(problem) | Error::Invalid(problem)) => problems.push(problem),
+                Err(error) => return Err(error),
+            }
+        }
+        Ok(problems)
+    }
+
+    /// Decrypts the log after the backup, and that of every epoch that ran later. Returns the holes that hide erasures.
+    async fn add_log(&mut self, from: &Selection) -> Result<Vec<String>, Error> {
+        let (index, mut holes) = (&from.index, Vec::new());
+        let Plan { segments, shipped, complete_ms, .. } = from.store.plan(index, from.position(index.epoch)).await?;
+        let mut check = |epoch: u64, intact: &[Segment], base_index: u64, shipped: u64| {
+            let newest = from.catalogue.backups.iter().rfind(|other| other.epoch == epoch);
+            let reach = Segment::reach(intact, newest.map_or(base_index, |newest| newest.log_index));
+            holes.extend((reach < shipped).then(|| format!("the log of epoch {epoch} has a hole after entry {reach}")));
+        };
+        let (intact, files) = self.decrypt(from, segments).await?;
+        check(index.epoch, &intact, index.log_index, shipped);
+        let reach = Segment::reach(&intact, index.log_index);
+        self.replay.complete_ms =
+            if reach >= shipped && from.until.is_some() { complete_ms } else { index.complete_ms() };
+        match from.until {
+            Some(_) => self.replay.segments = files,
+            None => self.replay.later_segments = files,
+        }
+        if let Some(Until::Time(until_ms)) = from.until {
+            (self.replay.until_ms, self.replay.complete_ms) = (Some(until_ms), self.replay.complete_ms.min(until_ms));
+        }
+        if reach < shipped && from.until.is_some() {
+            eprintln!("alertd: warning: the log has a hole, so entries {} to {shipped} cannot be replayed", reach + 1);
+        }
+        for other in from.positions.values().filter(|it| it.epoch != index.epoch && it.written_ms > index.taken_ms) {
+            let (intact, files) = self.decrypt(from, from.store.segments(other.epoch, 0).await?).await?;
+            check(other.epoch, &intact, other.base_index, other.last_index);
+            self.replay.later_segments.extend(files);
+        }
+        let backups = from.catalogue.backups.iter().map(|index| index.epoch);
+        self.replay.highest_epoch = backups.chain(from.positions.keys().copied()).fold(0, u64::max);
+        Ok(holes)
+    }
+
+    /// Returns the segments that are not corrupt, and their files.
+    async fn decrypt(&self, from: &Selection, segments: Vec<Segment>) -> Result<(Vec<Segment>, Vec<PathBuf>), Error> {
+        let read = async |it: Segment| (from.store.read_segment(&it, &from.identities, from.key.as_ref()).await, it);
+        let (mut reads, mut intact) = (stream::iter(segments).map(read).buffered(4 * TRANSFERS_MAX), Vec::new());
+        while let Some((content, segment)) = reads.next().await {
+            if let Err(Error::Corrupt(problem)) = &content {
+                eprintln!("alertd: warning: {problem}");
+                continue;
+            }
+            let path = self.root.join(segment.name.replace('/', "-")).with_extension("");
+            fs::write(&path, content?).map_err(Error::io(&path))?;
+            intact.push((segment, path));
+        }
+        Ok(intact.into_iter().unzip())
+    }
 }
 
 /// Checks the node's directories before a long download, and returns the path of the temporary one.
@@ -173,9 +238,7 @@ fn staging_directory(config: &NodeConfig, options: &Options) -> Result<PathBuf, 
         if root.starts_with(directory) || directory.starts_with(&root) {
             return Err(Error::Invalid(format!("--work-directory must be outside {}", directory.display())));
         }
-        if matches!(is_empty(&*host.files, directory), Ok(false)) {
-            return Err(Error::Invalid(DirectoryError::NotEmpty(directory.clone()).to_string()));
-        }
+        check_free(&*host.files, directory).map_err(|error| Error::Invalid(error.to_string()))?;
     }
     let state = &storage.state_directory;
     if options.work_directory.is_none() && parent.is_some_and(|parent| on_different_devices(parent, state)) {

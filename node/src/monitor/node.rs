@@ -70,7 +70,7 @@ async fn look(node: &RaftNode, health: &Health, serves_without_quorum: bool, mem
     };
     health.set_ready("leader", leadership != Leadership::Unknown, leader);
     let age = node.state_age();
-    let estranged = node.estranged();
+    let estranged = node.estranged().or_else(|| node.fences().reason());
     // A node that lost its disk may have become a cluster of its own, and be its own quorum.
     let is_confirmed = estranged.is_none()
         && (*node.ready().borrow() || node.damage().is_some())
@@ -89,6 +89,7 @@ async fn look(node: &RaftNode, health: &Health, serves_without_quorum: bool, mem
     health.set_advisory("time", time.is_none(), time.as_deref().unwrap_or("the replicated time follows the clocks"));
     gauge!(metric::STATE_DAMAGED).set(f64::from(u8::from(damage.is_some())));
     gauge!(metric::HASH_DISAGREEMENT).set(f64::from(u8::from(node.hash_disagreement().is_some())));
+    gauge!(metric::POSSIBLE_LOSS).set(f64::from(u8::from(node.possible_loss().is_some())));
     gauge!(metric::TIME_WRONG).set(f64::from(u8::from(time.is_some())));
 
     if let Ok(versions) = node.admin().versions() {

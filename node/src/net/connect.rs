@@ -22,4 +22,8 @@ impl Connector for TcpConnector {
         let transport = Arc::clone(&self.transport);
         Box::pin(async move { transport.connect(&target).await })
     }
+
+    fn is_listening(&self, target: PeerTarget) -> Pin<Box<dyn Future<Output = bool> + Send>> {
+        Box::pin(async move { alert_cluster_config::resolve::connect(&target.address).await.is_ok() })
+    }
 }

@@ -145,7 +145,11 @@ metrics! {
     BACKUP_AGE: gauge = "alertstore_backup_age_seconds";
     /// Time since the audit log was last copied completely to its store, in seconds; infinite before the first copy.
     AUDIT_ARCHIVE_AGE: gauge = "alertstore_audit_archive_age_seconds";
-    /// Failed attempts, by task ("backup", "retention", "audit").
+    /// Seconds of acknowledged writes that a restore from the backup store could lose now; infinite without a backup.
+    RESTORE_LOSS: gauge = "alertstore_restore_loss_seconds";
+    /// 1 while the store may have lost writes, and no operator has accepted that.
+    POSSIBLE_LOSS: gauge = "alertstore_possible_loss";
+    /// Failed attempts, by task ("backup", "log", "verify", "retention", "audit").
     BACKUP_FAILURES: counter = "alertstore_backup_failures_total";
     /// fsyncs of the Raft log.
     LOG_SYNCS: counter = "alertstore_log_syncs_total";

@@ -98,7 +98,10 @@ impl Admin {
         let called_within = options.timings.called_within();
         let called = sleep_until(*started_at + called_within);
         timeout_at(deadline, called).await.map_err(|_| AdminError::DeadlineExceeded)?;
-        hello.estranged(called_within).map_or(Ok(()), |reason| Err(AdminError::Refused(reason)))
+        hello
+            .estranged(called_within)
+            .or_else(|| self.0.reads.fences.reason())
+            .map_or(Ok(()), |reason| Err(AdminError::Refused(reason)))
     }
 
     fn is_founded(&self) -> Result<bool, AdminError> {
@@ -314,6 +317,14 @@ impl AdminBackend for Admin {
 
     fn versions(&self) -> Result<pb::Versions, AdminError> {
         self.0.versions()
+    }
+
+    fn accept_loss(
+        &self,
+        loss: String,
+        deadline: Deadline,
+    ) -> BoxFuture<'_, Result<pb::AcceptLossResponse, AdminError>> {
+        Box::pin(self.0.accept_loss(loss, deadline))
     }
 
     fn finalise_upgrade(&self, deadline: Deadline) -> BoxFuture<'_, Result<pb::FinaliseUpgradeResponse, AdminError>> {

@@ -13,6 +13,11 @@ impl RaftNode {
         self.0.storage.state.damage()
     }
 
+    /// The period whose writes may be lost, until an operator accepts that.
+    pub fn possible_loss(&self) -> Option<String> {
+        self.0.loss_check()
+    }
+
     /// What is wrong with the replicated time, seen from this node.
     pub fn time_problem(&self) -> Option<String> {
         self.0.cluster.time_guard().problem()
@@ -41,6 +46,8 @@ impl Inner {
             unless("time", self.cluster.time_guard().problem()),
         ];
         checks.extend(self.membership_check());
+        checks.extend(self.loss_check().map(|loss| check("loss", false, loss)));
+        checks.extend(self.profile.forks.conflict().map(|conflict| check("fork", false, conflict)));
         if let Some(damage) = self.snapshot_damage.borrow().clone() {
             checks.push(check("snapshot", false, damage));
         }

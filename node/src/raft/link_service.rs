@@ -11,6 +11,7 @@ use tokio::time::sleep;
 use tonic::{Request, Response, Status};
 
 use super::service::{RaftRpc, connection};
+use crate::storage::types::log_id;
 
 /// Reports within the progress timeout. They come before the sender's HTTP/2 keep-alive is due, whose ping would wait
 /// behind its own data.
@@ -23,7 +24,18 @@ impl PeerLinkService for RaftRpc {
     async fn ping(&self, request: Request<pb::PeerPing>) -> Result<Response<pb::PeerPong>, Status> {
         self.caller(&request)?;
         let latency = self.admin.0.offered_latency();
-        Ok(Response::new(pb::PeerPong { leader_latency_us: latency.map(|latency| latency.as_micros() as u64) }))
+        Ok(Response::new(pb::PeerPong {
+            leader_latency_us: latency.map(|latency| latency.as_micros() as u64),
+            held: self.hello.held.entries(),
+        }))
+    }
+
+    async fn report_loss(&self, request: Request<pb::PeerEntry>) -> Result<Response<pb::PeerLossRecorded>, Status> {
+        let node_id = self.member(&request)?.node_id;
+        let lost = log_id(request.get_ref().term, request.get_ref().index);
+        self.admin.0.record_lost_entry(lost).await.map_err(|error| Status::unavailable(error.to_string()))?;
+        tracing::error!(node_id, %lost, "a member holds acknowledged writes that this cluster has lost");
+        Ok(Response::new(pb::PeerLossRecorded {}))
     }
 
     async fn received(

@@ -6,6 +6,7 @@
 //! * [`propose`]: writes; [`read`]: reads; [`state_machine`], [`snapshot`]: the applied state
 //! * [`tasks`]: background tasks, most of them on the leader
 //! * [`leadership`]: the current leader; [`failure_detector`]: its liveness; [`divergence`]: the log divergence check
+//! * [`fence`], `fork_guard`, `loss`, [`survivors`]: guards against restores, recoveries and rollbacks
 //! * [`disk_space`]: nearly full disks
 //! * [`membership`], `join`, [`transfer`], `upgrade`, [`admin`]: operator commands
 //! * `report`, `lineage`: what this node tells other nodes and clients about itself and its cluster
@@ -16,11 +17,14 @@ mod common_prefix;
 pub mod disk_space;
 pub mod divergence;
 pub mod failure_detector;
+pub mod fence;
+mod fork_guard;
 mod join;
 pub mod leadership;
 pub mod limits;
 mod lineage;
 mod link_service;
+mod loss;
 pub mod membership;
 pub mod network;
 pub mod node;
@@ -32,6 +36,7 @@ pub mod server;
 pub mod service;
 pub mod snapshot;
 pub mod state_machine;
+pub mod survivors;
 pub mod tasks;
 #[cfg(test)]
 pub(crate) mod tests;
@@ -42,8 +47,6 @@ mod upgrade;
 
 pub use node::{RaftNode, StartError};
 pub use options::{RaftOptions, Timings};
-#[cfg(feature = "rocksdb")]
-pub(crate) use report::LogEnd;
 pub use service::ForwardHandler;
 
 /// openraft's handle.

@@ -228,6 +228,10 @@ pub struct RaftOptions {
     pub snapshot_bytes_per_second: Option<u64>,
     /// True: only an operator enables a higher cluster feature version.
     pub holds_feature_version: bool,
+    /// True: the node starts behind [`super::fence::Fence::Store`], which its owner must lift.
+    pub has_backup_store: bool,
+    /// True: the node's owner deletes retired audit files, once they are archived.
+    pub has_audit_store: bool,
 }
 
 impl RaftOptions {
@@ -249,6 +253,8 @@ impl RaftOptions {
             promote_lag_entries: 200,
             snapshot_bytes_per_second: None,
             holds_feature_version: false,
+            has_backup_store: false,
+            has_audit_store: false,
         }
     }
 

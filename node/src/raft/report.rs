@@ -7,7 +7,7 @@ use openraft::storage::RaftLogStorage;
 use parking_lot::Mutex;
 use tokio::{sync::watch, time::Instant};
 
-use super::{lineage::Lineage, node::Inner, tasks::slow_leader::DiskLatency};
+use super::{fork_guard::ForkWatch, lineage::Lineage, node::Inner, tasks::slow_leader::DiskLatency};
 use crate::{
     seam::{FileSystem, Host, Lane, run},
     storage::{
@@ -35,6 +35,7 @@ pub(super) struct Profile {
     /// Why the initial members have not formed the cluster yet.
     pub formation_waits: Mutex<String>,
     pub lineage: Lineage,
+    pub forks: ForkWatch,
 }
 
 impl Profile {
@@ -47,6 +48,7 @@ impl Profile {
             member_called_at: Mutex::default(),
             formation_waits: Mutex::default(),
             lineage: Lineage::default(),
+            forks: ForkWatch::default(),
         }
     }
 }
@@ -138,6 +140,7 @@ impl Inner {
         self.hello
             .estranged(called_within)
             .or_else(|| is_claimed.then(|| claimed.into()))
+            .or_else(|| self.reads.fences.reason())
             .or_else(|| has_just_started.then(|| "it has only just started".into()))
     }
 

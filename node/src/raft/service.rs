@@ -35,6 +35,7 @@ use super::{
     transport::{
         clocks::VoterClocks,
         handshake::{Hello, HelloError},
+        visit::FORK_HEADER,
         wire,
     },
 };
@@ -101,7 +102,7 @@ impl RaftRpc {
     }
 
     /// Who calls, where it has to be a member by what this node knows: the leader knows.
-    fn member<T>(&self, request: &Request<T>) -> Result<SaidHello, Status> {
+    pub(super) fn member<T>(&self, request: &Request<T>) -> Result<SaidHello, Status> {
         let said = self.caller(request)?;
         match self.hello.member(said.node_id) {
             Some(_) => Ok(said),
@@ -205,10 +206,11 @@ impl RaftService for RaftRpc {
         let Some(certificate) = info.peer.node_id else {
             return Err(Status::permission_denied("this port accepts only node certificates"));
         };
-        let hello = request.into_inner();
-        if let Err(error) = self.hello.check_caller(&hello, certificate) {
+        let (headers, _, hello) = request.into_parts();
+        let check_held = |()| if hello.to_incarnation.is_empty() { Ok(()) } else { self.hello.check_held(&headers) };
+        if let Err(error) = self.hello.check_caller(&hello, certificate).and_then(check_held) {
             tracing::warn!(remote = info.remote_address, %error, "rejected a node's handshake");
-            return Err(self.hello.refusal(&hello, &error));
+            return Err(Status::permission_denied(error.to_string()));
         }
         let answer = self.hello.say(hello.node_id, &hello.incarnation);
         let said = SaidHello {
@@ -220,6 +222,7 @@ impl RaftService for RaftRpc {
             return Err(Status::failed_precondition("this connection has already completed its handshake"));
         }
         let mut response = Response::new(answer);
+        self.hello.add_held(certificate, response.metadata_mut());
         let supported = self.admin.0.storage.state.release().command_level;
         response.metadata_mut().insert(wire::FEATURE_VERSION_HEADER, supported.into());
         Ok(response)
@@ -238,10 +241,12 @@ impl RaftService for RaftRpc {
 
     async fn describe(&self, request: Request<DescribeRequest>) -> Result<Response<NodeReport>, Status> {
         require_node(&request)?;
+        let is_serving = wire::header(request.metadata(), FORK_HEADER).map(|it| self.admin.0.hear_of_fork(&it));
         if request.into_inner().from_member {
             *self.admin.0.profile.member_called_at.lock() = Some(Instant::now());
         }
-        Ok(Response::new(self.admin.0.report().await))
+        let report = self.admin.0.report().await;
+        Ok(Response::new(NodeReport { fit_to_lead: is_serving.unwrap_or(report.fit_to_lead), ..report }))
     }
 
     async fn enrol(&self, request: Request<EnrolRequest>) -> Result<Response<NodeReport>, Status> {

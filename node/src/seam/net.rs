@@ -124,6 +124,12 @@ impl PeerTarget {
 pub trait Connector: Send + Sync + 'static {
     /// Connects and checks that the other end's certificate is that of `target.node_id`.
     fn connect(&self, target: PeerTarget) -> BoxFuture<'static, io::Result<Box<dyn Io>>>;
+
+    /// True if anything accepts a connection there, even if it then refuses this node.
+    fn is_listening(&self, target: PeerTarget) -> Pin<Box<dyn Future<Output = bool> + Send>> {
+        let connection = self.connect(target);
+        Box::pin(async { connection.await.is_ok() })
+    }
 }
 
 /// One address of a live source.

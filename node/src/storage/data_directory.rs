@@ -30,6 +30,7 @@ use crate::{
 };
 
 const IDENTITY: &str = "identity.json";
+const RESTORING: &str = "RESTORING";
 const SUSPECT: &str = "SUSPECT";
 /// A file system's own, at its root.
 const LOST_AND_FOUND: &str = "lost+found";
@@ -139,22 +140,50 @@ impl DataDirectory {
             (None, None) => mint(host, options, layout)?,
         };
         check(&identity, options)?;
-        for path in [&options.log, &options.state] {
+        let directory = Self { identity, log: options.log.clone(), state: options.state.clone() };
+        directory.check_trusted(files).map(|()| directory)
+    }
+
+    /// Fails if a directory is marked as suspect.
+    pub(super) fn check_trusted(&self, files: &dyn FileSystem) -> Result<(), DirectoryError> {
+        for path in [&self.log, &self.state] {
             if let Some(reason) = suspect_reason(files, path) {
                 return Err(DirectoryError::Suspect { path: path.clone(), reason });
             }
         }
-        Ok(Self { identity, log: options.log.clone(), state: options.state.clone() })
+        Ok(())
+    }
+
+    /// Reads the identity of a node's directories, of which one may be lost. Writes nothing. Blocks.
+    pub(super) fn inspect(files: &dyn FileSystem, options: &DirectoryOptions) -> Result<Self, DirectoryError> {
+        let (log, state) = (options.log.clone(), options.state.clone());
+        let identity =
+            match (read_identity(files, &log, LAYOUT_VERSION)?, read_identity(files, &state, LAYOUT_VERSION)?) {
+                (Some(one), Some(other)) if !one.is_same_node(&other) => {
+                    return Err(DirectoryError::Mixed { log, state });
+                }
+                (Some(identity), _) | (_, Some(identity)) => identity,
+                (None, None) => {
+                    return Err(DirectoryError::Unreadable { path: log, reason: "it holds no data".into() });
+                }
+            };
+        check(&identity, options).map(|()| Self { identity, log, state })
+    }
+
+    /// The same node with its state in another place.
+    pub(super) fn with_state_root(&self, state: PathBuf) -> Self {
+        Self { state, ..self.clone() }
     }
 
     /// Empty directories with a new identity, which is written last, by [`DataDirectory::claim`]: no node starts on what
     /// a restore left half-way. Blocks.
     pub fn for_restore(host: &Host, options: &DirectoryOptions, layout: u32) -> Result<Self, DirectoryError> {
         for path in [&options.log, &options.state] {
+            check_free(&*host.files, path)?;
+        }
+        for path in [&options.log, &options.state] {
             make_writable(&*host.files, path)?;
-            if !is_empty(&*host.files, path)? {
-                return Err(DirectoryError::NotEmpty(path.clone()));
-            }
+            clear_for_restore(&*host.files, path).map_err(unreadable(path))?;
         }
         let identity = new_identity(host, options, layout);
         Ok(Self { identity, log: options.log.clone(), state: options.state.clone() })
@@ -163,7 +192,10 @@ impl DataDirectory {
     /// Writes the identity: from now on a node may start here. Blocks.
     pub fn claim(&self, files: &dyn FileSystem) -> Result<(), DirectoryError> {
         write_identity(files, &self.log, &self.identity)?;
-        write_identity(files, &self.state, &self.identity)
+        write_identity(files, &self.state, &self.identity)?;
+        let mut markers =
+            [&self.log, &self.state].map(|it| it.join(RESTORING)).into_iter().filter(|it| files.exists(it));
+        markers.try_for_each(|marker| files.remove_file(&marker).map_err(unreadable(&marker)))
     }
 
     /// Records the newer `layout` before a migration starts, so that older releases refuse the directories. Blocks.
@@ -300,6 +332,23 @@ fn new_identity(host: &Host, options: &DirectoryOptions, layout_version: u32) ->
 pub fn is_empty(files: &dyn FileSystem, path: &Path) -> Result<bool, DirectoryError> {
     let found = files.list(path).map_err(unreadable(path))?;
     Ok(found.iter().all(|entry| entry.path.ends_with(LOST_AND_FOUND)))
+}
+
+/// Fails unless a restore may use the directory: it is missing, empty, or holds only an unfinished restore.
+pub fn check_free(files: &dyn FileSystem, path: &Path) -> Result<(), DirectoryError> {
+    let is_unfinished = files.exists(&path.join(RESTORING)) && !files.exists(&path.join(IDENTITY));
+    if !files.exists(path) || is_unfinished || is_empty(files, path)? {
+        Ok(())
+    } else {
+        Err(DirectoryError::NotEmpty(path.into()))
+    }
+}
+
+fn clear_for_restore(files: &dyn FileSystem, path: &Path) -> io::Result<()> {
+    replace_file(files, &path.join(RESTORING), b"Run 'alertd restore' again.\n")?;
+    let mut left =
+        files.list(path)?.into_iter().filter(|it| !it.path.ends_with(LOST_AND_FOUND) && !it.path.ends_with(RESTORING));
+    left.try_for_each(|it| if it.is_directory { files.remove_directory(&it.path) } else { files.remove_file(&it.path) })
 }
 
 fn unreadable(path: &Path) -> impl Fn(io::Error) -> DirectoryError {

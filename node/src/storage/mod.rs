@@ -5,7 +5,8 @@
 //! * [`state`]: the state database: one batch per chunk of entries, and owned snapshots for readers
 //! * [`checkpoint`]: snapshots as hard-linked checkpoints: build, send, receive, install
 //! * [`backup`]: copies a checkpoint off the node, and creates a new cluster from it
-//! * [`recover`]: makes one survivor a cluster of its own
+//! * [`recover`]: makes one survivor a cluster of its own; [`fork`]: where a new epoch began
+//! * [`Stopped`]: reads a stopped node without changing a file
 //! * [`data_directory`]: the identity of a directory, and the marker of a suspect disk
 //! * [`records`]: the on-disk format of votes, log ids and memberships
 //! * `types`: the consensus types; `node_ids`: the ids of past and present members
@@ -16,6 +17,7 @@ pub mod checkpoint;
 pub mod data_directory;
 mod disk_work;
 pub mod engine;
+pub mod fork;
 pub mod inspect;
 pub mod layout;
 pub mod limits;
@@ -26,6 +28,7 @@ pub mod raft_runtime;
 pub mod records;
 pub mod recover;
 pub mod state;
+mod stopped;
 #[cfg(test)]
 mod suite;
 #[cfg(test)]
@@ -36,3 +39,4 @@ pub mod types;
 
 pub use disk_work::DiskWork;
 pub use open::{OpenError, Storage};
+pub use stopped::Stopped;

@@ -11,18 +11,18 @@ use std::{
     path::PathBuf,
 };
 
-use alert_core::{
-    codec,
-    state::family::{Family, sys},
-};
+use alert_core::state::Loss;
 use openraft::{RaftLogReader, storage::RaftLogStorage};
 
 use super::{
-    Storage,
+    Stopped, Storage,
+    checkpoint::find_newest,
     data_directory::{DataDirectory, replace_file, sync_parent},
-    log::entry::proposed_at_ms,
+    fork::Fork,
+    log::{LogStore, entry::proposed_at_ms},
     node_ids::used_node_ids,
-    records::RaftMeta,
+    records::{MembershipRecord, RaftMeta},
+    state::StateStore,
     types::{Entry, Membership, Node, Payload, StoredMembership, log_id},
 };
 use crate::seam::{FileSystem, Host};
@@ -38,6 +38,7 @@ pub struct Survey {
     pub membership: Membership,
     pub epoch: u64,
     pub last_index: u64,
+    pub last_term: u64,
     /// Entries that it does not know to be committed.
     pub unconfirmed_entries: u64,
     /// The time of its newest entry, in milliseconds since 1970.
@@ -54,8 +55,8 @@ pub fn is_unfinished(files: &dyn FileSystem, directory: &DataDirectory) -> bool 
 }
 
 /// The next entries from index `from` on; none at the end of the log.
-async fn entries_from(storage: &Storage, from: u64) -> io::Result<Vec<Entry>> {
-    let entries = storage.log.reader().read(from, u64::MAX, CHUNK_BYTES).await?;
+async fn entries_from(log: &LogStore, from: u64) -> io::Result<Vec<Entry>> {
+    let entries = log.reader().read(from, u64::MAX, CHUNK_BYTES).await?;
     if entries.first().is_some_and(|entry| entry.log_id.index != from) {
         return Err(behind_snapshot());
     }
@@ -66,31 +67,48 @@ fn behind_snapshot() -> io::Error {
     io::Error::other("this node stopped while it installed a snapshot; start it, stop it, and try again")
 }
 
-fn next_to_apply(storage: &Storage) -> u64 {
-    storage.state.raft_meta().last_applied.map_or(0, |id| id.index + 1)
+pub(super) fn next_to_apply(state: &StateStore) -> u64 {
+    state.raft_meta().last_applied.map_or(0, |id| id.index + 1)
+}
+
+/// Applies every entry of `log` that `state` lacks, committed or not.
+pub(super) async fn apply_rest(state: &StateStore, log: &LogStore) -> io::Result<()> {
+    while let entries = entries_from(log, next_to_apply(state)).await?
+        && !entries.is_empty()
+    {
+        state.apply(entries).await?;
+    }
+    Ok(())
 }
 
 /// Reads what the node holds. Changes nothing.
 ///
 /// # Errors
 /// The node cannot be recovered, or its data cannot be read.
-pub async fn survey(storage: &Storage) -> io::Result<Survey> {
-    if let Some(damage) = storage.state.damage() {
+pub async fn survey(node: &Stopped) -> io::Result<Survey> {
+    let files = &*node.host.files;
+    node.directory
+        .check_trusted(files)
+        .map_err(|error| io::Error::other(format!("{error}; to keep its data, run 'alertd backup'")))?;
+    let (mut log, state) = (node.log()?, node.state()?);
+    if let Some(damage) = state.damage() {
         return Err(io::Error::other(format!("{damage}; recover another node, or restore a backup")));
     }
-    let applied = storage.state.raft_meta();
-    if storage.checkpoints.newest().is_some_and(|snapshot| snapshot.last_log_id() > applied.last_applied) {
+    let applied = state.raft_meta();
+    let snapshot = find_newest(files, &*node.engines, node.directory.state_root())?;
+    if snapshot.is_some_and(|(_, snapshot)| snapshot.last_log_id() > applied.last_applied) {
         return Err(behind_snapshot());
     }
-    let committed = storage.log.clone().read_committed().await?.max(applied.last_applied);
+    let committed = log.read_committed().await?.max(applied.last_applied);
     let mut survey = Survey {
         membership: applied.membership.membership().clone(),
-        epoch: storage.state.epoch(),
+        epoch: state.epoch(),
+        last_term: log.last_id().max(applied.last_applied).map_or(0, |id| id.leader_id.term),
         last_index: applied.last_applied.map_or(0, |id| id.index),
         unconfirmed_entries: 0,
-        last_entry_ms: storage.state.read()?.meta().time_ms,
+        last_entry_ms: state.read()?.meta().time_ms,
     };
-    let mut entries = entries_from(storage, next_to_apply(storage)).await?;
+    let mut entries = entries_from(&log, next_to_apply(&state)).await?;
     while !entries.is_empty() {
         for entry in entries {
             survey.last_index = entry.log_id.index;
@@ -100,7 +118,7 @@ pub async fn survey(storage: &Storage) -> io::Result<Survey> {
                 survey.membership = membership;
             }
         }
-        entries = entries_from(storage, survey.last_index + 1).await?;
+        entries = entries_from(&log, survey.last_index + 1).await?;
     }
     if survey.membership.nodes().next().is_none() {
         return Err(io::Error::other("this node holds no cluster data; recover a node that was a member"));
@@ -108,31 +126,37 @@ pub async fn survey(storage: &Storage) -> io::Result<Survey> {
     Ok(survey)
 }
 
-/// Makes `node` the only member, and returns the new epoch. After an interruption it can be run again.
+/// Makes `node` the only member, and returns the new epoch and its possible loss.
+/// After an interruption it can be run again.
 ///
 /// # Errors
 /// The data cannot be read or written.
-pub async fn recover(host: &Host, storage: &Storage, survey: &Survey, node: Node) -> io::Result<u64> {
+pub async fn recover(host: &Host, storage: &Storage, survey: &Survey, node: Node) -> io::Result<(u64, Loss)> {
     let (files, marker) = (&*host.files, marker(&storage.directory));
     replace_file(files, &marker, b"Run 'alertd recover' again.\n")?;
-    loop {
-        let entries = entries_from(storage, next_to_apply(storage)).await?;
-        if entries.is_empty() {
-            break;
-        }
-        storage.state.apply(entries).await?;
-    }
+    apply_rest(&storage.state, &storage.log).await?;
 
     let identity = storage.directory.identity();
     let (id, node) = (identity.node_id, Node { incarnation: identity.incarnation.clone(), ..node });
     let voted = storage.log.reader().read_vote().await?.map_or(0, |vote| vote.leader_id.term);
     let applied = storage.state.raft_meta().last_applied.map_or(0, |id| id.leader_id.term);
-    let last = log_id(voted.max(applied) + 1, next_to_apply(storage));
+    let last = log_id(voted.max(applied) + 1, next_to_apply(&storage.state));
     let alone = Membership::new(vec![BTreeSet::from([id])], BTreeMap::from([(id, node)])).map_err(io::Error::other)?;
     let members: Vec<u64> = survey.membership.nodes().map(|(id, _)| *id).collect();
     let epoch = own_epoch((survey.epoch + 1).max(host.clock.wall_ms() / 1000), id, &members);
+    let (view, at_ms) = (storage.state.read()?, host.clock.wall_ms());
+    let loss = Loss { from_ms: survey.last_entry_ms, to_ms: at_ms }.joined(&view).map_err(io::Error::other)?;
+    let mut former_members = MembershipRecord::from(&survey.membership).nodes;
+    former_members.retain(|member| member.id != id);
+    let earlier = Fork::read(&view).map_err(io::Error::other)?;
+    let is_drill = earlier.as_ref().is_some_and(|it| it.is_drill);
+    let (parent_epoch, log_index, revision) = (survey.epoch, survey.last_index, view.meta().revision);
+    // A repeated recovery must not forget the members that the first one left behind.
+    let fork = earlier.filter(|_| former_members.is_empty());
+    let fork = fork.unwrap_or(Fork { parent_epoch, log_index, revision, at_ms, former_members, is_drill });
+    drop(view);
     let mut writes = used_node_ids(&alone);
-    writes.push((Family::Sys, sys::EPOCH.to_vec(), Some(codec::encode(&epoch))));
+    writes.extend(fork.writes(epoch, loss));
     let raft = RaftMeta { last_applied: Some(last), membership: StoredMembership::new(Some(last), alone) };
     storage.state.apply_batch(writes, raft)?;
     // The checkpoint makes the state durable. The log is purged, so new nodes join by snapshot and get the epoch.
@@ -140,7 +164,7 @@ pub async fn recover(host: &Host, storage: &Storage, survey: &Survey, node: Node
     storage.log.clone().begin_behind(last, id).await?;
     files.remove_file(&marker)?;
     sync_parent(files, &marker)?;
-    Ok(epoch)
+    Ok((epoch, loss))
 }
 
 /// The first epoch from `least` on that no other member would choose. Two survivors that are recovered in the same
@@ -168,7 +192,13 @@ mod tests {
     async fn entries_that_the_survivor_did_not_know_to_be_committed_are_kept() {
         on_every_engine(|bench| async move {
             let (host, storage) = (Host::real(), bench.storage("node").unwrap());
-            assert!(survey(&storage).await.unwrap_err().to_string().contains("holds no cluster data"));
+            let stop_and_survey = async |storage: Storage| {
+                storage.close().await.unwrap();
+                drop(storage);
+                survey(&Stopped::open(&host, &bench.engines, &bench.options("node")).unwrap()).await
+            };
+            assert!(stop_and_survey(storage).await.unwrap_err().to_string().contains("holds no cluster data"));
+            let storage = bench.storage("node").unwrap();
             vote(&storage).await;
             let nodes: BTreeMap<u64, Node> = (1..=3).map(|id| (id, Node::default())).collect();
             let three = Membership::new(vec![nodes.keys().copied().collect()], nodes).unwrap();
@@ -177,16 +207,17 @@ mod tests {
             storage.log.clone().append([first, create(1, 1), create(2, 2)], flushed).await.unwrap();
             storage.log.flush().await.unwrap();
 
-            let found = survey(&storage).await.unwrap();
+            let found = stop_and_survey(storage).await.unwrap();
+            let storage = bench.storage("node").unwrap();
             assert_eq!((found.last_index, found.unconfirmed_entries, found.membership.nodes().count()), (2, 3, 3));
-            let epoch = recover(&host, &storage, &found, Node::default()).await.unwrap();
+            let (epoch, _) = recover(&host, &storage, &found, Node::default()).await.unwrap();
             assert!(!is_unfinished(&*host.files, &storage.directory));
             storage.close().await.unwrap();
             drop(storage);
 
             let storage = bench.storage("node").unwrap();
             assert_eq!((storage.state.epoch(), storage.state.read().unwrap().meta().alerts()), (epoch, 2));
-            assert_eq!(survey(&storage).await.unwrap().membership.nodes().count(), 1);
+            assert_eq!(stop_and_survey(storage).await.unwrap().membership.nodes().count(), 1);
         })
         .await;
     }

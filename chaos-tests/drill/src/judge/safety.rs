@@ -14,6 +14,8 @@ use crate::{
 
 /// The drill's clock and a node's may run at slightly different rates.
 const CLOCK_ERROR_US: u64 = 1000;
+/// A restore may lose the writes of this time before the disaster.
+const RESTORE_LOSS_US_MAX: u64 = 5_000_000;
 
 /// The result of the safety checks.
 #[derive(Debug, Default, Serialize)]
@@ -22,8 +24,12 @@ pub struct Safety {
     pub writes_lost: u64,
     /// Acknowledged writes that were not read back, and so may be lost.
     pub writes_unknown: u64,
-    /// Writes acknowledged after a backup began, which its restore loses by design. They are not in `writes_lost`.
+    /// Writes acknowledged just before a disaster, which a restore may lose. They are not in `writes_lost`.
     pub writes_lost_to_restore: u64,
+    /// From the first of those writes to the disaster; `None` without a restore.
+    pub restore_lost_ms: Option<f64>,
+    /// From the start of the restore to the first search that succeeded.
+    pub restore_served_ms: Option<f64>,
     pub checks: Vec<Check>,
     /// The guarantees that this kind of drill cannot check.
     pub unknown: Vec<&'static str>,
@@ -40,7 +46,12 @@ pub struct Check {
 
 pub(super) fn check(recording: &Recording) -> Safety {
     let restores: Vec<&Injection> = recording.faults.iter().filter(|one| one.fault.kind == Kind::Restore).collect();
-    let mut safety = Safety::default();
+    let served_ms = |restore: &&Injection| {
+        let searches = recording.calls.iter().filter(|call| call.service == Service::Search && call.error.is_none());
+        searches.filter_map(|call| call.returned_us.checked_sub(restore.healing_us)).min().map(|us| us as f64 / 1e3)
+    };
+    let restore_served_ms = restores.iter().filter_map(served_ms).reduce(f64::max);
+    let mut safety = Safety { restore_lost_ms: restores.first().map(|_| 0.0), restore_served_ms, ..Safety::default() };
     let durability = check_durability(recording, &restores, &mut safety);
     let history = until_restores(&recording.history, &restores);
     let checks = [
@@ -68,11 +79,18 @@ pub(super) fn check(recording: &Recording) -> Safety {
     safety
 }
 
+fn safe_until_us(restore: &Injection) -> u64 {
+    restore.started_us.saturating_sub(RESTORE_LOSS_US_MAX)
+}
+
 /// A restore between the write and the sighting may have undone the write.
 fn check_sightings<'a>(sightings: impl Iterator<Item = &'a Sighting>, restores: &[&Injection]) -> Findings {
     let mut findings = Findings::default();
     for seen in sightings {
-        if restores.iter().any(|restore| seen.seen_us >= restore.started_us && seen.written_us < restore.injected_us) {
+        if restores.iter().any(|restore| {
+            seen.seen_us >= restore.started_us
+                && (safe_until_us(restore)..restore.injected_us).contains(&seen.written_us)
+        }) {
             continue;
         }
         findings.checked += 1;
@@ -114,7 +132,12 @@ fn check_durability(recording: &Recording, restores: &[&Injection], safety: &mut
         if written <= found {
             continue;
         }
-        if restores.iter().any(|it| write.returned_us >= Some(it.started_us) && write.called_us < it.injected_us) {
+        let returned_us = write.returned_us.unwrap_or(0);
+        if let Some(restore) =
+            restores.iter().find(|it| returned_us >= safe_until_us(it) && write.called_us < it.injected_us)
+        {
+            let lost_ms = restore.started_us.saturating_sub(returned_us) as f64 / 1e3;
+            safety.restore_lost_ms = safety.restore_lost_ms.map(|longest| longest.max(lost_ms));
             safety.writes_lost_to_restore += 1;
         } else {
             safety.writes_lost += 1;
@@ -132,7 +155,7 @@ fn check_durability(recording: &Recording, restores: &[&Injection], safety: &mut
 }
 
 /// A restore rolls alerts back by design. So an alert that is older than a restore keeps its history only up to the
-/// start of the backup.
+/// disaster.
 fn until_restores(history: &History, restores: &[&Injection]) -> History {
     let mut created_us: BTreeMap<&str, u64> = BTreeMap::new();
     for operation in &history.operations {

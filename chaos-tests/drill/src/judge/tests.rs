@@ -192,15 +192,18 @@ fn a_watch_finds_the_fault_by_itself() {
 }
 
 #[test]
-fn a_restore_may_lose_only_writes_after_the_start_of_its_backup() {
+fn a_restore_may_lose_only_the_last_five_seconds() {
     let restored_to = |version| {
         let mut recording = leader_killed();
-        (recording.faults[0].fault.kind, recording.faults[0].injected_us) = (Kind::Restore, 6 * SECOND);
-        let after = recording.polls.iter_mut().filter(|poll| poll.called_us > 6 * SECOND);
+        (recording.faults[0].fault.kind, recording.faults[0].injected_us) = (Kind::Restore, 8 * SECOND);
+        (recording.faults[0].started_us, recording.faults[0].healing_us) = (8 * SECOND, 8 * SECOND);
+        recording.faults[0].recovered_us = Some(10 * SECOND);
+        let after = recording.polls.iter_mut().filter(|poll| poll.called_us > 8 * SECOND);
         after.filter_map(|poll| poll.status.as_mut()).for_each(|status| status.epoch = 1);
         recording.history.operations.push(read(SECOND + 5000, Level::Linearizable, 1));
         roll_back_to(&mut recording, version);
         let report = judge(&recording);
+        assert_eq!(report.safety.restore_lost_ms.map(|ms| (ms / 1e3).round()), Some(3.0));
         (report.verdict, report.safety.writes_lost, report.safety.writes_lost_to_restore)
     };
     assert_eq!(restored_to(2), (Verdict::Held, 0, 1));

@@ -59,10 +59,11 @@ fn durability(report: &Report) -> String {
         (0, _) => format!("Acknowledged writes lost: unknown; {unread}."),
         _ => format!("Acknowledged writes lost: at least {writes_lost}; {unread}."),
     };
-    if writes_lost_to_restore == 0 {
-        return line;
-    }
-    format!("{line} The restore also lost {writes_lost_to_restore} writes that came after the backup began.")
+    let Safety { restore_lost_ms: Some(lost_ms), restore_served_ms, .. } = report.safety else { return line };
+    let (lost, served) = (time(Some(lost_ms).filter(|_| writes_unknown == 0)), time(restore_served_ms));
+    format!(
+        "{line}\nThe restore lost the last {lost} ({writes_lost_to_restore} writes), and served again after {served}."
+    )
 }
 
 pub(super) fn faults(report: &Report) -> Table {

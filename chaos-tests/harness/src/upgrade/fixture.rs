@@ -2,7 +2,8 @@
 //!
 //! The archive holds `log/`, `state/` and `audit/` of one node that was killed, a `backup/` of the same state, and
 //! `expected.json`. From release 0.2.0 on, it also holds a `store/` with an encrypted backup and an audit archive, their
-//! `identity`, a partner's `copy.sqlite`, and the `token.key` of its cursor. The keys protect nothing else.
+//! `identity`, a partner's `copy.sqlite`, and the `token.key` of its cursor. The keys protect nothing else. From
+//! 0.3.0 on, the store also has a shipped log with one more alert.
 
 use std::{fs, path::Path, process::Command, time::Duration};
 
@@ -158,15 +159,17 @@ pub async fn write(release: &Release, file: &Path) -> anyhow::Result<()> {
     }
     let recipient = alertctl("operator", &["backup", "keygen", &path("identity")]).await?;
     let (recipients, store) = ([recipient.trim()], path("store"));
-    let backup =
-        format!("[backup]\nrecipients = {recipients:?}\naudit_recipients = {recipients:?}\naudit_store = {store:?}");
+    let backup = format!(
+        "[backup]\nrecipients = {recipients:?}\naudit_recipients = {recipients:?}\naudit_store = {store:?}\nstore = {store:?}"
+    );
     fs::write(node.config_path(), format!("{}\n{backup}\n", fs::read_to_string(node.config_path())?))?;
     node.start()?;
-    node.wait_ready().await?;
+    node.wait_for_log("backup stored").await?;
     cluster.client("operator")?.admin().trigger_snapshot().await?;
     succeed(node.run_verb(&["backup".as_ref(), "--to".as_ref(), place.path().join("backup").as_os_str()])?)?;
     alertctl("operator", &["backup", "--to", &store]).await?;
-    // A stopping node uploads the rest of its audit log.
+    create(&manager(&cluster, "bureau")?, known::numbered("shipped", 1)).await?;
+    // A stopping node uploads the rest of its logs.
     node.terminate(Duration::from_secs(60)).await?;
     // RocksDB's own text logs name this machine's paths.
     let tar = ["--exclude=LOG", "--exclude=LOG.old.*", "--owner=0", "--group=0", "--numeric-owner", "-czf"];

@@ -189,7 +189,7 @@ impl Nemesis {
     }
 
     /// As an operator would: the node is removed, and another joins in its place.
-    fn leave(&mut self, world: &mut World, id: u64, why: &str) {
+    pub fn leave(&mut self, world: &mut World, id: u64, why: &str) {
         world.condemn(id, why);
         let joins = self.machine(world);
         world.operator.order(Order::Replace { joins, leaves: id });

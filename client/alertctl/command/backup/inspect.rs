@@ -20,6 +20,7 @@ pub fn summary(index: &Index) -> Value {
     json!({
         "id": index.id,
         "clusterId": index.cluster_id,
+        "epoch": index.epoch,
         "nodeId": index.node_id,
         "takenAt": iso_text(index.taken_ms),
         "stateAt": iso_text(index.state_ms),
@@ -32,19 +33,38 @@ pub fn summary(index: &Index) -> Value {
 }
 
 pub async fn list(output: Output, location: &str, s3: &S3Options) -> Result<Exit, Failure> {
-    let catalogue = Store::open(location, s3)?.catalogue().await?;
+    let store = Store::open(location, s3)?.with_notices(say);
+    let (catalogue, positions) = (store.catalogue().await?, store.positions().await?);
+    let mut problems = catalogue.unreadable.clone();
+    problems.extend(catalogue.check_one_history(&positions).err().map(|error| error.to_string()));
+    let mut restorable = None;
+    if let Some(newest) = catalogue.backups.last().filter(|_| problems.is_empty()) {
+        let plan = store.plan(newest, positions.get(&newest.epoch)).await?;
+        problems.extend((plan.reach < plan.shipped).then(|| hole(plan.reach)));
+        let lost_ms = (jiff::Timestamp::now().as_millisecond() as u64).saturating_sub(plan.complete_ms);
+        restorable = Some((iso_text(plan.complete_ms), lost_ms.div_ceil(1000)));
+    }
     let row = |index: &Index| {
         let note = if index.without_quorum { "without quorum" } else { "" };
         let [node, revision, alerts, size] =
             [index.node_id, index.revision, index.alerts, index.size_bytes()].map(|number| number.to_string());
         [index.id.clone(), node, iso_text(index.state_ms), revision, alerts, size, note.into()]
     };
-    output.value(&json!({ "backups": catalogue.backups.iter().map(summary).collect::<Vec<_>>() }), || {
+    let (backups, (until, lost_s)) =
+        (Vec::from_iter(catalogue.backups.iter().map(summary)), restorable.clone().unzip());
+    output.value(&json!({ "backups": backups, "restorableUntil": until, "restoreLossSeconds": lost_s }), || {
         let head = ["BACKUP", "NODE", "STATE AS OF", "REVISION", "ALERTS", "BYTES", "NOTE"];
-        table(head, catalogue.backups.iter().map(row))
+        let loss = restorable.map(|(until, lost_s)| {
+            format!("\n\nA restore now has every write up to {until}, and may lose the {lost_s} s since.")
+        });
+        table(head, catalogue.backups.iter().map(row)) + &loss.unwrap_or_default()
     })?;
-    catalogue.unreadable.iter().for_each(say);
-    Ok(if catalogue.unreadable.is_empty() { Exit::Ok } else { Exit::Partial })
+    problems.iter().for_each(say);
+    Ok(if problems.is_empty() { Exit::Ok } else { Exit::Partial })
+}
+
+fn hole(index: u64) -> String {
+    format!("the shipped log is missing or corrupt after entry {index}")
 }
 
 pub async fn verify(
@@ -55,10 +75,16 @@ pub async fn verify(
     identity_files: &[PathBuf],
 ) -> Result<Exit, Failure> {
     let identities = (!identity_files.is_empty()).then(|| Identities::read(identity_files)).transpose()?;
-    let store = Store::open(location, s3)?;
+    let store = Store::open(location, s3)?.with_notices(say);
     let catalogue = store.catalogue().await?;
     let index = catalogue.select(id)?;
-    let problems = store.verify(index, identities.as_ref()).await?;
+    let mut problems = store.verify(index, identities.as_ref()).await?;
+    if id.is_none()
+        && let Some(position) = store.position(index.epoch).await?
+    {
+        let reach = store.verify_log(index.epoch, index.log_index).await?;
+        problems.extend((reach < position.last_index).then(|| hole(reach)));
+    }
     let (intact, decrypted) = (problems.is_empty(), identities.is_some());
     output.value(&json!({ "id": index.id, "intact": intact, "decrypted": decrypted, "problems": problems }), || {
         let (id, files, bytes) = (&index.id, index.files.len(), index.size_bytes());
@@ -83,7 +109,7 @@ pub async fn fetch_audit(
     if to.read_dir().is_ok_and(|mut entries| entries.next().is_some()) {
         return Err(Failure::usage(format!("{} is not empty: choose a new directory", to.display())));
     }
-    let logs = Store::open(location, s3)?.fetch_audit(&identities, node_id, to).await?;
+    let logs = Store::open(location, s3)?.with_notices(say).fetch_audit(&identities, node_id, to).await?;
     if logs.is_empty() {
         return Err(Failure { exit: Exit::NotFound, message: format!("{location} holds no matching audit log") });
     }

@@ -32,7 +32,7 @@ impl Source for Session {
 
 /// Takes a backup, and then applies the node's retention time to the store.
 pub async fn run(app: &App, arguments: Backup) -> Result<Exit, Failure> {
-    let store = Store::create(arguments.to.as_deref().unwrap_or_default(), &arguments.s3.options())?;
+    let store = Store::create(arguments.to.as_deref().unwrap_or_default(), &arguments.s3.options())?.with_notices(say);
     // A store that refuses access should fail before the node does any work.
     let catalogue = store.catalogue().await?;
     let (client, begun) = begin(app, &catalogue.backups).await?;

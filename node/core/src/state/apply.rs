@@ -7,7 +7,7 @@ use super::{
     commands::{hits, links, policy, received, sources},
     context::{Applied, Context, answered},
     family::{Family, parse_due},
-    feed, hash_check, level,
+    feed, hash_check, level, loss,
     requests::{self, Seen},
     rules, scan_prefix,
     writer::{Caches, Writer},
@@ -93,6 +93,8 @@ fn execute_without_rules(writer: &mut Writer<'_>, proposal: &Proposal) -> Option
             sources::put(writer, proposal.caller.as_ref(), system, *sync, *max_age_ms)
         }
         Command::ForgetSource { system } => sources::forget(writer, proposal.caller.as_ref(), system),
+        Command::ReportLoss { loss } => loss::report(writer, *loss),
+        Command::AcceptLoss { loss } => loss::accept(writer, *loss),
         _ => return None,
     })
 }
@@ -132,6 +134,8 @@ fn execute(step: &mut Context<'_, '_>, command: Command) -> Applied {
         | Command::RetireAudit { .. }
         | Command::PutSource { .. }
         | Command::ForgetSource { .. }
+        | Command::ReportLoss { .. }
+        | Command::AcceptLoss { .. }
         | Command::Enable { .. } => unreachable!("done by execute_without_rules"),
         Command::Create { id, alert, as_draft } => step.create(id, alert, as_draft),
         Command::Update { id, expected_version, alert } => step.update(id, expected_version, alert),

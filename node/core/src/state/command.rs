@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::HashMark;
+use super::{HashMark, Loss};
 use crate::{
     alert::{AlertId, Caller, SourceSync, attachment::ContentHash},
     codec,
@@ -149,6 +149,10 @@ pub enum Command {
     PutSource { system: String, sync: Option<SourceSync>, max_age_ms: Option<u64> },
     /// Deletes the caller's record of a source.
     ForgetSource { system: String },
+    /// Records that the writes of a period may be lost.
+    ReportLoss { loss: Loss },
+    /// An operator accepts the loss of exactly this period.
+    AcceptLoss { loss: Loss },
 }
 
 /// What a command came to; kept under its request id.

@@ -34,6 +34,17 @@ pub fn read_erasures(view: &dyn View) -> Result<Vec<Erasure>, ViewError> {
     Ok(found)
 }
 
+/// The erasures after `revision`, oldest first.
+pub fn read_erasures_after(view: &dyn View, revision: u64) -> Result<Vec<Erasure>, ViewError> {
+    let (mut cursor, mut found) = (view.cursor(Family::Sys), Vec::new());
+    cursor.seek(&[sys::ERASED, &revision.saturating_add(1).to_be_bytes()].concat(), sys::ERASED)?;
+    while let Some((_, value)) = cursor.entry() {
+        found.push(codec::decode(value)?);
+        cursor.next()?;
+    }
+    Ok(found)
+}
+
 /// Erases again what another, later state of the same cluster knows to be erased, as the log would: history, index and
 /// feed follow. What this state never held is written down all the same, for the next restore, from whatever backup.
 pub fn erase_again(base: &dyn View, caches: &mut Caches, erasures: &[Erasure]) -> Result<Vec<Write>, ViewError> {

@@ -99,6 +99,10 @@ pub mod sys {
     /// The epoch, written when the store is restored from a backup; absent = 1. It reaches other nodes with the snapshot
     /// that they join by.
     pub const EPOCH: &[u8] = b"epoch";
+    /// Where this epoch left the one before. Written with [`EPOCH`], except by releases before 0.3.0.
+    pub const FORK: &[u8] = b"fork";
+    /// The period whose writes may be lost. Not in the state hash, because a restore writes it at any feature version.
+    pub const LOSS: &[u8] = b"loss";
     /// How far this node has built the index of the next normaliser: a node's own, no part of what is replicated.
     pub const INDEX_BUILD: &[u8] = b"index";
     /// Prefix: id of a node that is or was a member (8 bytes, big-endian) -> incarnation of its data directory. Written

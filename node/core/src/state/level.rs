@@ -15,7 +15,7 @@ use super::{
 use crate::{codec, pb};
 
 /// The highest level that this release knows.
-pub const COMMAND_LEVEL: u32 = 2;
+pub const COMMAND_LEVEL: u32 = 3;
 /// The feature version that introduced received sources, purge deadlines and the count of late changes.
 pub const AGREEMENT_DUTIES_LEVEL: u32 = 2;
 /// The feature version that introduced source records.
@@ -30,6 +30,7 @@ impl Command {
             Self::MarkHash | Self::ConfirmHash { .. } | Self::SetTime { .. } | Self::RetireAudit { .. } => 1,
             Self::PutRules { rules, .. } if lists_live_sources(rules) => LIVE_SOURCES_LEVEL,
             Self::PutSource { .. } | Self::ForgetSource { .. } => SOURCE_RECORDS_LEVEL,
+            Self::ReportLoss { .. } | Self::AcceptLoss { .. } => 3,
             _ => 0,
         }
     }

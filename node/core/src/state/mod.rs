@@ -18,6 +18,7 @@ mod feed;
 mod hash_check;
 mod indexing;
 mod level;
+mod loss;
 mod meta;
 mod migration;
 mod origin;
@@ -43,13 +44,14 @@ pub use commands::{
     sources::read_source_records,
     upsert::read_source,
 };
-pub use erasures::{Erasure, erase_again, read_erasures};
+pub use erasures::{Erasure, erase_again, read_erasures, read_erasures_after};
 pub use feed::{
     Acknowledgement, Change, FeedEntries, FeedEntry, compactable_before, read_acknowledgement, read_acknowledgements,
 };
 pub use hash_check::{Divergence, HashMark, read_divergence, read_hash_mark};
 pub use indexing::{IndexBuild, IndexWork, index_families, index_work, normaliser_in_force};
 pub use level::{AGREEMENT_DUTIES_LEVEL, COMMAND_LEVEL, SOURCE_RECORDS_LEVEL, read_command_level};
+pub use loss::{Loss, has_changed_after, read_loss};
 pub use meta::Meta;
 pub use migration::{MIGRATIONS, Migration, MigrationStep, read_layout};
 pub use origin::{Origin, read_reference};

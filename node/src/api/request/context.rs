@@ -241,6 +241,7 @@ public_requests! {
     SetTimeRequest;
     GetVersionsRequest;
     FinaliseUpgradeRequest;
+    AcceptLossRequest;
 }
 
 /// Of a record only which one it is.

@@ -138,6 +138,7 @@ operations! {
     TRANSFER_LEADER = "ClusterService"/"TransferLeader", "transfer-leader", Kind::KeyedWrite, OPERATOR;
     SET_TIME = "ClusterService"/"SetTime", "set-time", Kind::KeyedWrite, OPERATOR;
     TRIGGER_SNAPSHOT = "ClusterService"/"TriggerSnapshot", "trigger-snapshot", Kind::KeyedWrite, OPERATOR;
+    ACCEPT_LOSS = "RecoveryService"/"AcceptLoss", "accept-loss", Kind::KeyedWrite, OPERATOR;
     GET_VERSIONS = "UpgradeService"/"GetVersions", "get-versions", BOUNDED, OPERATOR;
     FINALISE_UPGRADE = "UpgradeService"/"FinaliseUpgrade", "finalise-upgrade", Kind::KeyedWrite, OPERATOR;
 }

@@ -9,6 +9,7 @@ pub(super) mod feed;
 pub(super) mod hits;
 mod maintenance;
 mod multiplex;
+mod recovery;
 pub(super) mod rules;
 pub(super) mod search;
 pub(super) mod search_batch;

@@ -134,7 +134,9 @@ impl Operate for pb::CheckDuplicatesRequest {
                 Ok((source_answer(state, found, &mut disclosed)?, disclosed))
             })
             .await?;
-        let sources = [vec![source], api.withheld_sources(&reading)?].concat();
+        let sources =
+            [vec![source], api.withheld_sources(&reading)?, Vec::from_iter(super::recovery::possible_loss(&reading)?)]
+                .concat();
         let answer = api.disclose(call, &reading, disclosed).await?;
         Ok(pb::CheckDuplicatesResponse { answer: Some(answer), sources })
     }

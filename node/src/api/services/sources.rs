@@ -112,9 +112,10 @@ fn to_proto(record: &SourceRecord, now_ms: u64, with_counts: bool) -> pb::Source
 }
 
 impl Api {
-    /// One answer for each withheld or stale source that the caller relies on. It reads no state unless there is one.
+    /// One answer for each withheld or stale source that the caller relies on, and one for a possible loss.
     pub(super) fn stale_sources(&self, reading: &Reading) -> ApiResult<Vec<pb::SourceAnswer>> {
         let mut answers = self.withheld_sources(reading)?;
+        answers.extend(super::recovery::possible_loss(reading)?);
         for record in reading.rules.sources() {
             if record.is_stale(reading.now_ms) && self.relies_on(reading, record)? {
                 answers.push(pb::SourceAnswer {

@@ -348,6 +348,10 @@ impl AdminBackend for FakeAdmin {
         Ok(pb::Versions::default())
     }
 
+    fn accept_loss(&self, _: String, _: Deadline) -> BoxFuture<'_, Result<pb::AcceptLossResponse, AdminError>> {
+        refused()
+    }
+
     fn finalise_upgrade(&self, _: Deadline) -> BoxFuture<'_, Result<pb::FinaliseUpgradeResponse, AdminError>> {
         Box::pin(async { Ok(pb::FinaliseUpgradeResponse::default()) })
     }

@@ -5,7 +5,10 @@ mod store;
 mod watchers;
 
 use std::{
-    sync::{Arc, Mutex, OnceLock},
+    sync::{
+        Arc, Mutex, OnceLock,
+        atomic::{AtomicU64, Ordering},
+    },
     time::Duration,
 };
 
@@ -18,6 +21,7 @@ use super::{
     Consensus,
     admin::Admin,
     failure_detector::FailureDetector,
+    fence::Fences,
     leadership::ClusterView,
     membership::MembershipChanges,
     options::RaftOptions,
@@ -38,7 +42,7 @@ use super::{
     transport::{clocks::VoterClocks, handshake::Hello, peers::Peers},
 };
 use crate::{
-    backend::{Applied, AuditBackend},
+    backend::{Applied, AuditBackend, Deadline},
     seam::Listener,
     storage::{DiskWork, Storage, engine::EngineFigures, log::LogFigures, types::NodeId},
 };
@@ -66,6 +70,7 @@ pub(super) struct Inner {
     pub(super) transfers: Transfers,
     pub(super) next_index: NextIndex,
     snapshots: SnapshotReceiver,
+    shipped: Arc<AtomicU64>,
     /// What is wrong with the snapshot that this node sends.
     pub(super) snapshot_damage: watch::Receiver<Option<String>>,
     pub(super) hash_disagreement: Disagreement,
@@ -149,6 +154,21 @@ impl RaftNode {
         self.0.profile.audit_failure.get_or_init(|| failure);
     }
 
+    /// The reasons why this node must not serve.
+    pub fn fences(&self) -> &Fences {
+        &self.0.reads.fences
+    }
+
+    /// An index that covers every acknowledged write, also on a fenced node; `None` without a quorum.
+    pub async fn read_index(&self, deadline: Deadline) -> Option<u64> {
+        self.0.pump.index(deadline).await.ok()
+    }
+
+    /// Keeps the log after `index`, as far as its bounds of size and age allow.
+    pub fn keep_log_after(&self, index: u64) {
+        self.0.shipped.store(index, Ordering::Relaxed);
+    }
+
     /// Administration.
     pub fn admin(&self) -> Admin {
         Admin(self.0.clone())
@@ -193,6 +213,10 @@ impl RaftNode {
     /// operator, can mend it.
     pub fn failure(&self) -> Option<String> {
         use openraft::async_runtime::WatchReceiver;
+        // The process must live until the leader knows of the loss.
+        if self.0.hello.unreported_loss.load().is_some() {
+            return None;
+        }
         let mut metrics = self.0.raft.metrics();
         let state = metrics.borrow_and_update().running_state.clone();
         // A panic leaves the last metrics as they are, and nobody behind them.

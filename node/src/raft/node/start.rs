@@ -17,6 +17,8 @@ use crate::{
     raft::{
         Consensus,
         failure_detector::FailureDetector,
+        fence::Fence,
+        fork_guard,
         leadership::ClusterView,
         membership::{MembershipChanges, PromotionRule},
         network::Network,
@@ -52,7 +54,10 @@ use crate::{
         },
     },
     seam::{Connector, Host},
-    storage::{Storage, recover, types::NodeId},
+    storage::{
+        Storage, recover,
+        types::{LogId, NodeId},
+    },
 };
 
 /// Why a node cannot take part.
@@ -92,8 +97,9 @@ impl LogWitness for Holdings {
         self.storage.state.epoch()
     }
 
-    fn has_state(&self) -> bool {
-        self.storage.state.position().borrow().applied_index().is_some()
+    fn last_id(&self) -> Option<LogId> {
+        let snapshot = self.storage.checkpoints.newest().and_then(|snapshot| snapshot.last_log_id());
+        self.storage.log.last_id().max(snapshot).max(self.storage.state.position().borrow().applied)
     }
 }
 
@@ -121,6 +127,7 @@ impl RaftNode {
         let known = if options.holds_feature_version { 0 } else { storage.state.release().command_level };
         let hello = Arc::new(Hello::new(options.cluster_id.clone(), own_id, incarnation, known, clocks.clone()));
         let membership = storage.state.raft_meta().membership;
+        hello.held.load(&*host.files, storage.directory.log_root());
         hello.set_members(membership.membership());
         hello.advertisements.set_own(&options.node, report::wants_vote(&*host.files, &storage.directory));
         let (came_up, peers_up) = mpsc::unbounded_channel();
@@ -157,6 +164,8 @@ impl RaftNode {
             host.clock.clone(),
             options.reads,
         );
+        reads.fences.set(Fence::Fork, (storage.state.epoch() > 1).then_some(fork_guard::UNCHECKED));
+        reads.fences.set(Fence::Store, options.has_backup_store.then_some("it has not yet checked its backup store"));
         let state = storage.state.clone();
         let takes = Arc::new(move |command: &Command| state.takes(command));
         let proposer = Proposer::new(options.proposals, cluster.clone(), takes);
@@ -184,6 +193,7 @@ impl RaftNode {
             peers: peers.clone(),
             raft: raft.clone(),
             bounds: options.log,
+            shipped: Arc::new(u64::MAX.into()),
             cluster: cluster.clone(),
             marks: machine.log_marks(),
             checkpoints: storage.checkpoints.clone(),
@@ -200,6 +210,7 @@ impl RaftNode {
         let node = Self(Arc::new(Inner {
             snapshots: snapshots_in,
             snapshot_damage,
+            shipped: policy.shipped.clone(),
             options,
             started_at: Instant::now(),
             storage,
@@ -230,6 +241,8 @@ impl RaftNode {
         node.spawn(next_index.clone().run_work(host.clone(), stopping.clone()));
         node.spawn(next_index.run_switch(cluster.clone(), peers.clone(), proposer.clone(), stopping.clone()));
         node.spawn(node.clone().mark_put_back(host.clone(), stopping.clone()));
+        node.spawn(node.clone().remember_progress(host.clone(), stopping.clone()));
+        node.spawn(stopping.clone().run_until_cancelled_owned(node.0.clone().guard_forks()).map(drop));
         node.spawn(node.clone().hand_over_when_damaged(stopping.clone()));
         let (state, checks) = (node.0.storage.state.clone(), node.0.options.integrity);
         node.spawn(Scrubber { state: state.clone(), host: host.clone(), checks }.run(stopping.clone()));

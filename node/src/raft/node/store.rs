@@ -20,8 +20,8 @@ use crate::{
 
 impl Store for RaftNode {
     fn propose(&self, proposal: Proposal, deadline: Deadline) -> BoxFuture<'_, Result<Answer, ProposeError>> {
-        // The result would come from the damaged state. This node is stepping down.
-        if self.0.storage.state.damage().is_some() {
+        // The result would come from the damaged or fenced state.
+        if self.0.storage.state.damage().is_some() || self.0.reads.fences.reason().is_some() {
             return Box::pin(async { Err(ProposeError::NoLeader) });
         }
         Box::pin(self.0.proposer.propose(proposal, deadline))

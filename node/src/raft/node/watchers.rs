@@ -2,6 +2,8 @@
 
 use std::time::Duration;
 
+use alert_core::pb;
+use openraft::async_runtime::WatchReceiver;
 use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 
@@ -14,6 +16,9 @@ use crate::{
     },
     storage::{node_ids::read_removed_node_ids, types::LogId},
 };
+
+/// Between two saves of the members' progress.
+const PROGRESS_INTERVAL: Duration = Duration::from_secs(1);
 
 impl RaftNode {
     /// A node whose disk was put back to an earlier state has forgotten what it promised, and one that has what the others
@@ -33,6 +38,33 @@ impl RaftNode {
                 tokio::join!(self.0.raft.shutdown(), seam::run(&*host.blocking, seam::Lane::Snapshot, mark));
             if let Err(error) = stopped {
                 tracing::warn!(%error, "consensus did not shut down cleanly");
+            }
+            if let Some(lost) = self.0.hello.unreported_loss.load_full() {
+                stopping.run_until_cancelled(self.0.report_lost_entry(*lost)).await;
+                self.0.hello.unreported_loss.store(None);
+            }
+        }
+    }
+
+    /// Notes the members' progress while this node leads, and saves all that it knows. See `transport::held`.
+    pub(super) async fn remember_progress(self, host: Host, stopping: CancellationToken) {
+        let (held, metrics) = (&self.0.hello.held, self.0.raft.data_metrics());
+        let mut saved = held.entries();
+        while !stopping.is_cancelled() {
+            stopping.run_until_cancelled(tokio::time::sleep(PROGRESS_INTERVAL)).await;
+            let now = metrics.borrow_watched().clone();
+            held.merge(now.replication.into_iter().flatten().filter_map(|(node_id, matched)| {
+                let id = matched.min(now.last_applied)?;
+                Some(pb::PeerEntry { node_id, term: id.leader_id.term, index: id.index })
+            }));
+            let entries = held.entries();
+            if entries != saved {
+                let (node, files) = (self.0.clone(), host.files.clone());
+                let save = move || node.hello.held.save(&*files, node.storage.directory.log_root());
+                match seam::run(&*host.blocking, seam::Lane::Snapshot, save).await {
+                    Ok(()) => saved = entries,
+                    Err(error) => tracing::warn!(%error, "failed to save the progress of the members"),
+                }
             }
         }
     }

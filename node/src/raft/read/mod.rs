@@ -13,7 +13,7 @@ use tokio::{
     time::{Instant, timeout_at},
 };
 
-use super::options::ReadBounds;
+use super::{fence::Fences, options::ReadBounds};
 use crate::{
     backend::{Deadline, Level, ReadError, ReadHandle},
     seam::Clock,
@@ -24,6 +24,7 @@ use read_index::ReadPump;
 /// Serves reads. Clones share everything.
 #[derive(Clone)]
 pub struct Reads {
+    pub(super) fences: Fences,
     store: StateStore,
     position: watch::Receiver<Position>,
     installing: watch::Receiver<bool>,
@@ -50,7 +51,7 @@ impl Reads {
         bounds: ReadBounds,
     ) -> Self {
         let position = store.position();
-        Self { store, position, installing, receiving, pump, clock, bounds }
+        Self { fences: Fences::default(), store, position, installing, receiving, pump, clock, bounds }
     }
 
     fn position(&self) -> Position {
@@ -113,6 +114,9 @@ impl Reads {
         if self.store.damage().is_some() {
             // Callers get no details: they are in the status and in the log.
             return Err(ReadError::NotReady { reason: "its state is damaged".into() });
+        }
+        if let Some(reason) = self.fences.reason() {
+            return Err(ReadError::NotReady { reason });
         }
         if *self.installing.borrow() {
             return Err(installing());

@@ -5,7 +5,10 @@
 
 use std::{
     collections::BTreeMap,
-    sync::{Arc, Mutex},
+    sync::{
+        Arc, Mutex,
+        atomic::{AtomicU64, Ordering},
+    },
     time::Duration,
 };
 
@@ -52,6 +55,8 @@ struct Look {
 pub struct SnapshotPolicy {
     pub(crate) raft: Consensus,
     pub(crate) bounds: LogBounds,
+    /// The last entry in the backup store, which is waited for like a member.
+    pub(crate) shipped: Arc<AtomicU64>,
     pub(crate) cluster: Arc<ClusterView>,
     pub(crate) peers: Peers,
     pub(crate) marks: Arc<Mutex<LogMarks>>,
@@ -120,7 +125,10 @@ impl SnapshotPolicy {
         let index = |id: Option<LogId>| id.map_or(0, |id| id.index);
         let members = now.replication.iter().flatten().map(|(id, matched)| (*id, index(*matched)));
         let members: BTreeMap<NodeId, u64> = members.collect();
-        let slowest = now.replication.as_ref().map(|_| members.values().copied().min().unwrap_or(u64::MAX));
+        let slowest = now
+            .replication
+            .as_ref()
+            .map(|_| members.values().copied().fold(self.shipped.load(Ordering::Relaxed), u64::min));
         Look {
             applied: index(now.last_applied),
             snapshot: index(now.snapshot),

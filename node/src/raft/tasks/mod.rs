@@ -103,6 +103,9 @@ impl Leader {
     /// # Errors
     /// It was not applied, or nobody knows; another look will tell.
     pub async fn propose(&self, what: &'static str, command: Command) -> Result<Answer, ProposeError> {
+        if self.reads.fences.reason().is_some() {
+            return Err(ProposeError::NoLeader);
+        }
         let proposed = self.proposer.propose(store_proposal(command), Instant::now() + PATIENCE).await;
         match &proposed {
             Ok(Ok(_)) => {}

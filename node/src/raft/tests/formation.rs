@@ -6,7 +6,10 @@ use std::{
 };
 
 use alert_core::{
-    pb::{self, raft_service_client::RaftServiceClient},
+    pb::{
+        raft_service_client::RaftServiceClient,
+        {self},
+    },
     state::{is_founded, read_audit_anchors},
 };
 use tokio::{task::AbortHandle, time::sleep};
@@ -20,10 +23,7 @@ use crate::{
         transport::{channel::Channel, wire::WIRE_VERSION},
     },
     seam::{Lane, PeerTarget},
-    storage::{
-        recover,
-        types::{Membership, NodeId, Payload},
-    },
+    storage::types::{Membership, NodeId, Payload},
 };
 
 fn refusal(error: AdminError) -> String {
@@ -162,33 +162,6 @@ async fn empty_initial_members_form_no_cluster_until_the_member_that_lists_them_
     assert!(reason.contains("a member of an existing cluster lists it"), "{reason}");
     world.kill(1).await;
     world.until_status(3, "they form a cluster", |status| status.members.len() == 2).await;
-}
-
-#[tokio::test(start_paused = true)]
-async fn a_majority_of_old_members_stops_when_it_meets_the_recovered_node() {
-    let mut world = World::of(3).await;
-    world.write(1, 7, 1).await.unwrap().unwrap();
-    for id in [2, 3] {
-        assert_eq!(world.read(id, Level::Linearizable, 7).await, Ok(Some(1)));
-    }
-    for id in [2, 3] {
-        world.kill(id).await;
-    }
-    world.node(1).stop().await;
-    let (storage, entry) = (world.storage(1), world.node(1).0.options.node.clone());
-    let survey = recover::survey(&storage).await.unwrap();
-    recover::recover(&world.host(1), &storage, &survey, entry).await.unwrap();
-    drop(storage);
-    world.kill(1).await;
-    for id in 1..=3 {
-        world.start(id).await;
-    }
-    for id in [2, 3] {
-        let has_left = |world: &World| world.node(id).failure().is_some_and(|why| why.contains("was recovered"));
-        world.until("the old member stops", has_left).await;
-    }
-    world.until_ready(1).await;
-    assert_eq!(world.read(1, Level::Linearizable, 7).await, Ok(Some(1)));
 }
 
 #[tokio::test(start_paused = true)]

@@ -7,6 +7,7 @@ mod erasure;
 mod every_field;
 mod failover;
 pub(crate) mod filler;
+mod forks;
 mod formation;
 mod integrity;
 mod leaders;

@@ -28,9 +28,10 @@ use crate::{
     raft::{RaftNode, RaftOptions, Timings, options::LogBounds, time_guard::TimeBounds},
     seam::{Blocking, Clock, Host, Lane, OsRandom, RealFiles, Threads},
     storage::{
-        OpenError, Storage,
+        OpenError, Stopped, Storage,
         data_directory::DirectoryOptions,
         engine::{Engines, memory::MemoryEngines},
+        recover,
         state::Release,
         testing::copy_tree,
         types::{Node, NodeId},
@@ -287,6 +288,24 @@ impl World {
         self.pipes.kill(id);
         let (node, storage) = self.nodes.remove(&id).unwrap();
         node.stop().await;
+        storage.close().await.unwrap();
+    }
+
+    /// Stops a node and recovers it, without asking the other members.
+    pub async fn recover(&mut self, id: NodeId) {
+        let entry = self.node(id).0.options.node.clone();
+        self.kill(id).await;
+        let (host, disk) = (self.host(id), self.disk(id));
+        let engines = (self.engines)(&host);
+        let options = DirectoryOptions {
+            log: disk.join("log"),
+            state: disk.join("state"),
+            cluster_id: "test".into(),
+            node_id: id,
+        };
+        let survey = recover::survey(&Stopped::open(&host, &engines, &options).unwrap()).await.unwrap();
+        let storage = Storage::open(&host, &engines, &options).unwrap();
+        recover::recover(&host, &storage, &survey, entry).await.unwrap();
         storage.close().await.unwrap();
     }
 

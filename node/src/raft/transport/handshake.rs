@@ -5,9 +5,8 @@
 //! in both directions and must join under a new id.
 //!
 //! A rolled-back disk has the right incarnation. The leader detects it by missing entries, because an acknowledged and
-//! committed entry is never truncated. A leader elected after the rollback does not know what the node had
-//! acknowledged, and accepts it until it meets a leader that does. A node that still holds the lost entries detects
-//! this through [`crate::raft::divergence`].
+//! committed entry is never truncated. Other members detect it through [`super::held`]. A node that still holds the
+//! lost entries detects their loss through [`crate::raft::divergence`].
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -22,17 +21,18 @@ use alert_core::{mutants::Mutant, pb::RaftHello};
 use arc_swap::{ArcSwap, ArcSwapOption};
 use thiserror::Error;
 use tokio::{sync::watch, time::Instant};
-use tonic::{Status, metadata::MetadataValue};
+use tonic::metadata::MetadataMap;
 
 use super::{
     advertisements::Advertisements,
     clocks::VoterClocks,
-    wire::{WIRE_VERSION, WIRE_VERSION_MAX, common_version},
+    held::{HELD_HEADER, Held},
+    wire::{self, WIRE_VERSION, WIRE_VERSION_MAX, common_version},
 };
-use crate::storage::types::{LogId, Membership, Node, NodeId};
-
-/// Marks a refusal by the very data directory that the caller asked for, which has since been recovered without it.
-const SUPERSEDED: &str = "alertstore-superseded";
+use crate::storage::{
+    records::LogIdRecord,
+    types::{LogId, Membership, Node, NodeId},
+};
 
 /// Why two nodes do not talk.
 #[derive(Debug, Clone, PartialEq, Eq, Error)]
@@ -54,8 +54,8 @@ pub enum HelloError {
     )]
     Removed { node_id: NodeId },
     #[error(
-        "node {node_id} was a member before this cluster was recovered or restored: empty its directories and add it \
-         under a new id"
+        "node {node_id} was a member before this cluster was recovered or restored; see \
+         docs/operating.md#separate-clusters"
     )]
     EarlierEpoch { node_id: NodeId },
     #[error(
@@ -65,7 +65,7 @@ pub enum HelloError {
     PutBack { node_id: NodeId, holds: u64, held: u64 },
     #[error(
         "node {node_id} has committed entry {ours}, but leader {leader} has entry {theirs} from a diverged log: \
-         another node's disk was rolled back and lost acknowledged writes; keep a copy of this node's directories, \
+         another node's disk was rolled back and lost acknowledged writes; salvage them with 'alertd backup', \
          remove it and add it again under a new id"
     )]
     OtherLog { node_id: NodeId, ours: LogId, leader: NodeId, theirs: LogId },
@@ -89,15 +89,18 @@ pub trait LogWitness: Send + Sync {
         1
     }
 
-    /// False until the first entry or snapshot is applied. Until then, the epoch means nothing.
-    fn has_state(&self) -> bool {
-        true
+    /// The id of the entry at [`LogWitness::last_index`].
+    fn last_id(&self) -> Option<LogId> {
+        None
     }
 }
 
 /// Who this node is, and who the members are: what both ends of a hello are checked against.
 pub struct Hello {
     pub advertisements: Advertisements,
+    pub held: Held,
+    /// A committed entry of this node that the leader lacks, until the leader has been told.
+    pub unreported_loss: ArcSwapOption<LogId>,
     cluster_id: String,
     node_id: NodeId,
     incarnation: String,
@@ -127,6 +130,8 @@ impl Hello {
     ) -> Self {
         Self {
             advertisements: Advertisements::default(),
+            held: Held::default(),
+            unreported_loss: ArcSwapOption::empty(),
             cluster_id,
             node_id,
             incarnation,
@@ -159,6 +164,11 @@ impl Hello {
 
     /// From now on this node takes no further part.
     pub fn leave(&self, reason: &HelloError) {
+        if let HelloError::OtherLog { ours, .. } = reason
+            && !self.is_put_back()
+        {
+            self.unreported_loss.store(Some(Arc::new(*ours)));
+        }
         self.put_back.send_replace(Some(reason.to_string()));
     }
 
@@ -235,23 +245,25 @@ impl Hello {
         if is_earlier { Err(HelloError::EarlierEpoch { node_id: hello.node_id }) } else { Ok(()) }
     }
 
-    /// The response to a `hello` that [`Self::check_caller`] refused.
-    pub fn refusal(&self, hello: &RaftHello, error: &HelloError) -> Status {
-        let mut status = Status::permission_denied(error.to_string());
-        if matches!(error, HelloError::EarlierEpoch { .. }) && hello.to_incarnation == self.incarnation {
-            status.metadata_mut().insert(SUPERSEDED, MetadataValue::from_static("1"));
-        }
-        status
+    /// Adds the entry that `peer` is known to have stored to the headers of a handshake.
+    pub fn add_held(&self, peer: NodeId, headers: &mut MetadataMap) {
+        self.held.by(peer).inspect(|held| wire::put_header(headers, HELD_HEADER, held));
     }
 
-    /// Leaves if a member refused what this node `said` because it was recovered. The old members could otherwise
-    /// elect a leader and serve beside it. A new member that is still installing its first snapshot stays.
-    pub fn note_refusal(&self, said: &RaftHello, status: &Status) {
-        if status.metadata().contains_key(SUPERSEDED)
-            && self.witness.get().is_some_and(|witness| witness.has_state() && witness.epoch() == said.epoch)
-        {
-            self.leave(&HelloError::EarlierEpoch { node_id: self.node_id });
+    /// Checks this node's log against the headers of a member's handshake.
+    ///
+    /// # Errors
+    /// This node's disk was rolled back.
+    pub fn check_held(&self, headers: &MetadataMap) -> Result<(), HelloError> {
+        let Some((held, witness)) = wire::header::<LogIdRecord>(headers, HELD_HEADER).zip(self.witness.get()) else {
+            return Ok(());
+        };
+        if witness.last_id() >= Some(held.into()) || Mutant::WipedDiskAccepted.is_planted() {
+            return Ok(());
         }
+        let error = HelloError::PutBack { node_id: self.node_id, holds: witness.last_index(), held: held.index };
+        self.leave(&error);
+        Err(error)
     }
 
     fn held_by(&self, node_id: NodeId) -> u64 {
@@ -492,16 +504,6 @@ mod tests {
         let old = node(4, "four", &[(1, "one"), (4, "four")]).say(1, "one");
         assert_eq!(recovered.check_caller(&old, 4), Err(HelloError::EarlierEpoch { node_id: 4 }));
         assert_eq!(recovered.check_caller(&node(5, "five", &[]).say(1, "one"), 5), Ok(()), "a new member");
-
-        // The old member leaves, but only on the word of the data directory that it knows.
-        for (known_as, leaves) in [("one", true), ("another", false), ("", false)] {
-            let old = node(4, "four", &[(1, known_as), (4, "four")]);
-            old.set_witness(Known::of(9, 0));
-            let said = old.say(1, known_as);
-            let error = recovered.check_caller(&said, 4).unwrap_err();
-            old.note_refusal(&said, &recovered.refusal(&said, &error));
-            assert_eq!(old.is_put_back(), leaves, "{known_as}");
-        }
     }
 
     #[derive(Default)]

@@ -7,7 +7,7 @@ use parking_lot::Mutex;
 use tokio::time::{Instant, sleep, timeout_at};
 use tonic::Code;
 
-use super::channel::Channel;
+use super::{channel::Channel, held::Held};
 
 const PING_INTERVAL: Duration = Duration::from_millis(500);
 /// The round trip is the median of this many pings, so that one hiccup changes nothing.
@@ -23,8 +23,12 @@ pub struct Measured {
     pub leader_latency: Option<Duration>,
 }
 
-/// Pings the peer until dropped, and publishes the results in `measured`.
-pub(super) async fn ping(mut client: PeerLinkServiceClient<Channel>, measured: &Mutex<Option<Measured>>) -> Infallible {
+/// Pings the peer until dropped, and publishes the results in `measured` and `held`.
+pub(super) async fn ping(
+    mut client: PeerLinkServiceClient<Channel>,
+    measured: &Mutex<Option<Measured>>,
+    held: &Held,
+) -> Infallible {
     let mut samples = VecDeque::new();
     loop {
         let sent_at = Instant::now();
@@ -34,6 +38,7 @@ pub(super) async fn ping(mut client: PeerLinkServiceClient<Channel>, measured: &
             Err(status) => (status.code() == Code::Unimplemented).then(pb::PeerPong::default),
         };
         *measured.lock() = pong.map(|pong| {
+            held.merge(pong.held);
             samples.push_front(sent_at.elapsed());
             samples.truncate(SAMPLES);
             Measured { round_trip: median(&samples), leader_latency: pong.leader_latency_us.map(Duration::from_micros) }

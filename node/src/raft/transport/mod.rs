@@ -5,6 +5,7 @@ pub mod append_stream;
 pub mod channel;
 pub mod clocks;
 pub mod handshake;
+pub mod held;
 pub mod link;
 pub mod peers;
 pub mod visit;

@@ -88,12 +88,17 @@ impl Connection {
         client(self.channel.clone(), self.origin.clone())
     }
 
+    /// A client of the link service on it.
+    pub fn link_client(&self) -> PeerLinkServiceClient<Channel> {
+        PeerLinkServiceClient::with_origin(self.channel.clone(), self.origin.clone())
+    }
+
     /// Measures the link until the connection ends.
-    async fn run(&self, kind: ConnectionKind, state: &PeerState) {
+    async fn run(&self, kind: ConnectionKind, state: &PeerState, hello: &Hello) {
         let measuring = async {
-            let client = PeerLinkServiceClient::with_origin(self.channel.clone(), self.origin.clone());
+            let client = self.link_client();
             match kind {
-                ConnectionKind::Control => link::ping(client, &state.measured).await,
+                ConnectionKind::Control => link::ping(client, &state.measured, &hello.held).await,
                 ConnectionKind::Append | ConnectionKind::Snapshot => self.progress.follow(client).await,
                 ConnectionKind::Forward => pending().await,
             }
@@ -340,7 +345,7 @@ impl Inner {
                         // Nobody listens any more when the node stops.
                         let _ = self.came_up.send(node_id);
                     }
-                    connection.run(kind, state).await;
+                    connection.run(kind, state, &self.hello).await;
                     up.send_replace(None);
                     drop(driver);
                     tracing::info!(node_id, ?kind, "lost the connection to a peer");
@@ -395,11 +400,15 @@ impl Inner {
         let driver = DriverGuard(driver);
         let origin: Uri = format!("http://node-{node_id}").parse().expect("a name with a number is a URI");
         let said = self.hello.say(node_id, incarnation);
-        let answer = client(channel.clone(), origin.clone()).hello(said.clone()).await;
-        let answer = answer.inspect_err(|status| self.hello.note_refusal(&said, status));
+        let mut request = tonic::Request::new(said.clone());
+        self.hello.add_held(node_id, request.metadata_mut());
+        let answer = client(channel.clone(), origin.clone()).hello(request).await;
         let (headers, answer, _) = answer.map_err(|status| status.message().to_owned())?.into_parts();
         let supported = headers.get(FEATURE_VERSION_HEADER).and_then(|value| value.to_str().ok()?.parse().ok());
         self.hello.check_answer(&said, &answer).map_err(|error| error.to_string())?;
+        if !incarnation.is_empty() {
+            self.hello.check_held(&headers).map_err(|error| error.to_string())?;
+        }
         let wire_version = super::handshake::wire_version(&answer).map_err(|error| error.to_string())?;
         let connection = Connection {
             channel,

@@ -6,10 +6,13 @@ use alert_core::pb::{DescribeRequest, EnrolRequest, NodeReport, raft_service_cli
 use http::Uri;
 use thiserror::Error;
 use tokio::time::timeout;
-use tonic::{Code, Response, Status};
+use tonic::{Code, Request, Response, Status};
 
-use super::channel::Channel;
-use crate::seam::{Connector, PeerTarget};
+use super::{channel::Channel, wire};
+use crate::{
+    raft::fork_guard::Notice,
+    seam::{Connector, PeerTarget},
+};
 
 /// Time for the connection and the call.
 const VISIT_TIMEOUT: Duration = Duration::from_secs(5);
@@ -32,6 +35,20 @@ pub async fn describe(connector: &dyn Connector, target: PeerTarget) -> Result<N
 pub async fn announce(connector: &dyn Connector, target: PeerTarget) -> Result<(), VisitError> {
     let request = DescribeRequest { from_member: true };
     visit(connector, target, |mut client| async move { client.describe(request).await }).await.map(drop)
+}
+
+/// The header of `Describe` that carries the notice of a fork.
+pub(in crate::raft) const FORK_HEADER: &str = "alertstore-fork-bin";
+
+/// Like [`describe`], with the notice of a fork. In the report, `fit_to_lead` says whether the node keeps serving.
+pub(in crate::raft) async fn notify(
+    connector: &dyn Connector,
+    target: PeerTarget,
+    notice: &Notice,
+) -> Result<NodeReport, VisitError> {
+    let mut request = Request::new(DescribeRequest::default());
+    wire::put_header(request.metadata_mut(), FORK_HEADER, notice);
+    visit(connector, target, |mut client| async move { client.describe(request).await }).await
 }
 
 /// Tells an empty node whether to ask for promotion.

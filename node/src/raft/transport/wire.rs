@@ -4,13 +4,16 @@
 
 use std::ops::RangeInclusive;
 
-use alert_core::codec::{self, CodecError};
+use alert_core::codec::{
+    CodecError, {self},
+};
 use bytes::Bytes;
 use openraft::raft::{
     AppendEntriesRequest, AppendEntriesResponse, TransferLeaderError, TransferLeaderRequest, TransferLeaderResponse,
     VoteRequest, VoteResponse,
 };
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
+use tonic::metadata::{MetadataMap, MetadataValue};
 
 use crate::storage::{
     records::{LogIdRecord, MembershipRecord, VoteRecord},
@@ -318,6 +321,16 @@ pub enum IndexReply {
     Building,
     /// The node's release does not have the normaliser.
     Lacking,
+}
+
+/// Sends `value` in a binary header, which older releases ignore.
+pub(in crate::raft) fn put_header(headers: &mut MetadataMap, name: &'static str, value: &impl Serialize) {
+    headers.insert_bin(name, MetadataValue::from_bytes(&encode(value)));
+}
+
+/// The value of [`put_header`], if the peer sent one.
+pub(in crate::raft) fn header<T: DeserializeOwned>(headers: &MetadataMap, name: &'static str) -> Option<T> {
+    decode(&headers.get_bin(name)?.to_bytes().ok()?).ok()
 }
 
 #[cfg(test)]

@@ -25,6 +25,8 @@ pub struct Export {
     piece_bytes: usize,
     pub taken: Taken,
     pub epoch: u64,
+    /// The replicated time of the last erasure, or 0.
+    pub last_erasure_ms: u64,
     pub files: Vec<ExportFile>,
 }
 
@@ -82,7 +84,15 @@ impl Inspection {
             let (size_bytes, checksum) = (bytes.len() as u64, blake3::hash(&bytes).into());
             listed.push(ExportFile { name: name.into(), size_bytes, checksum, content: Content::Memory(bytes) });
         }
-        Ok(Export { _checkpoint: self.checkpoint.clone(), piece_bytes, taken, epoch: erasures.epoch, files: listed })
+        let last_erasure_ms = erasures.erasures.iter().map(|erasure| erasure.at_ms).fold(0, u64::max);
+        Ok(Export {
+            last_erasure_ms,
+            _checkpoint: self.checkpoint.clone(),
+            piece_bytes,
+            taken,
+            epoch: erasures.epoch,
+            files: listed,
+        })
     }
 }
 

@@ -3,6 +3,8 @@
 //! * [`take`]: copies the latest checkpoint, while its node may be running
 //! * [`Export`]: reads a checkpoint of the running node in pieces, for an encrypted backup
 //! * [`restore()`]: creates the data directories of a cluster's first node from a backup
+//! * [`LogSegment`], [`Replay`]: log entries that are shipped after a backup, and applied by a restore
+//! * [`salvage()`]: a checkpoint with everything that a stopped node holds
 //! * `renew`: rebuilds the index of a backup from an older release
 //! * [`ErasureList`]: the erasures that a restore must apply again
 //!
@@ -16,7 +18,7 @@
 //!
 //! The directory is renamed last. An interrupted copy is called `NAME.partial` and has no manifest.
 //!
-//! A backup does not include the Raft log. A restored cluster starts with its own entry, after the backup's last entry
+//! A backup does not include the Raft log. A restored cluster starts with its own entry, after the last restored entry
 //! and in a later term. It also has a new epoch, because revisions continue from the backup and would otherwise be
 //! ambiguous.
 
@@ -24,7 +26,10 @@ mod erasure_list;
 mod error;
 mod export;
 mod renew;
+mod replay;
 mod restore;
+mod salvage;
+mod segment;
 mod take;
 #[cfg(test)]
 mod tests;
@@ -32,11 +37,15 @@ mod tests;
 pub use erasure_list::ErasureList;
 pub use error::BackupError;
 pub use export::{Export, ExportFile, Inspection};
+pub use replay::Replay;
 #[cfg(test)]
 pub(super) use restore::restore_as;
-pub use restore::{RestoreOptions, Restored, restore};
+pub use restore::{RestoreOptions, Restored, read_manifest, restore};
+pub use salvage::salvage;
+pub use segment::{LogSegment, entry_checksum};
 pub use take::{Taken, take, take_erasures};
 
-const MANIFEST: &str = "manifest";
+/// The name of a backup's manifest.
+pub const MANIFEST: &str = "manifest";
 const ERASURES: &str = "erasures";
 const STATE: &str = "state";

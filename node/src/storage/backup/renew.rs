@@ -9,7 +9,7 @@ use alert_core::{
     search::Normaliser,
     state::{
         Caches, ViewError, apply,
-        command::{Batch, Command, Proposal},
+        command::{Batch, Command, Proposal, Rejection},
         read_rules,
     },
 };
@@ -35,21 +35,20 @@ pub(super) fn change_normaliser(state: &StateStore, normaliser_version: u32) -> 
     let document = pb::Rules { version: expected_version, rules: Some(pb::rules::Rules::SearchProfile(profile)) };
     let put = Command::PutRules { rules: document.encode_to_vec(), expected_version };
     for command in [put, Command::SwitchNormaliser { version: normaliser_version }] {
-        run(state, command)?;
+        if let Some(refused) = run(state, Proposal { caller: None, request: None, rules_revision: 0, command })? {
+            return Err(ViewError(format!("failed to change the backup's normaliser: {refused:?}")).into());
+        }
         while state.work_on_index()? != Worked::Nothing {}
     }
     Ok(())
 }
 
-/// Does what no log entry says: the state stays at its position.
-fn run(state: &StateStore, command: Command) -> Result<(), StateError> {
+/// Applies a proposal without a log entry, so the state keeps its position. Returns its rejection, if any.
+pub(super) fn run(state: &StateStore, proposal: Proposal) -> Result<Option<Rejection>, StateError> {
     let view = state.read()?;
-    let proposal = Proposal { caller: None, request: None, rules_revision: view.meta().rules_revision, command };
+    let proposal = Proposal { rules_revision: view.meta().rules_revision, ..proposal };
     let batch = Batch { proposed_at_ms: view.meta().time_ms, proposals: vec![proposal] };
     let effects = apply(&view, &mut Caches::new(state.normalisers()), &[batch])?;
-    if let Some(refused) = effects.answers.into_iter().flatten().find_map(Result::err) {
-        return Err(ViewError(format!("failed to change the backup's normaliser: {refused:?}")).into());
-    }
     state.apply_batch(effects.writes, state.raft_meta())?;
-    Ok(())
+    Ok(effects.answers.into_iter().flatten().find_map(Result::err))
 }

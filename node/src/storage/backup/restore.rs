@@ -6,7 +6,7 @@
 //!   counts as removed (`raft::transport::handshake`). A node that joined after the backup and is in no list expects
 //!   data directories that do not exist here.
 //! * *Old tokens and cursors* belong to another epoch. The epoch comes from the clock, so no two restores share one,
-//!   even from the same backup. Nothing records earlier restores.
+//!   even from the same backup.
 //! * *Erasures* made after the backup are applied again before any node starts.
 //!
 //! If the backup is from an older release whose index this one cannot maintain, `renew` rebuilds the index.
@@ -21,22 +21,26 @@ use alert_core::{
     alert::AlertId,
     codec,
     state::{
-        Caches, Erasure, erase_again,
+        Caches, Erasure, Loss, erase_again,
         family::{Family, sys},
     },
 };
 
-use super::{BackupError, ErasureList, MANIFEST, STATE, renew::renew_index};
+use super::{
+    BackupError, ErasureList, MANIFEST, Replay, STATE,
+    renew::{self, renew_index},
+};
 use crate::{
     seam::{FileSystem, Host},
     storage::{
         checkpoint::{CheckpointError, CheckpointStore, Manifest, begin_with},
-        data_directory::{DataDirectory, DirectoryError, DirectoryOptions, is_empty},
+        data_directory::{DataDirectory, DirectoryOptions, check_free},
         engine::Engines,
+        fork::Fork,
         limits,
         log::LogStore,
         node_ids::used_node_ids,
-        records::RaftMeta,
+        records::{MembershipRecord, RaftMeta},
         state::{Release, StateError},
         types::{Membership, Node, NodeId, StoredMembership, log_id},
     },
@@ -57,17 +61,22 @@ pub struct RestoreOptions {
     pub from: PathBuf,
     /// Newer backups, or erasure lists.
     pub erasures: Vec<PathBuf>,
+    pub replay: Replay,
+    /// The result shares no lineage with the real cluster, so neither clients nor a store take it for that.
+    pub is_drill: bool,
 }
 
 /// What came of it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Restored {
     pub epoch: u64,
-    /// Replicated time of the backup, milliseconds since 1970.
+    /// Replicated time of the last restored entry, milliseconds since 1970.
     pub backup_ms: u64,
     pub alerts: u64,
     /// Alerts of the backup that were erased again.
     pub erased_again: u64,
+    pub replayed_entries: u64,
+    pub loss: Loss,
 }
 
 /// Makes a node's directories out of a backup, on which it starts as a cluster of its own.
@@ -95,27 +104,49 @@ pub(in crate::storage) async fn restore_as(
     manifest.check_origin(&directories.cluster_id, release)?;
     let backup = ErasureList::read(files, from, &directories.cluster_id)?;
     let newer = read_newer(files, options, &backup)?;
-    let used = used_nodes(directories.node_id, &backup, &newer)?;
-    if files.exists(&options.audit_directory) && !is_empty(files, &options.audit_directory)? {
-        return Err(DirectoryError::NotEmpty(options.audit_directory.clone()).into());
-    }
+    used_nodes(options, &backup, &newer)?;
+    check_free(files, &options.audit_directory)?;
     let directory = DataDirectory::for_restore(host, directories, release.layout())?;
     check_space(files, &manifest, directory.state_root())?;
     begin_with(files, &**engines, &manifest, &from.join(STATE), directory.state_root(), release)?;
 
     let release = Release { renews_index: true, ..release };
     let (state, checkpoints) = CheckpointStore::open(host, engines, &directory, release)?;
-    let held = state.read()?.meta().alerts();
+    let removals = options.replay.run(files, &state).await?;
+    let backup = ErasureList::of(&directories.cluster_id, &state.database())?;
+    let used = used_nodes(options, &backup, &newer)?;
+    let (meta, parent, is_drill) = (state.read()?.meta().clone(), state.raft_meta(), options.is_drill);
+    let fork = Fork {
+        parent_epoch: backup.epoch,
+        log_index: parent.last_applied.map_or(0, |id| id.index),
+        revision: meta.revision,
+        at_ms: host.clock.wall_ms(),
+        former_members: if is_drill {
+            Vec::new()
+        } else {
+            MembershipRecord::from(parent.membership.membership()).nodes
+        },
+        is_drill,
+    };
+    let loss = Loss { from_ms: meta.time_ms.max(options.replay.complete_ms), to_ms: fork.at_ms };
+    let loss = loss.joined(&state.read()?).map_err(StateError::from)?;
     let node = Node { incarnation: directory.identity().incarnation.clone(), ..options.node.clone() };
-    let raft = alone(&manifest, directories.node_id, node)?;
-    let highest = newer.iter().map(|list| list.epoch).fold(backup.epoch, u64::max);
+    let raft = alone(&parent, directories.node_id, node)?;
+    let highest = newer.iter().map(|list| list.epoch).fold(backup.epoch.max(options.replay.highest_epoch), u64::max);
     let epoch = (highest + 1).max(host.clock.wall_ms() / 1000);
-    let mut writes = vec![(Family::Sys, sys::EPOCH.to_vec(), Some(codec::encode(&epoch)))];
-    writes.extend(used.iter().map(|(id, data)| (Family::Sys, sys::used_node_id(*id), Some(codec::encode(data)))));
+    let mut writes = fork.writes(epoch, loss);
+    writes.extend(
+        used.iter().map(|(id, data)| (Family::Sys, sys::used_node_id(*id), (!is_drill).then(|| codec::encode(data)))),
+    );
     writes.extend(used_node_ids(raft.membership.membership()));
     state.apply_batch(writes, raft.clone())?;
     renew_index(&state)?;
-    for erasures in missing(&backup, newer).chunks(ERASURES_AT_ONCE) {
+    for withdrawal in removals.withdrawals {
+        // It is rejected if this state does not hold that consent.
+        renew::run(&state, withdrawal)?;
+    }
+    let later = newer.into_iter().flat_map(|list| list.erasures).chain(removals.erasures);
+    for erasures in missing(&backup, later).chunks(ERASURES_AT_ONCE) {
         let mut caches = Caches::new(state.normalisers());
         let writes = erase_again(&state.read()?, &mut caches, erasures).map_err(StateError::from)?;
         state.apply_batch(writes, raft.clone())?;
@@ -130,10 +161,19 @@ pub(in crate::storage) async fn restore_as(
     log.begin_behind(last, directories.node_id).await.map_err(BackupError::io(&directory.log_database()))?;
     log.close().await?;
     directory.claim(files)?;
-    Ok(Restored { epoch, backup_ms: backup.until_ms, alerts, erased_again: held - alerts })
+    let replayed_entries = fork.log_index - manifest.last_applied.map_or(0, |id| id.index);
+    Ok(Restored {
+        epoch,
+        backup_ms: backup.until_ms,
+        alerts,
+        erased_again: meta.alerts() - alerts,
+        replayed_entries,
+        loss,
+    })
 }
 
-fn read_manifest(files: &dyn FileSystem, from: &Path) -> Result<Manifest, BackupError> {
+/// The manifest of the backup in the directory `from`.
+pub fn read_manifest(files: &dyn FileSystem, from: &Path) -> Result<Manifest, BackupError> {
     let path = from.join(MANIFEST);
     if !files.exists(&path) {
         return Err(BackupError::NotWhole { path: from.to_path_buf(), reason: "it has no manifest".into() });
@@ -160,10 +200,11 @@ fn read_newer(
 
 /// Every node that is known to have been a member; the new one must not be among them.
 fn used_nodes(
-    node_id: NodeId,
+    options: &RestoreOptions,
     backup: &ErasureList,
     newer: &[ErasureList],
 ) -> Result<BTreeMap<NodeId, String>, BackupError> {
+    let node_id = options.directories.node_id;
     let lists = [backup].into_iter().chain(newer);
     let used: BTreeMap<NodeId, String> = lists.flat_map(|list| list.used_nodes.clone()).collect();
     match used.last_key_value() {
@@ -173,9 +214,9 @@ fn used_nodes(
 }
 
 /// What was erased and is not in the backup's own list, oldest first.
-fn missing(backup: &ErasureList, newer: Vec<ErasureList>) -> Vec<Erasure> {
+fn missing(backup: &ErasureList, later: impl Iterator<Item = Erasure>) -> Vec<Erasure> {
     let known: BTreeSet<AlertId> = backup.erasures.iter().map(|erasure| erasure.id).collect();
-    let erasures = newer.into_iter().flat_map(|list| list.erasures).filter(|erasure| !known.contains(&erasure.id));
+    let erasures = later.filter(|erasure| !known.contains(&erasure.id));
     let by_id: BTreeMap<AlertId, Erasure> = erasures.map(|erasure| (erasure.id, erasure)).collect();
     let mut missing: Vec<Erasure> = by_id.into_values().collect();
     missing.sort_by_key(|erasure| erasure.at_ms);
@@ -183,8 +224,8 @@ fn missing(backup: &ErasureList, newer: Vec<ErasureList>) -> Vec<Erasure> {
 }
 
 /// This node alone, from an entry on that no log holds: the one behind the backup's last, in a later term.
-fn alone(manifest: &Manifest, id: NodeId, node: Node) -> Result<RaftMeta, CheckpointError> {
-    let last = manifest.last_applied.map_or(log_id(1, 1), |last| log_id(last.term + 1, last.index + 1));
+fn alone(parent: &RaftMeta, id: NodeId, node: Node) -> Result<RaftMeta, CheckpointError> {
+    let last = parent.last_applied.map_or(log_id(1, 1), |last| log_id(last.leader_id.term + 1, last.index + 1));
     let membership = Membership::new(vec![BTreeSet::from([id])], BTreeMap::from([(id, node)]));
     let membership = membership.map_err(|error| CheckpointError::Manifest(error.to_string()))?;
     Ok(RaftMeta { last_applied: Some(last), membership: StoredMembership::new(Some(last), membership) })

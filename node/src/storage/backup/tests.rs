@@ -59,6 +59,8 @@ fn options(bench: &Bench, from: &Path, erasures: &[PathBuf]) -> RestoreOptions {
         node: Node { name: "new".into(), ..Node::default() },
         from: from.to_path_buf(),
         erasures: erasures.to_vec(),
+        replay: Default::default(),
+        is_drill: false,
     }
 }
 

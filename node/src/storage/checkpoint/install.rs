@@ -83,7 +83,7 @@ pub fn is_in_use(files: &dyn FileSystem, root: &Path) -> bool {
 }
 
 /// The database that `CURRENT` names; `None` where there is no pointer yet.
-pub(super) fn in_use(files: &dyn FileSystem, root: &Path) -> Result<Option<PathBuf>, CheckpointError> {
+pub(in crate::storage) fn in_use(files: &dyn FileSystem, root: &Path) -> Result<Option<PathBuf>, CheckpointError> {
     let pointer = root.join(CURRENT);
     if !files.exists(&pointer) {
         return Ok(None);
@@ -141,6 +141,27 @@ pub(in crate::storage) fn begin_with(
     let database = Database::open(engines, &path, Access::ReadOnly, release)?;
     check_all(&database, manifest)?;
     database.engine().close()?;
+    point_to(files, root, &path)
+}
+
+/// Makes a copy of the closed database `from` the first one of the empty directory `root`. Blocks.
+pub(in crate::storage) fn begin_with_copy(
+    files: &dyn FileSystem,
+    engines: &dyn Engines,
+    from: &Path,
+    root: &Path,
+) -> Result<(), CheckpointError> {
+    const CHUNK_BYTES: usize = 4 << 20;
+    let path = database_path(root, 1);
+    files.create_directories(&path).map_err(CheckpointError::io(&path))?;
+    for (name, size_bytes) in files::content(files, engines, from)? {
+        let copy = || {
+            let mut output = files.open_append(&path.join(&name))?;
+            let mut offsets = (0..size_bytes).step_by(CHUNK_BYTES);
+            offsets.try_for_each(|offset| output.append(&files.read_at(&from.join(&name), offset, CHUNK_BYTES)?))
+        };
+        copy().map_err(CheckpointError::io(&path.join(&name)))?;
+    }
     point_to(files, root, &path)
 }
 

@@ -38,6 +38,6 @@ pub use receive::{MissingPart, Receiver};
 pub use store::CheckpointStore;
 
 pub(in crate::storage) use files::copy_checked;
-pub(in crate::storage) use install::{begin_with, check_all, check_content};
+pub(in crate::storage) use install::{begin_with, begin_with_copy, check_all, check_content, in_use};
 pub(in crate::storage) use store::find_newest;
 pub(in crate::storage) use sweep::sweep;

@@ -34,12 +34,20 @@ pub struct LogStore {
 impl LogStore {
     /// Opens the log and reads all of it: a torn tail is cut, damage or a hole is refused. Blocks.
     pub fn open(host: &Host, engines: &dyn Engines, directory: &DataDirectory) -> Result<Self, LogError> {
+        Self::open_for(Access::ReadWrite, host, engines, directory)
+    }
+
+    pub(in crate::storage) fn open_for(
+        access: Access,
+        host: &Host,
+        engines: &dyn Engines,
+        directory: &DataDirectory,
+    ) -> Result<Self, LogError> {
         let path = directory.log_database();
-        let engine =
-            engines.open(&path, &spec(), Access::ReadWrite).map_err(|error| LogError::from_engine(&path, error))?;
+        let engine = engines.open(&path, &spec(), access).map_err(|error| LogError::from_engine(&path, error))?;
         crate::storage::engine::require_known_families(&*engine, &path)?;
         // The database syncs what is in it, not its own name: a new one could be gone after a power loss, vote and all.
-        let named = match Mutant::LogNameNotSynced.is_planted() {
+        let named = match access == Access::ReadOnly || Mutant::LogNameNotSynced.is_planted() {
             true => Ok(()),
             false => host.files.sync_directory(path.parent().unwrap_or(&path)),
         };
@@ -67,8 +75,13 @@ impl LogStore {
 
     /// Index of the last entry that there is or was; 0 = there never was one.
     pub fn last_index(&self) -> u64 {
+        self.last_id().map_or(0, |id| id.index)
+    }
+
+    /// The id of the last entry that there is or was.
+    pub fn last_id(&self) -> Option<LogId> {
         let log = self.shared.log.lock();
-        log.last.max(log.purged).map_or(0, |id| id.index)
+        log.last.max(log.purged)
     }
 
     /// True once this node has voted, or followed a leader.

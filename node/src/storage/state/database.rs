@@ -50,9 +50,9 @@ impl Database {
                 codec::decode(&bytes).map_err(|error| StateError::Undecodable { what: "epoch".into(), error })?;
             database.epoch.store(epoch, Ordering::Relaxed);
         }
+        database.damage.load(&view)?;
         if access == Access::ReadWrite {
             release.check(&view)?;
-            database.damage.load(&view)?;
             drop(view);
             migrate(&database, release)?;
         }

@@ -1,6 +1,6 @@
 //! A point-in-time view of the state, for readers.
 
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use alert_core::{
     codec,
@@ -43,6 +43,8 @@ pub struct StateView {
     database: Arc<Database>,
     position: Position,
     meta: Arc<Meta>,
+    /// The value of [`sys::LOSS`], which every search reads.
+    loss: Arc<OnceLock<Option<Vec<u8>>>>,
     /// Of its cursors.
     read_ahead_bytes: usize,
 }
@@ -50,7 +52,14 @@ pub struct StateView {
 impl StateView {
     /// Decodes nothing, so it works on any layout. Its position and counters are empty.
     pub(super) fn raw(database: Arc<Database>, snapshot: Arc<dyn EngineSnapshot>) -> Self {
-        Self { snapshot, database, position: Position::default(), meta: Arc::default(), read_ahead_bytes: 0 }
+        Self {
+            snapshot,
+            database,
+            position: Position::default(),
+            meta: Arc::default(),
+            loss: Arc::default(),
+            read_ahead_bytes: 0,
+        }
     }
 
     pub(super) fn new(database: Arc<Database>, snapshot: Arc<dyn EngineSnapshot>) -> Result<Self, StateError> {
@@ -104,7 +113,12 @@ impl StateView {
 impl View for StateView {
     fn get(&self, family: Family, key: &[u8]) -> Result<Option<Vec<u8>>, ViewError> {
         self.check()?;
-        self.snapshot.get(families::index(family), key).map_err(|error| self.read_error(&error))
+        let read = || self.snapshot.get(families::index(family), key).map_err(|error| self.read_error(&error));
+        match self.loss.get() {
+            _ if family != Family::Sys || key != sys::LOSS => read(),
+            Some(cached) => Ok(cached.clone()),
+            None => read().map(|value| self.loss.get_or_init(|| value).clone()),
+        }
     }
 
     fn may_contain(&self, family: Family, key: &[u8]) -> Result<bool, ViewError> {

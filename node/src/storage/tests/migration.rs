@@ -127,6 +127,8 @@ async fn an_older_backup_is_migrated() {
             node: Node::default(),
             from: bench.path("backup"),
             erasures: Vec::new(),
+            replay: Default::default(),
+            is_drill: false,
         };
         let release = later(Migration::REBUILD_INDEX);
         backup::restore_as(&bench.host, &bench.engines, &options, release).await.unwrap();

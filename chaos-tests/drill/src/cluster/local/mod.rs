@@ -6,13 +6,7 @@
 mod network;
 mod rebuild;
 
-use std::{
-    collections::BTreeMap,
-    fs,
-    path::{Path, PathBuf},
-    sync::Arc,
-    time::Duration,
-};
+use std::{collections::BTreeMap, fs, path::Path, sync::Arc, time::Duration};
 
 use alert_client::{AlertClient, pb};
 use alert_harness::{
@@ -61,8 +55,8 @@ pub struct Local {
     network: Option<Network>,
     disks: BTreeMap<u64, LoopDisk>,
     clocks: BTreeMap<u64, FakeClock>,
-    /// The backup that a restore will use, once the nodes are destroyed.
-    backup: Option<PathBuf>,
+    /// The identity and the recipient of backups, if the scenario has a restore.
+    backup_keys: Option<(String, String)>,
 }
 
 impl Local {
@@ -76,11 +70,14 @@ impl Local {
             || scenario.uses(|kind| kind.is_network() || kind == Kind::FallBehind);
         let network = if needs_proxies { Some(Network::of(&cluster, shape).await?) } else { None };
         let (stalls, disks, clocks) = Default::default();
-        let mut local = Self { scenario: scenario.clone(), stalls, cluster, network, disks, clocks, backup: None };
+        let mut local = Self { scenario: scenario.clone(), stalls, cluster, network, disks, clocks, backup_keys: None };
         for node in local.cluster.nodes() {
             local.equip(&node)?;
         }
         local.cluster.bring_up().await?;
+        if local.backup_keys.is_some() {
+            local.cluster.node(1)?.wait_for_log("backup stored").await?;
+        }
         local.import("stored", shape.alerts).await?;
         if scenario.uses(|kind| kind == Kind::Overload) {
             let quota = Some(pb::Quota { per_second: PARTNER_SEARCHES_PER_S, ..Default::default() });
@@ -108,6 +105,9 @@ impl Local {
 
     /// Gives a node that is not yet started its own disk and clock, if a fault needs them.
     fn equip(&mut self, node: &NodeProcess) -> anyhow::Result<()> {
+        if self.scenario.uses(|kind| kind == Kind::Restore) {
+            self.configure_backups(node)?;
+        }
         if self.scenario.uses(needs_disks) {
             let disk = LoopDisk::create(DISK_MIB)?;
             node.configure(|config| {
@@ -210,7 +210,7 @@ impl Injector for Local {
                 nodes.iter().try_for_each(|node| self.clocks[&node.id()].set_offset(fault.offset_s.unwrap_or(0)))
             }
             Kind::Replace => rebuild::destroy(&nodes),
-            Kind::Restore => self.back_up_and_destroy(&nodes).await,
+            Kind::Restore => rebuild::destroy(&nodes),
             Kind::Overload => unreachable!("the drill sends an overload itself"),
         }
     }

@@ -1,14 +1,16 @@
 //! Faults that destroy nodes, and the operator's procedures that heal them: replacement and restore.
 
-use std::{ffi::OsStr, sync::Arc, time::Duration};
+use std::{fs, sync::Arc};
 
-use alert_harness::process::{NodeProcess, wait_until};
+use alert_harness::process::NodeProcess;
 use anyhow::{Context, ensure};
 
 use super::Local;
 use crate::plan::Member;
 
-const SNAPSHOT_LIMIT: Duration = Duration::from_secs(60);
+/// The backup store and its secret key, in the cluster's directory.
+const STORE: &str = "backups";
+const KEY: &str = "backup.key";
 
 /// Kills nodes and deletes their data.
 pub(super) fn destroy(nodes: &[Arc<NodeProcess>]) -> anyhow::Result<()> {
@@ -26,36 +28,37 @@ impl Local {
         Ok(())
     }
 
-    pub(super) async fn back_up_and_destroy(&mut self, nodes: &[Arc<NodeProcess>]) -> anyhow::Result<()> {
-        let source = nodes.last().context("there is no node to back up")?;
-        let admin = self.cluster.client("operator")?.admin().at(source.client_address()?);
-        // A snapshot without a quorum may lack acknowledged writes.
-        wait_until("a snapshot with a quorum", SNAPSHOT_LIMIT, || async {
-            let snapshot = admin.trigger_snapshot().await.context("failed to take a snapshot")?;
-            Ok(snapshot.answer.filter(|answer| !answer.without_quorum))
+    /// Gives a node that is not yet started the cluster's backup store.
+    pub(super) fn configure_backups(&mut self, node: &NodeProcess) -> anyhow::Result<()> {
+        let (identity, recipient) = self.backup_keys.get_or_insert_with(alert_backup::generate_identity);
+        fs::write(self.cluster.directory().join(KEY), identity)?;
+        let store = self.cluster.directory().join(STORE).display().to_string();
+        node.configure(|config| {
+            (config.backup.store, config.backup.recipients) = (Some(store), Some(vec![recipient.clone()]))
         })
-        .await?;
-        let backup = self.cluster.directory().join(format!("backup-of-node{}", source.id()));
-        alertd(source, &["backup".as_ref(), "--to".as_ref(), backup.as_ref()])?;
-        self.backup = Some(backup);
-        destroy(nodes)
     }
 
-    /// Restores the backup on a new node, and adds empty nodes until the cluster has its old size.
+    /// Restores the newest backup and its log on a new node, and adds empty nodes until the cluster has its old size.
     pub(super) async fn restore(&mut self, lost: &[Member]) -> anyhow::Result<()> {
-        // Without a backup, the nodes were not destroyed.
-        let Some(backup) = self.backup.take() else { return Ok(()) };
         let first = self.cluster.write_node()?;
         // Clients know only the old addresses, so it takes one over. Its certificate fixes the IP address.
         let ip = first.config()?.listen.client.ip();
         let old = self.processes(lost)?.iter().map(|node| node.config()).collect::<Result<Vec<_>, _>>()?;
+        // The proxies of the lost nodes still accept connections.
+        let proxies: Vec<_> = old.iter().filter(|_| self.network.is_some()).map(|old| old.raft_address()).collect();
         let old = old.into_iter().find(|old| old.listen.client.ip() == ip).context("no lost node had its address")?;
         first.configure(|config| config.listen = old.listen)?;
         self.prepare(&first, &old.node.data_centre).await?;
-        // The drill erases nothing before its end, so there is no newer erasure list.
-        alertd(&first, &["restore".as_ref(), "--from".as_ref(), backup.as_ref(), "--erased-may-come-back".as_ref()])?;
+        let [store, key] = [STORE, KEY].map(|name| self.cluster.directory().join(name).display().to_string());
+        let mut arguments = vec!["restore", "--from", &store, "--identity", &key];
+        arguments.extend(proxies.iter().flat_map(|address| ["--ignore-address", address]));
+        let output = tokio::task::block_in_place(|| first.run_verb(&arguments))?;
+        ensure!(output.status.success(), "the restore failed: {}", String::from_utf8_lossy(&output.stderr).trim());
         first.start()?;
         first.wait_ready().await?;
+        let admin = self.cluster.client("operator")?.admin().at(first.client_address()?);
+        let loss = admin.status().await?.checks.into_iter().find(|check| check.name == "loss");
+        admin.accept_loss(&loss.context("the restored node reports no possible loss")?.detail).await?;
         for member in lost.iter().filter(|member| member.id != old.node.id) {
             self.add_voter(&member.site).await?;
         }
@@ -78,10 +81,4 @@ impl Local {
             None => Ok(()),
         }
     }
-}
-
-fn alertd(node: &NodeProcess, arguments: &[&OsStr]) -> anyhow::Result<()> {
-    let output = node.run_verb(arguments)?;
-    ensure!(output.status.success(), "alertd {arguments:?} failed: {}", String::from_utf8_lossy(&output.stderr).trim());
-    Ok(())
 }

@@ -83,6 +83,8 @@ fn commands() -> Vec<Command> {
         Command::RetireAudit { before_ms: 300 },
         put_source(),
         Command::ForgetSource { system: text("LIST") },
+        Command::ReportLoss { loss: crate::state::Loss { from_ms: 5, to_ms: 300 } },
+        Command::AcceptLoss { loss: crate::state::Loss { from_ms: 5, to_ms: 300 } },
     ]
 }
 

@@ -1,0 +1,94 @@
+//! Restores that replay the shipped log.
+
+use super::*;
+use crate::encrypted_backup::erase;
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_restore_replays_the_log_across_a_failover_and_warns_until_the_loss_is_accepted() {
+    let site = Site::new(3).start_with_store().await;
+    let (cancelled, erased, _) = (site.put(1).await, site.put(2).await, site.put(3).await);
+    // One of them leads, and one ships.
+    for node in site.cluster.nodes() {
+        node.kill().unwrap();
+        site.shipped().await;
+        node.start().unwrap();
+        node.wait_ready().await.unwrap();
+    }
+    site.cancel(&cancelled).await;
+    site.shipped().await;
+    let before_mistake = now().to_string();
+    site.shipped().await;
+    site.put(4).await;
+    site.shipped().await;
+    let with_mistake = files_below(&site.path("store/log"));
+    erase(&site.cluster, &erased).await;
+    site.shipped().await;
+    until("the metric", async || {
+        metric(&site.node(1), "alertstore_restore_loss_seconds").await.is_some_and(f64::is_finite)
+    })
+    .await;
+    site.cluster.kill_all().unwrap();
+
+    let node = site.new_node();
+    site.restore(&node, &["--signatures", "require"]).shows(&["alertctl cluster accept-loss"]);
+    assert_eq!(site.found_after_start(&node).await, [3, 4]);
+    let verdict = site.verdict_at(&node, 5).await;
+    assert!(!verdict.is_complete() && verdict.to_string().contains("may be lost"), "{verdict}");
+    let (desk, address) = (Desk::new(&site.cluster), node.client_address().unwrap());
+    assert_eq!(site.operator(&["status", "--node", &address]).shows(&["may be lost"]).code, 5);
+    let accept = ["cluster", "accept-loss", "--yes", "--node", &address, "-o", "json"];
+    desk.refused("bureau", &accept, 1, "NOT_PERMITTED");
+    let receipt = site.operator(&accept).json()["answer"]["receipt"].take();
+    desk.run("auditor", &["audit", "receipt", receipt.as_str().unwrap(), "--node", &address]).shows(&["accept-loss"]);
+    assert!(site.verdict_at(&node, 5).await.is_clear());
+
+    node.kill().unwrap();
+    node.wipe().unwrap();
+    site.restore(&node, &["--until", &before_mistake, "--drill"]).shows(&["1 erased again"]);
+    assert_eq!(site.found_after_start(&node).await, [3]);
+
+    // The replay ends at a hole, but the erasures beyond it apply.
+    node.kill().unwrap();
+    node.wipe().unwrap();
+    let is_after = |path: &&PathBuf| {
+        path.metadata().unwrap().modified().unwrap()
+            > std::time::SystemTime::from(before_mistake.parse::<jiff::Timestamp>().unwrap())
+    };
+    with_mistake.iter().filter(is_after).for_each(|path| fs::write(path, "noise").unwrap());
+    assert_eq!(site.operator(&["backup", "verify", &site.path("store")]).shows(&["missing or corrupt"]).code, 1);
+    assert_refused(site.restore(&node, &["--drill"]), "has a hole");
+    site.restore(&node, &["--drill", "--erased-may-come-back"]).shows(&["1 erased again"]);
+    assert_eq!(site.found_after_start(&node).await, [3]);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_drill_writes_nothing_and_a_second_history_must_be_chosen() {
+    let site = Site::new(1).start_with_store().await;
+    let (real, copy, last) = (site.node(1), site.new_node(), site.new_node());
+    site.give_store(&copy);
+    site.put(1).await;
+    site.shipped().await;
+    assert_refused(site.restore(&copy, &[]), "pass --drill");
+    site.restore(&copy, &["--drill"]).shows(&["It is a drill"]);
+    assert_eq!(site.found_after_start(&copy).await, [1]);
+    let by_hand = site.operator(&["backup", "--to", &site.path("store"), "--node", &copy.client_address().unwrap()]);
+    assert!(by_hand.talk.contains("another cluster"), "{by_hand:?}");
+    copy.terminate(LIMIT).await.unwrap();
+    let count = |name| fs::read_dir(site.path(name)).unwrap().count();
+    assert_eq!((count("store/backups"), count("store/positions"), site.fetch_audit().1.len()), (1, 1, 1));
+
+    // Without --drill, while the real cluster is down.
+    copy.wipe().unwrap();
+    real.kill().unwrap();
+    site.restore(&copy, &[]).shows(&["restored"]);
+    copy.start().unwrap();
+    copy.wait_for_log("backup stored").await.unwrap();
+    copy.kill().unwrap();
+    started(&real).await;
+    site.put(2).await;
+    real.terminate(LIMIT).await.unwrap();
+    assert_refused(site.restore(&last, &[]), "two histories");
+    let id = site.operator(&["backup", "list", &site.path("store"), "-o", "json"]).json()["backups"][0]["id"].take();
+    site.restore(&last, &["--backup", id.as_str().unwrap(), "--until", "end"]).shows(&["restored"]);
+    assert_eq!(site.found_after_start(&last).await, [1, 2]);
+}

@@ -1,0 +1,94 @@
+//! An S3 service that fails for a while, and demands checksums as Object Lock does.
+
+use alert_harness::process::not_run;
+use http_body_util::{BodyExt, Full};
+use hyper::{
+    Method, Request, Response,
+    body::{Bytes, Incoming},
+    service::service_fn,
+};
+use hyper_util::rt::TokioIo;
+use parking_lot::Mutex;
+use tokio::net::{TcpListener, TcpStream};
+
+use super::*;
+use crate::s3_server::{BUCKET, S3Server};
+
+#[derive(Default)]
+struct Proxy {
+    /// This many further requests get 503.
+    failures: u32,
+    /// Requests for pieces get 403 once this many were served.
+    pieces_max: Option<usize>,
+    pieces: usize,
+}
+
+impl Proxy {
+    fn refusal(&mut self, request: &Request<Incoming>) -> Option<u16> {
+        let is_piece = request.method() == Method::GET && request.uri().path().contains("/pieces/");
+        if self.failures > 0 {
+            self.failures -= 1;
+            return Some(503);
+        }
+        if is_piece && self.pieces_max == Some(self.pieces) {
+            return Some(403);
+        }
+        self.pieces += usize::from(is_piece);
+        (request.method() == Method::PUT && !request.headers().contains_key("x-amz-checksum-sha256")).then_some(400)
+    }
+}
+
+async fn forward(
+    request: Request<Incoming>,
+    refusal: Option<u16>,
+    to: String,
+) -> anyhow::Result<Response<Full<Bytes>>> {
+    if let Some(status) = refusal {
+        return Ok(Response::builder().status(status).body(Full::default())?);
+    }
+    let (mut sender, connection) =
+        hyper::client::conn::http1::handshake(TokioIo::new(TcpStream::connect(to).await?)).await?;
+    tokio::spawn(connection);
+    let (head, body) = sender.send_request(request).await?.into_parts();
+    Ok(Response::from_parts(head, Full::new(body.collect().await?.to_bytes())))
+}
+
+async fn serve(listener: TcpListener, proxy: Arc<Mutex<Proxy>>, to: String) {
+    while let Ok((stream, _)) = listener.accept().await {
+        let (proxy, to) = (proxy.clone(), to.clone());
+        let service = service_fn(move |request| {
+            let refusal = proxy.lock().refusal(&request);
+            forward(request, refusal, to.clone())
+        });
+        tokio::spawn(hyper::server::conn::http1::Builder::new().serve_connection(TokioIo::new(stream), service));
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_restore_waits_for_the_store_and_resumes() {
+    let Some(server) = S3Server::start().await else {
+        return not_run("an unsteady S3 store", "it needs SeaweedFS (weed)");
+    };
+    let (listener, proxy) = (TcpListener::bind("127.0.0.1:0").await.unwrap(), Arc::<Mutex<Proxy>>::default());
+    let mut site = Site::new(1);
+    site.section.store = Some(format!("s3://{BUCKET}/alerts"));
+    site.section.s3_endpoint = Some(format!("http://{}", listener.local_addr().unwrap()));
+    site.section.s3_credentials_file = Some(server.credentials_file.clone());
+    tokio::spawn(serve(listener, proxy.clone(), server.endpoint.replace("http://", "")));
+    let site = site.start_with_store().await;
+    site.put(1).await;
+    site.node(1).terminate(LIMIT).await.unwrap();
+
+    let node = site.new_node();
+    site.give_store(&node);
+    *proxy.lock() = Proxy { failures: 10, ..Proxy::default() };
+    site.restore(&node, &["--drill"]).shows(&[" 1 alerts"]);
+    node.wipe().unwrap();
+    let pieces = proxy.lock().pieces;
+    *proxy.lock() = Proxy { pieces_max: Some(pieces - 3), ..Proxy::default() };
+    assert_refused(site.restore(&node, &["--drill"]), "403");
+    // The three missing pieces, and the manifest.
+    *proxy.lock() = Proxy { pieces_max: Some(4), ..Proxy::default() };
+    site.restore(&node, &["--drill"]).shows(&[" 1 alerts"]);
+    assert_eq!(site.found_after_start(&node).await, [1]);
+}

@@ -1,0 +1,68 @@
+//! The marker that says whose backups a store holds.
+
+use serde::{Deserialize, Serialize};
+
+use crate::{Error, Index, Store, store::BACKUPS};
+
+const OWNER: &str = "owner.json";
+
+/// Identifies a cluster across restores and recoveries.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Owner {
+    pub cluster_id: String,
+    /// Fingerprints of its members' data directories. Separate clusters have none in common. Empty if unknown.
+    pub lineage: Vec<u64>,
+}
+
+impl Owner {
+    /// The cluster that took a backup.
+    pub fn of(index: &Index) -> Self {
+        Self { cluster_id: index.cluster_id.clone(), lineage: index.lineage.clone() }
+    }
+
+    /// Fails unless `other` is this cluster, which owns `store`.
+    pub fn check(&self, other: &Self, store: &Store) -> Result<(), Error> {
+        let is_unknown = self.lineage.is_empty() || other.lineage.is_empty();
+        if self.cluster_id == other.cluster_id
+            && (is_unknown || self.lineage.iter().any(|it| other.lineage.contains(it)))
+        {
+            return Ok(());
+        }
+        Err(foreign(store, &self.cluster_id))
+    }
+}
+
+fn foreign(store: &Store, cluster_id: &str) -> Error {
+    Error::Invalid(format!(
+        "{store} holds the backups of another cluster, named '{cluster_id}': give each cluster its own directory or prefix"
+    ))
+}
+
+impl Store {
+    /// `None` for a new store, and for one that only release 0.2.0 has written to.
+    pub async fn owner(&self) -> Result<Option<Owner>, Error> {
+        self.get_json(OWNER).await
+    }
+
+    /// True if any cluster has written backups here.
+    pub async fn is_used(&self) -> Result<bool, Error> {
+        Ok(self.get(OWNER).await?.is_some() || !self.list(BACKUPS).await?.is_empty())
+    }
+
+    /// Checks that the store belongs to `cluster`. A store without a marker is adopted, unless it has a backup beyond
+    /// `reached`, the cluster's epoch and log index.
+    pub async fn claim(&self, cluster: &Owner, reached: (u64, u64)) -> Result<(), Error> {
+        if let Some(owner) = self.owner().await? {
+            return owner.check(cluster, self);
+        }
+        let backups = self.catalogue().await?.backups;
+        backups.iter().try_for_each(|index| Owner::of(index).check(cluster, self))?;
+        if cluster.lineage.is_empty() {
+            return Ok(());
+        }
+        if backups.iter().any(|index| index.epoch == reached.0 && index.log_index > reached.1) {
+            return Err(foreign(self, &cluster.cluster_id));
+        }
+        self.put_json(OWNER, cluster).await
+    }
+}

@@ -1,0 +1,39 @@
+//! Where an epoch left the history of the one before, by a restore or a recovery.
+
+use alert_core::{
+    codec,
+    state::{
+        Loss, View, ViewError, Write,
+        family::{Family, sys},
+    },
+};
+use serde::{Deserialize, Serialize};
+
+use super::records::NodeRecord;
+
+/// The last state that two epochs have in common.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Fork {
+    pub parent_epoch: u64,
+    pub log_index: u64,
+    pub revision: u64,
+    /// When the operator made the fork, in milliseconds since 1970.
+    pub at_ms: u64,
+    /// The members that were left behind. A drill lists none, because it must not contact them.
+    pub former_members: Vec<NodeRecord>,
+    /// A drill never writes to a backup store.
+    pub is_drill: bool,
+}
+
+impl Fork {
+    /// `None` in the first epoch, and in one that an older release began.
+    pub fn read(view: &dyn View) -> Result<Option<Self>, ViewError> {
+        Ok(view.get(Family::Sys, sys::FORK)?.map(|bytes| codec::decode(&bytes)).transpose()?)
+    }
+
+    /// The writes that begin `epoch`.
+    pub(super) fn writes(&self, epoch: u64, loss: Loss) -> Vec<Write> {
+        let put = |key: &[u8], value| (Family::Sys, key.to_vec(), Some(value));
+        vec![put(sys::EPOCH, codec::encode(&epoch)), put(sys::FORK, codec::encode(self)), loss.write()]
+    }
+}
