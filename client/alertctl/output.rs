@@ -76,15 +76,21 @@ pub fn broken_pipe(error: io::Error) -> io::Result<()> {
 
 /// A table with a head line, as wide as its content.
 pub fn table<const N: usize>(head: [&str; N], rows: impl IntoIterator<Item = [String; N]>) -> String {
+    const { assert!(N > 1) };
     let mut table = Table::new();
     table.load_style(presets::NOTHING).set_content_arrangement(ContentArrangement::Disabled);
-    table.set_header(head);
+    // The last column needs no padding. One long cell there would multiply the memory of every row.
+    table.set_header(&head[..N - 1]);
+    let mut ends = vec![head[N - 1].to_owned()];
     for row in rows {
-        table.add_row(row.iter().map(|cell| one_line(cell)));
+        table.add_row(row[..N - 1].iter().map(|cell| one_line(cell)));
+        ends.push(one_line(&row[N - 1]).into_owned());
     }
     // Every line begins with the padding of its first cell.
-    let line = |line: &str| line.strip_prefix(' ').unwrap_or(line).trim_end().to_owned();
-    table.to_string().lines().map(line).collect::<Vec<_>>().join("\n")
+    let line = |(line, end): (String, String)| {
+        format!("{} {end}", line.strip_prefix(' ').unwrap_or(&line)).trim_end().to_owned()
+    };
+    table.lines().zip(ends).map(line).collect::<Vec<_>>().join("\n")
 }
 
 /// As much of `text` as fits into a table cell; `-o json` has all of it.

@@ -47,7 +47,7 @@ enum Verb {
         #[arg(long)]
         yes: bool,
         #[command(flatten)]
-        members: command::guard::Members,
+        overrides: command::recover::Overrides,
     },
     /// Copy everything that this stopped node holds to a directory. A running node gives its latest snapshot, so use
     /// 'alertctl cluster snapshot' first.
@@ -87,8 +87,8 @@ fn main() -> ExitCode {
             checked.map(|()| Some(format!("{}: the configuration is valid", path.display())))
         }
         (Ok(config), Some(Verb::Init)) => command::init::init(&config).map(Some),
-        (Ok(config), Some(Verb::Recover { yes, members })) => {
-            command::recover::recover_with(&config, yes, &members).map(Some)
+        (Ok(config), Some(Verb::Recover { yes, overrides })) => {
+            command::recover::recover_with(&config, yes, &overrides).map(Some)
         }
         (Ok(config), Some(Verb::Backup { to, erasures_only })) => {
             command::backup::back_up(&config, &to, erasures_only).map(Some)

@@ -163,7 +163,7 @@ impl Connector for SimConnector {
     fn connect(&self, target: PeerTarget) -> BoxFuture<'static, io::Result<Box<dyn Io>>> {
         let this = self.clone();
         Box::pin(async move {
-            if target.address != address(target.node_id, RAFT_PORT) {
+            if target.node_id != 0 && target.address != address(target.node_id, RAFT_PORT) {
                 return Err(io::Error::other("the other end has the certificate of another node"));
             }
             let shapes = this.directory.shapes(&this.from, target.node_id);

@@ -24,8 +24,9 @@ struct Person {
 }
 
 fn person(generator: &Generator, number: u64) -> Person {
-    let identity = generator.person(number).identities.and_then(|section| section.identities.into_iter().next());
-    let identity = identity.unwrap_or_default();
+    // The generator also makes unidentified persons, whom no list has.
+    let identity = |attempt: u64| generator.person(number + (attempt << 32)).identities?.identities.into_iter().next();
+    let identity = (0..).filter_map(identity).find(|identity| !identity.names.is_empty()).unwrap_or_default();
     let is_latin = |form: &&pb::NameForm| matches!(form.script.as_str(), "" | "Latn");
     let mut parts = identity.names.iter().find(is_latin).or(identity.names.first()).map(name_parts).unwrap_or_default();
     let surname = parts.pop().unwrap_or_else(|| "Unnamed".to_owned());
@@ -37,7 +38,7 @@ fn person(generator: &Generator, number: u64) -> Person {
         born: (born.year.unwrap_or(1980), born.month.unwrap_or(1), born.day.unwrap_or(1).min(28)),
         is_female: identity.gender.is_some_and(|gender| gender.value == "female"),
         nationality: identity.nationalities.first().map_or("XXA".to_owned(), |party| party.code.clone()),
-        passport: format!("{series}{:07}", number - first),
+        passport: format!("{series}{:07}", number - first + 1),
     }
 }
 

@@ -41,7 +41,7 @@ async fn while_stopped(node: &NodeProcess, change: impl FnOnce(&Path)) {
 }
 
 /// Puts each record of a young log into a file of its own, as if each had filled one.
-fn split(directory: &Path) {
+pub fn split(directory: &Path) {
     let bytes = fs::read(directory.join(file_name(1))).unwrap();
     let mut rest = &bytes[..];
     while let Ok(frame) = read_frame(rest) {
@@ -55,7 +55,7 @@ fn file_of(receipt: &str) -> String {
 }
 
 /// A time after all records so far, and not after any later one. Times in arguments have whole seconds.
-async fn next_second() -> String {
+pub async fn next_second() -> String {
     let now_ms = || SystemTime::UNIX_EPOCH.elapsed().unwrap().as_millis() as u64;
     let next_ms = (now_ms() + 1).next_multiple_of(1000);
     wait_until("the next second", LIMIT, || async { Ok((now_ms() > next_ms).then_some(())) }).await.unwrap();

@@ -173,10 +173,7 @@ fn take_in(routing: &Routing, seen: Seen) {
                     node.renew_connections();
                     if node.serves_not() {
                         let (cluster, epoch) = (&topology.cluster_id, topology.epoch);
-                        warn!(
-                            node = node.address(),
-                            cluster, epoch, "a node of another cluster or an earlier epoch responded"
-                        );
+                        warn!(node = node.address(), cluster, epoch, "a node of another cluster or epoch responded");
                     }
                 }
                 None => node.serves(),

@@ -33,7 +33,7 @@ settings! {
         s3_endpoint: Option<String> = None, example "\"https://s3.alerts.example\"";
         /// The S3 region. If unset: us-east-1.
         s3_region: Option<String> = None, example "\"eu-west-2\"";
-        /// A file that sets aws_access_key_id and aws_secret_access_key. It is read again for each upload.
+        /// A file that sets aws_access_key_id and aws_secret_access_key. It is read again every 10 s.
         s3_credentials_file: Option<PathBuf> = None, example "\"/etc/alertstore/s3-credentials\"";
         /// Take credentials from the cloud's instance metadata service instead of a file. If unset: false.
         s3_instance_credentials: Option<bool> = None, example "false";

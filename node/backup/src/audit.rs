@@ -12,7 +12,6 @@ use serde::{Deserialize, Serialize};
 use crate::{Error, Identities, Recipients, Store, index::is_plain, read::create_private, store::checksum};
 
 const AUDIT: &str = "audit";
-const MARKER: &str = "audit/marker";
 
 /// One stored byte range of a file.
 struct Segment<'a> {
@@ -129,16 +128,6 @@ pub struct FetchedLog {
 }
 
 impl Store {
-    /// True if [`Store::mark_as_archive`] was called on this store.
-    pub async fn is_archive(&self) -> Result<bool, Error> {
-        Ok(self.get(MARKER).await?.is_some())
-    }
-
-    /// Writes the object by which nodes tell an audit store from its empty mount point.
-    pub async fn mark_as_archive(&self) -> Result<(), Error> {
-        self.put(MARKER, b"Audit archives of an alert store.\n".into()).await
-    }
-
     /// Decrypts the archived logs, or those of one node, into one new directory each below `to`.
     pub async fn fetch_audit(
         &self,

@@ -1,10 +1,11 @@
-//! The marker that says whose backups a store holds.
+//! The markers that say whose backups a store holds, and that nodes use it.
 
 use serde::{Deserialize, Serialize};
 
 use crate::{Error, Index, Store, store::BACKUPS};
 
 const OWNER: &str = "owner.json";
+const MARKER: &str = "marker";
 
 /// Identifies a cluster across restores and recoveries.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -39,6 +40,16 @@ fn foreign(store: &Store, cluster_id: &str) -> Error {
 }
 
 impl Store {
+    /// True if [`Store::mark`] was called on this store.
+    pub async fn is_marked(&self) -> Result<bool, Error> {
+        Ok(self.get(MARKER).await?.is_some())
+    }
+
+    /// Writes the object by which nodes tell a store from its bare mount point. Only nodes write it.
+    pub async fn mark(&self) -> Result<(), Error> {
+        self.put(MARKER, b"The nodes of an alert store write here.\n".into()).await
+    }
+
     /// `None` for a new store, and for one that only release 0.2.0 has written to.
     pub async fn owner(&self) -> Result<Option<Owner>, Error> {
         self.get_json(OWNER).await

@@ -153,7 +153,9 @@ impl Store {
 
     pub(crate) async fn get_json<T: DeserializeOwned>(&self, name: &str) -> Result<Option<T>, Error> {
         let parsed = self.get(name).await?.map(|bytes| serde_json::from_slice(&bytes)).transpose();
-        parsed.map_err(|error| Error::Corrupt(format!("{name} in {self} is corrupt: {error}")))
+        parsed.map_err(|error| {
+            Error::Corrupt(format!("{name} in {self} is corrupt ({error}): delete it, and a node writes it again"))
+        })
     }
 
     pub(crate) async fn put_json(&self, name: &str, value: &impl Serialize) -> Result<(), Error> {

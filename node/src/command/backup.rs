@@ -40,7 +40,7 @@ pub fn back_up(config: &NodeConfig, to: &Path, erasures_only: bool) -> Result<St
         }
         let stopped = Stopped::open(&host, &engines, &node)?;
         let copy = DirectoryOptions {
-            state: to.components().collect::<PathBuf>().with_added_extension("salvage"),
+            state: to.components().collect::<PathBuf>().with_added_extension("alertd-tmp"),
             ..node.clone()
         };
         let salvaged = backup::salvage(&stopped, &copy.state).await.map(|log_problem| (take(&copy), log_problem));

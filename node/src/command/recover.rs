@@ -1,35 +1,58 @@
 //! `alertd recover`: makes a working cluster from one stopped survivor. docs/operating.md has the procedure.
 
 use std::{
-    io::{self, IsTerminal},
+    io::{
+        IsTerminal, {self},
+    },
     sync::Arc,
+    time::Duration,
 };
 
+use alert_backup::Store;
 use alert_cluster_config::NodeConfig;
 use alert_core::alert::time::iso_text;
 use anyhow::{Error, anyhow};
 
-use super::guard::{self, Members};
+use super::guard::{
+    Members, {self},
+};
 use crate::{
+    maintenance::s3_options,
     seam::Host,
     server::{data_directories, raft_options, rocks_settings},
     storage::{
         Stopped, Storage,
+        backup::entry_checksum,
         engine::{Engines, rocks::RocksEngines},
-        recover::{self, Survey},
+        recover::{
+            Survey, {self},
+        },
     },
 };
+
+/// How long a recovery waits for the backup store.
+const STORE_TIMEOUT: Duration = Duration::from_secs(10);
+
+/// The checks that the operator overrules.
+#[derive(Default, clap::Args)]
+pub struct Overrides {
+    #[command(flatten)]
+    members: Members,
+    /// Recover although the backup store has later writes than this node. They are lost, and so are later erasures.
+    #[arg(long)]
+    ignore_store: bool,
+}
 
 /// Says what may be lost, asks unless `confirmed`, and makes the node of `config` the only member of its cluster.
 ///
 /// # Errors
 /// One sentence.
 pub fn recover(config: &NodeConfig, confirmed: bool) -> Result<String, String> {
-    recover_with(config, confirmed, &Members::default())
+    recover_with(config, confirmed, &Overrides::default())
 }
 
 /// [`recover()`] with options.
-pub fn recover_with(config: &NodeConfig, confirmed: bool, members: &Members) -> Result<String, String> {
+pub fn recover_with(config: &NodeConfig, confirmed: bool, overrides: &Overrides) -> Result<String, String> {
     guard::run(async {
         guard::check_user(config)?;
         let (host, directories) = (Host::real(), data_directories(config));
@@ -39,8 +62,11 @@ pub fn recover_with(config: &NodeConfig, confirmed: bool, members: &Members) -> 
         let survey = recover::survey(&stopped).await?;
         if !recover::is_unfinished(&*host.files, &stopped.directory) {
             let others = survey.membership.nodes().filter(|(id, _)| **id != config.node.id);
-            let survivors = members.ask(config, others.map(|(_, node)| node.raft_address.clone())).await?;
+            let survivors = overrides.members.ask(config, others.map(|(_, node)| node.raft_address.clone())).await?;
             survivors.check_recovery(config.node.id, &survey).map_err(Error::msg)?;
+            if let Some(location) = config.backup.store.as_ref().filter(|_| !overrides.ignore_store) {
+                check_store(config, location, &stopped, &survey).await?;
+            }
         }
         eprintln!("{}", consequences(config, &survey));
         if !confirmed {
@@ -62,6 +88,30 @@ pub fn recover_with(config: &NodeConfig, confirmed: bool, members: &Members) -> 
             guard::loss_advice(loss)
         ))
     })
+}
+
+/// Refuses if a restore would lose less. The store may have been lost with the quorum, so its failure only warns.
+async fn check_store(config: &NodeConfig, location: &str, node: &Stopped, survey: &Survey) -> anyhow::Result<()> {
+    let read = async { Store::open(location, &s3_options(&config.backup))?.positions().await };
+    let Ok(Ok(positions)) = tokio::time::timeout(STORE_TIMEOUT, read).await else {
+        eprintln!("alertd: warning: {location} cannot be read; it may have later writes than this node");
+        return Ok(());
+    };
+    for position in positions.range(survey.epoch..).map(|(_, position)| position) {
+        let is_ahead = if position.epoch == survey.epoch {
+            let both = entry_checksum(&node.log()?, position.last_index).await?.zip(position.last_checksum);
+            position.last_index > survey.last_index || both.is_some_and(|(own, stored)| own != stored)
+        } else {
+            position.written_ms > survey.last_entry_ms
+        };
+        anyhow::ensure!(
+            !is_ahead,
+            "{location} has log entries that this node lacks, up to {}: recover another node, restore instead \
+             (docs/backup.md#restore), or pass --ignore-store to lose them; nothing changed",
+            iso_text(position.written_ms)
+        );
+    }
+    Ok(())
 }
 
 fn consequences(config: &NodeConfig, survey: &Survey) -> String {

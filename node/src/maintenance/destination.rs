@@ -47,21 +47,18 @@ impl Destination {
             (recent.map_or_else(|| open(&location, &options).map(|store| (Instant::now(), store)), Ok), was_used)
         };
         let (opened, was_used) = spawn_blocking(open).await?;
-        Ok((self.opened.lock().insert(opened?).1.clone(), was_used))
-    }
-
-    fn check_marker(&self, is_present: bool) -> anyhow::Result<()> {
+        let store = self.opened.lock().insert(opened?).1.clone();
         ensure!(
-            is_present,
-            "{} no longer has its marker: mount it again, or delete {} if it was emptied on purpose",
-            self.location,
+            !was_used || store.is_marked().await?,
+            "{store} no longer has its marker: mount it again, or delete {} if it was emptied on purpose",
             self.memory.display()
         );
-        Ok(())
+        Ok((store, was_used))
     }
 
-    async fn remember(&self) -> anyhow::Result<()> {
+    async fn remember(&self, store: &Store) -> anyhow::Result<()> {
         let _claiming = self.claiming.lock().await;
+        store.mark().await?;
         let (files, memory, location) = (self.files.clone(), self.memory.clone(), self.location.clone());
         Ok(spawn_blocking(move || replace_file(&*files, &memory, location.as_bytes())).await??)
     }
@@ -83,12 +80,11 @@ impl Destination {
         if let Some(owner) = store.owner().await? {
             owner.check(&cluster, &store)?;
         } else {
-            self.check_marker(!was_used)?;
             let Some(index) = node.read_index().await else { return Ok(None) };
             store.claim(&cluster, (node.storage.state.epoch(), index)).await?;
         }
         if !was_used && !cluster.lineage.is_empty() {
-            self.remember().await?;
+            self.remember(&store).await?;
         }
         Ok(Some(store))
     }
@@ -96,11 +92,8 @@ impl Destination {
     /// Opens the audit store, which clusters may share.
     pub async fn for_audit(&self) -> anyhow::Result<Store> {
         let (store, was_used) = self.open().await?;
-        if was_used {
-            self.check_marker(store.is_archive().await?)?;
-        } else {
-            store.mark_as_archive().await?;
-            self.remember().await?;
+        if !was_used {
+            self.remember(&store).await?;
         }
         Ok(store)
     }

@@ -3,7 +3,7 @@
 //! Any node can ship, so neither an election nor a leader without a store interrupts it. The node that wrote the
 //! store's position goes on, and another takes over when that position falls behind. Two writers only cause overlap.
 
-use std::{collections::VecDeque, ops::ControlFlow, pin::pin, sync::Arc, time::Duration};
+use std::{collections::VecDeque, ops::ControlFlow, sync::Arc, time::Duration};
 
 use alert_backup::{Error, Position, Recipients, Signed, Store};
 use anyhow::{Context, anyhow};
@@ -35,6 +35,8 @@ struct Shipper<'a> {
     /// The applied index and the store's `written_ms` in the last rounds.
     seen: VecDeque<(u64, u64)>,
     rounds_at_hole: u32,
+    /// False at the start and after a failure, when another epoch may have begun unseen.
+    has_checked_epochs: bool,
 }
 
 /// Runs until the node stops, and ships once more then.
@@ -42,8 +44,14 @@ pub async fn run(node: Arc<Maintenance>, destination: Arc<Destination>, recipien
     if node.was_rolled_back() {
         return node.fence_rolled_back().await;
     }
-    let mut shipper =
-        Shipper { node: &node, destination: &destination, recipients, seen: VecDeque::new(), rounds_at_hole: 0 };
+    let mut shipper = Shipper {
+        node: &node,
+        destination: &destination,
+        recipients,
+        seen: VecDeque::new(),
+        rounds_at_hole: 0,
+        has_checked_epochs: false,
+    };
     let (failures, fences) = (failures("log"), node.node.fences());
     // A failing store stops no member. Only an empty node keeps waiting for it.
     let serve_unchecked = || {
@@ -53,7 +61,7 @@ pub async fn run(node: Arc<Maintenance>, destination: Arc<Destination>, recipien
     };
     loop {
         let (is_last, begun) = (node.stopping.is_cancelled(), Instant::now());
-        let mut round = pin!(timeout(ROUND_TIMEOUT, shipper.round(is_last)));
+        let mut round = Box::pin(timeout(ROUND_TIMEOUT, shipper.round(is_last)));
         let outcome = loop {
             match timeout(WITNESS_TIMEOUT, &mut round).await {
                 Ok(outcome) => {
@@ -62,12 +70,14 @@ pub async fn run(node: Arc<Maintenance>, destination: Arc<Destination>, recipien
                 Err(_) => serve_unchecked(),
             }
         };
+        drop(round);
         let interval = match outcome {
             Ok(ControlFlow::Break(())) => return node.fence_rolled_back().await,
             Ok(_) if fences.has(Fence::Store) => STARTING_INTERVAL,
             Ok(_) => INTERVAL,
             Err(error) => {
                 serve_unchecked();
+                shipper.has_checked_epochs = false;
                 failures.increment(1);
                 tracing::error!(error = format!("{error:#}"), "failed to ship the Raft log to the backup store");
                 INTERVAL
@@ -110,6 +120,12 @@ impl Shipper<'_> {
                 Comparison::Contradicts => stored = None,
             }
         }
+        if let Some(position) = stored.as_ref().filter(|_| !self.has_checked_epochs)
+            && !node.check_later_epochs(&store, position).await?
+        {
+            return NEXT;
+        }
+        self.has_checked_epochs = true;
         fences.set(Fence::Store, None);
         if fences.reason().is_some() {
             return NEXT;

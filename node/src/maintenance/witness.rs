@@ -2,7 +2,7 @@
 
 use std::{path::PathBuf, time::Duration};
 
-use alert_backup::Position;
+use alert_backup::{Position, Signed, Store};
 use tokio::{task::spawn_blocking, time::timeout};
 
 use super::{Maintenance, destination::Destination};
@@ -46,6 +46,15 @@ impl Maintenance {
         Ok(if both.is_some_and(|(own, stored)| own != stored) { Comparison::Contradicts } else { Comparison::Agrees })
     }
 
+    /// Reports a loss if a later epoch began while this one was silent. Returns false if that must be tried again.
+    pub(super) async fn check_later_epochs(&self, store: &Store, own: &Position) -> anyhow::Result<bool> {
+        let mut later =
+            store.positions().await?.into_values().filter(|it| it.epoch > own.epoch && it.began_ms > own.written_ms);
+        let Some(later) = later.find(|it| it.is_signed_by(&self.signing_key())) else { return Ok(true) };
+        tracing::error!(epoch = later.epoch, "this cluster was restored or recovered elsewhere while it was down");
+        Ok(self.node.report_loss_since(own.written_ms).await)
+    }
+
     /// True if this node has applied `index`, or does so soon.
     pub(super) async fn reaches(&self, index: u64) -> bool {
         let mut applied = self.storage.state.position();
@@ -62,7 +71,7 @@ impl Maintenance {
         self.host.files.exists(&self.verdict_file())
     }
 
-    /// Fences this node for the rest of its epoch.
+    /// Fences this node for the rest of its epoch. Nodes without a store learn of it as a possible loss.
     pub(super) async fn fence_rolled_back(&self) {
         self.node.fences().set(Fence::Store, Some(ROLLED_BACK));
         tracing::error!("this node does not serve: {ROLLED_BACK}");
@@ -70,5 +79,8 @@ impl Maintenance {
         if let Ok(Err(error)) = spawn_blocking(move || replace_file(&*files, &path, ROLLED_BACK.as_bytes())).await {
             tracing::warn!(%error, "failed to record the rollback");
         }
+        while self.node.possible_loss().is_none()
+            && self.stopping.run_until_cancelled(self.node.report_loss_since(0)).await == Some(false)
+        {}
     }
 }

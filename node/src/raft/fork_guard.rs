@@ -3,12 +3,13 @@
 //! The fork's leader keeps sending its former members a [`Notice`]. A former member keeps serving if it has changes
 //! after the fork point, or if its quorum was already working. Otherwise it is fenced, so that old nodes that come back
 //! cannot serve stale data. A fork that finds a former member serving reports a loss, and a fork of one node is fenced.
+//! An old quorum that came back after the fork was made reports a loss too, if the fork has changes of its own.
 //!
 //! No decision is stored and consensus goes on, so stopping the wrong side and restarting the other undoes it.
 
 use std::{sync::Arc, time::Duration};
 
-use alert_core::state::{Loss, has_changed_after};
+use alert_core::{pb::PeerLoss, state::has_changed_after};
 use futures::future::join_all;
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
@@ -37,6 +38,7 @@ pub(super) struct Notice {
     parent_epoch: u64,
     revision: u64,
     age_ms: u64,
+    has_changes: bool,
     /// The fork has found the old quorum serving.
     is_outranked: bool,
 }
@@ -44,13 +46,25 @@ pub(super) struct Notice {
 /// What a node remembers for these decisions.
 #[derive(Default)]
 pub(super) struct ForkWatch {
-    serving_since: Mutex<Option<Instant>>,
+    /// The start and the end of the current period of service.
+    served: Mutex<Option<(Instant, Instant)>>,
     /// The revision of the last notice.
     forked_at: Mutex<Option<u64>>,
     conflict: Mutex<Option<(Instant, String)>>,
 }
 
 impl ForkWatch {
+    /// A short interruption, such as an election, does not end the period.
+    fn serving_since(&self) -> Option<Instant> {
+        self.served.lock().filter(|(_, until)| until.elapsed() < ESTABLISHED_AFTER).map(|(since, _)| since)
+    }
+
+    /// Records that this node serves with a quorum now.
+    pub fn note_serving(&self) {
+        let since = self.serving_since().unwrap_or_else(Instant::now);
+        *self.served.lock() = Some((since, Instant::now()));
+    }
+
     /// Describes the other side of a fork, while it runs.
     pub fn conflict(&self) -> Option<String> {
         self.conflict.lock().clone().filter(|(at, _)| at.elapsed() < REMEMBERED_FOR).map(|(_, conflict)| conflict)
@@ -70,39 +84,43 @@ impl Inner {
     }
 
     fn is_past_fork(&self) -> bool {
-        let both = self.profile.forks.forked_at.lock().zip(self.storage.state.read().ok());
-        both.is_some_and(|(revision, view)| has_changed_after(&view, revision).unwrap_or(false))
+        self.profile.forks.forked_at.lock().is_some_and(|revision| self.has_changed_after(revision))
+    }
+
+    fn has_changed_after(&self, revision: u64) -> bool {
+        self.storage.state.read().is_ok_and(|view| has_changed_after(&view, revision).unwrap_or(false))
     }
 
     /// Acts on a notice, and returns true if this node keeps serving beside the fork.
-    pub(super) fn hear_of_fork(&self, notice: &Notice) -> bool {
+    pub(super) async fn hear_of_fork(&self, notice: &Notice) -> bool {
         if notice.to_incarnation != self.options.node.incarnation || notice.parent_epoch != self.epoch() {
             return false;
         }
-        let (watch, needed) = (&self.profile.forks, ESTABLISHED_AFTER.min(Duration::from_millis(notice.age_ms)));
-        let is_established = watch.serving_since.lock().is_some_and(|since| since.elapsed() >= needed);
+        let (watch, age) = (&self.profile.forks, Duration::from_millis(notice.age_ms));
+        let served_for = watch.serving_since().map(|since| since.elapsed());
+        let is_established = served_for >= Some(age.min(ESTABLISHED_AFTER));
         *watch.forked_at.lock() = Some(notice.revision);
         let reason = format!("it was a member before this cluster was recovered or restored; {RUNBOOK}");
         let stays = notice.is_outranked || is_established || self.is_past_fork();
         self.reads.fences.set(Fence::Superseded, (!stays).then_some(&reason));
         watch.note(format!("node {} runs a restored or recovered copy of this cluster; {RUNBOOK}", notice.from_node));
+        if stays && notice.has_changes && served_for < Some(age) && self.is_serving() {
+            // Only the leader succeeds.
+            let from_ms = self.clocks.own_ms().saturating_sub(notice.age_ms);
+            let _ = self.record_loss(PeerLoss { entry: None, from_ms }).await;
+        }
         self.is_serving()
     }
 
     /// Runs until it is cancelled.
     pub(super) async fn guard_forks(self: Arc<Self>) {
         let (watch, mut was_outranked) = (&self.profile.forks, false);
-        let mut served_at = Instant::now();
         loop {
-            if self.is_past_fork() {
+            let is_fit = |id: &u64| self.peers.measured(*id).is_some_and(|peer| peer.leader_latency.is_some());
+            // The fork has stopped, and other members were never fenced.
+            let is_over = watch.conflict().is_none() && self.hello.members().keys().any(is_fit);
+            if is_over || self.is_past_fork() {
                 self.reads.fences.set(Fence::Superseded, None);
-            }
-            // An election does not end a quorum's standing.
-            if self.is_serving() {
-                served_at = Instant::now();
-                watch.serving_since.lock().get_or_insert(served_at);
-            } else if served_at.elapsed() > ESTABLISHED_AFTER {
-                *watch.serving_since.lock() = None;
             }
             let is_alone = self.cluster.membership().nodes().count() == 1;
             let fork = self.storage.state.read().ok().and_then(|view| Fork::read(&view).ok().flatten());
@@ -118,7 +136,7 @@ impl Inner {
                     self.reads.fences.set(Fence::Fork, Some(&reason));
                 }
                 // The next round repeats a failed report.
-                let _ = self.report_loss(Loss { from_ms: fork.at_ms, to_ms: self.cluster.time_ms() }).await;
+                let _ = self.record_loss(PeerLoss { entry: None, from_ms: fork.at_ms }).await;
             }
             if !was_outranked {
                 self.reads.fences.set(Fence::Fork, None);
@@ -136,6 +154,7 @@ impl Inner {
                 parent_epoch: fork.parent_epoch,
                 revision: fork.revision,
                 age_ms: self.clocks.own_ms().saturating_sub(fork.at_ms),
+                has_changes: self.has_changed_after(fork.revision),
                 is_outranked,
             };
             let report = visit::notify(self.peers.connector(), PeerTarget::any_at(&member.raft_address), &notice).await;

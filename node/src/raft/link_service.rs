@@ -11,7 +11,6 @@ use tokio::time::sleep;
 use tonic::{Request, Response, Status};
 
 use super::service::{RaftRpc, connection};
-use crate::storage::types::log_id;
 
 /// Reports within the progress timeout. They come before the sender's HTTP/2 keep-alive is due, whose ping would wait
 /// behind its own data.
@@ -30,11 +29,10 @@ impl PeerLinkService for RaftRpc {
         }))
     }
 
-    async fn report_loss(&self, request: Request<pb::PeerEntry>) -> Result<Response<pb::PeerLossRecorded>, Status> {
+    async fn report_loss(&self, request: Request<pb::PeerLoss>) -> Result<Response<pb::PeerLossRecorded>, Status> {
         let node_id = self.member(&request)?.node_id;
-        let lost = log_id(request.get_ref().term, request.get_ref().index);
-        self.admin.0.record_lost_entry(lost).await.map_err(|error| Status::unavailable(error.to_string()))?;
-        tracing::error!(node_id, %lost, "a member holds acknowledged writes that this cluster has lost");
+        self.admin.0.record_loss(request.into_inner()).await.map_err(|error| Status::unavailable(error.to_string()))?;
+        tracing::error!(node_id, "a member knows of acknowledged writes that this cluster has lost");
         Ok(Response::new(pb::PeerLossRecorded {}))
     }
 

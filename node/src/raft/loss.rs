@@ -12,10 +12,14 @@ use alert_core::{
 };
 use tokio::time::{Instant, sleep, timeout};
 
-use super::{node::Inner, tasks::store_proposal, transport::peers::ConnectionKind};
+use super::{RaftNode, node::Inner, tasks::store_proposal, transport::peers::ConnectionKind};
 use crate::{
     backend::{AdminError, Deadline},
-    storage::{inspect, log::entry::proposed_at_ms, types::LogId},
+    storage::{
+        inspect,
+        log::entry::proposed_at_ms,
+        types::{LogId, log_id},
+    },
 };
 
 /// How long a report may take.
@@ -44,10 +48,6 @@ impl Inner {
         answer.map(|done| done.outcome).map_err(|_| AdminError::Refused(advice.into()))
     }
 
-    pub(super) async fn report_loss(&self, loss: Loss) -> Result<(), AdminError> {
-        self.propose_loss(Command::ReportLoss { loss }, Instant::now() + REPORT_TIMEOUT).await.map(drop)
-    }
-
     pub(super) async fn accept_loss(
         &self,
         seen: String,
@@ -66,36 +66,51 @@ impl Inner {
         Ok(pb::AcceptLossResponse { accepted_now: true, answer: None })
     }
 
-    /// On the leader: a member has committed `lost`, which this log lacks. The period starts at the last earlier entry.
-    pub(super) async fn record_lost_entry(&self, lost: LogId) -> Result<(), AdminError> {
+    /// On the leader: records a loss that lasts until now.
+    pub(super) async fn record_loss(&self, evidence: pb::PeerLoss) -> Result<(), AdminError> {
         self.changes.check_leads()?;
-        let mut from_ms = 0;
+        let from_ms = match evidence.entry {
+            Some(lost) => self.time_before(log_id(lost.term, lost.index)).await,
+            None => evidence.from_ms,
+        };
+        let loss = Loss { from_ms, to_ms: self.cluster.time_ms() };
+        self.propose_loss(Command::ReportLoss { loss }, Instant::now() + REPORT_TIMEOUT).await.map(drop)
+    }
+
+    /// The time of this log's last entry before `lost`; 0 if it is unknown.
+    async fn time_before(&self, lost: LogId) -> u64 {
         for index in (0..=lost.index.min(self.storage.log.last_index())).rev().take(SEARCHED_ENTRIES_MAX) {
             let entries = inspect::entries(&self.storage.log, index, index + 1).await.unwrap_or_default();
             if let Some(at_ms) = entries.first().filter(|entry| entry.log_id < lost).and_then(proposed_at_ms) {
-                from_ms = at_ms;
-                break;
+                return at_ms;
             }
         }
-        self.report_loss(Loss { from_ms, to_ms: self.cluster.time_ms() }).await
+        0
     }
 
-    /// On a node that leaves because the cluster lacks its committed entry `lost`: tells whichever member leads.
-    pub(super) async fn report_lost_entry(&self, lost: LogId) {
-        let entry = pb::PeerEntry { node_id: self.options.node_id, term: lost.leader_id.term, index: lost.index };
+    /// Tells whichever member leads, and returns false if none recorded it. It works after consensus has stopped here.
+    pub(super) async fn report_loss(&self, evidence: pb::PeerLoss) -> bool {
         let members = self.hello.members();
         let report = async {
             for id in members.keys().cycle() {
-                if let Ok(connection) = self.peers.connection(*id, ConnectionKind::Control, RETRY_AFTER).await
-                    && connection.link_client().report_loss(entry).await.is_ok()
-                {
+                let is_recorded = match self.peers.connection(*id, ConnectionKind::Control, RETRY_AFTER).await {
+                    Ok(connection) => connection.link_client().report_loss(evidence).await.is_ok(),
+                    Err(_) => self.record_loss(evidence).await.is_ok(),
+                };
+                if is_recorded {
                     return;
                 }
                 sleep(RETRY_AFTER).await;
             }
         };
-        if timeout(REPORT_TIMEOUT, report).await.is_err() {
-            tracing::error!("failed to tell the cluster that it has lost writes, so its searches do not warn of that");
-        }
+        let failure = "failed to tell the cluster that it has lost writes, so its searches do not warn of that";
+        timeout(REPORT_TIMEOUT, report).await.inspect_err(|_| tracing::error!("{failure}")).is_ok()
+    }
+}
+
+impl RaftNode {
+    /// Reports that writes since `from_ms` may be lost. Returns false if no leader recorded it.
+    pub async fn report_loss_since(&self, from_ms: u64) -> bool {
+        self.0.report_loss(pb::PeerLoss { entry: None, from_ms }).await
     }
 }

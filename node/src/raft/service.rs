@@ -241,7 +241,10 @@ impl RaftService for RaftRpc {
 
     async fn describe(&self, request: Request<DescribeRequest>) -> Result<Response<NodeReport>, Status> {
         require_node(&request)?;
-        let is_serving = wire::header(request.metadata(), FORK_HEADER).map(|it| self.admin.0.hear_of_fork(&it));
+        let is_serving = match wire::header(request.metadata(), FORK_HEADER) {
+            Some(notice) => Some(self.admin.0.hear_of_fork(&notice).await),
+            None => None,
+        };
         if request.into_inner().from_member {
             *self.admin.0.profile.member_called_at.lock() = Some(Instant::now());
         }

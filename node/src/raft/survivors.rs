@@ -84,7 +84,7 @@ impl Survivors {
                 .all(|voters| 2 * ids.intersection(voters).count() > voters.len())
         {
             return Err(format!(
-                "the quorum is not lost: nodes {:?} make one; start this node instead",
+                "the quorum is not lost: nodes {:?} would make one; start this node instead",
                 Vec::from_iter(ids)
             ));
         }

@@ -37,3 +37,16 @@ impl Fork {
         vec![put(sys::EPOCH, codec::encode(&epoch)), put(sys::FORK, codec::encode(self)), loss.write()]
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_stored_bytes_never_change() {
+        let fork =
+            Fork { parent_epoch: 2, log_index: 3, revision: 4, at_ms: 5, former_members: Vec::new(), is_drill: true };
+        let values = fork.writes(6, Loss { from_ms: 7, to_ms: 8 }).into_iter().filter_map(|(.., value)| value);
+        assert_eq!(Vec::from_iter(values), [&[1, 6][..], &[1, 2, 3, 4, 5, 0, 1], &[1, 7, 8]]);
+    }
+}

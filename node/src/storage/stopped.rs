@@ -29,7 +29,7 @@ impl Stopped {
         Ok(Self { directory, host: host.clone(), engines: engines.clone(), _lock: lock.into() })
     }
 
-    pub(super) fn log(&self) -> Result<LogStore, LogError> {
+    pub(crate) fn log(&self) -> Result<LogStore, LogError> {
         LogStore::open_for(Access::ReadOnly, &self.host, &*self.engines, &self.directory)
     }
 

@@ -1,7 +1,7 @@
 //! Restores that replay the shipped log.
 
 use super::*;
-use crate::encrypted_backup::erase;
+use crate::{encrypted_backup::erase, stage::ours};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_restore_replays_the_log_across_a_failover_and_warns_until_the_loss_is_accepted() {
@@ -86,9 +86,37 @@ async fn a_drill_writes_nothing_and_a_second_history_must_be_chosen() {
     copy.kill().unwrap();
     started(&real).await;
     site.put(2).await;
+    assert!(!site.verdict_at(&real, 5).await.is_complete(), "the other history may have taken writes");
     real.terminate(LIMIT).await.unwrap();
     assert_refused(site.restore(&last, &[]), "two histories");
     let id = site.operator(&["backup", "list", &site.path("store"), "-o", "json"]).json()["backups"][0]["id"].take();
     site.restore(&last, &["--backup", id.as_str().unwrap(), "--until", "end"]).shows(&["restored"]);
     assert_eq!(site.found_after_start(&last).await, [1, 2]);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_hidden_cluster_is_found_through_the_store_and_withdrawn_consent_stays_withdrawn() {
+    let site = Site::new(1);
+    site.node(1).configure(|config| config.advertise.raft = Some("127.0.0.1:1".into())).unwrap();
+    let site = site.start_with_store().await;
+    let client = bureau(&site.cluster).with_defaults(|it| it.purpose = "alert-management".into());
+    let generator = alert_synth::Generator::new(1);
+    let alert = (0..).map(|number| generator.person(number)).find(|alert| alert.victims.is_some()).unwrap();
+    let alert_id = traffic::create(&client, ours(alert, "victim")).await.unwrap().alert_id;
+    site.shipped().await;
+    let (before, node) = (now().to_string(), site.new_node());
+    assert_refused(site.restore(&node, &[]), "still writes to");
+    let victim = async |node: &NodeProcess| {
+        let found = client.at_node(node.client_address().unwrap()).get(pb::GetRequest::new(&alert_id)).await.unwrap();
+        found.record.unwrap().alert.unwrap().victims.unwrap().victims.remove(0).identity
+    };
+    let given = victim(&site.node(1)).await;
+    let request = pb::WithdrawConsentRequest { alert_id: alert_id.clone(), expected_version: 1, ..Default::default() };
+    client.withdraw_consent(request).await.unwrap();
+    let withdrawn = victim(&site.node(1)).await;
+    assert_ne!(given, withdrawn);
+    site.shipped().await;
+    site.restore(&node, &["--drill", "--until", &before]).shows(&["restored"]);
+    site.found_after_start(&node).await;
+    assert_eq!(victim(&node).await, withdrawn);
 }

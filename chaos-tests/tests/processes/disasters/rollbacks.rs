@@ -90,6 +90,8 @@ async fn a_cluster_that_is_behind_its_store_does_not_serve_and_spoils_no_archive
     for archive in archives {
         assert_eq!(site.operator(&["audit", "verify", &archive]).shows(&["intact"]).code, 0);
     }
+    assert_refused(alertd(&nodes[0], &["recover", "--yes"]), "has log entries that this node lacks");
+    assert_refused(alertd(&nodes[0], &["recover", "--ignore-store"]), "pass --yes");
     let node = site.new_node();
     site.restore(&node, &[]).shows(&["restored"]);
     assert_eq!(site.found_after_start(&node).await, [1, 2]);

@@ -1,6 +1,10 @@
 //! Stores that belong to another cluster, vanish or lose data.
 
 use super::*;
+use crate::{
+    audit_coverage::{next_second, split},
+    desk::Form,
+};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn no_cluster_forms_beside_backups_and_a_second_cluster_cannot_add_any() {
@@ -74,4 +78,28 @@ async fn a_dropped_mount_is_a_failure_and_leaves_no_hole() {
     node.start().unwrap();
     until("the hole to be filled", async || site.fetch_audit().0.code == 0).await;
     until("a new backup", async || site.operator(&["backup", "list", &store]).code == 0).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn retired_audit_files_stay_until_they_are_archived() {
+    let site = Site::new(1).start().await;
+    let node = site.node(1);
+    site.put(1).await;
+    site.put(2).await;
+    let before = next_second().await;
+    node.terminate(LIMIT).await.unwrap();
+    let first = node.audit_log_file().unwrap();
+    split(first.parent().unwrap());
+    fs::write(site.path("store"), "a file is in the way").unwrap();
+    site.give_store(&node);
+    started(&node).await;
+    site.put(3).await;
+    Desk::new(&site.cluster).done("policy", Form::Table, &["audit", "retire", "--before", &before, "--yes"]);
+    let failures = async || metric(&node, "alertstore_backup_failures_total{task=\"audit\"}").await.unwrap();
+    let enough = failures().await + 3.0;
+    until("more attempts", async || failures().await >= enough).await;
+    let content = fs::read(&first).unwrap();
+    fs::remove_file(site.path("store")).unwrap();
+    until("the retirement", async || !first.exists()).await;
+    assert_eq!(fs::read(PathBuf::from(&site.fetch_audit().1[0]).join(first.file_name().unwrap())).unwrap(), content);
 }

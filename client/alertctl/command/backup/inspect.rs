@@ -39,6 +39,7 @@ pub async fn list(output: Output, location: &str, s3: &S3Options) -> Result<Exit
     problems.extend(catalogue.check_one_history(&positions).err().map(|error| error.to_string()));
     let mut restorable = None;
     if let Some(newest) = catalogue.backups.last().filter(|_| problems.is_empty()) {
+        problems.extend(store.position(newest.epoch).await.err().map(|error| error.to_string()));
         let plan = store.plan(newest, positions.get(&newest.epoch)).await?;
         problems.extend((plan.reach < plan.shipped).then(|| hole(plan.reach)));
         let lost_ms = (jiff::Timestamp::now().as_millisecond() as u64).saturating_sub(plan.complete_ms);
@@ -57,7 +58,8 @@ pub async fn list(output: Output, location: &str, s3: &S3Options) -> Result<Exit
         let loss = restorable.map(|(until, lost_s)| {
             format!("\n\nA restore now has every write up to {until}, and may lose the {lost_s} s since.")
         });
-        table(head, catalogue.backups.iter().map(row)) + &loss.unwrap_or_default()
+        table(head, catalogue.backups.iter().map(row))
+            + &loss.unwrap_or_else(|| "\n\nNo restore point is known.".into())
     })?;
     problems.iter().for_each(say);
     Ok(if problems.is_empty() { Exit::Ok } else { Exit::Partial })
@@ -89,7 +91,7 @@ pub async fn verify(
     output.value(&json!({ "id": index.id, "intact": intact, "decrypted": decrypted, "problems": problems }), || {
         let (id, files, bytes) = (&index.id, index.files.len(), index.size_bytes());
         match (intact, decrypted) {
-            (false, _) => format!("backup {id} is CORRUPT:\n  {}", problems.join("\n  ")),
+            (false, _) => format!("backup {id} or its log is CORRUPT:\n  {}", problems.join("\n  ")),
             (true, true) => format!("backup {id} is intact: {files} files, {bytes} bytes, decrypted and checked"),
             (true, false) => format!("backup {id} is intact: {files} files, {bytes} bytes, checked but not decrypted"),
         }

@@ -40,7 +40,12 @@ impl RaftNode {
                 tracing::warn!(%error, "consensus did not shut down cleanly");
             }
             if let Some(lost) = self.0.hello.unreported_loss.load_full() {
-                stopping.run_until_cancelled(self.0.report_lost_entry(*lost)).await;
+                let entry = Some(pb::PeerEntry {
+                    node_id: self.0.options.node_id,
+                    term: lost.leader_id.term,
+                    index: lost.index,
+                });
+                stopping.run_until_cancelled(self.0.report_loss(pb::PeerLoss { entry, from_ms: 0 })).await;
                 self.0.hello.unreported_loss.store(None);
             }
         }
@@ -117,6 +122,9 @@ impl RaftNode {
             self.note_removed(now.index, &mut members_known);
             self.0.applied.send_if_modified(|applied| std::mem::replace(applied, now) != now);
             let ready = self.0.reads.check_ready().is_ok();
+            if ready && !self.0.pump.without_quorum() {
+                self.0.profile.forks.note_serving();
+            }
             if let Ok(view) = self.0.storage.state.read() {
                 self.0.cluster.time_guard().observe(view.meta().time_ms, ready);
             }

@@ -5,7 +5,10 @@ use std::time::Duration;
 use tokio::time::sleep;
 
 use super::world::{World, soon};
-use crate::backend::{AdminBackend, Level};
+use crate::{
+    backend::{AdminBackend, Level, Store},
+    storage::testing::creation,
+};
 
 async fn with_one_write() -> World {
     let world = World::of(3).await;
@@ -26,6 +29,7 @@ async fn old_members_that_come_back_serve_only_if_they_have_later_changes() {
         let mut world = with_one_write().await;
         world.recover(3).await;
         if is_ahead {
+            world.node(1).propose(creation(1), soon(5)).await.unwrap().unwrap();
             world.write(1, 7, 2).await.unwrap().unwrap();
         }
         world.kill(1).await;
@@ -35,10 +39,11 @@ async fn old_members_that_come_back_serve_only_if_they_have_later_changes() {
         let loss = world.node(3).possible_loss().unwrap();
         world.node(3).admin().accept_loss("another period".into(), soon(5)).await.unwrap_err();
         assert!(world.node(3).admin().accept_loss(loss, soon(5)).await.unwrap().accepted_now);
+        world.node(3).propose(creation(2), soon(5)).await.unwrap().unwrap();
         world.start(1).await;
         world.start(2).await;
         assert_eq!(served(&world).await, expected);
-        assert_eq!(world.node(3).possible_loss().is_some(), is_ahead);
+        assert_eq!([1, 3].map(|id| world.node(id).possible_loss().is_some()), [is_ahead; 2]);
         assert_eq!(world.write(1, 8, 1).await.or(world.write(2, 8, 1).await).is_ok(), is_ahead);
         assert_eq!(world.write(3, 8, 1).await.is_ok(), !is_ahead);
     }

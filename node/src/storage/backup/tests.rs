@@ -320,10 +320,13 @@ async fn nothing_is_restored_from_a_bad_backup_or_over_what_is_there() {
         RealFiles.write(&path, &bytes).unwrap();
         let damaged = refused(sound.clone()).await;
         assert_eq!(damaged, format!("file '{}' of the snapshot is corrupt", largest.name));
-        // What is left of that attempt stops both a node and the next attempt.
+        // What is left of that attempt stops a node, but not the next attempt.
         let node = Storage::open(&bench.host, &bench.engines, &new_node(&bench)).err().unwrap().to_string();
         assert!(node.ends_with("or a restore into it was interrupted"), "{node}");
-        let left = refused(sound).await;
+        bytes[middle] ^= 1;
+        RealFiles.write(&path, &bytes).unwrap();
+        assert_eq!(restore(&bench.host, &bench.engines, &sound).await.unwrap().alerts, 10);
+        let left = restore(&bench.host, &bench.engines, &sound).await.unwrap_err().to_string();
         assert!(
             left.ends_with("is not empty: a restore needs empty directories; move its contents elsewhere"),
             "{left}"
