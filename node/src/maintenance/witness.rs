@@ -82,5 +82,7 @@ impl Maintenance {
         while self.node.possible_loss().is_none()
             && self.stopping.run_until_cancelled(self.node.report_loss_since(0)).await == Some(false)
         {}
+        // Only now, because the report needs a leader.
+        self.node.fences().set(Fence::RolledBack, Some(ROLLED_BACK));
     }
 }

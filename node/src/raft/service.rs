@@ -22,6 +22,7 @@ use super::{
     admin::Admin,
     divergence,
     failure_detector::FailureDetector,
+    fence::Fence,
     leadership::ClusterView,
     limits::{ANCHOR_PATIENCE, APPEND_WORK_WINDOW},
     propose::Proposer,
@@ -108,6 +109,14 @@ impl RaftRpc {
             Some(_) => Ok(said),
             None => Err(Status::permission_denied(format!("node {} is not a member of this cluster", said.node_id))),
         }
+    }
+
+    /// Who asks for a vote, unless this node may have forgotten its earlier votes.
+    fn candidate<T>(&self, request: &Request<T>) -> Result<SaidHello, Status> {
+        if self.admin.0.reads.fences.has(Fence::RolledBack) {
+            return Err(Status::failed_precondition("this node's disk was rolled back, so it does not vote"));
+        }
+        self.caller(request)
     }
 
     fn check(&self, said: &SaidHello) -> Result<(), Status> {
@@ -285,14 +294,14 @@ impl RaftService for RaftRpc {
     }
 
     async fn vote(&self, request: Request<RaftFrame>) -> Result<Response<RaftFrame>, Status> {
-        self.caller(&request)?;
+        self.candidate(&request)?;
         let asked: wire::VoteAsked = decode(request.get_ref())?;
         let response = self.raft.vote(VoteRequest::from(asked)).await.map_err(stopped)?;
         Ok(Response::new(frame(&wire::VoteReply::from(response))))
     }
 
     async fn pre_vote(&self, request: Request<RaftFrame>) -> Result<Response<RaftFrame>, Status> {
-        self.caller(&request)?;
+        self.candidate(&request)?;
         let asked: wire::VoteAsked = decode(request.get_ref())?;
         let mut response = self.raft.pre_vote(VoteRequest::from(asked)).await.map_err(stopped)?;
         response.vote_granted &= !self.detector.rejects_pre_votes();
