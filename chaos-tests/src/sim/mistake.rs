@@ -42,11 +42,14 @@ impl Mistake {
         world.take_down(victim, 100_000);
         let is_made = world.step_until(10 * DURATION, |world| world.machines[&victim].mistake.lock().is_none())?;
         findings.inconclusive.extend((!is_made).then(|| "the fork never started".into()));
-        let has_stopped = |world: &mut World| members.iter().any(|id| *id != victim && !world.observer.node(*id).ready);
-        let has_stopped = world.step_until(DURATION, has_stopped)?;
+        // The victim's crash may cause an election. The observer reports any member that is fenced, however briefly.
+        let others = || members.iter().copied().filter(|id| *id != victim);
+        let has_stopped = world.step_until(DURATION, |world| others().any(|id| !world.runs(id)))?;
         let now_us = world.time.now_us();
+        let serves =
+            |world: &mut World| others().all(|id| world.observer.node(id).ready) && written_since(world, now_us) > 0;
         findings.checked += 1;
-        if has_stopped || !world.step_until(2 * DURATION, |world| written_since(world, now_us) > 0)? {
+        if has_stopped || !world.step_until(2 * DURATION, serves)? {
             findings.violation(RULE, now_us, format!("the cluster stopped serving after the fork of node {victim}"));
         }
         Ok(())

@@ -104,6 +104,10 @@ impl Observer {
             drop(view);
             let applied = print.position.applied_index().unwrap_or(0);
             self.state(id, applied, print.state_hash);
+            if let Some(reason) = assembly.node.fences().reason() {
+                self.violation(super::mistake::RULE, format!("node {id} is fenced: {reason}"));
+                return;
+            }
             if let Some(damage) = assembly.node.damage() {
                 self.violation("no node finds its state damaged", format!("node {id}: {damage}"));
                 return;
