@@ -50,9 +50,17 @@ impl Maintenance {
     pub(super) async fn check_later_epochs(&self, store: &Store, own: &Position) -> anyhow::Result<bool> {
         let mut later =
             store.positions().await?.into_values().filter(|it| it.epoch > own.epoch && it.began_ms > own.written_ms);
-        let Some(later) = later.find(|it| it.is_signed_by(&self.signing_key())) else { return Ok(true) };
-        tracing::error!(epoch = later.epoch, "this cluster was restored or recovered elsewhere while it was down");
-        Ok(self.node.report_loss_since(own.written_ms).await)
+        if let Some(later) = later.find(|it| it.is_signed_by(&self.signing_key())) {
+            let reason = "this cluster was restored or recovered elsewhere while it was down";
+            tracing::error!(epoch = later.epoch, "{reason}");
+            // A fence of its own, because `Fence::Store` is lifted when a round is slow.
+            self.node.fences().set(Fence::UnreportedLoss, Some(reason));
+            if !self.node.report_loss_since(own.written_ms).await {
+                return Ok(false);
+            }
+        }
+        self.node.fences().set(Fence::UnreportedLoss, None);
+        Ok(true)
     }
 
     /// True if this node has applied `index`, or does so soon.

@@ -13,6 +13,8 @@ pub enum Fence {
     Fork,
     /// The backup store may have a history that this node lacks. An empty node forms no cluster then.
     Store,
+    /// The backup store has a later epoch, and searches do not warn of that yet.
+    UnreportedLoss,
     /// The backup store proves a rollback. The node also grants no votes.
     RolledBack,
 }
