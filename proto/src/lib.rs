@@ -5,6 +5,7 @@
 mod codec;
 mod constructors;
 mod findings;
+mod grade;
 #[cfg(feature = "json")]
 pub mod json;
 pub mod reflect;
@@ -14,6 +15,7 @@ mod trace;
 pub use codec::{Parts, decode};
 pub use constructors::InvalidDate;
 pub use findings::Findings;
+pub use grade::Grade;
 pub use trace::TraceContext;
 
 /// Package `alertstore.v1`: messages, clients and servers. The documentation of each item is copied from the `.proto`

@@ -34,7 +34,7 @@ use alert_core::{
     alert::RuleSet,
     pb,
     search::{NORMALISER_VERSION, normalise::variants},
-    state::View,
+    state::{View, family::LAYOUT_VERSION},
 };
 use alert_synth::kinds::{Kind, Stored};
 use anyhow::Result;
@@ -132,7 +132,8 @@ impl Arguments {
 
     fn database(&self, population: &Population) -> Result<Database> {
         let (persons, objects) = (population.len(), population.alerts() - population.len());
-        let name = format!("{persons}+{objects}-seed-{}-normaliser-{NORMALISER_VERSION}", self.seed);
+        let name =
+            format!("{persons}+{objects}-seed-{}-layout-{LAYOUT_VERSION}-normaliser-{NORMALISER_VERSION}", self.seed);
         let kept = self.keep.as_ref().map(|folder| folder.join(name));
         Database::of(population, kept.as_deref(), self.cache_mib << 20)
     }
@@ -181,7 +182,7 @@ fn main() -> Result<()> {
             None => {
                 let mut packer = Packer::default();
                 store::fill(&population, &mut packer)?;
-                Box::new(packer.finish())
+                Box::new(packer.finish()?)
             }
         };
         let view = &*view;

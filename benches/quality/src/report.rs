@@ -10,9 +10,9 @@ use crate::{
 /// Prints the tables of the store itself.
 pub fn print(outcome: &Outcome) {
     println!(
-        "\n| search | n | recall % (95 %) | in top ten % | false-positive % (95 %) | false positives per search | truncated % | persons left out % | lost by the index | seeks | postings | scored | CPU p50 us | CPU p99 us | per second on one core |"
+        "\n| search | n | recall % (95 %) | in top ten % | false-positive % (95 %) | false positives per search | truncated % | persons left out % | lost by the index | names | patterns | scored | CPU p50 us | CPU p99 us | per second on one core | strong: recall % | strong: false-positive % |"
     );
-    println!("|---|--:|--:|--:|--:|--:|--:|--:|--:|--:|--:|--:|--:|--:|--:|");
+    println!("|---|--:|--:|--:|--:|--:|--:|--:|--:|--:|--:|--:|--:|--:|--:|--:|--:|");
     let mut together = Tally::default();
     for (series, tally) in &outcome.by_series {
         row(&series.name(), tally.clone());
@@ -105,7 +105,7 @@ fn row(name: &str, mut tally: Tally) {
     let (p50, p99) = (tally.micros_at(500), tally.micros_at(990));
     let in_ten = 100.0 * tally.found_in_ten as f64 / tally.wanted as f64;
     println!(
-        "| {name} | {} | {} | {} | {} | {:.2} | {} | {:.2} | {} | {:.0} | {:.0} | {:.1} | {p50} | {p99} | {:.0} |",
+        "| {name} | {} | {} | {} | {} | {:.2} | {} | {:.2} | {} | {:.0} | {:.0} | {:.1} | {p50} | {p99} | {:.0} | {} | {} |",
         tally.asked,
         share(tally.found, tally.wanted),
         if tally.wanted == 0 { "-".into() } else { format!("{in_ten:.2}") },
@@ -114,10 +114,12 @@ fn row(name: &str, mut tally: Tally) {
         share(tally.truncated, tally.asked),
         100.0 * tally.mean(tally.left_out),
         tally.lost_by_index,
-        tally.mean(tally.seeks),
-        tally.mean(tally.postings),
+        tally.mean(tally.names),
+        tally.mean(tally.patterns),
         tally.mean(tally.scored),
         tally.each_second(),
+        share(tally.found_strong, tally.wanted),
+        share(tally.with_strong_others, tally.asked),
     );
 }
 

@@ -48,7 +48,7 @@ struct Round {
 /// Prints the head of the table that [`measure`] continues.
 pub fn print_head() {
     println!(
-        "| persons + objects, bytes per alert | search | n | per second | p50 ms | p99 ms | cold cache: p50 | p99 | during writes: per second | p50 | p99 | candidates | truncated % | records read | seeks | postings |"
+        "| persons + objects, bytes per alert | search | n | per second | p50 ms | p99 ms | cold cache: p50 | p99 | during writes: per second | p50 | p99 | candidates | truncated % | records read | names | patterns |"
     );
     println!("|---|---|{}", "--:|".repeat(14));
 }
@@ -135,8 +135,8 @@ fn print_row(size: &str, name: &str, cached: &Tally, first: &Tally, beside: Opti
         cached.mean(cached.others),
         100.0 * cached.mean(cached.truncated),
         cached.mean(cached.scored),
-        cached.mean(cached.seeks),
-        cached.mean(cached.postings),
+        cached.mean(cached.names),
+        cached.mean(cached.patterns),
     );
 }
 

@@ -2,7 +2,10 @@
 
 use std::time::Duration;
 
-use alert_core::{alert::AlertId, search::SearchAnswer};
+use alert_core::{
+    alert::AlertId,
+    search::{Grade, SearchAnswer},
+};
 
 /// Counts of one series.
 #[derive(Debug, Default, Clone)]
@@ -17,6 +20,10 @@ pub struct Tally {
     pub found_in_ten: u64,
     /// Some other record is among the candidates.
     pub with_others: u64,
+    /// The wanted record is graded strong.
+    pub found_strong: u64,
+    /// Some other record is graded strong.
+    pub with_strong_others: u64,
     /// Other records, summed.
     pub others: u64,
     /// A limit cut the search short.
@@ -26,8 +33,8 @@ pub struct Tally {
     /// The scorer accepts the wanted record, but the response neither has it nor reports truncation or suppression.
     pub lost_by_index: u64,
     /// Sums of the search's own counters.
-    pub seeks: u64,
-    pub postings: u64,
+    pub names: u64,
+    pub patterns: u64,
     pub scored: u64,
     micros: Vec<u32>,
 }
@@ -37,6 +44,9 @@ impl Tally {
     pub fn add(&mut self, answer: &SearchAnswer, wanted: Option<AlertId>, took: Duration) {
         let ids: Vec<AlertId> = answer.found.iter().map(|found| found.id).collect();
         self.add_ids(&ids, wanted, took);
+        let strong = || answer.found.iter().filter(|found| found.grade == Grade::Strong);
+        self.found_strong += u64::from(strong().any(|found| Some(found.id) == wanted));
+        self.with_strong_others += u64::from(strong().any(|found| Some(found.id) != wanted));
         self.add_cost(answer);
     }
 
@@ -44,8 +54,8 @@ impl Tally {
     pub fn add_cost(&mut self, answer: &SearchAnswer) {
         self.truncated += u64::from(answer.truncation.is_some());
         self.left_out += u64::from(answer.coincidences > 0);
-        self.seeks += answer.counters.seeks;
-        self.postings += answer.counters.postings;
+        self.names += answer.counters.names;
+        self.patterns += answer.counters.patterns;
         self.scored += answer.counters.scored;
     }
 
@@ -69,12 +79,14 @@ impl Tally {
         self.found += other.found;
         self.found_in_ten += other.found_in_ten;
         self.with_others += other.with_others;
+        self.found_strong += other.found_strong;
+        self.with_strong_others += other.with_strong_others;
         self.others += other.others;
         self.truncated += other.truncated;
         self.left_out += other.left_out;
         self.lost_by_index += other.lost_by_index;
-        self.seeks += other.seeks;
-        self.postings += other.postings;
+        self.names += other.names;
+        self.patterns += other.patterns;
         self.scored += other.scored;
         self.micros.extend(&other.micros);
     }

@@ -37,6 +37,7 @@ fn measure(node: &RaftNode, health: &Health) {
         gauge!(metric::MEMORY).set(used as f64);
         gauge!(metric::MEMORY_MAX).set(max as f64);
     }
+    gauge!(metric::NAME_INDEX_BYTES).set(node.name_index_bytes() as f64);
     let state = node.state_figures();
     gauge!(metric::STATE_BYTES).set(state.disk_bytes as f64);
     gauge!(metric::COMPACTION_PENDING).set(state.compaction_pending_bytes as f64);

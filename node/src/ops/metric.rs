@@ -115,6 +115,8 @@ metrics! {
     MEMORY: gauge = "alertstore_memory_bytes";
     /// Memory of the machine, or the lower limit of the process's control group, in bytes.
     MEMORY_MAX: gauge = "alertstore_memory_max_bytes";
+    /// Estimated memory of the name index, in bytes.
+    NAME_INDEX_BYTES: gauge = "alertstore_name_index_bytes";
     /// Size of the state's files, in bytes.
     STATE_BYTES: gauge = "alertstore_state_bytes";
     /// Bytes of the state that compaction has yet to rewrite.

@@ -10,7 +10,6 @@ use alert_core::{
         Normaliser,
         index::{self, IndexInput},
     },
-    state::{MemoryView, View, ViewError},
 };
 use alert_peers::{Postgres, PostgresSettings};
 use alert_proto::v1 as pb;
@@ -61,14 +60,12 @@ pub(super) async fn compare(
     // So many records that each side works for about the time asked for.
     let count = (options.time.as_secs_f64() * 4000.0) as u64;
     let mut from = 10_000_000;
-    let mut lexicon = MemoryView::default();
     for (mix, persons, objects) in [("98 % objects", count / 50, count - count / 50), ("persons", count, 0)] {
         let (mut imports, mut copies, mut entries) = (Vec::new(), Vec::new(), 0.0);
         for _ in 0..options.rounds {
             let alerts: Vec<pb::Alert> = records.mixed(from..from + persons, from..from + objects).collect();
             from += count;
-            let prepared = alerts.iter().map(|alert| Prepared::new(alert, &mut lexicon));
-            let prepared = prepared.collect::<Result<Vec<_>, _>>()?;
+            let prepared: Vec<_> = alerts.iter().map(Prepared::new).collect();
             let total = prepared.len() as f64;
             entries = prepared.iter().map(|record| record.entries.len()).sum::<usize>() as f64 / total;
             let import = async { target.import(futures::stream::iter(alerts)).await.map(drop) };
@@ -80,7 +77,6 @@ pub(super) async fn compare(
         report.table(table(&title, &results, Some(1), Floor::of_records(floors)));
     }
     report.note("COPY receives precomputed records and index entries; our import validates, indexes and audits.");
-    report.note("COPY inserts each lexicon entry once; our import updates its count for each alert with that token.");
     Ok(())
 }
 
@@ -108,9 +104,7 @@ struct Prepared {
 }
 
 impl Prepared {
-    /// `lexicon` is that of the records before, and has this one's words afterwards. Alerts share its entries, and COPY can only
-    /// insert: a record brings those that are new.
-    fn new(alert: &pb::Alert, lexicon: &mut MemoryView) -> Result<Self, ViewError> {
+    fn new(alert: &pb::Alert) -> Self {
         let source = alert.core.as_ref().and_then(|core| core.source.as_ref());
         let reference = source.map(|source| format!("{}/{}", source.system, source.reference)).unwrap_or_default();
         let hash = u128::from_be_bytes(digest(&reference));
@@ -125,14 +119,7 @@ impl Prepared {
         };
         let mut entries = Vec::new();
         index::derive(&input, &mut |family, key, value| entries.push((family as i16, key, value)));
-        let counted = index::lexicon::changes(lexicon, None, Some(&input))?;
-        for (family, key, value) in &counted {
-            if let (Some(value), None) = (value, lexicon.get(*family, key)?) {
-                entries.push((*family as i16, key.clone(), value.clone()));
-            }
-        }
-        lexicon.write(counted);
-        Ok(Self { reference, record: alert.encode_to_vec(), entries })
+        Self { reference, record: alert.encode_to_vec(), entries }
     }
 }
 
@@ -171,27 +158,4 @@ async fn copy(client: &Client, records: &[Prepared]) -> anyhow::Result<()> {
         client.batch_execute("COMMIT").await?;
     }
     Ok(())
-}
-
-#[cfg(test)]
-mod tests {
-    use alert_core::state::family::Family;
-
-    use super::*;
-
-    #[test]
-    fn a_copy_is_given_the_whole_lexicon_each_entry_once() {
-        let (records, mut lexicon) = (Records::new(1), MemoryView::default());
-        let prepared: Vec<Prepared> =
-            (0..100).map(|number| Prepared::new(&records.person(number), &mut lexicon).unwrap()).collect();
-        let entries = prepared.iter().flat_map(|record| &record.entries);
-        let mut given: Vec<&[u8]> = entries
-            .filter(|(family, ..)| *family == Family::Lexicon as i16)
-            .map(|(_, key, _)| key.as_slice())
-            .collect();
-        given.sort_unstable();
-        let held: Vec<&[u8]> = lexicon.entries(Family::Lexicon).map(|(key, _)| key).collect();
-        assert!(!held.is_empty());
-        assert_eq!(given, held);
-    }
 }

@@ -12,7 +12,6 @@ use alert_core::{
             self, IndexInput,
             form::{NameForm, name_forms},
         },
-        plan,
         query::{self, ParsedQuery},
     },
     state::command::{Batch, Proposal},
@@ -39,7 +38,7 @@ pub enum Path {
     SearchExact,
     /// Searches for a name and date of birth, with no hit.
     SearchName,
-    /// Selects the posting lists for a search by name and date of birth.
+    /// Prepares a search by name and date of birth.
     PlanPerson,
     /// Scores all names of a person alert against a query for that person.
     ScorePerson,
@@ -102,6 +101,8 @@ impl Hot {
             store.create(&records.person(number));
             store.create(&records.object(number));
         }
+        // From here on, each write updates the name index as in a node.
+        store.build_name_index();
         let fresh = (STORED..STORED + times as u64).map(|number| match path {
             Path::ApplyPerson => records.person(number),
             _ => records.object(number),
@@ -148,10 +149,7 @@ impl Hot {
                 self.store.apply(&batch)
             }
             Path::SearchExact | Path::SearchName => self.store.search(&self.queries[at % self.queries.len()]),
-            Path::PlanPerson => {
-                let persons = &self.queries[at % self.queries.len()].persons;
-                persons.iter().map(|person| plan(person).tokens.len()).sum()
-            }
+            Path::PlanPerson => self.store.plan(&self.queries[at % self.queries.len()]),
             Path::ScorePerson => {
                 let (asked, names) = &self.named[at % self.named.len()];
                 self.store.score(asked, names)

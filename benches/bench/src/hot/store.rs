@@ -4,11 +4,17 @@ use std::sync::Arc;
 
 use alert_core::{
     alert::{AlertId, Caller, Label, LabelId, Role, RuleSet, Viewer},
-    search::{self, LabelSource, SearchLimits, index::form::NameForm, query::ParsedQuery, score::person::score},
+    search::{
+        LabelSource, SearchLimits,
+        index::form::NameForm,
+        query::ParsedQuery,
+        score::person::{Scorer, score},
+        {self},
+    },
     state::{
-        self, Caches, MemoryView, ViewError,
+        Caches, MemoryView, View, ViewError,
         command::{Batch, Command, Proposal, RequestKey},
-        founding, read_label,
+        founding, read_label, {self},
     },
 };
 use alert_proto::v1 as pb;
@@ -104,10 +110,22 @@ impl MemoryStore {
         found.expect("memory reads").found.len()
     }
 
+    pub(super) fn build_name_index(&self) {
+        self.view.names().expect("memory reads");
+    }
+
+    /// Prepares each person sub-query, and returns their number.
+    pub fn plan(&self, query: &ParsedQuery) -> usize {
+        for person in &query.persons {
+            std::hint::black_box(search::Plan::new(&Scorer::new(person, self.rules.search_profile())));
+        }
+        query.persons.len()
+    }
+
     /// Scores an alert's names against a query; gives back the best score, 0 below the threshold.
     pub fn score(&self, query: &ParsedQuery, names: &[NameForm]) -> usize {
         let profile = self.rules.search_profile();
         let scores = query.persons.iter().filter_map(|person| score(person, names, profile));
-        scores.map(|scored| scored.score as usize).max().unwrap_or_default()
+        scores.max().unwrap_or_default() as usize
     }
 }

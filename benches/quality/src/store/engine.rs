@@ -2,11 +2,12 @@
 
 use std::{
     path::{Path, PathBuf},
-    sync::Arc,
+    sync::{Arc, Mutex, MutexGuard},
 };
 
 use alert_core::{
     pb,
+    search::names::NameIndex,
     state::{Cursor, View, ViewError, Write, family::Family},
 };
 use alert_node::storage::{
@@ -18,12 +19,14 @@ use alert_node::storage::{
 };
 use anyhow::{Context, Result};
 
-use super::{Fill, fill, lexicon, writes};
+use super::{Fill, fill, load_names, writes};
 use crate::population::Population;
 
 /// A filled database. What is written to it is gone with this.
 pub struct Database {
     engine: Arc<dyn Engine>,
+    /// The state after the last write.
+    newest: Mutex<OnRocks>,
     path: PathBuf,
     cache_bytes: usize,
     directory: tempfile::TempDir,
@@ -57,30 +60,45 @@ impl Database {
             filled = directory.path().join("linked");
             open(kept, for_filling())?.checkpoint(&filled)?;
         }
-        Self::at(filled, cache_bytes, directory)
+        Self::at(filled, cache_bytes, directory, None)
     }
 
-    fn at(path: PathBuf, cache_bytes: usize, directory: tempfile::TempDir) -> Result<Self> {
+    fn at(
+        path: PathBuf,
+        cache_bytes: usize,
+        directory: tempfile::TempDir,
+        names: Option<Arc<NameIndex>>,
+    ) -> Result<Self> {
         let engine = open(&path, RocksSettings { block_cache_bytes: cache_bytes, ..Default::default() })?;
-        Ok(Self { engine, path, cache_bytes, directory })
+        let mut newest = OnRocks { snapshot: engine.snapshot()?, names: Arc::default() };
+        newest.names = names.map_or_else(|| load_names(&newest), Ok)?;
+        Ok(Self { engine, newest: newest.into(), path, cache_bytes, directory })
     }
 
     /// Opened anew: RocksDB's cache is empty. The operating system keeps what it has read.
     pub fn with_empty_cache(self) -> Result<Self> {
-        drop(self.engine);
-        Self::at(self.path, self.cache_bytes, self.directory)
+        let names = self.view()?.names;
+        drop((self.newest, self.engine));
+        Self::at(self.path, self.cache_bytes, self.directory, Some(names))
     }
 
     /// As of its last write.
     pub fn view(&self) -> Result<OnRocks> {
-        Ok(OnRocks { snapshot: self.engine.snapshot()? })
+        Ok(self.newest()?.clone())
+    }
+
+    fn newest(&self) -> Result<MutexGuard<'_, OnRocks>> {
+        self.newest.lock().ok().context("the writer thread panicked")
     }
 
     /// One more alert, in one batch with its index entries.
     pub fn put(&self, number: u64, alert: &pb::Alert) -> Result<()> {
-        let mut all = writes(number, alert);
-        all.extend(lexicon(&self.view()?, number, alert)?);
-        Arc::clone(&self.engine).add(all)
+        let all = writes(number, alert);
+        let mut names = self.view()?.names.after(&all)?;
+        names.merges(false).into_iter().for_each(|merge| Arc::make_mut(&mut names).install(&merge.run()));
+        Arc::clone(&self.engine).add(all)?;
+        *self.newest()? = OnRocks { snapshot: self.engine.snapshot()?, names };
+        Ok(())
     }
 
     /// Of its tables.
@@ -100,11 +118,17 @@ impl Fill for Arc<dyn Engine> {
 }
 
 /// A [`Database`] at one moment.
+#[derive(Clone)]
 pub struct OnRocks {
+    names: Arc<NameIndex>,
     snapshot: Arc<dyn EngineSnapshot>,
 }
 
 impl View for OnRocks {
+    fn names(&self) -> Result<&NameIndex, ViewError> {
+        Ok(&self.names)
+    }
+
     fn get(&self, family: Family, key: &[u8]) -> Result<Option<Vec<u8>>, ViewError> {
         self.snapshot.get(family_index(family), key).map_err(view_error)
     }

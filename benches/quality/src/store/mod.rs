@@ -6,6 +6,7 @@ mod packed;
 use std::{
     collections::BTreeMap,
     sync::{Arc, mpsc},
+    time::Instant,
 };
 
 use alert_core::{
@@ -13,9 +14,12 @@ use alert_core::{
     pb,
     search::{
         LabelSource, Normaliser,
-        index::{self, IndexInput},
+        index::{
+            IndexInput, {self},
+        },
+        names::NameIndex,
     },
-    state::{MemoryView, View, ViewError, Write, family::Family},
+    state::{View, ViewError, Write, family::Family},
 };
 use anyhow::Result;
 use prost::Message;
@@ -27,11 +31,11 @@ use crate::population::{Population, id};
 
 /// A store that takes what alerts write.
 pub trait Fill {
-    /// All writes of some alerts, or some entries of the lexicon.
+    /// All writes of some alerts.
     fn add(&mut self, writes: Vec<Write>) -> Result<()>;
 }
 
-/// Writes that go to a store together: those of some forty persons, as in an import.
+/// Writes that go to a store together.
 const TOGETHER: usize = 800;
 
 /// Puts the population into `store`, and prints what it takes. One thread makes the writes, another stores them.
@@ -40,17 +44,13 @@ pub fn fill(population: &Population, store: &mut impl Fill) -> Result<()> {
     std::thread::scope(|scope| -> Result<()> {
         let (sender, receiver) = mpsc::sync_channel(64);
         let maker = scope.spawn(move || -> Result<()> {
-            // The lexicon counts: it is written when all are counted.
-            let (mut counted, mut waiting) = (MemoryView::default(), Vec::new());
+            let mut waiting = Vec::new();
             for (number, alert) in population.all() {
-                counted.write(lexicon(&counted, number, &alert)?);
                 waiting.extend(writes(number, &alert));
                 if waiting.len() >= TOGETHER {
                     sender.send(std::mem::take(&mut waiting))?;
                 }
             }
-            let family = Family::Lexicon;
-            waiting.extend(counted.entries(family).map(|(key, value)| (family, key.to_vec(), Some(value.to_vec()))));
             Ok(sender.send(waiting)?)
         });
         for writes in receiver {
@@ -120,7 +120,7 @@ impl LabelSource for OneLabel {
 /// All rank alike: the score alone orders what is found.
 const PRIORITY: u8 = 5;
 
-/// Everything that one alert puts into the state but the lexicon, which counts: see [`lexicon`].
+/// Everything that one alert puts into the state.
 pub fn writes(number: u64, alert: &pb::Alert) -> Vec<Write> {
     let mut writes = Vec::new();
     index::derive(&input(number, alert), &mut |family, key, value| writes.push((family, key, Some(value))));
@@ -128,9 +128,12 @@ pub fn writes(number: u64, alert: &pb::Alert) -> Vec<Write> {
     writes
 }
 
-/// What one alert changes in the lexicon of `view`.
-pub fn lexicon(view: &dyn View, number: u64, alert: &pb::Alert) -> Result<Vec<Write>, ViewError> {
-    index::lexicon::changes(view, None, Some(&input(number, alert)))
+/// Builds the name index of `view`, and prints what that takes.
+fn load_names(view: &dyn View) -> Result<Arc<NameIndex>> {
+    let started = Instant::now();
+    let names = NameIndex::load(view)?;
+    eprintln!("built the name index in {:.1?}: {} MiB", started.elapsed(), names.bytes() >> 20);
+    Ok(names.into())
 }
 
 fn input(number: u64, alert: &pb::Alert) -> IndexInput<'_> {

@@ -1,8 +1,11 @@
-//! Column families as sorted arrays. The index of a million persons fits in a few gigabytes, with no storage engine.
+//! Column families as sorted arrays. A million persons fit in a few gigabytes, with no storage engine.
 
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, sync::Arc};
 
-use alert_core::state::{Cursor, View, ViewError, Write, family::Family};
+use alert_core::{
+    search::names::NameIndex,
+    state::{Cursor, View, ViewError, Write, family::Family},
+};
 use anyhow::Result;
 
 use super::Fill;
@@ -50,7 +53,7 @@ impl Fill for Packer {
 
 impl Packer {
     /// Sorts everything.
-    pub fn finish(mut self) -> Packed {
+    pub fn finish(mut self) -> Result<Packed> {
         for run in self.families.values_mut() {
             let mut starts = std::mem::take(&mut run.starts);
             starts.sort_unstable_by(|a, b| run.entry(*a).0.cmp(run.entry(*b).0));
@@ -63,7 +66,8 @@ impl Packer {
             }
             *run = sorted;
         }
-        Packed { families: self.families, none: Run::default() }
+        let packed = Packed { families: self.families, none: Run::default(), names: Arc::default() };
+        Ok(Packed { names: super::load_names(&packed)?, ..packed })
     }
 }
 
@@ -71,6 +75,7 @@ impl Packer {
 pub struct Packed {
     families: BTreeMap<Family, Run>,
     none: Run,
+    names: Arc<NameIndex>,
 }
 
 impl Packed {
@@ -80,6 +85,10 @@ impl Packed {
 }
 
 impl View for Packed {
+    fn names(&self) -> Result<&NameIndex, ViewError> {
+        Ok(&self.names)
+    }
+
     fn get(&self, family: Family, key: &[u8]) -> Result<Option<Vec<u8>>, ViewError> {
         let run = self.run(family);
         let at = run.starts.binary_search_by(|start| run.entry(*start).0.cmp(key));

@@ -26,8 +26,13 @@ fn the_simulated_engine_is_an_engine() {
 #[test]
 fn what_a_checkpoint_holds_survives_a_power_loss_in_the_database_too() {
     let plain = FamilySpec { name: "plain", prefix_length: None, tuning: Tuning::Records, personal_data: false };
-    let spec =
-        EngineSpec { name: "state", families: vec![plain], recovery: Recovery::KeepPrefix, wal_in_memory: false };
+    let spec = EngineSpec {
+        name: "state",
+        retired: &[],
+        families: vec![plain],
+        recovery: Recovery::KeepPrefix,
+        wal_in_memory: false,
+    };
     for seed in 0..20 {
         let disk = disk(seed);
         let (path, copy) = (Path::new("/d/database"), Path::new("/d/copy"));

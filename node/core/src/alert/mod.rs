@@ -38,7 +38,6 @@ pub use canonical::{canonicalise, canonicalise_owner};
 pub use id::{AlertId, InvalidId};
 pub use label::{Label, LabelId, Partition, is_urgent, priority};
 pub use received::{ReceivedSource, ReceivedState, is_with_organisation, received_systems};
-pub(crate) use record::fields;
 pub use record::{Header, RecordError, Section, StoredAlert, retain_fields, sections, with_section};
 pub use redact::{Redacted, redact, shown_action};
 pub use rules::RuleSet;

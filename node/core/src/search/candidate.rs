@@ -106,6 +106,7 @@ pub fn to_proto(found: &Found, scope: &CandidateScope<'_>) -> Result<pb::Candida
     // Generated names never go to partners.
     let source_title = found.source_title.as_ref().filter(|_| scope.viewer.agreement().is_some());
     let mut explanation = found.explanation.clone();
+    explanation.adjustments.push(found.grade.to_adjustment());
     if !may("title") || source_title.is_some() {
         // What matched is the record's own text.
         for token in &mut explanation.tokens {

@@ -90,11 +90,11 @@ fn person(form: NameForm) -> PersonQuery {
     let is_sure = !form.dates.iter().any(|birth| birth.is_span() || *birth == BirthDate::UNKNOWN);
     let birth_date = stated.filter(|_| is_sure).unwrap_or(Date::UNKNOWN);
     PersonQuery {
-        tokens: form.tokens.to_vec(),
+        tokens: form.tokens,
         birth_date,
         other_birth_date: Date::UNKNOWN,
-        gender: form.gender,
-        nationalities: form.nationalities.into_vec(),
+        gender: form.traits.gender,
+        nationalities: form.traits.nationalities,
         strict: false,
         names_may_be_cut: false,
         with_coincidences: false,

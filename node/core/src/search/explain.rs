@@ -75,7 +75,5 @@ pub const LIMIT_SEEKS: &str = "seeks";
 pub const LIMIT_POSTINGS: &str = "postings";
 /// Truncation: too many records to compare.
 pub const LIMIT_SCORES: &str = "scores";
-/// Truncation: too many spellings to try.
-pub const LIMIT_EXPANSIONS: &str = "expansions";
 /// Truncation: a part of the query could not be searched.
 pub const LIMIT_QUERY: &str = "query";

@@ -4,6 +4,7 @@
 //! * [`identifier`]: the searchable numbers of an alert
 //! * [`Normaliser`]: one version of the rules that index keys depend on
 //! * [`index`]: index keys and values, and their updates when an alert changes
+//! * [`names`]: the name index in memory
 //! * [`mrz`]: machine-readable zones (MRZs)
 //! * [`query`]: validates a query and splits it into sub-queries (legs)
 //! * `leg`: finds the postings for each sub-query
@@ -22,6 +23,7 @@ pub mod identifier;
 pub mod index;
 mod leg;
 pub mod mrz;
+pub mod names;
 pub mod normalise;
 pub mod query;
 mod run;
@@ -30,11 +32,12 @@ mod session;
 mod sharing;
 mod version;
 
+pub use alert_proto::Grade;
 pub use duplicates::duplicates;
 pub use identifier::identifiers;
 // For micro-benchmarks alone.
 #[doc(hidden)]
-pub use leg::person::plan::plan;
+pub use leg::person::Plan;
 pub use run::{Batch, Found, SearchAnswer, SearchLimits, run};
 pub use session::{Counters, LabelSource};
 pub use sharing::sharing_an_identifier;

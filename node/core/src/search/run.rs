@@ -1,18 +1,16 @@
 //! Runs every sub-query of a search and merges the results into one ranked list.
 
-use std::{cmp::Reverse, collections::BinaryHeap, rc::Rc, sync::Arc};
+use std::{cmp::Reverse, sync::Arc};
 
+use alert_proto::Grade;
 use foldhash::{HashMap, HashSet};
 
 use super::{
     Normaliser, explain,
-    index::{form::NameForm, key::Tail, record_names::RecordNames},
-    leg::{
-        self,
-        person::{Candidates, Rank},
-    },
+    index::key::Tail,
+    leg::{self, person::Described},
     query::ParsedQuery,
-    score::person::{Best, Match, Ruling, Scorer},
+    score::{person::Scorer, weight::Ruling},
     session::{Counters, LabelSource, Session, unreadable},
 };
 use crate::{
@@ -38,7 +36,9 @@ pub struct Found {
     pub id: AlertId,
     /// 0 to 10000.
     pub score: u32,
-    /// A number of the query is a number of the alert: ranks before every other.
+    /// How unlikely a chance match is.
+    pub grade: Grade,
+    /// A number of the query is a number of the alert.
     pub by_number: bool,
     /// Why.
     pub explanation: pb::Explanation,
@@ -56,7 +56,7 @@ pub struct Found {
 /// The answer of one search, the same on every node at one revision.
 #[derive(Debug, Clone, PartialEq)]
 pub struct SearchAnswer {
-    /// Numbers first, then by score, those with a name that agrees, priority, newest, id.
+    /// Strong first. Within a grade numbers first, then by score, those with a name that agrees, priority, newest, id.
     pub found: Vec<Found>,
     /// Persons that match but were suppressed: likely namesakes, and rare names with another date of birth.
     pub coincidences: u32,
@@ -128,7 +128,9 @@ fn search(
     let mut found: Vec<Box<Found>> = found.into_values().collect();
     // Of those with the number, whoever has the name too comes first.
     let is_nameless = |found: &Found| found.explanation.tokens.is_empty();
-    found.sort_by_cached_key(|found| (!found.by_number, Reverse(found.score), is_nameless(found), found.tail.order()));
+    found.sort_by_cached_key(|found| {
+        (!found.by_number, found.grade, Reverse(found.score), is_nameless(found), found.tail.order())
+    });
     if found.len() > most {
         session.cut(explain::LIMIT_CANDIDATES, most as u64);
         // Half of the places are for whom a name leads to: a number that stands in many alerts hides nobody.
@@ -137,6 +139,7 @@ fn search(
         found.drain(by_number.min(most - others)..by_number);
         found.truncate(most);
     }
+    found.sort_by_key(|found| found.grade);
     let gap = query.gaps.iter().find(|gap| gap.is_certain || found.is_empty());
     let gap = gap.map(|gap| pb::Truncation {
         limit: explain::LIMIT_QUERY.into(),
@@ -146,7 +149,7 @@ fn search(
     let truncation = session.limit.map(|(limit, limit_value)| pb::Truncation {
         limit: limit.into(),
         limit_value,
-        narrow_by: query.narrow_by(limit).into(),
+        narrow_by: query.narrow_by().into(),
     });
     Ok(SearchAnswer {
         found: found.into_iter().map(|found| *found).collect(),
@@ -180,6 +183,7 @@ fn numbers(
             let answer = Found {
                 id: tail.id,
                 score: scored.score,
+                grade: scored.grade(),
                 by_number: true,
                 explanation: scored.explanation,
                 identity_kind: scored.identity_kind,
@@ -211,71 +215,50 @@ fn persons(
     let mut doubted = HashSet::default();
     for person in &query.persons {
         let scorer = Scorer::new(person, session.profile);
-        // The best so far, one more than can be shown; the last of them on top.
-        let mut best = BinaryHeap::new();
-        let mut candidates = Candidates::gather(session, person, &scorer)?;
-        // Once more than can be shown come before what the rest promise at best, the answer is cut, whatever the rest are.
-        while let Some(possible) = candidates.next(session, best.peek().copied().filter(|_| best.len() > most))? {
-            let tail = possible.tail;
-            if limits.except == Some(tail.id) {
-                continue;
-            }
-            // Whose number is in the alert as well is met by no coincidence.
-            let all = found.get(&tail.id).is_some_and(|present| present.by_number);
-            if possible.is_coincidence && !all {
-                doubted.insert(tail.id);
-                continue;
-            }
-            let Some(record) = session.record(tail.id)? else { continue };
-            if !session.may_score() {
-                break;
-            }
-            let known = Rc::clone(&session.names);
-            let names = RecordNames::new(&record.alert).map_err(|error| unreadable(tail.id, error))?;
-            let forms =
-                names.forms(&known, query.normaliser).map(|form| form.map_err(|error| unreadable(tail.id, error)));
-            let rule = |found: &Match, form: &NameForm| {
-                if all { Ok(Ruling::Show) } else { candidates.rule(session, tail.id, found, form) }
-            };
-            let scored = match scorer.best(forms, rule)? {
-                Best::Shown(scored) => Some(*scored),
-                Best::Counted => {
+        let mut shown = 0;
+        for person in leg::person::search(session, &scorer)?.into_iter().filter(|it| limits.except != Some(it.tail.id))
+        {
+            let (tail, score) = (person.tail, person.found.score);
+            let by_number = found.get(&tail.id).is_some_and(|present| present.by_number);
+            let grade = match person.ruling {
+                // A number and a name do not both match by chance.
+                _ if by_number => Grade::Strong,
+                // One more than can be shown marks the response as truncated.
+                Ruling::Show(_) if shown > most => continue,
+                Ruling::Show(grade) => grade,
+                Ruling::Count => {
                     doubted.insert(tail.id);
-                    None
+                    continue;
                 }
-                Best::None => None,
             };
-            let Some(mut scored) = scored else { continue };
-            best.push(Rank::new(scored.score, tail));
-            if best.len() > most + 1 {
-                best.pop();
+            if !found.contains_key(&tail.id) && !session.may_score() {
+                continue;
             }
-            scored.explanation.notes = person.notes.clone();
-            match found.get_mut(&tail.id) {
-                // Found by number as well: one candidate, both reasons.
-                Some(present) if present.by_number => {
-                    let number = std::mem::take(&mut present.explanation);
-                    present.explanation = both(scored.explanation, number);
-                    present.score = present.score.max(scored.score);
-                    present.identity_kind = scored.identity_kind;
-                    (present.title, present.source_title) = (scored.title, scored.source_title);
+            let Some(stored) = session.record(tail.id)? else { continue };
+            shown += 1;
+            let Described { explanation, identity_kind, title, source_title } = person.describe(&scorer);
+            let mut new = Found {
+                id: tail.id,
+                score,
+                grade,
+                by_number,
+                explanation,
+                identity_kind,
+                title,
+                source_title,
+                stored,
+                tail,
+            };
+            if let Some(present) = found.remove(&tail.id) {
+                let best = (score.max(present.score), grade.min(present.grade));
+                if by_number {
+                    new.explanation = both(new.explanation, present.explanation);
+                } else if present.score >= score {
+                    new = *present;
                 }
-                Some(present) if present.score >= scored.score => {}
-                _ => {
-                    let answer = Found {
-                        id: tail.id,
-                        score: scored.score,
-                        by_number: false,
-                        explanation: scored.explanation,
-                        identity_kind: scored.identity_kind,
-                        title: scored.title,
-                        source_title: scored.source_title,
-                        stored: Arc::clone(&record),
-                        tail,
-                    };
-                    found.insert(tail.id, Box::new(answer));
-                }
+                (new.score, new.grade) = best;
             }
+            found.insert(tail.id, Box::new(new));
         }
     }
     Ok(doubted)

@@ -31,8 +31,8 @@ pub struct Normaliser {
     numbers: NumberRules,
 }
 
-/// The tokens of one name, given in parts. The second makes each word's: a search knows most of them.
-pub type Tokens = fn(&[&str], &mut dyn FnMut(&str) -> Token) -> Vec<Token>;
+/// The tokens of one name, given in parts.
+pub type Tokens = fn(&[&str]) -> Vec<Token>;
 
 /// How one version reads numbers; each field names the function that the newest one has.
 #[derive(Clone, Copy)]
@@ -74,12 +74,7 @@ impl Normaliser {
 
     /// The tokens of one name, given in parts.
     pub fn tokens(self, parts: &[&str]) -> Vec<Token> {
-        self.tokens_of(parts, &mut Token::new)
-    }
-
-    /// The same, each word's token made by `token`, as [`Token::new`] would.
-    pub fn tokens_of(self, parts: &[&str], token: &mut dyn FnMut(&str) -> Token) -> Vec<Token> {
-        (self.tokens)(parts, token)
+        (self.tokens)(parts)
     }
 
     /// The written form of a number of any kind.

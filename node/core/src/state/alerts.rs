@@ -224,7 +224,7 @@ pub(super) fn index_entries(
     let label = (*super::read_label(view, stored.header.label)?).clone();
     let loaded = Loaded { stored, alert, label };
     let input = index_input(id, &loaded, normaliser);
-    let mut writes = index::lexicon::changes(view, None, input.as_ref())?;
+    let mut writes = Vec::new();
     if let Some(input) = &input {
         index::derive(input, &mut |family, key, value| writes.push((family, key, Some(value))));
     }
@@ -297,14 +297,6 @@ fn write_derived(
             for (family, key) in old.into_keys() {
                 writer.set(family, key, None)?;
             }
-        }
-    }
-    // The lexicon counts the alerts that a name stands in: its entries follow from all of them, not from one.
-    for normaliser in normalisers {
-        let input = |loaded| index_input(id, loaded, normaliser);
-        let (before, after) = (before.and_then(input), after.and_then(input));
-        for (family, key, value) in index::lexicon::changes(writer.view(), before.as_ref(), after.as_ref())? {
-            writer.set(family, key, value)?;
         }
     }
     let counts = &mut writer.meta.alerts_by_state;

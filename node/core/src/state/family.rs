@@ -59,22 +59,17 @@ families! {
     Rules = "rules", true;
     /// Identifier, with look-alikes folded.
     Number = "number", false;
-    /// Day of birth, one entry for each name, which it spells.
-    Born = "born", false;
-    /// (class of a person's name token, month and day, year of birth).
-    NameDay = "name_day", false;
-    /// (class pair, year of birth).
-    NamePair = "name_pair", false;
-    /// (class, year of birth).
-    NameOne = "name_one", false;
-    /// Delete-1 neighbourhoods of the names in use, reference-counted.
-    Lexicon = "lexicon", false;
+    /// (normaliser, partition, alert id) -> the alert's names, from which the name index in memory is built.
+    Names = "names", false;
     /// (alert id, content hash, chunk number) -> a chunk of an attachment; (alert id, content hash) -> that all of it is
     /// there.
     Attachments = "attachments", true;
     /// Single values: applied index, membership, revision, time, hash, counters, labels.
     Sys = "sys", false;
 }
+
+/// The column families of the name index of layout 5. Opening a database for writing drops them.
+pub const RETIRED: &[&str] = &["born", "name_day", "name_pair", "name_one", "lexicon"];
 
 /// Keys of [`Family::Sys`].
 pub mod sys {
@@ -298,8 +293,8 @@ mod tests {
         let names: Vec<_> = Family::ALL.iter().map(|family| family.name()).collect();
         assert_eq!(
             names.join(" "),
-            "alerts links history changes expiry requests sources hits agreements rules number born name_day \
-             name_pair name_one lexicon attachments sys"
+            "alerts links history changes expiry requests sources hits agreements rules number names \
+             attachments sys"
         );
     }
 }

@@ -15,7 +15,7 @@ use std::collections::BTreeSet;
 use serde::{Deserialize, Serialize};
 
 use super::{
-    Caches, Meta, Overlay, View, ViewError, Write, alerts,
+    Caches, Meta, View, ViewError, Write, alerts,
     family::{Family, sys},
     scan_from,
 };
@@ -58,7 +58,7 @@ impl IndexBuild {
 
 /// The families that are keyed by normaliser.
 pub fn index_families() -> impl Iterator<Item = Family> {
-    Family::ALL.iter().copied().filter(|family| key::prefix_length(*family).is_some())
+    [Family::Number, Family::Names].into_iter()
 }
 
 /// The normaliser in force.
@@ -171,14 +171,11 @@ pub(super) fn step(
         chunk.push((id, StoredAlert::decode(value)?));
         Ok(true)
     })?;
-    // The lexicon counts: each alert sees what those before it have added.
-    let mut overlay = Overlay::new(view);
+    let mut writes = Vec::new();
     for (id, stored) in chunk {
-        for (family, key, value) in alerts::index_entries(&overlay, id, stored, normaliser)? {
-            overlay.set(family, key, value);
-        }
+        writes.extend(alerts::index_entries(view, id, stored, normaliser)?);
         build.upto = Some(id);
     }
     build.complete = !more;
-    Ok((overlay.into_writes(), build))
+    Ok((writes, build))
 }

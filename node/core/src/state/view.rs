@@ -1,12 +1,16 @@
 //! The read interface for the state machine and search. RocksDB, the simulator's engine and an in-memory map implement
 //! it.
 
-use std::{collections::BTreeMap, ops::Bound};
+use std::{
+    collections::BTreeMap,
+    ops::Bound,
+    sync::{Arc, OnceLock},
+};
 
 use thiserror::Error;
 
 use super::family::Family;
-use crate::alert::AlertId;
+use crate::{alert::AlertId, search::names::NameIndex};
 
 /// A read that the engine could not serve, or bytes that do not decode. Never an answer: the node stops.
 #[derive(Debug, Error)]
@@ -32,6 +36,11 @@ pub trait View {
 
     /// A cursor over one family in key order. Make it once and seek often: opening costs more than seeking.
     fn cursor(&self, family: Family) -> Box<dyn Cursor + '_>;
+
+    /// The name index of exactly this state. A view that has none cannot be searched by name.
+    fn names(&self) -> Result<&NameIndex, ViewError> {
+        Err(ViewError("this view has no name index".into()))
+    }
 }
 
 /// Walks one family in key order.
@@ -207,14 +216,30 @@ impl Cursor for MergedCursor<'_> {
 }
 
 /// A state in memory: for tests of the core, and the model that engines are compared with.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[derive(Debug, Clone, Default)]
 pub struct MemoryView {
     families: BTreeMap<Family, BTreeMap<Vec<u8>, Vec<u8>>>,
+    /// Built at first use, and then kept up to date.
+    names: OnceLock<Arc<NameIndex>>,
 }
+
+impl PartialEq for MemoryView {
+    fn eq(&self, other: &Self) -> bool {
+        self.families == other.families
+    }
+}
+
+impl Eq for MemoryView {}
 
 impl MemoryView {
     /// Applies writes as an engine's batch would.
     pub fn write(&mut self, writes: impl IntoIterator<Item = Write>) {
+        let writes = Vec::from_iter(writes);
+        // After an error the index is built again, which reports it.
+        if let Some(Ok(mut names)) = self.names.take().map(|names| names.after(&writes)) {
+            names.merges(false).into_iter().for_each(|merge| Arc::make_mut(&mut names).install(&merge.run()));
+            self.names = names.into();
+        }
         for (family, key, value) in writes {
             let entries = self.families.entry(family).or_default();
             match value {
@@ -232,6 +257,13 @@ impl MemoryView {
 }
 
 impl View for MemoryView {
+    fn names(&self) -> Result<&NameIndex, ViewError> {
+        match self.names.get() {
+            Some(names) => Ok(names),
+            None => NameIndex::load(self).map(|names| &**self.names.get_or_init(|| names.into())),
+        }
+    }
+
     fn get(&self, family: Family, key: &[u8]) -> Result<Option<Vec<u8>>, ViewError> {
         Ok(self.families.get(&family).and_then(|entries| entries.get(key)).cloned())
     }

@@ -168,7 +168,9 @@ fn check_record(alert: &pb::Alert) -> Result<(), TestCaseError> {
     let count = keys.len();
     keys.dedup();
     prop_assert_eq!(count, keys.len(), "a key came twice");
-    index::lexicon::changes(&MemoryView::default(), None, Some(&input)).unwrap();
+    let mut view = MemoryView::default();
+    index::derive(&input, &mut |family, key, value| view.write([(family, key, Some(value))]));
+    alert_core::search::names::NameIndex::load(&view).unwrap();
     Ok(())
 }
 

@@ -28,9 +28,9 @@ const NEW: u32 = OLD + 1;
 /// A second normaliser: K and C are one letter, and a zone's number has the issuer before it.
 const K_IS_C: Normaliser = Normaliser::new(
     NEW,
-    |parts, token| {
+    |parts| {
         let parts: Vec<String> = parts.iter().map(|part| part.to_uppercase().replace('K', "C")).collect();
-        Normaliser::default().tokens_of(&parts.iter().map(String::as_str).collect::<Vec<_>>(), token)
+        Normaliser::default().tokens(&parts.iter().map(String::as_str).collect::<Vec<_>>())
     },
     NumberRules {
         plain: |text| number::plain(text).replace('K', "C"),
@@ -40,8 +40,7 @@ const K_IS_C: Normaliser = Normaliser::new(
     },
 );
 const BOTH: Normalisers = Normalisers::new(&[FIRST, K_IS_C]);
-const FIRST: Normaliser =
-    Normaliser::new(OLD, |parts, token| Normaliser::default().tokens_of(parts, token), NumberRules::NEWEST);
+const FIRST: Normaliser = Normaliser::new(OLD, |parts| Normaliser::default().tokens(parts), NumberRules::NEWEST);
 const ALERTS: u64 = 50;
 const ZONE: &str = "P<UTOERIKSSON<<ANNA<MARIA<<<<<<<<<<<<<<<<<<<\nL898902C36UTO7408122F1204159ZE184226B<<<<<10";
 
@@ -157,9 +156,6 @@ impl Store {
                     normaliser,
                     alert: &alert,
                 };
-                for (family, key, value) in index::lexicon::changes(&made, None, Some(&input))? {
-                    made.set(family, key, value);
-                }
                 index::derive(&input, &mut |family, key, value| made.set(family, key, Some(value)));
             }
             Ok(true)

@@ -5,7 +5,10 @@ use std::sync::{
     atomic::{AtomicBool, Ordering},
 };
 
-use alert_core::state::{Cursor, View, ViewError, family::Family};
+use alert_core::{
+    search::names::NameIndex,
+    state::{Cursor, View, ViewError, family::Family},
+};
 
 use super::{read::Reading, unary::Api};
 use crate::{
@@ -72,6 +75,11 @@ struct WatchedCursor<'a> {
 }
 
 impl View for Watched<'_> {
+    fn names(&self) -> Result<&NameIndex, ViewError> {
+        self.gone.check_view()?;
+        self.view.names()
+    }
+
     fn get(&self, family: Family, key: &[u8]) -> Result<Option<Vec<u8>>, ViewError> {
         self.gone.check_view()?;
         self.view.get(family, key)

@@ -184,6 +184,11 @@ impl RaftNode {
         self.0.storage.state.figures()
     }
 
+    /// An estimate of the name index's memory.
+    pub fn name_index_bytes(&self) -> usize {
+        self.0.storage.state.name_index_bytes()
+    }
+
     /// How old this node's state may be; `None` = no quorum has proved anything of it.
     pub fn state_age(&self) -> Option<Duration> {
         self.0.reads.age()

@@ -34,6 +34,8 @@ use crate::{
 
 /// Between two looks for work.
 const LOOK_INTERVAL: Duration = Duration::from_millis(500);
+/// How often the names of removed alerts are taken out of the name index in memory.
+const PURGE_INTERVAL: Duration = Duration::from_secs(600);
 /// After an error of the state; `apply` will meet it too.
 const ERROR_PAUSE: Duration = Duration::from_secs(5);
 /// Shortest pause between two pieces of work.
@@ -91,11 +93,17 @@ impl NextIndex {
         Some(format!("the index of normaliser {version} is {here}{waiting_for}"))
     }
 
-    /// Builds, and drops what is not used any more; ends with `stopping`.
+    /// Builds, merges, and drops what is not used any more; ends with `stopping`.
     pub async fn run_work(self, host: Host, stopping: CancellationToken) {
+        let mut purged_at = host.clock.boot();
         loop {
+            let purge = host.clock.boot() >= purged_at + PURGE_INTERVAL;
+            if purge {
+                purged_at = host.clock.boot();
+            }
             let (state, clock) = (self.state.clone(), host.clock.clone());
             let work = move || {
+                state.merge_names(purge);
                 let began = clock.boot();
                 state.work_on_index().map(|worked| (worked, clock.boot().saturating_sub(began)))
             };

@@ -39,13 +39,12 @@ pub const OLD_RELEASE: Release = Release::with(Normalisers::new(&[SHIPPED]));
 /// A release that has a second one too, to which K and C are one letter.
 pub const NEW_RELEASE: Release = Release::with(Normalisers::new(&[SHIPPED, K_IS_C]));
 
-const SHIPPED: Normaliser =
-    Normaliser::new(OLD, |parts, token| Normaliser::default().tokens_of(parts, token), NumberRules::NEWEST);
+const SHIPPED: Normaliser = Normaliser::new(OLD, |parts| Normaliser::default().tokens(parts), NumberRules::NEWEST);
 const K_IS_C: Normaliser = Normaliser::new(
     NEW,
-    |parts, token| {
+    |parts| {
         let parts: Vec<String> = parts.iter().map(|part| part.to_uppercase().replace('K', "C")).collect();
-        Normaliser::default().tokens_of(&parts.iter().map(String::as_str).collect::<Vec<_>>(), token)
+        Normaliser::default().tokens(&parts.iter().map(String::as_str).collect::<Vec<_>>())
     },
     NumberRules::NEWEST,
 );

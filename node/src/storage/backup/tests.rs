@@ -106,13 +106,9 @@ async fn a_backup_becomes_a_cluster_of_its_own_without_what_was_erased_since() {
 /// What a release had that this one no longer has, beside what both have.
 const GONE: u32 = NORMALISER_VERSION + 1;
 const OLDER_RELEASE: Release = Release::with(Normalisers::new(&[SHIPPED, DROPPED]));
-const SHIPPED: Normaliser = Normaliser::new(
-    NORMALISER_VERSION,
-    |parts, token| Normaliser::default().tokens_of(parts, token),
-    NumberRules::NEWEST,
-);
-const DROPPED: Normaliser =
-    Normaliser::new(GONE, |parts, token| Normaliser::default().tokens_of(parts, token), NumberRules::NEWEST);
+const SHIPPED: Normaliser =
+    Normaliser::new(NORMALISER_VERSION, |parts| Normaliser::default().tokens(parts), NumberRules::NEWEST);
+const DROPPED: Normaliser = Normaliser::new(GONE, |parts| Normaliser::default().tokens(parts), NumberRules::NEWEST);
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_backup_of_another_release_is_restored_with_an_index_that_this_one_can_keep_up() {

@@ -73,6 +73,7 @@ fn spec() -> EngineSpec {
     let family = |name, prefix_length, tuning| FamilySpec { name, prefix_length, tuning, personal_data: false };
     EngineSpec {
         name: "conformance",
+        retired: &[],
         families: vec![family("plain", None, Tuning::Records), family("prefixed", Some(4), Tuning::Index)],
         recovery: Recovery::RefuseDamage,
         wal_in_memory: true,

@@ -33,6 +33,9 @@ pub struct EngineSpec {
     /// Column families. One that the database lacks is created, or reads as empty in a read-only database. Further ones are
     /// kept, and named by [`Engine::unknown_families`].
     pub families: Vec<FamilySpec>,
+    /// Column families of earlier layouts. Opening for writing drops them, after it has created the missing families.
+    /// Those keep an earlier release from opening the database without the dropped ones.
+    pub retired: &'static [&'static str],
     /// What opening does with a write-ahead log that does not end cleanly.
     pub recovery: Recovery,
     /// True: writes wait in memory until [`Engine::flush_wal`]. False: each write reaches the operating system, so

@@ -46,6 +46,7 @@ const END: &[u8] = b"end";
 pub fn spec() -> EngineSpec {
     EngineSpec {
         name: "log",
+        retired: &[],
         families: vec![
             FamilySpec { name: "entries", prefix_length: None, tuning: Tuning::Log, personal_data: true },
             FamilySpec { name: "marks", prefix_length: None, tuning: Tuning::Small, personal_data: false },

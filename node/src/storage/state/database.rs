@@ -28,6 +28,7 @@ use crate::storage::{
 pub(in crate::storage) struct Database {
     engine: Arc<dyn Engine>,
     path: PathBuf,
+    access: Access,
     epoch: AtomicU64,
     revoked: AtomicBool,
     damage: Damage,
@@ -39,7 +40,8 @@ impl Database {
     pub fn open(engines: &dyn Engines, path: &Path, access: Access, release: Release) -> Result<Arc<Self>, StateError> {
         let engine = engines.open(path, &families::spec(), access)?;
         let (path, revoked) = (path.to_path_buf(), AtomicBool::new(false));
-        let database = Arc::new(Self { engine, path, epoch: AtomicU64::new(1), revoked, damage: Damage::default() });
+        let database =
+            Arc::new(Self { engine, path, access, epoch: AtomicU64::new(1), revoked, damage: Damage::default() });
         // The version first: it says how to decode everything else.
         let view = database.raw_view()?;
         check_layout(read_layout(&view)?, release.layout())
@@ -57,6 +59,10 @@ impl Database {
             migrate(&database, release)?;
         }
         Ok(database)
+    }
+
+    pub(super) fn access(&self) -> Access {
+        self.access
     }
 
     pub(super) fn damage(&self) -> &Damage {

@@ -1,6 +1,9 @@
 //! The access pattern of each column family of the state.
 
-use alert_core::{search::index::prefix_length, state::family::Family};
+use alert_core::{
+    search::index::prefix_length,
+    state::family::{Family, RETIRED},
+};
 
 use crate::storage::engine::{EngineSpec, FamilyIndex, FamilySpec, Recovery, Tuning};
 
@@ -8,6 +11,7 @@ use crate::storage::engine::{EngineSpec, FamilyIndex, FamilySpec, Recovery, Tuni
 pub fn spec() -> EngineSpec {
     EngineSpec {
         name: "state",
+        retired: RETIRED,
         families: Family::ALL.iter().map(|family| family_spec(*family)).collect(),
         // A lost suffix is applied again from the log.
         recovery: Recovery::KeepPrefix,
@@ -26,7 +30,7 @@ fn family_spec(family: Family) -> FamilySpec {
         Family::Alerts | Family::History | Family::Hits | Family::Attachments => (Tuning::Records, true),
         Family::Links | Family::Changes | Family::Requests | Family::Sources => (Tuning::Records, true),
         Family::Number => (Tuning::Index, true),
-        Family::Born | Family::NameDay | Family::NamePair | Family::NameOne | Family::Lexicon => (Tuning::Index, true),
+        Family::Names => (Tuning::Records, true),
         // Labels, acknowledgements, erasure list: who, never what.
         Family::Expiry | Family::Agreements | Family::Rules | Family::Sys => (Tuning::Small, false),
     };

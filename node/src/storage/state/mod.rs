@@ -13,6 +13,7 @@ mod database;
 mod error;
 mod families;
 mod migrate;
+mod names;
 mod release;
 mod scrub;
 mod store;

@@ -11,7 +11,7 @@ use std::{
 use alert_core::{
     codec,
     mutants::Mutant,
-    search::{Normalisers, index::key::first_of_version},
+    search::{Normalisers, index::key::first_of_version, names::NameIndex},
     state::{
         Caches, Effects, IndexWork, View, ViewError, Write,
         command::{Batch, Command},
@@ -24,7 +24,7 @@ use openraft::EntryPayload;
 use parking_lot::Mutex;
 use tokio::sync::watch;
 
-use super::{Database, Position, Release, StateError, StateView, families};
+use super::{Database, Position, Release, StateError, StateView, families, names::indexed_view};
 use crate::{
     seam::{self, Host, Lane},
     storage::{
@@ -72,7 +72,7 @@ impl StateStore {
     /// On a database that `release` has opened.
     pub(in crate::storage) fn over(host: &Host, database: Arc<Database>, release: Release) -> Result<Self, StateError> {
         let raft = database.raft_meta()?;
-        let newest = database.view()?;
+        let newest = if database.access() == Access::ReadWrite { indexed_view(&database)? } else { database.view()? };
         let position = newest.position();
         tracing::info!(
             path = %database.path().display(),
@@ -169,6 +169,24 @@ impl StateStore {
         Ok(Worked::Dropped)
     }
 
+    /// Runs the due merges of the name index. With `purge`, they also take the names of removed alerts out of memory.
+    /// `apply` does not wait for them. Blocks.
+    pub fn merge_names(&self, purge: bool) {
+        let merges = self.shared.names().map(|names| names.merges(purge));
+        for merge in merges.into_iter().flatten() {
+            let merged = merge.run();
+            let _writer = self.shared.writer.lock();
+            let mut view = StateView::clone(&self.shared.newest.load());
+            view.names.iter_mut().for_each(|names| Arc::make_mut(names).install(&merged));
+            self.shared.newest.store(Arc::new(view));
+        }
+    }
+
+    /// An estimate of the name index's memory.
+    pub fn name_index_bytes(&self) -> usize {
+        self.shared.names().map_or(0, |names| names.bytes())
+    }
+
     /// What the disk is at.
     pub fn disk_work(&self) -> DiskWork {
         self.shared.work.clone()
@@ -209,7 +227,7 @@ impl StateStore {
     /// Puts another database in place of the one in use, and gives that back. Waits for a batch under way. Blocks.
     pub(in crate::storage) fn exchange(&self, database: Arc<Database>) -> Result<Arc<Database>, StateError> {
         let raft = database.raft_meta()?;
-        let newest = database.view()?;
+        let newest = indexed_view(&database)?;
         let mut writer = self.shared.writer.lock();
         *writer = Writer { raft, caches: Caches::new(self.shared.release.normalisers) };
         let old = self.shared.database.swap(database);
@@ -219,6 +237,14 @@ impl StateStore {
 }
 
 impl Shared {
+    fn names(&self) -> Option<Arc<NameIndex>> {
+        self.newest.load().names.clone()
+    }
+
+    fn names_after(&self, writes: &[Write]) -> Result<Option<Arc<NameIndex>>, ViewError> {
+        self.names().map(|names| names.after(writes)).transpose()
+    }
+
     fn apply(&self, entries: &[Entry]) -> Result<Vec<Applied>, StateError> {
         let mut writer = self.writer.lock();
         let mut entries = entries.iter().map(Decoded::new).collect::<Result<Vec<_>, _>>()?;
@@ -254,22 +280,23 @@ impl Shared {
     fn work_on_index(&self, writer: &mut Writer) -> Result<IndexWork, StateError> {
         let database = self.database.load_full();
         let work = index_work(&database.view()?, &mut writer.caches)?;
-        let mut batch = WriteBatch::default();
+        let (mut batch, mut names) = (WriteBatch::default(), self.names());
         match &work {
             IndexWork::Nothing => return Ok(work),
-            IndexWork::Write(writes) => batch = write_batch(writes.clone()),
+            IndexWork::Write(writes) => (batch, names) = (write_batch(writes.clone()), self.names_after(writes)?),
             IndexWork::Drop(dropped) => {
                 for (family, version) in dropped {
                     // Beyond the last version there is no key: the range of the last one is open at its end.
                     let to = first_of_version(version + 1).unwrap_or_else(|| super::migrate::BEYOND_ALL_KEYS.to_vec());
                     let from = first_of_version(*version).expect("the version stood in a key");
                     batch.delete_range(families::index(*family), from, to);
+                    names.iter_mut().for_each(|names| Arc::make_mut(names).drop_normaliser(*version));
                 }
             }
         }
         self.put(&database, batch)?;
         // The next chunk of entries, and the next step of this work, go by how far the index is.
-        self.newest.store(Arc::new(database.view()?));
+        self.newest.store(Arc::new(database.view()?.with_names(names)));
         Ok(work)
     }
 
@@ -315,6 +342,7 @@ impl Shared {
 
     fn write(&self, writer: &mut Writer, writes: Vec<Write>, raft: RaftMeta) -> Result<Position, StateError> {
         let (mut batch, mut later) = (WriteBatch::default(), WriteBatch::default());
+        let names = self.names_after(&writes)?;
         let is_compared = writes.iter().any(|(family, key, _)| *family == Family::Sys && key == sys::DIVERGED);
         for (family, key, value) in writes {
             let splits = Mutant::IndexInSecondBatch.is_planted() && !family.is_primary() && family != Family::Sys;
@@ -327,7 +355,7 @@ impl Shared {
             database.engine().write(later)?;
         }
         writer.raft = raft;
-        let view = database.view()?;
+        let view = database.view()?.with_names(names);
         if is_compared {
             database.damage().load_divergence(&view)?;
         }

@@ -4,6 +4,7 @@ use std::sync::{Arc, OnceLock};
 
 use alert_core::{
     codec,
+    search::names::NameIndex,
     state::{
         Cursor, Meta, View, ViewError,
         family::{Family, sys},
@@ -45,6 +46,8 @@ pub struct StateView {
     meta: Arc<Meta>,
     /// The value of [`sys::LOSS`], which every search reads.
     loss: Arc<OnceLock<Option<Vec<u8>>>>,
+    /// The name index of the snapshot. Only the views that a running store publishes have one.
+    pub(super) names: Option<Arc<NameIndex>>,
     /// Of its cursors.
     read_ahead_bytes: usize,
 }
@@ -58,6 +61,7 @@ impl StateView {
             position: Position::default(),
             meta: Arc::default(),
             loss: Arc::default(),
+            names: None,
             read_ahead_bytes: 0,
         }
     }
@@ -70,9 +74,14 @@ impl StateView {
         Ok(view)
     }
 
-    /// The same for whoever reads all of it: its cursors read ahead and leave the cache to others.
+    pub(super) fn with_names(self, names: Option<Arc<NameIndex>>) -> Self {
+        Self { names, ..self }
+    }
+
+    /// The same for whoever reads all of it: its cursors read ahead and leave the cache to others. It
+    /// gives up the name index, whose replaced segments it would keep in memory.
     pub(in crate::storage) fn for_long_scans(self) -> Self {
-        Self { read_ahead_bytes: limits::SCAN_READ_AHEAD_BYTES, ..self }
+        Self { read_ahead_bytes: limits::SCAN_READ_AHEAD_BYTES, names: None, ..self }
     }
 
     /// How far it is, as the snapshot itself says.
@@ -119,6 +128,11 @@ impl View for StateView {
             Some(cached) => Ok(cached.clone()),
             None => read().map(|value| self.loss.get_or_init(|| value).clone()),
         }
+    }
+
+    fn names(&self) -> Result<&NameIndex, ViewError> {
+        self.check()?;
+        self.names.as_deref().ok_or_else(|| ViewError("this view has no name index".into()))
     }
 
     fn may_contain(&self, family: Family, key: &[u8]) -> Result<bool, ViewError> {

@@ -1,20 +1,12 @@
 //! An alert's names, each with the personal details recorded under that name.
 
-use std::sync::Arc;
-
-use compact_str::CompactString;
-use foldhash::HashMap;
 use smallvec::SmallVec;
 
-use super::signature;
+use super::name_entry::Traits;
 use crate::{
     pb,
     search::Normaliser,
-    search::normalise::{
-        country::Country,
-        date::BirthDate,
-        name::{KnownWords, Token},
-    },
+    search::normalise::{country::Country, date::BirthDate, name::Token},
 };
 
 /// Dates of birth: most have one.
@@ -24,17 +16,11 @@ pub type Dates = SmallVec<[BirthDate; 2]>;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NameForm {
     /// Its tokens, in the order of the record.
-    pub tokens: Arc<[Token]>,
+    pub tokens: Vec<Token>,
     /// Every date of birth that may go with the name.
     pub dates: Dates,
-    /// Value of the list "identity-kind".
-    pub identity_kind: CompactString,
-    /// b'M', b'F', or 0 when unknown or neither.
-    pub gender: u8,
-    /// Known nationalities.
-    pub nationalities: SmallVec<[Country; 4]>,
-    /// The name of an organisation, not of a person.
-    pub is_organisation: bool,
+    /// The other details of its identity.
+    pub traits: Traits,
     /// Made from another form, which its source gave.
     pub is_generated: bool,
 }
@@ -46,7 +32,7 @@ const OWN: [&str; 2] = ["confirmed", "unconfirmed"];
 
 /// What one identity of an alert says beside its names.
 #[derive(Default)]
-pub(super) struct Identity<'a> {
+struct Identity<'a> {
     pub kind: &'a str,
     pub dates: Dates,
     pub gender: u8,
@@ -56,14 +42,16 @@ pub(super) struct Identity<'a> {
 
 impl Identity<'_> {
     /// One of its names.
-    pub fn form(&self, tokens: Arc<[Token]>, is_generated: bool) -> NameForm {
+    pub fn form(&self, tokens: Vec<Token>, is_generated: bool) -> NameForm {
         NameForm {
             tokens,
             dates: self.dates.clone(),
-            identity_kind: self.kind.into(),
-            gender: self.gender,
-            nationalities: self.nationalities.clone(),
-            is_organisation: self.is_organisation,
+            traits: Traits {
+                kind: self.kind.into(),
+                gender: self.gender,
+                nationalities: self.nationalities.to_vec(),
+                is_organisation: self.is_organisation,
+            },
             is_generated,
         }
     }
@@ -71,7 +59,7 @@ impl Identity<'_> {
 
 /// Gives each identity all that goes with its names. Dates of one hold for the aliases too: an alias is the same person, and an alert
 /// seldom repeats the date. What is known of a misused identity stays with it.
-pub(super) fn complete(identities: &mut [Identity<'_>]) {
+fn complete(identities: &mut [Identity<'_>]) {
     let shares_dates = |identity: &Identity<'_>| identity.kind != MISUSED && !identity.is_organisation;
     let sharing = identities.iter().filter(|identity| shares_dates(identity));
     let mut own_dates: Dates = sharing.flat_map(|identity| &identity.dates).copied().collect();
@@ -112,56 +100,13 @@ pub fn name_forms(section: &pb::IdentitySection, normaliser: Normaliser) -> Vec<
     for (identity, names) in identities.iter().zip(names) {
         for name in names {
             let parts = name.parts.iter().map(|part| (kind(&part.kind), part.text.as_str()));
-            let tokens = tokens_of(parts, &name.full_text, normaliser, &mut Token::new);
+            let tokens = tokens_of(parts, &name.full_text, normaliser);
             if !tokens.is_empty() {
-                forms.push(identity.form(tokens.into(), name.origin() == pb::NameOrigin::Generated));
+                forms.push(identity.form(tokens, name.origin() == pb::NameOrigin::Generated));
             }
         }
     }
     forms
-}
-
-/// The tokens of a record's name, and whether it is generated.
-pub(super) type ReadName = (Arc<[Token]>, bool);
-
-/// Names that candidates of a search have had, and the words they consist of.
-#[derive(Debug, Default)]
-pub struct KnownNames {
-    /// By their bytes in postings.
-    spelt: HashMap<SmallVec<[u8; 32]>, Arc<[Token]>>,
-    /// By their bytes in records.
-    pub(super) recorded: HashMap<Box<[u8]>, ReadName>,
-    words: KnownWords,
-}
-
-impl KnownNames {
-    /// How many names and words there are.
-    pub fn count(&self) -> usize {
-        self.spelt.len() + self.recorded.len() + self.words.count()
-    }
-
-    /// The token of a word.
-    pub fn token(&mut self, word: &str) -> Token {
-        self.words.token(word)
-    }
-
-    /// The tokens of a name as postings spell it; `None` for bytes that are none.
-    pub fn spelt(&mut self, spelt: &[u8]) -> Option<Arc<[Token]>> {
-        if let Some(known) = self.spelt.get(spelt) {
-            return Some(Arc::clone(known));
-        }
-        let tokens: Arc<[Token]> = signature::tokens(spelt, |word| self.words.token(word))?.into();
-        self.spelt.insert(spelt.into(), Arc::clone(&tokens));
-        Some(tokens)
-    }
-
-    /// The name with these tokens: whoever has compared it before, in a posting or a record, knows it by where it is kept.
-    pub fn name(&mut self, tokens: Vec<Token>) -> Arc<[Token]> {
-        match signature::spelt(&tokens).split_first() {
-            Some((_, spelt)) => Arc::clone(self.spelt.entry(spelt.into()).or_insert_with(|| tokens.into())),
-            None => tokens.into(),
-        }
-    }
 }
 
 /// Of a value of the list "gender": b'M', b'F', or 0 when unknown or neither.
@@ -178,13 +123,12 @@ fn kind(code: &Option<pb::Code>) -> &str {
 }
 
 /// The tokens of a name, by its `parts` (kind and text), or by its full text where these have none.
-pub(super) fn tokens_of<'a>(
+fn tokens_of<'a>(
     parts: impl Iterator<Item = (&'a str, &'a str)>,
     full_text: &str,
     normaliser: Normaliser,
-    token: &mut dyn FnMut(&str) -> Token,
 ) -> Vec<Token> {
     let parts: SmallVec<[&str; 8]> = parts.filter(|(kind, _)| *kind != "title").map(|(_, text)| text).collect();
-    let tokens = normaliser.tokens_of(&parts, token);
-    if tokens.is_empty() { normaliser.tokens_of(&[full_text], token) } else { tokens }
+    let tokens = normaliser.tokens(&parts);
+    if tokens.is_empty() { normaliser.tokens(&[full_text]) } else { tokens }
 }

@@ -1,6 +1,8 @@
 //! The number sub-query: exact matches, look-alikes, the last eight characters of a VIN, and number ranges.
 
-use std::{collections::BTreeMap, ops::ControlFlow};
+use std::collections::BTreeMap;
+
+use alert_proto::Grade;
 
 use crate::{
     alert::AlertId,
@@ -11,14 +13,13 @@ use crate::{
         index::{
             key::{self, NumberKey, Tail},
             range,
-            signature::NumberSignature,
         },
         normalise::number::{self, LOOK_ALIKE_DIFFERENCES_MAX, NumberKind},
         query::{Leg, NumberQuery},
         score::{FULL, distance},
-        session::{ListKind, Session},
+        session::Session,
     },
-    state::{ViewError, family::Family},
+    state::ViewError,
 };
 
 /// What each look-alike takes.
@@ -53,20 +54,24 @@ pub struct NumberScore {
     pub title: String,
 }
 
+impl NumberScore {
+    /// One look-alike character or another make leaves a match strong. Another country or kind of number does not.
+    pub fn grade(&self) -> Grade {
+        if self.score >= FULL - MAKE - COUNTRY_UNKNOWN { Grade::Strong } else { Grade::Possible }
+    }
+}
+
 /// Alerts whose postings answer `query`, most urgent first. Those of other countries come last.
 pub fn gather(session: &mut Session<'_>, query: &NumberQuery) -> Result<Vec<Tail>, ViewError> {
     let mut found: BTreeMap<AlertId, (bool, Tail)> = BTreeMap::new();
     let hashes = hashes(query);
     for head in session.heads() {
         for hash in &hashes {
-            session.scan(Family::Number, &head.number(*hash), None, ListKind::Planned, &mut |tail, value| {
-                let signature =
-                    NumberSignature::decode(value).filter(|it| it.kind.is_none_or(|kind| query.may_be(kind)));
-                let is_foreign = signature.map(|signature| query.country.conflicts(signature.country));
-                if let Some(is_foreign) = is_foreign.filter(|is_foreign| !(*is_foreign && query.only_country)) {
+            session.scan(&head.number(*hash), |tail, signature| {
+                let is_foreign = query.country.conflicts(signature.country);
+                if signature.kind.is_none_or(|kind| query.may_be(kind)) && !(is_foreign && query.only_country) {
                     found.entry(tail.id).or_insert((is_foreign, tail)).0 &= is_foreign;
                 }
-                ControlFlow::Continue(())
             })?;
         }
     }

@@ -8,7 +8,7 @@ use crate::alert::party;
 /// A country or organisation in its one form: up to three characters, padded with zero bytes; all zero = unknown.
 /// Longer codes are kept as three bytes of their hash, which no code of letters and digits can equal; codes that name no
 /// state of today as a one and two bytes of theirs.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, serde::Serialize, serde::Deserialize)]
 pub struct Country(pub [u8; 3]);
 
 /// The first byte of a code that nobody knows, and of one of a state that has split.

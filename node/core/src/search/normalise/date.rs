@@ -1,9 +1,11 @@
 //! Partial dates of birth, and the dates that differ from one by a single mistake.
 
+use serde::{Deserialize, Serialize};
+
 use crate::{alert::time::days_in_month, pb};
 
-/// A date with zero for what is not known. Sorts by time; its four bytes are part of index keys.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
+/// A date with zero for what is not known. Sorts by time.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize)]
 pub struct Date {
     /// 0 = unknown.
     pub year: u16,
@@ -52,15 +54,10 @@ impl Date {
         self.month == 1 && self.day == 1
     }
 
-    /// As it lies in keys: year (big-endian), month, day.
+    /// Year (big-endian), month, day.
     pub fn to_bytes(self) -> [u8; 4] {
         let year = self.year.to_be_bytes();
         [year[0], year[1], self.month, self.day]
-    }
-
-    /// From key bytes.
-    pub fn from_bytes(bytes: [u8; 4]) -> Self {
-        Self { year: u16::from_be_bytes([bytes[0], bytes[1]]), month: bytes[2], day: bytes[3] }
     }
 
     /// Day and month changed places, where that is another date.
@@ -72,20 +69,9 @@ impl Date {
         })
     }
 
-    /// A whole date that says something: who was born on it is one list.
+    /// A full date other than 1 January.
     pub fn is_a_birthday(self) -> bool {
         self.is_full() && !self.is_new_year()
-    }
-
-    /// What a registry makes of the date when it knows a part of it: others, at least one part of them known.
-    pub fn partials(self) -> impl Iterator<Item = Self> {
-        let parts = [
-            Self { day: 0, ..self },
-            Self { month: 0, day: 0, ..self },
-            Self { month: 1, day: 1, ..self },
-            Self { year: 0, ..self },
-        ];
-        parts.into_iter().filter(move |partial| partial.is_known() && *partial != self)
     }
 
     /// Every date of which exactly one digit of YYYYMMDD differs.
@@ -108,6 +94,15 @@ impl Date {
         variants
     }
 
+    /// Every date in which two adjacent digits of YYYYMMDD have changed places.
+    pub fn transposed(self) -> impl Iterator<Item = Self> {
+        (0..7).filter_map(move |at| {
+            let mut digits = self.digits();
+            digits.swap(at, at + 1);
+            Self::from_digits(digits)
+        })
+    }
+
     /// The date as eight digits, YYYYMMDD.
     pub fn digits(self) -> [u8; 8] {
         let year = self.year;
@@ -127,13 +122,13 @@ impl Date {
         let two = |at: usize| digits[at] * 10 + digits[at + 1];
         let year = u16::from(two(0)) * 100 + u16::from(two(2));
         let date = Self { year, month: two(4), day: two(6) };
-        let possible = (1850..=2100).contains(&year) && (1..=12).contains(&date.month) && (1..=31).contains(&date.day);
+        let possible = YEARS.contains(&year.into()) && (1..=12).contains(&date.month) && (1..=31).contains(&date.day);
         possible.then_some(date)
     }
 }
 
 /// A date of birth of a record: one date, or a span of years.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize)]
 pub struct BirthDate {
     /// The date, or the first year of the span.
     pub date: Date,
@@ -234,10 +229,9 @@ mod tests {
     }
 
     #[test]
-    fn key_bytes_sort_by_time_and_come_back() {
+    fn key_bytes_sort_by_time() {
         let dates = [Date::UNKNOWN, date(1899, 12, 31), date(1974, 0, 0), date(1974, 8, 12), date(2001, 1, 1)];
         let bytes: Vec<_> = dates.iter().map(|date| date.to_bytes()).collect();
         assert!(bytes.is_sorted());
-        assert_eq!(bytes.into_iter().map(Date::from_bytes).collect::<Vec<_>>(), dates);
     }
 }

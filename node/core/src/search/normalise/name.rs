@@ -6,11 +6,10 @@ use std::{
 };
 
 use compact_str::CompactString;
-use foldhash::HashMap;
 use unicode_normalization::{UnicodeNormalization, char::is_combining_mark};
 
 use super::{
-    phonetic::{fingerprint::Sketch, key},
+    phonetic::key,
     scripts::{self, Script, cjk, spoken, vietnamese, wade_giles},
     text, written,
 };
@@ -18,10 +17,13 @@ use super::{
 /// Most tokens of one name that are looked at.
 pub const TOKENS_MAX: usize = 12;
 
+/// The letters of [`Token::mask`]. No word has them.
+const MASK: &str = "########";
+
 /// What a token is good for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Role {
-    /// Identifies: it has index classes.
+    /// Identifies.
     Name,
     /// Al, bin, de, van...: left out or joined at will. Compared, but not looked up.
     Particle,
@@ -30,38 +32,9 @@ pub enum Role {
 }
 
 impl Role {
-    /// From a posting.
+    /// From an index entry.
     pub fn from_byte(byte: u8) -> Option<Self> {
         [Self::Name, Self::Particle, Self::Initial].get(usize::from(byte)).copied()
-    }
-}
-
-/// The class of a token in index keys: eight bytes of the hash of its skeleton.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Class(pub [u8; 8]);
-
-impl Class {
-    /// Stands for the second name of whoever has only one, and nothing beside it.
-    pub const NONE: Class = Class([0; 8]);
-    /// Stands for the second name of whoever has initials or particles there: J SMITH, DAS AMIT.
-    pub const NO_NAME: Class = Class([1; 8]);
-
-    /// From a skeleton.
-    pub fn of_skeleton(skeleton: &str) -> Self {
-        let hash = blake3::hash(skeleton.as_bytes());
-        let mut class = [0; 8];
-        class.copy_from_slice(&hash.as_bytes()[..8]);
-        Self(class)
-    }
-
-    /// Of the word itself, for signatures and tables.
-    pub fn of_word(word: &str) -> Self {
-        Self::of_skeleton(word)
-    }
-
-    /// Two bytes of it, for signatures.
-    pub fn short(self) -> u16 {
-        u16::from_be_bytes([self.0[0], self.0[1]])
     }
 }
 
@@ -87,8 +60,6 @@ pub struct ReadWord {
     letters: Option<String>,
     // Worked out when first asked for: most words of candidates are the query's own letters, or never looked at.
     spellings: OnceLock<Spellings>,
-    classes: OnceLock<(Class, Option<Class>)>,
-    sketch: OnceLock<Sketch>,
     is_syllable: OnceLock<bool>,
     spoken: OnceLock<Option<Token>>,
 }
@@ -98,28 +69,6 @@ impl Deref for Token {
 
     fn deref(&self) -> &ReadWord {
         &self.word
-    }
-}
-
-/// Words that candidates of a search have had: most share theirs with others, and what a word can be read as is worked out
-/// once.
-#[derive(Debug, Default)]
-pub struct KnownWords(HashMap<CompactString, Token>);
-
-impl KnownWords {
-    /// How many there are.
-    pub fn count(&self) -> usize {
-        self.0.len()
-    }
-
-    /// The token of a word, as [`Token::new`] makes it.
-    pub fn token(&mut self, word: &str) -> Token {
-        if let Some(known) = self.0.get(word) {
-            return known.clone();
-        }
-        let token = Token::new(word);
-        self.0.insert(word.into(), token.clone());
-        token
     }
 }
 
@@ -156,10 +105,31 @@ impl Token {
             Role::Name
         };
         let [expanded, letters] = [expanded, letters].map(|other| Some(other).filter(|other| *other != base));
-        let (original, (spellings, classes, sketch, is_syllable, spoken)) = (word.into(), Default::default());
-        let word =
-            ReadWord { original, base, script, expanded, letters, spellings, classes, sketch, is_syllable, spoken };
+        let (original, (spellings, is_syllable, spoken)) = (word.into(), Default::default());
+        let word = ReadWord { original, base, script, expanded, letters, spellings, is_syllable, spoken };
         Self { role, word: Arc::new(word) }
+    }
+
+    /// A name that matches nothing. It replaces unrelated words, so that JOHN PAUL SMITH and JOHN MARK SMITH need only
+    /// one comparison with JOHN SMITH.
+    pub fn mask() -> Self {
+        let (expanded, letters, spellings, is_syllable, spoken) = Default::default();
+        let (original, base, script) = (MASK.into(), MASK.into(), Script::Latin);
+        let word = ReadWord { original, base, script, expanded, letters, spellings, is_syllable, spoken };
+        Self { role: Role::Name, word: Arc::new(word) }
+    }
+
+    /// True for [`Token::mask`].
+    pub fn is_mask(&self) -> bool {
+        self.base == MASK
+    }
+
+    /// Computes all that is otherwise computed at first use. For a token that searches share, the time of that first
+    /// use would reveal whether somebody has searched for it.
+    pub fn precompute(&self) {
+        self.sounds();
+        self.is_vietnamese_syllable();
+        self.spoken().into_iter().for_each(Self::precompute);
     }
 
     fn spellings(&self) -> &Spellings {
@@ -213,34 +183,9 @@ impl Token {
         self.spellings().other_skeleton.as_deref()
     }
 
-    /// Its class in index keys.
-    pub fn class(&self) -> Class {
-        self.both_classes().0
-    }
-
     /// Its skeletons: one, or two where its letters can be read in two ways.
     pub fn skeletons(&self) -> impl Iterator<Item = &str> {
         std::iter::once(self.skeleton()).chain(self.other_skeleton())
-    }
-
-    /// The classes it is indexed under, two at most: its own, and that of its other reading or of the first half of a joined name.
-    pub fn classes(&self) -> impl Iterator<Item = Class> + '_ {
-        let (own, other) = self.both_classes();
-        std::iter::once(own).chain(other)
-    }
-
-    fn both_classes(&self) -> (Class, Option<Class>) {
-        *self.classes.get_or_init(|| {
-            let own = Class::of_skeleton(self.skeleton());
-            let of_half = || key::first_half(&self.base).map(|half| Class::of_skeleton(&key::skeleton(half)));
-            let other = self.other_skeleton().map(Class::of_skeleton).or_else(of_half);
-            (own, other.filter(|other| *other != own))
-        })
-    }
-
-    /// The word as signatures have it: scripts that leave vowels out do not tell a word from its like.
-    pub fn sketch(&self) -> Sketch {
-        *self.sketch.get_or_init(|| self.letters.as_deref().map_or_else(|| Sketch::of(&self.base), Sketch::of_like))
     }
 
     /// The word that has the letters which are spoken in this one, where these are others.
@@ -269,7 +214,7 @@ impl Token {
         self.role == Role::Particle && matches!(self.base.as_str(), "AL" | "EL")
     }
 
-    /// The first letter, for signatures: a byte, 0 for letters outside A to Z.
+    /// The first letter: a byte, 0 for letters outside A to Z.
     pub fn first_letter(&self) -> u8 {
         self.base.bytes().next().filter(u8::is_ascii_uppercase).unwrap_or(0)
     }
@@ -308,21 +253,21 @@ pub const CUSTOMARY: [&str; 6] = ["SINGH", "KAUR", "BEGUM", "BIBI", "KHATUN", "K
 /// there, they are the name.
 pub fn tokens<'a>(texts: impl IntoIterator<Item = &'a str>) -> Vec<Token> {
     let texts: Vec<&str> = texts.into_iter().collect();
-    tokens_of(&texts, &mut Token::new)
+    tokens_of(&texts)
 }
 
-/// The same, each word's token made by `token`.
-pub fn tokens_of(texts: &[&str], token: &mut dyn FnMut(&str) -> Token) -> Vec<Token> {
+/// [`tokens`] of a slice.
+pub fn tokens_of(texts: &[&str]) -> Vec<Token> {
     let mut words: Vec<String> = texts.iter().flat_map(|text| text::words(text)).take(TOKENS_MAX).collect();
     written::leave_out_placeholders(&mut words);
     let mut tokens: Vec<Token> = Vec::new();
     for word in &words {
         if let Some(rest) = article(word) {
-            tokens.extend(["AL", rest].map(&mut *token));
+            tokens.extend(["AL", rest].map(Token::new));
         } else if let Some((surname, given)) = cjk::parts(word).filter(|_| is_alone(word, &words)) {
-            tokens.extend([surname, given].map(&mut *token));
+            tokens.extend([surname, given].map(Token::new));
         } else {
-            tokens.push(token(word));
+            tokens.push(Token::new(word));
         }
     }
     tokens.truncate(TOKENS_MAX);
@@ -424,7 +369,7 @@ mod tests {
             ("Shalom", "שלום"),
         ] {
             let (a, b) = (Token::new(&latin.to_uppercase()), Token::new(&text::words(other)[0]));
-            assert_eq!(a.class(), b.class(), "{latin} {} and {other} {}", a.skeleton(), b.skeleton());
+            assert_eq!(a.skeleton(), b.skeleton(), "{latin} {} and {other} {}", a.skeleton(), b.skeleton());
         }
         let article = tokens(["الحسن"]);
         assert_eq!(article.len(), 2);

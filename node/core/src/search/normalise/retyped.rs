@@ -1,5 +1,4 @@
-//! Second readings of words that were typed in the wrong alphabet. They are compared beside the plain reading, and
-//! produce no index keys.
+//! Second readings of words that were typed in the wrong alphabet. They are compared beside the plain reading.
 
 use super::{
     name::Token,

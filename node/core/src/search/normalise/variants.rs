@@ -1,24 +1,20 @@
 //! Name variants that neither look nor sound alike: BILL and WILLIAM, IVAN and JOHN, WANG and WONG.
 //!
 //! The table is a filtered copy of two public collections. `data/NOTICE` names them and explains how to regenerate it.
-//! The table is applied only to queries and does not affect index keys, so changing it needs no reindex.
+//! The table does not affect stored index entries, so changing it needs no reindex.
 
-use std::{borrow::Cow, io::Read, ops::Range, sync::LazyLock};
+use std::{borrow::Cow, hash::BuildHasher, io::Read, ops::Range, sync::LazyLock};
 
-use super::{
-    name::{Class, Token},
-    phonetic::fingerprint::Sketch,
-    scripts::Script,
-};
+use super::{name::Token, scripts::Script};
 
 /// Names a line, the groups of one name apart; made by `examples/name_variants.rs`.
 const COMPRESSED: &[u8] = include_bytes!("../../../data/name-variants.gz");
 
-/// Most other classes that one name is sought under; the groups with the fewest names come first.
-pub const CLASSES_MAX: usize = 24;
-
 /// Stands between the readings of a Chinese character in its [`key`].
 pub const READINGS_APART: char = '·';
+
+/// Shorter variants are not looked up as two words.
+const COMPOUND_LETTERS_MIN: usize = 7;
 
 static TABLE: LazyLock<Table> = LazyLock::new(|| Table::read(COMPRESSED));
 
@@ -29,14 +25,8 @@ struct Table {
     names: Vec<(u64, u32)>,
     /// Where the names end whose hashes have each of the first sixteen bits: a search among all would miss the cache a dozen times.
     name_ends: Vec<u32>,
-    /// Where the classes of each group end.
-    ends: Vec<u32>,
-    /// Classes of the names of each group, each once.
-    classes: Vec<Class>,
-    /// Where the words of each group end.
-    word_ends: Vec<u32>,
-    /// Each name of each group.
-    words: Vec<Sketch>,
+    /// For each group, its names that are long enough to be compounds.
+    long_names: Vec<Box<str>>,
 }
 
 impl Table {
@@ -47,21 +37,9 @@ impl Table {
             .expect("the table is part of the program, and a test reads it");
         let mut table = Self::default();
         for (group, line) in text.lines().enumerate() {
-            let first = table.classes.len();
-            for name in line.split(' ') {
-                table.names.push((hash(name), group as u32));
-                // A key that is no Latin spelling: it leads to the group, and nothing to it.
-                if !name.is_ascii() {
-                    continue;
-                }
-                table.words.push(Sketch::of(name));
-                let class = Class::of_skeleton(&super::phonetic::key::skeleton(name));
-                if !table.classes[first..].contains(&class) {
-                    table.classes.push(class);
-                }
-            }
-            table.ends.push(table.classes.len() as u32);
-            table.word_ends.push(table.words.len() as u32);
+            table.names.extend(line.split(' ').map(|name| (hash(name), group as u32)));
+            let long = line.split(' ').filter(|name| name.is_ascii() && name.len() >= COMPOUND_LETTERS_MIN);
+            table.long_names.push(long.collect::<Vec<_>>().join(" ").into());
         }
         table.names.sort_unstable();
         let end = |first| table.names.partition_point(|(hash, _)| first_bits(*hash) <= first) as u32;
@@ -76,14 +54,6 @@ impl Table {
         let count = near[first..].iter().take_while(|(known, _)| *known == hash).count();
         &near[first..first + count]
     }
-
-    fn classes(&self, group: u32) -> &[Class] {
-        &self.classes[range(&self.ends, group)]
-    }
-
-    fn words(&self, group: u32) -> &[Sketch] {
-        &self.words[range(&self.word_ends, group)]
-    }
 }
 
 /// The place of one group among all, from where each ends.
@@ -97,7 +67,7 @@ fn first_bits(hash: u64) -> u32 {
 }
 
 fn hash(name: &str) -> u64 {
-    u64::from_be_bytes(Class::of_word(name).0)
+    foldhash::quality::FixedState::default().hash_one(name)
 }
 
 /// What a word is looked up by: its Latin letters, unless these say less than it does. `is_vietnamese`: it is a syllable of such a name, and
@@ -113,34 +83,24 @@ pub fn key(word: &Token, is_vietnamese: bool) -> Cow<'_, str> {
     }
 }
 
-/// Every name that is the same as `name` (a [`key`]), as signatures have them.
-pub fn words(name: &str) -> impl Iterator<Item = Sketch> + use<> {
-    let table = &*TABLE;
-    table.groups(name).iter().flat_map(|(_, group)| table.words(*group)).copied()
-}
-
-/// Classes of other names that are the same as `name` (a [`key`]), its own included where it is in the table.
-pub fn classes(name: &str) -> Vec<Class> {
-    let table = &*TABLE;
-    let mut groups: Vec<&[Class]> = table.groups(name).iter().map(|(_, group)| table.classes(*group)).collect();
-    groups.sort_by_key(|classes| classes.len());
-    let mut found = Vec::new();
-    for class in groups.into_iter().flatten() {
-        if found.len() < CLASSES_MAX && !found.contains(class) {
-            found.push(*class);
-        }
-    }
-    found
-}
-
 /// The groups that a name (a [`key`]) is in; none for most.
 pub fn groups(name: &str) -> &'static [(u64, u32)] {
     TABLE.groups(name)
 }
 
+/// The variants of which `name` may be a contraction: MARIATERESA of MAITE.
+pub fn longer_forms(name: &str) -> impl Iterator<Item = &'static str> {
+    let all = groups(name).iter().flat_map(|(_, group)| TABLE.long_names[*group as usize].split_ascii_whitespace());
+    all.filter(move |other| other.len() >= name.len() + 2 && other.get(..2) == name.get(..2))
+}
+
 /// True when the two (each a [`key`]) have a group in common: they are one name.
 pub fn share_a_group(a: &str, b: &str) -> bool {
-    let (a, b) = (groups(a), groups(b));
+    overlap(groups(a), groups(b))
+}
+
+/// True if two results of [`groups`] have a group in common.
+pub fn overlap(a: &[(u64, u32)], b: &[(u64, u32)]) -> bool {
     a.iter().any(|(_, group)| b.iter().any(|(_, other)| other == group))
 }
 
@@ -175,15 +135,5 @@ mod tests {
         ] {
             assert!(!share_a_group(a, b), "{a} {b}");
         }
-    }
-
-    #[test]
-    fn a_name_is_sought_under_few_classes() {
-        let class = |name: &str| Class::of_skeleton(&crate::search::normalise::phonetic::key::skeleton(name));
-        assert!(classes("BILL").contains(&class("WILLIAM")));
-        for name in ["BILL", "JOHN", "MARIA", "MARGARET", "WANG"] {
-            assert!((1..=CLASSES_MAX).contains(&classes(name).len()), "{name}");
-        }
-        assert!(classes("NOBODYSNAME").is_empty());
     }
 }

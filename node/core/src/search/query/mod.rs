@@ -6,12 +6,12 @@ mod typed;
 pub use parse::parse;
 
 use super::{
-    Normaliser, explain,
+    Normaliser,
     index::key::{self, NumberKey},
     normalise::{
         country::Country,
         date::Date,
-        name::{self, Class, Token},
+        name::Token,
         number::{self, NumberKind},
     },
 };
@@ -230,28 +230,24 @@ impl ParsedQuery {
     /// after the other.
     pub fn place_in_index(&self) -> Vec<u8> {
         match (self.persons.first(), self.numbers.first()) {
-            (Some(person), _) => {
-                let class = name::effective(&person.tokens).next().map_or(Class::NONE, Token::class);
-                [person.birth_date.to_bytes().as_slice(), &class.0].concat()
-            }
+            (Some(person), _) => person.birth_date.to_bytes().to_vec(),
             (None, Some(number)) => key::number_hash(NumberKey::Whole, &number.number).to_vec(),
             (None, None) => Vec::new(),
         }
     }
 
-    /// What an officer could ask instead to get a shorter list, for a limit of [`explain`].
-    pub fn narrow_by(&self, limit: &str) -> &'static str {
+    /// What an officer could ask instead to get a shorter list.
+    pub fn narrow_by(&self) -> &'static str {
         let dated = self.persons.iter().all(|person| person.birth_date.is_full());
         let one_name = self.persons.iter().any(|person| person.tokens.len() < 2);
         let says_both = |person: &PersonQuery| person.gender != 0 && !person.nationalities.is_empty();
         let is_strict = self.persons.iter().any(|person| person.strict && says_both(person));
-        match (self.persons.is_empty(), limit) {
-            (true, _) => "country, kind, make or model of the item",
-            (false, explain::LIMIT_EXPANSIONS) => "fewer names",
-            (false, _) if !dated => "date of birth",
-            (false, _) if one_name || is_strict => "another name",
+        match self.persons.is_empty() {
+            true => "country, kind, make or model of the item",
+            false if !dated => "date of birth",
+            false if one_name || is_strict => "another name",
             // Also for a passport's zone, which cannot be strict itself.
-            (false, _) => "a strict search by name, gender and nationality",
+            false => "a strict search by name, gender and nationality",
         }
     }
 }

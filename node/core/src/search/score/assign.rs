@@ -9,7 +9,7 @@ use crate::search::normalise::name::Token;
 
 /// A set of token positions in one name.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Places(u32);
+pub struct Places(pub u32);
 
 impl Places {
     /// Adjacent positions.
@@ -49,8 +49,12 @@ impl Places {
 
     /// The positions in ascending order.
     pub fn iter(self) -> impl Iterator<Item = usize> + Clone {
-        (self.0.trailing_zeros() as usize..(u32::BITS - self.0.leading_zeros()) as usize)
-            .filter(move |at| self.has(*at))
+        let mut left = self.0;
+        std::iter::from_fn(move || {
+            let at = (left != 0).then_some(left.trailing_zeros() as usize);
+            left &= left.wrapping_sub(1);
+            at
+        })
     }
 
     /// The tokens at these positions.

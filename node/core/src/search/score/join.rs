@@ -69,7 +69,8 @@ pub struct Join {
     pub run: Places,
     /// Of these, the last is an article: ABDUL.
     ends_in_article: bool,
-    script: Script,
+    /// The script of the first.
+    pub script: Script,
     /// See [`vowels_in_doubt`].
     in_doubt: usize,
     /// The words as one, where they are in Hangul.
@@ -162,6 +163,11 @@ pub const JOINED_OTHERWISE: u32 = 9_000;
 const JOINED_LISTED: u32 = 8_900;
 
 impl Join {
+    /// The words as one, romanised.
+    pub fn letters(&self) -> &str {
+        &self.spelling.letters
+    }
+
     /// What the join is worth as `word`, spelt `whole`. `by_letters`: no other spelling counts, as among syllables of Vietnamese, where TUẤN is not
     /// THỊ ANH.
     pub fn likeness(

@@ -2,7 +2,6 @@
 //! floating point and depends on no order other than the record's own.
 
 pub mod assign;
-pub mod coincidence;
 pub mod date;
 pub mod distance;
 pub mod join;
@@ -11,6 +10,7 @@ pub mod person;
 pub mod sounds_like;
 pub mod spacing;
 pub mod token;
+pub mod weight;
 pub mod word_groups;
 
 /// The best score there is, and the best a single token or date can earn.

@@ -43,23 +43,14 @@ pub struct NameScore {
     pub has_extra_word: bool,
     /// The record tokens that match.
     pub matched: Places,
-    /// Those whose match is unlikely to be chance.
-    pub anchors: Places,
     /// A token is spelt differently, and that is not the only difference.
     pub is_distant: bool,
-    /// What it lacks.
-    pub lacks: Lacks,
+    /// The number of name pairs that contradict each other.
+    pub conflicts: u32,
+    /// The number of further names that only one side has.
+    pub missing: u32,
     /// Which tokens matched which, in the query's order.
-    pairings: Pairings,
-}
-
-/// What a name lacks of those that were asked for.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Hash)]
-pub struct Lacks {
-    /// The query tokens, without those that many leave out, such as SINGH and BEGUM.
-    pub names: Places,
-    /// It has another name instead.
-    pub has_another: bool,
+    pub pairings: Pairings,
 }
 
 /// How much of a record's name is the name that was asked for: what coincidence goes by.
@@ -80,16 +71,14 @@ const MISSING_PARTS_MAX: u32 = 2;
 /// One name alone agrees, and one side has more: counts as so many missing parts more.
 const WEAK_PARTS: u32 = 4;
 /// Tokens with at least these points match closely: by transliteration, or as spellings one letter apart.
-const CLOSE: u32 = 9_300;
+pub const CLOSE: u32 = 9_300;
 /// A name with fewer points has several differences, or a large one.
 const DISTANT_BELOW: u32 = 9_000;
-/// A token of this length anchors a match even with a typo.
-const ANCHOR_LETTERS_MIN: usize = 8;
 /// What a particle on one side only takes.
-pub const PARTICLE_POINTS: u32 = 50;
+const PARTICLE_POINTS: u32 = 50;
 
 /// What so many parts take that one side lacks.
-pub fn missing_points(missing: u32, profile: &pb::SearchProfile) -> u32 {
+fn missing_points(missing: u32, profile: &pb::SearchProfile) -> u32 {
     missing.min(MISSING_PARTS_MAX) * profile.missing_part_points
 }
 
@@ -123,6 +112,23 @@ impl<'a> AskedName<'a> {
     /// Its token `at` and `word` are syllables of Vietnamese.
     fn are_syllables(&self, at: usize, word: &Token) -> bool {
         word.script == Script::Latin && self.asked[at].is_written_like(word)
+    }
+
+    /// Its adjacent tokens as compounds.
+    pub fn joins(&self) -> &[Join] {
+        &self.joins
+    }
+
+    /// Every way in which one record word matches the query tokens `among`, singly or joined.
+    pub fn pairings_of(&self, word: &Token, among: Places, may_be_cut: bool, profile: &pb::SearchProfile) -> Pairings {
+        let (record, mut free) = (std::slice::from_ref(word), Assignment::new(0, 1));
+        free.query_free = among;
+        let mut pairings = self.like(record, &free, may_be_cut, profile);
+        pairings.extend(free.alike(|q, _| token::by_first_half(&self.tokens[q], word, profile)));
+        if among.len() > 1 {
+            pairings.extend(spacing::respaced(self.tokens, record, profile));
+        }
+        pairings
     }
 
     /// Compares it with a name of a record. `None` when no token agrees.
@@ -187,8 +193,10 @@ impl<'a> AskedName<'a> {
     }
 
     fn like(&self, record: &[Token], left: &Assignment, may_be_cut: bool, profile: &pb::SearchProfile) -> Pairings {
-        let (query_free, record_free) = (left.query_free, left.record_free);
-        let mut pairings = left.alike(|q, r| self.asked[q].likeness(&record[r], may_be_cut, profile));
+        let query_free = left.query_free;
+        let record_free: Places = left.record_free.iter().filter(|at| !record[*at].is_mask()).collect();
+        let mut pairings =
+            left.alike(|q, r| record_free.has(r).then(|| self.asked[q].likeness(&record[r], may_be_cut, profile))?);
         let joined = |points, query, record| Pairing { points, how: explain::JOINED, query, record };
         let free_joins: SmallVec<[&Join; 8]> = self.joins.iter().filter(|join| query_free.covers(join.run)).collect();
         for r in record_free.iter().filter(|_| !free_joins.is_empty()) {
@@ -268,18 +276,16 @@ impl<'a> AskedName<'a> {
         let has_extra_word = chosen.iter().filter(strong).all(|pairing| pairing.points >= SAME_LOOSELY)
             && match conflicts {
                 0 => asked.names > 0 && asked.conflicting == 0,
-                _ => conflicts < matched && !replaces_outer_name(&chosen, query.len(), record.len()),
+                _ => {
+                    conflicts < matched
+                        && !replaces_outer_name(&chosen, query.len(), record.len())
+                        && !replaces_middle_name(&chosen, (query, query_free), (record, record_free))
+                }
             };
         let (points, missing_points) = (points.saturating_sub(taken), taken.min(points));
         let is_abbreviated = |pairing: &Pairing| matches!(pairing.how, explain::INITIAL | explain::PREFIX);
         let spelt_out = chosen.iter().filter(strong).filter(|pairing| !is_abbreviated(pairing));
         let worst = spelt_out.map(|pairing| pairing.points).min().unwrap_or(FULL);
-        // Few long words are one typo from another by chance.
-        let is_anchor = |pairing: &&Pairing| {
-            let letters: usize = pairing.record.of(record).map(|token| token.letters().len()).sum();
-            pairing.points >= CLOSE
-                || letters >= ANCHOR_LETTERS_MIN && pairing.points + profile.typing_error_points >= FULL
-        };
         Some(NameScore {
             points,
             missing_points,
@@ -288,11 +294,11 @@ impl<'a> AskedName<'a> {
             has_all,
             is_full_name: are_close && conflicts == 0 && !is_weak && query.len().max(record.len()) > 1,
             has_extra_word,
-            anchors: chosen.iter().filter(is_anchor).flat_map(|pairing| pairing.record.iter()).collect(),
             is_distant: worst < SAME_LOOSELY && points < DISTANT_BELOW
                 || worst < CLOSE && naming == Naming::SomeOfSeveral,
             matched: Places::run(0..record.len()).without(record_free),
-            lacks: Lacks { names, has_another: !names.is_empty() && known.names > 0 },
+            conflicts,
+            missing,
             pairings: chosen,
         })
     }
@@ -334,9 +340,12 @@ impl Unmatched {
 
 /// True if token `at` is a title or a customary name such as SINGH, which people add or leave out.
 pub fn is_optional(name: &[Token], at: usize) -> bool {
-    let token = &name[at];
-    let word = if token.script == Script::Latin { token.base.as_str() } else { token.original.as_str() };
-    token.is_customary() || at + 1 < name.len() && TITLES.has(word)
+    name[at].is_customary() || at + 1 < name.len() && is_title(&name[at])
+}
+
+/// True for a title or a rank.
+pub fn is_title(token: &Token) -> bool {
+    TITLES.has(if token.script == Script::Latin { token.base.as_str() } else { token.original.as_str() })
 }
 
 /// True if both names have an unmatched word at one end, next to the same match. JOHN PAUL SMITH and JOHN PAUL JONES
@@ -349,6 +358,19 @@ fn replaces_outer_name(chosen: &[Pairing], query_tokens: usize, record_tokens: u
     };
     let of_record = beside_free_ends(record_tokens, |pairing| pairing.record);
     beside_free_ends(query_tokens, |pairing| pairing.query).iter().any(|end| end.is_some() && of_record.contains(end))
+}
+
+/// True if both names have an unmatched word between the same two matches. IMOGEN RUTH PELLOWAY and IMOGEN CLARE
+/// PELLOWAY are two persons.
+fn replaces_middle_name(chosen: &[Pairing], query: (&[Token], Places), record: (&[Token], Places)) -> bool {
+    let gaps = |(name, free): (&[Token], Places), side: fn(&Pairing) -> Places| -> SmallVec<[_; 2]> {
+        let pairing = |at| chosen.iter().position(|pairing| side(pairing).has(at));
+        let between = |at: usize| (0..at).rev().find_map(pairing).zip((at..name.len()).find_map(pairing));
+        let names = free.iter().filter(|at| name[*at].role != Role::Particle && !is_optional(name, *at));
+        names.filter_map(between).collect()
+    };
+    let of_record = gaps(record, |pairing| pairing.record);
+    gaps(query, |pairing| pairing.query).iter().any(|gap| of_record.contains(gap))
 }
 
 /// The words of a name, with spaces between them.

@@ -4,8 +4,6 @@
 //! Each letter or group of letters maps to the sounds that it has in any language whose names use it. Two words may
 //! match if their consonants can sound alike, one by one. Differences in their vowels are counted.
 
-use std::sync::LazyLock;
-
 use crate::search::normalise::scripts::Script;
 
 /// A set of sounds, one bit each. Sounds that names seldom tell apart are one.
@@ -166,22 +164,41 @@ fn loosely(consonants: Sounds) -> Sounds {
         .fold(consonants, |all, pair| all | pair)
 }
 
-/// Whether two words may be heard alike from their first letters on, which are these capitals; what is no letter tells nothing.
-pub fn may_begin_alike(a: u8, b: u8) -> bool {
-    static FIRST: LazyLock<[Heard; 26]> = LazyLock::new(|| {
-        std::array::from_fn(|at| {
-            let first = char::from(b'A' + at as u8);
-            let mut heard = letter(first).unwrap_or(consonant(K | S | H));
-            for (_, group) in GROUPS.iter().filter(|(letters, _)| letters.starts_with(first)) {
-                heard.consonants |= group[0].consonants;
-            }
-            heard
-        })
-    });
-    let first = |letter: u8| letter.checked_sub(b'A').and_then(|at| FIRST.get(usize::from(at)));
-    let (Some(one), Some(other)) = (first(a), first(b)) else { return true };
-    let may_be_vowel = |heard: &Heard| heard.vowel != ' ' || heard.is_mute;
-    loosely(one.consonants) & other.consonants != 0 || may_be_vowel(one) && may_be_vowel(other)
+/// Sets of sounds, one for each bit of [`Consonants::needed`]. Any sets give correct results; these reject most words.
+const CLASSES: [Sounds; 16] = [
+    L,
+    M,
+    N,
+    R,
+    D,
+    T,
+    S,
+    B | V,
+    F | V,
+    P | B,
+    B | P | F | V,
+    K | H,
+    G | J | H | Y,
+    D | T | S,
+    K | S | J | H,
+    K | S | J | H | G | ZH | Y | R,
+];
+
+/// A summary of a word's consonants. Two words can sound alike only if each offers what the other needs, and their
+/// first sounds overlap. The low 16 bits describe the word before its first L, M or N, and the high 16 bits the rest.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct Consonants {
+    /// The classes in which the word certainly has a sound.
+    pub needed: u32,
+    /// The classes in which it may have one.
+    pub offered: u32,
+    /// The sounds that may be its first consonant, and [`Self::NONE`].
+    pub first: u32,
+}
+
+impl Consonants {
+    /// In `first`: the word may have no consonant.
+    pub const NONE: u32 = 1 << 31;
 }
 
 /// The L, M and N of a word in their order, two bits each, and once where one follows itself. No language writes them otherwise: words that
@@ -253,6 +270,31 @@ impl Hearing {
         let sure = sounds.iter().filter(|heard| heard.is_firm() && heard.consonants.count_ones() == 1);
         let sure = sure.fold(0, |all, heard| all | heard.consonants);
         Self { sounds, heard, sure }
+    }
+
+    /// The summary of a word that was written in `script`.
+    pub fn summary(&self, script: Script) -> Consonants {
+        let (mut summary, mut shift) = (Consonants { first: Consonants::NONE, ..Consonants::default() }, 0);
+        for heard in self.sounds.iter().filter(|heard| heard.consonants != 0) {
+            let sounds = if script.is_loose() { loosely(heard.consonants) } else { heard.consonants };
+            if sounds & (L | M | N) != 0 {
+                shift = 16;
+            }
+            let (mut inside, mut touched) = (0, 0);
+            for (at, class) in CLASSES.into_iter().enumerate() {
+                inside |= u32::from(sounds & !class == 0) << at;
+                touched |= u32::from(sounds & class != 0) << at;
+            }
+            summary.offered |= touched << shift;
+            if summary.first & Consonants::NONE != 0 {
+                summary.first |= sounds;
+            }
+            if heard.is_firm() {
+                summary.needed |= inside << shift;
+                summary.first &= !Consonants::NONE;
+            }
+        }
+        summary
     }
 
     /// How many consonants it has, a vowel at the front among them, as `script` counts them: Arabic and Hebrew write some of their vowels as
@@ -381,15 +423,5 @@ mod tests {
         assert!(across("CHIHHSIEN", "ZHIXIAN", Script::Han, 1).is_some());
         assert!(across("TENG", "DENG", Script::Han, 0).is_some());
         assert_eq!(apart("DENG", "TENG"), None);
-    }
-
-    #[test]
-    fn most_words_are_told_apart_by_their_first_letters() {
-        for (a, b) in [(b'S', b'C'), (b'H', b'K'), (b'Y', b'J'), (b'O', b'W'), (b'A', b'H'), (0, b'S')] {
-            assert!(may_begin_alike(a, b) && may_begin_alike(b, a), "{a} {b}");
-        }
-        for (a, b) in [(b'M', b'S'), (b'R', b'K'), (b'A', b'S'), (b'L', b'H'), (b'S', b'R'), (b'N', b'M')] {
-            assert!(!may_begin_alike(a, b) && !may_begin_alike(b, a), "{a} {b}");
-        }
     }
 }

@@ -21,7 +21,7 @@ use crate::{
         explain,
         normalise::{
             name::{Role, Token},
-            phonetic::{fingerprint::Sketch, key},
+            phonetic::key,
             scripts::{Script, cjk, vietnamese},
             variants,
         },
@@ -38,7 +38,7 @@ pub struct Likeness {
 }
 
 /// Other marks or another script of the same letters.
-const SAME_LETTERS: u32 = 9_900;
+pub const SAME_LETTERS: u32 = 9_900;
 /// The same once marks that are spelt out and doubled letters are reduced.
 pub const SAME_LOOSELY: u32 = 9_700;
 /// The same consonants in two scripts.
@@ -62,8 +62,8 @@ pub const TWO_ERRORS_LETTERS_MIN: usize = 7;
 pub struct AskedToken<'a> {
     token: &'a Token,
     hearings: OnceCell<Vec<(Hearing, bool)>>,
-    /// Its key in the table of variants, and the letters of the words that are there for it, sorted.
-    listed: OnceCell<(CompactString, Vec<Sketch>)>,
+    /// Its groups in the table of variants.
+    listed: &'static [(u64, u32)],
     /// What [`firm`] says of each of its readings.
     firm: SmallVec<[u32; 4]>,
     /// It is a syllable of a Vietnamese name.
@@ -78,9 +78,11 @@ impl<'a> AskedToken<'a> {
     /// One token of `name`.
     pub fn new(name: &[Token], token: &'a Token) -> Self {
         let firm = readings(token).map(|(word, _)| firm(word)).collect();
-        let (hearings, listed, compared) = Default::default();
+        let is_vietnamese = vietnamese::is_word_of(name, token);
+        let listed = variants::groups(&variants::key(token, is_vietnamese));
+        let (hearings, compared) = Default::default();
         let spoken = token.spoken().map(|spoken| Box::new(Self::new(&[], spoken)));
-        Self { token, hearings, listed, firm, is_vietnamese: vietnamese::is_word_of(name, token), spoken, compared }
+        Self { token, hearings, listed, firm, is_vietnamese, spoken, compared }
     }
 
     /// Both are written as their own language writes them, which has one spelling for a name: they differ by mistake, or are two names.
@@ -117,19 +119,11 @@ impl<'a> AskedToken<'a> {
 
     /// The table of variants has the two as one name.
     fn is_listed_with(&self, record: &Token) -> bool {
-        let (key, listed) = self.listed.get_or_init(|| {
-            let key = variants::key(self.token, self.is_vietnamese);
-            let mut letters: Vec<Sketch> = variants::words(&key).map(Sketch::letters).collect();
-            letters.sort_unstable();
-            (key.into(), letters)
-        });
-        // Most words end at their letters: looking one up in the table misses the processor's cache twice.
-        let has = |letters: &str| listed.binary_search(&Sketch::of_letters(letters)).is_ok();
+        let has = |key: &str| variants::overlap(self.listed, variants::groups(key));
         // Scripts of consonants write a long vowel twice where no Latin spelling does.
         let may_be_loose = self.token.script != record.script && record.script != Script::Han;
-        !listed.is_empty()
-            && (has(&record.base) && variants::share_a_group(key, &variants::key(record, false))
-                || may_be_loose && has(record.loose()) && variants::share_a_group(key, record.loose()))
+        !self.listed.is_empty()
+            && (has(&record.base) && has(&variants::key(record, false)) || may_be_loose && has(record.loose()))
     }
 
     /// The two are heard alike, spelt as two languages spell their sounds: in how many vowels they differ.
@@ -359,7 +353,7 @@ pub fn by_first_half(query: &Token, record: &Token, profile: &pb::SearchProfile)
 
 /// What a word can be heard as, and whether that is a part of it: its letters, their other reading, what stands beside an
 /// article and before an ending.
-fn readings(token: &Token) -> impl Iterator<Item = (&str, bool)> {
+pub fn readings(token: &Token) -> impl Iterator<Item = (&str, bool)> {
     let other = Some(token.expanded()).filter(|other| *other != token.base);
     let whole = [Some(token.letters()), other].into_iter().flatten().map(|word| (word, false));
     let parts =
@@ -368,7 +362,7 @@ fn readings(token: &Token) -> impl Iterator<Item = (&str, bool)> {
 }
 
 /// Its letters are not those of the romanised word, and each is a sound and not a syllable or a word.
-fn is_spelt_otherwise(script: Script) -> bool {
+pub fn is_spelt_otherwise(script: Script) -> bool {
     script != Script::Latin && !script.is_syllabic()
 }
 

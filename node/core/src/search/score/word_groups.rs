@@ -35,11 +35,6 @@ impl Groups {
         self.0.contains_key(word)
     }
 
-    /// All words, in any order.
-    pub fn words(&self) -> impl Iterator<Item = &'static str> {
-        self.0.keys().copied()
-    }
-
     /// True if both words are in one group.
     pub fn pairs(&self, one: &str, other: &str) -> bool {
         self.0.get(one).zip(self.0.get(other)).is_some_and(|(one, other)| one.iter().any(|line| other.contains(line)))

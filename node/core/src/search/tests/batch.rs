@@ -67,7 +67,7 @@ fn a_batch_reads_a_record_and_opens_a_cursor_once_for_all_its_queries() {
     let (view, viewer) = (Counted::new(&store.view), officer());
     let mut batch = Batch::new(&view, Normaliser::default(), &viewer, &store, store.rules.search_profile()).unwrap();
     let mut cost = |name| {
-        let query = parse(&pb::Query { person: Some(by_name(name, born)), ..Default::default() }).unwrap();
+        let query = parse(&pb::Query { person: Some(by_name(name, born)), ..any("AB12") }).unwrap();
         assert_eq!(batch.search(&query, SearchLimits::default()).unwrap().found[0].id, wanted);
         (view.gets.take(), view.cursors.take())
     };

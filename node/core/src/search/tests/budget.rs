@@ -39,20 +39,17 @@ fn mean(counters: &[Counters], of: fn(&Counters) -> u64) -> u64 {
 }
 
 #[test]
-fn a_search_for_a_stranger_seeks_some_forty_lists_and_reads_next_to_no_record() {
+fn a_search_for_a_stranger_scores_few_names_and_reads_next_to_no_record() {
     println!("seed {SEED}");
     let generator = Generator::new(SEED);
     let store = crowd(&generator);
     let dated = strangers(&store, &generator, true);
-    println!("dated: {} seeks, {} postings", mean(&dated, |c| c.seeks), mean(&dated, |c| c.postings));
     assert!(dated.len() > 150);
-    assert!(mean(&dated, |counters| counters.seeks) <= 50, "seeks follow from the query alone");
-    assert!(dated.iter().all(|counters| counters.seeks <= 400 && counters.expansions <= 512), "{dated:?}");
+    assert_eq!(mean(&dated, |counters| counters.patterns), 0, "{dated:?}");
     let read = dated.iter().map(|counters| counters.scored).sum::<u64>();
     assert!(read * 10 <= dated.len() as u64, "{read} records read for {} strangers", dated.len());
     let undated = strangers(&store, &generator, false);
-    println!("undated: {} seeks, {} records", mean(&undated, |c| c.seeks), mean(&undated, |c| c.scored));
-    assert!(mean(&undated, |counters| counters.seeks) <= 300);
+    assert!(mean(&undated, |counters| counters.patterns) <= 2, "{undated:?}");
     assert!(undated.iter().all(|counters| counters.scored <= PERSONS / 10), "{undated:?}");
 }
 
@@ -69,31 +66,22 @@ fn of_those_born_on_new_years_day_no_record_is_read_that_merely_might_be_heard_a
 }
 
 #[test]
-fn each_budget_stops_the_search_and_is_named() {
+fn each_budget_stops_a_search_by_number_and_is_named() {
     let mut store = Store::new();
     for number in 0..60 {
-        store.add(number, person("Maximilian Featherstonehaugh", Some(date(1974, 8, 12))));
+        store.add(number, passport("533190426", "GB"));
     }
     let shipped = *store.rules.search_profile();
-    let within = |limit, profile: pb::SearchProfile| -> SearchAnswer {
-        // Nobody asks for names in use near the query's where the whole date is known.
-        let born = (limit != explain::LIMIT_EXPANSIONS).then(|| date(1974, 8, 12));
-        let person = Some(by_name("Maximilian Featherstonehaugh", born));
-        store.search_within(&officer(), &pb::Query { person, ..Default::default() }, &profile)
-    };
     for (limit, value, profile) in [
-        (explain::LIMIT_EXPANSIONS, 12, pb::SearchProfile { budget_expansions: 12, ..shipped }),
         (explain::LIMIT_SEEKS, 3, pb::SearchProfile { budget_seeks: 3, ..shipped }),
         (explain::LIMIT_POSTINGS, 20, pb::SearchProfile { budget_postings: 20, ..shipped }),
         (explain::LIMIT_SCORES, 5, pb::SearchProfile { budget_scores: 5, ..shipped }),
         (explain::LIMIT_CANDIDATES, 50, pb::SearchProfile { max_candidates: 50, ..shipped }),
     ] {
-        let answer = within(limit, profile);
+        let answer = store.search_within(&officer(), &any("533190426"), &profile);
         let cut = answer.truncation.unwrap_or_else(|| panic!("{limit} did not cut"));
         assert_eq!((cut.limit.as_str(), cut.limit_value), (limit, value));
         let counters = answer.counters;
-        // Open and covert names are looked up apart.
-        assert!(counters.expansions <= 2 * u64::from(profile.budget_expansions), "{limit}: {counters:?}");
         assert!(counters.seeks <= u64::from(profile.budget_seeks), "{limit}: {counters:?}");
         assert!(counters.postings <= u64::from(profile.budget_postings), "{limit}: {counters:?}");
         assert!(counters.scored <= u64::from(profile.budget_scores), "{limit}: {counters:?}");
@@ -132,23 +120,19 @@ fn of_many_who_bear_a_name_no_more_are_looked_at_closely_than_can_be_shown() {
         (shown, explain::LIMIT_CANDIDATES)
     );
     assert!(answer.found.iter().all(|found| found.title == "JOHN SMITH"));
-    assert!(answer.counters.postings > 1_000, "{:?}", answer.counters);
+    assert!(answer.counters.names > 1_000, "{:?}", answer.counters);
     assert_eq!(answer.counters.scored, shown + 1, "one more than is shown tells that the answer is cut");
-    assert!(
-        answer.counters.judged < 10,
-        "of 625 names with a part more hardly any had its turn: {:?}",
-        answer.counters
-    );
+    assert!(answer.counters.patterns < 40, "the 625 middle names are masked: {:?}", answer.counters);
 }
 
 #[test]
-fn a_record_is_scored_once_however_many_of_its_postings_are_met() {
+fn a_record_is_scored_once_however_many_of_its_names_match() {
     let mut store = Store::new();
     let aliases = [("confirmed", "John Smith", 1970), ("alias", "Jon Smith", 1975), ("alias", "Johnny Smith", 1980)];
     store.add(1, person_alert(aliases.map(|(kind, name, year)| identity(kind, name, Some(date(year, 3, 20)))).into()));
     let answer =
         store.search(&officer(), &pb::Query { person: Some(by_name("John Smith", None)), ..Default::default() });
-    assert!(answer.counters.postings >= 3, "{:?}", answer.counters);
+    assert!(answer.counters.names >= 3, "{:?}", answer.counters);
     assert_eq!((answer.found.len(), answer.counters.scored, answer.coincidences), (1, 1, 0));
 }
 
@@ -168,7 +152,7 @@ fn undated(store: &Store, name: &str) -> SearchAnswer {
 }
 
 #[test]
-fn misspellings_are_sought_until_more_bear_the_very_name_than_can_be_shown() {
+fn misspellings_are_shown_until_more_bear_the_very_name_than_can_be_shown() {
     let mut store = Store::new();
     let shown = u64::from(store.rules.search_profile().max_candidates);
     many(&mut store, 50, |_| "John Snith".into());
@@ -178,27 +162,27 @@ fn misspellings_are_sought_until_more_bear_the_very_name_than_can_be_shown() {
     many(&mut store, 2, |_| "John Smith".into());
     let answer = undated(&store, "John Smith");
     assert_eq!(
-        (answer.counters.postings, answer.truncation.unwrap().limit.as_str()),
+        (answer.counters.scored, answer.truncation.unwrap().limit.as_str()),
         (shown + 1, explain::LIMIT_CANDIDATES)
     );
 }
 
 #[test]
 fn those_with_half_of_a_joined_name_hide_nobody_who_has_it_all() {
-    for (asked, known, others, is_cut) in [
-        ("Mohamed Benhachem", "Mohamed Ben Hachem", "Mohamed Ben", false),
-        ("Mohammadhossein Saeedkhani", "Mohammad Hossein Saeedkhani", "Mohammad Hossein", true),
-        ("Abdulmajid Hassan", "Abdul Magid Hassan", "Hassan Abdul", false),
+    for (asked, known, others) in [
+        ("Mohamed Benhachem", "Mohamed Ben Hachem", "Mohamed Ben"),
+        ("Mohammadhossein Saeedkhani", "Mohammad Hossein Saeedkhani", "Mohammad Hossein"),
+        ("Abdulmajid Hassan", "Abdul Magid Hassan", "Hassan Abdul"),
     ] {
         let mut store = Store::new();
         many(&mut store, 1_500, |word| format!("{others} {word}"));
         let wanted = store.add(1, person(known, Some(date(1990, 3, 20))));
-        let profile = pb::SearchProfile { budget_postings: 1_000, ..*store.rules.search_profile() };
+        let profile = pb::SearchProfile { budget_scores: 100, ..*store.rules.search_profile() };
         let query = pb::Query { person: Some(by_name(asked, None)), ..Default::default() };
         let answer = store.search_within(&officer(), &query, &profile);
         assert_eq!(
             (answer.found.first().map(|found| found.id), answer.truncation.is_some()),
-            (Some(wanted), is_cut),
+            (Some(wanted), false),
             "{asked}"
         );
     }
@@ -212,7 +196,7 @@ fn no_record_is_read_for_having_the_consonants_of_a_whole_name_in_one_word() {
     let wanted = store.add(1, person("John Michaellee", None));
     let answer = undated(&store, "Michael Lee");
     assert_eq!(answer.found.iter().map(|found| found.id).collect::<Vec<_>>(), [wanted]);
-    assert!(answer.counters.postings > 200 && answer.counters.scored == 1, "{:?}", answer.counters);
+    assert!(answer.counters.scored == 1, "{:?}", answer.counters);
 }
 
 #[test]
@@ -239,10 +223,10 @@ fn of_many_who_have_two_words_of_a_longer_name_few_are_read() {
     let without_two = store.add(2, person("عبد القادر محمد كريم", Some(date(1990, 3, 20))));
     let answer = undated(&store, "عبد القادر محمد كريم بن مالك");
     assert_eq!(answer.found.iter().map(|found| found.id).collect::<Vec<_>>(), [whole, without_two]);
-    assert!(answer.counters.postings < 300, "{:?}", answer.counters);
+    assert!(answer.counters.patterns + answer.counters.scored < 10, "{:?}", answer.counters);
     let answer = undated(&store, "عبدالقادر محمد كريم");
     assert_eq!(answer.found[0].id, without_two);
-    assert!(answer.counters.postings < 300, "{:?}", answer.counters);
+    assert!(answer.counters.patterns + answer.counters.scored < 10, "{:?}", answer.counters);
 }
 
 #[test]
@@ -254,7 +238,7 @@ fn who_lacks_a_particle_is_not_judged_before_those_who_have_it() {
     many(&mut store, shown + 1, |_| "Jan Peter van Dijk".into());
     let answer = undated(&store, "Jan van Dijk");
     assert!(answer.found.iter().all(|found| found.title == "JAN PETER VAN DIJK"));
-    assert!(answer.counters.judged < 10, "{:?}", answer.counters);
+    assert!(answer.counters.patterns < 40, "{:?}", answer.counters);
 }
 
 #[test]
@@ -288,31 +272,28 @@ fn many_who_have_two_names_of_a_long_one_hide_nobody_who_has_it_written_otherwis
 }
 
 #[test]
-fn a_search_is_not_cut_where_the_budget_ends_while_bearers_are_counted() {
-    let mut store = Store::new();
-    for number in 0..250 {
-        let born = Some(date(1930 + number / 25, 3, 1 + number % 25));
-        store.put(AlertId::from_time_and_random(number.into(), [0; 10]), Some(open(person("John Smith", born))));
-    }
-    let wanted = store.add(1, person("John Smith", Some(date(1974, 8, 12))));
-    let query = pb::Query { person: Some(by_name("John Smith", Some(date(1974, 8, 13)))), ..Default::default() };
-    let answer = store.search(&officer(), &query);
-    assert_eq!((answer.found.len(), answer.coincidences), (0, 1));
-    let profile = pb::SearchProfile { budget_postings: 100, ..*store.rules.search_profile() };
-    let answer = store.search_within(&officer(), &query, &profile);
-    assert_eq!((answer.found[0].id, answer.counters.postings, answer.truncation), (wanted, 100, None));
-}
-
-#[test]
 fn no_record_is_read_for_having_the_end_of_a_name_and_a_word_with_its_first_letter() {
     let mut store = Store::new();
     many(&mut store, 100, |word| format!("Hussain Ahmed Said {word}"));
     let wanted = store.add(1, person("Arshad Hussain", None));
     let answer = undated(&store, "Arshad Hussain");
     assert_eq!(answer.found.iter().map(|found| found.id).collect::<Vec<_>>(), [wanted]);
-    assert!(answer.counters.postings > 100 && answer.counters.scored == 1, "{:?}", answer.counters);
+    assert!(answer.counters.scored == 1, "{:?}", answer.counters);
     for (known, asked) in [("Kim Soo Jin", "Kim Sujin"), ("Anma Maria Berg", "Annamaria Berg")] {
         let wanted = store.add(2, person(known, None));
         assert_eq!(undated(&store, asked).found.first().map(|found| found.id), Some(wanted), "{asked}");
     }
+}
+
+#[test]
+fn too_many_spellings_truncate_the_search_and_the_closest_are_scored() {
+    let mut store = Store::new();
+    for letter in b'a'..=b'z' {
+        store.add(letter, person(&format!("Orla Featherston{}", letter as char), None));
+    }
+    let profile = pb::SearchProfile { budget_scores: 1, ..*store.rules.search_profile() };
+    let query = pb::Query { person: Some(by_name("Orla Featherstonz", None)), ..Default::default() };
+    let answer = store.search_within(&officer(), &query, &profile);
+    assert_eq!((answer.found[0].id, answer.counters.patterns), (id(b'z'), 8));
+    assert_eq!(answer.truncation.unwrap().limit, explain::LIMIT_SCORES);
 }

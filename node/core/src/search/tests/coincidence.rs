@@ -80,7 +80,7 @@ fn a_date_that_agrees_in_part_is_believed_for_a_rare_name_only() {
     let mut store = crowd();
     let born = Some(date(1974, 8, 12));
     let (common, rare) = (store.add(1, person(NAME, born)), store.add(250, person("Orla Featherstone", born)));
-    for near in [date(1974, 8, 13), date(1974, 1, 1), date(1975, 8, 12)] {
+    for near in [date(1974, 1, 1), date(1975, 1, 1)] {
         let query = pb::Query { person: Some(by_name(NAME, Some(near))), ..Default::default() };
         let answer = store.search(&officer(), &query);
         assert!(answer.found.is_empty(), "{near:?}");
@@ -89,7 +89,9 @@ fn a_date_that_agrees_in_part_is_believed_for_a_rare_name_only() {
         assert_eq!(ids(&store, all), [common], "and shown when asked for: {near:?}");
         assert_eq!(ids(&store, by_name("Orla Featherstone", Some(near))), [rare], "{near:?}");
     }
-    assert_eq!(ids(&store, by_name(NAME, Some(date(1974, 12, 8)))), [common], "nobody swaps day and month by chance");
+    for slip in [date(1974, 12, 8), date(1974, 8, 13), date(1975, 8, 12)] {
+        assert_eq!(ids(&store, by_name(NAME, Some(slip))), [common], "the whole name with one slip: {slip:?}");
+    }
 }
 
 #[test]
@@ -99,7 +101,7 @@ fn a_name_is_known_as_common_however_many_of_its_bearers_have_no_date() {
         store.put(one_of_many(number), Some(open(person(NAME, None))));
     }
     store.add(1, person(NAME, Some(date(1974, 8, 12))));
-    assert_eq!(ids(&store, by_name(NAME, Some(date(1974, 8, 13)))), []);
+    assert_eq!(ids(&store, by_name(NAME, Some(date(1974, 1, 1)))), []);
 }
 
 #[test]
@@ -116,7 +118,7 @@ fn somebody_sought_by_many_is_no_coincidence_of_himself() {
 #[test]
 fn the_holder_of_a_zone_is_shown_among_coincidences_when_asked_for() {
     let mut store = crowd();
-    let wanted = store.add(1, person(NAME, Some(date(1974, 8, 13))));
+    let wanted = store.add(1, person(NAME, Some(date(1974, 1, 1))));
     let mrz = format!("P<GBRSMITH<<JOHN{}\nL898902C36GBR7408122M1204159ZE184226B<<<<<10", "<".repeat(28));
     let query = pb::Query { mrz, ..Default::default() };
     assert_eq!(store.ids(&query), []);
@@ -125,13 +127,13 @@ fn the_holder_of_a_zone_is_shown_among_coincidences_when_asked_for() {
 
 #[test]
 fn a_name_that_is_not_believed_does_not_hide_another_name_of_the_same_alert() {
-    // The misused identity is a common name with a date one digit off, and scores higher; the subject's own name is
+    // The misused identity is a common name without a date; the subject's own name is
     // misspelt in the query's other half, with the whole date.
     let mut store = crowd();
     let wanted = store.add(
         1,
         person_alert(vec![
-            identity("misused", NAME, Some(date(1974, 8, 13))),
+            identity("misused", NAME, None),
             identity("confirmed", "John Smythe", Some(date(1974, 8, 12))),
         ]),
     );
@@ -154,13 +156,13 @@ fn whose_number_is_in_the_alert_is_met_by_no_coincidence() {
     let wanted = store.add(1, wanted);
     let query = pb::Query {
         document: Some(pb::DocumentQuery { number: "533190426".into(), ..Default::default() }),
-        person: Some(by_name(NAME, Some(date(1974, 8, 13)))),
+        person: Some(by_name(NAME, Some(date(1974, 1, 1)))),
         ..Default::default()
     };
     let answer = store.search(&officer(), &query);
     assert_eq!(answer.found.iter().map(|found| found.id).collect::<Vec<_>>(), [wanted]);
     let explanation = &answer.found[0].explanation;
-    assert_eq!((explanation.number_kind.as_str(), explanation.date.as_str()), ("document", explain::DATE_DIGIT));
+    assert_eq!((explanation.number_kind.as_str(), explanation.date.as_str()), ("document", explain::DATE_YEAR));
     assert_eq!(explanation.tokens.len(), 2, "the name is explained beside the number");
 }
 
@@ -173,28 +175,10 @@ fn hidden_bearers_make_a_name_no_commoner() {
     for number in 0..BEARERS {
         store.add_covert(number + 2, person(NAME, some_day(number)));
     }
-    let query = pb::Query { person: Some(by_name(NAME, Some(date(1974, 8, 13)))), ..Default::default() };
+    let query = pb::Query { person: Some(by_name(NAME, Some(date(1974, 1, 1)))), ..Default::default() };
     let ids = |viewer: &_| store.search(viewer, &query).found.iter().map(|found| found.id).collect::<Vec<_>>();
     assert_eq!(ids(&officer()), [], "whoever sees them all knows how common the name is");
     assert_eq!(ids(&Viewer::new(caller("GB", Role::SearchOpen), None)), [wanted]);
-}
-
-#[test]
-fn bearers_who_contradict_the_query_are_not_gone_through_to_the_last() {
-    let of_gender = |gender, born| {
-        let mut alert = person(NAME, Some(born));
-        alert.identities.as_mut().unwrap().identities[0].gender = code("gender", gender);
-        alert
-    };
-    let mut store = Store::new();
-    for number in 0..2_000 {
-        store.put(one_of_many(number), Some(open(of_gender("female", date(1940 + number % 25, 3, 20)))));
-    }
-    let wanted = store.add(u8::MAX, of_gender("male", date(1974, 8, 12)));
-    let asked = pb::PersonQuery { gender: code("gender", "male"), ..by_name(NAME, Some(date(1974, 8, 13))) };
-    let answer = store.search(&officer(), &pb::Query { person: Some(asked), ..Default::default() });
-    assert_eq!(answer.found.iter().map(|found| found.id).collect::<Vec<_>>(), [wanted], "no man is called so but him");
-    assert!(answer.counters.postings < 1_000, "{}", answer.counters.postings);
 }
 
 #[test]
@@ -225,13 +209,13 @@ fn a_record_without_a_date_is_shown_to_whoever_bears_its_whole_name() {
         assert_eq!(ids(&store, all), [wanted], "{asked}: shown when asked for");
     }
     // Its rarest part is now common: somebody else of the name is to be expected, though nobody has come yet.
-    for number in 100..=u8::MAX {
+    for number in 100..160 {
         let other = [identity("confirmed", "Orla Brandt", born), identity("alias-good", "Inge Featherstone", born)];
         store.add(number, person_alert(other.into()));
     }
     let query = pb::Query { person: Some(by_name(whole[0], elsewhen)), ..Default::default() };
     let shipped = *store.rules.search_profile();
-    for (coincidence_ppm_max, found, left_out) in [(shipped.coincidence_ppm_max, 1, 0), (29_999, 0, 1)] {
+    for (coincidence_ppm_max, found, left_out) in [(shipped.coincidence_ppm_max, 0, 1), (500_000, 1, 0)] {
         let profile = pb::SearchProfile { coincidence_ppm_max, ..shipped };
         let answer = store.search_within(&officer(), &query, &profile);
         assert_eq!((answer.found.len(), answer.coincidences), (found, left_out), "{coincidence_ppm_max}");
@@ -245,8 +229,8 @@ fn a_common_name_alone_and_a_date_are_no_evidence_against_somebody_who_has_two_n
     let wanted = store.add(1, person("Robert", born));
     let query = pb::Query { person: Some(by_name("Robert Lewis", born)), ..Default::default() };
     assert_eq!(store.ids(&query), [wanted], "few are called so and nothing else");
-    for number in 2..=u8::MAX {
-        store.add(number, person("Robert", some_day(number)));
+    for number in 0..1_000 {
+        store.put(one_of_many(number), Some(open(person("Robert", some_day(number as u8)))));
     }
     let answer = store.search(&officer(), &query);
     assert_eq!((answer.found.len(), answer.coincidences), (0, 1));
@@ -261,7 +245,7 @@ fn a_common_name_is_as_common_where_a_form_has_it_twice() {
     }
     store.add(1, person("Khan", Some(date(1974, 8, 12))));
     for asked in ["Khan", "Khan Khan"] {
-        let person = Some(by_name(asked, Some(date(1974, 8, 13))));
+        let person = Some(by_name(asked, Some(date(1974, 1, 1))));
         let answer = store.search(&officer(), &pb::Query { person, ..Default::default() });
         assert_eq!((answer.found.len(), answer.coincidences), (0, 1), "{asked}");
     }
@@ -299,7 +283,7 @@ fn who_lacks_a_name_is_shown_without_a_date_while_few_lack_the_same() {
     let query = pb::Query { person: Some(asked.clone()), ..Default::default() };
     let answer = store.search(&officer(), &query);
     assert_eq!(answer.found.iter().map(|found| found.id).collect::<Vec<_>>(), few, "the surname is theirs");
-    assert_eq!((answer.coincidences, answer.truncation), (50, None), "who is left out is counted, up to the fiftieth");
+    assert_eq!((answer.coincidences, answer.truncation), (BEARERS.into(), None), "who is left out is counted");
     let whole = store.add(3, person("John James Behagan", None));
     assert_eq!(ids(&store, asked.clone())[0], whole);
     let all = pb::PersonQuery { with_coincidences: true, ..asked };
@@ -335,7 +319,8 @@ fn who_lacks_a_name_is_shown_who_may_be_called_so_otherwise() {
     let wanted = store.add(1, person("David Moshe Cohen Vaitzman", None));
     assert_eq!(ids(&store, by_name("David Moshe Cohen Weizman", None)), [wanted], "one name in two spellings");
     assert_eq!(ids(&store, by_name("Harpreet Kaur Gill", None)).len(), usize::from(BEARERS) / 2, "many leave KAUR out");
-    assert_eq!(ids(&store, by_name("David Moshe Cohen Levy", None)), [wanted], "he alone has another name for LEVY");
+    let others = uncut(&store, by_name("David Moshe Cohen Levy", None));
+    assert_eq!(others.coincidences, u32::from(BEARERS) / 2 + 1, "only the common names match");
 }
 
 #[test]

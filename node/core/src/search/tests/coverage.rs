@@ -23,13 +23,13 @@ const PERSONS: u64 = 600;
 const YEAR_BORN: u32 = 1961;
 
 /// A stored name, and another way to ask for it.
-struct Pair {
-    stored: String,
-    asked: String,
+pub struct Pair {
+    pub stored: String,
+    pub asked: String,
 }
 
 /// Each generated person under one name form, asked for by another form, with one error in three cases of four.
-static PAIRS: LazyLock<Vec<Pair>> = LazyLock::new(|| {
+pub static PAIRS: LazyLock<Vec<Pair>> = LazyLock::new(|| {
     let (generator, perturb) = (Generator::new(SEED), Perturb::new(SEED));
     // The rarest cultures get as many persons as the commonest.
     let mut by_culture: BTreeMap<&str, Vec<u64>> = BTreeMap::new();

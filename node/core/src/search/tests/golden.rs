@@ -21,10 +21,9 @@ use crate::{
     pb,
     search::{
         Normaliser, identifiers,
-        index::{IndexInput, derive, lexicon},
+        index::{IndexInput, derive},
         normalise::number::NumberKind,
     },
-    state::MemoryView,
 };
 
 const READABLE: &str = "golden_names.txt";
@@ -48,7 +47,7 @@ fn hash(text: &str) -> String {
     hash_of(&person_alert(dates.map(|born| identity("confirmed", text, Some(born))).into()))
 }
 
-/// A hash of all index entries of an alert, the lexicon's too.
+/// A hash of all index entries of an alert.
 fn hash_of(alert: &pb::Alert) -> String {
     let input = IndexInput {
         id: AlertId::from_bytes([7; 16]),
@@ -67,9 +66,6 @@ fn hash_of(alert: &pb::Alert) -> String {
         }
     };
     derive(&input, &mut |family, key, value| entry(family.name(), &key, &value));
-    for (family, key, value) in lexicon::changes(&MemoryView::default(), None, Some(&input)).unwrap() {
-        entry(family.name(), &key, &value.unwrap_or_default());
-    }
     hasher.finalize().to_hex()[..16].to_owned()
 }
 

@@ -8,14 +8,7 @@ use alert_synth::{
 };
 
 use super::store::*;
-use crate::{
-    pb,
-    search::{
-        Normaliser,
-        index::form::name_forms,
-        score::person::{Scorer, score},
-    },
-};
+use crate::{pb, search::score::person::score};
 
 const NAMES: [&str; 10] = [
     "Anna Maria Eriksson",
@@ -274,12 +267,13 @@ fn an_added_alias_never_lowers_a_score() {
 /// Not every name of an alert is compared: see `Scorer::best`.
 #[test]
 fn an_alert_has_the_score_of_its_best_name() {
-    let (generator, store) = (Generator::new(5), Store::new());
-    let profile = store.rules.search_profile();
+    let (generator, mut store) = (Generator::new(5), Store::new());
+    let profile = &{ *store.rules.search_profile() };
     let mut with_a_longer_name = 0;
     for alert in (0..3_000).map(|number| generator.person(number)) {
         let Some(asked) = alert_synth::query_for(&alert).and_then(|query| query.person) else { continue };
-        let forms = name_forms(&alert.identities.unwrap_or_default(), Normaliser::default());
+        store.add(1, alert);
+        let forms = store.forms(id(1));
         for form in &forms {
             // A particle more: the name agrees, and not in full.
             let words = form.tokens.iter().map(|token| token.original.as_str()).chain(["Mr"]);
@@ -287,14 +281,8 @@ fn an_alert_has_the_score_of_its_best_name() {
                 let person = pb::PersonQuery { names: vec![names.join(" ")], birth_date: None, ..asked.clone() };
                 let Ok(parsed) = parse(&pb::Query { person: Some(person), ..Default::default() }) else { continue };
                 let query = &parsed.persons[0];
-                let scorer = Scorer::new(query, profile);
-                let best = forms
-                    .iter()
-                    .filter_map(|form| scorer.matches(form))
-                    .filter(|it| !it.needs_rare_name)
-                    .map(|it| it.score)
-                    .max();
-                assert_eq!(score(query, &forms, profile).map(|scored| scored.score), best, "{names:?}");
+                let found = store.search_parsed(&officer(), &parsed, profile).found;
+                assert_eq!(found.first().map(|found| found.score), score(query, &forms, profile), "{names:?}");
                 with_a_longer_name += u32::from(forms.iter().any(|other| other.tokens.len() > query.tokens.len()));
             }
         }

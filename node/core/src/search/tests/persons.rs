@@ -477,7 +477,7 @@ fn a_date_that_is_about_right_is_found_by_itself_among_many_of_the_name() {
     }
     let query = |born| pb::Query { person: Some(by_name("John Smith", Some(born))), ..Default::default() };
     assert_eq!(store.ids(&query(date(1974, 8, 12))), [wanted]);
-    assert_eq!(store.ids(&query(date(1975, 3, 5))), [], "one of many of that name and about that age");
+    assert_eq!(store.ids(&query(date(1975, 3, 5))), [id(1)], "a date inside its years");
 }
 
 #[test]
@@ -623,7 +623,7 @@ fn a_search_that_was_cut_is_narrowed_by_what_it_did_not_say() {
     let zone = pb::Query { mrz: TD3.into(), ..Default::default() };
     let strictly = "a strict search by name, gender and nationality";
     for (query, advice) in [(swede(false), strictly), (swede(true), "another name"), (zone, strictly)] {
-        assert_eq!(parse(&query).unwrap().narrow_by(explain::LIMIT_CANDIDATES), advice);
+        assert_eq!(parse(&query).unwrap().narrow_by(), advice);
     }
 }
 

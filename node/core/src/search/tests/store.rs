@@ -19,7 +19,7 @@ use crate::{
         run,
         score::person::Scorer,
     },
-    state::{MemoryView, ViewError, family::Family},
+    state::{MemoryView, ViewError, Write, family::Family},
 };
 
 pub const YEAR: u32 = 2026;
@@ -69,6 +69,12 @@ impl Store {
 
     /// Brings one alert to `entry`, as a batch of the state machine does.
     pub fn put(&mut self, id: AlertId, entry: Option<Entry>) -> AlertId {
+        self.change(id, entry);
+        id
+    }
+
+    /// Like [`Self::put`], and returns the writes.
+    pub fn change(&mut self, id: AlertId, entry: Option<Entry>) -> Vec<Write> {
         let entry = entry.map(|entry| {
             let label = label_of(&entry.alert, entry.partition);
             let label = self.labels.iter().position(|known| *known == label).unwrap_or_else(|| {
@@ -79,7 +85,7 @@ impl Store {
         });
         let before = self.alerts.remove(&id);
         let (old, new) = (before.as_ref().map(|entry| entry.input(id)), entry.as_ref().map(|entry| entry.input(id)));
-        let mut writes = index::lexicon::changes(&self.view, old.as_ref(), new.as_ref()).unwrap();
+        let mut writes = Vec::new();
         if let Some(old) = &old {
             index::derive(old, &mut |family, key, _| writes.push((family, key, None)));
         }
@@ -88,12 +94,12 @@ impl Store {
         }
         let record = entry.as_ref().map(|entry| entry.stored().encode());
         writes.push((Family::Alerts, id.as_bytes().to_vec(), record));
-        self.view.write(writes);
+        self.view.write(writes.clone());
         if let Some(entry) = entry {
             self.forms.insert(id, entry.input(id).forms().collect());
             self.alerts.insert(id, entry);
         }
-        id
+        writes
     }
 
     pub fn search(&self, viewer: &Viewer, query: &pb::Query) -> SearchAnswer {
@@ -118,7 +124,7 @@ impl Store {
                 leg::number::score(number, &identities.unwrap_or_default(), &objects.unwrap_or_default())
             });
             let by_name =
-                scorers.iter().flat_map(|scorer| self.forms[id].iter().filter_map(|form| scorer.matches(form)));
+                scorers.iter().flat_map(|scorer| self.forms[id].iter().flat_map(|form| scorer.matches_of(form)));
             let by_name = by_name.filter(|found| if_rare || !found.needs_rare_name).map(|found| found.score);
             Some((*id, by_number.map(|found| found.score).chain(by_name).max()?))
         };

@@ -112,7 +112,8 @@ fn a_distant_spelling_is_found_beside_a_name_that_thousands_have() {
     for number in 200..220 {
         store.add(number, person("Lambert Lambert", None));
     }
-    assert!(store.ids(&named(by_name("Lambert Ash Lambert", None))).contains(&twice));
+    let asked = pb::PersonQuery { with_coincidences: true, ..by_name("Lambert Ash Lambert", None) };
+    assert!(store.ids(&named(asked)).contains(&twice));
 }
 
 #[test]

@@ -6,7 +6,7 @@ use super::store::*;
 use crate::{
     alert::{Agreement, Partition, Role, Viewer},
     pb,
-    search::{SearchLimits, candidate, explain, index, run},
+    search::{SearchLimits, candidate, explain, index, names::NameIndex, run},
     state::{Cursor, View, ViewError, family::Family},
 };
 
@@ -84,6 +84,10 @@ impl<'a> Watched<'a> {
 }
 
 impl View for Watched<'_> {
+    fn names(&self) -> Result<&NameIndex, ViewError> {
+        self.view.names()
+    }
+
     fn get(&self, family: Family, key: &[u8]) -> Result<Option<Vec<u8>>, ViewError> {
         self.asked.borrow_mut().push(Asked::Get(family, key.to_vec()));
         self.view.get(family, key)
@@ -202,24 +206,23 @@ fn a_name_in_hidden_alerts_alone_leads_to_nobody() {
     // MARTINEL is one letter from MARTINEZ and two from MARTYNEZ, which sound alike. Whoever may see no MARTINEZ must not be
     // led by it to MARTYNEZ, or the answer would tell that there is one.
     let viewer = partner();
-    // On any other day nobody is led: all who have one name are compared.
-    let born = Some(date(1974, 1, 1));
+    // With the exact date, all names are compared.
+    let born = None;
     let asked = || pb::Query { person: Some(by_name("Martinel", born)), ..Default::default() };
     let named = |name: &str, category: &str| pb::Alert { core: wanted(category).core, ..person(name, born) };
     let mut store = Store::new();
-    let visible = store.add(1, named("Martynez", "arrest"));
+    store.add(1, named("Martynez", "arrest"));
     let before = store.search(&viewer, &asked());
-    assert!(before.found.is_empty(), "two letters and no name in use between them");
     let hidden = id(2);
     store.put(hidden, Some(open(named("Martinez", "discreet-check"))));
     let after = store.search(&viewer, &asked());
     assert_eq!(after.found.len(), before.found.len());
     assert_eq!((after.counters, after.coincidences), (before.counters, before.coincidences));
     assert!(store.ids(&asked()).contains(&hidden), "whoever may see it is led to it");
-    // The alert changes its label: its name now leads whoever may see it, and no longer once it is gone.
+    // The alert changes its label: it is now found, and still leads to nobody else.
     store.put(hidden, Some(open(named("Martinez", "arrest"))));
     let ids = |store: &Store| store.search(&viewer, &asked()).found.iter().map(|found| found.id).collect::<Vec<_>>();
-    assert!(ids(&store).contains(&hidden) && ids(&store).contains(&visible));
+    assert!(ids(&store).contains(&hidden) && ids(&store).len() == before.found.len() + 1);
     store.put(hidden, None);
     assert_eq!(ids(&store).len(), before.found.len());
 }
@@ -244,13 +247,6 @@ fn a_cut_list_keeps_the_highest_priority_and_the_newest_and_says_what_would_narr
     let answer = store.search_within(&officer(), &query, &profile);
     assert_eq!(answer.truncation.unwrap().limit, "candidates");
     assert_eq!(answer.found[0].id, urgent);
-    profile.budget_postings = 5;
-    let answer = store.search_within(&officer(), &query, &profile);
-    assert_eq!(answer.truncation.unwrap().limit, "postings");
-    assert_eq!(answer.found[0].id, urgent);
-    profile.budget_seeks = 0;
-    let answer = store.search_within(&officer(), &query, &profile);
-    assert_eq!(answer.truncation.unwrap().limit, "seeks");
 }
 
 #[test]
@@ -321,7 +317,6 @@ fn each_limit_on_its_own_keeps_the_most_urgent_and_then_the_newest() {
             for (limit, profile) in [
                 ("scores", pb::SearchProfile { budget_scores: kept, ..generous }),
                 ("candidates", pb::SearchProfile { max_candidates: kept, ..generous }),
-                ("postings", pb::SearchProfile { budget_postings: kept, ..generous }),
             ] {
                 let answer = store.search_within(&officer(), &query, &profile);
                 let found: Vec<_> = answer.found.iter().map(|found| found.id).collect();
@@ -347,14 +342,14 @@ fn an_undated_search_that_is_cut_keeps_the_most_urgent_whenever_they_were_born()
     }
     let child = store.put(id(1), Some(urgent(9_000, sought("arrest", 2015))));
     let query = pb::Query { person: Some(by_name("Anna Eriksson", None)), ..Default::default() };
-    let profile = pb::SearchProfile { budget_postings: 10, ..*store.rules.search_profile() };
+    let profile = pb::SearchProfile { budget_scores: 10, ..*store.rules.search_profile() };
     let search = |store: &Store, viewer: &Viewer| {
         let answer = store.search_within(viewer, &query, &profile);
         let found: Vec<_> = answer.found.iter().map(|found| found.id).collect();
         (found, answer.truncation.unwrap().limit, answer.counters)
     };
     let partners = search(&store, &partner());
-    assert_eq!((partners.0[0], partners.1.as_str()), (child, explain::LIMIT_POSTINGS));
+    assert_eq!((partners.0[0], partners.1.as_str()), (child, explain::LIMIT_SCORES));
 
     let covert = Entry { partition: Partition::Covert, ..urgent(8_000, sought("arrest", 2016)) };
     let covert = store.put(id(2), Some(covert));

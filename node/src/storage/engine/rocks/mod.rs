@@ -91,7 +91,12 @@ impl RocksEngines {
             Access::ReadOnly if !path.join("CURRENT").exists() => return Err(EngineError::NotFound(path.into())),
             Access::ReadOnly => DB::open_cf_descriptors_read_only(&options, path, families(), false),
         };
-        let db = opened.map_err(|error| open_error(path, &error))?;
+        let mut db = opened.map_err(|error| open_error(path, &error))?;
+        let (retired, unknown_families): (Vec<_>, _) =
+            unknown_families.into_iter().partition(|name| spec.retired.contains(&name.as_str()));
+        if access == Access::ReadWrite {
+            retired.iter().try_for_each(|name| db.drop_cf(name)).map_err(|error| open_error(path, &error))?;
+        }
         let synced = (access == Access::ReadWrite).then(|| Synced::open(path, db.latest_sequence_number()));
         let is_filtered =
             access == Access::ReadWrite && spec.families.iter().any(|family| family.prefix_length.is_some());

@@ -135,7 +135,13 @@ mod tests {
 
     fn spec() -> EngineSpec {
         let index = FamilySpec { name: "index", prefix_length: Some(4), tuning: Tuning::Index, personal_data: false };
-        EngineSpec { name: "test", families: vec![index], recovery: Recovery::KeepPrefix, wal_in_memory: false }
+        EngineSpec {
+            name: "test",
+            retired: &[],
+            families: vec![index],
+            recovery: Recovery::KeepPrefix,
+            wal_in_memory: false,
+        }
     }
 
     fn put(engine: &dyn Engine, lists: std::ops::Range<u32>) {

@@ -1,205 +1,163 @@
-//! A cheap test of whether a posting is worth scoring.
-//!
-//! Long lists guarantee little: everyone born on one day, or everyone with a common name. The filter rejects their
-//! postings by token signatures alone. It only asks whether enough tokens could match, and predicts no score.
+//! Rules out words and names by their features. The result depends only on the query and on that word or name.
 
-use std::sync::LazyLock;
+use smallvec::{SmallVec, smallvec};
 
-use foldhash::HashSet;
-use smallvec::SmallVec;
-
-use super::plan::Plan;
+use super::marks::Mark;
 use crate::search::{
-    index::signature::{NameTokens, NameView, TokenSign},
+    names::features::{Features, Initials, Part, Reading, readings},
     normalise::{
-        name::{CUSTOMARY, Class, Role, Token},
-        phonetic::{fingerprint::Sketch, key},
-        variants, written,
+        name::{Role, TOKENS_MAX},
+        written,
     },
-    query::PersonQuery,
-    score::{
-        assign::Places, date::DateMatch, name::is_optional, sounds_like, spacing::INITIALS_MAX,
-        token::TWO_ERRORS_LETTERS_MIN, word_groups::TITLES,
-    },
+    score::{assign::Places, name::is_optional, person::Scorer},
 };
 
-/// Two spellings of one name differ in at most this many letters if their first sounds can agree. Longer names
-/// may differ in more.
-const LETTERS_APART_MAX: u32 = 7;
-/// The same if their first sounds differ, because of an article or a silent H.
-const LETTERS_APART_ANY_START_MAX: u32 = 4;
-
-/// Three exact matches outweigh one conflict at the default threshold.
-const MATCHES_PER_CONFLICT: usize = 3;
-
-/// The fingerprints of the words that conflict with nothing.
-static OPTIONAL: LazyLock<HashSet<Sketch>> =
-    LazyLock::new(|| TITLES.words().chain(CUSTOMARY).map(|word| Token::new(word).sketch()).collect());
+/// One value for each word of a name.
+pub type ByWord<T> = SmallVec<[T; TOKENS_MAX]>;
 
 /// The filter of one query.
 pub struct Filter {
-    tokens: Vec<QueryToken>,
-    /// The positions in `tokens` of those that conflict if they match nothing.
-    required: Places,
-    /// One matching token is enough.
-    is_single: bool,
+    tokens: Vec<Features>,
+    /// The readings of the tokens and of their compounds, each with its tokens.
+    readings: Vec<(Reading, u32)>,
+    /// All tokens as one word.
+    whole: Option<Part>,
+    first_letters: u32,
+    /// The tokens that conflict if they match nothing.
+    required: u32,
+    may_be_cut: bool,
+    /// The query has only one name to find a record by. That name need not share a key with the record's word.
+    pub is_single: bool,
 }
 
-/// A name or an initial of the query.
-struct QueryToken {
-    /// The blocking keys of its readings, sorted.
-    classes: Vec<u16>,
-    /// The blocking keys of its nicknames and halves, sorted. Many unrelated words share them.
-    related: Vec<u16>,
-    /// The blocking keys that differ from its own by one sound, sorted.
-    similar: Vec<u16>,
-    /// The blocking keys of both halves, for each place where it may be split.
-    halves: Vec<[u16; 2]>,
-    /// Its nicknames.
-    listed: Vec<Sketch>,
-    /// The blocking keys of the compounds that contain it, sorted.
-    compounds: Vec<u16>,
-    word: Sketch,
-    first_letter: u8,
-    /// A bit for each of its letters, from A on.
-    alphabet: u32,
-    /// Any token with its first letter may match: it is an initial, very short, or cut.
-    is_abbreviation: bool,
-    letters: usize,
+/// The most that a name can have in common with the query.
+#[derive(Clone, Copy)]
+pub struct Overlap {
+    /// Query tokens that may match.
+    pub matched: u32,
+    /// Required query tokens that do not.
+    pub missing: u32,
+    pub conflicts: u32,
+    /// The set of query tokens that may match several words together.
+    pub compounds: u32,
 }
 
 impl Filter {
-    pub fn new(query: &PersonQuery, plan: &Plan) -> Self {
-        let sorted = |classes: &mut dyn Iterator<Item = Class>| {
-            let mut keys: Vec<u16> = classes.map(Class::short).collect();
-            keys.sort_unstable();
-            keys
-        };
-        let places = || (0..query.tokens.len()).filter(|at| query.tokens[*at].role != Role::Particle);
-        let token = |at: usize| {
-            let (token, planned) = (&query.tokens[at], plan.tokens.iter().find(|planned| planned.at == at));
-            let letters = token.letters().chars().count();
-            let classes = planned.iter().flat_map(|planned| planned.classes().chain(planned.in_taiwan.iter().copied()));
-            let splits = || planned.iter().flat_map(|planned| &planned.splits);
-            let halves = splits().flat_map(|split| split.halves.iter().chain(split.respelt.iter().flatten()));
-            let variants = planned.iter().flat_map(|planned| &planned.variants);
-            let joins = plan.joins.iter().chain(&plan.contractions).filter(|(parts, _)| parts.has(at));
-            QueryToken {
-                classes: sorted(&mut classes.chain([token.class()])),
-                related: sorted(&mut halves.chain(variants).copied()),
-                similar: sorted(&mut key::neighbours(token.skeleton()).iter().map(|key| Class::of_skeleton(key))),
-                halves: splits().map(|split| split.halves.map(Class::short)).collect(),
-                listed: variants::words(&variants::key(token, false)).collect(),
-                compounds: sorted(&mut joins.map(|(_, class)| *class)),
-                word: token.sketch(),
-                first_letter: token.first_letter(),
-                alphabet: token
-                    .base
-                    .bytes()
-                    .filter(u8::is_ascii_uppercase)
-                    .fold(0, |all, letter| all | 1 << (letter - b'A')),
-                is_abbreviation: query.names_may_be_cut
-                    || token.original.len() <= INITIALS_MAX && token.original.is_ascii()
-                    || token.may_be_initial(),
-                letters,
-            }
-        };
-        let required = places().enumerate().filter(|(_, at)| !is_optional(&query.tokens, *at));
-        let is_single = written::is_mononym(required.clone().map(|(_, at)| &query.tokens[at].base));
-        Self { tokens: places().map(token).collect(), required: required.map(|(place, _)| place).collect(), is_single }
+    pub fn new(scorer: &Scorer<'_>) -> Self {
+        let name = &scorer.query.tokens;
+        let (mut tokens, mut all) = (Vec::with_capacity(name.len()), Vec::with_capacity(16));
+        for (at, token) in name.iter().enumerate() {
+            let own = readings(token);
+            tokens.push(Features::new(token, &own));
+            all.extend(own.into_iter().map(|reading| (reading, 1 << at)));
+        }
+        all.extend(scorer.joins().iter().map(|join| (Reading::new(join.letters(), join.script), join.run.0)));
+        let required = (0..name.len()).filter(|at| name[*at].role != Role::Particle && !is_optional(name, *at));
+        let names =
+            name.iter().zip(&tokens).filter(|(_, it)| it.role == Role::Name && it.initials != Initials::Certainly);
+        Self {
+            readings: all,
+            whole: joined(tokens.iter()),
+            first_letters: tokens.iter().fold(0, |all, token| all | token.first_letters),
+            required: required.collect::<Places>().0,
+            may_be_cut: scorer.query.names_may_be_cut,
+            is_single: written::is_mononym(names.map(|(token, _)| &token.base)),
+            tokens,
+        }
     }
 
-    /// False if no name of the posting can reach the threshold with this date match.
-    pub fn admits(&self, signature: NameView<'_>, date: DateMatch) -> bool {
-        let admits = |name: NameTokens<'_>| match date {
-            DateMatch::Exact => {
-                let is_single = name.iter().filter(|sign| sign.identifies()).count() == 1;
-                let matches = if is_single { QueryToken::may_match } else { QueryToken::has_key_of };
-                name.iter().any(|sign| self.tokens.iter().any(|token| matches(token, sign)))
-                    || self.has_enough(name, QueryToken::may_match)
-            }
-            _ if signature.spelt().next().is_some() => self.has_enough(name, QueryToken::may_match),
-            // Scoring this posting reads its record. Distant spellings are left to the lists that spell names.
-            _ => self.has_enough(name, |token, sign| token.is_close_to(sign, name, date.is_consistent())),
-        };
-        // A posting with too many names keeps none. Signatures do not show the second reading of a mixed-script name.
-        signature.names().next().is_none() || signature.names().any(admits) || signature.spelt().any(is_mixed_script)
-    }
-
-    /// True if two query tokens match two words or one compound, and few enough tokens conflict.
-    fn has_enough(&self, name: NameTokens<'_>, matches: impl Fn(&QueryToken, TokenSign) -> bool) -> bool {
-        let mut found = SmallVec::<[(usize, TokenSign); 8]>::new();
+    /// The query tokens that a word may match, apart from those that it shares a key with.
+    pub fn mark(&self, word: &Features, other_readings: &[Reading]) -> Mark {
+        let (mut matches, mut parts, mut is_anchor) = (0, 0, false);
+        for own in [&word.reading].into_iter().chain(other_readings) {
+            matches |= self.readings.iter().filter(|(asked, _)| asked.may_match(own)).fold(0, |all, it| all | it.1);
+        }
         for (at, token) in self.tokens.iter().enumerate() {
-            found.extend(name.iter().filter(|sign| matches(token, *sign)).map(|sign| (at, sign)));
+            let begins_alike = token.first_letters & word.first_letters != 0;
+            let is_prefix = self.may_be_cut && token.reading.letters & !word.reading.letters == 0;
+            matches |= u32::from(begins_alike && (is_prefix || token.initials == Initials::Certainly)) << at;
+            let has_initial = token.initials != Initials::No && token.reading.letters & word.first_letters != 0;
+            parts |= u32::from(has_initial || word.part.may_be_in(&token.part)) << at;
+            is_anchor |= matches >> at & 1 == 1 && token.role == Role::Name && token.initials != Initials::Certainly;
         }
-        let are_two = |(at, sign): &(usize, TokenSign)| {
-            let is_compound = self.tokens[*at].compounds.binary_search(&sign.class).is_ok();
-            let is_repeated = || name.iter().filter(|other| other == sign).count() > 1;
-            found
-                .iter()
-                .any(|(other_at, other)| other_at != at && (is_compound || other.word != sign.word || is_repeated()))
+        let may_abbreviate = match word.initials {
+            Initials::No => false,
+            Initials::Perhaps => word.reading.letters & !self.first_letters == 0,
+            Initials::Certainly => word.first_letters & self.first_letters != 0,
         };
-        if found.is_empty() || !self.is_single && !found.iter().any(are_two) {
-            return false;
+        if may_abbreviate {
+            matches = (1 << self.tokens.len()) - 1;
         }
-        let matched: Places = found.iter().map(|(at, _)| *at).collect();
-        let is_left = |sign: &TokenSign| {
-            sign.identifies()
-                && !found.iter().any(|(_, other)| other.word == sign.word)
-                && !OPTIONAL.contains(&sign.word)
+        Mark::new(matches, parts)
+            | Mark::FILTERED
+            | Mark::REQUIRED.when(word.is_required)
+            | Mark::ANCHOR.when(self.is_single && is_anchor)
+    }
+
+    /// Of a name whose words have these marks.
+    pub fn overlap(&self, marks: &[Mark]) -> Overlap {
+        let (mut matches, mut parts, mut compounds) = (0, 0, 0);
+        for mark in marks {
+            matches |= mark.matches();
+            compounds |= parts & mark.parts();
+            parts |= mark.parts();
+        }
+        let is_left = |mark: &&Mark| mark.is(Mark::REQUIRED) && mark.matches() | mark.parts() & compounds == 0;
+        let missing = (self.required & !(matches | compounds)).count_ones();
+        let conflicts = missing.min(marks.iter().filter(is_left).count() as u32);
+        Overlap { matched: (matches | compounds).count_ones(), missing, conflicts, compounds }
+    }
+
+    /// For each word, those of its [`Mark::parts`] for which the name has the other parts too.
+    pub fn compounds(&self, words: &[&Features], marks: &[Mark]) -> ByWord<u32> {
+        let mut found: ByWord<u32> = smallvec![0; words.len()];
+        for first in 0..words.len() {
+            let (mut run, mut shared, mut initials) =
+                (words[first].part, marks[first].parts(), words[first].first_letters);
+            for last in first + 1..words.len() {
+                for at in Places(marks[first].parts() & marks[last].parts()).iter() {
+                    if words[first].part.then(&words[last].part).has_letters_of(&self.tokens[at].part) {
+                        [first, last].into_iter().for_each(|word| found[word] |= 1 << at);
+                    }
+                }
+                shared &= marks[last].parts();
+                if shared != 0 {
+                    (run, initials) = (run.then(&words[last].part), initials | words[last].first_letters);
+                    let is_listed = marks[first..=last].iter().all(|mark| mark.is(Mark::LISTED));
+                    let tokens = if is_listed {
+                        shared
+                    } else {
+                        self.tokens_like(&run, [words[first].first_letters, initials], shared)
+                    };
+                    found[first..=last].iter_mut().for_each(|found| *found |= tokens);
+                }
+            }
+        }
+        found
+    }
+
+    /// The tokens `among` that a run of words may match. `initials` are those of its first word, and of all its words.
+    fn tokens_like(&self, run: &Part, initials: [u32; 2], among: u32) -> u32 {
+        let like = |at: usize| {
+            let token = &self.tokens[at];
+            let is_abbreviated = token.first_letters & initials[0] != 0
+                && match token.initials {
+                    Initials::No => false,
+                    Initials::Perhaps => token.reading.letters & !initials[1] == 0,
+                    Initials::Certainly => true,
+                };
+            let is_respaced = among >> at & 2 != 0 && run.has_letters_of(&token.part.then(&self.tokens[at + 1].part));
+            if is_respaced { 3 << at } else { u32::from(is_abbreviated || run.may_be(&token.part)) << at }
         };
-        let conflicts = self.required.without(matched).len().min(name.iter().filter(is_left).count());
-        conflicts * MATCHES_PER_CONFLICT <= matched.len()
+        Places(among).iter().fold(0, |all, at| all | like(at))
+    }
+
+    /// False if more than one typo lies between the whole name and the whole query.
+    pub fn may_be_a_letter_off<'a>(&self, words: impl Iterator<Item = &'a Features>) -> bool {
+        joined(words).zip(self.whole).is_some_and(|(name, query)| name.may_be_a_letter_off(&query))
     }
 }
 
-impl QueryToken {
-    fn has_key_of(&self, sign: TokenSign) -> bool {
-        [&self.classes, &self.related, &self.compounds].iter().any(|keys| keys.binary_search(&sign.class).is_ok())
-    }
-
-    fn may_be_initial_of(&self, sign: TokenSign) -> bool {
-        sign.first_letter() == self.first_letter && (self.is_abbreviation || sign.word.may_be_initials())
-    }
-
-    /// True for a reading, a nickname, a part of a compound or a typo; with `or_similar` also for another sound.
-    fn is_close_to(&self, sign: TokenSign, name: NameTokens<'_>, or_similar: bool) -> bool {
-        let has = |keys: &[u16]| keys.binary_search(&sign.class).is_ok();
-        let is_half = |halves: &[u16; 2]| {
-            halves.contains(&sign.class) && halves.iter().all(|half| name.iter().any(|sign| sign.class == *half))
-        };
-        has(&self.classes)
-            || has(&self.compounds)
-            || or_similar && has(&self.similar)
-            || has(&self.related) && (self.listed.contains(&sign.word) || self.halves.iter().any(is_half))
-            || self.word.is_near(sign.word)
-            || self.may_be_initial_of(sign)
-    }
-
-    fn may_match(&self, sign: TokenSign) -> bool {
-        let begin_alike = || sounds_like::may_begin_alike(self.first_letter, sign.first_letter());
-        let may_sound_alike = || match self.word.respelt(sign.word) {
-            // Scripts without vowels differ from Latin spellings in most letters.
-            _ if !self.word.is_word() || !sign.word.is_word() => {
-                sign.word.has_firm_letters_of(self.alphabet) && begin_alike()
-            }
-            Some(apart) => {
-                apart <= LETTERS_APART_ANY_START_MAX
-                    || apart <= LETTERS_APART_MAX.max(self.letters as u32) && begin_alike()
-            }
-            None => false,
-        };
-        self.has_key_of(sign)
-            || self.word.is_near(sign.word)
-            || self.may_be_initial_of(sign)
-            || self.similar.binary_search(&sign.class).is_ok()
-            || sign.identifies()
-                && (self.letters >= TWO_ERRORS_LETTERS_MIN && self.word.letters_apart(sign.word) <= 4
-                    || may_sound_alike())
-    }
-}
-
-/// True if a spelt name has both Latin letters and the UTF-8 lead bytes of Greek or Cyrillic.
-fn is_mixed_script(spelt: &[u8]) -> bool {
-    spelt.iter().any(|byte| (0xce..=0xd3).contains(byte)) && spelt.iter().any(u8::is_ascii_uppercase)
+fn joined<'a>(words: impl Iterator<Item = &'a Features>) -> Option<Part> {
+    words.map(|word| word.part).reduce(|all, next| all.then(&next))
 }

@@ -1,154 +1,141 @@
-//! The person sub-query. `plan` and `lists` choose the posting lists, `filter` rejects unrelated postings, and
-//! `candidates` scores the rest. `name_frequency` counts namesakes.
+//! The person sub-query.
+//!
+//! `keys`, `dates` and `filter` prepare the query. `scan` applies them to each segment of the name index, and `patterns`
+//! groups the surviving names. This module scores and weighs them.
 
-mod candidates;
+mod dates;
 mod filter;
-mod lists;
-mod name_frequency;
-pub mod plan;
+mod keys;
+mod marks;
+mod patterns;
+mod scan;
 
-use std::{borrow::Cow, cell::RefCell, cmp::Reverse};
+use std::cmp::Reverse;
 
-pub use candidates::Candidates;
-use plan::Plan;
-use smallvec::{SmallVec, smallvec};
+use alert_proto::Grade;
 
+use self::{
+    dates::Days,
+    filter::{ByWord, Filter},
+    marks::Mark,
+    patterns::Indexed,
+};
 use crate::{
-    alert::{AlertId, Sight},
     pb,
     search::{
-        explain,
-        index::{
-            form::{KnownNames, NameForm},
-            key::{Head, Tail},
-            lexicon,
-            signature::{NameTokens, NameView, Nationality},
-        },
-        normalise::{
-            date::BirthDate,
-            name::{Class, Role},
-        },
-        query::PersonQuery,
+        index::{key::Tail, name_entry::Origin},
+        names::{ALL_ALERTS, word::frequency_key},
+        normalise::name::Token,
         score::{
-            FULL,
-            date::DateMatch,
-            name::{PARTICLE_POINTS, missing_points},
-            person::{adjusted, combine},
+            name::text,
+            person::{Match, Scorer},
+            weight::{NameWeight, Ruling},
         },
         session::Session,
     },
-    state::{ViewError, family::Family},
+    state::ViewError,
 };
 
-/// A place in an answer, the first being the least: by score, then priority, newest, id.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Rank(Reverse<u32>, (u8, u64, AlertId));
+/// What a search derives from its query before it reads the index.
+pub struct Plan {
+    keys: Vec<(u64, Mark)>,
+    days: Days,
+    filter: Filter,
+}
 
-impl Rank {
-    /// Of the alert with this tail, were this its score.
-    pub fn new(score: u32, tail: Tail) -> Self {
-        Self(Reverse(score), tail.order())
-    }
-
-    /// Behind all who have this score.
-    fn last_of(score: u32) -> Self {
-        Self(Reverse(score), (u8::MAX, u64::MAX, AlertId::from_slice(&[u8::MAX; 16]).expect("sixteen bytes are an id")))
-    }
-
-    fn score(self) -> u32 {
-        self.0.0
+impl Plan {
+    pub fn new(scorer: &Scorer<'_>) -> Self {
+        let filter = Filter::new(scorer);
+        Self { keys: keys::keys(scorer, filter.is_single), days: Days::of(scorer.query), filter }
     }
 }
 
-/// An alert whose posting matches a person query.
-#[derive(Debug, Clone, Copy)]
-pub struct Possible {
-    /// The end of its key.
+/// An alert that matches, with its best name.
+pub struct Person<'s> {
     pub tail: Tail,
-    /// The posting's name is suppressed, so the record need not be read.
-    pub is_coincidence: bool,
+    pub ruling: Ruling,
+    pub found: Match,
+    name: Indexed<'s>,
 }
 
-/// The score of a posting if every name of the shorter side matched exactly.
-fn estimate(query: &PersonQuery, signature: NameView<'_>, date: DateMatch, profile: &pb::SearchProfile) -> u32 {
-    let particles = query.tokens.iter().filter(|token| token.role == Role::Particle).count();
-    let lost = |name: NameTokens<'_>| {
-        let names = name.iter().filter(|sign| sign.identifies()).count().abs_diff(query.tokens.len() - particles);
-        let particles = name.iter().filter(|sign| sign.is_particle()).count().abs_diff(particles);
-        missing_points(names as u32, profile) + particles as u32 * PARTICLE_POINTS
-    };
-    let name = FULL.saturating_sub(signature.names().map(lost).min().unwrap_or(0));
-    let nationality = match signature.nationality().agrees(&query.nationalities) {
-        Some(true) => profile.nationality_match_points,
-        Some(false) => profile.nationality_conflict_points,
-        None => 0,
-    };
-    adjusted(combine(name, date, profile).max(profile.threshold) as i32, nationality, profile)
+/// A match in words. The fields are those of [`Found`](crate::search::Found).
+pub struct Described {
+    pub explanation: pb::Explanation,
+    pub identity_kind: String,
+    pub title: String,
+    pub source_title: Option<String>,
 }
 
-/// The names that a posting spells, or `None` if only the record has them. Details that the posting does not hold are
-/// assumed to match the query.
-fn forms_of(
-    signature: NameView<'_>,
-    query: &PersonQuery,
-    names: &RefCell<KnownNames>,
-) -> Option<SmallVec<[NameForm; 1]>> {
-    let asked = BirthDate { date: query.birth_date, year_to: query.birth_date.year };
-    let form = |tokens| NameForm {
-        tokens,
-        dates: signature.dates().map_or_else(|| smallvec![asked], Iterator::collect),
-        identity_kind: Default::default(),
-        gender: signature.gender(),
-        nationalities: match signature.nationality() {
-            Nationality::Only(known) => smallvec![known],
-            several if several.agrees(&query.nationalities) == Some(true) => query.nationalities[..].into(),
-            _ => SmallVec::new(),
-        },
-        is_organisation: false,
-        is_generated: false,
-    };
-    let forms: Option<SmallVec<_>> = signature.spelt().map(|name| names.borrow_mut().spelt(name).map(form)).collect();
-    forms.filter(|forms| !forms.is_empty())
-}
-
-/// The plan for the lists of one partition.
-fn plan_for<'p>(
-    session: &mut Session<'_>,
-    head: Head,
-    query: &PersonQuery,
-    planned: &'p Plan,
-) -> Result<Cow<'p, Plan>, ViewError> {
-    let mut plan = Cow::Borrowed(planned);
-    if lists::are_of_neighbours(query, planned) {
-        expand(session, head, query, plan.to_mut())?;
-    }
-    Ok(plan)
-}
-
-/// Fills in the classes of names in use one typing error away. How many spellings are tried follows from the query alone.
-fn expand(session: &mut Session<'_>, head: Head, query: &PersonQuery, plan: &mut Plan) -> Result<(), ViewError> {
-    let budget = u64::from(session.profile.budget_expansions);
-    let mut cursor = session.cursor(Family::Lexicon);
-    let mut spent = 0;
-    for planned in &mut plan.tokens {
-        let token = &query.tokens[planned.at];
-        let letters = token.letters().chars().count();
-        if letters < lexicon::LETTERS_MIN {
-            continue;
+/// Every visible alert that matches, best first.
+pub fn search<'s>(session: &mut Session<'s>, scorer: &Scorer<'_>) -> Result<Vec<Person<'s>>, ViewError> {
+    let (query, profile) = (scorer.query, scorer.profile);
+    let shows_all = query.with_coincidences || profile.coincidence_ppm_max == 0;
+    let (mask, mut persons) = (Token::mask(), Vec::new());
+    for pattern in patterns::gather(session, scorer)? {
+        let tokens: ByWord<Token> =
+            pattern.words.iter().map(|word| word.map_or(&mask, |word| &word.token).clone()).collect();
+        let Some(score) = scorer.compare(&tokens) else { continue };
+        let mut known_weight = None;
+        for name in pattern.names {
+            let (traits, dates) = (name.segment.traits(name.name()), name.segment.dates(name.name()));
+            let Some(found) = scorer.matches(score.clone(), traits, dates) else { continue };
+            let weight = match known_weight {
+                Some(known) => known,
+                None => {
+                    let (asked, known) = (frequencies(session, &query.tokens)?, frequencies(session, &tokens)?);
+                    let alerts = session.alerts_with(ALL_ALERTS)?;
+                    *known_weight.insert(NameWeight::new(&score, (&query.tokens, &asked), (&tokens, &known), alerts))
+                }
+            };
+            let Some(ruling) = weight.rule(&found, profile) else { continue };
+            let ruling = if shows_all { ruling.min(Ruling::Show(Grade::Possible)) } else { ruling };
+            persons.push(Person { tail: name.alert().tail, ruling, found, name });
         }
-        spent += letters as u64 + 1;
-        if spent > budget {
-            session.cut(explain::LIMIT_EXPANSIONS, budget);
-            break;
-        }
-        // Not its variants: some lists are sought under misspellings and not under these.
-        let known: Vec<Class> = planned.classes().collect();
-        let mut seeks = 0;
-        let mut sees = |label| Ok(session.sight(label)? != Sight::Hidden);
-        let near = lexicon::neighbours(cursor.as_mut(), head, token.letters(), &mut sees, &mut seeks)?;
-        planned.expansions = near.iter().map(|word| word.class).filter(|class| !known.contains(class)).collect();
-        session.counters.expansions += seeks;
     }
-    session.keep(Family::Lexicon, cursor);
-    Ok(())
+    // An alert has the best grade and the best score of its shown names. Of equal names the first counts.
+    persons.sort_unstable_by_key(|it| {
+        (
+            it.tail.id,
+            it.ruling == Ruling::Count,
+            Reverse(it.found.score),
+            Reverse(it.found.name.points),
+            it.name.position,
+        )
+    });
+    persons.dedup_by(|next, best| {
+        let is_same = next.tail.id == best.tail.id;
+        if is_same {
+            best.ruling = best.ruling.min(next.ruling);
+        }
+        is_same
+    });
+    persons.sort_unstable_by_key(|person| (person.ruling, Reverse(person.found.score), person.tail.order()));
+    Ok(persons)
+}
+
+fn frequencies(session: &mut Session<'_>, tokens: &[Token]) -> Result<ByWord<u64>, ViewError> {
+    tokens.iter().map(|token| session.alerts_with(frequency_key(token))).collect()
+}
+
+impl Person<'_> {
+    pub fn describe(&self, scorer: &Scorer<'_>) -> Described {
+        let Indexed { segment, position } = self.name;
+        let name =
+            &segment.names[position.saturating_sub((self.name.name().origin == Origin::Retyped).into()) as usize];
+        let (tokens, kind) = (segment.tokens(name), &segment.traits(name).kind);
+        let source_title = (name.origin == Origin::Generated).then(|| {
+            let names = segment.names_of(name.alert).iter();
+            let given = names.filter(|other| other.origin == Origin::Source && segment.traits(other).kind == *kind);
+            let given: Vec<_> = given.map(|other| segment.tokens(other)).collect();
+            let points =
+                |tokens: &&Vec<Token>| (given.len() > 1).then(|| scorer.compare(tokens).map(|name| name.points));
+            given.iter().max_by_key(points).map(text).unwrap_or_default()
+        });
+        Described {
+            explanation: scorer.explain(&self.found, &tokens),
+            identity_kind: kind.clone(),
+            title: text(&tokens),
+            source_title,
+        }
+    }
 }

@@ -231,48 +231,6 @@ pub fn alternates(word: &str) -> Vec<String> {
     found
 }
 
-/// Pairs of key symbols that languages use for one sound.
-const CONFUSED: [[char; 2]; 14] = [
-    ['K', 'S'],
-    ['K', 'H'],
-    ['K', 'G'],
-    ['K', 'J'],
-    ['K', 'T'],
-    ['J', 'G'],
-    ['J', 'S'],
-    ['G', 'H'],
-    ['B', 'V'],
-    ['B', 'P'],
-    ['F', 'V'],
-    ['F', 'P'],
-    ['T', 'S'],
-    ['D', 'S'],
-];
-/// Key symbols that other spellings write as a vowel or leave out.
-const GLIDES: [char; 3] = ['H', 'V', 'J'];
-
-/// Longer keys have no neighbours, which bounds the cost of a query.
-const NEIGHBOUR_SYMBOLS_MAX: usize = 12;
-
-/// The phonetic keys that differ from `skeleton` in one sound. Phonetic matching can accept tokens with these keys.
-pub fn neighbours(skeleton: &str) -> Vec<String> {
-    if is_whole(skeleton) || !skeleton.is_ascii() || skeleton.len() > NEIGHBOUR_SYMBOLS_MAX {
-        return Vec::new();
-    }
-    let mut found = Vec::new();
-    for at in 0..=skeleton.len() {
-        let (before, rest) = skeleton.split_at(at);
-        found.extend(GLIDES.map(|glide| format!("{before}{glide}{rest}")).into_iter().filter(|_| at > 0));
-        let Some(symbol) = rest.chars().next() else { break };
-        let others = CONFUSED.iter().filter(|pair| pair.contains(&symbol)).flatten().filter(|other| **other != symbol);
-        found.extend(others.map(|other| format!("{before}{other}{}", &rest[1..])));
-        if GLIDES.contains(&symbol) || rest.starts_with("TS") {
-            found.push(format!("{before}{}", &rest[1..]));
-        }
-    }
-    found
-}
-
 /// A skeleton as a script without vowels has it, where that is another: HADAD is חדד, whose two last letters are taken for one sound.
 pub fn without_repeats(skeleton: &str) -> Option<String> {
     let mut signs: Vec<char> = skeleton.chars().collect();

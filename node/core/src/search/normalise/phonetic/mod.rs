@@ -1,4 +1,3 @@
-//! Phonetic keys and token fingerprints: the parts of a name that survive a change of spelling.
+//! Phonetic keys: the part of a name that survives a change of spelling.
 
-pub mod fingerprint;
 pub mod key;

@@ -1,0 +1,92 @@
+//! The value of column family `names`: all that the [name index](crate::search::names) needs of one alert.
+
+use serde::{Deserialize, Serialize};
+
+use super::{IndexInput, form::NameForm};
+use crate::{
+    alert::LabelId,
+    search::normalise::{
+        country::Country,
+        date::BirthDate,
+        name::{Role, Token},
+        retyped,
+    },
+    state::ViewError,
+};
+
+/// The names of one active alert.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct NameEntry {
+    pub label: LabelId,
+    pub priority: u8,
+    pub created_at_ms: u64,
+    pub identities: Vec<EntryIdentity>,
+}
+
+/// Consecutive names that share their details.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct EntryIdentity {
+    pub traits: Traits,
+    pub dates: Vec<BirthDate>,
+    /// Each name is its words, separated by spaces. A word is its [`Role`] as a digit, followed by its letters.
+    pub names: Vec<(Origin, String)>,
+}
+
+/// The details of an identity that many persons share.
+#[derive(Debug, Clone, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct Traits {
+    /// Value of the list "identity-kind".
+    pub kind: String,
+    /// b'M', b'F', or 0 when unknown or neither.
+    pub gender: u8,
+    pub nationalities: Vec<Country>,
+    pub is_organisation: bool,
+}
+
+/// Where a name comes from.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Origin {
+    Source,
+    /// Derived from a name that the source gave.
+    Generated,
+    /// The [second reading](retyped) of the name before it.
+    Retyped,
+}
+
+impl NameEntry {
+    /// `None` for an alert without names.
+    pub fn of(input: &IndexInput<'_>) -> Option<Self> {
+        let mut identities: Vec<EntryIdentity> = Vec::new();
+        for NameForm { tokens, dates, traits, is_generated } in input.forms() {
+            let origin = if is_generated { Origin::Generated } else { Origin::Source };
+            let retyped = retyped::name(&tokens, tokens.iter().map(|token| token.original.as_str()));
+            let names = [(origin, text(&tokens))].into_iter().chain(retyped.map(|name| (Origin::Retyped, text(&name))));
+            match identities.last_mut() {
+                Some(last) if last.traits == traits && last.dates == dates[..] => last.names.extend(names),
+                _ => identities.push(EntryIdentity { traits, dates: dates.into_vec(), names: names.collect() }),
+            }
+        }
+        let IndexInput { label, priority, created_at_ms, .. } = *input;
+        (!identities.is_empty()).then_some(Self { label, priority, created_at_ms, identities })
+    }
+}
+
+fn text(tokens: &[Token]) -> String {
+    let mut text = String::with_capacity(tokens.iter().map(|token| token.original.len() + 2).sum());
+    for token in tokens {
+        text.push(char::from(b'0' + token.role as u8));
+        text.push_str(&token.original);
+        text.push(' ');
+    }
+    text.pop();
+    text
+}
+
+/// The token of one word of [`EntryIdentity::names`].
+pub fn token(word: &str) -> Result<Token, ViewError> {
+    let role = word.bytes().next().and_then(|digit| Role::from_byte(digit.wrapping_sub(b'0')));
+    let role = role.ok_or_else(|| ViewError("a word in column family 'names' has no role".into()))?;
+    let mut token = Token::new(&word[1..]);
+    token.role = role;
+    Ok(token)
+}

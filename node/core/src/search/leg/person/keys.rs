@@ -1,0 +1,117 @@
+//! The dictionary keys that a query looks up. They depend on the query alone.
+
+use super::marks::Mark;
+use crate::search::{
+    names::word::Key,
+    normalise::{
+        name::{Role, Token},
+        phonetic::key,
+        scripts::{Script, vietnamese, wade_giles},
+        variants,
+    },
+    score::person::Scorer,
+};
+
+/// The end of a name is looked up if it has this many letters, or this many symbols in its phonetic key.
+const HALF_MIN: usize = 3;
+/// A shorter name is rarely a compound whose parts are spelt otherwise.
+const RESPELT_COMPOUND_MIN: usize = 8;
+
+/// Each key with the mark that its words get. `is_single`: the query has only one name to find a record by.
+pub fn keys(scorer: &Scorer<'_>, is_single: bool) -> Vec<(u64, Mark)> {
+    let (tokens, mut keys) = (&scorer.query.tokens, Keys(Vec::with_capacity(128)));
+    for (at, token) in tokens.iter().enumerate() {
+        let is_vietnamese = vietnamese::is_word_of(tokens, token);
+        [token].into_iter().chain(token.spoken()).for_each(|token| keys.of_token(token, 1 << at, is_vietnamese));
+        if token.role == Role::Name {
+            keys.of_halves(token, 1 << at, is_single);
+        }
+        for (other_at, other) in tokens.iter().enumerate().filter(|(other_at, _)| *other_at != at) {
+            keys.of_pair([token, other], 1 << at | 1 << other_at, other_at == at + 1);
+        }
+    }
+    for join in scorer.joins() {
+        let mark = Mark::new(join.run.0, 0) | Mark::ANCHOR;
+        keys.add(Key::Letters(join.letters()), mark | Mark::CLOSE);
+        keys.add(Key::Phonetic(&key::skeleton(join.letters())), Mark::ANCHOR);
+        variants::groups(join.letters()).iter().for_each(|(_, group)| keys.add(Key::Variants(*group), mark));
+    }
+    keys.0
+}
+
+struct Keys(Vec<(u64, Mark)>);
+
+impl Keys {
+    fn add(&mut self, key: Key<'_>, mark: Mark) {
+        self.0.push((key.hashed(), mark));
+    }
+
+    fn of_token(&mut self, token: &Token, place: u32, is_vietnamese: bool) {
+        let is_name = token.role == Role::Name;
+        let mark = Mark::new(place, 0) | Mark::ANCHOR.when(is_name);
+        Key::shared(token, |key| self.add(key, mark | Mark::CLOSE.when(is_name)));
+        let is_voiceless = token.script.is_voiceless();
+        self.add(Key::LongVowels(&key::with_long_vowels(token.letters()), !is_voiceless), mark);
+        for (_, group) in variants::groups(&variants::key(token, is_vietnamese)) {
+            self.add(Key::Variants(*group), mark);
+        }
+        if !is_name {
+            return;
+        }
+        self.add(Key::Initial(token.first_letter()), mark);
+        let mut others = if is_vietnamese { Vec::new() } else { key::alternates(&token.base) };
+        others.extend(key::without_repeats(token.skeleton()));
+        others.extend(is_voiceless.then(|| key::with_repeats(&token.base)).flatten());
+        others.extend(wade_giles::in_pinyin([&*token.original]).iter().map(|pinyin| key::skeleton(pinyin)));
+        others.iter().for_each(|other| self.add(Key::Phonetic(other), Mark::ANCHOR));
+    }
+
+    /// The record may have the token as several words. Its end is the rarer part: RAHMAN of ABDULRAHMAN.
+    fn of_halves(&mut self, token: &Token, place: u32, is_single: bool) {
+        let mark = Mark::new(0, place) | Mark::HALF;
+        for word in [token.letters()].into_iter().chain((token.script != Script::Latin).then_some(&*token.original)) {
+            for (start, end) in splits(word) {
+                if is_single || end.len() >= HALF_MIN {
+                    self.add(Key::Letters(end), mark);
+                }
+                if is_single && start.len() >= HALF_MIN {
+                    self.add(Key::Letters(start), mark);
+                }
+            }
+        }
+        for (start, end) in variants::longer_forms(&token.base).flat_map(splits) {
+            if [start, end].iter().all(|half| half.len() > HALF_MIN) && !variants::groups(end).is_empty() {
+                [start, end]
+                    .into_iter()
+                    .for_each(|half| self.add(Key::Letters(half), Mark::new(0, place) | Mark::LISTED));
+            }
+        }
+        if is_single || token.base.len() >= RESPELT_COMPOUND_MIN {
+            for (_, end) in splits(&token.base).filter(|(start, end)| start.len() > 1 && end.len() > HALF_MIN) {
+                let skeleton = key::skeleton(end);
+                if is_single || skeleton.len() >= HALF_MIN {
+                    self.add(Key::Phonetic(&skeleton), Mark::HALF);
+                }
+            }
+        }
+    }
+
+    /// The record may have two tokens as one word, or with the space in another place.
+    fn of_pair(&mut self, pair: [&Token; 2], places: u32, are_adjacent: bool) {
+        let joined = Mark::new(places, 0) | Mark::ANCHOR | Mark::CLOSE;
+        if !are_adjacent {
+            return self.add(Key::Letters(&pair.map(Token::letters).concat()), joined);
+        }
+        let written = pair.map(|token| token.original.as_str()).concat();
+        self.add(Key::Letters(&written), joined);
+        for (start, end) in splits(&written).filter(|(start, _)| *start != pair[0].original) {
+            let is_start_longer = start.len() > pair[0].original.len();
+            self.add(Key::Letters(start), Mark::new(0, places) | Mark::HALF.when(is_start_longer));
+            self.add(Key::Letters(end), Mark::new(0, places) | Mark::HALF.when(!is_start_longer));
+        }
+    }
+}
+
+fn splits(word: &str) -> impl Iterator<Item = (&str, &str)> {
+    word.char_indices().skip(1).map(|(at, _)| word.split_at(at))
+}

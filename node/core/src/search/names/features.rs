@@ -1,0 +1,244 @@
+//! Bit masks that describe a word. They rule out most pairs of words without comparing their letters.
+
+use smallvec::SmallVec;
+
+use crate::search::{
+    normalise::{
+        name::{Role, Token},
+        phonetic::key,
+        scripts::Script,
+    },
+    score::{
+        name::is_title,
+        sounds_like::{Consonants, Hearing, firm},
+        spacing::{INITIALS_MAX, is_initials},
+        token::{self, TWO_ERRORS_LETTERS_MIN},
+    },
+};
+
+/// One way to read a word.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct Reading {
+    /// A bit for each letter.
+    pub letters: u32,
+    /// See [`firm`].
+    pub firm: u32,
+    pub consonants: Consonants,
+    /// Its length without doubled letters, and with them.
+    pub shortest: u8,
+    pub longest: u8,
+    /// The number of typos that it may have: 1 or 2.
+    pub typos: u8,
+}
+
+impl Reading {
+    pub fn new(word: &str, script: Script) -> Self {
+        let consonants = if word.is_ascii() { Hearing::of(word).summary(script) } else { Consonants::default() };
+        let (shortest, longest) = (length(&key::loose(word)), length(word));
+        Self { letters: letter_set(word), firm: firm(word), consonants, shortest, longest, typos: 1 }
+    }
+
+    /// False if the two neither sound alike nor differ only by typos.
+    pub fn may_match(&self, other: &Self) -> bool {
+        let (own, theirs, typos) = (self.consonants, other.consonants, self.typos.min(other.typos));
+        let sounds_alike = self.firm == other.firm
+            && own.needed & !theirs.offered | theirs.needed & !own.offered == 0
+            && own.first & theirs.first != 0;
+        sounds_alike
+            || self.shortest <= other.longest + typos
+                && other.shortest <= self.longest + typos
+                && (self.letters & !other.letters).count_ones() <= typos.into()
+                && (other.letters & !self.letters).count_ones() <= typos.into()
+    }
+}
+
+/// Every reading in which the scorer compares `word`. The first is its plain letters.
+pub fn readings(word: &Token) -> SmallVec<[Reading; 3]> {
+    let mut all = SmallVec::new();
+    for token in [word].into_iter().chain(word.spoken()) {
+        let typos = 1 + u8::from(usize::from(length(token.letters())) >= TWO_ERRORS_LETTERS_MIN);
+        let typed = |letters| Reading { typos, ..Reading::new(letters, token.script) };
+        all.push(typed(token.letters()));
+        all.extend(token::readings(token).skip(1).map(|(letters, _)| Reading::new(letters, token.script)));
+        all.extend(token::is_spelt_otherwise(token.script).then(|| typed(&token.original)));
+        if token.script == Script::Hangul && token.base.contains('R') {
+            all.push(Reading::new(&token.base.replace('R', "L"), token.script));
+        }
+    }
+    all
+}
+
+/// A word as a part of a compound, or several adjacent words.
+#[derive(Debug, Clone, Copy)]
+pub struct Part {
+    pub letters: u32,
+    /// A bit for each letter that occurs an odd number of times: romanised, and as written.
+    pub parity: [u32; 2],
+    /// [`firm`], or [`Self::ANY`] if that depends on the reading.
+    firm: u32,
+    first: u32,
+    pub needed: u16,
+    pub offered: u16,
+    /// Without doubled letters.
+    pub length: u8,
+    /// As written.
+    pub characters: u8,
+}
+
+impl Part {
+    const ANY: u32 = u32::MAX;
+
+    fn new(token: &Token, plain: Reading) -> Self {
+        let fold = |halves: u32| (halves | halves >> 16) as u16;
+        let mut part = Self {
+            // A compound is compared without the E of AE, OE and UE.
+            letters: plain.letters & !letter_set("E"),
+            parity: [token.letters(), &token.original]
+                .map(|word| word.chars().fold(0, |odd, letter| odd ^ bit(letter))),
+            firm: plain.firm,
+            first: plain.consonants.first,
+            needed: fold(plain.consonants.needed),
+            offered: fold(plain.consonants.offered),
+            length: plain.shortest,
+            characters: length(&token.original),
+        };
+        let mut or_as = |letters: &str| {
+            let other = Hearing::of(letters).summary(token.script);
+            part.needed &= fold(other.needed);
+            part.offered |= fold(other.offered);
+            part.first |= other.first;
+            part.firm = if firm(letters) == part.firm { part.firm } else { Self::ANY };
+        };
+        [token.expanded()]
+            .into_iter()
+            .chain(token.wade_giles())
+            .filter(|other| *other != token.letters())
+            .for_each(&mut or_as);
+        // The Arabic article is left out, or takes the sound of the next letter.
+        if token.is_article() {
+            ["U", key::SUN_LETTERS].into_iter().for_each(or_as);
+        } else if token.base.starts_with("ABD") && token.base.len() <= "ABDOUL".len() {
+            ["ABDU", "ABDUL"].into_iter().for_each(or_as);
+        } else if token.script == Script::Hangul {
+            or_as(&token.base.replace('R', "L"));
+        }
+        part
+    }
+
+    /// This part followed by `next`.
+    pub fn then(self, next: &Self) -> Self {
+        let firm = match (self.firm, next.firm) {
+            (Self::ANY, _) | (_, Self::ANY) => Self::ANY,
+            (own, 0) => own,
+            (own, theirs) => {
+                let rest = theirs.ilog2() & !1;
+                let own = if own & 3 == theirs >> rest { own >> 2 } else { own };
+                own << 2 << rest | theirs
+            }
+        };
+        Self {
+            letters: self.letters | next.letters,
+            parity: [0, 1].map(|at| self.parity[at] ^ next.parity[at]),
+            firm,
+            first: if self.first & Consonants::NONE == 0 { self.first } else { self.first | next.first },
+            needed: self.needed | next.needed,
+            offered: self.offered | next.offered,
+            length: self.length.saturating_add(next.length),
+            characters: self.characters.saturating_add(next.characters),
+        }
+    }
+
+    /// False if no compound with this part matches `whole`.
+    pub fn may_be_in(&self, whole: &Self) -> bool {
+        self.needed & !whole.offered == 0
+            || self.length <= whole.length && is_one_at_most(self.letters & !whole.letters)
+    }
+
+    /// False if these words, written as one, do not match `whole`.
+    pub fn may_be(&self, whole: &Self) -> bool {
+        let sounds_alike = (self.firm == whole.firm || self.firm.max(whole.firm) == Self::ANY)
+            && self.needed & !whole.offered | whole.needed & !self.offered == 0
+            && self.first & whole.first != 0;
+        let is_typo = self.length.abs_diff(whole.length) <= 2
+            && is_one_at_most(self.letters & !whole.letters)
+            && is_one_at_most(whole.letters & !self.letters);
+        sounds_alike || is_typo || self.has_letters_of(whole)
+    }
+
+    /// False if the two do not have the same letters in any order.
+    pub fn has_letters_of(&self, other: &Self) -> bool {
+        self.parity[0] == other.parity[0] && self.letters == other.letters
+            || self.parity[1] == other.parity[1] && self.characters == other.characters
+    }
+
+    /// False if more than one typo lies between two whole names.
+    pub fn may_be_a_letter_off(&self, other: &Self) -> bool {
+        let is_near = |at: usize| (self.parity[at] ^ other.parity[at]).count_ones() <= 2;
+        self.characters.abs_diff(other.characters) <= 1 && (is_near(0) || is_near(1))
+    }
+}
+
+/// What the filter knows of a word. It fills one cache line.
+#[derive(Debug, Clone, Copy)]
+#[repr(align(64))]
+pub struct Features {
+    pub reading: Reading,
+    pub part: Part,
+    /// A bit for the first letter of each reading.
+    pub first_letters: u32,
+    pub role: Role,
+    pub initials: Initials,
+    pub has_other_readings: bool,
+    /// If it matches nothing, it conflicts with an unmatched name of the other side.
+    pub is_required: bool,
+}
+
+/// Whether a word may abbreviate names.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Initials {
+    No,
+    /// ED, AJ.
+    Perhaps,
+    /// J, JC.
+    Certainly,
+}
+
+impl Features {
+    /// `readings` are the token's [`readings`].
+    pub fn new(token: &Token, readings: &[Reading]) -> Self {
+        let initials = if token.may_be_initial() || is_initials(token) {
+            Initials::Certainly
+        } else if token.role == Role::Name && token.original.len() <= INITIALS_MAX && token.original.is_ascii() {
+            Initials::Perhaps
+        } else {
+            Initials::No
+        };
+        let first_letters = [&token.base, token.expanded()].into_iter().filter_map(|word| word.chars().next());
+        Self {
+            reading: readings[0],
+            part: Part::new(token, readings[0]),
+            first_letters: first_letters.fold(0, |all, letter| all | bit(letter)),
+            role: token.role,
+            initials,
+            has_other_readings: readings.len() > 1,
+            is_required: token.role != Role::Particle && !token.is_customary() && !is_title(token),
+        }
+    }
+}
+
+fn bit(letter: char) -> u32 {
+    1 << (u32::from(letter) % 32)
+}
+
+fn letter_set(word: &str) -> u32 {
+    word.chars().fold(0, |all, letter| all | bit(letter))
+}
+
+/// The scorer compares no more than 64 letters.
+fn length(word: &str) -> u8 {
+    word.chars().count().min(64) as u8
+}
+
+fn is_one_at_most(bits: u32) -> bool {
+    bits & bits.wrapping_sub(1) == 0
+}

@@ -1,0 +1,88 @@
+//! Merges segments: small ones during a write, and large ones in the background.
+
+use std::sync::Arc;
+
+use super::{Builder, Head, Layer, NameIndex};
+
+/// A segment is merged with all newer ones unless it is more than this many times their size.
+const RATIO: usize = 2;
+/// A write merges segments below this [size](super::Segment::size), which takes about a millisecond.
+const SMALL: usize = 4_096;
+/// If no background task merges, as during a restore, a write does so when there are this many segments.
+const LAYERS_MAX: usize = 200;
+
+/// Adds the segment of a write.
+pub(super) fn push(stack: &mut Vec<Layer>, layer: Layer) {
+    stack.push(layer);
+    let from = if stack.len() > LAYERS_MAX { 0 } else { first_small(stack) };
+    if let Some(first) = first_due(&stack[from..]) {
+        let merged = Builder::merge(&stack.split_off(from + first));
+        stack.push(Layer::new(merged));
+    }
+}
+
+/// Where the small segments at the top begin. A background merge keeps them apart from the others, because a write may
+/// take them first.
+fn first_small(stack: &[Layer]) -> usize {
+    stack.iter().rposition(|layer| layer.segment.size() >= SMALL).map_or(0, |large| large + 1)
+}
+
+/// The oldest layer that is due to be merged with all newer ones.
+fn first_due(layers: &[Layer]) -> Option<usize> {
+    let mut newer: usize = layers.iter().map(|layer| layer.segment.size()).sum();
+    layers.split_last()?.1.iter().position(|layer| {
+        newer -= layer.segment.size();
+        layer.segment.size() <= RATIO * newer
+    })
+}
+
+/// A merge that can run while the index changes.
+pub struct Merge {
+    head: Head,
+    sources: Vec<Layer>,
+}
+
+/// Its result.
+pub struct Merged {
+    merge: Merge,
+    layer: Layer,
+}
+
+impl Merge {
+    /// Takes seconds for millions of names.
+    pub fn run(self) -> Merged {
+        Merged { layer: Layer::new(Builder::merge(&self.sources)), merge: self }
+    }
+}
+
+impl NameIndex {
+    /// The merges that are due. With `purge`, they also take the names of all removed alerts out of memory.
+    pub fn merges(&self, purge: bool) -> Vec<Merge> {
+        let mut merges = Vec::new();
+        for (head, stack) in &self.stacks {
+            let (large, small) = stack.split_at(first_small(stack));
+            for layers in [small, large] {
+                let first_stale = layers.iter().position(|layer| purge && !layer.removed.is_empty());
+                let first = first_due(layers).into_iter().chain(first_stale).min();
+                merges.extend(first.map(|first| Merge { head: *head, sources: layers[first..].to_vec() }));
+            }
+        }
+        merges
+    }
+
+    /// Replaces the sources of a merge with its result. Does nothing if another merge has taken one of them.
+    pub fn install(&mut self, merged: &Merged) {
+        let Merge { head, sources } = &merged.merge;
+        let Some(stack) = self.stacks.get_mut(head) else { return };
+        let are_sources =
+            |layers: &[Layer]| layers.iter().zip(sources).all(|(a, b)| Arc::ptr_eq(&a.segment, &b.segment));
+        let Some(first) = stack.windows(sources.len()).position(are_sources) else { return };
+        let mut layer = merged.layer.clone();
+        for (now, then) in stack.drain(first..first + sources.len()).zip(sources) {
+            for alert in now.removed.difference(&then.removed) {
+                layer.remove(now.segment.alerts[alert].tail.id);
+            }
+        }
+        stack.insert(first, layer);
+    }
+}

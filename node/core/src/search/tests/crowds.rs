@@ -1,0 +1,82 @@
+//! Other persons never hide a match silently.
+
+use alert_synth::rng::Rng;
+
+use super::{coverage::PAIRS, store::*};
+use crate::{alert::AlertId, pb, search::SearchAnswer};
+
+const SEED: u64 = 54;
+
+/// Adds persons whose name is `pattern` with a made-up word for its `*`. Half of them have the date `born`.
+fn add_crowd(store: &mut Store, pattern: &str, born: Option<pb::PartialDate>, count: u64) {
+    let first = store.alerts.len() as u64;
+    for number in first..first + count {
+        let mut random = Rng::new(SEED, "crowd", number);
+        let word: String = (0..4).map(|_| random.pick(&["bu", "dro", "fe", "gli", "po", "qua", "tu", "zo"])).collect();
+        let born = if number % 2 == 0 { born } else { Some(date(1930 + number as u32 % 70, 3, 20)) };
+        // More urgent than the person sought, so that any cut would keep them first.
+        let entry = Entry { priority: 0, ..open(person(&pattern.replace('*', &word), born)) };
+        store.put(AlertId::from_time_and_random(number, [0; 10]), Some(entry));
+    }
+}
+
+fn search(store: &Store, name: &str, born: Option<pb::PartialDate>, with_coincidences: bool) -> SearchAnswer {
+    let person = pb::PersonQuery { with_coincidences, ..by_name(name, born) };
+    store.search(&officer(), &pb::Query { person: Some(person), ..Default::default() })
+}
+
+fn has(answer: &SearchAnswer, id: AlertId) -> bool {
+    answer.found.iter().any(|found| found.id == id)
+}
+
+#[test]
+fn a_distant_spelling_is_shown_among_thousands_with_the_other_name() {
+    let born = Some(date(1968, 8, 23));
+    for (stored, recorded, asked, asked_date, crowd) in [
+        ("Mohammed Kestravan", None, "Mohammed Kestrapan", born, "Mohammed *"),
+        ("Viktor Shcherbatsky", born, "Viktor Chtcherbatzki", None, "Viktor *"),
+        ("Hassan Chaouchi", born, "Hassan Shawshi", None, "Hassan *"),
+        ("Maria Wolstenbury", born, "Maria Woltsenbuty", None, "Maria *"),
+        ("Abdul Mahid Hassan", born, "Abdulmajid Hassan", None, "Abdul * Hassan"),
+    ] {
+        let mut store = Store::new();
+        let wanted = store.add(1, person(stored, recorded));
+        add_crowd(&mut store, crowd, recorded, 2_400);
+        let answer = search(&store, asked, asked_date, false);
+        assert!(has(&answer, wanted) || recorded.is_none() && answer.coincidences == 1, "{asked}");
+        assert_eq!(answer.truncation, None, "{asked}");
+    }
+}
+
+#[test]
+fn unrelated_persons_never_turn_a_candidate_into_no_hit() {
+    let (full, year) = (Some(date(1961, 5, 17)), Some(pb::PartialDate { year: Some(1961), ..Default::default() }));
+    let dates = [
+        (full, None),
+        (None, full),
+        (year, full),
+        (full, year),
+        (full, full),
+        (full, Some(date(1961, 5, 11))),
+        (Some(date(1961, 1, 1)), full),
+    ];
+    let mut candidates = 0;
+    for (pair, (recorded, born)) in PAIRS.iter().step_by(3).zip(dates.into_iter().cycle()) {
+        let mut store = Store::new();
+        let wanted = store.add(1, person(&pair.stored, recorded));
+        if !has(&search(&store, &pair.asked, born, false), wanted) {
+            continue;
+        }
+        candidates += 1;
+        // Each word of the name is replaced in turn.
+        let words: Vec<&str> = pair.stored.split(' ').collect();
+        for at in 0..words.len().min(3) {
+            add_crowd(&mut store, &[&words[..at], &["*"], &words[at + 1..]].concat().join(" "), recorded, 260);
+        }
+        let case = format!("seed {SEED}: {} {recorded:?} by {} {born:?}", pair.stored, pair.asked);
+        let [usual, all] = [false, true].map(|with_coincidences| search(&store, &pair.asked, born, with_coincidences));
+        assert!(has(&usual, wanted) || usual.coincidences > 0 || usual.truncation.is_some(), "{case}");
+        assert!(has(&all, wanted) || all.truncation.is_some(), "{case}");
+    }
+    assert!(candidates > 150, "{candidates}");
+}

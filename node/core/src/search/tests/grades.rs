@@ -1,0 +1,75 @@
+//! Strong and possible candidates.
+
+use super::store::*;
+use crate::{
+    alert::AlertId,
+    pb,
+    search::Grade::{self, Possible, Strong},
+};
+
+fn graded(store: &Store, query: &pb::Query) -> Vec<(AlertId, Grade)> {
+    store.search(&officer(), query).found.iter().map(|found| (found.id, found.grade)).collect()
+}
+
+fn named(name: &str, born: Option<pb::PartialDate>) -> pb::Query {
+    pb::Query { person: Some(by_name(name, born)), ..Default::default() }
+}
+
+fn add_namesakes(store: &mut Store, name: &str, count: u8) {
+    (100..100 + count).for_each(|number| _ = store.add(number, person(name, Some(date(1930, 3, 20)))));
+}
+
+#[test]
+fn a_common_name_needs_its_date_to_be_strong() {
+    let (mut store, born) = (Store::new(), Some(date(1974, 8, 12)));
+    let wanted = store.add(1, person("John Smith", born));
+    assert_eq!(graded(&store, &named("John Smith", None)), [(wanted, Strong)]);
+    add_namesakes(&mut store, "John Smith", 150);
+    assert_eq!(graded(&store, &named("John Smith", born)), [(wanted, Strong)]);
+    assert_eq!(graded(&store, &named("John Smith", Some(date(1974, 8, 13)))), [(wanted, Possible)]);
+    assert_eq!(graded(&store, &named("John Smith", None))[0], (wanted, Possible));
+}
+
+#[test]
+fn a_strong_name_comes_before_a_number_of_another_country() {
+    let (mut store, born) = (Store::new(), Some(date(1974, 8, 12)));
+    let foreign = store.add(1, passport("533190426", "FR"));
+    let holder = store.add(2, person("Orla Featherstone", born));
+    let stolen = store.add(3, passport("533190426", "GB"));
+    let document = pb::DocumentQuery { number: "533190426".into(), issuing_country: party("GB"), ..Default::default() };
+    let query = pb::Query { document: Some(document), ..named("Orla Featherstone", born) };
+    assert_eq!(graded(&store, &query), [(stolen, Strong), (holder, Strong), (foreign, Possible)]);
+}
+
+#[test]
+fn an_agreeing_year_never_hides_a_candidate_or_lowers_its_grade() {
+    let (year, mut shown) = (Some(pb::PartialDate { year: Some(1974), ..Default::default() }), 0);
+    for namesakes in [0, 3, 10, 30, 150] {
+        let mut store = Store::new();
+        let wanted = store.add(1, person("John Paul Smith", year));
+        add_namesakes(&mut store, "John Paul Smith", namesakes);
+        for name in ["John Paul Smith", "John Smith", "Jon Snith", "J Smith", "Smith", "John Paul Smith Kane"] {
+            let grade = |born| graded(&store, &named(name, born)).into_iter().find(|it| it.0 == wanted).map(|it| it.1);
+            let Some(undated) = grade(None) else { continue };
+            shown += 1;
+            for born in [year, Some(date(1974, 8, 12))] {
+                assert!(grade(born).is_some_and(|dated| dated <= undated), "{name} {born:?} among {namesakes}");
+            }
+        }
+    }
+    assert!(shown >= 20, "{shown}");
+}
+
+#[test]
+fn another_middle_name_is_another_person_unless_the_date_agrees() {
+    for (stored, asked) in [
+        ("Timur Olegovich Vardzhanoev", "Timur Stepanovich Vardzhanoev"),
+        ("Edmund K Thrapstow", "Edmund R Thrapstow"),
+        ("Imogen Ruth Pelloway", "Imogen Clare Pelloway"),
+        ("Nasir Yusuf Dalbarani", "Nasir Khalid Dalbarani"),
+    ] {
+        let (mut store, born) = (Store::new(), Some(date(1974, 8, 12)));
+        store.add(1, person(stored, born));
+        assert_eq!([None, born].map(|born| graded(&store, &named(asked, born)).len()), [0, 1], "{asked}");
+    }
+}

@@ -1,0 +1,39 @@
+//! Builds the name index when a database is opened.
+
+use std::sync::Arc;
+
+use alert_core::{
+    search::names::NameIndex,
+    state::{family::Family, scan_prefix},
+};
+
+use super::{Database, StateError, StateView};
+use crate::ops::resources;
+
+/// The peak memory of a large name index, per byte of its entries on disk. docs/performance.md has the measurement.
+const MEMORY_PER_ENTRY_BYTE: u64 = 4;
+
+/// The current state of `database` with its name index. Blocks for seconds per million persons.
+pub(super) fn indexed_view(database: &Arc<Database>) -> Result<StateView, StateError> {
+    let view = database.view()?;
+    let scanning = view.clone().for_long_scans();
+    let alerts = require_memory(&scanning, resources::memory_bytes_max())?;
+    let names = NameIndex::load(&scanning)?;
+    tracing::info!(alerts, mib = names.bytes() >> 20, "built the name index");
+    Ok(view.with_names(Some(names.into())))
+}
+
+/// Fails if the index cannot fit, because the kernel would otherwise kill the node without a message. Returns the number
+/// of alerts with names.
+pub(super) fn require_memory(view: &StateView, bytes_max: Option<u64>) -> Result<u64, StateError> {
+    let (mut alerts, mut needed) = (0, 0);
+    scan_prefix(view, Family::Names, b"", |key, value| {
+        alerts += 1;
+        needed += MEMORY_PER_ENTRY_BYTE * (key.len() + value.len()) as u64;
+        Ok(true)
+    })?;
+    match bytes_max.filter(|max| *max < needed) {
+        Some(max) => Err(StateError::Memory { alerts, needed_mib: needed.div_ceil(1 << 20), max_mib: max >> 20 }),
+        None => Ok(alerts),
+    }
+}
