@@ -142,7 +142,9 @@ impl Builder {
         by_id.sort_by_key(|alert| alerts[*alert as usize].tail.id);
         let postings = rows.within(0..rows.0.len() as u32);
         let postings = postings.flat_map(|(offset, row)| row.words.iter().map(move |word| (*word as usize, offset)));
-        let keys = (0..).zip(&words).flat_map(|(at, word)| word.keys.iter().map(move |key| (*key, at)));
+        let keys = (0..)
+            .zip(&words)
+            .flat_map(|(at, word)| word.keys.iter().map(move |key| (*key, (at, word.features.part.parity[0]))));
         let counts = counts.iter().filter(|(_, count)| **count != 0);
         Segment {
             features: words.iter().map(|word| word.features).collect(),

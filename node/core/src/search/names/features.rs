@@ -9,6 +9,7 @@ use crate::search::{
         scripts::Script,
     },
     score::{
+        join::JOIN_LETTERS_MIN,
         name::is_title,
         sounds_like::{Consonants, Hearing, firm},
         spacing::{INITIALS_MAX, is_initials},
@@ -72,7 +73,7 @@ pub fn readings(word: &Token) -> SmallVec<[Reading; 3]> {
 #[derive(Debug, Clone, Copy)]
 pub struct Part {
     pub letters: u32,
-    /// A bit for each letter that occurs an odd number of times: romanised, and as written.
+    /// Its [`parity`] when romanised, and as written.
     pub parity: [u32; 2],
     /// [`firm`], or [`Self::ANY`] if that depends on the reading.
     firm: u32,
@@ -93,8 +94,7 @@ impl Part {
         let mut part = Self {
             // A compound is compared without the E of AE, OE and UE.
             letters: plain.letters & !letter_set("E"),
-            parity: [token.letters(), &token.original]
-                .map(|word| word.chars().fold(0, |odd, letter| odd ^ bit(letter))),
+            parity: [token.letters(), &token.original].map(parity),
             firm: plain.firm,
             first: plain.consonants.first,
             needed: fold(plain.consonants.needed),
@@ -159,7 +159,9 @@ impl Part {
         let sounds_alike = (self.firm == whole.firm || self.firm.max(whole.firm) == Self::ANY)
             && self.needed & !whole.offered | whole.needed & !self.offered == 0
             && self.first & whole.first != 0;
-        let is_typo = self.length.abs_diff(whole.length) <= 2
+        // Two parts may share a doubled letter.
+        let is_typo = usize::from(self.length) >= JOIN_LETTERS_MIN
+            && (whole.length.saturating_sub(1)..=whole.length + 2).contains(&self.length)
             && is_one_at_most(self.letters & !whole.letters)
             && is_one_at_most(whole.letters & !self.letters);
         sounds_alike || is_typo || self.has_letters_of(whole)
@@ -173,7 +175,7 @@ impl Part {
 
     /// False if more than one typo lies between two whole names.
     pub fn may_be_a_letter_off(&self, other: &Self) -> bool {
-        let is_near = |at: usize| (self.parity[at] ^ other.parity[at]).count_ones() <= 2;
+        let is_near = |at: usize| is_two_at_most(self.parity[at] ^ other.parity[at]);
         self.characters.abs_diff(other.characters) <= 1 && (is_near(0) || is_near(1))
     }
 }
@@ -241,4 +243,13 @@ fn length(word: &str) -> u8 {
 
 fn is_one_at_most(bits: u32) -> bool {
     bits & bits.wrapping_sub(1) == 0
+}
+
+pub fn is_two_at_most(bits: u32) -> bool {
+    is_one_at_most(bits & bits.wrapping_sub(1))
+}
+
+/// A bit for each letter that occurs an odd number of times. One typo changes at most two bits.
+pub fn parity(word: &str) -> u32 {
+    word.chars().fold(0, |odd, letter| odd ^ bit(letter))
 }

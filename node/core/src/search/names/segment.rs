@@ -102,8 +102,8 @@ pub struct Segment {
     /// Copies from `words`, for locality.
     pub features: Vec<Features>,
     pub other_readings: Lists<Reading>,
-    /// The words of each [`Key`].
-    pub keys: HashTable<u32>,
+    /// The words of each [`Key`], each with the parity of its letters.
+    pub keys: HashTable<(u32, u32)>,
     /// The offsets of each word's rows, ascending.
     pub postings: Lists<u32>,
     pub rows: Rows,
@@ -154,7 +154,10 @@ impl Segment {
     }
 
     pub(super) fn word(&self, text: &str) -> Option<&Arc<Word>> {
-        self.keys.get(Key::Text(text).hashed()).map(|word| &self.words[word as usize]).find(|word| word.text == text)
+        self.keys
+            .get(Key::Text(text).hashed())
+            .map(|(word, _)| &self.words[word as usize])
+            .find(|word| word.text == text)
     }
 
     /// A measure of the work of merging it.

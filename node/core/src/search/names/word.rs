@@ -10,7 +10,10 @@ use crate::{
     search::{
         index::name_entry,
         normalise::{name::Token, phonetic::key, scripts::Script, variants},
-        score::word_groups::{ONE_LETTER_NAMES, SHORT_SURNAMES},
+        score::{
+            token::TYPING_LETTERS_MIN,
+            word_groups::{ONE_LETTER_NAMES, SHORT_SURNAMES},
+        },
     },
     state::ViewError,
 };
@@ -29,13 +32,24 @@ pub enum Key<'a> {
     Variants(u32),
     /// It is among the listed surnames of one or two letters.
     Short,
-    /// It is this initial.
-    Initial(u8),
+    /// It has this many letters, and starts or ends like this.
+    Start(usize, &'a str),
+    End(usize, &'a str),
 }
 
 impl Key<'_> {
     pub fn hashed(&self) -> u64 {
         FixedState::default().hash_one(self)
+    }
+
+    /// The ends of `letters`, as a word of `length` letters has them. One typo leaves at least one of them intact.
+    pub fn ends(letters: &str, length: usize, mut emit: impl FnMut(Key<'_>)) {
+        if length >= TYPING_LETTERS_MIN {
+            let start = letters.char_indices().nth(length / 2).map_or(letters.len(), |(at, _)| at);
+            let end = letters.char_indices().nth_back((length - 1) / 2 - 1).map_or(0, |(at, _)| at);
+            emit(Key::Start(length, &letters[..start]));
+            emit(Key::End(length, &letters[end..]));
+        }
     }
 
     /// The keys that are derived in the same way for a stored word and a query token.
@@ -85,9 +99,7 @@ impl Word {
             let listed = [&*token.base].into_iter().chain((token.script != Script::Han).then(|| token.loose()));
             listed.flat_map(variants::groups).for_each(|(_, group)| add(Key::Variants(*group)));
         }
-        if token.may_be_initial() {
-            add(Key::Initial(token.first_letter()));
-        }
+        Key::ends(token.letters(), token.letters().chars().count(), add);
         keys.sort_unstable();
         keys.dedup();
         let readings = readings(&token);

@@ -152,7 +152,7 @@ fn article_before(article: &Token, next: &Token) -> Option<String> {
 const JOIN_CONSONANTS_MIN: usize = 3;
 const JOIN_VOWELS_APART_MAX: usize = 2;
 /// A join of fewer letters must be the same word to count.
-const JOIN_LETTERS_MIN: usize = 6;
+pub const JOIN_LETTERS_MIN: usize = 6;
 
 /// A join and a word that differ by more bytes than this are not compared: no two spellings of one name do.
 const JOIN_BYTES_APART_MAX: usize = 8;

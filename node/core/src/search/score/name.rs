@@ -78,13 +78,13 @@ const DISTANT_BELOW: u32 = 9_000;
 const PARTICLE_POINTS: u32 = 50;
 
 /// What so many parts take that one side lacks.
-fn missing_points(missing: u32, profile: &pb::SearchProfile) -> u32 {
+pub fn missing_points(missing: u32, profile: &pb::SearchProfile) -> u32 {
     missing.min(MISSING_PARTS_MAX) * profile.missing_part_points
 }
 
 /// The same where one name alone agrees, for `points`: weak evidence for somebody who has more. What the record lacks, the
 /// query states: worse than what nobody asked for. A likeness instead of the name itself costs twice.
-fn weak_points(points: u32, missing: u32, record_lacks: bool, profile: &pb::SearchProfile) -> u32 {
+pub fn weak_points(points: u32, missing: u32, record_lacks: bool, profile: &pb::SearchProfile) -> u32 {
     missing_points(missing, profile)
         + (WEAK_PARTS + u32::from(record_lacks)) * profile.missing_part_points
         + 2 * FULL.saturating_sub(points)
@@ -128,6 +128,20 @@ impl<'a> AskedName<'a> {
         if among.len() > 1 {
             pairings.extend(spacing::respaced(self.tokens, record, profile));
         }
+        pairings
+    }
+
+    /// Every way in which several of the record's `words` together match the query tokens `among`.
+    pub fn compounds_of(
+        &self,
+        record: &[Token],
+        words: Places,
+        among: Places,
+        profile: &pb::SearchProfile,
+    ) -> Pairings {
+        let mut pairings = self.joined_in_record(record, words, among, profile);
+        pairings.extend(spacing::respaced(self.tokens, record, profile));
+        pairings.retain(|pairing| pairing.record.len() > 1 && words.covers(pairing.record));
         pairings
     }
 
@@ -197,7 +211,6 @@ impl<'a> AskedName<'a> {
         let record_free: Places = left.record_free.iter().filter(|at| !record[*at].is_mask()).collect();
         let mut pairings =
             left.alike(|q, r| record_free.has(r).then(|| self.asked[q].likeness(&record[r], may_be_cut, profile))?);
-        let joined = |points, query, record| Pairing { points, how: explain::JOINED, query, record };
         let free_joins: SmallVec<[&Join; 8]> = self.joins.iter().filter(|join| query_free.covers(join.run)).collect();
         for r in record_free.iter().filter(|_| !free_joins.is_empty()) {
             let whole = self.book.of(record[r].letters());
@@ -207,6 +220,21 @@ impl<'a> AskedName<'a> {
                 pairings.extend(points.map(|points| joined(points, join.run, Places::one(r))));
             }
         }
+        pairings.extend(self.joined_in_record(record, record_free, query_free, profile));
+        let (query, record) = ((self.tokens, query_free), (record, record_free));
+        pairings.extend(spacing::contracted(record, query, profile).into_iter().map(Pairing::mirrored));
+        pairings
+    }
+
+    /// The pairings of one query token with record words that it joins or abbreviates.
+    fn joined_in_record(
+        &self,
+        record: &[Token],
+        record_free: Places,
+        query_free: Places,
+        profile: &pb::SearchProfile,
+    ) -> Pairings {
+        let mut pairings = Pairings::new();
         if record_free.len() > 1 {
             let is_wanted = |run: &[Token]| query_free.of(self.tokens).any(|token| may_be(run, token));
             for join in joins(record, record_free, is_wanted) {
@@ -217,9 +245,7 @@ impl<'a> AskedName<'a> {
                 }
             }
         }
-        let (query, record) = ((self.tokens, query_free), (record, record_free));
-        pairings.extend(spacing::contracted(query, record, profile));
-        pairings.extend(spacing::contracted(record, query, profile).into_iter().map(Pairing::mirrored));
+        pairings.extend(spacing::contracted((self.tokens, query_free), (record, record_free), profile));
         pairings
     }
 
@@ -313,6 +339,10 @@ impl<'a> AskedName<'a> {
         };
         score.pairings.iter().map(explain).collect()
     }
+}
+
+fn joined(points: u32, query: Places, record: Places) -> Pairing {
+    Pairing { points, how: explain::JOINED, query, record }
 }
 
 /// The tokens of one name that match nothing, counted by kind.

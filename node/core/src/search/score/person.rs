@@ -65,6 +65,20 @@ impl<'a> Scorer<'a> {
         self.name.pairings_of(word, among, self.query.names_may_be_cut, self.profile)
     }
 
+    /// Every way in which several of the record's `words` together match the query tokens `among`.
+    pub fn compounds_of(&self, record: &[Token], words: Places, among: Places) -> Pairings {
+        self.name.compounds_of(record, words, among, self.profile)
+    }
+
+    /// The fewest points with which a name can reach the threshold, given this date match.
+    pub fn points_needed(&self, date: DateMatch) -> u32 {
+        let profile = self.profile;
+        let bonus = if self.query.nationalities.is_empty() { 0 } else { profile.nationality_match_points.max(0) };
+        let undated = profile.threshold.saturating_add_signed(-bonus);
+        let share = undated.saturating_add_signed(-date.points(profile)).saturating_sub(profile.date_weight);
+        if date == DateMatch::NotAsked { undated } else { undated.min(share * FULL / profile.name_weight.max(1)) }
+    }
+
     /// Compares a record's name. `None` when no token matches.
     pub fn compare(&self, name: &[Token]) -> Option<Rc<NameScore>> {
         self.name.compare(name, self.query.names_may_be_cut, self.profile).map(Rc::new)

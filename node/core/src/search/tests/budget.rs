@@ -122,7 +122,7 @@ fn of_many_who_bear_a_name_no_more_are_looked_at_closely_than_can_be_shown() {
     assert!(answer.found.iter().all(|found| found.title == "JOHN SMITH"));
     assert!(answer.counters.names > 1_000, "{:?}", answer.counters);
     assert_eq!(answer.counters.scored, shown + 1, "one more than is shown tells that the answer is cut");
-    assert!(answer.counters.patterns < 40, "the 625 middle names are masked: {:?}", answer.counters);
+    assert!(answer.counters.patterns < 10, "the 625 middle names are masked: {:?}", answer.counters);
 }
 
 #[test]
@@ -177,7 +177,7 @@ fn those_with_half_of_a_joined_name_hide_nobody_who_has_it_all() {
         let mut store = Store::new();
         many(&mut store, 1_500, |word| format!("{others} {word}"));
         let wanted = store.add(1, person(known, Some(date(1990, 3, 20))));
-        let profile = pb::SearchProfile { budget_scores: 100, ..*store.rules.search_profile() };
+        let profile = pb::SearchProfile { budget_scores: 10, ..*store.rules.search_profile() };
         let query = pb::Query { person: Some(by_name(asked, None)), ..Default::default() };
         let answer = store.search_within(&officer(), &query, &profile);
         assert_eq!(
@@ -238,7 +238,7 @@ fn who_lacks_a_particle_is_not_judged_before_those_who_have_it() {
     many(&mut store, shown + 1, |_| "Jan Peter van Dijk".into());
     let answer = undated(&store, "Jan van Dijk");
     assert!(answer.found.iter().all(|found| found.title == "JAN PETER VAN DIJK"));
-    assert!(answer.counters.patterns < 40, "{:?}", answer.counters);
+    assert!(answer.counters.patterns < 10, "{:?}", answer.counters);
 }
 
 #[test]

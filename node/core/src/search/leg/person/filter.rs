@@ -24,9 +24,9 @@ pub struct Filter {
     whole: Option<Part>,
     first_letters: u32,
     /// The tokens that conflict if they match nothing.
-    required: u32,
+    pub required: u32,
     may_be_cut: bool,
-    /// The query has only one name to find a record by. That name need not share a key with the record's word.
+    /// The query has only one name to find a record by.
     pub is_single: bool,
 }
 
@@ -66,9 +66,9 @@ impl Filter {
         }
     }
 
-    /// The query tokens that a word may match, apart from those that it shares a key with.
-    pub fn mark(&self, word: &Features, other_readings: &[Reading]) -> Mark {
-        let (mut matches, mut parts, mut is_anchor) = (0, 0, false);
+    /// Adds the query tokens that a word may match to the mark that its keys gave it.
+    pub fn mark(&self, keyed: Mark, word: &Features, other_readings: &[Reading]) -> Mark {
+        let (mut matches, mut parts) = (keyed.matches(), keyed.parts());
         for own in [&word.reading].into_iter().chain(other_readings) {
             matches |= self.readings.iter().filter(|(asked, _)| asked.may_match(own)).fold(0, |all, it| all | it.1);
         }
@@ -78,7 +78,6 @@ impl Filter {
             matches |= u32::from(begins_alike && (is_prefix || token.initials == Initials::Certainly)) << at;
             let has_initial = token.initials != Initials::No && token.reading.letters & word.first_letters != 0;
             parts |= u32::from(has_initial || word.part.may_be_in(&token.part)) << at;
-            is_anchor |= matches >> at & 1 == 1 && token.role == Role::Name && token.initials != Initials::Certainly;
         }
         let may_abbreviate = match word.initials {
             Initials::No => false,
@@ -88,10 +87,9 @@ impl Filter {
         if may_abbreviate {
             matches = (1 << self.tokens.len()) - 1;
         }
-        Mark::new(matches, parts)
-            | Mark::FILTERED
-            | Mark::REQUIRED.when(word.is_required)
-            | Mark::ANCHOR.when(self.is_single && is_anchor)
+        // AL is a nickname of ALAN, but too common to find a record by.
+        let flags = keyed.when(word.role == Role::Name || keyed.is(Mark::CLOSE));
+        flags.with(matches, parts) | Mark::FILTERED | Mark::REQUIRED.when(word.is_required)
     }
 
     /// Of a name whose words have these marks.

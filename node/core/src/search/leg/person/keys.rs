@@ -2,7 +2,10 @@
 
 use super::marks::Mark;
 use crate::search::{
-    names::word::Key,
+    names::{
+        features::{is_two_at_most, parity},
+        word::Key,
+    },
     normalise::{
         name::{Role, Token},
         phonetic::key,
@@ -14,15 +17,34 @@ use crate::search::{
 
 /// The end of a name is looked up if it has this many letters, or this many symbols in its phonetic key.
 const HALF_MIN: usize = 3;
+/// A shorter name has many common names one typo away. They are looked up only if there is no other name.
+const TYPO_ANCHOR_MIN: usize = 5;
 /// A shorter name is rarely a compound whose parts are spelt otherwise.
 const RESPELT_COMPOUND_MIN: usize = 8;
 
-/// Each key with the mark that its words get. `is_single`: the query has only one name to find a record by.
-pub fn keys(scorer: &Scorer<'_>, is_single: bool) -> Vec<(u64, Mark)> {
+/// A key, and the mark that its words get.
+pub struct Lookup {
+    pub key: u64,
+    pub mark: Mark,
+    /// If set, only words one typo from letters with this [`parity`] count.
+    near: Option<u32>,
+}
+
+impl Lookup {
+    pub fn admits(&self, parity: u32) -> bool {
+        self.near.is_none_or(|own| is_two_at_most(own ^ parity))
+    }
+}
+
+/// All lookups of a query. `is_single`: the query has only one name to find a record by.
+pub fn lookups(scorer: &Scorer<'_>, is_single: bool) -> Vec<Lookup> {
     let (tokens, mut keys) = (&scorer.query.tokens, Keys(Vec::with_capacity(128)));
     for (at, token) in tokens.iter().enumerate() {
         let is_vietnamese = vietnamese::is_word_of(tokens, token);
-        [token].into_iter().chain(token.spoken()).for_each(|token| keys.of_token(token, 1 << at, is_vietnamese));
+        [token]
+            .into_iter()
+            .chain(token.spoken())
+            .for_each(|token| keys.of_token(token, 1 << at, is_vietnamese, is_single));
         if token.role == Role::Name {
             keys.of_halves(token, 1 << at, is_single);
         }
@@ -39,26 +61,32 @@ pub fn keys(scorer: &Scorer<'_>, is_single: bool) -> Vec<(u64, Mark)> {
     keys.0
 }
 
-struct Keys(Vec<(u64, Mark)>);
+struct Keys(Vec<Lookup>);
 
 impl Keys {
     fn add(&mut self, key: Key<'_>, mark: Mark) {
-        self.0.push((key.hashed(), mark));
+        self.0.push(Lookup { key: key.hashed(), mark, near: None });
     }
 
-    fn of_token(&mut self, token: &Token, place: u32, is_vietnamese: bool) {
+    fn of_token(&mut self, token: &Token, place: u32, is_vietnamese: bool, is_single: bool) {
         let is_name = token.role == Role::Name;
         let mark = Mark::new(place, 0) | Mark::ANCHOR.when(is_name);
         Key::shared(token, |key| self.add(key, mark | Mark::CLOSE.when(is_name)));
         let is_voiceless = token.script.is_voiceless();
         self.add(Key::LongVowels(&key::with_long_vowels(token.letters()), !is_voiceless), mark);
         for (_, group) in variants::groups(&variants::key(token, is_vietnamese)) {
-            self.add(Key::Variants(*group), mark);
+            // Most variants are common names with long lists. Beside another name, that name finds the record.
+            self.add(Key::Variants(*group), if is_single { mark } else { Mark::new(place, 0) });
         }
         if !is_name {
             return;
         }
-        self.add(Key::Initial(token.first_letter()), mark);
+        let (length, near) = (token.letters().chars().count(), Some(parity(token.letters())));
+        for length in (length.saturating_sub(1)..=length + 1).filter(|_| is_single || length >= TYPO_ANCHOR_MIN) {
+            Key::ends(token.letters(), length, |key| {
+                self.0.push(Lookup { key: key.hashed(), mark: Mark::ANCHOR, near })
+            });
+        }
         let mut others = if is_vietnamese { Vec::new() } else { key::alternates(&token.base) };
         others.extend(key::without_repeats(token.skeleton()));
         others.extend(is_voiceless.then(|| key::with_repeats(&token.base)).flatten());

@@ -9,6 +9,7 @@ mod keys;
 mod marks;
 mod patterns;
 mod scan;
+mod words;
 
 use std::cmp::Reverse;
 
@@ -17,7 +18,7 @@ use alert_proto::Grade;
 use self::{
     dates::Days,
     filter::{ByWord, Filter},
-    marks::Mark,
+    keys::Lookup,
     patterns::Indexed,
 };
 use crate::{
@@ -27,6 +28,7 @@ use crate::{
         names::{ALL_ALERTS, word::frequency_key},
         normalise::name::Token,
         score::{
+            date::DateMatch,
             name::text,
             person::{Match, Scorer},
             weight::{NameWeight, Ruling},
@@ -36,9 +38,16 @@ use crate::{
     state::ViewError,
 };
 
+const NEAR_DATES: [DateMatch; 5] =
+    [DateMatch::AsAsked, DateMatch::Within, DateMatch::Digit, DateMatch::YearNear, DateMatch::Unknown];
+
 /// What a search derives from its query before it reads the index.
 pub struct Plan {
-    keys: Vec<(u64, Mark)>,
+    lookups: Vec<Lookup>,
+    /// The points that a name needs, and those that it needs with the exact date.
+    points: u32,
+    points_if_exact: u32,
+    mask: Token,
     days: Days,
     filter: Filter,
 }
@@ -46,7 +55,15 @@ pub struct Plan {
 impl Plan {
     pub fn new(scorer: &Scorer<'_>) -> Self {
         let filter = Filter::new(scorer);
-        Self { keys: keys::keys(scorer, filter.is_single), days: Days::of(scorer.query), filter }
+        let dates = if scorer.query.birth_date.is_known() { &NEAR_DATES[..] } else { &[DateMatch::NotAsked] };
+        Self {
+            lookups: keys::lookups(scorer, filter.is_single),
+            points: dates.iter().map(|date| scorer.points_needed(*date)).min().unwrap_or(0),
+            points_if_exact: scorer.points_needed(DateMatch::Exact),
+            mask: Token::mask(),
+            days: Days::of(scorer.query),
+            filter,
+        }
     }
 }
 
@@ -70,10 +87,10 @@ pub struct Described {
 pub fn search<'s>(session: &mut Session<'s>, scorer: &Scorer<'_>) -> Result<Vec<Person<'s>>, ViewError> {
     let (query, profile) = (scorer.query, scorer.profile);
     let shows_all = query.with_coincidences || profile.coincidence_ppm_max == 0;
-    let (mask, mut persons) = (Token::mask(), Vec::new());
-    for pattern in patterns::gather(session, scorer)? {
+    let (plan, mut persons) = (Plan::new(scorer), Vec::new());
+    for pattern in patterns::gather(session, &plan, scorer)? {
         let tokens: ByWord<Token> =
-            pattern.words.iter().map(|word| word.map_or(&mask, |word| &word.token).clone()).collect();
+            pattern.words.iter().map(|word| word.map_or(&plan.mask, |word| &word.token).clone()).collect();
         let Some(score) = scorer.compare(&tokens) else { continue };
         let mut known_weight = None;
         for name in pattern.names {

@@ -50,8 +50,8 @@ pub struct Pattern<'s> {
 }
 
 /// The patterns of one query that fit its budget.
-pub fn gather<'s>(session: &mut Session<'s>, scorer: &Scorer<'_>) -> Result<Vec<Pattern<'s>>, ViewError> {
-    let (plan, index) = (Plan::new(scorer), session.names()?);
+pub fn gather<'s>(session: &mut Session<'s>, plan: &Plan, scorer: &Scorer<'_>) -> Result<Vec<Pattern<'s>>, ViewError> {
+    let index = session.names()?;
     let mut patterns = IndexMap::<Masked<&str>, Pattern<'s>, RandomState>::default();
     for layer in session.heads().flat_map(|head| index.layers(head)) {
         let segment = &*layer.segment;
@@ -60,7 +60,7 @@ pub fn gather<'s>(session: &mut Session<'s>, scorer: &Scorer<'_>) -> Result<Vec<
         };
         let (mut known, mut last) = (HashMap::<Masked<u32>, usize>::default(), None);
         for Survivor { row, dated, unrelated, distance } in
-            Scan::new(segment, &plan, scorer).run(|word| is_rare(session, word))?
+            Scan::new(segment, plan, scorer).run(|word| is_rare(session, word))?
         {
             let indexed = Indexed { segment, position: row.name };
             if last == Some(row.name)

@@ -1,0 +1,107 @@
+//! Compares the words of one segment with the query, each at most once.
+
+use foldhash::HashMap;
+use smallvec::SmallVec;
+
+use super::{
+    Plan,
+    filter::ByWord,
+    marks::{Mark, Marks},
+};
+use crate::search::{
+    names::segment::Segment,
+    normalise::name::{Role, Token},
+    score::{
+        assign::{Pairing, Pairings, Places},
+        person::Scorer,
+        token::{SAME_LETTERS, SAME_LOOSELY},
+    },
+};
+
+/// In the key of a compound: a word that is no part of it.
+const OTHER_WORD: u32 = u32::MAX;
+
+/// What one query knows of a segment's words.
+pub struct Words<'a> {
+    segment: &'a Segment,
+    plan: &'a Plan,
+    scorer: &'a Scorer<'a>,
+    pub marks: Marks,
+    /// For each word that matches, its query tokens and points.
+    singles: HashMap<u32, SmallVec<[(Places, u32); 2]>>,
+    /// By the words of a name and the query tokens that they were compared with.
+    compounds: HashMap<(SmallVec<[u32; 4]>, Places), Box<[Pairing]>>,
+}
+
+impl<'a> Words<'a> {
+    /// Marks the words that share a key with the query.
+    pub fn new(segment: &'a Segment, plan: &'a Plan, scorer: &'a Scorer<'a>) -> Self {
+        let mut marks = Marks::new(segment.words.len());
+        for lookup in &plan.lookups {
+            for (word, _) in segment.keys.get(lookup.key).filter(|(_, parity)| lookup.admits(*parity)) {
+                marks.set(word, marks.get(word) | lookup.mark);
+            }
+        }
+        Self { segment, plan, scorer, marks, singles: HashMap::default(), compounds: HashMap::default() }
+    }
+
+    /// The word's mark, once the filter has seen it.
+    pub fn filtered(&mut self, word: u32) -> Mark {
+        let mut mark = self.marks.get(word);
+        if !mark.is(Mark::FILTERED) {
+            let features = &self.segment.features[word as usize];
+            let others = if features.has_other_readings { self.segment.other_readings.get(word as usize) } else { &[] };
+            mark = self.plan.filter.mark(mark, features, others);
+            self.marks.set(word, mark);
+        }
+        mark
+    }
+
+    /// The word's mark, once the scorer has seen it. Its sets only shrink, so it does not matter when that happens.
+    pub fn compared(&mut self, word: u32) -> Mark {
+        let mut mark = self.filtered(word);
+        if mark.is(Mark::COMPARED) || mark.matches() == 0 {
+            return mark;
+        }
+        let (token, query) = (&self.segment.words[word as usize].token, &self.scorer.query.tokens);
+        let (mut matches, mut parts) = (0, mark.parts());
+        for pairing in self.scorer.pairings_of(token, Places(mark.matches())) {
+            // Two particles earn nothing.
+            if pairing.query.of(query).chain([token]).any(|token| token.role != Role::Particle) {
+                matches |= pairing.query.0;
+                mark |= Mark::SAME.when(pairing.points >= SAME_LOOSELY);
+                self.singles.entry(word).or_default().push((pairing.query, pairing.points));
+            }
+            // The scorer pairs equal names before it tries compounds.
+            parts &= !if pairing.points >= SAME_LETTERS && token.role == Role::Name { pairing.query.0 } else { 0 };
+        }
+        mark = mark.with(matches & mark.matches(), parts) | Mark::COMPARED;
+        self.marks.set(word, mark);
+        mark
+    }
+
+    /// The pairings of single words of a name, once they are compared.
+    pub fn singles(&self, name: &[u32], marks: &[Mark]) -> Pairings {
+        let mut pairings = Pairings::new();
+        for at in (0..name.len()).filter(|at| marks[*at].matches() != 0) {
+            for (query, points) in self.singles.get(&name[at]).into_iter().flatten().copied() {
+                pairings.push(Pairing { points, how: "", query, record: Places::one(at) });
+            }
+        }
+        pairings
+    }
+
+    /// The pairings of those words of a name whose marks have parts.
+    pub fn compounds(&mut self, name: &[u32], marks: &[Mark]) -> &[Pairing] {
+        let parts: Places = (0..name.len()).filter(|at| marks[*at].parts() != 0).collect();
+        let among = Places(marks.iter().fold(0, |all, mark| all | mark.parts()));
+        // An article takes the sound of the next word.
+        let follows_particle = |at: usize| at > 0 && parts.has(at - 1) && !marks[at - 1].is(Mark::REQUIRED);
+        let key = (0..name.len()).map(|at| if parts.has(at) || follows_particle(at) { name[at] } else { OTHER_WORD });
+        self.compounds.entry((key.collect(), among)).or_insert_with_key(|(words, _)| {
+            let token = |word: &u32| self.segment.words.get(*word as usize).map_or(&self.plan.mask, |word| &word.token);
+            let tokens: ByWord<Token> = words.iter().map(token).cloned().collect();
+            self.scorer.compounds_of(&tokens, parts, among)[..].into()
+        })
+    }
+}
