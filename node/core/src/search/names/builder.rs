@@ -178,7 +178,7 @@ impl Builder {
             days.push((same_day[0].0, rows.len() as u32));
             for (_, at) in same_day {
                 let words = self.names[*at as usize].words(&self.text);
-                rows.extend([words.len() as u32, *at]);
+                rows.extend([words.len() as u32 | Rows::HEAD, at | Rows::HEAD]);
                 rows.extend_from_slice(words);
             }
         }

@@ -22,6 +22,8 @@ use crate::search::{
 pub struct Reading {
     /// A bit for each letter.
     pub letters: u32,
+    /// A hashed bit for each two adjacent letters that differ, in either order. One typo takes away at most two.
+    pub pairs: u32,
     /// See [`firm`].
     pub firm: u32,
     pub consonants: Consonants,
@@ -36,20 +38,15 @@ impl Reading {
     pub fn new(word: &str, script: Script) -> Self {
         let consonants = if word.is_ascii() { Hearing::of(word).summary(script) } else { Consonants::default() };
         let (shortest, longest) = (length(&key::loose(word)), length(word));
-        Self { letters: letter_set(word), firm: firm(word), consonants, shortest, longest, typos: 1 }
-    }
-
-    /// False if the two neither sound alike nor differ only by typos.
-    pub fn may_match(&self, other: &Self) -> bool {
-        let (own, theirs, typos) = (self.consonants, other.consonants, self.typos.min(other.typos));
-        let sounds_alike = self.firm == other.firm
-            && own.needed & !theirs.offered | theirs.needed & !own.offered == 0
-            && own.first & theirs.first != 0;
-        sounds_alike
-            || self.shortest <= other.longest + typos
-                && other.shortest <= self.longest + typos
-                && (self.letters & !other.letters).count_ones() <= typos.into()
-                && (other.letters & !self.letters).count_ones() <= typos.into()
+        Self {
+            letters: letter_set(word),
+            pairs: pair_set(word),
+            firm: firm(word),
+            consonants,
+            shortest,
+            longest,
+            typos: 1,
+        }
     }
 }
 
@@ -148,12 +145,6 @@ impl Part {
         }
     }
 
-    /// False if no compound with this part matches `whole`.
-    pub fn may_be_in(&self, whole: &Self) -> bool {
-        self.needed & !whole.offered == 0
-            || self.length <= whole.length && is_one_at_most(self.letters & !whole.letters)
-    }
-
     /// False if these words, written as one, do not match `whole`.
     pub fn may_be(&self, whole: &Self) -> bool {
         let sounds_alike = (self.firm == whole.firm || self.firm.max(whole.firm) == Self::ANY)
@@ -195,6 +186,8 @@ pub struct Features {
     pub is_required: bool,
 }
 
+const _: () = assert!(size_of::<Features>() == 64);
+
 /// Whether a word may abbreviate names.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Initials {
@@ -234,6 +227,12 @@ fn bit(letter: char) -> u32 {
 
 fn letter_set(word: &str) -> u32 {
     word.chars().fold(0, |all, letter| all | bit(letter))
+}
+
+fn pair_set(word: &str) -> u32 {
+    let letters = || word.chars().map(u32::from);
+    let pairs = letters().zip(letters().skip(1)).filter(|(a, b)| a != b);
+    pairs.fold(0, |all, (a, b)| all | 1 << ((a.min(b) << 8 ^ a.max(b)).wrapping_mul(0x9e37_79b1) >> 27))
 }
 
 /// The scorer compares no more than 64 letters.

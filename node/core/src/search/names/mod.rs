@@ -9,7 +9,7 @@ mod builder;
 pub(super) mod features;
 mod merge;
 pub(super) mod segment;
-mod tables;
+pub(super) mod tables;
 pub(super) mod word;
 
 use std::{collections::BTreeMap, fmt, sync::Arc};

@@ -7,7 +7,7 @@ use std::{
 
 use super::{
     features::{Features, Reading},
-    tables::{HashTable, Lists},
+    tables::{HashTable, Lists, prefetch},
     word::{Key, Word},
 };
 use crate::{
@@ -77,13 +77,48 @@ pub struct Row<'a> {
     pub words: &'a [u32],
 }
 
-/// Rows sorted by date. Each is its number of words, its name and its words, and is identified by its offset.
+/// Rows sorted by date. Each is its number of words, its name and its words, and is identified by its offset. The
+/// first two have the bit [`Self::HEAD`].
 pub struct Rows(pub(super) Vec<u32>);
 
 impl Rows {
+    pub(super) const HEAD: u32 = 1 << 31;
+
     pub fn at(&self, offset: u32) -> Row<'_> {
         let row = &self.0[offset as usize..];
-        Row { name: row[1], words: &row[2..][..row[0] as usize] }
+        Row { name: row[1] & !Self::HEAD, words: &row[2..][..(row[0] & !Self::HEAD) as usize] }
+    }
+
+    /// See [`prefetch`].
+    pub fn prefetch(&self, offsets: &[u32]) {
+        // A row often ends in the next cache line.
+        prefetch(offsets.iter().map(|at| self.0[*at as usize] ^ self.0.get(*at as usize + 5).unwrap_or(&0)));
+    }
+
+    /// Appends the offsets of the rows in `range` that have a word which passes `test`. To avoid a branch for each row,
+    /// `test` also gets numbers that are larger than any word.
+    pub fn find(&self, range: Range<u32>, test: impl Fn(u32) -> bool, offsets: &mut Vec<u32>) {
+        let cells = &self.0[range.start as usize..range.end as usize];
+        for at in (0..cells.len()).filter(|at| test(cells[*at])) {
+            let name = cells[..at].iter().rposition(|cell| cell & Self::HEAD != 0);
+            offsets.extend(name.map(|name| range.start + name as u32 - 1).filter(|row| offsets.last() != Some(row)));
+        }
+    }
+
+    /// Replaces `words` with those of these rows.
+    pub fn words_of(&self, offsets: &[u32], words: &mut Vec<u32>) {
+        words.clear();
+        for offset in offsets {
+            let own = self.at(*offset).words;
+            // A copy of fixed length needs neither a call nor a loop.
+            match self.0[*offset as usize + 2..].first_chunk::<4>() {
+                Some(four) if own.len() <= 4 => {
+                    words.extend_from_slice(four);
+                    words.truncate(words.len() - 4 + own.len());
+                }
+                _ => words.extend_from_slice(own),
+            }
+        }
     }
 
     /// The rows in a range of offsets, each with its offset.

@@ -43,6 +43,15 @@ impl<T: Copy + Default> Lists<T> {
     }
 }
 
+impl Lists<u32> {
+    /// Loads the beginnings of these lists. See [`prefetch`].
+    pub fn prefetch(&self, lists: &[u32]) {
+        let starts = lists.iter().map(|list| self.starts[*list as usize]);
+        prefetch(starts.clone());
+        prefetch(starts.map(|start| self.items.get(start as usize).copied().unwrap_or(0)));
+    }
+}
+
 /// A multimap whose keys are hashes.
 pub struct HashTable<T> {
     buckets: Lists<(u64, T)>,
@@ -59,6 +68,13 @@ impl<T: Copy + Default> HashTable<T> {
         entries.iter().filter(move |entry| entry.0 == key).map(|entry| entry.1)
     }
 
+    /// See [`prefetch`].
+    pub fn prefetch(&self, keys: impl Iterator<Item = u64> + Clone) {
+        let starts = keys.map(|key| self.buckets.starts[bucket(key, self.entries().len() + 1)]);
+        prefetch(starts.clone());
+        prefetch(starts.map(|start| self.entries().get(start as usize).map_or(0, |entry| entry.0 as u32)));
+    }
+
     pub fn entries(&self) -> &[(u64, T)] {
         &self.buckets.items
     }
@@ -70,4 +86,9 @@ impl<T: Copy + Default> HashTable<T> {
 
 fn bucket(key: u64, count: usize) -> usize {
     (((key >> 32) * count as u64) >> 32) as usize
+}
+
+/// Loads these values together. Their cache misses overlap, which they do not in a loop that also works on each.
+pub fn prefetch(values: impl Iterator<Item = u32>) {
+    std::hint::black_box(values.fold(0, |all, value| all ^ value));
 }

@@ -2,7 +2,10 @@
 
 use smallvec::{SmallVec, smallvec};
 
-use super::marks::Mark;
+use super::{
+    lanes::{LANES, Readings, Wholes},
+    marks::Mark,
+};
 use crate::search::{
     names::features::{Features, Initials, Part, Reading, readings},
     normalise::{
@@ -18,14 +21,15 @@ pub type ByWord<T> = SmallVec<[T; TOKENS_MAX]>;
 /// The filter of one query.
 pub struct Filter {
     tokens: Vec<Features>,
-    /// The readings of the tokens and of their compounds, each with its tokens.
-    readings: Vec<(Reading, u32)>,
+    readings: Vec<Readings>,
+    wholes: Vec<Wholes>,
+    /// The tokens that may be the beginning of a word: initials, and names that may be cut.
+    beginnings: Places,
     /// All tokens as one word.
     whole: Option<Part>,
     first_letters: u32,
     /// The tokens that conflict if they match nothing.
     pub required: u32,
-    may_be_cut: bool,
     /// The query has only one name to find a record by.
     pub is_single: bool,
 }
@@ -56,11 +60,14 @@ impl Filter {
         let names =
             name.iter().zip(&tokens).filter(|(_, it)| it.role == Role::Name && it.initials != Initials::Certainly);
         Self {
-            readings: all,
+            readings: all.chunks(LANES).map(Readings::new).collect(),
+            wholes: Vec::from_iter(tokens.iter().enumerate()).chunks(LANES).map(Wholes::new).collect(),
             whole: joined(tokens.iter()),
             first_letters: tokens.iter().fold(0, |all, token| all | token.first_letters),
             required: required.collect::<Places>().0,
-            may_be_cut: scorer.query.names_may_be_cut,
+            beginnings: (0..name.len())
+                .filter(|at| scorer.query.names_may_be_cut || tokens[*at].initials == Initials::Certainly)
+                .collect(),
             is_single: written::is_mononym(names.map(|(token, _)| &token.base)),
             tokens,
         }
@@ -69,15 +76,13 @@ impl Filter {
     /// Adds the query tokens that a word may match to the mark that its keys gave it.
     pub fn mark(&self, keyed: Mark, word: &Features, other_readings: &[Reading]) -> Mark {
         let (mut matches, mut parts) = (keyed.matches(), keyed.parts());
-        for own in [&word.reading].into_iter().chain(other_readings) {
-            matches |= self.readings.iter().filter(|(asked, _)| asked.may_match(own)).fold(0, |all, it| all | it.1);
+        for asked in &self.readings {
+            matches |= other_readings.iter().fold(asked.matching(&word.reading), |all, own| all | asked.matching(own));
         }
-        for (at, token) in self.tokens.iter().enumerate() {
-            let begins_alike = token.first_letters & word.first_letters != 0;
-            let is_prefix = self.may_be_cut && token.reading.letters & !word.reading.letters == 0;
-            matches |= u32::from(begins_alike && (is_prefix || token.initials == Initials::Certainly)) << at;
-            let has_initial = token.initials != Initials::No && token.reading.letters & word.first_letters != 0;
-            parts |= u32::from(has_initial || word.part.may_be_in(&token.part)) << at;
+        parts |= self.wholes.iter().fold(0, |all, asked| all | asked.containing(word));
+        for (at, token) in self.beginnings.iter().map(|at| (at, &self.tokens[at])) {
+            let may_go_on = token.initials == Initials::Certainly || token.reading.letters & !word.reading.letters == 0;
+            matches |= u32::from(may_go_on && token.first_letters & word.first_letters != 0) << at;
         }
         let may_abbreviate = match word.initials {
             Initials::No => false,
@@ -88,18 +93,20 @@ impl Filter {
             matches = (1 << self.tokens.len()) - 1;
         }
         // AL is a nickname of ALAN, but too common to find a record by.
-        let flags = keyed.when(word.role == Role::Name || keyed.is(Mark::CLOSE));
+        let flags = keyed.when(word.role == Role::Name || keyed.is(Mark::CLOSE | Mark::HALF));
         flags.with(matches, parts) | Mark::FILTERED | Mark::REQUIRED.when(word.is_required)
+    }
+
+    /// A first, cheaper [`Self::overlap`]: false if one query token at most may match, and another is required.
+    pub fn may_match_several(&self, marks: impl Iterator<Item = Mark>) -> bool {
+        let (matches, compounds) = matched_tokens(marks);
+        let all = matches | compounds;
+        (all & all.wrapping_sub(1) != 0) | (self.required & !all == 0)
     }
 
     /// Of a name whose words have these marks.
     pub fn overlap(&self, marks: &[Mark]) -> Overlap {
-        let (mut matches, mut parts, mut compounds) = (0, 0, 0);
-        for mark in marks {
-            matches |= mark.matches();
-            compounds |= parts & mark.parts();
-            parts |= mark.parts();
-        }
+        let (matches, compounds) = matched_tokens(marks.iter().copied());
         let is_left = |mark: &&Mark| mark.is(Mark::REQUIRED) && mark.matches() | mark.parts() & compounds == 0;
         let missing = (self.required & !(matches | compounds)).count_ones();
         let conflicts = missing.min(marks.iter().filter(is_left).count() as u32);
@@ -158,4 +165,14 @@ impl Filter {
 
 fn joined<'a>(words: impl Iterator<Item = &'a Features>) -> Option<Part> {
     words.map(|word| word.part).reduce(|all, next| all.then(&next))
+}
+
+/// The query tokens that may match one word of a name, and those that may match several together.
+fn matched_tokens(marks: impl Iterator<Item = Mark>) -> (u32, u32) {
+    let (mut once, mut twice) = (Mark::default(), 0);
+    for mark in marks {
+        twice |= once.parts() & mark.parts();
+        once |= mark;
+    }
+    (once.matches(), twice)
 }

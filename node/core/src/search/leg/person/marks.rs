@@ -81,17 +81,21 @@ thread_local! {
     static SPARE: Cell<(Vec<Mark>, Vec<u32>)> = Cell::default();
 }
 
+const KEYED_BITS: usize = 1 << 16;
+
 /// A mark for each word.
 pub struct Marks {
     marks: Vec<Mark>,
     marked: Vec<u32>,
+    /// A Bloom filter of the words that share a key with the query. It stays in the first-level cache.
+    keyed: Box<[u64; KEYED_BITS / 64]>,
 }
 
 impl Marks {
     pub fn new(words: usize) -> Self {
         let (mut marks, marked) = SPARE.take();
         marks.resize(words.max(marks.len()), Mark::default());
-        Self { marks, marked }
+        Self { marks, marked, keyed: Box::new([0; _]) }
     }
 
     pub fn get(&self, word: u32) -> Mark {
@@ -102,6 +106,18 @@ impl Marks {
         if std::mem::replace(&mut self.marks[word as usize], mark) == Mark::default() {
             self.marked.push(word);
         }
+    }
+
+    /// Adds the mark of a key.
+    pub fn add_keyed(&mut self, word: u32, mark: Mark) {
+        self.keyed[word as usize % KEYED_BITS / 64] |= 1 << (word % 64);
+        self.set(word, self.get(word) | mark);
+    }
+
+    /// True if keys have given the word any of these flags. `word` may be any number.
+    pub fn is_keyed(&self, word: u32, flags: Mark) -> bool {
+        self.keyed[word as usize % KEYED_BITS / 64] >> (word % 64) & 1 == 1
+            && self.marks.get(word as usize).is_some_and(|mark| mark.is(flags))
     }
 
     /// The words that have any of these flags.

@@ -6,6 +6,7 @@
 mod dates;
 mod filter;
 mod keys;
+mod lanes;
 mod marks;
 mod patterns;
 mod scan;

@@ -17,9 +17,11 @@ use crate::search::{
 };
 
 /// Looking up one word's postings costs as much as reading rows of this total size.
-const LOOKUP_COST: usize = 16;
+const LOOKUP_COST: usize = 32;
 /// Comparing a word, or counting its alerts, costs as much as reading this many of its postings.
-const COMPARISON_COST: usize = 12;
+const COMPARISON_COST: usize = 24;
+/// Rows are read in blocks, so that their cache misses overlap.
+const BLOCK_ROWS: usize = 128;
 
 /// How the date of a row relates to the query's.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -61,75 +63,90 @@ impl<'a, 's: 'a> Scan<'a, 's> {
             self.read_rare_words(is_rare)?;
         }
         self.read_near_dates();
-        for day in &days.exact {
-            segment.rows.within(segment.rows_of(&(*day..=*day))).for_each(|(_, row)| self.consider(row, Dated::Exact));
-        }
+        let exact = days.exact.iter().flat_map(|day| segment.rows.within(segment.rows_of(&(*day..=*day))));
+        self.consider_all(&Vec::from_iter(exact.map(|(offset, _)| offset)), Dated::Exact);
         self.survivors.sort_unstable_by_key(|survivor| (survivor.row.name, survivor.dated));
         Ok(self.survivors)
     }
 
     /// Finds the query's full name under any date.
     fn read_rare_words<E>(&mut self, mut is_rare: impl FnMut(u32) -> Result<bool, E>) -> Result<(), E> {
-        let segment = self.segment;
-        for word in self.words.marks.words(Mark::CLOSE) {
+        let (segment, close) = (self.segment, self.words.marks.words(Mark::CLOSE));
+        segment.postings.prefetch(&close);
+        let (mut words, mut offsets) = (Vec::new(), Vec::new());
+        for word in close {
             let postings = segment.postings.get(word as usize);
-            if postings.len() > COMPARISON_COST && !is_rare(word)? {
-                continue;
+            if postings.len() <= COMPARISON_COST || is_rare(word)? {
+                offsets.extend_from_slice(postings);
+                words.resize(offsets.len(), word);
             }
-            for row in postings.iter().map(|offset| segment.rows.at(*offset)) {
-                let keyed = row.words.iter().filter(|word| self.words.marks.get(**word).is(Mark::CLOSE | Mark::HALF));
-                if keyed.count() >= row.words.len().min(2) {
-                    self.consider(row, Dated::Any(word));
-                }
+        }
+        segment.rows.prefetch(&offsets);
+        for (word, offset) in words.into_iter().zip(offsets) {
+            let name = segment.rows.at(offset).words;
+            if name.iter().filter(|word| self.words.marks.is_keyed(**word, Mark::CLOSE | Mark::HALF)).count()
+                >= name.len().min(2)
+            {
+                self.consider_all(&[offset], Dated::Any(word));
             }
         }
         Ok(())
     }
 
     fn read_near_dates(&mut self) {
-        let segment = self.segment;
-        let leads = Mark::ANCHOR | Mark::HALF;
+        let (segment, leads) = (self.segment, Mark::ANCHOR | Mark::HALF);
         let anchors = self.words.marks.words(leads);
         if anchors.is_empty() {
             return;
         }
-        let short = LOOKUP_COST * anchors.len();
-        let mut long = Vec::new();
-        for range in self.plan.days.near.iter().map(|days| segment.rows_of(days)) {
-            if range.len() > short {
-                long.push(range);
-                continue;
-            }
-            for (_, row) in segment.rows.within(range) {
-                if row.words.iter().any(|word| self.words.marks.get(*word).is(leads)) {
-                    self.consider(row, Dated::Near);
-                }
-            }
-        }
-        if long.is_empty() {
-            return;
-        }
+        let ranges = self.plan.days.near.iter().map(|days| segment.rows_of(days)).filter(|range| !range.is_empty());
+        let (short, long): (Vec<_>, Vec<_>) = ranges.partition(|range| range.len() <= LOOKUP_COST * anchors.len());
+        segment.rows.prefetch(&Vec::from_iter(short.iter().map(|range| range.start)));
         let mut offsets = Vec::new();
-        anchors.into_iter().for_each(|word| self.postings(word, &long, &mut offsets));
-        offsets.into_iter().for_each(|offset| self.consider(segment.rows.at(offset), Dated::Near));
+        for range in short {
+            segment.rows.find(range, |word| self.words.marks.is_keyed(word, leads), &mut offsets);
+        }
+        if !long.is_empty() {
+            self.postings(&anchors, &long, &mut offsets);
+        }
+        self.consider_all(&offsets, Dated::Near);
     }
 
-    /// Appends the offsets of a word's rows in `ranges`, unless the word can match nothing.
-    fn postings(&mut self, word: u32, ranges: &[Range<u32>], offsets: &mut Vec<u32>) {
-        let (mut left, before) = (self.segment.postings.get(word as usize), offsets.len());
-        for range in ranges {
-            left = &left[left.partition_point(|offset| *offset < range.start)..];
-            offsets.extend_from_slice(&left[..left.partition_point(|offset| *offset < range.end)]);
+    /// Appends the offsets of the words' rows in `ranges`, except for words that can match nothing.
+    fn postings(&mut self, words: &[u32], ranges: &[Range<u32>], offsets: &mut Vec<u32>) {
+        self.segment.postings.prefetch(words);
+        let mut found = Vec::new();
+        for word in words {
+            let mut left = self.segment.postings.get(*word as usize);
+            for range in ranges {
+                left = &left[count_below(left, range.start)..];
+                found.extend(Some((*word, &left[..count_below(left, range.end)])).filter(|it| !it.1.is_empty()));
+            }
         }
-        let count = offsets.len() - before;
-        if count > 0
-            && !leads_to_rows(if count > COMPARISON_COST {
+        self.words.filter_all(&mut Vec::from_iter(found.iter().map(|(word, _)| *word)));
+        for (word, rows) in found {
+            if leads_to_rows(if rows.len() > COMPARISON_COST {
                 self.words.compared(word)
             } else {
-                self.words.filtered(word)
-            })
-        {
-            offsets.truncate(before);
+                self.words.marks.get(word)
+            }) {
+                offsets.extend_from_slice(rows);
+            }
+        }
+    }
+
+    fn consider_all(&mut self, offsets: &[u32], dated: Dated) {
+        let (rows, mut words) = (&self.segment.rows, Vec::new());
+        for block in offsets.chunks(BLOCK_ROWS) {
+            rows.prefetch(block);
+            rows.words_of(block, &mut words);
+            self.words.filter_all(&mut words);
+            for row in block.iter().map(|offset| rows.at(*offset)) {
+                let marks = row.words.iter().map(|word| self.words.marks.get(*word));
+                if dated == Dated::Exact || self.plan.filter.may_match_several(marks) {
+                    self.consider(row, dated);
+                }
+            }
         }
     }
 
@@ -139,11 +156,11 @@ impl<'a, 's: 'a> Scan<'a, 's> {
         if dated == Dated::Exact && filter.may_be_a_letter_off(features()) {
             return self.survivors.push(Survivor { row, dated, unrelated: Places::default(), distance: 0 });
         }
-        let mut marks: ByWord<Mark> = row.words.iter().map(|word| self.words.filtered(*word)).collect();
+        let mut marks: ByWord<Mark> = row.words.iter().map(|word| self.words.marks.get(*word)).collect();
         if !is_enough(filter.overlap(&marks), dated) {
             return;
         }
-        marks = row.words.iter().map(|word| self.words.compared(*word)).collect();
+        marks.iter_mut().zip(row.words).for_each(|(mark, word)| *mark = self.words.compared(*word));
         let overlap = filter.overlap(&marks);
         if !is_enough(overlap, dated) {
             return;
@@ -180,6 +197,15 @@ impl<'a, 's: 'a> Scan<'a, 's> {
             self.survivors.push(Survivor { row, dated, unrelated, distance });
         }
     }
+}
+
+/// An exponential search, because a dated query needs only the beginning of a list.
+fn count_below(sorted: &[u32], limit: u32) -> usize {
+    let mut end = 1;
+    while sorted.get(end - 1).is_some_and(|offset| *offset < limit) {
+        end *= 4;
+    }
+    sorted[..sorted.len().min(end - 1)].partition_point(|offset| *offset < limit)
 }
 
 fn set_parts(marks: &mut [Mark], parts: impl Fn(usize) -> u32) {

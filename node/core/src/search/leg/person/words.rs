@@ -9,7 +9,7 @@ use super::{
     marks::{Mark, Marks},
 };
 use crate::search::{
-    names::segment::Segment,
+    names::{segment::Segment, tables::prefetch},
     normalise::name::{Role, Token},
     score::{
         assign::{Pairing, Pairings, Places},
@@ -37,16 +37,28 @@ impl<'a> Words<'a> {
     /// Marks the words that share a key with the query.
     pub fn new(segment: &'a Segment, plan: &'a Plan, scorer: &'a Scorer<'a>) -> Self {
         let mut marks = Marks::new(segment.words.len());
+        segment.keys.prefetch(plan.lookups.iter().map(|lookup| lookup.key));
         for lookup in &plan.lookups {
             for (word, _) in segment.keys.get(lookup.key).filter(|(_, parity)| lookup.admits(*parity)) {
-                marks.set(word, marks.get(word) | lookup.mark);
+                marks.add_keyed(word, lookup.mark);
             }
         }
         Self { segment, plan, scorer, marks, singles: HashMap::default(), compounds: HashMap::default() }
     }
 
+    /// Lets the filter see all these words. Uses `words` as scratch space.
+    pub fn filter_all(&mut self, words: &mut [u32]) {
+        let mut new = 0;
+        for at in 0..words.len() {
+            words[new] = words[at];
+            new += usize::from(!self.marks.get(words[at]).is(Mark::FILTERED));
+        }
+        prefetch(words[..new].iter().map(|word| self.segment.features[*word as usize].first_letters));
+        words[..new].iter().for_each(|word| _ = self.filtered(*word));
+    }
+
     /// The word's mark, once the filter has seen it.
-    pub fn filtered(&mut self, word: u32) -> Mark {
+    fn filtered(&mut self, word: u32) -> Mark {
         let mut mark = self.marks.get(word);
         if !mark.is(Mark::FILTERED) {
             let features = &self.segment.features[word as usize];
@@ -57,12 +69,14 @@ impl<'a> Words<'a> {
         mark
     }
 
-    /// The word's mark, once the scorer has seen it. Its sets only shrink, so it does not matter when that happens.
+    /// A filtered word's mark, once the scorer has seen it. Its sets only shrink, so the order of words has no effect.
     pub fn compared(&mut self, word: u32) -> Mark {
-        let mut mark = self.filtered(word);
-        if mark.is(Mark::COMPARED) || mark.matches() == 0 {
-            return mark;
-        }
+        let mark = self.marks.get(word);
+        debug_assert!(mark.is(Mark::FILTERED));
+        if mark.is(Mark::COMPARED) || mark.matches() == 0 { mark } else { self.compare(word, mark) }
+    }
+
+    fn compare(&mut self, word: u32, mut mark: Mark) -> Mark {
         let (token, query) = (&self.segment.words[word as usize].token, &self.scorer.query.tokens);
         let (mut matches, mut parts) = (0, mark.parts());
         for pairing in self.scorer.pairings_of(token, Places(mark.matches())) {
