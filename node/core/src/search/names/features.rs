@@ -81,6 +81,8 @@ pub struct Part {
     pub length: u8,
     /// As written.
     pub characters: u8,
+    /// It has another reading, with other letters.
+    is_respelt: bool,
 }
 
 impl Part {
@@ -98,11 +100,13 @@ impl Part {
             offered: fold(plain.consonants.offered),
             length: plain.shortest,
             characters: length(&token.original),
+            is_respelt: false,
         };
         let mut or_as = |letters: &str| {
             let other = Hearing::of(letters).summary(token.script);
             part.needed &= fold(other.needed);
             part.offered |= fold(other.offered);
+            part.is_respelt = true;
             part.first |= other.first;
             part.firm = if firm(letters) == part.firm { part.firm } else { Self::ANY };
         };
@@ -138,6 +142,7 @@ impl Part {
             parity: [0, 1].map(|at| self.parity[at] ^ next.parity[at]),
             firm,
             first: if self.first & Consonants::NONE == 0 { self.first } else { self.first | next.first },
+            is_respelt: self.is_respelt | next.is_respelt,
             needed: self.needed | next.needed,
             offered: self.offered | next.offered,
             length: self.length.saturating_add(next.length),
@@ -156,6 +161,11 @@ impl Part {
             && is_one_at_most(self.letters & !whole.letters)
             && is_one_at_most(whole.letters & !self.letters);
         sounds_alike || is_typo || self.has_letters_of(whole)
+    }
+
+    /// False if these words, written as one, are no spelling of `whole` but at most sound like it.
+    pub fn may_spell(&self, whole: &Self) -> bool {
+        self.letters == whole.letters || self.is_respelt || whole.is_respelt || self.has_letters_of(whole)
     }
 
     /// False if the two do not have the same letters in any order.

@@ -11,7 +11,7 @@ use unicode_normalization::{UnicodeNormalization, char::is_combining_mark};
 use super::{
     phonetic::key,
     scripts::{self, Script, cjk, spoken, vietnamese, wade_giles},
-    text, written,
+    text, variants, written,
 };
 
 /// Most tokens of one name that are looked at.
@@ -60,6 +60,7 @@ pub struct ReadWord {
     letters: Option<String>,
     // Worked out when first asked for: most words of candidates are the query's own letters, or never looked at.
     spellings: OnceLock<Spellings>,
+    groups: OnceLock<&'static [(u64, u32)]>,
     is_syllable: OnceLock<bool>,
     spoken: OnceLock<Option<Token>>,
 }
@@ -105,17 +106,17 @@ impl Token {
             Role::Name
         };
         let [expanded, letters] = [expanded, letters].map(|other| Some(other).filter(|other| *other != base));
-        let (original, (spellings, is_syllable, spoken)) = (word.into(), Default::default());
-        let word = ReadWord { original, base, script, expanded, letters, spellings, is_syllable, spoken };
+        let (original, (spellings, groups, is_syllable, spoken)) = (word.into(), Default::default());
+        let word = ReadWord { original, base, script, expanded, letters, spellings, groups, is_syllable, spoken };
         Self { role, word: Arc::new(word) }
     }
 
     /// A name that matches nothing. It replaces unrelated words, so that JOHN PAUL SMITH and JOHN MARK SMITH need only
     /// one comparison with JOHN SMITH.
     pub fn mask() -> Self {
-        let (expanded, letters, spellings, is_syllable, spoken) = Default::default();
+        let (expanded, letters, spellings, groups, is_syllable, spoken) = Default::default();
         let (original, base, script) = (MASK.into(), MASK.into(), Script::Latin);
-        let word = ReadWord { original, base, script, expanded, letters, spellings, is_syllable, spoken };
+        let word = ReadWord { original, base, script, expanded, letters, spellings, groups, is_syllable, spoken };
         Self { role: Role::Name, word: Arc::new(word) }
     }
 
@@ -128,6 +129,7 @@ impl Token {
     /// use would reveal whether somebody has searched for it.
     pub fn precompute(&self) {
         self.sounds();
+        self.variant_groups();
         self.is_vietnamese_syllable();
         self.spoken().into_iter().for_each(Self::precompute);
     }
@@ -186,6 +188,11 @@ impl Token {
     /// Its skeletons: one, or two where its letters can be read in two ways.
     pub fn skeletons(&self) -> impl Iterator<Item = &str> {
         std::iter::once(self.skeleton()).chain(self.other_skeleton())
+    }
+
+    /// The groups of `base` in the table of variants.
+    pub fn variant_groups(&self) -> &'static [(u64, u32)] {
+        self.groups.get_or_init(|| variants::groups(&self.base))
     }
 
     /// The word that has the letters which are spoken in this one, where these are others.

@@ -14,7 +14,7 @@ pub struct Places(pub u32);
 impl Places {
     /// Adjacent positions.
     pub fn run(run: Range<usize>) -> Self {
-        run.collect()
+        Self(((1 << run.len()) - 1) << run.start)
     }
 
     /// One position.

@@ -1,5 +1,7 @@
 //! Edit distance between two words: insertions, deletions, substitutions and transpositions of adjacent letters.
 
+use smallvec::SmallVec;
+
 /// True when at most one typing error lies between the two.
 pub fn within_one(a: &str, b: &str) -> bool {
     if a.is_ascii() && b.is_ascii() {
@@ -28,56 +30,48 @@ const LETTERS_MAX: usize = 64;
 /// The number of typing errors between the two (optimal string alignment), at most `limit + 1`. Words of more than 64
 /// letters are compared by their first 64.
 pub fn errors(a: &str, b: &str, limit: usize) -> usize {
-    let (mut first, mut second) = (['\0'; LETTERS_MAX], ['\0'; LETTERS_MAX]);
-    let (a, b) = (letters(a, &mut first), letters(b, &mut second));
-    if a.len().abs_diff(b.len()) > limit {
-        return limit + 1;
+    if a.is_ascii() && b.is_ascii() {
+        let [a, b] = [a, b].map(|word| &word.as_bytes()[..word.len().min(LETTERS_MAX)]);
+        return letter_errors(a, b, limit);
     }
-    // What both begin and end with takes part in no error.
-    let front = a.iter().zip(b).take_while(|(x, y)| x == y).count();
-    let (a, b) = (&a[front..], &b[front..]);
-    let back = a.iter().rev().zip(b.iter().rev()).take_while(|(x, y)| x == y).count();
-    let (a, b) = (&a[..a.len() - back], &b[..b.len() - back]);
-    let mut rows = [[0_u8; LETTERS_MAX + 1]; 3];
-    let [two_back, previous, current] = &mut rows;
-    let (mut two_back, mut previous, mut current) = (two_back, previous, current);
-    for (j, cell) in previous.iter_mut().enumerate().take(b.len() + 1) {
-        *cell = j as u8;
-    }
-    for i in 1..=a.len() {
-        current[0] = i as u8;
-        let mut least = current[0];
-        for j in 1..=b.len() {
-            let substituted = previous[j - 1] + u8::from(a[i - 1] != b[j - 1]);
-            let mut cell = substituted.min(previous[j] + 1).min(current[j - 1] + 1);
-            if i > 1 && j > 1 && a[i - 1] == b[j - 2] && a[i - 2] == b[j - 1] {
-                cell = cell.min(two_back[j - 2] + 1);
-            }
-            current[j] = cell;
-            least = least.min(cell);
-        }
-        if usize::from(least) > limit {
-            return limit + 1;
-        }
-        std::mem::swap(&mut two_back, &mut previous);
-        std::mem::swap(&mut previous, &mut current);
-    }
-    usize::from(previous[b.len()]).min(limit + 1)
+    let [a, b] = [a, b].map(|word| SmallVec::<[char; 16]>::from_iter(word.chars().take(LETTERS_MAX)));
+    letter_errors(&a, &b, limit)
 }
 
-/// The letters of a word in a place that is there already: this is the innermost loop of a search.
-fn letters<'a>(word: &str, place: &'a mut [char; LETTERS_MAX]) -> &'a [char] {
-    let mut count = 0;
-    for (place, letter) in place.iter_mut().zip(word.chars()) {
-        *place = letter;
-        count += 1;
+/// Hyyrö's bit-parallel algorithm: each word holds the differences between adjacent cells of one column of the matrix.
+fn letter_errors<Letter: Eq>(a: &[Letter], b: &[Letter], limit: usize) -> usize {
+    if a.is_empty() || a.len().abs_diff(b.len()) > limit {
+        return a.len().abs_diff(b.len()).min(limit + 1);
     }
-    &place[..count]
+    let (mut errors, last) = (a.len(), a.len() - 1);
+    let (mut rises, mut falls, mut level, mut equal_before) = (u64::MAX, 0_u64, 0_u64, 0);
+    for letter in b {
+        let equal = a.iter().rev().fold(0, |bits, own| bits << 1 | u64::from(own == letter));
+        let transposed = (!level & equal) << 1 & equal_before;
+        level = ((equal & rises).wrapping_add(rises) ^ rises) | equal | falls | transposed;
+        let (more, fewer) = (falls | !(level | rises), level & rises);
+        errors = errors + (more >> last & 1) as usize - (fewer >> last & 1) as usize;
+        let more = more << 1 | 1;
+        (rises, falls, equal_before) = (fewer << 1 | !(level | more), more & level, equal);
+    }
+    errors.min(limit + 1)
 }
 
 #[cfg(test)]
 mod tests {
+    use proptest::test_runner::{Config, RngSeed};
+
     use super::*;
+
+    proptest::proptest! {
+        #![proptest_config(Config { rng_seed: RngSeed::Fixed(54), cases: 4_000, ..Default::default() })]
+        #[test]
+        fn errors_are_those_of_the_plain_algorithm(a in "[ABЖ]{0,6}|[AB]{60,64}", b in "[ABЖ]{0,6}|[AB]{60,64}") {
+            for limit in [2, 64] {
+                assert_eq!(errors(&a, &b, limit), strsim::osa_distance(&a, &b).min(limit + 1));
+            }
+        }
+    }
 
     #[test]
     fn both_measures_agree_on_one_error() {

@@ -245,7 +245,9 @@ fn is_listed_with(halves: [&str; 2], word: &Token) -> bool {
     // Looking names up is slow.
     let begin_alike =
         halves[0].get(..2) == word.base.get(..2) || starts_with_vowel(halves[0]) && starts_with_vowel(&word.base);
-    begin_alike && variants::share_a_group(&halves.concat(), &word.base)
+    begin_alike
+        && !word.variant_groups().is_empty()
+        && variants::overlap(variants::groups(&halves.concat()), word.variant_groups())
 }
 
 #[cfg(test)]

@@ -119,17 +119,28 @@ const GROUPS: &[(&str, &[Heard])] = &[
     ("EE", &[vowel('I')]),
 ];
 
-/// A bit for each letter that one of them begins with.
-const BEGIN_GROUPS: u32 = {
-    let (mut letters, mut at) = (0, 0);
+/// For each first letter, a bit for each second letter with which it begins a group.
+const BEGIN_GROUPS: [u32; 32] = {
+    let (mut letters, mut at) = ([0; 32], 0);
     while at < GROUPS.len() {
-        letters |= 1 << (GROUPS[at].0.as_bytes()[0] - b'A');
+        let group = GROUPS[at].0.as_bytes();
+        letters[group[0] as usize % 32] |= 1 << (group[1] % 32);
         at += 1;
     }
     letters
 };
 
-fn letter(letter: char) -> Option<Heard> {
+/// [`letter`] of each ASCII character. A lookup avoids a jump that the processor cannot predict.
+const LETTERS: [Option<Heard>; 128] = {
+    let (mut letters, mut at) = ([None; 128], 0);
+    while at < letters.len() {
+        letters[at] = letter(at as u8 as char);
+        at += 1;
+    }
+    letters
+};
+
+const fn letter(letter: char) -> Option<Heard> {
     Some(match letter {
         'A' | 'E' | 'O' => vowel(letter),
         'I' | 'Y' => semivowel(Y, 'I'),
@@ -241,13 +252,17 @@ impl Hearing {
         let mut rest = word;
         while let Some(first) = rest.chars().next() {
             // Most letters begin no group: one bit tells.
-            let may_begin = first.is_ascii_uppercase() && BEGIN_GROUPS >> (first as u8 - b'A') & 1 == 1;
+            let may_begin = rest
+                .as_bytes()
+                .get(1)
+                .is_some_and(|second| BEGIN_GROUPS[first as usize % 32] >> (second % 32) & 1 == 1);
             let groups = if may_begin { GROUPS } else { &[] };
             let begins = |letters: &str| {
                 letters.as_bytes().first_chunk::<2>() == rest.as_bytes().first_chunk() && rest.starts_with(letters)
             };
             let group = groups.iter().find(|(letters, _)| begins(letters));
-            let (heard, used): (&[Heard], usize) = match (group, first, letter(first)) {
+            let (heard, used): (&[Heard], usize) = match (group, first, LETTERS.get(first as usize).copied().flatten())
+            {
                 (Some((letters, heard)), ..) => (heard, letters.len()),
                 // ELENA is YELENA.
                 (None, 'Y', _) if sounds.is_empty() => (&[Heard { is_mute: true, ..semivowel(Y, 'I') }], 1),

@@ -121,9 +121,11 @@ impl<'a> AskedToken<'a> {
     fn is_listed_with(&self, record: &Token) -> bool {
         let has = |key: &str| variants::overlap(self.listed, variants::groups(key));
         // Scripts of consonants write a long vowel twice where no Latin spelling does.
-        let may_be_loose = self.token.script != record.script && record.script != Script::Han;
+        let may_be_loose =
+            self.token.script != record.script && record.script != Script::Han && record.loose() != record.base;
         !self.listed.is_empty()
-            && (has(&record.base) && has(&variants::key(record, false)) || may_be_loose && has(record.loose()))
+            && (variants::overlap(self.listed, record.variant_groups()) && has(&variants::key(record, false))
+                || may_be_loose && has(record.loose()))
     }
 
     /// The two are heard alike, spelt as two languages spell their sounds: in how many vowels they differ.

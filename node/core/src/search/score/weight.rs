@@ -25,7 +25,7 @@ use crate::{
 const BIT: i32 = 4;
 
 /// The least weight of a strong candidate.
-const STRONG: i32 = 3 * BIT;
+const STRONG: i32 = 5 * BIT;
 /// With this `coincidence_ppm_max`, candidates are shown from a weight of zero. Each doubling takes one bit off.
 const PPM_AT_ZERO: u64 = 8_000;
 /// Names come in cultures, so each name after the rarest says less than its frequency suggests.

@@ -1,6 +1,6 @@
 //! Rules out words and names by their features. The result depends only on the query and on that word or name.
 
-use smallvec::{SmallVec, smallvec};
+use smallvec::SmallVec;
 
 use super::{
     lanes::{LANES, Readings, Wholes},
@@ -12,7 +12,13 @@ use crate::search::{
         name::{Role, TOKENS_MAX},
         written,
     },
-    score::{assign::Places, name::is_optional, person::Scorer},
+    score::{
+        FULL,
+        assign::{Pairing, Pairings, Places},
+        join::{JOINED, JOINED_OTHERWISE},
+        name::is_optional,
+        person::Scorer,
+    },
 };
 
 /// One value for each word of a name.
@@ -30,6 +36,10 @@ pub struct Filter {
     first_letters: u32,
     /// The tokens that conflict if they match nothing.
     pub required: u32,
+    /// The most that a compound earns which has other letters than its token.
+    respelt_points: u32,
+    /// One matching word can be enough without the exact date.
+    needs_one: bool,
     /// The query has only one name to find a record by.
     pub is_single: bool,
 }
@@ -59,7 +69,10 @@ impl Filter {
         let required = (0..name.len()).filter(|at| name[*at].role != Role::Particle && !is_optional(name, *at));
         let names =
             name.iter().zip(&tokens).filter(|(_, it)| it.role == Role::Name && it.initials != Initials::Certainly);
+        let least_lost = scorer.profile.typing_error_points.min(scorer.profile.initial_points);
         Self {
+            respelt_points: FULL.saturating_sub(least_lost).max(JOINED_OTHERWISE),
+            needs_one: written::is_mononym(required.clone().map(|at| &name[at].base)),
             readings: all.chunks(LANES).map(Readings::new).collect(),
             wholes: Vec::from_iter(tokens.iter().enumerate()).chunks(LANES).map(Wholes::new).collect(),
             whole: joined(tokens.iter()),
@@ -94,67 +107,71 @@ impl Filter {
         }
         // AL is a nickname of ALAN, but too common to find a record by.
         let flags = keyed.when(word.role == Role::Name || keyed.is(Mark::CLOSE | Mark::HALF));
-        flags.with(matches, parts) | Mark::FILTERED | Mark::REQUIRED.when(word.is_required)
+        flags.with(matches, parts) | Mark::JOINED | Mark::REQUIRED.when(word.is_required)
     }
 
     /// A first, cheaper [`Self::overlap`]: false if one query token at most may match, and another is required.
     pub fn may_match_several(&self, marks: impl Iterator<Item = Mark>) -> bool {
-        let (matches, compounds) = matched_tokens(marks);
-        let all = matches | compounds;
-        (all & all.wrapping_sub(1) != 0) | (self.required & !all == 0)
+        let (mut once, mut compounds, mut words) = (Mark::default(), 0, 0);
+        for mark in marks {
+            compounds |= once.parts() & mark.parts();
+            once |= mark;
+            words += u32::from(mark.matches() != 0) << u32::from(mark.is(Mark::JOINED));
+        }
+        let all = once.matches() | compounds;
+        (all & all.wrapping_sub(1) != 0) & ((words > 1) | (compounds != 0))
+            | (self.required & !all == 0) & self.needs_one
     }
 
     /// Of a name whose words have these marks.
     pub fn overlap(&self, marks: &[Mark]) -> Overlap {
-        let (matches, compounds) = matched_tokens(marks.iter().copied());
-        let is_left = |mark: &&Mark| mark.is(Mark::REQUIRED) && mark.matches() | mark.parts() & compounds == 0;
-        let missing = (self.required & !(matches | compounds)).count_ones();
+        let (mut once, mut compounds) = (Mark::default(), 0);
+        for mark in marks {
+            compounds |= once.parts() & mark.parts();
+            once |= *mark;
+        }
+        let is_left = |mark: &&Mark| mark.is(Mark::REQUIRED) & (mark.matches() | mark.parts() & compounds == 0);
+        let missing = (self.required & !(once.matches() | compounds)).count_ones();
         let conflicts = missing.min(marks.iter().filter(is_left).count() as u32);
-        Overlap { matched: (matches | compounds).count_ones(), missing, conflicts, compounds }
+        Overlap { matched: (once.matches() | compounds).count_ones(), missing, conflicts, compounds }
     }
 
-    /// For each word, those of its [`Mark::parts`] for which the name has the other parts too.
-    pub fn compounds(&self, words: &[&Features], marks: &[Mark]) -> ByWord<u32> {
-        let mut found: ByWord<u32> = smallvec![0; words.len()];
-        for first in 0..words.len() {
-            let (mut run, mut shared, mut initials) =
-                (words[first].part, marks[first].parts(), words[first].first_letters);
-            for last in first + 1..words.len() {
-                for at in Places(marks[first].parts() & marks[last].parts()).iter() {
-                    if words[first].part.then(&words[last].part).has_letters_of(&self.tokens[at].part) {
-                        [first, last].into_iter().for_each(|word| found[word] |= 1 << at);
-                    }
-                }
+    /// Appends the pairings that several words of a name may have together, with the most points that each can earn.
+    pub fn compounds<'a>(&self, word: impl Fn(usize) -> &'a Features, marks: &[Mark], pairings: &mut Pairings) {
+        let mut add = |points, query, record| pairings.push(Pairing { points, how: "", query: Places(query), record });
+        for first in (0..marks.len()).filter(|at| marks[*at].parts() != 0) {
+            let start = word(first);
+            let (mut run, mut shared, mut initials) = (start.part, marks[first].parts(), start.first_letters);
+            for last in first + 1..marks.len() {
                 shared &= marks[last].parts();
                 if shared != 0 {
-                    (run, initials) = (run.then(&words[last].part), initials | words[last].first_letters);
-                    let is_listed = marks[first..=last].iter().all(|mark| mark.is(Mark::LISTED));
-                    let tokens = if is_listed {
-                        shared
-                    } else {
-                        self.tokens_like(&run, [words[first].first_letters, initials], shared)
-                    };
-                    found[first..=last].iter_mut().for_each(|found| *found |= tokens);
+                    (run, initials) = (run.then(&word(last).part), initials | word(last).first_letters);
+                }
+                let is_listed = marks[first].is(Mark::LISTED) && marks[last].is(Mark::LISTED);
+                for at in Places(shared).iter() {
+                    let (token, words) = (&self.tokens[at], Places::run(first..last + 1));
+                    if is_listed || run.may_be(&token.part) || may_abbreviate(token, start.first_letters, initials) {
+                        add(
+                            if run.may_spell(&token.part) {
+                                self.respelt_points.max(JOINED)
+                            } else {
+                                self.respelt_points
+                            },
+                            1 << at,
+                            words,
+                        );
+                    }
+                    if shared >> at & 2 != 0 && run.has_letters_of(&token.part.then(&self.tokens[at + 1].part)) {
+                        add(self.respelt_points, 3 << at, words);
+                    }
+                }
+                for at in Places(marks[first].parts() & marks[last].parts()).iter().filter(|_| last > first + 1) {
+                    if start.part.parity[0] ^ word(last).part.parity[0] == self.tokens[at].part.parity[0] {
+                        add(self.respelt_points.max(JOINED), 1 << at, Places(1 << first | 1 << last));
+                    }
                 }
             }
         }
-        found
-    }
-
-    /// The tokens `among` that a run of words may match. `initials` are those of its first word, and of all its words.
-    fn tokens_like(&self, run: &Part, initials: [u32; 2], among: u32) -> u32 {
-        let like = |at: usize| {
-            let token = &self.tokens[at];
-            let is_abbreviated = token.first_letters & initials[0] != 0
-                && match token.initials {
-                    Initials::No => false,
-                    Initials::Perhaps => token.reading.letters & !initials[1] == 0,
-                    Initials::Certainly => true,
-                };
-            let is_respaced = among >> at & 2 != 0 && run.has_letters_of(&token.part.then(&self.tokens[at + 1].part));
-            if is_respaced { 3 << at } else { u32::from(is_abbreviated || run.may_be(&token.part)) << at }
-        };
-        Places(among).iter().fold(0, |all, at| all | like(at))
     }
 
     /// False if more than one typo lies between the whole name and the whole query.
@@ -167,12 +184,12 @@ fn joined<'a>(words: impl Iterator<Item = &'a Features>) -> Option<Part> {
     words.map(|word| word.part).reduce(|all, next| all.then(&next))
 }
 
-/// The query tokens that may match one word of a name, and those that may match several together.
-fn matched_tokens(marks: impl Iterator<Item = Mark>) -> (u32, u32) {
-    let (mut once, mut twice) = (Mark::default(), 0);
-    for mark in marks {
-        twice |= once.parts() & mark.parts();
-        once |= mark;
-    }
-    (once.matches(), twice)
+/// False if `token` is not the initials of a run of words. The sets have the first initial, and all of them.
+fn may_abbreviate(token: &Features, first: u32, all: u32) -> bool {
+    token.first_letters & first != 0
+        && match token.initials {
+            Initials::No => false,
+            Initials::Perhaps => token.reading.letters & !all == 0,
+            Initials::Certainly => true,
+        }
 }

@@ -7,7 +7,7 @@ use crate::search::{
         word::Key,
     },
     normalise::{
-        name::{Role, Token},
+        name::{Role, Token, effective},
         phonetic::key,
         scripts::{Script, vietnamese, wade_giles},
         variants,
@@ -19,8 +19,8 @@ use crate::search::{
 const HALF_MIN: usize = 3;
 /// A shorter name has many common names one typo away. They are looked up only if there is no other name.
 const TYPO_ANCHOR_MIN: usize = 5;
-/// A shorter name is rarely a compound whose parts are spelt otherwise.
-const RESPELT_COMPOUND_MIN: usize = 8;
+/// In letters.
+const COMPOUND_MIN: usize = 7;
 
 /// A key, and the mark that its words get.
 pub struct Lookup {
@@ -39,6 +39,8 @@ impl Lookup {
 /// All lookups of a query. `is_single`: the query has only one name to find a record by.
 pub fn lookups(scorer: &Scorer<'_>, is_single: bool) -> Vec<Lookup> {
     let (tokens, mut keys) = (&scorer.query.tokens, Keys(Vec::with_capacity(128)));
+    // A short name is rarely a compound, and finds the record whatever became of the others.
+    let needs_halves = is_single || effective(tokens).all(|token| token.base.len() >= COMPOUND_MIN);
     for (at, token) in tokens.iter().enumerate() {
         let is_vietnamese = vietnamese::is_word_of(tokens, token);
         [token]
@@ -46,7 +48,10 @@ pub fn lookups(scorer: &Scorer<'_>, is_single: bool) -> Vec<Lookup> {
             .chain(token.spoken())
             .for_each(|token| keys.of_token(token, 1 << at, is_vietnamese, is_single));
         if token.role == Role::Name {
-            keys.of_halves(token, 1 << at, is_single);
+            keys.of_longer_forms(token, 1 << at);
+            if needs_halves {
+                keys.of_halves(token, 1 << at, is_single);
+            }
         }
         for (other_at, other) in tokens.iter().enumerate().filter(|(other_at, _)| *other_at != at) {
             keys.of_pair([token, other], 1 << at | 1 << other_at, other_at == at + 1);
@@ -107,19 +112,21 @@ impl Keys {
                 }
             }
         }
+        for (_, end) in splits(&token.base).filter(|(start, end)| start.len() > 1 && end.len() > HALF_MIN) {
+            let skeleton = key::skeleton(end);
+            if is_single || skeleton.len() >= HALF_MIN {
+                self.add(Key::Phonetic(&skeleton), Mark::HALF);
+            }
+        }
+    }
+
+    /// The record may have a listed variant of the token as two words.
+    fn of_longer_forms(&mut self, token: &Token, place: u32) {
         for (start, end) in variants::longer_forms(&token.base).flat_map(splits) {
             if [start, end].iter().all(|half| half.len() > HALF_MIN) && !variants::groups(end).is_empty() {
                 [start, end]
                     .into_iter()
                     .for_each(|half| self.add(Key::Letters(half), Mark::new(0, place) | Mark::LISTED));
-            }
-        }
-        if is_single || token.base.len() >= RESPELT_COMPOUND_MIN {
-            for (_, end) in splits(&token.base).filter(|(start, end)| start.len() > 1 && end.len() > HALF_MIN) {
-                let skeleton = key::skeleton(end);
-                if is_single || skeleton.len() >= HALF_MIN {
-                    self.add(Key::Phonetic(&skeleton), Mark::HALF);
-                }
             }
         }
     }

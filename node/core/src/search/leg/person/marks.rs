@@ -21,8 +21,10 @@ impl Mark {
     pub const HALF: Self = Self(1 << 25);
     /// It shares a spelling or the phonetic key with a query name.
     pub const CLOSE: Self = Self(1 << 26);
-    /// The filter has seen it.
-    pub const FILTERED: Self = Self(1 << 27);
+    /// It may match several query tokens at once. The filter sets this for every word, and the scorer may clear it.
+    pub const JOINED: Self = Self(1 << 27);
+    /// A word that the filter has seen has one of these flags.
+    pub const FILTERED: Self = Self(Self::JOINED.0 | Self::COMPARED.0);
     /// The scorer has seen it, so [`Self::matches`] is exact.
     pub const COMPARED: Self = Self(1 << 28);
     /// It has the letters of a query token.
@@ -54,6 +56,10 @@ impl Mark {
     /// True if it has any of these flags.
     pub fn is(self, flags: Self) -> bool {
         self.0 & flags.0 != 0
+    }
+
+    pub fn without(self, flags: Self) -> Self {
+        Self(self.0 & !flags.0)
     }
 
     /// This mark, or an empty one.

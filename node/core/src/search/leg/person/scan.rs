@@ -5,15 +5,15 @@
 
 use std::ops::Range;
 
-use super::{
-    Plan,
-    filter::{ByWord, Overlap},
-    marks::Mark,
-    words::Words,
-};
+use super::{Plan, filter::Overlap, marks::Mark, words::Words};
 use crate::search::{
     names::segment::{Row, Segment},
-    score::{assign::Places, bound::Bound, person::Scorer},
+    normalise::name::TOKENS_MAX,
+    score::{
+        assign::{Pairings, Places},
+        bound::Bound,
+        person::Scorer,
+    },
 };
 
 /// Looking up one word's postings costs as much as reading rows of this total size.
@@ -150,52 +150,61 @@ impl<'a, 's: 'a> Scan<'a, 's> {
         }
     }
 
+    #[inline(never)]
     fn consider(&mut self, row: Row<'s>, dated: Dated) {
-        let (filter, segment) = (&self.plan.filter, self.segment);
-        let features = || row.words.iter().map(|word| &segment.features[*word as usize]);
-        if dated == Dated::Exact && filter.may_be_a_letter_off(features()) {
+        let (filter, length) = (&self.plan.filter, row.words.len());
+        let features = |at: usize| &self.segment.features[row.words[at] as usize];
+        if dated == Dated::Exact && filter.may_be_a_letter_off((0..length).map(features)) {
             return self.survivors.push(Survivor { row, dated, unrelated: Places::default(), distance: 0 });
         }
-        let mut marks: ByWord<Mark> = row.words.iter().map(|word| self.words.marks.get(*word)).collect();
-        if !is_enough(filter.overlap(&marks), dated) {
-            return;
-        }
-        marks.iter_mut().zip(row.words).for_each(|(mark, word)| *mark = self.words.compared(*word));
-        let overlap = filter.overlap(&marks);
+        let marks = &mut [Mark::default(); TOKENS_MAX][..length];
+        marks.iter_mut().zip(row.words).for_each(|(mark, word)| *mark = self.words.marks.get(*word));
+        let overlap = filter.overlap(marks);
         if !is_enough(overlap, dated) {
             return;
         }
-        let parts = (overlap.compounds != 0).then(|| filter.compounds(&features().collect::<ByWord<_>>(), &marks));
-        set_parts(&mut marks, |at| parts.as_ref().map_or(0, |parts| parts[at]));
-        let is_reached = |marks: &[Mark]| dated == Dated::Exact || marks.iter().copied().any(leads_to_rows);
-        let overlap @ Overlap { missing, conflicts, .. } = filter.overlap(&marks);
-        if !is_enough(overlap, dated) || !is_reached(&marks) {
-            return;
+        marks.iter_mut().zip(row.words).for_each(|(mark, word)| *mark = self.words.compared(*word));
+        let mut pairings = Pairings::new();
+        if overlap.compounds != 0 {
+            filter.compounds(features, marks, &mut pairings);
         }
-        let places =
-            |test: &dyn Fn(Mark) -> bool, marks: &[Mark]| (0..marks.len()).filter(|at| test(marks[*at])).collect();
+        let has_compounds = !pairings.is_empty();
+        let mut survivor = self.bounded(row, dated, marks, &mut pairings);
+        if has_compounds && survivor.is_some() {
+            pairings = self.words.compounds(row.words, marks).into();
+            survivor = self.bounded(row, dated, marks, &mut pairings);
+        }
+        self.survivors.extend(survivor);
+    }
+
+    /// The row, if it can match with its single words and the compounds in `pairings`. Narrows the parts of `marks` to
+    /// these compounds.
+    fn bounded(&self, row: Row<'s>, dated: Dated, marks: &mut [Mark], pairings: &mut Pairings) -> Option<Survivor<'s>> {
+        marks.iter_mut().for_each(|mark| *mark = mark.with(mark.matches(), 0));
+        for compound in &*pairings {
+            compound.record.iter().for_each(|at| marks[at] |= Mark::new(0, compound.query.0));
+        }
+        let filter = &self.plan.filter;
+        let overlap @ Overlap { missing, conflicts, .. } = filter.overlap(marks);
+        let is_reached = || marks.iter().copied().any(leads_to_rows) && filter.may_match_several(marks.iter().copied());
+        if !is_enough(overlap, dated) || dated != Dated::Exact && !is_reached() {
+            return None;
+        }
         let bound = Bound {
             points: if dated == Dated::Exact { self.plan.points_if_exact } else { self.plan.points },
             query: Places(filter.required),
-            record: places(&|mark| mark.is(Mark::REQUIRED), &marks),
+            record: (0..marks.len()).filter(|at| marks[*at].is(Mark::REQUIRED)).collect(),
             profile: self.scorer.profile,
         };
-        let mut pairings = self.words.singles(row.words, &marks);
-        if overlap.compounds != 0 {
-            let compounds = self.words.compounds(row.words, &marks);
-            set_parts(&mut marks, |at| {
-                compounds.iter().filter(|it| it.record.has(at)).fold(0, |all, it| all | it.query.0)
-            });
-            pairings.extend_from_slice(compounds);
-        }
-        let unrelated: Places = places(&|mark| mark.is(Mark::REQUIRED) && mark.matches() | mark.parts() == 0, &marks);
+        let unrelated: Places =
+            bound.record.iter().filter(|at| marks[*at].matches() | marks[*at].parts() == 0).collect();
+        self.words.singles(row.words, marks, pairings);
         // The scorer takes SUHARTO SUHARTO for SUHARTO.
-        let may_be_mononym = filter.is_single && unrelated.is_empty();
-        if is_reached(&marks) && (may_be_mononym || bound.is_reached_by(&pairings)) {
+        (filter.is_single && unrelated.is_empty() || bound.is_reached_by(pairings)).then(|| {
             let inexact = marks.iter().filter(|mark| !mark.is(Mark::SAME)).count() as u32;
             let distance = 4 * conflicts + 2 * missing + inexact + if dated == Dated::Exact { 0 } else { 8 };
-            self.survivors.push(Survivor { row, dated, unrelated, distance });
-        }
+            Survivor { row, dated, unrelated, distance }
+        })
     }
 }
 
@@ -206,10 +215,6 @@ fn count_below(sorted: &[u32], limit: u32) -> usize {
         end *= 4;
     }
     sorted[..sorted.len().min(end - 1)].partition_point(|offset| *offset < limit)
-}
-
-fn set_parts(marks: &mut [Mark], parts: impl Fn(usize) -> u32) {
-    marks.iter_mut().enumerate().for_each(|(at, mark)| *mark = mark.with(mark.matches(), parts(at)));
 }
 
 /// Without the exact date, a name needs one such word.

@@ -79,11 +79,12 @@ impl<'a> Words<'a> {
     fn compare(&mut self, word: u32, mut mark: Mark) -> Mark {
         let (token, query) = (&self.segment.words[word as usize].token, &self.scorer.query.tokens);
         let (mut matches, mut parts) = (0, mark.parts());
+        mark = mark.without(Mark::JOINED);
         for pairing in self.scorer.pairings_of(token, Places(mark.matches())) {
             // Two particles earn nothing.
             if pairing.query.of(query).chain([token]).any(|token| token.role != Role::Particle) {
                 matches |= pairing.query.0;
-                mark |= Mark::SAME.when(pairing.points >= SAME_LOOSELY);
+                mark |= Mark::SAME.when(pairing.points >= SAME_LOOSELY) | Mark::JOINED.when(pairing.query.len() > 1);
                 self.singles.entry(word).or_default().push((pairing.query, pairing.points));
             }
             // The scorer pairs equal names before it tries compounds.
@@ -94,15 +95,13 @@ impl<'a> Words<'a> {
         mark
     }
 
-    /// The pairings of single words of a name, once they are compared.
-    pub fn singles(&self, name: &[u32], marks: &[Mark]) -> Pairings {
-        let mut pairings = Pairings::new();
+    /// Appends the pairings of single words of a name, once they are compared.
+    pub fn singles(&self, name: &[u32], marks: &[Mark], pairings: &mut Pairings) {
         for at in (0..name.len()).filter(|at| marks[*at].matches() != 0) {
             for (query, points) in self.singles.get(&name[at]).into_iter().flatten().copied() {
                 pairings.push(Pairing { points, how: "", query, record: Places::one(at) });
             }
         }
-        pairings
     }
 
     /// The pairings of those words of a name whose marks have parts.
