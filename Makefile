@@ -25,7 +25,7 @@ SCENARIO ?= leader-killed
 SEEDS ?= 1000
 FIRST ?= 1
 MUTANT_SEEDS ?= 200
-# `make quality QUALITY_PERSONS=2000000` measures recall among that many persons (about 3 GB of memory per million).
+# `make quality QUALITY_PERSONS=2000000` measures recall among that many persons (about 2.5 GB of memory per million).
 QUALITY_PERSONS ?= 100000
 QUALITY_QUERIES ?= 500
 # `make speed SPEED_SIZES=100000,2000000+10000000` measures each kind of search among that many persons + objects.
@@ -80,10 +80,11 @@ check: deps fmt-check
 upgrade-test: build
 	for release in $(RELEASE); do .ci/upgrade-test $$release $(if $(FIXTURE),--fixture "$(FIXTURE)") || exit; done
 
-# A system that is not installed is skipped, with a note.
-bench: deps
+# For root, this installs etcd and PostgreSQL. A peer that is missing is skipped, with a note.
+bench:
+	@.ci/deps bench
 	$(CARGO) build --release --workspace --locked --bin alertd --bin alert-bench
-	"$(CARGO_TARGET_DIR)/release/alert-bench" compare --against reads,writes,persons,replicas --readers 256 \
+	"$(CARGO_TARGET_DIR)/release/alert-bench" compare --against reads,writes,persons,border,replicas --readers 256 \
 		--clients 1,256 --rounds 5 --seconds 3
 
 # Packages and the in-process search figures never use a prebuilt RocksDB.

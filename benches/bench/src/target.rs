@@ -51,7 +51,7 @@ impl Target {
             config.limits.caller_calls_per_s = CALLS_PER_S_UNLIMITED;
             config.limits.caller_burst_calls = CALLS_PER_S_UNLIMITED;
         };
-        let mut builder = LocalCluster::builder().nodes(nodes).log_filter("info").configure(settings);
+        let mut builder = LocalCluster::builder().nodes(nodes).http().log_filter("info").configure(settings);
         if let Some(parent) = directory {
             let own = tempfile::Builder::new().prefix("alertstore-").tempdir_in(parent)?.keep();
             builder = builder.directory(own);

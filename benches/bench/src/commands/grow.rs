@@ -135,7 +135,7 @@ fn check(outcome: &Outcome) -> anyhow::Result<()> {
 }
 
 /// Stops the node in order and starts it again; how long until it serves.
-async fn reopen(target: &Target) -> anyhow::Result<Duration> {
+pub(super) async fn reopen(target: &Target) -> anyhow::Result<Duration> {
     let Some(cluster) = target.cluster() else { return Ok(Duration::ZERO) };
     let node = cluster.node(1)?;
     node.terminate(STOP_LIMIT).await?;

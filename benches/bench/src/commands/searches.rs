@@ -91,6 +91,14 @@ pub async fn run(target: &Target, directory: &Path, options: &SearchesOptions) -
             }
         }
     }
+    if target.cluster().is_some() {
+        let memory_mib = || (crate::cpu::resident_bytes(&target.pids()) >> 20) as f64;
+        let (before, start) = (memory_mib(), super::grow::reopen(target).await?);
+        let mut restart =
+            Table::new("Restart of one node", &["all nodes' MiB before", "seconds until ready", "MiB after"]);
+        restart.push(row![before, start.as_secs_f64(), memory_mib()]);
+        report.table(restart);
+    }
     report.table(costs.beside("per second", Floor::of_calls(&floors)).with_bars("per second"));
     if !options.is_filled {
         report.table(sizes.beside("imported/s", Floor::of_records(&floors)));
@@ -103,6 +111,6 @@ pub async fn run(target: &Target, directory: &Path, options: &SearchesOptions) -
         Some(_) => "CPU time covers all nodes, including any concurrent import.",
         None => "The nodes' CPU time is unknown, because alert-bench did not start them.",
     });
-    report.note("`alert-quality` counts the posting lists, postings and records that each kind of search reads.");
+    report.note("`alert-quality` counts the names, patterns and records that each kind of search reads.");
     Ok(report)
 }

@@ -3,6 +3,7 @@
 //! * [`rounds`]: alternates the systems and reports medians and ranges
 //! * `etcd`: durable writes and reads
 //! * `persons`, `recall`: person search compared with trigrams and double metaphone
+//! * `border`: the border mix
 //! * `replicas`: the search rate with one, two and three serving replicas
 //! * `headline`: the summary
 //! * `copying`: import compared with `COPY`
@@ -10,6 +11,7 @@
 //! Each rate is shown next to a hardware baseline. Durability is on in every system. The store runs with audit and
 //! mutual TLS; etcd runs with neither.
 
+mod border;
 mod copying;
 mod etcd;
 mod headline;
@@ -50,6 +52,8 @@ pub enum Against {
     Persons,
     /// Import against PostgreSQL's COPY into the same indexes.
     Import,
+    /// The border mix on three nodes.
+    Border,
     /// A partner's searches on one, two and three replicas with equal CPU quotas.
     Replicas,
 }
@@ -106,6 +110,9 @@ pub async fn run(directory: &Path, options: &CompareOptions) -> anyhow::Result<R
     }
     if options.against.contains(&Against::Persons) {
         persons::compare(directory, &records, options, &floors, &mut report, &mut headline).await?;
+    }
+    if options.against.contains(&Against::Border) {
+        border::measure(directory, &records, options, &floors, &mut report, &mut headline).await?;
     }
     if options.against.contains(&Against::Import) {
         copying::compare(directory, &records, options, &floors, &mut report).await?;
@@ -190,6 +197,11 @@ async fn reads(
         Contender::new("exact search, bounded", search(pb::ReadLevel::Bounded)?.work(), target.pids()),
         Contender::new("exact search, linearizable", search(pb::ReadLevel::Linearizable)?.work(), target.pids()),
         Contender::new("exact search, bounded, unary calls", unary.work(), target.pids()),
+        Contender::new(
+            "exact search, HTTP",
+            search(pb::ReadLevel::Bounded)?.over_http(target, &follower)?,
+            target.pids(),
+        ),
         Contender::new("empty call", floor::empty_calls(target, &follower, connections).await?, target.pids()),
     ];
     if let Some(etcd) = etcd {
@@ -206,8 +218,8 @@ async fn reads(
     let bare = tokio::task::spawn_blocking(move || floor::bare_gets_per_second(&path, 100_000, time)).await??;
     let below = Floor { name: "bare RocksDB get, one thread", per_second: bare };
     let results = rounds.run(contenders).await?;
-    report.table(results.table(&title, Some(3), below));
-    for (ours, peer) in [(0, 4), (1, 5), (2, 4)] {
+    report.table(results.table(&title, Some(4), below));
+    for (ours, peer) in [(0, 5), (1, 6), (2, 5), (3, 5)] {
         headline.add(&results, ours, peer);
     }
     report.note(format!(

@@ -9,6 +9,7 @@
 
 mod border;
 mod feed;
+mod http;
 mod import;
 mod passengers;
 mod searches;

@@ -66,6 +66,14 @@ impl Searches {
         Ok(Self { clients: clients.collect::<anyhow::Result<_>>()?, ..self })
     }
 
+    /// The same searches at the node `at`, through its HTTP API and at the default read level.
+    ///
+    /// # Errors
+    /// The node has no HTTP API.
+    pub fn over_http(self, target: &Target, at: &str) -> anyhow::Result<Arc<dyn Work>> {
+        Ok(Arc::new(super::http::HttpSearches::new(target, at, &self.queries)?))
+    }
+
     /// As something that can be run.
     pub fn work(self) -> Arc<dyn Work> {
         Arc::new(self)

@@ -1,0 +1,64 @@
+//! Searches through the HTTP/JSON API, over HTTP/1.1 with keep-alive: one connection for each concurrent call.
+
+use std::sync::Arc;
+
+use alert_client::json;
+use alert_cluster_config::identity::roles;
+use alert_proto::v1 as pb;
+use anyhow::Context;
+use futures::future::BoxFuture;
+
+use crate::{
+    load::{Done, Work},
+    target::Target,
+};
+
+/// The same queries again and again, in their order.
+pub struct HttpSearches {
+    client: reqwest::Client,
+    url: String,
+    /// As JSON.
+    queries: Vec<String>,
+}
+
+impl HttpSearches {
+    /// At the node whose client address is `at`.
+    ///
+    /// # Errors
+    /// The cluster was not started here, or the client's files are missing.
+    pub fn new(target: &Target, at: &str, queries: &[pb::Query]) -> anyhow::Result<Self> {
+        let nodes = target.cluster().context("the HTTP address of an external cluster is unknown")?.nodes();
+        let node = nodes.iter().find(|node| node.client_address().is_ok_and(|address| address == at));
+        let address = node.with_context(|| format!("no node listens at {at}"))?.http_address()?;
+        let mut tls = Arc::unwrap_or_clone(target.tls(roles::SEARCH)?.config());
+        tls.alpn_protocols = vec![b"http/1.1".to_vec()];
+        Ok(Self {
+            client: reqwest::Client::builder().no_proxy().tls_backend_preconfigured(tls).build()?,
+            url: format!("https://{address}/v1/search"),
+            queries: queries.iter().map(|query| to_json(query.clone())).collect(),
+        })
+    }
+
+    async fn search(&self, number: u64) -> anyhow::Result<()> {
+        const CALLER: &str = r#""officerRef":"bench","purpose":{"list":"purpose","value":"border-control"}"#;
+        let query = &self.queries[number as usize % self.queries.len()];
+        let id = format!("00000000-0000-4000-8000-{:012x}", number % (1 << 48));
+        let body = format!(r#"{{"context":{{"searchId":"{id}",{CALLER}}},"query":{query}}}"#);
+        let response = self.client.post(&self.url).header("content-type", "application/json").body(body).send().await?;
+        let response: serde_json::Value = serde_json::from_slice(&response.bytes().await?)?;
+        anyhow::ensure!(response["sources"][0]["status"] == "SOURCE_STATUS_COMPLETE", "not searched: {response}");
+        Ok(())
+    }
+}
+
+fn to_json(query: pb::Query) -> String {
+    json::to_value(&pb::SearchRequest { query: Some(query), ..Default::default() })["query"].to_string()
+}
+
+impl Work for HttpSearches {
+    fn once(&self, _: usize, number: u64) -> BoxFuture<'_, Result<Done, String>> {
+        Box::pin(async move {
+            self.search(number).await.map(|()| Done::one("search")).map_err(|error| format!("{error:#}"))
+        })
+    }
+}
