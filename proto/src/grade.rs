@@ -1,6 +1,6 @@
 //! The grade of a candidate. It travels as an adjustment of zero points, so that `Candidate` keeps its fields.
 
-use std::fmt;
+use std::{cmp::Reverse, fmt};
 
 use crate::v1::{Adjustment, Candidate};
 
@@ -47,5 +47,10 @@ impl Candidate {
     /// `None` from a node before 0.3.0, or from a live source that does not grade.
     pub fn grade(&self) -> Option<Grade> {
         self.explanation.as_ref()?.adjustments.iter().find_map(Adjustment::grade)
+    }
+
+    /// A sort key that puts the best candidate first. One without a grade ranks with the strong ones.
+    pub fn rank(&self) -> (Grade, Reverse<u32>) {
+        (self.grade().unwrap_or(Grade::Strong), Reverse(self.score))
     }
 }

@@ -23,7 +23,7 @@ use crate::{
 };
 
 /// The storage layout and feature version of each fixture: releases 0.1.0, 0.2.0 and 0.3.0.
-const FORMATS: [(u32, u32); 3] = [(5, 0), (5, 2), (5, 3)];
+const FORMATS: [(u32, u32); 3] = [(5, 0), (5, 2), (6, 3)];
 
 fn fixtures() -> impl Iterator<Item = PathBuf> {
     let directory = Path::new(env!("CARGO_MANIFEST_DIR")).join("fixtures");

@@ -3,8 +3,10 @@
 use std::path::PathBuf;
 
 use alert_client::{
-    BatchOptions, json, pb, present,
-    screening::{self, Columns, Manifest, Namesakes, Outcome, Screened, Screening},
+    BatchOptions, Grade, json, pb, present,
+    screening::{
+        Columns, Manifest, Namesakes, Outcome, Screened, Screening, {self},
+    },
 };
 use clap::Args;
 use serde_json::json;
@@ -134,8 +136,9 @@ fn role(found: &Screened) -> &'static str {
 /// Each candidate with what it matched on, the number of persons left out, and why the search was incomplete.
 pub fn details(found: &Screened) -> Vec<String> {
     let candidate = |it: &pb::Candidate| {
+        let grade = it.grade().map(|grade| format!(", {grade}")).unwrap_or_default();
         format!(
-            "{}: {} ({}, by {})",
+            "{}: {} ({}, by {}){grade}",
             value(&it.category),
             value(&it.action),
             matched_name(it),
@@ -184,6 +187,7 @@ fn to_json(result: &Screening, search_id: &str) -> String {
     let candidate = |candidate: &pb::Candidate| {
         let mut value = json::to_value(candidate);
         value["matchedOn"] = screening::matched_on(candidate).into();
+        value["grade"] = candidate.grade().map(Grade::as_str).into();
         value
     };
     let traveller = |found: &Screened| {
@@ -226,7 +230,7 @@ fn cell(text: &str) -> String {
 
 /// One row for each traveller, and one for each incomplete list, so that the file alone never looks clear.
 fn csv(result: &Screening) -> String {
-    let row = |cells: [String; 18]| cells.map(|text| cell(&text)).join(",");
+    let row = |cells: [String; 19]| cells.map(|text| cell(&text)).join(",");
     let traveller = |found: &Screened| {
         row([
             found.outcome().name().to_owned(),
@@ -247,16 +251,17 @@ fn csv(result: &Screening) -> String {
             joined(found, |it| screening::matched_on(it).to_owned()),
             found.coincidences.to_string(),
             Vec::from_iter(found.not_asked()).join("; "),
+            joined(found, |it| it.grade().map_or("ungraded", Grade::as_str).to_owned()),
         ])
     };
     let list = |list: &Manifest| {
-        let mut cells: [String; 18] = Default::default();
+        let mut cells: [String; 19] = Default::default();
         (cells[0], cells[1]) = (Outcome::NotFullySearched.name().to_owned(), title(list));
         cells[13] = list.problems.join("; ");
         row(cells)
     };
     let head = "verdict,list,number,role,surname,given,born,documents,seat,alerts,categories,actions,scores,reasons,\
-                matched_names,matched_on,left_out,not_asked";
+                matched_names,matched_on,left_out,not_asked,grades";
     let (hits, others) = result.travellers.split_at(result.travellers.partition_point(|it| !it.candidates.is_empty()));
     let incomplete = result.lists.iter().filter(|list| !list.problems.is_empty()).map(list);
     let rows = hits.iter().map(traveller).chain(incomplete).chain(others.iter().map(traveller));

@@ -28,8 +28,9 @@ pub fn candidate_sheet(found: &pb::Candidate) -> Sheet {
         (pb::SubjectKind::Unspecified, None) => "alert".to_owned(),
     };
     let urgent = if code(&found.urgency).is_some() { "  URGENT" } else { "" };
+    let grade = found.grade().map(|grade| format!("  {grade} match")).unwrap_or_default();
     let mut out =
-        Sheet::new(format!("{}  (score {}){urgent}", joined([kind, headline(found)], " "), points(found.score)));
+        Sheet::new(format!("{}  (score {}){urgent}{grade}", joined([kind, headline(found)], " "), points(found.score)));
     let mut line = |label: &str, text: String| {
         if !text.is_empty() {
             out.push(label, &text, false);
@@ -122,7 +123,7 @@ fn why(explanation: &pb::Explanation) -> String {
         other => Some(format!("date of birth: {other}")),
     };
     reasons.extend(date.map(|date| format!("{date}{}", signed(explanation.date_points))));
-    for adjustment in &explanation.adjustments {
+    for adjustment in explanation.adjustments.iter().filter(|adjustment| adjustment.grade().is_none()) {
         reasons.push(format!("{}{}", adjustment.what.replace('-', " "), signed(adjustment.points)));
     }
     reasons.extend(explanation.notes.iter().cloned());

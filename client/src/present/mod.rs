@@ -80,6 +80,14 @@ pub fn query_notes(warnings: &[pb::Fault]) -> impl Iterator<Item = String> {
     warnings.iter().filter(|it| it.code != Findings::NOT_ASKED).map(fault)
 }
 
+/// The candidates of all sources, each with its source. Possible matches come last; otherwise the order is kept.
+pub fn strong_first(sources: &[pb::SourceAnswer]) -> Vec<(&pb::SourceAnswer, &pb::Candidate)> {
+    let mut all =
+        Vec::from_iter(sources.iter().flat_map(|source| source.candidates.iter().map(move |it| (source, it))));
+    all.sort_by_key(|(_, found)| found.rank().0);
+    all
+}
+
 fn answers(sources: &[pb::SourceAnswer], warnings: &[pb::Fault], context: Option<&pb::AnswerContext>) -> String {
     let mut text = format!("{}\n", verdict::of_response(sources, context));
     if context.is_some_and(|context| context.without_quorum) {
@@ -88,12 +96,10 @@ fn answers(sources: &[pb::SourceAnswer], warnings: &[pb::Fault], context: Option
     not_asked(warnings).for_each(|line| text.push_str(&format!("{line}\n")));
     let many_sources = sources.len() > 1;
     let mut number = 0;
-    for source in sources {
-        for found in &source.candidates {
-            number += 1;
-            let from = if many_sources { format!(" [{}]", source.source) } else { String::new() };
-            text.push_str(&format!("\n{number}.{from} {}", candidate(found)));
-        }
+    for (source, found) in strong_first(sources) {
+        number += 1;
+        let from = if many_sources { format!(" [{}]", source.source) } else { String::new() };
+        text.push_str(&format!("\n{number}.{from} {}", candidate(found)));
     }
     if number > 0 {
         text.push_str("\nA candidate is not a hit: confirm the identity before you act.\n");

@@ -16,7 +16,7 @@
 
 mod queries;
 
-use std::{cmp::Reverse, collections::BTreeSet};
+use std::collections::BTreeSet;
 
 use alert_base::{spelling::fold, time::civil_date};
 pub use alert_formats::{
@@ -148,9 +148,9 @@ impl Screened {
         let candidates = answer.sources.into_iter().flat_map(|source| source.candidates);
         let candidates: Vec<_> = candidates.filter(|candidate| !self.is_other_organisation(candidate)).collect();
         self.candidates.extend(candidates);
-        self.candidates.sort_by(|a, b| a.alert_id.cmp(&b.alert_id).then(b.score.cmp(&a.score)));
+        self.candidates.sort_by(|a, b| a.alert_id.cmp(&b.alert_id).then(a.rank().cmp(&b.rank())));
         self.candidates.dedup_by(|other, best| other.alert_id == best.alert_id);
-        self.candidates.sort_by_key(|candidate| Reverse(candidate.score));
+        self.candidates.sort_by_key(pb::Candidate::rank);
         self.candidates.shrink_to_fit();
     }
 }
@@ -248,8 +248,7 @@ impl AlertClient {
             let problem = |reason| format!("the search for {} was incomplete: {reason}", craft.traveller.surname);
             manifests[craft.list].problems.extend(craft.reasons.iter().map(problem));
         }
-        travellers
-            .sort_by_cached_key(|found| (found.outcome(), Reverse(found.candidates.first().map(|best| best.score))));
+        travellers.sort_by_cached_key(|found| (found.outcome(), found.candidates.first().map(pb::Candidate::rank)));
         Ok(Screening { lists: manifests, travellers })
     }
 }

@@ -15,7 +15,7 @@ use std::{
 use alert_client::AlertClient;
 use anyhow::{Context, ensure};
 
-use crate::process::{Binaries, LocalCluster};
+use crate::process::{Binaries, LocalCluster, NodeProcess};
 
 /// The programs of an older build.
 pub struct Release {
@@ -38,20 +38,23 @@ impl Release {
         Ok(command.args(arguments).output().await?)
     }
 
-    /// Starts and bootstraps a cluster of this build.
-    async fn start(&self, nodes: u64) -> anyhow::Result<LocalCluster> {
-        let binaries = Binaries { alertd: self.program("alertd") };
-        let cluster = LocalCluster::builder().nodes(nodes).binaries(binaries).write()?;
-        // It would refuse the configuration keys and sections that were added since.
+    /// Removes the configuration keys and sections that were added since, which it would refuse.
+    fn restrict_config(&self, node: &NodeProcess) -> anyhow::Result<()> {
         let sample = succeed(Command::new(self.program("alert-config")).args(["sample", "node"]).output()?)?;
         let is_known = |line: &&str| match line.split_once(" = ") {
             Some((key, _)) => sample.contains(&format!("{key} = ")),
             None => !line.starts_with('[') || sample.contains(line),
         };
-        for node in cluster.nodes() {
-            let text = fs::read_to_string(node.config_path())?;
-            fs::write(node.config_path(), text.lines().filter(is_known).collect::<Vec<_>>().join("\n"))?;
-        }
+        let text = fs::read_to_string(node.config_path())?;
+        fs::write(node.config_path(), text.lines().filter(is_known).collect::<Vec<_>>().join("\n"))?;
+        Ok(())
+    }
+
+    /// Starts and bootstraps a cluster of this build.
+    async fn start(&self, nodes: u64) -> anyhow::Result<LocalCluster> {
+        let binaries = Binaries { alertd: self.program("alertd") };
+        let cluster = LocalCluster::builder().nodes(nodes).binaries(binaries).write()?;
+        cluster.nodes().iter().try_for_each(|node| self.restrict_config(node))?;
         cluster.start_all()?;
         cluster.wait_all_live().await?;
         cluster.form().await?;

@@ -1,6 +1,6 @@
 //! Upgrades a three-node cluster one node at a time, under reads and writes, as `docs/upgrading.md` describes.
 
-use std::{path::Path, time::Duration};
+use std::time::Duration;
 
 use alert_client::pb;
 use alert_synth::known;
@@ -35,16 +35,16 @@ pub async fn run(old: &Release) -> anyhow::Result<()> {
     let operator = cluster.client("operator")?;
     println!("Three nodes of the old build are running.");
 
-    let switch = async |node: &NodeProcess, program: &Path| {
+    let switch = async |node: &NodeProcess| {
         writes.more(CALLS, LIMIT).await?;
         searches.more(CALLS, LIMIT).await?;
         node.terminate(LIMIT).await?;
-        node.set_program(program);
+        node.set_program(&new);
         node.set_environment("ALERTD_HOLD_FEATURE_VERSION", "true");
         node.start()?;
         node.wait_ready().await?;
         old_alertctl_works(old, &cluster, &node.client_address()?, &van).await?;
-        // Each build leads followers of the other, and leaves a snapshot for the other to open.
+        // The new build leads followers of the old one.
         if cluster.wait_leader().await? != node.id() {
             operator.admin().transfer_leader(node.id()).await?;
         }
@@ -52,18 +52,29 @@ pub async fn run(old: &Release) -> anyhow::Result<()> {
         anyhow::Ok(())
     };
     let (first, previous) = (cluster.node(1)?, old.program("alertd"));
-    switch(&first, &new).await?;
+    switch(&first).await?;
     let before = operator.admin().at(first.client_address()?).versions().await?;
     let has_new_features = before.feature_version < before.feature_version_supported;
     ensure!(!has_new_features || operator.admin().finalise_upgrade().await.is_err(), "finalised beside an old node");
-    switch(&first, &previous).await?;
-    println!("Node 1 was upgraded, led the cluster, and went back to the old build.");
+    first.terminate(LIMIT).await?;
+    first.set_program(&previous);
+    first.start()?;
+    ensure!(!first.wait_ended(LIMIT).await?.success(), "the old build started on upgraded data");
+    println!("The old build refuses the upgraded data: {}", first.log_tail(1).trim());
+    cluster.remove(first.id()).await?;
+    let replacement = cluster.write_node()?;
+    old.restrict_config(&replacement)?;
+    replacement.start()?;
+    replacement.wait_live().await?;
+    cluster.join(&replacement).await?;
+    replacement.wait_ready().await?;
+    println!("Node 1 was upgraded, led the cluster, and was replaced by a node of the old build.");
 
-    for node in cluster.nodes() {
-        switch(&node, &new).await?;
+    for node in cluster.nodes().into_iter().skip(1) {
+        switch(&node).await?;
         println!("Node {} runs the new build, and the old alertctl works against it.", node.id());
-        // Without node 2, a majority needs node 1, which is upgraded first, and node 3, which is upgraded last.
-        let middle = cluster.node(2)?;
+        // Without node 3, a majority needs node 2, which is upgraded first, and node 4, which is upgraded last.
+        let middle = cluster.node(3)?;
         if cluster.wait_leader().await? != middle.id() {
             operator.admin().transfer_leader(middle.id()).await?;
         }
@@ -73,12 +84,6 @@ pub async fn run(old: &Release) -> anyhow::Result<()> {
         middle.start()?;
         middle.wait_ready().await?;
     }
-    switch(&first, &previous).await?;
-    switch(&first, &new).await?;
-    println!(
-        "With all nodes upgraded and feature version {} held, node 1 could still go back.",
-        before.feature_version
-    );
     let finalised = operator.admin().finalise_upgrade().await?;
     ensure!(finalised.previous_feature_version == before.feature_version, "the feature version was not held");
     println!("The upgrade is finalised at feature version {}.", finalised.feature_version);
@@ -98,14 +103,6 @@ pub async fn run(old: &Release) -> anyhow::Result<()> {
         writes.acknowledged.len(),
         searches.good.len()
     );
-
-    if has_new_features {
-        first.terminate(LIMIT).await?;
-        first.set_program(&previous);
-        first.start()?;
-        ensure!(!first.wait_ended(LIMIT).await?.success(), "the old build started on upgraded data");
-        println!("The old build refuses the upgraded data: {}", first.log_tail(1).trim());
-    }
     Ok(())
 }
 

@@ -163,11 +163,9 @@ fn results(form: &Form, search_id: &str, response: &pb::SearchResponse, echoes: 
         (verdict(response))
         p { "Searched for: " strong { (present::one_line(&terms.join(", ").replace('\n', " "))) } }
         @if !notes.is_empty() { div.inset { h2 { "Notes on your search" } (list(notes)) } }
-        @for source in &response.sources {
+        @for (source, candidate) in present::strong_first(&response.sources) {
             @let source_name = (response.sources.len() > 1).then_some(source.source.as_str());
-            @for candidate in &source.candidates {
-                (candidates::card(form, candidate, &Origin { search_id, receipt, source_name, traveller: "" }))
-            }
+            (candidates::card(form, candidate, &Origin { search_id, receipt, source_name, traveller: "" }))
         }
         (table("Sources", &["Source", "Search", "Candidates", "Data as of"], sources))
         (provenance(&response.answer))

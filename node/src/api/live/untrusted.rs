@@ -58,7 +58,7 @@ pub fn search(
     }
     // Hidden candidates go first, so that they affect neither the limits nor the status.
     found.retain(|candidate| is_visible(candidate, reading));
-    found.sort_by_key(|candidate| std::cmp::Reverse(candidate.score));
+    found.sort_by_key(pb::Candidate::rank);
     let (mut bytes, mut unusable) = (0, 0);
     for found in found {
         if answer.candidates.len() + unusable >= max_candidates as usize || bytes >= CANDIDATES_BYTES_MAX {

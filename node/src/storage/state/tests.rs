@@ -219,3 +219,22 @@ async fn a_flipped_byte_never_gives_another_state() {
     })
     .await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_name_index_that_cannot_fit_in_memory_is_refused_with_its_size() {
+    on_every_engine(|bench| async move {
+        let state = open(&bench, "state");
+        let mut batch = crate::storage::engine::WriteBatch::default();
+        batch.put(super::families::index(Family::Names), "key", vec![0; 1 << 20]);
+        state.database().engine().write(batch).unwrap();
+        let view = state.database().view().unwrap();
+        assert_eq!(super::names::require_memory(&view, Some(64 << 20)).unwrap(), 1);
+        let refused = super::names::require_memory(&view, Some(2 << 20)).unwrap_err().to_string();
+        assert!(refused.contains("needs about") && refused.contains("can get only 2 MiB"), "{refused}");
+        assert!(
+            super::names::indexed_view(&state.database()).is_err(),
+            "an entry that does not decode is never skipped"
+        );
+    })
+    .await;
+}

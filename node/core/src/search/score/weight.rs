@@ -25,7 +25,7 @@ use crate::{
 const BIT: i32 = 4;
 
 /// The least weight of a strong candidate.
-const STRONG: i32 = 5 * BIT;
+const STRONG: i32 = 6 * BIT;
 /// With this `coincidence_ppm_max`, candidates are shown from a weight of zero. Each doubling takes one bit off.
 const PPM_AT_ZERO: u64 = 8_000;
 /// Names come in cultures, so each name after the rarest says less than its frequency suggests.
@@ -107,8 +107,13 @@ impl NameWeight {
         if weight >= STRONG && !found.needs_rare_name {
             return Some(Ruling::Show(Grade::Strong));
         }
-        // Without a date in the query, the year may well agree. More than that would let a true year hide a candidate.
-        let benefit = if found.date == DateMatch::NotAsked { of_date(DateMatch::Within) } else { 0 };
+        let benefit = match found.date {
+            // The year may well agree. More than that would let a true year hide a candidate.
+            DateMatch::NotAsked => of_date(DateMatch::Within),
+            // Few of the persons with a name are recorded by that name alone.
+            DateMatch::Exact => 3 * BIT,
+            _ => 0,
+        };
         let is_enough = weight + benefit >= log2(PPM_AT_ZERO) - log2(profile.coincidence_ppm_max.into());
         let is_shown =
             if found.needs_rare_name { self.is_rare && is_enough } else { is_enough || has_all_asked(found) };
