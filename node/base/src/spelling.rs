@@ -14,6 +14,11 @@ pub fn words(text: &str) -> Vec<String> {
 
 /// The letters and digits of `text` in lower case and without diacritics: "Child at risk" equals "child-at-risk".
 pub fn fold(text: &str) -> String {
+    if text.is_ascii() {
+        let mut folded = text.to_ascii_lowercase();
+        folded.retain(|letter| letter.is_ascii_alphanumeric());
+        return folded;
+    }
     words(text).concat()
 }
 

@@ -27,7 +27,9 @@ pub enum CodecError {
 
 /// Encodes `value` behind the format byte.
 pub fn encode<T: Serialize>(value: &T) -> Vec<u8> {
-    let mut bytes = vec![FORMAT_BINCODE_2];
+    // Most values fit, and so are never moved.
+    let mut bytes = Vec::with_capacity(128);
+    bytes.push(FORMAT_BINCODE_2);
     encode_into(value, &mut bytes);
     bytes
 }

@@ -7,8 +7,9 @@
 mod names;
 mod table;
 
-use std::{collections::BTreeMap, sync::LazyLock};
+use std::sync::LazyLock;
 
+use foldhash::HashMap;
 pub use names::{UNKNOWN, caution, code_for, resolve, unknown};
 
 /// What a party code stands for.
@@ -41,8 +42,8 @@ pub struct PartyEntry {
     pub state: &'static str,
 }
 
-static BY_CODE: LazyLock<BTreeMap<&'static str, PartyEntry>> = LazyLock::new(|| {
-    let mut by_code = BTreeMap::new();
+static BY_CODE: LazyLock<HashMap<&'static str, PartyEntry>> = LazyLock::new(|| {
+    let mut by_code = HashMap::default();
     for &(code, others, kind, state) in table::TABLE {
         let entry = PartyEntry { code, kind, state: if state.is_empty() { code } else { state } };
         for known in std::iter::once(code).chain(others.split_whitespace()) {

@@ -27,6 +27,11 @@ const PATTERNS_PER_SCORE: u64 = 8;
 pub trait LabelSource {
     /// The label with this number. A number in an index entry always has a label: its absence is an error.
     fn label(&self, id: LabelId) -> Result<Arc<Label>, ViewError>;
+
+    /// How `viewer` sees the alerts with this label. A node caches it between searches.
+    fn sight(&self, viewer: &Viewer, id: LabelId) -> Result<Sight, ViewError> {
+        Ok(viewer.sight(&*self.label(id)?))
+    }
 }
 
 /// What a search cost.
@@ -131,7 +136,7 @@ impl<'a> Session<'a> {
         if let Some(Some(sight)) = self.sights.get(place) {
             return Ok(*sight);
         }
-        let sight = self.viewer.sight(self.labels.label(label)?.as_ref());
+        let sight = self.labels.sight(self.viewer, label)?;
         if place >= self.sights.len() {
             self.sights.resize(place + 1, None);
         }

@@ -166,8 +166,13 @@ impl Context<'_, '_> {
     pub fn check_owner_named(&self, alert: &pb::Alert) -> Applied<()> {
         let Some(caller) = self.caller else { return Ok(()) };
         let (party, authority) = owner_of(alert);
-        let viewer = Viewer::of_authority(caller.clone(), None, self.rules);
-        if viewer.keeps(&party, authority) { Ok(()) } else { Err(Rejection::NotOwner.into()) }
+        // Only a gateway needs the rules, which are slower to consult.
+        let keeps = |viewer: Viewer| viewer.keeps(&party, authority);
+        if keeps(Viewer::new(caller.clone(), None)) || keeps(Viewer::of_authority(caller.clone(), None, self.rules)) {
+            Ok(())
+        } else {
+            Err(Rejection::NotOwner.into())
+        }
     }
 
     /// Leaves it to the leader to validate again when the rules have changed since it did: nodes of two releases would

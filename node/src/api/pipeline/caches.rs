@@ -6,13 +6,13 @@ use std::{
 };
 
 use alert_core::{
-    alert::{Label, LabelId, RuleSet},
+    alert::{Label, LabelId, RuleSet, Sight, Viewer},
     search::LabelSource,
     state::{Meta, Origin, RuleCache, View, ViewError, read_label},
 };
 use parking_lot::{Mutex, RwLock};
 
-use super::viewers::Viewers;
+use super::{sights::Sights, viewers::Viewers};
 use crate::api::errors::{ApiError, ApiResult};
 
 /// Rules by the revision at which they last changed; labels by number.
@@ -57,8 +57,8 @@ impl Caches {
     }
 
     /// Labels as `view` knows them.
-    pub fn labels<'a>(&'a self, epoch: u64, view: &'a dyn View) -> Labels<'a> {
-        Labels { cache: self, epoch, view }
+    pub fn labels<'a>(&'a self, epoch: u64, view: &'a dyn View, sights: &'a Sights) -> Labels<'a> {
+        Labels { cache: self, epoch, view, sights }
     }
 }
 
@@ -67,6 +67,7 @@ pub struct Labels<'a> {
     cache: &'a Caches,
     epoch: u64,
     view: &'a dyn View,
+    sights: &'a Sights,
 }
 
 impl Labels<'_> {
@@ -93,5 +94,9 @@ impl Labels<'_> {
 impl LabelSource for Labels<'_> {
     fn label(&self, id: LabelId) -> Result<Arc<Label>, ViewError> {
         self.get(id)
+    }
+
+    fn sight(&self, viewer: &Viewer, id: LabelId) -> Result<Sight, ViewError> {
+        self.sights.get(viewer, id, || Ok(viewer.sight(&*self.get(id)?)))
     }
 }

@@ -7,6 +7,7 @@ pub(super) mod frame;
 mod intent;
 pub(super) mod read;
 pub(super) mod redact;
+mod sights;
 pub(super) mod stream;
 pub(super) mod unary;
 pub(super) mod viewers;

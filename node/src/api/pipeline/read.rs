@@ -12,7 +12,7 @@ use alert_core::{
 use alert_proto::reflect::Reflect;
 use futures::FutureExt;
 
-use super::{frame::SharedToken, redact::known, unary::Api, viewers::Rights};
+use super::{frame::SharedToken, redact::known, sights::Sights, unary::Api, viewers::Rights};
 use crate::{
     api::{
         admission::Class,
@@ -37,6 +37,7 @@ pub struct Reading {
     /// an old answer than none.
     may_be_old: bool,
     pub viewer: Arc<Viewer>,
+    pub(super) sights: Arc<Sights>,
     /// Present for partners.
     pub agreement: Option<Arc<pb::Agreement>>,
     pub rules: Arc<RuleSet>,
@@ -213,7 +214,7 @@ impl Api {
                 "this node cannot confirm that its state is fresh enough to serve a partner; retry on another node";
             return Err(ApiError::new(ErrorCode::NoQuorum, message));
         }
-        let Rights { mut viewer, agreement } =
+        let Rights { mut viewer, sights, agreement } =
             self.caches().viewers.rights(call, self.store().cluster().epoch, &handle, &rules)?;
         if let Some((stored, terms)) = agreement.as_deref().zip(viewer.agreement())
             && !call.operation.outlives_agreement()
@@ -235,6 +236,7 @@ impl Api {
             level: served(level),
             may_be_old: agreement.is_none() && level == Level::Local,
             viewer,
+            sights,
             agreement,
             rules,
             normaliser,

@@ -95,7 +95,7 @@ pub fn unknown_code(field: &str, message: String) -> Box<ApiError> {
 impl Api {
     /// Labels as the reading's state knows them.
     pub(crate) fn labels<'a>(&'a self, reading: &'a Reading) -> Labels<'a> {
-        self.caches().labels(self.store().cluster().epoch, &*reading.handle.view)
+        self.caches().labels(self.store().cluster().epoch, &*reading.handle.view, &reading.sights)
     }
 
     /// The owners and source systems in use, whether or not the viewer sees their alerts.

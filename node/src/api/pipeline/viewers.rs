@@ -9,6 +9,7 @@ use alert_core::{
 };
 use parking_lot::RwLock;
 
+use super::sights::Sights;
 use crate::{
     api::{
         admission::CallerKey,
@@ -23,6 +24,7 @@ use crate::{
 #[derive(Clone)]
 pub struct Rights {
     pub viewer: Arc<Viewer>,
+    pub sights: Arc<Sights>,
     /// Present for partners.
     pub agreement: Option<Arc<pb::Agreement>>,
 }
@@ -62,7 +64,8 @@ impl Viewers {
         if call.is_partner() && viewer.agreement().is_none() {
             return Err(ApiError::plain(ErrorCode::AgreementUnknown));
         }
-        let rights = Rights { viewer: Arc::new(viewer), agreement: stored.map(Arc::new) };
+        let viewer = Arc::new(viewer);
+        let rights = Rights { sights: Arc::new(Sights::new(viewer.clone())), viewer, agreement: stored.map(Arc::new) };
         let mut cached = self.0.write();
         if cached.version != version || cached.count >= VIEWERS_CACHED_MAX {
             *cached = Cached { version, ..Cached::default() };

@@ -9,6 +9,8 @@
 //! kind and country, which can be checked before the record is read. Look-alike characters are folded before hashing,
 //! so one entry covers every misreading of a number. The record then shows which reading matched.
 
+use smallvec::SmallVec;
+
 use crate::{
     alert::{AlertId, Partition},
     search::normalise::number,
@@ -127,11 +129,11 @@ pub enum NumberKey {
 
 /// The hash of a number in keys: the same for all that look alike.
 pub fn number_hash(what: NumberKey, number: &str) -> [u8; 8] {
-    let mut bytes = Vec::with_capacity(1 + number.len());
+    let mut bytes = SmallVec::<[u8; 64]>::new();
     bytes.push(what as u8);
     let mut utf8 = [0; 4];
     for character in number.chars().map(number::fold_char) {
-        bytes.extend_from_slice(character.encode_utf8(&mut utf8).as_bytes());
+        character.encode_utf8(&mut utf8).bytes().for_each(|byte| bytes.push(byte));
     }
     first_eight(&blake3::hash(&bytes))
 }

@@ -39,9 +39,13 @@ pub fn blocks(from: &str, to: &str) -> Vec<String> {
 /// Every block that can hold `number`, the closed one first; its look-alikes folded, or one among the digits would hide
 /// those before it. Keys fold them as well.
 pub fn blocks_of(number: &str) -> Vec<String> {
-    let folded: String = number.chars().map(fold_char).collect();
+    const OPEN: [u8; OPEN_DIGITS_MAX] = [b'*'; OPEN_DIGITS_MAX];
+    let stars = str::from_utf8(&OPEN).expect("asterisks are ASCII");
+    let mut folded = String::with_capacity(number.len());
+    folded.extend(number.chars().map(fold_char));
     let letters = number.bytes().rev().take_while(u8::is_ascii_alphabetic).count();
-    let mut blocks = vec![folded.clone()];
+    let mut blocks = Vec::with_capacity(1 + OPEN_DIGITS_MAX);
+    blocks.push(folded.clone());
     // Each letter at the end may stand behind the digits, or be the last of them, misread.
     for letters in 0..=letters.min(TAIL_LETTERS_MAX) {
         let (counted, tail) = folded.split_at(folded.len() - letters);
@@ -50,7 +54,7 @@ pub fn blocks_of(number: &str) -> Vec<String> {
         // One of the digits that a series needs may be misread; with two, plates would pass for numbers of one.
         let is_in_series = digits >= TAIL_DIGITS_MIN && digits - misread + 1 >= TAIL_DIGITS_MIN;
         if letters == 0 || is_in_series {
-            let block = |open| format!("{}{}{tail}", &counted[..counted.len() - open], "*".repeat(open));
+            let block = |open| [&counted[..counted.len() - open], &stars[..open], tail].concat();
             blocks.extend((1..=digits.min(OPEN_DIGITS_MAX)).map(block));
         }
     }

@@ -82,7 +82,7 @@ pub fn gather(session: &mut Session<'_>, query: &NumberQuery) -> Result<Vec<Tail
 
 /// The lists that can hold answers; each once.
 fn hashes(query: &NumberQuery) -> Vec<[u8; 8]> {
-    let mut hashes = Vec::new();
+    let mut hashes = Vec::with_capacity(16);
     let mut add = |what: NumberKey, number: &str| {
         let hash = key::number_hash(what, number);
         if !hashes.contains(&hash) {
@@ -91,8 +91,10 @@ fn hashes(query: &NumberQuery) -> Vec<[u8; 8]> {
     };
     add(NumberKey::Whole, &query.number);
     query.with_other_zeros.iter().for_each(|number| add(NumberKey::Whole, number));
+    let mut number = String::new();
     for (kind, _) in NumberKind::NAMES.into_iter().filter(|(kind, _)| query.may_be(*kind)) {
-        let number = query.normaliser.refine(kind, query.number.clone());
+        number.clone_from(&query.number);
+        number = query.normaliser.refine(kind, number);
         if number != query.number {
             add(NumberKey::Whole, &number);
         }

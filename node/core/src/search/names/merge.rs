@@ -8,6 +8,8 @@ use super::{Builder, Head, Layer, NameIndex};
 const RATIO: usize = 2;
 /// A write merges segments below this [size](super::Segment::size), which takes about a millisecond.
 const SMALL: usize = 4_096;
+/// A write merges only when there are this many small segments, so that a name is copied less often.
+const SMALL_LAYERS_MIN: usize = 6;
 /// If no background task merges, as during a restore, a write does so when there are this many segments.
 const LAYERS_MAX: usize = 200;
 
@@ -15,7 +17,9 @@ const LAYERS_MAX: usize = 200;
 pub(super) fn push(stack: &mut Vec<Layer>, layer: Layer) {
     stack.push(layer);
     let from = if stack.len() > LAYERS_MAX { 0 } else { first_small(stack) };
-    if let Some(first) = first_due(&stack[from..]) {
+    if stack.len() - from >= SMALL_LAYERS_MIN
+        && let Some(first) = first_due(&stack[from..])
+    {
         let merged = Builder::merge(&stack.split_off(from + first));
         stack.push(Layer::new(merged));
     }

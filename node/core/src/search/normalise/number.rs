@@ -121,8 +121,10 @@ impl NumberKind {
 pub fn plain(text: &str) -> String {
     // Nearly all are plain already, and each search and each record has some.
     if text.is_ascii() {
-        let characters = text.chars().filter(char::is_ascii_alphanumeric).take(NUMBER_CHARS_MAX);
-        return characters.map(|character| character.to_ascii_uppercase()).collect();
+        let mut plain = text.to_ascii_uppercase();
+        plain.retain(|character| character.is_ascii_alphanumeric());
+        plain.truncate(NUMBER_CHARS_MAX);
+        return plain;
     }
     // Signs for "number", which would become letters or leave one.
     let text = ["№", "Nº", "N°", "nº", "n°"].iter().fold(text.to_owned(), |text, sign| text.replace(sign, " "));
@@ -151,7 +153,7 @@ pub fn refine(kind: NumberKind, number: String) -> String {
             .collect(),
         // Scanners read the number of its issue behind that of a British driving licence, and renewals count it up.
         NumberKind::Document if has_shape(&number, LICENCE_WITH_ISSUE) => number[..number.len() - 2].to_owned(),
-        NumberKind::Imo => number.strip_prefix("IMO").map_or_else(|| number.clone(), str::to_owned),
+        NumberKind::Imo => number.strip_prefix("IMO").map(str::to_owned).unwrap_or(number),
         // The check digit follows from the others: it is often left out, and a wrong one hides nothing.
         NumberKind::Container if has_shape(&number, CONTAINER) => number[..number.len() - 1].to_owned(),
         // Noted with and without the country.

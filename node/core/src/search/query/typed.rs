@@ -23,6 +23,9 @@ pub fn has_wildcard(text: &str) -> bool {
 
 /// The error code and message for a number that cannot be searched.
 pub fn refusal_of_number(text: &str) -> Option<(&'static str, &'static str)> {
+    if text.bytes().all(|byte| byte.is_ascii_alphanumeric()) {
+        return None;
+    }
     // A VIN is often stamped between two asterisks.
     let text = if number::plain(text).len() == VIN_CHARS { text.trim_matches(['*', ' ']) } else { text.trim() };
     if has_wildcard(text) {

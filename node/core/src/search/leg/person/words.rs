@@ -21,6 +21,9 @@ use crate::search::{
 /// In the key of a compound: a word that is no part of it.
 const OTHER_WORD: u32 = u32::MAX;
 
+/// The words of a name, and the query tokens that they were compared with.
+type CompoundKey = (SmallVec<[u32; 4]>, Places);
+
 /// What one query knows of a segment's words.
 pub struct Words<'a> {
     segment: &'a Segment,
@@ -29,8 +32,7 @@ pub struct Words<'a> {
     pub marks: Marks,
     /// For each word that matches, its query tokens and points.
     singles: HashMap<u32, SmallVec<[(Places, u32); 2]>>,
-    /// By the words of a name and the query tokens that they were compared with.
-    compounds: HashMap<(SmallVec<[u32; 4]>, Places), Box<[Pairing]>>,
+    compounds: HashMap<CompoundKey, Box<[Pairing]>>,
 }
 
 impl<'a> Words<'a> {
