@@ -79,7 +79,7 @@ settings! {
         /// A data directory with less free space than this, in MiB, is nearly full. While the quorum depends on such a
         /// node, new alerts are refused. If unset: a tenth of the file system, and at most 2048. 0 = no reserve.
         disk_reserve_mib: Option<u64> = None, 0 to 1_073_741_824, example "2048";
-        /// Size of the state's RocksDB block cache, in MiB. About half of the machine's memory is a good value.
+        /// Size of the state's RocksDB block cache, in MiB. Use half of the memory that the name index leaves.
         block_cache_mib: u64 = 512, 8 to 1_048_576;
         /// Total size of the state's RocksDB write buffers (memtables) across all column families, in MiB.
         write_buffer_mib: u64 = 128, 4 to 65_536;

@@ -84,7 +84,7 @@ fn results(form: &Form, search_id: &str, screening: &Screening) -> Markup {
                 td { (match found.outcome() {
                     Outcome::Candidates => tag(Tone::Found, &count(found.candidates.len(), "candidate")),
                     Outcome::NotFullySearched => tag(Tone::Caution, "Not fully searched"),
-                    Outcome::PersonsLeftOut => tag(Tone::Caution, "Possible matches left out"),
+                    Outcome::PersonsLeftOut => tag(Tone::Caution, "Likely namesakes left out"),
                     Outcome::NoHit => tag(Tone::Clear, "No hit"),
                 }) }
                 (cells([position(found), found.traveller.name(), born(found), documents(found)]))
@@ -124,7 +124,7 @@ fn verdict(screening: &Screening) -> Markup {
             (panel(Tone::Found, &heading, html! { p { (candidates::CONFIRM) } }))
         }
         @if left_out > 0 {
-            (panel(Tone::Caution, "Possible matches left out", html! {
+            (panel(Tone::Caution, "Likely namesakes left out", html! {
                 p { "Likely namesakes were left out for " (count(left_out, "traveller")) "." }
                 p { "To see them, tick " a href="#namesakes" { "Also show likely namesakes" } " and screen again." }
             }))

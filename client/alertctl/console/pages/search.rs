@@ -191,7 +191,7 @@ fn verdict(response: &pb::SearchResponse) -> Markup {
         @if found > 0 {
             (panel(Tone::Found, &count(found, "candidate"), html! { p { (candidates::CONFIRM) } (left_out) }))
         } @else if namesakes > 0 {
-            (panel(Tone::Caution, "Possible matches left out", left_out))
+            (panel(Tone::Caution, "Likely namesakes left out", left_out))
         } @else if reasons.is_empty() {
             (candidates::no_hit("Every source was searched in full.", &not_asked))
         }
@@ -220,7 +220,7 @@ mod tests {
             assert!(!page.contains(Tone::Clear.class()), "{page}");
         }
         let namesakes = shown(vec![pb::SourceAnswer { coincidences: 1, ..complete }], false);
-        assert!(namesakes.contains("Possible matches left out") && !namesakes.contains("No hit"), "{namesakes}");
+        assert!(namesakes.contains("Likely namesakes left out") && !namesakes.contains("No hit"), "{namesakes}");
     }
 
     #[test]

@@ -219,10 +219,12 @@ fn persons(
         for person in leg::person::search(session, &scorer)?.into_iter().filter(|it| limits.except != Some(it.tail.id))
         {
             let (tail, score) = (person.tail, person.found.score);
-            let by_number = found.get(&tail.id).is_some_and(|present| present.by_number);
+            let of_number = found.get(&tail.id).filter(|present| present.by_number).map(|present| present.grade);
+            let by_number = of_number.is_some();
             let grade = match person.ruling {
                 // A number and a name do not both match by chance.
-                _ if by_number => Grade::Strong,
+                Ruling::Show(_) if by_number => Grade::Strong,
+                Ruling::Count if let Some(grade) = of_number => grade,
                 // One more than can be shown marks the response as truncated.
                 Ruling::Show(_) if shown > most => continue,
                 Ruling::Show(grade) => grade,

@@ -153,6 +153,11 @@ pub trait Engines: Send + Sync + 'static {
 
 /// An open database.
 pub trait Engine: Send + Sync + 'static {
+    /// The memory that its caches and write buffers may grow to.
+    fn cache_bytes(&self) -> u64 {
+        0
+    }
+
     /// Applies a batch: readable on return, durable only after the next [`Engine::flush_wal`] with `sync`.
     fn write(&self, batch: WriteBatch) -> Result<(), EngineError>;
 

@@ -20,6 +20,15 @@ pub(super) fn indexed_view(database: &Arc<Database>) -> Result<StateView, StateE
     let alerts = require_memory(&scanning, resources::memory_bytes_max())?;
     let names = NameIndex::load(&scanning)?;
     tracing::info!(alerts, mib = names.bytes() >> 20, "built the name index");
+    // A merge holds the old and the new segments at once. The caches may never fill, so this is only a warning.
+    let needed = 2 * names.bytes() as u64 + database.engine().cache_bytes();
+    if let Some(max) = resources::memory_bytes_max().filter(|max| alerts > 0 && *max < needed) {
+        tracing::warn!(
+            needed_mib = needed >> 20,
+            max_mib = max >> 20,
+            "the name index and the caches may outgrow the memory limit; raise it, or lower storage.block_cache_mib"
+        );
+    }
     Ok(view.with_names(Some(names.into())))
 }
 

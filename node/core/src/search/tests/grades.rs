@@ -73,3 +73,11 @@ fn another_middle_name_is_another_person_unless_the_date_agrees() {
         assert_eq!([None, born].map(|born| graded(&store, &named(asked, born)).len()), [0, 1], "{asked}");
     }
 }
+
+#[test]
+fn a_nickname_finds_a_record_whose_short_surname_is_mistyped() {
+    let mut store = Store::new();
+    store.add(1, person("William Kopf", Some(date(1974, 8, 12))));
+    let year = Some(pb::PartialDate { year: Some(1974), ..Default::default() });
+    assert_eq!(graded(&store, &named("Bill Kopd", year)).len(), 1);
+}

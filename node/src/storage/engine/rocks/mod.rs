@@ -105,6 +105,7 @@ impl RocksEngines {
                 &spec.families,
                 if is_filtered { self.shared.settings.filter_bytes() } else { 0 },
             ),
+            cache_bytes: (self.shared.settings.block_cache_bytes + self.shared.settings.write_buffer_bytes) as u64,
             idle_iterators: Mutex::default(),
             synced: synced.transpose()?,
             db,
@@ -140,6 +141,7 @@ impl Engines for RocksEngines {
 }
 
 struct Core {
+    cache_bytes: u64,
     pub db: DB,
     pub filter: PrefixFilter,
     /// The snapshots that have idle iterators. `None` until the upkeep thread is ready to drop them.
@@ -249,6 +251,10 @@ impl Engine for RocksEngine {
             }
         }
         core.db.write_opt(native, &WriteOptions::default()).map_err(|error| core.error(&error))
+    }
+
+    fn cache_bytes(&self) -> u64 {
+        self.core.cache_bytes
     }
 
     fn flush_wal(&self, sync: bool) -> Result<(), EngineError> {

@@ -43,10 +43,17 @@ pub fn lookups(scorer: &Scorer<'_>, is_single: bool) -> Vec<Lookup> {
     let needs_halves = is_single || effective(tokens).all(|token| token.base.len() >= COMPOUND_MIN);
     for (at, token) in tokens.iter().enumerate() {
         let is_vietnamese = vietnamese::is_word_of(tokens, token);
-        [token]
-            .into_iter()
-            .chain(token.spoken())
-            .for_each(|token| keys.of_token(token, 1 << at, is_vietnamese, is_single));
+        // Most variants are common names with long lists. Another name finds the record, unless it is too short to be
+        // found with a typing error.
+        let others_are_short =
+            effective(tokens).all(|other| std::ptr::eq(other, token) || other.base.len() < TYPO_ANCHOR_MIN);
+        for token in [token].into_iter().chain(token.spoken()) {
+            keys.of_token(token, 1 << at, is_vietnamese, is_single);
+            let is_anchor = token.role == Role::Name && (is_single || others_are_short);
+            for (_, group) in variants::groups(&variants::key(token, is_vietnamese)) {
+                keys.add(Key::Variants(*group), Mark::new(1 << at, 0) | Mark::ANCHOR.when(is_anchor));
+            }
+        }
         if token.role == Role::Name {
             keys.of_longer_forms(token, 1 << at);
             if needs_halves {
@@ -79,10 +86,6 @@ impl Keys {
         Key::shared(token, |key| self.add(key, mark | Mark::CLOSE.when(is_name)));
         let is_voiceless = token.script.is_voiceless();
         self.add(Key::LongVowels(&key::with_long_vowels(token.letters()), !is_voiceless), mark);
-        for (_, group) in variants::groups(&variants::key(token, is_vietnamese)) {
-            // Most variants are common names with long lists. Beside another name, that name finds the record.
-            self.add(Key::Variants(*group), if is_single { mark } else { Mark::new(place, 0) });
-        }
         if !is_name {
             return;
         }
