@@ -235,9 +235,7 @@ impl Api {
                 return Err(error.into());
             }
         };
-        // Formatting a span costs a good part of an exact search. A read in a frame gets one only for logging a
-        // rejection, in `refuse`.
-        let span = if call.frame.is_some() { Span::none() } else { call.span() };
+        let span = if call.defers_span() { Span::none() } else { call.span() };
         async {
             // Where the call came from its caller is counted; there too a read is let in or refused before any work.
             let let_in = match route {
@@ -295,7 +293,7 @@ impl Api {
     /// The last step of a call that failed here: the attempt goes into the audit log. Not so a call that was turned away
     /// because there are too many: it was not looked at, and a record for each would be work without a bound.
     pub(crate) async fn refuse(&self, call: &Call, error: Box<ApiError>) -> Box<ApiError> {
-        let span = if call.frame.is_some() { call.span() } else { Span::none() };
+        let span = if call.defers_span() { call.span() } else { Span::none() };
         self.log_refusal(call, error).instrument(span).await
     }
 

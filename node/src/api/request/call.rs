@@ -18,7 +18,7 @@ use tracing::Span;
 
 use super::{
     context::{Context, PublicRequest},
-    operations::Operation,
+    operations::{Operation, SEARCH},
     peer::Peer,
 };
 use crate::{
@@ -187,6 +187,11 @@ impl Call {
     /// True the first time: however many states are read for it, it counts once under its agreement.
     pub fn begin_count(&self) -> bool {
         !self.counted.swap(true, Ordering::Relaxed)
+    }
+
+    /// Formatting a span costs a good part of an exact search. These calls get one only to log a rejection.
+    pub fn defers_span(&self) -> bool {
+        self.frame.is_some() || self.operation.name == SEARCH.name && self.trace.context().is_none()
     }
 
     /// For logs: no personal data.

@@ -22,6 +22,11 @@ pub(crate) fn standing_of(
     id: AlertId,
     alert: &pb::Alert,
 ) -> Result<(Standing, Vec<AlertId>), ViewError> {
+    let mut sharing = search::sharing_an_identifier(view, normaliser, alert)?;
+    sharing.retain(|other| *other != id);
+    if sharing.is_empty() {
+        return Ok((Standing::Fits { outranks: Vec::new() }, Vec::new()));
+    }
     let label_of = |alert: &pb::Alert| Label::of(alert, pb::AlertState::Active, rules, now_ms);
     let own = label_of(alert);
     let rank = rules.rank(&own.category);
@@ -30,10 +35,7 @@ pub(crate) fn standing_of(
         may_stand_for(higher, lower, rules)
     };
     let (mut others, mut categories) = (Vec::new(), Vec::new());
-    for other in search::sharing_an_identifier(view, normaliser, alert)? {
-        if other == id {
-            continue;
-        }
+    for other in sharing {
         let Some(bytes) = view.get(Family::Alerts, other.as_bytes())? else { continue };
         let stored = StoredAlert::decode(&bytes)?;
         if stored.header.state != pb::AlertState::Active as i32 {

@@ -52,9 +52,14 @@ pub(crate) fn prepare(alert: &pb::Alert, old: Option<&pb::Alert>, here: &Reading
     if blocks(&faults) {
         return Err(faults);
     }
-    let mut own = pb::Alert { id: String::new(), lifecycle: None, data_key_id: 0, ..alert.clone() };
+    let mut own = Cow::Borrowed(alert);
+    if !alert.id.is_empty() || alert.lifecycle.is_some() || alert.data_key_id != 0 {
+        own = Cow::Owned(pb::Alert { id: String::new(), lifecycle: None, data_key_id: 0, ..alert.clone() });
+    }
     let flags = quality_flags(&own, &here.rules);
-    if let Some(core) = own.core.as_mut() {
+    if !flags.is_empty()
+        && let Some(core) = own.to_mut().core.as_mut()
+    {
         core.quality_flags.extend(flags);
     }
     Ok(Prepared { content: own.encode_to_vec(), warnings: faults })
