@@ -94,11 +94,6 @@ pub fn longer_forms(name: &str) -> impl Iterator<Item = &'static str> {
     all.filter(move |other| other.len() >= name.len() + 2 && other.get(..2) == name.get(..2))
 }
 
-/// True when the two (each a [`key`]) have a group in common: they are one name.
-pub fn share_a_group(a: &str, b: &str) -> bool {
-    overlap(groups(a), groups(b))
-}
-
 /// True if two results of [`groups`] have a group in common.
 pub fn overlap(a: &[(u64, u32)], b: &[(u64, u32)]) -> bool {
     a.iter().any(|(_, group)| b.iter().any(|(_, other)| other == group))
@@ -107,6 +102,10 @@ pub fn overlap(a: &[(u64, u32)], b: &[(u64, u32)]) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    fn share_a_group(a: &str, b: &str) -> bool {
+        overlap(groups(a), groups(b))
+    }
 
     #[test]
     fn nicknames_and_names_of_other_languages_are_the_same_name() {

@@ -41,6 +41,8 @@ pub struct NameScore {
     pub is_full_name: bool,
     /// The names that match have the same letters, and only an extra word or a title keeps the score low.
     pub has_extra_word: bool,
+    /// The extra word stands where the record has another one.
+    pub has_other_middle_name: bool,
     /// The record tokens that match.
     pub matched: Places,
     /// A token is spelt differently, and that is not the only difference.
@@ -302,11 +304,7 @@ impl<'a> AskedName<'a> {
         let has_extra_word = chosen.iter().filter(strong).all(|pairing| pairing.points >= SAME_LOOSELY)
             && match conflicts {
                 0 => asked.names > 0 && asked.conflicting == 0,
-                _ => {
-                    conflicts < matched
-                        && !replaces_outer_name(&chosen, query.len(), record.len())
-                        && !replaces_middle_name(&chosen, (query, query_free), (record, record_free))
-                }
+                _ => conflicts < matched && !replaces_outer_name(&chosen, query.len(), record.len()),
             };
         let (points, missing_points) = (points.saturating_sub(taken), taken.min(points));
         let is_abbreviated = |pairing: &Pairing| matches!(pairing.how, explain::INITIAL | explain::PREFIX);
@@ -320,6 +318,8 @@ impl<'a> AskedName<'a> {
             has_all,
             is_full_name: are_close && conflicts == 0 && !is_weak && query.len().max(record.len()) > 1,
             has_extra_word,
+            has_other_middle_name: has_extra_word
+                && replaces_middle_name(&chosen, (query, query_free), (record, record_free)),
             is_distant: worst < SAME_LOOSELY && points < DISTANT_BELOW
                 || worst < CLOSE && naming == Naming::SomeOfSeveral,
             matched: Places::run(0..record.len()).without(record_free),
@@ -391,7 +391,7 @@ fn replaces_outer_name(chosen: &[Pairing], query_tokens: usize, record_tokens: u
 }
 
 /// True if both names have an unmatched word between the same two matches. IMOGEN RUTH PELLOWAY and IMOGEN CLARE
-/// PELLOWAY are two persons.
+/// PELLOWAY are probably two persons.
 fn replaces_middle_name(chosen: &[Pairing], query: (&[Token], Places), record: (&[Token], Places)) -> bool {
     let gaps = |(name, free): (&[Token], Places), side: fn(&Pairing) -> Places| -> SmallVec<[_; 2]> {
         let pairing = |at| chosen.iter().position(|pairing| side(pairing).has(at));

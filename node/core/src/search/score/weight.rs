@@ -102,6 +102,10 @@ impl NameWeight {
         if found.needs_rare_name && !found.may_be_true {
             return self.is_rare.then_some(Ruling::Count);
         }
+        // Probably another person, but IMOGEN SMITH-PELLOWAY may be IMOGEN RUTH PELLOWAY.
+        if found.needs_rare_name && found.name.has_other_middle_name {
+            return Some(Ruling::Count);
+        }
         let gender = if found.gender.is_some() { -3 * BIT } else { 0 };
         let weight = self.weight + of_date(found.date) + gender + found.nationality.map_or(0, i32::signum) * BIT;
         if weight >= STRONG && !found.needs_rare_name {
@@ -112,6 +116,10 @@ impl NameWeight {
             DateMatch::NotAsked => of_date(DateMatch::Within),
             // Few of the persons with a name are recorded by that name alone.
             DateMatch::Exact => 3 * BIT,
+            // A date that the record allows does not hide a rare name.
+            date if found.may_be_true && found.name.has_all && self.is_rare => {
+                (of_date(DateMatch::Within) - of_date(date)).max(0)
+            }
             _ => 0,
         };
         let is_enough = weight + benefit >= log2(PPM_AT_ZERO) - log2(profile.coincidence_ppm_max.into());

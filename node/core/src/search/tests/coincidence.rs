@@ -229,7 +229,7 @@ fn a_common_name_alone_and_a_date_are_no_evidence_against_somebody_who_has_two_n
     let wanted = store.add(1, person("Robert", born));
     let query = pb::Query { person: Some(by_name("Robert Lewis", born)), ..Default::default() };
     assert_eq!(store.ids(&query), [wanted], "few are called so and nothing else");
-    for number in 0..1_000 {
+    for number in 0..6_000 {
         store.put(one_of_many(number), Some(open(person("Robert", some_day(number as u8)))));
     }
     let answer = store.search(&officer(), &query);

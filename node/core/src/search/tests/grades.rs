@@ -81,3 +81,37 @@ fn a_nickname_finds_a_record_whose_short_surname_is_mistyped() {
     let year = Some(pb::PartialDate { year: Some(1974), ..Default::default() });
     assert_eq!(graded(&store, &named("Bill Kopd", year)).len(), 1);
 }
+
+#[test]
+fn a_joined_name_finds_a_record_whose_short_surname_differs() {
+    for (stored, asked) in [
+        ("Ji-woo Lee", "Rhee Jiwoo"),
+        ("Seung-hyun Lee", "Rhee Seunghyun"),
+        ("Ha-eun Lim", "Im Haeun"),
+        ("Tae-min Roh", "Noh Taemin"),
+        ("Min-jun Kim", "Kin Minjun"),
+        ("Yi Bo Wang", "Wamg Yibo"),
+    ] {
+        let mut store = Store::new();
+        store.add(1, person(stored, Some(date(1975, 3, 14))));
+        assert_eq!(graded(&store, &named(asked, None)).len(), 1, "{asked}");
+    }
+}
+
+#[test]
+fn a_second_surname_in_place_of_a_middle_name_is_counted() {
+    let mut store = Store::new();
+    store.add(1, person("Imogen Ruth Pelloway", None));
+    for born in [None, Some(date(1975, 3, 14))] {
+        assert_eq!(store.search(&officer(), &named("Imogen Smith-Pelloway", born)).coincidences, 1);
+    }
+}
+
+#[test]
+fn a_date_does_not_hide_an_undated_record_with_a_rare_surname() {
+    let mut store = Store::new();
+    let wanted = store.add(1, person("Erwan Bruchel", None));
+    for born in [None, Some(date(1980, 5, 6))] {
+        assert_eq!(graded(&store, &named("Bruchel", born)), [(wanted, Possible)]);
+    }
+}

@@ -43,8 +43,8 @@ pub fn lookups(scorer: &Scorer<'_>, is_single: bool) -> Vec<Lookup> {
     let needs_halves = is_single || effective(tokens).all(|token| token.base.len() >= COMPOUND_MIN);
     for (at, token) in tokens.iter().enumerate() {
         let is_vietnamese = vietnamese::is_word_of(tokens, token);
-        // Most variants are common names with long lists. Another name finds the record, unless it is too short to be
-        // found with a typing error.
+        // Most variants and halves have long lists. Another name finds the record, unless it is too short to be found
+        // in another spelling.
         let others_are_short =
             effective(tokens).all(|other| std::ptr::eq(other, token) || other.base.len() < TYPO_ANCHOR_MIN);
         for token in [token].into_iter().chain(token.spoken()) {
@@ -56,8 +56,8 @@ pub fn lookups(scorer: &Scorer<'_>, is_single: bool) -> Vec<Lookup> {
         }
         if token.role == Role::Name {
             keys.of_longer_forms(token, 1 << at);
-            if needs_halves {
-                keys.of_halves(token, 1 << at, is_single);
+            if needs_halves || others_are_short {
+                keys.of_halves(token, 1 << at, is_single, others_are_short);
             }
         }
         for (other_at, other) in tokens.iter().enumerate().filter(|(other_at, _)| *other_at != at) {
@@ -103,11 +103,12 @@ impl Keys {
     }
 
     /// The record may have the token as several words. Its end is the rarer part: RAHMAN of ABDULRAHMAN.
-    fn of_halves(&mut self, token: &Token, place: u32, is_single: bool) {
+    fn of_halves(&mut self, token: &Token, place: u32, is_single: bool, others_are_short: bool) {
+        let end_min = if others_are_short { 2 } else { HALF_MIN };
         let mark = Mark::new(0, place) | Mark::HALF;
         for word in [token.letters()].into_iter().chain((token.script != Script::Latin).then_some(&*token.original)) {
             for (start, end) in splits(word) {
-                if is_single || end.len() >= HALF_MIN {
+                if is_single || end.len() >= end_min {
                     self.add(Key::Letters(end), mark);
                 }
                 if is_single && start.len() >= HALF_MIN {
