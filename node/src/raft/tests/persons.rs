@@ -142,7 +142,7 @@ pub fn ask(world: &World, node: NodeId, queries: &[pb::Query]) -> Answers {
     let labels = Labels(&view);
     let scope = CandidateScope { viewer: &viewer, rules: &rules, now_ms: view.meta().time_ms, may_have: &|_| true };
     let generous = *rules.search_profile();
-    // So small that many lists are cut.
+    // So small that many answers are truncated.
     let tight =
         pb::SearchProfile { budget_seeks: 60, budget_postings: 12, budget_scores: 2, max_candidates: 1, ..generous };
     let mut batches =
@@ -150,7 +150,11 @@ pub fn ask(world: &World, node: NodeId, queries: &[pb::Query]) -> Answers {
     let mut hasher = blake3::Hasher::new();
     let (mut candidates, mut cut) = (0, 0);
     for (number, asked) in queries.iter().enumerate() {
-        let parsed = query::parse(asked, 2026, normaliser).unwrap();
+        let mut parsed = query::parse(asked, 2026, normaliser).unwrap();
+        // Most names match one alert, so only a query for several persons exceeds the tight budget.
+        for other in queries[..number].iter().rev().take(3 * (number % 2)) {
+            parsed.persons.extend(query::parse(other, 2026, normaliser).unwrap().persons);
+        }
         let answer = batches[number % 2].search(&parsed, SearchLimits::default()).unwrap();
         candidates += answer.found.len();
         cut += usize::from(answer.truncation.is_some());

@@ -51,8 +51,11 @@ async fn old_node(bench: &Bench) -> (Storage, Vec<Write>) {
     storage.state.apply((1..=ALERTS).map(|index| create(1, index)).collect()).await.unwrap();
     let expected = index(&storage);
     assert!(expected.len() > ALERTS as usize);
-    let moved = expected.iter().flat_map(|(family, key, _)| {
-        [(*family, key.clone(), None), (*family, [key.as_slice(), b"old"].concat(), Some(b"old".to_vec()))]
+    let moved = expected.iter().flat_map(|(family, key, value)| {
+        // The old node must still be able to parse its name entries.
+        let mut old = key.clone();
+        old.iter_mut().rev().take(8).for_each(|byte| *byte = !*byte);
+        [(*family, key.clone(), None), (*family, old, value.clone())]
     });
     storage.state.apply_batch(moved.collect(), storage.state.raft_meta()).unwrap();
     (storage, expected)
