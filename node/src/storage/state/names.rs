@@ -10,7 +10,7 @@ use alert_core::{
 use super::{Database, StateError, StateView};
 use crate::ops::resources;
 
-/// The peak memory of a large name index, per byte of its entries on disk. docs/performance.md has the measurement.
+/// The memory of a large name index per byte of its entries on disk, rounded up. Two million persons take about 3.
 const MEMORY_PER_ENTRY_BYTE: u64 = 4;
 
 /// The current state of `database` with its name index. Blocks for seconds per million persons.
