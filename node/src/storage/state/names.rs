@@ -10,8 +10,10 @@ use alert_core::{
 use super::{Database, StateError, StateView};
 use crate::ops::resources;
 
-/// The memory of a large name index per byte of its entries on disk, rounded up. Two million persons take about 3.
-const MEMORY_PER_ENTRY_BYTE: u64 = 4;
+/// A node's peak memory while it builds the index, rounded up: a base, and an amount per byte of the entries on disk.
+/// The finished index takes about half of it.
+const MEMORY_BASE_BYTES: u64 = 128 << 20;
+const MEMORY_PER_ENTRY_BYTE: u64 = 8;
 
 /// The current state of `database` with its name index. Blocks for seconds per million persons.
 pub(super) fn indexed_view(database: &Arc<Database>) -> Result<StateView, StateError> {
@@ -35,13 +37,13 @@ pub(super) fn indexed_view(database: &Arc<Database>) -> Result<StateView, StateE
 /// Fails if the index cannot fit, because the kernel would otherwise kill the node without a message. Returns the number
 /// of alerts with names.
 pub(super) fn require_memory(view: &StateView, bytes_max: Option<u64>) -> Result<u64, StateError> {
-    let (mut alerts, mut needed) = (0, 0);
+    let (mut alerts, mut needed) = (0, MEMORY_BASE_BYTES);
     scan_prefix(view, Family::Names, b"", |key, value| {
         alerts += 1;
         needed += MEMORY_PER_ENTRY_BYTE * (key.len() + value.len()) as u64;
         Ok(true)
     })?;
-    match bytes_max.filter(|max| *max < needed) {
+    match bytes_max.filter(|max| alerts > 0 && *max < needed) {
         Some(max) => Err(StateError::Memory { alerts, needed_mib: needed.div_ceil(1 << 20), max_mib: max >> 20 }),
         None => Ok(alerts),
     }
