@@ -22,6 +22,7 @@ fn main() -> Result<(), Box<dyn Error>> {
         "agreements",
         "rules",
         "sources",
+        "exchange",
         "audit",
         "statistics",
         "cluster",

@@ -143,12 +143,23 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} writes faster than it compacts: searches slow down, and erased data stays on disk longer."
       - alert: AlertStoreHitsOverdue
-        # An urgent hit is due at once, so the delay is the time that its owner has to answer.
         expr: max(alertstore_hits_overdue{job="alertstore"}) > 0
-        for: 15m
+        for: 1m
         labels: {severity: ticket}
         annotations:
           summary: "{{ $value }} hits are past their deadline for an answer. Ask the bureaux to run alertctl hit list --overdue."
+      - alert: AlertStoreHitsUndelivered
+        expr: min(alertstore_hits_undelivered{job="alertstore"}) > 0
+        for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $value }} hits have not reached their owner abroad. Ask the gateway bureau to run alertctl hit list --unanswered."
+      - alert: AlertStoreFollowedSourceIncomplete
+        expr: min(alertstore_followed_sources_incomplete{job="alertstore"}) > 0
+        for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: "Searches report {{ $value }} followed sources as incomplete. Run alertctl exchange."
       - alert: AlertStoreSharingLate
         # The minimum, because a node that lags has not seen the latest acknowledgements.
         expr: min by (agreement) (alertstore_copies_late{job="alertstore"}) > 0

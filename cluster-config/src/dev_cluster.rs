@@ -149,9 +149,12 @@ impl DevCluster {
 
     /// Writes all of it.
     pub fn write(&self) -> Result<DevFiles, DevClusterError> {
-        if let Some(country) =
-            self.partners.iter().find(|country| !is_country(country) || *country == roles::HOME_COUNTRY)
-        {
+        self.write_for(roles::HOME_COUNTRY)
+    }
+
+    /// Writes all of it, as a cluster of the country `home`.
+    pub fn write_for(&self, home: &str) -> Result<DevFiles, DevClusterError> {
+        if let Some(country) = self.partners.iter().find(|country| !is_country(country) || *country == home) {
             let message = format!("'{country}' is not the code of another country in 1 to 3 capital letters");
             let fault = Fault { path: "partners".to_owned(), line: None, message };
             return Err(ConfigError::Invalid { origin: "the cluster".to_owned(), faults: vec![fault] }.into());
@@ -160,16 +163,16 @@ impl DevCluster {
         private_directory(&self.directory.join("ca"))?;
         private_directory(&self.directory.join("tls"))?;
         write_token_key(&self.directory.join(TOKEN_KEY))?;
-        let nodes = self.nodes.iter().map(|node| self.write_node(node)).collect::<Result<_, _>>()?;
-        let mut clients = vec![self.write_client(roles::OPERATOR, roles::OPERATOR, roles::HOME_COUNTRY, RUN_BY)?];
+        let nodes = self.nodes.iter().map(|node| self.write_node_for(home, node)).collect::<Result<_, _>>()?;
+        let mut clients = vec![self.write_client(roles::OPERATOR, roles::OPERATOR, home, RUN_BY)?];
         for (role, authority) in [
-            (roles::BUREAU, "nca"),
+            (roles::BUREAU, if home == roles::HOME_COUNTRY { "nca" } else { "national-bureau" }),
             (roles::SEARCH, "border-force"),
             (roles::SEARCH_OPEN, "border-force"),
             (roles::AUDITOR, RUN_BY),
             (roles::POLICY, RUN_BY),
         ] {
-            clients.push(self.write_client(role, role, roles::HOME_COUNTRY, authority)?);
+            clients.push(self.write_client(role, role, home, authority)?);
         }
         for country in &self.partners {
             let name = format!("partner-{}", country.to_lowercase());
@@ -181,6 +184,11 @@ impl DevCluster {
     /// Writes the configuration and certificate of one more node, beside those that are there. The node is not added
     /// to `nodes`, and so to no client's seeds.
     pub fn write_node(&self, node: &DevNode) -> Result<PathBuf, DevClusterError> {
+        self.write_node_for(roles::HOME_COUNTRY, node)
+    }
+
+    /// [`Self::write_node`] for a cluster of the country `home`.
+    pub fn write_node_for(&self, home: &str, node: &DevNode) -> Result<PathBuf, DevClusterError> {
         let name = node.name();
         let mut hosts: Vec<String> =
             [node.client, node.raft, node.ops].iter().map(|address| address.ip().to_string()).collect();
@@ -188,12 +196,13 @@ impl DevCluster {
         hosts.sort();
         hosts.dedup();
         let hosts: Vec<&str> = hosts.iter().map(String::as_str).collect();
-        let issued = self.authority("cluster")?.issue(&Holder::node(node.id, &name, RUN_BY, &hosts))?;
+        let holder = Holder { country: home.to_owned(), ..Holder::node(node.id, &name, RUN_BY, &hosts) };
+        let issued = self.authority("cluster")?.issue(&holder)?;
         issued.write(&self.directory.join("tls"), &name)?;
 
         let mut client_cas = Vec::new();
-        let home = [roles::BUREAU, roles::SEARCH, roles::SEARCH_OPEN, roles::AUDITOR, roles::POLICY];
-        client_cas.push(self.client_ca("uk-clients", roles::HOME_COUNTRY, &home)?);
+        let national = [roles::BUREAU, roles::SEARCH, roles::SEARCH_OPEN, roles::AUDITOR, roles::POLICY];
+        client_cas.push(self.client_ca(&national_ca(home), home, &national)?);
         for country in &self.partners {
             let authority = format!("partner-{}", country.to_lowercase());
             client_cas.push(self.client_ca(&authority, country, &[roles::PARTNER])?);
@@ -253,7 +262,7 @@ impl DevCluster {
         let issuer = match role {
             roles::OPERATOR => self.authority("cluster")?,
             roles::PARTNER => self.authority(name)?,
-            _ => self.authority("uk-clients")?,
+            _ => self.authority(&national_ca(country))?,
         };
         issuer.issue(&Holder::client(role, country, authority, name))?.write(&self.directory.join("tls"), name)?;
         let partner = role == roles::PARTNER;
@@ -308,6 +317,10 @@ impl DevCluster {
         write_public(&path, text.as_bytes())?;
         Ok(path)
     }
+}
+
+fn national_ca(home: &str) -> String {
+    if home == roles::HOME_COUNTRY { "uk-clients".to_owned() } else { format!("{}-clients", home.to_lowercase()) }
 }
 
 /// The loopback address of the data centre with this index.

@@ -10,6 +10,7 @@ use alert_cluster_config::{
     NodeConfig,
     tls::{Reload, TlsError},
 };
+use alert_core::alert::UNITED_KINGDOM;
 use futures::FutureExt;
 use metrics_exporter_prometheus::PrometheusHandle;
 use thiserror::Error;
@@ -26,7 +27,7 @@ use crate::{
         Maintenance, {self},
     },
     monitor::{
-        DiskSpace, watch_certificates, watch_machine, watch_node, watch_stalls, {self},
+        DiskSpace, home, watch_certificates, watch_machine, watch_node, watch_stalls, {self},
     },
     net::{Port, TcpConnector, TcpServer, TlsSourceConnector, Transport},
     ops::{Health, OpsServer, otlp},
@@ -56,6 +57,8 @@ pub enum ServerError {
     Machine(#[from] Obstacle),
     #[error("{0}")]
     Backup(String),
+    #[error("{0}")]
+    Home(String),
 }
 
 /// Settings from the command line or the environment. They are not in the configuration file, because an older release
@@ -66,6 +69,10 @@ pub struct StartOptions {
     /// Keep the cluster's feature version until 'alertctl cluster finalise-upgrade', so that an upgrade can be undone.
     #[arg(long, env = "ALERTD_HOLD_FEATURE_VERSION", value_parser = clap::builder::BoolishValueParser::new())]
     pub hold_feature_version: bool,
+    /// The country of a cluster that this node forms. It cannot be changed later. Default: the country of the client
+    /// CAs with national roles, or else GB.
+    #[arg(long, env = "ALERTD_HOME_COUNTRY", value_name = "CODE")]
+    pub home_country: Option<String>,
     /// Export the spans of calls to this OTLP/HTTP collector, such as http://127.0.0.1:4318.
     #[arg(long, env = "ALERTD_OTLP_ENDPOINT", value_name = "URL")]
     pub otlp_endpoint: Option<otlp::Endpoint>,
@@ -100,6 +107,7 @@ impl Server {
     ) -> Result<Self, ServerError> {
         let host = Host::real();
         let health = Health::default();
+        let home = home::configured(&config, options.home_country.as_deref()).map_err(ServerError::Home)?;
         let settings = maintenance::Settings::read(&config.backup).map_err(ServerError::Backup)?;
         for warning in &settings.warnings {
             tracing::warn!("{warning}");
@@ -127,7 +135,11 @@ impl Server {
             engines: Arc::new(RocksEngines::new(rocks_settings(&config))),
             directories: data_directories(&config),
             audit: audit_options(&config),
-            raft: RaftOptions { holds_feature_version: options.hold_feature_version, ..raft_options(&config) },
+            raft: RaftOptions {
+                home: home.unwrap_or(UNITED_KINGDOM),
+                holds_feature_version: options.hold_feature_version,
+                ..raft_options(&config)
+            },
             connector: Arc::new(TcpConnector::new(Arc::clone(&transport))),
             options: ApiOptions::of(&config.limits, &config.policy),
             host,
@@ -195,10 +207,13 @@ impl Server {
                 tokio::join!(grpc, http);
             }
         });
+        let home_check = home::watch(node.clone(), home, health.clone());
         let disks =
             [("log", storage.log.disk_work()), ("state", storage.state.disk_work()), ("audit", audit.disk_work())];
         for watch in [
             space.watch().boxed(),
+            home_check.boxed(),
+            api.clone().run_exchange().boxed(),
             monitor::watch_deadlines(node.clone(), machine.clone()).boxed(),
             watch_stalls(node.clone(), disks, raft_options(&config).timings.no_progress, health.clone()).boxed(),
             watch_certificates(Arc::clone(&transport), machine.clock, health.clone()).boxed(),

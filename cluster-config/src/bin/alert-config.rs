@@ -42,6 +42,9 @@ enum Verb {
         /// Code of the country or organisation.
         #[arg(long, default_value = "GB")]
         country: String,
+        /// The cluster's own country.
+        #[arg(long, default_value = roles::HOME_COUNTRY)]
+        home_country: String,
         /// The holder's authority (O in the subject), for example nca.
         #[arg(long)]
         authority: String,
@@ -69,6 +72,9 @@ enum Verb {
         /// Data centres, assigned to the nodes round-robin.
         #[arg(long, value_delimiter = ',', default_value = "lon,man,edi")]
         data_centres: Vec<String>,
+        /// The cluster's own country.
+        #[arg(long, default_value = roles::HOME_COUNTRY)]
+        home_country: String,
         /// Country codes of the partners.
         #[arg(long, value_delimiter = ',', default_value = "FR")]
         partners: Vec<String>,
@@ -107,8 +113,8 @@ fn run(verb: Verb) -> Result<(), Box<dyn std::error::Error>> {
             check(kind, &file)?;
             eprintln!("{}: the configuration is valid", file.display());
         }
-        Verb::DevCerts { out, ca, role, country, authority, name, node_id, hosts } => {
-            if let Some(wrong) = wrong_holder(&role, &country, node_id, &hosts) {
+        Verb::DevCerts { out, ca, role, country, home_country, authority, name, node_id, hosts } => {
+            if let Some(wrong) = wrong_holder(&role, &country, &home_country, node_id, &hosts) {
                 return Err(wrong.into());
             }
             let issuer = DevCa::open_or_create(&out, &ca)?;
@@ -116,13 +122,16 @@ fn run(verb: Verb) -> Result<(), Box<dyn std::error::Error>> {
             let (certificate, key) = issuer.issue(&holder)?.write(&out, &name)?;
             println!("{}\n{}", certificate.display(), key.display());
         }
-        Verb::DevCluster { out, nodes, base_port, data_centres, partners, self_forming, http } => {
+        Verb::DevCluster { out, nodes, base_port, data_centres, home_country, partners, self_forming, http } => {
             let mut cluster =
                 DevCluster { partners, http, ..DevCluster::on_loopback(&out, nodes, &data_centres, base_port) };
             if self_forming {
                 cluster.initial_members = cluster.nodes.iter().map(|node| node.raft.to_string()).collect();
             }
-            let files = cluster.write()?;
+            if home_country != roles::HOME_COUNTRY {
+                cluster.cluster_id = format!("dev-{}", home_country.to_lowercase());
+            }
+            let files = cluster.write_for(&home_country)?;
             for path in files.nodes.iter().chain(files.clients.iter().map(|(_, path)| path)) {
                 println!("{}", path.display());
             }
@@ -132,14 +141,14 @@ fn run(verb: Verb) -> Result<(), Box<dyn std::error::Error>> {
 }
 
 /// What no node would take for anybody's certificate.
-fn wrong_holder(role: &str, country: &str, node_id: Option<u64>, hosts: &[String]) -> Option<String> {
-    let is_home = country == roles::HOME_COUNTRY;
+fn wrong_holder(role: &str, country: &str, home: &str, node_id: Option<u64>, hosts: &[String]) -> Option<String> {
+    let is_home = country == home;
     if !roles::ALL.contains(&role) {
         Some(format!("--role {role}: must be one of {}", roles::ALL.join(", ")))
     } else if country.len() != 2 || !country.bytes().all(|letter| letter.is_ascii_uppercase()) {
         Some(format!("--country {country}: must be two capital letters, for example GB"))
     } else if is_home == (role == roles::PARTNER) {
-        Some(format!("--role {role} --country {country}: partners must not be GB; all other roles must be GB"))
+        Some(format!("--role {role} --country {country}: partners must not be {home}; all other roles must be {home}"))
     } else if (role == roles::NODE) != node_id.is_some() {
         Some("--node-id: required for the role node, and not allowed for other roles".to_owned())
     } else if role == roles::NODE && hosts.is_empty() {

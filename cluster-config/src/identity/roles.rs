@@ -20,5 +20,5 @@ pub const POLICY: &str = "policy";
 /// Every role.
 pub const ALL: [&str; 8] = [NODE, OPERATOR, BUREAU, SEARCH, SEARCH_OPEN, PARTNER, AUDITOR, POLICY];
 
-/// The country whose store this is: all roles are its own but `partner`, which is every other's.
+/// The default home country. Only callers of the home country have roles other than partner.
 pub const HOME_COUNTRY: &str = "GB";

@@ -23,7 +23,7 @@ pub use sections::{
     PolicySection, RaftSection, StorageSection, TlsSection,
 };
 
-use crate::{fault::Fault, load::Config, settings::SectionDoc};
+use crate::{fault::Fault, identity::roles, load::Config, settings::SectionDoc};
 
 /// All that a node is told when it starts.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -80,6 +80,13 @@ impl NodeConfig {
 }
 
 impl TlsSection {
+    /// The one country whose client CAs grant national roles; `None` if there is no such CA.
+    pub fn home_country(&self) -> Option<&str> {
+        let national = self.client_cas.iter().filter(|ca| ca.roles.iter().any(|role| role != roles::PARTNER));
+        // In an invalid file that names several, the errors are about the others.
+        national.flat_map(|ca| &ca.countries).map(String::as_str).min_by_key(|country| *country != roles::HOME_COUNTRY)
+    }
+
     /// The files that it names, each with its field.
     pub fn files(&self) -> impl Iterator<Item = (&'static str, &Path)> {
         let own = [

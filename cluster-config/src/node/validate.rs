@@ -194,7 +194,7 @@ fn tls(config: &NodeConfig, faults: &mut Vec<Fault>) {
             let message = format!("{} is listed twice; merge the two entries", authority.path.display());
             faults.push(Fault::at(format!("{path}.path"), message));
         }
-        client_ca(&path, authority, faults);
+        client_ca(&path, authority, tls.home_country().unwrap_or(roles::HOME_COUNTRY), faults);
     }
     faults.extend(deny_faults(&tls.deny_serials));
     super::ca_validate::check(tls, faults);
@@ -219,9 +219,9 @@ fn plaintext_addresses(config: &NodeConfig, faults: &mut Vec<Fault>) {
     }
 }
 
-/// One authority vouches for one kind of caller: United Kingdom systems, or partners. A mixture would let the
-/// authority of a partner give out the United Kingdom's roles, covert alerts included.
-fn client_ca(path: &str, authority: &ClientCa, faults: &mut Vec<Fault>) {
+/// One authority vouches for one kind of caller: national systems, or partners. A mixture would let the
+/// authority of a partner give out national roles, covert alerts included.
+fn client_ca(path: &str, authority: &ClientCa, home: &str, faults: &mut Vec<Fault>) {
     for (name, list) in [("countries", &authority.countries), ("roles", &authority.roles)] {
         if list.is_empty() {
             faults.push(Fault::at(format!("{path}.{name}"), "is empty; list at least one value"));
@@ -240,16 +240,14 @@ fn client_ca(path: &str, authority: &ClientCa, faults: &mut Vec<Fault>) {
             roles::NODE | roles::OPERATOR => {
                 format!("'{role}' can be granted only by the cluster CA")
             }
-            roles::PARTNER if authority.countries.iter().any(|country| country == roles::HOME_COUNTRY) => {
-                format!("'{role}' is for other countries; give {} an entry of its own", roles::HOME_COUNTRY)
+            roles::PARTNER if authority.countries.iter().any(|country| country == home) => {
+                format!("'{role}' is for other countries; give {home} an entry of its own")
             }
             roles::PARTNER => continue,
-            known if roles::ALL.contains(&known) => {
-                match authority.countries.iter().find(|country| *country != roles::HOME_COUNTRY) {
-                    Some(country) => format!("'{role}' is for {} only, but {country} is listed", roles::HOME_COUNTRY),
-                    None => continue,
-                }
-            }
+            known if roles::ALL.contains(&known) => match authority.countries.iter().find(|country| *country != home) {
+                Some(country) => format!("'{role}' is for {home} only, but {country} is listed"),
+                None => continue,
+            },
             _ => format!("'{role}' is not a role; the roles are {}", roles::ALL.join(", ")),
         };
         faults.push(Fault::at(format!("{path}.roles"), message));

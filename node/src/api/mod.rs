@@ -3,12 +3,13 @@
 //! * `server`: the client port; `http`: the HTTP/JSON API in front of the same services
 //! * `request`: the caller, context and deadline of a call; `admission`: quotas, queues and connection slots
 //! * `pipeline`: the steps that all services share; `services`: one module for each service
-//! * `live`: calls to live sources
+//! * `live`: calls to live sources; `exchange`: the leader's tasks that follow feeds and deliver hits
 //! * `errors`: the error codes of docs/errors.md; `tokens`, `receipts`: encrypted tokens, cursors and audit receipts
 
 mod admission;
 mod error_format;
 mod errors;
+mod exchange;
 mod http;
 mod live;
 mod pipeline;

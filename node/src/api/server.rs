@@ -5,12 +5,12 @@ use std::io;
 use alert_core::pb::{
     agreement_service_server::AgreementServiceServer, alert_service_server::AlertServiceServer,
     audit_service_server::AuditServiceServer, cluster_service_server::ClusterServiceServer,
-    feed_service_server::FeedServiceServer, hit_service_server::HitServiceServer,
-    maintenance_service_server::MaintenanceServiceServer, multiplex_service_server::MultiplexServiceServer,
-    recovery_service_server::RecoveryServiceServer, rule_service_server::RuleServiceServer,
-    search_service_server::SearchServiceServer, source_service_server::SourceServiceServer,
-    statistics_service_server::StatisticsServiceServer, topology_service_server::TopologyServiceServer,
-    upgrade_service_server::UpgradeServiceServer,
+    exchange_service_server::ExchangeServiceServer, feed_service_server::FeedServiceServer,
+    hit_service_server::HitServiceServer, maintenance_service_server::MaintenanceServiceServer,
+    multiplex_service_server::MultiplexServiceServer, recovery_service_server::RecoveryServiceServer,
+    rule_service_server::RuleServiceServer, search_service_server::SearchServiceServer,
+    source_service_server::SourceServiceServer, statistics_service_server::StatisticsServiceServer,
+    topology_service_server::TopologyServiceServer, upgrade_service_server::UpgradeServiceServer,
 };
 use futures::stream;
 use tokio::sync::watch;
@@ -52,7 +52,7 @@ pub(super) fn services(api: &Api) -> Routes {
     services! { api:
         AlertServiceServer SearchServiceServer FeedServiceServer HitServiceServer AgreementServiceServer
         RuleServiceServer AuditServiceServer StatisticsServiceServer TopologyServiceServer ClusterServiceServer
-        SourceServiceServer MaintenanceServiceServer UpgradeServiceServer RecoveryServiceServer
+        SourceServiceServer MaintenanceServiceServer UpgradeServiceServer RecoveryServiceServer ExchangeServiceServer
     }
 }
 

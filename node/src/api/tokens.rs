@@ -38,6 +38,8 @@ pub enum TokenKind {
     Receipt = b'r',
     /// A hit that a live source holds.
     RemoteHit = b'h',
+    /// Where a list of changed hits goes on.
+    HitChanges = b'c',
 }
 
 /// Seals and opens tokens. Every node of a cluster holds the same key. Clones share it.

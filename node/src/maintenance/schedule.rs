@@ -151,7 +151,12 @@ fn audit_entry(node: &Maintenance, index: &Index, location: &str) -> AuditEntry 
     AuditEntry {
         search_id,
         at_ms,
-        caller: Caller { country: UNITED_KINGDOM.into(), authority, system, role: Role::Node },
+        caller: Caller {
+            country: node.config.tls.home_country().unwrap_or(UNITED_KINGDOM).into(),
+            authority,
+            system,
+            role: Role::Node,
+        },
         certificate_serial: String::new(),
         context: pb::CallContext {
             search_id: search_id.to_string(),

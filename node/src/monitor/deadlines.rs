@@ -2,7 +2,9 @@
 
 use std::time::Duration;
 
-use alert_core::state::{ViewError, count_late_copies, count_overdue_hits, purge_order, read_agreements, read_rules};
+use alert_core::state::{
+    ViewError, count_late_copies, count_overdue_hits, exchange, purge_order, read_agreements, read_rules,
+};
 use metrics::gauge;
 use tokio::time::{Instant, sleep};
 
@@ -38,10 +40,14 @@ fn measure(handle: &ReadHandle, now_ms: u64) -> Result<(), ViewError> {
     let Some(rules) = read_rules(view)? else { return Ok(()) };
     // No label, so that the count reveals neither the owner nor the category of a covert alert.
     gauge!(metric::HITS_OVERDUE).set(count_overdue_hits(view, &rules, now_ms)? as f64);
+    gauge!(metric::HITS_UNDELIVERED).set(exchange::count_undelivered_hits(view)? as f64);
+    gauge!(metric::FOLLOWED_INCOMPLETE).set(exchange::shortfalls(view, &rules, now_ms)?.len() as f64);
     for agreement in read_agreements(view)? {
         let labels = [("agreement", agreement.id.clone())];
         gauge!(metric::COPIES_LATE, &labels).set(count_late_copies(view, &rules, &agreement, now_ms)? as f64);
-        let is_overdue = purge_order(&agreement, now_ms).is_some_and(|order| order.is_overdue);
+        let copies = exchange::read_copies(view, &agreement)?;
+        let orders = copies.iter().filter_map(|copy| copy.to_proto(&agreement, &rules, now_ms).order);
+        let is_overdue = orders.chain(purge_order(&agreement, now_ms)).any(|order| order.is_overdue);
         gauge!(metric::PURGE_OVERDUE, &labels).set(f64::from(u8::from(is_overdue)));
     }
     Ok(())

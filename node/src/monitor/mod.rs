@@ -3,6 +3,7 @@
 mod certificates;
 mod deadlines;
 mod disks;
+pub(crate) mod home;
 mod machine;
 mod node;
 mod sources;

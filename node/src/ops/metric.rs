@@ -69,9 +69,13 @@ metrics! {
     ALERTS: gauge = "alertstore_alerts";
     /// Unanswered hits whose deadline has passed.
     HITS_OVERDUE: gauge = "alertstore_hits_overdue";
+    /// Unanswered hits on foreign alerts that have not reached their owner.
+    HITS_UNDELIVERED: gauge = "alertstore_hits_undelivered";
+    /// Followed sources that searches report as incomplete.
+    FOLLOWED_INCOMPLETE: gauge = "alertstore_followed_sources_incomplete";
     /// Copies for which a change has waited longer than the sharing timescale, by agreement.
     COPIES_LATE: gauge = "alertstore_copies_late";
-    /// 1 while the proof of purge of an ended agreement is overdue, by agreement.
+    /// 1 while the proof of purge of an ended agreement or of a copy is overdue, by agreement.
     PURGE_OVERDUE: gauge = "alertstore_purge_overdue";
     /// Time of a source's last complete sync, in seconds since the Unix epoch, by source and authority.
     SOURCE_SYNCED: gauge = "alertstore_source_synced_seconds";

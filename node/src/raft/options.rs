@@ -232,6 +232,8 @@ pub struct RaftOptions {
     pub has_backup_store: bool,
     /// True: the node's owner deletes retired audit files, once they are archived.
     pub has_audit_store: bool,
+    /// The home party of a cluster that this node forms.
+    pub home: &'static str,
 }
 
 impl RaftOptions {
@@ -255,6 +257,7 @@ impl RaftOptions {
             holds_feature_version: false,
             has_backup_store: false,
             has_audit_store: false,
+            home: alert_core::alert::UNITED_KINGDOM,
         }
     }
 

@@ -107,6 +107,7 @@ impl OneLabel {
             deny: Default::default(),
             suspended_in: Default::default(),
             blocked: false,
+            purposes: Default::default(),
         }))
     }
 }

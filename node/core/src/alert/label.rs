@@ -9,13 +9,13 @@ use std::collections::BTreeSet;
 use serde::{Deserialize, Serialize};
 
 use super::{
-    RuleSet, UNITED_KINGDOM, lifecycle, party,
+    RuleSet, lifecycle, party,
     rules::{
         PRIORITY_LOWEST,
         codes::{attributes, lists},
     },
 };
-use crate::pb;
+use crate::{codec, pb};
 
 /// The number of a label, given in the order of first use; the same on every node.
 pub type LabelId = u32;
@@ -53,7 +53,7 @@ pub struct Label {
     pub handling: BTreeSet<String>,
     /// Values of `Core.jurisdictions`.
     pub jurisdictions: BTreeSet<String>,
-    /// `Distribution.allow`, party codes; empty = everybody. With the United Kingdom where it owns the alert, and without third
+    /// `Distribution.allow`, party codes; empty = everybody. With the home party where it owns the alert, and without third
     /// countries where a foreign owner forbids passing it on.
     pub allow: BTreeSet<String>,
     /// `Distribution.deny`, party codes.
@@ -62,9 +62,27 @@ pub struct Label {
     pub suspended_in: BTreeSet<String>,
     /// Shown to the owner's bureau only.
     pub blocked: bool,
+    /// Values of `Core.purposes`; empty = any. See [`Label::encode`].
+    #[serde(skip)]
+    pub purposes: BTreeSet<String>,
 }
 
 impl Label {
+    /// The stored form. Purposes follow the other fields only if there are any, so older labels keep their bytes.
+    pub fn encode(&self) -> Vec<u8> {
+        let mut bytes = codec::encode(self);
+        if !self.purposes.is_empty() {
+            bytes.extend(codec::encode(&self.purposes));
+        }
+        bytes
+    }
+
+    /// From the stored form.
+    pub fn decode(bytes: &[u8]) -> Result<Self, codec::CodecError> {
+        let (label, rest) = codec::decode_prefix(bytes)?;
+        Ok(if rest.is_empty() { label } else { Self { purposes: codec::decode(rest)?, ..label } })
+    }
+
     /// The label of an alert in `state` at `now_ms`. Party codes are canonical, so that `GBR` and `GB` compare equal.
     pub fn of(alert: &pb::Alert, state: pb::AlertState, rules: &RuleSet, now_ms: u64) -> Self {
         let empty = pb::Core::default();
@@ -75,7 +93,7 @@ impl Label {
         let owner_party =
             owner.and_then(|owner| owner.party.as_ref()).map(|party| party::canonical(&party.code)).unwrap_or_default();
         let (allow, deny) = match &core.distribution {
-            Some(distribution) => (allowed(distribution, &owner_party), parties(&distribution.deny)),
+            Some(distribution) => (allowed(distribution, &owner_party, rules.home()), parties(&distribution.deny)),
             None => Default::default(),
         };
         let restrictions = alert.lifecycle.as_ref().map(|section| lifecycle::effective(section, rules, now_ms));
@@ -95,6 +113,7 @@ impl Label {
             deny,
             suspended_in: restrictions.suspended_in,
             blocked: restrictions.blocked,
+            purposes: core.purposes.iter().map(|code| code.value.clone()).collect(),
         }
     }
 }
@@ -130,18 +149,18 @@ fn value(code: &Option<pb::Code>) -> String {
     code.as_ref().map(|code| code.value.clone()).unwrap_or_default()
 }
 
-/// To whom the alert may go, empty = everybody. An alert of the United Kingdom is for its own callers too, whichever partners are
+/// To whom the alert may go, empty = everybody. An alert of the home party is for its own callers too, whichever partners are
 /// chosen, and it passes nothing on that a foreign owner gave for itself alone.
-fn allowed(distribution: &pb::Distribution, owner_party: &str) -> BTreeSet<String> {
+fn allowed(distribution: &pb::Distribution, owner_party: &str, home: &str) -> BTreeSet<String> {
     let mut allow = parties(&distribution.allow);
-    if owner_party == UNITED_KINGDOM {
+    if owner_party == home {
         if !allow.is_empty() {
-            allow.insert(UNITED_KINGDOM.to_owned());
+            allow.insert(home.to_owned());
         }
     } else if distribution.no_onward {
-        let is_for_home = allow.is_empty() || allow.contains(UNITED_KINGDOM);
+        let is_for_home = allow.is_empty() || allow.contains(home);
         allow = BTreeSet::from([owner_party.to_owned()]);
-        allow.extend(is_for_home.then(|| UNITED_KINGDOM.to_owned()));
+        allow.extend(is_for_home.then(|| home.to_owned()));
     }
     allow
 }
@@ -154,7 +173,9 @@ fn parties(parties: &[pb::Party]) -> BTreeSet<String> {
 mod tests {
     use super::*;
     use crate::alert::{
-        sample::{self, NOW_MS, code, codes, parties, rules},
+        sample::{
+            NOW_MS, code, codes, parties, rules, {self},
+        },
         time::from_ms,
     };
 
@@ -197,6 +218,7 @@ mod tests {
             deny: set(&["XPO", "Narnia"]),
             suspended_in: set(&["IE"]),
             blocked: false,
+            purposes: Default::default(),
         };
         assert_eq!(label, expected);
         let earlier = Label::of(&alert, pb::AlertState::Active, rules(), NOW_MS - 1);

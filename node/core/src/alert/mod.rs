@@ -5,7 +5,7 @@
 //! * `canonical`: rewrites the codes and countries of a request in their canonical spelling
 //! * `lifecycle`, `retention`: state transitions and expiry
 //! * `label`, `visibility`, `redact`: which alerts and which fields a caller may see
-//! * `received`: the sources that agreements govern
+//! * `received`: the sources that agreements govern; `gate`: whether they may be called
 //! * `victim`: consent of the victims of misused identities
 //! * `subject`: the name and dates of birth that a candidate shows
 //! * `check_digit`: check digits of identifiers
@@ -16,6 +16,7 @@
 mod caller;
 mod canonical;
 pub mod check_digit;
+mod gate;
 mod id;
 mod label;
 pub mod lifecycle;
@@ -35,6 +36,7 @@ mod visibility;
 pub use alert_base::{attachment, fault, party, spelling, time};
 pub use caller::{Caller, Role};
 pub use canonical::{canonicalise, canonicalise_owner};
+pub use gate::{Gate, Passage};
 pub use id::{AlertId, InvalidId};
 pub use label::{Label, LabelId, Partition, is_urgent, priority};
 pub use received::{ReceivedSource, ReceivedState, is_with_organisation, received_systems};

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{UNITED_KINGDOM, party};
+use super::party;
 use crate::pb;
 
 /// What its agreement currently allows for a received source.
@@ -30,9 +30,9 @@ pub struct ReceivedSource {
 }
 
 impl ReceivedSource {
-    /// True for the alerts of this source. An agreement never governs an alert that the United Kingdom owns.
-    pub fn governs(&self, system: &str, owner_party: &str) -> bool {
-        owner_party != UNITED_KINGDOM && self.system.eq_ignore_ascii_case(system)
+    /// True for the alerts of this source. An agreement never governs an alert that the home party owns.
+    pub fn governs(&self, system: &str, owner_party: &str, home: &str) -> bool {
+        owner_party != home && self.system.eq_ignore_ascii_case(system)
     }
 
     /// True if the store may hold alerts of this source that nobody may see.

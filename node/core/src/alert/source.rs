@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{Caller, Label, Role, RuleSet, UNITED_KINGDOM, Viewer};
+use super::{Caller, Label, Role, RuleSet, Viewer};
 use crate::pb;
 
 /// A complete sync, as the bureau reports it.
@@ -40,7 +40,7 @@ impl SourceRecord {
     /// True if `label` is that of an active alert which this source's bureau keeps under this source.
     pub fn covers(&self, label: &Label, rules: &RuleSet) -> bool {
         let keeper = || Caller {
-            country: UNITED_KINGDOM.into(),
+            country: rules.home().into(),
             authority: self.authority.clone(),
             system: String::new(),
             role: Role::Bureau,

@@ -1,5 +1,7 @@
 //! The single function that decides visibility. Search, get, list, history, feed and export all call it.
 
+mod narrowing;
+
 use std::collections::BTreeSet;
 
 use super::{
@@ -11,7 +13,7 @@ use crate::pb;
 
 /// The territory that stands for everywhere in `Label::suspended_in`.
 pub const EVERYWHERE: &str = "*";
-/// The United Kingdom's party code.
+/// The United Kingdom's party code, which is the default home party.
 pub const UNITED_KINGDOM: &str = "GB";
 
 /// An agreement as visibility needs it: sets instead of lists.
@@ -40,17 +42,14 @@ pub struct Agreement {
 }
 
 impl Agreement {
-    /// From the stored agreement. Unset owners mean United Kingdom owned only (the third-party rule).
+    /// From the stored agreement. Unset owners mean the home party's alerts only (the third-party rule).
     pub fn new(agreement: &pb::Agreement) -> Self {
         let values = |codes: &[pb::Code]| codes.iter().map(|code| code.value.clone()).collect();
         let fields = |rights: &Option<pb::FieldRights>| {
             rights.as_ref().map(|rights| rights.fields.iter().cloned().collect()).unwrap_or_default()
         };
         let partner = agreement.partner.as_ref().map(|party| party::canonical(&party.code)).unwrap_or_default();
-        let mut owners: BTreeSet<String> = agreement.owners.iter().map(|party| party::canonical(&party.code)).collect();
-        if owners.is_empty() {
-            owners.insert(UNITED_KINGDOM.into());
-        }
+        let owners: BTreeSet<String> = agreement.owners.iter().map(|party| party::canonical(&party.code)).collect();
         Self {
             id: agreement.id.clone(),
             version: agreement.version,
@@ -126,17 +125,18 @@ impl Agreement {
     }
 
     /// False if it covers no foreign-owned alert of this source, whatever the alert's other attributes.
-    fn may_cover(&self, source: &ReceivedSource) -> bool {
-        is_named(&self.sources, &source.system) && self.owners.iter().any(|owner| owner != UNITED_KINGDOM)
+    fn may_cover(&self, source: &ReceivedSource, home: &str) -> bool {
+        is_named(&self.sources, &source.system) && self.owners.iter().any(|owner| owner != home)
     }
 
-    fn lets_in(&self, label: &Label) -> bool {
+    fn lets_in(&self, label: &Label, home: &str) -> bool {
         let named = |set: &BTreeSet<String>, value: &String| set.is_empty() || set.contains(value);
         self.categories.contains(&label.category)
             && is_named(&self.sources, &label.source)
-            && self.owners.contains(&label.owner_party)
+            && (self.owners.contains(&label.owner_party) || self.owners.is_empty() && label.owner_party == home)
             && label.object_classes.iter().all(|class| named(&self.object_classes, class))
             && label.handling.is_subset(&self.handling)
+            && (label.purposes.is_empty() || !label.purposes.is_disjoint(&self.purposes))
             && (self.jurisdictions.is_empty()
                 || label.jurisdictions.is_empty()
                 || !label.jurisdictions.is_disjoint(&self.jurisdictions))
@@ -153,6 +153,8 @@ fn is_named(names: &BTreeSet<String>, name: &str) -> bool {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Viewer {
     caller: Caller,
+    /// The cluster's home party.
+    home: &'static str,
     /// The caller's country, canonical.
     country: String,
     /// Present for partners.
@@ -165,6 +167,7 @@ pub struct Viewer {
     barred_handling: BTreeSet<String>,
     /// [`Self::hidden_sources`].
     hidden_sources: Vec<ReceivedSource>,
+    narrowing: narrowing::Narrowing,
 }
 
 /// What a viewer may see of an alert.
@@ -181,7 +184,8 @@ pub enum Sight {
 }
 
 impl Viewer {
-    /// A viewer. Partners need `agreement`; without it, or with somebody else's, they see nothing. Whether it is in force
+    /// A viewer at a UK cluster.
+    /// Partners need `agreement`; without it, or with somebody else's, they see nothing. Whether it is in force
     /// is for the caller of this function to check ([`Agreement::in_force`]): this one knows no time.
     pub fn new(caller: Caller, agreement: Option<Agreement>) -> Self {
         let agreement = agreement.filter(|agreement| agreement.is_for(&caller));
@@ -189,19 +193,31 @@ impl Viewer {
         let territory = agreement.as_ref().map_or_else(|| country.clone(), |agreement| agreement.territory.clone());
         let territories = BTreeSet::from([territory]);
         let (barred_handling, hidden_sources) = Default::default();
-        Self { territories, caller, country, agreement, is_gateway: false, barred_handling, hidden_sources }
+        Self {
+            home: UNITED_KINGDOM,
+            narrowing: Default::default(),
+            territories,
+            caller,
+            country,
+            agreement,
+            is_gateway: false,
+            barred_handling,
+            hidden_sources,
+        }
     }
 
     /// A viewer who is also what the rules say of its authority: a Scottish force stands in Scotland, and the national bureau
     /// keeps the alerts that come from abroad. The agreement's jurisdictions count as the rules mean them.
     pub fn of_authority(caller: Caller, agreement: Option<Agreement>, rules: &RuleSet) -> Self {
         let mut viewer = Self::new(caller, agreement.map(|agreement| agreement.ruled_by(rules)));
+        viewer.home = rules.home();
         let matters = |source: &&ReceivedSource| {
-            source.is_hidden() && viewer.agreement.as_ref().is_none_or(|agreement| agreement.may_cover(source))
+            source.is_hidden()
+                && viewer.agreement.as_ref().is_none_or(|agreement| agreement.may_cover(source, rules.home()))
         };
         viewer.hidden_sources = rules.received().iter().filter(matters).cloned().collect();
-        // A foreign authority may have the name of a British one.
-        if viewer.country != UNITED_KINGDOM {
+        // A foreign authority may have the name of a national one.
+        if viewer.country != viewer.home {
             return viewer;
         }
         let attribute = |name| rules.attribute(lists::AUTHORITY, &viewer.caller.authority, name);
@@ -263,12 +279,12 @@ impl Viewer {
 
     /// True if the alert was received under an agreement that is not in force. Not even its keeper sees it.
     pub fn is_withheld(&self, label: &Label) -> bool {
-        self.hidden_sources.iter().any(|source| source.governs(&label.source, &label.owner_party))
+        self.hidden_sources.iter().any(|source| source.governs(&label.source, &label.owner_party, self.home))
     }
 
     /// True if a search would return alerts with this label, were the agreement of `source` in force.
     pub fn misses(&self, source: &ReceivedSource, label: &Label) -> bool {
-        source.governs(&label.source, &label.owner_party)
+        source.governs(&label.source, &label.owner_party, self.home)
             && label.state == pb::AlertState::Active as i32
             && self.sight_by_label(label) != Sight::Hidden
     }
@@ -279,18 +295,21 @@ impl Viewer {
     }
 
     fn sight_by_label(&self, label: &Label) -> Sight {
-        let domestic = self.country == UNITED_KINGDOM;
+        let domestic = self.country == self.home;
         if self.owns(label) {
             return Sight::Owner;
         }
-        if !is_shown(label, &self.country, &self.territories) || !label.handling.is_disjoint(&self.barred_handling) {
+        if !is_shown(label, &self.country, &self.territories)
+            || !label.handling.is_disjoint(&self.barred_handling)
+            || self.narrowing.hides(label)
+        {
             return Sight::Hidden;
         }
         match self.caller.role {
             Role::Bureau | Role::Search if domestic => Sight::Domestic,
             Role::SearchOpen if domestic && label.partition == Partition::Open => Sight::Domestic,
             Role::Partner => match &self.agreement {
-                Some(agreement) if agreement.lets_in(label) => Sight::Partner,
+                Some(agreement) if agreement.lets_in(label, self.home) => Sight::Partner,
                 _ => Sight::Hidden,
             },
             _ => Sight::Hidden,
@@ -301,7 +320,7 @@ impl Viewer {
     pub fn is_concerned(&self, label: &Label) -> bool {
         self.partitions().contains(&label.partition)
             && label.handling.is_disjoint(&self.barred_handling)
-            && self.agreement.as_ref().is_none_or(|agreement| agreement.lets_in(label))
+            && self.agreement.as_ref().is_none_or(|agreement| agreement.lets_in(label, self.home))
     }
 
     /// True for the bureau of the authority that owns the alert, or keeps it for an owner abroad.
@@ -312,7 +331,7 @@ impl Viewer {
     /// The same for an owner by its canonical party and its authority.
     pub fn keeps(&self, party: &str, authority: &str) -> bool {
         let is_own = self.country == party && self.caller.authority == authority;
-        self.caller.role == Role::Bureau && (is_own || self.is_gateway && party != UNITED_KINGDOM)
+        self.caller.role == Role::Bureau && (is_own || self.is_gateway && party != self.home)
     }
 }
 
@@ -334,12 +353,13 @@ pub fn may_stand_for(higher: &Label, lower: &Label, rules: &RuleSet) -> bool {
         let territory = |value: &String| rules.attribute(lists::JURISDICTION, value, attributes::TERRITORY);
         label.jurisdictions.is_empty() || label.jurisdictions.iter().any(|value| territory(value) == Some(EVERYWHERE))
     };
-    is_shown(lower, UNITED_KINGDOM, &BTreeSet::from([UNITED_KINGDOM.to_owned()]))
+    is_shown(lower, rules.home(), &BTreeSet::from([rules.home().to_owned()]))
         && !higher.blocked
         && higher.suspended_in.is_subset(&lower.suspended_in)
         && higher.deny.is_subset(&lower.deny)
         && (higher.allow.is_empty() || !lower.allow.is_empty() && lower.allow.is_subset(&higher.allow))
         && higher.handling.is_subset(&lower.handling)
+&& (higher.purposes.is_empty() || !lower.purposes.is_empty() && lower.purposes.is_subset(&higher.purposes))
         && higher.object_classes.is_subset(&lower.object_classes)
         && (has_effect_everywhere(higher)
             || !has_effect_everywhere(lower) && lower.jurisdictions.is_subset(&higher.jurisdictions))

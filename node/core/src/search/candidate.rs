@@ -5,9 +5,11 @@ use prost::Message;
 use super::{explain, run::Found};
 use crate::{
     alert::{
-        EVERYWHERE, RecordError, RuleSet, UNITED_KINGDOM, Viewer,
+        EVERYWHERE, RecordError, RuleSet, Viewer,
         lifecycle::{action_for, effective},
-        subject::{self, Subject},
+        subject::{
+            Subject, {self},
+        },
     },
     pb,
 };
@@ -45,7 +47,7 @@ impl CandidateScope<'_> {
         let (suspended_in, territories) = (effective.suspended_in, self.viewer.territories());
         let suspended = if suspended_in.contains(EVERYWHERE) || !suspended_in.is_disjoint(territories) {
             Some(explain::SUSPENDED.to_owned())
-        } else if self.viewer.agreement().is_none() && territories.iter().eq([UNITED_KINGDOM]) {
+        } else if self.viewer.agreement().is_none() && territories.iter().eq([self.rules.home()]) {
             // Whoever stands in no single jurisdiction may be in one of these. A partner is not told, wherever its agreement places it.
             let jurisdictions = self.rules.jurisdictions().into_iter();
             let parts: Vec<_> = jurisdictions.filter(|territory| suspended_in.contains(*territory)).collect();

@@ -122,7 +122,10 @@ pub(super) fn store(
     let mut alert = draft.alert;
     let lifecycle = alert.lifecycle.get_or_insert_default().encode_to_vec();
     stored.replace_section(sections::LIFECYCLE, Some(&lifecycle))?;
-    let label = Label::of(&alert, draft.state, rules, stored.header.changed_at_ms);
+    let label = super::purposes::as_enforced(
+        writer.view(),
+        Label::of(&alert, draft.state, rules, stored.header.changed_at_ms),
+    )?;
     stored.header.label = writer.intern(&label)?;
     stored.header.priority = priority(&alert, rules);
     let after = Loaded { stored, alert, label };

@@ -7,7 +7,7 @@ use super::{
     commands::{hits, links, policy, received, sources},
     context::{Applied, Context, answered},
     family::{Family, parse_due},
-    feed, hash_check, level, loss,
+    feed, hash_check, level, loss, purposes,
     requests::{self, Seen},
     rules, scan_prefix,
     writer::{Caches, Writer},
@@ -78,6 +78,7 @@ fn apply_one(writer: &mut Writer<'_>, proposal: &Proposal) -> Result<Answer, Vie
 fn execute_without_rules(writer: &mut Writer<'_>, proposal: &Proposal) -> Option<Applied> {
     Some(match &proposal.command {
         Command::Found { rules } => rules::found(writer, rules),
+        Command::FoundAbroad { home, rules } => rules::found_abroad(writer, home, rules),
         Command::Tick => Ok(writer.done_without_id(Outcome::Unchanged)),
         Command::AcknowledgeFeed { agreement, revision, oldest_ms } => {
             feed::acknowledge(writer, proposal.caller.as_ref(), agreement, *revision, *oldest_ms)
@@ -110,6 +111,7 @@ fn execute(step: &mut Context<'_, '_>, command: Command) -> Applied {
     match command {
         Command::Link { id, link } => links::link(step, id, &link),
         Command::Unlink { id } => links::unlink(step, id),
+        Command::Exchange(command) => super::exchange::execute(step, *command),
         Command::Due => due(step),
         Command::PutAgreement { agreement, expected_version } => {
             policy::put_agreement(step, &agreement, expected_version)
@@ -124,6 +126,7 @@ fn execute(step: &mut Context<'_, '_>, command: Command) -> Applied {
         Command::HitMessage { id, message, answers } => hits::message(step, id, &message, answers),
         Command::SwitchNormaliser { version } => policy::switch_normaliser(step, version),
         Command::Found { .. }
+        | Command::FoundAbroad { .. }
         | Command::Tick
         | Command::AcknowledgeFeed { .. }
         | Command::AnchorAudit { .. }
@@ -182,11 +185,15 @@ fn due(step: &mut Context<'_, '_>) -> Applied {
     has_changed |= policy::end_lapsed(step)?;
     has_changed |= received::refresh(step.writer)?;
     has_changed |= received::sweep(step)?;
+    has_changed |= purposes::relabel(step)?;
     Ok(step.writer.done_without_id(if has_changed { Outcome::Changed } else { Outcome::Unchanged }))
 }
 
 /// When the next item falls due or an agreement needs the command `Due`, in replicated milliseconds.
 pub fn next_due_ms(view: &dyn View) -> Result<Option<u64>, ViewError> {
+    if purposes::is_relabelling(view)? {
+        return Ok(Some(0));
+    }
     let mut next = policy::next_agreement_ms(view)?;
     scan_prefix(view, Family::Expiry, b"", |key, _| {
         let (due_ms, ..) = parse_due(key)?;

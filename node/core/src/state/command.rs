@@ -153,6 +153,10 @@ pub enum Command {
     ReportLoss { loss: Loss },
     /// An operator accepts the loss of exactly this period.
     AcceptLoss { loss: Loss },
+    /// `Found` for a cluster outside the United Kingdom. It also enables feature version 3.
+    FoundAbroad { home: String, rules: Vec<Vec<u8>> },
+    /// The exchange with partners' stores.
+    Exchange(Box<super::exchange::ExchangeCommand>),
 }
 
 /// What a command came to; kept under its request id.

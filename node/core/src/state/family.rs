@@ -228,6 +228,9 @@ pub fn next_rules(kind: i32) -> Vec<u8> {
     vec![kind as u8, b'n']
 }
 
+/// [`Family::Rules`]: the code of the home party; absent = GB.
+pub const HOME: &[u8] = b"home";
+
 /// [`Family::Rules`]: all sources that agreements govern, as one value.
 pub const RECEIVED_SOURCES: &[u8] = b"received";
 
@@ -237,6 +240,39 @@ pub const SWEEP: &[u8] = b"sweep";
 /// [`Family::Rules`]: prefix of an agreement's counts of late changes. The hour since 1970 follows (8 bytes, big-endian).
 pub fn late_changes(agreement: &str) -> Vec<u8> {
     key(&[b"overdue/", &text(agreement)])
+}
+
+/// [`Family::Rules`]: the key in [`Family::Alerts`] at which the relabelling for purposes continues; absent = done.
+pub const RELABEL: &[u8] = b"relabel";
+
+/// [`Family::Rules`]: `pb::ExchangeRules`.
+pub const EXCHANGE_RULES: &[u8] = b"exchange";
+
+/// [`Family::Rules`]: prefix of the states of the followed sources. See [`of_source`].
+pub const FOLLOWING: &[u8] = b"following/";
+
+/// [`Family::Sources`]: prefix of a followed source's alerts. The source and the partner's id of the alert follow.
+pub const MIRRORED: &[u8] = b"mirrored alerts/";
+
+/// [`Family::Hits`]: prefix of the hits whose exchange with a source is not finished. The source and the hit id follow.
+pub const OPEN_DELIVERIES: &[u8] = b"p";
+
+/// [`Family::Hits`]: prefix of the position in each source's list of changed hits.
+pub const HIT_CURSOR: &[u8] = b"c";
+
+/// A prefix, followed by the name of a live or followed source.
+pub fn of_source(prefix: &[u8], source: &str) -> Vec<u8> {
+    key(&[prefix, &text(&source.to_ascii_lowercase())])
+}
+
+/// [`Family::Hits`]: the delivery of a hit to the alert's owner.
+pub fn delivery(hit: AlertId) -> Vec<u8> {
+    key(&[b"d", hit.as_bytes()])
+}
+
+/// [`Family::Rules`]: the registered copies under an agreement, as one value.
+pub fn copies(agreement: &str) -> Vec<u8> {
+    key(&[b"copies/", &text(agreement)])
 }
 
 /// [`Family::Rules`]: all source records, as one value.
@@ -254,11 +290,15 @@ pub enum Due {
     Restriction = 3,
     /// The history of a deleted alert goes.
     PurgeHistory = 4,
+    /// A hit on the alert of a live source goes. The key has the hit's id.
+    PurgeHit = 5,
 }
 
 impl Due {
     fn from_byte(byte: u8) -> Option<Self> {
-        [Self::Activate, Self::Expire, Self::Restriction, Self::PurgeHistory].into_iter().find(|due| *due as u8 == byte)
+        [Self::Activate, Self::Expire, Self::Restriction, Self::PurgeHistory, Self::PurgeHit]
+            .into_iter()
+            .find(|due| *due as u8 == byte)
     }
 }
 

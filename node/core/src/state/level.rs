@@ -23,6 +23,9 @@ pub const SOURCE_RECORDS_LEVEL: u32 = 2;
 /// The feature version that introduced live sources.
 const LIVE_SOURCES_LEVEL: u32 = 2;
 
+/// The feature version that introduced other home parties, enforced purposes and the exchange with partners' stores.
+pub const EXCHANGE_LEVEL: u32 = 3;
+
 impl Command {
     /// The feature version that introduced it.
     pub fn level(&self) -> u32 {
@@ -31,6 +34,7 @@ impl Command {
             Self::PutRules { rules, .. } if lists_live_sources(rules) => LIVE_SOURCES_LEVEL,
             Self::PutSource { .. } | Self::ForgetSource { .. } => SOURCE_RECORDS_LEVEL,
             Self::ReportLoss { .. } | Self::AcceptLoss { .. } => 3,
+            Self::Exchange(_) => EXCHANGE_LEVEL,
             _ => 0,
         }
     }
@@ -48,8 +52,12 @@ pub fn read_command_level(view: &dyn View) -> Result<u32, ViewError> {
 
 /// A level never falls: the log holds commands of it.
 pub(super) fn enable(writer: &mut Writer<'_>, level: u32) -> Applied {
-    if level <= read_command_level(writer.view())? {
+    let before = read_command_level(writer.view())?;
+    if level <= before {
         return Ok(writer.done_without_id(Outcome::Unchanged));
+    }
+    if before < EXCHANGE_LEVEL && level >= EXCHANGE_LEVEL {
+        super::purposes::begin_relabelling(writer)?;
     }
     writer.set(Family::Sys, sys::COMMAND_LEVEL.to_vec(), Some(codec::encode(&level)))?;
     Ok(writer.done_without_id(Outcome::Changed))

@@ -13,6 +13,7 @@ pub mod command;
 mod commands;
 mod context;
 mod erasures;
+pub mod exchange;
 pub mod family;
 mod feed;
 mod hash_check;
@@ -22,6 +23,7 @@ mod loss;
 mod meta;
 mod migration;
 mod origin;
+mod purposes;
 mod requests;
 mod rules;
 mod sharing;
@@ -36,7 +38,7 @@ pub use audit::{Retirement, read_anchored_nodes, read_audit_anchors, read_retire
 pub use commands::{
     amend::PARENT_EXTENDED,
     attachments::{read_attachment, read_attachment_chunk},
-    hits::{Hits, count_overdue_hits, is_overdue, read_hit, scan_hits},
+    hits::{Hits, count_overdue_hits, hit_subject, is_overdue, read_hit, scan_hits},
     links::read_links_of,
     policy::{read_agreement, read_agreements},
     purge::purge_order,
@@ -50,14 +52,15 @@ pub use feed::{
 };
 pub use hash_check::{Divergence, HashMark, read_divergence, read_hash_mark};
 pub use indexing::{IndexBuild, IndexWork, index_families, index_work, normaliser_in_force};
-pub use level::{AGREEMENT_DUTIES_LEVEL, COMMAND_LEVEL, SOURCE_RECORDS_LEVEL, read_command_level};
+pub use level::{AGREEMENT_DUTIES_LEVEL, COMMAND_LEVEL, EXCHANGE_LEVEL, SOURCE_RECORDS_LEVEL, read_command_level};
 pub use loss::{Loss, has_changed_after, read_loss};
 pub use meta::Meta;
 pub use migration::{MIGRATIONS, Migration, MigrationStep, read_layout};
 pub use origin::{Origin, read_reference};
 pub use requests::done_before;
 pub use rules::{
-    RULE_KINDS, RuleCache, founding, is_founded, read_next_profile, read_rule_document, read_rules, rule_kind,
+    RULE_KINDS, RuleCache, founding, founding_for, is_founded, read_home, read_next_profile, read_rule_document,
+    read_rules, rule_kind,
 };
 pub use sharing::{count_late_copies, read_late_changes};
 pub use view::{Cursor, MemoryView, Overlay, View, ViewError, Write, scan_from, scan_prefix};

@@ -14,7 +14,10 @@ use super::{
     indexing::normaliser_in_force,
     writer::Writer,
 };
-use crate::{alert::RuleSet, pb};
+use crate::{
+    alert::{RuleSet, UNITED_KINGDOM, rules::home_party},
+    pb,
+};
 
 /// The rule set of one `Meta::rules_revision`.
 #[derive(Debug, Default)]
@@ -56,8 +59,9 @@ pub fn read_rules(view: &dyn View) -> Result<Option<RuleSet>, ViewError> {
         return Ok(None);
     }
     documents.extend(read_rule_document(view, pb::RuleKind::LiveSources)?);
-    let rules = rule_set(documents)?.with_received(super::read_received_sources(view)?);
+    let rules = rule_set(documents)?.with_home(read_home(view)?).with_received(super::read_received_sources(view)?);
     let rules = rules.with_next_profile(read_next_profile(view)?);
+    let rules = super::exchange::complete(view, rules)?;
     Ok(Some(rules.with_sources(read_source_records(view)?)))
 }
 
@@ -95,6 +99,30 @@ pub fn is_founded(view: &dyn View) -> Result<bool, ViewError> {
 /// What founds a cluster with the rules that this version ships.
 pub fn founding() -> Command {
     Command::Found { rules: RuleSet::default_rules().iter().map(Message::encode_to_vec).collect() }
+}
+
+/// [`founding`] for a cluster of the party `home`.
+pub fn founding_for(home: &str) -> Command {
+    if home == UNITED_KINGDOM {
+        return founding();
+    }
+    let rules = RuleSet::default_rules_abroad(home).iter().map(Message::encode_to_vec).collect();
+    Command::FoundAbroad { home: home.into(), rules }
+}
+
+/// The canonical code of the cluster's home party.
+pub fn read_home(view: &dyn View) -> Result<&'static str, ViewError> {
+    let Some(code) = view.get(Family::Rules, family::HOME)? else { return Ok(UNITED_KINGDOM) };
+    home_party(&String::from_utf8_lossy(&code)).map_err(ViewError)
+}
+
+/// The feature version keeps out the releases that would take this cluster for the United Kingdom's.
+pub(super) fn found_abroad(writer: &mut Writer<'_>, home: &str, rules: &[Vec<u8>]) -> Applied {
+    if !is_founded(writer.view())? {
+        writer.set(Family::Rules, family::HOME.to_vec(), Some(home.into()))?;
+        super::level::enable(writer, super::EXCHANGE_LEVEL)?;
+    }
+    found(writer, rules)
 }
 
 /// Stores the rules that the cluster begins with. They are what revision 0 holds: nobody has changed anything yet.

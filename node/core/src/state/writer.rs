@@ -113,7 +113,7 @@ impl<'a> Writer<'a> {
         if let Some(id) = self.caches.labels.get(label) {
             return Ok(*id);
         }
-        let bytes = codec::encode(label);
+        let bytes = label.encode();
         let by_hash = [sys::LABEL_BY_HASH, blake3::hash(&bytes).as_bytes()].concat();
         let id = match self.get(Family::Sys, &by_hash)? {
             Some(id) => codec::decode(&id)?,
@@ -141,7 +141,7 @@ pub fn read_label(view: &dyn View, id: LabelId) -> Result<Arc<Label>, ViewError>
     let bytes = view
         .get(Family::Sys, &label_key(id))?
         .ok_or_else(|| ViewError(format!("label {id} is referenced but does not exist")))?;
-    Ok(Arc::new(codec::decode(&bytes)?))
+    Ok(Arc::new(Label::decode(&bytes)?))
 }
 
 fn label_key(id: LabelId) -> Vec<u8> {

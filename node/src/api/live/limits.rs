@@ -12,8 +12,14 @@ pub const CONNECT_TIMEOUT: Duration = Duration::from_secs(4);
 /// Most single calls in flight to one source. Each holds a search slot, of which a slow source must not take all.
 pub const CALLS_IN_FLIGHT_MAX: usize = 96;
 /// Most queries of batches in flight to one source. Further queries wait.
-pub const BATCH_QUERIES_IN_FLIGHT_MAX: usize = 32;
+pub const BATCH_QUERIES_IN_FLIGHT_MAX: usize = 64;
+/// Records of one search that are fetched at once, to check the candidates of a source that takes no scope.
+pub const CHECKS_IN_FLIGHT_MAX: usize = 8;
+/// How long a source that lacks the exchange service is not asked for it again.
+pub const BASIC_FOR: Duration = Duration::from_secs(60);
 
+/// A timeout after this long counts against a source, even if its deadline is longer than callers usually wait.
+pub const BREAKER_WAIT_MAX: Duration = Duration::from_secs(4);
 /// Consecutive failures after which a source is skipped.
 pub const FAILURES_UNTIL_SKIPPED: u32 = 3;
 /// How long a source is skipped at first. The time doubles with each failed trial call.

@@ -10,85 +10,30 @@ use std::{
     time::Duration,
 };
 
-use alert_core::pb::{
-    self, alert_service_client::AlertServiceClient, hit_service_client::HitServiceClient,
-    search_service_client::SearchServiceClient,
-};
+use alert_core::pb;
 use hyper_util::rt::TokioIo;
 use parking_lot::Mutex;
 use tokio::{
     sync::{Semaphore, SemaphorePermit},
-    time::{sleep, timeout, timeout_at},
+    time::{timeout, timeout_at},
 };
 use tonic::{
-    Code, Request, Response, Status,
+    Code, Request, Status,
     transport::{Channel, Endpoint},
 };
 
 use super::{
     breaker::Breaker,
-    limits::{BATCH_QUERIES_IN_FLIGHT_MAX, CALLS_IN_FLIGHT_MAX, CONNECT_TIMEOUT, RESPONSE_BYTES_MAX},
+    limits::{BATCH_QUERIES_IN_FLIGHT_MAX, CALLS_IN_FLIGHT_MAX, CONNECT_TIMEOUT},
+    outgoing::Outgoing,
+    pacer::Pacer,
 };
 use crate::{
-    api::{
-        errors::{ErrorCode, detail_of},
-        request::context::PublicRequest,
-    },
-    backend::{BoxFuture, Deadline},
+    api::errors::{ErrorCode, detail_of},
+    backend::Deadline,
     limits::{ANSWER_MARGIN, KEEPALIVE_INTERVAL, KEEPALIVE_TIMEOUT, RETRY_AFTER_MIN},
     seam::{SourceConnector, SourceTarget},
 };
-
-/// A request that can be sent to a live source.
-pub trait Outgoing: PublicRequest + Sync {
-    type Answer: Send;
-    /// The operation's name in the audit log.
-    const OPERATION: &'static str;
-
-    /// Adds the source's name, as our callers write it. The audit log keeps the request in this form.
-    fn name_source(&mut self, source: &str);
-
-    fn send(channel: Channel, request: Request<Self>) -> BoxFuture<'static, Result<Response<Self::Answer>, Status>>;
-}
-
-macro_rules! outgoing {
-    ($($request:ident -> $answer:ident = $operation:literal, $client:ident::$method:ident, $name:expr;)*) => {
-        $(impl Outgoing for pb::$request {
-            type Answer = pb::$answer;
-            const OPERATION: &'static str = $operation;
-
-            fn name_source(&mut self, source: &str) {
-                let name: fn(&mut Self, &str) = $name;
-                name(self, source);
-            }
-
-            fn send(
-                channel: Channel,
-                request: Request<Self>,
-            ) -> BoxFuture<'static, Result<Response<Self::Answer>, Status>> {
-                let mut client = $client::new(channel).max_decoding_message_size(RESPONSE_BYTES_MAX);
-                Box::pin(async move { client.$method(request).await })
-            }
-        })*
-    };
-}
-
-outgoing! {
-    SearchRequest -> SearchResponse = "live-search", SearchServiceClient::search,
-        |request, source| request.sources.push(source.into());
-    GetRequest -> GetResponse = "live-get", AlertServiceClient::get,
-        |request, source| prefix(&mut request.alert_id, source);
-    ReportHitRequest -> HitResponse = "live-report-hit", HitServiceClient::report,
-        |request, source| prefix(&mut request.hit.get_or_insert_default().alert_id, source);
-    GetHitRequest -> HitResponse = "live-get-hit", HitServiceClient::get,
-        |request, source| prefix(&mut request.hit_id, source);
-    ConverseRequest -> HitResponse = "live-converse-hit", HitServiceClient::converse,
-        |request, source| prefix(&mut request.hit_id, source);
-}
-
-fn prefix(id: &mut String, source: &str) {
-    *id = format!("{source}:{id}");
-}
 
 /// Why a source gave no usable response. It holds none of the source's own text.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -103,16 +48,26 @@ pub enum Failure {
     NotFound,
     /// With the name of an error code, or the description of a gRPC code.
     Refused(&'static str),
+    /// The source does not have the call.
+    Unsupported,
+    /// The source asks us to wait this long.
+    Throttled(Duration),
+    /// Our agreement with the source is not known to be in force. Nothing was sent.
+    NotInForce,
 }
 
 impl Failure {
-    fn of(status: &Status, until: Deadline) -> Self {
+    pub fn of(status: &Status, until: Deadline) -> Self {
+        if let Some(pause) = retry_after(status) {
+            return Self::Throttled(pause);
+        }
         match status.code() {
             Code::DeadlineExceeded => Self::TimedOut,
             // The channel enforces the request's timeout too, and reports it as a cancellation.
             Code::Cancelled if Deadline::now() + ANSWER_MARGIN >= until => Self::TimedOut,
             Code::Unavailable | Code::Unknown | Code::Cancelled => Self::Unreachable,
             Code::Internal | Code::DataLoss | Code::OutOfRange | Code::Ok => Self::Malformed,
+            Code::Unimplemented => Self::Unsupported,
             Code::NotFound => Self::NotFound,
             code => {
                 let named = detail_of(status).unwrap_or_default().code;
@@ -131,7 +86,8 @@ impl Failure {
             Self::Unreachable => "unreachable",
             Self::Malformed => "malformed",
             Self::NotFound => "not-found",
-            Self::Refused(_) => "refused",
+            Self::Refused(_) | Self::Unsupported | Self::Throttled(_) => "refused",
+            Self::NotInForce => "not-in-force",
         }
     }
 }
@@ -145,6 +101,9 @@ impl fmt::Display for Failure {
             Self::Unreachable => "it could not be reached",
             Self::Malformed => "its response was malformed, too large or an internal error",
             Self::NotFound => "it responded with NOT_FOUND",
+            Self::Unsupported => "it refused the call: UNIMPLEMENTED",
+            Self::Throttled(_) => "it refused the call: its quota is used up, or it is overloaded",
+            Self::NotInForce => "our agreement with it is not in force, or this node cannot confirm that it is",
             Self::Refused(code) => return write!(formatter, "it refused the call: {code}"),
         })
     }
@@ -174,7 +133,7 @@ impl Links {
     }
 
     /// The link to `source`, which is one of `all`.
-    pub(super) fn to(&self, source: &pb::LiveSource, all: &[pb::LiveSource]) -> Arc<Link> {
+    pub fn to(&self, source: &pb::LiveSource, all: &[pb::LiveSource]) -> Arc<Link> {
         let mut pool = self.0.lock();
         pool.links.retain(|link| all.contains(&link.source));
         if let Some(link) = pool.links.iter().find(|link| link.source.name == source.name) {
@@ -194,7 +153,10 @@ pub struct Link {
     current: AtomicUsize,
     single_slots: Semaphore,
     batch_slots: Semaphore,
-    pub breaker: Mutex<Breaker>,
+    pub(super) breaker: Mutex<Breaker>,
+    pub(super) pacer: Mutex<Pacer>,
+    /// Until when the source is assumed to lack the exchange service.
+    pub(super) basic_until: Mutex<Option<Deadline>>,
 }
 
 impl Link {
@@ -211,6 +173,8 @@ impl Link {
             single_slots: Semaphore::new(CALLS_IN_FLIGHT_MAX),
             batch_slots: Semaphore::new(BATCH_QUERIES_IN_FLIGHT_MAX),
             breaker: Mutex::default(),
+            pacer: Mutex::default(),
+            basic_until: Mutex::default(),
         }
     }
 
@@ -222,15 +186,27 @@ impl Link {
         }
     }
 
+    /// The channel in use, and its position.
+    pub fn channel(&self) -> Option<(usize, Channel)> {
+        let position = self.current.load(Ordering::Relaxed);
+        Some((position, self.channels.get(position)?.clone()))
+    }
+
+    /// Moves on to the next address after a failure at `position`.
+    pub fn leave(&self, position: usize) {
+        let next = (position + 1) % self.channels.len();
+        // It fails if another call has moved on already.
+        let _ = self.current.compare_exchange(position, next, Ordering::Relaxed, Ordering::Relaxed);
+    }
+
     /// Tries each address, and the first one twice, because its connection may have been closed while it was idle.
     pub async fn call<M: Outgoing>(&self, message: &M, until: Deadline) -> Result<M::Answer, Failure> {
         let mut failure = Failure::Unreachable;
         for _ in 0..=self.channels.len() {
-            let position = self.current.load(Ordering::Relaxed);
-            let Some(channel) = self.channels.get(position) else { break };
+            let Some((position, channel)) = self.channel() else { break };
             let mut request = Request::new(message.clone());
             request.set_timeout(until.saturating_duration_since(Deadline::now()));
-            let status = match timeout_at(until, M::send(channel.clone(), request)).await {
+            let status = match timeout_at(until, M::send(channel, request)).await {
                 Ok(Ok(response)) => return Ok(response.into_inner()),
                 Ok(Err(status)) => status,
                 Err(_) => Status::deadline_exceeded(""),
@@ -242,14 +218,10 @@ impl Link {
                 tracing::warn!(source, address, error = root_cause(error), "failed to reach a live source");
             }
             if matches!(failure, Failure::Unreachable | Failure::TimedOut | Failure::Malformed) {
-                let next = (position + 1) % self.channels.len();
-                // It fails if another call has moved on already.
-                let _ = self.current.compare_exchange(position, next, Ordering::Relaxed, Ordering::Relaxed);
+                self.leave(position);
             }
-            match retry_after(&status) {
-                Some(pause) if until.saturating_duration_since(Deadline::now()) > pause => sleep(pause).await,
-                _ if failure == Failure::Unreachable => {}
-                _ => break,
+            if failure != Failure::Unreachable {
+                break;
             }
         }
         Err(failure)

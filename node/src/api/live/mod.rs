@@ -1,27 +1,35 @@
-//! Live sources: other services that a United Kingdom caller's search asks beside this store. See docs/live-sources.md.
+//! Live sources: other services that a national caller's search asks beside this store. See docs/live-sources.md.
 //!
 //! * `search`: asks the entitled sources; `query`: the part of a query that a source gets
 //! * `not_asked`: names the sources and sub-queries that a search left out
 //! * `record`: `Get` and hits on the alert of a live source
 //! * `relay`: one outgoing call, with its audit record, context and deadline
 //! * `link`: the connections to one source; `breaker`: skips a source while it is down
+//! * `outgoing`: the requests; `pacer`: keeps batches within a source's quota
+//! * `ask`: one source's result; `access`: the visibility of its alerts
 //! * `untrusted`: turns a source's response into what a caller may be shown
 
+mod access;
+mod ask;
 mod breaker;
 mod limits;
 mod link;
 pub(super) mod not_asked;
+mod outgoing;
+mod pacer;
 mod query;
 mod record;
 mod relay;
 mod search;
-mod untrusted;
+pub(super) mod untrusted;
 
+pub(super) use access::Access;
 use alert_core::{
-    alert::{rules::lists, validate::is_live_source_name},
+    alert::{Gate, Passage, rules::lists, validate::is_live_source_name},
     pb,
 };
-pub(super) use link::{Lane, Links};
+pub(super) use link::{Failure, Lane, Link, Links};
+pub(super) use outgoing::Outgoing;
 pub(super) use search::{disclosures, withdraw_unentitled};
 
 use super::{pipeline::read::Reading, request::call::Call};
@@ -84,7 +92,20 @@ fn admits_purpose(call: &Call, reading: &Reading, source: &pb::LiveSource) -> bo
     has(&source.purposes, purpose(call, reading))
 }
 
+fn gate<'a>(reading: &'a Reading, source: &pb::LiveSource) -> Option<&'a Gate> {
+    reading.gates.get(reading.rules.live_sources().iter().position(|it| it.name == source.name)?)
+}
+
+/// What our agreements allow. A source that the rules no longer name is closed.
+fn passage<'a>(reading: &'a Reading, source: &pb::LiveSource) -> Passage<'a> {
+    gate(reading, source).map_or(Passage::Closed(""), |gate| gate.passage(reading.now_ms))
+}
+
+fn has_ended(reading: &Reading, source: &pb::LiveSource) -> bool {
+    matches!(passage(reading, source), Passage::Ended(_))
+}
+
 /// The sources that this caller may ask for this purpose.
 fn entitled<'a>(call: &'a Call, reading: &'a Reading) -> Vec<&'a pb::LiveSource> {
-    known(call, reading).filter(|source| admits_purpose(call, reading, source)).collect()
+    known(call, reading).filter(|source| admits_purpose(call, reading, source) && !has_ended(reading, source)).collect()
 }

@@ -1,10 +1,12 @@
 //! Warnings that name the sources and sub-queries that a search left out.
 
-use alert_core::pb::{self, Leg};
+use alert_core::pb::{
+    Leg, {self},
+};
 use alert_proto::Findings;
 
-use super::{admits_purpose, known};
-use crate::api::{pipeline::read::Reading, request::call::Call, services::search::SOURCE};
+use super::{admits_purpose, has_ended, known};
+use crate::api::{pipeline::read::Reading, request::call::Call};
 
 fn warning(message: String) -> pb::Fault {
     pb::Fault { field_path: String::new(), code: Findings::NOT_ASKED.into(), message, warning: true }
@@ -25,8 +27,8 @@ fn of_legs(source: &str, query: &pb::Query, legs: &[i32]) -> Option<pb::Fault> {
 }
 
 /// The warning for input that the query's own `legs` exclude.
-pub fn by_query(query: &pb::Query) -> Option<pb::Fault> {
-    if query.legs.is_empty() { None } else { of_legs(SOURCE, query, &query.legs) }
+pub fn by_query(reading: &Reading, query: &pb::Query) -> Option<pb::Fault> {
+    if query.legs.is_empty() { None } else { of_legs(reading.rules.own_source(), query, &query.legs) }
 }
 
 /// One warning for each source that the caller may know of, and that did not get the whole query.
@@ -36,11 +38,14 @@ pub fn sources(call: &Call, reading: &Reading, query: &pb::Query, named: &[Strin
         (!is_named).then(|| warning(format!("{source} was not asked: the request names other sources")))
     };
     let live = known(call, reading).filter_map(|source| {
+        if has_ended(reading, source) {
+            return Some(warning(format!("{} was not asked: our agreement with it has ended", source.name)));
+        }
         if !admits_purpose(call, reading, source) {
             return Some(warning(format!("{} was not asked: it is not open to this purpose", source.name)));
         }
         let legs = source.legs.iter().copied().filter(|leg| query.legs.is_empty() || query.legs.contains(leg));
         unnamed(&source.name).or_else(|| of_legs(&source.name, query, &Vec::from_iter(legs)))
     });
-    unnamed(SOURCE).into_iter().chain(live).collect()
+    unnamed(reading.rules.own_source()).into_iter().chain(live).collect()
 }

@@ -1,14 +1,19 @@
-//! `Get` and hits on the alert of a live source. The source holds the alert and the hit; only audit records stay here.
+//! `Get` and hits on the alert of a live source. A hit is stored here, and the leader delivers it.
+//!
+//! Before feature version 3, a report goes straight to the source, and its id is "SOURCE:TOKEN". Such ids stay valid.
 
 use alert_core::{
-    alert::{UNITED_KINGDOM, canonicalise, rules::lists, validate::validate_hit},
+    alert::{Partition, Passage, canonicalise, is_urgent, rules::lists, validate::validate_hit},
     pb,
+    state::exchange::{Delivery, ExchangeCommand},
 };
 use data_encoding::BASE32_DNSSEC;
+use prost::Message;
 
 use super::{
-    RemoteId, entitled,
-    link::{Failure, Lane, Outgoing},
+    Access, Outgoing, RemoteId, entitled, has_ended,
+    link::{Failure, Lane},
+    passage, purpose,
     relay::Relay,
     untrusted,
 };
@@ -17,6 +22,7 @@ use crate::{
         errors::{ApiError, ApiResult, ErrorCode},
         pipeline::{read::Reading, redact::free_text, unary::Api, write::NO_ID},
         request::call::Call,
+        services::exchange,
         tokens::TokenKind,
     },
     backend::Level,
@@ -62,6 +68,11 @@ impl Api {
         };
         canonicalise(&mut hit, &reading.rules);
         ApiError::unless_valid(ErrorCode::RequestInvalid, "hit", validate_hit(&hit, &reading.rules, reading.now_ms))?;
+        if exchange::is_enabled(&reading)? {
+            let receipt = self.receipt_from(call, "hit.receipt", &told.receipt)?.0;
+            let judged = for_outbox(relay, alert, pb::Hit { receipt, ..hit }).await;
+            return self.change_hit(call, reading.clone(), judged.map(|it| (it.into(), Vec::new()))).await;
+        }
         // The source sees all our callers as one, so its response to a report would confirm a covert alert to anyone.
         if !call.caller().role.sees_covert() {
             visible_record(relay, alert).await?;
@@ -132,6 +143,9 @@ impl Api {
             return Ok(Relay { api: self, call, reading, source });
         }
         Err(match reading.rules.live_sources().iter().find(is_named) {
+            Some(source) if has_ended(reading, source) => {
+                ApiError::new(ErrorCode::NotPermitted, format!("our agreement with {} has ended", source.name))
+            }
             Some(source) => {
                 let message = format!("live source {} is not open to this role, authority or purpose", source.name);
                 ApiError::new(ErrorCode::NotPermitted, message)
@@ -153,7 +167,10 @@ impl Api {
     ) -> ApiResult<pb::AnswerContext> {
         let newer = self.newer_after_wait(call, reading, options).await?;
         let reading = newer.as_ref().unwrap_or(reading);
-        self.relay_to(call, reading, field, id)?;
+        let relay = self.relay_to(call, reading, field, id)?;
+        if passage(reading, relay.source) != Passage::Open {
+            return Err(error(relay, Failure::NotInForce, field));
+        }
         self.disclose(call, reading, vec![disclosed]).await
     }
 
@@ -164,7 +181,7 @@ impl Api {
         let sealed = self.sealer().seal(TokenKind::RemoteHit, &self.store().cluster(), token);
         pb::Hit {
             id: format!("{source}:{}", BASE32_DNSSEC.encode(&sealed)),
-            reported_by: Some(pb::Party::new(UNITED_KINGDOM)),
+            reported_by: Some(pb::Party::new(relay.reading.rules.home())),
             reporting_authority: Some(pb::Code::new(lists::AUTHORITY, &caller.authority)),
             ..hit
         }
@@ -189,9 +206,42 @@ impl Api {
 
 /// Fetches a record. One that the caller may not see is not found.
 async fn visible_record(relay: Relay<'_>, alert: RemoteId<'_>) -> ApiResult<pb::AlertRecord> {
-    let accept = |response| untrusted::record(response, relay.source, alert.id, relay.reading);
-    let record = relay.send(Lane::Single, pb::GetRequest::new(alert.id), accept).await?;
-    record.map_err(|failure| error(relay, failure, "alert"))
+    match relay.fetch(alert.id, Lane::Single).await?.map_err(|failure| error(relay, failure, "alert"))? {
+        (record, Access::Shown) => Ok(record),
+        _ => Err(ApiError::not_found("alert")),
+    }
+}
+
+/// The command that stores a valid report. It needs no response from the source: without the record, the hit counts
+/// as urgent, and as covert if its reporter may know of such alerts.
+async fn for_outbox(relay: Relay<'_>, alert: RemoteId<'_>, hit: pb::Hit) -> ApiResult<ExchangeCommand> {
+    let (caller, rules) = (relay.call.caller(), &relay.reading.rules);
+    let sees_covert = caller.role.sees_covert();
+    let record = match relay.fetch(alert.id, Lane::Single).await? {
+        Ok((record, Access::Shown)) => record.alert,
+        Ok(_) => return Err(ApiError::not_found("alert")),
+        // The alert may have been cancelled since. An open desk must not tell that from a covert one.
+        Err(Failure::NotFound) if !sees_covert => return Err(ApiError::not_found("alert")),
+        Err(_) => None,
+    };
+    let category = record.as_ref().and_then(|it| it.core.as_ref()?.category.clone()).unwrap_or_default().value;
+    let delivery = Delivery {
+        source: relay.source.name.clone(),
+        alert_id: alert.id.into(),
+        version: hit.version_seen,
+        purpose: Some(purpose(relay.call, relay.reading).into()),
+        is_covert: sees_covert && rules.partition(&category) == Partition::Covert,
+        unchecked: (!sees_covert && record.is_none()).then(|| caller.clone()),
+        ..Delivery::default()
+    };
+    let hit = pb::Hit {
+        alert_id: format!("{}:{}", delivery.source, alert.id),
+        reported_by: Some(pb::Party::new(rules.home())),
+        reporting_authority: Some(pb::Code::new(lists::AUTHORITY, &caller.authority)),
+        ..hit
+    };
+    let (id, is_urgent) = (relay.api.new_id(), record.is_none_or(|record| is_urgent(&record, rules)));
+    Ok(ExchangeCommand::ReportRemoteHit { id, hit: hit.encode_to_vec(), is_urgent, category, delivery })
 }
 
 fn given(alert_id: &str, version: u64) -> pb::AuditDisclosure {
@@ -202,7 +252,7 @@ fn given(alert_id: &str, version: u64) -> pb::AuditDisclosure {
 fn error(relay: Relay<'_>, failure: Failure, subject: &str) -> Box<ApiError> {
     let code = match failure {
         Failure::NotFound => return ApiError::not_found(subject),
-        Failure::Refused(_) => ErrorCode::SourceRefused,
+        Failure::Refused(_) | Failure::Unsupported | Failure::Throttled(_) => ErrorCode::SourceRefused,
         _ => ErrorCode::SourceUnavailable,
     };
     ApiError::new(code, format!("the call to live source {} failed: {failure}", relay.source.name))

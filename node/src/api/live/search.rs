@@ -1,21 +1,26 @@
 //! A search that asks live sources in parallel with the local store.
 
-use alert_core::{alert::time::from_ms, pb};
+use alert_core::{
+    alert::{Passage, time::from_ms},
+    pb,
+};
 use futures::future::{try_join, try_join_all};
 
 use super::{
     entitled,
     limits::CANDIDATES_MAX,
     link::{Failure, Lane},
-    not_asked, query,
+    not_asked, passage, query,
     relay::Relay,
-    untrusted,
 };
-use crate::api::{
-    errors::ApiResult,
-    pipeline::{read::Reading, unary::Api},
-    request::call::Call,
-    services::search::parsed,
+use crate::{
+    api::{
+        errors::ApiResult,
+        pipeline::{read::Reading, unary::Api},
+        request::call::Call,
+        services::search::parsed,
+    },
+    backend::Deadline,
 };
 
 impl Api {
@@ -51,6 +56,22 @@ impl Api {
         Ok(pb::SearchResponse { answer: Some(answer), sources: local.sources, warnings: local.warnings })
     }
 
+    /// How many queries of a batch the quotas of the caller's sources have room for now.
+    pub(in crate::api) fn room_at_live_sources(
+        &self,
+        call: &Call,
+        reading: &Reading,
+        queries: &[pb::KeyedQuery],
+    ) -> usize {
+        let is_asked =
+            |source| queries.iter().flat_map(|it| &it.query).any(|it| query::for_source(it, source).is_some());
+        let open = entitled(call, reading)
+            .into_iter()
+            .filter(|source| passage(reading, source) == Passage::Open && is_asked(*source));
+        let links = open.map(|source| Relay { api: self, call, reading, source }.link());
+        links.map(|link| link.pacer.lock().room(Deadline::now())).min().unwrap_or(usize::MAX)
+    }
+
     /// One result for each source that the caller may ask this valid query. `named` restricts them unless it is empty.
     pub(in crate::api) async fn ask_live_sources(
         &self,
@@ -81,9 +102,7 @@ impl Api {
 
 async fn ask(relay: Relay<'_>, query: pb::Query, max_candidates: u32, lane: Lane) -> ApiResult<pb::SourceAnswer> {
     let Relay { reading, source, .. } = relay;
-    let request = pb::SearchRequest { query: Some(query), max_candidates, ..Default::default() };
-    let accept = |response| untrusted::search(response, source, reading, max_candidates);
-    Ok(relay.send(lane, request, accept).await?.unwrap_or_else(|failure| {
+    Ok(relay.ask(query, max_candidates, lane).await?.unwrap_or_else(|failure| {
         let status = match failure {
             Failure::TimedOut => pb::SourceStatus::TimedOut,
             _ => pb::SourceStatus::Unavailable,
@@ -100,8 +119,15 @@ fn without_candidates(source: &str, status: pb::SourceStatus, reading: &Reading)
 /// Empties the results of sources that were removed or closed to the caller while they were being asked.
 pub fn withdraw_unentitled(call: &Call, reading: &Reading, answers: &mut [pb::SourceAnswer]) {
     let entitled = entitled(call, reading);
-    for answer in answers.iter_mut().filter(|answer| entitled.iter().all(|source| source.name != answer.source)) {
-        *answer = without_candidates(&answer.source, pb::SourceStatus::NotEntitled, reading);
+    for answer in answers {
+        match entitled.iter().find(|source| source.name == answer.source).map(|source| passage(reading, source)) {
+            Some(Passage::Open) => {}
+            Some(Passage::Closed(id)) => {
+                *answer = without_candidates(&answer.source, pb::SourceStatus::Unavailable, reading);
+                answer.reason = format!("agreement {id} is not in force");
+            }
+            _ => *answer = without_candidates(&answer.source, pb::SourceStatus::NotEntitled, reading),
+        }
     }
 }
 

@@ -1,9 +1,9 @@
 //! Turns a live source's response into what a caller may be shown. A response is untrusted input: it is bounded, its
-//! text is cleaned, and it cannot pass for an alert of this store or claim an effect in the United Kingdom.
+//! text is cleaned, and it cannot pass for an alert of this store or claim an effect here.
 
 use alert_core::{
     alert::{
-        Label, RuleSet, Sight, UNITED_KINGDOM, canonicalise, party,
+        Label, RuleSet, Viewer, canonicalise, party,
         rules::{CodeStatus, attributes, lists},
         time::{field_ms, from_ms},
         validate::is_forbidden,
@@ -15,7 +15,7 @@ use alert_proto::reflect::{Reflect, each_text};
 use prost::Message;
 
 use super::{
-    RemoteId,
+    Access, RemoteId,
     limits::{CANDIDATE_BYTES_MAX, CANDIDATE_TEXT_BYTES_MAX, CANDIDATES_BYTES_MAX, HIT_ID_BYTES_MAX},
     link::Failure,
 };
@@ -29,19 +29,19 @@ const FALLBACK_ACTION: &str = "locate-and-report";
 const DOMESTIC_ARREST: &str = "arrest-local";
 
 /// Merges the results in a source's response into one. It is complete only if every one of them says so.
-pub fn search(
-    response: pb::SearchResponse,
+/// `found` are its visible candidates, and `gap` is why others were withheld.
+pub(super) fn search(
+    response: pb::ScopedSearchResponse,
+    found: Vec<pb::Candidate>,
+    gap: Option<&str>,
     source: &pb::LiveSource,
     reading: &Reading,
     max_candidates: u32,
-) -> Result<pb::SourceAnswer, Failure> {
-    if response.sources.is_empty() {
-        return Err(Failure::Malformed);
-    }
+) -> pb::SourceAnswer {
     let mut answer = pb::SourceAnswer { source: source.name.clone(), ..Default::default() };
     let mut as_of_ms = reading.now_ms;
-    let mut gap = response.answer.is_some_and(|context| context.without_quorum).then_some("it has lost its quorum");
-    let mut found = Vec::new();
+    let mut gap =
+        response.answer.is_some_and(|context| context.without_quorum).then_some("it has lost its quorum").or(gap);
     for result in response.sources {
         as_of_ms = as_of_ms.min(field_ms(&result.as_of).unwrap_or(as_of_ms));
         match result.status() {
@@ -50,15 +50,7 @@ pub fn search(
             pb::SourceStatus::Stale => gap = Some("some of its data is out of date"),
             _ => gap = Some("it did not search all of its data"),
         }
-        // The count may include covert alerts.
-        if reading.viewer.caller().role.sees_covert() {
-            answer.coincidences = answer.coincidences.saturating_add(result.coincidences);
-        }
-        found.extend(result.candidates);
     }
-    // Hidden candidates go first, so that they affect neither the limits nor the status.
-    found.retain(|candidate| is_visible(candidate, reading));
-    found.sort_by_key(pb::Candidate::rank);
     let (mut bytes, mut unusable) = (0, 0);
     for found in found {
         if answer.candidates.len() + unusable >= max_candidates as usize || bytes >= CANDIDATES_BYTES_MAX {
@@ -80,12 +72,12 @@ pub fn search(
         (None, Some(_)) => pb::SourceStatus::Truncated,
         (None, None) => pb::SourceStatus::Complete,
     });
-    Ok(pb::SourceAnswer {
+    pb::SourceAnswer {
         as_of: Some(from_ms(as_of_ms)),
         reason: gap.unwrap_or_default().into(),
         truncation: answer.truncation.filter(|_| gap.is_none()),
         ..answer
-    })
+    }
 }
 
 /// The limit in our own words.
@@ -96,12 +88,6 @@ fn truncation(told: pb::Truncation) -> pb::Truncation {
         _ => ("", "give more details"),
     };
     pb::Truncation { limit: limit.into(), limit_value: told.limit_value, narrow_by: narrow_by.into() }
-}
-
-/// As for stored alerts, an unknown category counts as covert.
-fn is_visible(candidate: &pb::Candidate, reading: &Reading) -> bool {
-    let category = candidate.category.as_ref().map_or("", |code| reading.rules.resolve(lists::CATEGORY, &code.value));
-    reading.viewer.partitions().contains(&reading.rules.partition(category))
 }
 
 fn candidate(mut found: pb::Candidate, source: &pb::LiveSource, rules: &RuleSet) -> Option<pb::Candidate> {
@@ -118,7 +104,7 @@ fn candidate(mut found: pb::Candidate, source: &pb::LiveSource, rules: &RuleSet)
     if shown.action != asked.action {
         let action = asked.action.filter(|action| is_known_action(&action.value, rules));
         let action = action.map_or("an unknown action".to_owned(), |action| format!("'{}'", action.value));
-        notes.push(format!("the source asks for {action}, which has no effect in the United Kingdom"));
+        notes.push(format!("the source asks for {action}, which has no effect in this country"));
     }
     Some(pb::Candidate {
         alert_id,
@@ -128,7 +114,7 @@ fn candidate(mut found: pb::Candidate, source: &pb::LiveSource, rules: &RuleSet)
         explanation: Some(pb::Explanation { notes, ..found.explanation.unwrap_or_default() }),
         action: shown.action,
         action_texts: shown.texts,
-        owner: Some(foreign_owner(found.owner, source)),
+        owner: Some(foreign_owner(found.owner, source, rules.home())),
         // Attachments are not fetched from live sources.
         has_photo: false,
         source: Some(origin(found.source, source)),
@@ -136,27 +122,28 @@ fn candidate(mut found: pb::Candidate, source: &pb::LiveSource, rules: &RuleSet)
     })
 }
 
-/// The record with the id `id` at the source. One that the caller may not see is not found.
+/// The record with the id `id` at the source. Also returns whether the viewer may see it.
 pub fn record(
     response: pb::GetResponse,
     source: &pb::LiveSource,
     id: &str,
-    reading: &Reading,
-) -> Result<pb::AlertRecord, Failure> {
+    viewer: &Viewer,
+    rules: &RuleSet,
+) -> Result<(pb::AlertRecord, Access), Failure> {
     let mut record = response.record.ok_or(Failure::Malformed)?;
     clean(&mut record, LONG_TEXT_BYTES_MAX, true);
-    canonicalise(&mut record, &reading.rules);
+    canonicalise(&mut record, rules);
     let (Some(info), Some(alert), Some(id)) = (record.info, record.alert, RemoteId::qualify(source, id)) else {
         return Err(Failure::Malformed);
     };
     let mut core = alert.core.unwrap_or_default();
-    core.owner = Some(foreign_owner(core.owner.take(), source));
+    core.owner = Some(foreign_owner(core.owner.take(), source, rules.home()));
     core.source = Some(origin(core.source.take(), source));
     core.parent_alert_id.clear();
     if let Some(category) = &mut core.category {
-        category.value = reading.rules.resolve(lists::CATEGORY, &category.value).to_owned();
+        category.value = rules.resolve(lists::CATEGORY, &category.value).to_owned();
     }
-    let (asked, shown) = actions(alert.action.unwrap_or_default(), &reading.rules);
+    let (asked, shown) = actions(alert.action.unwrap_or_default(), rules);
     let pb::Lifecycle { valid_from, expires_at, .. } = alert.lifecycle.unwrap_or_default();
     // Built field by field, so that a new section is left out by default.
     let alert = pb::Alert {
@@ -168,21 +155,20 @@ pub fn record(
         lifecycle: Some(pb::Lifecycle { valid_from, expires_at, ..Default::default() }),
         ..Default::default()
     };
-    let is_hidden =
-        |state| reading.viewer.sight(&Label::of(&alert, state, &reading.rules, reading.now_ms)) == Sight::Hidden;
-    match info.state() {
-        pb::AlertState::Unspecified if !is_hidden(pb::AlertState::Active) => return Err(Failure::Malformed),
-        state if is_hidden(state) => return Err(Failure::NotFound),
-        _ => {}
+    let access = |state| Access::of(viewer, rules, Label::of(&alert, state, rules, 0), false);
+    if info.state() == pb::AlertState::Unspecified && access(pb::AlertState::Active) != Access::Hidden {
+        return Err(Failure::Malformed);
     }
+    let access = access(info.state());
     let by_source = ["identities", "objects", "action"].into_iter();
     let by_source = by_source.filter(|name| record.sections_withheld.iter().any(|withheld| withheld == name));
-    Ok(pb::AlertRecord {
+    let record = pb::AlertRecord {
         info: Some(pb::RecordInfo { id, revision: 0, version: info.version.max(1), ..info }),
         alert: Some(alert),
         sections_withheld: by_source.chain(["victims", "internal", "attachments"]).map(Into::into).collect(),
         shown_action: Some(shown),
-    })
+    };
+    Ok((record, access))
 }
 
 /// A hit as the source holds it. Its own id is checked, but not qualified yet.
@@ -196,7 +182,7 @@ pub fn hit(response: pb::HitResponse, source: &pb::LiveSource) -> Result<pb::Hit
 
 /// The action that the source asks for, and the one that holds here. Nobody can certify a local effect for an alert
 /// that is not stored, so any that the source claims is dropped.
-fn actions(told: pb::ActionSection, rules: &RuleSet) -> (pb::ActionSection, pb::ActionSection) {
+pub fn actions(told: pb::ActionSection, rules: &RuleSet) -> (pb::ActionSection, pb::ActionSection) {
     let section = |action: &str, texts| pb::ActionSection {
         action: Some(pb::Code::new(lists::ACTION, action)),
         texts,
@@ -220,11 +206,11 @@ fn is_known_action(value: &str, rules: &RuleSet) -> bool {
     matches!(rules.code(lists::ACTION, value), CodeStatus::Known(_))
 }
 
-/// An owner that is absent, unknown or said to be in the United Kingdom becomes the source's own party.
-fn foreign_owner(told: Option<pb::Owner>, source: &pb::LiveSource) -> pb::Owner {
+/// An owner that is absent, unknown or said to be the home party becomes the source's own party.
+fn foreign_owner(told: Option<pb::Owner>, source: &pb::LiveSource, home: &str) -> pb::Owner {
     let owner = told.unwrap_or_default();
     let known = owner.party.as_ref().and_then(|party| party::normalise(&party.code));
-    if known.is_some_and(|code| code != UNITED_KINGDOM) {
+    if known.is_some_and(|code| code != home) {
         return owner;
     }
     let party = source.party.as_ref().map(|party| pb::Party::new(party::canonical(&party.code)));

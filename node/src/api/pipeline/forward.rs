@@ -67,7 +67,7 @@ impl Api {
             CreateRequest UpdateRequest SubmitRequest ApproveRequest RejectRequest ExtendRequest RestrictRequest
             LiftRestrictionRequest CancelRequest EraseRequest WithdrawConsentRequest LinkRequest UnlinkRequest
             TransferOwnerRequest ImportRequest AcknowledgeRequest ReportHitRequest AnswerHitRequest ConverseRequest
-            ConfirmPurgeRequest
+            ConfirmPurgeRequest PutExchangeRulesRequest RegisterCopyRequest ConfirmCopyPurgeRequest
             PutAgreementRequest SuspendAgreementRequest ResumeAgreementRequest EndAgreementRequest PutRulesRequest
             PutAttachmentRequest RetireAuditRequest PutSourceRequest
         }

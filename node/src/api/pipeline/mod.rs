@@ -9,6 +9,7 @@ pub(super) mod read;
 pub(super) mod redact;
 mod sights;
 pub(super) mod stream;
+mod terms;
 pub(super) mod unary;
 pub(super) mod viewers;
 pub(super) mod worker;

@@ -3,7 +3,7 @@
 use std::{pin::pin, sync::Arc, task::Poll, time::Duration};
 
 use alert_core::{
-    alert::{Agreement, Role, RuleSet, Viewer, canonicalise, rules::lists},
+    alert::{Agreement, Gate, Role, RuleSet, Viewer, canonicalise, rules::lists},
     mutants::Mutant,
     pb,
     search::Normaliser,
@@ -12,11 +12,11 @@ use alert_core::{
 use alert_proto::reflect::Reflect;
 use futures::FutureExt;
 
-use super::{frame::SharedToken, redact::known, sights::Sights, unary::Api, viewers::Rights};
+use super::{frame::SharedToken, redact::known, sights::Sights, terms, unary::Api, viewers::Rights};
 use crate::{
     api::{
         admission::Class,
-        errors::{ApiError, ApiResult, ErrorCode, duration, fault},
+        errors::{ApiError, ApiResult, ErrorCode, duration},
         request::{
             call::Call,
             operations::{DefaultLevel, Kind},
@@ -41,6 +41,8 @@ pub struct Reading {
     /// Present for partners.
     pub agreement: Option<Arc<pb::Agreement>>,
     pub rules: Arc<RuleSet>,
+    /// See [`Rights::gates`].
+    pub gates: Arc<[Gate]>,
     /// The one in force in this state: queries are read by it, and no other.
     pub normaliser: Normaliser,
     /// The later of the replicated time and this node's clock, milliseconds since 1970: for checks of what callers write. What is
@@ -141,7 +143,7 @@ impl Api {
     }
 
     /// Proven young enough to be served under the promise of one second.
-    fn is_young(&self, handle: &ReadHandle) -> bool {
+    pub(crate) fn is_young(&self, handle: &ReadHandle) -> bool {
         handle.age_at(self.host().clock.boot()).is_some_and(|age| age <= SERVED_STALENESS_MAX)
     }
 
@@ -214,15 +216,21 @@ impl Api {
                 "this node cannot confirm that its state is fresh enough to serve a partner; retry on another node";
             return Err(ApiError::new(ErrorCode::NoQuorum, message));
         }
-        let Rights { mut viewer, sights, agreement } =
-            self.caches().viewers.rights(call, self.store().cluster().epoch, &handle, &rules)?;
-        if let Some((stored, terms)) = agreement.as_deref().zip(viewer.agreement())
+        let Rights { mut viewer, sights, agreement, gates } =
+            self.caches().viewers.rights(call, self.store().cluster().epoch, &handle, &rules, purpose)?;
+        if let Some(stored) = agreement.as_deref()
             && !call.operation.outlives_agreement()
         {
-            check_in_force(stored, terms, purpose, [meta.time_ms, now_ms])?;
+            terms::check_in_force(stored, viewer.agreement(), purpose, [meta.time_ms, now_ms])?;
             if call.begin_count() {
                 self.admission().count_agreement(stored, call.counts_as, self.quota_time(call))?;
             }
+        }
+        if call.operation.is_bulk() && !rules.allows_bulk_copy(call.caller()) {
+            viewer = Arc::new(terms::without_bulk_right(call, &handle, &viewer, agreement.as_deref())?);
+        }
+        if let Some(scope) = call.scope.get() {
+            viewer = Arc::new(Viewer::clone(&viewer).within(scope));
         }
         if Mutant::FilterSkippedOnFollower.is_planted()
             && !matches!(*self.store().leadership().borrow(), Leadership::Me { .. })
@@ -237,6 +245,7 @@ impl Api {
             may_be_old: agreement.is_none() && level == Level::Local,
             viewer,
             sights,
+            gates,
             agreement,
             rules,
             normaliser,
@@ -396,28 +405,4 @@ fn bound(bound: &prost_types::Duration) -> ApiResult<Duration> {
         .ok()
         .filter(|bound| !bound.is_zero() && *bound <= BOUND_MAX)
         .ok_or_else(|| ApiError::field("read.bound", "OUT_OF_RANGE", "must be above zero and at most one hour"))
-}
-
-/// Checks that an agreement is in force at each of the `times_ms`, and allows the purpose. By the replicated time it
-/// begins on every node alike; by this node's clock it ends in time where nothing is applied any more.
-fn check_in_force(stored: &pb::Agreement, agreement: &Agreement, purpose: &str, times_ms: [u64; 2]) -> ApiResult<()> {
-    if !times_ms.into_iter().all(|at_ms| agreement.in_force(at_ms)) {
-        let why = match stored.state() {
-            pb::AgreementState::Active => "the agreement is outside its validity period",
-            pb::AgreementState::Suspended => "the agreement is suspended",
-            pb::AgreementState::Ended => "the agreement has ended",
-            pb::AgreementState::Unspecified => "the agreement is not in force",
-        };
-        let mut error = ApiError::new(ErrorCode::AgreementNotInForce, why);
-        // The code stays that of a suspension, so that older clients still stop.
-        if stored.state() == pb::AgreementState::Ended {
-            let order = "delete every alert held under this agreement, then send the proof of purge";
-            error.faults.push(fault("context.agreement_id", "PURGE_ORDERED", order));
-        }
-        return Err(error);
-    }
-    if !agreement.allows_purpose(purpose) {
-        return Err(ApiError::plain(ErrorCode::PurposeNotAllowed));
-    }
-    Ok(())
 }

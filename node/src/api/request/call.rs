@@ -51,6 +51,8 @@ pub struct Call {
     /// Set on a multiplexed stream: when the call's frame arrived.
     pub(in crate::api) quota_time: Option<Now>,
     pub trace: Trace,
+    /// Set for a search on behalf of a partner's officer.
+    pub scope: OnceLock<Box<alert_core::pb::CallerScope>>,
     /// Set once alerts are disclosed: the time since boot after which the response must not leave the node.
     pub fresh_until: OnceLock<Duration>,
     came: Deadline,
@@ -72,6 +74,7 @@ impl Call {
         let context = Context::check(operation, &peer.caller, message.take_context())?;
         let (audited, counted) = (AtomicBool::new(false), AtomicBool::new(false));
         let (asked, asked_for_audit) = (message.encode_to_vec(), message.for_audit());
+        let counts_as = operation.counts_as(context.message.relayed);
         let (came, caller_key) = (Deadline::now(), CallerKey::from(&peer.caller));
         Ok(Self {
             operation,
@@ -80,7 +83,8 @@ impl Call {
             deadline,
             asked,
             asked_for_audit,
-            counts_as: operation.counts_as(),
+            counts_as,
+            scope: OnceLock::new(),
             frame: None,
             quota_time: None,
             trace: Trace::default(),
@@ -117,6 +121,7 @@ impl Call {
             asked: message.encode_to_vec(),
             asked_for_audit: message.for_audit(),
             counts_as: 0,
+            scope: self.scope.clone(),
             frame: None,
             quota_time: None,
             trace: self.trace.clone(),

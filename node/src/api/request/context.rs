@@ -242,6 +242,30 @@ public_requests! {
     GetVersionsRequest;
     FinaliseUpgradeRequest;
     AcceptLossRequest;
+    GetExchangeRequest;
+    PutExchangeRulesRequest;
+    GetTermsRequest;
+    ListHitChangesRequest;
+    ListRecentHitsRequest;
+    GetHitDeliveriesRequest;
+    RegisterCopyRequest;
+    ConfirmCopyPurgeRequest;
+    ListCopiesRequest;
+}
+
+/// It is audited as the search that it carries.
+impl PublicRequest for pb::ScopedSearchRequest {
+    fn take_context(&mut self) -> Option<pb::CallContext> {
+        self.context.take()
+    }
+
+    fn set_context(&mut self, context: pb::CallContext) {
+        self.context = Some(context);
+    }
+
+    fn for_audit(&self) -> Option<Vec<u8>> {
+        Some(pb::SearchRequest { context: None, ..self.search.clone().unwrap_or_default() }.encode_to_vec())
+    }
 }
 
 /// Of a record only which one it is.

@@ -1,7 +1,7 @@
 //! The table of public operations: gRPC path, audit log name, permitted roles and default read level. It is checked
 //! before anything else in a request.
 
-use alert_core::alert::{Caller, Role, UNITED_KINGDOM, party};
+use alert_core::alert::{Caller, Role};
 
 use crate::api::{
     admission::Class,
@@ -45,6 +45,7 @@ const DOMESTIC: &[Role] = &[Role::Bureau, Role::Search, Role::SearchOpen];
 const BUREAU: &[Role] = &[Role::Bureau];
 const POLICY: &[Role] = &[Role::Policy];
 const PARTNER: &[Role] = &[Role::Partner];
+const PURGERS: &[Role] = &[Role::Partner, Role::Policy];
 const AUDITOR: &[Role] = &[Role::Auditor];
 const RULE_READERS: &[Role] = &[Role::Policy, Role::Bureau, Role::Search, Role::SearchOpen];
 const SOURCE_READERS: &[Role] = &[Role::Policy, Role::Operator, Role::Bureau, Role::Search, Role::SearchOpen];
@@ -118,6 +119,16 @@ operations! {
     GET_RULES = "RuleService"/"Get", "get-rules", LINEARIZABLE, RULE_READERS;
     PUT_SOURCE = "SourceService"/"Put", "put-source", Kind::Write, BUREAU;
     LIST_SOURCES = "SourceService"/"List", "list-sources", LINEARIZABLE, SOURCE_READERS;
+    GET_EXCHANGE = "ExchangeService"/"Get", "get-exchange", LINEARIZABLE, SOURCE_READERS;
+    PUT_EXCHANGE_RULES = "ExchangeService"/"PutRules", "put-exchange-rules", Kind::Write, POLICY;
+    SCOPED_SEARCH = "ExchangeService"/"Search", "search", BOUNDED, PARTNER;
+    GET_TERMS = "ExchangeService"/"GetTerms", "get-terms", LINEARIZABLE, PARTNER;
+    LIST_HIT_CHANGES = "ExchangeService"/"ListHitChanges", "list-hit-changes", BOUNDED, READERS;
+    LIST_RECENT_HITS = "ExchangeService"/"ListRecentHits", "list-recent-hits", LINEARIZABLE, READERS;
+    GET_HIT_DELIVERIES = "ExchangeService"/"GetHitDeliveries", "get-hit-deliveries", LINEARIZABLE, READERS;
+    REGISTER_COPY = "ExchangeService"/"RegisterCopy", "register-copy", Kind::KeyedWrite, PARTNER;
+    CONFIRM_COPY_PURGE = "ExchangeService"/"ConfirmCopyPurge", "confirm-copy-purge", Kind::KeyedWrite, PURGERS;
+    LIST_COPIES = "ExchangeService"/"ListCopies", "list-copies", LINEARIZABLE, POLICY;
     WHO_SAW = "AuditService"/"WhoSaw", "who-saw", LINEARIZABLE, AUDITOR;
     WHAT_DID_ASK = "AuditService"/"WhatDidAsk", "what-did-ask", LINEARIZABLE, AUDITOR;
     VERIFY_AUDIT = "AuditService"/"Verify", "verify-audit", LINEARIZABLE, AUDITOR;
@@ -146,10 +157,6 @@ operations! {
 impl Operation {
     /// Refuses a caller whose role does not open this call.
     pub fn permit(&self, caller: &Caller) -> ApiResult<()> {
-        let domestic_roles = [Role::Bureau, Role::Search, Role::SearchOpen];
-        if domestic_roles.contains(&caller.role) && party::canonical(&caller.country) != UNITED_KINGDOM {
-            return Err(refusal("a caller outside the UK needs a certificate with the partner role and an agreement"));
-        }
         if self.roles.contains(&caller.role) {
             return Ok(());
         }
@@ -174,11 +181,26 @@ impl Operation {
         }
     }
 
-    /// Calls that it counts as under an agreement's quota. By four of them a partner hears what was withdrawn and tells of
+    /// Calls that it counts as under an agreement's quota. By some of them a partner hears what was withdrawn and tells of
     /// hits: whatever its searches have used up, these stay open.
-    pub fn counts_as(&self) -> u32 {
-        let open = [&WATCH, &ACKNOWLEDGE, &REPORT_HIT, &CONVERSE];
-        u32::from(open.iter().all(|operation| operation.name != self.name))
+    pub fn counts_as(&self, is_relayed: bool) -> u32 {
+        let open = [&WATCH, &ACKNOWLEDGE, &REPORT_HIT, &CONVERSE, &LIST_HIT_CHANGES, &REGISTER_COPY];
+        u32::from(!(self.is_one_of(&open) || is_relayed && self.is_one_of(&[&GET_HIT])))
+    }
+
+    /// True for the calls that read alerts in bulk.
+    pub fn is_bulk(&self) -> bool {
+        self.is_one_of(&[&EXPORT, &WATCH, &LIST, &REGISTER_COPY])
+    }
+
+    /// True for the calls that a partner's store makes for every purpose of its agreement. That store enforces each
+    /// alert's purposes itself.
+    pub fn spans_purposes(&self) -> bool {
+        self.is_one_of(&[&EXPORT, &WATCH, &ACKNOWLEDGE, &REPORT_HIT])
+    }
+
+    pub fn is_one_of(&self, operations: &[&Operation]) -> bool {
+        operations.iter().any(|operation| std::ptr::eq(*operation, self))
     }
 
     /// True for a change that may have taken effect though its call broke off, and of which the audit log alone tells who made
@@ -189,7 +211,7 @@ impl Operation {
 
     /// True for the calls that a partner may make while its agreement is not in force. They disclose no alert.
     pub fn outlives_agreement(&self) -> bool {
-        [&GET_PURGE_ORDER, &CONFIRM_PURGE].iter().any(|operation| operation.name == self.name)
+        self.is_one_of(&[&GET_PURGE_ORDER, &CONFIRM_PURGE, &GET_TERMS, &CONFIRM_COPY_PURGE])
     }
 
     /// True when the call carries a request id.
@@ -287,7 +309,14 @@ mod tests {
                 "get-hit",
                 "list-hits",
                 "get-purge-order",
-                "confirm-purge"
+                "confirm-purge",
+                "search",
+                "get-terms",
+                "list-hit-changes",
+                "list-recent-hits",
+                "get-hit-deliveries",
+                "register-copy",
+                "confirm-copy-purge"
             ]
         );
     }
@@ -296,11 +325,5 @@ mod tests {
     fn of_a_change_that_broke_off_the_audit_log_tells_unless_partners_make_it() {
         assert!([&CREATE, &IMPORT, &PUT_RULES, &PUT_AGREEMENT].iter().all(|change| change.may_have_changed()));
         assert!(![&SEARCH, &EXPORT, &REPORT_HIT, &ACKNOWLEDGE].iter().any(|other| other.may_have_changed()));
-    }
-
-    #[test]
-    fn a_foreign_bureau_is_no_bureau_here() {
-        assert!(SEARCH.permit(&caller("FR", Role::Bureau)).is_err());
-        assert!(SEARCH.permit(&caller("GB", Role::Bureau)).is_ok());
     }
 }

@@ -2,8 +2,17 @@
 
 use alert_core::{
     alert::{AlertId, Label, Sight, StoredAlert, canonicalise, party, validate::validate_hit},
-    pb::{self, hit_service_server::HitService},
-    state::{Hits, command::Command, family::Family, is_overdue, read_hit, read_version, scan_hits},
+    pb::{
+        hit_service_server::HitService,
+        {self},
+    },
+    state::{
+        Hits,
+        command::{Command, Done},
+        exchange::read_delivery,
+        family::Family,
+        hit_subject, is_overdue, read_hit, read_version, scan_hits,
+    },
 };
 use prost::Message;
 use std::sync::Arc;
@@ -17,14 +26,16 @@ use crate::{
         live::RemoteId,
         pipeline::{
             read::Reading,
-            redact::{free_text, given, parse_id},
+            redact::{free_text, parse_id},
             unary::{Api, Operate},
             worker::Gone,
             write::Judged,
         },
         request::{
             call::Call,
-            operations::{self, Operation},
+            operations::{
+                Operation, {self},
+            },
         },
     },
     backend::{Level, Receipt},
@@ -53,34 +64,46 @@ impl HitService for Api {
     }
 }
 
+/// A hit that was given out, for the audit log.
+fn given(hit: &pb::Hit) -> pb::AuditDisclosure {
+    let alert_id = hit.alert_id.parse::<AlertId>().map_or_else(|_| hit.alert_id.clone(), |id| id.to_string());
+    pb::AuditDisclosure { alert_id, version: hit.version_seen, what: "record".into() }
+}
+
 /// What a caller is to a hit.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Part {
+pub(super) enum Part {
     Owner,
     Reporter,
 }
 
 impl Api {
     /// The hit and the caller's part in it; a hit that is none of the caller's business answers as a missing one.
-    fn find_hit(&self, reading: &Reading, id: AlertId) -> ApiResult<Option<(pb::Hit, Part)>> {
+    pub(super) fn find_hit(&self, reading: &Reading, id: AlertId) -> ApiResult<Option<(pb::Hit, Part)>> {
         let Some(hit) = read_hit(&*reading.handle.view, id)? else { return Ok(None) };
-        let part = self.part(reading, &hit)?;
+        let part = self.part(reading, id, &hit)?;
         Ok(part.map(|part| (hit, part)))
     }
 
     /// The owner goes by the alert as it is; a reporter by the version that the hit is about, whatever the alert has become
     /// since. Its authority may have open desks, or other agreements, that knew of no such alert.
-    fn part(&self, reading: &Reading, hit: &pb::Hit) -> ApiResult<Option<Part>> {
-        let Some(label) = self.label_of(reading, hit)? else { return Ok(None) };
+    fn part(&self, reading: &Reading, id: AlertId, hit: &pb::Hit) -> ApiResult<Option<Part>> {
+        let caller = reading.viewer.caller();
+        let is_reporter = hit.reported_by.as_ref().is_some_and(|by| by.code == party::canonical(&caller.country))
+            && hit.reporting_authority.as_ref().is_some_and(|authority| authority.value == caller.authority);
+        let Some(label) = self.label_of(reading, hit)? else {
+            // The alert is a live source's. A gateway bureau stands in for its owner, as for stored foreign alerts.
+            let delivery = read_delivery(&*reading.handle.view, id)?;
+            let is_visible = delivery.is_some_and(|delivery| caller.role.sees_covert() || !delivery.is_covert);
+            let part = reading.viewer.keeps_foreign().then_some(Part::Owner).or(is_reporter.then_some(Part::Reporter));
+            return Ok(part.filter(|_| is_visible));
+        };
         if reading.viewer.is_withheld(&label) {
             return Ok(None);
         }
         if reading.viewer.owns(&label) {
             return Ok(Some(Part::Owner));
         }
-        let caller = reading.viewer.caller();
-        let is_reporter = hit.reported_by.as_ref().is_some_and(|by| by.code == party::canonical(&caller.country))
-            && hit.reporting_authority.as_ref().is_some_and(|authority| authority.value == caller.authority);
         if !is_reporter {
             return Ok(None);
         }
@@ -152,11 +175,20 @@ impl Api {
     }
 
     /// Proposes a change of a hit and reads it back.
-    async fn change_hit(&self, call: &Call, mut reading: Reading, judged: Judged) -> ApiResult<pb::HitResponse> {
+    pub(in crate::api) async fn change_hit(
+        &self,
+        call: &Call,
+        reading: Reading,
+        judged: Judged,
+    ) -> ApiResult<pb::HitResponse> {
         let (done, _) = self.propose_judged(call, &reading, judged).await?;
+        self.read_back_hit(call, reading, &done).await
+    }
+
+    async fn read_back_hit(&self, call: &Call, mut reading: Reading, done: &Done) -> ApiResult<pb::HitResponse> {
         reading.handle.view = self.applied_here(call).await?;
         let hit = self.find_hit(&reading, done.id)?.map(|(hit, _)| hit);
-        let changed = hit.as_ref().and_then(|hit| Some(given(hit.alert_id.parse().ok()?, hit.version_seen)));
+        let changed = hit.as_ref().map(given);
         let answer = self.written_all(call, done.revision, changed.into_iter().collect()).await?;
         Ok(pb::HitResponse { answer: Some(answer), hit: hit.map(|hit| self.shown(call, hit)) })
     }
@@ -181,6 +213,7 @@ impl Operate for pb::ReportHitRequest {
             ApiError::unless_valid(ErrorCode::RequestInvalid, "hit", faults)
         });
         let caller = call.caller();
+        let relayed_id = hit.id.parse().ok().filter(|_| call.is_partner() && call.context.message.relayed);
         let receipt = api.receipt_from(call, "hit.receipt", &hit.receipt)?.0;
         let hit = pb::Hit {
             id: String::new(),
@@ -189,6 +222,17 @@ impl Operate for pb::ReportHitRequest {
             reporting_authority: Some(pb::Code { list: "authority".into(), value: caller.authority.clone() }),
             ..hit
         };
+        // The id makes the report idempotent for as long as the hit is kept, which outlasts any request id.
+        if let Some(id) = relayed_id
+            && super::exchange::is_enabled(&reading)?
+        {
+            if api.find_hit(&reading, id)?.is_none() {
+                valid?;
+            }
+            let command = Command::ReportHit { id, hit: hit.encode_to_vec() };
+            let done = api.propose_unkeyed(call, reading.handle.meta.rules_revision, command).await?;
+            return api.read_back_hit(call, reading, &done).await;
+        }
         let judged =
             valid.map(|warnings| (Command::ReportHit { id: api.new_id(), hit: hit.encode_to_vec() }, warnings));
         api.change_hit(call, reading, judged).await
@@ -227,8 +271,7 @@ impl Operate for pb::GetHitRequest {
         let id = parse_id("hit_id", &self.hit_id)?;
         let reading = api.reading(call, self.read.as_ref()).await?;
         let (hit, _) = api.find_hit(&reading, id)?.ok_or_else(|| ApiError::not_found("hit"))?;
-        let disclosed = hit.alert_id.parse().map(|alert| given(alert, hit.version_seen));
-        let answer = api.disclose(call, &reading, disclosed.into_iter().collect()).await?;
+        let answer = api.disclose(call, &reading, vec![given(&hit)]).await?;
         Ok(pb::HitResponse { answer: Some(answer), hit: Some(api.shown(call, hit)) })
     }
 }
@@ -238,16 +281,30 @@ impl Operate for pb::ListHitsRequest {
     type Reply = pb::ListHitsResponse;
 
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
-        let alert = match self.alert_id.as_str() {
+        api.list_hits(call, self, None).await
+    }
+}
+
+impl Api {
+    /// One page of the hits whose ids come after `after`.
+    pub(super) async fn list_hits(
+        &self,
+        call: &Call,
+        request: &pb::ListHitsRequest,
+        after: Option<AlertId>,
+    ) -> ApiResult<pb::ListHitsResponse> {
+        let alert = match request.alert_id.as_str() {
             "" => None,
+            id if RemoteId::of_call(call, id).is_some() => Some(hit_subject(id)),
             id => Some(parse_id("alert_id", id)?),
         };
-        let overdue = self.overdue;
-        let question = format!("{} {}{}", self.alert_id, self.unanswered_only, if overdue { " overdue" } else { "" });
-        let page = Page::open(api, call, self.page_size, &self.page_token, question.as_bytes())?;
-        let reading = api.reading(call, self.read.as_ref()).await?;
-        let after = page.after.as_deref().and_then(AlertId::from_slice);
-        let (finder, limit, unanswered_only) = (api.clone(), page.size, self.unanswered_only || overdue);
+        let overdue = request.overdue;
+        let question =
+            format!("{} {}{}", request.alert_id, request.unanswered_only, if overdue { " overdue" } else { "" });
+        let page = Page::open(self, call, request.page_size, &request.page_token, question.as_bytes())?;
+        let reading = self.reading(call, request.read.as_ref()).await?;
+        let after = page.after.as_deref().and_then(AlertId::from_slice).or(after);
+        let (finder, limit, unanswered_only) = (self.clone(), page.size, request.unanswered_only || overdue);
         let work = move |state: &Reading, gone: &Gone| {
             let (mut found, mut last) = (Vec::new(), None);
             let mut room = Room::new(limit, gone);
@@ -269,11 +326,11 @@ impl Operate for pb::ListHitsRequest {
             })?;
             Ok((found, last))
         };
-        let (reading, (hits, last)) = api.work_on(call, Class::Batch, reading, work).await?;
-        let disclosed = hits.iter().filter_map(|hit| Some(given(hit.alert_id.parse().ok()?, hit.version_seen)));
-        let next_page_token = last.map(|last| page.next(api, last.as_bytes())).unwrap_or_default();
-        let answer = Some(api.disclose(call, &reading, disclosed.collect()).await?);
-        let hits = hits.into_iter().map(|hit| api.shown(call, hit)).collect();
+        let (reading, (hits, last)) = self.work_on(call, Class::Batch, reading, work).await?;
+        let disclosed = hits.iter().map(given);
+        let next_page_token = last.map(|last| page.next(self, last.as_bytes())).unwrap_or_default();
+        let answer = Some(self.disclose(call, &reading, disclosed.collect()).await?);
+        let hits = hits.into_iter().map(|hit| self.shown(call, hit)).collect();
         Ok(pb::ListHitsResponse { answer, hits, next_page_token })
     }
 }

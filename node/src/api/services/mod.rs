@@ -5,6 +5,7 @@ pub(super) mod alerts;
 pub(super) mod audit;
 mod audit_coverage;
 pub(super) mod cluster;
+pub(super) mod exchange;
 pub(super) mod feed;
 pub(super) mod hits;
 mod maintenance;

@@ -2,12 +2,14 @@
 
 use alert_core::{
     alert::time::from_ms,
-    pb::{self, recovery_service_server::RecoveryService},
+    pb::{
+        recovery_service_server::RecoveryService,
+        {self},
+    },
     state::read_loss,
 };
 use tonic::{Request, Response, Status};
 
-use super::search::SOURCE;
 use crate::api::{
     errors::ApiResult,
     pipeline::{read::Reading, unary::Api},
@@ -30,7 +32,7 @@ impl RecoveryService for Api {
 /// A result without candidates that makes a search incomplete, while a loss has not been accepted.
 pub(super) fn possible_loss(reading: &Reading) -> ApiResult<Option<pb::SourceAnswer>> {
     Ok(read_loss(&*reading.handle.view)?.map(|loss| pb::SourceAnswer {
-        source: SOURCE.into(),
+        source: reading.rules.own_source().into(),
         as_of: Some(from_ms(loss.from_ms)),
         status: pb::SourceStatus::Stale as i32,
         reason: loss.to_string(),

@@ -7,14 +7,22 @@ use alert_core::{
     alert::{
         fault::{TOO_LARGE, TOO_LONG, TOO_MANY},
         time::{civil_date, from_ms},
-        validate::{OWN_SOURCE, validate},
+        validate::validate,
     },
     limits,
-    pb::{self, search_service_server::SearchService},
+    pb::{
+        search_service_server::SearchService,
+        {self},
+    },
     search::{
-        self, SearchAnswer, SearchLimits,
-        candidate::{self, CandidateScope},
-        query::{self, ParsedQuery},
+        SearchAnswer, SearchLimits,
+        candidate::{
+            CandidateScope, {self},
+        },
+        query::{
+            ParsedQuery, {self},
+        },
+        {self},
     },
 };
 use futures::{StreamExt, stream};
@@ -34,12 +42,11 @@ use crate::api::{
     },
     request::{
         call::Call,
-        operations::{self, Operation},
+        operations::{
+            Operation, {self},
+        },
     },
 };
-
-/// The source that this store answers for.
-pub const SOURCE: &str = OWN_SOURCE;
 
 #[tonic::async_trait]
 impl SearchService for Api {
@@ -81,16 +88,7 @@ impl Operate for pb::SearchRequest {
     type Reply = pb::SearchResponse;
 
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
-        // Of a question that is long enough the audit log would keep a hash, and nobody could tell who was sought.
-        let (bytes, most) = (call.asked.len(), limits::SEARCH_BYTES_MAX);
-        if bytes > most {
-            let message = format!("{bytes} bytes; at most {most} are allowed");
-            return Err(ApiError::faulty(ErrorCode::QueryInvalid, vec![fault("request", TOO_LARGE, message)]));
-        }
-        let most = limits::LIST_ITEMS_MAX;
-        if self.sources.len() > most {
-            return Err(ApiError::field("sources", "TOO_MANY", format!("at most {most} sources are allowed")));
-        }
+        check_size(call, self)?;
         let reading = api.reading(call, self.read.as_ref()).await?;
         if live::applies(call, &reading) {
             // Boxed, so that the future of a search without live sources stays small.
@@ -100,6 +98,20 @@ impl Operate for pb::SearchRequest {
         let answer = api.disclose(call, &reading, disclosed).await?;
         Ok(pb::SearchResponse { answer: Some(answer), sources, warnings })
     }
+}
+
+pub(super) fn check_size(call: &Call, request: &pb::SearchRequest) -> ApiResult<()> {
+    // Of a question that is long enough the audit log would keep a hash, and nobody could tell who was sought.
+    let (bytes, most) = (call.asked.len(), limits::SEARCH_BYTES_MAX);
+    if bytes > most {
+        let message = format!("{bytes} bytes; at most {most} are allowed");
+        return Err(ApiError::faulty(ErrorCode::QueryInvalid, vec![fault("request", TOO_LARGE, message)]));
+    }
+    let most = limits::LIST_ITEMS_MAX;
+    if request.sources.len() > most {
+        return Err(ApiError::field("sources", "TOO_MANY", format!("at most {most} sources are allowed")));
+    }
+    Ok(())
 }
 
 impl Operate for pb::CheckDuplicatesRequest {
@@ -151,7 +163,7 @@ pub(crate) fn parsed(reading: &Reading, query: Option<&pb::Query>) -> ApiResult<
     let mut parsed = query::parse(query, civil_date(reading.handle.meta.time_ms).year, reading.normaliser)
         .map_err(|faults| ApiError::faulty(ErrorCode::QueryInvalid, faults))?;
     parsed.read_codes(&reading.rules);
-    parsed.warnings.extend(live::not_asked::by_query(query));
+    parsed.warnings.extend(live::not_asked::by_query(reading, query));
     Ok(parsed)
 }
 
@@ -197,11 +209,11 @@ impl Api {
         gone: &Gone,
     ) -> ApiResult<(Vec<pb::SourceAnswer>, Vec<pb::AuditDisclosure>)> {
         let (mut answers, mut disclosed) = (Vec::new(), Vec::new());
-        if asked.is_empty() || asked.iter().any(|source| source.eq_ignore_ascii_case(SOURCE)) {
+        if asked.is_empty() || asked.iter().any(|source| source.eq_ignore_ascii_case(reading.rules.own_source())) {
             answers.push(self.ask(reading, query, max_candidates, gone, &mut disclosed)?);
             answers.extend(self.stale_sources(reading)?);
         }
-        for source in asked.iter().filter(|source| !source.eq_ignore_ascii_case(SOURCE)) {
+        for source in asked.iter().filter(|source| !source.eq_ignore_ascii_case(reading.rules.own_source())) {
             answers.push(pb::SourceAnswer {
                 source: source.clone(),
                 as_of: Some(from_ms(reading.as_of_ms)),
@@ -256,7 +268,7 @@ pub(crate) fn source_answer(
         Some(_) => pb::SourceStatus::Truncated,
     };
     Ok(pb::SourceAnswer {
-        source: SOURCE.into(),
+        source: reading.rules.own_source().into(),
         as_of: Some(from_ms(reading.as_of_ms)),
         status: status as i32,
         truncation: found.truncation,

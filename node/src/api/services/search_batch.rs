@@ -135,15 +135,18 @@ impl Message {
         &self,
         call: &Call,
         reading: Reading,
-        queries: Vec<pb::KeyedQuery>,
+        mut queries: Vec<pb::KeyedQuery>,
     ) -> ApiResult<(Reading, Slice)> {
+        let room = self.api.room_at_live_sources(call, &reading, &queries);
+        let mut left: Vec<_> = queries.drain(..queries.len().saturating_sub(room)).collect();
         let remote = try_join_all(queries.iter().map(|keyed| self.ask_live_sources(call, &reading, keyed)));
         let (_, mut local) = try_join(remote, self.search_here(call, reading.clone(), queries.clone())).await?;
         if let Some(newer) = self.api.newer_after_wait(call, &local.0, self.read.as_ref()).await? {
             local = self.search_here(call, newer, queries).await?;
         }
         let (reading, local) = local;
-        let mut slice = Slice { answered: Vec::new(), answers: Vec::new(), disclosed: Vec::new(), left: local.left };
+        left.extend(local.left);
+        let mut slice = Slice { answered: Vec::new(), answers: Vec::new(), disclosed: Vec::new(), left };
         let (mut remote, mut bytes) = (self.remote.lock(), 0);
         for (keyed, mut answer) in local.answered.into_iter().zip(local.answers) {
             let mut results = remote.get(&keyed.encode_to_vec()).cloned().unwrap_or_default();

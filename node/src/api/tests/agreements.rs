@@ -193,6 +193,7 @@ async fn a_suspension_hides_received_alerts_from_every_read_path_until_it_is_lif
     let link = pb::Link { alert_a: id(2).to_string(), alert_b: id(1).to_string(), ..Default::default() };
     world.run(nca(), Command::Link { id: id(8), link: link.encode_to_vec() });
     world.run(nca(), Command::ReportHit { id: id(9), hit: hit(&id(1).to_string()).encode_to_vec() });
+    world.clock.0.fetch_add(alert_core::alert::rules::URGENT_HIT_ANSWER_MS, Ordering::Relaxed);
     assert_eq!((traces(&world).await, overdue_hits(&world)), ([1; 9], 1));
     assert_eq!(found(&world, officer(), context()).await, (1, vec![]));
     assert_eq!(found(&world, partner(), under("onward")).await, (1, vec![]));
@@ -323,8 +324,8 @@ async fn an_agreement_cannot_claim_or_release_what_is_not_its_own() {
     let mut client = world.agreements(policy()).await;
     let past = Some(from_ms(START_MS - 1));
     for (sequence, (agreement, expected_version, words)) in (1..).zip([
-        (receiving("x", "uk"), 0, "source of the United Kingdom"),
-        (receiving("x", "UK-SANCTIONS"), 0, "source of the United Kingdom"),
+        (receiving("x", "uk"), 0, "source of this cluster's own country"),
+        (receiving("x", "UK-SANCTIONS"), 0, "source of this cluster's own country"),
         (receiving("x", "pnc"), 0, "only alerts of the United Kingdom"),
         (receiving("x", "bilateral"), 0, "shared with other partners"),
         (receiving("x", "INTERPOL-SLTD"), 0, "shared with other partners"),

@@ -15,7 +15,7 @@ use alert_core::{
     state::{
         Caches, MemoryView, Meta, apply,
         command::{Answer, Batch, Proposal},
-        founding,
+        founding_for,
     },
 };
 use bytes::Bytes;
@@ -52,10 +52,16 @@ pub struct Replicated {
 }
 
 impl Default for Replicated {
-    /// A cluster that was founded, and nothing more.
     fn default() -> Self {
+        Self::of("GB")
+    }
+}
+
+impl Replicated {
+    /// A cluster that was founded, and nothing more.
+    pub fn of(home: &str) -> Self {
         let (mut view, mut caches) = (MemoryView::default(), Caches::default());
-        let founding = Proposal { caller: None, request: None, rules_revision: 0, command: founding() };
+        let founding = Proposal { caller: None, request: None, rules_revision: 0, command: founding_for(home) };
         let batch = Batch { proposed_at_ms: 0, proposals: vec![founding] };
         view.write(apply(&view, &mut caches, &[batch]).unwrap().writes);
         Self { state: Mutex::new((view, caches)) }

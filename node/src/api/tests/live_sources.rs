@@ -33,7 +33,7 @@ use crate::{
 
 const NAME: &str = "ABROAD";
 
-fn rule() -> pb::LiveSource {
+pub(super) fn rule() -> pb::LiveSource {
     pb::LiveSource {
         name: NAME.into(),
         party: Some(pb::Party::new("NL")),
@@ -50,7 +50,7 @@ fn document(sources: Vec<pb::LiveSource>) -> pb::Rules {
     pb::Rules { version: 0, rules: Some(pb::rules::Rules::LiveSources(pb::LiveSources { sources })) }
 }
 
-fn put(world: &World, sources: Vec<pb::LiveSource>, expected_version: u64) {
+pub(super) fn put(world: &World, sources: Vec<pb::LiveSource>, expected_version: u64) {
     world.run(nca(), Command::PutRules { rules: document(sources).encode_to_vec(), expected_version });
 }
 
@@ -161,7 +161,7 @@ fn statuses(sources: &[pb::SourceAnswer]) -> Vec<SourceStatus> {
     sources.iter().map(pb::SourceAnswer::status).collect()
 }
 
-async fn batch(world: &World, queries: Vec<pb::Query>) -> Vec<pb::KeyedAnswer> {
+pub(super) async fn batch(world: &World, queries: Vec<pb::Query>) -> Vec<pb::KeyedAnswer> {
     let keyed = |(key, query): (usize, _)| pb::KeyedQuery { key: key.to_string(), query: Some(query) };
     let queries = queries.into_iter().enumerate().map(keyed).collect();
     let request = stream::iter([pb::SearchBatchRequest { context: context(), queries, ..Default::default() }]);
@@ -291,16 +291,37 @@ async fn a_candidate_cannot_claim_to_be_ours_or_to_have_effect_here() {
 #[tokio::test(start_paused = true)]
 async fn covert_candidates_leave_no_trace_for_an_open_desk() {
     let (world, source, _) = scripted();
-    let hidden = vec![candidate("C1", "discreet-check", "discreet-check"), candidate("bad id", "unlisted", "caution")];
-    let mut told = response(SourceStatus::Complete, hidden);
-    told.sources[0].coincidences = 2;
-    source.respond(Ok(told));
-    let shown = remote(&world).await;
-    assert_eq!((shown.candidates.len(), shown.coincidences), (1, 2));
-    let open = || ask(&world, caller(Role::SearchOpen, "met"), search(context()));
+    let open =
+        || ask(&world, caller(Role::SearchOpen, "met"), pb::SearchRequest { max_candidates: 1, ..search(context()) });
+    let covert = |id| candidate(id, "discreet-check", "discreet-check");
+    source.respond(Ok(response(SourceStatus::Complete, vec![covert("C1"), covert("C2"), covert("bad id")])));
+    assert_eq!(remote(&world).await.candidates.len(), 2);
     let with_covert = open().await;
+    assert_eq!(source.requests()[1].max_candidates, 200, "covert matches must not make the source truncate");
     source.respond(Ok(response(SourceStatus::Complete, Vec::new())));
     assert_eq!(with_covert, open().await);
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_unknown_category_or_an_unexplained_count_is_never_a_silent_miss() {
+    let (world, source, _) = scripted();
+    let mut counted = response(SourceStatus::Complete, Vec::new());
+    counted.sources[0].coincidences = 2;
+    for told in [response(SourceStatus::Complete, vec![candidate("U1", "unlisted", "caution")]), counted] {
+        source.respond(Ok(told));
+        let open = ask(&world, caller(Role::SearchOpen, "met"), search(context())).await.remove(1);
+        assert_eq!((open.status(), open.candidates.len(), open.coincidences), (SourceStatus::Unavailable, 0, 0));
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_source_gets_its_whole_deadline() {
+    let (world, source, _) = scripted();
+    put(&world, vec![pb::LiveSource { deadline_ms: 3000, ..rule() }], 1);
+    for (delay_ms, status) in [(2900, SourceStatus::Complete), (3100, SourceStatus::TimedOut)] {
+        source.delay_ms(delay_ms);
+        assert_eq!(remote(&world).await.status(), status);
+    }
 }
 
 #[tokio::test(start_paused = true)]

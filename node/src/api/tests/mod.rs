@@ -7,6 +7,7 @@ mod attachments;
 mod catching_up;
 mod cluster;
 mod copies;
+mod exchange;
 mod fake;
 mod forwarding;
 mod http;

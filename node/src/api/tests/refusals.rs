@@ -109,7 +109,7 @@ async fn a_caller_from_abroad_is_a_partner_or_nothing() {
     let mut foreign = caller(Role::Bureau, "pjudiciaire");
     foreign.country = "FR".into();
     let (_, _, message) = refusal(world.alerts(foreign).await.get(get()).await);
-    assert_eq!(message, "a caller outside the UK needs a certificate with the partner role and an agreement");
+    assert_eq!(message, "a caller outside GB needs a certificate with the partner role and an agreement");
 }
 
 #[tokio::test]

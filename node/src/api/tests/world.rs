@@ -74,6 +74,13 @@ impl World {
         Self::node(1, Arc::default(), clock, options)
     }
 
+    /// A node of this country's cluster, at the newest feature version.
+    pub fn of(home: &str, clock: Arc<FakeClock>) -> Self {
+        let world = Self::node(1, Arc::new(Replicated::of(home)), clock, ApiOptions::default());
+        world.run(nca(), Command::Enable { level: alert_core::state::COMMAND_LEVEL });
+        world
+    }
+
     /// Another node over the same state.
     pub fn second_node(&self) -> Self {
         Self::node(2, Arc::clone(&self.replicated), Arc::clone(&self.clock), ApiOptions::default())

@@ -250,7 +250,7 @@ impl RaftNode {
         let hash_check = HashCheck::new(peers.clone(), checks.hash_interval, node.0.hash_disagreement.clone());
         node.spawn(leader.clone().perform(hash_check, stopping.clone()));
         node.spawn(leader.clone().perform(StepDown { state, transfers: node.0.transfers.clone() }, stopping.clone()));
-        node.spawn(leader.clone().perform(Due::default(), stopping.clone()));
+        node.spawn(leader.clone().perform(Due::new(node.0.options.home), stopping.clone()));
         node.spawn(leader.clone().perform(FeedCompaction, stopping.clone()));
         node.spawn(leader.clone().perform(CommandLevel { peers: peers.clone(), known }, stopping.clone()));
         node.spawn(leader.clone().perform(unfinished, stopping.clone()));

@@ -4,7 +4,7 @@
 
 use std::time::Duration;
 
-use alert_core::state::{command::Command, founding, is_founded, next_due_ms};
+use alert_core::state::{command::Command, founding_for, is_founded, next_due_ms};
 
 use super::{Duty, Leader};
 
@@ -14,9 +14,16 @@ const LOOK_INTERVAL: Duration = Duration::from_millis(250);
 const FOUND_INTERVAL: Duration = Duration::from_millis(20);
 
 /// Founds the cluster, then proposes `Due`.
-#[derive(Default)]
 pub struct Due {
+    home: &'static str,
     founded: bool,
+}
+
+impl Due {
+    /// `home` is the party of a cluster that this node founds.
+    pub fn new(home: &'static str) -> Self {
+        Self { home, founded: false }
+    }
 }
 
 impl Duty for Due {
@@ -24,22 +31,22 @@ impl Duty for Due {
         if self.founded {
             return look(leader).await;
         }
-        self.founded = found(leader).await;
+        self.founded = found(leader, self.home).await;
         if self.founded { Duration::ZERO } else { FOUND_INTERVAL }
     }
 }
 
 /// Sees to it that the cluster has rules; true once it has. They go through the log like everything else: the nodes may
 /// be of releases that ship different ones.
-async fn found(leader: &Leader) -> bool {
+async fn found(leader: &Leader, home: &str) -> bool {
     match leader.read("the rules", is_founded).await {
         Some(true) => return true,
         Some(false) => {}
         None => return false,
     }
-    match leader.propose("the initial rules", founding()).await {
+    match leader.propose("the initial rules", founding_for(home)).await {
         Ok(Ok(done)) => {
-            tracing::info!(outcome = ?done.outcome, "installed the cluster's initial rules");
+            tracing::info!(outcome = ?done.outcome, home, "installed the cluster's initial rules");
             true
         }
         Ok(Err(_)) | Err(_) => false,

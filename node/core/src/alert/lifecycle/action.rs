@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use super::effective;
 use crate::{
     alert::{
-        EVERYWHERE, RuleSet, UNITED_KINGDOM, party,
+        EVERYWHERE, RuleSet, party,
         rules::codes::{attributes, lists},
         time,
     },
@@ -48,11 +48,11 @@ pub fn action_for(alert: &pb::Alert, territories: &BTreeSet<String>, rules: &Rul
         return shown;
     }
     let section = alert.action.as_ref();
-    if territories.contains(UNITED_KINGDOM) {
+    if territories.contains(rules.home()) {
         if let Some(shown) = section.and_then(|section| local_effect(section, territories, rules, now_ms)) {
             return shown;
         }
-        if is_foreign(alert)
+        if is_foreign(alert, rules)
             && let Some(action) = section.and_then(|section| section.action.as_ref())
             && let Some(substitute) = rules.attribute(lists::ACTION, &action.value, attributes::WITHOUT_LOCAL_EFFECT)
         {
@@ -135,7 +135,7 @@ pub fn next_effect_boundary(section: &pb::ActionSection, now_ms: u64) -> Option<
     times.filter_map(time::field_ms).filter(|boundary| *boundary > now_ms).min()
 }
 
-fn is_foreign(alert: &pb::Alert) -> bool {
+fn is_foreign(alert: &pb::Alert, rules: &RuleSet) -> bool {
     let owner = alert.core.as_ref().and_then(|core| core.owner.as_ref()).and_then(|owner| owner.party.as_ref());
-    owner.is_none_or(|owner| party::normalise(&owner.code) != Some(UNITED_KINGDOM))
+    owner.is_none_or(|owner| party::normalise(&owner.code) != Some(rules.home()))
 }

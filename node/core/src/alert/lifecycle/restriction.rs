@@ -3,8 +3,10 @@
 use std::collections::BTreeSet;
 
 use crate::{
-    alert::{EVERYWHERE, RuleSet, UNITED_KINGDOM, party, time},
-    pb::{self, RestrictionKind},
+    alert::{EVERYWHERE, RuleSet, party, time},
+    pb::{
+        RestrictionKind, {self},
+    },
 };
 
 /// The restrictions in effect at one moment. What each jurisdiction of the United Kingdom has decided is decided for "GB".
@@ -59,7 +61,7 @@ fn join_jurisdictions(sets: Vec<&mut BTreeSet<String>>, rules: &RuleSet) {
     }
     for set in sets {
         if jurisdictions.iter().any(|jurisdiction| set.contains(*jurisdiction)) {
-            set.insert(UNITED_KINGDOM.to_owned());
+            set.insert(rules.home().to_owned());
         }
     }
 }

@@ -8,11 +8,17 @@ use super::{
 };
 use crate::{
     alert::{
-        fault::{self, fault},
+        UNITED_KINGDOM,
+        fault::{
+            fault, {self},
+        },
         validate::rule_document_faults,
     },
     codec,
-    pb::{self, rules::Rules as Kind},
+    pb::{
+        rules::Rules as Kind,
+        {self},
+    },
 };
 
 pub(super) fn from_documents(documents: impl IntoIterator<Item = pb::Rules>) -> Result<RuleSet, Vec<pb::Fault>> {
@@ -33,6 +39,11 @@ pub(super) fn from_documents(documents: impl IntoIterator<Item = pb::Rules>) -> 
         return Err(faults);
     }
     Ok(RuleSet {
+        home: UNITED_KINGDOM,
+        exchange: pb::ExchangeRules::default(),
+        connections: Vec::new(),
+        followed_names: Vec::new(),
+        own_source: super::home::own_source_of(UNITED_KINGDOM),
         versions: RuleSetVersions {
             code_lists: parts.code_lists.0,
             retention: parts.retention.0,

@@ -3,15 +3,19 @@
 //!
 //! * `codes`: code lists and the attributes that the store interprets
 //! * `build`: builds the rule set from documents and reports all validation errors at once
-//! * `defaults`: the default documents of a new cluster
+//! * `defaults`: the default documents of a new cluster; `home`: its country
 
 pub(crate) mod build;
 pub(crate) mod codes;
 mod defaults;
+mod exchange;
+mod home;
 
 use std::collections::{BTreeMap, BTreeSet};
 
 pub use codes::{Category, CodeList, CodeStatus, Entry, attributes, lists};
+pub use exchange::{URGENT_HIT_ANSWER_MS, connection_of};
+pub use home::home_party;
 
 use super::{EVERYWHERE, Partition, ReceivedSource, SourceRecord};
 use crate::{limits, pb};
@@ -37,6 +41,12 @@ pub struct RuleSetVersions {
 /// All rules in force, typed and indexed. Built once per change of rules and shared.
 #[derive(Debug, Clone, PartialEq)]
 pub struct RuleSet {
+    home: &'static str,
+    own_source: String,
+    exchange: pb::ExchangeRules,
+    /// [`RuleSet::connections`].
+    connections: Vec<pb::LiveSource>,
+    followed_names: Vec<String>,
     versions: RuleSetVersions,
     lists: BTreeMap<String, CodeList>,
     sight_hash: [u8; 32],
@@ -163,6 +173,9 @@ impl RuleSet {
 
     /// The minimum fields that count, by the same order as [`RuleSet::retention`].
     pub fn minimum_fields(&self, category: &str, source: &str) -> Option<&pb::MinimumFieldRule> {
+        // An agreement may withhold fields, so a followed source without a rule of its own gets that of partners.
+        let has_rule = || self.minimum_fields.values().any(|rules| rules.contains_key(source));
+        let source = if self.followed(source).is_some() && !has_rule() { "BILATERAL" } else { source };
         most_specific(&self.minimum_fields, category, source)
     }
 

@@ -5,7 +5,7 @@ use super::checker::{
     Need::{Optional, Required},
 };
 use crate::{
-    alert::{RuleSet, UNITED_KINGDOM, fault, is_with_organisation, received_systems, rules::codes::lists},
+    alert::{RuleSet, fault, is_with_organisation, received_systems, rules::codes::lists},
     limits::LIST_ITEMS_MAX,
     pb,
 };
@@ -34,8 +34,8 @@ pub fn validate_agreement(agreement: &pb::Agreement, rules: &RuleSet) -> Vec<pb:
 
 fn partner(check: &mut Checker, agreement: &pb::Agreement) {
     let partner = check.acting_party("partner", &agreement.partner, Required);
-    if partner.is_some_and(|partner| partner.code == UNITED_KINGDOM) {
-        check.fault_at("partner", fault::INCONSISTENT, "the partner must not be the United Kingdom");
+    if partner.is_some_and(|partner| partner.code == check.rules.home()) {
+        check.fault_at("partner", fault::INCONSISTENT, "the partner must not be this cluster's own country");
     }
     check.codes("authorities", &agreement.authorities, lists::AUTHORITY);
     check.acting_party("territory", &agreement.territory, Optional);
@@ -88,8 +88,8 @@ fn received(check: &mut Checker, agreement: &pb::Agreement) {
         check.token("", system, Required);
         let starts_with = |name: &str| system.split('-').next().is_some_and(|first| first.eq_ignore_ascii_case(name));
         let is_international = ["INTERPOL", "UN", "OPENSANCTIONS"].into_iter().any(starts_with);
-        if starts_with("UK") {
-            check.fault(fault::INCONSISTENT, "is a source of the United Kingdom, so it cannot be received");
+        if starts_with(check.rules.home_system()) {
+            check.fault(fault::INCONSISTENT, "is a source of this cluster's own country, so it cannot be received");
         } else if system.eq_ignore_ascii_case("BILATERAL") || is_international && !is_with_organisation(agreement) {
             check.fault(fault::INCONSISTENT, "is shared with other partners; give this partner a source of its own");
         } else if systems.iter().filter(|other| other.eq_ignore_ascii_case(system)).count() > 1 {

@@ -5,17 +5,16 @@ use std::net::Ipv6Addr;
 use super::bad_character;
 use crate::{
     alert::{
-        Role, RuleSet, UNITED_KINGDOM,
-        fault::{self, fault, warning},
+        Role, RuleSet,
+        fault::{
+            fault, warning, {self},
+        },
         party,
         rules::{CodeStatus, lists},
     },
     limits::{LIST_ITEMS_MAX, SHORT_TEXT_BYTES_MAX},
     pb,
 };
-
-/// The name under which a search reports this store's own result.
-pub const OWN_SOURCE: &str = "uk-alert-store";
 
 /// Most live sources. The results of all of them must fit into one response.
 const SOURCES_MAX: usize = 8;
@@ -25,8 +24,8 @@ const NAME_BYTES_MAX: usize = 32;
 const ADDRESSES_MAX: usize = 8;
 /// Shortest and longest deadline of a live source, in milliseconds.
 const DEADLINE_MS: std::ops::RangeInclusive<u32> = 10..=5000;
-/// The client library gives a search's first attempt one second, of which a source gets this many milliseconds.
-const DEADLINE_USUAL_MAX_MS: u32 = 700;
+/// The client library gives a search five seconds, of which a source gets this many milliseconds.
+const DEADLINE_USUAL_MAX_MS: u32 = 4700;
 
 /// True if a live source could have this name.
 pub fn is_live_source_name(name: &str) -> bool {
@@ -44,25 +43,25 @@ pub(super) fn faults(document: &pb::LiveSources, rules: &RuleSet) -> Vec<pb::Fau
     for (index, source) in sources.iter().enumerate() {
         let mut check = Check { path: format!("live_sources.sources[{index}]"), found: &mut found };
         check.name(&source.name, &sources[..index], rules);
-        check.party(source.party.as_ref());
+        check.party(source.party.as_ref(), rules.home());
         check.connection(source);
         check.entitlement(source, rules);
     }
     found
 }
 
-struct Check<'a> {
-    path: String,
-    found: &'a mut Vec<pb::Fault>,
+pub(super) struct Check<'a> {
+    pub path: String,
+    pub found: &'a mut Vec<pb::Fault>,
 }
 
 impl Check<'_> {
-    fn fault(&mut self, field: &str, code: &str, message: impl Into<String>) {
+    pub fn fault(&mut self, field: &str, code: &str, message: impl Into<String>) {
         self.found.push(fault(format!("{}.{field}", self.path), code, message));
     }
 
     /// Checks the length of a list, and then each item. `fault_of` returns a code and a message.
-    fn list<T>(
+    pub fn list<T>(
         &mut self,
         field: &str,
         items: &[T],
@@ -92,23 +91,27 @@ impl Check<'_> {
             self.fault("name", fault::BAD_FORMAT, format!("must be 1 to {NAME_BYTES_MAX} letters, digits or - _ ."));
         } else if earlier.iter().any(|source| is_same(&source.name)) {
             self.fault("name", fault::DUPLICATE, "another live source has this name");
-        } else if is_same(OWN_SOURCE) || is_stored && is_new {
+        } else if is_same(rules.own_source()) || rules.followed(name).is_some() || is_stored && is_new {
             self.fault("name", fault::DUPLICATE, "is the name of this store or of a stored source; choose another");
         }
     }
 
-    fn party(&mut self, given: Option<&pb::Party>) {
+    fn party(&mut self, given: Option<&pb::Party>, home: &str) {
         match given.map(|given| (party::normalise(&given.code), &given.code)) {
             None => self.fault("party", fault::REQUIRED, "the country or organisation that runs it is required"),
             Some((None, code)) => self.fault("party", fault::UNKNOWN_PARTY, party::unknown(code)),
-            Some((Some(UNITED_KINGDOM), _)) => {
-                self.fault("party", fault::INCONSISTENT, "must not be the United Kingdom: its alerts count as foreign");
+            Some((Some(code), _)) if code == home => {
+                self.fault(
+                    "party",
+                    fault::INCONSISTENT,
+                    "must not be this cluster's own country: its alerts count as foreign",
+                );
             }
             Some(_) => {}
         }
     }
 
-    fn connection(&mut self, source: &pb::LiveSource) {
+    pub fn connection(&mut self, source: &pb::LiveSource) {
         self.list("addresses", &source.addresses, (1, ADDRESSES_MAX), |address| {
             (!is_address(address)).then(|| (fault::BAD_FORMAT, "must be host:port, without a scheme".to_owned()))
         });

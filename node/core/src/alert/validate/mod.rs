@@ -12,6 +12,7 @@ mod agreement;
 mod checker;
 mod core;
 mod date;
+mod exchange;
 mod hit;
 mod live_sources;
 mod mangled;
@@ -33,8 +34,9 @@ pub use alert_base::{
 };
 use checker::Checker;
 pub use checker::bad_character;
+pub use exchange::validate_exchange_rules;
 pub use hit::validate_hit;
-pub use live_sources::{OWN_SOURCE, is_live_source_name};
+pub use live_sources::is_live_source_name;
 pub use minimum::{minimum_field_paths, quality_flags};
 use parts::{mrz, number, place, place_fields};
 pub use restriction::{validate_link, validate_owner, validate_restriction};

@@ -54,9 +54,9 @@ pub(super) fn action(check: &mut Checker, alert: &pb::Alert, section: &pb::Actio
     check.code("action", &section.action, lists::ACTION, Optional);
     localised(check, "texts", &section.texts);
     let owner = alert.core.as_ref().and_then(|core| core.owner.as_ref()).and_then(|owner| owner.party.as_ref());
-    let domestic = owner.is_some_and(|party| party::normalise(&party.code) == Some(crate::alert::UNITED_KINGDOM));
+    let domestic = owner.is_some_and(|party| party::normalise(&party.code) == Some(check.rules.home()));
     if domestic && !section.local_effects.is_empty() {
-        let message = "only foreign alerts have local effects: a United Kingdom alert's own action applies";
+        let message = "only foreign alerts have local effects: a national alert's own action applies";
         check.warn_at("local_effects", fault::INCONSISTENT, message);
     }
     check.each("local_effects", &section.local_effects, LIST_ITEMS_MAX, |check, effect| {

@@ -8,7 +8,7 @@ use super::{
     core,
 };
 use crate::{
-    alert::{AlertId, RuleSet, UNITED_KINGDOM, fault, party, rules::codes::lists},
+    alert::{AlertId, RuleSet, fault, party, rules::codes::lists},
     limits::LIST_ITEMS_MAX,
     pb,
 };
@@ -70,8 +70,8 @@ pub fn validate_owner(owner: &pb::Owner, rules: &RuleSet) -> Vec<pb::Fault> {
     let authority = owner.authority.as_ref().map_or("", |code| code.value.as_str());
     let is_listed = || rules.list(lists::AUTHORITY).is_some_and(|list| list.entry(authority).is_some());
     // Nobody could change or cancel an alert of an authority that there is not.
-    if party::canonical(party) == UNITED_KINGDOM && !authority.is_empty() && !is_listed() {
-        check.fault_at("authority", fault::UNKNOWN_CODE, "must be a United Kingdom authority in list \"authority\"");
+    if party::canonical(party) == rules.home() && !authority.is_empty() && !is_listed() {
+        check.fault_at("authority", fault::UNKNOWN_CODE, "must be a national authority in list \"authority\"");
     }
     check.finish()
 }

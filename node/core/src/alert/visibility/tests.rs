@@ -30,6 +30,7 @@ fn label() -> Label {
         deny: BTreeSet::new(),
         suspended_in: BTreeSet::new(),
         blocked: false,
+        purposes: Default::default(),
     }
 }
 

@@ -208,6 +208,7 @@ fn label_of(alert: &pb::Alert, partition: Partition) -> Label {
         deny: Default::default(),
         suspended_in: Default::default(),
         blocked: false,
+        purposes: Default::default(),
     }
 }
 

@@ -5,7 +5,7 @@ use prost::Message;
 use super::upsert::source_version;
 use crate::{
     alert::{
-        RecordError, UNITED_KINGDOM,
+        RecordError,
         lifecycle::Next,
         retention::requested_expiry,
         sections,
@@ -27,9 +27,10 @@ pub(crate) fn keep_lifecycle(
     next: Next,
     change: &str,
     now_ms: u64,
+    home: &str,
 ) -> pb::Lifecycle {
     let mut lifecycle = before.lifecycle.clone().unwrap_or_default();
-    let begins_anew = category(before) != category(alert) || is_renewed_abroad(before, alert, change);
+    let begins_anew = category(before) != category(alert) || is_renewed_abroad(before, alert, change, home);
     // A draft has no time in force yet, however long ago it was written.
     let has_begun = next == Next::Settle && field_ms(&lifecycle.valid_from).is_some_and(|start| start <= now_ms);
     if !has_begun {
@@ -57,12 +58,12 @@ fn category(alert: &pb::Alert) -> Option<&str> {
 }
 
 /// Whether an alert must stay is reviewed where it comes from: with each newer version its source says so.
-fn is_renewed_abroad(before: &pb::Alert, alert: &pb::Alert, change: &str) -> bool {
-    is_foreign(alert) && (change == IMPORTED || source_version(alert) > source_version(before))
+fn is_renewed_abroad(before: &pb::Alert, alert: &pb::Alert, change: &str, home: &str) -> bool {
+    is_foreign(alert, home) && (change == IMPORTED || source_version(alert) > source_version(before))
 }
 
-fn is_foreign(alert: &pb::Alert) -> bool {
-    owner_of(alert).0 != UNITED_KINGDOM
+fn is_foreign(alert: &pb::Alert, home: &str) -> bool {
+    owner_of(alert).0 != home
 }
 
 /// The new content of an import line, encoded (`content`) and decoded (`alert`), with what was decided here about `before`: consents
@@ -71,8 +72,9 @@ pub(crate) fn keep_additions(
     before: &pb::Alert,
     alert: &mut pb::Alert,
     mut content: Vec<u8>,
+    home: &str,
 ) -> Result<Vec<u8>, RecordError> {
-    let is_foreign = is_foreign(alert);
+    let is_foreign = is_foreign(alert, home);
     if is_foreign && keep_local_effects(before, alert) {
         let action = alert.action.get_or_insert_default().encode_to_vec();
         content = with_section(&content, sections::ACTION, Some(&action))?;

@@ -6,18 +6,24 @@ use prost::Message;
 
 use crate::{
     alert::{
-        AlertId, Label, RuleSet, StoredAlert, UNITED_KINGDOM, Viewer, is_urgent, party,
+        AlertId, Label, RuleSet, StoredAlert, Viewer, is_urgent, party,
+        rules::URGENT_HIT_ANSWER_MS,
         time::{field_ms, from_ms},
     },
     limits, pb,
     state::{
         Cursor, View, ViewError,
-        alerts::{self, Loaded},
+        alerts::{
+            Loaded, {self},
+        },
         command::{Outcome, Rejection},
         context::{Applied, Context, check_length, invalid, undecodable},
-        family::{self, Family},
+        exchange::outbox,
+        family::{
+            Family, {self},
+        },
         feed::Change,
-        read_label,
+        read_home, read_label,
         view::{read_ids, scan_prefix},
         writer::Writer,
     },
@@ -25,13 +31,43 @@ use crate::{
 
 /// Whether the caller may see the version that it names was decided by the leader, under its agreement.
 pub(crate) fn report(step: &mut Context<'_, '_>, id: AlertId, hit: &[u8]) -> Applied {
-    let mut hit = pb::Hit::decode(hit).map_err(undecodable)?;
+    let hit = pb::Hit::decode(hit).map_err(undecodable)?;
+    // Only a relayed report brings its own id.
+    if let Some(held) = read_stored_hit(step.writer.view(), id)? {
+        let is_same = (&held.reported_by, &held.alert_id) == (&hit.reported_by, &hit.alert_id);
+        return if is_same {
+            Ok(step.done(id, 1, 0, Outcome::Unchanged))
+        } else {
+            Err(Rejection::AlreadyExists.into())
+        };
+    }
     let (alert, loaded) = load_alert_of(step, &hit)?;
     let Some(seen) = alerts::read_version(step.writer.view(), alert, hit.version_seen)? else {
         return Err(invalid("hit.version_seen", "the alert has no such version"));
     };
     // What the alert has become since is no measure of the hit, nor always for the reporter to know.
-    let due_ms = step.now_ms() + if is_urgent(&seen.to_alert()?, step.rules) { 0 } else { limits::HIT_ANSWER_MS };
+    let seen = seen.to_alert()?;
+    let done = insert(step, id, hit, is_urgent(&seen, step.rules), Some(&loaded.label))?;
+    outbox::enqueue_if_followed(step, id, &seen)?;
+    Ok(done)
+}
+
+/// The id under which the hits on an alert are listed: its own, or a hash for the alert of a live source.
+pub fn hit_subject(alert_id: &str) -> AlertId {
+    let hash = || *blake3::hash(alert_id.as_bytes()).as_bytes().first_chunk().expect("a hash has 32 bytes");
+    alert_id.parse().unwrap_or_else(|_| AlertId::from_bytes(hash()))
+}
+
+/// Stores a new hit. The alert of a live source has no `label`.
+pub(crate) fn insert(
+    step: &mut Context<'_, '_>,
+    id: AlertId,
+    mut hit: pb::Hit,
+    is_urgent: bool,
+    label: Option<&Label>,
+) -> Applied {
+    let alert = hit_subject(&hit.alert_id);
+    let due_ms = step.now_ms() + step.rules.stored_hit_deadline_ms(is_urgent);
     hit.id = id.to_string();
     hit.reported_at = Some(from_ms(step.now_ms()));
     hit.answer_due_at = Some(from_ms(due_ms));
@@ -41,7 +77,7 @@ pub(crate) fn report(step: &mut Context<'_, '_>, id: AlertId, hit: &[u8]) -> App
         return Err(Rejection::LimitReached { what: "unanswered hits on one alert".into() }.into());
     }
     step.writer.insert(Family::Hits, family::hit_of_alert(alert, id), country.into());
-    set_unanswered(step.writer, id, &hit, &loaded.label, true)?;
+    set_unanswered(step.writer, id, &hit, label, true)?;
     store(step, id, &hit)?;
     Ok(step.done(id, 1, 0, Outcome::Created))
 }
@@ -63,11 +99,8 @@ fn count_unanswered(view: &dyn View, alert: AlertId, country: &str) -> Result<us
 
 pub(crate) fn message(step: &mut Context<'_, '_>, id: AlertId, message: &[u8], answers: bool) -> Applied {
     let mut message = pb::HitMessage::decode(message).map_err(undecodable)?;
-    let mut hit = read_hit(step.writer.view(), id)?.ok_or(Rejection::NotFound)?;
+    let mut hit = read_stored_hit(step.writer.view(), id)?.ok_or(Rejection::NotFound)?;
     message.sent_at = Some(from_ms(step.now_ms()));
-    if answers {
-        hit.answered_at.get_or_insert(from_ms(step.writer.meta.time_ms));
-    }
     hit.conversation.push(message);
     // However much others write, the owner can answer.
     let reserve = if answers { limits::HIT_ANSWERS_RESERVED } else { 0 };
@@ -75,13 +108,20 @@ pub(crate) fn message(step: &mut Context<'_, '_>, id: AlertId, message: &[u8], a
     let bytes_max = limits::HIT_MESSAGES_BYTES_MAX + reserve * limits::LONG_TEXT_BYTES_MAX;
     check_length(&hit.conversation, messages_max, bytes_max, "messages about one hit")?;
     if answers {
-        let (alert, loaded) = load_alert_of(step, &hit)?;
-        set_unanswered(step.writer, id, &hit, &loaded.label, false)?;
-        step.writer.set(Family::Hits, family::hit_of_alert(alert, id), Some(Vec::new()))?;
+        mark_answered(step, id, &mut hit)?;
     }
+    outbox::note_work(step.writer, id)?;
     let version = hit.conversation.len() as u64 + 1;
     store(step, id, &hit)?;
     Ok(step.done(id, version, 0, Outcome::Changed))
+}
+
+pub(crate) fn mark_answered(step: &mut Context<'_, '_>, id: AlertId, hit: &mut pb::Hit) -> Result<(), ViewError> {
+    hit.answered_at.get_or_insert(from_ms(step.now_ms()));
+    let alert = hit_subject(&hit.alert_id);
+    let label = alerts::load(step.writer, alert)?.map(|loaded| loaded.label);
+    set_unanswered(step.writer, id, hit, label.as_ref(), false)?;
+    step.writer.set(Family::Hits, family::hit_of_alert(alert, id), Some(Vec::new()))
 }
 
 fn load_alert_of(step: &Context<'_, '_>, hit: &pb::Hit) -> Applied<(AlertId, Loaded)> {
@@ -89,7 +129,7 @@ fn load_alert_of(step: &Context<'_, '_>, hit: &pb::Hit) -> Applied<(AlertId, Loa
     Ok((alert, alerts::load(step.writer, alert)?.ok_or(Rejection::NotFound)?))
 }
 
-fn store(step: &mut Context<'_, '_>, id: AlertId, hit: &pb::Hit) -> Result<(), ViewError> {
+pub(crate) fn store(step: &mut Context<'_, '_>, id: AlertId, hit: &pb::Hit) -> Result<(), ViewError> {
     step.writer.meta.revision += 1;
     step.writer.tell(Change::Hit { id });
     step.writer.set(Family::Hits, family::hit(id), Some(hit.encode_to_vec()))
@@ -100,11 +140,12 @@ fn set_unanswered(
     writer: &mut Writer<'_>,
     id: AlertId,
     hit: &pb::Hit,
-    alert: &Label,
+    alert: Option<&Label>,
     is_listed: bool,
 ) -> Result<(), ViewError> {
-    let owner = match alert.owner_party.as_str() {
-        UNITED_KINGDOM => family::unanswered_hits(UNITED_KINGDOM, &alert.owner_authority),
+    let home = read_home(writer.view())?;
+    let owner = match alert {
+        Some(alert) if alert.owner_party == home => family::unanswered_hits(home, &alert.owner_authority),
         _ => unanswered_abroad(),
     };
     let authority = hit.reporting_authority.as_ref().map_or("", |by| &by.value);
@@ -131,8 +172,8 @@ pub(crate) fn follow_owner(
     }
     for id in read_ids(writer.view(), Family::Hits, &of_alert(alert))? {
         if let Some(hit) = read_hit(writer.view(), id)?.filter(|hit| hit.answered_at.is_none()) {
-            set_unanswered(writer, id, &hit, before, false)?;
-            set_unanswered(writer, id, &hit, after, true)?;
+            set_unanswered(writer, id, &hit, Some(before), false)?;
+            set_unanswered(writer, id, &hit, Some(after), true)?;
         }
     }
     Ok(())
@@ -141,17 +182,29 @@ pub(crate) fn follow_owner(
 /// Removes the hits on one alert, with reports and conversations. `label` is the alert's last one.
 pub(crate) fn remove_of_alert(writer: &mut Writer<'_>, alert: AlertId, label: &Label) -> Result<(), ViewError> {
     for id in read_ids(writer.view(), Family::Hits, &of_alert(alert))? {
-        if let Some(hit) = read_hit(writer.view(), id)? {
-            set_unanswered(writer, id, &hit, label, false)?;
-        }
-        writer.set(Family::Hits, family::hit(id), None)?;
-        writer.set(Family::Hits, family::hit_of_alert(alert, id), None)?;
+        remove(writer, id, Some(label))?;
     }
     Ok(())
 }
 
-/// One hit.
+pub(crate) fn remove(writer: &mut Writer<'_>, id: AlertId, label: Option<&Label>) -> Result<(), ViewError> {
+    let Some(hit) = read_hit(writer.view(), id)? else { return Ok(()) };
+    set_unanswered(writer, id, &hit, label, false)?;
+    outbox::remove(writer, id)?;
+    writer.set(Family::Hits, family::hit(id), None)?;
+    writer.set(Family::Hits, family::hit_of_alert(hit_subject(&hit.alert_id), id), None)
+}
+
+/// One hit. An urgent hit that was stored without any time for its answer gets the default.
 pub fn read_hit(view: &dyn View, id: AlertId) -> Result<Option<pb::Hit>, ViewError> {
+    let mut hit = read_stored_hit(view, id)?;
+    if let Some(hit) = hit.as_mut().filter(|hit| hit.answer_due_at == hit.reported_at) {
+        hit.answer_due_at = field_ms(&hit.reported_at).map(|at_ms| from_ms(at_ms + URGENT_HIT_ANSWER_MS));
+    }
+    Ok(hit)
+}
+
+pub(crate) fn read_stored_hit(view: &dyn View, id: AlertId) -> Result<Option<pb::Hit>, ViewError> {
     let bytes = view.get(Family::Hits, &family::hit(id))?;
     bytes
         .map(|bytes| pb::Hit::decode(bytes.as_slice()).map_err(|error| ViewError(format!("hit {id}: {error}"))))
@@ -180,7 +233,7 @@ pub fn count_overdue_hits(view: &dyn View, rules: &RuleSet, now_ms: u64) -> Resu
             && let Some(bytes) = view.get(Family::Alerts, alert.as_bytes())?
         {
             let label = read_label(view, StoredAlert::decode_header(&bytes)?.label)?;
-            if hidden.iter().any(|source| source.governs(&label.source, &label.owner_party)) {
+            if hidden.iter().any(|source| source.governs(&label.source, &label.owner_party, rules.home())) {
                 continue;
             }
         }

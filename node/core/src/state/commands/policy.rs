@@ -97,7 +97,7 @@ pub(crate) fn end_lapsed(step: &mut Context<'_, '_>) -> Applied<bool> {
     Ok(has_ended)
 }
 
-fn store_agreement(step: &mut Context<'_, '_>, mut agreement: pb::Agreement, version: u64) -> Applied {
+pub(crate) fn store_agreement(step: &mut Context<'_, '_>, mut agreement: pb::Agreement, version: u64) -> Applied {
     agreement.version = version + 1;
     let meta = &mut step.writer.meta;
     meta.revision += 1;
@@ -105,6 +105,7 @@ fn store_agreement(step: &mut Context<'_, '_>, mut agreement: pb::Agreement, ver
     step.writer.tell(Change::Agreement { id: agreement.id.clone() });
     step.writer.set(Family::Agreements, family::agreement(&agreement.id), Some(agreement.encode_to_vec()))?;
     received::refresh(step.writer)?;
+    crate::state::exchange::copies::review(step.writer, step.rules, &agreement)?;
     let outcome = if version == 0 { Outcome::Created } else { Outcome::Changed };
     Ok(step.done(NO_ID, version + 1, agreement.state, outcome))
 }

@@ -12,20 +12,23 @@ use crate::{
 
 /// The partner's order to purge, if the agreement has ended.
 pub fn purge_order(agreement: &pb::Agreement, now_ms: u64) -> Option<pb::PurgeOrder> {
-    if agreement.state() != pb::AgreementState::Ended {
-        return None;
-    }
+    (agreement.state() == pb::AgreementState::Ended).then(|| order(agreement, field_ms(&agreement.ended_at), now_ms))
+}
+
+/// An order that was given at `ordered_ms`. If that is unknown, the proof is due at once.
+pub(crate) fn order(agreement: &pb::Agreement, ordered_ms: Option<u64>, now_ms: u64) -> pb::PurgeOrder {
     let within_s = agreement.purge_within.map_or(PURGE_WITHIN_DEFAULT_S, |within| within.seconds);
     let within_ms = within_s.unsigned_abs().saturating_mul(1000);
-    let due_ms = field_ms(&agreement.ended_at).map(|ended_ms| ended_ms.saturating_add(within_ms).min(LATEST_MS));
-    Some(pb::PurgeOrder {
+    let due_ms = ordered_ms.map(|at_ms| at_ms.saturating_add(within_ms).min(LATEST_MS));
+    pb::PurgeOrder {
         agreement_id: agreement.id.clone(),
         proof_due_at: due_ms.map(from_ms),
         is_overdue: agreement.purge_proof.is_none() && due_ms.is_none_or(|due_ms| due_ms <= now_ms),
-    })
+    }
 }
 
-/// Records one system's proof. The agreement has its proof once every system that acknowledged the feed has sent one.
+/// Records one system's proof before feature version 3.
+/// The agreement has its proof once every system that acknowledged the feed has sent one.
 pub(super) fn add_proof(
     view: &dyn View,
     agreement: &mut pb::Agreement,

@@ -17,7 +17,10 @@ use crate::{
         Origin, View, ViewError, alerts,
         command::Rejection,
         context::{Applied, Context, invalid},
-        family::{self, Family},
+        exchange::{Right, following},
+        family::{
+            Family, {self},
+        },
         read_agreements, read_label, scan_from,
         writer::Writer,
     },
@@ -30,7 +33,12 @@ pub fn read_received_sources(view: &dyn View) -> Result<Vec<ReceivedSource>, Vie
 }
 
 /// The table that `agreements` call for at `now_ms`. `stored` supplies the sources of ended agreements.
-fn expected(agreements: &[pb::Agreement], stored: &[ReceivedSource], now_ms: u64) -> Vec<ReceivedSource> {
+fn expected(
+    view: &dyn View,
+    agreements: &[pb::Agreement],
+    stored: &[ReceivedSource],
+    now_ms: u64,
+) -> Result<Vec<ReceivedSource>, ViewError> {
     let mut table = BTreeMap::new();
     let (ended, running): (Vec<_>, Vec<_>) =
         agreements.iter().partition(|agreement| agreement.state() == pb::AgreementState::Ended);
@@ -41,12 +49,18 @@ fn expected(agreements: &[pb::Agreement], stored: &[ReceivedSource], now_ms: u64
     for agreement in running {
         for system in received_systems(agreement) {
             let is_in_force = Agreement::new(agreement).in_force(now_ms);
-            let state = if is_in_force { ReceivedState::Open } else { ReceivedState::Withheld };
+            let before = stored.iter().find(|source| source.system.eq_ignore_ascii_case(system));
+            let state = match (before.map(|source| source.state), following::right(view, system)?) {
+                (Some(ReceivedState::Erased), Right::Ended) => ReceivedState::Erased,
+                (Some(ReceivedState::Erasing), _) | (_, Right::Ended) => ReceivedState::Erasing,
+                (_, Right::Granted) if is_in_force => ReceivedState::Open,
+                _ => ReceivedState::Withheld,
+            };
             let source = ReceivedSource { system: system.clone(), agreement: agreement.id.clone(), state };
             table.insert(system.to_ascii_lowercase(), source);
         }
     }
-    table.into_values().collect()
+    Ok(table.into_values().collect())
 }
 
 fn is_erasing(source: &ReceivedSource) -> bool {
@@ -56,18 +70,19 @@ fn is_erasing(source: &ReceivedSource) -> bool {
 /// True if the table is out of date or a sweep is in progress.
 pub(super) fn has_work(view: &dyn View, agreements: &[pb::Agreement], now_ms: u64) -> Result<bool, ViewError> {
     let stored = read_received_sources(view)?;
-    Ok(stored.iter().any(is_erasing) || expected(agreements, &stored, now_ms) != stored)
+    Ok(stored.iter().any(is_erasing) || expected(view, agreements, &stored, now_ms)? != stored)
 }
 
 /// Brings the table up to date with the agreements and the time. Returns true if it changed.
 pub(crate) fn refresh(writer: &mut Writer<'_>) -> Result<bool, ViewError> {
     let stored = read_received_sources(writer.view())?;
-    let table = expected(&read_agreements(writer.view())?, &stored, writer.meta.time_ms);
+    let table = expected(writer.view(), &read_agreements(writer.view())?, &stored, writer.meta.time_ms)?;
     if table == stored {
         return Ok(false);
     }
     // A sweep in progress has passed over the alerts of a source that ends now.
-    if table.iter().any(|source| is_erasing(source) && !stored.contains(source)) {
+    for source in table.iter().filter(|source| is_erasing(source) && !stored.contains(source)) {
+        following::note_erasure(writer, &source.system)?;
         writer.set(Family::Rules, family::SWEEP.to_vec(), None)?;
     }
     store(writer, &table)?;
@@ -90,8 +105,11 @@ pub(super) fn check_claims(
     let refuse = |message: String| Err(invalid("agreement.received.sources", &message));
     let (table, systems) = (step.rules.received(), received_systems(agreement));
     let is_suspended = current.is_some_and(|current| current.state() == pb::AgreementState::Suspended);
-    for source in table.iter().filter(|source| is_suspended && source.agreement == agreement.id) {
-        if !systems.iter().any(|system| system.eq_ignore_ascii_case(&source.system)) {
+    for source in table.iter().filter(|source| source.agreement == agreement.id) {
+        // The partner may have suspended or ended its own agreement.
+        let is_withdrawn =
+            source.is_hidden() && following::right(step.writer.view(), &source.system)? != Right::Granted;
+        if (is_suspended || is_withdrawn) && !systems.iter().any(|system| system.eq_ignore_ascii_case(&source.system)) {
             return refuse(format!("{} cannot be removed while the agreement is suspended", source.system));
         }
     }
@@ -105,10 +123,10 @@ pub(super) fn check_claims(
             Some(source) => return refuse(format!("{system} is received under agreement {}", source.agreement)),
             None => {
                 let mut owners = owners_of(step, system)?;
-                if owners.remove(UNITED_KINGDOM) && owners.is_empty() {
-                    return refuse(format!(
-                        "{system} has held only alerts of the United Kingdom, so it cannot be received"
-                    ));
+                if owners.remove(step.rules.home()) && owners.is_empty() {
+                    let home =
+                        if step.rules.home() == UNITED_KINGDOM { "the United Kingdom" } else { step.rules.home() };
+                    return refuse(format!("{system} has held only alerts of {home}, so it cannot be received"));
                 }
                 let partner = agreement.partner.as_ref().map(|partner| party::canonical(&partner.code));
                 if !is_with_organisation(agreement) && owners.iter().any(|owner| Some(owner) != partner.as_ref()) {
@@ -142,7 +160,7 @@ impl Context<'_, '_> {
     fn governing(&self, alert: &pb::Alert) -> Option<&ReceivedSource> {
         let table = Some(self.rules.received()).filter(|table| !table.is_empty())?;
         let origin = Origin::of(alert);
-        table.iter().find(|source| source.governs(&origin.system, &origin.party))
+        table.iter().find(|source| source.governs(&origin.system, &origin.party, self.rules.home()))
     }
 
     /// Rejects content from a source whose agreement has ended.
@@ -178,7 +196,7 @@ pub(crate) fn sweep(step: &mut Context<'_, '_>) -> Applied<bool> {
     if ended.is_empty() {
         return Ok(false);
     }
-    let (found, mut next) = find(step.writer.view(), &ended)?;
+    let (found, mut next) = find(step.writer.view(), &ended, step.rules.home())?;
     let revision_max = step.writer.meta.revision + SWEEP_REVISIONS_PER_COMMAND;
     for (id, source) in found {
         if step.writer.meta.revision >= revision_max {
@@ -199,7 +217,7 @@ pub(crate) fn sweep(step: &mut Context<'_, '_>) -> Applied<bool> {
 type Found<'a> = (Vec<(AlertId, &'a ReceivedSource)>, Option<Vec<u8>>);
 
 /// The alerts of the `ended` sources among the next records.
-fn find<'a>(view: &dyn View, ended: &[&'a ReceivedSource]) -> Result<Found<'a>, ViewError> {
+fn find<'a>(view: &dyn View, ended: &[&'a ReceivedSource], home: &str) -> Result<Found<'a>, ViewError> {
     let from = view.get(Family::Rules, family::SWEEP)?.unwrap_or_default();
     let (mut found, mut next, mut examined) = (Vec::new(), None, 0);
     let mut by_label = BTreeMap::new();
@@ -213,7 +231,9 @@ fn find<'a>(view: &dyn View, ended: &[&'a ReceivedSource]) -> Result<Found<'a>, 
             Entry::Occupied(known) => *known.get(),
             Entry::Vacant(new) => {
                 let label = read_label(view, *new.key())?;
-                *new.insert(ended.iter().copied().find(|source| source.governs(&label.source, &label.owner_party)))
+                *new.insert(
+                    ended.iter().copied().find(|source| source.governs(&label.source, &label.owner_party, home)),
+                )
             }
         };
         found.extend(AlertId::from_slice(key).zip(source));

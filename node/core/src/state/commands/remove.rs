@@ -141,8 +141,12 @@ impl Context<'_, '_> {
 
     /// One item whose time has come.
     pub fn fall_due(&mut self, due: Due, id: AlertId) -> Applied<()> {
+        if due == Due::PurgeHit {
+            return Ok(hits::remove(self.writer, id, None)?);
+        }
         let Some(loaded) = alerts::load(self.writer, id)? else { return Ok(()) };
         match due {
+            Due::PurgeHit => {}
             Due::Expire if transition(loaded.state(), Step::Expire).is_ok() => {
                 self.end(id, loaded, pb::AlertState::Expired, "expired", "", "expire")?;
             }

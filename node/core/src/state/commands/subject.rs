@@ -7,8 +7,10 @@ use crate::{
         may_stand_for,
     },
     pb,
-    search::{self, Normaliser},
-    state::{Overlay, View, ViewError, family::Family},
+    search::{
+        Normaliser, {self},
+    },
+    state::{Overlay, View, ViewError, family::Family, purposes::as_enforced},
 };
 
 /// How `alert` stands beside the other active alerts on its subject, and which these are: those of which the one of lower rank
@@ -27,8 +29,8 @@ pub(crate) fn standing_of(
     if sharing.is_empty() {
         return Ok((Standing::Fits { outranks: Vec::new() }, Vec::new()));
     }
-    let label_of = |alert: &pb::Alert| Label::of(alert, pb::AlertState::Active, rules, now_ms);
-    let own = label_of(alert);
+    let label_of = |alert: &pb::Alert| as_enforced(view, Label::of(alert, pb::AlertState::Active, rules, now_ms));
+    let own = label_of(alert)?;
     let rank = rules.rank(&own.category);
     let counts = |label: &Label| {
         let (higher, lower) = if rank < rules.rank(&label.category) { (&own, label) } else { (label, &own) };
@@ -42,7 +44,7 @@ pub(crate) fn standing_of(
             continue;
         }
         let alert = stored.to_alert()?;
-        let label = label_of(&alert);
+        let label = label_of(&alert)?;
         if counts(&label) {
             others.push(other);
             categories.push(label.category);

@@ -136,8 +136,26 @@ impl Context<'_, '_> {
         let loaded = held.ok_or(Rejection::NotFound)?;
         let next = transition(loaded.state(), Step::Update)?;
         self.check_rules()?;
-        let content = keep_additions(&loaded.alert, &mut alert, with_id(&content, entry.id)?)?;
+        let content = keep_additions(&loaded.alert, &mut alert, with_id(&content, entry.id)?, self.rules.home())?;
         self.replace(entry.id, loaded, next, content, alert, IMPORTED)
+    }
+
+    /// Stores the content of a followed alert in the record `held`, or in a new one with the id `id`.
+    pub fn put_mirrored(&mut self, id: AlertId, held: Option<AlertId>, mut content: Vec<u8>) -> Applied {
+        let mut alert = pb::Alert::decode(content.as_slice()).map_err(undecodable)?;
+        let entry = self.source_entry(&alert)?;
+        if let Some(held) = held.or(entry.map(|entry| entry.id))
+            && let Some(loaded) = alerts::load(self.writer, held)?
+        {
+            if !loaded.is_ended() {
+                let next = transition(loaded.state(), Step::Update)?;
+                let content = keep_additions(&loaded.alert, &mut alert, content, self.rules.home())?;
+                return self.replace(held, loaded, next, content, alert, IMPORTED);
+            }
+            content = self.keep_of_ended(held, &loaded, &mut alert, content)?;
+        }
+        self.check_free(id)?;
+        self.insert(id, content, alert, false, entry)
     }
 
     /// [`keep_additions`] of an alert that has ended and begins anew, as far as its history is still there. Its restrictions go with it
@@ -146,7 +164,7 @@ impl Context<'_, '_> {
         let last = alerts::read_version(self.writer.view(), id, ended.version() - 1)?;
         let Some(last) = last else { return Ok(content) };
         let last = last.to_alert()?;
-        let content = keep_additions(&last, alert, content)?;
+        let content = keep_additions(&last, alert, content, self.rules.home())?;
         if has_ended_by_itself(ended) {
             let restrictions = last.lifecycle.unwrap_or_default().restrictions;
             alert.lifecycle.get_or_insert_default().restrictions.extend(restrictions);
@@ -203,7 +221,7 @@ impl Context<'_, '_> {
         mut alert: pb::Alert,
         change: &'static str,
     ) -> Applied {
-        let lifecycle = keep_lifecycle(&loaded.alert, &alert, next, change, self.now_ms());
+        let lifecycle = keep_lifecycle(&loaded.alert, &alert, next, change, self.now_ms(), self.rules.home());
         alert.lifecycle = Some(lifecycle.clone());
         alert.lifecycle = Some(self.with_expiry(id, &alert, lifecycle)?);
         let (state, held) = match next {

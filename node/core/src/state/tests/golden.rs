@@ -17,6 +17,7 @@ use crate::{
     state::{
         Meta,
         command::{Answer, Batch, Command, Done, Outcome, Proposal, Rejection, RequestKey},
+        exchange::{Delivery, ExchangeCommand, HitSync, Incoming, Phase, Progress, Right},
         family::{Family, is_hashed},
     },
 };
@@ -85,7 +86,70 @@ fn commands() -> Vec<Command> {
         Command::ForgetSource { system: text("LIST") },
         Command::ReportLoss { loss: crate::state::Loss { from_ms: 5, to_ms: 300 } },
         Command::AcceptLoss { loss: crate::state::Loss { from_ms: 5, to_ms: 300 } },
+        Command::FoundAbroad { home: text("NL"), rules: vec![bytes()] },
+        ExchangeCommand::PutRules { rules: bytes() }.into(),
     ]
+}
+
+/// One of each kind, in an order that leaves every kind of entry in the store of [`lived`].
+fn exchange_commands() -> Vec<ExchangeCommand> {
+    let followed = vec![pb::FollowedSource { name: text("NL-ALERTS"), ..Default::default() }];
+    let mut alert = person(20, "arrest");
+    alert.core.as_mut().unwrap().purposes.extend(super::code("purpose", "immigration"));
+    let changes = vec![
+        (id(30), Incoming::Alert { new_id: id(20), version: 300, content: alert.encode_to_vec() }),
+        (id(31), Incoming::Rejected { version: 2, reason: text("why") }),
+        (id(32), Incoming::Removed),
+    ];
+    let progress = Some(Progress {
+        phase: Phase::Watch,
+        position: vec![7],
+        generation: 2,
+        rules_version: 3,
+        right: Right::Suspended,
+        as_of_ms: 300,
+        owes_proof: true,
+        problem: text("what"),
+    });
+    let (source, agreement, holder) = (|| text("LIVE"), || text("FR-1"), || bureau("pj"));
+    let delivery = Delivery {
+        source: source(),
+        alert_id: text("R1"),
+        version: 2,
+        purpose: Some(text("immigration")),
+        is_covert: true,
+        unchecked: Some(holder()),
+        delivered: Some((text("H1"), 300)),
+        sent: 3,
+        problem: text("what"),
+    };
+    let hit = pb::Hit { alert_id: text("LIVE:R1"), ..Default::default() }.encode_to_vec();
+    let sync =
+        HitSync { delivery: delivery.clone(), messages: vec![Vec::new()], is_answered: true, is_finished: false };
+    vec![
+        ExchangeCommand::PutRules { rules: pb::ExchangeRules { followed, ..Default::default() }.encode_to_vec() },
+        ExchangeCommand::Receive { source: text("NL-ALERTS"), sequence: 1, changes, progress },
+        ExchangeCommand::ReportRemoteHit { id: id(21), hit, is_urgent: true, category: text("arrest"), delivery },
+        ExchangeCommand::SyncHit { id: id(21), sync },
+        ExchangeCommand::NoteHitChanges { source: source(), cursor: vec![7], hits: vec![id(21)], has_others: true },
+        ExchangeCommand::RegisterCopy { agreement: agreement(), holder: holder(), id: text("a"), was_unnamed: true },
+        ExchangeCommand::ProvePurge { agreement: agreement(), holder: holder(), id: text("a"), proof: Vec::new() },
+    ]
+}
+
+fn write_exchange(lines: &mut String) {
+    let (before, mut store) = (lived().view, lived());
+    store.run(Command::Enable { level: 3 }).unwrap();
+    for command in exchange_commands() {
+        writeln!(lines, "exchange command {}", shown(&codec::encode(&command))).unwrap();
+        store.run(command.into()).unwrap();
+    }
+    for family in Family::ALL {
+        let is_new = |key: &[u8]| is_hashed(*family, key) && before.entries(*family).all(|(old, _)| old != key);
+        for (key, value) in store.view.entries(*family).filter(|(key, _)| is_new(key)) {
+            writeln!(lines, "exchange {} {} {}", family.name(), HEXLOWER.encode(key), shown(value)).unwrap();
+        }
+    }
 }
 
 fn put_source() -> Command {
@@ -215,6 +279,7 @@ fn golden() -> String {
     store.run(put_source()).unwrap();
     let records = store.view.entries(Family::Rules).find(|(key, _)| *key == crate::state::family::SOURCE_RECORDS);
     writeln!(lines, "source records {}", shown(records.unwrap().1)).unwrap();
+    write_exchange(&mut lines);
     lines
 }
 

@@ -5,8 +5,12 @@ use prost::Message;
 use super::{DAY_MS, START_MS, Store, bureau, cancel, code, create, create_alert, id, person};
 use crate::{
     alert::{
-        RuleSet, sample,
-        time::{self, from_ms},
+        RuleSet,
+        rules::URGENT_HIT_ANSWER_MS,
+        sample,
+        time::{
+            from_ms, {self},
+        },
     },
     limits, pb,
     state::{
@@ -133,7 +137,7 @@ fn replicated_time_reaches_the_beginning_of_an_agreement_though_nothing_else_hap
 }
 
 #[test]
-fn a_hit_on_an_urgent_alert_is_to_be_answered_at_once() {
+fn a_hit_on_an_urgent_alert_has_the_shorter_deadline() {
     let mut store = Store::new();
     store.run(create(1)).unwrap();
     store.run(create_alert(2, &person(2, "discreet-check"))).unwrap();
@@ -144,7 +148,7 @@ fn a_hit_on_an_urgent_alert_is_to_be_answered_at_once() {
         let hit = read_hit(&store.view, id).unwrap().unwrap();
         time::field_ms(&hit.answer_due_at).unwrap() - START_MS
     };
-    assert_eq!(due_after_ms(&mut store, 1), 0, "the category is urgent; the record need not say so");
+    assert_eq!(due_after_ms(&mut store, 1), URGENT_HIT_ANSWER_MS, "the category is urgent; the record need not say so");
     assert_eq!(due_after_ms(&mut store, 2), limits::HIT_ANSWER_MS);
 }
 
@@ -155,7 +159,7 @@ fn a_hit_is_as_urgent_as_the_version_that_it_is_about() {
     let alert = person(1, "discreet-check").encode_to_vec();
     store.run(Command::Update { id: id(1), expected_version: 1, alert }).unwrap();
     store.run(cancel(1)).unwrap();
-    for (number, version_seen, due_after_ms) in [(8, 1, 0), (9, 2, limits::HIT_ANSWER_MS)] {
+    for (number, version_seen, due_after_ms) in [(8, 1, URGENT_HIT_ANSWER_MS), (9, 2, limits::HIT_ANSWER_MS)] {
         let hit = pb::Hit { alert_id: id(1).to_string(), version_seen, ..Default::default() };
         store.run(Command::ReportHit { id: id(number), hit: hit.encode_to_vec() }).unwrap();
         let hit = read_hit(&store.view, id(number)).unwrap().unwrap();

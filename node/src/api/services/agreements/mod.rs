@@ -1,6 +1,6 @@
 //! The agreement service. An agreement defines a partner's rights. The policy role administers agreements.
 
-mod purge;
+pub(super) mod purge;
 mod received;
 mod report;
 mod usage;
@@ -130,7 +130,7 @@ fn response(view: &dyn View, agreement: Option<pb::Agreement>, now_ms: u64) -> A
 }
 
 /// The agreement that a request names in `agreement_id`.
-fn named_agreement(reading: &Reading, id: &str) -> ApiResult<pb::Agreement> {
+pub(super) fn named_agreement(reading: &Reading, id: &str) -> ApiResult<pb::Agreement> {
     required_id(id)?;
     read_agreement(&*reading.handle.view, id)?.ok_or_else(|| ApiError::not_found("agreement"))
 }

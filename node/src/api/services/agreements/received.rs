@@ -1,8 +1,9 @@
-//! The received sources that a search could not use because their agreement is not in force.
+//! The received sources that a search could not use in full: their agreement is not in force, or their feed is behind.
 
 use alert_core::{
     alert::{ReceivedState, time::from_ms},
     pb,
+    state::exchange::shortfalls,
 };
 
 use crate::api::{
@@ -32,6 +33,16 @@ impl Api {
                     });
                     break;
                 }
+            }
+        }
+        // Followed alerts are never passed on.
+        if reading.agreement.is_none() {
+            for (state, reason) in shortfalls(&*reading.handle.view, &reading.rules, reading.now_ms)? {
+                answers.retain(|answer| !answer.source.eq_ignore_ascii_case(&state.name));
+                let is_hidden = viewer.hidden_sources().iter().any(|it| it.system.eq_ignore_ascii_case(&state.name));
+                let status = if is_hidden { pb::SourceStatus::Unavailable } else { pb::SourceStatus::Stale } as i32;
+                let as_of = Some(from_ms(state.progress.as_of_ms));
+                answers.push(pb::SourceAnswer { source: state.name, as_of, status, reason, ..Default::default() });
             }
         }
         Ok(answers)

@@ -112,7 +112,7 @@ impl Counter {
         };
         let mut received = rules.received().iter().filter(|source| source.agreement == self.terms.id);
         self.report.hits_on_received +=
-            u64::from(received.any(|source| source.governs(&seen.source, &seen.owner_party)));
+            u64::from(received.any(|source| source.governs(&seen.source, &seen.owner_party, rules.home())));
 
         let reporter = Caller {
             country: hit.reported_by.clone().unwrap_or_default().code,

@@ -89,7 +89,13 @@ impl Api {
             }
         }
         // These calls return the partner's own reports, and name the alert only for auditors.
-        let hits = [&operations::REPORT_HIT, &operations::CONVERSE, &operations::GET_HIT, &operations::LIST_HITS];
+        let hits = [
+            &operations::REPORT_HIT,
+            &operations::CONVERSE,
+            &operations::GET_HIT,
+            &operations::LIST_HITS,
+            &operations::LIST_RECENT_HITS,
+        ];
         if hits.iter().all(|operation| operation.name != record.operation) {
             for disclosure in &record.disclosed {
                 let counter = match disclosure.what.as_str() {

@@ -84,6 +84,9 @@ impl Exporting {
             return Err(over());
         }
         let mut step = self.stream.step(&self.request);
+        if self.first && step.is_partner() {
+            Box::pin(self.api.register_export(&step)).await?;
+        }
         // Under an agreement's quota a stream counts as one call, resumed or not.
         step.counts_as = u32::from(self.first);
         let (api, position) = (self.api.clone(), self.position);
@@ -101,9 +104,9 @@ impl Exporting {
         let reading = self.read(call, position).await?;
         let (reading, found) =
             self.api.scan(call, Class::Feed, reading, &self.filter, position.after, EXPORT_RECORDS_PER_MESSAGE).await?;
-        let scope = Scope::of(&reading, self.request.filter.as_ref());
+        let scope = Scope::of(&reading, self.request.filter.as_ref())?;
         let start = position.start.unwrap_or((reading.handle.meta.revision, scope));
-        if start.1 != scope {
+        if !start.1.fits(&reading, self.request.filter.as_ref()) {
             // What was given so far would not fit what is to come.
             let message = "the agreement, filter, caller's role or location, or code lists changed since the export \
                            began; start a new export";

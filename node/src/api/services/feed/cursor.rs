@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use crate::api::{
     errors::ApiResult,
     pipeline::{read::Reading, unary::Api},
+    services::exchange,
     tokens::TokenKind,
 };
 
@@ -17,7 +18,17 @@ pub struct Scope([u8; 8]);
 
 impl Scope {
     /// Of whoever reads, asking with this filter.
-    pub fn of(reading: &Reading, filter: Option<&pb::AlertFilter>) -> Self {
+    pub fn of(reading: &Reading, filter: Option<&pb::AlertFilter>) -> ApiResult<Self> {
+        let has_purposes = exchange::is_enabled(reading)?;
+        Ok(Self::hash(reading, filter, reading.viewer.purpose().filter(|_| has_purposes)))
+    }
+
+    /// True if it is still the scope of the reader. One from before feature version 3 has no purpose.
+    pub fn fits(self, reading: &Reading, filter: Option<&pb::AlertFilter>) -> bool {
+        [reading.viewer.purpose(), None].into_iter().any(|purpose| self == Self::hash(reading, filter, purpose))
+    }
+
+    fn hash(reading: &Reading, filter: Option<&pb::AlertFilter>, purpose: Option<&str>) -> Self {
         let viewer = &reading.viewer;
         let caller = viewer.caller();
         let mut hasher = blake3::Hasher::new();
@@ -41,6 +52,7 @@ impl Scope {
         viewer.hidden_sources().iter().for_each(|source| part(source.system.as_bytes()));
         part(reading.rules.sight_hash());
         part(&filter.map(pb::AlertFilter::encode_to_vec).unwrap_or_default());
+        purpose.iter().for_each(|purpose| part(purpose.as_bytes()));
         Self(*hasher.finalize().as_bytes().first_chunk().expect("a BLAKE3 hash is longer than 8 bytes"))
     }
 }

@@ -42,6 +42,8 @@ impl FeedService for Api {
             position,
             // Who begins from now on learns at once from where: a connection lost before the first event loses nothing.
             progress_due: Deadline::now(),
+            marked_at: Deadline::now(),
+            mark: None,
             waits: false,
             ended: false,
         };
@@ -74,7 +76,10 @@ impl Api {
             // From now on: after all that was acknowledged before the call.
             [] => {
                 let reading = self.reading_at(call, Level::Linearizable).await?;
-                Position { revision: reading.handle.meta.revision, scope: Scope::of(&reading, request.filter.as_ref()) }
+                Position {
+                    revision: reading.handle.meta.revision,
+                    scope: Scope::of(&reading, request.filter.as_ref())?,
+                }
             }
             cursor => {
                 let mut position = open_cursor(self, cursor)?;
@@ -127,6 +132,10 @@ struct Watching {
     /// Changes up to here have been looked at.
     position: Position,
     progress_due: Deadline,
+    /// When the last progress mark was made. A busy feed sends them too, so that a copy knows its age.
+    marked_at: Deadline,
+    /// A mark that follows the events of the last message.
+    mark: Option<pb::WatchResponse>,
     /// The cursor was ahead of this node, and nothing has been read since: a node that has caught up may still have to prove
     /// how young its state is.
     waits: bool,
@@ -141,6 +150,9 @@ impl Watching {
 
     /// The next message: events as soon as there are any, else how far the watch is.
     async fn next(&mut self) -> Result<Option<pb::WatchResponse>, Status> {
+        if let Some(mark) = self.mark.take() {
+            return Ok(Some(mark));
+        }
         let mut applied = self.api.store().applied();
         while !self.ended {
             if self.stream.is_over() {
@@ -201,6 +213,7 @@ impl Watching {
                     self.note_place();
                     (pb::watch_response::Item::Events(pb::FeedEvents { events: stretch.events }), stretch.disclosed)
                 } else if progress {
+                    self.marked_at = Deadline::now();
                     (pb::watch_response::Item::Progress(self.progress(&reading)), Vec::new())
                 } else {
                     return Ok(None);
@@ -215,6 +228,14 @@ impl Watching {
             api.step(&call, api.disclose(&call, &reading, disclosed)).await?
         };
         self.progress_due = Deadline::now() + WATCH_PROGRESS_INTERVAL;
+        if !self.ended
+            && self.marked_at.elapsed() >= WATCH_PROGRESS_INTERVAL
+            && self.position.revision == reading.handle.meta.revision
+        {
+            let answer = Some(api.context_of(&call, &reading, Receipt(String::new())));
+            let item = Some(pb::watch_response::Item::Progress(self.progress(&reading)));
+            (self.mark, self.marked_at) = (Some(pb::WatchResponse { answer, item }), Deadline::now());
+        }
         Ok(Some(pb::WatchResponse { answer: Some(answer), item: Some(item) }))
     }
 
@@ -227,7 +248,7 @@ impl Watching {
             if reading.handle.meta.revision < position.revision {
                 return Ok(Found::Stretch(Stretch { read: position.revision, ..Stretch::default() }));
             }
-            if Scope::of(reading, asked.as_ref()) != position.scope {
+            if !position.scope.fits(reading, asked.as_ref()) {
                 return Ok(Found::Restart(RESYNC));
             }
             if is_compacted(reading, position.revision) {
@@ -261,8 +282,8 @@ const COMPACTED: &str = "COMPACTED";
 fn restart(code: &str) -> pb::FeedRestart {
     let how = match code {
         RESYNC => {
-            "the agreement, filter, caller's role or location, code lists or received sources changed: export again, \
-             then watch from the export's feed cursor"
+            "the agreement, filter, caller's role, purpose or location, code lists or received sources changed: \
+             export again, then watch from the export's feed cursor"
         }
         _ => "the changes after this cursor are no longer kept: export again, then watch from the export's feed cursor",
     };

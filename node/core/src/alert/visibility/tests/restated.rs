@@ -113,6 +113,7 @@ fn any_label() -> impl Strategy<Value = Label> {
         deny: sets.4.into_iter().collect(),
         suspended_in: sets.5.into_iter().collect(),
         blocked,
+        purposes: Default::default(),
     })
 }
 

@@ -1,0 +1,117 @@
+//! The replicated state of the exchange with partners' stores. All of it needs feature version 3.
+//!
+//! * `following`: the position in each followed feed; `mirror`: the alerts that came from it
+//! * `outbox`: hits on their way to a foreign owner
+//! * `copies`: the copies that partners hold, and their proofs of purge
+
+pub(super) mod copies;
+pub(super) mod following;
+mod mirror;
+pub(super) mod outbox;
+
+pub use copies::{NationalCopy, may_hold_copy, read_copies};
+pub use following::{Following, Phase, Progress, Right, read_following, shortfalls};
+pub use mirror::{Incoming, outdated_mirrors, read_mirrored_id, reference_of};
+pub use outbox::{Delivery, HitSync, count_undelivered_hits, read_delivery, read_hit_cursor, read_open_deliveries};
+use prost::Message;
+use serde::{Deserialize, Serialize, de::DeserializeOwned};
+
+use super::{
+    View, ViewError,
+    command::{Outcome, Rejection},
+    context::{Applied, Context, undecodable},
+    family::{self, Family},
+    read_agreements,
+    writer::Writer,
+};
+use crate::{
+    alert::{AlertId, Caller, RuleSet},
+    codec, pb,
+};
+
+/// A change of the exchange. Byte fields are encoded messages of the contract.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum ExchangeCommand {
+    /// Replaces `pb::ExchangeRules`, whose version must be the current one.
+    PutRules { rules: Vec<u8> },
+    /// Stores changes of a followed source, by the partner's ids, together with the new position. `sequence` must be
+    /// the source's current one, which fences off a former leader. No `progress` forgets a removed source.
+    Receive { source: String, sequence: u64, changes: Vec<(AlertId, Incoming)>, progress: Option<Progress> },
+    /// Stores a `pb::Hit` on the alert of a live source.
+    ReportRemoteHit { id: AlertId, hit: Vec<u8>, is_urgent: bool, category: String, delivery: Delivery },
+    /// Records one exchange with the owner about a hit.
+    SyncHit { id: AlertId, sync: HitSync },
+    /// These hits have changed at the source. With `has_others`, any open one may have too.
+    NoteHitChanges { source: String, cursor: Vec<u8>, hits: Vec<AlertId>, has_others: bool },
+    /// Registers a copy.
+    RegisterCopy { agreement: String, holder: Caller, id: String, was_unnamed: bool },
+    /// Stores the `pb::PurgeProof` of a copy.
+    ProvePurge { agreement: String, holder: Caller, id: String, proof: Vec<u8> },
+}
+
+impl From<ExchangeCommand> for super::command::Command {
+    fn from(command: ExchangeCommand) -> Self {
+        Self::Exchange(Box::new(command))
+    }
+}
+
+pub(super) fn execute(step: &mut Context<'_, '_>, command: ExchangeCommand) -> Applied {
+    use ExchangeCommand as C;
+    match command {
+        C::ReportRemoteHit { id, hit, is_urgent, category, delivery } => {
+            return outbox::report_remote(step, id, &hit, is_urgent, &category, &delivery);
+        }
+        C::PutRules { rules } => put_rules(step, &rules),
+        C::Receive { source, sequence, changes, progress } => {
+            following::receive(step, &source, sequence, changes, progress)
+        }
+        C::SyncHit { id, sync } => outbox::sync(step, id, sync),
+        C::NoteHitChanges { source, cursor, hits, has_others } => {
+            outbox::note_changes(step.writer, &source, cursor, hits, has_others)
+        }
+        C::RegisterCopy { agreement, holder, id, was_unnamed } => {
+            copies::register(step, &agreement, holder, id, was_unnamed)
+        }
+        C::ProvePurge { agreement, holder, id, proof } => copies::prove(step, &agreement, &holder, &id, &proof),
+    }?;
+    Ok(step.writer.done_without_id(Outcome::Changed))
+}
+
+/// Adds the exchange rules in `view`.
+pub(super) fn complete(view: &dyn View, rules: RuleSet) -> Result<RuleSet, ViewError> {
+    let bytes = view.get(Family::Rules, family::EXCHANGE_RULES)?.unwrap_or_default();
+    let exchange = Message::decode(bytes.as_slice()).map_err(|error| ViewError(format!("exchange rules: {error}")))?;
+    Ok(rules.with_exchange(exchange, following::names(view)?))
+}
+
+fn put_rules(step: &mut Context<'_, '_>, rules: &[u8]) -> Applied<()> {
+    let mut document = pb::ExchangeRules::decode(rules).map_err(undecodable)?;
+    step.check_rules()?;
+    let current = step.rules.exchange().version;
+    if document.version != current {
+        return Err(Rejection::VersionConflict { current }.into());
+    }
+    document.version += 1;
+    step.writer.set(Family::Rules, family::EXCHANGE_RULES.to_vec(), Some(document.encode_to_vec()))?;
+    let rules = complete(step.writer.view(), step.rules.clone())?;
+    for source in document.followed.iter().chain(&step.rules.exchange().followed) {
+        if rules.followed(&source.name).is_some() != step.rules.followed(&source.name).is_some() {
+            following::restart(step.writer, &source.name)?;
+        }
+    }
+    for agreement in read_agreements(step.writer.view())? {
+        copies::review(step.writer, &rules, &agreement)?;
+    }
+    reload_rules(step.writer);
+    Ok(())
+}
+
+/// Makes every node reload its cached rules.
+fn reload_rules(writer: &mut Writer<'_>) {
+    writer.meta.revision += 1;
+    writer.meta.rules_revision = writer.meta.revision;
+}
+
+fn read<T: DeserializeOwned>(view: &dyn View, family: Family, key: &[u8]) -> Result<Option<T>, ViewError> {
+    Ok(view.get(family, key)?.map(|bytes| codec::decode(&bytes)).transpose()?)
+}

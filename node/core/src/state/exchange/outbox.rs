@@ -1,0 +1,199 @@
+//! The outbox of hits on foreign alerts. A hit commits together with its entry here, and the leader delivers it.
+
+use prost::Message;
+use serde::{Deserialize, Serialize};
+
+use super::{mirror, read};
+use crate::{
+    alert::{AlertId, Caller, time::add_months},
+    codec,
+    limits::{HIT_MESSAGES_BYTES_MAX, HIT_MESSAGES_MAX},
+    pb,
+    state::{
+        View, ViewError,
+        command::Rejection,
+        commands::hits,
+        context::{Applied, Context, check_length, undecodable},
+        family::{self, Due, Family},
+        scan_prefix,
+        writer::Writer,
+    },
+};
+
+/// The values of an open delivery: something must be sent or fetched, or the owner's answer is awaited.
+const HAS_WORK: &[u8] = &[1];
+const WAITS: &[u8] = &[0];
+
+/// The way of one hit to the alert's owner.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Delivery {
+    /// The live or followed source.
+    pub source: String,
+    /// The alert's id and version at the source.
+    pub alert_id: String,
+    pub version: u64,
+    /// The reporter's purpose; `None` for a followed source, which has its own.
+    pub purpose: Option<String>,
+    /// For the alert of a live source: only callers that may know of covert alerts see the hit.
+    pub is_covert: bool,
+    /// A reporter that may not know of covert alerts, until the source has shown that this one is open.
+    pub unchecked: Option<Caller>,
+    /// The hit's id at the source, and when it was delivered.
+    pub delivered: Option<(String, u64)>,
+    /// How many of our messages the source has.
+    pub sent: usize,
+    /// Why the last attempt failed.
+    pub problem: String,
+}
+
+impl Delivery {
+    /// The messages that were written here.
+    pub fn own_messages<'a>(hit: &'a pb::Hit, home: &str) -> Vec<&'a pb::HitMessage> {
+        hit.conversation.iter().filter(|it| it.from.as_ref().is_some_and(|from| from.code == home)).collect()
+    }
+
+    /// How many of them the source does not have.
+    pub fn messages_waiting(&self, hit: &pb::Hit, home: &str) -> usize {
+        Self::own_messages(hit, home).len().saturating_sub(self.sent)
+    }
+
+    fn open_key(&self, id: AlertId) -> Vec<u8> {
+        family::key(&[&family::of_source(family::OPEN_DELIVERIES, &self.source), id.as_bytes()])
+    }
+
+    fn store(&self, writer: &mut Writer<'_>, id: AlertId, open: Option<&[u8]>) -> Result<(), ViewError> {
+        writer.set(Family::Hits, family::delivery(id), Some(codec::encode(self)))?;
+        writer.set(Family::Hits, self.open_key(id), open.map(Vec::from))
+    }
+}
+
+/// The result of one exchange with the owner.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct HitSync {
+    pub delivery: Delivery,
+    /// The owner's `pb::HitMessage`s. Those that the hit has already are skipped.
+    pub messages: Vec<Vec<u8>>,
+    pub is_answered: bool,
+    /// Nothing more is expected, unless either side writes again.
+    pub is_finished: bool,
+}
+
+/// The delivery of a hit; `None` if its alert is of neither a live nor a followed source.
+pub fn read_delivery(view: &dyn View, id: AlertId) -> Result<Option<Delivery>, ViewError> {
+    read(view, Family::Hits, &family::delivery(id))
+}
+
+/// The hits whose exchange with a source is not finished, oldest first. True marks those with work to do.
+pub fn read_open_deliveries(view: &dyn View, source: &str) -> Result<Vec<(AlertId, bool)>, ViewError> {
+    read_open(view, &family::of_source(family::OPEN_DELIVERIES, source))
+}
+
+fn read_open(view: &dyn View, prefix: &[u8]) -> Result<Vec<(AlertId, bool)>, ViewError> {
+    let mut open = Vec::new();
+    scan_prefix(view, Family::Hits, prefix, |key, value| {
+        open.extend(key.last_chunk().map(|id| (AlertId::from_bytes(*id), value == HAS_WORK)));
+        Ok(true)
+    })?;
+    Ok(open)
+}
+
+/// The hits that have not reached their owner, and that no gateway bureau has answered in its place.
+pub fn count_undelivered_hits(view: &dyn View) -> Result<u64, ViewError> {
+    let mut count = 0;
+    for (id, _) in read_open(view, family::OPEN_DELIVERIES)? {
+        let is_undelivered = read_delivery(view, id)?.is_some_and(|delivery| delivery.delivered.is_none());
+        count += u64::from(is_undelivered && hits::read_hit(view, id)?.is_some_and(|hit| hit.answered_at.is_none()));
+    }
+    Ok(count)
+}
+
+/// The position in a source's list of changed hits; `None` before the first hit.
+pub fn read_hit_cursor(view: &dyn View, source: &str) -> Result<Option<Vec<u8>>, ViewError> {
+    view.get(Family::Hits, &family::of_source(family::HIT_CURSOR, source))
+}
+
+/// `seen` is the version that the hit is about.
+pub(in crate::state) fn enqueue_if_followed(
+    step: &mut Context<'_, '_>,
+    id: AlertId,
+    seen: &pb::Alert,
+) -> Result<(), ViewError> {
+    if let Some(source) = seen.core.as_ref().and_then(|core| core.source.as_ref())
+        && step.rules.followed(&source.system).is_some()
+        && crate::state::Origin::of(seen).party != step.rules.home()
+        && let Some(remote) = mirror::remote_id(&source.reference)
+    {
+        let (source, version) = (source.system.clone(), source.source_version);
+        let delivery = Delivery { source, alert_id: remote.to_string(), version, ..Delivery::default() };
+        delivery.store(step.writer, id, Some(HAS_WORK))?;
+    }
+    Ok(())
+}
+
+/// The hit is kept for as long as the history of a deleted alert.
+pub(super) fn report_remote(
+    step: &mut Context<'_, '_>,
+    id: AlertId,
+    hit: &[u8],
+    is_urgent: bool,
+    category: &str,
+    delivery: &Delivery,
+) -> Applied {
+    let done = hits::insert(step, id, pb::Hit::decode(hit).map_err(undecodable)?, is_urgent, None)?;
+    delivery.store(step.writer, id, Some(HAS_WORK))?;
+    let until_ms = add_months(step.now_ms(), step.rules.retention(category, &delivery.source).history_months.max(1));
+    step.writer.insert(Family::Expiry, family::due(until_ms, Due::PurgeHit, id), Vec::new());
+    Ok(done)
+}
+
+pub(in crate::state) fn note_work(writer: &mut Writer<'_>, id: AlertId) -> Result<(), ViewError> {
+    read_delivery(writer.view(), id)?.map_or(Ok(()), |delivery| delivery.store(writer, id, Some(HAS_WORK)))
+}
+
+pub(in crate::state) fn remove(writer: &mut Writer<'_>, id: AlertId) -> Result<(), ViewError> {
+    let Some(delivery) = read_delivery(writer.view(), id)? else { return Ok(()) };
+    writer.set(Family::Hits, delivery.open_key(id), None)?;
+    writer.set(Family::Hits, family::delivery(id), None)
+}
+
+pub(super) fn note_changes(
+    writer: &mut Writer<'_>,
+    source: &str,
+    cursor: Vec<u8>,
+    mut hits: Vec<AlertId>,
+    has_others: bool,
+) -> Applied<()> {
+    if has_others {
+        hits.extend(read_open_deliveries(writer.view(), source)?.into_iter().map(|(id, _)| id));
+    }
+    hits.into_iter().try_for_each(|id| note_work(writer, id))?;
+    Ok(writer.set(Family::Hits, family::of_source(family::HIT_CURSOR, source), Some(cursor))?)
+}
+
+pub(super) fn sync(step: &mut Context<'_, '_>, id: AlertId, sync: HitSync) -> Applied<()> {
+    let HitSync { delivery, messages, is_answered, is_finished } = sync;
+    let before = hits::read_stored_hit(step.writer.view(), id)?.ok_or(Rejection::NotFound)?;
+    let mut hit = before.clone();
+    for message in messages {
+        let message = pb::HitMessage::decode(message.as_slice()).map_err(undecodable)?;
+        if !before.conversation.contains(&message) {
+            hit.conversation.push(message);
+        }
+    }
+    // Each side has the limits of one conversation.
+    check_length(&hit.conversation, 2 * HIT_MESSAGES_MAX, 2 * HIT_MESSAGES_BYTES_MAX, "messages about one hit")?;
+    if is_answered {
+        hits::mark_answered(step, id, &mut hit)?;
+    }
+    if hit != before || read_delivery(step.writer.view(), id)?.as_ref() != Some(&delivery) {
+        hits::store(step, id, &hit)?;
+    }
+    let open = match (delivery.problem.is_empty(), is_finished) {
+        // A message may have been added while the leader was waiting for the source.
+        (true, _) if delivery.messages_waiting(&hit, step.rules.home()) > 0 => Some(HAS_WORK),
+        (_, true) => None,
+        (true, false) => Some(WAITS),
+        (false, false) => Some(HAS_WORK),
+    };
+    Ok(delivery.store(step.writer, id, open)?)
+}

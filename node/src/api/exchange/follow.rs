@@ -1,0 +1,318 @@
+//! Keeps a followed source equal to what the partner shares: export, cancel what the export lacked, then watch.
+
+use std::time::Duration;
+
+use alert_core::{
+    alert::{AlertId, Passage, ReceivedSource, ReceivedState, party, time::field_ms},
+    pb::{self, feed_event::Change, watch_response::Item},
+    state::{
+        exchange::{
+            ExchangeCommand, Following, Incoming, Phase, Progress, Right, outdated_mirrors, read_following,
+            read_mirrored_id,
+        },
+        read_agreement,
+    },
+};
+use tokio::{sync::watch, time::sleep};
+
+use super::{
+    courier::{Courier, Here, Problem, Step, TIMEOUT},
+    feed, incoming,
+};
+use crate::api::{
+    live::Failure,
+    pipeline::write::{NO_ID, changed},
+};
+
+/// The pause between two attempts doubles while nothing arrives.
+const PAUSE_MIN: Duration = Duration::from_millis(100);
+const PAUSE_MAX: Duration = Duration::from_secs(4);
+/// The timeout of a message doubles up to this, because a full one takes long on a thin link.
+const SILENCE_MAX: Duration = Duration::from_secs(160);
+/// One command takes changes until it has this many, or this many bytes.
+const COMMAND_CHANGES: usize = 64;
+const COMMAND_BYTES: usize = 256 * 1024;
+/// An idle feed's progress is stored this many times within the source's maximum age.
+const MARKS_PER_MAX_AGE: u64 = 4;
+
+struct Follower<'a> {
+    courier: &'a Courier,
+    state: Following,
+    stored_cursor: watch::Sender<Vec<u8>>,
+    pause: Duration,
+    silence_max: Duration,
+}
+
+/// Never returns.
+pub async fn run(courier: Courier) {
+    let (stored_cursor, cursors) = watch::channel(Vec::new());
+    let follower = Follower {
+        courier: &courier,
+        state: Following::default(),
+        stored_cursor,
+        pause: PAUSE_MIN,
+        silence_max: TIMEOUT,
+    };
+    tokio::join!(follower.run(), feed::acknowledge(&courier, cursors));
+}
+
+/// The version of the partner's code lists, which say what is covert.
+fn code_lists(answer: &Option<pb::AnswerContext>) -> u64 {
+    answer.as_ref().and_then(|answer| answer.rules).map_or(0, |rules| rules.code_lists)
+}
+
+/// Changes with any rule, ours or the partner's, that may have rejected an alert.
+fn rules_version(here: &Here, terms: &pb::Terms) -> u64 {
+    let ours = here.rules.versions();
+    (ours.code_lists + ours.minimum_fields + ours.retention).wrapping_add(code_lists(&terms.answer))
+}
+
+impl Follower<'_> {
+    async fn run(mut self) {
+        loop {
+            if let Err(problem) = self.attempt().await
+                && problem.to_string() != self.state.progress.problem
+            {
+                tracing::warn!(source = self.courier.source.name, %problem, "failed to follow a partner's feed");
+                // If this fails too, the source still goes stale by its age.
+                let _ = self.update(|progress| progress.problem = problem.to_string()).await;
+            }
+            sleep(self.pause).await;
+            self.pause = (self.pause * 2).min(PAUSE_MAX);
+        }
+    }
+
+    /// Does what the stored state calls for, until the terms must be read again.
+    async fn attempt(&mut self) -> Step {
+        let (here, name) = (self.courier.here().await?, &self.courier.source.name);
+        let Some(state) = read_following(&*here.view, name)? else { return Ok(()) };
+        self.state = state;
+        if here.rules.followed(name).is_none() {
+            self.prune().await?;
+            return self.commit(Vec::new(), None).await;
+        }
+        let received = here.rules.received().iter().find(|source| source.system.eq_ignore_ascii_case(name));
+        let received = received.ok_or_else(|| Problem::Here("no agreement has it in received.sources".into()))?;
+        match received.state {
+            ReceivedState::Erasing => return Ok(()),
+            ReceivedState::Erased if self.state.progress.owes_proof => return self.prove_purge(&here).await,
+            _ if matches!(self.courier.passage(&here), Passage::Ended(_)) => return Ok(()),
+            _ => {}
+        }
+        let terms = self.terms(&here, received).await?;
+        let right = match self.state.progress.right {
+            _ if terms.is_purge_ordered => Right::Ended,
+            Right::Granted if terms.is_in_force => Right::Granted,
+            _ => Right::Suspended,
+        };
+        if right != self.state.progress.right {
+            return self.update(|progress| progress.right = right).await;
+        }
+        if terms.is_purge_ordered || !terms.is_in_force {
+            return Ok(());
+        }
+        self.courier.check_agreement(&here)?;
+        match self.copy(&here, &terms).await {
+            Err(Problem::Source(Failure::Refused("TOKEN_INVALID" | "TOKEN_EPOCH" | "TOKEN_FROM_FUTURE"))) => {
+                self.update(Progress::export_again).await
+            }
+            Err(problem @ Problem::Source(Failure::TimedOut)) => {
+                self.silence_max = (self.silence_max * 2).min(SILENCE_MAX);
+                Err(problem)
+            }
+            result => result,
+        }
+    }
+
+    /// Only the store of the agreement's partner may fill or purge the source.
+    async fn terms(&self, here: &Here, received: &ReceivedSource) -> Step<pb::Terms> {
+        let terms = self.courier.call(pb::GetTermsRequest::default()).await?;
+        let agreement = read_agreement(&*here.view, &received.agreement)?.unwrap_or_default();
+        let code = |party: &Option<pb::Party>| party.as_ref().and_then(|it| party::normalise(&it.code)).unwrap_or("?");
+        match (code(&terms.home), code(&agreement.partner)) {
+            (home, partner) if home == partner => Ok(terms),
+            (home, partner) => {
+                Err(Problem::Here(format!("it is a store of {home}, but {} is with {partner}", agreement.id)))
+            }
+        }
+    }
+
+    fn copy_id(&self) -> String {
+        format!("{}.{}", self.courier.api.store().cluster().cluster_id, self.state.name.to_ascii_lowercase())
+    }
+
+    async fn prove_purge(&mut self, here: &Here) -> Step {
+        let statement = "Every alert of this copy is erased from the store, with its history. Disks and backups \
+                         follow within the store's erasure limits.";
+        let stated_by = here.rules.own_source().into();
+        let proof = Some(pb::PurgeProof { statement: statement.into(), stated_by, ..Default::default() });
+        self.courier.call(pb::ConfirmCopyPurgeRequest { copy: self.copy_id(), proof, ..Default::default() }).await?;
+        self.update(|progress| progress.owes_proof = false).await
+    }
+
+    async fn copy(&mut self, here: &Here, terms: &pb::Terms) -> Step {
+        if self.state.progress.phase == Phase::Export {
+            self.export(here, terms).await?;
+        }
+        if self.state.progress.phase == Phase::Prune {
+            self.prune().await?;
+            self.update(|progress| progress.phase = Phase::Watch).await?;
+        }
+        if self.state.progress.phase == Phase::Watch { self.watch(terms).await } else { Ok(()) }
+    }
+
+    async fn export(&mut self, here: &Here, terms: &pb::Terms) -> Step {
+        if self.state.progress.position.is_empty() {
+            self.courier.call(pb::RegisterCopyRequest { copy_id: self.copy_id(), ..Default::default() }).await?;
+            self.state.progress.rules_version = rules_version(here, terms);
+        }
+        let mut pages =
+            feed::export(self.courier, here, self.state.progress.position.clone(), self.silence_max).await?;
+        while self.state.progress.phase == Phase::Export {
+            let page = pages.next().await?;
+            if code_lists(&page.answer) > code_lists(&terms.answer) {
+                break;
+            }
+            let (phase, position) = match (page.resume_token.is_empty(), page.feed_cursor.is_empty()) {
+                (false, _) => (Phase::Export, page.resume_token),
+                (true, false) => (Phase::Prune, page.feed_cursor),
+                (true, true) => return Err(Failure::Malformed.into()),
+            };
+            let records = page.records.into_iter().map(|it| (it.info.clone().unwrap_or_default().id, Some(it)));
+            self.receive(records.collect(), terms, Progress { phase, position, ..self.progress() }).await?;
+        }
+        Ok(())
+    }
+
+    async fn prune(&mut self) -> Step {
+        let mut next = Some(NO_ID);
+        while let Some(from) = next {
+            let (here, state) = (self.courier.here().await?, self.state.clone());
+            let ids;
+            (ids, next) = self.courier.work(&here, move |here| outdated_mirrors(&*here.view, &state, from)).await?;
+            if !ids.is_empty() {
+                self.store(ids.into_iter().map(|id| (id, Incoming::Removed)).collect(), self.progress()).await?;
+            }
+        }
+        Ok(())
+    }
+
+    async fn watch(&mut self, terms: &pb::Terms) -> Step {
+        let (courier, cursor) = (self.courier, self.state.progress.position.clone());
+        let mut messages = feed::watch(courier, &courier.here().await?, cursor, self.silence_max).await?;
+        loop {
+            let (message, here) = (messages.next().await?, courier.here().await?);
+            if code_lists(&message.answer) > code_lists(&terms.answer) || !messages.is_current(courier, &here) {
+                return Ok(());
+            }
+            if self.state.rejected > 0 && self.state.progress.rules_version != rules_version(&here, terms) {
+                return self.update(Progress::export_again).await;
+            }
+            match message.item.ok_or(Failure::Malformed)? {
+                Item::Restart(_) => return self.update(Progress::export_again).await,
+                Item::Progress(mark) => self.mark(mark, &here).await?,
+                Item::Events(events) => {
+                    let (mut records, mut progress) = (Vec::new(), self.progress());
+                    for event in events.events {
+                        progress.position = event.cursor;
+                        records.push(match event.change.ok_or(Failure::Malformed)? {
+                            Change::Upsert(record) => (event.alert_id, Some(record)),
+                            Change::Removal(_) => (event.alert_id, None),
+                        });
+                    }
+                    self.receive(records, terms, progress).await?;
+                }
+            }
+        }
+    }
+
+    /// A mark with a time says that the copy has caught up.
+    async fn mark(&mut self, mark: pb::FeedProgress, here: &Here) -> Step {
+        let Some(as_of_ms) = field_ms(&mark.as_of).map(|at_ms| at_ms.min(here.now_ms)) else { return Ok(()) };
+        (self.pause, self.silence_max) = (PAUSE_MIN, TIMEOUT);
+        let before = &self.state.progress;
+        let is_due = as_of_ms.abs_diff(before.as_of_ms) >= here.rules.max_age_ms(&self.state.name) / MARKS_PER_MAX_AGE;
+        if is_due || before.right != Right::Granted || !before.problem.is_empty() {
+            self.update(|it| (it.position, it.as_of_ms, it.right) = (mark.cursor, as_of_ms, Right::Granted)).await?;
+        }
+        Ok(())
+    }
+
+    /// Stores records by the partner's ids. `None` is a removal.
+    async fn receive(
+        &mut self,
+        records: Vec<(String, Option<pb::AlertRecord>)>,
+        terms: &pb::Terms,
+        progress: Progress,
+    ) -> Step {
+        let (here, api) = (self.courier.here().await?, self.courier.api.clone());
+        self.courier.check_agreement(&here)?;
+        if let Some(shortage) = api.store().disk_shortage().filter(|_| records.iter().any(|(_, it)| it.is_some())) {
+            return Err(Problem::Here(shortage));
+        }
+        let (source, terms) = (self.state.name.clone(), terms.clone());
+        let convert = move |here: &Here| {
+            let convert = |(id, record): (String, Option<_>)| {
+                let id = id.parse().ok()?;
+                let convert = |record| incoming::convert(record, (id, api.new_id()), &source, &terms, here);
+                Some((id, record.map_or(Incoming::Removed, convert)))
+            };
+            Ok(records.into_iter().map(convert).collect::<Option<Vec<_>>>())
+        };
+        let changes = self.courier.work(&here, convert).await?.ok_or(Failure::Malformed)?;
+        self.store(changes, progress).await?;
+        self.pause = PAUSE_MIN;
+        Ok(())
+    }
+
+    /// The stored progress, without its problem.
+    fn progress(&self) -> Progress {
+        Progress { problem: String::new(), ..self.state.progress.clone() }
+    }
+
+    async fn update(&mut self, change: impl FnOnce(&mut Progress)) -> Step {
+        let mut progress = self.progress();
+        change(&mut progress);
+        self.commit(Vec::new(), Some(progress)).await
+    }
+
+    /// Commits `changes` in commands of bounded size, the last of which has the new position.
+    async fn store(&mut self, changes: Vec<(AlertId, Incoming)>, progress: Progress) -> Step {
+        let (mut part, mut bytes) = (Vec::new(), 0);
+        for change in changes {
+            if part.len() == COMMAND_CHANGES || bytes >= COMMAND_BYTES {
+                self.commit(std::mem::take(&mut part), Some(self.progress())).await?;
+                bytes = 0;
+            }
+            if let (_, Incoming::Alert { content, .. }) = &change {
+                bytes += content.len();
+            }
+            part.push(change);
+        }
+        self.commit(part, Some(progress)).await
+    }
+
+    /// The audit record is durable first, so no change commits without one.
+    async fn commit(&mut self, changes: Vec<(AlertId, Incoming)>, progress: Option<Progress>) -> Step {
+        let (courier, source) = (self.courier, self.state.name.clone());
+        if !changes.is_empty() {
+            let (here, mut named) = (courier.here().await?, Vec::new());
+            for (remote, change) in &changes {
+                let new = if let Incoming::Alert { new_id, .. } = change { Some(*new_id) } else { None };
+                named.extend(read_mirrored_id(&*here.view, &source, *remote)?.or(new).map(|id| changed(id, 0)));
+            }
+            courier.audit(&here, "receive", courier.context(&here), Vec::new(), named).await?;
+        }
+        let cursor =
+            progress.as_ref().filter(|it| it.phase == Phase::Watch && it.position != self.state.progress.position);
+        let (cursor, sequence) = (cursor.map(|it| it.position.clone()), self.state.sequence);
+        courier.propose(ExchangeCommand::Receive { source, sequence, changes, progress }).await?;
+        if let Some(cursor) = cursor {
+            self.stored_cursor.send_replace(cursor);
+        }
+        let stored = read_following(&*courier.here().await?.view, &self.state.name)?.unwrap_or_default();
+        // If anything else has changed the state meanwhile, the next command must fail.
+        self.state = Following { sequence: sequence + 1, ..stored };
+        Ok(())
+    }
+}

@@ -1,0 +1,109 @@
+//! Delivers one hit and our messages to the alert's owner, and fetches the owner's messages.
+//!
+//! Every step can be repeated. A report carries the hit's id, by which the owner's store recognises it at any later
+//! time. A message is sent only if the owner's conversation lacks it. Request ids cover the attempts still in flight,
+//! and are all that an adapter or an older release has to go by.
+
+use alert_core::{
+    alert::{Viewer, rules::lists},
+    codec, pb,
+    state::exchange::{Delivery, HitSync},
+};
+use prost::Message;
+
+use super::courier::{Courier, Here, Problem, Step};
+use crate::api::live::{Access, Failure, Outgoing, untrusted};
+
+pub struct Exchange<'a> {
+    pub courier: &'a Courier,
+    pub here: &'a Here,
+    pub hit: &'a pb::Hit,
+}
+
+impl Exchange<'_> {
+    /// `sync` keeps what was achieved before a failure.
+    pub async fn run(&self, sync: &mut HitSync) -> Step {
+        self.check_reporter(&mut sync.delivery).await?;
+        let mut theirs = self.report_or_get(sync).await?;
+        let delivery = &mut sync.delivery;
+        let home = self.here.rules.home();
+        let us = theirs.reported_by.take();
+        let is_ours = |message: &&pb::HitMessage| {
+            message.from.as_ref().is_some_and(|from| from.code == home || Some(from) == us.as_ref())
+        };
+        sync.is_answered = theirs.answered_at.is_some();
+        let new = theirs.conversation.iter().filter(|it| !is_ours(it) && !self.hit.conversation.contains(it));
+        sync.messages = new.map(Message::encode_to_vec).collect();
+        let ours = Delivery::own_messages(self.hit, home);
+        while let Some(next) = ours.get(delivery.sent) {
+            let written = ours[..=delivery.sent].iter().filter(|it| it.text == next.text).count();
+            if theirs.conversation.iter().filter(is_ours).filter(|it| it.text == next.text).count() < written {
+                let request = pb::ConverseRequest { context: None, hit_id: theirs.id.clone(), text: next.text.clone() };
+                self.send(delivery, Some(delivery.sent + 1), request).await?;
+            }
+            delivery.sent += 1;
+        }
+        Ok(())
+    }
+
+    /// An open desk that reported while the source was down must not learn of a covert alert from the answer.
+    async fn check_reporter(&self, delivery: &mut Delivery) -> Step {
+        let Some(reporter) = delivery.unchecked.clone() else { return Ok(()) };
+        let (rules, id) = (&self.here.rules, &delivery.alert_id);
+        let viewer = Viewer::of_authority(reporter, None, rules);
+        let record = match self.send(delivery, None, pb::GetRequest::new(id)).await {
+            Ok(response) => untrusted::record(response, &self.courier.source, id, &viewer, rules).ok(),
+            Err(problem) if super::deliver::is_outage(&problem) => return Err(problem),
+            Err(_) => None,
+        };
+        (delivery.is_covert, delivery.unchecked) = (!matches!(record, Some((_, Access::Shown))), None);
+        Ok(())
+    }
+
+    /// The hit as the owner has it.
+    async fn report_or_get(&self, sync: &mut HitSync) -> Step<pb::Hit> {
+        let (delivery, source) = (&mut sync.delivery, &self.courier.source);
+        if let Some((id, _)) = delivery.delivered.clone() {
+            match self.send(delivery, None, pb::GetHitRequest { hit_id: id.clone(), ..Default::default() }).await {
+                // An adapter may only take reports.
+                Err(Problem::Source(Failure::Unsupported)) => {
+                    sync.is_finished = true;
+                    return Ok(pb::Hit { id, ..Default::default() });
+                }
+                // The owner's store was restored from a backup without it.
+                Err(Problem::Source(Failure::NotFound)) if id == self.hit.id => {}
+                response => return Ok(untrusted::hit(response?, source)?),
+            }
+        }
+        // The reporter's authority and our receipt stay here.
+        let pb::Hit { id, search_id, outcome, reason_not_possible, report, .. } = self.hit.clone();
+        let (alert_id, version_seen) = (delivery.alert_id.clone(), delivery.version);
+        let hit = pb::Hit {
+            id,
+            alert_id,
+            version_seen,
+            search_id,
+            outcome,
+            reason_not_possible,
+            report,
+            ..Default::default()
+        };
+        let response = self.send(delivery, Some(0), pb::ReportHitRequest { context: None, hit: Some(hit) }).await?;
+        let theirs = untrusted::hit(response, source)?;
+        (delivery.delivered, delivery.sent) = (Some((theirs.id.clone(), self.here.now_ms)), 0);
+        Ok(theirs)
+    }
+
+    /// `write` numbers the report and our messages, so that each has the same request id on every leader.
+    async fn send<M: Outgoing>(&self, delivery: &Delivery, write: Option<usize>, request: M) -> Step<M::Answer> {
+        let mut context = pb::CallContext { search_id: self.hit.search_id.clone(), ..self.courier.context(self.here) };
+        if let Some(purpose) = &delivery.purpose {
+            context.purpose = Some(pb::Code::new(lists::PURPOSE, purpose));
+        }
+        context.request_id = write.map(|number| {
+            let session = blake3::hash(&codec::encode(&(&self.hit.id, number)));
+            pb::RequestId { session: session.as_bytes()[..16].to_vec(), sequence: 1 }
+        });
+        self.courier.disclose(context, request).await
+    }
+}

@@ -1,0 +1,81 @@
+//! Turns a partner's record into the content of a foreign alert. The record is untrusted input.
+
+use alert_core::{
+    alert::{
+        AlertId, Partition, canonicalise, party,
+        rules::lists,
+        validate::{quality_flags, validate},
+    },
+    pb,
+    state::exchange::{Incoming, reference_of},
+};
+use prost::Message;
+
+use super::courier::Here;
+
+/// What a record of the source `source` means here. `ids` are the partner's id and an unused one.
+pub fn convert(
+    record: pb::AlertRecord,
+    ids: (AlertId, AlertId),
+    source: &str,
+    terms: &pb::Terms,
+    here: &Here,
+) -> Incoming {
+    let (info, mut told) = (record.info.unwrap_or_default(), record.alert.unwrap_or_default());
+    let (rules, version) = (&here.rules, info.version);
+    canonicalise(&mut told, rules);
+    let core = told.core.unwrap_or_default();
+    let owner = core.owner.as_ref().and_then(|owner| party::normalise(&owner.party.as_ref()?.code));
+    // Our own alerts do not come back as foreign ones.
+    if info.state() != pb::AlertState::Active || owner == Some(rules.home()) {
+        return Incoming::Removed;
+    }
+    if let Some(reason) = unenforceable(&core, terms, here) {
+        return Incoming::Rejected { version, reason };
+    }
+    let reference = reference_of(&core.source.clone().unwrap_or_default().reference, ids.0);
+    let core = pb::Core {
+        source: Some(pb::Source { source_version: version, ..pb::Source::new(source, reference) }),
+        // The partner does not say which other countries may have the alert.
+        distribution: Some(pb::Distribution { no_onward: true, ..Default::default() }),
+        // So it ends on time even if the link is down.
+        requested_expiry: told.lifecycle.and_then(|lifecycle| lifecycle.expires_at),
+        // These have a meaning only in the partner's store.
+        jurisdictions: Vec::new(),
+        valid_from: None,
+        parent_alert_id: String::new(),
+        quality_flags: Vec::new(),
+        ..core
+    };
+    let action = told.action.map(|action| foreign_action(action, here));
+    let (identities, objects) = (told.identities, told.objects);
+    let mut alert = pb::Alert { core: Some(core), identities, objects, action, ..Default::default() };
+    if let Some(fault) = validate(&alert, rules, here.now_ms).into_iter().find(|fault| !fault.warning) {
+        return Incoming::Rejected { version, reason: format!("{}: {}", fault.field_path, fault.code) };
+    }
+    alert.core.get_or_insert_default().quality_flags = quality_flags(&alert, rules);
+    Incoming::Alert { new_id: ids.1, version, content: alert.encode_to_vec() }
+}
+
+/// Why our code lists would show the alert to more callers than its owner allows.
+fn unenforceable(core: &pb::Core, terms: &pb::Terms, here: &Here) -> Option<String> {
+    let codes = core.category.iter().map(|code| (lists::CATEGORY, code));
+    for (list, code) in codes.chain(core.handling.iter().map(|code| (lists::HANDLING, code))) {
+        let value: String = code.value.chars().filter(char::is_ascii_graphic).take(64).collect();
+        if here.rules.list(list).and_then(|list| list.entry(&code.value)).is_none() {
+            return Some(format!("add '{value}' to the code list '{list}'"));
+        }
+        let is_covert_there = list == lists::CATEGORY && terms.covert_categories.contains(&code.value);
+        if is_covert_there && here.rules.partition(&code.value) == Partition::Open {
+            return Some(format!("the category '{value}' is covert in the partner's store, but not here"));
+        }
+    }
+    None
+}
+
+/// The action without any effect that the partner claims for it here.
+fn foreign_action(told: pb::ActionSection, here: &Here) -> pb::ActionSection {
+    let (asked, shown) = crate::api::live::untrusted::actions(told, &here.rules);
+    let is_known = |code: &pb::Code| here.rules.list(lists::ACTION).is_some_and(|it| it.entry(&code.value).is_some());
+    if asked.action.as_ref().is_none_or(is_known) { asked } else { shown }
+}

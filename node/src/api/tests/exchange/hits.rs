@@ -1,0 +1,115 @@
+//! Hits on foreign alerts, and their answers.
+
+use alert_core::{
+    alert::time::field_ms,
+    state::{exchange::count_undelivered_hits, family::Family},
+};
+
+use super::{super::hit, *};
+
+const DAY_MS: u64 = 24 * 3600 * 1000;
+
+async fn report(states: &States, caller: Caller, alert_id: &str) -> pb::Hit {
+    call(&states.gb, caller, pb::ReportHitRequest { context: None, hit: Some(hit(alert_id)) })
+        .await
+        .unwrap()
+        .hit
+        .unwrap()
+}
+
+async fn list(world: &World, caller: Caller) -> Vec<pb::Hit> {
+    call(world, caller, pb::ListHitsRequest::default()).await.unwrap().hits
+}
+
+fn texts(hits: &[pb::Hit]) -> Vec<&str> {
+    hits.iter().flat_map(|hit| &hit.conversation).map(|message| &*message.text).collect()
+}
+
+async fn delivery(states: &States, hit: &pb::Hit) -> pb::HitDelivery {
+    let request = pb::GetHitDeliveriesRequest { hit_ids: vec![hit.id.clone()], ..Default::default() };
+    call(&states.gb, nca(), request).await.unwrap().deliveries.remove(0)
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_hit_and_each_message_arrive_once_however_long_the_outage() {
+    for (is_live, is_basic) in [(false, false), (true, false), (true, true)] {
+        let mut states = States::new();
+        states.connect(is_basic);
+        let id_there = states.create(1, |_| ());
+        if is_live {
+            states.ask_live()
+        } else {
+            states.follow().await
+        }
+        let alert_id = states.search(1).await.1.remove(0).alert_id;
+        states.is_up.send_replace(false);
+        let hit = report(&states, officer(), &alert_id).await;
+        let say = pb::ConverseRequest { context: None, hit_id: hit.id.clone(), text: "held".into() };
+        for _ in 0..2 {
+            call(&states.gb, officer(), say.clone()).await.unwrap();
+        }
+        until("the first attempt", async || delivery(&states, &hit).await.problem == "it could not be reached").await;
+        assert_eq!(count_undelivered_hits(&states.gb.store.view()).unwrap(), 1);
+        states.cancel(&id_there);
+
+        // The owner stores the report, but its response is lost, and it forgets the request id.
+        *states.nl.store.hangs.lock() = true;
+        states.is_up.send_replace(true);
+        until("the report", async || !list(&states.nl, dutch(Role::Bureau)).await.is_empty()).await;
+        states.fail_over();
+        states.nl.clock.0.fetch_add(3 * DAY_MS, Ordering::Relaxed);
+        *states.nl.store.hangs.lock() = false;
+        until("the messages", async || delivery(&states, &hit).await.messages_waiting == 0).await;
+        let there = list(&states.nl, dutch(Role::Bureau)).await;
+        assert_eq!((there.len(), texts(&there), &there[0].alert_id), (1, vec!["held"; 2], &id_there));
+        assert_eq!(there[0].reported_by, Some(pb::Party::new("GB")));
+
+        for (count, text) in [(3, "warrant follows"), (4, "sent")] {
+            let answer = pb::AnswerHitRequest { context: None, hit_id: there[0].id.clone(), text: text.into() };
+            call(&states.nl, dutch(Role::Bureau), answer).await.unwrap();
+            states.fail_over();
+            until(text, async || texts(&list(&states.gb, officer()).await).len() == count).await;
+        }
+        let here = list(&states.gb, officer()).await;
+        assert_eq!(
+            (texts(&here), here[0].answered_at.is_some()),
+            (vec!["held", "held", "warrant follows", "sent"], true)
+        );
+        assert_eq!(list(&states.gb, caller(Role::Search, "kent")).await, []);
+        states.leader.abort();
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_hit_waits_out_a_suspension_and_tells_an_open_desk_nothing_covert() {
+    let (states, open) = (States::new(), caller(Role::SearchOpen, "met"));
+    states.ask_live();
+    let covert = states.create(1, |it| core(it).category = code("category", "discreet-check"));
+    let ids = [states.create(2, |_| ()), covert, states.nl.api.new_id().to_string()];
+    states.gb.set_agreement(OURS, pb::AgreementState::Suspended);
+    let mut hits = Vec::new();
+    for id in ids {
+        hits.push(report(&states, open.clone(), &format!("ABROAD:{id}")).await);
+    }
+    until("the first attempt", async || delivery(&states, &hits[0]).await.problem.contains("not in force")).await;
+    assert_eq!(states.nl.audit.entries.lock().len(), 0);
+    states.gb.set_agreement(OURS, pb::AgreementState::Active);
+    until("the delivery", async || count_undelivered_hits(&states.gb.store.view()).unwrap() == 1).await;
+    until("the refusal", async || delivery(&states, &hits[2]).await.problem.contains("NOT_FOUND")).await;
+    assert_eq!(list(&states.gb, open).await, hits[..1], "a covert alert is like a missing one");
+
+    states.gb.clock.0.fetch_add(4 * 365 * DAY_MS, Ordering::Relaxed);
+    states.gb.run(nca(), Command::Due);
+    assert_eq!(states.gb.store.view().entries(Family::Hits).count(), 1, "only the source's cursor outlasts retention");
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_deadline_of_an_urgent_hit_is_a_rule() {
+    let states = States::new();
+    let id = states.gb.create(1, "arrest");
+    for seconds in [900, 60] {
+        let hit = report(&states, officer(), &id).await;
+        assert_eq!(field_ms(&hit.answer_due_at), field_ms(&hit.reported_at).map(|at_ms| at_ms + seconds * 1000));
+        change_rules(&states.gb, |it| it.urgent_hit_deadline = Duration::from_secs(60).try_into().ok()).await.unwrap();
+    }
+}
