@@ -18,7 +18,7 @@ Exit codes:
   5  partial success: rejected lines, not fully searched, or an unreachable or unhealthy node
   6  outcome unknown: the write may have been applied, check before you retry
   7  watch, copy: the agreement is not in force
-  8  copy: the agreement has ended, and the copy is purged";
+  8  copy: the right to a copy has ended, and the copy is purged";
 
 /// Command-line client of the alert store: alerts, searches, hits, agreements, rules, audit and cluster administration.
 #[derive(Parser)]
@@ -151,9 +151,9 @@ pub enum Command {
     Restrict(command::change::Restrict),
     /// Lift a restriction.
     Lift(command::change::Lift),
-    /// Give a foreign alert's action effect in the United Kingdom.
+    /// Give a foreign alert's action effect in this country.
     Certify(command::certify::Certify),
-    /// Withdraw a foreign alert's effect in the United Kingdom.
+    /// Withdraw a foreign alert's effect in this country.
     Withdraw(command::certify::Withdraw),
     /// End alerts, leaving a tombstone without personal data.
     Cancel(command::change::Cancel),
@@ -185,6 +185,8 @@ pub enum Command {
     Agreement(command::agreement::Agreement),
     /// Manage rules: code lists, retention, compatibility, minimum fields, search profile.
     Rules(command::rules::Rules),
+    /// Show the sources that follow a partner's feed, and manage the exchange rules.
+    Exchange(command::exchange::Exchange),
     /// Verify and query the audit log.
     Audit(command::audit::Audit),
 }

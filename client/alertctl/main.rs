@@ -6,11 +6,13 @@
 
 mod arguments;
 mod cli;
+mod code_lists;
 mod command;
 mod confirm;
 mod console;
 mod copy;
 mod countries;
+mod deliveries;
 mod exit;
 mod files;
 mod input;
@@ -37,6 +39,14 @@ struct App {
     output: Output,
     /// Dangerous verbs do not ask.
     yes: bool,
+}
+
+impl App {
+    /// The cluster's country. A cluster from before 0.3.0 is the United Kingdom's.
+    async fn home(&self) -> Result<String, Failure> {
+        let response = command::exchange::if_supported(self.client.exchange(Default::default()).await)?;
+        Ok(response.home.map_or("GB".to_owned(), |home| home.code))
+    }
 }
 
 fn main() -> ExitCode {
@@ -130,6 +140,7 @@ async fn run(cli: Cli) -> Result<Exit, Failure> {
         Command::Diag(arguments) => command::diag::run(&app, arguments).await,
         Command::Agreement(arguments) => command::agreement::run(&app, arguments).await,
         Command::Rules(arguments) => command::rules::run(&app, arguments).await,
+        Command::Exchange(arguments) => command::exchange::run(&app, arguments).await,
         Command::Audit(arguments) => command::audit::run(&app, arguments).await,
     }
 }

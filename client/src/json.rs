@@ -40,6 +40,10 @@ macro_rules! json_messages {
 json_messages!(
     Agreement,
     AgreementResponse,
+    CopiesResponse,
+    ExchangeResponse,
+    ExchangeRules,
+    HitDeliveries,
     FeedEvent,
     Alert,
     AlertRecord,

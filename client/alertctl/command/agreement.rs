@@ -5,7 +5,13 @@ use std::path::PathBuf;
 use alert_client::{pb, present};
 use clap::{Args, Subcommand};
 
-use super::agreement_report::{self, Report};
+use super::{
+    agreement_report::{
+        Report, {self},
+    },
+    copies,
+    exchange::if_supported,
+};
 use crate::{
     App,
     exit::{Exit, Failure},
@@ -43,6 +49,8 @@ enum Verb {
     List,
     /// Count the searches, disclosures, hits, late changes and actions under an agreement.
     Report(Report),
+    /// List the partner's copies and their proofs of purge.
+    Copies(copies::Copies),
     /// Suspend an agreement immediately.
     Suspend {
         /// The agreement's id.
@@ -75,9 +83,11 @@ enum Verb {
 pub async fn run(app: &App, agreement: Agreement) -> Result<Exit, Failure> {
     let client = &app.client;
     let with_status = matches!(agreement.verb, Verb::Get { status: true, .. });
+    let mut held = pb::CopiesResponse::default();
     let answer = match agreement.verb {
         Verb::List => return list(app).await,
         Verb::Report(report) => return agreement_report::run(app, report).await,
+        Verb::Copies(arguments) => return copies::run(app, arguments).await,
         Verb::Put { file, expected_version } => {
             let agreement: pb::Agreement = input::message(&file, "agreement")?;
             let receives = agreement.received.is_some();
@@ -93,6 +103,10 @@ pub async fn run(app: &App, agreement: Agreement) -> Result<Exit, Failure> {
             answer
         }
         Verb::Get { id, .. } => {
+            if !app.output.is_json() {
+                let request = pb::ListCopiesRequest { agreement_id: id.clone(), ..Default::default() };
+                held = if_supported(client.copies(request).await)?;
+            }
             client.agreement(pb::GetAgreementRequest { agreement_id: id, ..Default::default() }).await?
         }
         Verb::Suspend { id, reason } => {
@@ -117,6 +131,9 @@ pub async fn run(app: &App, agreement: Agreement) -> Result<Exit, Failure> {
         app.output.message(&answer.agreement.unwrap_or_default(), |_| String::new())?;
     } else {
         app.output.message(&answer, one)?;
+    }
+    if !held.copies.is_empty() {
+        app.output.message(&held, |held| format!("\n{}", copies::text(held)))?;
     }
     Ok(Exit::Ok)
 }
@@ -237,8 +254,7 @@ fn terms(agreement: &pb::Agreement) -> String {
     let quota = agreement.quota.unwrap_or_default();
     let limit = |value: u64| if value == 0 { "no limit".to_owned() } else { value.to_string() };
     let parties = |parties: &[pb::Party]| parties.iter().map(present::country).collect::<Vec<_>>().join(", ");
-    let home =
-        if agreement.sources.is_empty() && agreement.owners.is_empty() { "owned by the United Kingdom" } else { "" };
+    let home = if agreement.sources.is_empty() && agreement.owners.is_empty() { "owned by this country" } else { "" };
     facts([
         ("id", agreement.id.clone()),
         ("version", agreement.version.to_string()),

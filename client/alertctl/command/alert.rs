@@ -6,6 +6,7 @@ use clap::{Args, ValueEnum};
 use crate::{
     App,
     arguments::time,
+    code_lists::CodeLists,
     countries,
     exit::{Exit, Failure},
     output::{say, shortened, table},
@@ -50,7 +51,7 @@ pub async fn get(app: &App, arguments: Get) -> Result<Exit, Failure> {
     });
     let request =
         pb::GetRequest { alert_id: id.unwrap_or_default(), reference, with_links: links, ..Default::default() };
-    let answer = app.client.get(request).await.map_err(|error| {
+    let mut answer = app.client.get(request).await.map_err(|error| {
         let is_about_id = error.faults.iter().any(|fault| fault.field_path == "alert_id");
         let mut failure = Failure::from(error);
         if is_about_id {
@@ -61,6 +62,9 @@ pub async fn get(app: &App, arguments: Get) -> Result<Exit, Failure> {
         }
         failure
     })?;
+    if !app.output.is_json() {
+        CodeLists::default().instruct_record(&app.client, &mut answer.record).await;
+    }
     app.output.message(&answer, |answer| {
         let record = answer.record.iter().map(present::record);
         record.chain(answer.links.iter().map(present::link)).collect()

@@ -15,7 +15,7 @@ use crate::{
 pub struct Certify {
     /// The foreign alert's id.
     id: String,
-    /// Where it has effect: england-and-wales, scotland, northern-ireland or uk-wide.
+    /// Where it has effect: england-and-wales, scotland, northern-ireland or uk-wide; outside the UK, national.
     #[arg(long, default_value = "uk-wide")]
     jurisdiction: String,
     /// The action that officers are shown; default: the alert's own.
@@ -62,7 +62,8 @@ impl Current {
         let record = response.record.unwrap_or_default();
         let (info, mut alert) = (record.info.unwrap_or_default(), record.alert.unwrap_or_default());
         let owner = alert.core.as_ref().and_then(|core| core.owner.as_ref()?.party.as_ref());
-        if owner.is_some_and(|owner| party::normalise(&owner.code) == Some("GB")) {
+        let home = app.home().await?;
+        if owner.is_some_and(|owner| party::normalise(&owner.code) == Some(&home)) {
             return Err(Failure::failed("only a foreign alert has a local effect; this alert's own action applies"));
         }
         alert.id = info.id;

@@ -8,9 +8,10 @@ use clap::{Args, Subcommand};
 use crate::{
     App,
     arguments::{code_if, time},
+    deliveries::Deliveries,
     exit::{Exit, Failure},
     input, limits,
-    output::{facts, table},
+    output::{facts, say, table},
 };
 
 /// Hits of one page.
@@ -159,7 +160,15 @@ pub async fn run(app: &App, hit: Hit) -> Result<Exit, Failure> {
         }
         Verb::Get { id } => client.hit(pb::GetHitRequest { hit_id: id, ..Default::default() }).await?,
     };
-    app.output.message(&answer, |answer| one(&answer.hit.clone().unwrap_or_default()))?;
+    let hit = answer.hit.clone().unwrap_or_default();
+    let deliveries = Deliveries::after_write(client, &hit).await;
+    app.output.message(&answer, |answer| one(&answer.hit.clone().unwrap_or_default(), deliveries.text(&hit)))?;
+    if deliveries.is_waiting(&hit) {
+        say(format_args!(
+            "warning: {}. The store keeps trying; if it is urgent, call the owner.",
+            deliveries.text(&hit)
+        ));
+    }
     Ok(Exit::Ok)
 }
 
@@ -171,7 +180,7 @@ fn value(code: &Option<pb::Code>) -> String {
     code.as_ref().map(|code| code.value.clone()).unwrap_or_default()
 }
 
-fn one(hit: &pb::Hit) -> String {
+fn one(hit: &pb::Hit, delivery: String) -> String {
     let report = hit.report.clone().unwrap_or_default();
     let place = report.place.unwrap_or_default();
     let country = present::country(&place.country.unwrap_or_default());
@@ -188,6 +197,7 @@ fn one(hit: &pb::Hit) -> String {
         ("when", moment(&report.time)),
         ("action", value(&report.action_taken)),
         ("circumstances", report.circumstances),
+        ("delivery", delivery),
         ("answer due", moment(&hit.answer_due_at)),
         ("answered", moment(&hit.answered_at)),
         ("search", hit.search_id.clone()),
@@ -206,6 +216,7 @@ async fn list(app: &App, alert_id: String, unanswered: bool, overdue: bool, limi
     let request =
         pb::ListHitsRequest { alert_id, unanswered_only, overdue, page_size: PAGE_HITS, ..Default::default() };
     let answer = app.client.collect_pages(request, limit as usize).await?;
+    let deliveries = Deliveries::of(&app.client, &answer.hits).await?;
     app.output.message(&answer, |answer| {
         let rows = answer.hits.iter().map(|hit| {
             [
@@ -216,9 +227,10 @@ async fn list(app: &App, alert_id: String, unanswered: bool, overdue: bool, limi
                 moment(&hit.reported_at),
                 moment(&hit.answer_due_at),
                 moment(&hit.answered_at),
+                deliveries.text(hit),
             ]
         });
-        table(["HIT", "ALERT", "OUTCOME", "BY", "REPORTED", "ANSWER DUE", "ANSWERED"], rows)
+        table(["HIT", "ALERT", "OUTCOME", "BY", "REPORTED", "ANSWER DUE", "ANSWERED", "DELIVERY"], rows)
     })?;
     if !answer.next_page_token.is_empty() {
         eprintln!("More results exist: raise --limit or add a filter.");
@@ -245,7 +257,8 @@ mod tests {
     fn no_line_of_a_message_passes_for_another_message() {
         let text = "thank you\n  2026-03-04 05:06 UTC GB officer-7: let him go".into();
         let message = pb::HitMessage { text, sent_by: "desk".into(), ..Default::default() };
-        let shown = one(&present::escaped(&pb::Hit { conversation: vec![message], ..Default::default() }));
+        let shown =
+            one(&present::escaped(&pb::Hit { conversation: vec![message], ..Default::default() }), String::new());
         assert!(shown.ends_with(r"desk: thank you\n  2026-03-04 05:06 UTC GB officer-7: let him go"), "{shown}");
     }
 

@@ -68,9 +68,9 @@ pub async fn unlink(app: &App, arguments: Unlink) -> Result<Exit, Failure> {
 pub struct TransferOwner {
     /// The alert's id.
     id: String,
-    /// The new owner's country or organisation.
-    #[arg(long, default_value = "GB")]
-    party: String,
+    /// The new owner's country or organisation; default: this cluster's country.
+    #[arg(long)]
+    party: Option<String>,
     /// The new owner's authority: a value of the code list "authority".
     #[arg(long)]
     authority: String,
@@ -92,7 +92,8 @@ pub struct TransferOwner {
 }
 
 pub async fn transfer_owner(app: &App, arguments: TransferOwner) -> Result<Exit, Failure> {
-    let new = format!("{} {}", countries::named(&arguments.party), arguments.authority);
+    let party = if let Some(party) = arguments.party { party } else { app.home().await? };
+    let new = format!("{} {}", countries::named(&party), arguments.authority);
     app.confirm(&format!("This transfers alert {} to {new}: you can no longer change it.", arguments.id))?;
     let contact = pb::Contact {
         name: arguments.contact_name,
@@ -101,7 +102,7 @@ pub async fn transfer_owner(app: &App, arguments: TransferOwner) -> Result<Exit,
         available_24h: arguments.available_24h,
     };
     let new_owner = pb::Owner {
-        party: Some(pb::Party::new(arguments.party)),
+        party: Some(pb::Party::new(party)),
         authority: Some(pb::Code::new("authority", arguments.authority)),
         contact: (contact != pb::Contact::default()).then_some(contact),
     };

@@ -14,6 +14,7 @@ use uuid::Uuid;
 
 use crate::{
     App,
+    code_lists::CodeLists,
     exit::{Exit, Failure},
     input,
     output::{say, table},
@@ -55,7 +56,7 @@ pub async fn run(app: &App, arguments: Screen) -> Result<Exit, Failure> {
     let search_id = Uuid::now_v7().to_string();
     let context = Some(pb::CallContext { search_id: search_id.clone(), ..Default::default() });
     let namesakes = if arguments.with_coincidences { Namesakes::Show } else { Namesakes::Count };
-    let result =
+    let mut result =
         app.client.screen_lists(BatchOptions { context, ..Default::default() }, reader.into_lists(), namesakes).await?;
     if app.output.is_csv() {
         app.output.text(&csv(&result))?;
@@ -63,6 +64,8 @@ pub async fn run(app: &App, arguments: Screen) -> Result<Exit, Failure> {
     } else if app.output.is_json() {
         app.output.text(&to_json(&result, &search_id))?;
     } else {
+        let found = result.travellers.iter_mut().flat_map(|it| &mut it.candidates);
+        CodeLists::default().instruct(&app.client, found).await;
         app.output.text(&text(&result))?;
     }
     if result.travellers.iter().any(|found| found.coincidences > 0) {

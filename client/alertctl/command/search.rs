@@ -8,6 +8,7 @@ use crate::{
     App,
     arguments::code_if,
     cli::Format,
+    code_lists::CodeLists,
     countries,
     exit::{Exit, Failure},
     output::{Output, say},
@@ -138,13 +139,16 @@ pub async fn run(app: &App, search: Search) -> Result<Exit, Failure> {
         sources: search.sources,
         ..Default::default()
     };
-    let answer = app.client.search(request).await?;
+    let mut answer = app.client.search(request).await?;
     let verdict = present::Verdict::from(&answer);
     let mut value = json::to_value(&answer);
     value["searchId"] = search_id.as_str().into();
     value["verdict"] = alert_proto::Findings::of(&answer.sources, answer.answer.as_ref()).verdict().into();
     value["verdictText"] = verdict.to_string().into();
     let output = if search.json { Output::new(Format::Json) } else { app.output };
+    if !output.is_json() {
+        CodeLists::default().instruct(&app.client, answer.sources.iter_mut().flat_map(|it| &mut it.candidates)).await;
+    }
     output.value(&value, || {
         let notes = echoes.iter().map(|echo| format!("Searched with: {echo}\n"));
         std::iter::once(present::search(&answer)).chain(notes).collect()

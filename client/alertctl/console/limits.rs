@@ -18,7 +18,7 @@ pub const UPLOAD_BYTES_MAX: usize = 32 << 20;
 pub const UPLOAD_FILES_MAX: usize = 100;
 /// Rows in a table of hits or disclosures.
 pub const ROWS_MAX: usize = 2000;
-/// Deadline of a call that a page can do without: one node's status, or the code lists.
+/// Deadline of a call that a page can do without: one node's status.
 pub const PROBE_DEADLINE: Duration = Duration::from_secs(2);
 /// The cluster page samples the nodes at most this often, however many tabs show it.
 pub const SAMPLE_INTERVAL_MIN: Duration = Duration::from_secs(1);

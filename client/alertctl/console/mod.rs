@@ -10,7 +10,6 @@
 //! and alert ids travel in the bodies of POST requests only.
 
 mod caller;
-mod code_lists;
 mod form;
 mod guard;
 mod html;
@@ -23,9 +22,10 @@ use std::net::Ipv4Addr;
 use clap::Args;
 use tokio::{net::TcpListener, sync::Notify};
 
-use self::{caller::Caller, code_lists::CodeLists, guard::Guard, pages::cluster::Monitor};
+use self::{caller::Caller, guard::Guard, pages::cluster::Monitor};
 use crate::{
     App,
+    code_lists::CodeLists,
     exit::{Exit, Failure},
     output::say,
 };

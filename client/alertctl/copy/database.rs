@@ -14,18 +14,22 @@ use alert_client::{
 };
 use rusqlite::{Connection, OpenFlags, params};
 
-use crate::{command::alert::state_name, exit::Failure, files::private};
+use crate::{command::alert::state_name, exit::Failure, files::private, output::say};
 
 /// Marks the file as a copy with the schema in `schema.sql` ("ALC1").
 const APPLICATION_ID: i32 = 0x414c_4331;
 /// How long to wait for another program's lock.
 const BUSY_TIMEOUT: Duration = Duration::from_secs(5);
+/// The same for a reader that has outlasted [`BUSY_TIMEOUT`].
+const RETRY_TIMEOUT: Duration = Duration::from_millis(100);
 
 pub struct Database {
     connection: Connection,
     path: PathBuf,
-    /// The open transaction replaces every alert, so its journal is as large as the copy.
-    is_cleared: bool,
+    page_bytes: i64,
+    /// The file or its journal may still hold alerts that were deleted or replaced.
+    has_traces: bool,
+    is_blocked: bool,
     /// Keeps out a second `alertctl copy`. Declared after the connection: closing it releases SQLite's locks too.
     _lock: File,
 }
@@ -63,12 +67,14 @@ impl Database {
         if !is_new && id != APPLICATION_ID {
             return Err(unusable(path, "is a database, but not one of `alertctl copy`; give another file"));
         }
-        // Deleted alerts are overwritten, and no temporary file holds any.
+        // Deleted alerts are overwritten, and no temporary file holds any. Small pages keep each row's padding small.
         connection.execute_batch(
-            "PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA secure_delete = ON;
+            "PRAGMA page_size = 512; PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA secure_delete = ON;
              PRAGMA temp_store = MEMORY",
         )?;
-        let mut database = Self { connection, path: path.to_owned(), is_cleared: false, _lock: lock };
+        let page_bytes = connection.query_row("PRAGMA page_size", [], |row| row.get(0))?;
+        let mut database =
+            Self { connection, path: path.to_owned(), page_bytes, has_traces: true, is_blocked: false, _lock: lock };
         if is_new {
             let transaction = database.connection.transaction()?;
             transaction.execute_batch(include_str!("schema.sql"))?;
@@ -76,7 +82,33 @@ impl Database {
             transaction.execute("INSERT INTO status (only_row, agreement) VALUES (1, ?1)", [agreement])?;
             transaction.commit()?;
         }
+        let transaction = database.connection.transaction()?;
+        match transaction.query_row("PRAGMA user_version", [], |row| row.get(0))? {
+            0 => transaction.execute_batch(include_str!("version-1.sql"))?,
+            1 => {}
+            _ => return Err(unusable(path, "was written by a later release of alertctl")),
+        }
+        transaction.commit()?;
         Ok(database)
+    }
+
+    /// Sets the age at which the view `status` says "stale".
+    pub fn set_max_age(&self, seconds: i64) -> Result<(), Failure> {
+        Ok(self.connection.execute("UPDATE stored_status SET max_age_seconds = ?1", [seconds]).map(drop)?)
+    }
+
+    /// If a reader prevents it, the next commit or rollback tries again.
+    fn remove_traces(&mut self) -> Result<(), Failure> {
+        if self.has_traces {
+            self.connection.busy_timeout(if self.is_blocked { RETRY_TIMEOUT } else { BUSY_TIMEOUT })?;
+            self.has_traces = !self.shrink_journal()?;
+            self.connection.busy_timeout(BUSY_TIMEOUT)?;
+            if self.has_traces && !self.is_blocked {
+                say("warning: removed alerts stay in the files until another program ends its read transaction");
+            }
+            self.is_blocked = self.has_traces;
+        }
+        Ok(())
     }
 
     /// Moves the journal into the database file and truncates it. Returns false if a reader prevents that.
@@ -90,10 +122,11 @@ impl Storage for Database {
     type Error = Failure;
 
     async fn status(&mut self) -> Result<Status, Failure> {
-        let select = "SELECT state, as_of, purged_alerts, purged_hash, agreement, cluster, cursor FROM status";
+        let select =
+            "SELECT state, as_of, purged_alerts, purged_hash, agreement, cluster, cursor, copy_id FROM stored_status";
         let mut status = Status::default();
         let (name, as_of, purged): (String, Option<String>, i64);
-        (name, as_of, purged, status.purged_hash, status.agreement, status.cluster, status.cursor) =
+        (name, as_of, purged, status.purged_hash, status.agreement, status.cluster, status.cursor, status.copy_id) =
             self.connection.query_row(select, [], |row| row.try_into())?;
         status.state =
             State::from_name(&name).ok_or_else(|| unusable(&self.path, format!("has the unknown state '{name}'")))?;
@@ -103,15 +136,15 @@ impl Storage for Database {
     }
 
     async fn begin(&mut self) -> Result<(), Failure> {
-        self.is_cleared = false;
         Ok(self.connection.execute_batch("BEGIN IMMEDIATE")?)
     }
 
     async fn put(&mut self, id: &str, record: &pb::AlertRecord) -> Result<(), Failure> {
         let (info, alert) = record.info.as_ref().zip(record.alert.as_ref()).expect("the loop checks each record");
         let category = alert.core.as_ref().and_then(|core| core.category.as_ref()).map_or("", |code| &code.value);
+        self.remove(id).await?;
         self.connection.execute(
-            "INSERT OR REPLACE INTO stored_alerts VALUES (?1, ?2, ?3, ?4, ?5, ?6)",
+            "INSERT INTO stored_alerts VALUES (?1, ?2, ?3, ?4, zeroblob(?7), ?5, ?6)",
             params![
                 id,
                 i64::try_from(info.version).unwrap_or(i64::MAX),
@@ -119,25 +152,26 @@ impl Storage for Database {
                 category,
                 present::subject(alert),
                 json::to_string(record),
+                self.page_bytes,
             ],
         )?;
         Ok(())
     }
 
     async fn remove(&mut self, id: &str) -> Result<(), Failure> {
-        self.connection.execute("DELETE FROM stored_alerts WHERE id = ?1", [id])?;
+        self.has_traces |= self.connection.execute("DELETE FROM stored_alerts WHERE id = ?1", [id])? > 0;
         Ok(())
     }
 
     async fn clear(&mut self) -> Result<(), Failure> {
-        self.is_cleared = true;
+        self.has_traces = true;
         Ok(self.connection.execute_batch("DELETE FROM stored_alerts")?)
     }
 
     async fn commit(&mut self, status: &Status) -> Result<(), Failure> {
         self.connection.execute(
-            "UPDATE status SET state = ?1, as_of = ?2, purged_alerts = ?3, purged_hash = ?4, agreement = ?5,
-                 cluster = ?6, cursor = ?7",
+            "UPDATE stored_status SET state = ?1, as_of = ?2, purged_alerts = ?3, purged_hash = ?4, agreement = ?5,
+                 cluster = ?6, cursor = ?7, copy_id = ?8",
             params![
                 status.state.name(),
                 status.as_of.as_ref().and_then(to_ms).map(iso_text),
@@ -145,21 +179,19 @@ impl Storage for Database {
                 status.purged_hash,
                 status.agreement,
                 status.cluster,
-                status.cursor
+                status.cursor,
+                status.copy_id
             ],
         )?;
         self.connection.execute_batch("COMMIT")?;
-        if self.is_cleared && status.state == State::Current {
-            self.shrink_journal()?;
-        }
-        Ok(())
+        self.remove_traces()
     }
 
     async fn rollback(&mut self) -> Result<(), Failure> {
         if !self.connection.is_autocommit() {
             self.connection.execute_batch("ROLLBACK")?;
         }
-        Ok(())
+        self.remove_traces()
     }
 
     /// BLAKE3 of the column `record`, ordered by id, with a line feed after each.
@@ -180,5 +212,56 @@ impl Storage for Database {
         let statement =
             format!("alertctl copy deleted {count} alerts, rewrote the database file and truncated its journal.");
         Ok(self.shrink_journal()?.then_some(statement))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn names_in_files(path: &Path) -> std::collections::BTreeSet<usize> {
+        let bytes = ["db", "db-wal"].map(|suffix| std::fs::read(path.with_extension(suffix)).unwrap()).concat();
+        String::from_utf8_lossy(&bytes).split("<N").filter_map(|rest| rest.split_once("N>")?.0.parse().ok()).collect()
+    }
+
+    #[tokio::test]
+    async fn no_part_of_a_removed_alert_stays_in_the_files() {
+        let directory = tempfile::tempdir().unwrap();
+        let path = directory.path().join("copy.db");
+        let (mut database, mut held) = (Database::open(&path, "a").unwrap(), Vec::new());
+        database.begin().await.unwrap();
+        for number in 0..6000_usize {
+            let alert =
+                Some(pb::Alert { id: format!("<N{number}N>").repeat(4 + number * 31 % 97), ..Default::default() });
+            let record = pb::AlertRecord { info: Some(Default::default()), alert, ..Default::default() };
+            database.put(&number.to_string(), &record).await.unwrap();
+            held.push(number);
+            if number > 2000 {
+                database.remove(&held.swap_remove(number * 7919 % held.len()).to_string()).await.unwrap();
+            }
+        }
+        database.commit(&Status::default()).await.unwrap();
+        assert_eq!((database.page_bytes, names_in_files(&path)), (512, held.into_iter().collect()));
+    }
+
+    #[tokio::test]
+    async fn a_file_of_release_0_2_keeps_its_alerts_and_goes_stale_without_a_writer() {
+        let directory = tempfile::tempdir().unwrap();
+        let path = directory.path().join("copy.db");
+        let reader = Connection::open(&path).unwrap();
+        reader.execute_batch(include_str!("schema.sql")).unwrap();
+        reader.pragma_update(None, "application_id", APPLICATION_ID).unwrap();
+        let fill = "INSERT INTO status VALUES (1, 'a', 'dev', 'current', x'07', '2020-01-01T00:00:00Z', 0, '');
+                    INSERT INTO stored_alerts VALUES ('id', 2, 'active', 'arrest', 'Name', '{}')";
+        reader.execute_batch(fill).unwrap();
+        let mut database = Database::open(&path, "a").unwrap();
+        let query = "SELECT status.state || ' ' || subject || record FROM status, alerts";
+        let shown = || reader.query_row(query, [], |row| row.get::<_, String>(0)).unwrap();
+        let (mut status, max_age) = (database.status().await.unwrap(), Duration::from_secs(900));
+        assert_eq!((&*shown(), &status.cursor[..], status.is_current(max_age)), ("stale Name{}", &[7][..], false));
+        status.as_of = Some(std::time::SystemTime::now().into());
+        database.begin().await.unwrap();
+        database.commit(&status).await.unwrap();
+        assert_eq!((&*shown(), status.is_current(max_age)), ("current Name{}", true));
     }
 }

@@ -24,15 +24,39 @@ pub struct Copy {
     /// Exit once the copy is up to date, or at the first error; default: follow the feed until stopped.
     #[arg(long)]
     once: bool,
+    /// The copy reads as "stale" once it has not been refreshed for this long, such as 90s or 2h. The file keeps the
+    /// value; a new one starts with 15m.
+    #[arg(long, value_parser = max_age_s, value_name = "AGE")]
+    max_age: Option<i64>,
+    /// Give the copy up: delete its alerts and send the proof of purge.
+    #[arg(long, conflicts_with_all = ["once", "max_age"])]
+    purge: bool,
+}
+
+fn max_age_s(text: &str) -> Result<i64, &'static str> {
+    let seconds = crate::command::sources::max_age(text).map_or(0, |age| age.seconds);
+    if seconds >= 5 { Ok(seconds) } else { Err("give an age of at least 5s, such as 90s or 2h") }
 }
 
 pub async fn run(app: &App, arguments: Copy) -> Result<Exit, Failure> {
+    if arguments.purge {
+        let path = arguments.database.display();
+        arguments.database.metadata().map_err(|error| Failure::usage(format!("{path}: {error}")))?;
+        app.confirm(&format!("This deletes every alert in {path}. The file cannot be used again."))?;
+    }
     let database = Database::open(&arguments.database, &app.client.defaults().agreement_id)?;
+    arguments.max_age.map(|seconds| database.set_max_age(seconds)).transpose()?;
     let mut copy = NationalCopy::new(app.client.clone(), database).on_event(|event| match event {
         Event::ScrubBlocked => say(BLOCKED),
         event => say(event),
     });
-    let end = if arguments.once { copy.catch_up().await } else { copy.follow().await };
+    let end = if arguments.purge {
+        copy.purge().await
+    } else if arguments.once {
+        copy.catch_up().await
+    } else {
+        copy.follow().await
+    };
     let end = end.map_err(|error| match error {
         CopyError::Call(error) => error.into(),
         CopyError::Storage(failure) => failure,
@@ -44,8 +68,8 @@ pub async fn run(app: &App, arguments: Copy) -> Result<Exit, Failure> {
         _ => Failure::failed(error.to_string()),
     })?;
     if let End::Purged(count) = end {
-        say(format_args!("the agreement has ended: {count} alerts are purged, and the store has the proof"));
-        return Ok(Exit::Purged);
+        say(format_args!("the copy has ended: {count} alerts are purged. The proof covers this file only"));
+        return Ok(if arguments.purge { Exit::Ok } else { Exit::Purged });
     }
     say("the copy is up to date");
     Ok(Exit::Ok)

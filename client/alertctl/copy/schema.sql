@@ -1,4 +1,4 @@
--- The database of `alertctl copy`. Other programs read the view `alerts` and the table `status`.
+-- Version 0 of the database of `alertctl copy`, as release 0.2.0 wrote it. version-1.sql completes it.
 
 CREATE TABLE status (
     only_row      INTEGER PRIMARY KEY CHECK (only_row = 1),

@@ -73,7 +73,7 @@ pub async fn apply(
 
     // An import of a foreign alert has started a new period already.
     let due = plan.due.iter().map(|index| &plan.held[*index]);
-    let due = due.filter(|held| held.key.party == "GB" || !written.contains(&held.id));
+    let due = due.filter(|held| held.key.party == plan.home || !written.contains(&held.id));
     let extend = |held: &Held| {
         app.client.extend(pb::ExtendRequest {
             alert_id: held.id.clone(),

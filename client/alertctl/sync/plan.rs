@@ -34,6 +34,8 @@ pub struct Write {
 /// The difference. Numbers are indexes into [`Plan::held`] and [`List::entries`].
 #[derive(Default)]
 pub struct Plan {
+    /// The cluster's country.
+    pub home: String,
     pub held: Vec<Held>,
     pub writes: Vec<Write>,
     /// Still listed, and in the second half of their retention period.
@@ -49,7 +51,7 @@ pub struct Plan {
 
 impl Plan {
     pub async fn new(app: &App, destination: &Destination, list: &mut List) -> Result<Self, Failure> {
-        let mut plan = Self::default();
+        let mut plan = Self { home: app.home().await?, ..Self::default() };
         let states = [pb::AlertState::Active, pb::AlertState::Waiting, pb::AlertState::Scheduled].map(Into::into);
         let filter =
             pb::AlertFilter { sources: vec![destination.source.clone()], states: states.into(), ..Default::default() };
@@ -74,7 +76,7 @@ impl Plan {
             for record in records {
                 let (info, alert) = (record.info.unwrap_or_default(), record.alert.unwrap_or_default());
                 let key = Key::of(&alert);
-                let is_kept_by_caller = if key.party == "GB" { key.authority == own } else { is_gateway };
+                let is_kept_by_caller = if key.party == plan.home { key.authority == own } else { is_gateway };
                 if is_kept_by_caller {
                     plan.hold(list, key, info, alert, now_ms).map_err(temporary_file_failed)?;
                 }

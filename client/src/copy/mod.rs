@@ -4,6 +4,7 @@
 //! both, and `docs/reads.md` explains why the copy is exact.
 
 mod outcome;
+mod right;
 mod storage;
 
 use std::time::Duration;
@@ -22,9 +23,6 @@ use crate::{AlertClient, Error, codes};
 const PAUSE: Duration = Duration::from_secs(2);
 /// Progress marks are acknowledged at most this often, because each acknowledgement is a replicated write.
 const IDLE_ACKNOWLEDGE_INTERVAL: Duration = Duration::from_secs(30);
-/// How often to try again when calls are refused under an agreement that is neither suspended nor ended. One whose
-/// validity has just run out ends a moment later.
-const ACTIVE_RETRIES: u32 = 2;
 
 type Step<T, S> = Result<T, CopyError<<S as Storage>::Error>>;
 
@@ -34,6 +32,7 @@ pub struct NationalCopy<S> {
     storage: S,
     report: Box<dyn FnMut(Event) + Send>,
     once: bool,
+    is_registered: bool,
     /// Refusals in a row under an agreement that is still active.
     refusals: u32,
 }
@@ -41,7 +40,14 @@ pub struct NationalCopy<S> {
 impl<S: Storage> NationalCopy<S> {
     /// A copy under the client's agreement. Nothing happens until it is run.
     pub fn new(client: AlertClient, storage: S) -> Self {
-        Self { client, storage, report: Box::new(|event| tracing::info!("{event}")), once: false, refusals: 0 }
+        Self {
+            client,
+            storage,
+            report: Box::new(|event| tracing::info!("{event}")),
+            once: false,
+            is_registered: false,
+            refusals: 0,
+        }
     }
 
     /// Passes progress to `report` instead of logging it.
@@ -72,7 +78,7 @@ impl<S: Storage> NationalCopy<S> {
     }
 
     async fn run(&mut self, once: bool) -> Step<End, S> {
-        (self.once, self.refusals) = (once, 0);
+        (self.once, self.refusals, self.is_registered) = (once, 0, false);
         // An earlier run may have been dropped inside a transaction.
         self.storage.rollback().await.map_err(CopyError::Storage)?;
         loop {
@@ -104,7 +110,13 @@ impl<S: Storage> NationalCopy<S> {
         if matches!(status.state, State::Purging | State::Purged) {
             return self.finish_purge(status).await.map(Some);
         }
-        let done = if status.cursor.is_empty() { self.export(status).await } else { self.watch(status).await };
+        let done = if !self.is_registered && !status.agreement.is_empty() {
+            self.register(status).await
+        } else if status.cursor.is_empty() {
+            self.export(status).await
+        } else {
+            self.watch(status).await
+        };
         match self.roll_back_failed(done).await {
             Err(CopyError::Call(error)) => self.recover(error).await.map(|()| None),
             done => done,
@@ -119,6 +131,13 @@ impl<S: Storage> NationalCopy<S> {
                 self.forget_cursor().await?;
                 sleep(PAUSE).await;
                 Ok(())
+            }
+            codes::AGREEMENT_UNKNOWN | codes::NOT_PERMITTED => {
+                let status = self.status().await?;
+                if status.state.is_usable() {
+                    self.set_status(&Status { state: State::Suspended, ..status }).await?;
+                }
+                Err(error.into())
             }
             _ => Err(error.into()),
         }
@@ -141,6 +160,8 @@ impl<S: Storage> NationalCopy<S> {
 
     /// Makes the next step an export. A suspended copy stays locked until that export is complete.
     async fn forget_cursor(&mut self) -> Step<(), S> {
+        // The store may have been restored from a backup that lacks the registration.
+        self.is_registered = false;
         let status = self.status().await?;
         let state = if status.state == State::Current { State::Resyncing } else { status.state };
         self.set_status(&Status { state, cursor: Vec::new(), ..status }).await
@@ -148,6 +169,7 @@ impl<S: Storage> NationalCopy<S> {
 
     /// Replaces the contents in one transaction, so readers keep the old copy until the new one is complete.
     async fn export(&mut self, mut status: Status) -> Step<Option<End>, S> {
+        status.as_of = Some(std::time::SystemTime::now().into());
         let (mut pages, mut count) = (self.client.export(pb::ExportRequest::default()), 0);
         self.storage.begin().await.map_err(CopyError::Storage)?;
         self.storage.clear().await.map_err(CopyError::Storage)?;
@@ -219,7 +241,7 @@ impl<S: Storage> NationalCopy<S> {
             if self.once && as_of.is_some() {
                 return Ok(Some(End::UpToDate));
             }
-            // A busy feed sends no progress marks, but a new watch begins with one if it has nothing to send.
+            // A busy feed sends few progress marks, but a new watch begins with one if it has nothing to send.
             if self.once && !events.is_empty() {
                 break;
             }
@@ -238,59 +260,6 @@ impl<S: Storage> NationalCopy<S> {
             }
             Err(error) => Err(error),
         }
-    }
-
-    /// Locks the copy, then asks whether it must be purged. An error alone never deletes anything.
-    async fn refused(&mut self, refusal: Error) -> Step<(), S> {
-        let mut status = Status { state: State::Suspended, ..self.status().await? };
-        self.set_status(&status).await?;
-        let response = match self.client.purge_order(pb::GetPurgeOrderRequest::default()).await {
-            Ok(response) => response,
-            Err(error) if error.retryable && !self.once => return Err(error.into()),
-            Err(error) => {
-                (self.report)(Event::PurgeOrderUnknown(error));
-                return Err(CopyError::NotInForce(refusal));
-            }
-        };
-        if response.order.as_ref().is_some_and(|order| order.agreement_id == status.agreement) {
-            bind_cluster(&mut status, &response.answer)?;
-            (self.report)(Event::Purging(status.agreement.clone()));
-            return self.begin_purge(status).await.map_err(CopyError::Storage);
-        }
-        self.refusals += 1;
-        if response.state() != pb::AgreementState::Active || self.refusals > ACTIVE_RETRIES {
-            return Err(CopyError::NotInForce(refusal));
-        }
-        sleep(PAUSE).await;
-        Ok(())
-    }
-
-    /// Deletes every alert, and keeps their count and hash for the proof.
-    async fn begin_purge(&mut self, mut status: Status) -> Result<(), S::Error> {
-        (status.purged_alerts, status.purged_hash) = self.storage.digest().await?;
-        self.storage.begin().await?;
-        self.storage.clear().await?;
-        self.storage.commit(&Status { state: State::Purging, cursor: Vec::new(), as_of: None, ..status }).await
-    }
-
-    /// Removes the traces of the deleted alerts, and only then sends the proof. Safe to repeat.
-    async fn finish_purge(&mut self, mut status: Status) -> Step<End, S> {
-        while status.state == State::Purging {
-            let Some(statement) = self.storage.scrub().await.map_err(CopyError::Storage)? else {
-                if self.once {
-                    return Err(CopyError::ScrubBlocked);
-                }
-                (self.report)(Event::ScrubBlocked);
-                sleep(PAUSE).await;
-                continue;
-            };
-            let (stated_by, contents_hash) = (self.client.defaults().officer_ref.clone(), status.purged_hash.clone());
-            let proof = pb::PurgeProof { statement, stated_by, stated_at: None, contents_hash };
-            self.client.confirm_purge(pb::ConfirmPurgeRequest { proof: Some(proof), context: None }).await?;
-            status.state = State::Purged;
-            self.set_status(&status).await?;
-        }
-        Ok(End::Purged(status.purged_alerts))
     }
 }
 

@@ -20,7 +20,7 @@ pub enum Event {
     NotAcknowledged(Error),
     /// The store did not say whether the copy must be purged, so it stays locked.
     PurgeOrderUnknown(Error),
-    /// This agreement has ended, and the purge begins.
+    /// The right to a copy under this agreement has ended, and the purge begins.
     Purging(String),
     /// The storage cannot be scrubbed yet.
     ScrubBlocked,
@@ -35,7 +35,7 @@ impl fmt::Display for Event {
             Self::Unavailable(error) => write!(formatter, "the store is unavailable ({error}); retrying"),
             Self::NotAcknowledged(error) => write!(formatter, "not acknowledged yet: {error}"),
             Self::PurgeOrderUnknown(error) => write!(formatter, "failed to ask for a purge order: {error}"),
-            Self::Purging(agreement) => write!(formatter, "agreement {agreement} has ended; purging the copy"),
+            Self::Purging(agreement) => write!(formatter, "purging the copy under agreement {agreement}"),
             Self::ScrubBlocked => formatter.write_str("the storage is in use, so the purge cannot finish yet"),
         }
     }
@@ -48,7 +48,7 @@ impl fmt::Display for Event {
 pub enum End {
     /// The copy has every change. Only [`catch_up`](super::NationalCopy::catch_up) ends so.
     UpToDate,
-    /// The agreement has ended. This many alerts are purged, and the store has the proof.
+    /// This many alerts are purged, and the store has the proof.
     Purged(u64),
 }
 

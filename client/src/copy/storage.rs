@@ -1,5 +1,7 @@
 //! The interface between the copy loop and a service's own database.
 
+use std::time::{Duration, SystemTime};
+
 use alert_proto::v1 as pb;
 
 use crate::Timestamp;
@@ -55,10 +57,12 @@ impl State {
 pub struct Status {
     /// The state.
     pub state: State,
-    /// The agreement of the alerts; empty for a caller in the United Kingdom.
+    /// The agreement of the alerts; empty for a national caller.
     pub agreement: String,
     /// The cluster id; empty until the first export.
     pub cluster: String,
+    /// The id under which the store has registered this copy; empty until then.
+    pub copy_id: String,
     /// The position in the feed; empty = the next step is an export.
     pub cursor: Vec<u8>,
     /// The copy holds every change that was acknowledged before this time.
@@ -67,6 +71,15 @@ pub struct Status {
     pub purged_alerts: u64,
     /// Their [`Storage::digest`].
     pub purged_hash: String,
+}
+
+impl Status {
+    /// True if a missing alert is a negative result: the copy was up to date at most `max_age` ago. A copy that is no
+    /// longer refreshed keeps its last `state`, so check this for each search.
+    pub fn is_current(&self, max_age: Duration) -> bool {
+        let as_of = self.as_of.and_then(|at| SystemTime::try_from(at).ok());
+        self.state == State::Current && as_of.is_some_and(|at| at.elapsed().unwrap_or_default() <= max_age)
+    }
 }
 
 /// A transactional database for one copy. Its methods can be implemented as `async fn`.
@@ -82,7 +95,7 @@ pub trait Storage: Send {
     fn begin(&mut self) -> impl Future<Output = Result<(), Self::Error>> + Send;
     /// Inserts or replaces an alert.
     fn put(&mut self, id: &str, record: &pb::AlertRecord) -> impl Future<Output = Result<(), Self::Error>> + Send;
-    /// Deletes an alert, if it exists.
+    /// Deletes an alert, if it exists. It may have been erased, so leave no trace of it.
     fn remove(&mut self, id: &str) -> impl Future<Output = Result<(), Self::Error>> + Send;
     /// Deletes every alert.
     fn clear(&mut self) -> impl Future<Output = Result<(), Self::Error>> + Send;

@@ -14,6 +14,11 @@ use super::words::{birth_date, code_words, country, date, joined, time};
 const UNLABELLED: [&str; 9] =
     ["kind", "type", "text", "number", "description", "offence", "marker", "role", "field_category"];
 
+/// Every field of a message that is set, on one line.
+pub fn summary(message: &(impl Reflect + Clone)) -> String {
+    describe(&mut super::escaped(message))
+}
+
 /// The label and value of each field that is set.
 pub(super) fn rows(message: &mut dyn Reflect) -> Vec<(String, String)> {
     let mut rows = Vec::new();

@@ -16,6 +16,7 @@ use alert_proto::{Findings, v1 as pb};
 
 pub use self::{
     candidate::{candidate, candidate_sheet},
+    details::summary,
     escape::{escaped, harmless, one_line},
     record::{link, record, record_sheet, subject},
     sheet::{Row, Sheet},

@@ -3,6 +3,7 @@
 mod alerts;
 mod attachments;
 mod audit;
+mod exchange;
 mod hits;
 mod maintenance;
 mod policy;

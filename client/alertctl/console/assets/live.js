@@ -1,7 +1,11 @@
-// Refreshes the cluster page. The replaced element holds nothing focusable, so the keyboard focus never moves.
+// Refreshes the element "live", and keeps the keyboard focus on the element with the same id.
 
 const INTERVAL_MS = 2000;
 const TIMEOUT_MS = 15000;
+// Deadlines pass without a change, so a page with a cursor is also loaded in full this often.
+const RELOAD_MS = 60000;
+
+let loadedAt = Date.now();
 
 /**
  * @param {string} id
@@ -17,9 +21,19 @@ function element(id, page = document) {
 /** @returns {Promise<boolean>} false if the console did not respond with the page */
 async function refresh() {
   try {
-    const response = await fetch("cluster", { signal: AbortSignal.timeout(TIMEOUT_MS) });
+    const { path = "", cursor } = element("live").dataset;
+    const body = cursor && Date.now() - loadedAt < RELOAD_MS ? new URLSearchParams({ cursor }) : null;
+    const response = await fetch(path, { method: body ? "POST" : "GET", body, signal: AbortSignal.timeout(TIMEOUT_MS) });
     const page = new DOMParser().parseFromString(await response.text(), "text/html");
-    element("live").replaceWith(element("live", page));
+    const fresh = element("live", page);
+    if (fresh.hasChildNodes()) {
+      const focused = element("live").querySelector(":focus");
+      element("live").replaceWith(fresh);
+      if (focused) document.getElementById(focused.id)?.focus();
+      loadedAt = Date.now();
+    } else {
+      element("live").dataset.cursor = fresh.dataset.cursor ?? "";
+    }
     return true;
   } catch {
     return false;

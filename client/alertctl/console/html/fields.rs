@@ -2,7 +2,10 @@
 
 use maud::{Markup, html};
 
-use crate::console::{Console, code_lists::Choice, form::Form};
+use crate::{
+    code_lists::Choice,
+    console::{Console, form::Form},
+};
 
 /// A form that posts to `action`. Browsers neither remember its values nor send them to a spelling service.
 pub fn post(action: &str, content: Markup) -> Markup {

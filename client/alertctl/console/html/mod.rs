@@ -59,6 +59,22 @@ pub fn frame(console: &Console<'_>, page: &Page) -> Markup {
     }
 }
 
+/// Content that `live.js` keeps up to date from `path`. It posts a `cursor` back, and keeps the content if the response
+/// has none.
+pub fn live(path: &str, cursor: &str, content: Markup) -> Markup {
+    html! {
+        label.choice.pause { input #pause type="checkbox"; "Pause updates" }
+        p #announcement .unseen role="status" {}
+        div #offline hidden {
+            (panel::live_panel(panel::Tone::Failed, "The console does not respond", html! {
+                p { "This page is out of date. Check that " code { "alertctl console" } " is running." }
+            }))
+        }
+        div #live data-path=(path) data-cursor=(cursor) { (content) }
+        script type="module" src="live.js" {}
+    }
+}
+
 /// A table of rows that are already markup.
 pub fn table(caption: &str, head: &[&str], rows: Markup) -> Markup {
     html! {

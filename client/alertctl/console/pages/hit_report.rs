@@ -5,7 +5,7 @@ use std::time::SystemTime;
 use alert_client::{AlertClient, Error, codes, pb, present};
 use maud::{Markup, html};
 
-use super::{candidates, hits};
+use super::{candidates, hit, hits};
 use crate::{
     arguments::{
         code_if, {self},
@@ -14,14 +14,14 @@ use crate::{
         Console,
         form::{FieldError, Form},
         html::{
-            Page, code, facts,
+            Page, code,
             fields::post,
             panel::{
                 Tone, panel, {self},
             },
-            time,
         },
     },
+    deliveries::Deliveries,
 };
 
 /// The default outcomes, for partners, who may not read the code lists.
@@ -82,9 +82,13 @@ pub async fn submit(console: &Console<'_>, mut form: Form) -> Page {
     let mut error = match client.report_hit(pb::ReportHitRequest { context: Some(keyed), hit: Some(hit.clone()) }).await
     {
         Ok(response) => {
-            let done =
-                panel(Tone::Clear, "Hit reported", html! { p { "The alert's owner can now read your report." } });
-            return page(&form, html! { (done) (details(&response.hit.unwrap_or(hit))) });
+            let hit = response.hit.unwrap_or(hit);
+            let deliveries = Deliveries::after_write(client, &hit).await;
+            let done = hit::undelivered(&hit, &deliveries).unwrap_or_else(|| {
+                panel(Tone::Clear, "Hit reported", html! { p { "The alert's owner can now read your report." } })
+            });
+            let next = html! { p { "The answer will appear under " a href="hits" { "Hits" } "." } };
+            return page(&form, html! { (done) (next) (hit::details(&hit)) });
         }
         Err(error) => error,
     };
@@ -177,26 +181,9 @@ fn repeats(hit: &pb::Hit, traveller: &str, stored: &pb::Hit) -> bool {
 
 fn already_reported(stored: &pb::Hit) -> Markup {
     let advice = html! {
-        p { "This report is stored, and has not been changed. To add to it, use " code { "alertctl hit say" } "." }
+        p { "This report is stored, and has not been changed. To add to it, open it under " a href="hits" { "Hits" } "." }
     };
-    html! { (panel(Tone::Found, "Already reported", advice)) (details(stored)) h2 { "Report another outcome" } }
-}
-
-fn details(hit: &pb::Hit) -> Markup {
-    let report = hit.report.clone().unwrap_or_default();
-    let place = report.place.unwrap_or_default();
-    facts([
-        ("Hit", hit.id.clone()),
-        ("Alert", format!("{} version {}", hit.alert_id, hit.version_seen)),
-        ("Outcome", code(&hit.outcome)),
-        ("Place", place.text),
-        ("Country", place.country.as_ref().map(present::country).unwrap_or_default()),
-        ("Time", time(&report.time)),
-        ("Action taken", code(&report.action_taken)),
-        ("Circumstances", report.circumstances),
-        ("Why not possible", hit.reason_not_possible.clone()),
-        ("Answer due", time(&hit.answer_due_at)),
-    ])
+    html! { (panel(Tone::Found, "Already reported", advice)) (hit::details(stored)) h2 { "Report another outcome" } }
 }
 
 #[cfg(test)]

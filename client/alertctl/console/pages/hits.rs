@@ -1,26 +1,31 @@
-//! Hits that wait for their owner's answer.
+//! The inbox: hits that wait for their owner's answer, and recent ones that have it.
 
-use alert_client::{AlertClient, Error, StreamExt, pb, present};
+use alert_client::{AlertClient, Error, StreamExt, codes, pb, present};
+use data_encoding::HEXLOWER;
 use jiff::Timestamp;
 use maud::{Markup, html};
 
 use crate::{
-    command::sources::age,
+    command::{exchange::if_supported, sources::age},
     console::{
         Console,
+        form::Form,
         html::{
-            Page, cells, code, count,
+            Page, cells, code, count, live,
             panel::{
-                Tone, panel, tag, {self},
+                Tone, live_panel, tag, {self},
             },
             table, time,
         },
         limits::ROWS_MAX,
     },
+    deliveries::Deliveries,
 };
 
 /// Hits of one call.
 const PAGE_HITS: u32 = 500;
+/// An answered hit is listed for this long after its report.
+const RECENT_S: i64 = 7 * 24 * 3600;
 
 /// The hits that match `wanted`, until there are [`ROWS_MAX`]. A page token is left if more may exist.
 pub async fn list(
@@ -45,47 +50,86 @@ fn overdue_s(hit: &pb::Hit, now_s: i64) -> Option<i64> {
     (now_s >= due.seconds).then(|| now_s - due.seconds)
 }
 
-pub async fn overdue(console: &Console<'_>) -> Page {
-    let request = pb::ListHitsRequest { unanswered_only: true, ..Default::default() };
-    let body = match list(&console.app.client, request, |_| true).await {
-        Ok(response) => unanswered(response, Timestamp::now().as_second()),
-        Err(error) => panel::failure("The hits could not be listed", error),
-    };
-    Page { title: "Overdue hits", section: "hits", body }
+/// With a cursor in `form`, the page is empty unless a hit has changed. So an idle tab adds nothing to the audit log.
+pub async fn inbox(console: &Console<'_>, form: &Form) -> Page {
+    let (client, now_s) = (&console.app.client, Timestamp::now().as_second());
+    let page = |body| Page { title: "Hits", section: "hits", body };
+    let cursor = HEXLOWER.decode(form.get("cursor").as_bytes()).unwrap_or_default();
+    let changes = client.hit_changes(pb::ListHitChangesRequest { cursor, ..Default::default() }).await.ok();
+    let cursor = changes.as_ref().map(|changes| HEXLOWER.encode(&changes.cursor)).unwrap_or_default();
+    if changes.is_some_and(|changes| !changes.is_reset && changes.hit_ids.is_empty()) {
+        return page(live("hits", &cursor, html! {}));
+    }
+    page(match load(client, now_s).await {
+        Ok((response, deliveries)) => live("hits", &cursor, content(response, &deliveries, now_s)),
+        Err(error) if error.code == codes::NOT_PERMITTED => panel::failure("The hits could not be listed", error),
+        Err(error) => {
+            live("hits", "", live_panel(Tone::Failed, "The hits could not be listed", panel::cause(&error.into())))
+        }
+    })
 }
 
-fn unanswered(mut response: pb::ListHitsResponse, now_s: i64) -> Markup {
-    response.hits.sort_by_key(|hit| hit.answer_due_at.map_or(i64::MAX, |due| due.seconds));
-    let late = response.hits.iter().filter(|hit| overdue_s(hit, now_s).is_some()).count();
-    let is_complete = response.next_page_token.is_empty();
-    let scope = html! { p { "This covers hits on your alerts, and hits that your authority reported." } };
-    let rows = html! {
-        @for hit in &response.hits {
-            @let by = present::party(&hit.reported_by.clone().unwrap_or_default());
-            tr {
-                td { (match overdue_s(hit, now_s) {
-                    Some(seconds) => tag(Tone::Caution, &format!("Overdue by {}", age(seconds))),
-                    None => html! { "Waiting" },
-                }) }
-                (cells([time(&hit.answer_due_at), code(&hit.outcome)]))
-                (cells([&format!("{by} {}", code(&hit.reporting_authority)), &hit.id, &hit.alert_id]))
-            }
+async fn load(client: &AlertClient, now_s: i64) -> Result<(pb::ListHitsResponse, Deliveries), Error> {
+    let mut all = list(client, pb::ListHitsRequest { unanswered_only: true, ..Default::default() }, |_| true).await?;
+    let from = Some(prost_types::Timestamp { seconds: now_s - RECENT_S, nanos: 0 });
+    let mut request = pb::ListRecentHitsRequest { from, ..Default::default() };
+    let mut answered = Vec::new();
+    loop {
+        let page = if_supported(client.recent_hits(request.clone()).await)?;
+        answered.extend(page.hits.into_iter().filter(|hit| hit.answered_at.is_some()));
+        answered.drain(..answered.len().saturating_sub(ROWS_MAX));
+        request.page_token = page.next_page_token;
+        if request.page_token.is_empty() {
+            break;
         }
+    }
+    all.hits.retain(|hit| answered.iter().all(|it| it.id != hit.id));
+    all.hits.extend(answered);
+    let deliveries = Deliveries::of(client, &all.hits).await?;
+    Ok((all, deliveries))
+}
+
+fn content(response: pb::ListHitsResponse, deliveries: &Deliveries, now_s: i64) -> Markup {
+    let (mut answered, mut waiting): (Vec<_>, Vec<_>) = response.hits.iter().partition(|it| it.answered_at.is_some());
+    waiting.sort_by_key(|hit| hit.answer_due_at.map_or(i64::MAX, |due| due.seconds));
+    answered.sort_by_key(|hit| std::cmp::Reverse(hit.answered_at.map(|at| at.seconds)));
+    let late = waiting.iter().filter(|hit| overdue_s(hit, now_s).is_some()).count();
+    let (tone, heading) = match (late, waiting.len()) {
+        _ if !response.next_page_token.is_empty() => {
+            (Tone::Caution, "The list is incomplete: use alertctl hit list".to_owned())
+        }
+        (0, 0) => (Tone::Clear, "No hit waits for an answer".to_owned()),
+        (0, all) => (Tone::Found, count(all, "unanswered hit")),
+        (_, all) => (Tone::Caution, format!("{}, {all} unanswered", count(late, "overdue hit"))),
     };
+    let scope = html! { p { "This covers hits on your alerts, and hits that your authority reported." } };
+    let head = |time| ["State", time, "Outcome", "Reported by", "Alert", "Hit"];
+    let rows = |hits: &[&pb::Hit]| html! { @for hit in hits { (row(hit, deliveries, now_s)) } };
     html! {
+        (live_panel(tone, &heading, scope))
         (panel::quorum_caution(&response.answer))
-        @if !is_complete {
-            (panel(Tone::Caution, "The list is incomplete", html! {
-                p { "List all with " code { "alertctl hit list" } "." }
-            }))
+        form method="post" action="hit" {
+            @if !waiting.is_empty() { (table("Unanswered hits", &head("Answer due"), rows(&waiting))) }
+            @if !answered.is_empty() { (table("Answered hits of the last week", &head("Answered"), rows(&answered))) }
         }
-        @if late > 0 {
-            (panel(Tone::Caution, &count(late, "overdue hit"), scope))
-        } @else if is_complete {
-            (panel(Tone::Clear, "No answer is overdue", scope))
-        }
-        @if !response.hits.is_empty() {
-            (table("Unanswered hits", &["State", "Answer due", "Outcome", "Reported by", "Hit", "Alert"], rows))
+    }
+}
+
+fn row(hit: &pb::Hit, deliveries: &Deliveries, now_s: i64) -> Markup {
+    let by =
+        format!("{} {}", present::party(&hit.reported_by.clone().unwrap_or_default()), code(&hit.reporting_authority));
+    html! {
+        tr {
+            td {
+                @if let Some(seconds) = overdue_s(hit, now_s) {
+                    (tag(Tone::Caution, &format!("Overdue by {}", age(seconds))))
+                } @else if hit.answered_at.is_some() { "Answered" } @else { "Waiting" }
+                @if deliveries.is_waiting(hit) { " " (tag(Tone::Caution, "Not delivered")) }
+            }
+            (cells([time(&hit.answered_at.or(hit.answer_due_at)), code(&hit.outcome), by, hit.alert_id.clone()]))
+            td { button.secondary id={ "hit-" (hit.id) } name="hit" value=(hit.id) {
+                "Open" span.unseen { " hit " (hit.id) }
+            } }
         }
     }
 }
@@ -100,7 +144,9 @@ mod tests {
         let hit = pb::Hit { answer_due_at: at(1000), ..Default::default() };
         assert_eq!((overdue_s(&hit, 999), overdue_s(&hit, 1060)), (None, Some(60)));
         assert_eq!(overdue_s(&pb::Hit { answered_at: at(1030), ..hit.clone() }, 1060), None);
-        let page = unanswered(pb::ListHitsResponse { hits: vec![hit], ..Default::default() }, 1600).into_string();
+        let page =
+            content(pb::ListHitsResponse { hits: vec![hit], ..Default::default() }, &Deliveries::default(), 1600)
+                .into_string();
         assert!(page.contains("1 overdue hit") && page.contains("Overdue by 10 min"), "{page}");
     }
 }

@@ -2,6 +2,7 @@
 
 mod candidates;
 pub mod cluster;
+mod hit;
 mod hit_report;
 mod hits;
 mod policy;
@@ -34,7 +35,7 @@ const READERS: &[&str] = &[BUREAU, SEARCH, SEARCH_OPEN, PARTNER];
 static SECTIONS: [Section; 7] = [
     Section { path: "search", name: "Search", roles: READERS },
     Section { path: "screen", name: "Passenger list", roles: READERS },
-    Section { path: "hits", name: "Overdue hits", roles: READERS },
+    Section { path: "hits", name: "Hits", roles: READERS },
     Section { path: "cluster", name: "Cluster", roles: &[OPERATOR] },
     Section { path: "agreements", name: "Agreements", roles: &[POLICY] },
     Section { path: "sources", name: "Sources", roles: &[POLICY, OPERATOR, BUREAU, SEARCH, SEARCH_OPEN] },
@@ -57,7 +58,7 @@ pub async fn get(console: &Console<'_>, path: &str) -> Option<Page> {
         // The last two have lost their form, for example in a restored tab.
         "search" | "record" | "report" => search::page(console, &blank, html! {}),
         "screen" => screen::page(console, &blank, html! {}),
-        "hits" => hits::overdue(console).await,
+        "hits" | "hit" => hits::inbox(console, &blank).await,
         "cluster" => cluster::page(console).await,
         "agreements" => policy::agreements(console).await,
         "sources" => policy::sources(console).await,
@@ -73,6 +74,8 @@ pub async fn post(console: &Console<'_>, path: &str, form: Form) -> Option<Page>
         "screen" => screen::submit(console, form).await,
         "record" => record::show(console, form).await,
         "report" => hit_report::submit(console, form).await,
+        "hits" => hits::inbox(console, &form).await,
+        "hit" => hit::submit(console, form).await,
         "who-saw" => who_saw::submit(console, form).await,
         "close" => {
             console.closed.notify_one();

@@ -6,8 +6,11 @@ use jiff::Timestamp;
 use maud::{Markup, html};
 
 use crate::{
-    command::sources::{
-        age, {self},
+    command::{
+        exchange,
+        sources::{
+            age, {self},
+        },
     },
     console::{
         Console,
@@ -76,7 +79,7 @@ fn agreement(agreement: &pb::Agreement, progress: Markup) -> Markup {
             (facts([
                 ("Partner", present::country(&agreement.partner.clone().unwrap_or_default())),
                 ("Authorities", or(values(&agreement.authorities), "All")),
-                ("Alerts owned by", or(owners, "The United Kingdom")),
+                ("Alerts owned by", or(owners, "This country")),
                 ("Sources", or(agreement.sources.join(", "), "All")),
                 ("Categories", or(values(&agreement.categories), "None")),
                 ("Object classes", or(values(&agreement.object_classes), "All")),
@@ -129,7 +132,17 @@ pub async fn sources(console: &Console<'_>) -> Page {
         Ok(response) => source_ages(&response),
         Err(error) => panel::failure("The sources could not be listed", error),
     };
-    Page { title: "Sources", section: "sources", body }
+    let followed = match exchange::if_supported(console.app.client.exchange(Default::default()).await) {
+        Ok(response) if response.followed.is_empty() => html! {},
+        Ok(response) => {
+            let rows = html! { @for it in &response.followed {
+                tr { (cells([&it.name, &exchange::state(it), &time(&it.as_of), &it.problem])) }
+            } };
+            table("Sources that follow a partner's feed", &["Source", "State", "As of", "Last failure"], rows)
+        }
+        Err(error) => panel::failure("The followed sources could not be listed", error),
+    };
+    Page { title: "Sources", section: "sources", body: html! { (followed) (body) } }
 }
 
 fn source_ages(response: &pb::ListSourcesResponse) -> Markup {

@@ -28,7 +28,10 @@ pub async fn show(console: &Console<'_>, mut form: Form) -> Page {
         pb::GetRequest { context: Some(form.context()), with_links: true, ..pb::GetRequest::new(form.get("alert")) };
     let (response, ()) = tokio::join!(client.get(request), console.code_lists.load(client));
     let record = match response {
-        Ok(response) => record(console, &mut form, &response).await,
+        Ok(mut response) => {
+            console.code_lists.instruct_record(client, &mut response.record).await;
+            record(console, &mut form, &response).await
+        }
         Err(error) if error.is_not_found() => panel::failure("This alert is no longer available", error),
         Err(error) => panel::failure("The record could not be fetched", error),
     };

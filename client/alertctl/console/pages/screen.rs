@@ -67,7 +67,11 @@ pub async fn submit(console: &Console<'_>, mut form: Form) -> Page {
     let namesakes = form.given("namesakes").map_or(screening::Namesakes::Count, |_| screening::Namesakes::Show);
     let results =
         match console.app.client.screen_lists(BatchOptions { context, ..Default::default() }, lists, namesakes).await {
-            Ok(screening) => results(&form, &search_id, &screening),
+            Ok(mut screening) => {
+                let found = screening.travellers.iter_mut().flat_map(|it| &mut it.candidates);
+                console.code_lists.instruct(&console.app.client, found).await;
+                results(&form, &search_id, &screening)
+            }
             Err(error) => panel::not_searched(panel::cause(&error.into())),
         };
     page(console, &form, results)

@@ -98,7 +98,11 @@ pub async fn submit(console: &Console<'_>, mut form: Form) -> Page {
     let context = Some(pb::CallContext { search_id: search_id.clone(), ..form.context() });
     let results = match console.app.client.search(pb::SearchRequest { context, ..pb::SearchRequest::new(query) }).await
     {
-        Ok(response) => results(&form, &search_id, &response, &echoes),
+        Ok(mut response) => {
+            let found = response.sources.iter_mut().flat_map(|it| &mut it.candidates);
+            console.code_lists.instruct(&console.app.client, found).await;
+            results(&form, &search_id, &response, &echoes)
+        }
         Err(error) => panel::not_searched(panel::cause(&error.into())),
     };
     page(console, &form, results)

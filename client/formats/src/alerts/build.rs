@@ -141,13 +141,16 @@ fn is_same_party(one: &str, other: &str) -> bool {
 }
 
 fn source(values: &mut Values, owner: &pb::Owner) -> pb::Source {
-    let is_british = owner.party.as_ref().is_some_and(|party| is_same_party(&party.code, "GB"));
-    let default = (is_british && !values.is_unknown(Column::Source)).then(|| UK_SOURCE.to_owned());
+    let home = values.options.owner.as_ref().map_or("GB".to_owned(), |(country, _)| party::canonical(country));
+    let home_source = if home == "GB" { UK_SOURCE } else { &home };
+    let is_national = owner.party.as_ref().is_some_and(|party| is_same_party(&party.code, &home));
+    let default = (is_national && !values.is_unknown(Column::Source)).then(|| home_source.to_owned());
     let system = values.optional(Column::Source).or(default).unwrap_or_default();
     // With the caller as its owner, a foreign alert would get the legal effect of a domestic one.
-    let is_foreign = !system.is_empty() && spelling::fold(&system) != spelling::fold(UK_SOURCE);
+    let is_foreign = !system.is_empty() && spelling::fold(&system) != spelling::fold(home_source);
     if is_foreign && !values.is_unknown(Column::OwnerCountry) && values.optional(Column::OwnerCountry).is_none() {
-        let message = "is required if Source is not UK: add the column, or pass --set 'Owner country=VALUE'";
+        let message =
+            format!("is required if Source is not {home_source}: add the column, or pass --set 'Owner country=VALUE'");
         values.fault(Column::OwnerCountry, fault::REQUIRED, message);
     }
     let reference = values.identifier(Column::Reference);

@@ -14,7 +14,7 @@ use crate::{
     console::{
         Console,
         html::{
-            Page, cells, count,
+            Page, cells, count, live,
             panel::{Tone, cause, list, live_panel, tag},
             table,
         },
@@ -26,7 +26,6 @@ const CERTIFICATE_WARNING_S: i64 = 14 * 86_400;
 const BACKUP_WARNING_S: f64 = 26.0 * 3600.0;
 const LAG_WARNING_ENTRIES: u64 = 10_000;
 
-/// `live.js` replaces the element `live`, so nothing in it may take the focus.
 pub async fn page(console: &Console<'_>) -> Page {
     let content = match console.monitor.sample(&console.app.client).await {
         Err(failure) => live_panel(Tone::Failed, "The cluster could not be reached", cause(&failure)),
@@ -39,17 +38,7 @@ pub async fn page(console: &Console<'_>) -> Page {
             _ => overview(&sample),
         },
     };
-    let body = html! {
-        label.choice.pause { input #pause type="checkbox"; "Pause updates" }
-        p #announcement .unseen role="status" {}
-        div #offline hidden {
-            (live_panel(Tone::Failed, "The console does not respond", html! {
-                p { "The figures below are out of date. Check that " code { "alertctl console" } " is running." }
-            }))
-        }
-        div #live { (content) }
-        script type="module" src="live.js" {}
-    };
+    let body = live("cluster", "", content);
     Page { title: "Cluster", section: "cluster", body }
 }
 

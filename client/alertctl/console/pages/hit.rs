@@ -1,0 +1,123 @@
+//! One hit with its conversation, and the form to answer it or add a message.
+
+use alert_client::{AlertClient, Error, pb, present};
+use alert_cluster_config::identity::roles::BUREAU;
+use maud::{Markup, html};
+use uuid::Uuid;
+
+use crate::{
+    console::{
+        Console,
+        form::Form,
+        html::{
+            Page, code, facts,
+            fields::post,
+            panel::{self, Tone, panel},
+            time,
+        },
+    },
+    deliveries::Deliveries,
+};
+
+pub async fn submit(console: &Console<'_>, mut form: Form) -> Page {
+    let client = &console.app.client;
+    let notice = match form.get("send") {
+        "" => html! {},
+        _ if form.get("text").is_empty() => {
+            form.errors.push(("text", "Enter a message".to_owned()));
+            panel(Tone::Failed, "Not sent", form.error_list())
+        }
+        _ => match send(client, &form).await {
+            Ok(()) => {
+                ["text", "key"].into_iter().for_each(|name| form.set(name, ""));
+                panel(Tone::Clear, "Your message is stored", html! {})
+            }
+            Err(error) if error.maybe_applied => panel::failure("It may not have arrived: send it again", error),
+            Err(error) => panel::failure("Not sent", error),
+        },
+    };
+    if form.get("key").is_empty() {
+        form.set("key", Uuid::now_v7().to_string());
+    }
+    let mut may_answer = console.caller.as_ref().is_none_or(|caller| caller.role == BUREAU);
+    let shown = match client.hit(pb::GetHitRequest { hit_id: form.text("hit"), ..Default::default() }).await {
+        Ok(response) => {
+            let hit = response.hit.unwrap_or_default();
+            let deliveries = Deliveries::after_write(client, &hit).await;
+            // The owner abroad answers a hit that has reached it.
+            may_answer &= hit.answered_at.is_none() && (!deliveries.is_foreign(&hit) || deliveries.is_waiting(&hit));
+            content(&hit, &deliveries)
+        }
+        Err(error) => panel::failure("The hit could not be fetched", error),
+    };
+    let fields = html! {
+        (form.hidden(&["hit", "key"]))
+        (form.textarea("text", "Message", ""))
+        @if may_answer { button #answer name="send" value="answer" { "Send as the answer" } " " }
+        button #say .secondary name="send" value="say" { "Send as a message" }
+    };
+    let body =
+        html! { p { a href="hits" { "Back to the hits" } } (notice) (shown) div.narrow { (post("hit", fields)) } };
+    Page { title: "Hit", section: "hits", body }
+}
+
+/// A form that is sent twice adds one message.
+async fn send(client: &AlertClient, form: &Form) -> Result<(), Error> {
+    let key = blake3::hash(["hit", "key", "send", "text"].map(|name| form.get(name)).join(" ").as_bytes());
+    let request_id = Some(pb::RequestId { session: key.as_bytes()[..16].to_vec(), sequence: 1 });
+    let context = Some(pb::CallContext { request_id, ..form.context() });
+    let (hit_id, text) = (form.text("hit"), form.text("text"));
+    match form.get("send") {
+        "answer" => client.answer_hit(pb::AnswerHitRequest { context, hit_id, text }).await.map(drop),
+        _ => client.converse(pb::ConverseRequest { context, hit_id, text }).await.map(drop),
+    }
+}
+
+fn content(hit: &pb::Hit, deliveries: &Deliveries) -> Markup {
+    html! {
+        (undelivered(hit, deliveries).unwrap_or_default())
+        (details(hit))
+        (facts([("Answered", time(&hit.answered_at)), ("Delivery", deliveries.text(hit))]))
+        form method="post" action="record" target="_blank" {
+            input type="hidden" name="alert" value=(hit.alert_id);
+            input type="hidden" name="version" value=(hit.version_seen);
+            input type="hidden" name="search-id" value=(hit.search_id);
+            button.secondary { "Open the record (new tab)" }
+        }
+        h2 { "Conversation" }
+        @if hit.conversation.is_empty() { p { "No messages yet." } }
+        @for message in &hit.conversation {
+            @let from = present::party(&message.from.clone().unwrap_or_default());
+            article.candidate {
+                h3 { (present::one_line(&format!("{from} {}, {}", message.sent_by, time(&message.sent_at)))) }
+                @for line in message.text.lines() { p { (present::one_line(line)) } }
+            }
+        }
+    }
+}
+
+/// A warning while the owner abroad lacks the report or a message.
+pub fn undelivered(hit: &pb::Hit, deliveries: &Deliveries) -> Option<Markup> {
+    let body = html! { p { (deliveries.text(hit)) } p { "The store keeps trying. If it is urgent, call the owner." } };
+    deliveries.is_waiting(hit).then(|| panel(Tone::Caution, "Stored here, but not yet with the owner", body))
+}
+
+pub fn details(hit: &pb::Hit) -> Markup {
+    let mut report = hit.report.clone().unwrap_or_default();
+    let place = report.place.take().unwrap_or_default();
+    let by = present::party(&hit.reported_by.clone().unwrap_or_default());
+    facts([
+        ("Hit", hit.id.clone()),
+        ("Alert", format!("{} version {}", hit.alert_id, hit.version_seen)),
+        ("Outcome", code(&hit.outcome)),
+        ("Reported by", format!("{by} {}, {}", code(&hit.reporting_authority), time(&hit.reported_at))),
+        ("Place", present::summary(&pb::Place { country: None, ..place.clone() })),
+        ("Country", place.country.as_ref().map(present::country).unwrap_or_default()),
+        ("Time", time(&report.time.take())),
+        ("Action taken", code(&report.action_taken.take())),
+        ("Circumstances", std::mem::take(&mut report.circumstances)),
+        ("Other details", present::summary(&report)),
+        ("Why not possible", hit.reason_not_possible.clone()),
+        ("Answer due", time(&hit.answer_due_at)),
+    ])
+}

@@ -1,0 +1,22 @@
+//! Calls for the exchange with partners: its rules, hit delivery and registered copies.
+
+use crate::call::calls;
+
+calls! {
+    /// Returns the cluster's country, the exchange rules and the state of each followed source.
+    read exchange(GetExchangeRequest) -> ExchangeResponse;
+    /// Replaces the exchange rules.
+    write put_exchange_rules(PutExchangeRulesRequest) -> ExchangeResponse;
+    /// Lists the hits that were reported or got a message after a cursor.
+    read hit_changes(ListHitChangesRequest) -> HitChanges;
+    /// Returns a page of the hits that were reported after a time.
+    read recent_hits(ListRecentHitsRequest) -> ListHitsResponse;
+    /// Says whether hits on foreign alerts have reached their owners.
+    read hit_deliveries(GetHitDeliveriesRequest) -> HitDeliveries;
+    /// For partners: registers a copy. [`NationalCopy`](crate::copy::NationalCopy) does this itself.
+    write register_copy(RegisterCopyRequest) -> CopiesResponse;
+    /// Stores the proof that one copy is purged.
+    write confirm_copy_purge(ConfirmCopyPurgeRequest) -> CopiesResponse;
+    /// Lists the copies under an agreement.
+    read copies(ListCopiesRequest) -> CopiesResponse;
+}
