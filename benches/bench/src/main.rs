@@ -7,7 +7,7 @@ use std::{
 
 use alert_bench::{
     commands::{
-        counters, failover,
+        counters, exchange, failover,
         grow::{self, GrowOptions},
         load::{self, Level, LoadOptions, Mix},
         searches::{self, SearchesOptions},
@@ -120,6 +120,8 @@ enum Command {
     },
     /// Slows the links and disks of the store and of etcd, and counts the calls that succeed. Disks need root.
     Slow,
+    /// Measures the exchange between two states at a round trip of 100 ms.
+    Exchange,
     /// Kills and pauses the leader of the store and of etcd, and measures the gaps in writes and reads.
     Failover {
         /// Failovers for each system and kind of fault.
@@ -172,6 +174,7 @@ async fn main() -> anyhow::Result<()> {
             let options = CompareOptions { against, clients, readers, connections, rounds, time, persons, objects };
             compare::run(&data, &options).await?
         }
+        Command::Exchange => exchange::run().await?,
         Command::Slow => slow::run(&data).await?,
         Command::Failover { rounds } => failover::run(&data, rounds).await?,
         Command::Grow { sizes, persons_per_hundred } => {

@@ -9,5 +9,6 @@
 pub mod demo;
 pub mod process;
 pub mod stand_ins;
+pub mod states;
 pub mod traffic;
 pub mod upgrade;

@@ -5,7 +5,6 @@ use std::{
     io::{BufRead, BufReader},
     path::{Path, PathBuf},
     process::{Child, Command, Stdio},
-    time::Duration,
 };
 
 use alert_cluster_config::{
@@ -17,8 +16,8 @@ use alert_proto::v1 as pb;
 use anyhow::Context;
 
 use crate::{
-    demo::{partner_agreement, partner_name},
-    process::{Keep, LocalCluster, find_example, spawn, wait_until},
+    process::{Keep, LocalCluster, find_example, spawn},
+    states,
 };
 
 /// The name of the source that the CSV adapter serves.
@@ -31,69 +30,37 @@ pub const PASSPORT: &str = "ZX4410027";
 const ALERTS: &str = include_str!("../../../client/examples/csv_source/alerts.csv");
 /// The only name in the adapter's certificate.
 const ADAPTER_HOST: &str = "csv.stand-in.example";
-const DEADLINE_MS: u32 = 700;
-const WAIT_LIMIT: Duration = Duration::from_secs(60);
 
 /// Both sources. Dropping it stops them and removes their files.
 pub struct StandIns {
     adapter: Adapter,
-    /// The second cluster, of one node.
+    /// The Netherlands' cluster, of one node.
     pub partner: LocalCluster,
 }
 
 impl StandIns {
     /// Starts them.
     pub async fn start() -> anyhow::Result<Self> {
-        let partner = LocalCluster::builder().nodes(1).keep(Keep::Nothing).start().await?;
-        let manager =
-            |name| anyhow::Ok(partner.client(name)?.with_defaults(|it| it.purpose = "alert-management".into()));
-        // Every cluster of this release takes GB for its home, so it admits us under the demo partner's code.
-        let agreement = Some(partner_agreement(&partner)?);
-        manager("policy")?.put_agreement(pb::PutAgreementRequest { agreement, ..Default::default() }).await?;
-        manager("bureau")?.create(pb::CreateRequest::new(wanted())).await?;
+        let partner = states::netherlands().nodes(1).keep(Keep::Nothing).start().await?;
+        states::agree(&partner, "GB").await?;
+        partner.client("bureau")?.create(pb::CreateRequest::new(states::owned_by(&partner, wanted()))).await?;
         Ok(Self { adapter: Adapter::start(&partner.directory().join("adapter"))?, partner })
     }
 
     /// Gives the running nodes of `home` their certificates, and puts the rules that name both sources.
     pub async fn connect(&self, home: &LocalCluster) -> anyhow::Result<()> {
-        let client = self.partner.client_config(&partner_name())?;
-        let at_partner = LiveSourceTls {
-            name: PARTNER.into(),
-            certificate: client.tls.certificate.context("the partner's client has a certificate")?,
-            key: client.tls.key.context("the partner's client has a key")?,
-            ca: client.tls.cluster_ca.context("the partner's client has a CA")?,
-        };
-        for node in home.nodes() {
-            node.configure(|config| {
-                config.tls.live_sources = Some(vec![self.adapter.tls.clone(), at_partner.clone()])
-            })?;
-            node.reload()?;
-            node.wait_for_log("certificates reloaded").await?;
-        }
-        let source = |name: &str, party: &str, addresses, legs: &[pb::Leg]| pb::LiveSource {
-            name: name.into(),
-            party: Some(pb::Party::new(party)),
-            addresses,
-            roles: [roles::BUREAU, roles::SEARCH, roles::SEARCH_OPEN].map(Into::into).into(),
-            purposes: vec!["border-control".into(), "police-check".into()],
-            legs: legs.iter().map(|leg| *leg as i32).collect(),
-            deadline_ms: DEADLINE_MS,
-            ..Default::default()
-        };
-        let legs = [pb::Leg::Document, pb::Leg::Person, pb::Leg::Vehicle, pb::Leg::Object];
-        let csv = source(CSV, "PT", vec![self.adapter.address.clone()], &legs[..3]);
-        let partner = source(PARTNER, "NL", client.cluster.seeds, &legs);
-        let agreement_id = client.caller.agreement_id.unwrap_or_default();
-        let sources = vec![
-            pb::LiveSource { server_name: ADAPTER_HOST.into(), ..csv },
-            pb::LiveSource { agreement_id, ..partner },
-        ];
-        put_rules(home, sources).await
+        let at_partner = states::certificates(home, &self.partner, PARTNER)?;
+        states::trust(home, vec![self.adapter.tls.clone(), at_partner]).await?;
+        let mut csv = states::live_source(CSV, "PT", vec![self.adapter.address.clone()]);
+        (csv.server_name, csv.agreement_id) = (ADAPTER_HOST.into(), String::new());
+        csv.legs.retain(|leg| *leg != pb::Leg::Object as i32);
+        let partner = states::live_source(PARTNER, "NL", states::addresses(&self.partner)?);
+        states::put_live_sources(home, vec![csv, partner]).await
     }
 
     /// Removes both sources from the rules and the configuration of `home`.
     pub async fn disconnect(&self, home: &LocalCluster) -> anyhow::Result<()> {
-        put_rules(home, Vec::new()).await?;
+        states::put_live_sources(home, Vec::new()).await?;
         home.nodes().iter().try_for_each(|node| node.configure(|config| config.tls.live_sources = None))
     }
 
@@ -108,21 +75,6 @@ impl StandIns {
     }
 }
 
-/// Returns when every node has the new rules.
-async fn put_rules(home: &LocalCluster, sources: Vec<pb::LiveSource>) -> anyhow::Result<()> {
-    let policy = home.client("policy")?;
-    // Source records need the same cluster feature version, and their list says when it is enabled.
-    wait_until("the cluster feature version", WAIT_LIMIT, || async {
-        Ok(policy.sources(pb::ListSourcesRequest::default()).await?.is_enabled.then_some(()))
-    })
-    .await?;
-    let current = policy.rules(pb::GetRulesRequest { kind: pb::RuleKind::LiveSources as i32, ..Default::default() });
-    let expected_version = current.await?.rules.unwrap_or_default().version;
-    let rules = pb::Rules { version: 0, rules: Some(pb::rules::Rules::LiveSources(pb::LiveSources { sources })) };
-    policy.put_rules(pb::PutRulesRequest { context: None, rules: Some(rules), expected_version }).await?;
-    home.wait_same_state().await.map(drop)
-}
-
 /// The second cluster's alert on the holder of [`PASSPORT`].
 fn wanted() -> pb::Alert {
     let mut identity = pb::Identity::new("confirmed", pb::NameForm::new("Ludovico", "Marrazinho"))
@@ -130,8 +82,6 @@ fn wanted() -> pb::Alert {
     identity.documents.push(pb::IdentityDocument::new("passport", "PT", PASSPORT));
     let mut alert = alert_synth::plain::person(1, "SYN-2001".into());
     alert.identities.get_or_insert_default().identities = vec![identity];
-    let owner = alert.core.get_or_insert_default().owner.get_or_insert_default();
-    owner.contact = Some(pb::Contact::staffed_24h("Stand-in partner's desk", "+31 00 000 0000"));
     alert
 }
 

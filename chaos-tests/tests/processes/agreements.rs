@@ -186,14 +186,17 @@ async fn a_copy_survives_kills_resyncs_stops_on_suspension_and_purges_at_the_end
     assert!(visible(&desk) == Some(12) && text(&desk, "current.json").contains(ID));
 
     // With the copy stopped, the deadlines pass.
+    alert_harness::states::change_rules(&cluster, |rules| rules.urgent_hit_deadline = second).await.unwrap();
     let alert = create(&bureau, 14).await;
     let report = ["hit", "report", &alert, "--version", "1", "--search-id", &alert, "--outcome", "not-the-subject"];
     desk.done(PARTNER, Form::Table, &report);
-    desk.done("bureau", Form::Table, &["hit", "list", "--overdue"]).shows(&[&alert]);
     until_metric(&cluster, "alertstore_hits_overdue 1").await;
+    desk.done("bureau", Form::Table, &["hit", "list", "--overdue"]).shows(&[&alert]);
     until_metric(&cluster, r#"alertstore_copies_late{agreement="agreement-fr"} 1"#).await;
     policy(&["end", ID, "--yes"]);
     until_metric(&cluster, r#"alertstore_purge_overdue{agreement="agreement-fr"} 1"#).await;
+
+    assert_eq!(desk.run(PARTNER, &["copy", "empty.db"]).code, 8);
 
     // An open read transaction keeps the old pages in the file, so no proof is sent until it ends.
     let reader = Connection::open(desk.path("copy.db")).unwrap();
@@ -253,4 +256,29 @@ async fn received_alerts_are_withheld_and_their_erasure_survives_the_leader() {
     search().shows(&["NO HIT: fully searched"]);
     assert_eq!(desk.run("bureau", &["import", "french.ndjson"]).code, 5);
     assert!(text(&desk, "french.ndjson.rejected.ndjson").contains("agreement agreement-fr has ended"));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_copy_drops_an_erased_name_and_ends_when_its_authority_is_removed() {
+    let cluster = LocalCluster::builder().nodes(1).start().await.unwrap();
+    let (desk, bureau) = (Desk::new(&cluster), bureau(&cluster));
+    agree(&desk, |_| {}).await;
+    let erased = create(&bureau, 1).await;
+    let copy = Running::start(&desk, &["copy", "copy.db", "--max-age", "5s"], "copy");
+    until("the export", || visible(&desk) == Some(1)).await;
+    bureau.erase(pb::EraseRequest { alert_id: erased, ground: "error".into(), ..Default::default() }).await.unwrap();
+    until("the erasure", || !files_hold_alerts(&desk)).await;
+    create(&bureau, 2).await;
+    until("the next alert", || visible(&desk) == Some(1)).await;
+    drop(copy);
+    until("the age", || select(&desk, "SELECT state FROM status") == Some("stale".to_owned())).await;
+
+    for option in ["--once", "--purge"] {
+        assert_eq!(desk.run(PARTNER, &["copy", "spare.db", option, "--yes"]).code, 0);
+    }
+    agree(&desk, |it| (it.version, it.authorities) = (1, vec![pb::Code::new("authority", "douane")])).await;
+    let copies = || desk.done("policy", Form::Table, &["agreement", "copies", ID]);
+    copies().shows(&["purge awaited", "purged"]);
+    assert_eq!(desk.run(PARTNER, &["copy", "copy.db", "--once"]).code, 8);
+    assert!(visible(&desk) == Some(0) && !files_hold_alerts(&desk) && !copies().data.contains("awaited"));
 }

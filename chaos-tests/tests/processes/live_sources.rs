@@ -9,6 +9,7 @@ use alert_harness::{
 
 use crate::{
     desk::{Desk, Form, Ran},
+    exchange::until_shown,
     stage::LIMIT,
 };
 
@@ -42,16 +43,21 @@ async fn an_officer_searches_gets_and_reports_at_both_stand_ins_and_learns_when_
         hits.push(eventually(&desk, "search", &report).await.value(Form::Table, "", "hit"));
         eventually(&desk, "auditor", &format!("audit who-saw {id}")).await.shows(&["border-force", "report-hit"]);
     }
+    for hit in &hits {
+        until_shown(&desk, "search", &format!("hit get {hit}"), "delivered to").await;
+    }
     assert!(fs::read_to_string(stand_ins.adapter_hits()).unwrap().contains("Dover"));
     let at_partner = eventually(&abroad, "bureau", "hit list").await.value(Form::Table, "", "");
     eventually(&abroad, "bureau", &format!("hit answer {at_partner} warrant-follows")).await;
     eventually(&desk, "search", &format!("hit say {} thanks", hits[1])).await;
-    eventually(&desk, "search", &format!("hit get {}", hits[1])).await.shows(&["warrant-follows", "thanks"]);
+    until_shown(&desk, "search", &format!("hit get {}", hits[1]), "warrant-follows").await.shows(&["thanks"]);
     assert_eq!(eventually(&desk, "bureau", "list -o json").await.json().get("records"), None, "nothing is stored");
     let asked = eventually(&desk, "auditor", "audit asked --country GB --authority border-force -o json").await;
     asked.shows(&["live-search", PASSPORT, CSV, PARTNER]);
 
-    eventually(&desk, "search", "search person Torrebruna Eulalia --born 1990").await.shows(&["SYN-1004"]);
+    eventually(&desk, "search", "search person Torrebruna Eulalia --born 1990")
+        .await
+        .shows(&["SYN-1004", "Do not alert the subject"]);
     eventually(&desk, "search-open", "search person Torrebruna Eulalia --born 1990").await.shows(&["NO HIT"]);
     eventually(&desk, "search", "search vehicle --vin 8W000003").await.shows(&["SYN-1003", "secure-and-report"]);
 

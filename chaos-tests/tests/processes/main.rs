@@ -17,6 +17,7 @@ mod diag;
 mod disasters;
 mod encrypted_backup;
 mod examples;
+mod exchange;
 mod fixtures;
 mod formation;
 mod health;

@@ -1,6 +1,7 @@
 //! The single-file subcommands of `alert-bench`.
 
 pub mod counters;
+pub mod exchange;
 pub mod failover;
 pub mod grow;
 pub mod load;

@@ -20,7 +20,7 @@ pub(super) async fn search_abroad(cluster: &LocalCluster, stage: &mut Stage) -> 
     stage.heading("One search reaches two live sources (stand-ins, not INTERPOL or a real partner)");
     let mut stand_ins = StandIns::start().await?;
     stand_ins.connect(cluster).await?;
-    stage.line(&format!("{CSV} is the example adapter with a CSV file. {PARTNER} is a second cluster."));
+    stage.line(&format!("{CSV} is the example adapter with a CSV file. {PARTNER} is a cluster of NL."));
     let officer = searcher(cluster, "search")?;
 
     stage.line(&format!("> the United Kingdom searches: document number {PASSPORT}"));
@@ -40,5 +40,6 @@ pub(super) async fn search_abroad(cluster: &LocalCluster, stage: &mut Stage) -> 
     let answer = officer.search(pb::SearchRequest::new(known::no_hit())).await?;
     stage.block(&present::search(&answer));
     ensure!(!present::verdict(&answer.sources).is_complete(), "a source was down, but the search counts as complete");
-    stand_ins.disconnect(cluster).await
+    stand_ins.disconnect(cluster).await?;
+    super::exchange::with(cluster, &stand_ins.partner, stage).await
 }

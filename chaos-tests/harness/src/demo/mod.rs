@@ -13,6 +13,7 @@
 //! * `shutdown`: stops the cluster, or prints how to use it
 
 mod bureaus;
+mod exchange;
 mod failover;
 mod lists;
 mod live;

@@ -39,6 +39,7 @@ pub(super) type Change = Box<dyn Fn(&mut NodeConfig) + Send + Sync>;
 pub struct ClusterBuilder {
     nodes: u64,
     data_centres: Vec<String>,
+    home: &'static str,
     partners: Vec<String>,
     http: bool,
     directory: Option<PathBuf>,
@@ -56,6 +57,7 @@ impl Default for ClusterBuilder {
         Self {
             nodes: 3,
             data_centres: ["lon", "man", "edi"].map(str::to_owned).to_vec(),
+            home: "GB",
             partners: vec!["FR".to_owned()],
             http: false,
             directory: None,
@@ -80,6 +82,12 @@ impl ClusterBuilder {
     /// edi.
     pub fn data_centres(mut self, names: &[&str]) -> Self {
         self.data_centres = names.iter().map(|name| (*name).to_owned()).collect();
+        self
+    }
+
+    /// The cluster's own country. Default: GB.
+    pub fn home(mut self, country: &'static str) -> Self {
+        self.home = country;
         self
     }
 
@@ -169,9 +177,10 @@ impl ClusterBuilder {
             outlives: self.keep == Keep::Running,
             environment: self.environment,
         };
-        let files = plan.write()?;
+        let files = plan.write_for(self.home)?;
         let cluster = LocalCluster {
             directory,
+            home: self.home,
             plan: Mutex::new(plan),
             data_centres: self.data_centres,
             clients: files.clients.into_iter().collect(),

@@ -25,6 +25,7 @@ const NODES_MAX: u64 = 10;
 /// Nodes with certificates and configuration in one directory. Dropping it ends them and removes the directory, unless
 /// it was told to [`Keep`] them.
 pub struct LocalCluster {
+    pub(super) home: &'static str,
     pub(super) directory: PathBuf,
     pub(super) plan: Mutex<DevCluster>,
     pub(super) data_centres: Vec<String>,
@@ -39,6 +40,11 @@ pub struct LocalCluster {
 }
 
 impl LocalCluster {
+    /// The cluster's own country.
+    pub fn home(&self) -> &'static str {
+        self.home
+    }
+
     /// Settings for a new one.
     pub fn builder() -> ClusterBuilder {
         ClusterBuilder::default()
@@ -125,7 +131,7 @@ impl LocalCluster {
         let wider = DevCluster::on_loopback(&self.directory, id, &self.data_centres, self.ports.first);
         let node =
             wider.nodes.into_iter().find(|node| node.id == id).context("the plan holds every number up to its size")?;
-        let path = plan.write_node(&node)?;
+        let path = plan.write_node_for(self.home, &node)?;
         plan.nodes.push(node);
         drop(plan);
         self.adopt(id, path)

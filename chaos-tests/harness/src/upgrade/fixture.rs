@@ -50,6 +50,8 @@ enum Question {
     Agreement(String),
     Sources,
     LiveSources,
+    ExchangeRules,
+    Copies(String),
 }
 
 impl Question {
@@ -102,6 +104,17 @@ impl Question {
                     json::to_value(&pb::ListSourcesResponse { sources: answer.sources, ..Default::default() })
                 })
             }
+            Self::ExchangeRules => {
+                let answer = client("policy")?.exchange(pb::GetExchangeRequest::default()).await;
+                answer.map(|answer| json::to_value(&answer.rules.unwrap_or_default()))
+            }
+            Self::Copies(id) => {
+                let request = pb::ListCopiesRequest { agreement_id: id.clone(), ..Default::default() };
+                client("policy")?
+                    .copies(request)
+                    .await
+                    .map(|answer| json::to_value(&pb::CopiesResponse { answer: None, ..answer }))
+            }
             Self::LiveSources => {
                 let request = pb::GetRulesRequest { kind: pb::RuleKind::LiveSources.into(), ..Default::default() };
                 client("policy")?.rules(request).await.map(|answer| json::to_value(&answer.rules.unwrap_or_default()))
@@ -131,7 +144,7 @@ impl Expected {
     }
 }
 
-/// Fills a node of `release`, which is 0.2.0 or later, and writes its files to `file`.
+/// Fills a node of `release`, which is 0.3.0 or later, and writes its files to `file`.
 pub async fn write(release: &Release, file: &Path) -> anyhow::Result<()> {
     let cluster = release.start(1).await?;
     let (node, place) = (cluster.node(1)?, tempfile::tempdir()?);
@@ -139,6 +152,7 @@ pub async fn write(release: &Release, file: &Path) -> anyhow::Result<()> {
     let alertctl = async |client, arguments: &[&str]| succeed(release.alertctl(&cluster, client, arguments).await?);
     let (mut questions, receipt, disclosed) = fill(&cluster).await?;
     questions.extend(fill_feature_version_2(&cluster).await?);
+    questions.extend(fill_feature_version_3(&cluster).await?);
     alertctl("partner-fr", &["copy", "--once", &path("copy.sqlite")]).await?;
     fs::copy(node.config()?.tls.token_key.context("the token key")?, path("token.key"))?;
     // A search may be up to a second stale.
@@ -241,6 +255,34 @@ async fn fill_feature_version_2(cluster: &LocalCluster) -> anyhow::Result<[Quest
     let end = pb::EndAgreementRequest { agreement_id: agreement_id.clone(), ..Default::default() };
     policy.end_agreement(end).await?;
     Ok([Question::Sources, Question::LiveSources, Question::Agreement(agreement_id)])
+}
+
+/// Writes exchange rules, an alert with purposes, and a hit that waits for a live source without certificates.
+async fn fill_feature_version_3(cluster: &LocalCluster) -> anyhow::Result<[Question; 5]> {
+    crate::states::change_rules(cluster, |rules| rules.hit_deadline = Duration::from_secs(3600).try_into().ok())
+        .await?;
+    let mut alert = alert_synth::plain::person(1, "PURPOSES".into());
+    alert.core.get_or_insert_default().purposes.push(pb::Code::new("purpose", "immigration"));
+    let search =
+        Question::Search(json::to_value(&pb::SearchRequest::new(pb::Query::document(alert_synth::plain::passport(1)))));
+    let id = create(&manager(cluster, "bureau")?, alert).await?.alert_id;
+    let officer = cluster.client("search")?.with_defaults(|defaults| defaults.purpose = "police-check".into());
+    let outcome = Some(pb::Code::new("hit-outcome", "not-the-subject"));
+    let hit = Some(pb::Hit {
+        alert_id: "NL-LIVE:R1".into(),
+        version_seen: 1,
+        search_id: id.clone(),
+        outcome,
+        ..Default::default()
+    });
+    let hit = officer.report_hit(pb::ReportHitRequest { hit, context: None }).await?.hit.context("the hit")?;
+    Ok([
+        Question::ExchangeRules,
+        Question::Copies(AGREEMENT.into()),
+        Question::Record(id),
+        search,
+        Question::Hit(hit.id),
+    ])
 }
 
 /// Updates an alert with a photo, and uploads that.

@@ -115,12 +115,27 @@ async fn a_search_leads_to_one_hit_that_the_bureau_and_the_auditor_see() {
     browser.click("#back");
     browser.shows(&["1 candidate"]);
 
-    // A hit on an arrest alert is due at once.
+    // The bureau sees a new hit arrive and answers the first one, and the officer reads the answer.
     let console = Console::start(&desk, "bureau");
     browser.open(&console.url);
     browser.click("nav a[href=hits]");
-    browser.shows(&["overdue hit", "Overdue by", &stored[0].id]);
+    browser.shows(&["2 unanswered hits"]);
+    let button = format!("#hit-{}", stored[0].id);
+    browser.tab_to(&button);
+    owner.report_hit(pb::ReportHitRequest { context: None, hit: Some(stored[0].clone()) }).await.unwrap();
+    browser.wait("document.querySelector('#live h2').textContent.includes('3 unanswered hits')");
+    browser.enter();
+    browser.fill(&[("text", "Hold her. The warrant follows.")]);
+    browser.click("#answer");
+    browser.shows(&["Your message is stored", &stored[0].id]);
+    browser.inspect("hit");
+    let console = Console::start(&desk, "search");
+    browser.open(&console.url);
+    browser.click("nav a[href=hits]");
+    browser.shows(&["1 unanswered hit", "Answered hits"]);
     browser.inspect("hits");
+    browser.click(&button);
+    browser.shows(&["Hold her. The warrant follows."]);
 
     let console = Console::start(&desk, "auditor");
     browser.open(&console.url);
