@@ -83,7 +83,7 @@ fn main() -> ExitCode {
     let ended = match (NodeConfig::load(&path), arguments.verb) {
         (Err(error), _) => Err(error.to_string()),
         (Ok(config), _) if arguments.check => {
-            let checked = command::serve::check(&config);
+            let checked = command::serve::check_with(&config, &arguments.options);
             checked.map(|()| Some(format!("{}: the configuration is valid", path.display())))
         }
         (Ok(config), Some(Verb::Init)) => command::init::init(&config).map(Some),

@@ -15,9 +15,9 @@ use crate::{
 pub struct Certify {
     /// The foreign alert's id.
     id: String,
-    /// Where it has effect: england-and-wales, scotland, northern-ireland or uk-wide; outside the UK, national.
-    #[arg(long, default_value = "uk-wide")]
-    jurisdiction: String,
+    /// Where it has effect: england-and-wales, scotland, northern-ireland or uk-wide; default: the whole country.
+    #[arg(long)]
+    jurisdiction: Option<String>,
     /// The action that officers are shown; default: the alert's own.
     #[arg(long)]
     action: Option<String>,
@@ -95,11 +95,13 @@ impl Current {
 
 pub async fn certify(app: &App, arguments: Certify) -> Result<Exit, Failure> {
     let mut current = Current::get(app, &arguments.id, arguments.expected_version).await?;
+    let whole = if app.home().await? == "GB" { "uk-wide" } else { "national" };
+    let jurisdiction = arguments.jurisdiction.unwrap_or_else(|| whole.into());
     // A new certificate replaces the earlier one for its jurisdiction, which stays on record.
-    current.withdraw(Some(&arguments.jurisdiction));
+    current.withdraw(Some(&jurisdiction));
     let section = current.alert.action.get_or_insert_default();
     section.local_effects.push(pb::LocalEffect {
-        jurisdiction: Some(pb::Code::new("jurisdiction", arguments.jurisdiction)),
+        jurisdiction: Some(pb::Code::new("jurisdiction", jurisdiction)),
         action: arguments.action.map(|action| pb::Code::new("action", action)).or_else(|| section.action.clone()),
         legal_basis: arguments.legal_basis,
         certificate_reference: arguments.certificate,

@@ -33,6 +33,8 @@ pub struct NationalCopy<S> {
     report: Box<dyn FnMut(Event) + Send>,
     once: bool,
     is_registered: bool,
+    /// Marks an export as that of the registered copy.
+    export_token: Vec<u8>,
     /// Refusals in a row under an agreement that is still active.
     refusals: u32,
 }
@@ -46,6 +48,7 @@ impl<S: Storage> NationalCopy<S> {
             report: Box::new(|event| tracing::info!("{event}")),
             once: false,
             is_registered: false,
+            export_token: Vec::new(),
             refusals: 0,
         }
     }
@@ -170,7 +173,8 @@ impl<S: Storage> NationalCopy<S> {
     /// Replaces the contents in one transaction, so readers keep the old copy until the new one is complete.
     async fn export(&mut self, mut status: Status) -> Step<Option<End>, S> {
         status.as_of = Some(std::time::SystemTime::now().into());
-        let (mut pages, mut count) = (self.client.export(pb::ExportRequest::default()), 0);
+        let request = pb::ExportRequest { resume_token: self.export_token.clone(), ..Default::default() };
+        let (mut pages, mut count) = (self.client.export(request), 0);
         self.storage.begin().await.map_err(CopyError::Storage)?;
         self.storage.clear().await.map_err(CopyError::Storage)?;
         while let Some(page) = pages.next().await.transpose()? {

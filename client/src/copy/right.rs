@@ -42,10 +42,15 @@ impl<S: Storage> NationalCopy<S> {
             }
         }
         let request = pb::RegisterCopyRequest { context: None, copy_id: status.copy_id.clone(), was_unnamed };
+        self.export_token.clear();
         match self.client.register_copy(request).await {
             Err(error) if error.grpc == Code::Unimplemented && was_unnamed => status = self.status().await?,
             Err(error) if error.grpc == Code::Unimplemented => status.copy_id.clear(),
-            response => bind_cluster(&mut status.clone(), &response?.answer)?,
+            response => {
+                let response = response?;
+                bind_cluster(&mut status.clone(), &response.answer)?;
+                self.export_token = response.export_token;
+            }
         }
         self.set_status(&status).await?;
         self.is_registered = true;

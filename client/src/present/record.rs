@@ -149,7 +149,8 @@ impl Page {
         if let Some(mut tombstone) = life.tombstone.take() {
             let when = tombstone.deleted_at.take().as_ref().map(time).unwrap_or_default();
             let reason = code(&tombstone.reason.take()).unwrap_or_default();
-            self.row("ENDED", &format!("{when}: {reason}, by {}", take(&mut tombstone.deleted_by)));
+            let by = take(&mut tombstone.deleted_by);
+            self.row("ENDED", &format!("{when}: {reason}{}{by}", if by.is_empty() { "" } else { ", by " }));
             self.rest(&mut tombstone, SUB_ROW);
         }
     }

@@ -9,6 +9,8 @@ calls! {
     write put_exchange_rules(PutExchangeRulesRequest) -> ExchangeResponse;
     /// Lists the hits that were reported or got a message after a cursor.
     read hit_changes(ListHitChangesRequest) -> HitChanges;
+    /// For partners: the erased alerts that a copy with history must erase too.
+    read erasures(ListErasuresRequest) -> ErasedAlerts;
     /// Returns a page of the hits that were reported after a time.
     read recent_hits(ListRecentHitsRequest) -> ListHitsResponse;
     /// Says whether hits on foreign alerts have reached their owners.

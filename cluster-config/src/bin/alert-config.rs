@@ -76,7 +76,7 @@ enum Verb {
         #[arg(long, default_value = roles::HOME_COUNTRY)]
         home_country: String,
         /// Country codes of the partners.
-        #[arg(long, value_delimiter = ',', default_value = "FR")]
+        #[arg(long, value_delimiter = ',', default_value = "FR", default_value_if("home_country", "FR", "GB"))]
         partners: Vec<String>,
         /// List all nodes in cluster.initial_members, so that they form the cluster when they start.
         #[arg(long)]

@@ -92,8 +92,8 @@ codes! {
         "No agreement with that id covers this caller.",
         "Use the agreement of the caller's own country and authority.";
     AgreementNotInForce = "AGREEMENT_NOT_IN_FORCE", PermissionDenied, final_, never,
-        "The agreement is suspended, has ended, or is outside its validity period.",
-        "Stop using it. If `faults` holds `PURGE_ORDERED`, it has ended: purge your copies (docs/agreements.md).";
+        "The agreement is suspended, has ended, is outside its validity period, or no longer covers the caller.",
+        "Stop using it. If `faults` holds `PURGE_ORDERED`, purge your copies (docs/agreements.md).";
     PurposeNotAllowed = "PURPOSE_NOT_ALLOWED", PermissionDenied, final_, never,
         "The agreement does not allow the purpose of this call.",
         "Use a purpose that the agreement lists.";

@@ -40,6 +40,8 @@ pub enum TokenKind {
     RemoteHit = b'h',
     /// Where a list of changed hits goes on.
     HitChanges = b'c',
+    /// Where a list of erasures goes on.
+    Erasures = b'x',
 }
 
 /// Seals and opens tokens. Every node of a cluster holds the same key. Clones share it.

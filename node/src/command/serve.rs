@@ -99,3 +99,9 @@ fn reload(server: &Server, path: &Path) {
 fn listen(kind: SignalKind) -> Result<Signal, String> {
     signal(kind).map_err(|error| format!("failed to install a signal handler: {error}"))
 }
+
+/// [`check`], for a node that would start with these options.
+pub fn check_with(config: &NodeConfig, options: &StartOptions) -> Result<(), String> {
+    crate::monitor::home::configured(config, options.home_country.as_deref())?;
+    check(config)
+}

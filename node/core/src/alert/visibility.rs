@@ -289,6 +289,12 @@ impl Viewer {
             && self.sight_by_label(label) != Sight::Hidden
     }
 
+    /// True if the alert is followed, and only a suspension hides it. A hit on it can still be stored for its owner.
+    pub fn awaits(&self, label: &Label, rules: &RuleSet) -> bool {
+        rules.followed(&label.source).is_some()
+            && self.hidden_sources.iter().any(|source| !source.has_ended() && self.misses(source, label))
+    }
+
     /// **The** visibility decision.
     pub fn sight(&self, label: &Label) -> Sight {
         if self.is_withheld(label) { Sight::Hidden } else { self.sight_by_label(label) }

@@ -1,16 +1,21 @@
 //! The erasure list. It records that an erasure happened, but none of the erased data. A restore uses it to repeat the
 //! erasures made after the backup, before the node serves any request.
 
+use std::collections::BTreeSet;
+
 use serde::{Deserialize, Serialize};
 
 use super::{
-    Caches, View, ViewError, Write, alerts,
+    Caches, EXCHANGE_LEVEL, View, ViewError, Write, alerts,
     context::{Context, Refusal},
     family::{Family, sys},
-    scan_prefix,
+    read_command_level, scan_prefix,
     writer::Writer,
 };
-use crate::{alert::AlertId, codec};
+use crate::{
+    alert::{AlertId, LabelId, StoredAlert},
+    codec,
+};
 
 /// One entry of the list.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -43,6 +48,40 @@ pub fn read_erasures_after(view: &dyn View, revision: u64) -> Result<Vec<Erasure
         cursor.next()?;
     }
     Ok(found)
+}
+
+/// Keeps the labels of an alert that the next revision erases. They say which partners may have a copy of it.
+pub(super) fn note_labels(writer: &mut Writer<'_>, id: AlertId, current: LabelId) -> Result<(), ViewError> {
+    if read_command_level(writer.view())? < EXCHANGE_LEVEL {
+        return Ok(());
+    }
+    let mut labels = BTreeSet::from([current]);
+    scan_prefix(writer.view(), Family::History, id.as_bytes(), |_, value| {
+        labels.insert(StoredAlert::decode_header(value)?.label);
+        Ok(true)
+    })?;
+    let key = [sys::ERASED_LABELS, &(writer.meta.revision + 1).to_be_bytes()].concat();
+    writer.set(Family::Sys, key, Some(codec::encode(&(id, labels))))
+}
+
+/// Visits the alerts erased after a revision, each with its labels, until `visit` returns false. Returns the revision
+/// of the last one.
+pub fn scan_erased_labels<E: From<ViewError>>(
+    view: &dyn View,
+    mut after: u64,
+    mut visit: impl FnMut(AlertId, BTreeSet<LabelId>) -> Result<bool, E>,
+) -> Result<u64, E> {
+    let mut cursor = view.cursor(Family::Sys);
+    cursor.seek(&[sys::ERASED_LABELS, &after.saturating_add(1).to_be_bytes()].concat(), sys::ERASED_LABELS)?;
+    while let Some((key, value)) = cursor.entry() {
+        after = key.last_chunk().copied().map_or(after, u64::from_be_bytes);
+        let (id, labels) = codec::decode(value).map_err(ViewError::from)?;
+        if !visit(id, labels)? {
+            break;
+        }
+        cursor.next()?;
+    }
+    Ok(after)
 }
 
 /// Erases again what another, later state of the same cluster knows to be erased, as the log would: history, index and

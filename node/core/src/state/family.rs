@@ -89,6 +89,8 @@ pub mod sys {
     pub const AUDIT_ANCHORS: &[u8] = b"A/";
     /// Prefix: erasure list, by revision; after a restore also (revision, alert id), for what that state never held.
     pub const ERASED: &[u8] = b"e/";
+    /// With the revision of an erasure: the alert's id, and the labels of its versions.
+    pub const ERASED_LABELS: &[u8] = b"E/";
     /// The level of commands that the store uses; absent = 0.
     pub const COMMAND_LEVEL: &[u8] = b"level";
     /// The epoch, written when the store is restored from a backup; absent = 1. It reaches other nodes with the snapshot
@@ -119,8 +121,17 @@ pub mod sys {
     pub const MIGRATION: &[u8] = b"migration";
 
     /// Prefixes of what the commands of the log alone make.
-    pub const REPLICATED: [&[u8]; 8] =
-        [LABEL_BY_ID, LABEL_BY_HASH, FEED_ACK, AUDIT_ANCHOR, AUDIT_ANCHORS, ERASED, COMMAND_LEVEL, AUDIT_RETIRED];
+    pub const REPLICATED: [&[u8]; 9] = [
+        LABEL_BY_ID,
+        LABEL_BY_HASH,
+        FEED_ACK,
+        AUDIT_ANCHOR,
+        AUDIT_ANCHORS,
+        ERASED,
+        ERASED_LABELS,
+        COMMAND_LEVEL,
+        AUDIT_RETIRED,
+    ];
 
     /// A key under [`USED_NODE_ID`].
     pub fn used_node_id(node_id: u64) -> Vec<u8> {
@@ -253,6 +264,9 @@ pub const FOLLOWING: &[u8] = b"following/";
 
 /// [`Family::Sources`]: prefix of a followed source's alerts. The source and the partner's id of the alert follow.
 pub const MIRRORED: &[u8] = b"mirrored alerts/";
+
+/// In `Sources`, with a source and the partner's id: what outlasts the records of a followed alert.
+pub const LINEAGE: &[u8] = b"lineage of alerts/";
 
 /// [`Family::Hits`]: prefix of the hits whose exchange with a source is not finished. The source and the hit id follow.
 pub const OPEN_DELIVERIES: &[u8] = b"p";

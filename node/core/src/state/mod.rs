@@ -46,7 +46,7 @@ pub use commands::{
     sources::read_source_records,
     upsert::read_source,
 };
-pub use erasures::{Erasure, erase_again, read_erasures, read_erasures_after};
+pub use erasures::{Erasure, erase_again, read_erasures, read_erasures_after, scan_erased_labels};
 pub use feed::{
     Acknowledgement, Change, FeedEntries, FeedEntry, compactable_before, read_acknowledgement, read_acknowledgements,
 };

@@ -4,11 +4,15 @@ use std::time::Duration;
 
 use alert_core::{
     alert::{AlertId, Passage, ReceivedSource, ReceivedState, party, time::field_ms},
-    pb::{self, feed_event::Change, watch_response::Item},
+    pb::{
+        feed_event::Change,
+        watch_response::Item,
+        {self},
+    },
     state::{
         exchange::{
             ExchangeCommand, Following, Incoming, Phase, Progress, Right, outdated_mirrors, read_following,
-            read_mirrored_id,
+            read_mirrored_id, read_mirrored_records,
         },
         read_agreement,
     },
@@ -19,9 +23,12 @@ use super::{
     courier::{Courier, Here, Problem, Step, TIMEOUT},
     feed, incoming,
 };
-use crate::api::{
-    live::Failure,
-    pipeline::write::{NO_ID, changed},
+use crate::{
+    api::{
+        live::Failure,
+        pipeline::write::{NO_ID, changed},
+    },
+    backend::Deadline,
 };
 
 /// The pause between two attempts doubles while nothing arrives.
@@ -34,6 +41,8 @@ const COMMAND_CHANGES: usize = 64;
 const COMMAND_BYTES: usize = 256 * 1024;
 /// An idle feed's progress is stored this many times within the source's maximum age.
 const MARKS_PER_MAX_AGE: u64 = 4;
+/// How often the partner is asked for erasures. Such an alert has left the feed before.
+const ERASURES_INTERVAL: Duration = Duration::from_secs(10);
 
 struct Follower<'a> {
     courier: &'a Courier,
@@ -41,6 +50,7 @@ struct Follower<'a> {
     stored_cursor: watch::Sender<Vec<u8>>,
     pause: Duration,
     silence_max: Duration,
+    erasures_due: Deadline,
 }
 
 /// Never returns.
@@ -52,6 +62,7 @@ pub async fn run(courier: Courier) {
         stored_cursor,
         pause: PAUSE_MIN,
         silence_max: TIMEOUT,
+        erasures_due: Deadline::now(),
     };
     tokio::join!(follower.run(), feed::acknowledge(&courier, cursors));
 }
@@ -162,12 +173,13 @@ impl Follower<'_> {
     }
 
     async fn export(&mut self, here: &Here, terms: &pb::Terms) -> Step {
-        if self.state.progress.position.is_empty() {
-            self.courier.call(pb::RegisterCopyRequest { copy_id: self.copy_id(), ..Default::default() }).await?;
+        let mut token = self.state.progress.position.clone();
+        if token.is_empty() {
+            let request = pb::RegisterCopyRequest { copy_id: self.copy_id(), ..Default::default() };
+            token = self.courier.call(request).await?.export_token;
             self.state.progress.rules_version = rules_version(here, terms);
         }
-        let mut pages =
-            feed::export(self.courier, here, self.state.progress.position.clone(), self.silence_max).await?;
+        let mut pages = feed::export(self.courier, here, token, self.silence_max).await?;
         while self.state.progress.phase == Phase::Export {
             let page = pages.next().await?;
             if code_lists(&page.answer) > code_lists(&terms.answer) {
@@ -229,6 +241,9 @@ impl Follower<'_> {
     /// A mark with a time says that the copy has caught up.
     async fn mark(&mut self, mark: pb::FeedProgress, here: &Here) -> Step {
         let Some(as_of_ms) = field_ms(&mark.as_of).map(|at_ms| at_ms.min(here.now_ms)) else { return Ok(()) };
+        if Deadline::now() >= self.erasures_due {
+            self.erase().await?;
+        }
         (self.pause, self.silence_max) = (PAUSE_MIN, TIMEOUT);
         let before = &self.state.progress;
         let is_due = as_of_ms.abs_diff(before.as_of_ms) >= here.rules.max_age_ms(&self.state.name) / MARKS_PER_MAX_AGE;
@@ -236,6 +251,20 @@ impl Follower<'_> {
             self.update(|it| (it.position, it.as_of_ms, it.right) = (mark.cursor, as_of_ms, Right::Granted)).await?;
         }
         Ok(())
+    }
+
+    /// Repeats the partner's next erasures.
+    async fn erase(&mut self) -> Step {
+        let cursor = self.state.progress.erasure_cursor.clone();
+        let page = self.courier.call(pb::ListErasuresRequest { cursor, ..Default::default() }).await?;
+        if page.alert_ids.is_empty() {
+            (self.state.progress.erasure_cursor, self.erasures_due) =
+                (page.cursor, Deadline::now() + ERASURES_INTERVAL);
+            return Ok(());
+        }
+        let changes: Option<_> = page.alert_ids.iter().map(|id| Some((id.parse().ok()?, Incoming::Erased))).collect();
+        self.store(changes.ok_or(Failure::Malformed)?, Progress { erasure_cursor: page.cursor, ..self.progress() })
+            .await
     }
 
     /// Stores records by the partner's ids. `None` is a removal.
@@ -299,7 +328,11 @@ impl Follower<'_> {
             let (here, mut named) = (courier.here().await?, Vec::new());
             for (remote, change) in &changes {
                 let new = if let Incoming::Alert { new_id, .. } = change { Some(*new_id) } else { None };
-                named.extend(read_mirrored_id(&*here.view, &source, *remote)?.or(new).map(|id| changed(id, 0)));
+                let ids = match change {
+                    Incoming::Erased => read_mirrored_records(&*here.view, &source, *remote)?,
+                    _ => Vec::from_iter(read_mirrored_id(&*here.view, &source, *remote)?.or(new)),
+                };
+                named.extend(ids.into_iter().map(|id| changed(id, 0)));
             }
             courier.audit(&here, "receive", courier.context(&here), Vec::new(), named).await?;
         }

@@ -51,7 +51,13 @@ pub fn convert(
     let (identities, objects) = (told.identities, told.objects);
     let mut alert = pb::Alert { core: Some(core), identities, objects, action, ..Default::default() };
     if let Some(fault) = validate(&alert, rules, here.now_ms).into_iter().find(|fault| !fault.warning) {
-        return Incoming::Rejected { version, reason: format!("{}: {}", fault.field_path, fault.code) };
+        let is_withheld =
+            |name: &&str| fault.field_path.starts_with(name) && record.sections_withheld.iter().any(|it| it == name);
+        let reason = match ["identities", "objects", "action"].into_iter().find(is_withheld) {
+            Some(name) => format!("the partner's agreement must have '{name}' in recordFields"),
+            None => format!("{}: {}", fault.field_path, fault.code),
+        };
+        return Incoming::Rejected { version, reason };
     }
     alert.core.get_or_insert_default().quality_flags = quality_flags(&alert, rules);
     Incoming::Alert { new_id: ids.1, version, content: alert.encode_to_vec() }

@@ -57,6 +57,7 @@ macro_rules! outgoing {
 outgoing! {
     AcknowledgeRequest -> AcknowledgeResponse = "live-acknowledge-feed", FeedServiceClient::acknowledge, |_, _| ();
     GetTermsRequest -> Terms = "live-get-terms", ExchangeServiceClient::get_terms, |_, _| ();
+    ListErasuresRequest -> ErasedAlerts = "live-list-erasures", ExchangeServiceClient::list_erasures, |_, _| ();
     ListHitChangesRequest -> HitChanges = "live-list-hit-changes", ExchangeServiceClient::list_hit_changes, |_, _| ();
     RegisterCopyRequest -> CopiesResponse = "live-register-copy", ExchangeServiceClient::register_copy, |_, _| ();
     ConfirmCopyPurgeRequest -> CopiesResponse = "live-confirm-copy-purge", ExchangeServiceClient::confirm_copy_purge,

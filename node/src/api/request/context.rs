@@ -245,6 +245,7 @@ public_requests! {
     GetExchangeRequest;
     PutExchangeRulesRequest;
     GetTermsRequest;
+    ListErasuresRequest;
     ListHitChangesRequest;
     ListRecentHitsRequest;
     GetHitDeliveriesRequest;

@@ -123,6 +123,7 @@ operations! {
     PUT_EXCHANGE_RULES = "ExchangeService"/"PutRules", "put-exchange-rules", Kind::Write, POLICY;
     SCOPED_SEARCH = "ExchangeService"/"Search", "search", BOUNDED, PARTNER;
     GET_TERMS = "ExchangeService"/"GetTerms", "get-terms", LINEARIZABLE, PARTNER;
+    LIST_ERASURES = "ExchangeService"/"ListErasures", "list-erasures", BOUNDED, PARTNER;
     LIST_HIT_CHANGES = "ExchangeService"/"ListHitChanges", "list-hit-changes", BOUNDED, READERS;
     LIST_RECENT_HITS = "ExchangeService"/"ListRecentHits", "list-recent-hits", LINEARIZABLE, READERS;
     GET_HIT_DELIVERIES = "ExchangeService"/"GetHitDeliveries", "get-hit-deliveries", LINEARIZABLE, READERS;
@@ -184,7 +185,7 @@ impl Operation {
     /// Calls that it counts as under an agreement's quota. By some of them a partner hears what was withdrawn and tells of
     /// hits: whatever its searches have used up, these stay open.
     pub fn counts_as(&self, is_relayed: bool) -> u32 {
-        let open = [&WATCH, &ACKNOWLEDGE, &REPORT_HIT, &CONVERSE, &LIST_HIT_CHANGES, &REGISTER_COPY];
+        let open = [&WATCH, &ACKNOWLEDGE, &REPORT_HIT, &CONVERSE, &LIST_HIT_CHANGES, &LIST_ERASURES, &REGISTER_COPY];
         u32::from(!(self.is_one_of(&open) || is_relayed && self.is_one_of(&[&GET_HIT])))
     }
 
@@ -312,6 +313,7 @@ mod tests {
                 "confirm-purge",
                 "search",
                 "get-terms",
+                "list-erasures",
                 "list-hit-changes",
                 "list-recent-hits",
                 "get-hit-deliveries",

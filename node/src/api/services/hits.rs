@@ -98,7 +98,10 @@ impl Api {
             let part = reading.viewer.keeps_foreign().then_some(Part::Owner).or(is_reporter.then_some(Part::Reporter));
             return Ok(part.filter(|_| is_visible));
         };
-        if reading.viewer.is_withheld(&label) {
+        // An undelivered hit has nothing of the partner's in it.
+        if reading.viewer.is_withheld(&label)
+            && read_delivery(&*reading.handle.view, id)?.is_none_or(|it| it.delivered.is_some())
+        {
             return Ok(None);
         }
         if reading.viewer.owns(&label) {
@@ -129,6 +132,11 @@ impl Api {
     /// version counts by its own label, as in the history.
     fn check_seen(&self, reading: &Reading, alert: AlertId, version_seen: u64) -> ApiResult<()> {
         let named = read_version(&*reading.handle.view, alert, version_seen)?;
+        if let Some(named) = &named
+            && reading.viewer.awaits(&*self.labels(reading).get(named.header.label)?, &reading.rules)
+        {
+            return Ok(());
+        }
         let sight = named.map(|named| self.sight(reading, &named.header)).transpose()?;
         match sight {
             None | Some(Sight::Hidden) if self.find(reading, alert)?.is_none() => Err(ApiError::not_found("alert")),

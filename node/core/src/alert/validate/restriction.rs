@@ -20,7 +20,16 @@ pub fn validate_restriction(restriction: &pb::Restriction, rules: &RuleSet, now_
     let kind = walk.enumeration::<pb::RestrictionKind>("kind", restriction.kind, Required);
     walk.parties("territories", &restriction.territories);
     for (index, territory) in restriction.territories.iter().enumerate().take(LIST_ITEMS_MAX) {
-        walk.within(&format!("territories[{index}]"), |walk| walk.misleading_party(territory));
+        walk.within(&format!("territories[{index}]"), |walk| {
+            walk.misleading_party(territory);
+            // A partner's feed is for its whole country, so it would ignore the restriction.
+            if let Some(part) =
+                party::lookup(&territory.code).filter(|it| it.code.contains('-') && it.state != rules.home())
+            {
+                let message = format!("a part of another country cannot be restricted; use {}", part.state);
+                walk.fault_at("code", fault::INCONSISTENT, &message);
+            }
+        });
     }
     let flagged = kind == Some(pb::RestrictionKind::Flagged);
     let need = if flagged { Required } else { Optional };

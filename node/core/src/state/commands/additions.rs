@@ -73,9 +73,10 @@ pub(crate) fn keep_additions(
     alert: &mut pb::Alert,
     mut content: Vec<u8>,
     home: &str,
+    lapse_at_ms: Option<u64>,
 ) -> Result<Vec<u8>, RecordError> {
     let is_foreign = is_foreign(alert, home);
-    if is_foreign && keep_local_effects(before, alert) {
+    if is_foreign && keep_local_effects(before, alert, lapse_at_ms) {
         let action = alert.action.get_or_insert_default().encode_to_vec();
         content = with_section(&content, sections::ACTION, Some(&action))?;
     }
@@ -109,13 +110,23 @@ pub(crate) fn keep_withdrawals(
     with_section(&content, sections::VICTIMS, bytes.as_deref())
 }
 
-/// Gives back whether there was anything to keep.
-fn keep_local_effects(before: &pb::Alert, alert: &mut pb::Alert) -> bool {
+/// Returns whether there was anything to keep. A certificate is for one request, so it is withdrawn at `lapse_at_ms` if
+/// the owner has changed the category or the action.
+fn keep_local_effects(before: &pb::Alert, alert: &mut pb::Alert, lapse_at_ms: Option<u64>) -> bool {
     let has_effects = |alert: &pb::Alert| alert.action.as_ref().is_some_and(|action| !action.local_effects.is_empty());
     if has_effects(alert) || !has_effects(before) {
         return false;
     }
-    let effects = before.action.as_ref().map(|action| action.local_effects.clone()).unwrap_or_default();
+    let mut effects = before.action.as_ref().map(|action| action.local_effects.clone()).unwrap_or_default();
+    let asked = |alert: &pb::Alert| Some(alert.action.as_ref()?.action.as_ref()?.value.clone());
+    if let Some(now_ms) = lapse_at_ms
+        && (category(before), asked(before)) != (category(alert), asked(alert))
+    {
+        for effect in effects.iter_mut().filter(|it| field_ms(&it.withdrawn_at).is_none_or(|at_ms| at_ms > now_ms)) {
+            let later = effect.certified_at.filter(|_| field_ms(&effect.certified_at) >= Some(now_ms));
+            effect.withdrawn_at = later.or(Some(from_ms(now_ms)));
+        }
+    }
     alert.action.get_or_insert_default().local_effects = effects;
     true
 }

@@ -17,7 +17,7 @@ use crate::{
         Origin, View, ViewError, alerts,
         command::Rejection,
         context::{Applied, Context, invalid},
-        exchange::{Right, following},
+        exchange::{Right, following, lineage, mirror},
         family::{
             Family, {self},
         },
@@ -177,6 +177,7 @@ impl Context<'_, '_> {
     /// Checks new content, which replaces `before` if there is one. No write takes an alert away from its agreement.
     pub fn check_received(&self, before: Option<&pb::Alert>, after: &pb::Alert) -> Applied<()> {
         self.check_source_open(after)?;
+        before.map_or(Ok(()), |before| mirror::check_change(self, before, Some(after)))?;
         let agreement = |alert| self.governing(alert).map(|source| &source.agreement);
         if let Some(id) = before.and_then(agreement).filter(|id| Some(*id) != agreement(after)) {
             let message = format!(
@@ -251,5 +252,7 @@ fn erase(step: &mut Context<'_, '_>, id: AlertId, agreement: &str) -> Applied<()
         false => Some(Ok(loaded.alert)),
     };
     step.erase(id, &format!("end of agreement {agreement}"), "")?;
-    last.transpose()?.map_or(Ok(()), |alert| step.forget_source(id, &alert))
+    let Some(alert) = last.transpose()? else { return Ok(()) };
+    lineage::keep_restrictions(step, id, &alert)?;
+    step.forget_source(id, &alert)
 }

@@ -16,10 +16,13 @@ use crate::{
     },
     codec, pb,
     state::{
-        alerts::{self, Draft, Loaded},
+        alerts::{
+            Draft, Loaded, {self},
+        },
         command::Outcome,
         context::{Applied, Context},
-        erasures::Erasure,
+        erasures::{Erasure, note_labels},
+        exchange::mirror,
         family::{Due, Family, Hanging, sys},
     },
 };
@@ -27,6 +30,7 @@ use crate::{
 impl Context<'_, '_> {
     pub fn cancel(&mut self, id: AlertId, expected_version: u64, reason: &str, by: &str) -> Applied {
         let (loaded, _) = self.load_for(id, expected_version, Step::Cancel)?;
+        mirror::check_change(self, &loaded.alert, None)?;
         let version = self.end(id, loaded, pb::AlertState::Deleted, reason, by, "cancel")?;
         Ok(self.done(id, version, pb::AlertState::Deleted as i32, Outcome::Changed))
     }
@@ -128,6 +132,7 @@ impl Context<'_, '_> {
         if !loaded.is_ended() {
             self.put_source(id, &loaded.alert, false)?;
         }
+        note_labels(self.writer, id, loaded.stored.header.label)?;
         alerts::erase(self.writer, self.rules, id, &loaded)?;
         self.follow(id)?;
         links::remove_of_alert(self.writer, id)?;

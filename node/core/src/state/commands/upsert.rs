@@ -17,12 +17,17 @@ use crate::{
     },
     codec, limits, pb,
     state::{
-        View, ViewError,
-        alerts::{self, Draft, Loaded},
+        EXCHANGE_LEVEL, View, ViewError,
+        alerts::{
+            Draft, Loaded, {self},
+        },
         command::{Outcome, Rejection},
         context::{Applied, Context, check_length, invalid, owner_of, undecodable},
-        family::{self, Family, Hanging},
+        family::{
+            Family, Hanging, {self},
+        },
         indexing::normaliser_in_force,
+        read_command_level,
         view::read_ids,
     },
 };
@@ -136,12 +141,19 @@ impl Context<'_, '_> {
         let loaded = held.ok_or(Rejection::NotFound)?;
         let next = transition(loaded.state(), Step::Update)?;
         self.check_rules()?;
-        let content = keep_additions(&loaded.alert, &mut alert, with_id(&content, entry.id)?, self.rules.home())?;
+        let content = self.keep_additions(&loaded.alert, &mut alert, with_id(&content, entry.id)?)?;
         self.replace(entry.id, loaded, next, content, alert, IMPORTED)
     }
 
-    /// Stores the content of a followed alert in the record `held`, or in a new one with the id `id`.
-    pub fn put_mirrored(&mut self, id: AlertId, held: Option<AlertId>, mut content: Vec<u8>) -> Applied {
+    /// Stores the content of a followed alert in the record `held`, or in a new one with the id `id` and the
+    /// restrictions `kept`.
+    pub fn put_mirrored(
+        &mut self,
+        id: AlertId,
+        held: Option<AlertId>,
+        mut content: Vec<u8>,
+        kept: Vec<pb::Restriction>,
+    ) -> Applied {
         let mut alert = pb::Alert::decode(content.as_slice()).map_err(undecodable)?;
         let entry = self.source_entry(&alert)?;
         if let Some(held) = held.or(entry.map(|entry| entry.id))
@@ -149,13 +161,19 @@ impl Context<'_, '_> {
         {
             if !loaded.is_ended() {
                 let next = transition(loaded.state(), Step::Update)?;
-                let content = keep_additions(&loaded.alert, &mut alert, content, self.rules.home())?;
+                let content = self.keep_additions(&loaded.alert, &mut alert, content)?;
                 return self.replace(held, loaded, next, content, alert, IMPORTED);
             }
             content = self.keep_of_ended(held, &loaded, &mut alert, content)?;
         }
         self.check_free(id)?;
+        alert.lifecycle.get_or_insert_default().restrictions.extend(kept);
         self.insert(id, content, alert, false, entry)
+    }
+
+    fn keep_additions(&self, before: &pb::Alert, alert: &mut pb::Alert, content: Vec<u8>) -> Applied<Vec<u8>> {
+        let lapse_at_ms = (read_command_level(self.writer.view())? >= EXCHANGE_LEVEL).then_some(self.now_ms());
+        Ok(keep_additions(before, alert, content, self.rules.home(), lapse_at_ms)?)
     }
 
     /// [`keep_additions`] of an alert that has ended and begins anew, as far as its history is still there. Its restrictions go with it
@@ -164,7 +182,7 @@ impl Context<'_, '_> {
         let last = alerts::read_version(self.writer.view(), id, ended.version() - 1)?;
         let Some(last) = last else { return Ok(content) };
         let last = last.to_alert()?;
-        let content = keep_additions(&last, alert, content, self.rules.home())?;
+        let content = self.keep_additions(&last, alert, content)?;
         if has_ended_by_itself(ended) {
             let restrictions = last.lifecycle.unwrap_or_default().restrictions;
             alert.lifecycle.get_or_insert_default().restrictions.extend(restrictions);

@@ -120,8 +120,7 @@ pub(super) fn register(
 ) -> Applied<()> {
     let agreement = read_agreement(step.writer.view(), agreement)?.ok_or(Rejection::NotFound)?;
     let mut copies = read_copies(step.writer.view(), &agreement)?;
-    // An export does not say which copy it fills.
-    if copies.iter().any(|copy| copy.is_held_by(&holder) && (id.is_empty() || copy.id == id)) {
+    if copies.iter().any(|copy| copy.is_held_by(&holder) && copy.id == id) {
         return Ok(());
     }
     copies.retain(|copy| copy.holder != holder || !(copy.id == id || was_unnamed && copy.id.is_empty()));

@@ -46,6 +46,8 @@ pub struct Progress {
     pub phase: Phase,
     /// The export's resume token, and in later phases the feed's cursor.
     pub position: Vec<u8>,
+    /// The position in the partner's list of erasures.
+    pub erasure_cursor: Vec<u8>,
     /// Counts the exports.
     pub generation: u64,
     /// The sum of the rule versions, ours and the partner's, at the start of the export.
@@ -81,6 +83,11 @@ pub struct Following {
 }
 
 impl Following {
+    /// True if the copy was complete, but is older than its maximum age.
+    pub fn is_stale(&self, rules: &RuleSet, now_ms: u64) -> bool {
+        self.progress.as_of_ms > 0 && now_ms.saturating_sub(self.progress.as_of_ms) > rules.max_age_ms(&self.name)
+    }
+
     /// Why a search may miss alerts of this source.
     fn shortfall(&self, rules: &RuleSet, now_ms: u64) -> Option<String> {
         let Progress { right, as_of_ms, .. } = self.progress;
@@ -89,7 +96,7 @@ impl Following {
             Right::Suspended => "the partner has suspended its agreement".into(),
             Right::Ended => "the partner has ended our right to a copy".into(),
             _ if as_of_ms == 0 => "its first copy is not complete".into(),
-            _ if now_ms.saturating_sub(as_of_ms) > rules.max_age_ms(&self.name) => {
+            _ if self.is_stale(rules, now_ms) => {
                 format!("it was last up to date at {}", iso_text(as_of_ms))
             }
             _ if self.rejected > 0 => "some of its alerts could not be stored".into(),

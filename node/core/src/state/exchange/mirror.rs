@@ -2,16 +2,16 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{Following, Phase, read};
+use super::{Following, Phase, lineage::Lineage, read};
 use crate::{
-    alert::{AlertId, StoredAlert},
+    alert::{AlertId, RuleSet, StoredAlert},
     codec,
     limits::{SHORT_TEXT_BYTES_MAX, SWEEP_RECORDS_PER_COMMAND},
     pb,
     state::{
-        View, ViewError, alerts,
+        Origin, View, ViewError, alerts,
         command::Rejection,
-        context::{Applied, Context, answered},
+        context::{Applied, Context, answered, invalid},
         family::{
             Family, {self},
         },
@@ -34,6 +34,8 @@ pub enum Incoming {
         reason: String,
     },
     Removed,
+    /// Its owner has erased it.
+    Erased,
 }
 
 #[derive(Debug, Clone, Copy, Default, Serialize, Deserialize)]
@@ -56,9 +58,36 @@ pub fn reference_of(own: &str, remote: AlertId) -> String {
     [&own[..own.floor_char_boundary(SHORT_TEXT_BYTES_MAX - id.len())], &id].concat().trim_start().to_owned()
 }
 
-/// The id in a [`reference_of`].
-pub(super) fn remote_id(reference: &str) -> Option<AlertId> {
-    reference.rsplit(' ').next()?.parse().ok()
+/// The alert's source, and the id in its [`reference_of`].
+pub(super) fn origin(alert: &pb::Alert) -> Option<(&pb::Source, AlertId)> {
+    let source = alert.core.as_ref()?.source.as_ref()?;
+    Some((source, source.reference.rsplit(' ').next()?.parse().ok()?))
+}
+
+/// The same, if the alert is kept up to date by a partner's feed.
+pub(super) fn followed_origin<'a>(alert: &'a pb::Alert, rules: &RuleSet) -> Option<(&'a pb::Source, AlertId)> {
+    origin(alert)
+        .filter(|(source, _)| rules.followed(&source.system).is_some() && Origin::of(alert).party != rules.home())
+}
+
+/// Refuses a caller's change that would make searches miss what the partner shares. No `after` is a cancellation.
+pub(in crate::state) fn check_change(
+    step: &Context<'_, '_>,
+    before: &pb::Alert,
+    after: Option<&pb::Alert>,
+) -> Applied<()> {
+    let Some((source, remote)) = step.caller.and_then(|_| followed_origin(before, step.rules)) else { return Ok(()) };
+    let is_same = |after: &pb::Alert| {
+        let is_same_origin =
+            origin(after).is_some_and(|it| it.0.system.eq_ignore_ascii_case(&source.system) && it.1 == remote);
+        is_same_origin && (&before.identities, &before.objects) == (&after.identities, &after.objects)
+    };
+    if after.is_some_and(is_same) || read_mirrored_id(step.writer.view(), &source.system, remote)?.is_none() {
+        return Ok(());
+    }
+    let message = "the alert follows a partner's feed, so only its owner can cancel it or change its subject; to hide \
+                   it here, block it with a restriction";
+    Err(invalid("core.source", message))
 }
 
 /// The id here of a partner's alert, unless its record has ended.
@@ -103,6 +132,10 @@ pub(super) fn apply(
         state.rejection = reason;
         Mirror { version, hash: None, ..held }
     };
+    let (source, lineage) = (&state.name, Lineage::read(step.writer.view(), &state.name, remote)?);
+    if lineage.erased_in == Some(state.progress.generation) {
+        return Ok(());
+    }
     let after = match change {
         // The feed repeats what changed during the export.
         Incoming::Alert { version, .. } | Incoming::Rejected { version, .. }
@@ -111,12 +144,19 @@ pub(super) fn apply(
             return Ok(());
         }
         Incoming::Removed => None,
+        Incoming::Erased => {
+            lineage.erase(step, source, remote, state.progress.generation)?;
+            None
+        }
         Incoming::Rejected { version, reason } => Some(reject(version, reason)),
         Incoming::Alert { new_id, version, content } => Some(match blake3::hash(&content).as_bytes().first_chunk() {
-            // An alert that was cancelled or erased here stays so until its owner changes it.
+            // An alert that was erased here stays so until its owner changes it.
             hash if hash == held.hash.as_ref() => held,
-            hash => match answered(step.put_mirrored(new_id, held.local, content))? {
-                Ok(done) => Mirror { local: Some(done.id), version, hash: hash.copied(), ..held },
+            hash => match answered(step.put_mirrored(new_id, held.local, content, lineage.restrictions()?))? {
+                Ok(done) => {
+                    lineage.add(step, source, remote, done.id)?;
+                    Mirror { local: Some(done.id), version, hash: hash.copied(), ..held }
+                }
                 Err(Rejection::Invalid { field_path, message }) => reject(version, format!("{field_path}: {message}")),
                 Err(_) => reject(version, "it conflicts with a stored alert".into()),
             },

@@ -1,16 +1,18 @@
 //! The replicated state of the exchange with partners' stores. All of it needs feature version 3.
 //!
-//! * `following`: the position in each followed feed; `mirror`: the alerts that came from it
+//! * `following`: the position in each followed feed; `mirror`: the alerts that came from it; `lineage`: their past
 //! * `outbox`: hits on their way to a foreign owner
 //! * `copies`: the copies that partners hold, and their proofs of purge
 
 pub(super) mod copies;
 pub(super) mod following;
-mod mirror;
+pub(super) mod lineage;
+pub(super) mod mirror;
 pub(super) mod outbox;
 
 pub use copies::{NationalCopy, may_hold_copy, read_copies};
 pub use following::{Following, Phase, Progress, Right, read_following, shortfalls};
+pub use lineage::read_mirrored_records;
 pub use mirror::{Incoming, outdated_mirrors, read_mirrored_id, reference_of};
 pub use outbox::{Delivery, HitSync, count_undelivered_hits, read_delivery, read_hit_cursor, read_open_deliveries};
 use prost::Message;

@@ -118,11 +118,7 @@ pub(in crate::state) fn enqueue_if_followed(
     id: AlertId,
     seen: &pb::Alert,
 ) -> Result<(), ViewError> {
-    if let Some(source) = seen.core.as_ref().and_then(|core| core.source.as_ref())
-        && step.rules.followed(&source.system).is_some()
-        && crate::state::Origin::of(seen).party != step.rules.home()
-        && let Some(remote) = mirror::remote_id(&source.reference)
-    {
+    if let Some((source, remote)) = mirror::followed_origin(seen, step.rules) {
         let (source, version) = (source.system.clone(), source.source_version);
         let delivery = Delivery { source, alert_id: remote.to_string(), version, ..Delivery::default() };
         delivery.store(step.writer, id, Some(HAS_WORK))?;

@@ -100,8 +100,10 @@ fn exchange_commands() -> Vec<ExchangeCommand> {
         (id(30), Incoming::Alert { new_id: id(20), version: 300, content: alert.encode_to_vec() }),
         (id(31), Incoming::Rejected { version: 2, reason: text("why") }),
         (id(32), Incoming::Removed),
+        (id(33), Incoming::Erased),
     ];
     let progress = Some(Progress {
+        erasure_cursor: vec![8],
         phase: Phase::Watch,
         position: vec![7],
         generation: 2,

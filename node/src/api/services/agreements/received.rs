@@ -40,8 +40,9 @@ impl Api {
             for (state, reason) in shortfalls(&*reading.handle.view, &reading.rules, reading.now_ms)? {
                 answers.retain(|answer| !answer.source.eq_ignore_ascii_case(&state.name));
                 let is_hidden = viewer.hidden_sources().iter().any(|it| it.system.eq_ignore_ascii_case(&state.name));
-                let status = if is_hidden { pb::SourceStatus::Unavailable } else { pb::SourceStatus::Stale } as i32;
-                let as_of = Some(from_ms(state.progress.as_of_ms));
+                let is_stale = !is_hidden && state.is_stale(&reading.rules, reading.now_ms);
+                let status = if is_stale { pb::SourceStatus::Stale } else { pb::SourceStatus::Unavailable } as i32;
+                let as_of = (state.progress.as_of_ms > 0).then(|| from_ms(state.progress.as_of_ms));
                 answers.push(pb::SourceAnswer { source: state.name, as_of, status, reason, ..Default::default() });
             }
         }

@@ -48,6 +48,11 @@ struct Exporting {
 }
 
 impl Api {
+    /// A resume token for an export from the beginning.
+    pub(in crate::api) fn export_start_token(&self) -> Vec<u8> {
+        self.sealer().seal(TokenKind::Export, &self.store().cluster(), Position { start: None, after: None })
+    }
+
     pub(super) async fn export_stream(
         &self,
         request: Request<pb::ExportRequest>,
@@ -84,7 +89,7 @@ impl Exporting {
             return Err(over());
         }
         let mut step = self.stream.step(&self.request);
-        if self.first && step.is_partner() {
+        if self.request.resume_token.is_empty() && step.is_partner() {
             Box::pin(self.api.register_export(&step)).await?;
         }
         // Under an agreement's quota a stream counts as one call, resumed or not.

@@ -74,7 +74,11 @@ impl Operate for pb::RegisterCopyRequest {
             was_unnamed: self.was_unnamed,
         };
         let done = api.propose(call, reading.handle.meta.rules_revision, command.into()).await?;
-        Ok(pb::CopiesResponse { answer: Some(api.written(call, &done).await?), copies: Vec::new() })
+        Ok(pb::CopiesResponse {
+            answer: Some(api.written(call, &done).await?),
+            copies: Vec::new(),
+            export_token: api.export_start_token(),
+        })
     }
 }
 
@@ -100,7 +104,7 @@ impl Operate for pb::ConfirmCopyPurgeRequest {
         let done = api.propose(call, reading.handle.meta.rules_revision, command.into()).await?;
         let copies =
             if call.is_partner() { Vec::new() } else { list(&*api.applied_here(call).await?, &agreement, &reading)? };
-        Ok(pb::CopiesResponse { answer: Some(api.written(call, &done).await?), copies })
+        Ok(pb::CopiesResponse { answer: Some(api.written(call, &done).await?), copies, export_token: Vec::new() })
     }
 }
 
@@ -111,7 +115,11 @@ impl Operate for pb::ListCopiesRequest {
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let reading = api.reading(call, self.read.as_ref()).await?;
         let copies = list(&*reading.handle.view, &named_agreement(&reading, &self.agreement_id)?, &reading)?;
-        Ok(pb::CopiesResponse { answer: Some(api.disclose(call, &reading, Vec::new()).await?), copies })
+        Ok(pb::CopiesResponse {
+            answer: Some(api.disclose(call, &reading, Vec::new()).await?),
+            copies,
+            export_token: Vec::new(),
+        })
     }
 }
 
@@ -121,7 +129,7 @@ fn list(view: &dyn View, agreement: &pb::Agreement, reading: &Reading) -> ApiRes
 }
 
 impl Api {
-    /// Registers an unnamed copy for a partner's system that exports without holding any.
+    /// Registers an unnamed copy for a partner's system that exports without the token of a registered one.
     pub(in crate::api) async fn register_export(&self, call: &Call) -> Result<(), Status> {
         if !self.step(call, self.lacks_registration(call)).await? {
             return Ok(());
@@ -136,6 +144,7 @@ impl Api {
         let view = self.store().read(Level::Local, call.deadline).await?.view;
         let agreement = read_agreement(&*view, &call.context.message.agreement_id)?;
         let copies = agreement.map(|agreement| read_copies(&*view, &agreement)).transpose()?.unwrap_or_default();
-        Ok(read_command_level(&*view)? >= EXCHANGE_LEVEL && !copies.iter().any(|copy| copy.is_held_by(call.caller())))
+        Ok(read_command_level(&*view)? >= EXCHANGE_LEVEL
+            && !copies.iter().any(|copy| copy.id.is_empty() && copy.is_held_by(call.caller())))
     }
 }

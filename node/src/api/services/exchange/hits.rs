@@ -9,24 +9,23 @@ use alert_core::{
     state::{Change, FeedEntries, exchange::read_delivery},
 };
 
-use crate::{
-    api::{
-        admission::Class,
-        errors::{ApiError, ApiResult},
-        pipeline::{
-            read::Reading,
-            redact::{parse_id, time_ms},
-            unary::{Api, Operate},
-            worker::Gone,
-        },
-        request::{
-            call::Call,
-            operations::{self, Operation},
-        },
-        services::alerts::Room,
-        tokens::TokenKind,
+use crate::api::{
+    admission::Class,
+    errors::{ApiError, ApiResult},
+    pipeline::{
+        read::Reading,
+        redact::{parse_id, time_ms},
+        unary::{Api, Operate},
+        worker::Gone,
     },
-    backend::Receipt,
+    request::{
+        call::Call,
+        operations::{
+            Operation, {self},
+        },
+    },
+    services::alerts::Room,
+    tokens::TokenKind,
 };
 
 impl Operate for pb::ListHitChangesRequest {
@@ -44,13 +43,7 @@ impl Operate for pb::ListHitChangesRequest {
         let (reading, changed) = api.work_on(call, Class::Feed, reading, work).await?;
         let is_reset = changed.is_none();
         let (ids, reached) = changed.unwrap_or((BTreeSet::new(), reading.handle.meta.revision));
-        let answer = if ids.is_empty() {
-            // As with the feed's progress marks, nothing is disclosed, so nothing is logged.
-            api.keep_step(call).await;
-            api.context_of(call, &reading, Receipt(String::new()))
-        } else {
-            api.disclose(call, &reading, Vec::new()).await?
-        };
+        let answer = api.answer_poll(call, &reading, ids.is_empty()).await?;
         let cursor = api.sealer().seal(TokenKind::HitChanges, &cluster, reached);
         let hit_ids = ids.iter().map(AlertId::to_string).collect();
         Ok(pb::HitChanges { answer: Some(answer), hit_ids, cursor, is_reset })

@@ -1,19 +1,27 @@
 //! The exchange service. The tasks that call other stores are in `api::exchange`.
 
 mod copies;
+mod erasures;
 mod hits;
 mod rules;
 mod search;
 
 use alert_core::{
-    pb::{self, exchange_service_server::ExchangeService},
+    pb::{
+        exchange_service_server::ExchangeService,
+        {self},
+    },
     state::{EXCHANGE_LEVEL, read_command_level},
 };
 use tonic::{Request, Response, Status};
 
-use crate::api::{
-    errors::{ApiError, ApiResult, ErrorCode},
-    pipeline::{read::Reading, unary::Api},
+use crate::{
+    api::{
+        errors::{ApiError, ApiResult, ErrorCode},
+        pipeline::{read::Reading, unary::Api},
+        request::call::Call,
+    },
+    backend::Receipt,
 };
 
 type Reply<T> = Result<Response<T>, Status>;
@@ -33,6 +41,10 @@ impl ExchangeService for Api {
     }
 
     async fn get_terms(&self, request: Request<pb::GetTermsRequest>) -> Reply<pb::Terms> {
+        self.unary(request).await
+    }
+
+    async fn list_erasures(&self, request: Request<pb::ListErasuresRequest>) -> Reply<pb::ErasedAlerts> {
         self.unary(request).await
     }
 
@@ -72,4 +84,15 @@ fn require_enabled(reading: &Reading) -> ApiResult<()> {
     }
     let message = format!("this call needs feature version {EXCHANGE_LEVEL}; upgrade every node first");
     Err(ApiError::new(ErrorCode::Unimplemented, message))
+}
+
+impl Api {
+    /// Like a progress mark of the feed, an empty response to a poll discloses nothing, so it is not logged.
+    async fn answer_poll(&self, call: &Call, reading: &Reading, is_empty: bool) -> ApiResult<pb::AnswerContext> {
+        if !is_empty {
+            return self.disclose(call, reading, Vec::new()).await;
+        }
+        self.keep_step(call).await;
+        Ok(self.context_of(call, reading, Receipt(String::new())))
+    }
 }

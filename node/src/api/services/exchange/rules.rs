@@ -61,7 +61,8 @@ fn response(reading: &Reading, answer: pb::AnswerContext) -> ApiResult<pb::Excha
     for name in rules.followed_names() {
         let state = read_following(view, name)?.unwrap_or_default();
         let shortfall = shortfalls.iter().find(|(state, _)| state.name == *name).map(|(_, reason)| reason.clone());
-        let rejected = if sees_rejected { state.rejected } else { 0 };
+        let is_purged = rules.received().iter().any(|it| it.has_ended() && it.system.eq_ignore_ascii_case(name));
+        let rejected = if sees_rejected && !is_purged { state.rejected } else { 0 };
         followed.push(pb::FollowedState {
             name: state.name,
             as_of: (state.progress.as_of_ms > 0).then(|| from_ms(state.progress.as_of_ms)),

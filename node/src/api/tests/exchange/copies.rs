@@ -35,6 +35,7 @@ async fn each_copy_owes_its_own_proof() {
     );
 
     world.set_agreement("fr", pb::AgreementState::Ended);
+    assert!(awaited(world).await.contains(&"pjudiciaire/desk".into()), "a plain export is a copy of its own");
     let proof = Some(pb::PurgeProof { statement: "purged".into(), stated_by: "desk".into(), ..Default::default() });
     for holder in [customs, partner()] {
         call(world, holder, pb::ConfirmPurgeRequest { context: under("fr"), proof: proof.clone() }).await.unwrap();

@@ -9,7 +9,7 @@ fn active(world: &World) -> u64 {
     Meta::read(&world.store.view()).unwrap().alerts_by_state.get(&(pb::AlertState::Active as i32)).copied().unwrap_or(0)
 }
 
-async fn until_proven(states: &States) {
+pub async fn until_proven(states: &States) {
     until("the proof of purge", async || {
         states
             .gb

@@ -1,6 +1,7 @@
 //! The United Kingdom's store and the Netherlands', each as itself. Time is virtual.
 
 mod copies;
+mod decisions;
 mod following;
 mod hits;
 mod live;
