@@ -72,6 +72,7 @@ json_messages!(
     WriteResponse,
     AuditCoverage,
     AuditGap,
+    AuditRecord,
     AuditRecords,
     RetireAuditResponse,
     LinkResponse,

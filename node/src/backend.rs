@@ -311,6 +311,8 @@ pub enum AuditQuestion {
     /// Everything that the partners of `country` asked under an agreement. Pages are large, and a request's attempts may
     /// be spread over two of them.
     UnderAgreement { agreement_id: String, country: String },
+    /// The matching records as they are in the log, with their attempts not merged.
+    Matching(Box<alert_audit::Filter>),
     /// The record that this receipt names, at this place in the log.
     Receipt { receipt: Receipt, sequence: u64 },
 }

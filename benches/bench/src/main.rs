@@ -7,7 +7,7 @@ use std::{
 
 use alert_bench::{
     commands::{
-        counters, exchange, failover,
+        audit, counters, exchange, failover,
         grow::{self, GrowOptions},
         load::{self, Level, LoadOptions, Mix},
         searches::{self, SearchesOptions},
@@ -122,6 +122,12 @@ enum Command {
     Slow,
     /// Measures the exchange between two states at a round trip of 100 ms.
     Exchange,
+    /// Measures sealing and audit queries on a log, and on one a tenth as long.
+    Audit {
+        /// Millions of records in the long log. Each million needs 400 MB of disk.
+        #[arg(long, default_value_t = 10, value_parser = clap::value_parser!(u64).range(3..=40))]
+        millions: u64,
+    },
     /// Kills and pauses the leader of the store and of etcd, and measures the gaps in writes and reads.
     Failover {
         /// Failovers for each system and kind of fault.
@@ -174,6 +180,7 @@ async fn main() -> anyhow::Result<()> {
             let options = CompareOptions { against, clients, readers, connections, rounds, time, persons, objects };
             compare::run(&data, &options).await?
         }
+        Command::Audit { millions } => audit::run(millions * 1_000_000).await?,
         Command::Exchange => exchange::run().await?,
         Command::Slow => slow::run(&data).await?,
         Command::Failover { rounds } => failover::run(&data, rounds).await?,

@@ -6,6 +6,7 @@
 //! * [`upgrade`]: rolling upgrades from a release, and fixtures of its data
 //! * [`demo`]: the program behind `make demo`
 
+pub mod audit_log;
 pub mod demo;
 pub mod process;
 pub mod stand_ins;

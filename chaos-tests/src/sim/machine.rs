@@ -139,7 +139,7 @@ impl Lanes {
         let slow_ms = self.machine.slow_disk_ms.load(Relaxed);
         let millis = match lane {
             Lane::Log | Lane::Audit => random_ms(2) + slow_ms,
-            Lane::Snapshot => random_ms(20) + slow_ms,
+            Lane::Snapshot | Lane::Idle => random_ms(20) + slow_ms,
             Lane::Apply => random_ms(1),
             Lane::Read => 0,
         };

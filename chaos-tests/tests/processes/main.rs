@@ -7,6 +7,7 @@
 mod agreements;
 mod audit;
 mod audit_coverage;
+mod audit_sealing;
 mod backup;
 mod console;
 mod damaged_log;

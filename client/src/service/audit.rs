@@ -8,6 +8,8 @@ calls! {
     ask who_saw(WhoSawRequest) -> AuditRecords;
     /// Lists the requests of one caller.
     ask what_did_ask(WhatDidAskRequest) -> AuditRecords;
+    /// Lists the records that match a filter, one for each attempt.
+    ask find_audit(FindAuditRequest) -> AuditRecords;
     /// Verifies the hash chain of one node's log.
     ask verify_audit(VerifyAuditRequest) -> VerifyAuditResponse;
     /// Returns the replicated anchors (chain heads) of the nodes' logs, for verifying log files offline.

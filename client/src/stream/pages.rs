@@ -11,7 +11,8 @@ use crate::{AlertClient, Error, codes, limits};
 pub type Pages<P> = Pin<Box<dyn Stream<Item = Result<P, Error>> + Send>>;
 
 /// A request with a page token: `ListRequest`, `DueForReviewRequest`, `HistoryRequest`, `ListHitsRequest`,
-/// `WhoSawRequest`, `WhatDidAskRequest` and `AgreementUsageRequest`. Other crates cannot implement it.
+/// `WhoSawRequest`, `WhatDidAskRequest`, `FindAuditRequest` and `AgreementUsageRequest`. Other crates
+/// cannot implement it.
 pub trait Paged: sealed::Paged {}
 
 /// A [`Paged`] request whose pages can be merged: all but the queries of audit logs.
@@ -122,6 +123,7 @@ paged! {
     history(HistoryRequest) -> HistoryResponse, per_node: false, items: entries;
     hits(ListHitsRequest) -> ListHitsResponse, per_node: false, items: hits;
     who_saw(WhoSawRequest) -> AuditRecords, per_node: true;
+    find_audit(FindAuditRequest) -> AuditRecords, per_node: true;
     what_did_ask(WhatDidAskRequest) -> AuditRecords, per_node: true;
     agreement_usage(AgreementUsageRequest) -> AgreementUsage, per_node: true;
 }

@@ -4,13 +4,14 @@ use std::io;
 
 use alert_core::pb::{
     agreement_service_server::AgreementServiceServer, alert_service_server::AlertServiceServer,
-    audit_service_server::AuditServiceServer, cluster_service_server::ClusterServiceServer,
-    exchange_service_server::ExchangeServiceServer, feed_service_server::FeedServiceServer,
-    hit_service_server::HitServiceServer, maintenance_service_server::MaintenanceServiceServer,
-    multiplex_service_server::MultiplexServiceServer, recovery_service_server::RecoveryServiceServer,
-    rule_service_server::RuleServiceServer, search_service_server::SearchServiceServer,
-    source_service_server::SourceServiceServer, statistics_service_server::StatisticsServiceServer,
-    topology_service_server::TopologyServiceServer, upgrade_service_server::UpgradeServiceServer,
+    audit_query_service_server::AuditQueryServiceServer, audit_service_server::AuditServiceServer,
+    cluster_service_server::ClusterServiceServer, exchange_service_server::ExchangeServiceServer,
+    feed_service_server::FeedServiceServer, hit_service_server::HitServiceServer,
+    maintenance_service_server::MaintenanceServiceServer, multiplex_service_server::MultiplexServiceServer,
+    recovery_service_server::RecoveryServiceServer, rule_service_server::RuleServiceServer,
+    search_service_server::SearchServiceServer, source_service_server::SourceServiceServer,
+    statistics_service_server::StatisticsServiceServer, topology_service_server::TopologyServiceServer,
+    upgrade_service_server::UpgradeServiceServer,
 };
 use futures::stream;
 use tokio::sync::watch;
@@ -53,6 +54,7 @@ pub(super) fn services(api: &Api) -> Routes {
         AlertServiceServer SearchServiceServer FeedServiceServer HitServiceServer AgreementServiceServer
         RuleServiceServer AuditServiceServer StatisticsServiceServer TopologyServiceServer ClusterServiceServer
         SourceServiceServer MaintenanceServiceServer UpgradeServiceServer RecoveryServiceServer ExchangeServiceServer
+        AuditQueryServiceServer
     }
 }
 

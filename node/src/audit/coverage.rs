@@ -2,13 +2,14 @@
 
 use std::{io, ops::Range, path::Path};
 
+use alert_audit::{Filter, LogFile};
 use alert_core::{
     alert::time::{field_ms, from_ms},
     pb,
 };
 
-use super::files::{self, Beginnings};
-use crate::seam::{FileInfo, FileSystem};
+use super::{SeamDisk, files::Beginnings, sealing::Sealing};
+use crate::seam::FileSystem;
 
 /// The records `sequences`, whose files are gone. They are from between the two times.
 pub(super) fn deleted(
@@ -33,14 +34,21 @@ pub(super) struct Starts(Vec<(u64, Option<u64>)>);
 
 impl Starts {
     /// Blocks.
-    pub fn of(files: &dyn FileSystem, beginnings: &Beginnings, listed: &[FileInfo]) -> io::Result<Self> {
-        let sequences = listed.iter().map(|file| files::first_sequence(&file.path).unwrap_or(0));
+    pub fn of(files: &dyn FileSystem, beginnings: &Beginnings, listed: &[LogFile]) -> io::Result<Self> {
+        let sequences = listed.iter().map(|file| file.first_sequence().unwrap_or(0));
         Ok(Self(sequences.zip(beginnings.of(files, listed)?).collect()))
     }
 
     /// The time of the oldest record.
     pub fn first_ms(&self) -> Option<u64> {
         self.0.first()?.1
+    }
+
+    /// The records of the file that is named after `first`, in a log that ends with record `head`.
+    pub fn unreadable(&self, log_id: String, first: u64, head: u64, error: &io::Error) -> pb::AuditGap {
+        let last = self.0.iter().find(|(next, _)| *next > first).map_or(head, |(next, _)| next - 1);
+        let reason = format!("the file that starts with record {first} cannot be read: {error}");
+        pb::AuditGap { reason, log_id, first_sequence: first, last_sequence: last, ..Default::default() }
     }
 
     /// The gap between the record with this sequence and time, which ends its file, and the next file. Sequence 0 stands
@@ -55,8 +63,9 @@ impl Starts {
 /// `before_ms`. Blocks.
 pub(super) fn retire(
     files: &dyn FileSystem,
+    sealing: &Sealing,
     directory: &Path,
-    listed: &[FileInfo],
+    listed: &[LogFile],
     starts: &Starts,
     before_ms: u64,
 ) -> io::Result<()> {
@@ -64,15 +73,17 @@ pub(super) fn retire(
         let mut is_old = next_ms.is_some_and(|next_ms| next_ms < before_ms);
         if is_old {
             // The next file alone proves nothing, because its clock may have been wrong.
-            files::read_records(files, file, |record| {
-                is_old = field_ms(&record.at).is_some_and(|at_ms| at_ms < before_ms);
-                is_old
-            })?;
+            let mut reader = sealing.open(&SeamDisk(files), file, &Filter::default())?;
+            for (block, _) in reader.blocks() {
+                let records = reader.records(&SeamDisk(files), &block)?;
+                is_old &= records.iter().all(|record| field_ms(&record.at).is_some_and(|at_ms| at_ms < before_ms));
+            }
         }
         if !is_old {
             break;
         }
-        files.remove_file(&file.path)?;
+        let _changing = sealing.changing.lock();
+        file.remove(&SeamDisk(files))?;
         files.sync_directory(directory)?;
         tracing::info!(file = %file.path.display(), "deleted a retired audit file");
     }

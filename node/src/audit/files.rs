@@ -6,18 +6,18 @@ use std::{
     path::{Path, PathBuf},
 };
 
+use alert_audit::{Directory, Disk, LogFile};
 use alert_core::{
     alert::time::field_ms,
-    audit::{self, Chain, End, Frame, FrameError, Verifier, read_frame},
-    pb::AuditRecord,
+    audit::{
+        Chain, End, FrameError, Verifier, read_frame, {self},
+    },
 };
 use parking_lot::Mutex;
 use thiserror::Error;
 
-use crate::{
-    backend::Receipt,
-    seam::{FileInfo, FileSystem},
-};
+use super::SeamDisk;
+use crate::seam::FileSystem;
 
 /// Why the log cannot be opened.
 #[derive(Debug, Error)]
@@ -39,21 +39,6 @@ pub enum OpenError {
     Renamed { file: PathBuf, found: String, wanted: String },
 }
 
-/// The files of a log, oldest first, as long as they are now.
-pub fn list(files: &dyn FileSystem, directory: &Path) -> io::Result<Vec<FileInfo>> {
-    let mut found: Vec<_> = files
-        .list(directory)?
-        .into_iter()
-        .filter_map(|file| first_sequence(&file.path).map(|sequence| (sequence, file)))
-        .collect();
-    found.sort_by_key(|(sequence, _)| *sequence);
-    Ok(found.into_iter().map(|(_, file)| file).collect())
-}
-
-pub fn first_sequence(path: &Path) -> Option<u64> {
-    audit::first_sequence(path.file_name()?.to_str()?)
-}
-
 /// Where a log goes on after a restart.
 pub struct Tail {
     pub chain: Chain,
@@ -66,11 +51,11 @@ pub struct Tail {
 pub fn open(files: &dyn FileSystem, directory: &Path, cluster: &str, node: &str) -> Result<Tail, OpenError> {
     let io_error = |error| OpenError::Io { path: directory.into(), error };
     files.create_directories(directory).map_err(io_error)?;
-    let Some(FileInfo { path: last, .. }) = list(files, directory).map_err(io_error)?.pop() else {
+    let Some(listed) = Directory::new(directory).list(&SeamDisk(files)).map_err(io_error)?.pop() else {
         return Ok(Tail { chain: Chain::new(cluster, node), file: None });
     };
-    let bytes = files.read(&last).map_err(io_error)?;
-    let first = first_sequence(&last).unwrap_or(1);
+    let bytes = listed.read(&SeamDisk(files), 0..listed.size_bytes).map_err(io_error)?;
+    let (first, last) = (listed.first_sequence().unwrap_or(1), listed.path);
     let mut chain = Chain { next_sequence: first, head: [0; 32] };
     let (mut offset, mut found) = (0, String::new());
     while offset < bytes.len() {
@@ -96,17 +81,9 @@ pub fn open(files: &dyn FileSystem, directory: &Path, cluster: &str, node: &str)
     if found != node {
         return Err(OpenError::Renamed { file: last, found, wanted: node.into() });
     }
-    write_anew(files, &last, &bytes[..offset]).map_err(io_error)?;
+    // What was read may be in memory alone: after a failed fsync the kernel takes its pages for written.
+    SeamDisk(files).replace(&last, &bytes[..offset]).map_err(io_error)?;
     Ok(Tail { chain, file: Some(last) })
-}
-
-/// What was read may be in memory alone: after a failed fsync the kernel takes its pages for written.
-fn write_anew(files: &dyn FileSystem, file: &Path, bytes: &[u8]) -> io::Result<()> {
-    let new = file.with_extension("new");
-    files.write(&new, bytes)?;
-    files.sync_file(&new)?;
-    files.rename(&new, file)?;
-    files.sync_directory(file.parent().unwrap_or(Path::new(".")))
 }
 
 /// Puts what is cut off beside the log: an interrupted write it is by all that can be told here, and evidence if not.
@@ -138,40 +115,19 @@ fn is_torn(rest: &[u8], what: &FrameError) -> bool {
 }
 
 /// Checks the next file of a log up to the length that was noted, where a record ended: more may be written meanwhile.
-pub fn verify(files: &dyn FileSystem, file: &FileInfo, mut verifier: Verifier) -> io::Result<Verifier> {
-    let bytes = files.read_at(&file.path, 0, file.size_bytes as usize)?;
+pub fn verify(files: &dyn FileSystem, file: &LogFile, mut verifier: Verifier) -> io::Result<Verifier> {
     let name = file.path.file_name().map(|name| name.to_string_lossy().into_owned()).unwrap_or_default();
-    verifier.file(&name, &bytes, End::Whole);
+    if files.exists(&file.path) {
+        verifier.file(&name, &file.read(&SeamDisk(files), 0..file.size_bytes)?, End::Whole);
+    } else {
+        file.verify_sealed(&SeamDisk(files), &name, &mut verifier)?;
+    }
     Ok(verifier)
 }
 
-/// Calls `visit` for each record of a file up to the length that was noted, until it answers `false`.
-pub fn read_records(
-    files: &dyn FileSystem,
-    file: &FileInfo,
-    mut visit: impl FnMut(AuditRecord) -> bool,
-) -> io::Result<()> {
-    let bytes = files.read_at(&file.path, 0, file.size_bytes as usize)?;
-    let mut offset = 0;
-    while offset < bytes.len() {
-        let Frame { mut record, hash, length } = read_frame(&bytes[offset..]).map_err(|what| {
-            io::Error::other(format!(
-                "{} at byte {offset}: {what}; verify the audit log for details",
-                file.path.display()
-            ))
-        })?;
-        offset += length;
-        record.receipt = Receipt::new(&record.node, record.sequence, &hash).0;
-        if !visit(record) {
-            break;
-        }
-    }
-    Ok(())
-}
-
 /// The place among `listed` of the file that holds the record with this sequence.
-pub fn holding(listed: &[FileInfo], sequence: u64) -> usize {
-    let begins_by = |file: &FileInfo| first_sequence(&file.path).is_some_and(|first| first <= sequence);
+pub fn holding(listed: &[LogFile], sequence: u64) -> usize {
+    let begins_by = |file: &LogFile| file.first_sequence().is_some_and(|first| first <= sequence);
     listed.partition_point(begins_by).saturating_sub(1)
 }
 
@@ -181,7 +137,7 @@ pub struct Beginnings(Mutex<BTreeMap<PathBuf, u64>>);
 
 impl Beginnings {
     /// Of each of `listed`, in milliseconds since 1970; `None` where its first record cannot be read.
-    pub fn of(&self, files: &dyn FileSystem, listed: &[FileInfo]) -> io::Result<Vec<Option<u64>>> {
+    pub fn of(&self, files: &dyn FileSystem, listed: &[LogFile]) -> io::Result<Vec<Option<u64>>> {
         let mut known = self.0.lock();
         for file in listed {
             if !known.contains_key(&file.path)
@@ -195,12 +151,19 @@ impl Beginnings {
 }
 
 /// When the first record of a file was written; `None` where it has none that can be read.
-fn first_ms(files: &dyn FileSystem, file: &FileInfo) -> io::Result<Option<u64>> {
+fn first_ms(files: &dyn FileSystem, file: &LogFile) -> io::Result<Option<u64>> {
     // Longer ones are few.
     const MOST_RECORDS: usize = 16 * 1024;
-    let mut frame = read_frame(&files.read_at(&file.path, 0, MOST_RECORDS)?);
+    let read = |length: usize| match file.read(&SeamDisk(files), 0..length as u64) {
+        Err(error) if error.kind() == io::ErrorKind::InvalidData => Ok(Err(FrameError::Malformed)),
+        bytes => bytes.map(|bytes| read_frame(&bytes)),
+    };
+    let mut frame = read(MOST_RECORDS)?;
     if frame == Err(FrameError::Short) {
-        frame = read_frame(&files.read_at(&file.path, 0, audit::RECORD_BYTES_MAX + MOST_RECORDS)?);
+        frame = read(audit::RECORD_BYTES_MAX + MOST_RECORDS)?;
     }
-    Ok(frame.ok().and_then(|frame| field_ms(&frame.record.at)))
+    Ok(frame
+        .ok()
+        .filter(|frame| Some(frame.record.sequence) == file.first_sequence())
+        .and_then(|frame| field_ms(&frame.record.at)))
 }

@@ -6,19 +6,26 @@ use std::{
     time::Duration,
 };
 
+use alert_audit::{Block, Filter, LogFile, Selector};
 use alert_core::{
     alert::{Role, time::field_ms},
-    audit::{Question, Selection, discloses, is_by, merge_attempts},
+    audit::{PROPOSED, Question, merge_attempts},
     pb,
 };
 
 use prost::Message;
 
-use super::files::{self, Beginnings};
+use super::{
+    SeamDisk,
+    files::{
+        Beginnings, {self},
+    },
+    sealing::Sealing,
+};
 use crate::{
     backend::{AuditPage, AuditQuestion},
     limits::{ANSWER_BYTES_MAX, AUDIT_ATTEMPTS_WITHIN, AUDIT_RECENT_QUESTIONS, AUDIT_USAGE_BYTES_MAX},
-    seam::{FileInfo, FileSystem},
+    seam::FileSystem,
 };
 
 /// Times `[from_ms, until_ms)`, and at most `limit` records whose first attempt has a sequence above `after`.
@@ -49,7 +56,7 @@ impl Page {
 pub struct Finder {
     question: AuditQuestion,
     page: Page,
-    selection: Selection,
+    selector: Selector,
     /// Questions met lately, and whether they belong to this page.
     recent: BTreeMap<Question, bool>,
     order: VecDeque<(u64, Question)>,
@@ -84,9 +91,9 @@ impl Finder {
         let (recent, order) = (BTreeMap::new(), VecDeque::new());
         let (found, last) = (Vec::new(), page.after);
         Self {
+            selector: Selector::new(filter(&question), page.from_ms..page.until_ms),
             question,
             page,
-            selection: Selection::default(),
             recent,
             order,
             found,
@@ -106,13 +113,17 @@ impl Finder {
     }
 
     fn is_full(&self) -> bool {
-        let bytes_max = if self.is_for_counting() { AUDIT_USAGE_BYTES_MAX } else { ANSWER_BYTES_MAX };
+        let bytes_max = if matches!(self.question, AuditQuestion::UnderAgreement { .. }) {
+            AUDIT_USAGE_BYTES_MAX
+        } else {
+            ANSWER_BYTES_MAX
+        };
         self.is_closed || self.questions >= self.page.limit || self.bytes >= bytes_max
     }
 
     /// The reader of such pages merges attempts itself, so a page looks neither back nor ahead.
-    fn is_for_counting(&self) -> bool {
-        matches!(self.question, AuditQuestion::UnderAgreement { .. })
+    fn is_one_pass(&self) -> bool {
+        matches!(self.question, AuditQuestion::UnderAgreement { .. } | AuditQuestion::Matching(_))
     }
 
     /// Which files of a log to read.
@@ -120,8 +131,8 @@ impl Finder {
         &self,
         files: &dyn FileSystem,
         beginnings: &Beginnings,
-        listed: Vec<FileInfo>,
-    ) -> io::Result<Vec<FileInfo>> {
+        listed: Vec<LogFile>,
+    ) -> io::Result<Vec<LogFile>> {
         if let AuditQuestion::Receipt { sequence, .. } = self.question {
             let place = files::holding(&listed, sequence);
             // The outcome of an intent may be in the next file.
@@ -129,31 +140,78 @@ impl Finder {
         }
         let first = files::holding(&listed, self.page.after);
         let begun = beginnings.of(files, &listed)?;
-        let skipped = if self.is_for_counting() { first } else { 0 };
+        let skipped = if self.is_one_pass() { first } else { 0 };
         let chosen =
             listed.into_iter().enumerate().skip(skipped).filter(|(place, _)| self.page.reaches(*place, first, &begun));
         Ok(chosen.map(|(_, file)| file).collect())
     }
 
+    /// Reads the blocks of the next file that the page needs. Returns the file's last block.
+    pub fn read(&mut self, files: &dyn FileSystem, sealing: &Sealing, file: &LogFile) -> io::Result<Option<Block>> {
+        let disk = SeamDisk(files);
+        let mut reader = sealing.open(&disk, file, self.selector.filter())?;
+        let mut blocks = reader.blocks();
+        // Gaps between files are found by their names.
+        let is_named_right = blocks.first().map(|(block, _)| block.first_sequence) == file.first_sequence();
+        if !is_named_right || blocks.iter().skip(1).any(|(block, _)| !block.follows) {
+            let message = format!("{}: it was renamed, or its hash chain is broken", file.path.display());
+            return Err(io::Error::new(io::ErrorKind::InvalidData, message));
+        }
+        for (block, has_terms) in &blocks {
+            let may_match = match self.question {
+                AuditQuestion::Receipt { sequence, .. } => {
+                    (block.first_sequence..=block.last_sequence).contains(&sequence)
+                }
+                _ => *has_terms && !(self.is_one_pass() && block.last_sequence <= self.page.after),
+            };
+            let goes_on = match self.selector.needs(block, may_match) {
+                true => reader.records(&disk, block)?.into_iter().all(|record| self.visit(record)),
+                false => self.advance(block.last_sequence, block.last_ms),
+            };
+            if !goes_on {
+                break;
+            }
+        }
+        Ok(blocks.pop().map(|(block, _)| block))
+    }
+
+    /// Moves on to a record; false if the page ends before it.
+    fn advance(&mut self, sequence: u64, at_ms: u64) -> bool {
+        let (is_full, awaits_outcome) = (self.is_full(), self.selector.awaits_outcome(at_ms));
+        self.is_done = match self.question {
+            AuditQuestion::Receipt { sequence: wanted, .. } => sequence > wanted && !awaits_outcome,
+            AuditQuestion::Matching(_) => is_full && !awaits_outcome,
+            AuditQuestion::UnderAgreement { .. } => is_full,
+            _ => is_full && are_apart(at_ms, self.last_ms),
+        };
+        if !is_full && !self.is_done {
+            self.last = self.last.max(sequence);
+        }
+        !self.is_done
+    }
+
     /// Looks at the next record of the log; false when the page is complete.
-    pub fn visit(&mut self, record: pb::AuditRecord) -> bool {
-        let at_ms = field_ms(&record.at).unwrap_or(0);
+    fn visit(&mut self, record: pb::AuditRecord) -> bool {
+        let (at_ms, is_full) = (field_ms(&record.at).unwrap_or(0), self.is_full());
         self.forget(at_ms);
-        let is_full = self.is_full();
-        let is_past = matches!(self.question, AuditQuestion::Receipt { sequence, .. } if record.sequence > sequence);
-        if self.is_for_counting() && record.sequence <= self.page.after {
+        if self.is_one_pass() && record.sequence <= self.page.after {
             return true;
         }
-        if is_full && (self.is_for_counting() || are_apart(at_ms, self.last_ms)) || is_past && !self.selection.is_open()
-        {
-            self.is_done = true;
+        if !self.advance(record.sequence, at_ms) {
             return false;
         }
-        if !is_full {
-            self.last = self.last.max(record.sequence);
+        let may_match = match &self.question {
+            AuditQuestion::Receipt { receipt, .. } => record.receipt == receipt.0,
+            _ => !(is_full && self.is_one_pass()),
+        };
+        if !self.selector.takes(&record, may_match) {
+            return true;
         }
-        let matches = (self.page.from_ms..self.page.until_ms).contains(&at_ms) && answers(&self.question, &record);
-        if !self.selection.takes(&record, matches) {
+        if let AuditQuestion::Matching(_) = self.question {
+            // An intent keeps room for its outcome.
+            self.bytes += record.encoded_len() * if record.outcome == PROPOSED { 2 } else { 1 };
+            self.questions += 1;
+            self.found.push(record);
             return true;
         }
         let key = Question::of(&record);
@@ -197,86 +255,32 @@ impl Finder {
     /// The page's records, each with its attempts, in the order of the log. `is_end`: all files chosen were read.
     pub fn finish(self, is_end: bool) -> AuditPage {
         let is_last = !self.is_full() && (is_end || self.is_done);
-        let mut records = merge_attempts(self.found);
+        let is_merged = !matches!(self.question, AuditQuestion::Matching(_));
+        let mut records = if is_merged { merge_attempts(self.found) } else { self.found };
         // A rejected write no longer names the alert that its intent named.
         if let AuditQuestion::WhoSaw { .. } = self.question {
-            records.retain(|record| answers(&self.question, record));
+            records.retain(|record| self.selector.filter().matches(record));
         }
         records.sort_by_key(|record| record.sequence);
         AuditPage { records, next: (!is_last).then_some(self.last), missing: Vec::new() }
     }
 }
 
-fn answers(question: &AuditQuestion, record: &pb::AuditRecord) -> bool {
-    match question {
-        AuditQuestion::WhoSaw { alert_id } => discloses(record, &alert_id.to_string()),
-        AuditQuestion::WhoSawRemote { alert_id } => discloses(record, alert_id),
+fn filter(question: &AuditQuestion) -> Filter {
+    let mut terms = pb::AuditFilter::default();
+    let of = |country: String| pb::AuditCaller { country: Some(pb::Party::new(country)), ..Default::default() };
+    match question.clone() {
+        AuditQuestion::Matching(filter) => return *filter,
+        AuditQuestion::WhoSaw { alert_id } => terms.alert_id = alert_id.to_string(),
+        AuditQuestion::WhoSawRemote { alert_id } => terms.alert_id = alert_id,
         AuditQuestion::WhatDidAsk { country, authority, system, role } => {
-            is_by(record, [country, authority, system, role])
+            terms.caller = Some(pb::AuditCaller { authority, system, role, ..of(country) })
         }
         AuditQuestion::UnderAgreement { agreement_id, country } => {
-            record.context.as_ref().is_some_and(|context| context.agreement_id == *agreement_id)
-                && is_by(record, [country, "", "", Role::Partner.name()])
+            terms.caller = Some(pb::AuditCaller { role: Role::Partner.name().into(), ..of(country) });
+            terms.agreement_id = agreement_id;
         }
-        AuditQuestion::Receipt { receipt, .. } => record.receipt == receipt.0,
+        AuditQuestion::Receipt { .. } => {}
     }
-}
-
-#[cfg(test)]
-mod tests {
-    use alert_core::alert::time::from_ms;
-
-    use super::{super::tests::everything, *};
-
-    #[test]
-    fn a_remote_alert_is_found_by_its_source_name_in_any_case() {
-        let given = pb::AuditDisclosure { alert_id: "ABROAD:R1".into(), version: 1, what: "candidate".into() };
-        let record = pb::AuditRecord { disclosed: vec![given], ..Default::default() };
-        let is_found = |id: &str| answers(&AuditQuestion::WhoSawRemote { alert_id: id.into() }, &record);
-        assert_eq!(["ABROAD:R1", "abroad:R1", "ABROAD:r1", "OTHER:R1"].map(is_found), [true, true, false, false]);
-    }
-
-    #[test]
-    fn a_file_is_left_out_only_where_it_is_certain_that_it_holds_nothing_of_the_page() {
-        const HOUR_MS: u64 = 60 * 60 * 1000;
-        let read = |begun: [u64; 6], from: u64, until: u64, first: usize| {
-            let page = Page { from_ms: from * HOUR_MS, until_ms: until * HOUR_MS, after: 0, limit: 10 };
-            let begun = begun.map(|hour| Some(hour * HOUR_MS));
-            (0..begun.len()).filter(|place| page.reaches(*place, first, &begun)).collect::<Vec<_>>()
-        };
-        // The last one has no end yet.
-        assert_eq!(read([10, 20, 30, 40, 50, 60], 32, 35, 0), [2, 5]);
-        assert_eq!(read([10, 20, 30, 40, 50, 60], 0, 99, 3), [2, 3, 4, 5], "a later page");
-        // The third began while the clock was ahead, or behind.
-        assert_eq!(read([10, 20, 99, 40, 50, 60], 32, 35, 0), [1, 2, 5]);
-        assert_eq!(read([10, 20, 0, 40, 50, 60], 22, 25, 0), [1, 2, 5]);
-    }
-
-    #[test]
-    fn a_page_that_time_cuts_still_tells_what_a_later_attempt_gave_out() {
-        let record = |sequence, search_id: &str, outcome: &str| pb::AuditRecord {
-            sequence,
-            search_id: search_id.into(),
-            at: Some(from_ms(sequence * 1000)),
-            outcome: outcome.into(),
-            ..Default::default()
-        };
-        let log = [record(1, "a", "Unavailable"), record(2, "b", "Ok"), record(3, "a", "Ok")];
-        let page = |after| {
-            let page = Page { from_ms: 0, until_ms: u64::MAX, after, limit: 10 };
-            let mut finder = Finder::new(everything(), page);
-            for (number, record) in log.iter().enumerate() {
-                if number > 0 {
-                    finder.close();
-                }
-                finder.visit(record.clone());
-            }
-            let page = finder.finish(true);
-            let told = page.records.iter().map(|record| (record.search_id.clone(), record.outcome.clone()));
-            (told.collect::<Vec<_>>(), page.next)
-        };
-        let told = |search_id: &str| (search_id.to_owned(), "Ok".to_owned());
-        assert_eq!(page(0), (vec![told("a")], Some(1)));
-        assert_eq!(page(1), (vec![told("b")], Some(2)));
-    }
+    Filter::new(terms).expect("the alert id was parsed, and there is no number or name")
 }

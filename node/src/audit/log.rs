@@ -7,12 +7,15 @@ use std::{
     sync::Arc,
 };
 
+use alert_audit::LogFile;
 use alert_core::{
     alert::{
         AlertId,
         time::{field_ms, from_ms},
     },
-    audit::{self, Anchor, Chain, Verifier},
+    audit::{
+        Anchor, Chain, Verifier, {self},
+    },
     mutants::Mutant,
     pb,
 };
@@ -22,10 +25,16 @@ use tokio::{
 };
 
 use super::{
-    coverage::{self, Starts},
-    files::{self, Beginnings, OpenError, Tail},
+    SeamDisk,
+    coverage::{
+        Starts, {self},
+    },
+    files::{
+        Beginnings, OpenError, Tail, {self},
+    },
     find::{Finder, Page},
     history::History,
+    sealing::Sealing,
 };
 use crate::{
     backend::{
@@ -33,7 +42,7 @@ use crate::{
     },
     limits,
     ops::metric::{AUDIT_SYNC_DURATION, AUDIT_SYNC_SECONDS, AUDIT_SYNCS},
-    seam::{AppendFile, FileInfo, Host, Lane, run},
+    seam::{AppendFile, Host, Lane, run},
     storage::DiskWork,
 };
 
@@ -67,6 +76,7 @@ pub struct AuditLog {
     head: watch::Receiver<(u64, [u8; 32])>,
     failure: watch::Receiver<Option<String>>,
     beginnings: Arc<Beginnings>,
+    sealing: Arc<Sealing>,
     history: Arc<History>,
     work: DiskWork,
 }
@@ -91,7 +101,9 @@ impl AuditLog {
         let (failed, failure) = watch::channel(None);
         let (head_sender, head) = watch::channel((tail.chain.next_sequence - 1, tail.chain.head));
         let work = DiskWork::new(host.clock.clone());
+        let sealing = Arc::new(Sealing::new(&options.directory));
         let writer = Writer {
+            sealing: sealing.clone(),
             history: Arc::clone(&history),
             work: work.clone(),
             host: host.clone(),
@@ -103,7 +115,12 @@ impl AuditLog {
         };
         drop::<Tail>(tail);
         tokio::spawn(writer.run(waiting));
-        Ok(Self { queue, room, host, options, head, failure, beginnings: Arc::default(), history, work })
+        Ok(Self { queue, room, host, options, head, failure, beginnings: Arc::default(), sealing, history, work })
+    }
+
+    /// The task that seals closed files. It never returns.
+    pub fn seal_closed_files(&self) -> impl Future<Output = ()> + use<> {
+        self.sealing.clone().run(self.host.clone())
     }
 
     /// What this log has for its disk to do.
@@ -141,12 +158,12 @@ impl AuditLog {
 
     /// The head, and the files that it is the head of. Seen from the log's own lane nothing is half written. They are not read there:
     /// every answer waits for that lane.
-    pub async fn written(&self) -> io::Result<((u64, [u8; 32]), Vec<FileInfo>)> {
+    pub async fn written(&self) -> io::Result<((u64, [u8; 32]), Vec<LogFile>)> {
         self.flush().await;
-        let (host, directory, head) = (self.host.clone(), self.options.directory.clone(), self.head.clone());
+        let (host, sealing, head) = (self.host.clone(), self.sealing.clone(), self.head.clone());
         run(&*self.host.blocking, Lane::Audit, move || {
             let head = *head.borrow();
-            let mut written = files::list(&*host.files, &directory)?;
+            let mut written = sealing.directory.list(&SeamDisk(&*host.files))?;
             // A file that was emptied is as good as deleted.
             written.retain(|file| file.size_bytes > 0);
             Ok((head, written))
@@ -155,7 +172,7 @@ impl AuditLog {
     }
 
     /// The files, and where each starts.
-    async fn listing(&self) -> io::Result<(Vec<FileInfo>, Starts)> {
+    async fn listing(&self) -> io::Result<(Vec<LogFile>, Starts)> {
         let (_, listed) = self.written().await?;
         let (host, beginnings) = (self.host.clone(), Arc::clone(&self.beginnings));
         run(&*self.host.blocking, Lane::Read, move || {
@@ -213,7 +230,8 @@ impl AuditBackend for AuditLog {
         Box::pin(async move {
             let (listed, starts) = self.listing().await.map_err(|error| AuditError::Unreadable(error.to_string()))?;
             let (host, directory) = (self.host.clone(), self.options.directory.clone());
-            let retire = move || coverage::retire(&*host.files, &directory, &listed, &starts, before_ms);
+            let sealing = self.sealing.clone();
+            let retire = move || coverage::retire(&*host.files, &sealing, &directory, &listed, &starts, before_ms);
             run(&*self.host.blocking, Lane::Read, retire)
                 .await
                 .map_err(|error| AuditError::Unwritable(error.to_string()))
@@ -279,7 +297,8 @@ impl AuditBackend for AuditLog {
             let unreadable = |error: io::Error| AuditError::Unreadable(error.to_string());
             let until = self.host.clock.boot() + limits::AUDIT_FIND_TIME_MAX;
             let (written, starts) = self.listing().await.map_err(unreadable)?;
-            let mut missing = Vec::new();
+            // The oldest clients of the other calls ignore gaps, so they get an error.
+            let (mut missing, reports_damage) = (Vec::new(), matches!(question, AuditQuestion::Matching(_)));
             let mut finder = Finder::new(question, Page { from_ms, until_ms, after, limit });
             let (host, beginnings) = (self.host.clone(), Arc::clone(&self.beginnings));
             let begin = move || {
@@ -295,19 +314,21 @@ impl AuditBackend for AuditLog {
                 if self.host.clock.boot() >= until {
                     finder.close();
                 }
-                let host = self.host.clone();
-                let read = move || {
-                    let mut last = None;
-                    files::read_records(&*host.files, &file, |record| {
-                        last = Some((record.sequence, field_ms(&record.at)));
-                        finder.visit(record)
-                    })?;
-                    Ok((finder, last))
-                };
+                let (host, sealing) = (self.host.clone(), self.sealing.clone());
+                let first = file.first_sequence().unwrap_or(0);
+                let read = move || (finder.read(&*host.files, &sealing, &file), finder);
                 let last;
-                (finder, last) = run(&*self.host.blocking, Lane::Read, read).await.map_err(unreadable)?;
-                if let Some((sequence, at_ms)) = last.filter(|_| !finder.is_done()) {
-                    missing.extend(starts.gap_after(&self.history.log_id(), sequence, at_ms));
+                (last, finder) = run(&*self.host.blocking, Lane::Read, read).await;
+                let log_id = self.history.log_id();
+                match last {
+                    Ok(Some(last)) if !finder.is_done() => {
+                        missing.extend(starts.gap_after(&log_id, last.last_sequence, Some(last.last_ms)))
+                    }
+                    Ok(_) => {}
+                    Err(error) if reports_damage => {
+                        missing.push(starts.unreadable(log_id, first, self.head.borrow().0, &error))
+                    }
+                    Err(error) => return Err(unreadable(error)),
                 }
             }
             let is_end = left.next().is_none();
@@ -350,6 +371,7 @@ struct Open {
 }
 
 struct Writer {
+    sealing: Arc<Sealing>,
     history: Arc<History>,
     work: DiskWork,
     host: Host,
@@ -410,7 +432,7 @@ impl Writer {
         }
         let mut tail = self.tail.take().expect("one write at a time, and each gives the tail back");
         let (host, directory, head) = (self.host.clone(), self.options.directory.clone(), self.head.clone());
-        let history = Arc::clone(&self.history);
+        let (history, path) = (Arc::clone(&self.history), tail.path.clone());
         self.work.begin();
         let (tail, result) = run(&*self.host.blocking, Lane::Audit, move || {
             let (mut bytes, mut receipts) = (Vec::new(), Vec::with_capacity(records.len()));
@@ -430,6 +452,9 @@ impl Writer {
         })
         .await;
         self.work.end();
+        if tail.path != path {
+            self.sealing.work.notify_one();
+        }
         self.tail = Some(tail);
         let receipts = result.map_err(|error| AuditError::Unwritable(error.to_string()))?;
         metrics::gauge!(crate::ops::metric::AUDIT_SEQUENCE).set(self.head.borrow().0 as f64);

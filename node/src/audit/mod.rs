@@ -4,12 +4,15 @@
 //! format; this module does the I/O.
 
 mod coverage;
+mod disk;
 mod files;
 mod find;
 mod history;
 mod log;
+mod sealing;
 #[cfg(test)]
 mod tests;
 
+pub use disk::SeamDisk;
 pub use files::OpenError;
 pub use log::{AuditLog, AuditOptions};

@@ -262,6 +262,28 @@ async fn an_intent_and_its_outcome_are_one_attempt_and_an_intent_alone_is_still_
 }
 
 #[tokio::test]
+async fn filtered_pages_have_each_record_and_the_outcome_of_an_intent_from_a_later_block() {
+    let directory = tempfile::tempdir().unwrap();
+    let log = open(directory.path()).await.unwrap();
+    log.record_intent(entry(1)).await.unwrap();
+    for number in [3, 2, 4, 5, 6] {
+        log.record(AuditEntry { asked: vec![number; 100_000], ..entry(number) }).await.unwrap();
+    }
+    log.record(AuditEntry { outcome: tonic::Code::Aborted, disclosed: Vec::new(), ..entry(1) }).await.unwrap();
+    let terms = pb::AuditFilter { alert_id: AlertId::from_bytes([1; 16]).to_string(), ..Default::default() };
+    let question = AuditQuestion::Matching(Box::new(alert_audit::Filter::new(terms).unwrap()));
+    for (limit, expected) in [(1, [1, 7, 2, 5]), (10, [1, 2, 5, 7])] {
+        let (mut sequences, mut next) = (Vec::new(), Some(0));
+        while let Some(after) = next {
+            let page = log.find(question.clone(), 0, u64::MAX, after, limit).await.unwrap();
+            sequences.extend(page.records.iter().map(|record| record.sequence));
+            next = page.next;
+        }
+        assert_eq!(sequences, expected);
+    }
+}
+
+#[tokio::test]
 async fn an_outcome_becomes_durable_without_another_record() {
     let directory = tempfile::tempdir().unwrap();
     let log = open(directory.path()).await.unwrap();

@@ -125,6 +125,7 @@ impl Maintenance {
             this.shipping.lock().push(tokio::spawn(job));
         }
         tokio::spawn(this.stopping.clone().run_until_cancelled_owned(Arc::clone(&this).upkeep()));
+        tokio::spawn(this.stopping.clone().run_until_cancelled_owned(assembly.audit.seal_closed_files()));
         assembly.api.maintenance().get_or_init(|| Arc::clone(&this) as _);
         this
     }

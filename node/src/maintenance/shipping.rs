@@ -2,12 +2,16 @@
 
 use std::{io, path::Path, sync::Arc};
 
+use alert_audit::LogFile;
 use alert_backup::{AuditWriter, Recipients, Store, limits::PIECE_BYTES};
 use alert_core::{audit::LOG_ID_FILE, state::read_retirement};
 use anyhow::{anyhow, ensure};
 
 use super::{Maintenance, destination::Destination, failures, prepare::blocking};
-use crate::{audit::AuditLog, backend::AuditBackend, seam::FileInfo};
+use crate::{
+    audit::{AuditLog, SeamDisk},
+    backend::AuditBackend,
+};
 
 /// The files that identify an audit directory.
 const IDENTITY_FILES: [&str; 2] = [LOG_ID_FILE, "identity.json"];
@@ -48,7 +52,7 @@ pub async fn run(node: Arc<Maintenance>, audit: Arc<AuditLog>, destination: Dest
     }
 }
 
-fn name_of(file: &FileInfo) -> String {
+fn name_of(file: &LogFile) -> String {
     file.path.file_name().unwrap_or_default().to_string_lossy().into_owned()
 }
 
@@ -84,7 +88,7 @@ impl Archiver {
     }
 
     /// Finds the archive that this log continues. A log that was rolled back gets a new one, so both stay readable.
-    async fn resume(&self, store: &Store, log: &str, written: &[FileInfo]) -> anyhow::Result<AuditWriter> {
+    async fn resume(&self, store: &Store, log: &str, written: &[LogFile]) -> anyhow::Result<AuditWriter> {
         let (mut writer, mut branch) = (AuditWriter::resume(store, log).await?, 1);
         while !self.continues(&writer, written).await? {
             branch += 1;
@@ -100,7 +104,7 @@ impl Archiver {
         Ok(writer)
     }
 
-    async fn continues(&self, writer: &AuditWriter, written: &[FileInfo]) -> anyhow::Result<bool> {
+    async fn continues(&self, writer: &AuditWriter, written: &[LogFile]) -> anyhow::Result<bool> {
         let Some(head) = writer.head() else {
             return Ok(written.iter().all(|file| writer.stored_bytes(&name_of(file)) <= file.size_bytes));
         };
@@ -113,7 +117,7 @@ impl Archiver {
         })
     }
 
-    async fn upload(&self, store: &Store, writer: &mut AuditWriter, written: &[FileInfo]) -> anyhow::Result<()> {
+    async fn upload(&self, store: &Store, writer: &mut AuditWriter, written: &[LogFile]) -> anyhow::Result<()> {
         for name in IDENTITY_FILES {
             if writer.stored_bytes(name) == 0 {
                 let bytes =
@@ -141,8 +145,9 @@ impl Archiver {
 
 /// Reads at least one byte, and at most `length`.
 async fn read(node: &Maintenance, path: &Path, offset: u64, length: u64) -> anyhow::Result<Vec<u8>> {
-    let (files, owned) = (Arc::clone(&node.host.files), path.to_owned());
-    let read = move || match files.read_at(&owned, offset, length as usize)? {
+    // The file may have been sealed since it was listed.
+    let (files, file) = (Arc::clone(&node.host.files), LogFile { path: path.into(), size_bytes: 0, is_indexed: false });
+    let read = move || match file.read(&SeamDisk(&*files), offset..offset + length)? {
         bytes if bytes.is_empty() => Err(io::Error::from(io::ErrorKind::UnexpectedEof)),
         bytes => Ok(bytes),
     };

@@ -21,6 +21,8 @@ pub enum Lane {
     Audit,
     /// Reads and searches: no order, as many at once as there are cores.
     Read,
+    /// Work that can wait for a free core: sealing audit files.
+    Idle,
 }
 
 /// Runs blocking work apart from the async runtime.
@@ -71,7 +73,13 @@ impl Blocking for Threads {
             let (sender, receiver) = mpsc::channel::<Work>();
             thread::Builder::new()
                 .name(format!("alert-{lane:?}").to_lowercase())
-                .spawn(move || receiver.into_iter().for_each(|work| work()))
+                .spawn(move || {
+                    // Only Linux has a priority for each thread. The work is as correct without it.
+                    if lane == Lane::Idle && cfg!(target_os = "linux") {
+                        let _ = rustix::process::setpriority_process(None, 19);
+                    }
+                    receiver.into_iter().for_each(|work| work());
+                })
                 .expect("a thread can be started");
             sender
         });

@@ -1,5 +1,6 @@
 //! The single-file subcommands of `alert-bench`.
 
+pub mod audit;
 pub mod counters;
 pub mod exchange;
 pub mod failover;

@@ -144,6 +144,24 @@ async fn a_search_leads_to_one_hit_that_the_bureau_and_the_auditor_see() {
     browser.shows(&["search-desk", "CASE-17", "candidate, version 1", "record, version 1", "attachment, version 1"]);
     assert!(!browser.text().contains("incomplete"));
     browser.inspect("who-saw");
+    browser.fill(&[("alert", "ABROAD:17")]);
+    browser.click("#find");
+    browser.shows(&["0 disclosures found"]);
+
+    let found = desk.run("auditor", &["audit", "asked", "--for-case", "CASE-17", "-o", "json"]).json();
+    let text = |pointer| found["records"][0].pointer(pointer).unwrap().as_str().unwrap();
+    browser.click("a[href$=requests]");
+    browser.fill(&[("by", text("/context/officerRef"))]);
+    browser.click("#find");
+    browser.shows(&["requests found", text("/receipt"), &alert_id]);
+    browser.inspect("requests");
+    browser.click("a[href$=receipt]");
+    for (receipt, verdict) in [("node1-1-00000000", "No record has"), (text("/receipt"), "matches its record")] {
+        browser.fill(&[("receipt", receipt)]);
+        browser.click("#find");
+        browser.shows(&[verdict]);
+    }
+    browser.inspect("receipt");
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -1,5 +1,7 @@
 //! Stores that belong to another cluster, vanish or lose data.
 
+use alert_harness::audit_log;
+
 use super::*;
 use crate::{
     audit_coverage::{next_second, split},
@@ -102,4 +104,24 @@ async fn retired_audit_files_stay_until_they_are_archived() {
     fs::remove_file(site.path("store")).unwrap();
     until("the retirement", async || !first.exists()).await;
     assert_eq!(fs::read(PathBuf::from(&site.fetch_audit().1[0]).join(first.file_name().unwrap())).unwrap(), content);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_audit_file_that_was_sealed_before_its_upload_is_archived_whole() {
+    let site = Site::new(1).start().await;
+    let node = site.node(1);
+    let directory = node.config().unwrap().storage.audit_directory;
+    site.put(1).await;
+    node.terminate(LIMIT).await.unwrap();
+    audit_log::append(&node, 5000, 1 << 20).unwrap();
+    let full = audit_log::files(&directory, "log").unwrap().remove(1);
+    let content = fs::read(&full).unwrap();
+    started(&node).await;
+    audit_log::until_sealed(&directory, LIMIT).await.unwrap();
+    node.terminate(LIMIT).await.unwrap();
+    site.give_store(&node);
+    started(&node).await;
+    site.put(2).await;
+    node.terminate(LIMIT).await.unwrap();
+    assert!(fs::read(PathBuf::from(&site.fetch_audit().1[0]).join(full.file_name().unwrap())).unwrap() == content);
 }

@@ -1,17 +1,23 @@
 //! Copies of audit directories.
 
 use std::{
-    fs,
+    io,
     path::{Path, PathBuf},
+    vec,
 };
 
+use alert_audit::{Block, Directory, FileReader, Indexes, LogFile, RealDisk, Selector};
 use alert_base::{
-    audit::{Chain, FrameError, LOG_ID_FILE, first_sequence, read_frame},
-    time::{field_ms, from_ms},
+    audit::{End, LOG_ID_FILE},
+    time::from_ms,
 };
 use alert_client::pb;
 
-use crate::{exit::Failure, input, limits};
+use crate::{
+    exit::{Exit, Failure},
+    input, limits,
+    output::{Output, say},
+};
 
 /// What one directory holds.
 pub struct Archive {
@@ -31,54 +37,76 @@ struct Run {
     last_ms: u64,
 }
 
-impl Archive {
-    /// Reads all files of `directory` and passes each record to `visit`.
-    pub fn read(directory: &Path, mut visit: impl FnMut(pb::AuditRecord)) -> Result<Self, Failure> {
+/// One pass of a query over an archive.
+pub struct Scan {
+    /// Complete once the scan has ended.
+    pub archive: Archive,
+    selector: Selector,
+    files: vec::IntoIter<LogFile>,
+    open: Option<(FileReader, vec::IntoIter<(Block, bool)>)>,
+}
+
+impl Scan {
+    pub fn new(directory: &Path, selector: Selector) -> Result<Self, Failure> {
         let text = |name: &str| {
             let bytes = input::bytes(&directory.join(name), limits::SETTINGS_BYTES_MAX);
             String::from_utf8(bytes.unwrap_or_default()).unwrap_or_default()
         };
         let identity: serde_json::Value = serde_json::from_str(&text("identity.json")).unwrap_or_default();
-        let mut archive = Self {
+        let archive = Archive {
             node_id: identity["node_id"].as_u64().unwrap_or(0),
             node: String::new(),
             log_id: text(LOG_ID_FILE).trim().to_owned(),
             runs: Vec::new(),
         };
-        let files = log_files(directory)?;
+        let files = list(directory)?;
         if files.is_empty() && archive.node_id == 0 {
-            return Err(Failure::usage(format!("{} has no audit log files", directory.display())));
+            return Err(no_files(directory));
         }
-        let mut chain = Chain { next_sequence: 0, head: [0; 32] };
-        for (number, path) in files.iter().enumerate() {
-            let bytes = input::bytes(path, limits::AUDIT_FILE_BYTES_MAX)?;
-            let mut offset = 0;
-            while offset < bytes.len() {
-                let frame = match read_frame(&bytes[offset..]) {
-                    Ok(frame) => frame,
-                    // The copy was taken during a write.
-                    Err(FrameError::Short) if number + 1 == files.len() => break,
-                    Err(error) => return Err(Failure::failed(format!("{} at byte {offset}: {error}", path.display()))),
-                };
-                offset += frame.length;
-                let (sequence, at_ms) = (frame.record.sequence, field_ms(&frame.record.at).unwrap_or(0));
-                match (chain.follow(&frame), archive.runs.last_mut()) {
-                    (true, Some(run)) => (run.last_sequence, run.last_ms) = (sequence, at_ms),
-                    _ => archive.runs.push(Run {
-                        first_sequence: sequence,
-                        first_ms: at_ms,
-                        last_sequence: sequence,
-                        last_ms: at_ms,
-                    }),
-                }
-                archive.node.clone_from(&frame.record.node);
-                let receipt = alert_base::audit::receipt(&frame.record.node, sequence, &frame.hash);
-                visit(pb::AuditRecord { receipt, ..frame.record });
-            }
-        }
-        Ok(archive)
+        Ok(Self { archive, selector, files: files.into_iter(), open: None })
     }
 
+    /// The selected records of the next block that is read; `None` at the end.
+    pub fn next_block(&mut self) -> Result<Option<Vec<pb::AuditRecord>>, Failure> {
+        let failed = |error: io::Error| Failure::failed(error.to_string());
+        loop {
+            let (node, selector) = (&mut self.archive.node, &mut self.selector);
+            if let Some((reader, blocks)) = &mut self.open
+                && let Some((block, _)) =
+                    blocks.find(|(block, has_terms)| node.is_empty() || selector.needs(block, *has_terms))
+            {
+                let mut records = reader.records(&RealDisk, &block).map_err(failed)?;
+                records.first().into_iter().for_each(|first| node.clone_from(&first.node));
+                records.retain(|record| selector.takes(record, true));
+                return Ok(Some(records));
+            }
+            let Some(file) = self.files.next() else { return Ok(None) };
+            self.open(file).map_err(failed)?;
+        }
+    }
+
+    fn open(&mut self, file: LogFile) -> io::Result<()> {
+        // The copy may have been taken during a write.
+        let end = if self.files.len() == 0 { End::MayBeCut } else { End::Whole };
+        let reader = Indexes::default().open(&RealDisk, file, self.selector.filter(), end)?;
+        if let Some(error) = &reader.index_error {
+            say(format_args!("warning: {error}; the whole file was read instead. `audit seal` rebuilds the index"));
+        }
+        let mut blocks = reader.blocks();
+        let Some((first, _)) = blocks.first_mut() else { return Ok(()) };
+        first.follows = self.open.as_ref().is_some_and(|(before, _)| before.links().1 == reader.links().0);
+        for &(Block { follows, first_sequence, first_ms, last_sequence, last_ms, .. }, _) in &blocks {
+            match self.archive.runs.last_mut().filter(|run| follows && run.last_sequence + 1 == first_sequence) {
+                Some(run) => (run.last_sequence, run.last_ms) = (last_sequence, last_ms),
+                None => self.archive.runs.push(Run { first_sequence, first_ms, last_sequence, last_ms }),
+            }
+        }
+        self.open = Some((reader, blocks.into_iter()));
+        Ok(())
+    }
+}
+
+impl Archive {
     /// True if it has the records of `gap`, as far as they are from `needed_ms` or later.
     pub fn fills(&self, gap: &pb::AuditGap, needed_ms: u64) -> bool {
         let is_same_log = match (self.log_id.as_str(), gap.log_id.as_str()) {
@@ -121,16 +149,42 @@ impl Archive {
     }
 }
 
-/// The log files in `directory`, oldest first.
+fn list(directory: &Path) -> Result<Vec<LogFile>, Failure> {
+    Directory::new(directory)
+        .list_archive(&RealDisk)
+        .map_err(|error| Failure::usage(format!("{}: {error}", directory.display())))
+}
+
+fn no_files(directory: &Path) -> Failure {
+    Failure::usage(format!("{} has no audit log files", directory.display()))
+}
+
+/// The plain or sealed log files in `directory`, oldest first.
 pub fn log_files(directory: &Path) -> Result<Vec<PathBuf>, Failure> {
-    let wrong = |error: std::io::Error| Failure::usage(format!("{}: {error}", directory.display()));
-    let mut files = Vec::new();
-    for entry in fs::read_dir(directory).map_err(wrong)? {
-        let path = entry.map_err(wrong)?.path();
-        if path.file_name().and_then(|name| name.to_str()).and_then(first_sequence).is_some() {
-            files.push(path);
+    Ok(list(directory)?
+        .into_iter()
+        .map(|file| if file.path.exists() { file.path } else { file.sealed_path() })
+        .collect())
+}
+
+/// `audit seal`. A file that fails does not stop the others.
+pub fn seal(directory: &Path, output: Output) -> Result<Exit, Failure> {
+    let (files, mut sealed, mut failed) = (list(directory)?, 0, 0);
+    if files.is_empty() {
+        return Err(no_files(directory));
+    }
+    let sealed_last = files.last().filter(|last| !last.path.exists()).cloned();
+    for file in Directory::closed(files).into_iter().chain(sealed_last) {
+        match Directory::new(directory).seal(&RealDisk, &file) {
+            Ok(()) => sealed += 1,
+            Err(error) => {
+                say(format_args!("{} was not sealed: {error}", file.path.display()));
+                failed += 1;
+            }
         }
     }
-    files.sort();
-    Ok(files)
+    output.value(&serde_json::json!({ "sealed": sealed, "failed": failed }), || {
+        format!("files sealed and indexed: {sealed}")
+    })?;
+    Ok(if failed == 0 { Exit::Ok } else { Exit::Failed })
 }

@@ -1,15 +1,12 @@
 //! Which nodes and periods an audit answer covers, and which it lacks.
 
-use alert_base::{
-    audit::{Selection, merge_attempts},
-    time::{field_ms, iso_text},
-};
+use alert_base::time::{field_ms, iso_text};
 use alert_client::{Timestamp, json, pb};
 
-use super::{Scope, archive::Archive};
+use super::archive::Archive;
 use crate::{
     App,
-    exit::{Exit, Failure},
+    exit::Exit,
     output::{Output, say},
 };
 
@@ -31,29 +28,12 @@ impl Coverage {
         Self { from_ms: field_ms(from).unwrap_or(0), until_ms: field_ms(until).unwrap_or(u64::MAX), ..Self::default() }
     }
 
-    /// Reads the archives of `scope`. Returns those of their records that are in its time range and match `wanted`.
-    pub(super) fn of_archives(
-        scope: &Scope,
-        wanted: impl Fn(&pb::AuditRecord) -> bool,
-    ) -> Result<(Self, Vec<pb::AuditRecord>), Failure> {
-        let (from_ms, until_ms) = (field_ms(&scope.from).unwrap_or(0), field_ms(&scope.until).unwrap_or(u64::MAX));
-        let (mut coverage, mut found) = (Self { from_ms, until_ms, ..Self::default() }, Vec::new());
-        for directory in &scope.archive {
-            let (mut selection, mut selected) = (Selection::default(), Vec::new());
-            let archive = Archive::read(directory, |record| {
-                let matches = (from_ms..until_ms).contains(&field_ms(&record.at).unwrap_or(0)) && wanted(&record);
-                if selection.takes(&record, matches) {
-                    selected.push(record);
-                }
-            })?;
-            found.extend(merge_attempts(selected).into_iter().filter(&wanted));
-            // Beside running nodes, an archive needs to hold only what they lack.
-            if scope.offline {
-                coverage.gaps.extend(archive.coverage().missing);
-            }
-            coverage.archives.push(archive);
+    /// Beside running nodes, an archive needs to hold only what they lack.
+    pub(super) fn add_archive(&mut self, archive: Archive, is_offline: bool) {
+        if is_offline {
+            self.gaps.extend(archive.coverage().missing);
         }
-        Ok((coverage, found))
+        self.archives.push(archive);
     }
 
     /// Adds what a node says of itself in one page. Nodes of release 0.1.0 say nothing.
@@ -72,6 +52,7 @@ impl Coverage {
         }
         self.nodes.retain(|known| known.node_id != node.node_id);
         self.nodes.push(node);
+        self.nodes.sort_by_key(|node| node.node_id);
     }
 
     pub fn add_unreachable(&mut self, address: &str, why: &str) {

@@ -2,23 +2,23 @@
 
 mod archive;
 pub mod coverage;
-mod query;
+mod print;
+pub mod query;
 mod verify;
 
 use std::path::PathBuf;
 
-use alert_base::{
-    audit::{discloses, is_by},
-    party,
-    time::field_ms,
-};
+use alert_audit::{Filter, Selector};
+use alert_base::{party, time::field_ms};
 use alert_client::{pb, present};
-use clap::{Args, Subcommand};
+use clap::{Args, Subcommand, builder::NonEmptyStringValueParser};
 use data_encoding::HEXLOWER;
+use futures::FutureExt;
 
 use self::{
     coverage::Coverage,
-    query::ask_nodes,
+    print::Printer,
+    query::Query,
     verify::{read_anchors, verify_files, verify_nodes},
 };
 use crate::{
@@ -27,9 +27,6 @@ use crate::{
     exit::{Exit, Failure},
     output::{Output, say, table},
 };
-
-/// Records of one page.
-const PAGE_RECORDS: u32 = 500;
 
 /// Arguments of `audit`.
 #[derive(Args)]
@@ -85,27 +82,49 @@ enum Verb {
         #[arg(value_parser = crate::arguments::receipt)]
         receipt: String,
     },
-    /// List the requests of one caller.
+    /// List the requests of a caller, an officer or a case, or the searches for a number or a name.
     Asked {
-        /// The caller's country, by code or name.
-        #[arg(long, value_parser = country)]
-        country: String,
-        /// The caller's authority.
-        #[arg(long)]
-        authority: String,
-        /// The caller's system; default: all.
-        #[arg(long, default_value = "", hide_default_value = true)]
-        system: String,
-        /// Only calls by this officer, as named by the caller; default: all.
-        #[arg(long, value_name = "OFFICER")]
-        by: Option<String>,
+        #[command(flatten)]
+        terms: Terms,
         #[command(flatten)]
         scope: Scope,
     },
+    /// Compress and index the closed files of an archive in place, and rebuild its indexes.
+    Seal {
+        /// A copy of a node's audit directory. A node seals its own files.
+        directory: PathBuf,
+    },
+}
+
+/// A request must match all that are given.
+#[derive(Args)]
+#[group(required = true, multiple = true)]
+struct Terms {
+    /// The caller's country, by code or name.
+    #[arg(long, value_parser = country)]
+    country: Option<String>,
+    /// The caller's authority.
+    #[arg(long)]
+    authority: Option<String>,
+    /// The caller's system.
+    #[arg(long)]
+    system: Option<String>,
+    /// The officer, as named by the caller.
+    #[arg(long, value_name = "OFFICER", value_parser = NonEmptyStringValueParser::new())]
+    by: Option<String>,
+    /// The case reference that the caller gave.
+    #[arg(long, value_name = "CASE", value_parser = NonEmptyStringValueParser::new())]
+    for_case: Option<String>,
+    /// A number that was searched for. Only letters and digits count.
+    #[arg(long, value_parser = NonEmptyStringValueParser::new())]
+    number: Option<String>,
+    /// Words of a name that was searched for, in any order. Other spellings are not found.
+    #[arg(long, value_parser = NonEmptyStringValueParser::new())]
+    name: Option<String>,
 }
 
 /// The records that an answer must cover. The exit code is 5 if some of them are missing.
-#[derive(Args, Default)]
+#[derive(Args)]
 struct Scope {
     /// Start of the time range.
     #[arg(long, value_parser = time)]
@@ -121,17 +140,18 @@ struct Scope {
     offline: bool,
 }
 
-impl Verb {
-    /// True if the record answers this query.
-    fn wants(&self, record: &pb::AuditRecord) -> bool {
-        match self {
-            Self::WhoSaw { id, .. } => discloses(record, &canonical(id)),
-            Self::Asked { country, authority, system, by, .. } => {
-                let officer = record.context.as_ref().map(|context| &context.officer_ref);
-                is_by(record, [country, authority, system, ""]) && by.as_ref().is_none_or(|by| officer == Some(by))
-            }
-            _ => false,
-        }
+impl Terms {
+    fn filter(&self) -> pb::AuditFilter {
+        let [authority, system, officer_ref, case_ref, number, name] =
+            [&self.authority, &self.system, &self.by, &self.for_case, &self.number, &self.name]
+                .map(|term| term.clone().unwrap_or_default());
+        let caller = Some(pb::AuditCaller {
+            country: self.country.as_ref().map(pb::Party::new),
+            authority,
+            system,
+            ..Default::default()
+        });
+        pb::AuditFilter { caller, officer_ref, case_ref, number, name, ..Default::default() }
     }
 }
 
@@ -140,18 +160,39 @@ fn country(text: &str) -> Result<String, std::convert::Infallible> {
     Ok(party::code_for(text).unwrap_or_else(|| text.to_owned()))
 }
 
-/// Prints the records that answer a query. Says so if none has the caller that was asked for, which may be mistyped.
-fn print(verb: &Verb, output: Output, found: Vec<pb::AuditRecord>, coverage: &Coverage) -> Result<Exit, Failure> {
-    if let Verb::Asked { country, authority, .. } = verb
-        && found.is_empty()
-    {
-        if !country.is_empty() && party::resolve(country).is_none() {
-            return Err(Failure::failed(format!("UNKNOWN_CODE: --country {}", party::unknown(country))));
-        }
-        let country = crate::countries::named(country);
-        say(format_args!("No matching request by {country} {authority}. Spell the authority as in its certificate."));
+/// Prints the matching records. Says so if none has the caller that was asked for, which may be mistyped.
+async fn find(app: Option<&App>, output: Output, filter: pb::AuditFilter, scope: &Scope) -> Result<Exit, Failure> {
+    let pb::AuditCaller { country, authority, .. } = filter.caller.clone().unwrap_or_default();
+    let request =
+        pb::FindAuditRequest { filter: Some(filter), from: scope.from, until: scope.until, ..Default::default() };
+    let (query, mut printer) =
+        (Query { request, archives: scope.archive.clone(), receipt: None }, Printer::new(output));
+    let (coverage, country) = (query.run(app, |record| printer.push(record)).await?, country.unwrap_or_default().code);
+    if printer.is_empty() && !country.is_empty() && party::resolve(&country).is_none() {
+        return Err(Failure::failed(format!("UNKNOWN_CODE: --country {}", party::unknown(&country))));
     }
-    query::print(output, found, coverage)
+    if printer.is_empty() && !authority.is_empty() {
+        let caller =
+            if country.is_empty() { authority } else { format!("{} {authority}", crate::countries::named(&country)) };
+        say(format_args!("No matching request by {caller}. Spell the authority as in its certificate."));
+    }
+    printer.finish(&coverage)
+}
+
+/// An empty id must not select every record.
+fn of_alert(id: &str) -> pb::AuditFilter {
+    pb::AuditFilter { alert_id: if id.is_empty() { "-".into() } else { canonical(id) }, ..Default::default() }
+}
+
+/// Reads every record of the archives, so that a damaged one fills no gap.
+fn read_archives(scope: &Scope) -> Result<Coverage, Failure> {
+    let mut coverage = Coverage::between(&scope.from, &scope.until);
+    for directory in &scope.archive {
+        let mut scan = archive::Scan::new(directory, Selector::new(Filter::default(), 0..u64::MAX))?;
+        while scan.next_block()?.is_some() {}
+        coverage.add_archive(scan.archive, false);
+    }
+    Ok(coverage)
 }
 
 /// An alert id as audit records spell it.
@@ -173,74 +214,34 @@ pub fn offline(audit: &Audit, output: &Output) -> Option<Result<Exit, Failure>> 
         Verb::WhoSaw { id, scope } if scope.offline && !id.contains(':') && uuid::Uuid::parse_str(id).is_err() => {
             Some(Err(Failure::usage(format!("'{id}' is not an alert id"))))
         }
-        Verb::WhoSaw { scope, .. } | Verb::Asked { scope, .. } if scope.offline => {
-            let read = Coverage::of_archives(scope, |record| audit.verb.wants(record));
-            Some(read.and_then(|(coverage, found)| print(&audit.verb, *output, found, &coverage)))
-        }
+        // Without nodes, a query never waits.
+        Verb::WhoSaw { id, scope } if scope.offline => find(None, *output, of_alert(id), scope).now_or_never(),
+        Verb::Asked { terms, scope } if scope.offline => find(None, *output, terms.filter(), scope).now_or_never(),
+        Verb::Seal { directory } => Some(archive::seal(directory, *output)),
         _ => None,
     }
 }
 
 pub async fn run(app: &App, audit: Audit) -> Result<Exit, Failure> {
-    let wanted = |record: &pb::AuditRecord| audit.verb.wants(record);
     match &audit.verb {
-        Verb::Verify { scope, .. } => verify_nodes(app, Coverage::of_archives(scope, wanted)?.0).await,
+        Verb::Verify { scope, .. } => verify_nodes(app, read_archives(scope)?).await,
         Verb::Anchors { node_id } => anchors(app, *node_id).await,
         Verb::Retire { before } => retire(app, *before).await,
-        Verb::WhoSaw { id, scope } => {
-            let (mut coverage, mut found) = Coverage::of_archives(scope, wanted)?;
-            let Scope { from, until, .. } = *scope;
-            let request = pb::WhoSawRequest { alert_id: id.clone(), from, until, ..Default::default() };
-            found.extend(who_saw(app, &mut coverage, request).await?);
-            query::print(app.output, found, &coverage)
-        }
-        Verb::Asked { country, authority, system, scope, .. } => {
-            let (mut coverage, mut found) = Coverage::of_archives(scope, wanted)?;
-            let caller = Some(pb::AuditCaller {
-                country: Some(pb::Party::new(country)),
-                authority: authority.clone(),
-                system: system.clone(),
-                ..Default::default()
-            });
-            let request = pb::WhatDidAskRequest { caller, from: scope.from, until: scope.until, ..Default::default() };
-            found.extend(what_did_ask(app, &mut coverage, request).await?.into_iter().filter(wanted));
-            print(&audit.verb, app.output, found, &coverage)
-        }
+        Verb::WhoSaw { id, scope } => find(Some(app), app.output, of_alert(id), scope).await,
+        Verb::Asked { terms, scope } => find(Some(app), app.output, terms.filter(), scope).await,
+        Verb::Seal { directory } => archive::seal(directory, app.output),
         Verb::Receipt { receipt } => {
-            let (mut coverage, _) = Coverage::of_archives(&Scope::default(), wanted)?;
-            let request = pb::WhatDidAskRequest { receipt: receipt.clone(), ..Default::default() };
-            let found = what_did_ask(app, &mut coverage, request).await?;
-            match (found.is_empty(), coverage.gaps().is_empty()) {
+            let (query, mut printer) =
+                (Query { receipt: Some(receipt.clone()), ..Query::default() }, Printer::new(app.output));
+            let coverage = query.run(Some(app), |record| printer.push(record)).await?;
+            match (printer.is_empty(), coverage.gaps().is_empty()) {
                 (true, true) => Err(Failure { exit: Exit::NotFound, message: "no record has this receipt".to_owned() }),
-                (true, false) => query::print(app.output, found, &coverage),
+                (true, false) => printer.finish(&coverage),
                 // A receipt names one record, so nothing is missing.
-                (false, _) => query::print(app.output, found, &Coverage::default()),
+                (false, _) => printer.finish(&Coverage::default()),
             }
         }
     }
-}
-
-/// The disclosures of one alert in the logs of the running nodes, and the coverage of that answer.
-pub async fn disclosures(app: &App, request: pb::WhoSawRequest) -> Result<(Vec<pb::AuditRecord>, Coverage), Failure> {
-    let scope = Scope { from: request.from, until: request.until, ..Scope::default() };
-    let (mut coverage, _) = Coverage::of_archives(&scope, |_| false)?;
-    Ok((who_saw(app, &mut coverage, request).await?, coverage))
-}
-
-async fn who_saw(
-    app: &App,
-    coverage: &mut Coverage,
-    request: pb::WhoSawRequest,
-) -> Result<Vec<pb::AuditRecord>, Failure> {
-    ask_nodes(app, coverage, pb::WhoSawRequest { page_size: PAGE_RECORDS, ..request }).await
-}
-
-async fn what_did_ask(
-    app: &App,
-    coverage: &mut Coverage,
-    request: pb::WhatDidAskRequest,
-) -> Result<Vec<pb::AuditRecord>, Failure> {
-    ask_nodes(app, coverage, pb::WhatDidAskRequest { page_size: PAGE_RECORDS, ..request }).await
 }
 
 async fn retire(app: &App, before: prost_types::Timestamp) -> Result<Exit, Failure> {

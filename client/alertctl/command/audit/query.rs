@@ -1,87 +1,159 @@
-//! `who-saw`, `asked` and `receipt`: queries of the nodes' logs and of archives.
+//! One query of the nodes' logs and of archives. They are read side by side in time, so memory stays bounded.
 
+use std::{collections::HashSet, path::PathBuf};
+
+use alert_audit::{Filter, Selector};
 use alert_base::{
-    audit::merge_attempts,
-    time::{field_ms, iso_text},
+    audit::{Question, merge_attempts},
+    time::field_ms,
 };
-use alert_client::{Paged, StreamExt, json, pb};
+use alert_client::{AlertClient, Pages, StreamExt, pb};
+use prost::Message;
 
-use super::{addresses, coverage::Coverage};
-use crate::{
-    App,
-    exit::{Exit, Failure},
-    output::{Output, shortened, table},
-};
+use super::{addresses, archive::Scan, coverage::Coverage};
+use crate::{App, exit::Failure};
 
-/// Most characters of a request in a table.
-const ASKED_CHARACTERS_MAX: usize = 160;
+const PAGE_RECORDS: u32 = 1000;
+/// Records wait for other attempts of their request until they have this many bytes. Then the older half goes.
+const PENDING_BYTES_MAX: usize = 8 << 20;
 
-/// Asks every node for its own records, page by page. A node that does not answer is a gap in the coverage, unless none
-/// answers.
-pub async fn ask_nodes(
-    app: &App,
-    coverage: &mut Coverage,
-    request: impl Paged<Page = pb::AuditRecords>,
-) -> Result<Vec<pb::AuditRecord>, Failure> {
-    let (mut found, mut unheard) = (Vec::new(), Vec::new());
-    let addresses = addresses(app).await?;
-    let count = addresses.len();
-    for address in addresses {
-        let mut pages = app.client.at_node(&address).pages(request.clone());
-        while let Some(page) = pages.next().await {
-            match page {
-                Ok(page) => {
-                    found.extend(page.records);
-                    coverage.add_node(app, page.coverage);
-                }
-                Err(error) => unheard.push((address.clone(), Failure::from(error))),
-            }
-        }
-    }
-    if unheard.len() == count
-        && let Some((_, failure)) = unheard.pop()
-    {
-        return Err(failure);
-    }
-    for (address, failure) in unheard {
-        coverage.add_unreachable(&address, &failure.message);
-    }
-    Ok(found)
+#[derive(Default)]
+pub struct Query {
+    pub request: pb::FindAuditRequest,
+    /// In place of the filter.
+    pub receipt: Option<String>,
+    pub archives: Vec<PathBuf>,
 }
 
-/// Prints one record for each question, with what was asked in words, and then the coverage.
-pub fn print(output: Output, records: Vec<pb::AuditRecord>, coverage: &Coverage) -> Result<Exit, Failure> {
-    let found = pb::AuditRecords { records: merge_attempts(records), ..Default::default() };
-    let questions: Vec<_> = found.records.iter().map(json::asked).collect();
-    let mut value = json::to_value(&found);
-    let told = value.get_mut("records").and_then(|records| records.as_array_mut());
-    for (record, question) in told.into_iter().flatten().zip(&questions) {
-        record["question"] = question.clone().unwrap_or_default();
+enum Log {
+    /// `is_basic`: it is asked through the calls of earlier releases.
+    Node {
+        address: String,
+        pages: Pages<pb::AuditRecords>,
+        is_basic: bool,
+    },
+    Archive(Box<Scan>),
+}
+
+fn time_of(record: &pb::AuditRecord) -> u64 {
+    field_ms(&record.at).unwrap_or(0)
+}
+
+impl Query {
+    fn at_node(&self, client: &AlertClient, address: String, is_basic: bool) -> Log {
+        let (client, page_size) = (client.at_node(&address), PAGE_RECORDS);
+        let pb::FindAuditRequest { context, filter, from, until, .. } = self.request.clone();
+        let pb::AuditFilter { alert_id, caller, .. } = filter.unwrap_or_default();
+        let pages = if !is_basic {
+            client.pages(pb::FindAuditRequest { page_size, ..self.request.clone() })
+        } else if alert_id.is_empty() {
+            let caller = self.receipt.is_none().then(|| caller.unwrap_or_default());
+            let receipt = self.receipt.clone().unwrap_or_default();
+            client.pages(pb::WhatDidAskRequest {
+                context,
+                caller,
+                receipt,
+                from,
+                until,
+                page_size,
+                page_token: Vec::new(),
+            })
+        } else {
+            client.pages(pb::WhoSawRequest { context, alert_id, from, until, page_size, page_token: Vec::new() })
+        };
+        Log::Node { address, pages, is_basic }
     }
-    coverage.add_to(&mut value);
-    output.value(&value, || {
-        let rows = found.records.iter().zip(&questions).map(|(record, question)| {
-            let caller = record.caller.clone().unwrap_or_default();
-            let context = record.context.clone().unwrap_or_default();
-            [
-                field_ms(&record.at).map(iso_text).unwrap_or_default(),
-                record.receipt.clone(),
-                format!("{}/{}/{}", caller.country.unwrap_or_default().code, caller.authority, caller.system),
-                context.officer_ref,
-                [context.purpose.unwrap_or_default().value, context.justification].join(" ").trim_end().to_owned(),
-                record.operation.clone(),
-                record.outcome.clone(),
-                record.disclosed.len().to_string(),
-                record.attempts.len().to_string(),
-                question
-                    .as_ref()
-                    .map(|question| shortened(&question.to_string(), ASKED_CHARACTERS_MAX))
-                    .unwrap_or_default(),
-            ]
-        });
-        let head =
-            ["WHEN", "RECEIPT", "CALLER", "OFFICER", "WHY", "OPERATION", "OUTCOME", "DISCLOSED", "ATTEMPTS", "ASKED"];
-        table(head, rows)
-    })?;
-    Ok(coverage.report(output))
+
+    /// Passes one record for each request to `visit`, oldest first. Without `app`, only the archives are read. A node that
+    /// does not answer is a gap in the coverage, unless none answers.
+    pub async fn run(
+        &self,
+        app: Option<&App>,
+        mut visit: impl FnMut(pb::AuditRecord) -> Result<(), Failure>,
+    ) -> Result<Coverage, Failure> {
+        let nodes = if let Some(app) = app { addresses(app).await? } else { Vec::new() };
+        let pb::FindAuditRequest { filter, from, until, .. } = &self.request;
+        if field_ms(until).is_some_and(|until| field_ms(from) > Some(until)) {
+            return Err(Failure::usage("the time range ends before it starts"));
+        }
+        let filter = Filter::new(filter.clone().unwrap_or_default()).map_err(|(field, why)| match app {
+            Some(_) => Failure::failed(format!("REQUEST_INVALID: {field}: {why}")),
+            None => Failure::usage(format!("{field}: {why}")),
+        })?;
+        let (mut logs, mut unheard, mut coverage) = (Vec::new(), Vec::new(), Coverage::between(from, until));
+        for directory in &self.archives {
+            let selector =
+                Selector::new(filter.clone(), field_ms(from).unwrap_or(0)..field_ms(until).unwrap_or(u64::MAX));
+            logs.push((0, Log::Archive(Box::new(Scan::new(directory, selector)?))));
+        }
+        logs.splice(
+            0..0,
+            nodes
+                .iter()
+                .filter_map(|address| Some((0, self.at_node(&app?.client, address.clone(), self.receipt.is_some())))),
+        );
+        // A rejected write no longer names the alert that its intent named, and older nodes know fewer terms.
+        let mut pass_on =
+            |records| merge_attempts(records).into_iter().filter(|it| filter.matches(it)).try_for_each(&mut visit);
+        let mut pending = Pending::default();
+        while let Some(oldest) = (0..logs.len()).min_by_key(|place| logs[*place].0) {
+            let (reached_ms, log) = &mut logs[oldest];
+            let records = match (&mut *log, app) {
+                (Log::Archive(scan), _) => scan.next_block()?,
+                (Log::Node { .. }, None) => None,
+                (Log::Node { address, pages, is_basic }, Some(app)) => match pages.next().await {
+                    None => None,
+                    Some(Ok(page)) => {
+                        coverage.add_node(app, page.coverage);
+                        Some(page.records)
+                    }
+                    Some(Err(error)) if error.grpc == tonic::Code::Unimplemented && !*is_basic => {
+                        *log = self.at_node(&app.client, address.clone(), true);
+                        continue;
+                    }
+                    Some(Err(error)) => {
+                        unheard.push((address.clone(), Failure::from(error)));
+                        None
+                    }
+                },
+            };
+            if let Some(records) = records {
+                *reached_ms = records.last().map_or(*reached_ms, time_of);
+                pass_on(pending.add(records))?;
+            } else if let (_, Log::Archive(scan)) = logs.remove(oldest) {
+                coverage.add_archive(scan.archive, app.is_none());
+            }
+        }
+        if unheard.len() == nodes.len()
+            && let Some((_, failure)) = unheard.pop()
+        {
+            return Err(failure);
+        }
+        unheard.iter().for_each(|(address, failure)| coverage.add_unreachable(address, &failure.message));
+        pass_on(pending.records)?;
+        Ok(coverage)
+    }
+}
+
+#[derive(Default)]
+struct Pending {
+    records: Vec<pb::AuditRecord>,
+    bytes: usize,
+}
+
+impl Pending {
+    /// Returns the records that have waited long enough, with all known attempts of their requests.
+    fn add(&mut self, records: Vec<pb::AuditRecord>) -> Vec<pb::AuditRecord> {
+        self.bytes += records.iter().map(Message::encoded_len).sum::<usize>();
+        self.records.extend(records);
+        if self.bytes < PENDING_BYTES_MAX {
+            return Vec::new();
+        }
+        self.records.sort_by_cached_key(time_of);
+        let mut due = Vec::from_iter(self.records.drain(..self.records.len() / 2));
+        let questions: HashSet<_> = due.iter().map(Question::of).collect();
+        due.extend(self.records.extract_if(.., |record| questions.contains(&Question::of(record))));
+        self.bytes = self.records.iter().map(Message::encoded_len).sum();
+        due
+    }
 }

@@ -2,6 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
+use alert_audit::{LogFile, RealDisk};
 use alert_base::{
     audit::{Anchor, End, Report, Verifier, first_sequence},
     time::{field_ms, iso_text},
@@ -122,8 +123,10 @@ pub fn verify_files(
     for path in paths {
         if path.is_dir() { files.extend(log_files(path)?) } else { files.push(path.clone()) }
     }
+    // An index is checked with its sealed file.
+    files.retain(|path| path.extension().is_none_or(|extension| extension != "index"));
     // The name carries the first sequence; files named otherwise keep the order in which they were given.
-    files.sort_by_key(|path| path.file_name().and_then(|name| name.to_str()).and_then(first_sequence));
+    files.sort_by_key(|path| first_sequence(path.with_extension("log").file_name()?.to_str()?));
     if files.is_empty() {
         return Err(Failure::usage("no audit log files found in the given paths"));
     }
@@ -133,6 +136,12 @@ pub fn verify_files(
     }
     .against(anchors);
     for (number, path) in files.iter().enumerate() {
+        if LogFile::is_sealed(path) {
+            let verified =
+                LogFile::of_sealed(path).verify_sealed(&RealDisk, &path.display().to_string(), &mut verifier);
+            verified.map_err(|error| Failure::usage(error.to_string()))?;
+            continue;
+        }
         let bytes = input::bytes(path, limits::AUDIT_FILE_BYTES_MAX)?;
         let end = if number + 1 == files.len() { End::MayBeCut } else { End::Whole };
         verifier.file(&path.display().to_string(), &bytes, end);

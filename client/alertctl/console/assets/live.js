@@ -23,7 +23,11 @@ async function refresh() {
   try {
     const { path = "", cursor } = element("live").dataset;
     const body = cursor && Date.now() - loadedAt < RELOAD_MS ? new URLSearchParams({ cursor }) : null;
-    const response = await fetch(path, { method: body ? "POST" : "GET", body, signal: AbortSignal.timeout(TIMEOUT_MS) });
+    const response = await fetch(path, {
+      method: body ? "POST" : "GET",
+      body,
+      signal: AbortSignal.timeout(TIMEOUT_MS),
+    });
     const page = new DOMParser().parseFromString(await response.text(), "text/html");
     const fresh = element("live", page);
     if (fresh.hasChildNodes()) {

@@ -1,5 +1,6 @@
 //! The pages, their paths and the menu.
 
+mod audit;
 mod candidates;
 pub mod cluster;
 mod hit;
@@ -9,7 +10,6 @@ mod policy;
 mod record;
 mod screen;
 mod search;
-mod who_saw;
 
 use alert_cluster_config::identity::roles::{AUDITOR, BUREAU, OPERATOR, PARTNER, POLICY, SEARCH, SEARCH_OPEN};
 use maud::html;
@@ -32,7 +32,7 @@ pub struct Section {
 }
 
 const READERS: &[&str] = &[BUREAU, SEARCH, SEARCH_OPEN, PARTNER];
-static SECTIONS: [Section; 7] = [
+static SECTIONS: [Section; 9] = [
     Section { path: "search", name: "Search", roles: READERS },
     Section { path: "screen", name: "Passenger list", roles: READERS },
     Section { path: "hits", name: "Hits", roles: READERS },
@@ -40,6 +40,8 @@ static SECTIONS: [Section; 7] = [
     Section { path: "agreements", name: "Agreements", roles: &[POLICY] },
     Section { path: "sources", name: "Sources", roles: &[POLICY, OPERATOR, BUREAU, SEARCH, SEARCH_OPEN] },
     Section { path: "who-saw", name: "Who saw an alert", roles: &[AUDITOR] },
+    Section { path: "requests", name: "Searches and requests", roles: &[AUDITOR] },
+    Section { path: "receipt", name: "Check a receipt", roles: &[AUDITOR] },
 ];
 
 /// The entries for the caller's role, or all if the role is not known.
@@ -62,7 +64,9 @@ pub async fn get(console: &Console<'_>, path: &str) -> Option<Page> {
         "cluster" => cluster::page(console).await,
         "agreements" => policy::agreements(console).await,
         "sources" => policy::sources(console).await,
-        "who-saw" => who_saw::page(console, &blank, html! {}),
+        "who-saw" => audit::Kind::WhoSaw.page(console, &blank, html! {}),
+        "requests" => audit::Kind::Requests.page(console, &blank, html! {}),
+        "receipt" => audit::Kind::Receipt.page(console, &blank, html! {}),
         "all" => all(),
         _ => return None,
     })
@@ -76,7 +80,9 @@ pub async fn post(console: &Console<'_>, path: &str, form: Form) -> Option<Page>
         "report" => hit_report::submit(console, form).await,
         "hits" => hits::inbox(console, &form).await,
         "hit" => hit::submit(console, form).await,
-        "who-saw" => who_saw::submit(console, form).await,
+        "who-saw" => audit::submit(audit::Kind::WhoSaw, console, form).await,
+        "requests" => audit::submit(audit::Kind::Requests, console, form).await,
+        "receipt" => audit::submit(audit::Kind::Receipt, console, form).await,
         "close" => {
             console.closed.notify_one();
             let body = html! { p { "Close this tab. To continue, run " code { "alertctl console" } " again." } };

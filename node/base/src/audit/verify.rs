@@ -136,6 +136,11 @@ impl Verifier {
         }
     }
 
+    /// Notes a fault of a whole file, such as one that cannot be decompressed.
+    pub fn reject(&mut self, name: &str, what: String) {
+        self.fault(name, 0, what);
+    }
+
     fn meet_anchors(&mut self, file: &str, offset: usize, frame: &Frame) {
         let sequence = frame.record.sequence;
         for anchor in self.anchors.remove(&sequence).unwrap_or_default() {

@@ -221,6 +221,7 @@ public_requests! {
     ListSourcesRequest;
     WhoSawRequest;
     WhatDidAskRequest;
+    FindAuditRequest;
     VerifyAuditRequest;
     AuditAnchorsRequest;
     RetireAuditRequest;

@@ -132,6 +132,7 @@ operations! {
     LIST_COPIES = "ExchangeService"/"ListCopies", "list-copies", LINEARIZABLE, POLICY;
     WHO_SAW = "AuditService"/"WhoSaw", "who-saw", LINEARIZABLE, AUDITOR;
     WHAT_DID_ASK = "AuditService"/"WhatDidAsk", "what-did-ask", LINEARIZABLE, AUDITOR;
+    FIND_AUDIT = "AuditQueryService"/"Find", "find-audit", LINEARIZABLE, AUDITOR;
     VERIFY_AUDIT = "AuditService"/"Verify", "verify-audit", LINEARIZABLE, AUDITOR;
     AUDIT_ANCHORS = "AuditService"/"Anchors", "audit-anchors", LINEARIZABLE, AUDITOR;
     RETIRE_AUDIT = "AuditService"/"Retire", "retire-audit", Kind::Write, POLICY;

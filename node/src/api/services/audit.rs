@@ -1,9 +1,14 @@
 //! The audit service. It serves this node's audit log only, so auditors query every node.
 
+use alert_audit::Filter;
 use alert_core::{
     alert::{Role, party, spelling, time::from_ms},
     audit::Chain,
-    pb::{self, audit_service_server::AuditService},
+    pb::{
+        audit_query_service_server::AuditQueryService,
+        audit_service_server::AuditService,
+        {self},
+    },
     state::{command::Command, read_anchored_nodes, read_audit_anchors, read_retirement},
 };
 use prost::Message;
@@ -20,7 +25,9 @@ use crate::{
         },
         request::{
             call::Call,
-            operations::{self, Operation},
+            operations::{
+                Operation, {self},
+            },
         },
     },
     backend::{AuditPage, AuditQuestion, Level},
@@ -61,6 +68,13 @@ impl AuditService for Api {
         &self,
         request: Request<pb::AuditAnchorsRequest>,
     ) -> Result<Response<pb::AuditAnchorsResponse>, Status> {
+        self.unary(request).await
+    }
+}
+
+#[tonic::async_trait]
+impl AuditQueryService for Api {
+    async fn find(&self, request: Request<pb::FindAuditRequest>) -> Result<Response<pb::AuditRecords>, Status> {
         self.unary(request).await
     }
 }
@@ -137,6 +151,21 @@ impl Operate for pb::WhatDidAskRequest {
         let asked = Self { page_token: Vec::new(), page_size: 0, ..self.clone() }.encode_to_vec();
         let page = Page::open(api, call, self.page_size, &self.page_token, &asked)?;
         api.find_audit_records(call, question, [&self.from, &self.until], page).await
+    }
+}
+
+impl Operate for pb::FindAuditRequest {
+    const OPERATION: &'static Operation = &operations::FIND_AUDIT;
+    type Reply = pb::AuditRecords;
+
+    async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
+        let terms = self.filter.clone().unwrap_or_default();
+        role(terms.caller.as_ref().map_or("", |caller| &caller.role))?;
+        let filter =
+            Filter::new(terms).map_err(|(field, why)| ApiError::field(&format!("filter.{field}"), "MALFORMED", why))?;
+        let asked = Self { page_token: Vec::new(), page_size: 0, ..self.clone() }.encode_to_vec();
+        let page = Page::open(api, call, self.page_size, &self.page_token, &asked)?;
+        api.find_audit_records(call, AuditQuestion::Matching(Box::new(filter)), [&self.from, &self.until], page).await
     }
 }
 

@@ -1,0 +1,199 @@
+//! An auditor's queries of the logs of all nodes.
+
+use std::collections::VecDeque;
+
+use alert_base::time::{field_ms, iso_text};
+use alert_client::{json, pb};
+use jiff::Timestamp;
+use maud::{Markup, html};
+use uuid::Uuid;
+
+use crate::{
+    arguments,
+    command::audit::query::Query,
+    console::{
+        Console,
+        form::Form,
+        html::{
+            Page, cells, code, count,
+            fields::post,
+            panel::{
+                Tone, list, panel, {self},
+            },
+            table, time,
+        },
+        limits::ROWS_MAX,
+    },
+    output::shortened,
+};
+
+const FAILED: &str = "The audit log was not searched";
+
+const CELL_CHARACTERS_MAX: usize = 300;
+
+#[derive(Clone, Copy, PartialEq)]
+pub enum Kind {
+    WhoSaw,
+    Requests,
+    Receipt,
+}
+
+impl Kind {
+    pub fn page(self, console: &Console<'_>, form: &Form, results: Markup) -> Page {
+        let (title, section, button) = match self {
+            Self::WhoSaw => ("Who saw an alert", "who-saw", "Find disclosures"),
+            Self::Requests => ("Searches and requests", "requests", "Find requests"),
+            Self::Receipt => ("Check a receipt", "receipt", "Check the receipt"),
+        };
+        let fields = html! {
+            div.columns {
+                @match self {
+                    Self::WhoSaw => (form.input("alert", "Alert id", "A UUID, or SOURCE:ID for a remote alert")),
+                    Self::Receipt => (form.input("receipt", "Receipt", "In full, as its holder received it")),
+                    Self::Requests => {
+                        (form.input("by", "Officer", "As named by the calling system"))
+                        (form.input("authority", "Authority", "As in its certificate"))
+                        (form.input("for-case", "Case of the request", "The reference that the officer gave"))
+                        (form.input("number", "Number searched for", "Only letters and digits count"))
+                        (form.input("name", "Name searched for", "Other spellings are not found"))
+                    }
+                }
+                @if self != Self::Receipt {
+                    (form.input("from", "From (optional)", "For example, 04/03/2026"))
+                    (form.input("until", "Before (optional)", "For example, 05/03/2026 14:30 GMT"))
+                }
+            }
+            (form.context_fields(console))
+            button #find { (button) }
+        };
+        Page { title, section, body: html! { (results) (post(section, fields)) } }
+    }
+
+    /// Records an error in the form if it names nothing to look for.
+    fn query(self, form: &mut Form) -> Query {
+        let (mut filter, mut receipt) = (pb::AuditFilter::default(), None);
+        let error = match self {
+            Self::WhoSaw => {
+                let remote = form.given("alert").filter(|id| id.contains(':')).unwrap_or_default();
+                filter.alert_id = Uuid::parse_str(form.get("alert")).map_or(remote, |id| id.to_string());
+                ("alert", "Enter the alert's id, which is a UUID or SOURCE:ID")
+            }
+            Self::Requests => {
+                [filter.officer_ref, filter.case_ref, filter.number, filter.name] =
+                    ["by", "for-case", "number", "name"].map(|name| form.text(name));
+                filter.caller =
+                    form.given("authority").map(|authority| pb::AuditCaller { authority, ..Default::default() });
+                ("by", "Enter an officer, an authority, a case, a number or a name")
+            }
+            Self::Receipt => {
+                receipt = form.parse("receipt", "Receipt", arguments::receipt);
+                ("receipt", "Enter the receipt")
+            }
+        };
+        if receipt.is_none() && filter == pb::AuditFilter::default() && form.errors.is_empty() {
+            form.errors.push((error.0, error.1.to_owned()));
+        }
+        let (from, until) =
+            (form.parse("from", "From", arguments::time), form.parse("until", "Before", arguments::time));
+        let request = pb::FindAuditRequest {
+            context: Some(form.context()),
+            filter: Some(filter),
+            from,
+            until,
+            ..Default::default()
+        };
+        Query { request, receipt, archives: Vec::new() }
+    }
+}
+
+pub async fn submit(kind: Kind, console: &Console<'_>, mut form: Form) -> Page {
+    let query = kind.query(&mut form);
+    if !form.errors.is_empty() {
+        return kind.page(console, &form, panel(Tone::Failed, FAILED, form.error_list()));
+    }
+    let (mut records, mut total) = (VecDeque::new(), 0);
+    let keep = |record| {
+        records.push_front(record);
+        records.truncate(ROWS_MAX);
+        total += 1;
+        Ok(())
+    };
+    let coverage = match query.run(Some(console.app), keep).await {
+        Ok(coverage) => coverage,
+        Err(failure) => return kind.page(console, &form, panel::failure(FAILED, failure)),
+    };
+    let alert_id = query.request.filter.unwrap_or_default().alert_id;
+    let mut gaps = Vec::from_iter(coverage.gaps().into_iter().map(gap));
+    if coverage.has_silent_node {
+        gaps.push("nodes of release 0.1.0 do not report missing records".to_owned());
+    }
+    if total > ROWS_MAX {
+        gaps.push(format!("only the newest {ROWS_MAX} are shown: narrow the period"));
+    }
+    let covered = coverage.covered().map(|node| match (node.from, node.retired_before) {
+        (None, _) => format!("{}: no records", node.node),
+        (_, None) => format!("{}: {} to {}", node.node, time(&node.from), time(&node.until)),
+        _ => format!("{}: to {}; retired before {}", node.node, time(&node.until), time(&node.retired_before)),
+    });
+    let rows = html! { @for record in &records { tr { (cells(row(record, &alert_id))) } } };
+    let head = ["When", "Caller", "Officer", "Reason", "Operation", "Disclosed", "Receipt"];
+    let (tone, headline) = match kind {
+        Kind::WhoSaw => (Tone::Found, format!("{} found", count(total, "disclosure"))),
+        Kind::Requests => (Tone::Found, format!("{} found", count(total, "request"))),
+        Kind::Receipt if total > 0 => {
+            gaps.clear();
+            (Tone::Found, "The receipt matches its record".into())
+        }
+        Kind::Receipt if gaps.is_empty() => (Tone::Failed, "No record has this receipt".into()),
+        Kind::Receipt => (Tone::Caution, "The receipt could not be checked".into()),
+    };
+    let results = html! {
+        @if !gaps.is_empty() { (panel(Tone::Caution, "The answer is incomplete", list(&gaps))) }
+        (panel(tone, &headline, html! {
+            p { "Logs searched:" } (list(covered))
+        }))
+        @if !records.is_empty() { div.audit { (table("Records, newest first", &head, rows)) } }
+        h2 { "Change the query" }
+    };
+    kind.page(console, &form, results)
+}
+
+fn gap(gap: &pb::AuditGap) -> String {
+    let time = |time, unknown: &str| field_ms(time).map_or(unknown.to_owned(), iso_text);
+    match gap.node_id {
+        0 => gap.reason.clone(),
+        id => format!(
+            "node {id} from {} to {}: {}",
+            time(&gap.from, "its start"),
+            time(&gap.until, "its end"),
+            gap.reason
+        ),
+    }
+}
+
+fn row(record: &pb::AuditRecord, alert_id: &str) -> [String; 7] {
+    let (caller, context) = (record.caller.clone().unwrap_or_default(), record.context.clone().unwrap_or_default());
+    let at = record.at.and_then(|at| Timestamp::from_second(at.seconds).ok());
+    let disclosed =
+        record.disclosed.iter().filter(|it| alert_id.is_empty() || it.alert_id.eq_ignore_ascii_case(alert_id));
+    let disclosed = disclosed.map(|it| match alert_id {
+        "" => format!("{} {}, version {}", it.what, it.alert_id, it.version),
+        _ => format!("{}, version {}", it.what, it.version),
+    });
+    let mut operation = vec![record.operation.clone()];
+    operation.extend((record.outcome != "Ok").then(|| format!("({})", record.outcome)));
+    if let Some(asked) = json::asked(record).filter(|_| alert_id.is_empty()) {
+        let text = format!("{:#}", asked.get("query").unwrap_or(&asked)).replace(['"', '{', '}', '[', ']'], "");
+        operation.extend(text.split_whitespace().map(str::to_owned));
+    }
+    let reason = [code(&context.purpose), context.case_ref, context.justification];
+    [
+        at.map(|at| at.strftime("%Y-%m-%d %H:%M:%S UTC").to_string()).unwrap_or_default(),
+        format!("{} {} {}", caller.country.unwrap_or_default().code, caller.authority, caller.system),
+        context.officer_ref,
+        Vec::from_iter(reason.into_iter().filter(|part| !part.is_empty())).join("; "),
+        shortened(&operation.join(" "), CELL_CHARACTERS_MAX),
+        shortened(&Vec::from_iter(disclosed).join("; "), CELL_CHARACTERS_MAX),
+        record.receipt.clone(),
+    ]
+}

@@ -1,0 +1,25 @@
+//! Reads, seals and indexes audit files, for nodes and for archives. `docs/audit.md` describes the formats.
+//!
+//! A sealed file expands to exactly the bytes of its log file, so the hash chain stays the evidence. An index only
+//! says which blocks a query can skip. Every function that takes a [`Disk`] blocks.
+
+mod directory;
+mod disk;
+mod filter;
+mod index;
+mod reader;
+mod sealed;
+mod terms;
+
+use std::{fmt::Display, io, path::Path};
+
+pub use directory::{Directory, LogFile};
+pub use disk::{Disk, RealDisk};
+pub use filter::{Filter, Selector};
+pub use index::Block;
+pub use reader::{FileReader, Indexes};
+
+/// An error of the kind `InvalidData`.
+fn damaged(path: &Path, what: impl Display) -> io::Error {
+    io::Error::new(io::ErrorKind::InvalidData, format!("{}: {what}", path.display()))
+}

@@ -1,0 +1,109 @@
+//! What a record can be found by. The index and the filter use the same functions, so they agree.
+//!
+//! A change to any term needs a new version in the index's magic bytes.
+
+use alert_core::{
+    alert::spelling::{fold, words},
+    pb,
+    search::mrz,
+};
+use prost::Message;
+
+/// Decides only the century of dates, which are not terms.
+const REFERENCE_YEAR: u32 = 2030;
+pub const KEY_BITS: u32 = 26;
+
+#[derive(Clone, Copy)]
+pub enum Field {
+    Alert,
+    Authority,
+    Officer,
+    Case,
+    Agreement,
+    Number,
+    Name,
+}
+
+/// The hash of a term, whatever its ASCII case; `None` for an empty one.
+pub fn key(field: Field, text: &str) -> Option<u32> {
+    // FNV-1a, then one round of mixing.
+    let bytes = [field as u8].into_iter().chain(text.bytes().map(|byte| byte.to_ascii_lowercase()));
+    let hash =
+        bytes.fold(0xcbf2_9ce4_8422_2325_u64, |hash, byte| (hash ^ u64::from(byte)).wrapping_mul(0x100_0000_01b3));
+    (!text.is_empty()).then_some(((hash ^ hash >> 32).wrapping_mul(0x9e37_79b9_7f4a_7c15) >> (64 - KEY_BITS)) as u32)
+}
+
+const APOSTROPHES: [char; 5] = ['\'', '`', '\u{2018}', '\u{2019}', '\u{2bc}'];
+
+/// Apostrophes are dropped, as in a machine-readable zone.
+pub fn name_words(name: &str) -> Vec<String> {
+    words(&name.replace(APOSTROPHES, ""))
+}
+
+/// The folded numbers and name words of one query.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Subject {
+    pub numbers: Vec<String>,
+    pub words: Vec<String>,
+}
+
+impl Subject {
+    fn of(query: pb::Query) -> Self {
+        let (person, vehicle) = (query.person.unwrap_or_default(), query.vehicle.unwrap_or_default());
+        let mut names = person.names;
+        let mut numbers = vec![
+            query.any_number,
+            query.document.unwrap_or_default().number,
+            query.object.unwrap_or_default().number,
+            person.national_number,
+            vehicle.vin,
+            vehicle.engine_number,
+            vehicle.plate.unwrap_or_default().number,
+        ];
+        if !query.mrz.is_empty()
+            && let Ok(zone) = mrz::parse_query(&query.mrz, REFERENCE_YEAR)
+        {
+            numbers.extend(zone.personal_numbers.into_iter().chain([zone.document_number]));
+            names.extend(zone.primary.into_iter().chain(zone.secondary));
+        }
+        // "O'Hara" is also found as "O Hara".
+        let split = |name: &str| if name.contains(APOSTROPHES) { words(name) } else { Vec::new() };
+        Self {
+            numbers: numbers.iter().filter(|number| !number.is_empty()).map(|number| fold(number)).collect(),
+            words: names.iter().flat_map(|name| name_words(name).into_iter().chain(split(name))).collect(),
+        }
+    }
+
+    /// One for each query of a search.
+    pub fn asked_in(record: &pb::AuditRecord) -> Vec<Self> {
+        let asked = record.asked.as_slice();
+        match record.operation.trim_start_matches("live-") {
+            "search" => Vec::from_iter(pb::SearchRequest::decode(asked).unwrap_or_default().query.map(Self::of)),
+            "search-batch" => {
+                let queries = pb::SearchBatchRequest::decode(asked).unwrap_or_default().queries;
+                queries.into_iter().filter_map(|keyed| keyed.query).map(Self::of).collect()
+            }
+            _ => Vec::new(),
+        }
+    }
+
+    pub fn contains(&self, other: &Self) -> bool {
+        other.numbers.iter().all(|it| self.numbers.contains(it)) && other.words.iter().all(|it| self.words.contains(it))
+    }
+
+    pub fn keys(&self) -> impl Iterator<Item = u32> {
+        let numbers = self.numbers.iter().filter_map(|number| key(Field::Number, number));
+        numbers.chain(self.words.iter().filter_map(|word| key(Field::Name, word)))
+    }
+}
+
+pub fn add_keys(record: &pb::AuditRecord, keys: &mut Vec<u32>) {
+    keys.extend(record.disclosed.iter().filter_map(|it| key(Field::Alert, &it.alert_id)));
+    keys.extend(record.caller.as_ref().and_then(|it| key(Field::Authority, &it.authority)));
+    if let Some(it) = &record.context {
+        let terms =
+            [(Field::Officer, &it.officer_ref), (Field::Case, &it.case_ref), (Field::Agreement, &it.agreement_id)];
+        keys.extend(terms.into_iter().filter_map(|(field, text)| key(field, text)));
+    }
+    keys.extend(Subject::asked_in(record).iter().flat_map(Subject::keys));
+}

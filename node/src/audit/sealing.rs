@@ -1,0 +1,91 @@
+//! Seals and indexes closed audit files in the background.
+
+use std::{
+    collections::BTreeSet,
+    io,
+    path::{Path, PathBuf},
+    sync::Arc,
+    time::Duration,
+};
+
+use alert_audit::{Directory, Disk, FileReader, Filter, Indexes, LogFile};
+use alert_core::audit::End;
+use parking_lot::Mutex;
+use tokio::{
+    sync::Notify,
+    time::{Instant, timeout_at},
+};
+
+use super::SeamDisk;
+use crate::seam::{FileSystem, Host, Lane, run};
+
+/// A file that could not be sealed is tried again this often.
+const RETRY_INTERVAL: Duration = Duration::from_secs(3600);
+
+/// What the writer, the queries and the sealing task of one log share.
+pub struct Sealing {
+    path: PathBuf,
+    pub directory: Directory,
+    indexes: Indexes,
+    /// A file was closed, or has lost its index.
+    pub work: Notify,
+    /// Held while a file is sealed or retired, so that sealing never brings a retired file back.
+    pub changing: Mutex<()>,
+}
+
+impl Sealing {
+    pub fn new(path: &Path) -> Self {
+        Self {
+            path: path.into(),
+            directory: Directory::new(path),
+            indexes: Indexes::default(),
+            work: Notify::new(),
+            changing: Mutex::new(()),
+        }
+    }
+
+    /// Opens a file for a query, and has an unusable index rebuilt. Blocks.
+    pub fn open(&self, disk: &dyn Disk, file: &LogFile, filter: &Filter) -> io::Result<FileReader> {
+        let reader = self.indexes.open(disk, file.clone(), filter, End::Whole)?;
+        if let Some(error) = &reader.index_error {
+            tracing::warn!(file = %file.index_path().display(), %error, "an audit index is unusable and will be rebuilt");
+            // It may be missing.
+            let _ = disk.remove(&file.index_path());
+            self.work.notify_one();
+        }
+        Ok(reader)
+    }
+
+    fn seal(&self, files: &dyn FileSystem, file: &LogFile) -> io::Result<()> {
+        let _changing = self.changing.lock();
+        if files.free_bytes(&self.path)? < 2 * file.size_bytes {
+            return Err(io::ErrorKind::StorageFull.into());
+        }
+        let is_retired = !files.exists(&file.path) && !files.exists(&file.sealed_path());
+        if is_retired { Ok(()) } else { self.directory.seal(&SeamDisk(files), file) }
+    }
+
+    /// Never returns.
+    pub async fn run(self: Arc<Self>, host: Host) {
+        let (mut failed, mut retry_at) = (BTreeSet::new(), Instant::now() + RETRY_INTERVAL);
+        loop {
+            let (this, files) = (self.clone(), host.files.clone());
+            let listed = run(&*host.blocking, Lane::Read, move || this.directory.list(&SeamDisk(&*files))).await;
+            let listed = listed.inspect_err(|error| tracing::warn!(%error, "failed to list the audit files to seal"));
+            // Queries are mostly about the newest.
+            for file in Directory::closed(listed.unwrap_or_default()).into_iter().rev().filter(|file| !file.is_indexed)
+            {
+                let (this, files, path) = (self.clone(), host.files.clone(), file.path.clone());
+                if !failed.contains(&path)
+                    && let Err(error) = run(&*host.blocking, Lane::Idle, move || this.seal(&*files, &file)).await
+                {
+                    tracing::error!(file = %path.display(), %error, "failed to seal an audit file");
+                    failed.insert(path);
+                }
+            }
+            if timeout_at(retry_at, self.work.notified()).await.is_err() {
+                (failed, retry_at) = (BTreeSet::new(), Instant::now() + RETRY_INTERVAL);
+            }
+        }
+    }
+}
