@@ -67,7 +67,8 @@ impl Subject {
             names.extend(zone.primary.into_iter().chain(zone.secondary));
         }
         // "O'Hara" is also found as "O Hara".
-        let split = |name: &str| if name.contains(APOSTROPHES) { words(name) } else { Vec::new() };
+        let split =
+            |name: &str| if name.contains(APOSTROPHES) { words(&name.replace(APOSTROPHES, " ")) } else { Vec::new() };
         Self {
             numbers: numbers.iter().filter(|number| !number.is_empty()).map(|number| fold(number)).collect(),
             words: names.iter().flat_map(|name| name_words(name).into_iter().chain(split(name))).collect(),
