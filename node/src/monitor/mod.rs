@@ -3,6 +3,7 @@
 mod certificates;
 mod deadlines;
 mod disks;
+#[cfg(feature = "rocksdb")]
 pub(crate) mod home;
 mod machine;
 mod node;
