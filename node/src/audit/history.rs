@@ -14,7 +14,10 @@ use data_encoding::HEXLOWER;
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 
-use crate::{seam::Host, storage::data_directory::replace_file};
+use crate::{
+    seam::Host,
+    storage::data_directory::{mark_suspect, replace_file},
+};
 
 /// The node wrote to this log from this time until the next period began.
 #[derive(Debug, Clone, Serialize, Deserialize)]
@@ -74,7 +77,14 @@ impl History {
                 tracing::warn!("the audit directory holds another log than before; check that it is mounted");
             }
             periods.push(Period { log_id: log_id.clone(), from_ms });
-            replace_file(&*self.host.files, &self.file, &serde_json::to_vec_pretty(&periods)?)?;
+            replace_file(&*self.host.files, &self.file, &serde_json::to_vec_pretty(&periods)?).inspect_err(
+                |error| {
+                    // This is the Raft log's disk, and the node stops before that log can notice the fault.
+                    if let (Some(libc::EIO), Some(directory)) = (error.raw_os_error(), self.file.parent()) {
+                        mark_suspect(&*self.host.files, directory, &error.to_string());
+                    }
+                },
+            )?;
         }
         *self.known.lock() = Known { periods, log_id };
         Ok(())

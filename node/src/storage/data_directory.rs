@@ -245,15 +245,20 @@ impl DataDirectory {
     /// then the node is stopped all the same, and only the log says why.
     pub fn mark_suspect(&self, files: &dyn FileSystem, reason: &str) {
         for directory in [&self.log, &self.state] {
-            let path = directory.join(SUSPECT);
-            let marked = files
-                .write(&path, reason.as_bytes())
-                .and_then(|()| files.sync_file(&path))
-                .and_then(|()| files.sync_directory(directory));
-            if let Err(error) = marked {
-                tracing::error!(path = %path.display(), %error, "cannot mark the directory as suspect");
-            }
+            mark_suspect(files, directory, reason);
         }
+    }
+}
+
+/// Marks one directory, which is enough to keep the node from starting.
+pub fn mark_suspect(files: &dyn FileSystem, directory: &Path, reason: &str) {
+    let path = directory.join(SUSPECT);
+    let marked = files
+        .write(&path, reason.as_bytes())
+        .and_then(|()| files.sync_file(&path))
+        .and_then(|()| files.sync_directory(directory));
+    if let Err(error) = marked {
+        tracing::error!(path = %path.display(), %error, "cannot mark the directory as suspect");
     }
 }
 
