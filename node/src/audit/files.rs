@@ -54,7 +54,11 @@ pub fn open(files: &dyn FileSystem, directory: &Path, cluster: &str, node: &str)
     let Some(listed) = Directory::new(directory).list(&SeamDisk(files)).map_err(io_error)?.pop() else {
         return Ok(Tail { chain: Chain::new(cluster, node), file: None });
     };
-    let bytes = listed.read(&SeamDisk(files), 0..listed.size_bytes).map_err(io_error)?;
+    // The listed size of a symbolic link is not that of its file, and a short read would look like a torn end.
+    let bytes = match files.exists(&listed.path) {
+        true => files.read(&listed.path).map_err(io_error)?,
+        false => listed.read(&SeamDisk(files), 0..listed.size_bytes).map_err(io_error)?,
+    };
     let (first, last) = (listed.first_sequence().unwrap_or(1), listed.path);
     let mut chain = Chain { next_sequence: first, head: [0; 32] };
     let (mut offset, mut found) = (0, String::new());
