@@ -24,6 +24,7 @@ fn main() -> Result<(), Box<dyn Error>> {
         "sources",
         "exchange",
         "audit",
+        "subject_access",
         "statistics",
         "cluster",
         "maintenance",

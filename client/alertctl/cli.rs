@@ -189,4 +189,6 @@ pub enum Command {
     Exchange(command::exchange::Exchange),
     /// Verify and query the audit log.
     Audit(command::audit::Audit),
+    /// Report the alerts on one person, who saw them, and the searches for that person.
+    SubjectAccess(command::subject_access::SubjectAccess),
 }

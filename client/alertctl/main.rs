@@ -85,7 +85,7 @@ async fn run(cli: Cli) -> Result<Exit, Failure> {
         return Err(Failure::usage("only `screen` writes CSV: use -o table or -o json"));
     }
     if let Command::Audit(audit) = &cli.command
-        && let Some(done) = command::audit::offline(audit, &output)
+        && let Some(done) = command::audit::offline(audit, &output).await
     {
         return done;
     }
@@ -141,6 +141,7 @@ async fn run(cli: Cli) -> Result<Exit, Failure> {
         Command::Agreement(arguments) => command::agreement::run(&app, arguments).await,
         Command::Rules(arguments) => command::rules::run(&app, arguments).await,
         Command::Exchange(arguments) => command::exchange::run(&app, arguments).await,
+        Command::SubjectAccess(arguments) => command::subject_access::run(&app, arguments).await,
         Command::Audit(arguments) => command::audit::run(&app, arguments).await,
     }
 }

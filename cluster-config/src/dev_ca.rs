@@ -58,7 +58,7 @@ pub struct DevCa {
 /// Whom a certificate is for. An empty text leaves its attribute out of the subject.
 #[derive(Debug, Clone)]
 pub struct Holder {
-    /// OU: one of [`roles::ALL`]; what is not is issued all the same, for tests.
+    /// OU: one of [`roles::KNOWN`]; what is not is issued all the same, for tests.
     pub role: String,
     /// C.
     pub country: String,

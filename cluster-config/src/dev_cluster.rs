@@ -171,6 +171,7 @@ impl DevCluster {
             (roles::SEARCH_OPEN, "border-force"),
             (roles::AUDITOR, RUN_BY),
             (roles::POLICY, RUN_BY),
+            (roles::SUBJECT_ACCESS, RUN_BY),
         ] {
             clients.push(self.write_client(role, role, home, authority)?);
         }
@@ -201,7 +202,8 @@ impl DevCluster {
         issued.write(&self.directory.join("tls"), &name)?;
 
         let mut client_cas = Vec::new();
-        let national = [roles::BUREAU, roles::SEARCH, roles::SEARCH_OPEN, roles::AUDITOR, roles::POLICY];
+        let national =
+            [roles::BUREAU, roles::SEARCH, roles::SEARCH_OPEN, roles::AUDITOR, roles::POLICY, roles::SUBJECT_ACCESS];
         client_cas.push(self.client_ca(&national_ca(home), home, &national)?);
         for country in &self.partners {
             let authority = format!("partner-{}", country.to_lowercase());

@@ -41,7 +41,7 @@ pub fn parse(line: &str) -> Result<Identity, String> {
     let [GREETING, country, authority, system, role, node] = parts[..] else {
         return Err("the connection did not start with an identity line: is the peer using TLS?".into());
     };
-    if !roles::ALL.contains(&role) {
+    if !roles::KNOWN.contains(&role) {
         return Err(format!("unknown role '{role}'"));
     }
     // The same form as in a certificate: what may stand in a log line without quotes.

@@ -154,6 +154,9 @@ pub trait Store: Send + Sync + 'static {
     /// Proposes one command and waits for its answer. Many may be under way at once: they share log entries.
     fn propose(&self, proposal: Proposal, deadline: Deadline) -> BoxFuture<'_, Result<Answer, ProposeError>>;
 
+    /// True if the cluster feature version lets a command carry its audit record.
+    fn has_outbox(&self) -> bool;
+
     /// A state that satisfies `level`.
     fn read(&self, level: Level, deadline: Deadline) -> BoxFuture<'_, Result<ReadHandle, ReadError>>;
 
@@ -292,11 +295,8 @@ pub trait AuditSink: Send + Sync + 'static {
         Box::pin(futures::future::try_join_all(entries.into_iter().map(|entry| self.record(entry))))
     }
 
-    /// Records that a write is about to be proposed. Returns when the record is durable.
+    /// Durably records that a write is about to be proposed. Needed only before feature version 3.
     fn record_intent(&self, entry: AuditEntry) -> BoxFuture<'_, Result<Receipt, AuditError>>;
-
-    /// Queues the outcome of a write whose intent is durable. It shares the next fsync, or gets its own shortly.
-    fn record_soon(&self, entry: AuditEntry) -> Result<(), AuditError>;
 }
 
 /// What an auditor asks of this node's log.
@@ -315,6 +315,8 @@ pub enum AuditQuestion {
     Matching(Box<alert_audit::Filter>),
     /// The record that this receipt names, at this place in the log.
     Receipt { receipt: Receipt, sequence: u64 },
+    /// The committed record with this receipt.
+    Change(Receipt),
 }
 
 /// What a check of the chain found.
@@ -335,6 +337,9 @@ pub struct AuditVerdict {
 
 /// Reads the audit log of this node.
 pub trait AuditBackend: Send + Sync + 'static {
+    /// Returns when every record in the outbox of `view` is durable in this log.
+    fn copy_outbox(&self, view: Arc<dyn View + Send + Sync>) -> BoxFuture<'_, Result<(), AuditError>>;
+
     /// The period that the log covers, and its gaps as far as they show without reading the files.
     fn coverage(&self) -> BoxFuture<'_, Result<pb::AuditCoverage, AuditError>>;
 

@@ -127,8 +127,8 @@ pub const WATCH_PROGRESS_INTERVAL: Duration = Duration::from_secs(2);
 pub const AUDIT_QUEUE_RECORDS_MAX: usize = 65_536;
 /// Audit records that share one write and one fsync.
 pub const AUDIT_GROUP_RECORDS_MAX: usize = 1024;
-/// How long the outcome of a write waits for another record's fsync.
-pub const AUDIT_OUTCOME_DELAY_MAX: Duration = Duration::from_millis(20);
+/// Longest request that a Raft entry carries in its audit record, in bytes. A longer one is carried as a hash.
+pub const AUDIT_CARRIED_BYTES_MAX: usize = 4 * 1024;
 /// Size at which the next audit file is begun, in bytes.
 pub const AUDIT_FILE_BYTES: u64 = 64 * 1024 * 1024;
 /// Questions of which the attempts are counted.

@@ -287,6 +287,14 @@ impl Server {
         if tokio::time::timeout(PORTS_GRACE, raft_port).await.is_err() {
             tracing::warn!("peer connections were still open after {PORTS_GRACE:?}");
         }
+        if let Ok(view) = self.storage.state.read() {
+            // Records that are not copied now stay in the outbox.
+            let _ = tokio::time::timeout(
+                PORTS_GRACE,
+                crate::backend::AuditBackend::copy_outbox(&*self.audit, Arc::new(view)),
+            )
+            .await;
+        }
         self.maintenance.stop().await;
         if tokio::time::timeout(PORTS_GRACE, self.audit.flush()).await.is_err() {
             tracing::warn!("audit records were still queued after {PORTS_GRACE:?}");

@@ -106,7 +106,6 @@ fn whole(seed: u64, plan: Plan, world: &mut World) -> Run {
     findings.merge(check_linearizable(&load.history, CheckerBounds::default()));
     findings.merge(check_levels(&load.history, CLOCK_ERROR_US));
     findings.merge(replay(world, &plan, &load, is_well));
-    findings.merge(check_audit(&audit_logs(world), &load.searches, world.time.now_us()));
     findings.merge(world.observer.findings());
     for (kind, times) in world.recorder.faults() {
         nemesis.tally.happened(kind, times);
@@ -338,7 +337,10 @@ fn replay(world: &World, plan: &Plan, load: &Load, is_well: bool) -> Findings {
     let held = world.observer.held_states();
     let (acknowledged, agreement_changes) = world.recorder.acknowledgements();
     let holds = plan.faults.iter().any(|kind| HOLDING.contains(kind));
+    let audit_logs = audit_logs(world);
     let replay = Replay {
+        audit_logs: &audit_logs,
+        lost_audit_logs: world.machines.len() - audit_logs.len(),
         log: &log,
         start_ms: START_MS,
         held: &held,
@@ -353,6 +355,7 @@ fn replay(world: &World, plan: &Plan, load: &Load, is_well: bool) -> Findings {
         is_well,
     };
     let mut findings = replay.judge();
+    findings.merge(check_audit(&audit_logs, &load.searches, world.time.now_us()));
     let last = log.last().map_or(0, |applied| applied.entry.log_id.index);
     if !held.iter().any(|held| held.index <= last) {
         findings.inconclusive.push("no node's state could be compared with a rebuild".into());

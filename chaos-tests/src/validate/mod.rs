@@ -3,6 +3,7 @@
 //! A verdict is held, violated or inconclusive. A property that was undecided or untested never counts as held.
 
 mod audit;
+mod committed;
 mod expiry;
 mod feed;
 mod replay;

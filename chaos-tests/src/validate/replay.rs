@@ -47,6 +47,9 @@ pub struct Replay<'a> {
     pub held: &'a [HeldState],
     /// State hashes that nodes had, by index.
     pub hashes: &'a BTreeMap<u64, u128>,
+    pub audit_logs: &'a [super::AuditLog],
+    /// The audit logs that were lost with their disks.
+    pub lost_audit_logs: usize,
     pub searches: &'a [Searched],
     pub feeds: &'a [Followed],
     /// Changes that were acknowledged, and those of agreements among them.
@@ -139,6 +142,7 @@ impl Replay<'_> {
         let mut course = Course::default();
         let mut expiries = Expiries::default();
         let mut effects_of_requests = BTreeMap::new();
+        let mut changes = super::committed::Changes::default();
         let mut next = 1;
         for Applied { entry, at_us } in self.log {
             let index = entry.log_id.index;
@@ -161,6 +165,7 @@ impl Replay<'_> {
                     Ok(effects) => {
                         let answers = effects.answers.iter().flatten();
                         once(&batch, answers, index, *at_us, &mut effects_of_requests, findings);
+                        changes.note(&view, &batch, &effects.answers[0], *at_us);
                         view.write(effects.writes);
                     }
                     Err(error) => {
@@ -207,6 +212,7 @@ impl Replay<'_> {
         if full_hash(&view).ok() != Meta::read(&view).ok().map(|meta| meta.state_hash) {
             findings.violation("the stored state hash matches the state", self.end_us, "they differ at the end");
         }
+        changes.check(&view, self.audit_logs, self.lost_audit_logs, findings);
         if self.is_well {
             expiries.all_ended(self.start_ms + self.end_us / 1000, self.end_us, findings);
         }

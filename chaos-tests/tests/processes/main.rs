@@ -6,7 +6,9 @@
 
 mod agreements;
 mod audit;
+mod audit_changes;
 mod audit_coverage;
+mod audit_export;
 mod audit_sealing;
 mod backup;
 mod console;
@@ -42,6 +44,7 @@ mod sick_disk;
 mod simulation;
 mod stage;
 mod standard_clients;
+mod subject_access;
 mod tool;
 mod traces;
 mod versions;

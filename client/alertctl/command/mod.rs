@@ -25,4 +25,5 @@ pub mod search;
 pub mod sources;
 pub mod statistics;
 pub mod status;
+pub mod subject_access;
 pub mod watch;

@@ -10,6 +10,8 @@ calls! {
     ask what_did_ask(WhatDidAskRequest) -> AuditRecords;
     /// Lists the records that match a filter, one for each attempt.
     ask find_audit(FindAuditRequest) -> AuditRecords;
+    /// Finds the alerts on one person in a part of the store; see [`AlertClient::pages`](crate::AlertClient::pages).
+    read subject_access(SubjectAccessRequest) -> SubjectAccessResponse;
     /// Verifies the hash chain of one node's log.
     ask verify_audit(VerifyAuditRequest) -> VerifyAuditResponse;
     /// Returns the replicated anchors (chain heads) of the nodes' logs, for verifying log files offline.

@@ -123,6 +123,7 @@ paged! {
     history(HistoryRequest) -> HistoryResponse, per_node: false, items: entries;
     hits(ListHitsRequest) -> ListHitsResponse, per_node: false, items: hits;
     who_saw(WhoSawRequest) -> AuditRecords, per_node: true;
+    subject_access(SubjectAccessRequest) -> SubjectAccessResponse, per_node: false;
     find_audit(FindAuditRequest) -> AuditRecords, per_node: true;
     what_did_ask(WhatDidAskRequest) -> AuditRecords, per_node: true;
     agreement_usage(AgreementUsageRequest) -> AgreementUsage, per_node: true;

@@ -143,8 +143,8 @@ fn run(verb: Verb) -> Result<(), Box<dyn std::error::Error>> {
 /// What no node would take for anybody's certificate.
 fn wrong_holder(role: &str, country: &str, home: &str, node_id: Option<u64>, hosts: &[String]) -> Option<String> {
     let is_home = country == home;
-    if !roles::ALL.contains(&role) {
-        Some(format!("--role {role}: must be one of {}", roles::ALL.join(", ")))
+    if !roles::KNOWN.contains(&role) {
+        Some(format!("--role {role}: must be one of {}", roles::KNOWN.join(", ")))
     } else if country.len() != 2 || !country.bytes().all(|letter| letter.is_ascii_uppercase()) {
         Some(format!("--country {country}: must be two capital letters, for example GB"))
     } else if is_home == (role == roles::PARTNER) {

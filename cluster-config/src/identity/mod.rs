@@ -39,7 +39,7 @@ pub struct Identity {
     pub authority: String,
     /// CN: the system; a node's name.
     pub system: String,
-    /// OU: one of [`roles::ALL`].
+    /// OU: one of [`roles::KNOWN`].
     pub role: String,
     /// Set for nodes, and for them alone.
     pub node_id: Option<u64>,

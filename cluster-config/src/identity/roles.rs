@@ -17,8 +17,14 @@ pub const AUDITOR: &str = "auditor";
 /// Keeps agreements and rules.
 pub const POLICY: &str = "policy";
 
-/// Every role.
+/// The roles of release 0.2.0. See [`KNOWN`].
 pub const ALL: [&str; 8] = [NODE, OPERATOR, BUREAU, SEARCH, SEARCH_OPEN, PARTNER, AUDITOR, POLICY];
 
 /// The default home country. Only callers of the home country have roles other than partner.
 pub const HOME_COUNTRY: &str = "GB";
+
+/// Answers subject access requests: finds every alert on a person, and the audit records about that person.
+pub const SUBJECT_ACCESS: &str = "subject-access";
+
+/// Every role. Later releases may add more.
+pub const KNOWN: &[&str] = &[NODE, OPERATOR, BUREAU, SEARCH, SEARCH_OPEN, PARTNER, AUDITOR, POLICY, SUBJECT_ACCESS];

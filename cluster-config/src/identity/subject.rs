@@ -26,7 +26,7 @@ pub struct Subject {
     pub authority: String,
     /// CN.
     pub system: String,
-    /// OU: one of [`roles::ALL`].
+    /// OU: one of [`roles::KNOWN`].
     pub role: String,
     /// Set exactly when the role is `node`.
     pub node_id: Option<u64>,
@@ -79,7 +79,7 @@ pub(super) fn node_id(certificate: &CertificateDer<'_>) -> Result<u64, IdentityE
 
 fn role_of(certificate: &X509Certificate<'_>, serial: &str) -> Result<String, IdentityError> {
     let role = one(certificate.subject().iter_organizational_unit(), "organisational unit (OU)", serial)?;
-    if roles::ALL.contains(&role.as_str()) {
+    if roles::KNOWN.contains(&role.as_str()) {
         return Ok(role);
     }
     let what = "an organisational unit (OU) that is not a known role".to_owned();

@@ -173,8 +173,8 @@ settings! {
         path: PathBuf;
         /// Countries or organisations (C) that the CA may assert.
         countries: Vec<String>;
-        /// Roles (OU) that the CA may grant: bureau, search, search-open, auditor and policy for GB; partner for all
-        /// other countries.
+        /// Roles (OU) that the CA may grant: bureau, search, search-open, auditor, policy and subject-access for GB;
+        /// partner for all other countries.
         roles: Vec<String>;
         /// Authorities (O) that the CA may assert. If unset: any.
         authorities: Option<Vec<String>>, example "[\"nca\", \"border-force\"]";

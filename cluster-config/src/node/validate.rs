@@ -244,11 +244,12 @@ fn client_ca(path: &str, authority: &ClientCa, home: &str, faults: &mut Vec<Faul
                 format!("'{role}' is for other countries; give {home} an entry of its own")
             }
             roles::PARTNER => continue,
-            known if roles::ALL.contains(&known) => match authority.countries.iter().find(|country| *country != home) {
+            known if roles::KNOWN.contains(&known) => match authority.countries.iter().find(|country| *country != home)
+            {
                 Some(country) => format!("'{role}' is for {home} only, but {country} is listed"),
                 None => continue,
             },
-            _ => format!("'{role}' is not a role; the roles are {}", roles::ALL.join(", ")),
+            _ => format!("'{role}' is not a role; the roles are {}", roles::KNOWN.join(", ")),
         };
         faults.push(Fault::at(format!("{path}.roles"), message));
     }

@@ -42,7 +42,8 @@ impl Filter {
             country.code = code;
         }
         let numbers = Vec::from_iter((!terms.number.is_empty()).then(|| fold(&terms.number)));
-        let subject = Some(Subject { numbers, words: name_words(&terms.name) }).filter(|it| *it != Subject::default());
+        let subject = Some(Subject { numbers, words: name_words(&terms.name), born: None })
+            .filter(|it| *it != Subject::default());
         Ok(Self { terms, subject })
     }
 

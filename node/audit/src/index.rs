@@ -11,7 +11,7 @@ use std::{io, ops::Range, path::Path};
 
 use alert_core::{
     alert::time::field_ms,
-    audit::{FrameError, read_frame},
+    audit::{FrameError, called_at_ms, read_frame},
     codec,
 };
 use serde::{Deserialize, Serialize};
@@ -39,8 +39,9 @@ pub struct Block {
     pub last_sequence: u64,
     pub first_ms: u64,
     pub last_ms: u64,
-    pub(crate) min_ms: u64,
-    pub(crate) max_ms: u64,
+    /// Bounds of the times of the calls.
+    pub min_ms: u64,
+    pub max_ms: u64,
 }
 
 #[derive(Clone, Default, Serialize, Deserialize)]
@@ -105,7 +106,8 @@ impl Index {
             let number = contents.blocks.len() - 1;
             let block = &mut contents.blocks[number];
             (block.place.end, block.last_sequence, block.last_ms) = (end + frame.length as u64, record.sequence, at_ms);
-            (block.min_ms, block.max_ms) = (block.min_ms.min(at_ms), block.max_ms.max(at_ms));
+            let called_ms = called_at_ms(record);
+            (block.min_ms, block.max_ms) = (block.min_ms.min(called_ms), block.max_ms.max(called_ms));
             add_keys(record, &mut keys);
             self.postings.extend(keys.drain(..).map(|key| (key, number as u32)));
             (contents.head, bytes) = (frame.hash, &bytes[frame.length..]);

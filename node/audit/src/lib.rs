@@ -18,6 +18,7 @@ pub use disk::{Disk, RealDisk};
 pub use filter::{Filter, Selector};
 pub use index::Block;
 pub use reader::{FileReader, Indexes};
+pub use terms::{Subject, name_words};
 
 /// An error of the kind `InvalidData`.
 fn damaged(path: &Path, what: impl Display) -> io::Error {

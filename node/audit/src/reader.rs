@@ -120,13 +120,16 @@ impl FileReader {
         (&self.contents.previous, self.contents.head)
     }
 
-    /// The records of one of its blocks, with their receipts.
+    /// The records of one of its blocks, with their receipts and the times of their calls.
     pub fn records(&mut self, disk: &dyn Disk, block: &Block) -> io::Result<Vec<pb::AuditRecord>> {
         let bytes = self.frames(disk, block)?;
         let (mut rest, mut records) = (&bytes[..], Vec::new());
         while !rest.is_empty() {
             let Frame { record, hash, length } = read_frame(rest).map_err(|error| damaged(&self.file.path, error))?;
-            records.push(pb::AuditRecord { receipt: receipt(&record.node, record.sequence, &hash), ..record });
+            records.push(match record.attempts.first() {
+                Some(committed) => pb::AuditRecord { at: committed.at, ..record },
+                None => pb::AuditRecord { receipt: receipt(&record.node, record.sequence, &hash), ..record },
+            });
             rest = &rest[length..];
         }
         if !records.iter().map(|record| record.sequence).eq(block.first_sequence..=block.last_sequence) {

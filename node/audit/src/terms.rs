@@ -45,12 +45,15 @@ pub fn name_words(name: &str) -> Vec<String> {
 pub struct Subject {
     pub numbers: Vec<String>,
     pub words: Vec<String>,
+    /// A full date of birth: the year within its century, the month and the day. It is not a term.
+    pub born: Option<[u32; 3]>,
 }
 
 impl Subject {
     fn of(query: pb::Query) -> Self {
         let (person, vehicle) = (query.person.unwrap_or_default(), query.vehicle.unwrap_or_default());
         let mut names = person.names;
+        let mut born = person.birth_date.and_then(|date| Some([date.year? % 100, date.month?, date.day?]));
         let mut numbers = vec![
             query.any_number,
             query.document.unwrap_or_default().number,
@@ -63,6 +66,9 @@ impl Subject {
         if !query.mrz.is_empty()
             && let Ok(zone) = mrz::parse_query(&query.mrz, REFERENCE_YEAR)
         {
+            let date = zone.birth_date;
+            born = born.or((date.year > 0 && date.month > 0 && date.day > 0)
+                .then(|| [(date.year % 100).into(), date.month.into(), date.day.into()]));
             numbers.extend(zone.personal_numbers.into_iter().chain([zone.document_number]));
             names.extend(zone.primary.into_iter().chain(zone.secondary));
         }
@@ -70,6 +76,7 @@ impl Subject {
         let split =
             |name: &str| if name.contains(APOSTROPHES) { words(&name.replace(APOSTROPHES, " ")) } else { Vec::new() };
         Self {
+            born,
             numbers: numbers.iter().filter(|number| !number.is_empty()).map(|number| fold(number)).collect(),
             words: names.iter().flat_map(|name| name_words(name).into_iter().chain(split(name))).collect(),
         }

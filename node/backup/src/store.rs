@@ -117,13 +117,13 @@ impl Store {
     }
 
     /// Writes an object atomically and durably.
-    pub(crate) async fn put(&self, name: &str, content: Vec<u8>) -> Result<(), Error> {
+    pub async fn put(&self, name: &str, content: Vec<u8>) -> Result<(), Error> {
         let written = self.request(self.objects.put(&name.into(), content.into())).await;
         written.map(drop).map_err(|error| self.failed("write", name, &error))
     }
 
     /// Reads an object. Returns `None` if it does not exist.
-    pub(crate) async fn get(&self, name: &str) -> Result<Option<Vec<u8>>, Error> {
+    pub async fn get(&self, name: &str) -> Result<Option<Vec<u8>>, Error> {
         let found = match self.request(self.objects.get(&name.into())).await {
             Err(object_store::Error::NotFound { .. }) => return Ok(None),
             found => found.map_err(|error| self.failed("read", name, &error))?,

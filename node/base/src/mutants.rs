@@ -70,6 +70,7 @@ mutants! {
 
 thread_local! {
     static PLANTED: Cell<Option<Mutant>> = const { Cell::new(None) };
+    static PLANTED_NAMED: Cell<Option<NamedMutant>> = const { Cell::new(None) };
 }
 
 impl Mutant {
@@ -94,5 +95,40 @@ impl Mutant {
             "this program has no mutants: build it with debug assertions"
         );
         PLANTED.set(mutant);
+        PLANTED_NAMED.set(None);
     }
+}
+
+/// A mutant that was added after release 0.2.0, whose [`Mutant`] cannot get new variants.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct NamedMutant(&'static str);
+
+impl NamedMutant {
+    /// A write's audit record goes only to the log of the node that took the call.
+    pub const AUDIT_NOT_REPLICATED: Self = Self("audit-not-replicated");
+    /// The audit outbox is trimmed without waiting for the copies.
+    pub const OUTBOX_TRIMMED_EARLY: Self = Self("outbox-trimmed-early");
+
+    const ALL: &[Self] = &[Self::AUDIT_NOT_REPLICATED, Self::OUTBOX_TRIMMED_EARLY];
+
+    /// True on a thread where it was planted.
+    #[inline]
+    pub fn is_planted(self) -> bool {
+        cfg!(debug_assertions) && PLANTED_NAMED.get() == Some(self)
+    }
+}
+
+/// The name of every mutant of either type, with its [`Mutant::was_real`].
+pub fn names() -> impl Iterator<Item = (&'static str, bool)> {
+    Mutant::ALL.iter().map(|it| (it.name(), it.was_real())).chain(NamedMutant::ALL.iter().map(|it| (it.0, false)))
+}
+
+/// [`Mutant::plant`] for one of [`names`].
+///
+/// # Panics
+/// If this program has no such mutant.
+pub fn plant(name: &str) {
+    assert!(cfg!(debug_assertions) && names().any(|(known, _)| known == name), "this program has no mutant '{name}'");
+    Mutant::plant(Mutant::ALL.iter().copied().find(|it| it.name() == name));
+    PLANTED_NAMED.set(NamedMutant::ALL.iter().copied().find(|it| it.0 == name));
 }

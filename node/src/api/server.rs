@@ -10,8 +10,8 @@ use alert_core::pb::{
     maintenance_service_server::MaintenanceServiceServer, multiplex_service_server::MultiplexServiceServer,
     recovery_service_server::RecoveryServiceServer, rule_service_server::RuleServiceServer,
     search_service_server::SearchServiceServer, source_service_server::SourceServiceServer,
-    statistics_service_server::StatisticsServiceServer, topology_service_server::TopologyServiceServer,
-    upgrade_service_server::UpgradeServiceServer,
+    statistics_service_server::StatisticsServiceServer, subject_access_service_server::SubjectAccessServiceServer,
+    topology_service_server::TopologyServiceServer, upgrade_service_server::UpgradeServiceServer,
 };
 use futures::stream;
 use tokio::sync::watch;
@@ -55,6 +55,7 @@ pub(super) fn services(api: &Api) -> Routes {
         RuleServiceServer AuditServiceServer StatisticsServiceServer TopologyServiceServer ClusterServiceServer
         SourceServiceServer MaintenanceServiceServer UpgradeServiceServer RecoveryServiceServer ExchangeServiceServer
         AuditQueryServiceServer
+        SubjectAccessServiceServer
     }
 }
 

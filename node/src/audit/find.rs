@@ -15,13 +15,7 @@ use alert_core::{
 
 use prost::Message;
 
-use super::{
-    SeamDisk,
-    files::{
-        Beginnings, {self},
-    },
-    sealing::Sealing,
-};
+use super::{SeamDisk, files, sealing::Sealing};
 use crate::{
     backend::{AuditPage, AuditQuestion},
     limits::{ANSWER_BYTES_MAX, AUDIT_ATTEMPTS_WITHIN, AUDIT_RECENT_QUESTIONS, AUDIT_USAGE_BYTES_MAX},
@@ -35,21 +29,6 @@ pub struct Page {
     pub until_ms: u64,
     pub after: u64,
     pub limit: usize,
-}
-
-impl Page {
-    /// Whether the file at `place` may hold something of the page. `begun` says when each file begins, as far as that is known; `first`
-    /// is the place of the one that the page goes on in.
-    fn reaches(&self, place: usize, first: usize, begun: &[Option<u64>]) -> bool {
-        let began = begun[..=place].iter().rev().find_map(|at_ms| *at_ms);
-        let ended = begun[place + 1..].iter().find_map(|at_ms| *at_ms);
-        let (Some(began), Some(ended)) = (began, ended) else { return true };
-        // Attempts of questions of the page before are to be known as such.
-        let from_ms = if place < first { self.from_ms.max(begun[first].unwrap_or(0)) } else { self.from_ms };
-        let margin = ms(AUDIT_ATTEMPTS_WITHIN);
-        // Where the next file begins earlier a clock was put right on the way: its records may be of any time.
-        ended < began || began <= self.until_ms.saturating_add(margin) && ended.saturating_add(margin) >= from_ms
-    }
 }
 
 /// Gathers one page while the log is read.
@@ -87,7 +66,12 @@ fn are_apart(one_ms: u64, other_ms: u64) -> bool {
 
 impl Finder {
     /// Nothing found yet.
-    pub fn new(question: AuditQuestion, page: Page) -> Self {
+    pub fn new(question: AuditQuestion, mut page: Page) -> Self {
+        if let AuditQuestion::Change(receipt) = &question
+            && let Some(at_ms) = alert_core::audit::change_receipt_ms(&receipt.0)
+        {
+            (page.from_ms, page.until_ms) = (page.from_ms.max(at_ms), page.until_ms.min(at_ms.saturating_add(1)));
+        }
         let (recent, order) = (BTreeMap::new(), VecDeque::new());
         let (found, last) = (Vec::new(), page.after);
         Self {
@@ -126,24 +110,28 @@ impl Finder {
         matches!(self.question, AuditQuestion::UnderAgreement { .. } | AuditQuestion::Matching(_))
     }
 
-    /// Which files of a log to read.
-    pub fn choose(
-        &self,
-        files: &dyn FileSystem,
-        beginnings: &Beginnings,
-        listed: Vec<LogFile>,
-    ) -> io::Result<Vec<LogFile>> {
+    /// Which files of a log to read. Any file may hold a late copy of a committed record, so only its index can exclude it.
+    pub fn choose(&self, sealing: &Sealing, listed: Vec<LogFile>) -> Vec<LogFile> {
         if let AuditQuestion::Receipt { sequence, .. } = self.question {
             let place = files::holding(&listed, sequence);
             // The outcome of an intent may be in the next file.
-            return Ok(listed.into_iter().skip(place).take(2).collect());
+            return listed.into_iter().skip(place).take(2).collect();
         }
-        let first = files::holding(&listed, self.page.after);
-        let begun = beginnings.of(files, &listed)?;
+        let (first, margin) = (files::holding(&listed, self.page.after), ms(AUDIT_ATTEMPTS_WITHIN));
+        // Earlier files matter only for the attempts of requests on the page before.
+        let resumed_ms = listed.get(first).and_then(|file| sealing.span(file)).map_or(0, |span| span.min_ms);
+        let is_needed = |place: &usize| {
+            sealing.span(&listed[*place]).is_none_or(|span| {
+                let from_ms = self.page.from_ms.max(if *place < first { resumed_ms } else { 0 });
+                let precedes_gap =
+                    listed.get(place + 1).is_some_and(|next| next.first_sequence() != Some(span.last_sequence + 1));
+                precedes_gap
+                    || span.min_ms <= self.page.until_ms.saturating_add(margin)
+                        && span.max_ms.saturating_add(margin) >= from_ms
+            })
+        };
         let skipped = if self.is_one_pass() { first } else { 0 };
-        let chosen =
-            listed.into_iter().enumerate().skip(skipped).filter(|(place, _)| self.page.reaches(*place, first, &begun));
-        Ok(chosen.map(|(_, file)| file).collect())
+        (skipped..listed.len()).filter(is_needed).map(|place| listed[place].clone()).collect()
     }
 
     /// Reads the blocks of the next file that the page needs. Returns the file's last block.
@@ -201,7 +189,7 @@ impl Finder {
             return false;
         }
         let may_match = match &self.question {
-            AuditQuestion::Receipt { receipt, .. } => record.receipt == receipt.0,
+            AuditQuestion::Change(receipt) | AuditQuestion::Receipt { receipt, .. } => record.receipt == receipt.0,
             _ => !(is_full && self.is_one_pass()),
         };
         if !self.selector.takes(&record, may_match) {
@@ -280,7 +268,7 @@ fn filter(question: &AuditQuestion) -> Filter {
             terms.caller = Some(pb::AuditCaller { role: Role::Partner.name().into(), ..of(country) });
             terms.agreement_id = agreement_id;
         }
-        AuditQuestion::Receipt { .. } => {}
+        AuditQuestion::Change(_) | AuditQuestion::Receipt { .. } => {}
     }
     Filter::new(terms).expect("the alert id was parsed, and there is no number or name")
 }

@@ -18,14 +18,13 @@ use alert_core::{
     },
     mutants::Mutant,
     pb,
+    state::View,
 };
-use tokio::{
-    sync::{OwnedSemaphorePermit, Semaphore, mpsc, oneshot, watch},
-    time::{Instant, timeout_at},
-};
+use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc, oneshot, watch};
 
 use super::{
     SeamDisk,
+    copies::Copies,
     coverage::{
         Starts, {self},
     },
@@ -34,6 +33,7 @@ use super::{
     },
     find::{Finder, Page},
     history::History,
+    record_of,
     sealing::Sealing,
 };
 use crate::{
@@ -56,12 +56,16 @@ pub struct AuditOptions {
     pub history_file: PathBuf,
 }
 
+pub(super) enum Content {
+    /// The writer numbers them.
+    Attempts(Vec<AuditEntry>),
+    Records(Vec<pb::AuditRecord>),
+}
+
 /// Records that were handed over together. They share one write and one fsync.
 struct Waiting {
-    entries: Vec<AuditEntry>,
-    are_intents: bool,
-    /// `None` if nobody waits for these records.
-    reply: Option<oneshot::Sender<Result<Vec<Receipt>, AuditError>>>,
+    content: Content,
+    reply: oneshot::Sender<Result<Vec<Receipt>, AuditError>>,
     /// One permit for each record, until the writer takes them.
     _room: OwnedSemaphorePermit,
 }
@@ -71,8 +75,9 @@ pub struct AuditLog {
     queue: mpsc::UnboundedSender<Waiting>,
     /// Bounds the queue, in records.
     room: Arc<Semaphore>,
-    host: Host,
-    options: AuditOptions,
+    pub(super) host: Host,
+    pub(super) options: AuditOptions,
+    pub(super) copies: Copies,
     head: watch::Receiver<(u64, [u8; 32])>,
     failure: watch::Receiver<Option<String>>,
     beginnings: Arc<Beginnings>,
@@ -115,7 +120,19 @@ impl AuditLog {
         };
         drop::<Tail>(tail);
         tokio::spawn(writer.run(waiting));
-        Ok(Self { queue, room, host, options, head, failure, beginnings: Arc::default(), sealing, history, work })
+        Ok(Self {
+            queue,
+            room,
+            host,
+            options,
+            head,
+            failure,
+            beginnings: Arc::default(),
+            copies: Copies::default(),
+            sealing,
+            history,
+            work,
+        })
     }
 
     /// The task that seals closed files. It never returns.
@@ -137,23 +154,19 @@ impl AuditLog {
     /// Returns when all records queued so far are durable, or the log has failed.
     pub async fn flush(&self) {
         // A failure is reported through `failure`.
-        let _ = self.make_durable(Vec::new(), false).await;
+        let _ = self.make_durable(Content::Records(Vec::new())).await;
     }
 
-    async fn make_durable(&self, entries: Vec<AuditEntry>, are_intents: bool) -> Result<Vec<Receipt>, AuditError> {
-        let (reply, receipts) = oneshot::channel();
-        let _room = self.room_for(entries.len())?;
-        self.enqueue(Waiting { entries, are_intents, reply: Some(reply), _room })?;
-        receipts.await.unwrap_or_else(|_| Err(AuditError::Unwritable("the log was closed".into())))
-    }
-
-    fn room_for(&self, records: usize) -> Result<OwnedSemaphorePermit, AuditError> {
-        let count = u32::try_from(records).unwrap_or(u32::MAX);
-        Arc::clone(&self.room).try_acquire_many_owned(count).map_err(|_| AuditError::Overloaded)
-    }
-
-    fn enqueue(&self, waiting: Waiting) -> Result<(), AuditError> {
-        self.queue.send(waiting).map_err(|_| AuditError::Unwritable("the log is closed".into()))
+    pub(super) async fn make_durable(&self, content: Content) -> Result<Vec<Receipt>, AuditError> {
+        let count = match &content {
+            Content::Attempts(entries) => entries.len(),
+            Content::Records(records) => records.len(),
+        };
+        let room = Arc::clone(&self.room).try_acquire_many_owned(u32::try_from(count).unwrap_or(u32::MAX));
+        let ((reply, receipts), _room) = (oneshot::channel(), room.map_err(|_| AuditError::Overloaded)?);
+        let closed = || AuditError::Unwritable("the log is closed".into());
+        self.queue.send(Waiting { content, reply, _room }).map_err(|_| closed())?;
+        receipts.await.unwrap_or_else(|_| Err(closed()))
     }
 
     /// The head, and the files that it is the head of. Seen from the log's own lane nothing is half written. They are not read there:
@@ -197,20 +210,21 @@ impl AuditSink for AuditLog {
             if entries.is_empty() {
                 return Ok(Vec::new());
             }
-            self.make_durable(entries, false).await
+            self.make_durable(Content::Attempts(entries)).await
         })
     }
 
     fn record_intent(&self, entry: AuditEntry) -> BoxFuture<'_, Result<Receipt, AuditError>> {
-        Box::pin(async move { Ok(self.make_durable(vec![entry], true).await?.remove(0)) })
-    }
-
-    fn record_soon(&self, entry: AuditEntry) -> Result<(), AuditError> {
-        self.enqueue(Waiting { entries: vec![entry], are_intents: false, reply: None, _room: self.room_for(1)? })
+        let intent = pb::AuditRecord { outcome: audit::PROPOSED.into(), ..record_of(entry, &self.options.node_name) };
+        Box::pin(async move { Ok(self.make_durable(Content::Records(vec![intent])).await?.remove(0)) })
     }
 }
 
 impl AuditBackend for AuditLog {
+    fn copy_outbox(&self, view: Arc<dyn View + Send + Sync>) -> BoxFuture<'_, Result<(), AuditError>> {
+        Box::pin(self.copy_from(view))
+    }
+
     fn coverage(&self) -> BoxFuture<'_, Result<pb::AuditCoverage, AuditError>> {
         Box::pin(async move {
             let (_, starts) = self.listing().await.map_err(|error| AuditError::Unreadable(error.to_string()))?;
@@ -300,13 +314,13 @@ impl AuditBackend for AuditLog {
             // The oldest clients of the other calls ignore gaps, so they get an error.
             let (mut missing, reports_damage) = (Vec::new(), matches!(question, AuditQuestion::Matching(_)));
             let mut finder = Finder::new(question, Page { from_ms, until_ms, after, limit });
-            let (host, beginnings) = (self.host.clone(), Arc::clone(&self.beginnings));
+            let sealing = self.sealing.clone();
             let begin = move || {
-                let chosen = finder.choose(&*host.files, &beginnings, written)?;
-                Ok((finder, chosen.into_iter()))
+                let chosen = finder.choose(&sealing, written);
+                (finder, chosen.into_iter())
             };
             let mut left;
-            (finder, left) = run(&*self.host.blocking, Lane::Read, begin).await.map_err(unreadable)?;
+            (finder, left) = run(&*self.host.blocking, Lane::Read, begin).await;
             // One file at a time in memory, and none any more once the caller has gone.
             while !finder.is_done()
                 && let Some(file) = left.next()
@@ -388,18 +402,11 @@ impl Writer {
     async fn run(mut self, mut waiting: mpsc::UnboundedReceiver<Waiting>) {
         while let Some(first) = waiting.recv().await {
             let (mut records, mut callers, mut next) = (Vec::new(), Vec::new(), Some(first));
-            let due = Instant::now() + limits::AUDIT_OUTCOME_DELAY_MAX;
-            while let Some(Waiting { entries, are_intents, reply, .. }) = next {
+            while let Some(Waiting { content, reply, .. }) = next {
                 let from = records.len();
-                records.extend(entries.into_iter().map(|entry| self.record(entry, are_intents)));
-                callers.extend(reply.map(|reply| (reply, from..records.len())));
-                next = if records.len() >= limits::AUDIT_GROUP_RECORDS_MAX {
-                    None
-                } else if callers.is_empty() {
-                    timeout_at(due, waiting.recv()).await.ok().flatten()
-                } else {
-                    waiting.try_recv().ok()
-                };
+                records.extend(self.records(content));
+                callers.push((reply, from..records.len()));
+                next = if records.len() < limits::AUDIT_GROUP_RECORDS_MAX { waiting.try_recv().ok() } else { None };
             }
             match self.write(records).await {
                 Ok(mut receipts) => {
@@ -461,37 +468,14 @@ impl Writer {
         Ok(receipts)
     }
 
-    fn record(&mut self, entry: AuditEntry, is_intent: bool) -> pb::AuditRecord {
-        let attempt = if is_intent { 0 } else { self.attempts.next(entry.search_id) };
-        let is_in_vain = entry.outcome != tonic::Code::Ok && !entry.may_have_changed;
-        let most = if is_in_vain { audit::ASKED_IN_VAIN_BYTES_MAX } else { audit::ASKED_BYTES_MAX };
-        let is_too_long = entry.asked.len() > most;
-        let (asked_hash, asked_bytes) = match is_too_long {
-            true => (blake3::hash(&entry.asked).as_bytes().to_vec(), entry.asked.len() as u64),
-            false => (Vec::new(), 0),
-        };
+    fn records(&mut self, content: Content) -> Vec<pb::AuditRecord> {
         let name = &self.options.node_name;
-        pb::AuditRecord {
-            search_id: entry.search_id.to_string(),
-            at: Some(from_ms(entry.at_ms)),
-            node: name.clone(),
-            caller: Some(pb::AuditCaller {
-                country: Some(pb::Party { code: entry.caller.country }),
-                authority: entry.caller.authority,
-                system: entry.caller.system,
-                role: entry.caller.role.name().into(),
-                certificate_serial: entry.certificate_serial,
-            }),
-            context: Some(entry.context),
-            operation: entry.operation.into(),
-            asked: if is_too_long { Vec::new() } else { entry.asked },
-            asked_hash,
-            asked_bytes,
-            disclosed: entry.disclosed,
-            revision: entry.revision,
-            attempt,
-            outcome: if is_intent { audit::PROPOSED.into() } else { format!("{:?}", entry.outcome) },
-            ..Default::default()
+        match content {
+            Content::Attempts(entries) => Vec::from_iter(entries.into_iter().map(|entry| pb::AuditRecord {
+                attempt: self.attempts.next(entry.search_id),
+                ..record_of(entry, name)
+            })),
+            Content::Records(records) => records,
         }
     }
 }

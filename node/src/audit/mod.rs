@@ -3,12 +3,14 @@
 //! The records of all in-flight requests share one fsync (group commit). [`alert_core::audit`] defines and verifies the
 //! format; this module does the I/O.
 
+mod copies;
 mod coverage;
 mod disk;
 mod files;
 mod find;
 mod history;
 mod log;
+mod record;
 mod sealing;
 #[cfg(test)]
 mod tests;
@@ -16,3 +18,4 @@ mod tests;
 pub use disk::SeamDisk;
 pub use files::OpenError;
 pub use log::{AuditLog, AuditOptions};
+pub use record::{limit_request, record_of};

@@ -1,7 +1,7 @@
 //! Seals and indexes closed audit files in the background.
 
 use std::{
-    collections::BTreeSet,
+    collections::{BTreeMap, BTreeSet},
     io,
     path::{Path, PathBuf},
     sync::Arc,
@@ -22,11 +22,22 @@ use crate::seam::{FileSystem, Host, Lane, run};
 /// A file that could not be sealed is tried again this often.
 const RETRY_INTERVAL: Duration = Duration::from_secs(3600);
 
+/// The end of a file, and the bounds of the times of its calls.
+#[derive(Clone, Copy)]
+pub struct Span {
+    size_bytes: u64,
+    pub last_sequence: u64,
+    pub min_ms: u64,
+    pub max_ms: u64,
+}
+
 /// What the writer, the queries and the sealing task of one log share.
 pub struct Sealing {
     path: PathBuf,
     pub directory: Directory,
     indexes: Indexes,
+    /// Of each file that was opened.
+    spans: Mutex<BTreeMap<PathBuf, Span>>,
     /// A file was closed, or has lost its index.
     pub work: Notify,
     /// Held while a file is sealed or retired, so that sealing never brings a retired file back.
@@ -39,6 +50,7 @@ impl Sealing {
             path: path.into(),
             directory: Directory::new(path),
             indexes: Indexes::default(),
+            spans: Mutex::default(),
             work: Notify::new(),
             changing: Mutex::new(()),
         }
@@ -53,7 +65,20 @@ impl Sealing {
             let _ = disk.remove(&file.index_path());
             self.work.notify_one();
         }
+        let blocks = reader.blocks();
+        let span = Span {
+            size_bytes: file.size_bytes,
+            last_sequence: blocks.last().map_or(0, |(block, _)| block.last_sequence),
+            min_ms: blocks.iter().map(|(block, _)| block.min_ms).min().unwrap_or(0),
+            max_ms: blocks.iter().map(|(block, _)| block.max_ms).max().unwrap_or(u64::MAX),
+        };
+        self.spans.lock().insert(file.path.clone(), span);
         Ok(reader)
+    }
+
+    /// `None` unless the file was opened at its present size.
+    pub fn span(&self, file: &LogFile) -> Option<Span> {
+        self.spans.lock().get(&file.path).copied().filter(|span| span.size_bytes == file.size_bytes)
     }
 
     fn seal(&self, files: &dyn FileSystem, file: &LogFile) -> io::Result<()> {

@@ -240,7 +240,7 @@ async fn an_intent_and_its_outcome_are_one_attempt_and_an_intent_alone_is_still_
     // All three name one alert: a write that is applied, one that is rejected, and one that a crash interrupts.
     let (applied, _, _) = (intent(1).await.unwrap(), intent(3).await.unwrap(), intent(5).await.unwrap());
     log.record(AuditEntry { outcome: tonic::Code::Aborted, disclosed: Vec::new(), ..entry(3) }).await.unwrap();
-    log.record_soon(entry(1)).unwrap();
+    log.record(entry(1)).await.unwrap();
     let find = async |question| {
         let records = log.find(question, 0, u64::MAX, 0, 10).await.unwrap().records;
         assert!(records.iter().all(|record| record.attempts.len() == 1 && record.attempt == 1), "{records:?}");
@@ -257,7 +257,7 @@ async fn an_intent_and_its_outcome_are_one_attempt_and_an_intent_alone_is_still_
     assert_eq!(find(behind(applied)).await, ["1 Ok 7"]);
     // A write whose caller left may have been applied.
     intent(2).await.unwrap();
-    log.record_soon(AuditEntry { outcome: tonic::Code::Cancelled, disclosed: Vec::new(), ..entry(2) }).unwrap();
+    log.record(AuditEntry { outcome: tonic::Code::Cancelled, disclosed: Vec::new(), ..entry(2) }).await.unwrap();
     assert_eq!(find(AuditQuestion::WhoSaw { alert_id: AlertId::from_bytes([0; 16]) }).await, ["6 Cancelled 7"]);
 }
 
@@ -287,7 +287,7 @@ async fn filtered_pages_have_each_record_and_the_outcome_of_an_intent_from_a_lat
 async fn an_outcome_becomes_durable_without_another_record() {
     let directory = tempfile::tempdir().unwrap();
     let log = open(directory.path()).await.unwrap();
-    log.record_soon(entry(1)).unwrap();
+    log.record(entry(1)).await.unwrap();
     timeout(Duration::from_secs(60), log.head().wait_for(|(sequence, _)| *sequence == 1)).await.unwrap().unwrap();
 }
 

@@ -22,10 +22,12 @@ impl PeerLinkService for RaftRpc {
 
     async fn ping(&self, request: Request<pb::PeerPing>) -> Result<Response<pb::PeerPong>, Status> {
         self.caller(&request)?;
+        let copied = self.admin.0.profile.copied.get().map(|copied| copied.borrow().clone()).unwrap_or_default();
         let latency = self.admin.0.offered_latency();
         Ok(Response::new(pb::PeerPong {
             leader_latency_us: latency.map(|latency| latency.as_micros() as u64),
             held: self.hello.held.entries(),
+            copied: Vec::from_iter(copied.into_iter().map(|(node_id, next)| pb::PeerCopied { node_id, next })),
         }))
     }
 

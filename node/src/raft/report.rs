@@ -34,6 +34,8 @@ pub(super) struct Profile {
     pub member_called_at: Mutex<Option<Instant>>,
     /// Why the initial members have not formed the cluster yet.
     pub formation_waits: Mutex<String>,
+    /// How far the audit log has copied the outbox.
+    pub copied: OnceLock<watch::Receiver<alert_core::state::outbox::Positions>>,
     pub lineage: Lineage,
     pub forks: ForkWatch,
 }
@@ -47,6 +49,7 @@ impl Profile {
             audit_failure: OnceLock::new(),
             member_called_at: Mutex::default(),
             formation_waits: Mutex::default(),
+            copied: OnceLock::new(),
             lineage: Lineage::default(),
             forks: ForkWatch::default(),
         }

@@ -45,6 +45,8 @@ impl Release {
             Some((key, _)) => sample.contains(&format!("{key} = ")),
             None => !line.starts_with('[') || sample.contains(line),
         };
+        let is_known_role = |role: &String| sample.contains(role);
+        node.configure(|config| config.tls.client_cas.iter_mut().for_each(|ca| ca.roles.retain(is_known_role)))?;
         let text = fs::read_to_string(node.config_path())?;
         fs::write(node.config_path(), text.lines().filter(is_known).collect::<Vec<_>>().join("\n"))?;
         Ok(())

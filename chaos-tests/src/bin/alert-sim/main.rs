@@ -158,15 +158,10 @@ fn here(seed: u64, plant: Option<&str>) -> Run {
     let plant = plant.map(ToOwned::to_owned);
     seeded(seed, move |ended| {
         if let Some(name) = plant {
-            plant_bug(&name);
+            alert_core::mutants::plant(&name);
         }
         run(seed, ended);
     })
-}
-
-fn plant_bug(name: &str) {
-    let mutant = alert_core::mutants::Mutant::ALL.iter().find(|mutant| mutant.name() == name);
-    alert_core::mutants::Mutant::plant(Some(*mutant.expect("--plant must be the name of a mutant")));
 }
 
 fn one(seed: u64, plant: Option<&str>, out: Option<&Path>) -> Verdict {

@@ -8,24 +8,23 @@ use std::{
 };
 
 use alert_chaos::validate::Verdict;
-use alert_core::mutants::Mutant;
 
 use crate::batch::simulate;
 
 /// Plants each in turn; held when every one was caught.
-pub fn run_all(first: u64, seeds: u64, jobs: usize, chosen: &[Mutant]) -> Verdict {
+pub fn run_all(first: u64, seeds: u64, jobs: usize, chosen: &[&str]) -> Verdict {
     let (mut missed, mut broken) = (Vec::new(), Vec::new());
     println!("{:<34} {:>6}  caught by", "mutant", "seeds");
     for mutant in chosen {
         let began = Instant::now();
-        match hunt(*mutant, first, seeds, jobs, &mut broken) {
+        match hunt(mutant, first, seeds, jobs, &mut broken) {
             Some((count, seed, how)) => {
                 let took = began.elapsed().as_secs();
-                println!("{:<34} {count:>6}  seed {seed}, {took} s: {how}", mutant.name());
+                println!("{:<34} {count:>6}  seed {seed}, {took} s: {how}", mutant);
             }
             None => {
-                println!("{:<34}      -  not caught within {seeds} seeds", mutant.name());
-                missed.push(mutant.name());
+                println!("{:<34}      -  not caught within {seeds} seeds", mutant);
+                missed.push(mutant);
             }
         }
     }
@@ -36,13 +35,9 @@ pub fn run_all(first: u64, seeds: u64, jobs: usize, chosen: &[Mutant]) -> Verdic
 
 /// The verb of the command line.
 pub fn run(first: u64, seeds: u64, jobs: usize, only: &[String], rotate: Option<usize>) -> Verdict {
-    let mut chosen: Vec<Mutant> = Mutant::ALL
-        .iter()
-        .copied()
-        .filter(|mutant| match only {
-            [] => !mutant.was_real(),
-            names => names.iter().any(|name| name == mutant.name()),
-        })
+    let mut chosen: Vec<&str> = alert_core::mutants::names()
+        .filter(|(mutant, was_real)| if only.is_empty() { !was_real } else { only.iter().any(|name| name == mutant) })
+        .map(|(mutant, _)| mutant)
         .collect();
     if let Some(count) = rotate {
         let day = SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |since| since.as_secs() / 86_400) as usize;
@@ -56,7 +51,7 @@ pub fn run(first: u64, seeds: u64, jobs: usize, only: &[String], rotate: Option<
 /// The number of seeds up to the first one that finds a violation, that seed, and what it found. What a seed finds
 /// without the bug goes to `broken`.
 fn hunt(
-    mutant: Mutant,
+    mutant: &str,
     first: u64,
     seeds: u64,
     jobs: usize,
@@ -74,7 +69,7 @@ fn hunt(
                         return;
                     }
                     let seed = first + number;
-                    let outcome = simulate(seed, Some(mutant.name()), None);
+                    let outcome = simulate(seed, Some(mutant), None);
                     let Some(how) = outcome.violations.into_iter().next() else { continue };
                     // It is the planted bug that was seen only if the seed holds without it.
                     if let Some(real) = simulate(seed, None, None).violations.into_iter().next() {

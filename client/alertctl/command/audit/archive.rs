@@ -22,10 +22,10 @@ use crate::{
 /// What one directory holds.
 pub struct Archive {
     /// 0 if the copy lacks `identity.json`.
-    node_id: u64,
+    pub node_id: u64,
     node: String,
     /// Empty if the copy lacks the file.
-    log_id: String,
+    pub log_id: String,
     runs: Vec<Run>,
 }
 
@@ -149,7 +149,7 @@ impl Archive {
     }
 }
 
-fn list(directory: &Path) -> Result<Vec<LogFile>, Failure> {
+pub fn list(directory: &Path) -> Result<Vec<LogFile>, Failure> {
     Directory::new(directory)
         .list_archive(&RealDisk)
         .map_err(|error| Failure::usage(format!("{}: {error}", directory.display())))

@@ -45,14 +45,25 @@ impl Coverage {
         let (missing, removed) = (std::mem::take(&mut node.missing), std::mem::take(&mut node.removed_nodes));
         let is_of_cluster = app.client.defaults().only_node.is_none();
         for gap in missing.into_iter().chain(removed.into_iter().filter(|_| is_of_cluster)) {
-            // The end of a gap that is still open moves from page to page.
-            if !self.gaps.iter().any(|known| *known == pb::AuditGap { until: known.until, ..gap.clone() }) {
-                self.gaps.push(gap);
-            }
+            self.add_gap(gap);
         }
         self.nodes.retain(|known| known.node_id != node.node_id);
         self.nodes.push(node);
         self.nodes.sort_by_key(|node| node.node_id);
+    }
+
+    /// Adds the coverage of another query of the same logs and time range.
+    pub fn merge(&mut self, later: Self) {
+        let earlier = std::mem::replace(self, later);
+        self.has_silent_node |= earlier.has_silent_node;
+        earlier.gaps.into_iter().for_each(|gap| self.add_gap(gap));
+    }
+
+    fn add_gap(&mut self, gap: pb::AuditGap) {
+        // The end of a gap that is still open moves from page to page.
+        if !self.gaps.iter().any(|known| *known == pb::AuditGap { until: known.until, ..gap.clone() }) {
+            self.gaps.push(gap);
+        }
     }
 
     pub fn add_unreachable(&mut self, address: &str, why: &str) {

@@ -1,7 +1,11 @@
 //! `alertctl audit`: verifies, queries and retires audit logs.
 
 mod archive;
+#[cfg(feature = "parquet")]
+mod columns;
 pub mod coverage;
+#[cfg(feature = "parquet")]
+mod export;
 mod print;
 pub mod query;
 mod verify;
@@ -13,7 +17,6 @@ use alert_base::{party, time::field_ms};
 use alert_client::{pb, present};
 use clap::{Args, Subcommand, builder::NonEmptyStringValueParser};
 use data_encoding::HEXLOWER;
-use futures::FutureExt;
 
 use self::{
     coverage::Coverage,
@@ -89,11 +92,40 @@ enum Verb {
         #[command(flatten)]
         scope: Scope,
     },
+    /// Verify archives, and export their new records as Parquet files, partitioned by day.
+    Export(Export),
     /// Compress and index the closed files of an archive in place, and rebuild its indexes.
     Seal {
         /// A copy of a node's audit directory. A node seals its own files.
         directory: PathBuf,
     },
+}
+
+#[derive(Args)]
+struct Export {
+    /// Copies of the nodes' audit directories.
+    #[arg(required = true)]
+    archives: Vec<PathBuf>,
+    /// A directory, or s3://BUCKET/PREFIX. The files are not encrypted.
+    #[arg(long, value_name = "LOCATION")]
+    to: String,
+    /// Also check the records against these anchors, the output of `audit anchors -o json`.
+    #[arg(long, value_name = "FILE")]
+    anchors: Option<PathBuf>,
+    /// Records from before this time were retired, and do not count as missing.
+    #[arg(long, value_parser = time)]
+    from: Option<prost_types::Timestamp>,
+    #[command(flatten)]
+    s3: super::backup::S3,
+}
+
+#[cfg(not(feature = "parquet"))]
+impl Export {
+    async fn run(&self, _: Output) -> Result<Exit, Failure> {
+        Err(Failure::usage(
+            "this alertctl was built without Parquet: install the package, or build it with --features parquet",
+        ))
+    }
 }
 
 /// A request must match all that are given.
@@ -201,7 +233,7 @@ fn canonical(id: &str) -> String {
 }
 
 /// Runs a command that needs no cluster; `None` when running nodes are meant.
-pub fn offline(audit: &Audit, output: &Output) -> Option<Result<Exit, Failure>> {
+pub async fn offline(audit: &Audit, output: &Output) -> Option<Result<Exit, Failure>> {
     match &audit.verb {
         Verb::Verify { paths, cluster, name, anchors, node_id, scope } if !paths.is_empty() => {
             let anchors = anchors.as_ref().map(|file| read_anchors(file, *node_id)).transpose();
@@ -214,9 +246,9 @@ pub fn offline(audit: &Audit, output: &Output) -> Option<Result<Exit, Failure>> 
         Verb::WhoSaw { id, scope } if scope.offline && !id.contains(':') && uuid::Uuid::parse_str(id).is_err() => {
             Some(Err(Failure::usage(format!("'{id}' is not an alert id"))))
         }
-        // Without nodes, a query never waits.
-        Verb::WhoSaw { id, scope } if scope.offline => find(None, *output, of_alert(id), scope).now_or_never(),
-        Verb::Asked { terms, scope } if scope.offline => find(None, *output, terms.filter(), scope).now_or_never(),
+        Verb::WhoSaw { id, scope } if scope.offline => Some(find(None, *output, of_alert(id), scope).await),
+        Verb::Asked { terms, scope } if scope.offline => Some(find(None, *output, terms.filter(), scope).await),
+        Verb::Export(export) => Some(export.run(*output).await),
         Verb::Seal { directory } => Some(archive::seal(directory, *output)),
         _ => None,
     }
@@ -229,6 +261,7 @@ pub async fn run(app: &App, audit: Audit) -> Result<Exit, Failure> {
         Verb::Retire { before } => retire(app, *before).await,
         Verb::WhoSaw { id, scope } => find(Some(app), app.output, of_alert(id), scope).await,
         Verb::Asked { terms, scope } => find(Some(app), app.output, terms.filter(), scope).await,
+        Verb::Export(export) => export.run(app.output).await,
         Verb::Seal { directory } => archive::seal(directory, app.output),
         Verb::Receipt { receipt } => {
             let (query, mut printer) =

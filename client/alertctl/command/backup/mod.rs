@@ -69,7 +69,7 @@ enum Verb {
 /// Options for a store in S3.
 #[derive(Args)]
 #[command(next_help_heading = "S3")]
-struct S3 {
+pub struct S3 {
     /// The URL of the S3 service.
     #[arg(long, global = true, env = "ALERTCTL_S3_ENDPOINT", value_name = "URL")]
     s3_endpoint: Option<String>,
@@ -88,7 +88,7 @@ struct S3 {
 }
 
 impl S3 {
-    fn options(&self) -> S3Options {
+    pub fn options(&self) -> S3Options {
         S3Options {
             endpoint: self.s3_endpoint.clone(),
             region: self.s3_region.clone(),

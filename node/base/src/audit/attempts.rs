@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, HashSet};
 
 use prost::Message;
 
+use super::committed;
 use super::intent::remove_completed;
 use crate::{pb, time::field_ms};
 
@@ -22,6 +23,15 @@ pub struct Question {
 }
 
 impl Question {
+    /// A hash that is equal for equal questions, in every release.
+    pub fn key(&self) -> [u8; 16] {
+        let mut hasher = blake3::Hasher::new();
+        for part in [self.search_id.as_bytes(), self.operation.as_bytes(), &self.caller, &self.context, &self.asked] {
+            hasher.update(&(part.len() as u64).to_le_bytes()).update(part);
+        }
+        *hasher.finalize().as_bytes().first_chunk().expect("a hash has 32 bytes")
+    }
+
     /// The question that a record is about.
     pub fn of(record: &pb::AuditRecord) -> Self {
         let context = record.context.as_ref().map(Message::encode_to_vec).unwrap_or_default();
@@ -53,13 +63,14 @@ fn merge(mut records: Vec<pb::AuditRecord>) -> Option<pb::AuditRecord> {
     let mut attempts: Vec<pb::AuditAttempt> = records.iter().flat_map(attempts_of).collect();
     let order = |attempt: &pb::AuditAttempt| (field_ms(&attempt.at), attempt.node.clone(), attempt.sequence);
     attempts.sort_by_key(order);
-    attempts.dedup_by(|a, b| (&a.node, a.sequence) == (&b.node, b.sequence));
+    attempts.dedup_by(|a, b| a.sequence > 0 && (&a.node, a.sequence) == (&b.node, b.sequence));
+    committed::unite(&mut attempts);
     remove_completed(&mut attempts);
     attempts.sort_by_key(order);
     let whole = records.iter_mut().find(|record| record.asked_hash.is_empty());
     let whole = whole.map(|record| std::mem::take(&mut record.asked));
     let mut record =
-        records.into_iter().min_by_key(|record| (field_ms(&record.at), record.node.clone(), record.sequence))?;
+        records.into_iter().min_by_key(|record| (committed::rank(record), record.node.clone(), record.sequence))?;
     // What the caller learned is what any of them gave.
     let mut seen = HashSet::new();
     let disclosed = attempts.iter().flat_map(|attempt| &attempt.disclosed);

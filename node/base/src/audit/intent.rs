@@ -1,6 +1,6 @@
-//! Intent records. The leader syncs one while a write goes through the Raft log, so that the two fsyncs overlap. The
-//! write's outcome follows in an ordinary record. Readers show the pair as one attempt, and an intent alone (after a
-//! crash) as an attempt with the outcome [`PROPOSED`].
+//! Intent records. Before feature version 3 a write cannot carry its record in the Raft entry, so the leader logs an
+//! intent. The write's outcome follows in an ordinary record. Readers show the pair as one attempt, and an intent alone
+//! (after a crash) as an attempt with the outcome [`PROPOSED`].
 
 use super::Question;
 use crate::pb;
@@ -22,6 +22,10 @@ impl Selection {
     /// True if `record` matches the query, or is the outcome of an intent that did. A rejected write names no alert,
     /// so its outcome may not match.
     pub fn takes(&mut self, record: &pb::AuditRecord, matches: bool) -> bool {
+        // A committed record is complete by itself.
+        if !record.attempts.is_empty() {
+            return matches;
+        }
         if record.outcome == PROPOSED {
             self.open.extend(matches.then(|| (record.search_id.clone(), Question::of(record))));
             return matches;
@@ -56,6 +60,8 @@ pub(super) fn remove_completed(attempts: &mut Vec<pb::AuditAttempt>) {
         }
         kept.push(attempt);
     }
-    kept.iter_mut().filter(|attempt| attempt.outcome == PROPOSED).for_each(|attempt| attempt.attempt = 1);
+    kept.iter_mut()
+        .filter(|attempt| attempt.outcome == PROPOSED && attempt.sequence > 0)
+        .for_each(|attempt| attempt.attempt = 1);
     *attempts = kept;
 }

@@ -9,12 +9,14 @@
 
 mod attempts;
 mod chain;
+mod committed;
 mod filter;
 mod intent;
 mod verify;
 
 pub use attempts::{Question, merge_attempts};
 pub use chain::{Chain, Frame, FrameError, read_frame};
+pub use committed::{called_at_ms, change_receipt, change_receipt_ms};
 pub use filter::{discloses, is_by};
 pub use intent::{PROPOSED, Selection};
 use serde::{Deserialize, Serialize};

@@ -23,11 +23,13 @@ pub enum Role {
     Auditor,
     /// Keeps agreements and rules.
     Policy,
+    /// Answers subject access requests.
+    SubjectAccess,
 }
 
 impl Role {
     /// Every role with its name in a certificate (organisational unit).
-    pub const NAMES: [(Role, &'static str); 8] = [
+    pub const NAMES: [(Role, &'static str); 9] = [
         (Role::Node, "node"),
         (Role::Operator, "operator"),
         (Role::Bureau, "bureau"),
@@ -36,6 +38,7 @@ impl Role {
         (Role::Partner, "partner"),
         (Role::Auditor, "auditor"),
         (Role::Policy, "policy"),
+        (Role::SubjectAccess, "subject-access"),
     ];
 
     /// Its name in a certificate.

@@ -19,6 +19,7 @@
 pub mod candidate;
 pub mod duplicates;
 pub mod explain;
+pub mod held;
 pub mod identifier;
 pub mod index;
 mod leg;

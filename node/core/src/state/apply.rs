@@ -35,9 +35,15 @@ pub fn apply(base: &dyn View, caches: &mut Caches, batches: &[Batch]) -> Result<
         writer.meta.time_ms = writer.meta.time_ms.max(batch.proposed_at_ms);
         requests::expire(&mut writer)?;
         let mut batch_answers = Vec::with_capacity(batch.proposals.len());
+        let mut records = super::outbox::Pending::default();
         for proposal in &batch.proposals {
-            batch_answers.push(apply_one(&mut writer, proposal)?);
+            let answer = apply_one(&mut writer, proposal)?;
+            if let Ok(done) = &answer {
+                records.add(writer.view(), &proposal.command, done)?;
+            }
+            batch_answers.push(answer);
         }
+        records.store(&mut writer)?;
         answers.push(batch_answers);
     }
     let (writes, meta) = writer.finish();
@@ -61,7 +67,7 @@ fn apply_one(writer: &mut Writer<'_>, proposal: &Proposal) -> Result<Answer, Vie
             let rules = &rules;
             let rules_changed = proposal.rules_revision != writer.meta.rules_revision;
             let mut step = Context { writer, rules, caller: proposal.caller.as_ref(), rules_changed };
-            execute(&mut step, proposal.command.clone())
+            execute(&mut step, proposal.command.bare().clone())
         }
     };
     let answer = answered(applied)?;
@@ -76,7 +82,7 @@ fn apply_one(writer: &mut Writer<'_>, proposal: &Proposal) -> Result<Answer, Vie
 
 /// What is done the same whatever the rules say; `None` for all else.
 fn execute_without_rules(writer: &mut Writer<'_>, proposal: &Proposal) -> Option<Applied> {
-    Some(match &proposal.command {
+    Some(match proposal.command.bare() {
         Command::Found { rules } => rules::found(writer, rules),
         Command::FoundAbroad { home, rules } => rules::found_abroad(writer, home, rules),
         Command::Tick => Ok(writer.done_without_id(Outcome::Unchanged)),
@@ -96,6 +102,7 @@ fn execute_without_rules(writer: &mut Writer<'_>, proposal: &Proposal) -> Option
         Command::ForgetSource { system } => sources::forget(writer, proposal.caller.as_ref(), system),
         Command::ReportLoss { loss } => loss::report(writer, *loss),
         Command::AcceptLoss { loss } => loss::accept(writer, *loss),
+        Command::TrimOutbox { before } => super::outbox::trim(writer, before),
         _ => return None,
     })
 }
@@ -113,6 +120,7 @@ fn execute(step: &mut Context<'_, '_>, command: Command) -> Applied {
         Command::Unlink { id } => links::unlink(step, id),
         Command::Exchange(command) => super::exchange::execute(step, *command),
         Command::Due => due(step),
+        Command::Audited { command, .. } => execute(step, *command),
         Command::PutAgreement { agreement, expected_version } => {
             policy::put_agreement(step, &agreement, expected_version)
         }
@@ -139,6 +147,7 @@ fn execute(step: &mut Context<'_, '_>, command: Command) -> Applied {
         | Command::ForgetSource { .. }
         | Command::ReportLoss { .. }
         | Command::AcceptLoss { .. }
+        | Command::TrimOutbox { .. }
         | Command::Enable { .. } => unreachable!("done by execute_without_rules"),
         Command::Create { id, alert, as_draft } => step.create(id, alert, as_draft),
         Command::Update { id, expected_version, alert } => step.update(id, expected_version, alert),

@@ -157,6 +157,23 @@ pub enum Command {
     FoundAbroad { home: String, rules: Vec<Vec<u8>> },
     /// The exchange with partners' stores.
     Exchange(Box<super::exchange::ExchangeCommand>),
+    /// A command with its `pb::AuditRecord`, which goes to the outbox if the command changes anything.
+    Audited {
+        /// The node that took the call.
+        node_id: u64,
+        #[serde(with = "serde_bytes")]
+        record: Vec<u8>,
+        command: Box<Command>,
+    },
+    /// Drops the items of the audit outbox that enough nodes have copied.
+    TrimOutbox { before: super::outbox::Positions },
+}
+
+impl Command {
+    /// The command without its audit record.
+    pub fn bare(&self) -> &Self {
+        if let Self::Audited { command, .. } = self { command.bare() } else { self }
+    }
 }
 
 /// What a command came to; kept under its request id.
@@ -177,6 +194,13 @@ pub struct Done {
     pub outcome: Outcome,
     /// This answer was kept from an earlier command with the same request id.
     pub repeated: bool,
+}
+
+impl Done {
+    /// True if this very command changed the store.
+    pub fn is_new_change(&self) -> bool {
+        !self.repeated && self.outcome != Outcome::Unchanged
+    }
 }
 
 /// What happened.

@@ -117,6 +117,10 @@ pub mod sys {
     /// The storage layout of this database; absent = [`FIRST_LAYOUT_VERSION`](super::FIRST_LAYOUT_VERSION). Every release
     /// must keep this key and its encoding.
     pub const LAYOUT: &[u8] = b"layout";
+    /// The queues of the audit outbox. It is transient, and not in the state hash.
+    pub const OUTBOX_QUEUES: &[u8] = b"outbox";
+    /// Prefix: (node id, number) -> an item of the audit outbox. It sorts last, so no scan meets its tombstones.
+    pub const OUTBOX_ITEM: &[u8] = b"z/";
     /// Where an interrupted migration resumes.
     pub const MIGRATION: &[u8] = b"migration";
 

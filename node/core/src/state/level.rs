@@ -25,6 +25,8 @@ const LIVE_SOURCES_LEVEL: u32 = 2;
 
 /// The feature version that introduced other home parties, enforced purposes and the exchange with partners' stores.
 pub const EXCHANGE_LEVEL: u32 = 3;
+/// The feature version from which a write carries its audit record.
+pub const OUTBOX_LEVEL: u32 = 3;
 
 impl Command {
     /// The feature version that introduced it.
@@ -35,6 +37,8 @@ impl Command {
             Self::PutSource { .. } | Self::ForgetSource { .. } => SOURCE_RECORDS_LEVEL,
             Self::ReportLoss { .. } | Self::AcceptLoss { .. } => 3,
             Self::Exchange(_) => EXCHANGE_LEVEL,
+            Self::TrimOutbox { .. } => OUTBOX_LEVEL,
+            Self::Audited { command, .. } => command.level().max(OUTBOX_LEVEL),
             _ => 0,
         }
     }

@@ -23,6 +23,7 @@ mod loss;
 mod meta;
 mod migration;
 mod origin;
+pub mod outbox;
 mod purposes;
 mod requests;
 mod rules;
@@ -52,7 +53,9 @@ pub use feed::{
 };
 pub use hash_check::{Divergence, HashMark, read_divergence, read_hash_mark};
 pub use indexing::{IndexBuild, IndexWork, index_families, index_work, normaliser_in_force};
-pub use level::{AGREEMENT_DUTIES_LEVEL, COMMAND_LEVEL, EXCHANGE_LEVEL, SOURCE_RECORDS_LEVEL, read_command_level};
+pub use level::{
+    AGREEMENT_DUTIES_LEVEL, COMMAND_LEVEL, EXCHANGE_LEVEL, OUTBOX_LEVEL, SOURCE_RECORDS_LEVEL, read_command_level,
+};
 pub use loss::{Loss, has_changed_after, read_loss};
 pub use meta::Meta;
 pub use migration::{MIGRATIONS, Migration, MigrationStep, read_layout};

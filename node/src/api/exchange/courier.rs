@@ -5,7 +5,11 @@ use std::{sync::Arc, time::Duration};
 use alert_core::{
     alert::{Caller, Gate, Passage, Role, RuleSet, rules::lists},
     pb,
-    state::{View, ViewError, command::Proposal, exchange::ExchangeCommand},
+    state::{
+        View, ViewError,
+        command::{Command, Proposal},
+        exchange::ExchangeCommand,
+    },
 };
 
 use crate::{
@@ -136,21 +140,22 @@ impl Courier {
         named.name_source(&self.source.name);
         let asked = named.for_audit().unwrap_or_else(|| named.encode_to_vec());
         let to = pb::AuditDisclosure { alert_id: self.source.name.clone(), version: 0, what: "query".into() };
-        self.audit(&self.here().await?, M::OPERATION, context.clone(), asked, vec![to]).await?;
+        let entry = self.entry(&self.here().await?, M::OPERATION, context.clone(), asked, vec![to]);
+        self.api.audit_sink().record(entry).await.map_err(local)?;
         message.set_context(context);
         self.call(message).await
     }
 
-    pub async fn audit(
+    fn entry(
         &self,
         here: &Here,
         operation: &'static str,
         context: pb::CallContext,
         asked: Vec<u8>,
         disclosed: Vec<pb::AuditDisclosure>,
-    ) -> Step {
+    ) -> AuditEntry {
         let (authority, system) = (self.api.store().cluster().cluster_id, self.api.store().node().name);
-        let entry = AuditEntry {
+        AuditEntry {
             search_id: context.search_id.parse().unwrap_or_else(|_| self.api.new_id()),
             at_ms: self.api.host().clock.wall_ms(),
             caller: Caller { country: here.rules.home().into(), authority, system, role: Role::Node },
@@ -162,12 +167,20 @@ impl Courier {
             revision: here.revision,
             outcome: tonic::Code::Ok,
             may_have_changed: false,
-        };
-        self.api.audit_sink().record(entry).await.map(drop).map_err(local)
+        }
+    }
+
+    /// Proposes a command that stores the source's data about the `changed` alerts, with its audit record.
+    pub async fn receive(&self, here: &Here, changed: Vec<pb::AuditDisclosure>, command: ExchangeCommand) -> Step {
+        if changed.is_empty() {
+            return self.propose(command).await;
+        }
+        let entry = self.entry(here, "receive", self.context(here), Vec::new(), changed);
+        self.propose(self.api.with_own_record(entry, command.into())).await
     }
 
     /// Returns when the command is applied.
-    pub async fn propose(&self, command: ExchangeCommand) -> Step {
+    pub async fn propose(&self, command: impl Into<Command>) -> Step {
         let proposal = Proposal { caller: None, request: None, rules_revision: 0, command: command.into() };
         let answer = self.api.store().propose(proposal, Deadline::now() + TIMEOUT).await.map_err(local)?;
         answer.map(drop).map_err(local)

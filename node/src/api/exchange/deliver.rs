@@ -146,7 +146,10 @@ impl Deliverer {
             }
         }
         if result.is_ok() || sync.is_finished || sync.delivery != before {
-            self.courier.propose(ExchangeCommand::SyncHit { id, sync }).await?;
+            let changed =
+                pb::AuditDisclosure { alert_id: hit.alert_id, version: hit.version_seen, what: "change".into() };
+            let changed = Vec::from_iter((!sync.messages.is_empty()).then_some(changed));
+            self.courier.receive(&here, changed, ExchangeCommand::SyncHit { id, sync }).await?;
         }
         Ok((pause, result.is_err()))
     }

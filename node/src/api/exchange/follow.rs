@@ -321,25 +321,22 @@ impl Follower<'_> {
         self.commit(part, Some(progress)).await
     }
 
-    /// The audit record is durable first, so no change commits without one.
     async fn commit(&mut self, changes: Vec<(AlertId, Incoming)>, progress: Option<Progress>) -> Step {
         let (courier, source) = (self.courier, self.state.name.clone());
-        if !changes.is_empty() {
-            let (here, mut named) = (courier.here().await?, Vec::new());
-            for (remote, change) in &changes {
-                let new = if let Incoming::Alert { new_id, .. } = change { Some(*new_id) } else { None };
-                let ids = match change {
-                    Incoming::Erased => read_mirrored_records(&*here.view, &source, *remote)?,
-                    _ => Vec::from_iter(read_mirrored_id(&*here.view, &source, *remote)?.or(new)),
-                };
-                named.extend(ids.into_iter().map(|id| changed(id, 0)));
-            }
-            courier.audit(&here, "receive", courier.context(&here), Vec::new(), named).await?;
+        let (here, mut named) = (courier.here().await?, Vec::new());
+        for (remote, change) in &changes {
+            let new = if let Incoming::Alert { new_id, .. } = change { Some(*new_id) } else { None };
+            let ids = match change {
+                Incoming::Erased => read_mirrored_records(&*here.view, &source, *remote)?,
+                _ => Vec::from_iter(read_mirrored_id(&*here.view, &source, *remote)?.or(new)),
+            };
+            named.extend(ids.into_iter().map(|id| changed(id, 0)));
         }
+
         let cursor =
             progress.as_ref().filter(|it| it.phase == Phase::Watch && it.position != self.state.progress.position);
         let (cursor, sequence) = (cursor.map(|it| it.position.clone()), self.state.sequence);
-        courier.propose(ExchangeCommand::Receive { source, sequence, changes, progress }).await?;
+        courier.receive(&here, named, ExchangeCommand::Receive { source, sequence, changes, progress }).await?;
         if let Some(cursor) = cursor {
             self.stored_cursor.send_replace(cursor);
         }

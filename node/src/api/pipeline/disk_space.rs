@@ -21,6 +21,7 @@ impl Api {
     /// Proposes a caller's command, unless it adds data and a disk is nearly full.
     pub(super) async fn propose_if_room(&self, call: &Call, proposal: Proposal) -> ApiResult<Answer> {
         let Some(shortage) = adds_data(&proposal.command).then(|| self.store().disk_shortage()).flatten() else {
+            let proposal = Proposal { command: self.with_record(call, proposal.command).await?, ..proposal };
             let _stage = call.trace.stage("replicate");
             return Ok(self.store().propose(proposal, call.deadline).await?);
         };

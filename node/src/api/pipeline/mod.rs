@@ -1,10 +1,10 @@
 //! The steps that all services share: unary and streaming calls, reads, writes, redaction and forwarding.
 
+pub(super) mod audited;
 pub(super) mod caches;
 mod disk_space;
 pub(super) mod forward;
 pub(super) mod frame;
-mod intent;
 pub(super) mod read;
 pub(super) mod redact;
 mod sights;

@@ -194,7 +194,7 @@ impl Api {
     }
 }
 
-fn info(reading: &Reading, id: AlertId, header: &Header) -> pb::RecordInfo {
+pub fn info(reading: &Reading, id: AlertId, header: &Header) -> pb::RecordInfo {
     pb::RecordInfo {
         id: id.to_string(),
         state: header.state,

@@ -341,30 +341,31 @@ impl<'a> Change<'a> {
         };
         self.is_open = false;
         // A deposed leader audits nothing, but an intent needs its outcome.
-        if self.call.has_intent() && self.call.begin_audit() {
-            let code = answer.as_ref().err().map_or(tonic::Code::Unavailable, Status::code);
-            if let Err(error) = self.api.audit_sink().record_soon(self.api.audit_entry(self.call, Vec::new(), 0, code))
-            {
-                tracing::error!(%error, "failed to record the outcome of a write");
-            }
+        if self.call.intent.initialized() {
+            self.record_later(answer.as_ref().err().map_or(tonic::Code::Unavailable, Status::code));
         }
         answer
+    }
+
+    /// Does nothing if the call has its record.
+    fn record_later(&self, outcome: tonic::Code) {
+        if self.call.begin_audit()
+            && let Ok(runtime) = tokio::runtime::Handle::try_current()
+        {
+            let (api, entry) = (self.api.clone(), self.api.audit_entry(self.call, Vec::new(), 0, outcome));
+            runtime.spawn(async move {
+                if let Err(error) = api.audit_sink().record(entry).await {
+                    tracing::error!(%error, "failed to record the outcome of a write");
+                }
+            });
+        }
     }
 }
 
 impl Drop for Change<'_> {
     fn drop(&mut self) {
-        if self.is_open
-            && self.call.begin_audit()
-            && let Ok(runtime) = tokio::runtime::Handle::try_current()
-        {
-            let entry = self.api.audit_entry(self.call, Vec::new(), 0, tonic::Code::Cancelled);
-            let api = self.api.clone();
-            runtime.spawn(async move {
-                if let Err(error) = api.audit_sink().record(entry).await {
-                    tracing::error!(%error, "failed to write the audit record of a write whose caller disconnected");
-                }
-            });
+        if self.is_open {
+            self.record_later(tonic::Code::Cancelled);
         }
     }
 }

@@ -88,17 +88,15 @@ impl Api {
         judge: impl FnOnce(&Reading) -> Judged,
     ) -> ApiResult<pb::WriteResponse> {
         let here = self.here(call).await?;
-        let (done, answer, warnings) = match judge(&here) {
-            Ok((command, warnings)) => {
-                let (done, answer) = self.propose_audited(call, here.handle.meta.rules_revision, command).await?;
-                (done, answer, warnings)
-            }
-            refused => {
-                let (done, warnings) = self.propose_judged(call, &here, refused).await?;
-                let answer = self.written(call, &done).await?;
-                (done, answer, warnings)
-            }
-        };
+        let (done, warnings) = self.propose_judged(call, &here, judge(&here)).await?;
+        let answer =
+            match call.carried.get().and_then(|carried| carried.receipt.clone()).filter(|_| done.is_new_change()) {
+                Some(receipt) => {
+                    call.begin_audit();
+                    self.write_context(call, done.revision, receipt)
+                }
+                None => self.written(call, &done).await?,
+            };
         Ok(pb::WriteResponse {
             answer: Some(answer),
             alert_id: done.id.to_string(),
@@ -186,7 +184,7 @@ impl Api {
     }
 
     /// The context of a write's response.
-    pub(super) fn write_context(&self, call: &Call, revision: u64, receipt: Receipt) -> pb::AnswerContext {
+    fn write_context(&self, call: &Call, revision: u64, receipt: Receipt) -> pb::AnswerContext {
         let context = self.answer_context(call, revision, receipt);
         pb::AnswerContext { level: pb::ReadLevel::Linearizable as i32, ..context }
     }

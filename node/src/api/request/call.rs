@@ -13,6 +13,7 @@ use alert_core::{
     state::command::RequestKey,
 };
 use alert_proto::TraceContext;
+use tokio::sync::OnceCell;
 use tonic::Request;
 use tracing::Span;
 
@@ -55,10 +56,13 @@ pub struct Call {
     pub scope: OnceLock<Box<alert_core::pb::CallerScope>>,
     /// Set once alerts are disclosed: the time since boot after which the response must not leave the node.
     pub fresh_until: OnceLock<Duration>,
+    /// Set once a write is proposed with its audit record.
+    pub carried: OnceLock<crate::api::pipeline::audited::Carried>,
+    /// Set once a write's intent record is durable.
+    pub intent: OnceCell<crate::backend::Receipt>,
     came: Deadline,
     caller_key: CallerKey,
     audited: AtomicBool,
-    has_intent: AtomicBool,
     counted: AtomicBool,
 }
 
@@ -92,7 +96,8 @@ impl Call {
             caller_key,
             audited,
             fresh_until: OnceLock::new(),
-            has_intent: AtomicBool::new(false),
+            carried: OnceLock::new(),
+            intent: OnceCell::new(),
             counted,
         })
     }
@@ -129,7 +134,8 @@ impl Call {
             caller_key: self.caller_key,
             audited: AtomicBool::new(false),
             fresh_until: OnceLock::new(),
-            has_intent: AtomicBool::new(false),
+            carried: OnceLock::new(),
+            intent: OnceCell::new(),
             counted: AtomicBool::new(false),
         }
     }
@@ -177,16 +183,6 @@ impl Call {
     /// True the first time: each answer or refusal has one attempt in the audit log.
     pub fn begin_audit(&self) -> bool {
         !self.audited.swap(true, Ordering::Relaxed)
-    }
-
-    /// True the first time: a write that is proposed again has one intent record, because it has one outcome.
-    pub fn begin_intent(&self) -> bool {
-        !self.has_intent.swap(true, Ordering::Relaxed)
-    }
-
-    /// True once [`Self::begin_intent`] was called.
-    pub fn has_intent(&self) -> bool {
-        self.has_intent.load(Ordering::Relaxed)
     }
 
     /// True the first time: however many states are read for it, it counts once under its agreement.

@@ -222,6 +222,7 @@ public_requests! {
     WhoSawRequest;
     WhatDidAskRequest;
     FindAuditRequest;
+    SubjectAccessRequest;
     VerifyAuditRequest;
     AuditAnchorsRequest;
     RetireAuditRequest;

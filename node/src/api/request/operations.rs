@@ -46,6 +46,8 @@ const BUREAU: &[Role] = &[Role::Bureau];
 const POLICY: &[Role] = &[Role::Policy];
 const PARTNER: &[Role] = &[Role::Partner];
 const PURGERS: &[Role] = &[Role::Partner, Role::Policy];
+const SUBJECT_ACCESS: &[Role] = &[Role::SubjectAccess];
+const AUDIT_READERS: &[Role] = &[Role::Auditor, Role::SubjectAccess];
 const AUDITOR: &[Role] = &[Role::Auditor];
 const RULE_READERS: &[Role] = &[Role::Policy, Role::Bureau, Role::Search, Role::SearchOpen];
 const SOURCE_READERS: &[Role] = &[Role::Policy, Role::Operator, Role::Bureau, Role::Search, Role::SearchOpen];
@@ -132,7 +134,8 @@ operations! {
     LIST_COPIES = "ExchangeService"/"ListCopies", "list-copies", LINEARIZABLE, POLICY;
     WHO_SAW = "AuditService"/"WhoSaw", "who-saw", LINEARIZABLE, AUDITOR;
     WHAT_DID_ASK = "AuditService"/"WhatDidAsk", "what-did-ask", LINEARIZABLE, AUDITOR;
-    FIND_AUDIT = "AuditQueryService"/"Find", "find-audit", LINEARIZABLE, AUDITOR;
+    FIND_AUDIT = "AuditQueryService"/"Find", "find-audit", LINEARIZABLE, AUDIT_READERS;
+    FIND_SUBJECT = "SubjectAccessService"/"Find", "subject-access", LINEARIZABLE, SUBJECT_ACCESS;
     VERIFY_AUDIT = "AuditService"/"Verify", "verify-audit", LINEARIZABLE, AUDITOR;
     AUDIT_ANCHORS = "AuditService"/"Anchors", "audit-anchors", LINEARIZABLE, AUDITOR;
     RETIRE_AUDIT = "AuditService"/"Retire", "retire-audit", Kind::Write, POLICY;
@@ -285,7 +288,7 @@ mod tests {
     #[test]
     fn an_operator_an_auditor_and_a_node_open_no_call_on_alerts() {
         for operation in ALL.iter().filter(|operation| operation.method.contains("AlertService")) {
-            for role in [Role::Operator, Role::Auditor, Role::Node, Role::Policy] {
+            for role in [Role::Operator, Role::Auditor, Role::Node, Role::Policy, Role::SubjectAccess] {
                 assert!(operation.permit(&caller("GB", role)).is_err(), "{} {role:?}", operation.name);
             }
         }

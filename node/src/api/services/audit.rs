@@ -94,8 +94,10 @@ impl Api {
             AuditQuestion::WhatDidAsk { country, .. } => country.clone(),
             _ => String::new(),
         };
-        let AuditPage { records, next, missing } =
+        let unconfirmed = if after == 0 { self.copy_committed(call).await? } else { None };
+        let AuditPage { records, next, mut missing } =
             self.audit_log().find(question, from_ms, until_ms, after, page.size).await?;
+        missing.extend(unconfirmed);
         // A certificate may carry a code that is in no table, so it is unknown only if no record has it either.
         if !country.is_empty() && records.is_empty() && after == 0 && next.is_none() {
             known_party("caller.country", &country)?;
@@ -138,7 +140,10 @@ impl Operate for pb::WhatDidAskRequest {
                 let receipt = api.open_receipt("receipt", receipt)?;
                 // No log has a record 0.
                 let sequence = receipt.sequence().unwrap_or(0);
-                AuditQuestion::Receipt { receipt, sequence }
+                match alert_core::audit::change_receipt_ms(&receipt.0) {
+                    Some(_) => AuditQuestion::Change(receipt),
+                    None => AuditQuestion::Receipt { receipt, sequence },
+                }
             }
             (Some(caller), _) => AuditQuestion::WhatDidAsk {
                 country: country(caller).map(|text| party::code_for(text).unwrap_or(text.into())).unwrap_or_default(),
@@ -160,6 +165,12 @@ impl Operate for pb::FindAuditRequest {
 
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let terms = self.filter.clone().unwrap_or_default();
+        if call.caller().role == Role::SubjectAccess
+            && [&terms.alert_id, &terms.number, &terms.name].iter().all(|it| it.is_empty())
+        {
+            let message = "the role subject-access reads only the audit records of an alert, a number or a name";
+            return Err(ApiError::new(crate::api::errors::ErrorCode::NotPermitted, message));
+        }
         role(terms.caller.as_ref().map_or("", |caller| &caller.role))?;
         let filter =
             Filter::new(terms).map_err(|(field, why)| ApiError::field(&format!("filter.{field}"), "MALFORMED", why))?;
@@ -200,9 +211,10 @@ impl Operate for pb::VerifyAuditRequest {
         // Read before the log: what is anchored now is in the log by then.
         let here = api.reading_at(call, Level::Local).await?;
         let anchors = read_audit_anchors(&*here.handle.view, api.store().node().node_id)?;
+        let unconfirmed = api.copy_committed(call).await?;
         let verdict = api.audit_log().verify(begun(self)?, anchors).await?;
         Ok(pb::VerifyAuditResponse {
-            coverage: Some(api.audit_coverage(&*here.handle.view, Vec::new()).await?),
+            coverage: Some(api.audit_coverage(&*here.handle.view, Vec::from_iter(unconfirmed)).await?),
             answer: Some(api.disclose(call, &here, Vec::new()).await?),
             intact: verdict.intact,
             records: verdict.records,

@@ -1,5 +1,7 @@
 //! What an audit answer covers: this node's log, less its gaps. Retired records do not count as missing.
 
+use std::time::Duration;
+
 use alert_core::{
     alert::time::{field_ms, from_ms},
     audit::Anchor,
@@ -8,7 +10,10 @@ use alert_core::{
 };
 
 use crate::{
+    api::request::call::Call,
     api::{errors::ApiResult, pipeline::unary::Api},
+    backend::{Deadline, Level},
+    limits::CALL_DEADLINE_MAX,
     storage::node_ids::read_used_node_ids,
 };
 
@@ -18,7 +23,26 @@ const UNANCHORED_MS: u64 = 60 * 60 * 1000;
 /// The replicated time of an anchor and the node's own clock may differ by this much, in milliseconds.
 const SKEW_MS: u64 = 1000;
 
+/// How long a query waits for a quorum to confirm that this node has every committed write.
+const CONFIRM_TIMEOUT: Duration = Duration::from_secs(2);
+
 impl Api {
+    /// Brings the records of all committed writes into this node's log. Returns a gap if some may be missing.
+    pub(super) async fn copy_committed(&self, call: &Call) -> ApiResult<Option<pb::AuditGap>> {
+        let wait = CONFIRM_TIMEOUT.min(call.deadline.saturating_duration_since(Deadline::now()) / 2);
+        let confirmed = self.store().read(Level::Linearizable, Deadline::now() + wait).await;
+        let here = self.store().read(Level::Local, call.deadline).await?;
+        self.audit_log().copy_outbox(here.view).await?;
+        Ok(confirmed.err().map(|error| pb::AuditGap {
+            reason: format!("it may lack the records of the latest writes: {error}"),
+            // A record has the time of its call, which may have waited before it was proposed.
+            from: Some(from_ms(here.meta.time_ms.saturating_sub(CALL_DEADLINE_MAX.as_millis() as u64))),
+            // No archive can fill it.
+            log_id: "unconfirmed".into(),
+            ..Default::default()
+        }))
+    }
+
     /// `found` are the gaps that reading the files has shown.
     pub(super) async fn audit_coverage(
         &self,

@@ -96,6 +96,7 @@ impl Api {
         // The cluster goes on with it whether or not the operator waits for the answer.
         let change = Change::begin(self, &call);
         let done = deadline::within(deadline, async {
+            self.announce(&call).await?;
             let mut answer = work(self.admin(), asked, deadline).await?;
             answer.set_answer(match operation.kind {
                 Kind::Read(_) => self.answer_context(&call, 0, Receipt(String::new())),

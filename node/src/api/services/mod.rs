@@ -16,4 +16,5 @@ pub(super) mod search;
 pub(super) mod search_batch;
 pub(super) mod sources;
 pub(super) mod statistics;
+mod subject_access;
 mod upgrade;

@@ -196,13 +196,13 @@ impl AuditSink for NoAudit {
     fn record_intent(&self, entry: AuditEntry) -> BoxFuture<'_, Result<Receipt, AuditError>> {
         self.record(entry)
     }
-
-    fn record_soon(&self, _: AuditEntry) -> Result<(), AuditError> {
-        Ok(())
-    }
 }
 
 impl AuditBackend for NoAudit {
+    fn copy_outbox(&self, _: Arc<dyn alert_core::state::View + Send + Sync>) -> BoxFuture<'_, Result<(), AuditError>> {
+        Box::pin(async { Ok(()) })
+    }
+
     fn coverage(&self) -> BoxFuture<'_, Result<pb::AuditCoverage, AuditError>> {
         Box::pin(async { Ok(pb::AuditCoverage::default()) })
     }

@@ -137,6 +137,22 @@ impl FakeStore {
         effects.answers[0][0].clone()
     }
 
+    /// The records in the audit outbox, each with the ids that it changed.
+    pub fn committed(&self) -> Vec<(pb::AuditRecord, Vec<String>)> {
+        use alert_core::state::outbox::{read_item, read_queues};
+        let (view, id) = (self.view(), self.node.node_id);
+        let items = read_queues(&view)
+            .unwrap()
+            .remove(&id)
+            .unwrap_or_default()
+            .flat_map(|number| read_item(&view, id, number).unwrap());
+        items
+            .map(|it| {
+                (prost::Message::decode(&it.record[..]).unwrap(), it.changed.into_iter().map(|(id, _)| id).collect())
+            })
+            .collect()
+    }
+
     pub fn view(&self) -> MemoryView {
         self.replicated.state.lock().0.clone()
     }
@@ -193,6 +209,11 @@ impl Store for FakeStore {
                 without_quorum,
             })
         })
+    }
+
+    fn has_outbox(&self) -> bool {
+        alert_core::state::read_command_level(&self.replicated.state.lock().0).unwrap()
+            >= alert_core::state::OUTBOX_LEVEL
     }
 
     fn leadership(&self) -> watch::Receiver<Leadership> {
@@ -275,14 +296,13 @@ impl AuditSink for FakeAudit {
     fn record_intent(&self, entry: AuditEntry) -> BoxFuture<'_, Result<Receipt, AuditError>> {
         Box::pin(self.sync(&self.intents, "intent", entry))
     }
-
-    fn record_soon(&self, entry: AuditEntry) -> Result<(), AuditError> {
-        self.entries.lock().push(entry);
-        Ok(())
-    }
 }
 
 impl AuditBackend for FakeAudit {
+    fn copy_outbox(&self, _: Arc<dyn alert_core::state::View + Send + Sync>) -> BoxFuture<'_, Result<(), AuditError>> {
+        Box::pin(async { Ok(()) })
+    }
+
     fn coverage(&self) -> BoxFuture<'_, Result<pb::AuditCoverage, AuditError>> {
         Box::pin(async { Ok(pb::AuditCoverage::default()) })
     }

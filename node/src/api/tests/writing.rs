@@ -208,7 +208,7 @@ async fn an_outcome_that_stays_unknown_says_so() {
 
 #[tokio::test]
 async fn a_full_queue_says_when_to_come_back() {
-    let world = World::new();
+    let world = World::of("GB", World::new().clock.clone());
     let retry_after = Duration::from_millis(250);
     world.store.next_proposals.lock().push_back(Some(ProposeError::Overloaded { retry_after }));
     let status = world.alerts(nca()).await.create(create(1, 1)).await.unwrap_err();
@@ -219,33 +219,37 @@ async fn a_full_queue_says_when_to_come_back() {
 }
 
 #[tokio::test]
-async fn a_change_whose_audit_record_is_lost_may_have_been_applied() {
+async fn before_feature_version_3_a_write_is_proposed_only_after_its_intent_is_durable() {
     let world = World::new();
     *world.audit.broken.lock() = true;
     let detail = detail_of(&world.alerts(nca()).await.create(create(1, 1)).await.unwrap_err()).unwrap();
-    assert_eq!((detail.code.as_str(), detail.maybe_applied), ("AUDIT_UNAVAILABLE", true));
+    assert_eq!((detail.code.as_str(), detail.maybe_applied), ("AUDIT_UNAVAILABLE", false));
+    assert_eq!(world.store.proposals.load(Ordering::Relaxed), 0);
+
+    *world.audit.broken.lock() = false;
+    let created = world.alerts(nca()).await.create(create(1, 1)).await.unwrap().into_inner();
+    assert_eq!(world.audit.intents.lock()[0].disclosed[0].alert_id, created.alert_id);
 }
 
-#[tokio::test(start_paused = true)]
-async fn a_write_syncs_its_audit_record_while_it_is_proposed_and_waits_for_both() {
-    let world = World::new();
+#[tokio::test]
+async fn a_write_commits_with_its_audit_record_and_does_not_wait_for_the_audit_disk() {
+    let world = World::of("GB", World::new().clock.clone());
     let mut alerts = world.alerts(nca()).await;
-    let wait = Duration::from_secs(1);
-    *world.store.hangs.lock() = true;
-    tokio::time::timeout(wait, alerts.create(create(1, 1))).await.expect_err("the proposal hangs");
-    assert_eq!(world.audit.intents.lock().len(), 1);
+    *world.audit.hangs.lock() = true;
+    let created = alerts.create(create(1, 1)).await.unwrap().into_inner();
+    assert!(created.answer.unwrap().receipt.starts_with("change-"));
 
-    (*world.store.hangs.lock(), *world.audit.hangs.lock()) = (false, true);
-    tokio::time::timeout(wait, alerts.create(create(2, 2))).await.expect_err("the audit log hangs");
-    assert_eq!(world.store.proposals.load(Ordering::Relaxed), 2);
-
+    // A retry and a rejection change nothing, so only this node logs them.
     *world.audit.hangs.lock() = false;
-    let created = alerts.create(create(3, 3)).await.unwrap().into_inner();
-    assert!(created.answer.unwrap().receipt.starts_with("intent-2-"));
-    assert_eq!(world.audit.intents.lock()[1].disclosed[0].alert_id, created.alert_id);
-    // The intent of a repeated create names an id that was never used.
-    let repeated = alerts.create(create(3, 3)).await.unwrap().into_inner();
-    assert!(repeated.repeated_request && repeated.answer.unwrap().receipt.starts_with("receipt-"));
+    assert!(alerts.create(create(1, 1)).await.unwrap().into_inner().repeated_request);
+    alerts.cancel(cancel(2, "0190b0a2-7c3d-7000-8000-00000000000a")).await.unwrap_err();
+    assert_eq!((world.audit.entries.lock().len(), world.audit.intents.lock().len()), (2, 0));
+    let [(record, changed)] = &world.store.committed()[..] else { panic!("one change") };
+    assert_eq!((&*record.operation, &record.context, changed), ("create", &change(1), &vec![created.alert_id]));
+
+    *world.audit.broken.lock() = true;
+    let detail = detail_of(&alerts.create(create(1, 1)).await.unwrap_err()).unwrap();
+    assert_eq!((detail.code.as_str(), detail.maybe_applied), ("AUDIT_UNAVAILABLE", true));
 }
 
 #[tokio::test]

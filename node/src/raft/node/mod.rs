@@ -134,6 +134,13 @@ impl RaftNode {
         self.spawn(anchors.run(head, interval, self.0.stopping.clone()));
     }
 
+    /// Copies the audit records of applied writes to `log`.
+    pub fn copy_audit_outbox(&self, log: Arc<crate::audit::AuditLog>) {
+        self.0.profile.copied.get_or_init(|| log.copied());
+        let work = super::tasks::audit_outbox::copy(self.0.storage.state.clone(), log);
+        self.spawn(self.0.stopping.clone().run_until_cancelled_owned(work).map(drop));
+    }
+
     /// Deletes the files of `log` that the cluster has retired.
     pub fn retire_audit_files(&self, log: Arc<dyn AuditBackend>) {
         let work = delete_retired(self.0.storage.state.clone(), log);

@@ -32,6 +32,7 @@ use crate::{
         state_machine::StateMachine,
         tasks::{
             Leader,
+            audit_outbox::TrimOutbox,
             audit_retention::AuditRetention,
             discovery,
             expiry::Due,
@@ -264,6 +265,7 @@ impl RaftNode {
         }
         node.spawn(stopping.clone().run_until_cancelled_owned(node.0.clone().sample_disks()).map(drop));
         node.spawn(leader.clone().perform(SlowLeader::new(node.0.clone()), stopping.clone()));
+        node.spawn(leader.clone().perform(TrimOutbox(node.0.clone()), stopping.clone()));
         node.spawn(leader.perform(Tick, stopping.clone()));
         node.spawn(policy.run(stopping.clone()));
         node.spawn(reset_backoffs(raft, peers_up, stopping.clone()));

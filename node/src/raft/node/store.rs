@@ -3,7 +3,7 @@
 use alert_core::{
     pb,
     search::Normalisers,
-    state::command::{Answer, Proposal},
+    state::command::{Answer, Command, Proposal},
 };
 use bytes::Bytes;
 use tokio::{sync::watch, time::Instant};
@@ -29,6 +29,10 @@ impl Store for RaftNode {
 
     fn read(&self, level: Level, deadline: Deadline) -> BoxFuture<'_, Result<ReadHandle, ReadError>> {
         Box::pin(self.0.reads.read(level, deadline))
+    }
+
+    fn has_outbox(&self) -> bool {
+        self.0.proposer.takes(&Command::TrimOutbox { before: Default::default() })
     }
 
     fn leadership(&self) -> watch::Receiver<Leadership> {

@@ -1,6 +1,7 @@
 //! Background tasks. A leader task polls the state and proposes internal commands.
 
 pub mod audit_anchor;
+pub(super) mod audit_outbox;
 pub mod audit_retention;
 pub(super) mod discovery;
 pub mod disk_stall;

@@ -70,7 +70,11 @@ impl Replay {
 }
 
 fn withdrawal(mut proposal: Proposal) -> Option<Proposal> {
-    let Command::WithdrawConsent { expected_version, .. } = &mut proposal.command else { return None };
+    let command = match &mut proposal.command {
+        Command::Audited { command, .. } => command,
+        bare => bare,
+    };
+    let Command::WithdrawConsent { expected_version, .. } = command else { return None };
     *expected_version = 0;
     Some(Proposal { request: None, ..proposal })
 }

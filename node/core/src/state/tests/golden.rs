@@ -88,6 +88,8 @@ fn commands() -> Vec<Command> {
         Command::AcceptLoss { loss: crate::state::Loss { from_ms: 5, to_ms: 300 } },
         Command::FoundAbroad { home: text("NL"), rules: vec![bytes()] },
         ExchangeCommand::PutRules { rules: bytes() }.into(),
+        Command::Audited { node_id: 2, record: bytes(), command: Box::new(Command::Tick) },
+        Command::TrimOutbox { before: [(2, 300)].into() },
     ]
 }
 

@@ -58,7 +58,7 @@ fn restated(caller: &Caller, terms: Option<&pb::Agreement>, extra_territory: Opt
                 reasons_to_hide += i32::from(elsewhere);
             }
         },
-        Role::Node | Role::Operator | Role::Auditor | Role::Policy => reasons_to_hide += 1,
+        Role::Node | Role::Operator | Role::Auditor | Role::SubjectAccess | Role::Policy => reasons_to_hide += 1,
     }
     match (reasons_to_hide, caller.role) {
         (0, Role::Partner) => Sight::Partner,

@@ -1,0 +1,82 @@
+//! One command answers a subject access request.
+
+use alert_harness::{process::LocalCluster, traffic::create};
+use alert_proto::v1 as pb;
+use alert_synth::known;
+use serde_json::{Value, json};
+
+use crate::{
+    desk::{Desk, Form},
+    stage::{bureau, ours},
+};
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_report_has_cancelled_alerts_and_searches_and_nothing_of_covert_alerts_or_other_persons() {
+    let cluster = LocalCluster::builder().nodes(1).start().await.unwrap();
+    let (desk, client) = (Desk::new(&cluster), bureau(&cluster));
+    let person = |surname| -> pb::Alert {
+        alert_client::json::from_str(
+            &include_str!("../../../client/examples/missing-person.json").replace("Eriksson", surname),
+        )
+        .unwrap()
+    };
+    let put = async |alert, reference| create(&client, ours(alert, reference)).await.unwrap().alert_id;
+    let cancelled = put(person("Eriksson"), "open").await;
+    // More than one step of the scan.
+    futures::future::try_join_all((0..200).map(|number| create(&client, known::numbered("other", number))))
+        .await
+        .unwrap();
+    let similar = put(person("Erikson"), "similar").await;
+    let covert = put(pb::Alert { identities: person("Eriksson").identities, ..known::covert().alert }, "covert").await;
+    for (officer, words) in [
+        ("dated", &["person", "Eriksson Anna", "--born", "1974-08-12"][..]),
+        ("undated", &["person", "Anna Eriksson"]),
+        ("namesake", &["person", "Anna Eriksson", "--born", "1990-01-02"]),
+        ("by-number", &["document", "L898902C3"]),
+    ] {
+        desk.done(
+            "search",
+            Form::Table,
+            &[&["search"], words, &["--officer", officer, "--justification", "Op Heron"]].concat(),
+        );
+    }
+    desk.done("bureau", Form::Table, &["cancel", &cancelled, "--reason", "withdrawn", "--yes"]);
+
+    let words = [
+        "subject-access",
+        "--name",
+        "Anna Maria Eriksson",
+        "--born",
+        "12/08/1974",
+        "--number",
+        "l898902c3",
+        "--to",
+        "out",
+    ];
+    ["auditor", "bureau", "search", "operator"]
+        .into_iter()
+        .for_each(|role| desk.refused(role, &words, 1, "NOT_PERMITTED"));
+    desk.refused("subject-access", &["audit", "asked", "--by", "dated"], 1, "NOT_PERMITTED");
+    assert_eq!(desk.done("subject-access", Form::Json, &words).json()["scanned"], 203);
+    desk.refused("subject-access", &words, 2, "exists");
+
+    let [report, restricted] = ["out/report.json", "out/restricted.json"]
+        .map(|name| serde_json::from_slice::<Value>(&std::fs::read(desk.path(name)).unwrap()).unwrap());
+    let column = |list: &Value, key: &str| Vec::from_iter(list.as_array().unwrap().iter().map(|row| row[key].clone()));
+    assert_eq!(column(&report["alerts"], "id"), [json!(cancelled)], "{restricted:#}");
+    assert_eq!(
+        (&report["alerts"][0]["state"], &report["coverage"]["complete"]),
+        (&json!("ALERT_STATE_DELETED"), &json!(true))
+    );
+    assert!(column(&report["accesses"], "officer").contains(&json!("dated")));
+    assert_eq!(column(&report["searches"], "officer"), ["dated", "by-number"]);
+    assert_eq!(column(&restricted["searches"], "officer"), ["undated"]);
+    assert_eq!(
+        column(&restricted["alerts"], "because"),
+        [json!(["full-record"]), json!(["inexact-match"]), json!(["covert"])]
+    );
+    [&covert, &similar, "Heron", "covert"]
+        .into_iter()
+        .for_each(|secret| assert!(!report.to_string().contains(secret), "{secret}"));
+    desk.done("auditor", Form::Table, &["audit", "who-saw", &covert]).shows(&["subject-access"]);
+}

@@ -1,0 +1,174 @@
+//! `audit export`: verifies the new records of archives, and writes them as Parquet.
+//!
+//! Each log has a checkpoint at the destination, which is written after the data. A data file is named after its first
+//! record, so a repeated run replaces the files of an interrupted one.
+
+use std::{collections::BTreeMap, fs::DirBuilder, os::unix::fs::DirBuilderExt, path::Path};
+
+use alert_audit::{Filter, LogFile, RealDisk, Selector};
+use alert_backup::Store;
+use alert_base::{
+    audit::{Anchor, Chain, End, Report, Verifier, called_at_ms, read_frame},
+    time::{field_ms, iso_text},
+};
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+
+use super::{Export, archive, columns, verify::read_anchors};
+use crate::{
+    exit::{Exit, Failure},
+    output::{Output, say, table},
+};
+
+const ROW_GROUP_RECORDS: usize = 32_768;
+const DAY_MS: u64 = 24 * 3600 * 1000;
+
+/// The exported part of one log.
+#[derive(Default, Serialize, Deserialize)]
+struct Checkpoint {
+    first_sequence: u64,
+    first_ms: u64,
+    last_sequence: u64,
+    last_ms: u64,
+    /// The hash of the last record.
+    head: [u8; 32],
+}
+
+fn failed(error: impl ToString) -> Failure {
+    Failure::failed(error.to_string())
+}
+
+fn read(file: &LogFile) -> Result<Vec<u8>, Failure> {
+    file.read(&RealDisk, 0..file.size_bytes).map_err(failed)
+}
+
+impl Export {
+    /// An archive that fails does not stop the others.
+    pub async fn run(&self, output: Output) -> Result<Exit, Failure> {
+        Store::check(&self.to, &self.s3.options())?;
+        if !self.to.starts_with("s3://") {
+            DirBuilder::new()
+                .recursive(true)
+                .mode(0o700)
+                .create(&self.to)
+                .map_err(|error| failed(format!("{}: {error}", self.to)))?;
+        }
+        let store = Store::open(&self.to, &self.s3.options())?.with_notices(say);
+        let (mut logs, mut failure, mut exit) = (Vec::new(), None, Exit::Ok);
+        for directory in &self.archives {
+            match self.export(&store, directory).await {
+                Ok((log, at, added)) => {
+                    let is_complete = at.first_sequence == 1 || field_ms(&self.from) >= Some(at.first_ms);
+                    if !is_complete {
+                        say(format_args!(
+                            "MISSING: the export of {log} starts at record {}; use --from if the earlier ones were retired",
+                            at.first_sequence
+                        ));
+                        exit = Exit::Partial;
+                    }
+                    logs.push(json!({ "log": log, "added": added, "from": iso_text(at.first_ms), "until": iso_text(at.last_ms), "complete": is_complete }));
+                }
+                Err(error) => {
+                    say(format_args!("{} was not exported: {}", directory.display(), error.message));
+                    failure = Some(error.exit);
+                }
+            }
+        }
+        let row = |log: &serde_json::Value| {
+            ["log", "added", "from", "until"].map(|key| log[key].to_string().replace('"', ""))
+        };
+        output.value(&json!({ "logs": logs }), || table(["LOG", "ADDED", "FROM", "UNTIL"], logs.iter().map(row)))?;
+        Ok(failure.unwrap_or(exit))
+    }
+
+    /// Returns the log's name, its new checkpoint, and the number of records added.
+    async fn export(&self, store: &Store, directory: &Path) -> Result<(String, Checkpoint, u64), Failure> {
+        let identity = archive::Scan::new(directory, Selector::new(Filter::default(), 0..0))?.archive;
+        if identity.node_id == 0 {
+            return Err(Failure::usage("it has no valid identity.json; copy the whole audit directory"));
+        }
+        let log =
+            format!("{}-{}", identity.node_id, identity.log_id.replace(|it: char| !it.is_ascii_alphanumeric(), ""));
+        let name = format!("checkpoints/{log}.json");
+        let stored = store.get(&name).await?.map(|bytes| serde_json::from_slice(&bytes)).transpose();
+        let mut at: Checkpoint =
+            stored.map_err(|error| failed(format!("{name} in {store} is corrupt: {error}")))?.unwrap_or_default();
+        let anchors = self.anchors.as_ref().map(|file| read_anchors(file, Some(identity.node_id))).transpose()?;
+        if anchors.as_ref().is_some_and(Vec::is_empty) {
+            return Err(Failure::usage(format!("--anchors has no anchor of node {}", identity.node_id)));
+        }
+
+        let mut files = archive::list(directory)?;
+        files.retain(|file| file.size_bytes > 0);
+        files.drain(..files.partition_point(|file| file.first_sequence() <= Some(at.last_sequence)).saturating_sub(1));
+        let (report, hashes) = verify(&files, &at, anchors.unwrap_or_default())?;
+        if at.first_sequence == 0 {
+            (at.first_sequence, at.first_ms) = report.first.ok_or_else(|| Failure::usage("it has no records"))?;
+        }
+        let mut added = 0;
+        for (file, hash) in files.iter().zip(hashes) {
+            let bytes = read(file)?;
+            if blake3::hash(&bytes) != hash {
+                return Err(failed(format!("{} changed during the export", file.path.display())));
+            }
+            for (day, (first, offsets)) in by_day(&bytes, &mut at) {
+                let decode = |offsets: &[usize]| {
+                    offsets.iter().map(|at| read_frame(&bytes[*at..]).expect("it was read before")).collect()
+                };
+                let parquet = columns::encode(offsets.chunks(ROW_GROUP_RECORDS).map(decode)).map_err(failed)?;
+                store
+                    .put(&format!("records/day={:.10}/{log}-{first:020}.parquet", iso_text(day * DAY_MS)), parquet)
+                    .await?;
+                added += offsets.len() as u64;
+            }
+            store.put(&name, serde_json::to_vec(&at).map_err(failed)?).await?;
+        }
+        Ok((log, at, added))
+    }
+}
+
+/// Checks that the files are intact and continue the exported records. Also returns the hash of each file.
+fn verify(files: &[LogFile], at: &Checkpoint, anchors: Vec<Anchor>) -> Result<(Report, Vec<blake3::Hash>), Failure> {
+    let verifier = match at.last_sequence {
+        0 => Verifier::unnamed(),
+        sequence if files.first().and_then(LogFile::first_sequence) > Some(sequence) => {
+            Verifier::going_on(Chain { next_sequence: sequence + 1, head: at.head })
+        }
+        sequence => Verifier::unnamed().against([Anchor { sequence, head: at.head, at_ms: at.last_ms }]),
+    };
+    let (mut verifier, mut hashes) = (verifier.against(anchors), Vec::new());
+    for file in files {
+        let bytes = read(file)?;
+        if read_frame(&bytes).is_ok_and(|frame| Some(frame.record.sequence) != file.first_sequence()) {
+            return Err(failed(format!("{} was renamed", file.path.display())));
+        }
+        hashes.push(blake3::hash(&bytes));
+        verifier.file(
+            &file.path.display().to_string(),
+            &bytes,
+            if hashes.len() == files.len() { End::MayBeCut } else { End::Whole },
+        );
+    }
+    let report = verifier.finish();
+    match report.faults.first() {
+        Some(fault) => Err(failed(format!(
+            "it is damaged, or does not continue the exported records: {}: {}",
+            fault.file, fault.what
+        ))),
+        None => Ok((report, hashes)),
+    }
+}
+
+/// For each day, the first sequence and the offsets of the records after the checkpoint. Advances the checkpoint.
+fn by_day(bytes: &[u8], at: &mut Checkpoint) -> BTreeMap<u64, (u64, Vec<usize>)> {
+    let (mut days, mut offset) = (BTreeMap::new(), 0);
+    while let Ok(frame) = read_frame(&bytes[offset..]) {
+        let sequence = frame.record.sequence;
+        if sequence > at.last_sequence {
+            days.entry(called_at_ms(&frame.record) / DAY_MS).or_insert((sequence, Vec::new())).1.push(offset);
+            (at.last_sequence, at.last_ms, at.head) = (sequence, field_ms(&frame.record.at).unwrap_or(0), frame.hash);
+        }
+        offset += frame.length;
+    }
+    days
+}

@@ -1,0 +1,220 @@
+//! Searches all that the store holds about a person: ended alerts, drafts, earlier versions and victims too.
+//!
+//! The store indexes only active alerts. So a scan indexes a few alerts at a time in memory, and runs the ordinary
+//! search there. It bypasses visibility, and is for the role `subject-access` alone.
+
+use std::{collections::BTreeMap, sync::Arc};
+
+use prost::Message;
+
+use super::{
+    LabelSource, Normaliser, SearchLimits,
+    index::{self, IndexInput},
+    query::ParsedQuery,
+    run,
+};
+use crate::{
+    alert::{AlertId, Header, Label, LabelId, Partition, RuleSet, Sight, StoredAlert, Viewer, sections},
+    limits::SEARCH_CANDIDATES_MAX,
+    pb,
+    state::{MemoryView, View, ViewError, Write, family::Family, read_label, read_version, scan_from, scan_prefix},
+};
+
+/// A step ends once it has read this many alerts or bytes.
+const STEP_ALERTS: u64 = 128;
+const STEP_BYTES: usize = 512 * 1024;
+const EXACT_SCORE: u32 = 10_000;
+
+/// An alert that matches.
+pub struct Held {
+    pub id: AlertId,
+    pub current: Header,
+    /// The newest matching version, with no victim but the matching one.
+    pub alert: pb::Alert,
+    pub version: u64,
+    /// See `pb::HeldAlert`.
+    pub restricted_because: Vec<&'static str>,
+}
+
+/// The result of one step of a scan.
+#[derive(Default)]
+pub struct Step {
+    pub held: Vec<Held>,
+    pub scanned: u64,
+    pub coincidences: u32,
+    pub truncation: Option<pb::Truncation>,
+    /// The key at which the next step starts; `None` at the end.
+    pub next: Option<Vec<u8>>,
+}
+
+/// The subject of a version, or one of its victims. Of the parts of one alert, the greatest is reported.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Part {
+    id: AlertId,
+    is_exact: bool,
+    is_subject: bool,
+    version: u64,
+    victim: usize,
+}
+
+/// The index of one step. The id of each part is its position in `parts`.
+#[derive(Default)]
+struct Scratch {
+    parts: Vec<Part>,
+    writes: Vec<Write>,
+}
+
+struct SeesAll<'a>(&'a dyn View);
+
+impl LabelSource for SeesAll<'_> {
+    fn label(&self, id: LabelId) -> Result<Arc<Label>, ViewError> {
+        read_label(self.0, id)
+    }
+
+    fn sight(&self, _: &Viewer, _: LabelId) -> Result<Sight, ViewError> {
+        Ok(Sight::Owner)
+    }
+}
+
+/// Visits the kept versions of an alert, oldest first.
+fn versions(
+    view: &dyn View,
+    id: AlertId,
+    current: StoredAlert,
+    mut visit: impl FnMut(StoredAlert) -> Result<(), ViewError>,
+) -> Result<(), ViewError> {
+    if current.header.version > 1 {
+        scan_prefix(view, Family::History, id.as_bytes(), |_, value| {
+            visit(StoredAlert::decode(value)?).map(|()| true)
+        })?;
+    }
+    visit(current)
+}
+
+impl Scratch {
+    /// Indexes each distinct subject and victim of an alert once. Returns the size of the largest version.
+    fn add(
+        &mut self,
+        view: &dyn View,
+        id: AlertId,
+        current: StoredAlert,
+        normaliser: Normaliser,
+    ) -> Result<usize, ViewError> {
+        let (header, mut distinct, mut bytes) = (current.header.clone(), BTreeMap::new(), 0);
+        versions(view, id, current, |stored| {
+            bytes = bytes.max(stored.alert.len());
+            let (identities, objects) =
+                (Some(stored.section(sections::IDENTITIES)?), Some(stored.section(sections::OBJECTS)?));
+            let victims = stored.section::<pb::VictimSection>(sections::VICTIMS)?.victims.into_iter().map(|victim| {
+                let identities =
+                    Some(pb::IdentitySection { identities: Vec::from_iter(victim.identity), ..Default::default() });
+                pb::Alert { identities, ..Default::default() }
+            });
+            for (place, alert) in
+                [pb::Alert { identities, objects, ..Default::default() }].into_iter().chain(victims).enumerate()
+            {
+                let part = Part {
+                    id,
+                    is_exact: false,
+                    is_subject: place == 0,
+                    version: stored.header.version,
+                    victim: place.saturating_sub(1),
+                };
+                distinct.insert(alert.encode_to_vec(), (part, alert));
+            }
+            Ok(())
+        })?;
+        for (encoded, (part, alert)) in distinct {
+            let id = AlertId::from_bytes((self.parts.len() as u128).to_be_bytes());
+            let Header { label, priority, created_at_ms, .. } = header;
+            let input = IndexInput {
+                id,
+                partition: Partition::Open,
+                label,
+                priority,
+                created_at_ms,
+                normaliser,
+                alert: &alert,
+            };
+            index::derive(&input, &mut |family, key, value| self.writes.push((family, key, Some(value))));
+            self.writes.push((
+                Family::Alerts,
+                id.as_bytes().to_vec(),
+                Some(StoredAlert { header: header.clone(), alert: encoded }.encode()),
+            ));
+            self.parts.push(part);
+        }
+        Ok(bytes)
+    }
+}
+
+/// Searches the next few alerts, from the key `from`.
+pub fn step(
+    view: &dyn View,
+    from: &[u8],
+    queries: &[ParsedQuery],
+    viewer: &Viewer,
+    rules: &RuleSet,
+) -> Result<Step, ViewError> {
+    let (mut step, mut scratch, mut bytes) = (Step::default(), Scratch::default(), 0);
+    let Some(first) = queries.first() else { return Ok(step) };
+    scan_from(view, Family::Alerts, from, |key, value| {
+        if step.scanned == STEP_ALERTS || bytes >= STEP_BYTES {
+            step.next = Some(key.to_vec());
+            return Ok(false);
+        }
+        let id =
+            AlertId::from_slice(key).ok_or_else(|| ViewError("a key in column family 'alerts' is not an id".into()))?;
+        bytes += scratch.add(view, id, StoredAlert::decode(value)?, first.normaliser)?;
+        step.scanned += 1;
+        Ok(true)
+    })?;
+    let (mut index, mut best) = (MemoryView::default(), BTreeMap::<AlertId, Part>::new());
+    index.write(scratch.writes);
+    for query in queries {
+        let limits = SearchLimits { max_candidates: SEARCH_CANDIDATES_MAX, except: None };
+        let answer = run(&index, query, viewer, &SeesAll(view), rules.search_profile(), limits)?;
+        step.coincidences += answer.coincidences;
+        step.truncation = step.truncation.or(answer.truncation);
+        for found in answer.found {
+            let part = Part {
+                is_exact: found.score >= EXACT_SCORE,
+                ..scratch.parts[u128::from_be_bytes(*found.id.as_bytes()) as usize]
+            };
+            best.entry(part.id).and_modify(|known| *known = part.max(*known)).or_insert(part);
+        }
+    }
+    step.held = best.into_values().map(|part| describe(view, part, rules)).collect::<Result<_, _>>()?;
+    Ok(step)
+}
+
+fn describe(
+    view: &dyn View,
+    Part { id, is_exact, is_subject, version, victim }: Part,
+    rules: &RuleSet,
+) -> Result<Held, ViewError> {
+    let gone = || ViewError(format!("alert {id} has vanished from a snapshot"));
+    let current = StoredAlert::decode(&view.get(Family::Alerts, id.as_bytes())?.ok_or_else(gone)?)?;
+    let mut alert = pb::Alert { id: id.to_string(), ..read_version(view, id, version)?.ok_or_else(gone)?.to_alert()? };
+    let victims = alert.victims.take().filter(|_| !is_subject);
+    alert.victims =
+        victims.map(|all| pb::VictimSection { victims: Vec::from_iter(all.victims.into_iter().nth(victim)) });
+    let (header, mut labels, mut is_superseded) = (current.header.clone(), Vec::new(), false);
+    versions(view, id, current, |stored| {
+        let is_tombstone =
+            [pb::AlertState::Expired as i32, pb::AlertState::Deleted as i32].contains(&stored.header.state);
+        is_superseded |= stored.header.version > version && !is_tombstone;
+        read_label(view, stored.header.label).map(|label| labels.push(label))
+    })?;
+    let reasons = [
+        ("covert", labels.iter().any(|it| [it.partition, rules.partition(&it.category)].contains(&Partition::Covert))),
+        ("handling-code", labels.iter().any(|it| !it.handling.is_empty())),
+        ("foreign-owner", labels.iter().any(|it| it.owner_party != rules.home())),
+        ("has-parent", alert.core.as_ref().is_some_and(|core| !core.parent_alert_id.is_empty())),
+        ("inexact-match", !is_exact),
+        ("victim", !is_subject),
+        ("earlier-version", is_superseded),
+    ];
+    let restricted_because = reasons.into_iter().filter_map(|(reason, applies)| applies.then_some(reason)).collect();
+    Ok(Held { id, current: header, alert, version, restricted_because })
+}

@@ -1,0 +1,116 @@
+//! Finds every alert on one person, for a subject access request.
+
+use alert_core::{
+    pb::{self, subject_access_service_server::SubjectAccessService},
+    search::held,
+};
+use prost::Message;
+use tonic::{Request, Response, Status};
+
+use super::{alerts::Page, recovery::possible_loss, search::parsed};
+use crate::{
+    api::{
+        admission::Class,
+        errors::{ApiError, ApiResult},
+        pipeline::{
+            read::Reading,
+            redact::{given, info},
+            unary::{Api, Operate},
+            worker::Gone,
+        },
+        request::{
+            call::Call,
+            operations::{self, Operation},
+        },
+    },
+    backend::Deadline,
+    limits::{ANSWER_BYTES_MAX, PAGE_SCAN_TIME_MAX},
+};
+
+const QUERIES_MAX: usize = 16;
+
+#[tonic::async_trait]
+impl SubjectAccessService for Api {
+    async fn find(
+        &self,
+        request: Request<pb::SubjectAccessRequest>,
+    ) -> Result<Response<pb::SubjectAccessResponse>, Status> {
+        self.unary(request).await
+    }
+}
+
+impl Operate for pb::SubjectAccessRequest {
+    const OPERATION: &'static Operation = &operations::FIND_SUBJECT;
+    type Reply = pb::SubjectAccessResponse;
+
+    async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
+        if !(1..=QUERIES_MAX).contains(&self.queries.len()) {
+            return Err(ApiError::field(
+                "queries",
+                "OUT_OF_RANGE",
+                format!("give 1 to {QUERIES_MAX} names and numbers"),
+            ));
+        }
+        let is_dated = |person: &pb::PersonQuery| {
+            person.birth_date.is_some_and(|date| date.year.and(date.month).and(date.day).is_some())
+        };
+        if self
+            .queries
+            .iter()
+            .filter_map(|query| query.person.as_ref())
+            .any(|person| !person.names.is_empty() && !is_dated(person))
+        {
+            return Err(ApiError::field("queries.person.birth_date", "REQUIRED", "a name needs a full date of birth"));
+        }
+        let asked = Self { queries: self.queries.clone(), ..Self::default() };
+        let page = Page::open(api, call, 0, &self.page_token, &asked.encode_to_vec())?;
+        let (reading, from) = (api.reading(call, self.read.as_ref()).await?, page.after.clone().unwrap_or_default());
+        let work = move |state: &Reading, gone: &Gone| scan(state, &asked.queries, from, gone);
+        let (reading, (mut found, disclosed)) = api.work_on(call, Class::Batch, reading, work).await?;
+        if !found.next_page_token.is_empty() {
+            found.next_page_token = page.next(api, &found.next_page_token);
+        }
+        found.incomplete.extend(possible_loss(&reading)?.map(|loss| loss.reason));
+        Ok(pb::SubjectAccessResponse { answer: Some(api.disclose(call, &reading, disclosed).await?), ..found })
+    }
+}
+
+/// The page's token is the bare key of the next alert.
+fn scan(
+    reading: &Reading,
+    queries: &[pb::Query],
+    from: Vec<u8>,
+    gone: &Gone,
+) -> ApiResult<(pb::SubjectAccessResponse, Vec<pb::AuditDisclosure>)> {
+    let queries = queries.iter().map(|query| parsed(reading, Some(query))).collect::<ApiResult<Vec<_>>>()?;
+    let (mut page, mut disclosed) =
+        (pb::SubjectAccessResponse { next_page_token: from, ..Default::default() }, Vec::new());
+    let until = Deadline::now() + PAGE_SCAN_TIME_MAX / 2;
+    loop {
+        let step = gone.watch(&*reading.handle.view, |view| {
+            held::step(view, &page.next_page_token, &queries, &reading.viewer, &reading.rules)
+        })?;
+        for held in step.held {
+            disclosed.push(given(held.id, held.version));
+            let record = pb::AlertRecord {
+                info: Some(info(reading, held.id, &held.current)),
+                alert: Some(held.alert),
+                ..Default::default()
+            };
+            page.alerts.push(pb::HeldAlert {
+                record: Some(record),
+                matched_version: held.version,
+                restricted_because: held.restricted_because.into_iter().map(Into::into).collect(),
+            });
+        }
+        page.scanned += step.scanned;
+        page.coincidences += step.coincidences;
+        page.incomplete
+            .extend(step.truncation.map(|it| format!("the search reached its limit '{}': {}", it.limit, it.narrow_by)));
+        page.incomplete.dedup();
+        page.next_page_token = step.next.unwrap_or_default();
+        if page.next_page_token.is_empty() || Deadline::now() >= until || page.encoded_len() >= ANSWER_BYTES_MAX {
+            return Ok((page, disclosed));
+        }
+    }
+}
