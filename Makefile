@@ -36,6 +36,7 @@ SIM_SECONDS ?= 120
 FRESH ?= $$(printf '%d' "0x$$(git rev-parse --short=7 HEAD 2>/dev/null || echo 1)")
 
 .PHONY: fuzz bench drill upgrade-test check dist package features light-client shellcheck web-lint test-deps resolve-check semver-check
+.PHONY: image kubernetes-test package-test rules-test
 .PHONY: help speed quality quality-names demo test deps build fmt fmt-check clippy without-rocksdb deny sim sim-replay sim-test sim-fresh mutants
 
 help:
@@ -49,6 +50,10 @@ help:
 	@echo "make fuzz          fuzz the PAXLST, MRZ and table parsers for ten minutes each"
 	@echo "make dist          optimised programs with RocksDB linked statically, for packages and benchmarks"
 	@echo "make package       the Debian package, from the programs of make dist"
+	@echo "make image         the OCI image, from the same programs (IMAGE=NAME:TAG)"
+	@echo "make package-test  unpack the package elsewhere, form a cluster, search and run a drill"
+	@echo "make kubernetes-test  install the Helm chart on a local control plane, and drill its pods as containers"
+	@echo "make rules-test    make each Prometheus alert rule fire"
 	@echo "make bench         searches and writes beside etcd and PostgreSQL, and on 1 to 3 replicas (about 10 minutes)"
 	@echo "make sim           simulate $(SEEDS) clusters from seed $(FIRST) on (SEEDS=, FIRST=)"
 	@echo "make mutants       inject each mutant, and count the seeds until the simulator detects it"
@@ -89,13 +94,31 @@ bench:
 
 # Packages and the in-process search figures never use a prebuilt RocksDB.
 dist speed: export ROCKSDB_COMPILE = 1
+# RocksDB chooses hardware CRC32C when it is compiled. x86-64 processors have had these instructions since about 2011.
+dist speed: export CXXFLAGS_x86_64_unknown_linux_gnu ?= -msse4.2 -mpclmul
 
 dist:
 	@.ci/deps
-	$(CARGO) build --profile dist --locked --bin alertd --bin alertctl --bin alert-config --bin alert-chaos
+	$(CARGO) build --profile dist --locked --features alert-client/parquet \
+		--bin alertd --bin alertctl --bin alert-config --bin alert-chaos
 
 package: dist
 	cluster-config/package/build-deb "$(CARGO_TARGET_DIR)/dist" "$(CARGO_TARGET_DIR)/package"
+
+image: dist
+	cluster-config/image/build-image "$(CARGO_TARGET_DIR)/dist" $(IMAGE)
+
+# These two are outside .ci/run, because they compile RocksDB.
+package-test: dist
+	.ci/package-test "$$(cluster-config/package/build-deb "$(CARGO_TARGET_DIR)/dist" "$(CARGO_TARGET_DIR)/package")"
+
+kubernetes-test: dist
+	@.ci/deps kubernetes
+	.ci/kubernetes/test "$(CARGO_TARGET_DIR)/dist" "$$(cluster-config/image/build-image "$(CARGO_TARGET_DIR)/dist")"
+
+rules-test:
+	@.ci/deps rules
+	.ci/rules-test
 
 # Tests that this machine cannot run (it lacks root, loop devices or a program) pass; they are named at the end.
 # With NOT_RUN_FAILS=1, as in .ci/run, they fail.
@@ -206,6 +229,7 @@ features:
 shellcheck:
 	@.ci/deps lint
 	shellcheck --external-sources .ci/cargo .ci/cargo-deny .ci/deps .ci/env .ci/run .ci/upgrade-test .ci/web-lint \
+		.ci/rules-test .ci/package-test .ci/kubernetes/* cluster-config/image/build-image \
 		.ci/fuzz .ci/resolve-check .ci/semver-check $(addprefix cluster-config/package/,build-deb postinst prerm postrm)
 
 web-lint:

@@ -270,3 +270,22 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "The last reload of {{ $labels.instance }} failed, so new certificates and revocations are not in force."
+      - alert: AlertStoreTrustDiffers
+        expr: alertstore_check{job="alertstore",check=~"trust settings|token key"} == 2
+        for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.instance }} and another node differ in their {{ $labels.check }}. 'alertctl status' names it."
+      - alert: AlertStoreCheckFailing
+        # Every check of /readyz, also those without a rule of their own.
+        expr: max by (check) (alertstore_check{job="alertstore"}) == 2
+        for: 15m
+        labels: {severity: ticket}
+        annotations:
+          summary: "The check '{{ $labels.check }}' fails. 'alertctl status' gives the node and the reason."
+      - alert: AlertStoreCheckWarning
+        expr: max by (check) (alertstore_check{job="alertstore"}) == 1
+        for: 1h
+        labels: {severity: ticket}
+        annotations:
+          summary: "The check '{{ $labels.check }}' warns of a risk. 'alertctl status' names it."

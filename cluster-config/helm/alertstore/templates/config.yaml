@@ -1,0 +1,16 @@
+{{- range $key, $store := pick (.Values.config.backup | default dict) "store" "audit_store" }}
+{{- if not (hasPrefix "s3://" $store) }}{{ fail (printf "config.backup.%s must be s3://BUCKET/PREFIX" $key) }}{{ end }}
+{{- end }}
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ .Release.Name }}
+  labels: {{- include "alertstore.labels" $ | nindent 4 }}
+data:
+  node.toml: |
+    {{- range $name, $section := mergeOverwrite (include "alertstore.fixed" . | fromYaml) .Values.config }}
+    [{{ $name }}]
+    {{- range $key, $value := $section }}
+    {{ $key }} = {{ include "alertstore.toml" $value }}
+    {{- end }}
+    {{- end }}

@@ -1,0 +1,70 @@
+# See docs/kubernetes.md.
+
+image:
+  # Where you have pushed the result of `make image`. Required.
+  repository: ""
+  # Default: the chart's appVersion.
+  tag: ""
+  pullPolicy: IfNotPresent
+  pullSecrets: []
+
+# Node ids 1 and up.
+voters: 3
+# Node ids 101 and up.
+readReplicas: 0
+# Nodes with an empty or damaged volume join by themselves.
+rejoin: true
+clusterDomain: cluster.local
+
+zones:
+  # Pods stay pending if there are fewer zones.
+  minimum: 3
+
+tls:
+  # The secret with cluster-ca.pem, token.key, and the client CAs and CRLs. Default: RELEASE-trust.
+  trustSecret: ""
+  # Each pod needs a secret POD-tls with tls.crt and tls.key. With an issuer, cert-manager creates them.
+  certManager:
+    # For example {name: cluster-ca, kind: Issuer}.
+    issuerRef: {}
+    country: GB
+    organisation: home-office
+    duration: 2160h
+
+# The sections of node.toml. The trust secret is at /etc/trust, and the backup secret at /etc/backup.
+config:
+  node:
+    cluster_id: uk-alerts
+    # For pods without the label topology.kubernetes.io/zone.
+    data_centre: unknown
+  tls:
+    client_cas:
+      - path: /etc/trust/clients-ca.pem
+        countries: [GB]
+        roles: [bureau, search, search-open, auditor, policy]
+  # The stores must be in S3. See docs/backup.md.
+  backup: {}
+  log:
+    format: json
+
+# A secret with the credentials or CA of the S3 service.
+backupSecret: ""
+
+volumes:
+  data: {size: 50Gi, storageClass: ""}
+  audit: {size: 100Gi, storageClass: ""}
+
+# The default caches follow the memory limit.
+resources:
+  requests: {cpu: "2", memory: 4Gi}
+  limits: {memory: 4Gi}
+
+# A PodMonitor and a PrometheusRule, for the Prometheus Operator.
+monitoring:
+  enabled: false
+  labels: {}
+
+env: []
+nodeSelector: {}
+tolerations: []
+priorityClassName: ""
