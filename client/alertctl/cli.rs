@@ -174,7 +174,7 @@ pub enum Command {
     /// Count alerts and hits by category.
     Statistics(command::statistics::Statistics),
     /// Show the nodes of the cluster and their health.
-    Status,
+    Status(command::status::Status),
     /// Bootstrap the cluster and change its membership.
     Cluster(command::cluster::Cluster),
     /// Take, list and verify encrypted backups.

@@ -134,7 +134,7 @@ async fn run(cli: Cli) -> Result<Exit, Failure> {
         Command::Withdraw(arguments) => command::certify::withdraw(&app, arguments).await,
         Command::Cancel(arguments) => command::change::cancel(&app, arguments).await,
         Command::Erase(arguments) => command::change::erase(&app, arguments).await,
-        Command::Status => command::status::run(&app).await,
+        Command::Status(arguments) => command::status::run(&app, arguments).await,
         Command::Cluster(arguments) => command::cluster::run(&app, arguments).await,
         Command::Backup(arguments) => command::backup::run(&app, arguments).await,
         Command::Diag(arguments) => command::diag::run(&app, arguments).await,

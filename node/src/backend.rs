@@ -426,6 +426,13 @@ pub trait AdminBackend: Send + Sync + 'static {
     ) -> BoxFuture<'_, Result<pb::TransferLeaderResponse, AdminError>>;
     /// Sets the replicated time to the voters' clocks.
     fn set_time(&self, deadline: Deadline) -> BoxFuture<'_, Result<pb::SetTimeResponse, AdminError>>;
+    /// The replicated revocations that this node has put into force.
+    fn enforced_revocations(&self) -> alert_core::state::Revoked;
+    /// Fails if a connected member uses the certificate.
+    fn check_unused<'a>(
+        &'a self,
+        certificate: &'a alert_cluster_config::identity::Issued,
+    ) -> BoxFuture<'a, Result<(), AdminError>>;
     fn versions(&self) -> Result<pb::Versions, AdminError>;
     /// Enables the feature version of this release, even if nodes hold it.
     fn finalise_upgrade(&self, deadline: Deadline) -> BoxFuture<'_, Result<pb::FinaliseUpgradeResponse, AdminError>>;

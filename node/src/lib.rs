@@ -22,6 +22,7 @@ pub mod net;
 pub mod ops;
 pub mod preflight;
 pub mod raft;
+pub mod rejoin;
 pub mod seam;
 #[cfg(feature = "rocksdb")]
 pub mod server;

@@ -2,7 +2,7 @@
 
 use std::{path::PathBuf, process::ExitCode};
 
-use alert_cluster_config::{Config, NodeConfig, build_info};
+use alert_cluster_config::build_info;
 use alert_node::{
     command,
     ops::{finish_logging, signals},
@@ -20,14 +20,15 @@ static MEMORY: tikv_jemallocator::Jemalloc = tikv_jemallocator::Jemalloc;
 #[unsafe(link_section = ".preinit_array")]
 static BLOCK_SIGNALS: extern "C" fn() = signals::block;
 
-/// One node of the alert store. Shuts down gracefully on SIGTERM and reloads its certificates on SIGHUP.
+/// One node of the alert store. Shuts down gracefully on SIGTERM and reloads its certificates when they change.
 #[derive(Parser)]
 #[command(name = "alertd", version = build_info::version_and_commit())]
 struct Arguments {
     #[command(subcommand)]
     verb: Option<Verb>,
-    /// The node's configuration (TOML). `alert-config sample node` prints a sample.
-    #[arg(long, global = true)]
+    /// The node's configuration (TOML). `alert-config sample node` prints a sample. A variable
+    /// ALERTD__SECTION__KEY overrides a setting.
+    #[arg(long, global = true, env = "ALERTD_CONFIG")]
     config: Option<PathBuf>,
     /// Validate the configuration, report any errors, and exit.
     #[arg(long)]
@@ -74,13 +75,15 @@ fn main() -> ExitCode {
     } else {
         signals::unblock();
     }
-    let Some(path) = arguments.config else {
+    let Some(path) =
+        arguments.config.or_else(|| command::serve::environment().has_settings().then(|| "/dev/null".into()))
+    else {
         // A required argument cannot also be one that may stand after the verb.
         Arguments::command()
             .error(ErrorKind::MissingRequiredArgument, "the argument '--config <CONFIG>' is missing")
             .exit()
     };
-    let ended = match (NodeConfig::load(&path), arguments.verb) {
+    let ended = match (command::serve::load(&path), arguments.verb) {
         (Err(error), _) => Err(error.to_string()),
         (Ok(config), _) if arguments.check => {
             let checked = command::serve::check_with(&config, &arguments.options);

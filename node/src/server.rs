@@ -29,13 +29,16 @@ use crate::{
     monitor::{
         DiskSpace, home, watch_certificates, watch_machine, watch_node, watch_stalls, {self},
     },
+    net::trust::{Enforcer, remember_crls},
     net::{Port, TcpConnector, TcpServer, TlsSourceConnector, Transport},
     ops::{Health, OpsServer, otlp},
     preflight::{
         Obstacle, {self},
     },
     raft::{RaftNode, RaftOptions},
+    rejoin::Rejoin,
     seam::{Host, Lane, run},
+    storage::set_aside::Disks,
     storage::{
         Storage,
         data_directory::DirectoryOptions,
@@ -59,6 +62,11 @@ pub enum ServerError {
     Backup(String),
     #[error("{0}")]
     Home(String),
+    #[error("--rejoin needs cluster.initial_members, to find the cluster")]
+    NoSeeds,
+    /// With `--rejoin`, the caller can have the node renew its identity.
+    #[error("{damage}")]
+    Damaged { damage: String, rejoin: Box<Rejoin> },
 }
 
 /// Settings from the command line or the environment. They are not in the configuration file, because an older release
@@ -76,6 +84,17 @@ pub struct StartOptions {
     /// Export the spans of calls to this OTLP/HTTP collector, such as http://127.0.0.1:4318.
     #[arg(long, env = "ALERTD_OTLP_ENDPOINT", value_name = "URL")]
     pub otlp_endpoint: Option<otlp::Endpoint>,
+    /// With an empty or damaged disk, join the cluster at cluster.initial_members under a new Raft id. As the leader,
+    /// admit such nodes. Set it on every node.
+    #[arg(long, env = "ALERTD_REJOIN", value_parser = clap::builder::BoolishValueParser::new())]
+    pub rejoin: bool,
+}
+
+impl StartOptions {
+    /// Fails if the options do not fit the configuration.
+    pub fn check(&self, config: &NodeConfig) -> Result<(), ServerError> {
+        if self.rejoin && config.cluster.initial_members.is_empty() { Err(ServerError::NoSeeds) } else { Ok(()) }
+    }
 }
 
 /// A running node.
@@ -87,6 +106,8 @@ pub struct Server {
     storage: Storage,
     audit: Arc<AuditLog>,
     maintenance: Arc<Maintenance>,
+    health: Health,
+    rejoin: Option<Rejoin>,
     stopping: CancellationToken,
     failure: watch::Receiver<Option<String>>,
     /// The client port with the HTTP port, and the raft port, until they are awaited.
@@ -107,6 +128,7 @@ impl Server {
     ) -> Result<Self, ServerError> {
         let host = Host::real();
         let health = Health::default();
+        options.check(&config)?;
         let home = home::configured(&config, options.home_country.as_deref()).map_err(ServerError::Home)?;
         let settings = maintenance::Settings::read(&config.backup).map_err(ServerError::Backup)?;
         for warning in &settings.warnings {
@@ -131,21 +153,40 @@ impl Server {
         let (files, directories) = (Arc::clone(&host.files), config.storage.clone());
         run(&*host.blocking, Lane::Snapshot, move || preflight::check_directories(&*files, &directories)).await?;
         let machine = host.clone();
-        let assembly = Assembly::open(Blueprint {
+        let blueprint = Blueprint {
             engines: Arc::new(RocksEngines::new(rocks_settings(&config))),
             directories: data_directories(&config),
             audit: audit_options(&config),
             raft: RaftOptions {
                 home: home.unwrap_or(UNITED_KINGDOM),
                 holds_feature_version: options.hold_feature_version,
+                admits_rejoins: options.rejoin,
+                health: health.clone(),
                 ..raft_options(&config)
             },
             connector: Arc::new(TcpConnector::new(Arc::clone(&transport))),
             options: ApiOptions::of(&config.limits, &config.policy),
             host,
             sealer: sealer.clone(),
-        });
-        let assembly = assembly.await?;
+        };
+        let rejoin = options.rejoin.then(|| Rejoin::new(&blueprint, config.cluster.initial_members.clone()));
+        let assembly = match (Assembly::open(blueprint).await, rejoin.clone().map(Box::new)) {
+            (Err(error), Some(rejoin)) => {
+                return Err(rejoin
+                    .damage(&error)
+                    .await
+                    .map_or(error.into(), |damage| ServerError::Damaged { damage, rejoin }));
+            }
+            (assembly, _) => assembly?,
+        };
+        publish_trust(&assembly.node, &assembly.storage, &transport)?;
+        let mut revocations = Enforcer {
+            node: assembly.node.clone(),
+            state: assembly.storage.state.clone(),
+            transport: transport.clone(),
+            enforced: Default::default(),
+        };
+        revocations.update().await;
         let maintenance = Maintenance::start(maintenance::Parts {
             config: config.clone(),
             settings,
@@ -213,6 +254,8 @@ impl Server {
         for watch in [
             space.watch().boxed(),
             home_check.boxed(),
+            revocations.run().boxed(),
+            monitor::watch_set_aside(self::disks(&config), machine.clone(), health.clone()).boxed(),
             api.clone().run_exchange().boxed(),
             monitor::watch_deadlines(node.clone(), machine.clone()).boxed(),
             watch_stalls(node.clone(), disks, raft_options(&config).timings.no_progress, health.clone()).boxed(),
@@ -226,7 +269,7 @@ impl Server {
             node.clone(),
             audit.head(),
             audit.failure(),
-            health,
+            health.clone(),
             config.policy.local_without_quorum,
             failed.clone(),
             stopping.clone(),
@@ -242,6 +285,8 @@ impl Server {
             maintenance,
             stopping,
             failure,
+            health,
+            rejoin,
             ports: Mutex::new(Some((client_served, raft_served))),
         })
     }
@@ -253,6 +298,19 @@ impl Server {
             Ok(failure) => failure.clone().unwrap_or_default(),
             Err(_) => "the node's monitor task ended".into(),
         }
+    }
+
+    /// Returns when the node must restart to rejoin its cluster.
+    pub async fn must_rejoin(&self) -> std::io::Result<()> {
+        match &self.rejoin {
+            Some(rejoin) => rejoin.watch(&self.node).await,
+            None => std::future::pending().await,
+        }
+    }
+
+    /// The node's checks.
+    pub fn health(&self) -> &Health {
+        &self.health
     }
 
     /// Reads certificates, CAs, CRLs, deny lists, identity rules and the token key again. An error changes nothing.
@@ -267,7 +325,7 @@ impl Server {
             }
             Reload::Unchanged => tracing::info!("certificates are unchanged"),
         }
-        Ok(())
+        publish_trust(&self.node, &self.storage, &self.transport)
     }
 
     /// Hands over the leadership, lets calls under way end, and closes everything in order.
@@ -313,6 +371,16 @@ async fn bind(address: SocketAddr, transport: &Arc<Transport>, port: Port) -> Re
     };
     let bound = TcpServer::bind(address, Arc::clone(transport), port).await;
     Ok(bound.map_err(|error| Obstacle::Listen { field, address, error })?)
+}
+
+fn publish_trust(node: &RaftNode, storage: &Storage, transport: &Transport) -> Result<(), TlsError> {
+    let Some(tls) = transport.tls() else { return Ok(()) };
+    node.publish_trust(&tls.current());
+    remember_crls(tls, storage.directory.log_root())
+}
+
+pub(crate) fn disks(config: &NodeConfig) -> Disks {
+    Disks { data: data_directories(config), audit: config.storage.audit_directory.clone() }
 }
 
 pub(crate) fn data_directories(config: &NodeConfig) -> DirectoryOptions {

@@ -2,6 +2,7 @@
 
 #![warn(missing_docs)]
 
+mod check;
 mod codec;
 mod constructors;
 mod findings;

@@ -61,6 +61,8 @@ pub struct Observed {
     pub silent_since_us: BTreeMap<u64, u64>,
     /// The epoch and term of the newest leader.
     era: (u64, u64),
+    /// The number of voters at the start.
+    voters: usize,
 }
 
 impl Observed {
@@ -89,6 +91,8 @@ impl Observed {
             ensure!(status.ready, "node {id} is not ready");
             ensure!((status.epoch, status.applied_index) >= position, "node {id} has not caught up");
         }
+        let voters = self.members.iter().filter(|member| member.voter).count();
+        ensure!(voters >= self.voters, "the cluster has {voters} of its {} voters", self.voters);
         self.topology().leader.map(drop).context("the cluster has no leader")
     }
 
@@ -138,7 +142,8 @@ pub struct Monitor {
 impl Monitor {
     pub fn start(operator: &AlertClient, members: Vec<Member>, clock: Clock) -> Self {
         let all_members = members.iter().map(|member| (member.id, member.clone())).collect();
-        let observed = Arc::new(Mutex::new(Observed { members, all_members, ..Observed::default() }));
+        let voters = members.iter().filter(|member| member.voter).count();
+        let observed = Arc::new(Mutex::new(Observed { members, voters, all_members, ..Observed::default() }));
         let task = tokio::spawn(poll_members(operator.with_deadline(POLL_TIMEOUT).admin(), observed.clone(), clock));
         Self { observed, clock, task }
     }

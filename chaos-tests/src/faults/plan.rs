@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use rand::{Rng, SeedableRng, rngs::SmallRng, seq::SliceRandom};
 
+use crate::sim::rejoin::DiskLoss;
 use crate::sim::{lasting::Lasting, mistake::Mistake};
 
 /// A kind of fault.
@@ -114,6 +115,8 @@ pub struct Plan {
     pub lasting: Option<Lasting>,
     /// Ends one run of four.
     pub mistake: Option<Mistake>,
+    /// Ends one in three of the other runs.
+    pub disk_loss: Option<DiskLoss>,
 }
 
 impl Plan {
@@ -145,6 +148,7 @@ impl Plan {
             faults,
             lasting: Lasting::ALL.get(random.random_range(0..3 * Lasting::ALL.len())).copied(),
             mistake: Mistake::ALL.get(random.random_range(0..4 * Mistake::ALL.len())).copied(),
+            disk_loss: DiskLoss::ALL.get(random.random_range(0..3 * DiskLoss::ALL.len())).copied(),
         }
     }
 }

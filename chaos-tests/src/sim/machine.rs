@@ -39,6 +39,8 @@ pub struct Machine {
     pub paused: AtomicBool,
     /// The operator makes it before the next start.
     pub mistake: Mutex<Option<Mistake>>,
+    /// If not empty, the node rejoins through these Raft addresses.
+    pub rejoins_at: Mutex<Vec<String>>,
     processes: AtomicU64,
     seed: u64,
 }
@@ -55,6 +57,7 @@ impl Machine {
             slow_disk_ms: AtomicU64::new(0),
             paused: AtomicBool::new(false),
             mistake: Mutex::default(),
+            rejoins_at: Mutex::default(),
             processes: AtomicU64::new(0),
             seed,
         })

@@ -11,6 +11,7 @@ pub mod net;
 mod observer;
 pub mod panics;
 mod process;
+pub mod rejoin;
 mod run;
 #[path = "../../../node/src/raft/tests/shaping.rs"]
 mod shaping;

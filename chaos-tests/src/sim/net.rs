@@ -163,6 +163,7 @@ impl Connector for SimConnector {
     fn connect(&self, target: PeerTarget) -> BoxFuture<'static, io::Result<Box<dyn Io>>> {
         let this = self.clone();
         Box::pin(async move {
+            let target = PeerTarget { node_id: alert_cluster_config::identity::first_id(target.node_id), ..target };
             if target.node_id != 0 && target.address != address(target.node_id, RAFT_PORT) {
                 return Err(io::Error::other("the other end has the certificate of another node"));
             }

@@ -64,6 +64,11 @@ struct Seen {
     /// When each member was first seen, in microseconds; and those that have been seen to vote.
     member_since: BTreeMap<u64, u64>,
     voters: BTreeSet<u64>,
+    /// The members as the last leader listed them.
+    membership: Vec<pb::MemberStatus>,
+    /// By machine: the incarnation of its data, and the one that it has lost.
+    incarnations: BTreeMap<u64, String>,
+    lost: BTreeMap<u64, String>,
     findings: Findings,
 }
 
@@ -127,7 +132,12 @@ impl Observer {
                 }
             }
             if let Ok(status) = admin.status().await {
-                let members = status.members.iter().map(|member| member.node_id).collect();
+                let members = status
+                    .members
+                    .iter()
+                    .map(|member| alert_cluster_config::identity::first_id(member.node_id))
+                    .collect();
+                self.identity(id, &status);
                 self.seen.lock().members.insert(id, members);
                 if status.role == "leader" {
                     self.stages(&status.members);
@@ -194,6 +204,7 @@ impl Observer {
     fn stages(&self, members: &[pb::MemberStatus]) {
         let now_us = self.time.now_us();
         let mut seen = self.seen.lock();
+        seen.membership = members.to_vec();
         for member in members {
             let since_us = *seen.member_since.entry(member.node_id).or_insert(now_us);
             if member.kind != "voter" || !seen.voters.insert(member.node_id) || members.len() == 1 {
@@ -236,6 +247,33 @@ impl Observer {
         if now.snapshot > before.snapshot {
             self.timeline.note(&format!("node {id}"), format!("has a snapshot of index {}", now.snapshot));
         }
+    }
+
+    fn identity(&self, id: u64, status: &pb::StatusResponse) {
+        let mut seen = self.seen.lock();
+        let incarnation = &status.data_directory_incarnation;
+        seen.incarnations.insert(id, incarnation.clone());
+        // An empty node may run under its old id, but must never reach a term there.
+        if seen.lost.get(&id).is_some_and(|lost| lost == incarnation || status.node_id == id && status.term > 0) {
+            seen.findings.violation(
+                super::rejoin::RULE,
+                self.time.now_us(),
+                format!("node {id} runs as its former self, in term {}", status.term),
+            );
+        }
+    }
+
+    /// A node has lost its data, and may only take part under a new identity.
+    pub fn lost_identity(&self, id: u64) {
+        self.wiped(id);
+        let mut seen = self.seen.lock();
+        let incarnation = seen.incarnations[&id].clone();
+        seen.lost.insert(id, incarnation);
+    }
+
+    /// Whether a member is a "voter" or a "learner".
+    pub fn kind_of(&self, raft_id: u64) -> Option<String> {
+        self.seen.lock().membership.iter().find(|member| member.node_id == raft_id).map(|member| member.kind.clone())
     }
 
     /// Looks at every node in every step, until told otherwise.

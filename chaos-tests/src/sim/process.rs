@@ -55,10 +55,17 @@ pub async fn run(machine: Arc<Machine>, around: Surroundings) -> turmoil::Result
     if let Some(mistake) = mistake {
         return run_fork(mistake, &machine, &around).await;
     }
-    let assembly = match Assembly::open(blueprint(&machine, &around)).await {
+    let (blueprint, seeds) = (blueprint(&machine, &around), machine.rejoins_at.lock().clone());
+    let rejoin = (!seeds.is_empty()).then(|| alert_node::rejoin::Rejoin::new(&blueprint, seeds));
+    let assembly = match Assembly::open(blueprint).await {
         Ok(assembly) => assembly,
         Err(error) => {
             around.timeline.note(&name, format!("failed to start: {error}"));
+            if let Some(rejoin) = rejoin
+                && let Some(damage) = rejoin.damage(&error).await
+            {
+                around.timeline.note(&name, format!("renewed its identity: {:?}", rejoin.renew(damage).await));
+            }
             return Ok(());
         }
     };
@@ -66,7 +73,12 @@ pub async fn run(machine: Arc<Machine>, around: Surroundings) -> turmoil::Result
     around.timeline.note(&name, format!("started (process {process})"));
     let watching = tokio::spawn(around.observer.clone().watch(machine.id, assembly.clone()));
     serve(&assembly, &around.directory).await?;
+    let node = assembly.node.clone();
+    let rejoining = rejoin.map(|rejoin| tokio::spawn(async move { rejoin.watch(&node).await }));
     let failure = loop {
+        if rejoining.as_ref().is_some_and(|task| task.is_finished()) {
+            break "it must rejoin".into();
+        }
         if let Some(failure) = assembly.node.failure() {
             break failure;
         }
@@ -112,13 +124,18 @@ fn blueprint(machine: &Arc<Machine>, around: &Surroundings) -> Blueprint {
         data_centre: format!("dc-{}", id % 3),
         incarnation: String::new(),
     };
-    let mut raft = RaftOptions::new(CLUSTER, id, node, Timings::for_election_timeout(ELECTION));
+    let mut directories =
+        DirectoryOptions { log: LOG.into(), state: STATE.into(), cluster_id: CLUSTER.into(), node_id: id };
+    directories.node_id =
+        alert_node::storage::set_aside::Disks { data: directories.clone(), audit: AUDIT.into() }.raft_id(&*host.files);
+    let mut raft = RaftOptions::new(CLUSTER, directories.node_id, node, Timings::for_election_timeout(ELECTION));
     raft.log = around.log;
+    raft.admits_rejoins = true;
     raft.promote_after = PROMOTE_AFTER;
     (raft.integrity.hash_interval, raft.integrity.scrub_interval) = (CHECK_INTERVAL, CHECK_INTERVAL);
     Blueprint {
         engines: Arc::new(MemoryEngines::new(host.files.clone())),
-        directories: DirectoryOptions { log: LOG.into(), state: STATE.into(), cluster_id: CLUSTER.into(), node_id: id },
+        directories,
         audit: AuditOptions {
             directory: AUDIT.into(),
             cluster_id: CLUSTER.into(),

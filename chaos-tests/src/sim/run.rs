@@ -239,6 +239,14 @@ fn liveness(world: &mut World, nemesis: &mut Nemesis, plan: &Plan, findings: &mu
             nemesis.leave(world, victim, "it is a fork");
         }
     }
+    if let Some(loss) = plan.disk_loss.filter(|_| plan.mistake.is_none() && writes && converged) {
+        converged = world.step_until(Duration::from_secs(90), |world| stands(world, nemesis, WRITES_UNDER_WAY))?;
+        let members = standing_members(world);
+        let voters = members.iter().filter(|id| !nemesis.is_learner(**id)).count();
+        if let Some(victim) = world.pick(&members).filter(|_| converged && voters >= 3) {
+            loss.check(world, victim, &members, findings)?;
+        }
+    }
     world.recorder.end_traffic();
     converged = converged && world.step_until(Duration::from_secs(90), |world| stands(world, nemesis, 0))?;
     if !converged {
@@ -297,24 +305,25 @@ fn stands(world: &mut World, nemesis: &mut Nemesis, behind: u64) -> bool {
 /// What lies on the disks at the end. A node that had to go may have lost its disk with its log.
 fn audit_logs(world: &World) -> Vec<AuditLog> {
     let kept = world.machines.iter().filter(|(id, _)| world.standing.get(id) != Some(&Standing::Condemned));
-    kept.map(|(id, machine)| {
-        // What counts is what a power loss would have left.
-        machine.disk.lose_power();
-        machine.disk.restore_power();
-        let listed = machine.disk.list(AUDIT.as_ref()).unwrap_or_default();
-        let files = listed.into_iter().filter_map(|file| {
-            let name = file.path.file_name()?.to_str()?.to_owned();
-            alert_core::audit::first_sequence(&name)?;
-            Some((name, machine.disk.read(&file.path).ok()?))
-        });
-        AuditLog {
-            cluster: CLUSTER.into(),
-            node: node_name(*id),
-            processes: machine.processes(),
-            files: files.collect(),
-        }
-    })
-    .collect()
+    kept.filter(|(_, machine)| machine.rejoins_at.lock().is_empty())
+        .map(|(id, machine)| {
+            // What counts is what a power loss would have left.
+            machine.disk.lose_power();
+            machine.disk.restore_power();
+            let listed = machine.disk.list(AUDIT.as_ref()).unwrap_or_default();
+            let files = listed.into_iter().filter_map(|file| {
+                let name = file.path.file_name()?.to_str()?.to_owned();
+                alert_core::audit::first_sequence(&name)?;
+                Some((name, machine.disk.read(&file.path).ok()?))
+            });
+            AuditLog {
+                cluster: CLUSTER.into(),
+                node: node_name(*id),
+                processes: machine.processes(),
+                files: files.collect(),
+            }
+        })
+        .collect()
 }
 
 fn standing_members(world: &World) -> Vec<u64> {

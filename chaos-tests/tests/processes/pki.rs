@@ -32,7 +32,7 @@ fn install(cluster: &LocalCluster, ca: &DevCa, holder: &Holder, name: &str) {
 }
 
 /// A client of node 1 with a new certificate.
-fn client(cluster: &LocalCluster, ca: &DevCa, holder: &Holder, name: &str) -> AlertClient {
+pub fn client(cluster: &LocalCluster, ca: &DevCa, holder: &Holder, name: &str) -> AlertClient {
     install(cluster, ca, holder, name);
     let mut config = cluster.client_config("search").unwrap();
     let file = |extension: &str| Some(cluster.directory().join("tls").join(name).with_extension(extension));
@@ -46,12 +46,12 @@ fn rule(subject: &[&str], authority: &str) -> IdentityRule {
     IdentityRule { subject, authority: Some(authority.into()), ..IdentityRule::default() }
 }
 
-fn write_crl(path: &Path, ca: &DevCa, serials: &[u64]) {
+pub fn write_crl(path: &Path, ca: &DevCa, serials: &[u64]) {
     fs::write(path, ca.crl(serials, SystemTime::now() + DAY).unwrap()).unwrap();
 }
 
 /// Waits until the node refuses the client's certificate. That needs its open connection to be closed.
-async fn until_refused(client: &AlertClient) {
+pub async fn until_refused(client: &AlertClient) {
     let is_refused = || async { Ok(search(client).await.err().filter(|error| error.code == codes::CERTIFICATE)) };
     wait_until("the certificate to be refused", LIMIT, is_refused).await.unwrap();
 }

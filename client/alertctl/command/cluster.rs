@@ -55,7 +55,11 @@ enum Verb {
         to: u64,
     },
     /// Show the nodes of the cluster and their health.
-    Status,
+    Status(status::Status),
+    /// Revoke a certificate on every node, and close its connections.
+    Revoke(super::revoke::Revoke),
+    /// List the certificates that `revoke` has revoked.
+    Revocations,
     /// Build a snapshot now, on the node given with --node or else on the leader.
     Snapshot,
     /// Set the replicated time to the nodes' clocks, after the check 'time' has failed.
@@ -70,7 +74,9 @@ enum Verb {
 pub async fn run(app: &App, cluster: Cluster) -> Result<Exit, Failure> {
     let admin = app.client.admin();
     match cluster.verb {
-        Verb::Status => return status::run(app).await,
+        Verb::Status(arguments) => return status::run(app, arguments).await,
+        Verb::Revoke(arguments) => return super::revoke::run(app, arguments).await,
+        Verb::Revocations => return super::revoke::list(app).await,
         Verb::Init => {
             if app.client.defaults().only_node.is_none() {
                 return Err(Failure::usage("specify the node to bootstrap the cluster on: --node host:port"));

@@ -19,6 +19,7 @@ mod join;
 pub mod membership;
 pub mod relations;
 pub mod review;
+mod revoke;
 pub mod rules;
 pub mod screen;
 pub mod search;

@@ -10,8 +10,16 @@ use crate::{
     output::{facts, say, table},
 };
 
+/// Arguments of `status`.
+#[derive(clap::Args)]
+pub struct Status {
+    /// Also exit with 5 for a warning, such as no backups or most voters in one site.
+    #[arg(long)]
+    strict: bool,
+}
+
 /// Every node's own words, side by side.
-pub async fn run(app: &App) -> Result<Exit, Failure> {
+pub async fn run(app: &App, Status { strict }: Status) -> Result<Exit, Failure> {
     let admin = app.client.admin();
     if let Some(address) = app.client.defaults().only_node.clone() {
         let answer = admin.status().await?;
@@ -19,7 +27,7 @@ pub async fn run(app: &App) -> Result<Exit, Failure> {
         app.output.value(&node_json(&answer, versions.as_ref()), || {
             one(&address, &present::escaped(&answer), versions.as_ref())
         })?;
-        return Ok(if is_well(&answer) { Exit::Ok } else { Exit::Partial });
+        return Ok(if is_well(&answer, strict) { Exit::Ok } else { Exit::Partial });
     }
     let topology = admin.topology().await?;
     if topology.nodes.is_empty() {
@@ -50,13 +58,33 @@ pub async fn run(app: &App) -> Result<Exit, Failure> {
             separate.join(", ")
         )));
     }
-    let are_well = statuses.iter().all(|status| status.as_ref().is_ok_and(is_well));
+    let are_well = statuses.iter().all(|status| status.as_ref().is_ok_and(|status| is_well(status, strict)));
     Ok(if are_well { Exit::Ok } else { Exit::Partial })
 }
 
 /// A node may serve and all the same have something that only a person mends: a damaged snapshot, a wrong clock.
-fn is_well(status: &pb::StatusResponse) -> bool {
-    status.ready && status.checks.iter().all(|check| check.ok)
+fn is_well(status: &pb::StatusResponse, strict: bool) -> bool {
+    status.ready && status.checks.iter().all(|check| check.ok && !(strict && check.warning().is_some()))
+}
+
+/// The fault tolerance as the best informed node sees it, and each warning once.
+pub fn notes(statuses: &[&pb::StatusResponse]) -> Vec<String> {
+    let best = statuses.iter().max_by_key(|status| (status.ready, status.term, status.role == "leader"));
+    let tolerance = best.and_then(|status| status.checks.iter().find(|check| check.name == "tolerance"));
+    let mut warnings = std::collections::BTreeMap::<_, Vec<_>>::new();
+    for status in statuses {
+        for warning in
+            status.checks.iter().filter(|it| it.name != "tolerance").filter_map(|it| Some((&it.name, it.warning()?)))
+        {
+            warnings.entry(warning).or_default().push(status.node_id.to_string());
+        }
+    }
+    let warnings = warnings.into_iter().map(|((name, risk), nodes)| {
+        let place =
+            if nodes.len() == statuses.len() { String::new() } else { format!(" on node {}", nodes.join(", ")) };
+        format!("warning: {name}{place}: {risk}")
+    });
+    tolerance.map(|check| check.detail.clone()).into_iter().chain(warnings).collect()
 }
 
 fn overview(
@@ -117,7 +145,9 @@ fn overview(
         "COMMIT",
         "FEATURE VERSION",
     ];
-    let nodes = table(head_line, rows);
+    let answers = Vec::from_iter(statuses.iter().flatten());
+    let notes: String = notes(&answers).iter().map(|note| format!("\n{}", present::one_line(note))).collect();
+    let nodes = format!("{}\n{notes}", table(head_line, rows)).trim_end().to_owned();
     let mut failing = Vec::new();
     for (node, status) in topology.nodes.iter().zip(statuses) {
         let checks = status.iter().flat_map(|status| &status.checks).filter(|check| !check.ok);

@@ -9,5 +9,6 @@ mod maintenance;
 mod policy;
 mod search;
 mod sources;
+mod trust;
 
 pub use self::attachments::{Attachment, NewAttachment};

@@ -36,7 +36,7 @@ enum Verb {
         /// Name of the issuing certificate authority: CA.pem and CA.key in the directory.
         #[arg(long)]
         ca: String,
-        /// node, operator, bureau, search, search-open, partner, auditor or policy.
+        /// node, operator, bureau, search, search-open, partner, auditor, policy or subject-access.
         #[arg(long)]
         role: String,
         /// Code of the country or organisation.

@@ -108,6 +108,7 @@ impl Anchor {
 pub struct Anchors {
     anchors: Vec<Anchor>,
     denied: BTreeSet<String>,
+    shared: super::DenyList,
 }
 
 impl Anchors {
@@ -129,7 +130,30 @@ impl Anchors {
             .into_iter()
             .map(|serial| subject::normal_serial(serial).ok_or_else(|| format!("'{serial}' is not a serial number")))
             .collect::<Result<_, _>>()?;
-        Ok(Self { anchors, denied })
+        Ok(Self { anchors, denied, shared: super::DenyList::default() })
+    }
+
+    pub(crate) fn with_deny_list(self, shared: super::DenyList) -> Self {
+        Self { shared, ..self }
+    }
+
+    /// One line for each fact that decides who is admitted, and as whom. Names and the order of files do not count.
+    pub(crate) fn summary(&self) -> BTreeSet<String> {
+        let mut lines = BTreeSet::from_iter(self.denied.iter().map(|serial| format!("deny {serial}")));
+        for anchor in &self.anchors {
+            let keys = BTreeSet::from_iter(anchor.keys.iter().map(|key| data_encoding::HEXLOWER.encode(key)));
+            let Binding { roles, countries, authorities } = &anchor.binding;
+            let rules = crate::settings::shown(&anchor.rules).unwrap_or_default();
+            lines.insert(format!(
+                "{keys:?} {roles:?} {countries:?} {authorities:?} {rules} {}",
+                anchor.revocations.summary()
+            ));
+        }
+        lines
+    }
+
+    pub(crate) fn crl_versions(&self) -> super::CrlVersions {
+        self.anchors.iter().flat_map(|anchor| anchor.revocations.versions.clone()).collect()
     }
 
     /// Who presented `chain` (its own certificate first) at `now`.
@@ -156,6 +180,7 @@ impl Anchors {
     }
 
     fn check_denied_anywhere(&self, chain: &[CertificateDer<'_>]) -> Result<(), IdentityError> {
+        chain.iter().take(1).try_for_each(|holder| self.shared.check(holder))?;
         for certificate in chain {
             let serial = subject::serial_number(certificate)?;
             if self.denied.contains(&serial) {

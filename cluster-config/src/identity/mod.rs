@@ -12,6 +12,7 @@
 //! * `anchor`: finds the issuing CA and checks that it may assert that identity
 
 mod anchor;
+mod deny_list;
 mod error;
 mod mapping;
 mod revocation;
@@ -19,10 +20,11 @@ pub mod roles;
 mod subject;
 
 pub use anchor::{Anchor, Anchors, Binding};
+pub use deny_list::{DenyList, Issued};
 pub use error::IdentityError;
 pub use mapping::IdentityRule;
-pub use revocation::Revocations;
 pub(crate) use revocation::split_denied;
+pub use revocation::{CrlVersions, Revocations};
 use rustls_pki_types::{CertificateDer, UnixTime};
 pub(crate) use subject::parse as parse_certificate;
 pub use subject::{Subject, is_country, is_name, normal_serial};
@@ -68,7 +70,20 @@ pub fn check_node(chain: &[CertificateDer<'_>], node_id: Option<u64>) -> Result<
     let certificate = chain.first().ok_or(IdentityError::NoCertificate)?;
     let found = subject::node_id(certificate)?;
     match node_id {
-        Some(expected) if found != expected => Err(IdentityError::OtherNode { expected, found }),
+        Some(expected) if !certifies(found, expected) => Err(IdentityError::OtherNode { expected, found }),
         _ => Ok(found),
     }
+}
+
+/// A node that rejoins after the loss of its disk adds this to its Raft id: node 3 becomes 1000003.
+pub const REJOIN_ID_STEP: u64 = 1_000_000;
+
+/// True if the certificate of node `certified_id` is valid for this Raft id: its own, or one that it gets by rejoining.
+pub fn certifies(certified_id: u64, raft_id: u64) -> bool {
+    certified_id == raft_id || certified_id == first_id(raft_id)
+}
+
+/// The id that a node had before it first rejoined.
+pub fn first_id(raft_id: u64) -> u64 {
+    Some(raft_id % REJOIN_ID_STEP).filter(|id| *id != 0).unwrap_or(raft_id)
 }

@@ -21,6 +21,10 @@ use super::{
 /// Serial numbers by the DER name of their issuer.
 type ByIssuer = BTreeMap<Vec<u8>, BTreeSet<String>>;
 
+/// The version of each CRL, by its issuer's name, then `#`, the issuer's key and the CRL's scope. Versions compare as
+/// text: the CRL number, or else the time of issue.
+pub type CrlVersions = BTreeMap<String, String>;
+
 /// The certificates that a CA has issued and that are no longer accepted.
 #[derive(Debug, Clone, Default)]
 pub struct Revocations {
@@ -34,6 +38,7 @@ pub struct Revocations {
     /// The DER name and public key of each CA that signed a complete CRL.
     covered: BTreeSet<(Vec<u8>, Vec<u8>)>,
     next_update_s: Option<i64>,
+    pub(super) versions: CrlVersions,
 }
 
 impl Revocations {
@@ -46,10 +51,10 @@ impl Revocations {
         intermediates: &[CertificateDer<'_>],
     ) -> Result<(), String> {
         let signers = signers(roots, intermediates);
-        for der in crls {
-            let (_, crl) = CertificateRevocationList::from_der(der)
-                .map_err(|error| format!("is not a CRL in PEM or DER form: {error}"))?;
+        for crl in parse_crls(crls)? {
             let signer = check_crl(&crl, &signers)?;
+            let newest = self.versions.entry(scope_of(&crl, &signer.1)).or_default();
+            *newest = version_of(&crl).max(newest.clone());
             if is_complete(&crl) {
                 self.covered.insert(signer);
             }
@@ -86,6 +91,10 @@ impl Revocations {
         Ok(())
     }
 
+    pub(super) fn summary(&self) -> String {
+        format!("{:?} {:?} {:?}", self.revoked, self.denied, self.denied_holders)
+    }
+
     /// When the earliest update of a CRL is due, in seconds since 1970.
     pub fn next_update_s(&self) -> Option<i64> {
         self.next_update_s
@@ -120,6 +129,38 @@ impl Revocations {
         }
         Ok(())
     }
+}
+
+/// A DER file may hold several CRLs, one after the other.
+fn parse_crls<'a>(files: &'a [CertificateRevocationListDer<'_>]) -> Result<Vec<CertificateRevocationList<'a>>, String> {
+    let mut crls = Vec::new();
+    for mut rest in files.iter().map(AsRef::as_ref) {
+        loop {
+            let (after, crl) = CertificateRevocationList::from_der(rest)
+                .map_err(|error| format!("is not a CRL in PEM or DER form: {error}"))?;
+            crls.push(crl);
+            rest = after.trim_ascii_start();
+            if rest.is_empty() {
+                break;
+            }
+        }
+    }
+    Ok(crls)
+}
+
+fn scope_of(crl: &CertificateRevocationList<'_>, key: &[u8]) -> String {
+    let scope = crl
+        .extensions()
+        .iter()
+        .find(|it| matches!(it.parsed_extension(), ParsedExtension::IssuingDistributionPoint(_)));
+    format!("{}#{}", crl.issuer(), data_encoding::HEXLOWER.encode(&[key, scope.map_or(&[], |it| it.value)].concat()))
+}
+
+fn version_of(crl: &CertificateRevocationList<'_>) -> String {
+    crl.crl_number().map_or_else(
+        || format!("issued {:020}", crl.last_update().timestamp()),
+        |number| format!("number {number:050}"),
+    )
 }
 
 /// Splits an entry of a CA's deny list into its serial number and its optional issuer.

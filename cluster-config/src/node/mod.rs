@@ -6,6 +6,7 @@
 
 mod backup;
 mod ca_validate;
+mod environment;
 mod live_source;
 mod raft_times;
 mod sections;
@@ -16,6 +17,7 @@ use std::path::Path;
 use serde::{Deserialize, Serialize};
 
 pub use backup::BackupSection;
+pub use environment::Environment;
 pub use live_source::LiveSourceTls;
 pub use raft_times::RaftTimes;
 pub use sections::{

@@ -13,6 +13,7 @@ settings! {
         /// The cluster id. Nodes of another cluster are rejected. At most 63 lower-case letters, digits and hyphens.
         cluster_id: String;
         /// This node's id. Never reuse an id, either for another node or for this node on a new disk.
+        /// With `alertd --rejoin` it stays the same, and the node derives a new Raft id from it.
         id: u64, 1 to 9_007_199_254_740_991;
         /// This node's name. At most 63 lower-case letters, digits, dots and hyphens. Do not change it later: the audit
         /// log is bound to it.
@@ -80,8 +81,10 @@ settings! {
         /// node, new alerts are refused. If unset: a tenth of the file system, and at most 2048. 0 = no reserve.
         disk_reserve_mib: Option<u64> = None, 0 to 1_073_741_824, example "2048";
         /// Size of the state's RocksDB block cache, in MiB. Use half of the memory that the name index leaves.
+        /// Under a control group's memory limit, the default is a quarter of the limit.
         block_cache_mib: u64 = 512, 8 to 1_048_576;
         /// Total size of the state's RocksDB write buffers (memtables) across all column families, in MiB.
+        /// Under a control group's memory limit, the default is at most a sixteenth of the limit.
         write_buffer_mib: u64 = 128, 4 to 65_536;
         /// Rate limit for compaction and flush writes, in MiB per second, so that they do not delay the log's fsyncs.
         /// 0 = no limit.

@@ -49,11 +49,15 @@ impl Files {
         Ok(contents)
     }
 
-    /// A file with one CRL in DER form, or with at least one CRL and any number of certificates in PEM form.
+    /// A file with CRLs in DER form, or with at least one CRL and any number of certificates in PEM form.
     pub fn crls(&mut self, file: Named<'_>) -> Result<Contents, TlsError> {
         let bytes = self.bytes(file)?;
         if bytes.first() == Some(&DER_SEQUENCE) {
             return Ok((Vec::new(), vec![bytes.to_vec().into()]));
+        }
+        // Every DER CRL has the tag of an object identifier, which no text has.
+        if bytes.contains(&0x06) {
+            return Err(file.fault("mixes PEM and DER; convert all its CRLs to one form"));
         }
         let contents = sections(bytes).map_err(|error| file.fault(format!("is not a PEM file: {error}")))?;
         if contents.1.is_empty() {

@@ -22,7 +22,7 @@ use super::{
     verifier::{ClientVerifier, NodeVerifier},
 };
 use crate::{
-    identity::{self, Anchors, Binding},
+    identity::{self, Anchors, Binding, CrlVersions, DenyList},
     node::{NodeConfig, TlsSection},
 };
 
@@ -64,6 +64,8 @@ pub struct NodeTls {
     own: Own,
     section: Mutex<TlsSection>,
     current: RwLock<Arc<NodeTlsSet>>,
+    /// The newest version of each CRL that was ever in force.
+    newest_crls: Mutex<CrlVersions>,
 }
 
 /// What this node's certificate has to say, from its start to its end.
@@ -72,15 +74,51 @@ struct Own {
     node_id: u64,
     /// host:port at which clients reach it, and other nodes.
     addresses: [String; 2],
+    deny_list: DenyList,
 }
 
 impl NodeTls {
     /// Reads the files that `config.tls` names, and checks that the certificate is that of this node, at the addresses
     /// where others reach it.
     pub fn open(config: &NodeConfig) -> Result<Self, TlsError> {
-        let own = Own { node_id: config.node.id, addresses: [config.client_address(), config.raft_address()] };
+        let own = Own {
+            node_id: config.node.id,
+            addresses: [config.client_address(), config.raft_address()],
+            deny_list: DenyList::default(),
+        };
         let set = NodeTlsSet::read(&config.tls, &own)?;
-        Ok(Self { own, section: Mutex::new(config.tls.clone()), current: RwLock::new(Arc::new(set)) })
+        Ok(Self {
+            newest_crls: Mutex::new(set.client_anchors.crl_versions()),
+            own,
+            section: Mutex::new(config.tls.clone()),
+            current: RwLock::new(Arc::new(set)),
+        })
+    }
+
+    /// The cluster's own revocations. They outlast reloads.
+    pub fn deny_list(&self) -> &DenyList {
+        &self.own.deny_list
+    }
+
+    /// Fails if a CRL in force is older than one of `earlier`. Returns the newest versions known.
+    pub fn require_crls(&self, earlier: CrlVersions) -> Result<CrlVersions, TlsError> {
+        self.advance_crls(&self.current(), earlier)
+    }
+
+    fn advance_crls(&self, set: &NodeTlsSet, mut known: CrlVersions) -> Result<CrlVersions, TlsError> {
+        let mut newest = self.newest_crls.lock().unwrap_or_else(PoisonError::into_inner);
+        let loaded = set.client_anchors.crl_versions();
+        if let Some((scope, _)) =
+            known.iter().chain(&*newest).find(|(scope, version)| loaded.get(*scope).is_some_and(|now| now < version))
+        {
+            let issuer = scope.rsplit_once('#').map_or("", |(issuer, _)| issuer);
+            return Err(TlsError::Unfit(format!(
+                "the CRL from '{issuer}' is older than one that was in force; install the current one"
+            )));
+        }
+        known.extend(newest.clone().into_iter().chain(loaded));
+        newest.clone_from(&known);
+        Ok(known)
     }
 
     /// What a new connection uses.
@@ -108,6 +146,7 @@ impl NodeTls {
         if set.files == self.current().files && *section == *known {
             return Ok(Reload::Unchanged);
         }
+        self.advance_crls(&set, CrlVersions::new())?;
         *self.current.write().unwrap_or_else(PoisonError::into_inner) = Arc::new(set);
         *known = section.clone();
         Ok(Reload::Changed)
@@ -115,6 +154,16 @@ impl NodeTls {
 }
 
 impl NodeTlsSet {
+    /// A text that is equal on nodes that admit the same callers with the same identities.
+    pub fn trust_summary(&self) -> String {
+        Vec::from_iter(self.client_anchors.summary()).join("\n")
+    }
+
+    /// This node's own certificate.
+    pub fn issued(&self) -> Option<identity::Issued> {
+        Some(identity::Issued::read(self.key.cert.first()?).ok()?.0)
+    }
+
     fn read(section: &TlsSection, own: &Own) -> Result<Self, TlsError> {
         let mut files = Files::default();
         let key = files.certified_key(
@@ -156,7 +205,7 @@ impl NodeTlsSet {
         }
         let port = |anchors| {
             Anchors::new(anchors, section.deny_serials.iter().map(String::as_str))
-                .map(Arc::new)
+                .map(|anchors| Arc::new(anchors.with_deny_list(own.deny_list.clone())))
                 .map_err(TlsError::Unfit)
         };
         let client_anchors = port(clients)?;
@@ -194,7 +243,7 @@ fn check_own(key: &CertifiedKey, nodes: &Anchors, verifier: &NodeVerifier, own: 
     let unfit = |reason: String| TlsError::Unfit(format!("this node's own certificate is unusable: {reason}"));
     let now = UnixTime::now();
     let identity = nodes.identify(&key.cert, now).map_err(|error| unfit(error.to_string()))?;
-    if let Some(found) = identity.node_id.filter(|found| *found != own.node_id) {
+    if let Some(found) = identity.node_id.filter(|found| !identity::certifies(*found, own.node_id)) {
         return Err(unfit(format!("it is for node {found}, but node.id is {}", own.node_id)));
     }
     let (certificate, intermediates) = key.cert.split_first().expect("an empty chain identifies nobody");

@@ -108,8 +108,10 @@ impl NamedMutant {
     pub const AUDIT_NOT_REPLICATED: Self = Self("audit-not-replicated");
     /// The audit outbox is trimmed without waiting for the copies.
     pub const OUTBOX_TRIMMED_EARLY: Self = Self("outbox-trimmed-early");
+    /// A node that has set its data aside starts again with its old id and incarnation.
+    pub const REJOIN_KEEPS_IDENTITY: Self = Self("rejoin-keeps-identity");
 
-    const ALL: &[Self] = &[Self::AUDIT_NOT_REPLICATED, Self::OUTBOX_TRIMMED_EARLY];
+    const ALL: &[Self] = &[Self::AUDIT_NOT_REPLICATED, Self::OUTBOX_TRIMMED_EARLY, Self::REJOIN_KEEPS_IDENTITY];
 
     /// True on a thread where it was planted.
     #[inline]

@@ -11,7 +11,8 @@ use alert_core::pb::{
     recovery_service_server::RecoveryServiceServer, rule_service_server::RuleServiceServer,
     search_service_server::SearchServiceServer, source_service_server::SourceServiceServer,
     statistics_service_server::StatisticsServiceServer, subject_access_service_server::SubjectAccessServiceServer,
-    topology_service_server::TopologyServiceServer, upgrade_service_server::UpgradeServiceServer,
+    topology_service_server::TopologyServiceServer, trust_service_server::TrustServiceServer,
+    upgrade_service_server::UpgradeServiceServer,
 };
 use futures::stream;
 use tokio::sync::watch;
@@ -54,8 +55,7 @@ pub(super) fn services(api: &Api) -> Routes {
         AlertServiceServer SearchServiceServer FeedServiceServer HitServiceServer AgreementServiceServer
         RuleServiceServer AuditServiceServer StatisticsServiceServer TopologyServiceServer ClusterServiceServer
         SourceServiceServer MaintenanceServiceServer UpgradeServiceServer RecoveryServiceServer ExchangeServiceServer
-        AuditQueryServiceServer
-        SubjectAccessServiceServer
+        AuditQueryServiceServer SubjectAccessServiceServer TrustServiceServer
     }
 }
 

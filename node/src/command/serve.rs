@@ -1,18 +1,36 @@
 //! The server process: logging, runtime, signals.
 
-use std::{fs::File, path::Path};
+use std::{env, fs::File, os::unix::process::CommandExt, path::Path, process::Command, time::Duration};
 
-use alert_cluster_config::{Config, NodeConfig};
+use alert_cluster_config::{ConfigError, NodeConfig, node::Environment};
 use tokio::signal::unix::{Signal, SignalKind, signal};
 
 use crate::{
     monitor::trust_warnings,
     net::Transport,
+    net::trust::WatchedFiles,
     ops::{self, metric, otlp::Exporter},
     preflight,
+    seam::RealFiles,
     seam::{Clock, SystemClock},
     server::{Server, StartOptions},
+    server::{ServerError, disks},
 };
+
+/// A failed reload is repeated this often, because a certificate may not be valid yet.
+const RELOAD_RETRY: Duration = Duration::from_secs(30);
+
+/// This process's variables and memory limit.
+pub fn environment() -> Environment {
+    Environment::new(env::vars_os(), ops::resources::memory_limit_bytes().map(|bytes| bytes >> 20))
+}
+
+/// Reads the configuration. In the result, `node.id` is the Raft id, which differs once the node has rejoined.
+pub fn load(path: &Path) -> Result<NodeConfig, ConfigError> {
+    let mut config = environment().load(path)?;
+    config.node.id = disks(&config).raft_id(&RealFiles);
+    Ok(config)
+}
 
 /// What a configuration names is read as a start would read it: certificates, keys, the filter of the log. Prints
 /// the warnings that a start would log.
@@ -39,8 +57,8 @@ pub fn check(config: &NodeConfig) -> Result<(), String> {
     Ok(())
 }
 
-/// Runs a node until it is told to stop (SIGTERM, SIGINT), or has to. SIGHUP reads the section `[tls]` of `path`
-/// and its files again.
+/// Runs a node until it is told to stop (SIGTERM, SIGINT), or has to. It reads the section `[tls]` of `path`
+/// and its files again when they change, and on SIGHUP.
 ///
 /// # Errors
 /// One sentence: why it did not start, or why it had to stop.
@@ -68,7 +86,19 @@ async fn serve(config: NodeConfig, path: &Path, options: &StartOptions) -> Resul
         (listen(SignalKind::terminate())?, listen(SignalKind::interrupt())?, listen(SignalKind::hangup())?);
     ops::signals::hand_over();
     let metrics = ops::install_recorder()?;
-    let server = Server::start_with(config, metrics, options).await.map_err(|error| error.to_string())?;
+    let (mut files, disks, mut has_failed) = (WatchedFiles::of(path, &config), disks(&config), false);
+    let started = Server::start_with(config, metrics, options).await;
+    let cannot_rejoin = |error| format!("failed to set the data aside for a rejoin: {error}");
+    if let Err(ServerError::Damaged { damage, rejoin }) = started {
+        // The wait may be longer than systemd allows for a start.
+        ops::systemd::started();
+        return tokio::select! {
+            renewed = rejoin.renew(damage) => Err(renewed.map_or_else(cannot_rejoin, |()| restart())),
+            _ = terminate.recv() => Ok(()),
+            _ = interrupt.recv() => Ok(()),
+        };
+    }
+    let server = started.map_err(|error| error.to_string())?;
     ops::systemd::started();
     let ended = loop {
         tokio::select! {
@@ -76,24 +106,49 @@ async fn serve(config: NodeConfig, path: &Path, options: &StartOptions) -> Resul
             failure = server.failed() => break Err(failure),
             _ = terminate.recv() => break Ok(()),
             _ = interrupt.recv() => break Ok(()),
-            _ = hangup.recv() => reload(&server, path),
+            marked = server.must_rejoin() => break Err(marked.map_or_else(cannot_rejoin, |()| "it must rejoin".into())),
+            _ = hangup.recv() => {}
+            () = files.changed() => {}
+            () = tokio::time::sleep(RELOAD_RETRY), if has_failed => {}
         }
+        has_failed = !reload(&server, path, &mut files);
     };
     tracing::info!("stopping");
-    ops::systemd::stopping();
+    let rejoins = options.rejoin && ended.is_err() && disks.condemned(&RealFiles).is_some();
+    if !rejoins {
+        ops::systemd::stopping();
+    }
     server.stop().await;
-    ended
+    let is_told_to_stop = futures::poll!(std::pin::pin!(terminate.recv())).is_ready();
+    if rejoins && !is_told_to_stop { Err(restart()) } else { ended }
 }
 
-fn reload(server: &Server, path: &Path) {
-    let reloaded = match NodeConfig::load(path) {
-        Ok(config) => server.reload(&config).map_err(|error| ("certificates", error.to_string())),
-        Err(error) => Err(("configuration", error.to_string())),
-    };
+/// Replaces this process with a new one of the same id, so that no supervisor is needed. Returns only an error.
+fn restart() -> String {
+    ops::finish_logging(None);
+    let mut arguments = env::args_os();
+    format!("failed to restart: {}", Command::new(arguments.next().unwrap_or_default()).args(arguments).exec())
+}
+
+/// Returns false if it failed.
+fn reload(server: &Server, path: &Path, files: &mut WatchedFiles) -> bool {
+    let reloaded = load(path).map_err(|error| ("configuration", error.to_string())).and_then(|config| {
+        *files = WatchedFiles::of(path, &config);
+        server.reload(&config).map_err(|error| ("certificates", error.to_string()))
+    });
     metrics::gauge!(metric::RELOAD_FAILED).set(f64::from(u8::from(reloaded.is_err())));
-    if let Err((what, error)) = reloaded {
-        tracing::error!(%error, "failed to reload the {what}: the current certificates and revocations stay in use");
+    match &reloaded {
+        Ok(()) => server.health().clear("reload"),
+        Err((what, error)) => {
+            tracing::error!(%error, "failed to reload the {what}: the current certificates and revocations stay in use");
+            server.health().set_advisory(
+                "reload",
+                false,
+                format!("the changed files are not in force: {}", error.replace('\n', " ")),
+            );
+        }
     }
+    reloaded.is_ok()
 }
 
 fn listen(kind: SignalKind) -> Result<Signal, String> {
@@ -103,5 +158,6 @@ fn listen(kind: SignalKind) -> Result<Signal, String> {
 /// [`check`], for a node that would start with these options.
 pub fn check_with(config: &NodeConfig, options: &StartOptions) -> Result<(), String> {
     crate::monitor::home::configured(config, options.home_country.as_deref())?;
+    options.check(config).map_err(|error| error.to_string())?;
     check(config)
 }

@@ -19,13 +19,11 @@ const MACHINE_FILES: [&str; 7] = [
 ];
 
 pub fn collect(config: &NodeConfig, health: &Health, metrics: String) -> pb::DiagnosticsResponse {
-    let checks = health.ready().1.into_iter();
-    let health = checks.map(|(name, it)| format!("[{}] {name}: {}\n", if it.ok { "ok" } else { "FAILED" }, it.detail));
     let section = |path| format!("# {path}\n{}\n", fs::read_to_string(path).unwrap_or_else(|error| error.to_string()));
     let processors = std::thread::available_parallelism().map_or(0, usize::from);
     pb::DiagnosticsResponse {
         configuration: without_identity_rules(config).to_toml(),
-        health: health.collect(),
+        health: crate::ops::check_lines(&health.ready().1),
         metrics,
         machine: format!("# processors\n{processors}\n\n{}", MACHINE_FILES.map(section).concat()),
         answer: None,

@@ -71,6 +71,7 @@ pub async fn run(node: Arc<Maintenance>, destination: Arc<Destination>, recipien
             }
         };
         drop(round);
+        node.report("log shipping", outcome.as_ref().err());
         let interval = match outcome {
             Ok(ControlFlow::Break(())) => return node.fence_rolled_back().await,
             Ok(_) if fences.has(Fence::Store) => STARTING_INTERVAL,

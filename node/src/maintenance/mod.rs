@@ -48,6 +48,10 @@ use crate::{
 const UPKEEP_INTERVAL: Duration = Duration::from_secs(1);
 /// How long a stopping node waits for the last copy of its logs.
 const LAST_SHIPMENT_TIMEOUT: Duration = Duration::from_secs(5);
+/// A daily `alertctl backup` counts as backups being taken.
+const REMOTE_AGE_MAX_S: f64 = 26.0 * 3600.0;
+/// A scheduled backup is overdue this long after two intervals.
+const OVERDUE_MARGIN: Duration = Duration::from_secs(3600);
 /// How long a job waits for a quorum.
 const QUORUM_TIMEOUT: Duration = Duration::from_millis(1500);
 
@@ -142,6 +146,11 @@ impl Maintenance {
         }
     }
 
+    /// Sets the check of a job to the result of its last round.
+    fn report(&self, check: &'static str, error: Option<&anyhow::Error>) {
+        self.health.set_advisory(check, error.is_none(), error.map_or("working".into(), |error| format!("{error:#}")));
+    }
+
     fn has_state(&self) -> bool {
         self.storage.state.position().borrow().applied.is_some()
     }
@@ -179,6 +188,20 @@ impl Maintenance {
         };
         loop {
             self.sessions.release_idle();
+            self.node.publish_backups(
+                self.config.backup.store.is_some() || age(*self.remote_ms.borrow()) < REMOTE_AGE_MAX_S,
+            );
+            // A job that hangs reports no failure.
+            let is_overdue =
+                |at_ms: &u64| age(Some(*at_ms)) > (2 * self.config.backup.interval() + OVERDUE_MARGIN).as_secs_f64();
+            match self.scheduled_ms.borrow().filter(is_overdue) {
+                Some(at_ms) => self.health.set_advisory(
+                    "backup age",
+                    false,
+                    format!("the last backup is of {}", alert_core::alert::time::iso_text(at_ms)),
+                ),
+                None => self.health.clear("backup age"),
+            }
             if self.config.backup.store.is_some() {
                 metrics::gauge!(metric::BACKUP_AGE, "kind" => "scheduled").set(age(*self.scheduled_ms.borrow()));
                 metrics::gauge!(metric::RESTORE_LOSS).set(age(self.restorable_ms()));

@@ -45,6 +45,7 @@ pub async fn run(node: Arc<Maintenance>, preparer: Arc<Preparer>, audit: Arc<Aud
     let [backup_failures, ..] = ["backup", "retention", "verify"].map(failures);
     let mut schedule = Schedule { node: node.clone(), preparer, audit, destination, cursor: String::new() };
     let mut pause = RETRY_AFTER.0;
+    node.health.warn("backups", "this node has not stored or found a backup yet");
     loop {
         // A node that was removed or cut off must not keep storing an old state, which may hold erased data.
         let _ = node.health.watch_ready().wait_for(|is_ready| *is_ready).await;
@@ -56,6 +57,7 @@ pub async fn run(node: Arc<Maintenance>, preparer: Arc<Preparer>, audit: Arc<Aud
             continue;
         };
         backup_failures.increment(1);
+        node.report("backups", Some(&error));
         tracing::error!(error = format!("{error:#}"), "the scheduled backup failed");
         sleep(pause.min(node.config.backup.interval())).await;
         pause = RETRY_AFTER.1.min(pause * 2);
@@ -95,6 +97,7 @@ impl Schedule {
         if intact.is_none() || Instant::now() >= due {
             return self.take().await;
         }
+        node.report("backups", None);
         while let Some(index) = intact
             && Instant::now() < due
             && newest.is_signed_by(&node.signing_key())
@@ -132,7 +135,10 @@ impl Schedule {
         }
         drop(backup);
         tracing::info!(id = index.id, size_bytes = index.size_bytes(), uploaded_bytes = written.bytes, "backup stored");
-        match store.prune(&index).await {
+        self.node.report("backups", None);
+        let pruned = store.prune(&index).await.map_err(anyhow::Error::from);
+        self.node.report("backup retention", pruned.as_ref().err());
+        match pruned {
             Ok(pruned) => tracing::debug!(backups = pruned.backups, pieces = pruned.pieces, "deleted expired backups"),
             Err(error) => {
                 failures("retention").increment(1);

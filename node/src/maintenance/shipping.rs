@@ -38,7 +38,9 @@ pub async fn run(node: Arc<Maintenance>, audit: Arc<AuditLog>, destination: Dest
             return;
         }
         archiver.writer.take_if(|_| round % ROUNDS_PER_LISTING == 0);
-        match archiver.round().await {
+        let outcome = archiver.round().await;
+        node.report("audit archive", outcome.as_ref().err());
+        match outcome {
             Ok(()) => node.shipped_ms.send_modify(|at_ms| *at_ms = Some(begun_ms)),
             Err(error) => {
                 failures.increment(1);

@@ -7,6 +7,7 @@ mod disks;
 pub(crate) mod home;
 mod machine;
 mod node;
+mod set_aside;
 mod sources;
 
 use std::panic::AssertUnwindSafe;
@@ -17,6 +18,7 @@ pub use disks::{DiskSpace, watch_stalls};
 use futures::FutureExt;
 pub use machine::watch_machine;
 pub use node::watch_node;
+pub use set_aside::watch_set_aside;
 use tokio::sync::watch;
 
 /// Runs a monitor. If it panics the node stops, because its checks would report their last results for ever.

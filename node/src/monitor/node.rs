@@ -29,6 +29,7 @@ pub async fn watch_node(
     failed: watch::Sender<Option<String>>,
     stopping: CancellationToken,
 ) {
+    let mut exported = BTreeSet::new();
     let mut members = BTreeSet::new();
     let mut sources = super::sources::SourceGauges::default();
     loop {
@@ -37,6 +38,7 @@ pub async fn watch_node(
         health.set_live("consensus", failure.is_none(), words);
         look(&node, &health, serves_without_quorum, &mut members).await;
         sources.update(&node).await;
+        export_checks(&health, &mut exported);
         let unwritable = audit_failure.borrow().clone();
         health.set_ready("audit", unwritable.is_none(), unwritable.as_deref().unwrap_or("written and synced"));
         if let Some(reason) = unwritable
@@ -61,7 +63,21 @@ pub async fn watch_node(
     health.set_ready("started", false, "stopping");
 }
 
+/// A gauge cannot be removed, so a check that is gone reads 0.
+fn export_checks(health: &Health, exported: &mut BTreeSet<String>) {
+    let checks = health.ready().1;
+    let names = checks.iter().map(|check| check.name.clone()).collect();
+    for gone in std::mem::replace(exported, names).difference(exported) {
+        gauge!(metric::CHECK, "check" => gone.clone()).set(0);
+    }
+    for check in checks {
+        let state = if check.ok { u8::from(check.warning().is_some()) } else { 2 };
+        gauge!(metric::CHECK, "check" => check.name).set(state);
+    }
+}
+
 async fn look(node: &RaftNode, health: &Health, serves_without_quorum: bool, members: &mut BTreeSet<String>) {
+    health.set_cluster(node.checks());
     let leadership = node.leadership().borrow().clone();
     let leader = match &leadership {
         Leadership::Unknown => "no leader is known".to_owned(),
@@ -159,7 +175,7 @@ mod tests {
         world.until("a member has called it", |_| node.estranged().is_some()).await;
         look(&node, &health, false, &mut members).await;
         let (is_ready, checks) = health.ready();
-        let says_why = checks.iter().any(|(_, check)| check.detail.contains("its disk was wiped or replaced"));
+        let says_why = checks.iter().any(|check| check.detail.contains("its disk was wiped or replaced"));
         assert!(!is_ready && says_why, "{checks:?}");
     }
 }

@@ -46,7 +46,13 @@ impl Transport {
     /// As configured.
     pub fn open(config: &NodeConfig) -> Result<Self, TlsError> {
         if config.tls.plaintext {
-            let line = plaintext::line("GB", "plaintext", &config.node.name, Role::Node.name(), Some(config.node.id));
+            let line = plaintext::line(
+                "GB",
+                "plaintext",
+                &config.node.name,
+                Role::Node.name(),
+                Some(identity::first_id(config.node.id)),
+            );
             return Ok(Self::Plaintext { line });
         }
         let tls = Box::new(NodeTls::open(config)?);
@@ -80,6 +86,16 @@ impl Transport {
                 Ok(reload)
             }
             Self::Plaintext { .. } => Ok(Reload::Unchanged),
+        }
+    }
+
+    /// Refuses these certificates from now on, and closes their connections.
+    pub fn deny(&self, revoked: alert_core::state::Revoked) {
+        if let Some(tls) = self.tls() {
+            tls.deny_list()
+                .set(revoked.into_iter().map(|(serial, issuer)| identity::Issued { serial, issuer }).collect());
+            self.check_held(Port::Client);
+            self.check_held(Port::Raft);
         }
     }
 

@@ -1,64 +1,83 @@
-//! Liveness and readiness as named checks.
+//! The one list of named checks, for `/readyz`, the status, the console and the metrics.
 
 use std::{
     collections::BTreeMap,
     sync::{Arc, Mutex},
 };
 
+use alert_core::pb::Check;
 use tokio::sync::watch;
-
-/// The outcome of one named check.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Check {
-    /// Fulfilled.
-    pub ok: bool,
-    /// Why, or how far: one sentence.
-    pub detail: String,
-}
 
 /// The checks of this node. Cheap to clone; all clones are one.
 ///
 /// A node is *live* while nothing has broken that only a restart or an operator can mend, and *ready* when it can
 /// answer callers as well.
-#[derive(Clone, Default)]
+#[derive(Debug, Clone, Default)]
 pub struct Health {
     inner: Arc<Mutex<Inner>>,
     is_ready: watch::Sender<bool>,
 }
 
-#[derive(Default)]
+#[derive(Debug, Default)]
 struct Inner {
     live: BTreeMap<&'static str, Check>,
     ready: BTreeMap<&'static str, Check>,
     advisory: BTreeMap<&'static str, Check>,
+    /// The latest checks of consensus. They do not affect readiness.
+    cluster: Vec<Check>,
 }
 
 impl Health {
     /// Sets a check of liveness.
     pub fn set_live(&self, name: &'static str, ok: bool, detail: impl Into<String>) {
-        self.change(|inner| drop(inner.live.insert(name, Check { ok, detail: detail.into() })));
+        self.change(|inner| drop(inner.live.insert(name, Check { name: name.into(), ok, detail: detail.into() })));
     }
 
     /// Sets a check of readiness.
     pub fn set_ready(&self, name: &'static str, ok: bool, detail: impl Into<String>) {
-        self.change(|inner| drop(inner.ready.insert(name, Check { ok, detail: detail.into() })));
+        self.change(|inner| drop(inner.ready.insert(name, Check { name: name.into(), ok, detail: detail.into() })));
     }
 
     /// Sets a check that is listed with those of readiness, but does not affect it.
     pub fn set_advisory(&self, name: &'static str, ok: bool, detail: impl Into<String>) {
-        self.lock().advisory.insert(name, Check { ok, detail: detail.into() });
+        self.lock().advisory.insert(name, Check { name: name.into(), ok, detail: detail.into() });
+    }
+
+    /// Sets an advisory check that passes, but names a risk.
+    pub fn warn(&self, name: &'static str, risk: &str) {
+        self.lock().advisory.insert(name, Check::warn(name, risk));
+    }
+
+    /// Removes an advisory check.
+    pub fn clear(&self, name: &str) {
+        self.lock().advisory.remove(name);
+    }
+
+    /// Replaces the checks of consensus.
+    pub fn set_cluster(&self, checks: Vec<Check>) {
+        self.lock().cluster = checks;
     }
 
     /// All checks of liveness hold, and which they are.
-    pub fn live(&self) -> (bool, Vec<(&'static str, Check)>) {
-        verdict(&self.lock().live)
+    pub fn live(&self) -> (bool, Vec<Check>) {
+        let checks = Vec::from_iter(self.lock().live.values().cloned());
+        (checks.iter().all(|check| check.ok), checks)
     }
 
     /// Live, and all checks of readiness hold. Not ready before the first check is set.
-    pub fn ready(&self) -> (bool, Vec<(&'static str, Check)>) {
+    pub fn ready(&self) -> (bool, Vec<Check>) {
         let inner = self.lock();
-        let checks = [&inner.live, &inner.ready, &inner.advisory].into_iter().flat_map(|checks| verdict(checks).1);
-        (*self.is_ready.borrow(), checks.collect())
+        (*self.is_ready.borrow(), inner.merged(inner.cluster.clone()))
+    }
+
+    /// The list, with newer checks of consensus.
+    pub fn checks_with(&self, cluster: Vec<Check>) -> Vec<Check> {
+        self.lock().merged(cluster)
+    }
+
+    /// True unless a check of readiness with another name fails.
+    pub fn is_ready_apart_from(&self, names: &[&str]) -> bool {
+        self.lock().ready.iter().all(|(name, check)| check.ok || names.contains(name))
     }
 
     /// The verdict of [`Health::ready`], as it changes.
@@ -78,8 +97,30 @@ impl Health {
     }
 }
 
-fn verdict(checks: &BTreeMap<&'static str, Check>) -> (bool, Vec<(&'static str, Check)>) {
-    (checks.values().all(|check| check.ok), checks.iter().map(|(name, check)| (*name, check.clone())).collect())
+impl Inner {
+    /// Two checks of one name become one, which has the details of each that fails.
+    fn merged(&self, mut checks: Vec<Check>) -> Vec<Check> {
+        for own in [&self.live, &self.ready, &self.advisory].into_iter().flat_map(BTreeMap::values) {
+            match checks.iter_mut().find(|check| check.name == own.name) {
+                Some(same) if same.ok || same.detail.is_empty() && !own.ok => *same = own.clone(),
+                Some(same) if !own.ok && same.detail != own.detail => {
+                    same.detail = format!("{}; {}", own.detail, same.detail)
+                }
+                Some(_) => {}
+                None => checks.push(own.clone()),
+            }
+        }
+        checks
+    }
+}
+
+/// One line for each check.
+pub fn lines(checks: &[Check]) -> String {
+    let line = |check: &Check| match check.warning() {
+        Some(risk) => format!("[WARNING] {}: {risk}\n", check.name),
+        None => format!("[{}] {}: {}\n", if check.ok { "ok" } else { "FAILED" }, check.name, check.detail),
+    };
+    checks.iter().map(line).collect()
 }
 
 #[cfg(test)]

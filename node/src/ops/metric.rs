@@ -135,6 +135,8 @@ metrics! {
     CA_TRUSTS_SIBLINGS: gauge = "alertstore_ca_trusts_siblings";
     /// 1 if the last reload failed, so that new certificates and revocations are not in force.
     RELOAD_FAILED: gauge = "alertstore_reload_failed";
+    /// The state of each check of `/readyz`: 0 = passes or no longer applies, 1 = warning, 2 = fails.
+    CHECK: gauge = "alertstore_check";
     /// Log lines lost because standard error was blocked or broken.
     STDERR_DROPPED: counter = "alertstore_stderr_dropped_lines_total";
     /// Repeated log lines that were counted in a summary instead of written.

@@ -14,6 +14,6 @@ mod stderr;
 pub mod systemd;
 pub mod trace;
 
-pub use health::{Check, Health};
+pub use health::{Health, lines as check_lines};
 pub use logging::{finish_logging, init_logging, log_filter};
 pub use server::{OpsServer, install_recorder};

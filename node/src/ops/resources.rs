@@ -81,9 +81,15 @@ pub fn memory_bytes() -> Option<u64> {
 
 /// The memory that the process can get, in bytes: the machine's, or the lowest limit of its control groups.
 pub fn memory_bytes_max() -> Option<u64> {
+    memory_limit_bytes().or_else(|| kib_field("/proc/meminfo", "MemTotal:"))
+}
+
+/// The lowest memory limit of the process's control groups, if it is below the machine's memory.
+pub fn memory_limit_bytes() -> Option<u64> {
+    let machine = kib_field("/proc/meminfo", "MemTotal:").unwrap_or(u64::MAX);
     let groups = fs::read_to_string("/proc/self/cgroup").unwrap_or_default();
     let limits = cgroup_limit_files(&groups).into_iter().filter_map(|file| fs::read_to_string(file).ok());
-    limits.filter_map(|text| text.trim().parse().ok()).chain(kib_field("/proc/meminfo", "MemTotal:")).min()
+    limits.filter_map(|text| text.trim().parse().ok()).filter(|limit| *limit < machine).min()
 }
 
 /// The files with the memory limits of the process's control groups and of their parents, in cgroup v2 and v1.

@@ -15,7 +15,7 @@ use hyper_util::rt::{TokioIo, TokioTimer};
 use metrics_exporter_prometheus::{Matcher, PrometheusBuilder, PrometheusHandle};
 use tokio::{net::TcpListener, sync::Semaphore};
 
-use super::{Check, Health, metric};
+use super::{Health, metric};
 
 /// Latencies with this suffix are exported as histograms, and the others as summaries.
 const HISTOGRAM_SUFFIX: &str = "_duration_seconds";
@@ -103,12 +103,8 @@ fn respond(request: &Request<Incoming>, health: &Health, metrics: &PrometheusHan
     response
 }
 
-fn checks((ok, checks): (bool, Vec<(&'static str, Check)>)) -> (StatusCode, String) {
-    let mut body = String::new();
-    for (name, check) in checks {
-        let mark = if check.ok { "ok" } else { "FAILED" };
-        let _ = writeln!(body, "[{mark}] {name}: {}", check.detail);
-    }
+fn checks((ok, checks): (bool, Vec<alert_core::pb::Check>)) -> (StatusCode, String) {
+    let mut body = super::check_lines(&checks);
     let _ = writeln!(body, "{}", if ok { "ok" } else { "not ok" });
     (if ok { StatusCode::OK } else { StatusCode::SERVICE_UNAVAILABLE }, body)
 }

@@ -220,8 +220,8 @@ impl Admin {
             members: self.members(),
             version: env!("CARGO_PKG_VERSION").into(),
             data_directory_incarnation: inner.options.node.incarnation.clone(),
-            ready: inner.reads.check_ready().is_ok() && !inner.pump.without_quorum(),
-            checks: inner.checks(now.running_state.as_ref().err().map(ToString::to_string)),
+            ready: inner.is_ready(),
+            checks: inner.options.health.checks_with(inner.checks()),
             answer: None,
             raft_address: inner.options.node.raft_address.clone(),
         })
@@ -313,6 +313,17 @@ impl AdminBackend for Admin {
 
     fn set_time(&self, deadline: Deadline) -> BoxFuture<'_, Result<pb::SetTimeResponse, AdminError>> {
         Box::pin(self.set_time_to_clocks(deadline))
+    }
+
+    fn enforced_revocations(&self) -> alert_core::state::Revoked {
+        self.0.profile.revoked.lock().clone()
+    }
+
+    fn check_unused<'a>(
+        &'a self,
+        certificate: &'a alert_cluster_config::identity::Issued,
+    ) -> BoxFuture<'a, Result<(), AdminError>> {
+        Box::pin(self.0.check_unused(certificate))
     }
 
     fn versions(&self) -> Result<pb::Versions, AdminError> {

@@ -1,6 +1,7 @@
 //! The node's health checks, as the status lists them.
 
 use alert_core::pb;
+use openraft::async_runtime::WatchReceiver;
 
 use super::{RaftNode, node::Inner};
 
@@ -8,6 +9,11 @@ use super::{RaftNode, node::Inner};
 const SKEW_MAX_MS: u64 = 1000;
 
 impl RaftNode {
+    /// The checks of consensus and of the cluster as a whole.
+    pub fn checks(&self) -> Vec<pb::Check> {
+        self.0.checks()
+    }
+
     /// Why this node does not serve from its state; `None` if the state is healthy.
     pub fn damage(&self) -> Option<String> {
         self.0.storage.state.damage()
@@ -34,8 +40,15 @@ impl Inner {
         self.hash_disagreement.load_full().filter(|_| self.cluster.leads()).map(|reason| (*reason).clone())
     }
 
-    /// `failure` is the reason why consensus has stopped.
-    pub(super) fn checks(&self, failure: Option<String>) -> Vec<pb::Check> {
+    /// The process's checks `leader` and `quorum` follow an election late, so the present state counts instead.
+    pub(super) fn is_ready(&self) -> bool {
+        self.reads.check_ready().is_ok()
+            && !self.pump.without_quorum()
+            && self.options.health.is_ready_apart_from(&["leader", "quorum"])
+    }
+
+    pub(super) fn checks(&self) -> Vec<pb::Check> {
+        let failure = self.raft.metrics().borrow_watched().running_state.as_ref().err().map(ToString::to_string);
         let check = |name: &str, ok: bool, detail: String| pb::Check { name: name.into(), ok, detail };
         let unless = |name, problem: Option<String>| check(name, problem.is_none(), problem.unwrap_or_default());
         let mut checks = vec![
@@ -46,6 +59,7 @@ impl Inner {
             unless("time", self.cluster.time_guard().problem()),
         ];
         checks.extend(self.membership_check());
+        checks.extend(self.cluster_checks());
         checks.extend(self.loss_check().map(|loss| check("loss", false, loss)));
         checks.extend(self.profile.forks.conflict().map(|conflict| check("fork", false, conflict)));
         if let Some(damage) = self.snapshot_damage.borrow().clone() {

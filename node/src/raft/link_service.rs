@@ -27,8 +27,22 @@ impl PeerLinkService for RaftRpc {
         Ok(Response::new(pb::PeerPong {
             leader_latency_us: latency.map(|latency| latency.as_micros() as u64),
             held: self.hello.held.entries(),
+            condition: Some(self.admin.0.condition()),
             copied: Vec::from_iter(copied.into_iter().map(|(node_id, next)| pb::PeerCopied { node_id, next })),
         }))
+    }
+
+    async fn rejoin(&self, request: Request<pb::PeerRejoin>) -> Result<Response<pb::PeerRejoinAnswer>, Status> {
+        let certified = connection(&request)?
+            .peer
+            .node_id
+            .ok_or_else(|| Status::permission_denied("this port accepts only node certificates"))?;
+        // A task of its own, so that a caller that hangs up does not stop it between the removal and the addition.
+        let decided = tokio::spawn(self.admin.0.clone().decide_rejoin(certified, request.into_inner())).await;
+        decided
+            .map_err(|error| Status::internal(error.to_string()))?
+            .map(Response::new)
+            .map_err(|error| Status::failed_precondition(error.to_string()))
     }
 
     async fn report_loss(&self, request: Request<pb::PeerLoss>) -> Result<Response<pb::PeerLossRecorded>, Status> {

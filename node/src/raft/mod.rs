@@ -13,6 +13,7 @@
 
 pub mod admin;
 mod checks;
+mod cluster_checks;
 mod common_prefix;
 pub mod disk_space;
 pub mod divergence;
@@ -31,6 +32,7 @@ pub mod node;
 pub mod options;
 pub mod propose;
 pub mod read;
+pub mod rejoin;
 mod report;
 pub mod server;
 pub mod service;

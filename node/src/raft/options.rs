@@ -232,6 +232,10 @@ pub struct RaftOptions {
     pub has_backup_store: bool,
     /// True: the node's owner deletes retired audit files, once they are archived.
     pub has_audit_store: bool,
+    /// As the leader, this node admits nodes that ask to rejoin.
+    pub admits_rejoins: bool,
+    /// The checks of the process, which the status lists too.
+    pub health: crate::ops::Health,
     /// The home party of a cluster that this node forms.
     pub home: &'static str,
 }
@@ -257,6 +261,8 @@ impl RaftOptions {
             holds_feature_version: false,
             has_backup_store: false,
             has_audit_store: false,
+            admits_rejoins: false,
+            health: Default::default(),
             home: alert_core::alert::UNITED_KINGDOM,
         }
     }

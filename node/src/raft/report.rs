@@ -36,6 +36,12 @@ pub(super) struct Profile {
     pub formation_waits: Mutex<String>,
     /// How far the audit log has copied the outbox.
     pub copied: OnceLock<watch::Receiver<alert_core::state::outbox::Positions>>,
+    /// What this node tells its peers, apart from its readiness.
+    pub condition: Mutex<pb::PeerCondition>,
+    /// The revocations in force.
+    pub revoked: Mutex<alert_core::state::Revoked>,
+    /// Held while the leader decides on a rejoin.
+    pub rejoining: tokio::sync::Mutex<()>,
     pub lineage: Lineage,
     pub forks: ForkWatch,
 }
@@ -50,6 +56,9 @@ impl Profile {
             member_called_at: Mutex::default(),
             formation_waits: Mutex::default(),
             copied: OnceLock::new(),
+            condition: Mutex::default(),
+            revoked: Mutex::default(),
+            rejoining: Default::default(),
             lineage: Lineage::default(),
             forks: ForkWatch::default(),
         }

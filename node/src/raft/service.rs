@@ -231,7 +231,7 @@ impl RaftService for RaftRpc {
             return Err(Status::failed_precondition("this connection has already completed its handshake"));
         }
         let mut response = Response::new(answer);
-        self.hello.add_held(certificate, response.metadata_mut());
+        self.hello.add_held(hello.node_id, response.metadata_mut());
         let supported = self.admin.0.storage.state.release().command_level;
         response.metadata_mut().insert(wire::FEATURE_VERSION_HEADER, supported.into());
         Ok(response)
@@ -239,7 +239,7 @@ impl RaftService for RaftRpc {
 
     async fn form(&self, request: Request<InitRequest>) -> Result<Response<InitResponse>, Status> {
         let info = connection(&request)?;
-        if info.peer.node_id != Some(self.hello.node_id()) {
+        if !info.peer.node_id.is_some_and(|id| alert_cluster_config::identity::certifies(id, self.hello.node_id())) {
             return Err(Status::permission_denied("only the node itself or an operator may initialise the cluster"));
         }
         tracing::info!(remote = info.remote_address, "received a request to initialise the cluster");

@@ -29,11 +29,11 @@ use crate::{
     },
 };
 
-const IDENTITY: &str = "identity.json";
+pub(super) const IDENTITY: &str = "identity.json";
 const RESTORING: &str = "RESTORING";
-const SUSPECT: &str = "SUSPECT";
+pub(super) const SUSPECT: &str = "SUSPECT";
 /// A file system's own, at its root.
-const LOST_AND_FOUND: &str = "lost+found";
+pub(super) const LOST_AND_FOUND: &str = "lost+found";
 
 /// What to do with a node whose disk cannot be believed. Never: repair and go on, which could make it vote twice.
 pub const WAY_OUT: &str = "remove this node from the cluster and add it again, with empty directories, under a new id";
@@ -292,7 +292,11 @@ pub fn make_directory(files: &dyn FileSystem, path: &Path) -> io::Result<()> {
         .and_then(|()| files.remove_file(&probe))
 }
 
-fn read_identity(files: &dyn FileSystem, path: &Path, layout: u32) -> Result<Option<Identity>, DirectoryError> {
+pub(super) fn read_identity(
+    files: &dyn FileSystem,
+    path: &Path,
+    layout: u32,
+) -> Result<Option<Identity>, DirectoryError> {
     let file = path.join(IDENTITY);
     if !files.exists(&file) {
         return Ok(None);
@@ -371,7 +375,7 @@ fn finish(files: &dyn FileSystem, identity: Identity, kept: &Path, empty: &Path)
 
 /// True when a directory is empty but for an identity. The two directories may lie one inside the other.
 fn holds_nothing_else(files: &dyn FileSystem, path: &Path) -> Result<bool, DirectoryError> {
-    let own = |name: &str| name.starts_with(IDENTITY) || name == LOST_AND_FOUND;
+    let own = |name: &str| name.starts_with(IDENTITY) || name == LOST_AND_FOUND || name == super::set_aside::FOLDER;
     for entry in files.list(path).map_err(unreadable(path))? {
         // First of all: only root may look into a file system's own.
         if entry.path.file_name().and_then(|name| name.to_str()).is_some_and(own) {
@@ -386,13 +390,13 @@ fn holds_nothing_else(files: &dyn FileSystem, path: &Path) -> Result<bool, Direc
     Ok(true)
 }
 
-fn write_identity(files: &dyn FileSystem, path: &Path, identity: &Identity) -> Result<(), DirectoryError> {
+pub(super) fn write_identity(files: &dyn FileSystem, path: &Path, identity: &Identity) -> Result<(), DirectoryError> {
     let bytes = serde_json::to_vec_pretty(identity).expect("plain values become JSON");
     replace_file(files, &path.join(IDENTITY), &bytes)
         .map_err(|error| DirectoryError::NotWritable { path: path.to_path_buf(), reason: error.to_string() })
 }
 
-fn suspect_reason(files: &dyn FileSystem, path: &Path) -> Option<String> {
+pub(super) fn suspect_reason(files: &dyn FileSystem, path: &Path) -> Option<String> {
     let file = path.join(SUSPECT);
     files.exists(&file).then(|| match files.read(&file) {
         Ok(reason) => String::from_utf8_lossy(&reason).into_owned(),

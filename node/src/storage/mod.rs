@@ -27,6 +27,7 @@ mod open;
 pub mod raft_runtime;
 pub mod records;
 pub mod recover;
+pub mod set_aside;
 pub mod state;
 mod stopped;
 #[cfg(test)]

@@ -103,6 +103,9 @@ fn execute_without_rules(writer: &mut Writer<'_>, proposal: &Proposal) -> Option
         Command::ReportLoss { loss } => loss::report(writer, *loss),
         Command::AcceptLoss { loss } => loss::accept(writer, *loss),
         Command::TrimOutbox { before } => super::outbox::trim(writer, before),
+        Command::RevokeCertificate { serial, issuer, undo } => {
+            super::revocations::revoke(writer, serial, issuer, *undo)
+        }
         _ => return None,
     })
 }
@@ -148,6 +151,7 @@ fn execute(step: &mut Context<'_, '_>, command: Command) -> Applied {
         | Command::ReportLoss { .. }
         | Command::AcceptLoss { .. }
         | Command::TrimOutbox { .. }
+        | Command::RevokeCertificate { .. }
         | Command::Enable { .. } => unreachable!("done by execute_without_rules"),
         Command::Create { id, alert, as_draft } => step.create(id, alert, as_draft),
         Command::Update { id, expected_version, alert } => step.update(id, expected_version, alert),

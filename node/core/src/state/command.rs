@@ -167,6 +167,8 @@ pub enum Command {
     },
     /// Drops the items of the audit outbox that enough nodes have copied.
     TrimOutbox { before: super::outbox::Positions },
+    /// Revokes a certificate on every node, or undoes that.
+    RevokeCertificate { serial: String, issuer: Vec<u8>, undo: bool },
 }
 
 impl Command {

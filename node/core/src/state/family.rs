@@ -260,6 +260,9 @@ pub fn late_changes(agreement: &str) -> Vec<u8> {
 /// [`Family::Rules`]: the key in [`Family::Alerts`] at which the relabelling for purposes continues; absent = done.
 pub const RELABEL: &[u8] = b"relabel";
 
+/// [`Family::Rules`]: all revoked certificates, as one value.
+pub const REVOKED: &[u8] = b"revoked";
+
 /// [`Family::Rules`]: `pb::ExchangeRules`.
 pub const EXCHANGE_RULES: &[u8] = b"exchange";
 

@@ -35,7 +35,7 @@ impl Command {
             Self::MarkHash | Self::ConfirmHash { .. } | Self::SetTime { .. } | Self::RetireAudit { .. } => 1,
             Self::PutRules { rules, .. } if lists_live_sources(rules) => LIVE_SOURCES_LEVEL,
             Self::PutSource { .. } | Self::ForgetSource { .. } => SOURCE_RECORDS_LEVEL,
-            Self::ReportLoss { .. } | Self::AcceptLoss { .. } => 3,
+            Self::ReportLoss { .. } | Self::RevokeCertificate { .. } | Self::AcceptLoss { .. } => 3,
             Self::Exchange(_) => EXCHANGE_LEVEL,
             Self::TrimOutbox { .. } => OUTBOX_LEVEL,
             Self::Audited { command, .. } => command.level().max(OUTBOX_LEVEL),

@@ -26,6 +26,7 @@ mod origin;
 pub mod outbox;
 mod purposes;
 mod requests;
+mod revocations;
 mod rules;
 mod sharing;
 #[cfg(test)]
@@ -61,6 +62,7 @@ pub use meta::Meta;
 pub use migration::{MIGRATIONS, Migration, MigrationStep, read_layout};
 pub use origin::{Origin, read_reference};
 pub use requests::done_before;
+pub use revocations::{Revoked, read_revoked};
 pub use rules::{
     RULE_KINDS, RuleCache, founding, founding_for, is_founded, read_home, read_next_profile, read_rule_document,
     read_rules, rule_kind,

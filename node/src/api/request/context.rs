@@ -244,6 +244,8 @@ public_requests! {
     GetVersionsRequest;
     FinaliseUpgradeRequest;
     AcceptLossRequest;
+    RevokeCertificateRequest;
+    ListRevocationsRequest;
     GetExchangeRequest;
     PutExchangeRulesRequest;
     GetTermsRequest;

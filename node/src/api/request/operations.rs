@@ -155,6 +155,8 @@ operations! {
     SET_TIME = "ClusterService"/"SetTime", "set-time", Kind::KeyedWrite, OPERATOR;
     TRIGGER_SNAPSHOT = "ClusterService"/"TriggerSnapshot", "trigger-snapshot", Kind::KeyedWrite, OPERATOR;
     ACCEPT_LOSS = "RecoveryService"/"AcceptLoss", "accept-loss", Kind::KeyedWrite, OPERATOR;
+    REVOKE_CERTIFICATE = "TrustService"/"Revoke", "revoke-certificate", Kind::Write, OPERATOR;
+    LIST_REVOCATIONS = "TrustService"/"List", "list-revocations", BOUNDED, OPERATOR;
     GET_VERSIONS = "UpgradeService"/"GetVersions", "get-versions", BOUNDED, OPERATOR;
     FINALISE_UPGRADE = "UpgradeService"/"FinaliseUpgrade", "finalise-upgrade", Kind::KeyedWrite, OPERATOR;
 }

@@ -70,7 +70,7 @@ macro_rules! admin_answers {
 
 admin_answers! {
     InitResponse StatusResponse JoinResponse MembershipResponse TransferLeaderResponse TriggerSnapshotResponse
-    SetTimeResponse Versions FinaliseUpgradeResponse AcceptLossResponse
+    SetTimeResponse Versions FinaliseUpgradeResponse AcceptLossResponse RevokedCertificates
 }
 
 impl Api {

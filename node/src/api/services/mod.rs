@@ -17,4 +17,5 @@ pub(super) mod search_batch;
 pub(super) mod sources;
 pub(super) mod statistics;
 mod subject_access;
+mod trust;
 mod upgrade;

@@ -370,6 +370,17 @@ impl AdminBackend for FakeAdmin {
         Box::pin(async move { Err(AdminError::NotLeader { hint }) })
     }
 
+    fn enforced_revocations(&self) -> alert_core::state::Revoked {
+        Default::default()
+    }
+
+    fn check_unused<'a>(
+        &'a self,
+        _: &'a alert_cluster_config::identity::Issued,
+    ) -> BoxFuture<'a, Result<(), AdminError>> {
+        refused()
+    }
+
     fn versions(&self) -> Result<pb::Versions, AdminError> {
         Ok(pb::Versions::default())
     }

@@ -4,16 +4,14 @@ use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
 use alert_core::{
     mutants::NamedMutant,
-    pb,
     state::{
         command::Command,
         outbox::{Positions, Queues, read_queues},
     },
 };
-use futures::future::join_all;
-use tokio::time::{sleep, timeout};
+use tokio::time::sleep;
 
-use super::{Duty, Leader, feature_gate::other_members};
+use super::{Duty, Leader};
 use crate::{backend::AuditBackend, raft::node::Inner, storage::state::StateStore};
 
 /// No response waits for a copy, so many share one fsync.
@@ -66,16 +64,11 @@ impl Duty for TrimOutbox {
 impl TrimOutbox {
     /// The positions of every member. One that does not answer has none.
     async fn copied(&self) -> BTreeMap<u64, Positions> {
-        let others =
-            other_members(&self.0.cluster, &self.0.peers).await.into_iter().map(|(id, connection)| async move {
-                let pong =
-                    timeout(TRIM_INTERVAL, async { connection.ok()?.link_client().ping(pb::PeerPing {}).await.ok() })
-                        .await;
-                let copied = pong.ok().flatten().into_iter().flat_map(|pong| pong.into_inner().copied);
-                (id, copied.map(|it| (it.node_id, it.next)).collect())
-            });
+        let others = self.0.pongs().await.into_iter().map(|(id, pong)| {
+            (id, pong.into_iter().flat_map(|pong| pong.copied).map(|it| (it.node_id, it.next)).collect())
+        });
         let own = self.0.profile.copied.get().map(|copied| copied.borrow().clone()).unwrap_or_default();
-        join_all(others).await.into_iter().chain([(self.0.options.node_id, own)]).collect()
+        others.chain([(self.0.options.node_id, own)]).collect()
     }
 }
 

@@ -290,7 +290,7 @@ impl Hello {
     /// # Errors
     /// Why it is refused.
     pub fn check_caller(&self, hello: &RaftHello, certificate: NodeId) -> Result<(), HelloError> {
-        if hello.node_id != certificate {
+        if !alert_cluster_config::identity::certifies(certificate, hello.node_id) {
             return Err(HelloError::OtherCertificate { certificate, hello: hello.node_id });
         }
         self.check_common(hello)?;

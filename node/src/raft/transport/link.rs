@@ -21,6 +21,8 @@ pub struct Measured {
     pub round_trip: Duration,
     /// See `PeerPong.leader_latency_us`.
     pub leader_latency: Option<Duration>,
+    /// `None` from a release before 0.3.0.
+    pub condition: Option<pb::PeerCondition>,
 }
 
 /// Pings the peer until dropped, and publishes the results in `measured` and `held`.
@@ -41,7 +43,11 @@ pub(super) async fn ping(
             held.merge(pong.held);
             samples.push_front(sent_at.elapsed());
             samples.truncate(SAMPLES);
-            Measured { round_trip: median(&samples), leader_latency: pong.leader_latency_us.map(Duration::from_micros) }
+            Measured {
+                condition: pong.condition,
+                round_trip: median(&samples),
+                leader_latency: pong.leader_latency_us.map(Duration::from_micros),
+            }
         });
         sleep(PING_INTERVAL).await;
     }

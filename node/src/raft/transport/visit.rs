@@ -2,7 +2,10 @@
 
 use std::time::Duration;
 
-use alert_core::pb::{DescribeRequest, EnrolRequest, NodeReport, raft_service_client::RaftServiceClient};
+use alert_core::pb::{
+    DescribeRequest, EnrolRequest, NodeReport, PeerRejoin, PeerRejoinAnswer,
+    peer_link_service_client::PeerLinkServiceClient, raft_service_client::RaftServiceClient,
+};
 use http::Uri;
 use thiserror::Error;
 use tokio::time::timeout;
@@ -56,6 +59,18 @@ pub async fn enrol(connector: &dyn Connector, target: PeerTarget, request: Enrol
     visit(connector, target, |mut client| async move { client.enrol(request).await }).await.map(drop)
 }
 
+/// Asks for a place in the cluster.
+pub async fn rejoin(
+    connector: &dyn Connector,
+    address: &str,
+    request: PeerRejoin,
+) -> Result<PeerRejoinAnswer, VisitError> {
+    visit_as(connector, PeerTarget::any_at(address), |channel, origin| async move {
+        PeerLinkServiceClient::with_origin(channel, origin).rejoin(request).await
+    })
+    .await
+}
+
 async fn visit<F>(
     connector: &dyn Connector,
     target: PeerTarget,
@@ -64,13 +79,24 @@ async fn visit<F>(
 where
     F: Future<Output = Result<Response<NodeReport>, Status>>,
 {
+    visit_as(connector, target, |channel, origin| call(RaftServiceClient::with_origin(channel, origin))).await
+}
+
+async fn visit_as<T, F>(
+    connector: &dyn Connector,
+    target: PeerTarget,
+    call: impl FnOnce(Channel, Uri) -> F,
+) -> Result<T, VisitError>
+where
+    F: Future<Output = Result<Response<T>, Status>>,
+{
     let address = target.address.clone();
     let failed = |reason: String| VisitError::Failed { address: address.clone(), reason };
     let attempt = async {
         let stream = connector.connect(target).await.map_err(|error| failed(error.to_string()))?;
         // The connection closes when the channel is dropped.
         let (channel, _) = Channel::open(stream, VISIT_TIMEOUT).await.map_err(|error| failed(error.to_string()))?;
-        match call(RaftServiceClient::with_origin(channel, Uri::from_static("http://node"))).await {
+        match call(channel, Uri::from_static("http://node")).await {
             Ok(report) => Ok(report.into_inner()),
             Err(status) if status.code() == Code::Unimplemented => Err(VisitError::OlderRelease(address.clone())),
             Err(status) => Err(failed(status.message().to_owned())),

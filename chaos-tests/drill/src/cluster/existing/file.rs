@@ -139,10 +139,15 @@ impl ClusterFile {
     /// The commands that inject and heal a fault on one node.
     pub fn commands(&self, fault: &Fault, member: &Member) -> anyhow::Result<(Command, Command)> {
         let commands = self.faults.get(&fault.kind).with_context(|| format!("there is no [faults.{}]", fault.kind))?;
-        let node = self.nodes.iter().find(|node| node.id == member.id);
-        let mut values = node.with_context(|| format!("the cluster file has no node {}", member.id))?.values.clone();
-        let built_in =
-            [member.id.to_string(), member.name.clone(), member.site.clone(), fault.for_s.ceil().to_string()];
+        // A node that has rejoined keeps its entry.
+        let node = self
+            .nodes
+            .iter()
+            .filter(|node| alert_cluster_config::identity::certifies(node.id, member.id))
+            .max_by_key(|node| node.id);
+        let node = node.with_context(|| format!("the cluster file has no node {}", member.id))?;
+        let mut values = node.values.clone();
+        let built_in = [node.id.to_string(), member.name.clone(), member.site.clone(), fault.for_s.ceil().to_string()];
         values.extend(BUILT_IN.map(str::to_owned).into_iter().zip(built_in));
         values.extend(fault.delay_ms.map(|delay_ms| ("delay_ms".to_owned(), delay_ms.to_string())));
         values.extend(fault.offset_s.map(|offset_s| ("offset_s".to_owned(), offset_s.to_string())));

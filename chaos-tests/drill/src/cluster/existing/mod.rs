@@ -14,6 +14,7 @@ use std::{
 };
 
 use alert_client::{AlertClient, ClientConfig, Config};
+use alert_cluster_config::identity::first_id;
 use alert_harness::process::{kill_group, spawn};
 use anyhow::{Context, ensure};
 
@@ -32,9 +33,12 @@ use crate::{
 pub async fn connect(file: &ClusterFile) -> anyhow::Result<(Clients, Topology)> {
     let operator = client_of(file, &file.clients.operator, None)?;
     let topology = monitor::topology(&operator).await?;
-    let named: BTreeSet<u64> = file.nodes.iter().map(|node| node.id).collect();
-    let members = BTreeSet::from_iter(ids(&topology.members));
-    ensure!(named == members, "the cluster file names the nodes {named:?}, but the members are {members:?}: update it");
+    let named: BTreeSet<u64> = file.nodes.iter().map(|node| first_id(node.id)).collect();
+    let members = BTreeSet::from_iter(ids(&topology.members).into_iter().map(first_id));
+    ensure!(
+        named == members && file.nodes.len() == topology.members.len(),
+        "the cluster file names the nodes {named:?}, but the members are {members:?}: update it"
+    );
     let site = |name: String| {
         let [bureau, search] =
             [&file.clients.bureau, &file.clients.search].map(|path| client_of(file, path, Some(&name)));

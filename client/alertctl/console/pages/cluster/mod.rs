@@ -115,6 +115,7 @@ fn overview(sample: &Sample) -> Markup {
     let head = ["Node", "Data centre", "Role", "State", "Lag", "Certificate", "Last backup", "Release"];
     html! {
         (live_panel(tone, &headline, summary))
+        (list(crate::command::status::notes(&Vec::from_iter(sample.statuses()))))
         (drawing::picture(sample))
         (table("Nodes", &head, rows))
         h2 { "Searches per second" }

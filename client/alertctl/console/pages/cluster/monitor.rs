@@ -81,7 +81,7 @@ async fn sample_node(client: &AlertClient, member: pb::TopologyNode, earlier: Op
     Node { member, status, failing_checks, metrics, history }
 }
 
-/// The status has the checks of consensus. Those of the process, such as its disks and certificate, are in `health`.
+/// Before release 0.3.0 the checks of the process, such as its disks and certificate, are only in `health`.
 fn failing_checks(status: &pb::StatusResponse, health: &str) -> Vec<pb::Check> {
     let mut failing = Vec::from_iter(status.checks.iter().filter(|check| !check.ok).cloned());
     for (name, detail) in health.lines().filter_map(|line| line.strip_prefix("[FAILED] ")?.split_once(": ")) {

@@ -90,6 +90,7 @@ fn commands() -> Vec<Command> {
         ExchangeCommand::PutRules { rules: bytes() }.into(),
         Command::Audited { node_id: 2, record: bytes(), command: Box::new(Command::Tick) },
         Command::TrimOutbox { before: [(2, 300)].into() },
+        Command::RevokeCertificate { serial: text("a1"), issuer: bytes(), undo: false },
     ]
 }
 

@@ -1,0 +1,121 @@
+//! Keeps a node's trust current: changed files, replicated revocations, and the newest CRLs that it has seen.
+
+use std::{
+    fs,
+    os::unix::fs::MetadataExt,
+    path::{Path, PathBuf},
+    sync::Arc,
+    time::Duration,
+};
+
+use alert_cluster_config::{
+    NodeConfig,
+    identity::CrlVersions,
+    tls::{NodeTls, TlsError},
+};
+use alert_core::state::{Revoked, read_revoked};
+use tokio::{task::spawn_blocking, time::sleep};
+
+use super::Transport;
+use crate::{
+    raft::RaftNode,
+    seam::RealFiles,
+    storage::{data_directory::replace_file, state::StateStore},
+};
+
+const FILE_POLL: Duration = Duration::from_millis(500);
+const REVOCATION_POLL: Duration = Duration::from_millis(100);
+/// Beside the Raft log.
+const CRL_VERSIONS: &str = "crl-versions.json";
+
+/// The inode, size and change time of the file that a path leads to. It follows links, so it sees them swapped.
+type Stamp = Option<(u64, u64, i64, i64)>;
+
+/// The configuration file and its TLS files, as they were when they were last read.
+pub struct WatchedFiles {
+    paths: Vec<PathBuf>,
+    read: Vec<Stamp>,
+}
+
+fn stamps(paths: &[PathBuf]) -> Vec<Stamp> {
+    paths
+        .iter()
+        .map(|path| fs::metadata(path).ok().map(|it| (it.ino(), it.len(), it.ctime(), it.ctime_nsec())))
+        .collect()
+}
+
+impl WatchedFiles {
+    /// Call it before the files are read.
+    pub fn of(path: &Path, config: &NodeConfig) -> Self {
+        // A pipe cannot be read twice.
+        let paths = Vec::from_iter(
+            config.tls.files().map(|(_, path)| path).chain(path.is_file().then_some(path)).map(Path::to_owned),
+        );
+        Self { read: stamps(&paths), paths }
+    }
+
+    /// Returns when a file has changed, and all have then stayed the same for a moment.
+    pub async fn changed(&mut self) {
+        let mut before = self.read.clone();
+        loop {
+            sleep(FILE_POLL).await;
+            let now = stamps(&self.paths);
+            if now != self.read && now == before {
+                self.read = now;
+                return;
+            }
+            before = now;
+        }
+    }
+}
+
+/// Stores the versions of the CRLs in force, so that a restart does not accept older ones either. Blocks.
+pub fn remember_crls(tls: &NodeTls, log_directory: &Path) -> Result<(), TlsError> {
+    let path = log_directory.join(CRL_VERSIONS);
+    let failed = |error: &dyn std::fmt::Display| {
+        TlsError::Unfit(format!("{error} (delete {} to accept any CRL)", path.display()))
+    };
+    let stored: CrlVersions = match path.exists() {
+        true => {
+            serde_json::from_slice(&fs::read(&path).map_err(|error| failed(&error))?).map_err(|error| failed(&error))?
+        }
+        false => CrlVersions::new(),
+    };
+    let newest = tls.require_crls(stored.clone()).map_err(|error| failed(&error))?;
+    if newest == stored {
+        return Ok(());
+    }
+    replace_file(&RealFiles, &path, &serde_json::to_vec_pretty(&newest).expect("it has only strings"))
+        .map_err(|error| TlsError::Unfit(format!("{}: {error}", path.display())))
+}
+
+/// Puts the replicated revocations into force.
+pub struct Enforcer {
+    pub node: RaftNode,
+    pub state: StateStore,
+    pub transport: Arc<Transport>,
+    pub enforced: Revoked,
+}
+
+impl Enforcer {
+    /// While the state cannot be read, the last list stays in force.
+    pub async fn update(&mut self) {
+        if let Some(revoked) = self.state.read().ok().and_then(|view| read_revoked(&view).ok())
+            && revoked != self.enforced
+        {
+            let (transport, list) = (self.transport.clone(), revoked.clone());
+            if spawn_blocking(move || transport.deny(list)).await.is_ok() {
+                self.node.publish_revocations(revoked.clone());
+                self.enforced = revoked;
+            }
+        }
+    }
+
+    /// Never returns.
+    pub async fn run(mut self) {
+        loop {
+            sleep(REVOCATION_POLL).await;
+            self.update().await;
+        }
+    }
+}
