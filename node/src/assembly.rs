@@ -74,7 +74,7 @@ impl Assembly {
         let node = RaftNode::start(raft, host.clone(), storage.clone(), connector).await?;
         let (log, state, audit_work) = (storage.log.disk_work(), storage.state.disk_work(), audit.disk_work());
         node.watch_disks(vec![("log", log), ("state", state), ("audit", audit_work)]);
-        node.copy_audit_outbox(Arc::clone(&audit));
+        node.copy_audit_outbox(Arc::clone(&audit) as _, audit.copied());
         node.watch_audit(audit.failure());
         node.anchor_audit(audit.head(), limits::AUDIT_ANCHOR_INTERVAL);
         if !has_audit_store {

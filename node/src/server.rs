@@ -26,10 +26,10 @@ use crate::{
     maintenance::{
         Maintenance, {self},
     },
+    monitor::trust::{Enforcer, remember_crls},
     monitor::{
         DiskSpace, home, watch_certificates, watch_machine, watch_node, watch_stalls, {self},
     },
-    net::trust::{Enforcer, remember_crls},
     net::{Port, TcpConnector, TcpServer, TlsSourceConnector, Transport},
     ops::{Health, OpsServer, otlp},
     preflight::{

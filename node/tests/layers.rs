@@ -8,6 +8,7 @@ const LAYERS: &[&[&str]] = &[
     &["command"],
     &["server"],
     &["maintenance"],
+    &["rejoin"],
     &["assembly", "preflight"],
     &["monitor"],
     &["api", "raft", "audit"],

@@ -77,6 +77,8 @@ fn text(path: &Path) -> &str {
 async fn deleted_files_are_missing_until_an_archive_has_them_or_they_are_retired() {
     let cluster = LocalCluster::builder().nodes(1).start().await.unwrap();
     let (node, desk, van) = (cluster.node(1).unwrap(), Desk::new(&cluster), create_van(&cluster).await);
+    // The record of the create must precede those of the searches.
+    audit(&desk, &["who-saw", &van], 0, "covered");
     let mut receipts = Vec::new();
     for _ in 0..4 {
         receipts.push(see_van(&cluster, &node).await);
@@ -110,6 +112,7 @@ async fn deleted_files_are_missing_until_an_archive_has_them_or_they_are_retired
     audit(&desk, &["who-saw", &van, "--archive", text(&archive)], 0, "node1 (archive)")
         .shows(&[&receipts[1], &receipts[3]]);
     audit(&desk, &["who-saw", &van, "--archive", text(&archive), "--offline"], 0, "covered").shows(&[&receipts[0]]);
+    audit(&desk, &["who-saw", &van, "--archive", text(&archive), "--offline", "--until", &later], 5, "archive ends");
 
     desk.refused("auditor", &["audit", "retire", "--before", &later, "--yes"], 1, "NOT_PERMITTED");
     desk.refused("policy", &["audit", "retire", "--before", "2999-01-01", "--yes"], 1, "must be in the past");

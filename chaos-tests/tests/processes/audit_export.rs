@@ -89,6 +89,8 @@ async fn an_incremental_export_has_the_rows_of_who_saw_and_refuses_a_damaged_arc
     let mut bytes = fs::read(&file).unwrap();
     fs::write(&file, &bytes[..bytes.len() - 1]).unwrap();
     assert_eq!(export(&["--to", "export"]).code, 1, "it lacks an exported record");
+    fs::remove_file(&checkpoints[1]).unwrap();
+    assert!(export(&["--to", "export"]).talk.contains("has records of this node"));
     bytes[60] ^= 1;
     fs::write(&file, bytes).unwrap();
     assert_eq!(export(&["--to", "other"]).code, 1);

@@ -32,6 +32,7 @@ async fn the_report_has_cancelled_alerts_and_searches_and_nothing_of_covert_aler
         ("dated", &["person", "Eriksson Anna", "--born", "1974-08-12"][..]),
         ("undated", &["person", "Anna Eriksson"]),
         ("namesake", &["person", "Anna Eriksson", "--born", "1990-01-02"]),
+        ("twin", &["person", "Ann Maria Eriksson", "--born", "1974-08-12"]),
         ("by-number", &["document", "L898902C3"]),
     ] {
         desk.done(
@@ -40,6 +41,21 @@ async fn the_report_has_cancelled_alerts_and_searches_and_nothing_of_covert_aler
             &[&["search"], words, &["--officer", officer, "--justification", "Op Heron"]].concat(),
         );
     }
+    let (mut stranger, mut alias) = (person("Quellmarsh"), person("Eriksson"));
+    let identity = &mut stranger.identities.as_mut().unwrap().identities[0];
+    identity.birth_dates[0].year = Some(1955);
+    identity.names[0].parts[0].text = "Tobren".into();
+    alias
+        .identities
+        .as_mut()
+        .unwrap()
+        .identities
+        .push(pb::Identity { kind: Some(pb::Code::new("identity-kind", "alias-low")), ..identity.clone() });
+    identity.documents = known::wanted_holder().alert.identities.unwrap().identities.remove(0).documents;
+    identity.documents.resize_with(1, Default::default);
+    identity.documents[0].number = "L898902C3".into();
+    put(stranger, "stranger").await;
+    put(alias, "alias").await;
     desk.done("bureau", Form::Table, &["cancel", &cancelled, "--reason", "withdrawn", "--yes"]);
 
     let words = [
@@ -57,7 +73,7 @@ async fn the_report_has_cancelled_alerts_and_searches_and_nothing_of_covert_aler
         .into_iter()
         .for_each(|role| desk.refused(role, &words, 1, "NOT_PERMITTED"));
     desk.refused("subject-access", &["audit", "asked", "--by", "dated"], 1, "NOT_PERMITTED");
-    assert_eq!(desk.done("subject-access", Form::Json, &words).json()["scanned"], 203);
+    assert_eq!(desk.done("subject-access", Form::Json, &words).json()["scanned"], 205);
     desk.refused("subject-access", &words, 2, "exists");
 
     let [report, restricted] = ["out/report.json", "out/restricted.json"]
@@ -70,12 +86,18 @@ async fn the_report_has_cancelled_alerts_and_searches_and_nothing_of_covert_aler
     );
     assert!(column(&report["accesses"], "officer").contains(&json!("dated")));
     assert_eq!(column(&report["searches"], "officer"), ["dated", "by-number"]);
-    assert_eq!(column(&restricted["searches"], "officer"), ["undated"]);
+    assert_eq!(column(&restricted["searches"], "officer"), ["undated", "twin"]);
     assert_eq!(
         column(&restricted["alerts"], "because"),
-        [json!(["full-record"]), json!(["inexact-match"]), json!(["covert"])]
+        [
+            json!(["full-record"]),
+            json!(["inexact-match"]),
+            json!(["covert"]),
+            json!(["other-name"]),
+            json!(["other-identities"])
+        ]
     );
-    [&covert, &similar, "Heron", "covert"]
+    [&covert, &similar, "Heron", "covert", "Quellmarsh"]
         .into_iter()
         .for_each(|secret| assert!(!report.to_string().contains(secret), "{secret}"));
     desk.done("auditor", Form::Table, &["audit", "who-saw", &covert]).shows(&["subject-access"]);

@@ -30,17 +30,18 @@ use crate::{
     output::{facts, say},
 };
 
-const NOT_SEARCHED: [&str; 4] = [
+const NOT_SEARCHED: [&str; 5] = [
     "erased alerts, and ended alerts whose history has been purged",
     "alerts that are held only by a partner's live source",
     "mentions in free text, hit reports and attachments",
-    "searches under another spelling or date of birth that found no alert",
+    "earlier versions with the same identities and objects as a later one",
+    "searches that found no alert, under another spelling or date of birth, or by one forename",
 ];
 
 /// Arguments of `subject-access`.
 #[derive(Args)]
 pub struct SubjectAccess {
-    /// The person's full name; repeat it for other names and spellings.
+    /// The person's full name, surname last; repeat it for other names and spellings.
     #[arg(long, requires = "born", required_unless_present = "number")]
     name: Vec<String>,
     /// The full date of birth.
@@ -77,6 +78,9 @@ struct Inquiry<'a> {
 }
 
 pub async fn run(app: &App, asked: SubjectAccess) -> Result<Exit, Failure> {
+    if app.client.defaults().only_node.is_some() {
+        return Err(Failure::usage("a subject access request needs the logs of all nodes; leave out --node"));
+    }
     let paths = ["report.json", "restricted.json"].map(|name| asked.to.join(name));
     if let Some(path) = paths.iter().find(|path| path.exists()) {
         return Err(Failure::usage(format!("{} exists; choose another directory", path.display())));
@@ -94,8 +98,12 @@ pub async fn run(app: &App, asked: SubjectAccess) -> Result<Exit, Failure> {
         restricted: Part::default(),
         coverage: Coverage::default(),
     };
+    let mut alerts = BTreeMap::new();
     for held in &found.alerts {
-        inquiry.add_alert(held).await?;
+        *alerts.entry(inquiry.add_alert(held)).or_default() |= held.restricted_because.is_empty();
+    }
+    for (alert_id, is_open) in alerts {
+        inquiry.add_accesses(alert_id, is_open).await?;
     }
     inquiry.add_searches().await?;
 
@@ -175,14 +183,25 @@ impl SubjectAccess {
         Ok(all)
     }
 
-    /// Each pair of words of each name, because a search may leave out a middle name.
+    /// Each name as given, and as an MRZ spells it (ICAO 9303).
+    fn spellings(&self) -> impl Iterator<Item = String> {
+        let expand = |name: String, (letter, spelt)| name.replace::<char>(letter, spelt);
+        let in_mrz = move |name: &String| {
+            [('ä', "ae"), ('å', "aa"), ('ö', "oe"), ('ø', "oe"), ('ü', "ue")]
+                .into_iter()
+                .fold(name.to_lowercase(), expand)
+        };
+        self.name.iter().cloned().chain(self.name.iter().map(in_mrz))
+    }
+
+    /// Each pair of words of each name, and its last word alone, because a search may leave out the others.
     fn word_sets(&self) -> BTreeSet<Vec<String>> {
         let mut sets = BTreeSet::new();
-        for words in self.name.iter().map(|name| name_words(name)) {
+        for words in self.spellings().map(|name| name_words(&name)) {
             for (place, first) in words.iter().enumerate() {
                 sets.extend(words[place + 1..].iter().map(|second| vec![first.clone(), second.clone()]));
             }
-            sets.extend((words.len() == 1).then_some(words));
+            sets.extend(words.last().map(|last| vec![last.clone()]));
         }
         sets
     }
@@ -191,7 +210,12 @@ impl SubjectAccess {
 impl Inquiry<'_> {
     async fn find(&mut self, filter: pb::AuditFilter, mut visit: impl FnMut(pb::AuditRecord)) -> Result<(), Failure> {
         let request = pb::FindAuditRequest { filter: Some(filter), ..Default::default() };
-        let query = Query { request, archives: self.asked.archive.clone(), receipt: None };
+        let query = Query {
+            request,
+            archives: self.asked.archive.clone(),
+            skipped: self.coverage.unreachable.clone(),
+            receipt: None,
+        };
         self.coverage.merge(
             query
                 .run(Some(self.app), |record| {
@@ -203,7 +227,8 @@ impl Inquiry<'_> {
         Ok(())
     }
 
-    async fn add_alert(&mut self, held: &pb::HeldAlert) -> Result<(), Failure> {
+    /// Returns its id.
+    fn add_alert(&mut self, held: &pb::HeldAlert) -> String {
         let (record, is_open) =
             (to_value(&held.record.clone().unwrap_or_default()), held.restricted_because.is_empty());
         let (info, alert, core) = (&record["info"], &record["alert"], &record["alert"]["core"]);
@@ -226,7 +251,10 @@ impl Inquiry<'_> {
         self.restricted
             .alerts
             .push(json!({ "id": alert_id, "because": because, "version": held.matched_version, "record": record }));
+        alert_id
+    }
 
+    async fn add_accesses(&mut self, alert_id: String, is_open: bool) -> Result<(), Failure> {
         let mut accesses = Vec::new();
         self.find(pb::AuditFilter { alert_id: alert_id.clone(), ..Default::default() }, |record| {
             // Both tell of another alert, which may be covert.
@@ -253,7 +281,8 @@ impl Inquiry<'_> {
                 .await?;
         }
         let born = self.asked.born.and_then(|date| Some([date.year? % 100, date.month?, date.day?]));
-        let own_words = BTreeSet::from_iter(self.asked.word_sets().into_iter().flatten());
+        let split = |name: String| [name_words(&name), name_words(&name.replace(['\'', '\u{2019}'], " "))].concat();
+        let own_words = BTreeSet::from_iter(self.asked.spellings().flat_map(split));
         for words in self.asked.word_sets() {
             let (filter, wanted) = (
                 pb::AuditFilter { name: words.join(" "), ..Default::default() },
@@ -264,11 +293,10 @@ impl Inquiry<'_> {
                     Subject::asked_in(&record).iter().filter(|it| it.contains(&wanted) && it.born.or(born) == born)
                 {
                     // A twin shares the date and some of the names.
-                    add(
-                        &record,
-                        query.born.is_some()
-                            && query.words.iter().all(|word| own_words.iter().any(|own| own.contains(word))),
-                    );
+                    let is_own = query.words.iter().all(|word| own_words.contains(word));
+                    if is_own || query.born.is_some() || wanted.words.len() > 1 {
+                        add(&record, is_own && query.born.is_some() && query.words.len() > 1);
+                    }
                 }
             })
             .await?;

@@ -109,7 +109,7 @@ impl NodeTls {
         let mut newest = self.newest_crls.lock().unwrap_or_else(PoisonError::into_inner);
         let loaded = set.client_anchors.crl_versions();
         if let Some((scope, _)) =
-            known.iter().chain(&*newest).find(|(scope, version)| loaded.get(*scope).is_some_and(|now| now < version))
+            known.iter().chain(&*newest).find(|(scope, version)| loaded.get(*scope).is_some_and(|now| now < *version))
         {
             let issuer = scope.rsplit_once('#').map_or("", |(issuer, _)| issuer);
             return Err(TlsError::Unfit(format!(

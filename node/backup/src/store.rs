@@ -163,7 +163,7 @@ impl Store {
     }
 
     /// The names of all objects below `folder`, sorted.
-    pub(crate) async fn list(&self, folder: &str) -> Result<Vec<String>, Error> {
+    pub async fn list(&self, folder: &str) -> Result<Vec<String>, Error> {
         self.list_after(folder, None).await
     }
 

@@ -23,6 +23,9 @@ use crate::{
     seam::{Lane, run},
 };
 
+/// Keeps a record far below the size limit of the log.
+const CHANGES_PER_RECORD_MAX: usize = 4096;
+
 #[derive(Default)]
 pub(super) struct Copies {
     durable: watch::Sender<Positions>,
@@ -62,7 +65,15 @@ fn next_copies(
         let next = copied.entry(node_id).or_default();
         *next = queue.start.max(*next);
         while *next < queue.end && records.len() < AUDIT_GROUP_RECORDS_MAX {
-            for committed in read_item(view, node_id, *next)? {
+            for mut committed in read_item(view, node_id, *next)? {
+                while committed.changed.len() > CHANGES_PER_RECORD_MAX {
+                    let changed = committed.changed.split_off(committed.changed.len() - CHANGES_PER_RECORD_MAX);
+                    records.push(copy_of(
+                        Committed { changed, record: committed.record.clone(), ..committed },
+                        node,
+                        now_ms,
+                    )?);
+                }
                 records.push(copy_of(committed, node, now_ms)?);
             }
             *next += 1;

@@ -33,12 +33,12 @@ use super::{
     },
     find::{Finder, Page},
     history::History,
-    record_of,
     sealing::Sealing,
 };
 use crate::{
     backend::{
         AuditBackend, AuditEntry, AuditError, AuditPage, AuditQuestion, AuditSink, AuditVerdict, BoxFuture, Receipt,
+        record_of,
     },
     limits,
     ops::metric::{AUDIT_SYNC_DURATION, AUDIT_SYNC_SECONDS, AUDIT_SYNCS},

@@ -10,7 +10,6 @@ mod files;
 mod find;
 mod history;
 mod log;
-mod record;
 mod sealing;
 #[cfg(test)]
 mod tests;
@@ -18,4 +17,3 @@ mod tests;
 pub use disk::SeamDisk;
 pub use files::OpenError;
 pub use log::{AuditLog, AuditOptions};
-pub use record::{limit_request, record_of};

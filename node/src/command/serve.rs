@@ -6,9 +6,9 @@ use alert_cluster_config::{ConfigError, NodeConfig, node::Environment};
 use tokio::signal::unix::{Signal, SignalKind, signal};
 
 use crate::{
+    monitor::trust::{WatchedFiles, check_crls},
     monitor::trust_warnings,
     net::Transport,
-    net::trust::WatchedFiles,
     ops::{self, metric, otlp::Exporter},
     preflight,
     seam::RealFiles,
@@ -49,6 +49,11 @@ pub fn check(config: &NodeConfig) -> Result<(), String> {
         return Err(faults.join("; "));
     }
     let transport = Transport::open(config).map_err(|error| error.to_string())?;
+    transport
+        .tls()
+        .map(|tls| check_crls(tls, &config.storage.log_directory))
+        .transpose()
+        .map_err(|error| error.to_string())?;
     let trust = transport.tls().map(|tls| trust_warnings(&tls.current().cas, SystemClock.wall_ms()));
     ops::resources::raise_open_files_max();
     for warning in trust.into_iter().flatten().chain(preflight::limit_warnings(config)).chain(backup.warnings) {

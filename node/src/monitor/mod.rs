@@ -9,6 +9,7 @@ mod machine;
 mod node;
 mod set_aside;
 mod sources;
+pub mod trust;
 
 use std::panic::AssertUnwindSafe;
 

@@ -5,7 +5,6 @@ mod connect;
 mod held;
 mod live_source;
 mod transport;
-pub mod trust;
 
 pub use accept::TcpServer;
 pub use connect::TcpConnector;

@@ -33,12 +33,9 @@ impl PeerLinkService for RaftRpc {
     }
 
     async fn rejoin(&self, request: Request<pb::PeerRejoin>) -> Result<Response<pb::PeerRejoinAnswer>, Status> {
-        let certified = connection(&request)?
-            .peer
-            .node_id
-            .ok_or_else(|| Status::permission_denied("this port accepts only node certificates"))?;
+        let peer = connection(&request)?.peer.clone();
         // A task of its own, so that a caller that hangs up does not stop it between the removal and the addition.
-        let decided = tokio::spawn(self.admin.0.clone().decide_rejoin(certified, request.into_inner())).await;
+        let decided = tokio::spawn(self.admin.0.clone().decide_rejoin(peer, request.into_inner())).await;
         decided
             .map_err(|error| Status::internal(error.to_string()))?
             .map(Response::new)

@@ -6,17 +6,24 @@
 use std::{sync::Arc, time::Duration};
 
 use alert_cluster_config::identity::{REJOIN_ID_STEP, certifies};
-use alert_core::{pb, state::read_command_level};
+use alert_core::{
+    alert::AlertId,
+    audit::PROPOSED,
+    pb,
+    state::{command::Command, read_command_level},
+};
 use anyhow::{bail, ensure};
 use futures::{StreamExt, stream::FuturesUnordered};
+use prost::Message;
 
 use super::{
     node::{Inner, RaftNode},
+    tasks::store_proposal,
     transport::visit,
 };
 use crate::{
-    backend::{Deadline, Level},
-    seam::Connector,
+    backend::{AuditEntry, Deadline, Level, record_of},
+    seam::{Connector, PeerIdentity},
     storage::node_ids::read_used_node_ids,
 };
 
@@ -65,12 +72,12 @@ impl RaftNode {
 }
 
 impl Inner {
-    /// `certified` is the id in the caller's certificate.
     pub(super) async fn decide_rejoin(
         self: Arc<Self>,
-        certified: u64,
+        peer: PeerIdentity,
         asked: pb::PeerRejoin,
     ) -> anyhow::Result<pb::PeerRejoinAnswer> {
+        let Some(certified) = peer.node_id else { bail!("this port accepts only node certificates") };
         ensure!(asked.cluster_id == self.options.cluster_id, "it belongs to another cluster");
         if !self.cluster.leads() {
             let Some(leader) = self.cluster.leader_id().and_then(|id| self.cluster.node(id)) else {
@@ -120,14 +127,44 @@ impl Inner {
             || self.awaits_promotion(replaces)
             || self.options.cluster.initial_members.contains(&asked.raft_address);
         let pb::PeerRejoin { node_id, name, raft_address, .. } = asked;
-        self.changes
-            .join(
-                &pb::JoinRequest { node_id, name, raft_address, replaces, read_replica: !votes, ..Default::default() },
-                deadline,
-            )
-            .await?;
+        let request =
+            pb::JoinRequest { node_id, name, raft_address, replaces, read_replica: !votes, ..Default::default() };
+        self.audit_join(peer, &request, deadline).await?;
+        self.changes.join(&request, deadline).await?;
         tracing::warn!(node_id, replaces, "added a node that asked to join");
         Ok(pb::PeerRejoinAnswer::default())
+    }
+
+    /// Commits the record before the membership changes, as for an operator's action.
+    async fn audit_join(
+        &self,
+        peer: PeerIdentity,
+        request: &pb::JoinRequest,
+        deadline: Deadline,
+    ) -> anyhow::Result<()> {
+        let (at_ms, mut random) = (self.clocks.own_ms(), [0; 10]);
+        self.profile.host.random.fill(&mut random);
+        let entry = AuditEntry {
+            search_id: AlertId::from_time_and_random(at_ms, random),
+            at_ms,
+            caller: peer.caller,
+            certificate_serial: peer.certificate_serial,
+            context: pb::CallContext { officer_ref: "rejoin".into(), ..Default::default() },
+            operation: "join",
+            asked: request.encode_to_vec(),
+            disclosed: Vec::new(),
+            revision: 0,
+            outcome: tonic::Code::Ok,
+            may_have_changed: true,
+        };
+        let record =
+            pb::AuditRecord { outcome: PROPOSED.into(), ..record_of(entry, &self.options.node.name) }.encode_to_vec();
+        let command = Command::Audited { node_id: self.options.node_id, record, command: Box::new(Command::Tick) };
+        ensure!(
+            self.proposer.propose(store_proposal(command), deadline).await?.is_ok(),
+            "the audit record was refused"
+        );
+        Ok(())
     }
 
     fn awaits_promotion(&self, id: u64) -> bool {

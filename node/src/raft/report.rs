@@ -24,7 +24,7 @@ const LEARNER: &[u8] = b"learner\n";
 
 /// The facts about this node that consensus does not hold.
 pub(super) struct Profile {
-    host: Host,
+    pub host: Host,
     /// Every disk that a leader's responses wait for.
     pub disks: OnceLock<Vec<(&'static str, DiskWork)>>,
     pub disk_latency: DiskLatency,

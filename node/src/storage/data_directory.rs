@@ -30,6 +30,8 @@ use crate::{
 };
 
 pub(super) const IDENTITY: &str = "identity.json";
+/// Beside the Raft log. It is not tied to an identity, so it outlasts a rejoin.
+pub const CRL_VERSIONS: &str = "crl-versions.json";
 const RESTORING: &str = "RESTORING";
 pub(super) const SUSPECT: &str = "SUSPECT";
 /// A file system's own, at its root.
@@ -375,7 +377,7 @@ fn finish(files: &dyn FileSystem, identity: Identity, kept: &Path, empty: &Path)
 
 /// True when a directory is empty but for an identity. The two directories may lie one inside the other.
 fn holds_nothing_else(files: &dyn FileSystem, path: &Path) -> Result<bool, DirectoryError> {
-    let own = |name: &str| name.starts_with(IDENTITY) || name == LOST_AND_FOUND || name == super::set_aside::FOLDER;
+    let own = |name: &str| name.starts_with(IDENTITY) || super::set_aside::STAYING.contains(&name);
     for entry in files.list(path).map_err(unreadable(path))? {
         // First of all: only root may look into a file system's own.
         if entry.path.file_name().and_then(|name| name.to_str()).is_some_and(own) {

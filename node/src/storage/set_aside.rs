@@ -12,12 +12,14 @@ use alert_cluster_config::identity::{certifies, first_id};
 use alert_core::{mutants::NamedMutant, state::family::LAYOUT_VERSION};
 
 use super::data_directory::{
-    DataDirectory, DirectoryError, DirectoryOptions, IDENTITY, LOST_AND_FOUND, SUSPECT, make_directory, read_identity,
-    replace_file, suspect_reason, write_identity,
+    CRL_VERSIONS, DataDirectory, DirectoryError, DirectoryOptions, IDENTITY, LOST_AND_FOUND, SUSPECT, make_directory,
+    read_identity, replace_file, suspect_reason, write_identity,
 };
 use crate::seam::{FileSystem, Host};
 
-pub(super) const FOLDER: &str = "set-aside";
+const FOLDER: &str = "set-aside";
+/// The entries that are never moved.
+pub(super) const STAYING: [&str; 3] = [FOLDER, LOST_AND_FOUND, CRL_VERSIONS];
 /// Erased data may be in a running node's files for 65 hours, and must be gone after 72.
 pub const KEPT_MS: u64 = 6 * 3600 * 1000;
 /// The mark of a node that has nothing worth keeping.
@@ -116,11 +118,8 @@ impl Disks {
 
 fn move_all(files: &dyn FileSystem, from: &Path, to: &Path) -> io::Result<()> {
     make_directory(files, to)?;
-    let listed = files
-        .list(from)?
-        .into_iter()
-        .map(|it| it.path)
-        .filter(|it| !it.ends_with(FOLDER) && !it.ends_with(LOST_AND_FOUND));
+    let listed =
+        files.list(from)?.into_iter().map(|it| it.path).filter(|it| !STAYING.iter().any(|name| it.ends_with(name)));
     let (mark, data): (Vec<_>, Vec<_>) = listed.partition(|path| path.ends_with(SUSPECT));
     for paths in [data, mark] {
         paths.iter().try_for_each(|path| files.rename(path, &to.join(path.file_name().unwrap_or_default())))?;

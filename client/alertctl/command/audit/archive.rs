@@ -125,6 +125,19 @@ impl Archive {
             }
     }
 
+    /// The records that its node may have written after the copy was taken.
+    pub fn gap_at_end(&self) -> Option<pb::AuditGap> {
+        self.runs.last().map(|run| pb::AuditGap {
+            node_id: self.node_id,
+            reason: "the archive ends before --until".into(),
+            from: Some(from_ms(run.last_ms)),
+            until: None,
+            log_id: self.log_id.clone(),
+            first_sequence: run.last_sequence + 1,
+            last_sequence: run.last_sequence + 1,
+        })
+    }
+
     /// Its period, and the records that it lacks up to its end.
     pub fn coverage(&self) -> pb::AuditCoverage {
         let before = [None].into_iter().chain(self.runs.iter().map(Some));

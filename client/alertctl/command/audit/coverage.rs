@@ -20,6 +20,8 @@ pub struct Coverage {
     gaps: Vec<pb::AuditGap>,
     /// A node answered without stating its coverage.
     pub has_silent_node: bool,
+    /// The addresses of the nodes that did not answer.
+    pub unreachable: Vec<String>,
 }
 
 impl Coverage {
@@ -32,6 +34,7 @@ impl Coverage {
     pub(super) fn add_archive(&mut self, archive: Archive, is_offline: bool) {
         if is_offline {
             self.gaps.extend(archive.coverage().missing);
+            self.gaps.extend(archive.gap_at_end().filter(|_| self.until_ms < u64::MAX));
         }
         self.archives.push(archive);
     }
@@ -56,6 +59,7 @@ impl Coverage {
     pub fn merge(&mut self, later: Self) {
         let earlier = std::mem::replace(self, later);
         self.has_silent_node |= earlier.has_silent_node;
+        self.unreachable.extend(earlier.unreachable);
         earlier.gaps.into_iter().for_each(|gap| self.add_gap(gap));
     }
 
@@ -67,6 +71,7 @@ impl Coverage {
     }
 
     pub fn add_unreachable(&mut self, address: &str, why: &str) {
+        self.unreachable.push(address.into());
         self.gaps.push(pb::AuditGap { reason: format!("{address}: {why}"), ..Default::default() });
     }
 

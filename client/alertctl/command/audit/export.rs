@@ -91,6 +91,14 @@ impl Export {
             format!("{}-{}", identity.node_id, identity.log_id.replace(|it: char| !it.is_ascii_alphanumeric(), ""));
         let name = format!("checkpoints/{log}.json");
         let stored = store.get(&name).await?.map(|bytes| serde_json::from_slice(&bytes)).transpose();
+        if matches!(stored, Ok(None)) {
+            if store.list("records").await?.iter().any(|file| file.contains(&format!("/{log}"))) {
+                return Err(failed(format!(
+                    "{store} has records of this node, but no {name}; restore that file or the archive's log-id"
+                )));
+            }
+            store.put(&name, serde_json::to_vec(&Checkpoint::default()).map_err(failed)?).await?;
+        }
         let mut at: Checkpoint =
             stored.map_err(|error| failed(format!("{name} in {store} is corrupt: {error}")))?.unwrap_or_default();
         let anchors = self.anchors.as_ref().map(|file| read_anchors(file, Some(identity.node_id))).transpose()?;
@@ -150,7 +158,14 @@ fn verify(files: &[LogFile], at: &Checkpoint, anchors: Vec<Anchor>) -> Result<(R
         );
     }
     let report = verifier.finish();
+    if report.unfinished_bytes > 0 {
+        say("warning: an archive ends in an incomplete record; a later run adds it");
+    }
     match report.faults.first() {
+        Some(_) if report.faults.len() == 1 && report.last_sequence < at.last_sequence => Err(failed(format!(
+            "it ends at record {}, but the export has reached record {}",
+            report.last_sequence, at.last_sequence
+        ))),
         Some(fault) => Err(failed(format!(
             "it is damaged, or does not continue the exported records: {}: {}",
             fault.file, fault.what

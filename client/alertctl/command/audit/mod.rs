@@ -198,7 +198,7 @@ async fn find(app: Option<&App>, output: Output, filter: pb::AuditFilter, scope:
     let request =
         pb::FindAuditRequest { filter: Some(filter), from: scope.from, until: scope.until, ..Default::default() };
     let (query, mut printer) =
-        (Query { request, archives: scope.archive.clone(), receipt: None }, Printer::new(output));
+        (Query { request, archives: scope.archive.clone(), ..Query::default() }, Printer::new(output));
     let (coverage, country) = (query.run(app, |record| printer.push(record)).await?, country.unwrap_or_default().code);
     if printer.is_empty() && !country.is_empty() && party::resolve(&country).is_none() {
         return Err(Failure::failed(format!("UNKNOWN_CODE: --country {}", party::unknown(&country))));

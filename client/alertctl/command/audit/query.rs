@@ -23,6 +23,8 @@ pub struct Query {
     /// In place of the filter.
     pub receipt: Option<String>,
     pub archives: Vec<PathBuf>,
+    /// Nodes that an earlier query has already reported as missing.
+    pub skipped: Vec<String>,
 }
 
 enum Log {
@@ -71,7 +73,8 @@ impl Query {
         app: Option<&App>,
         mut visit: impl FnMut(pb::AuditRecord) -> Result<(), Failure>,
     ) -> Result<Coverage, Failure> {
-        let nodes = if let Some(app) = app { addresses(app).await? } else { Vec::new() };
+        let mut nodes = if let Some(app) = app { addresses(app).await? } else { Vec::new() };
+        nodes.retain(|address| !self.skipped.contains(address));
         let pb::FindAuditRequest { filter, from, until, .. } = &self.request;
         if field_ms(until).is_some_and(|until| field_ms(from) > Some(until)) {
             return Err(Failure::usage("the time range ends before it starts"));

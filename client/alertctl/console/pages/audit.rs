@@ -102,7 +102,7 @@ impl Kind {
             until,
             ..Default::default()
         };
-        Query { request, receipt, archives: Vec::new() }
+        Query { request, receipt, archives: Vec::new(), skipped: Vec::new() }
     }
 }
 

@@ -25,11 +25,11 @@ const STEP_ALERTS: u64 = 128;
 const STEP_BYTES: usize = 512 * 1024;
 const EXACT_SCORE: u32 = 10_000;
 
-/// An alert that matches.
+/// A version that matches, or a victim in it.
 pub struct Held {
     pub id: AlertId,
     pub current: Header,
-    /// The newest matching version, with no victim but the matching one.
+    /// The version, with no victim but the matching one.
     pub alert: pb::Alert,
     pub version: u64,
     /// See `pb::HeldAlert`.
@@ -47,14 +47,24 @@ pub struct Step {
     pub next: Option<Vec<u8>>,
 }
 
-/// The subject of a version, or one of its victims. Of the parts of one alert, the greatest is reported.
+/// The subject of a version, or one of its victims. Of equal parts, only the newest is indexed.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct Part {
     id: AlertId,
-    is_exact: bool,
-    is_subject: bool,
     version: u64,
-    victim: usize,
+    victim: Option<usize>,
+}
+
+/// How the queries matched one part.
+#[derive(Default)]
+struct Match {
+    is_exact: bool,
+    /// An identity matched, and not only an object.
+    is_identity: bool,
+    /// A name was given, and it did not match.
+    has_other_name: bool,
+    /// The identity is one that the alert's subject misuses.
+    is_misused: bool,
 }
 
 /// The index of one step. The id of each part is its position in `parts`.
@@ -92,7 +102,7 @@ fn versions(
 }
 
 impl Scratch {
-    /// Indexes each distinct subject and victim of an alert once. Returns the size of the largest version.
+    /// Indexes each distinct subject and victim of an alert once. Returns a bound on the bytes of their versions.
     fn add(
         &mut self,
         view: &dyn View,
@@ -113,17 +123,12 @@ impl Scratch {
             for (place, alert) in
                 [pb::Alert { identities, objects, ..Default::default() }].into_iter().chain(victims).enumerate()
             {
-                let part = Part {
-                    id,
-                    is_exact: false,
-                    is_subject: place == 0,
-                    version: stored.header.version,
-                    victim: place.saturating_sub(1),
-                };
+                let part = Part { id, version: stored.header.version, victim: place.checked_sub(1) };
                 distinct.insert(alert.encode_to_vec(), (part, alert));
             }
             Ok(())
         })?;
+        bytes *= distinct.len();
         for (encoded, (part, alert)) in distinct {
             let id = AlertId::from_bytes((self.parts.len() as u128).to_be_bytes());
             let Header { label, priority, created_at_ms, .. } = header;
@@ -169,7 +174,7 @@ pub fn step(
         step.scanned += 1;
         Ok(true)
     })?;
-    let (mut index, mut best) = (MemoryView::default(), BTreeMap::<AlertId, Part>::new());
+    let (mut index, mut matches) = (MemoryView::default(), BTreeMap::new());
     index.write(scratch.writes);
     for query in queries {
         let limits = SearchLimits { max_candidates: SEARCH_CANDIDATES_MAX, except: None };
@@ -177,28 +182,33 @@ pub fn step(
         step.coincidences += answer.coincidences;
         step.truncation = step.truncation.or(answer.truncation);
         for found in answer.found {
-            let part = Part {
-                is_exact: found.score >= EXACT_SCORE,
-                ..scratch.parts[u128::from_be_bytes(*found.id.as_bytes()) as usize]
-            };
-            best.entry(part.id).and_modify(|known| *known = part.max(*known)).or_insert(part);
+            let part = scratch.parts[u128::from_be_bytes(*found.id.as_bytes()) as usize];
+            let known = matches.entry(part).or_insert(Match {
+                has_other_name: queries.iter().any(|it| !it.persons.is_empty()),
+                ..Match::default()
+            });
+            known.is_exact |= found.score >= EXACT_SCORE;
+            known.is_identity |= !found.by_number || !found.identity_kind.is_empty();
+            known.has_other_name &= query.persons.is_empty();
+            known.is_misused |= found.identity_kind == "misused";
         }
     }
-    step.held = best.into_values().map(|part| describe(view, part, rules)).collect::<Result<_, _>>()?;
+    step.held = matches.into_iter().map(|(part, how)| describe(view, part, &how, rules)).collect::<Result<_, _>>()?;
     Ok(step)
 }
 
 fn describe(
     view: &dyn View,
-    Part { id, is_exact, is_subject, version, victim }: Part,
+    Part { id, version, victim }: Part,
+    how: &Match,
     rules: &RuleSet,
 ) -> Result<Held, ViewError> {
     let gone = || ViewError(format!("alert {id} has vanished from a snapshot"));
     let current = StoredAlert::decode(&view.get(Family::Alerts, id.as_bytes())?.ok_or_else(gone)?)?;
     let mut alert = pb::Alert { id: id.to_string(), ..read_version(view, id, version)?.ok_or_else(gone)?.to_alert()? };
-    let victims = alert.victims.take().filter(|_| !is_subject);
+    let victims = alert.victims.take().zip(victim);
     alert.victims =
-        victims.map(|all| pb::VictimSection { victims: Vec::from_iter(all.victims.into_iter().nth(victim)) });
+        victims.map(|(all, victim)| pb::VictimSection { victims: Vec::from_iter(all.victims.into_iter().nth(victim)) });
     let (header, mut labels, mut is_superseded) = (current.header.clone(), Vec::new(), false);
     versions(view, id, current, |stored| {
         let is_tombstone =
@@ -206,13 +216,19 @@ fn describe(
         is_superseded |= stored.header.version > version && !is_tombstone;
         read_label(view, stored.header.label).map(|label| labels.push(label))
     })?;
+    let identities = alert.identities.as_ref().map_or(0, |it| it.identities.len());
     let reasons = [
         ("covert", labels.iter().any(|it| [it.partition, rules.partition(&it.category)].contains(&Partition::Covert))),
         ("handling-code", labels.iter().any(|it| !it.handling.is_empty())),
         ("foreign-owner", labels.iter().any(|it| it.owner_party != rules.home())),
         ("has-parent", alert.core.as_ref().is_some_and(|core| !core.parent_alert_id.is_empty())),
-        ("inexact-match", !is_exact),
-        ("victim", !is_subject),
+        ("never-active", labels.iter().all(|it| it.state != pb::AlertState::Active as i32)),
+        ("blocked", labels.iter().any(|it| it.blocked)),
+        // An alias may be another person's identity, and a stolen passport may be listed with its thief.
+        ("other-identities", identities > usize::from(how.is_identity)),
+        ("inexact-match", !how.is_exact),
+        ("other-name", how.has_other_name && identities > 0),
+        ("victim", victim.is_some() || how.is_misused),
         ("earlier-version", is_superseded),
     ];
     let restricted_because = reasons.into_iter().filter_map(|(reason, applies)| applies.then_some(reason)).collect();

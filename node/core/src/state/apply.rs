@@ -37,9 +37,10 @@ pub fn apply(base: &dyn View, caches: &mut Caches, batches: &[Batch]) -> Result<
         let mut batch_answers = Vec::with_capacity(batch.proposals.len());
         let mut records = super::outbox::Pending::default();
         for proposal in &batch.proposals {
+            let revision = writer.meta.revision;
             let answer = apply_one(&mut writer, proposal)?;
             if let Ok(done) = &answer {
-                records.add(writer.view(), &proposal.command, done)?;
+                records.add(writer.view(), &proposal.command, revision, done)?;
             }
             batch_answers.push(answer);
         }

@@ -8,10 +8,10 @@ use std::{collections::BTreeMap, ops::Range};
 use serde::{Deserialize, Serialize};
 
 use super::{
-    View, ViewError,
+    Change, FeedEntry, View, ViewError,
     command::{Command, Done, Outcome},
     context::Applied,
-    family::{Family, key, sys},
+    family::{self, Family, key, sys},
     read_hit,
     writer::Writer,
 };
@@ -39,8 +39,8 @@ pub struct Committed {
 pub(super) struct Pending(BTreeMap<u64, Vec<Committed>>);
 
 impl Pending {
-    /// Keeps the record of an audited command, unless the command had no effect.
-    pub fn add(&mut self, view: &dyn View, command: &Command, done: &Done) -> Result<(), ViewError> {
+    /// Keeps the record of an audited command, unless the command had no effect. `revision` is the one before it.
+    pub fn add(&mut self, view: &dyn View, command: &Command, revision: u64, done: &Done) -> Result<(), ViewError> {
         let Command::Audited { node_id, record, command } = command else { return Ok(()) };
         // A tick carries the record of an administrative action.
         if !done.is_new_change() && **command != Command::Tick {
@@ -52,6 +52,20 @@ impl Pending {
             }),
             _ => (*done.id.as_bytes() != [0; 16]).then(|| (done.id.to_string(), done.version)),
         };
+        let mut changed = Vec::from_iter(changed);
+        // One command can change other alerts too, such as the children of a cancelled one.
+        for revision in (revision + 1..=done.revision).filter(|_| done.revision > revision + 1) {
+            let entry = view
+                .get(Family::Changes, &family::change(revision))?
+                .map(|bytes| codec::decode::<FeedEntry>(&bytes))
+                .transpose()?;
+            if let Some(FeedEntry { change: Change::Alert { id, version, .. }, .. }) = entry
+                && id != done.id
+                && !changed.is_empty()
+            {
+                changed.push((id.to_string(), version));
+            }
+        }
         let item = self.0.entry(*node_id).or_default();
         // Only the lines of an import share a record.
         let is_line = matches!(**command, Command::Import { .. });
@@ -60,11 +74,7 @@ impl Pending {
                 earlier.changed.extend(changed);
                 earlier.revision = done.revision;
             }
-            None => item.push(Committed {
-                record: record.clone(),
-                changed: Vec::from_iter(changed),
-                revision: done.revision,
-            }),
+            None => item.push(Committed { record: record.clone(), changed, revision: done.revision }),
         }
         Ok(())
     }

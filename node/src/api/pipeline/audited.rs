@@ -7,7 +7,10 @@ use alert_core::{
     audit::{PROPOSED, change_receipt},
     mutants::NamedMutant,
     pb,
-    state::command::{Command, Proposal},
+    state::{
+        command::{Command, Proposal},
+        family::{self, Family},
+    },
 };
 use prost::Message;
 
@@ -18,8 +21,7 @@ use crate::{
         errors::ApiResult,
         request::{call::Call, operations},
     },
-    audit::{limit_request, record_of},
-    backend::{AuditEntry, Deadline, Leadership, Receipt},
+    backend::{AuditEntry, Deadline, Leadership, Receipt, limit_request, record_of},
     limits::AUDIT_CARRIED_BYTES_MAX,
 };
 
@@ -50,9 +52,10 @@ impl Api {
             call.intent.get_or_try_init(|| self.audit_sink().record_intent(entry(named))).await?;
             return Ok(command);
         }
+        let linked = self.linked_alerts(call, &command).await?;
         let node = self.store().node();
         let carried = call.carried.get_or_init(|| {
-            let (entry, is_whole) = (entry(Vec::new()), alert_of(&command).is_some() && !call.intent.initialized());
+            let (entry, is_whole) = (entry(linked), alert_of(&command).is_some() && !call.intent.initialized());
             let (at_ms, mut record) = (entry.at_ms, record_of(entry, &node.name));
             // Each line of an import is a command, and would repeat the whole request.
             limit_request(
@@ -64,6 +67,20 @@ impl Api {
             Carried { receipt: is_whole.then(|| Receipt(change_receipt(at_ms, &record))), record }
         });
         Ok(Command::Audited { node_id: node.node_id, record: carried.record.clone(), command: Box::new(command) })
+    }
+
+    /// Both ends of the link that a command makes or removes.
+    async fn linked_alerts(&self, call: &Call, command: &Command) -> ApiResult<Vec<pb::AuditDisclosure>> {
+        let link = match command {
+            Command::Link { link, .. } => Some(link.clone()),
+            Command::Unlink { id } => self.here(call).await?.handle.view.get(Family::Links, &family::link(*id))?,
+            _ => None,
+        };
+        let ends = link
+            .and_then(|link| pb::Link::decode(&link[..]).ok())
+            .into_iter()
+            .flat_map(|link| [link.alert_a, link.alert_b]);
+        Ok(ends.filter_map(|id| id.parse().ok()).map(super::redact::told_of).collect())
     }
 
     /// Adds a record to a command that the store makes on its own.

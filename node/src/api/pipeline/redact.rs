@@ -225,7 +225,7 @@ pub fn given_link(link: &pb::Link, id: AlertId) -> Option<pb::AuditDisclosure> {
 }
 
 /// An alert of which nothing was given but that it is there.
-fn told_of(id: AlertId) -> pb::AuditDisclosure {
+pub fn told_of(id: AlertId) -> pb::AuditDisclosure {
     pb::AuditDisclosure { alert_id: id.to_string(), version: 0, what: "link".into() }
 }
 

@@ -253,6 +253,30 @@ async fn a_write_commits_with_its_audit_record_and_does_not_wait_for_the_audit_d
 }
 
 #[tokio::test]
+async fn a_committed_record_names_the_children_that_a_cancellation_ends_and_both_ends_of_a_link() {
+    let world = World::of("GB", World::new().clock.clone());
+    let (mut alerts, mut child) = (world.alerts(nca()).await, create(1, 2));
+    let (parent, other) = (world.create(1, "arrest"), world.create(3, "arrest"));
+    child.alert.as_mut().unwrap().core.as_mut().unwrap().parent_alert_id = parent.clone();
+    let child = alerts.create(child).await.unwrap().into_inner().alert_id;
+    let link = pb::LinkRequest {
+        context: change(2),
+        alert_a: parent.clone(),
+        alert_b: other.clone(),
+        kind: code("link-kind", "same-case"),
+        ..Default::default()
+    };
+    let link_id = alerts.link(link).await.unwrap().into_inner().link.unwrap().id;
+    alerts.unlink(pb::UnlinkRequest { context: change(3), link_id }).await.unwrap();
+    alerts.cancel(cancel(4, &parent)).await.unwrap();
+    let committed = world.store.committed();
+    for (record, _) in &committed[1..3] {
+        assert!(record.disclosed.iter().map(|it| &it.alert_id).eq([&parent, &other]), "{record:?}");
+    }
+    assert_eq!(committed[3].1, [parent, child]);
+}
+
+#[tokio::test]
 async fn the_audit_log_keeps_no_content_of_records() {
     let world = World::new();
     let created = world.alerts(nca()).await.create(create(1, 1)).await.unwrap().into_inner();

@@ -135,8 +135,12 @@ impl RaftNode {
     }
 
     /// Copies the audit records of applied writes to `log`.
-    pub fn copy_audit_outbox(&self, log: Arc<crate::audit::AuditLog>) {
-        self.0.profile.copied.get_or_init(|| log.copied());
+    pub fn copy_audit_outbox(
+        &self,
+        log: Arc<dyn AuditBackend>,
+        copied: watch::Receiver<alert_core::state::outbox::Positions>,
+    ) {
+        self.0.profile.copied.get_or_init(|| copied);
         let work = super::tasks::audit_outbox::copy(self.0.storage.state.clone(), log);
         self.spawn(self.0.stopping.clone().run_until_cancelled_owned(work).map(drop));
     }

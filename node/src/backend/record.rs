@@ -2,7 +2,7 @@
 
 use alert_core::{alert::time::from_ms, audit, pb};
 
-use crate::backend::AuditEntry;
+use super::AuditEntry;
 
 /// The record of a call that `node` took, without its attempt number and its place in a log.
 pub fn record_of(entry: AuditEntry, node: &str) -> pb::AuditRecord {

@@ -16,17 +16,18 @@ use alert_cluster_config::{
 use alert_core::state::{Revoked, read_revoked};
 use tokio::{task::spawn_blocking, time::sleep};
 
-use super::Transport;
 use crate::{
+    net::Transport,
     raft::RaftNode,
     seam::RealFiles,
-    storage::{data_directory::replace_file, state::StateStore},
+    storage::{
+        data_directory::{CRL_VERSIONS, replace_file},
+        state::StateStore,
+    },
 };
 
 const FILE_POLL: Duration = Duration::from_millis(500);
 const REVOCATION_POLL: Duration = Duration::from_millis(100);
-/// Beside the Raft log.
-const CRL_VERSIONS: &str = "crl-versions.json";
 
 /// The inode, size and change time of the file that a path leads to. It follows links, so it sees them swapped.
 type Stamp = Option<(u64, u64, i64, i64)>;
@@ -69,8 +70,8 @@ impl WatchedFiles {
     }
 }
 
-/// Stores the versions of the CRLs in force, so that a restart does not accept older ones either. Blocks.
-pub fn remember_crls(tls: &NodeTls, log_directory: &Path) -> Result<(), TlsError> {
+/// Fails for a CRL that is older than one that this node has had in force. Returns the versions if they are new. Blocks.
+pub fn check_crls(tls: &NodeTls, log_directory: &Path) -> Result<Option<CrlVersions>, TlsError> {
     let path = log_directory.join(CRL_VERSIONS);
     let failed = |error: &dyn std::fmt::Display| {
         TlsError::Unfit(format!("{error} (delete {} to accept any CRL)", path.display()))
@@ -82,9 +83,14 @@ pub fn remember_crls(tls: &NodeTls, log_directory: &Path) -> Result<(), TlsError
         false => CrlVersions::new(),
     };
     let newest = tls.require_crls(stored.clone()).map_err(|error| failed(&error))?;
-    if newest == stored {
+    Ok((newest != stored).then_some(newest))
+}
+
+/// [`check_crls`], and stores the versions for the next start.
+pub fn remember_crls(tls: &NodeTls, log_directory: &Path) -> Result<(), TlsError> {
+    let (Some(newest), path) = (check_crls(tls, log_directory)?, log_directory.join(CRL_VERSIONS)) else {
         return Ok(());
-    }
+    };
     replace_file(&RealFiles, &path, &serde_json::to_vec_pretty(&newest).expect("it has only strings"))
         .map_err(|error| TlsError::Unfit(format!("{}: {error}", path.display())))
 }

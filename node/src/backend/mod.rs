@@ -1,6 +1,8 @@
 //! The traits through which the services reach the rest of the node. `raft/` implements [`Store`] and [`AdminBackend`].
 //! `audit/` implements [`AuditSink`] and [`AuditBackend`]. Tests and the simulator supply their own.
 
+mod record;
+
 use std::{sync::Arc, time::Duration};
 
 use alert_core::{
@@ -20,6 +22,8 @@ use serde::{Deserialize, Serialize};
 use thiserror::Error;
 use tokio::sync::watch;
 use tonic::{Code, Status};
+
+pub use self::record::{limit_request, record_of};
 
 /// When a call gives up. Virtual time under the simulator.
 pub type Deadline = tokio::time::Instant;
