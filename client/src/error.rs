@@ -280,7 +280,9 @@ fn certificate_trouble(status: &Status) -> Option<String> {
         "CertificateExpired" => "it has expired or is not yet valid",
         "CertificateRevoked" => "it was revoked",
         "CertificateRequired" | "NoCertificate" => "no certificate was presented",
-        "AccessDenied" | "CertificateUnknown" => "its CA may not certify this role, country or name on this port",
+        "AccessDenied" | "CertificateUnknown" => {
+            "it was revoked, or its CA may not certify this role, country or name on this port"
+        }
         "BadCertificate" | "UnsupportedCertificate" => "it is not valid for this port",
         "DecryptError" => "its signature does not match its issuing CA",
         _ => return None,

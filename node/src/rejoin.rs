@@ -18,7 +18,7 @@ use crate::{
         OpenError,
         checkpoint::CheckpointError,
         data_directory::DirectoryError,
-        engine::EngineError,
+        engine::{CORRUPT_DATA, EngineError},
         log::LogError,
         set_aside::{Disks, NO_DATA},
         state::StateError,
@@ -37,6 +37,8 @@ pub struct Rejoin {
     seeds: Vec<String>,
     health: Health,
     own: pb::PeerRejoin,
+    /// The log and the state had no identity before this start.
+    was_empty: bool,
 }
 
 impl std::fmt::Debug for Rejoin {
@@ -46,7 +48,7 @@ impl std::fmt::Debug for Rejoin {
 }
 
 impl Rejoin {
-    /// `seeds` are Raft addresses of members.
+    /// `seeds` are Raft addresses of members. Call it before the directories are opened.
     pub fn new(blueprint: &Blueprint, seeds: Vec<String>) -> Self {
         let Blueprint { host, directories, audit, raft, connector, .. } = blueprint;
         let own = pb::PeerRejoin {
@@ -56,7 +58,16 @@ impl Rejoin {
             ..Default::default()
         };
         let disks = Disks { data: directories.clone(), audit: audit.directory.clone() };
-        Self { host: host.clone(), disks, connector: connector.clone(), seeds, health: raft.health.clone(), own }
+        let was_empty = disks.are_unclaimed(&*host.files);
+        Self {
+            was_empty,
+            host: host.clone(),
+            disks,
+            connector: connector.clone(),
+            seeds,
+            health: raft.health.clone(),
+            own,
+        }
     }
 
     async fn on_disk<T: Send + 'static>(&self, work: impl FnOnce(&Disks, &Host) -> T + Send + 'static) -> T {
@@ -101,7 +112,12 @@ impl Rejoin {
 
     /// The damage behind a failed start; `None` if it failed for another reason.
     pub async fn damage(&self, error: &AssemblyError) -> Option<String> {
-        let damage = is_damage(error).then(|| error.to_string());
+        let damage = match error {
+            AssemblyError::Storage(OpenError::Directory(DirectoryError::OtherAudit(_))) if self.was_empty => {
+                Some(NO_DATA.into())
+            }
+            error => is_damage(error).then(|| error.to_string()),
+        };
         self.on_disk(|disks, host| disks.condemned(&*host.files).or(damage).filter(|_| disks.are_own(&*host.files)))
             .await
     }
@@ -124,7 +140,9 @@ impl Rejoin {
 /// A full disk, a missing permission or the data of a newer release is no damage.
 fn is_damage(error: &AssemblyError) -> bool {
     use DirectoryError::{Half, Mixed, OtherAudit, Suspect, Unreadable};
-    let in_engine = |error: &EngineError| matches!(error, EngineError::Corrupt { .. } | EngineError::NotFound(_));
+    if error.to_string().contains(CORRUPT_DATA) {
+        return true;
+    }
     let AssemblyError::Storage(error) = error else {
         return matches!(error, AssemblyError::Audit(audit::OpenError::Damaged { .. }));
     };
@@ -132,7 +150,9 @@ fn is_damage(error: &AssemblyError) -> bool {
         OpenError::Directory(Unreadable { path, .. }) => path.ends_with("identity.json"),
         OpenError::Directory(error) => matches!(error, Half { .. } | Mixed { .. } | OtherAudit(_) | Suspect { .. }),
         OpenError::Log(LogError::Engine(error))
-        | OpenError::State(CheckpointError::State(StateError::Engine(error))) => in_engine(error),
+        | OpenError::State(CheckpointError::State(StateError::Engine(error))) => {
+            matches!(error, EngineError::NotFound(_))
+        }
         OpenError::Log(error) | OpenError::State(CheckpointError::Log(error)) => {
             matches!(error, LogError::Damaged { .. })
         }

@@ -101,3 +101,29 @@ async fn nothing_is_set_aside_without_a_quorum_or_in_the_directory_of_another_no
     [&second, &third].into_iter().for_each(|node| node.start().unwrap());
     until_members(&cluster, "voter 1, voter 2, voter 1000003").await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_node_rejoins_with_only_its_audit_log_and_with_corrupt_files() {
+    let cluster = formed().await;
+    let [second, third] = [2, 3].map(|id| cluster.node(id).unwrap());
+    let [log, state, _] = third.directories().unwrap();
+    third.kill().unwrap();
+    [&log, &state].into_iter().for_each(|directory| fs::remove_dir_all(directory).unwrap());
+    third.start().unwrap();
+    until_members(&cluster, "voter 1, voter 2, voter 1000003").await;
+
+    third.kill().unwrap();
+    fs::write(log.join("audit-history.json"), "garbage").unwrap();
+    third.start().unwrap();
+    until_members(&cluster, "voter 1, voter 2, voter 2000003").await;
+
+    second.terminate(LIMIT).await.unwrap();
+    let databases = files_in(&second.directories().unwrap()[1]).into_iter().filter(|it| it.is_dir());
+    for table in databases.flat_map(|it| files_in(&it)).filter(|it| it.extension().is_some_and(|it| it == "sst")) {
+        let mut bytes = fs::read(&table).unwrap();
+        bytes[10] ^= 0xff;
+        fs::write(table, bytes).unwrap();
+    }
+    second.start().unwrap();
+    until_members(&cluster, "voter 1, voter 1000002, voter 2000003").await;
+}

@@ -54,6 +54,11 @@ async fn swapped_crls_load_by_themselves_and_an_older_one_never_does() {
     swap(3, "new");
     until_status(&desk, 0, "may fail").await;
 
+    first.configure(|config| config.tls.client_cas[0].crl = None).unwrap();
+    until_status(&desk, 5, "or is missing").await;
+    until_refused(&caller).await;
+    first.configure(|config| config.tls.client_cas[0].crl = Some(desk.path("1"))).unwrap();
+    until_status(&desk, 0, "may fail").await;
     swap(1, "old");
     until_status(&desk, 5, "is older than one that was in force").await;
     until_refused(&caller).await;
@@ -75,9 +80,14 @@ async fn one_command_revokes_a_certificate_also_on_a_node_that_was_down() {
     let at = |id| searcher(&cluster).at_node(cluster.node(id).unwrap().client_address().unwrap());
     let file = |name| cluster.directory().join(name).display().to_string();
     until_metric(&third, "alertstore_feature_version", |version| version >= 3.0).await;
-    for (name, code, why) in
-        [("tls/operator.pem", 1, "your own"), ("tls/node2.pem", 1, "node 2 uses"), ("ca/cluster.pem", 2, "of a CA")]
-    {
+    fs::write(file("two.pem"), ["tls/policy.pem", "tls/search.pem"].map(|it| fs::read(file(it)).unwrap()).concat())
+        .unwrap();
+    for (name, code, why) in [
+        ("two.pem", 2, "one at a time"),
+        ("tls/operator.pem", 1, "your own"),
+        ("tls/node2.pem", 1, "node 2 uses"),
+        ("ca/cluster.pem", 2, "of a CA"),
+    ] {
         desk.refused("operator", &["cluster", "revoke", &file(name), "--yes"], code, why);
     }
     let (connected, words) = (at(1), ["cluster", "revoke", &file("tls/search.pem"), "--yes"]);

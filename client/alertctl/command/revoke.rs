@@ -37,7 +37,10 @@ pub async fn run(app: &App, Revoke { file, serial, undo }: Revoke) -> Result<Exi
     let (Issued { serial, issuer }, holder) = match file {
         Some(file) => Issued::read(&input::bytes(&file, limits::SETTINGS_BYTES_MAX)?)
             .map_err(|why| Failure::usage(format!("{} {why}", file.display())))?,
-        None => (Issued { serial: serial.unwrap_or_default(), issuer: Vec::new() }, "of any CA".into()),
+        None => (
+            Issued { serial: serial.unwrap_or_default(), issuer: Vec::new() },
+            "of any client or node, but not of a CA".into(),
+        ),
     };
     let nodes = app.client.admin().topology().await?.nodes;
     app.confirm(&format!(
@@ -64,7 +67,7 @@ pub async fn run(app: &App, Revoke { file, serial, undo }: Revoke) -> Result<Exi
     );
     app.output.value(&serde_json::json!({ "serial": serial, "revoked": !undo, "unconfirmed": late }), || {
         format!(
-            "certificate {serial} is {} on {} of {} nodes",
+            "certificate {serial} ({holder}) is {} on {} of {} nodes",
             if undo { "off the list" } else { "revoked" },
             nodes.len() - late.len(),
             nodes.len()

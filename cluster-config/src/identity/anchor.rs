@@ -152,6 +152,14 @@ impl Anchors {
         lines
     }
 
+    /// True if the CA that signed the CRL of `scope` is still trusted, but now has no CRL.
+    pub(crate) fn has_lost_crl(&self, scope: &str) -> bool {
+        self.anchors.iter().any(|anchor| {
+            let mut keys = anchor.keys.iter().map(|key| data_encoding::HEXLOWER.encode(key));
+            keys.any(|key| scope.contains(&key) && anchor.revocations.versions.keys().all(|now| !now.contains(&key)))
+        })
+    }
+
     pub(crate) fn crl_versions(&self) -> super::CrlVersions {
         self.anchors.iter().flat_map(|anchor| anchor.revocations.versions.clone()).collect()
     }

@@ -25,11 +25,15 @@ impl Issued {
     /// Reads the first certificate of a PEM or DER file, and also returns its subject. The error completes a sentence
     /// about the file.
     pub fn read(file: &[u8]) -> Result<(Self, String), String> {
-        let der = CertificateDer::from_pem_slice(file.strip_prefix(b"\xef\xbb\xbf").unwrap_or(file))
-            .unwrap_or_else(|_| file.to_vec().into());
+        let mut chain = CertificateDer::pem_slice_iter(file.strip_prefix(b"\xef\xbb\xbf").unwrap_or(file));
+        let der = chain.next().and_then(Result::ok).unwrap_or_else(|| file.to_vec().into());
         let certificate = parse(&der).map_err(|_| "is not a certificate in PEM or DER form")?;
         if certificate.is_ca() {
             return Err("starts with the certificate of a CA; remove a CA from the nodes' configuration instead".into());
+        }
+        let is_chain = chain.all(|next| next.is_ok_and(|der| parse(&der).is_ok_and(|it| it.is_ca())));
+        if !is_chain || certificate.as_raw().len() != der.len() {
+            return Err("holds more than one certificate and its CAs; revoke one at a time".into());
         }
         Ok((
             Self { serial: serial_of(&certificate), issuer: certificate.issuer().as_raw().to_vec() },

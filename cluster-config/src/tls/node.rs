@@ -108,12 +108,12 @@ impl NodeTls {
     fn advance_crls(&self, set: &NodeTlsSet, mut known: CrlVersions) -> Result<CrlVersions, TlsError> {
         let mut newest = self.newest_crls.lock().unwrap_or_else(PoisonError::into_inner);
         let loaded = set.client_anchors.crl_versions();
-        if let Some((scope, _)) =
-            known.iter().chain(&*newest).find(|(scope, version)| loaded.get(*scope).is_some_and(|now| now < *version))
-        {
+        if let Some((scope, _)) = known.iter().chain(&*newest).find(|(scope, version)| {
+            loaded.get(*scope).map_or_else(|| set.client_anchors.has_lost_crl(scope), |now| now < *version)
+        }) {
             let issuer = scope.rsplit_once('#').map_or("", |(issuer, _)| issuer);
             return Err(TlsError::Unfit(format!(
-                "the CRL from '{issuer}' is older than one that was in force; install the current one"
+                "the CRL from '{issuer}' is older than one that was in force, or is missing; install the current one"
             )));
         }
         known.extend(newest.clone().into_iter().chain(loaded));

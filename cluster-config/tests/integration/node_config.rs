@@ -265,7 +265,7 @@ fn an_authority_of_clients_is_bound_to_one_kind_of_caller() {
             "FR",
             "king",
             "line 27: tls.client_cas[1].roles: 'king' is not a role; the roles are node, operator, bureau, search, \
-             search-open, partner, auditor, policy",
+             search-open, partner, auditor, policy, subject-access",
         ),
         ("fr", "partner", "line 26: tls.client_cas[1].countries: 'fr' is not a code of 1 to 3 capital letters"),
     ] {

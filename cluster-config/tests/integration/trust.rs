@@ -204,7 +204,7 @@ async fn the_authority_of_a_partner_speaks_for_that_partner_alone() {
     assert_eq!(
         world.present("uk-clients", client("partner", "FR")).await.unwrap_err(),
         "the CA 'uk-clients' may not grant the role 'partner' here, only auditor, bureau, policy, search, \
-         search-open"
+         search-open, subject-access"
     );
     assert_eq!(
         world.present("cluster", Holder::client("bureau", "GB", "nca", "desk")).await.unwrap_err(),

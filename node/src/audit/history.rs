@@ -16,7 +16,10 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     seam::Host,
-    storage::data_directory::{mark_suspect, replace_file},
+    storage::{
+        data_directory::{mark_suspect, replace_file},
+        engine::CORRUPT_DATA,
+    },
 };
 
 /// The node wrote to this log from this time until the next period began.
@@ -47,7 +50,7 @@ impl History {
         let read = |path: &Path| host.files.exists(path).then(|| host.files.read(path)).transpose();
         let periods: Vec<Period> = match read(&file)? {
             Some(bytes) => serde_json::from_slice(&bytes)
-                .map_err(|error| io::Error::other(format!("{}: {error}", file.display())))?,
+                .map_err(|error| io::Error::other(format!("{CORRUPT_DATA} {}: {error}", file.display())))?,
             None => Vec::new(),
         };
         let from_ms = if periods.is_empty() { 0 } else { host.clock.wall_ms() };

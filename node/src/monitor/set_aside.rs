@@ -7,10 +7,7 @@ use alert_core::alert::time::iso_text;
 use crate::{
     ops::Health,
     seam::{Host, Lane, run},
-    storage::{
-        data_directory::WAY_OUT,
-        set_aside::{Disks, KEPT_MS},
-    },
+    storage::set_aside::{Disks, KEPT_MS},
 };
 
 const INTERVAL: Duration = Duration::from_secs(10);
@@ -22,9 +19,12 @@ pub async fn watch_set_aside(disks: Disks, host: Host, health: Health) {
         let (disks, own) = (disks.clone(), host.clone());
         match run(&*host.blocking, Lane::Read, move || disks.expire(&own)).await {
             Ok(None) => health.clear(CHECK),
-            Ok(Some((at_ms, reason))) => {
-                let (until, reason) = (iso_text(at_ms + KEPT_MS), reason.replace(WAY_OUT, "the node has rejoined"));
-                health.warn(CHECK, &format!("former data is in set-aside/{at_ms} until {until}: {reason}"));
+            Ok(Some(at_ms)) => {
+                let until = iso_text(at_ms + KEPT_MS);
+                health.warn(
+                    CHECK,
+                    &format!("the node has rejoined; its former data is in set-aside/{at_ms} until {until}"),
+                );
             }
             Err(error) => {
                 health.set_advisory(CHECK, false, format!("failed to delete data that was set aside: {error}"))

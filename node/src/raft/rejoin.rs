@@ -129,17 +129,19 @@ impl Inner {
         let pb::PeerRejoin { node_id, name, raft_address, .. } = asked;
         let request =
             pb::JoinRequest { node_id, name, raft_address, replaces, read_replica: !votes, ..Default::default() };
-        self.audit_join(peer, &request, deadline).await?;
+        self.audit_join(peer.clone(), &request, PROPOSED, deadline).await?;
         self.changes.join(&request, deadline).await?;
+        self.audit_join(peer, &request, "Ok", deadline).await?;
         tracing::warn!(node_id, replaces, "added a node that asked to join");
         Ok(pb::PeerRejoinAnswer::default())
     }
 
-    /// Commits the record before the membership changes, as for an operator's action.
+    /// A membership entry cannot carry a record, so one record goes before it and one after it.
     async fn audit_join(
         &self,
         peer: PeerIdentity,
         request: &pb::JoinRequest,
+        outcome: &str,
         deadline: Deadline,
     ) -> anyhow::Result<()> {
         let (at_ms, mut random) = (self.clocks.own_ms(), [0; 10]);
@@ -158,7 +160,7 @@ impl Inner {
             may_have_changed: true,
         };
         let record =
-            pb::AuditRecord { outcome: PROPOSED.into(), ..record_of(entry, &self.options.node.name) }.encode_to_vec();
+            pb::AuditRecord { outcome: outcome.into(), ..record_of(entry, &self.options.node.name) }.encode_to_vec();
         let command = Command::Audited { node_id: self.options.node_id, record, command: Box::new(Command::Tick) };
         ensure!(
             self.proposer.propose(store_proposal(command), deadline).await?.is_ok(),

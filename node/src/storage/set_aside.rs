@@ -59,6 +59,11 @@ impl Disks {
         })
     }
 
+    /// True if neither the log nor the state has an identity.
+    pub fn are_unclaimed(&self, files: &dyn FileSystem) -> bool {
+        [&self.data.log, &self.data.state].into_iter().all(|path| !files.exists(&path.join(IDENTITY)))
+    }
+
     /// Why the node must not start with this data.
     pub fn condemned(&self, files: &dyn FileSystem) -> Option<String> {
         suspect_reason(files, &self.data.log)
@@ -91,9 +96,9 @@ impl Disks {
             .map_err(io::Error::other)
     }
 
-    /// Deletes the logs and states that were set aside [`KEPT_MS`] ago. Audit logs stay. Returns the time and the reason
+    /// Deletes the logs and states that were set aside [`KEPT_MS`] ago. Audit logs stay. Returns the time
     /// of the newest complete move that is left.
-    pub fn expire(&self, host: &Host) -> io::Result<Option<(u64, String)>> {
+    pub fn expire(&self, host: &Host) -> io::Result<Option<u64>> {
         let (files, mut newest) = (&*host.files, None);
         for directory in [&self.data.state, &self.data.log].into_iter().filter(|it| files.exists(&it.join(FOLDER))) {
             for folder in files.list(&directory.join(FOLDER))? {
@@ -104,11 +109,8 @@ impl Disks {
                     files.remove_directory(&folder.path)?;
                     tracing::info!(path = %folder.path.display(), "deleted data that was set aside");
                 } else if *directory == self.data.log {
-                    newest = newest.max(
-                        suspect_reason(files, &folder.path)
-                            .filter(|reason| reason != NO_DATA)
-                            .map(|reason| (at_ms, reason)),
-                    );
+                    newest = newest
+                        .max(suspect_reason(files, &folder.path).filter(|reason| reason != NO_DATA).map(|_| at_ms));
                 }
             }
         }

@@ -25,6 +25,8 @@ replica: {name: {{ .Release.Name }}-replica, ids: {{ untilStep 101 (add 101 .Val
 {{- else if kindIs "slice" . }}
   {{- range . }}{{ $parts = append $parts (include "alertstore.toml" .) }}{{ end }}
   {{- printf "[%s]" (join ", " $parts) }}
+{{- else if kindIs "invalid" . }}
+  {{- fail "a value in config is null; leave its key out" }}
 {{- else }}
   {{- toJson . }}
 {{- end }}

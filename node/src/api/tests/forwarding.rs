@@ -105,8 +105,8 @@ async fn an_import_goes_through_a_follower() {
 #[tokio::test(start_paused = true)]
 async fn a_forwarded_change_that_was_too_late_to_be_answered_is_never_called_refused() {
     let (leader, follower) = two_nodes();
-    // The change is made, and its audit record does not become durable before the deadline.
-    *leader.audit.hangs.lock() = true;
+    // The change is made, and its result does not arrive before the deadline.
+    *leader.store.hangs.lock() = true;
     let mut request = Request::new(create(1, 1));
     request.set_timeout(Duration::from_millis(300));
     let detail = detail_of(&follower.alerts(nca()).await.create(request).await.unwrap_err()).unwrap();

@@ -5,6 +5,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
+use alert_cluster_config::identity::{REJOIN_ID_STEP, first_id};
 use alert_core::alert::time::iso_text;
 use thiserror::Error;
 
@@ -32,8 +33,9 @@ pub enum BackupError {
     )]
     OldErasures { path: PathBuf, until_ms: u64, backup_ms: u64 },
     #[error(
-        "node {node_id} was a member of this cluster before, and ids are never reused: give this node an id above \
-         {highest} in its configuration and its certificate"
+        "node {node_id} was a member of this cluster before, and ids are never reused: set node.id to {}, which \
+         the certificate of node {} also covers",
+ (highest / REJOIN_ID_STEP + 1).saturating_mul(REJOIN_ID_STEP).saturating_add(first_id(*node_id)), first_id(*node_id)
     )]
     UsedNode { node_id: NodeId, highest: NodeId },
     #[error("this node's state has diverged from the majority's: take the backup on another node")]

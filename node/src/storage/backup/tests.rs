@@ -289,7 +289,10 @@ async fn nothing_is_restored_from_a_bad_backup_or_over_what_is_there() {
         };
         let sound = options(&bench, &backup, &[]);
         let used = refused(RestoreOptions { directories: bench.options("new"), ..sound.clone() }).await;
-        assert!(used.starts_with("node 1 was a member of this cluster before") && used.contains("above 3"), "{used}");
+        assert!(
+            used.starts_with("node 1 was a member of this cluster before") && used.contains("to 1000001"),
+            "{used}"
+        );
         let elsewhere = DirectoryOptions { cluster_id: "fr".into(), ..new_node(&bench) };
         let cluster = refused(RestoreOptions { directories: elsewhere, ..sound.clone() }).await;
         assert_eq!(cluster, "the snapshot has cluster 'test', but this node has cluster 'fr'");

@@ -7,6 +7,9 @@ use std::{
 
 use thiserror::Error;
 
+/// Starts the message of [`EngineError::Corrupt`]. Views and openraft pass errors on as text.
+pub const CORRUPT_DATA: &str = "corrupt data in";
+
 /// Why an engine could not do as asked.
 #[derive(Debug, Clone, PartialEq, Eq, Error)]
 pub enum EngineError {
@@ -14,7 +17,7 @@ pub enum EngineError {
     #[error("there is no database in {}", .0.display())]
     NotFound(PathBuf),
     /// Bytes on disk are not what was written.
-    #[error("corrupt data in {place}: {what}")]
+    #[error("{CORRUPT_DATA} {place}: {what}")]
     Corrupt {
         /// What does not fit.
         what: String,

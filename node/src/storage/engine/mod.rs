@@ -16,7 +16,7 @@ pub mod rocks;
 
 use std::{path::Path, sync::Arc};
 
-pub use error::EngineError;
+pub use error::{CORRUPT_DATA, EngineError};
 
 /// The file in a RocksDB directory that records how many writes were synced.
 #[cfg(any(test, feature = "rocksdb"))]
