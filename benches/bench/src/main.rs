@@ -13,7 +13,7 @@ use alert_bench::{
         searches::{self, SearchesOptions},
         slow,
     },
-    compare::{self, Against, CompareOptions},
+    compare::{self, Against, CompareOptions, builds},
     floor,
     target::Target,
 };
@@ -118,6 +118,8 @@ enum Command {
         #[arg(long, default_value_t = 10_000)]
         objects: u64,
     },
+    /// Compares this build of alertd with another, to find regressions.
+    Builds(builds::BuildsOptions),
     /// Slows the links and disks of the store and of etcd, and counts the calls that succeed. Disks need root.
     Slow,
     /// Measures the exchange between two states at a round trip of 100 ms.
@@ -181,6 +183,7 @@ async fn main() -> anyhow::Result<()> {
             compare::run(&data, &options).await?
         }
         Command::Audit { millions } => audit::run(millions * 1_000_000).await?,
+        Command::Builds(options) => builds::run(&data, &options, time).await?,
         Command::Exchange => exchange::run().await?,
         Command::Slow => slow::run(&data).await?,
         Command::Failover { rounds } => failover::run(&data, rounds).await?,

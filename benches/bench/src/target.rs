@@ -10,7 +10,7 @@ use alert_client::{AlertClient, ClientConfig};
 use alert_cluster_config::{Config, NodeConfig, identity::roles, node::StorageSection, tls::ClientTls};
 use alert_harness::{
     demo::{open_agreement, partner_name},
-    process::LocalCluster,
+    process::{Binaries, LocalCluster},
 };
 use alert_proto::v1 as pb;
 use alert_synth::{Generator, codes};
@@ -40,6 +40,14 @@ impl Target {
     /// # Errors
     /// A node does not start.
     pub async fn start(nodes: u64, directory: Option<&Path>) -> anyhow::Result<Self> {
+        Self::start_build(Binaries::find()?, nodes, directory).await
+    }
+
+    /// [`Self::start`] with a given build.
+    ///
+    /// # Errors
+    /// A node does not start.
+    pub async fn start_build(build: Binaries, nodes: u64, directory: Option<&Path>) -> anyhow::Result<Self> {
         // Half of the memory for all nodes' caches, as docs/operating.md has it for one on a machine of its own.
         let cache = Machine::look().memory_mib / 2 / nodes.max(1);
         let settings = move |config: &mut NodeConfig| {
@@ -50,8 +58,11 @@ impl Target {
             // One caller makes the load of a country here; what its quota leaves is not what is measured.
             config.limits.caller_calls_per_s = CALLS_PER_S_UNLIMITED;
             config.limits.caller_burst_calls = CALLS_PER_S_UNLIMITED;
+            // Older builds refuse this role.
+            config.tls.client_cas.iter_mut().for_each(|ca| ca.roles.retain(|role| role != roles::SUBJECT_ACCESS));
         };
-        let mut builder = LocalCluster::builder().nodes(nodes).http().log_filter("info").configure(settings);
+        let mut builder =
+            LocalCluster::builder().binaries(build).nodes(nodes).http().log_filter("info").configure(settings);
         if let Some(parent) = directory {
             let own = tempfile::Builder::new().prefix("alertstore-").tempdir_in(parent)?.keep();
             builder = builder.directory(own);

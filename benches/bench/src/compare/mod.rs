@@ -5,6 +5,7 @@
 //! * `persons`, `recall`: person search compared with trigrams and double metaphone
 //! * `border`: the border mix
 //! * `replicas`: the search rate with one, two and three serving replicas
+//! * [`builds`]: this build compared with another
 //! * `headline`: the summary
 //! * `copying`: import compared with `COPY`
 //!
@@ -12,6 +13,7 @@
 //! mutual TLS; etcd runs with neither.
 
 mod border;
+pub mod builds;
 mod copying;
 mod etcd;
 mod headline;
