@@ -151,6 +151,12 @@ async fn the_log_of_a_removed_node_is_missing_without_its_archive() {
     let (node, desk, van) = (cluster.node(3).unwrap(), Desk::new(&cluster), create_van(&cluster).await);
     let receipt = see_van(&cluster, &node).await;
     audit(&desk, &["who-saw", &van], 0, "covered: node3").shows(&[&receipt]);
+    audit(&desk, &["who-saw", &format!("UK-alert-store:{van}")], 1, "is this store");
+    audit(&desk, &["who-saw", &format!("elsewhere:{van}")], 0, "not a live source");
+    node.pause().unwrap();
+    audit(&desk, &["who-saw", &van], 5, "within 5");
+    node.resume().unwrap();
+    cluster.wait_same_state().await.unwrap();
     cluster.client("operator").unwrap().admin().remove(3).await.unwrap();
     node.kill().unwrap();
     cluster.wait_same_state().await.unwrap();

@@ -8,18 +8,29 @@ use serde_json::{Value, json};
 use crate::{
     desk::{Desk, Form},
     stage::{bureau, ours},
+    tool::with_victim,
 };
+
+fn person(surname: &str) -> pb::Alert {
+    alert_client::json::from_str(
+        &include_str!("../../../client/examples/missing-person.json").replace("Eriksson", surname),
+    )
+    .unwrap()
+}
+
+fn files(desk: &Desk<'_>, directory: &str) -> [Value; 2] {
+    ["report.json", "restricted.json"]
+        .map(|name| serde_json::from_slice(&std::fs::read(desk.path(directory).join(name)).unwrap()).unwrap())
+}
+
+fn column(list: &Value, key: &str) -> Vec<Value> {
+    list.as_array().unwrap().iter().map(|row| row[key].clone()).collect()
+}
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_report_has_cancelled_alerts_and_searches_and_nothing_of_covert_alerts_or_other_persons() {
     let cluster = LocalCluster::builder().nodes(1).start().await.unwrap();
     let (desk, client) = (Desk::new(&cluster), bureau(&cluster));
-    let person = |surname| -> pb::Alert {
-        alert_client::json::from_str(
-            &include_str!("../../../client/examples/missing-person.json").replace("Eriksson", surname),
-        )
-        .unwrap()
-    };
     let put = async |alert, reference| create(&client, ours(alert, reference)).await.unwrap().alert_id;
     let cancelled = put(person("Eriksson"), "open").await;
     // More than one step of the scan.
@@ -76,9 +87,7 @@ async fn the_report_has_cancelled_alerts_and_searches_and_nothing_of_covert_aler
     assert_eq!(desk.done("subject-access", Form::Json, &words).json()["scanned"], 205);
     desk.refused("subject-access", &words, 2, "exists");
 
-    let [report, restricted] = ["out/report.json", "out/restricted.json"]
-        .map(|name| serde_json::from_slice::<Value>(&std::fs::read(desk.path(name)).unwrap()).unwrap());
-    let column = |list: &Value, key: &str| Vec::from_iter(list.as_array().unwrap().iter().map(|row| row[key].clone()));
+    let [report, restricted] = files(&desk, "out");
     assert_eq!(column(&report["alerts"], "id"), [json!(cancelled)], "{restricted:#}");
     assert_eq!(
         (&report["alerts"][0]["state"], &report["coverage"]["complete"]),
@@ -101,4 +110,42 @@ async fn the_report_has_cancelled_alerts_and_searches_and_nothing_of_covert_aler
         .into_iter()
         .for_each(|secret| assert!(!report.to_string().contains(secret), "{secret}"));
     desk.done("auditor", Form::Table, &["audit", "who-saw", &covert]).shows(&["subject-access"]);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn earlier_versions_victims_and_mrz_spellings_are_found_but_not_another_century() {
+    let cluster = LocalCluster::builder().nodes(1).start().await.unwrap();
+    let (desk, client) = (Desk::new(&cluster), bureau(&cluster));
+    let ask = |name, born| {
+        desk.done("subject-access", Form::Json, &["subject-access", "--name", name, "--born", born, "--to", born]);
+        files(&desk, born)
+    };
+
+    let id = create(&client, ours(person("Eriksson"), "corrected")).await.unwrap().alert_id;
+    let mut corrected = pb::Alert { id, ..ours(person("Quellmarsh"), "corrected") };
+    corrected.identities.as_mut().unwrap().identities[0].names[0].parts[0].text = "Tobren".into();
+    client.update(pb::UpdateRequest { alert: Some(corrected), expected_version: 1, context: None }).await.unwrap();
+    let [report, restricted] = ask("Anna Maria Eriksson", "1974-08-12");
+    assert_eq!((&report["alerts"], &report["accesses"]), (&json!([]), &json!([])));
+    assert_eq!(column(&restricted["alerts"], "because"), [json!(["earlier-version"])]);
+
+    let mut misused = with_victim("subject");
+    misused.victims.as_mut().unwrap().victims[0].identity.as_mut().unwrap().names[0].full_text =
+        "Wenna Tregarthick".into();
+    create(&client, misused).await.unwrap();
+    let [report, restricted] = ask("Wenna Tregarthick", "1980-03-04");
+    assert_eq!(report["alerts"], json!([]));
+    assert!(restricted["alerts"][0]["because"].to_string().contains("victim"), "{restricted:#}");
+
+    let mrz = "P<UTOGRUENHOLT<<JOERN<<<<<<<<<<<<<<<<<<<<<<<\nX123456785UTO2405067M3401011<<<<<<<<<<<<<<04";
+    for (officer, words) in [
+        ("mrz", &["mrz", mrz][..]),
+        ("child", &["person", "Jörn Grünholt", "--born", "2024-05-06"]),
+        ("ancestor", &["person", "Jörn Grünholt", "--born", "1924-05-06"]),
+    ] {
+        desk.run("search", &[&["search"], words, &["--officer", officer]].concat());
+    }
+    let [report, restricted] = ask("Jörn Grünholt", "2024-05-06");
+    assert_eq!(column(&report["searches"], "officer"), ["mrz", "child"]);
+    assert_eq!(restricted["searches"], json!([]));
 }

@@ -178,7 +178,7 @@ fn life_of_an_alert(desk: &Desk, form: Form, tag: &str) {
 }
 
 /// A misused identity, and the person who bears it in truth.
-fn with_victim(tag: &str) -> pb::Alert {
+pub fn with_victim(tag: &str) -> pb::Alert {
     let mut alert = ours(known::wanted_holder().alert, &format!("victim-{tag}"));
     let section = alert.identities.get_or_insert_default();
     let name = || pb::NameForm { full_text: "Isolde Harrowmere".to_owned(), ..Default::default() };

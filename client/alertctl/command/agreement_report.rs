@@ -6,7 +6,7 @@ use alert_base::time::field_ms;
 use alert_client::{StreamExt, Timestamp, pb};
 use clap::Args;
 
-use super::audit::{addresses, coverage::Coverage};
+use super::audit::{coverage::Coverage, nodes};
 use crate::{
     App,
     arguments::time,
@@ -62,8 +62,13 @@ async fn usage(app: &App, arguments: &Report, coverage: &mut Coverage) -> Result
     let mut usage = Usage::default();
     let (agreement_id, from, until) = (arguments.id.clone(), arguments.from, arguments.until);
     let request = pb::AgreementUsageRequest { agreement_id, from, until, ..Default::default() };
-    let log = |address: String| (0, app.client.at_node(&address).pages(request.clone()), address);
-    let mut logs: Vec<_> = addresses(app).await?.into_iter().map(log).collect();
+    let mut logs = Vec::new();
+    for (address, responded) in nodes::probe(app, &[]).await? {
+        match responded {
+            Ok(()) => logs.push((0, app.client.at_node(&address).pages(request.clone()), address)),
+            Err(error) => coverage.add_unreachable(&address, &Failure::from(error).message),
+        }
+    }
     loop {
         logs.sort_by(|a, b| (b.0, &b.2).cmp(&(a.0, &a.2)));
         let Some((reached_ms, mut pages, address)) = logs.pop() else { return Ok(usage) };

@@ -280,7 +280,7 @@ impl Inquiry<'_> {
             self.find(pb::AuditFilter { number: number.clone(), ..Default::default() }, |record| add(&record, true))
                 .await?;
         }
-        let born = self.asked.born.and_then(|date| Some([date.year? % 100, date.month?, date.day?]));
+        let born = self.asked.born.and_then(|date| Some([date.year?, date.month?, date.day?])).unwrap_or_default();
         let split = |name: String| [name_words(&name), name_words(&name.replace(['\'', '\u{2019}'], " "))].concat();
         let own_words = BTreeSet::from_iter(self.asked.spellings().flat_map(split));
         for words in self.asked.word_sets() {
@@ -290,7 +290,7 @@ impl Inquiry<'_> {
             );
             self.find(filter, |record| {
                 for query in
-                    Subject::asked_in(&record).iter().filter(|it| it.contains(&wanted) && it.born.or(born) == born)
+                    Subject::asked_in(&record).iter().filter(|it| it.contains(&wanted) && it.may_be_born_on(born))
                 {
                     // A twin shares the date and some of the names.
                     let is_own = query.words.iter().all(|word| own_words.contains(word));

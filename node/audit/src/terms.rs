@@ -45,7 +45,7 @@ pub fn name_words(name: &str) -> Vec<String> {
 pub struct Subject {
     pub numbers: Vec<String>,
     pub words: Vec<String>,
-    /// A full date of birth: the year within its century, the month and the day. It is not a term.
+    /// A full date of birth: the year, the month and the day. An MRZ's year has two digits. It is not a term.
     pub born: Option<[u32; 3]>,
 }
 
@@ -53,7 +53,7 @@ impl Subject {
     fn of(query: pb::Query) -> Self {
         let (person, vehicle) = (query.person.unwrap_or_default(), query.vehicle.unwrap_or_default());
         let mut names = person.names;
-        let mut born = person.birth_date.and_then(|date| Some([date.year? % 100, date.month?, date.day?]));
+        let mut born = person.birth_date.and_then(|date| Some([date.year?, date.month?, date.day?]));
         let mut numbers = vec![
             query.any_number,
             query.document.unwrap_or_default().number,
@@ -93,6 +93,11 @@ impl Subject {
             }
             _ => Vec::new(),
         }
+    }
+
+    /// False if the query has another full date of birth.
+    pub fn may_be_born_on(&self, [year, month, day]: [u32; 3]) -> bool {
+        self.born.is_none_or(|born| born == [year, month, day] || born == [year % 100, month, day])
     }
 
     pub fn contains(&self, other: &Self) -> bool {

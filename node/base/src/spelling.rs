@@ -7,7 +7,18 @@ use crate::limits::{SHORT_TEXT_BYTES_MAX, SUGGESTIONS_MAX, VALUES_LISTED_MAX};
 /// The words of `text` in lower case and without diacritics. Full stops and apostrophes are dropped, and all other
 /// punctuation separates words.
 pub fn words(text: &str) -> Vec<String> {
-    let kept = text.nfkd().filter(|letter| !is_combining_mark(*letter) && !matches!(letter, '.' | '\'' | '’' | '`'));
+    if !text.is_ascii() {
+        return unicode_words(text);
+    }
+    let is_separator = |letter: char| !letter.is_ascii_alphanumeric() && !IGNORED.contains(&letter);
+    text.split(is_separator).map(fold).filter(|word| !word.is_empty()).collect()
+}
+
+/// These are dropped, and do not end a word.
+const IGNORED: [char; 4] = ['.', '\'', '’', '`'];
+
+fn unicode_words(text: &str) -> Vec<String> {
+    let kept = text.nfkd().filter(|letter| !is_combining_mark(*letter) && !IGNORED.contains(letter));
     let lower: String = kept.flat_map(char::to_lowercase).collect();
     lower.split(|letter: char| !letter.is_alphanumeric()).filter(|word| !word.is_empty()).map(Into::into).collect()
 }
@@ -59,6 +70,14 @@ mod tests {
     fn case_diacritics_and_punctuation_are_ignored() {
         assert_eq!(words(" Côte d’Ivoire, U.K."), ["cote", "divoire", "uk"]);
         assert_eq!(fold("CHILD_AT risk"), fold("child-at-risk"));
+    }
+
+    #[test]
+    fn ascii_text_has_the_same_words_on_both_paths() {
+        for letter in '\0'..='\x7f' {
+            let text = format!("{letter}Ab{letter}c {letter}{letter} 9{letter}");
+            assert_eq!(words(&text), unicode_words(&text));
+        }
     }
 
     #[test]

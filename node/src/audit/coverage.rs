@@ -54,7 +54,7 @@ impl Starts {
     /// The gap between the record with this sequence and time, which ends its file, and the next file. Sequence 0 stands
     /// for the start of the log.
     pub fn gap_after(&self, log_id: &str, sequence: u64, at_ms: Option<u64>) -> Option<pb::AuditGap> {
-        let &(next, next_ms) = self.0.iter().find(|(first, _)| *first > sequence)?;
+        let &(next, next_ms) = self.0.get(self.0.partition_point(|(first, _)| *first <= sequence))?;
         deleted(log_id, sequence + 1..next, at_ms, next_ms)
     }
 }

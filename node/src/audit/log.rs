@@ -106,7 +106,7 @@ impl AuditLog {
         let (failed, failure) = watch::channel(None);
         let (head_sender, head) = watch::channel((tail.chain.next_sequence - 1, tail.chain.head));
         let work = DiskWork::new(host.clock.clone());
-        let sealing = Arc::new(Sealing::new(&options.directory));
+        let sealing = Arc::new(Sealing::new(&options.directory, tail.file.clone()));
         let writer = Writer {
             sealing: sealing.clone(),
             history: Arc::clone(&history),
@@ -169,19 +169,31 @@ impl AuditLog {
         receipts.await.unwrap_or_else(|_| Err(closed()))
     }
 
-    /// The head, and the files that it is the head of. Seen from the log's own lane nothing is half written. They are not read there:
-    /// every answer waits for that lane.
+    /// The head, and the files up to it, with no half-written record.
+    ///
+    /// Every response waits for the writer's lane, and years of files take long to list. So that lane only measures
+    /// the last file. The listing is repeated if the writer has started another one meanwhile.
     pub async fn written(&self) -> io::Result<((u64, [u8; 32]), Vec<LogFile>)> {
         self.flush().await;
-        let (host, sealing, head) = (self.host.clone(), self.sealing.clone(), self.head.clone());
-        run(&*self.host.blocking, Lane::Audit, move || {
-            let head = *head.borrow();
-            let mut written = sealing.directory.list(&SeamDisk(&*host.files))?;
+        loop {
+            let last = self.sealing.last_file.lock().clone();
+            let (files, sealing) = (self.host.files.clone(), self.sealing.clone());
+            let list = move || sealing.directory.list(&SeamDisk(&*files));
+            let mut written = run(&*self.host.blocking, Lane::Read, list).await?;
+            let listed_last = written.iter_mut().rfind(|file| Some(&file.path) == last.as_ref());
+            let (files, sealing, head) = (self.host.files.clone(), self.sealing.clone(), self.head.clone());
+            let measure = move || {
+                let (head, is_same) = (*head.borrow(), *sealing.last_file.lock() == last);
+                is_same.then(|| (head, last.map(|path| files.size_bytes(&path))))
+            };
+            let Some((head, size)) = run(&*self.host.blocking, Lane::Audit, measure).await else { continue };
+            if let Some((file, size)) = listed_last.zip(size) {
+                file.size_bytes = size?;
+            }
             // A file that was emptied is as good as deleted.
             written.retain(|file| file.size_bytes > 0);
-            Ok((head, written))
-        })
-        .await
+            return Ok((head, written));
+        }
     }
 
     /// The files, and where each starts.
@@ -439,7 +451,7 @@ impl Writer {
         }
         let mut tail = self.tail.take().expect("one write at a time, and each gives the tail back");
         let (host, directory, head) = (self.host.clone(), self.options.directory.clone(), self.head.clone());
-        let (history, path) = (Arc::clone(&self.history), tail.path.clone());
+        let (history, sealing) = (Arc::clone(&self.history), self.sealing.clone());
         self.work.begin();
         let (tail, result) = run(&*self.host.blocking, Lane::Audit, move || {
             let (mut bytes, mut receipts) = (Vec::new(), Vec::with_capacity(records.len()));
@@ -451,17 +463,16 @@ impl Writer {
             let first_ms = records.first().and_then(|record| field_ms(&record.at));
             let begun = if first == 1 { history.begin_log(first_ms.unwrap_or(0)) } else { Ok(()) };
             let result = begun.and_then(|()| append(&host, &directory, &mut tail, first, &bytes));
+            sealing.note_last_file(&tail.path);
             if result.is_ok() {
-                // In this lane, so that whoever lists the files here finds the head that they have.
+                // In this lane, so that the head matches the size that `written` measures.
                 head.send_replace((tail.chain.next_sequence - 1, tail.chain.head));
             }
             (tail, result.map(|()| receipts))
         })
         .await;
         self.work.end();
-        if tail.path != path {
-            self.sealing.work.notify_one();
-        }
+
         self.tail = Some(tail);
         let receipts = result.map_err(|error| AuditError::Unwritable(error.to_string()))?;
         metrics::gauge!(crate::ops::metric::AUDIT_SEQUENCE).set(self.head.borrow().0 as f64);

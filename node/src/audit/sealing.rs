@@ -36,23 +36,35 @@ pub struct Sealing {
     path: PathBuf,
     pub directory: Directory,
     indexes: Indexes,
+    /// The file that the writer appends to. It changes only on the writer's lane.
+    pub last_file: Mutex<Option<PathBuf>>,
     /// Of each file that was opened.
     spans: Mutex<BTreeMap<PathBuf, Span>>,
     /// A file was closed, or has lost its index.
-    pub work: Notify,
+    work: Notify,
     /// Held while a file is sealed or retired, so that sealing never brings a retired file back.
     pub changing: Mutex<()>,
 }
 
 impl Sealing {
-    pub fn new(path: &Path) -> Self {
+    pub fn new(path: &Path, last_file: Option<PathBuf>) -> Self {
         Self {
+            last_file: Mutex::new(last_file),
             path: path.into(),
             directory: Directory::new(path),
             indexes: Indexes::default(),
             spans: Mutex::default(),
             work: Notify::new(),
             changing: Mutex::new(()),
+        }
+    }
+
+    /// Wakes the sealing task if the writer has started another file.
+    pub fn note_last_file(&self, path: &Option<PathBuf>) {
+        let mut last = self.last_file.lock();
+        if *last != *path {
+            last.clone_from(path);
+            self.work.notify_one();
         }
     }
 

@@ -539,18 +539,42 @@ async fn answers_are_logged_while_the_log_is_verified_and_who_has_gone_ends_that
     let log = AuditLog::open(Host { blocking, ..Host::real() }, options(directory.path())).await.unwrap();
     let mut next_read = async || timeout(Duration::from_secs(20), waiting.recv()).await.expect("a read").unwrap();
     let (verdict, ()) = tokio::join!(log.verify(None, Vec::new()), async {
-        for number in 6..=7 {
+        // The listing, and then two files.
+        for number in 6..=8 {
             let read = next_read().await;
             log.record(entry(number)).await.unwrap();
             read();
         }
     });
     let verdict = verdict.unwrap();
-    assert_eq!((verdict.intact, verdict.records), (true, 5), "all that was written when it began");
+    assert_eq!((verdict.intact, verdict.records), (true, 6), "all that was written when it was listed");
 
     tokio::select! {
         _ = log.verify(None, Vec::new()) => panic!("nobody has read the log"),
-        read = next_read() => read(),
+        read = async {
+            (next_read().await)();
+            next_read().await
+        } => read(),
     }
     assert!(waiting.try_recv().is_err(), "the second file is left alone");
+}
+
+#[tokio::test]
+async fn a_listing_includes_the_files_and_records_that_were_written_during_it() {
+    let directory = tempfile::tempdir().unwrap();
+    let (reads, mut waiting) = mpsc::unbounded_channel();
+    let blocking = Arc::new(SlowReads { threads: Threads::new(), reads });
+    let log = AuditLog::open(Host { blocking, ..Host::real() }, options(directory.path())).await.unwrap();
+    let mut written = std::pin::pin!(log.written());
+    // The first record starts a file, and the second extends it.
+    for number in 1..=2 {
+        tokio::select! {
+            _ = &mut written => panic!("the directory was not listed on the readers' lane"),
+            list = waiting.recv() => list.unwrap()(),
+        }
+        log.record(entry(number)).await.unwrap();
+    }
+    let ((sequence, _), files) = written.await.unwrap();
+    let sizes = Vec::from_iter(files.iter().map(|file| file.size_bytes));
+    assert_eq!((sequence, sizes), (2, vec![fs::metadata(only_file(directory.path())).unwrap().len()]));
 }

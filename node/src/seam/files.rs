@@ -50,6 +50,11 @@ pub trait FileSystem: Send + Sync + 'static {
     /// Entries of a directory, sorted by path.
     fn list(&self, path: &Path) -> io::Result<Vec<FileInfo>>;
     fn exists(&self, path: &Path) -> bool;
+    /// The size of one file, as [`FileSystem::list`] gives it.
+    fn size_bytes(&self, path: &Path) -> io::Result<u64> {
+        let listed = self.list(path.parent().unwrap_or(Path::new(".")))?;
+        listed.iter().find(|file| file.path == path).map(|file| file.size_bytes).ok_or(io::ErrorKind::NotFound.into())
+    }
     /// Free bytes on the file system that holds `path`.
     fn free_bytes(&self, path: &Path) -> io::Result<u64>;
 }
@@ -150,6 +155,10 @@ impl FileSystem for RealFiles {
         }
         found.sort_by(|a, b| a.path.cmp(&b.path));
         Ok(found)
+    }
+
+    fn size_bytes(&self, path: &Path) -> io::Result<u64> {
+        Ok(fs::symlink_metadata(path)?.len())
     }
 
     fn exists(&self, path: &Path) -> bool {

@@ -6,6 +6,7 @@ mod columns;
 pub mod coverage;
 #[cfg(feature = "parquet")]
 mod export;
+pub mod nodes;
 mod print;
 pub mod query;
 mod verify;
@@ -194,6 +195,7 @@ fn country(text: &str) -> Result<String, std::convert::Infallible> {
 
 /// Prints the matching records. Says so if none has the caller that was asked for, which may be mistyped.
 async fn find(app: Option<&App>, output: Output, filter: pb::AuditFilter, scope: &Scope) -> Result<Exit, Failure> {
+    let source = filter.alert_id.split_once(':').map(|(source, _)| source.to_owned());
     let pb::AuditCaller { country, authority, .. } = filter.caller.clone().unwrap_or_default();
     let request =
         pb::FindAuditRequest { filter: Some(filter), from: scope.from, until: scope.until, ..Default::default() };
@@ -202,6 +204,9 @@ async fn find(app: Option<&App>, output: Output, filter: pb::AuditFilter, scope:
     let (coverage, country) = (query.run(app, |record| printer.push(record)).await?, country.unwrap_or_default().code);
     if printer.is_empty() && !country.is_empty() && party::resolve(&country).is_none() {
         return Err(Failure::failed(format!("UNKNOWN_CODE: --country {}", party::unknown(&country))));
+    }
+    if let Some(source) = source.filter(|_| printer.is_empty()) {
+        say(format_args!("No record has this id. If '{source}' is not a live source, give the alert's UUID alone."));
     }
     if printer.is_empty() && !authority.is_empty() {
         let caller =
@@ -290,22 +295,6 @@ async fn retire(app: &App, before: prost_types::Timestamp) -> Result<Exit, Failu
         )
     })?;
     Ok(Exit::Ok)
-}
-
-/// Client ports of all nodes, or the one given with `--node`.
-pub(super) async fn addresses(app: &App) -> Result<Vec<String>, Failure> {
-    if let Some(address) = &app.client.defaults().only_node {
-        return Ok(vec![address.clone()]);
-    }
-    let topology = app.client.admin().topology().await?;
-    if topology.nodes.is_empty() {
-        // Nobody was asked, which must not look like nothing found.
-        return Err(Failure {
-            exit: Exit::Unavailable,
-            message: "no node belongs to a cluster, so there is no audit log to query".to_owned(),
-        });
-    }
-    Ok(topology.nodes.into_iter().map(|node| node.client_address).collect())
 }
 
 async fn anchors(app: &App, node_id: u64) -> Result<Exit, Failure> {

@@ -10,7 +10,7 @@ use alert_base::{
 use alert_client::{AlertClient, Pages, StreamExt, pb};
 use prost::Message;
 
-use super::{addresses, archive::Scan, coverage::Coverage};
+use super::{archive::Scan, coverage::Coverage, nodes};
 use crate::{App, exit::Failure};
 
 const PAGE_RECORDS: u32 = 1000;
@@ -73,8 +73,6 @@ impl Query {
         app: Option<&App>,
         mut visit: impl FnMut(pb::AuditRecord) -> Result<(), Failure>,
     ) -> Result<Coverage, Failure> {
-        let mut nodes = if let Some(app) = app { addresses(app).await? } else { Vec::new() };
-        nodes.retain(|address| !self.skipped.contains(address));
         let pb::FindAuditRequest { filter, from, until, .. } = &self.request;
         if field_ms(until).is_some_and(|until| field_ms(from) > Some(until)) {
             return Err(Failure::usage("the time range ends before it starts"));
@@ -84,17 +82,20 @@ impl Query {
             None => Failure::usage(format!("{field}: {why}")),
         })?;
         let (mut logs, mut unheard, mut coverage) = (Vec::new(), Vec::new(), Coverage::between(from, until));
+        if let Some(app) = app {
+            for (address, responded) in nodes::probe(app, &self.skipped).await? {
+                match responded {
+                    Ok(()) => logs.push((0, self.at_node(&app.client, address, self.receipt.is_some()))),
+                    Err(error) => unheard.push((address, Failure::from(error))),
+                }
+            }
+        }
+        let node_count = logs.len() + unheard.len();
         for directory in &self.archives {
             let selector =
                 Selector::new(filter.clone(), field_ms(from).unwrap_or(0)..field_ms(until).unwrap_or(u64::MAX));
             logs.push((0, Log::Archive(Box::new(Scan::new(directory, selector)?))));
         }
-        logs.splice(
-            0..0,
-            nodes
-                .iter()
-                .filter_map(|address| Some((0, self.at_node(&app?.client, address.clone(), self.receipt.is_some())))),
-        );
         // A rejected write no longer names the alert that its intent named, and older nodes know fewer terms.
         let mut pass_on =
             |records| merge_attempts(records).into_iter().filter(|it| filter.matches(it)).try_for_each(&mut visit);
@@ -127,7 +128,7 @@ impl Query {
                 coverage.add_archive(scan.archive, app.is_none());
             }
         }
-        if unheard.len() == nodes.len()
+        if unheard.len() == node_count
             && let Some((_, failure)) = unheard.pop()
         {
             return Err(failure);

@@ -10,7 +10,7 @@ use alert_base::{
 use alert_client::{AlertClient, json, pb, present};
 use data_encoding::HEXLOWER;
 
-use super::{addresses, archive::log_files, coverage::Coverage};
+use super::{archive::log_files, coverage::Coverage, nodes};
 use crate::{
     App,
     exit::{Exit, Failure},
@@ -54,8 +54,11 @@ async fn verify_node(client: &AlertClient) -> Result<pb::VerifyAuditResponse, al
 /// Asks each node (or the one given with `--node`) to check its own log.
 pub async fn verify_nodes(app: &App, mut coverage: Coverage) -> Result<Exit, Failure> {
     let mut answers = Vec::new();
-    for address in addresses(app).await? {
-        let answer = verify_node(&app.client.at_node(&address)).await;
+    for (address, responded) in nodes::probe(app, &[]).await? {
+        let answer = match responded {
+            Ok(()) => verify_node(&app.client.at_node(&address)).await,
+            Err(error) => Err(error),
+        };
         match &answer {
             Ok(answer) => coverage.add_node(app, answer.coverage.clone()),
             Err(error) => coverage.add_unreachable(&address, &error.message),

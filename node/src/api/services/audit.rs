@@ -80,6 +80,15 @@ impl AuditQueryService for Api {
 }
 
 impl Api {
+    /// No record names a stored alert as SOURCE:ID, so the answer would be that nobody saw it.
+    async fn refuse_own_source(&self, call: &Call, field: &str, alert_id: &str) -> ApiResult<()> {
+        let Some((source, _)) = alert_id.split_once(':') else { return Ok(()) };
+        if source.eq_ignore_ascii_case(self.reading_at(call, Level::Local).await?.rules.own_source()) {
+            return Err(ApiError::field(field, "MALFORMED", format!("{source} is this store; give the UUID alone")));
+        }
+        Ok(())
+    }
+
     async fn find_audit_records(
         &self,
         call: &Call,
@@ -120,6 +129,7 @@ impl Operate for pb::WhoSawRequest {
     type Reply = pb::AuditRecords;
 
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
+        api.refuse_own_source(call, "alert_id", &self.alert_id).await?;
         let question = match RemoteId::parse(&self.alert_id) {
             Some(_) => AuditQuestion::WhoSawRemote { alert_id: self.alert_id.clone() },
             None => AuditQuestion::WhoSaw { alert_id: parse_id("alert_id", &self.alert_id)? },
@@ -171,6 +181,7 @@ impl Operate for pb::FindAuditRequest {
             let message = "the role subject-access reads only the audit records of an alert, a number or a name";
             return Err(ApiError::new(crate::api::errors::ErrorCode::NotPermitted, message));
         }
+        api.refuse_own_source(call, "filter.alert_id", &terms.alert_id).await?;
         role(terms.caller.as_ref().map_or("", |caller| &caller.role))?;
         let filter =
             Filter::new(terms).map_err(|(field, why)| ApiError::field(&format!("filter.{field}"), "MALFORMED", why))?;
