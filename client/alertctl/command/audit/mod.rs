@@ -206,7 +206,7 @@ async fn find(app: Option<&App>, output: Output, filter: pb::AuditFilter, scope:
         return Err(Failure::failed(format!("UNKNOWN_CODE: --country {}", party::unknown(&country))));
     }
     if let Some(source) = source.filter(|_| printer.is_empty()) {
-        say(format_args!("No record has this id. If '{source}' is not a live source, give the alert's UUID alone."));
+        say(format_args!("No record was found. If '{source}' is not a live source, give the alert's UUID alone."));
     }
     if printer.is_empty() && !authority.is_empty() {
         let caller =
