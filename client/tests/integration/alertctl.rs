@@ -483,7 +483,7 @@ async fn a_node_that_lost_its_disk_does_not_hide_the_cluster_from_operators_and_
         assert_eq!((refused.code, refused.data.as_str()), (4, ""), "{}", refused.talk);
         assert!(refused.talk.contains("'cluster init'"), "{}", refused.talk);
     }
-    for verb in [&["audit", "verify"][..], &["audit", "who-saw", "x"]] {
+    for verb in [&["audit", "verify"][..], &["audit", "who-saw", "01a2bf20-2061-7ec1-b3a4-91044a1be2b3"]] {
         let refused = desk.run(verb).await;
         assert_eq!((refused.code, refused.data.as_str()), (4, ""), "nobody was asked: {}", refused.talk);
     }
