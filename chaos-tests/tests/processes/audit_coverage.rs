@@ -152,7 +152,10 @@ async fn the_log_of_a_removed_node_is_missing_without_its_archive() {
     let receipt = see_van(&cluster, &node).await;
     audit(&desk, &["who-saw", &van], 0, "covered: node3").shows(&[&receipt]);
     audit(&desk, &["who-saw", &format!("UK-alert-store:{van}")], 1, "is this store");
-    audit(&desk, &["who-saw", &format!("elsewhere:{van}")], 0, "not a live source");
+    audit(&desk, &["who-saw", &format!("elsewhere:{van}")], 1, "not a live source");
+    for malformed in ["x", ":", "ABROAD:", "ABROAD: 17", " ABROAD:17"] {
+        audit(&desk, &["who-saw", malformed], 1, "must be a hyphenated UUID, or SOURCE:ID");
+    }
     node.pause().unwrap();
     audit(&desk, &["who-saw", &van], 5, "within 5");
     node.resume().unwrap();
@@ -165,4 +168,11 @@ async fn the_log_of_a_removed_node_is_missing_without_its_archive() {
     audit(&desk, &["verify"], 5, "removed from the cluster");
     let archive = node.config().unwrap().storage.audit_directory;
     audit(&desk, &["who-saw", &van, "--archive", text(&archive)], 0, "node3 (archive)").shows(&[&receipt]);
+    for (id, code, message) in [
+        (format!("uk-alert-store:{van}").as_str(), 2, "is a stored alert"),
+        ("ABROAD: 17", 2, "SOURCE:ID"),
+        ("ABROAD:17", 0, "cannot be checked"),
+    ] {
+        audit(&desk, &["who-saw", id, "--archive", text(&archive), "--offline"], code, message);
+    }
 }

@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use alert_core::{
-    alert::{AlertId, party, spelling::fold, time::field_ms},
+    alert::{AlertId, party, spelling::fold, time::field_ms, validate::split_remote_id},
     audit::{PROPOSED, Selection, discloses, is_by},
     pb,
 };
@@ -27,7 +27,7 @@ impl Filter {
     /// # Errors
     /// The field that could match no record, and why.
     pub fn new(mut terms: pb::AuditFilter) -> Result<Self, (&'static str, &'static str)> {
-        if !terms.alert_id.is_empty() && !terms.alert_id.contains(':') {
+        if !terms.alert_id.is_empty() && split_remote_id(&terms.alert_id).is_none() {
             let id = terms.alert_id.parse::<AlertId>();
             terms.alert_id = id.map_err(|_| ("alert_id", "must be a hyphenated UUID, or SOURCE:ID"))?.to_string();
         }

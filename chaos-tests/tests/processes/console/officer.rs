@@ -146,7 +146,8 @@ async fn a_search_leads_to_one_hit_that_the_bureau_and_the_auditor_see() {
     browser.inspect("who-saw");
     browser.fill(&[("alert", "ABROAD:17")]);
     browser.click("#find");
-    browser.shows(&["0 disclosures found"]);
+    browser.shows(&["ABROAD is not a live source"]);
+    assert!(!browser.text().contains("disclosures found"));
 
     let found = desk.run("auditor", &["audit", "asked", "--for-case", "CASE-17", "-o", "json"]).json();
     let text = |pointer| found["records"][0].pointer(pointer).unwrap().as_str().unwrap();

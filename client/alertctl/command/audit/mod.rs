@@ -195,7 +195,6 @@ fn country(text: &str) -> Result<String, std::convert::Infallible> {
 
 /// Prints the matching records. Says so if none has the caller that was asked for, which may be mistyped.
 async fn find(app: Option<&App>, output: Output, filter: pb::AuditFilter, scope: &Scope) -> Result<Exit, Failure> {
-    let source = filter.alert_id.split_once(':').map(|(source, _)| source.to_owned());
     let pb::AuditCaller { country, authority, .. } = filter.caller.clone().unwrap_or_default();
     let request =
         pb::FindAuditRequest { filter: Some(filter), from: scope.from, until: scope.until, ..Default::default() };
@@ -204,9 +203,6 @@ async fn find(app: Option<&App>, output: Output, filter: pb::AuditFilter, scope:
     let (coverage, country) = (query.run(app, |record| printer.push(record)).await?, country.unwrap_or_default().code);
     if printer.is_empty() && !country.is_empty() && party::resolve(&country).is_none() {
         return Err(Failure::failed(format!("UNKNOWN_CODE: --country {}", party::unknown(&country))));
-    }
-    if let Some(source) = source.filter(|_| printer.is_empty()) {
-        say(format_args!("No record was found. If '{source}' is not a live source, give the alert's UUID alone."));
     }
     if printer.is_empty() && !authority.is_empty() {
         let caller =

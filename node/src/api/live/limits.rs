@@ -37,7 +37,5 @@ pub const CANDIDATES_BYTES_MAX: usize = 192 * 1024;
 pub const CANDIDATE_BYTES_MAX: usize = 16 * 1024;
 /// A longer text in a candidate is shortened to this many bytes.
 pub const CANDIDATE_TEXT_BYTES_MAX: usize = 1024;
-/// Longest id that a source may give an alert, in bytes.
-pub const ID_BYTES_MAX: usize = 512;
-/// Longest id that a source may give a hit, in bytes. Its encrypted form must fit into [`ID_BYTES_MAX`].
+/// Longest id that a source may give a hit, in bytes. Its encrypted form must be short enough for a remote id.
 pub const HIT_ID_BYTES_MAX: usize = 128;

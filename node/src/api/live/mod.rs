@@ -25,7 +25,7 @@ pub(super) mod untrusted;
 
 pub(super) use access::Access;
 use alert_core::{
-    alert::{Gate, Passage, rules::lists, validate::is_live_source_name},
+    alert::{Gate, Passage, rules::lists, validate::split_remote_id},
     pb,
 };
 pub(super) use link::{Failure, Lane, Link, Links};
@@ -43,10 +43,7 @@ pub(super) struct RemoteId<'a> {
 
 impl<'a> RemoteId<'a> {
     pub fn parse(text: &'a str) -> Option<Self> {
-        let (source, id) = text.split_once(':')?;
-        let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b"-_./:+".contains(&byte);
-        let is_id = (1..=limits::ID_BYTES_MAX).contains(&id.len()) && id.bytes().all(is_plain);
-        (is_live_source_name(source) && is_id).then_some(Self { source, id })
+        split_remote_id(text).map(|(source, id)| Self { source, id })
     }
 
     /// The same for a caller that reaches live sources. For any other caller such an id is malformed.

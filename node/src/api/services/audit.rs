@@ -2,7 +2,7 @@
 
 use alert_audit::Filter;
 use alert_core::{
-    alert::{Role, party, spelling, time::from_ms},
+    alert::{Role, party, spelling, time::from_ms, validate::split_remote_id},
     audit::Chain,
     pb::{
         audit_query_service_server::AuditQueryService,
@@ -80,11 +80,16 @@ impl AuditQueryService for Api {
 }
 
 impl Api {
-    /// No record names a stored alert as SOURCE:ID, so the answer would be that nobody saw it.
-    async fn refuse_own_source(&self, call: &Call, field: &str, alert_id: &str) -> ApiResult<()> {
-        let Some((source, _)) = alert_id.split_once(':') else { return Ok(()) };
-        if source.eq_ignore_ascii_case(self.reading_at(call, Level::Local).await?.rules.own_source()) {
+    /// Refuses a SOURCE:ID for which the answer would wrongly be that nobody saw the alert.
+    async fn check_source(&self, call: &Call, field: &str, alert_id: &str, must_be_live: bool) -> ApiResult<()> {
+        let Some((source, _)) = split_remote_id(alert_id) else { return Ok(()) };
+        let here = self.reading_at(call, Level::Local).await?;
+        if source.eq_ignore_ascii_case(here.rules.own_source()) {
             return Err(ApiError::field(field, "MALFORMED", format!("{source} is this store; give the UUID alone")));
+        }
+        if must_be_live && !here.rules.live_sources().iter().any(|live| live.name.eq_ignore_ascii_case(source)) {
+            let message = format!("{source} is not a live source; check the name, or give a stored alert's UUID alone");
+            return Err(unknown_code(field, message));
         }
         Ok(())
     }
@@ -129,7 +134,7 @@ impl Operate for pb::WhoSawRequest {
     type Reply = pb::AuditRecords;
 
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
-        api.refuse_own_source(call, "alert_id", &self.alert_id).await?;
+        api.check_source(call, "alert_id", &self.alert_id, false).await?;
         let question = match RemoteId::parse(&self.alert_id) {
             Some(_) => AuditQuestion::WhoSawRemote { alert_id: self.alert_id.clone() },
             None => AuditQuestion::WhoSaw { alert_id: parse_id("alert_id", &self.alert_id)? },
@@ -181,7 +186,7 @@ impl Operate for pb::FindAuditRequest {
             let message = "the role subject-access reads only the audit records of an alert, a number or a name";
             return Err(ApiError::new(crate::api::errors::ErrorCode::NotPermitted, message));
         }
-        api.refuse_own_source(call, "filter.alert_id", &terms.alert_id).await?;
+        api.check_source(call, "filter.alert_id", &terms.alert_id, self.require_live_source).await?;
         role(terms.caller.as_ref().map_or("", |caller| &caller.role))?;
         let filter =
             Filter::new(terms).map_err(|(field, why)| ApiError::field(&format!("filter.{field}"), "MALFORMED", why))?;

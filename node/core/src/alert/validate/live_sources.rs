@@ -26,11 +26,20 @@ const ADDRESSES_MAX: usize = 8;
 const DEADLINE_MS: std::ops::RangeInclusive<u32> = 10..=5000;
 /// The client library gives a search five seconds, of which a source gets this many milliseconds.
 const DEADLINE_USUAL_MAX_MS: u32 = 4700;
+/// Longest id that a source may give an alert.
+const REMOTE_ID_BYTES_MAX: usize = 512;
 
 /// True if a live source could have this name.
 pub fn is_live_source_name(name: &str) -> bool {
     (1..=NAME_BYTES_MAX).contains(&name.len())
         && name.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_.".contains(&byte))
+}
+
+/// Splits "SOURCE:ID", the id of an alert or hit of a live source. `None` if either part is malformed.
+pub fn split_remote_id(text: &str) -> Option<(&str, &str)> {
+    let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b"-_./:+".contains(&byte);
+    let is_id = |id: &str| (1..=REMOTE_ID_BYTES_MAX).contains(&id.len()) && id.bytes().all(is_plain);
+    text.split_once(':').filter(|(source, id)| is_live_source_name(source) && is_id(id))
 }
 
 pub(super) fn faults(document: &pb::LiveSources, rules: &RuleSet) -> Vec<pb::Fault> {

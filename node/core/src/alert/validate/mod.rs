@@ -36,7 +36,7 @@ use checker::Checker;
 pub use checker::bad_character;
 pub use exchange::validate_exchange_rules;
 pub use hit::validate_hit;
-pub use live_sources::is_live_source_name;
+pub use live_sources::{is_live_source_name, split_remote_id};
 pub use minimum::{minimum_field_paths, quality_flags};
 use parts::{mrz, number, place, place_fields};
 pub use restriction::{validate_link, validate_owner, validate_restriction};
