@@ -32,7 +32,7 @@ const IDLE_TIMEOUT: Duration = Duration::from_secs(120);
 pub struct BuildsOptions {
     /// The other alertd, built with the same profile.
     baseline: PathBuf,
-    #[arg(long, value_enum, value_delimiter = ',', default_value = "exact,name,write")]
+    #[arg(long, value_enum, value_delimiter = ',', default_value = "exact,linearizable,name,write")]
     workloads: Vec<Workload>,
     #[arg(long, default_value_t = 20, value_parser = clap::value_parser!(u64).range(2..))]
     rounds: u64,
@@ -42,6 +42,8 @@ pub struct BuildsOptions {
 enum Workload {
     /// Exact searches on one node, by 256 callers.
     Exact,
+    /// Linearizable exact searches on one follower of three nodes, by 256 callers.
+    Linearizable,
     /// Searches by name and date on one node, by 8 callers.
     Name,
     /// New object alerts on three nodes, by 256 callers.
@@ -62,14 +64,22 @@ impl Side {
     async fn start(build: Binaries, workload: Workload, directory: &Path) -> anyhow::Result<Self> {
         let (kind, nodes, clients) = match workload {
             Workload::Exact => (Some(Kind::StrangersNumber), 1, 256),
+            Workload::Linearizable => (Some(Kind::StrangersNumber), 3, 256),
             Workload::Name => (Some(Kind::StrangersNameAndDate), 1, 8),
             Workload::Write => (None, 3, 256),
         };
         let (target, records) = (Target::start_build(build, nodes, Some(directory)).await?, Records::new(1));
         let persons = if matches!(workload, Workload::Name) { STORED.persons } else { 0 };
         target.import(futures::stream::iter(records.mixed(0..persons, 0..STORED.objects))).await?;
+        let level = if matches!(workload, Workload::Linearizable) {
+            pb::ReadLevel::Linearizable
+        } else {
+            pb::ReadLevel::Bounded
+        };
+        let leader = target.leader().await?;
+        let follower = target.addresses().iter().find(|address| **address != leader).map(String::as_str);
         let work = match kind.map(|kind| kind.queries(records.generator(), STORED)) {
-            Some(queries) => Searches::new(&target, queries, pb::ReadLevel::Bounded, CONNECTIONS, None)?.work(),
+            Some(queries) => Searches::new(&target, queries, level, CONNECTIONS, follower)?.work(),
             None => Write::new(&target, &records, Subjects::Objects, CONNECTIONS)?.work(),
         };
         Ok(Self { target, work, clients, rates: Vec::new(), requests: 0, cpu_us: 0 })
