@@ -1,7 +1,7 @@
 //! The audit log writer: a queue, and one task that writes and syncs the queued records.
 
 use std::{
-    collections::{BTreeMap, VecDeque},
+    collections::{HashMap, VecDeque},
     io,
     path::PathBuf,
     sync::Arc,
@@ -368,7 +368,8 @@ impl AuditBackend for AuditLog {
 /// How often each recent question was attempted on this node.
 #[derive(Default)]
 struct Attempts {
-    counts: BTreeMap<AlertId, u32>,
+    /// Never iterated, so its random order cannot affect a simulation.
+    counts: HashMap<AlertId, u32>,
     order: VecDeque<AlertId>,
 }
 

@@ -58,14 +58,11 @@ impl Chain {
     pub fn append(&mut self, record: &mut pb::AuditRecord, out: &mut Vec<u8>) {
         record.sequence = self.next_sequence;
         record.previous_hash = self.head.to_vec();
-        let bytes = record.encode_to_vec();
-        assert!(
-            bytes.len() <= RECORD_BYTES_MAX,
-            "the audit record exceeds RECORD_BYTES_MAX and could not be read back"
-        );
-        let hash = blake3::hash(&bytes);
-        out.extend_from_slice(&(bytes.len() as u32).to_le_bytes());
-        out.extend_from_slice(&bytes);
+        let length = record.encoded_len();
+        assert!(length <= RECORD_BYTES_MAX, "the audit record exceeds RECORD_BYTES_MAX and could not be read back");
+        out.extend_from_slice(&(length as u32).to_le_bytes());
+        record.encode_raw(out);
+        let hash = blake3::hash(&out[out.len() - length..]);
         out.extend_from_slice(&hash.as_bytes()[..SEAL_BYTES]);
         self.next_sequence += 1;
         self.head = *hash.as_bytes();

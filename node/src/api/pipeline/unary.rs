@@ -257,7 +257,10 @@ impl Api {
                         Err(_) => Err(Refusal::Here(too_late_for_a_change())),
                     }
                 }
-                (Kind::Write | Kind::KeyedWrite, Route::FromClient) => self.through_leader(&call, &*message).await,
+                // Boxed, or the future of every read would have room for it.
+                (Kind::Write | Kind::KeyedWrite, Route::FromClient) => {
+                    Box::pin(self.through_leader(&call, &*message)).await
+                }
             };
             Ok(Expiring { value: change.end(result).await?, fresh_until: call.fresh_until.get().copied() })
         }
@@ -294,7 +297,7 @@ impl Api {
     /// because there are too many: it was not looked at, and a record for each would be work without a bound.
     pub(crate) async fn refuse(&self, call: &Call, error: Box<ApiError>) -> Box<ApiError> {
         let span = if call.defers_span() { call.span() } else { Span::none() };
-        self.log_refusal(call, error).instrument(span).await
+        Box::pin(self.log_refusal(call, error)).instrument(span).await
     }
 
     async fn log_refusal(&self, call: &Call, error: Box<ApiError>) -> Box<ApiError> {

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use futures::FutureExt;
 use tonic::metadata::MetadataMap;
 
 use crate::{
@@ -53,11 +54,10 @@ pub fn of_step(stream: Option<Deadline>) -> Deadline {
 }
 
 /// Ends work whose caller no longer waits.
-pub async fn within<T>(deadline: Deadline, work: impl Future<Output = ApiResult<T>>) -> ApiResult<T> {
-    match tokio::time::timeout_at(deadline, work).await {
-        Ok(result) => result,
-        Err(_) => Err(ApiError::plain(ErrorCode::DeadlineExceeded)),
-    }
+pub fn within<T>(deadline: Deadline, work: impl Future<Output = ApiResult<T>>) -> impl Future<Output = ApiResult<T>> {
+    // The future of an `async fn` would hold `work` twice.
+    tokio::time::timeout_at(deadline, work)
+        .map(|result| result.unwrap_or_else(|_| Err(ApiError::plain(ErrorCode::DeadlineExceeded))))
 }
 
 #[cfg(test)]

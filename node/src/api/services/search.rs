@@ -194,7 +194,8 @@ impl Api {
             let (asker, sources, max_candidates) = (self.clone(), request.sources.clone(), request.max_candidates);
             let work =
                 move |state: &Reading, gone: &Gone| asker.answers(state, &sources, &parsed, max_candidates, gone);
-            self.work_on(call, Class::Search, reading, work).await?
+            // Boxed, so that the future of a number search stays small.
+            Box::pin(self.work_on(call, Class::Search, reading, work)).await?
         };
         Ok(LocalResult { reading, sources, disclosed, warnings })
     }
