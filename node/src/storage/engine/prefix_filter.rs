@@ -14,9 +14,17 @@ use super::{FamilyIndex, FamilySpec};
 
 /// Bits set for each prefix, all in one word.
 const BITS_PER_PREFIX: u32 = 4;
+/// The last bytes of a prefix choose its cache line. A search asks for one hash in every partition, and those prefixes
+/// differ only at the start, so they cost one cache miss together.
+const LINE_KEY_BYTES: usize = 8;
+const LINE_WORDS: usize = 8;
+
+#[derive(Default)]
+#[repr(align(64))]
+struct Line([AtomicU64; LINE_WORDS]);
 
 pub(super) struct PrefixFilter {
-    words: Box<[AtomicU64]>,
+    lines: Box<[Line]>,
     hasher: RandomState,
     families: Vec<Family>,
 }
@@ -32,7 +40,7 @@ impl PrefixFilter {
     pub fn new(families: &[FamilySpec], bytes: usize) -> Self {
         let family = |spec: &FamilySpec| Family { prefix_length: spec.prefix_length, is_complete: false.into() };
         Self {
-            words: (0..(bytes / size_of::<u64>()).max(1)).map(|_| AtomicU64::new(0)).collect(),
+            lines: (0..(bytes / size_of::<Line>()).max(1)).map(|_| Line::default()).collect(),
             hasher: RandomState::default(),
             families: families.iter().map(family).collect(),
         }
@@ -40,7 +48,7 @@ impl PrefixFilter {
 
     /// With more keys than this, over a third of the empty lists would pass.
     pub fn capacity_keys(&self) -> u64 {
-        self.words.len() as u64 * u64::from(u64::BITS) / 3
+        (self.lines.len() * LINE_WORDS) as u64 * u64::from(u64::BITS) / 3
     }
 
     /// Adds the prefix of `key`. Call it before the key is written: publishing the write then publishes these bits.
@@ -67,15 +75,43 @@ impl PrefixFilter {
     fn locate(&self, family: FamilyIndex, key: &[u8]) -> Option<(&AtomicU64, u64)> {
         let prefix = key.get(..self.families[family].prefix_length?)?;
         let hash = self.hasher.hash_one((family, prefix));
-        let word = ((hash >> 32) * self.words.len() as u64) >> 32;
+        let (head, line_key) = prefix.split_at(prefix.len().saturating_sub(LINE_KEY_BYTES));
+        let line_hash = self.hasher.hash_one(line_key);
+        // The head ends with the partition. Each has its own word, so that a covert entry cannot cause a false
+        // positive, and thus a slower answer, for the same number in the open partition.
+        let word = usize::from(line_hash as u8 ^ head.last().unwrap_or(&0)) % LINE_WORDS;
+        let line = ((line_hash >> 32) * self.lines.len() as u64) >> 32;
         let mask = (0..BITS_PER_PREFIX).fold(0, |mask, bit| mask | 1 << (hash >> (6 * bit) & 63));
-        Some((&self.words[word as usize], mask))
+        Some((&self.lines[line as usize].0[word], mask))
     }
 }
 
 #[cfg(test)]
 mod tests {
+    use alert_core::{
+        alert::Partition::{Covert, Open},
+        search::index::key::{HEAD_BYTES, Head},
+    };
+
     use super::{super::Tuning, *};
+
+    #[test]
+    fn the_partitions_of_a_number_share_a_line_but_never_a_word() {
+        let spec =
+            FamilySpec { name: "f", prefix_length: Some(HEAD_BYTES + 8), tuning: Tuning::Index, personal_data: false };
+        let filter = PrefixFilter::new(&[spec], 16 * 1024);
+        let key = |partition, number: u64| Head { normaliser: 14, partition }.number(number.to_be_bytes());
+        (0..10_000).for_each(|number| filter.add(0, &key(Covert, number)));
+        filter.complete(0);
+        let excluded = |partition| (0..10_000).filter(|number| filter.excludes(0, &key(partition, *number))).count();
+        assert_eq!(excluded(Covert), 0);
+        assert!(excluded(Open) > 9000);
+        for number in 0..1000 {
+            let address = |partition| std::ptr::from_ref(filter.locate(0, &key(partition, number)).unwrap().0).addr();
+            assert_ne!(address(Open), address(Covert));
+            assert_eq!(address(Open) / size_of::<Line>(), address(Covert) / size_of::<Line>());
+        }
+    }
 
     #[test]
     fn a_prefix_that_was_added_is_never_excluded_and_most_others_are() {
