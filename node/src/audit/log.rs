@@ -46,6 +46,9 @@ use crate::{
     storage::DiskWork,
 };
 
+/// Enough for the frame of most searches.
+const FRAME_BYTES_USUAL: usize = 512;
+
 /// Where and whose.
 #[derive(Debug, Clone)]
 pub struct AuditOptions {
@@ -417,7 +420,7 @@ impl Writer {
             let (mut records, mut callers, mut next) = (Vec::new(), Vec::new(), Some(first));
             while let Some(Waiting { content, reply, .. }) = next {
                 let from = records.len();
-                records.extend(self.records(content));
+                self.add_records(content, &mut records);
                 callers.push((reply, from..records.len()));
                 next = if records.len() < limits::AUDIT_GROUP_RECORDS_MAX { waiting.try_recv().ok() } else { None };
             }
@@ -455,7 +458,8 @@ impl Writer {
         let (history, sealing) = (Arc::clone(&self.history), self.sealing.clone());
         self.work.begin();
         let (tail, result) = run(&*self.host.blocking, Lane::Audit, move || {
-            let (mut bytes, mut receipts) = (Vec::new(), Vec::with_capacity(records.len()));
+            let mut bytes = Vec::with_capacity(records.len() * FRAME_BYTES_USUAL);
+            let mut receipts = Vec::with_capacity(records.len());
             let first = tail.chain.next_sequence;
             for record in &mut records {
                 tail.chain.append(record, &mut bytes);
@@ -480,14 +484,14 @@ impl Writer {
         Ok(receipts)
     }
 
-    fn records(&mut self, content: Content) -> Vec<pb::AuditRecord> {
+    fn add_records(&mut self, content: Content, records: &mut Vec<pb::AuditRecord>) {
         let name = &self.options.node_name;
         match content {
-            Content::Attempts(entries) => Vec::from_iter(entries.into_iter().map(|entry| pb::AuditRecord {
+            Content::Attempts(entries) => records.extend(entries.into_iter().map(|entry| pb::AuditRecord {
                 attempt: self.attempts.next(entry.search_id),
                 ..record_of(entry, name)
             })),
-            Content::Records(records) => records,
+            Content::Records(ready) => records.extend(ready),
         }
     }
 }
