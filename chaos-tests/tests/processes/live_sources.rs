@@ -95,7 +95,7 @@ async fn an_officer_searches_gets_and_reports_at_both_stand_ins_and_learns_when_
     node.reload().unwrap();
     node.wait_for_log("is a node certificate").await.unwrap();
 
-    // An empty answer needs a current source, but the records of a former one are still found.
+    // An empty answer needs a current source, or a former one that the log knows.
     let unseen = format!("{}:SYN-9999", CSV.to_lowercase());
     assert_eq!(
         eventually(&desk, "auditor", &format!("audit who-saw {unseen} -o json")).await.json().get("records"),
@@ -103,5 +103,7 @@ async fn an_officer_searches_gets_and_reports_at_both_stand_ins_and_learns_when_
     );
     stand_ins.disconnect(&home).await.unwrap();
     eventually(&desk, "auditor", &format!("audit who-saw {CSV}:SYN-1003")).await.shows(&["border-force"]);
-    desk.refused("auditor", &["audit", "who-saw", &unseen], 1, "not a live source");
+    let former = eventually(&desk, "auditor", &format!("audit who-saw {unseen} --until 2020-01-01 -o json")).await;
+    assert_eq!(former.json().get("records"), None);
+    desk.refused("auditor", &["audit", "who-saw", &format!("{CSV}X:SYN-1003")], 1, "not a live source");
 }

@@ -3,14 +3,19 @@
 use std::ops::Range;
 
 use alert_core::{
-    alert::{AlertId, party, spelling::fold, time::field_ms, validate::split_remote_id},
+    alert::{
+        AlertId, party,
+        spelling::fold,
+        time::field_ms,
+        validate::{is_live_source_name, split_remote_id},
+    },
     audit::{PROPOSED, Selection, discloses, is_by},
     pb,
 };
 
 use crate::{
     Block,
-    terms::{Field, Subject, key, name_words},
+    terms::{Field, Subject, key, name_words, sources},
 };
 
 /// The outcome of an intent is sought for this long. An intent alone says that the write may have happened.
@@ -30,6 +35,9 @@ impl Filter {
         if !terms.alert_id.is_empty() && split_remote_id(&terms.alert_id).is_none() {
             let id = terms.alert_id.parse::<AlertId>();
             terms.alert_id = id.map_err(|_| ("alert_id", "must be a hyphenated UUID, or SOURCE:ID"))?.to_string();
+        }
+        if !terms.source.is_empty() && !is_live_source_name(&terms.source) {
+            return Err(("source", "must be the name of a live source"));
         }
         for (field, text) in [("number", &terms.number), ("name", &terms.name)] {
             if !text.is_empty() && fold(text).is_empty() {
@@ -56,6 +64,7 @@ impl Filter {
             && is(&terms.case_ref, &context.case_ref)
             && (terms.agreement_id.is_empty() || terms.agreement_id == context.agreement_id)
             && (terms.alert_id.is_empty() || discloses(record, &terms.alert_id))
+            && (terms.source.is_empty() || sources(record).any(|source| is(&terms.source, source)))
             && terms.caller.as_ref().is_none_or(|it| {
                 is_by(
                     record,
@@ -71,6 +80,7 @@ impl Filter {
         let terms = [
             (Field::Authority, it.caller.as_ref().map_or("", |caller| &caller.authority)),
             (Field::Alert, &it.alert_id),
+            (Field::Source, &it.source),
             (Field::Officer, &it.officer_ref),
             (Field::Case, &it.case_ref),
             (Field::Agreement, &it.agreement_id),

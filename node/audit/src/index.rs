@@ -1,7 +1,7 @@
 //! The index of one file: its blocks with their times, and for each hashed term the blocks that have it.
 //!
 //! ```text
-//! "ALRTIDX1" | header bytes: u32 | checksum of the header | header | buckets
+//! "ALRTIDX2" | header bytes: u32 | checksum of the header | header | buckets
 //! ```
 //!
 //! A term's high bits choose a bucket, whose entries are the low 16 bits and a block's number. The header has each
@@ -22,7 +22,7 @@ use crate::{
     terms::{KEY_BITS, add_keys},
 };
 
-const MAGIC: &[u8; 8] = b"ALRTIDX1";
+const MAGIC: &[u8; 8] = b"ALRTIDX2";
 pub const PREFIX_BYTES: usize = 20;
 const BYTES_MAX: usize = 64 << 20;
 /// A block takes records until it has this many bytes of the log.

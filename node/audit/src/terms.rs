@@ -22,6 +22,7 @@ pub enum Field {
     Agreement,
     Number,
     Name,
+    Source,
 }
 
 /// The hash of a term, whatever its ASCII case; `None` for an empty one.
@@ -110,8 +111,14 @@ impl Subject {
     }
 }
 
+/// The live source of each remote alert that was disclosed.
+pub fn sources(record: &pb::AuditRecord) -> impl Iterator<Item = &str> {
+    record.disclosed.iter().filter_map(|it| Some(it.alert_id.split_once(':')?.0))
+}
+
 pub fn add_keys(record: &pb::AuditRecord, keys: &mut Vec<u32>) {
     keys.extend(record.disclosed.iter().filter_map(|it| key(Field::Alert, &it.alert_id)));
+    keys.extend(sources(record).filter_map(|source| key(Field::Source, source)));
     keys.extend(record.caller.as_ref().and_then(|it| key(Field::Authority, &it.authority)));
     if let Some(it) = &record.context {
         let terms =

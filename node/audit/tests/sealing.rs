@@ -99,6 +99,8 @@ fn check_terms(file: &LogFile) {
         (filter(|it| it.officer_ref = "pc7".into()), vec![7, 407, 807], 3),
         (filter(|it| it.case_ref = "C1".into()), vec![2, 3], 1),
         (filter(|it| it.alert_id = "abroad:x".into()), vec![300], 1),
+        (filter(|it| it.source = "abroad".into()), vec![300], 1),
+        (filter(|it| it.source = "abroa".into()), vec![], 0),
         (filter(|it| it.number = "x-1000".into()), vec![1000], 1),
         (filter(|it| it.number = "L898902C3".into()), vec![700], 1),
         (filter(|it| it.name = "Eriksson, Anna".into()), vec![700], 1),
@@ -120,8 +122,15 @@ fn a_query_reads_only_the_blocks_with_its_terms() {
 }
 
 #[test]
-fn the_files_of_format_1_are_still_read() {
-    let fixture = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/format-1");
+fn an_index_of_version_1_hides_no_source() {
+    let file = only_file(&Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/format-1"));
+    assert_eq!(faults(&file), "");
+    check_terms(&file);
+}
+
+#[test]
+fn the_files_of_format_2_are_still_read() {
+    let fixture = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/format-2");
     if std::env::var_os("WRITE_AUDIT_FIXTURE").is_some() {
         fs::create_dir(&fixture).unwrap();
         fs::write(fixture.join(file_name(1)), frames().concat()).unwrap();
@@ -130,6 +139,8 @@ fn the_files_of_format_1_are_still_read() {
     let file = only_file(&fixture);
     assert!(file.read(&RealDisk, 0..file.size_bytes).unwrap() == frames().concat());
     assert_eq!(faults(&file), "", "other terms need a new version of the index");
+    let reader = Indexes::default().open(&RealDisk, file.clone(), &Filter::default(), End::Whole).unwrap();
+    assert!(reader.index_error.is_none());
     check_terms(&file);
 }
 

@@ -52,7 +52,10 @@ pub async fn run(old: &Release) -> anyhow::Result<()> {
         anyhow::Ok(())
     };
     let (first, previous) = (cluster.node(1)?, old.program("alertd"));
+    let current = Release::in_directory(&new.with_file_name("."))?;
+    mistyped_source_gives(&current, &cluster, 0, "cannot be checked").await?;
     switch(&first).await?;
+    mistyped_source_gives(&current, &cluster, 1, "not a live source").await?;
     let before = operator.admin().at(first.client_address()?).versions().await?;
     let has_new_features = before.feature_version < before.feature_version_supported;
     ensure!(!has_new_features || operator.admin().finalise_upgrade().await.is_err(), "finalised beside an old node");
@@ -103,6 +106,18 @@ pub async fn run(old: &Release) -> anyhow::Result<()> {
         writes.acknowledged.len(),
         searches.good.len()
     );
+    Ok(())
+}
+
+async fn mistyped_source_gives(
+    build: &Release,
+    cluster: &LocalCluster,
+    code: i32,
+    message: &str,
+) -> anyhow::Result<()> {
+    let output = build.alertctl(cluster, "auditor", &["audit", "who-saw", "ABRAOD:17"]).await?;
+    let is_expected = output.status.code() == Some(code) && String::from_utf8_lossy(&output.stderr).contains(message);
+    ensure!(is_expected, "who-saw should exit with {code} and say '{message}': {output:?}");
     Ok(())
 }
 

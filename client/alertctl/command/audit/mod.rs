@@ -9,6 +9,7 @@ mod export;
 pub mod nodes;
 mod print;
 pub mod query;
+mod source;
 mod verify;
 
 use std::path::PathBuf;

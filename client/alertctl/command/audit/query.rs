@@ -10,8 +10,8 @@ use alert_base::{
 use alert_client::{AlertClient, Pages, StreamExt, pb};
 use prost::Message;
 
-use super::{archive::Scan, coverage::Coverage, nodes};
-use crate::{App, exit::Failure, output::say};
+use super::{archive::Scan, coverage::Coverage, nodes, source};
+use crate::{App, exit::Failure};
 
 const PAGE_RECORDS: u32 = 1000;
 /// Records wait for other attempts of their request until they have this many bytes. Then the older half goes.
@@ -81,32 +81,13 @@ impl Query {
         let coverage = self.read(app, note).await?;
         // With a gap, the answer is already marked as incomplete, and the gap may hold a former source's records.
         if is_empty && coverage.gaps().is_empty() {
-            self.check_source(app).await?;
+            source::check(self, app).await?;
         }
         Ok(coverage)
     }
 
-    /// Fails if SOURCE:ID found nothing because SOURCE is wrong. This follows the query, so that the records of a
-    /// former source are still found.
-    async fn check_source(&self, app: Option<&App>) -> Result<(), Failure> {
-        let remote = self.request.filter.as_ref().and_then(|filter| filter.alert_id.split_once(':'));
-        let Some((source, id)) = remote else { return Ok(()) };
-        let mut check = self.clone();
-        if app.is_some() {
-            check.request.require_live_source = true;
-            check.archives.clear();
-            return check.read(app, |_| Ok(())).await.map(drop);
-        }
-        // Archives do not list the live sources, but they show whether the id is that of a stored alert.
-        if let Ok(id) = uuid::Uuid::parse_str(id) {
-            check.request.filter.get_or_insert_default().alert_id = id.to_string();
-            check.read(None, |_| Err(Failure::usage(format!("{id} is a stored alert; give the UUID alone")))).await?;
-        }
-        say(format_args!("No record has this id. With --offline, the source name '{source}' cannot be checked."));
-        Ok(())
-    }
-
-    async fn read(
+    /// [`Self::run`] without the check of an empty answer.
+    pub(super) async fn read(
         &self,
         app: Option<&App>,
         mut visit: impl FnMut(pb::AuditRecord) -> Result<(), Failure>,

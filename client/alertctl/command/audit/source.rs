@@ -1,0 +1,57 @@
+//! Checks an empty answer for SOURCE:ID, so that a mistyped source never means "nobody saw it".
+
+use alert_base::time::from_ms;
+use alert_client::{StreamExt, pb};
+use tonic::Code;
+
+use super::{nodes, query::Query};
+use crate::{App, exit::Failure, output::say};
+
+/// Fails unless SOURCE is a live source now, or the logs show that it was one.
+pub async fn check(query: &Query, app: Option<&App>) -> Result<(), Failure> {
+    let remote = query.request.filter.as_ref().and_then(|filter| filter.alert_id.split_once(':'));
+    let Some((source, id)) = remote else { return Ok(()) };
+    let (mut evidence, mut refusal) = (query.clone(), None);
+    (evidence.request.from, evidence.request.until) = (None, None);
+    if let Some(app) = app {
+        for (address, _) in nodes::probe(app, &query.skipped).await? {
+            match confirm(app, &address, &query.request).await {
+                Ok(()) => return Ok(()),
+                // Such a node has no filter by source either, and would send its whole log.
+                Err(error) if error.grpc == Code::Unimplemented => evidence.skipped.push(address),
+                Err(error) => refusal = Some(error),
+            }
+        }
+    }
+    if let Some(refusal) = refusal {
+        let is_former = has_record(evidence, app, pb::AuditFilter { source: source.into(), ..Default::default() });
+        return if is_former.await? { Ok(()) } else { Err(refusal.into()) };
+    }
+    // Archives and older nodes do not list the live sources, but they show whether the id is that of a stored alert.
+    if let Ok(id) = uuid::Uuid::parse_str(id)
+        && has_record(query.clone(), app, pb::AuditFilter { alert_id: id.to_string(), ..Default::default() }).await?
+    {
+        return Err(Failure::usage(format!("{id} is a stored alert; give the UUID alone")));
+    }
+    let limit = if app.is_some() { "nodes before 0.3.0" } else { "--offline" };
+    say(format_args!("No record has this id. With {limit}, the source name '{source}' cannot be checked."));
+    Ok(())
+}
+
+/// Asks one node whether the source is live. The time range is empty, so it reads no records.
+async fn confirm(app: &App, address: &str, request: &pb::FindAuditRequest) -> Result<(), alert_client::Error> {
+    let time = Some(from_ms(1));
+    let request = pb::FindAuditRequest { require_live_source: true, from: time, until: time, ..request.clone() };
+    app.client.at_node(address).pages(request).next().await.transpose().map(drop)
+}
+
+async fn has_record(mut query: Query, app: Option<&App>, filter: pb::AuditFilter) -> Result<bool, Failure> {
+    query.request.filter = Some(filter);
+    let mut is_found = false;
+    let stop = |_| {
+        is_found = true;
+        Err(Failure::failed("one record is enough"))
+    };
+    let result = query.read(app, stop).await;
+    if is_found { Ok(true) } else { result.map(|_| false) }
+}
