@@ -17,6 +17,7 @@ const CALL_EVERY: Duration = Duration::from_millis(25);
 /// Calls of each kind between two steps.
 const CALLS: usize = 80;
 /// A well-formed id that no alert has.
+const MISTYPED_SOURCE: [&str; 3] = ["audit", "who-saw", "ABRAOD:17"];
 const UNKNOWN_ALERT: &str = "01890000-0000-7000-8000-000000000000";
 
 /// Prints each step.
@@ -53,9 +54,15 @@ pub async fn run(old: &Release) -> anyhow::Result<()> {
     };
     let (first, previous) = (cluster.node(1)?, old.program("alertd"));
     let current = Release::in_directory(&new.with_file_name("."))?;
-    mistyped_source_gives(&current, &cluster, 0, "cannot be checked").await?;
+    // Nodes of release 0.1.0 have no live sources, and refuse every SOURCE:ID.
+    let [when_old, when_mixed] = if old.alertctl(&cluster, "auditor", &MISTYPED_SOURCE).await?.status.success() {
+        [(0, "cannot be checked"), (1, "not a live source")]
+    } else {
+        [(1, "not a hyphenated UUID"), (5, "MISSING")]
+    };
+    mistyped_source_gives(&current, &cluster, when_old).await?;
     switch(&first).await?;
-    mistyped_source_gives(&current, &cluster, 1, "not a live source").await?;
+    mistyped_source_gives(&current, &cluster, when_mixed).await?;
     let before = operator.admin().at(first.client_address()?).versions().await?;
     let has_new_features = before.feature_version < before.feature_version_supported;
     ensure!(!has_new_features || operator.admin().finalise_upgrade().await.is_err(), "finalised beside an old node");
@@ -112,10 +119,9 @@ pub async fn run(old: &Release) -> anyhow::Result<()> {
 async fn mistyped_source_gives(
     build: &Release,
     cluster: &LocalCluster,
-    code: i32,
-    message: &str,
+    (code, message): (i32, &str),
 ) -> anyhow::Result<()> {
-    let output = build.alertctl(cluster, "auditor", &["audit", "who-saw", "ABRAOD:17"]).await?;
+    let output = build.alertctl(cluster, "auditor", &MISTYPED_SOURCE).await?;
     let is_expected = output.status.code() == Some(code) && String::from_utf8_lossy(&output.stderr).contains(message);
     ensure!(is_expected, "who-saw should exit with {code} and say '{message}': {output:?}");
     Ok(())
