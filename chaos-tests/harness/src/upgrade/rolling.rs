@@ -16,8 +16,8 @@ const LIMIT: Duration = Duration::from_secs(120);
 const CALL_EVERY: Duration = Duration::from_millis(25);
 /// Calls of each kind between two steps.
 const CALLS: usize = 80;
-/// A well-formed id that no alert has.
 const MISTYPED_SOURCE: [&str; 3] = ["audit", "who-saw", "ABRAOD:17"];
+/// A well-formed id that no alert has.
 const UNKNOWN_ALERT: &str = "01890000-0000-7000-8000-000000000000";
 
 /// Prints each step.
