@@ -5,7 +5,7 @@ use std::{collections::VecDeque, convert::Infallible, future::pending, pin::pin,
 use alert_core::pb::{self, peer_link_service_client::PeerLinkServiceClient};
 use parking_lot::Mutex;
 use tokio::time::{Instant, sleep, timeout_at};
-use tonic::Code;
+use tonic::{Code, Streaming};
 
 use super::{channel::Channel, held::Held};
 
@@ -60,6 +60,14 @@ pub fn median(samples: &VecDeque<Duration>) -> Duration {
     sorted.get(sorted.len().saturating_sub(1) / 2).copied().unwrap_or_default()
 }
 
+/// A peer's reports of the bytes that it has received on one connection. An older release sends none.
+pub(super) type Reports = Option<Streaming<pb::PeerReceived>>;
+
+/// Call this before the connection carries data, or the request could wait behind a large message.
+pub(super) async fn request_reports(mut client: PeerLinkServiceClient<Channel>) -> Reports {
+    client.received(pb::PeerReceivedRequest {}).await.ok().map(tonic::Response::into_inner)
+}
+
 /// When a connection last made progress. Clones share it.
 #[derive(Clone)]
 pub struct Progress(Arc<Mutex<Instant>>);
@@ -89,11 +97,11 @@ impl Progress {
         }
     }
 
-    /// Counts the bytes that the peer receives as progress, until dropped. An older release reports none.
-    pub(super) async fn follow(&self, mut client: PeerLinkServiceClient<Channel>) -> Infallible {
-        if let Ok(mut reports) = client.received(pb::PeerReceivedRequest {}).await {
+    /// Counts the bytes that the peer receives as progress, until dropped.
+    pub(super) async fn follow(&self, reports: Reports) -> Infallible {
+        if let Some(mut reports) = reports {
             let mut before = 0;
-            while let Ok(Some(pb::PeerReceived { bytes })) = reports.get_mut().message().await {
+            while let Ok(Some(pb::PeerReceived { bytes })) = reports.message().await {
                 if bytes.saturating_sub(before) >= PROGRESS_BYTES_MIN {
                     self.note();
                 }

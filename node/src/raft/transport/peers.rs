@@ -3,7 +3,7 @@
 
 use std::{
     collections::BTreeMap,
-    future::{pending, ready},
+    future::ready,
     sync::{Arc, Mutex},
     time::Duration,
 };
@@ -26,7 +26,7 @@ use super::{
     channel::Channel,
     handshake::Hello,
     link::{
-        Measured, Progress, {self},
+        Measured, Progress, Reports, {self},
     },
     wire::FEATURE_VERSION_HEADER,
 };
@@ -94,13 +94,11 @@ impl Connection {
     }
 
     /// Measures the link until the connection ends.
-    async fn run(&self, kind: ConnectionKind, state: &PeerState, hello: &Hello) {
+    async fn run(&self, kind: ConnectionKind, reports: Reports, state: &PeerState, hello: &Hello) {
         let measuring = async {
-            let client = self.link_client();
             match kind {
-                ConnectionKind::Control => link::ping(client, &state.measured, &hello.held).await,
-                ConnectionKind::Append | ConnectionKind::Snapshot => self.progress.follow(client).await,
-                ConnectionKind::Forward => pending().await,
+                ConnectionKind::Control => link::ping(self.link_client(), &state.measured, &hello.held).await,
+                _ => self.progress.follow(reports).await,
             }
         };
         tokio::select! {
@@ -334,7 +332,7 @@ impl Inner {
             let outcome = timeout(self.timings.connect, finished.next()).await.ok().flatten();
             let is_slow = outcome.is_none();
             match outcome.unwrap_or_else(|| Err(timed_out(&node.raft_address))) {
-                Ok((connection, driver)) => {
+                Ok((connection, driver, reports)) => {
                     attempts.clear();
                     (pause, failures) = (DIAL_PAUSE.0, 0);
                     *state.last_contact.lock().expect("held for this line only") = Some(Instant::now());
@@ -345,7 +343,7 @@ impl Inner {
                         // Nobody listens any more when the node stops.
                         let _ = self.came_up.send(node_id);
                     }
-                    connection.run(kind, state, &self.hello).await;
+                    connection.run(kind, reports, state, &self.hello).await;
                     up.send_replace(None);
                     drop(driver);
                     tracing::info!(node_id, ?kind, "lost the connection to a peer");
@@ -373,14 +371,15 @@ impl Inner {
         node_id: NodeId,
         kind: ConnectionKind,
         node: Node,
-    ) -> Result<(Connection, DriverGuard), String> {
+    ) -> Result<(Connection, DriverGuard, Reports), String> {
         let (mut connection, driver, _) = self.dial(node_id, node.raft_address.clone(), &node.incarnation).await?;
-        if kind == ConnectionKind::Append {
-            let link =
-                AppendLink::open(connection.client(), connection.progress.clone(), self.timings.no_progress).await;
-            connection.append = Some(link.map_err(|status| status.message().to_owned())?);
-        }
-        Ok((connection, driver))
+        let append = (kind == ConnectionKind::Append)
+            .then(|| AppendLink::open(connection.client(), connection.progress.clone(), self.timings.no_progress));
+        let reports = matches!(kind, ConnectionKind::Append | ConnectionKind::Snapshot)
+            .then(|| link::request_reports(connection.link_client()));
+        let (append, reports) = tokio::join!(OptionFuture::from(append), OptionFuture::from(reports));
+        connection.append = append.transpose().map_err(|status| status.message().to_owned())?;
+        Ok((connection, driver, reports.flatten()))
     }
 
     /// Connects and says hello.
