@@ -8,7 +8,7 @@
 //!
 //! Invariants:
 //! * An entry is readable when `append` returns. It is reported durable only after its fsync, in order, once.
-//! * A vote is durable before `save_vote` returns, and so is everything queued before it.
+//! * A new term or candidate is durable before `save_vote` returns, and so is everything queued before it.
 //! * `truncate_after` returns only after fsync, so a new entry is never durable beside the one that it replaces.
 //! * A disk error stops the store permanently. An fsync is never retried, because the kernel may have dropped the
 //!   pages.

@@ -206,11 +206,16 @@ impl RaftLogStorage<TypeConfig> for LogStore {
 
     async fn save_vote(&mut self, vote: &Vote) -> Result<(), io::Error> {
         let vote = *vote;
-        let saved = self.queue_and_wait(|log, done| {
+        let change = |log: &mut Log, done| {
             log.vote = Some(vote);
             Ok(Operation::Vote { vote, done })
-        });
-        Ok(saved.await?)
+        };
+        // Raft needs only the term and the candidate to be durable, not the flag that the candidate has won. Waiting for
+        // the flag would cost each election two more fsyncs, which on slow disks outlast the new leader's lease.
+        if vote.committed && self.shared.log.lock().vote == Some(Vote { committed: false, ..vote }) {
+            return Ok(self.shared.submit(|log, _| change(log, oneshot::channel().0))?);
+        }
+        Ok(self.queue_and_wait(change).await?)
     }
 
     /// Awaited before every chunk of apply, so it only queues: the mark goes to disk with whatever comes next. It lies

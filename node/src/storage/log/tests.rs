@@ -150,6 +150,29 @@ async fn a_vote_and_all_before_it_are_durable_when_save_vote_returns() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn only_the_win_of_a_durable_vote_is_saved_without_waiting() {
+    use futures::FutureExt;
+
+    on_every_engine(|bench| async move {
+        for (term, winner, waits) in [(7, 3, false), (7, 2, true), (8, 3, true)] {
+            let (name, won) = (format!("{term}-{winner}"), Vote::new_committed(term, winner));
+            let mut store = open(&bench, &name).unwrap();
+            store.save_vote(&vote(7)).await.unwrap();
+            bench.disk.hold();
+            let returned = store.save_vote(&won).now_or_never();
+            bench.disk.release();
+            assert_eq!(returned.map(Result::unwrap).is_none(), waits, "{won}");
+
+            append(&mut store, small(term, 0..=0)).await;
+            let copy = format!("copy of {name}");
+            bench.copy(&name, &copy);
+            assert_eq!(open(&bench, &copy).unwrap().reader().read_vote().await.unwrap(), Some(won));
+        }
+    })
+    .await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn truncation_returns_only_after_its_fsync_and_the_chain_goes_on() {
     on_every_engine(|bench| async move {
         let mut store = open(&bench, "node").unwrap();
