@@ -260,16 +260,13 @@ mod tests {
 
     #[test]
     fn the_search_finds_what_trying_every_order_finds() {
-        let now = std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH).unwrap();
-        let seed = now.as_micros() as u64;
-        eprintln!("seed {seed}");
-        let mut random = StdRng::seed_from_u64(seed);
+        let mut random = StdRng::seed_from_u64(alert_synth::test_seed());
         let (mut possible, mut impossible) = (0, 0);
         for _ in 0..HISTORIES {
             let history = random_history(&mut random);
             let expected = if some_order_makes_sense(&history) { Answer::Possible } else { Answer::Impossible };
             *(if expected == Answer::Possible { &mut possible } else { &mut impossible }) += 1;
-            assert_eq!(search(&history, u64::MAX), expected, "seed {seed}: {history:#?}");
+            assert_eq!(search(&history, u64::MAX), expected, "{history:#?}");
         }
         assert!(
             possible > HISTORIES / 5 && impossible > HISTORIES / 10,

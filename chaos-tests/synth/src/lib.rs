@@ -97,3 +97,13 @@ impl Generator {
         format!("SYN{}-{kind}{number:08}", self.seed)
     }
 }
+
+/// The seed of a random test: `TEST_SEED`, which `make` and `.ci/cargo` derive from the commit, or else 1. Prints it.
+///
+/// # Panics
+/// If the variable is not a number.
+pub fn test_seed() -> u64 {
+    let seed = std::env::var("TEST_SEED").map_or(1, |text| text.parse().expect("TEST_SEED must be a whole number"));
+    eprintln!("TEST_SEED={seed}");
+    seed
+}

@@ -89,6 +89,7 @@ fn tls(arguments: &Arguments) -> anyhow::Result<ServerConfig> {
         read.with_context(|| path.display().to_string())
     };
     let key = PrivateKeyDer::from_pem_file(&arguments.key).with_context(|| arguments.key.display().to_string())?;
+    #[allow(deprecated, reason = "ring has no post-quantum key exchange; see docs/limits.md")]
     let (provider, mut callers) = (Arc::new(ring::default_provider()), RootCertStore::empty());
     certificates(&arguments.client_ca)?.into_iter().try_for_each(|root| callers.add(root))?;
     let verifier = WebPkiClientVerifier::builder_with_provider(Arc::new(callers), Arc::clone(&provider)).build()?;

@@ -102,5 +102,6 @@ pub(crate) fn deny_faults(deny_serials: &[String]) -> impl Iterator<Item = Fault
 
 /// The one source of cryptography.
 pub(crate) fn provider() -> Arc<CryptoProvider> {
+    #[allow(deprecated, reason = "ring has no post-quantum key exchange; see docs/limits.md")]
     Arc::new(rustls::crypto::ring::default_provider())
 }

@@ -247,6 +247,7 @@ async fn expired_early_strange_and_missing_certificates_are_refused() {
 
     let mut roots = RootCertStore::empty();
     roots.add(world.authority("cluster").certificate()).unwrap();
+    #[allow(deprecated, reason = "ring has no post-quantum key exchange; see docs/limits.md")]
     let provider = Arc::new(tokio_rustls::rustls::crypto::ring::default_provider());
     let nobody = RustlsClient::builder_with_provider(provider)
         .with_protocol_versions(&[&TLS13])
@@ -319,6 +320,7 @@ async fn a_client_talks_to_nodes_only() {
     // An operator's certificate comes from the same authority and may even name the address.
     let holder = Holder { hosts: vec!["127.0.0.1".into()], ..Holder::client("operator", "GB", "nca", "impostor") };
     let impostor = world.authority("cluster").issue(&holder).unwrap();
+    #[allow(deprecated, reason = "ring has no post-quantum key exchange; see docs/limits.md")]
     let provider = Arc::new(tokio_rustls::rustls::crypto::ring::default_provider());
     let server = ServerConfig::builder_with_provider(provider)
         .with_protocol_versions(&[&TLS13])

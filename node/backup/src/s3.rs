@@ -87,6 +87,7 @@ pub(crate) fn endpoint(options: &S3Options) -> Result<reqwest::Url, Error> {
 pub(crate) fn client(bucket: &str, options: &S3Options) -> Result<AmazonS3, Error> {
     let (endpoint, credentials) = (endpoint(options)?, Credentials::of(options)?);
     // reqwest uses the process's default provider. An error means that it is already installed.
+    #[allow(deprecated, reason = "ring has no post-quantum key exchange; see docs/limits.md")]
     let _ = rustls::crypto::ring::default_provider().install_default();
     let is_http = endpoint.scheme() == "http";
     let mut http = ClientOptions::new().with_allow_http(is_http).with_timeout(limits::S3_TIMEOUT);

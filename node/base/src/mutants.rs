@@ -26,7 +26,7 @@ mutants! {
     AcknowledgeBeforeSync = "acknowledge-before-fsync";
     /// A vote is not synced.
     VoteNotSynced = "vote-not-synced";
-    /// A restarted leader resumes its term.
+    /// A restarted leader resumes its term. It has no effect, because openraft cannot do that, and is not in [`names`].
     LeaderRestore = "leader-restore";
     /// A linearizable read is answered from whatever is here.
     LocalAsLinearizable = "local-as-linearizable";
@@ -110,8 +110,15 @@ impl NamedMutant {
     pub const OUTBOX_TRIMMED_EARLY: Self = Self("outbox-trimmed-early");
     /// A node that has set its data aside starts again with its old id and incarnation.
     pub const REJOIN_KEEPS_IDENTITY: Self = Self("rejoin-keeps-identity");
+    /// The leader takes a follower's ReadIndex request as confirmation, without checking its term or the quorum.
+    pub const ANY_FOLLOWER_CONFIRMS: Self = Self("any-follower-confirms");
 
-    const ALL: &[Self] = &[Self::AUDIT_NOT_REPLICATED, Self::OUTBOX_TRIMMED_EARLY, Self::REJOIN_KEEPS_IDENTITY];
+    const ALL: &[Self] = &[
+        Self::AUDIT_NOT_REPLICATED,
+        Self::OUTBOX_TRIMMED_EARLY,
+        Self::REJOIN_KEEPS_IDENTITY,
+        Self::ANY_FOLLOWER_CONFIRMS,
+    ];
 
     /// True on a thread where it was planted.
     #[inline]
@@ -122,7 +129,8 @@ impl NamedMutant {
 
 /// The name of every mutant of either type, with its [`Mutant::was_real`].
 pub fn names() -> impl Iterator<Item = (&'static str, bool)> {
-    Mutant::ALL.iter().map(|it| (it.name(), it.was_real())).chain(NamedMutant::ALL.iter().map(|it| (it.0, false)))
+    let effective = Mutant::ALL.iter().filter(|it| **it != Mutant::LeaderRestore);
+    effective.map(|it| (it.name(), it.was_real())).chain(NamedMutant::ALL.iter().map(|it| (it.0, false)))
 }
 
 /// [`Mutant::plant`] for one of [`names`].

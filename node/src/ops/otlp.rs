@@ -66,6 +66,7 @@ impl Exporter {
     /// Starts the export for this process. Call it outside the async runtime.
     pub fn start(endpoint: &Endpoint, node: &NodeSection) -> Result<Self, String> {
         // reqwest uses the process's default provider. An error means that it is already installed.
+        #[allow(deprecated, reason = "ring has no post-quantum key exchange; see docs/limits.md")]
         let _ = tokio_rustls::rustls::crypto::ring::default_provider().install_default();
         let client = endpoint.client(env::var_os(CA_VARIABLE))?;
         let exporter = SpanExporter::builder().with_http().with_http_client(client).with_endpoint(&endpoint.0).build();

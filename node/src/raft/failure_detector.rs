@@ -15,7 +15,7 @@ use parking_lot::Mutex;
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
 
-use super::{Consensus, options::Timings, transport::peers::Peers};
+use super::{Consensus, leadership::ClusterView, options::Timings, transport::peers::Peers};
 use crate::storage::{records::VoteRecord, types::NodeId};
 
 /// Silence is counted in ticks, not read from a clock. So a stall of this process counts as one tick.
@@ -77,7 +77,7 @@ impl FailureDetector {
     /// Watches the leader until `stopping`, or until consensus stops.
     pub async fn run(
         self,
-        own_id: NodeId,
+        cluster: Arc<ClusterView>,
         raft: Consensus,
         peers: Peers,
         timings: Timings,
@@ -86,11 +86,11 @@ impl FailureDetector {
         let tick = timings.heartbeat / TICKS_PER_HEARTBEAT;
         let timeout_ticks = timings.leader_timeout.div_duration_f64(tick).ceil() as u32;
         let metrics = raft.server_metrics();
-        let mut turn_ticks = TURN_TICKS;
+        let (mut turn_ticks, mut timer_runs) = (TURN_TICKS, true);
         while stopping.run_until_cancelled(sleep(tick)).await.is_some() {
-            let (vote, membership) = {
+            let (vote, membership, leads) = {
                 let now = metrics.borrow_watched();
-                (now.vote, now.membership_config.clone())
+                (now.vote, now.membership_config.clone(), now.state.is_leader())
             };
             let leader = vote.leader_id.voted_for;
             let is_connected = peers.reachable(leader);
@@ -98,8 +98,13 @@ impl FailureDetector {
             let candidates: Vec<NodeId> = membership.voter_ids().filter(|id| *id != leader).collect();
             let campaign_ticks = turn_ticks * ROUNDS_MAX * candidates.len() as u32;
             let suspected_ticks = self.tick((&vote).into(), limit_ticks).filter(|ticks| *ticks < campaign_ticks);
-            // Without the lease, openraft's timer could fire at once and out of turn, and split the vote.
-            raft.runtime_config().elect(suspected_ticks.is_none());
+            // Without the lease, openraft's timer could fire at once and out of turn, and split the vote. It
+            // would also make a leader campaign against its successor, if a transfer takes long on a slow link.
+            let timer_should_run = suspected_ticks.is_none() && !(leads && cluster.holds_proposals());
+            // Each call wakes openraft's core.
+            if std::mem::replace(&mut timer_runs, timer_should_run) != timer_should_run {
+                raft.runtime_config().elect(timer_should_run);
+            }
             let Some(suspected_ticks) = suspected_ticks else { continue };
             let result = if suspected_ticks == 0 {
                 let farthest = candidates.iter().map(|id| peers.round_trip(*id)).max().unwrap_or_default();
@@ -107,7 +112,7 @@ impl FailureDetector {
                 tracing::warn!(leader, is_connected, "the leader is silent");
                 // A transfer to any other node ends the lease here, and has no other effect.
                 raft.handle_transfer_leader(TransferLeaderRequest::new(vote, leader, None)).await.map(drop)
-            } else if whose_turn(&candidates, suspected_ticks, turn_ticks) == Some(own_id) {
+            } else if whose_turn(&candidates, suspected_ticks, turn_ticks) == Some(cluster.own_id()) {
                 // The metrics lag while a vote is being synced. A campaign after that vote would depose its winner.
                 match raft.with_raft_state(move |state| *state.vote_ref() == vote).await {
                     Ok(true) => raft.trigger().elect(true).await,

@@ -153,6 +153,11 @@ impl ClusterView {
         Hold(self.clone())
     }
 
+    /// True while a [`Hold`] exists.
+    pub fn holds_proposals(&self) -> bool {
+        self.holds.load(Ordering::SeqCst) > 0
+    }
+
     fn set_membership(&self, membership: Arc<StoredMembership>) {
         self.voters.store(Arc::new(membership.voter_ids().collect()));
         self.membership.store(membership);
@@ -170,7 +175,7 @@ impl ClusterView {
         // The lock is held until after publishing, so that two callers cannot publish in the wrong order.
         let known = self.known.lock().expect("held in this function only");
         let shown = match &*known {
-            Leadership::Me { .. } if self.holds.load(Ordering::SeqCst) > 0 => Leadership::Unknown,
+            Leadership::Me { .. } if self.holds_proposals() => Leadership::Unknown,
             other => other.clone(),
         };
         self.published.send_if_modified(|published| {

@@ -14,7 +14,6 @@
 pub mod admin;
 mod checks;
 mod cluster_checks;
-mod common_prefix;
 pub mod disk_space;
 pub mod divergence;
 pub mod failure_detector;

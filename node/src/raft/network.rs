@@ -12,8 +12,8 @@ use openraft::{
     errors::{NetworkError, RPCError, ReplicationClosed, StreamingError, Timeout, Unreachable},
     network::{RPCOption, RPCTypes, RaftNetworkFactory, RaftNetworkV2},
     raft::{
-        AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, StreamAppendResult, TransferLeaderRequest,
-        TransferLeaderResponse, VoteRequest, VoteResponse,
+        AppendEntriesRequest, AppendResult, SnapshotResponse, TransferLeaderRequest, TransferLeaderResponse,
+        VoteRequest, VoteResponse,
     },
 };
 use serde::{Serialize, de::DeserializeOwned};
@@ -24,7 +24,6 @@ use tokio::{
 use tonic::{Code, Status};
 
 use super::{
-    common_prefix::CommonPrefixes,
     limits::APPEND_WINDOW,
     snapshot::send::SnapshotSender,
     state_machine::Snapshot,
@@ -41,7 +40,7 @@ use crate::storage::{
 };
 
 type Error = RPCError<TypeConfig>;
-type Appended = Result<StreamAppendResult<TypeConfig>, Error>;
+type Appended = Result<AppendResult<TypeConfig>, Error>;
 
 /// Makes the handles.
 #[derive(Clone)]
@@ -50,7 +49,6 @@ pub struct Network {
     pub(super) peers: Peers,
     pub(super) clocks: Arc<VoterClocks>,
     pub(super) snapshots: SnapshotSender,
-    pub(super) prefixes: Arc<CommonPrefixes>,
 }
 
 /// What a handle carries.
@@ -159,11 +157,11 @@ impl Network {
         request: AppendEntriesRequest<TypeConfig>,
         connect: Duration,
     ) -> Appended {
-        let (previous, last) = ends(&request);
+        let range = wire::LogRange::from(&request);
         let answer: wire::HeartbeatReply =
             self.call(target, Call::Heartbeat, &wire::AppendRequest::from(request), connect).await?;
         self.clocks.note(target, answer.wall_clock_ms);
-        into_result(answer.reply, previous, last)
+        answer.reply.into_result(range).map_err(|error| malformed(&error))
     }
 }
 
@@ -183,26 +181,6 @@ impl PeerHandle {
     }
 }
 
-type Id = crate::storage::types::LogId;
-
-/// Log ids that a reply speaks about: before the request's entries, and at their end.
-fn ends(request: &AppendEntriesRequest<TypeConfig>) -> (Option<Id>, Option<Id>) {
-    let previous = request.prev_log_id;
-    (previous, request.entries.last().map(|entry| entry.log_id).or(previous))
-}
-
-// The size of the error is openraft's choice, and so is the signature that it goes into.
-#[allow(clippy::result_large_err)]
-fn into_result(reply: wire::AppendReply, previous: Option<Id>, last: Option<Id>) -> Appended {
-    if reply == wire::AppendReply::Conflict && previous.is_none() {
-        // Nothing can conflict with the very beginning; openraft would panic on it.
-        return Err(RPCError::Network(NetworkError::from_string(
-            "the peer reported a conflict at the start of the log",
-        )));
-    }
-    Ok(AppendEntriesResponse::from(reply).into_stream_result(previous, last))
-}
-
 fn rpc_type(call: Call) -> RPCTypes {
     match call {
         Call::Heartbeat => RPCTypes::AppendEntries,
@@ -214,16 +192,8 @@ fn rpc_type(call: Call) -> RPCTypes {
 impl RaftNetworkV2<TypeConfig> for PeerHandle {
     type SnapshotData = Checkpoint;
 
-    async fn append_entries(
-        &mut self,
-        request: AppendEntriesRequest<TypeConfig>,
-        option: RPCOption,
-    ) -> Result<AppendEntriesResponse<TypeConfig>, Error> {
-        let answer: wire::HeartbeatReply = self
-            .network
-            .call(self.target, Call::Heartbeat, &wire::AppendRequest::from(request), option.soft_ttl())
-            .await?;
-        Ok(answer.reply.into())
+    async fn append_entries(&mut self, request: AppendEntriesRequest<TypeConfig>, option: RPCOption) -> Appended {
+        self.network.clone().heartbeat(self.target, request, option.soft_ttl()).await
     }
 
     fn stream_append<'s, S>(
@@ -250,13 +220,11 @@ impl RaftNetworkV2<TypeConfig> for PeerHandle {
             // Submitting here, where the input is pulled, makes the order of the wire that of the pulls; `buffered`
             // bounds the window, keeps the order of replies, and drops the input with itself.
             let replies = input
-                .map(move |mut request| {
-                    let (previous, last) = ends(&request);
-                    let has_all = network.prefixes.trim(target, &mut request);
-                    let reply = (!has_all).then(|| link.submit(wire::encode(&wire::AppendRequest::from(request))));
+                .map(move |request| {
+                    let range = wire::LogRange::from(&request);
+                    let reply = link.submit(wire::encode(&wire::AppendRequest::from(request)));
                     let network = network.clone();
                     async move {
-                        let Some(reply) = reply else { return Ok(Ok(last)) };
                         let payload: Bytes = reply.wait().await.map_err(|error| match error {
                             LinkError::Ended(_) => RPCError::Unreachable(Unreachable::from_string(error.to_string())),
                             LinkError::NoProgress(timeout) => {
@@ -264,11 +232,8 @@ impl RaftNetworkV2<TypeConfig> for PeerHandle {
                             }
                         })?;
                         network.peers.note_contact(target);
-                        let reply = wire::decode(&payload).map_err(|error| malformed(&error))?;
-                        if reply == wire::AppendReply::Conflict {
-                            network.prefixes.forget(target);
-                        }
-                        into_result(reply, previous, last)
+                        let reply = wire::decode::<wire::AppendReply>(&payload);
+                        reply.and_then(|reply| reply.into_result(range)).map_err(|error| malformed(&error))
                     }
                 })
                 .buffered(APPEND_WINDOW);
@@ -281,13 +246,9 @@ impl RaftNetworkV2<TypeConfig> for PeerHandle {
         request: VoteRequest<TypeConfig>,
         option: RPCOption,
     ) -> Result<VoteResponse<TypeConfig>, Error> {
-        let answer: wire::VoteReply = self
-            .network
-            .call(self.target, Call::Vote, &wire::VoteAsked::from(request.clone()), option.soft_ttl())
-            .await?;
-        let reply = answer.into();
-        self.network.prefixes.note_vote(self.target, &request, &reply);
-        Ok(reply)
+        let answer: wire::VoteReply =
+            self.network.call(self.target, Call::Vote, &wire::VoteAsked::from(request), option.soft_ttl()).await?;
+        Ok(answer.into())
     }
 
     async fn pre_vote(

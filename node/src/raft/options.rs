@@ -3,7 +3,6 @@
 use std::{sync::Arc, time::Duration};
 
 use alert_cluster_config::node::{ClusterSection, LimitsSection, RaftTimes, StorageSection};
-use alert_core::mutants::Mutant;
 use openraft::{Config, SnapshotPolicy};
 use thiserror::Error;
 
@@ -291,8 +290,8 @@ impl RaftOptions {
             // A leader that can send but not hear would be followed for ever.
             quorum_loss_probe_interval: Some(2 * milliseconds(election_max)),
             enable_pre_vote: Some(true),
-            // A leader that lost its unsynced tail must not resume its term: it could give an index another content.
-            enable_leader_restore: Some(Mutant::LeaderRestore.is_planted()),
+            // A restarted leader would campaign without a pre-vote, and could depose its successor.
+            enable_leader_restore: Some(false),
             allow_log_reversion: Some(false),
             // Only a hint to the network, which gives up when nothing moves, never after a total time.
             install_snapshot_timeout: milliseconds(self.timings.no_progress),
@@ -300,7 +299,7 @@ impl RaftOptions {
             max_in_snapshot_log_to_keep: u64::MAX,
             max_payload_entries: 1024,
             broadcast_submitted_on_append: Some(true),
-            backoff: "50ms".into(),
+            backoff: Some("50ms".into()),
             ..Config::default()
         };
         config.validate().map(Arc::new).map_err(|error| OptionsError::Refused(error.to_string()))
@@ -337,7 +336,7 @@ mod tests {
     fn the_rules_that_keep_data_safe_are_no_options() {
         for election_max_ms in [500, 1000, 4000] {
             let config = options(election_max_ms).config().unwrap();
-            assert_eq!(config.enable_leader_restore, Some(false), "a leader that lost its tail must not go on");
+            assert_eq!(config.enable_leader_restore, Some(false), "a restarted leader must win a pre-vote");
             assert_eq!(config.allow_log_reversion, Some(false));
             assert_eq!(config.enable_pre_vote, Some(true));
             assert_eq!(config.quorum_loss_probe_interval, Some(2 * election_max_ms));

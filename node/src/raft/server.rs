@@ -31,6 +31,8 @@ pub struct SaidHello {
     pub incarnation: String,
     /// It named this node's incarnation. Without that, only questions of identity are answered.
     pub knows_us: bool,
+    /// The newest wire version that both ends speak.
+    pub wire_version: u32,
 }
 
 /// One connection, as calls on it see it.

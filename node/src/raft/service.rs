@@ -35,7 +35,7 @@ use super::{
     },
     transport::{
         clocks::VoterClocks,
-        handshake::{Hello, HelloError},
+        handshake::{Hello, HelloError, wire_version},
         visit::FORK_HEADER,
         wire,
     },
@@ -146,30 +146,27 @@ impl RaftRpc {
         self.check(&said)?;
         self.check_disk().await?;
         let request = decode(&frame_in?)?;
-        Ok(frame(&self.append_entries(request).await?))
+        Ok(frame(&self.append_entries(&said, request).await?))
     }
 
-    async fn append_entries(&self, request: wire::AppendRequest) -> Result<wire::AppendReply, Status> {
+    async fn append_entries(
+        &self,
+        said: &SaidHello,
+        request: wire::AppendRequest,
+    ) -> Result<wire::AppendReply, Status> {
         self.check_history(&request)?;
         self.detector.heard(request.vote);
         let request = AppendEntriesRequest::<TypeConfig>::try_from(request)
             .map_err(|error| Status::invalid_argument(error.to_string()))?;
-        let response = self.raft.append_entries(request).await.map_err(stopped)?;
-        Ok(response.into())
+        let range = wire::LogRange::from(&request);
+        let result = self.raft.append_entries(request).await.map_err(stopped)?;
+        Ok(wire::AppendReply::new(result, range, said.wire_version))
     }
 
-    /// openraft replies only once all earlier entries are on disk. A heartbeat's reply acknowledges no entry, so it
-    /// leaves as soon as this node has the leader's vote and the previous entry.
-    async fn answer_heartbeat(&self, request: wire::AppendRequest) -> Result<wire::AppendReply, Status> {
-        let (vote, previous, is_empty) = (request.vote, request.previous, request.entries.is_empty());
-        let agrees = self.raft.with_raft_state(move |state| {
-            vote == state.vote_ref().into() && previous.is_none_or(|id| state.log_ids.get(id.index) == Some(id.into()))
-        });
-        tokio::select! {
-            biased;
-            reply = self.append_entries(request) => reply,
-            Ok(true) = agrees, if is_empty => Ok(wire::AppendReply::Success),
-        }
+    async fn vote_request(&self, request: &Request<RaftFrame>) -> Result<VoteRequest<TypeConfig>, Status> {
+        self.candidate(request)?;
+        let asked: wire::VoteAsked = decode(request.get_ref())?;
+        self.raft.with_raft_state(move |state| asked.into_request(*state.vote_ref())).await.map_err(stopped)
     }
 
     /// Keeps this node from following a leader that lacks what is committed here.
@@ -223,6 +220,7 @@ impl RaftService for RaftRpc {
         }
         let answer = self.hello.say(hello.node_id, &hello.incarnation);
         let said = SaidHello {
+            wire_version: wire_version(&hello).map_err(|error| Status::permission_denied(error.to_string()))?,
             node_id: hello.node_id,
             incarnation: hello.incarnation,
             knows_us: !hello.to_incarnation.is_empty(),
@@ -287,23 +285,19 @@ impl RaftService for RaftRpc {
 
     async fn heartbeat(&self, request: Request<RaftFrame>) -> Result<Response<RaftFrame>, Status> {
         let said = self.caller(&request)?;
-        let reply = self.answer_heartbeat(decode(request.get_ref())?).await?;
+        let reply = self.append_entries(&said, decode(request.get_ref())?).await?;
         tracing::trace!(from = said.node_id, "heartbeat");
         let reply = wire::HeartbeatReply { reply, wall_clock_ms: self.clocks.own_ms() };
         Ok(Response::new(frame(&reply)))
     }
 
     async fn vote(&self, request: Request<RaftFrame>) -> Result<Response<RaftFrame>, Status> {
-        self.candidate(&request)?;
-        let asked: wire::VoteAsked = decode(request.get_ref())?;
-        let response = self.raft.vote(VoteRequest::from(asked)).await.map_err(stopped)?;
+        let response = self.raft.vote(self.vote_request(&request).await?).await.map_err(stopped)?;
         Ok(Response::new(frame(&wire::VoteReply::from(response))))
     }
 
     async fn pre_vote(&self, request: Request<RaftFrame>) -> Result<Response<RaftFrame>, Status> {
-        self.candidate(&request)?;
-        let asked: wire::VoteAsked = decode(request.get_ref())?;
-        let mut response = self.raft.pre_vote(VoteRequest::from(asked)).await.map_err(stopped)?;
+        let mut response = self.raft.pre_vote(self.vote_request(&request).await?).await.map_err(stopped)?;
         response.vote_granted &= !self.detector.rejects_pre_votes();
         Ok(Response::new(frame(&wire::VoteReply::from(response))))
     }

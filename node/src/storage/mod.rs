@@ -24,7 +24,6 @@ pub mod limits;
 pub mod log;
 pub mod node_ids;
 mod open;
-pub mod raft_runtime;
 pub mod records;
 pub mod recover;
 pub mod set_aside;

@@ -83,7 +83,7 @@ pub struct Applied {
 }
 
 /// The runtime that consensus runs on.
-pub type Runtime = super::raft_runtime::Runtime;
+pub type Runtime = openraft::impls::TokioRuntime;
 
 openraft::declare_raft_types!(
     /// The type configuration of the store: one leader in a term, so a log id is (term, index).
@@ -106,7 +106,7 @@ pub type LogId = openraft::type_config::alias::LogIdOf<TypeConfig>;
 /// One log entry.
 pub type Entry = openraft::type_config::alias::EntryOf<TypeConfig>;
 /// What one log entry is: nothing, a batch of commands, a membership.
-pub type Payload = openraft::EntryPayload<EncodedBatch, NodeId, Node>;
+pub type Payload = openraft::EntryPayload<EncodedBatch, Membership>;
 /// Voters, learners, and their addresses.
 pub type Membership = openraft::Membership<NodeId, Node>;
 /// A membership with the log id that set it.

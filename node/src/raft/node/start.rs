@@ -139,8 +139,7 @@ impl RaftNode {
             bytes_per_second: options.snapshot_bytes_per_second,
             damage: Arc::new(damage),
         };
-        let network =
-            Network { own_id, peers: peers.clone(), clocks: clocks.clone(), snapshots, prefixes: Arc::default() };
+        let network = Network { own_id, peers: peers.clone(), clocks: clocks.clone(), snapshots };
         let rounds = Arc::new(HeartbeatRounds::new(network.clone()));
         let raft = Consensus::new(own_id, config, network, storage.log.clone(), machine.clone()).await;
         let raft = raft.map_err(|error| StartError::Consensus(error.to_string()))?;
@@ -236,7 +235,13 @@ impl RaftNode {
             raft: raft.clone(),
         }));
         node.spawn(cluster.clone().follow(raft.clone(), hello, peers.clone(), stopping.clone()));
-        node.spawn(node.0.detector.clone().run(own_id, raft.clone(), peers.clone(), timings, stopping.clone()));
+        node.spawn(node.0.detector.clone().run(
+            cluster.clone(),
+            raft.clone(),
+            peers.clone(),
+            timings,
+            stopping.clone(),
+        ));
         node.spawn(pump.run(Arc::new(prober), stopping.clone()));
         node.spawn(proposer.clone().run(raft.clone(), stopping.clone()));
         node.spawn(next_index.clone().run_work(host.clone(), stopping.clone()));

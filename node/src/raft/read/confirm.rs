@@ -4,12 +4,12 @@
 //! its own term. A follower that asks sends its term along, which with two or three voters completes the quorum. Any
 //! other voter is sent a heartbeat, and only the reply to that heartbeat counts. No clock is involved.
 //!
-//! openraft's own ReadIndex is not used. It allows one heartbeat in flight, and it can take the reply to an earlier
-//! request for the reply to a later one.
+//! openraft's own ReadIndex is not used. It allows one heartbeat in flight, so on a long link `network` gives it the
+//! reply to an earlier heartbeat.
 
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
-use alert_core::mutants::Mutant;
+use alert_core::mutants::{Mutant, NamedMutant};
 use futures::{
     FutureExt, StreamExt,
     future::{BoxFuture, Shared},
@@ -44,7 +44,7 @@ impl Unconfirmed {
     /// cannot receive thus sends no more heartbeats, and its followers elect another.
     pub async fn read(raft: &Consensus) -> Result<Self, String> {
         let leased = LinearizerOption::new(None, false).with_wait_timeout(Duration::ZERO);
-        let index = *raft.get_read_linearizer(leased).await.map_err(|error| error.to_string())?.read_log_id();
+        let index = raft.get_read_linearizer(leased).await.map_err(|error| error.to_string())?.read_log_id();
         let state = raft.with_raft_state(|state| (*state.vote_ref(), state.membership_state.effective().clone()));
         let (vote, membership) = state.await.map_err(|error| error.to_string())?;
         if index.log_id().leader_id.term != vote.leader_id.term {
@@ -72,7 +72,8 @@ pub async fn add_term(raft: &Consensus, headers: &mut MetadataMap) {
 pub async fn by_follower(raft: &Consensus, follower: NodeId, headers: &MetadataMap) -> Option<u64> {
     let term: u64 = headers.get(TERM_HEADER)?.to_str().ok()?.parse().ok()?;
     let read = Unconfirmed::read(raft).await.ok()?;
-    (read.vote.leader_id.term == term && read.is_quorum(&[follower])).then_some(read.index)
+    let is_confirmed = read.vote.leader_id.term == term && read.is_quorum(&[follower]);
+    (is_confirmed || NamedMutant::ANY_FOLLOWER_CONFIRMS.is_planted()).then_some(read.index)
 }
 
 /// Confirms read indexes by rounds of heartbeats, which may overlap.

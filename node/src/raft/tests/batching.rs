@@ -44,7 +44,7 @@ async fn one_entry_each(raft: Consensus, mut queue: mpsc::Receiver<Asked>) {
             let batch = Batch { proposed_at_ms: super::world::START_MS, proposals: vec![proposal] };
             EncodedBatch(codec::encode(&batch).into())
         });
-        let mut answers = raft.client_write_many(entries).await.unwrap();
+        let mut answers = raft.client_write_many(entries, Default::default()).await.unwrap();
         tokio::spawn(async move {
             for caller in callers {
                 let written = answers.next().await.unwrap().unwrap().unwrap();

@@ -132,9 +132,7 @@ async fn a_day(world: &World, changed: &pb::Alert, version: u64) {
 
 #[tokio::test(start_paused = true)]
 async fn what_was_erased_is_in_no_file_of_a_node_once_its_files_were_renewed() {
-    let seed = StdRng::from_os_rng().random();
-    println!("seed {seed}");
-    let mut chance = StdRng::seed_from_u64(seed);
+    let mut chance = StdRng::seed_from_u64(alert_synth::test_seed());
     // Nothing is compressed, so that bytes are found where they lie.
     let mut world =
         World::on(|_| Arc::new(RocksEngines::new(RocksSettings { is_compressed: false, ..Default::default() })));

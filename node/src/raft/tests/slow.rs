@@ -9,6 +9,7 @@ use super::world::{World, soon};
 use crate::{
     backend::{AdminBackend, Leadership, Level, Store},
     limits::SERVED_STALENESS_MAX,
+    raft::read::confirm,
     seam::Lane,
     storage::{DiskWork, types::NodeId},
 };
@@ -151,6 +152,39 @@ async fn a_follower_confirms_the_leader_only_if_the_two_are_a_quorum() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_follower_that_has_voted_in_a_later_term_does_not_confirm_the_leader() {
+    let world = cluster(3, NEAR).await;
+    let (leader, follower) = (&world.node(1).0.raft, &world.node(2).0.raft);
+    let confirms = async || {
+        let mut headers = Default::default();
+        confirm::add_term(follower, &mut headers).await;
+        confirm::by_follower(leader, 2, &headers).await.is_some()
+    };
+    assert!(confirms().await);
+    [2, 3].into_iter().for_each(|other| world.pipes.cut(1, other));
+    follower.trigger().elect(false).await.unwrap();
+    assert!(!confirms().await);
+    assert!(confirm::Unconfirmed::read(leader).await.is_ok(), "the leader's lease alone would have allowed the read");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_new_leader_finds_the_end_of_a_lagging_voters_log_in_one_round_trip() {
+    let mut world = cluster(3, NEAR).await;
+    for value in 0..3000 {
+        if value == 2980 {
+            world.pipes.cut(1, 3);
+        }
+        world.write(1, 7, value).await.unwrap().unwrap();
+    }
+    world.pipes.shape(2, 3, FAR, Some(1_000_000));
+    world.kill(1).await;
+    world.until("a new leader", |world| leader(world).is_some()).await;
+    let began = Instant::now();
+    world.write(2, 8, 1).await.unwrap().unwrap();
+    assert!(began.elapsed() < 4 * FAR, "a conflict, the missing entries and the write took {:?}", began.elapsed());
+}
+
+#[tokio::test(start_paused = true)]
 async fn leadership_is_transferred_under_load_over_long_links() {
     let world = cluster(3, FAR).await;
     under_writes(&world, async {
@@ -161,6 +195,17 @@ async fn leadership_is_transferred_under_load_over_long_links() {
         }
     })
     .await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_leader_does_not_campaign_against_a_distant_successor() {
+    let world = cluster(2, 2 * FAR).await;
+    for to in [2, 1].repeat(5) {
+        let (term, from) = leader(&world).unwrap();
+        world.node(from).admin().transfer_leader(to, soon(10)).await.unwrap();
+        sleep(3 * SECOND).await;
+        assert_eq!(leader(&world), Some((term + 1, to)));
+    }
 }
 
 #[tokio::test(start_paused = true)]

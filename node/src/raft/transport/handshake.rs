@@ -460,10 +460,10 @@ mod tests {
         let strange = RaftHello { cluster_id: "x".into(), ..hello.clone() };
         assert!(matches!(one.check_caller(&strange, 2), Err(HelloError::OtherCluster { .. })));
         // Release 0.1.0 sends no maximum. A later one may speak more versions than this one.
-        for protocol_version_max in [0, 99] {
+        for (protocol_version_max, agreed) in [(0, 1), (1, 1), (99, WIRE_VERSION_MAX)] {
             let peer = RaftHello { protocol_version_max, ..hello.clone() };
             assert_eq!(one.check_caller(&peer, 2), Ok(()));
-            assert_eq!(wire_version(&peer), Ok(1));
+            assert_eq!(wire_version(&peer), Ok(agreed));
         }
         assert_eq!(common_version(1..=3, 2..=5), Some(3));
         assert_eq!(common_version(3..=4, 1..=2), None);

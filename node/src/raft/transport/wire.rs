@@ -9,22 +9,24 @@ use alert_core::codec::{
 };
 use bytes::Bytes;
 use openraft::raft::{
-    AppendEntriesRequest, AppendEntriesResponse, TransferLeaderError, TransferLeaderRequest, TransferLeaderResponse,
-    VoteRequest, VoteResponse,
+    AppendEntriesRequest, AppendError, AppendResult, ConflictHint, TransferLeaderError, TransferLeaderRequest,
+    TransferLeaderResponse, VoteRequest, VoteResponse,
 };
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use tonic::metadata::{MetadataMap, MetadataValue};
 
 use crate::storage::{
     records::{LogIdRecord, MembershipRecord, VoteRecord},
-    types::{EncodedBatch, Entry, LogId, NodeId, Payload, TypeConfig},
+    types::{EncodedBatch, Entry, LogId, NodeId, Payload, TypeConfig, Vote},
 };
 
 /// The oldest wire version that this release speaks. [`encode`] uses it.
 pub const WIRE_VERSION: u32 = 1;
 /// The newest one. Raise it when a message gets a new form, and send that form only on connections whose agreed version
 /// allows it. Keep the old form for as long as an upgrade from a release that needs it is supported.
-pub const WIRE_VERSION_MAX: u32 = 1;
+pub const WIRE_VERSION_MAX: u32 = 2;
+/// The first wire version with [`AppendReply::ConflictWithHint`].
+const CONFLICT_HINT_VERSION: u32 = 2;
 /// In the response to a handshake: the highest feature version that the release supports. Absent before 0.3.0.
 pub const FEATURE_VERSION_HEADER: &str = "alertstore-feature-version";
 
@@ -136,38 +138,63 @@ impl TryFrom<AppendRequest> for AppendEntriesRequest<TypeConfig> {
 }
 
 /// A follower's word on an [`AppendRequest`].
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum AppendReply {
     Success,
     PartialSuccess(Option<LogIdRecord>),
     Conflict,
     HigherVote(VoteRecord),
+    /// A conflict, with samples of the follower's log ids. They spare the leader a binary search over its log.
+    ConflictWithHint(Vec<LogIdRecord>),
 }
 
-impl From<AppendEntriesResponse<TypeConfig>> for AppendReply {
-    fn from(response: AppendEntriesResponse<TypeConfig>) -> Self {
-        match response {
-            AppendEntriesResponse::Success => Self::Success,
-            AppendEntriesResponse::PartialSuccess(matching) => Self::PartialSuccess(to_wire(matching)),
-            AppendEntriesResponse::Conflict => Self::Conflict,
-            AppendEntriesResponse::HigherVote(vote) => Self::HigherVote((&vote).into()),
-        }
+/// The log ids before a request's entries and at their end. A reply refers to them.
+#[derive(Debug, Clone, Copy)]
+pub struct LogRange {
+    previous: Option<LogId>,
+    last: Option<LogId>,
+}
+
+impl From<&AppendEntriesRequest<TypeConfig>> for LogRange {
+    fn from(request: &AppendEntriesRequest<TypeConfig>) -> Self {
+        let previous = request.prev_log_id;
+        Self { previous, last: request.entries.last().map(|entry| entry.log_id).or(previous) }
     }
 }
 
-impl From<AppendReply> for AppendEntriesResponse<TypeConfig> {
-    fn from(reply: AppendReply) -> Self {
-        match reply {
-            AppendReply::Success => Self::Success,
-            AppendReply::PartialSuccess(matching) => Self::PartialSuccess(from_wire(matching)),
-            AppendReply::Conflict => Self::Conflict,
-            AppendReply::HigherVote(vote) => Self::HigherVote(vote.into()),
+impl AppendReply {
+    /// The reply to a request for `range`, in the form that a leader with `wire_version` can read.
+    pub fn new(result: AppendResult<TypeConfig>, range: LogRange, wire_version: u32) -> Self {
+        match result {
+            Ok(matching) if matching == range.last => Self::Success,
+            Ok(matching) => Self::PartialSuccess(to_wire(matching)),
+            Err(AppendError::Conflict { hint: Some(hint), .. }) if wire_version >= CONFLICT_HINT_VERSION => {
+                Self::ConflictWithHint(hint.log_ids.into_iter().map(Into::into).collect())
+            }
+            Err(AppendError::Conflict { .. }) => Self::Conflict,
+            Err(AppendError::HigherVote(vote)) => Self::HigherVote((&vote).into()),
         }
+    }
+
+    /// The result of the request for `range`.
+    ///
+    /// # Errors
+    /// The peer reported a conflict at the start of the log, where there can be none.
+    pub fn into_result(self, range: LogRange) -> Result<AppendResult<TypeConfig>, CodecError> {
+        let hint = match self {
+            Self::Success => return Ok(Ok(range.last)),
+            Self::PartialSuccess(matching) => return Ok(Ok(from_wire(matching))),
+            Self::HigherVote(vote) => return Ok(Err(AppendError::HigherVote(vote.into()))),
+            Self::Conflict => None,
+            Self::ConflictWithHint(ids) => Some(ConflictHint::new(ids.into_iter().map(Into::into).collect())),
+        };
+        let impossible = || CodecError::Malformed("the peer reported a conflict at the start of the log".into());
+        Ok(Err(AppendError::Conflict { log_id: range.previous.ok_or_else(impossible)?, hint }))
     }
 }
 
 /// A follower's word on a heartbeat, with its wall clock (milliseconds since 1970) for the leader's time proposals.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HeartbeatReply {
     pub reply: AppendReply,
     pub wall_clock_ms: u64,
@@ -187,17 +214,22 @@ impl From<VoteRequest<TypeConfig>> for VoteAsked {
         Self {
             vote: (&request.vote).into(),
             last_log_id: to_wire(request.last_log_id),
-            leadership_transfer: request.leadership_transfer,
+            leadership_transfer: request.leadership_transfer_from.is_some(),
         }
     }
 }
 
-impl From<VoteAsked> for VoteRequest<TypeConfig> {
-    fn from(asked: VoteAsked) -> Self {
-        Self {
-            vote: asked.vote.into(),
-            last_log_id: from_wire(asked.last_log_id),
-            leadership_transfer: asked.leadership_transfer,
+impl VoteAsked {
+    /// The request for a voter whose own vote is `own`.
+    ///
+    /// openraft needs the vote of the leader that asked for a transfer. Its successor campaigns in the next term, and a
+    /// term has one leader. So that vote is `own` if this voter follows the leader of the preceding term.
+    pub fn into_request(self, own: Vote) -> VoteRequest<TypeConfig> {
+        let precedes = own.committed && own.leader_id.term.checked_add(1) == Some(self.vote.term);
+        VoteRequest {
+            vote: self.vote.into(),
+            last_log_id: from_wire(self.last_log_id),
+            leadership_transfer_from: (self.leadership_transfer && precedes).then_some(own),
         }
     }
 }
@@ -372,6 +404,7 @@ mod tests {
             (AppendReply::PartialSuccess(Some(id(9))), vec![1, 1, 1, 1, 2, 9, 7]),
             (AppendReply::Conflict, vec![1, 1, 2, 7]),
             (AppendReply::HigherVote(VOTE), vec![1, 1, 3, 251, 44, 1, 2, 1, 7]),
+            (AppendReply::ConflictWithHint(vec![id(9)]), vec![1, 1, 4, 1, 2, 9, 7]),
         ];
         for (reply, golden) in replies {
             assert_eq!(encode(&HeartbeatReply { reply, wall_clock_ms: 7 })[..], golden);
@@ -402,10 +435,12 @@ mod tests {
     #[test]
     fn messages_come_back_from_openraft_as_they_were() {
         let request = AppendEntriesRequest::<TypeConfig>::try_from(append()).unwrap();
+        let range = LogRange::from(&request);
         assert_eq!(AppendRequest::from(request), append());
         let asked = VoteAsked { vote: VOTE, last_log_id: Some(id(9)), leadership_transfer: true };
-        let request = VoteRequest::<TypeConfig>::from(asked);
-        assert!(request.leadership_transfer, "or a planned transfer waits for the lease");
+        let leader = Vote::new_committed(VOTE.term - 1, 1);
+        let request = asked.into_request(leader);
+        assert_eq!(request.leadership_transfer_from, Some(leader), "or a planned transfer waits for the lease");
         assert_eq!(VoteAsked::from(request), asked);
         let granted = VoteReply { vote: VOTE, granted: true, last_log_id: Some(id(1)) };
         assert_eq!(VoteReply::from(VoteResponse::<TypeConfig>::from(granted)), granted);
@@ -421,17 +456,36 @@ mod tests {
             AppendReply::PartialSuccess(Some(id(4))),
             AppendReply::Conflict,
             AppendReply::HigherVote(VOTE),
+            AppendReply::ConflictWithHint(vec![id(3), id(4)]),
         ] {
-            assert_eq!(AppendReply::from(AppendEntriesResponse::<TypeConfig>::from(reply)), reply);
+            assert_eq!(AppendReply::new(reply.clone().into_result(range).unwrap(), range, WIRE_VERSION_MAX), reply);
+        }
+    }
+
+    #[test]
+    fn a_transfer_overrides_only_the_lease_of_the_leader_that_asked_for_it() {
+        for (leadership_transfer, term) in [(false, VOTE.term - 1), (true, VOTE.term - 2), (true, VOTE.term)] {
+            let asked = VoteAsked { vote: VOTE, last_log_id: None, leadership_transfer };
+            assert_eq!(asked.into_request(Vote::new_committed(term, 1)).leadership_transfer_from, None);
+        }
+    }
+
+    #[test]
+    fn an_older_leader_gets_no_hint_and_nothing_conflicts_with_the_start_of_the_log() {
+        let range = LogRange::from(&append().try_into().unwrap());
+        let hinted = AppendReply::ConflictWithHint(vec![id(3)]);
+        assert_eq!(AppendReply::new(hinted.clone().into_result(range).unwrap(), range, 1), AppendReply::Conflict);
+        for reply in [hinted, AppendReply::Conflict] {
+            assert!(reply.into_result(LogRange { previous: None, ..range }).is_err());
         }
     }
 
     #[test]
     fn another_version_and_torn_bytes_are_refused() {
         let mut bytes = encode(&append()).to_vec();
-        bytes[1] = 2;
+        bytes[1] = 3;
         let error = decode::<AppendRequest>(&bytes).unwrap_err().to_string();
-        assert!(error.contains("wire version 2"), "{error}");
+        assert!(error.contains("wire version 3"), "{error}");
         let bytes = encode(&append());
         assert!(decode::<AppendRequest>(&bytes[..bytes.len() - 1]).is_err());
     }
