@@ -6,6 +6,7 @@ mod handover;
 pub mod lasting;
 mod load;
 pub mod machine;
+mod minority;
 pub mod mistake;
 pub mod net;
 mod observer;

@@ -15,6 +15,7 @@ use super::{
     SimTime, World, handover,
     load::{Load, acknowledged},
     machine::{AUDIT, START_MS},
+    minority,
     net::node_name,
     panics,
     process::CLUSTER,
@@ -227,8 +228,14 @@ fn liveness(world: &mut World, nemesis: &mut Nemesis, plan: &Plan, findings: &mu
         // Writers still write, so that the members are never all at one index.
         converged = world.step_until(Duration::from_secs(90), |world| stands(world, nemesis, WRITES_UNDER_WAY))?;
         if converged {
-            let voters = standing_members(world).into_iter().filter(|id| !nemesis.is_learner(*id)).collect::<Vec<_>>();
-            handover::to_a_laggard(world, &voters, findings)?;
+            handover::to_a_laggard(world, &standing_voters(world, nemesis), findings)?;
+        }
+    }
+    if writes && converged {
+        converged = world.step_until(Duration::from_secs(90), |world| stands(world, nemesis, WRITES_UNDER_WAY))?;
+        let voters = standing_voters(world, nemesis);
+        if converged && voters.len() >= minority::VOTERS_MIN {
+            minority::check_read(world, &voters, findings)?;
         }
     }
     if let Some(mistake) = plan.mistake.filter(|_| writes && converged) {
@@ -242,7 +249,7 @@ fn liveness(world: &mut World, nemesis: &mut Nemesis, plan: &Plan, findings: &mu
     if let Some(loss) = plan.disk_loss.filter(|_| plan.mistake.is_none() && writes && converged) {
         converged = world.step_until(Duration::from_secs(90), |world| stands(world, nemesis, WRITES_UNDER_WAY))?;
         let members = standing_members(world);
-        let voters = members.iter().filter(|id| !nemesis.is_learner(**id)).count();
+        let voters = standing_voters(world, nemesis).len();
         if let Some(victim) = world.pick(&members).filter(|_| converged && voters >= 3) {
             loss.check(world, victim, &members, findings)?;
         }
@@ -332,6 +339,10 @@ fn standing_members(world: &World) -> Vec<u64> {
         .into_iter()
         .filter(|id| world.standing.get(id).is_some_and(|standing| *standing != Standing::Condemned))
         .collect()
+}
+
+fn standing_voters(world: &World, nemesis: &Nemesis) -> Vec<u64> {
+    standing_members(world).into_iter().filter(|id| !nemesis.is_learner(*id)).collect()
 }
 
 /// Clocks move in steps of a millisecond, and drift by less than half of one in a second.

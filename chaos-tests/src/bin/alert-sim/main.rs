@@ -80,7 +80,7 @@ enum Verb {
         /// Run only the mutant with this name. May be repeated.
         #[arg(long)]
         only: Vec<String>,
-        /// Run only this many mutants. The selection rotates daily.
+        /// Run only this many mutants. The variable TEST_SEED selects them.
         #[arg(long)]
         rotate: Option<usize>,
     },

@@ -4,7 +4,7 @@ use std::{
     sync::Mutex,
     sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed},
     thread,
-    time::{Instant, SystemTime, UNIX_EPOCH},
+    time::Instant,
 };
 
 use alert_chaos::validate::Verdict;
@@ -40,9 +40,8 @@ pub fn run(first: u64, seeds: u64, jobs: usize, only: &[String], rotate: Option<
         .map(|(mutant, _)| mutant)
         .collect();
     if let Some(count) = rotate {
-        let day = SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |since| since.as_secs() / 86_400) as usize;
         let length = chosen.len().max(1);
-        chosen.rotate_left(day * count % length);
+        chosen.rotate_left(alert_synth::test_seed() as usize % length);
         chosen.truncate(count);
     }
     run_all(first, seeds, jobs, &chosen)
