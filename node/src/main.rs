@@ -11,6 +11,8 @@ use clap::{CommandFactory, Parser, Subcommand, error::ErrorKind};
 
 /// A search makes hundreds of small pieces of memory and frees them on another thread: jemalloc is a tenth faster at that.
 /// RocksDB keeps the C library's, for jemalloc in its place hangs where that library's clock is a wrapped one.
+/// Development builds do without it, so that `.ci/cargo` need not compile it.
+#[cfg(not(debug_assertions))]
 #[global_allocator]
 static MEMORY: tikv_jemallocator::Jemalloc = tikv_jemallocator::Jemalloc;
 

@@ -81,6 +81,10 @@ pub struct StartOptions {
     /// CAs with national roles, or else GB.
     #[arg(long, env = "ALERTD_HOME_COUNTRY", value_name = "CODE")]
     pub home_country: Option<String>,
+    /// Omit 'verdict' and 'reasons' from the HTTP search results of these callers, whose clients were generated from
+    /// release 0.2.0. Give COUNTRY/AUTHORITY/SYSTEM for each, separated by commas. Any part may be *.
+    #[arg(long, env = "ALERTD_HTTP_OMIT_VERDICT", value_name = "CALLERS")]
+    pub http_omit_verdict: Option<api::Callers>,
     /// Export the spans of calls to this OTLP/HTTP collector, such as http://127.0.0.1:4318.
     #[arg(long, env = "ALERTD_OTLP_ENDPOINT", value_name = "URL")]
     pub otlp_endpoint: Option<otlp::Endpoint>,
@@ -231,6 +235,7 @@ impl Server {
         let client_served = tokio::spawn({
             let (api, stopping, failed) = (api.clone(), stopping.clone(), failed.clone());
             let ready = health.watch_ready();
+            let omit_verdict = options.http_omit_verdict.clone().unwrap_or_default();
             async move {
                 let stop = async move { stopping.cancelled().await };
                 let grpc = async {
@@ -240,7 +245,7 @@ impl Server {
                 };
                 let http = async {
                     if let Some(port) = http_port
-                        && let Err(error) = api::serve_http(api.clone(), Box::new(port)).await
+                        && let Err(error) = api::serve_http(api.clone(), Box::new(port), omit_verdict).await
                     {
                         failed.send_replace(Some(format!("the HTTP port failed: {error}")));
                     }

@@ -11,7 +11,7 @@ use http::{StatusCode, header};
 use prost::Message;
 use tonic::{Code, Status};
 
-use super::json;
+use super::{json, verdict::Verdicts};
 use crate::{
     api::{
         errors::{ApiError, ErrorCode, detail_of, fault, grpc_name},
@@ -79,7 +79,7 @@ impl From<Box<ApiError>> for Failure {
 
 impl IntoResponse for Failure {
     fn into_response(self) -> Response {
-        let detail = json::encode(json::message("ErrorDetail"), &self.detail.encode_to_vec());
+        let detail = json::encode(json::message("ErrorDetail"), &self.detail.encode_to_vec(), Verdicts::Omitted);
         let detail = detail.unwrap_or_else(|_| br#"{"code":"INTERNAL","maybeApplied":true}"#.into());
         let mut response = Response::new(Body::from([br#"{"error":"#, detail.as_slice(), b"}\n"].concat()));
         *response.status_mut() = self.status;

@@ -5,8 +5,12 @@
 //! * `routes`: the table of paths, from which `openapi` generates `proto/openapi.json`
 //! * `transcode`: one call; `batch`: the streamed response of a batch search
 //! * `json`: the protobuf JSON mapping; `failure`: error responses
+//! * `verdict`: added to search results, except for chosen `callers`; `contracts`: tests against released clients
 
 mod batch;
+mod callers;
+#[cfg(test)]
+pub(super) mod contracts;
 mod failure;
 mod json;
 #[cfg(test)]
@@ -15,6 +19,7 @@ mod router;
 mod routes;
 mod server;
 mod transcode;
-mod verdict;
+pub(super) mod verdict;
 
+pub use callers::Callers;
 pub use server::serve;

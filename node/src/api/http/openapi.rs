@@ -15,13 +15,22 @@ use super::{
 
 const FILE: &str = "../proto/openapi.json";
 
-fn document() -> Value {
+/// The fields without which every request is rejected. Other rules depend on the caller or on the code lists.
+const REQUIRED_IN_CONTEXT: [&str; 3] = ["officerRef", "purpose", "searchId"];
+
+pub(super) fn document() -> Value {
     let mut schemas = Schemas::default();
+    // Requests come first, so that a type that goes in both directions requires no more than a request must have.
+    for route in ROUTES {
+        schemas.message(&route.method().input());
+    }
+    schemas.has_all_requests = true;
     let paths: BTreeMap<_, _> = ROUTES.iter().map(|route| (route.path, operation(route, &mut schemas))).collect();
     let error = json!({
         "type": "object",
         "description": "The body of every response with an error status.",
         "required": ["error"],
+        "additionalProperties": true,
         "properties": { "error": schemas.message(&message("ErrorDetail")) },
     });
     schemas.add("ErrorResponse", error);
@@ -56,7 +65,7 @@ fn document() -> Value {
                 } },
                 "content": content(reference("ErrorResponse")),
             } },
-            "schemas": schemas.0,
+            "schemas": schemas.by_name,
         },
     })
 }
@@ -69,6 +78,7 @@ fn operation(route: &Route, schemas: &mut Schemas) -> Value {
             "type": "object",
             "description": "The results of a batch. Each query has exactly one entry in the `answers` of one part.",
             "required": ["parts", "failedQueries"],
+            "additionalProperties": true,
             "properties": {
                 "parts": { "type": "array", "items": response },
                 "failedQueries": {
@@ -114,16 +124,20 @@ fn comment(file: &FileDescriptor, path: &[i32]) -> String {
 
 /// The schemas that the routes use. Each method adds a type and returns a reference to it.
 #[derive(Default)]
-struct Schemas(BTreeMap<String, Value>);
+struct Schemas {
+    by_name: BTreeMap<String, Value>,
+    /// Once set, each further type occurs only in responses.
+    has_all_requests: bool,
+}
 
 impl Schemas {
     fn add(&mut self, name: &str, schema: Value) -> Value {
-        assert!(self.0.insert(name.into(), schema).is_none(), "two types are named {name}");
+        assert!(self.by_name.insert(name.into(), schema).is_none(), "two types are named {name}");
         reference(name)
     }
 
     fn message(&mut self, message: &MessageDescriptor) -> Value {
-        if self.0.contains_key(message.name()) {
+        if self.by_name.contains_key(message.name()) {
             return reference(message.name());
         }
         let mut properties: BTreeMap<_, _> =
@@ -140,11 +154,24 @@ impl Schemas {
             let names: Vec<_> = oneof.fields().map(|field| format!("`{}`", field.json_name())).collect();
             description += &format!(" At most one of {} is set.", names.join(", "));
         }
-        self.add(message.name(), json!({ "type": "object", "description": description, "properties": properties }))
+        let is_required = |name: &&String| match message.name() {
+            // A response has every default value. It lacks only unset messages and optional fields.
+            _ if self.has_all_requests => message.get_field_by_json_name(name).is_none_or(|it| !it.supports_presence()),
+            "CallContext" => REQUIRED_IN_CONTEXT.contains(&name.as_str()),
+            _ => *name == "context",
+        };
+        let required: Vec<_> = properties.keys().filter(is_required).collect();
+        let mut schema = json!({ "type": "object", "description": description, "properties": properties });
+        // This is the default of JSON Schema, but not of code generators.
+        schema["additionalProperties"] = true.into();
+        if !required.is_empty() {
+            schema["required"] = json!(required);
+        }
+        self.add(message.name(), schema)
     }
 
     fn enumeration(&mut self, enumeration: &EnumDescriptor) -> Value {
-        if self.0.contains_key(enumeration.name()) {
+        if self.by_name.contains_key(enumeration.name()) {
             return reference(enumeration.name());
         }
         let file = enumeration.parent_file();

@@ -15,7 +15,7 @@ use http::{HeaderMap, HeaderValue, StatusCode, header};
 use http_body_util::BodyExt;
 use tokio::time::{Instant, timeout_at};
 
-use super::{failure::Failure, routes::ROUTES, transcode::Transcoder};
+use super::{failure::Failure, routes::ROUTES, transcode::Transcoder, verdict::Verdicts};
 use crate::{
     api::{
         admission::{CallerKey, Ticket},
@@ -30,11 +30,11 @@ use crate::{
 };
 
 /// The whole API. Each request needs its [`Peer`] as an extension.
-pub fn router(api: &Api) -> Router {
+pub fn router(api: &Api, verdicts: Verdicts) -> Router {
     let services = services(api).prepare();
     let mut router = Router::new();
     for route in ROUTES {
-        let transcoder = Transcoder::new(api.clone(), services.clone(), route);
+        let transcoder = Transcoder::new(api.clone(), services.clone(), route, verdicts);
         let handler = move |Extension(peer): Extension<Peer>, headers: HeaderMap, body: Bytes| async move {
             require_json(&headers)?;
             transcoder.call(peer, &headers, body).await

@@ -19,7 +19,7 @@ use tokio::{
 use tonic::transport::server::Connected;
 use tower::ServiceExt;
 
-use super::router::router;
+use super::{Callers, router::router, verdict::Verdicts};
 use crate::{
     api::{pipeline::unary::Api, request::peer::PeerStream, server::accept},
     limits::{
@@ -29,16 +29,19 @@ use crate::{
     seam::Listener,
 };
 
-/// Serves until [`Api::stop`], then waits at most [`SHUTDOWN_GRACE`] for the requests in flight.
+/// Serves until [`Api::stop`], then waits at most [`SHUTDOWN_GRACE`] for the requests in flight. The callers in
+/// `omit_verdict` get search results in the form of release 0.2.0.
 ///
 /// # Errors
 /// The listener has failed.
-pub async fn serve(api: Api, mut listener: Box<dyn Listener>) -> io::Result<()> {
-    let router = router(&api);
+pub async fn serve(api: Api, mut listener: Box<dyn Listener>, omit_verdict: Callers) -> io::Result<()> {
+    let [including, omitting] = [Verdicts::Included, Verdicts::Omitted].map(|verdicts| router(&api, verdicts));
     let mut connections = JoinSet::new();
     while let Some(stream) = api.stopping().run_until_cancelled(accept(&api, &mut *listener)).await {
         while connections.try_join_next().is_some() {}
-        connections.spawn(serve_connection(api.clone(), router.clone(), stream?));
+        let stream = stream?;
+        let router = if omit_verdict.contains(&stream.connect_info().0.caller) { &omitting } else { &including };
+        connections.spawn(serve_connection(api.clone(), router.clone(), stream));
     }
     drop(listener);
     // Dropping the set closes the connections that are left.

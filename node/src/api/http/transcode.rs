@@ -14,7 +14,7 @@ use tonic::{
     service::Routes,
 };
 
-use super::{batch, failure::Failure, json, routes::Route};
+use super::{batch, failure::Failure, json, routes::Route, verdict::Verdicts};
 use crate::{
     api::{
         admission::{CallerKey, Class},
@@ -37,11 +37,12 @@ pub struct Transcoder {
     services: Routes,
     route: &'static Route,
     method: MethodDescriptor,
+    verdicts: Verdicts,
 }
 
 impl Transcoder {
-    pub fn new(api: Api, services: Routes, route: &'static Route) -> Self {
-        Self { api, services, route, method: route.method() }
+    pub fn new(api: Api, services: Routes, route: &'static Route, verdicts: Verdicts) -> Self {
+        Self { api, services, route, method: route.method(), verdicts }
     }
 
     /// Dropping the future cancels the call, as when a gRPC client disconnects.
@@ -107,7 +108,8 @@ impl Transcoder {
     /// Converts a response message to JSON.
     pub async fn encode(&self, message: Bytes) -> Result<Vec<u8>, Failure> {
         let (output, is_small) = (self.method.output(), message.len() <= JSON_INLINE_BYTES_MAX);
-        let encode = move || json::encode(output, &message);
+        let verdicts = self.verdicts;
+        let encode = move || json::encode(output, &message, verdicts);
         let json = if is_small { encode() } else { run(&*self.api.host().blocking, Lane::Read, encode).await };
         json.map_err(|error| self.lost(error))
     }

@@ -7,9 +7,16 @@ use serde_json::Value;
 
 use crate::api::errors::{ApiError, ApiResult};
 
+/// Whether search results have `verdict` and `reasons`. Strict clients of release 0.2.0 reject these fields.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Verdicts {
+    Included,
+    Omitted,
+}
+
 /// `protobuf` and `json` are the same message, of the type `name`. Any other than a search result stays as it is.
-pub fn add(name: &str, protobuf: &[u8], json: Vec<u8>) -> ApiResult<Vec<u8>> {
-    if !matches!(name, "SearchResponse" | "SearchBatchResponse") {
+pub fn add(name: &str, protobuf: &[u8], json: Vec<u8>, verdicts: Verdicts) -> ApiResult<Vec<u8>> {
+    if verdicts == Verdicts::Omitted || !matches!(name, "SearchResponse" | "SearchBatchResponse") {
         return Ok(json);
     }
     let mut value: Value = serde_json::from_slice(&json).map_err(ApiError::internal)?;
@@ -37,7 +44,7 @@ mod tests {
     #[test]
     fn a_node_without_a_quorum_never_says_no_hit() {
         let encode = |name, bytes: Vec<u8>| -> Value {
-            serde_json::from_slice(&json::encode(json::message(name), &bytes).unwrap()).unwrap()
+            serde_json::from_slice(&json::encode(json::message(name), &bytes, Verdicts::Included).unwrap()).unwrap()
         };
         for (without_quorum, verdict) in [(false, "NO_HIT"), (true, "NOT_FULLY_SEARCHED")] {
             let answer = Some(pb::AnswerContext { without_quorum, ..Default::default() });

@@ -29,13 +29,21 @@ use super::{
     world::{MemoryListener, accepted, agreement},
 };
 use crate::{
-    api::{ApiOptions, admission::Class, serve_http},
+    api::{
+        ApiOptions,
+        admission::Class,
+        http::{contracts::assert_valid, verdict::Verdicts},
+        serve_http,
+    },
     limits::{
         ANSWER_STEP, HTTP_BODY_BYTES_MAX, HTTP_PART_TIMEOUT, JSON_INLINE_BYTES_MAX, MESSAGE_BYTES_MAX,
         REQUEST_BYTES_MAX,
     },
     seam::Accepted,
 };
+
+/// The system that gets no verdicts.
+const OLD_SYSTEM: &str = "client-of-0-2-0";
 
 /// The HTTP port of a node.
 struct Port {
@@ -78,7 +86,11 @@ impl Reply {
 impl Port {
     fn of(world: &World) -> Self {
         let (connect, connections) = mpsc::unbounded_channel();
-        Self { connect, served: tokio::spawn(serve_http(world.api.clone(), Box::new(MemoryListener(connections)))) }
+        let omit_verdict = format!("*/*/{OLD_SYSTEM}").parse().unwrap();
+        Self {
+            connect,
+            served: tokio::spawn(serve_http(world.api.clone(), Box::new(MemoryListener(connections)), omit_verdict)),
+        }
     }
 
     fn connection(&self, caller: Caller) -> DuplexStream {
@@ -95,7 +107,11 @@ impl Port {
     }
 
     async fn send(&self, caller: Caller, request: request::Builder, body: impl ToString) -> Reply {
-        Reply::read(self.start(caller, request, body.to_string()).await).await
+        let verdicts = if caller.system == OLD_SYSTEM { Verdicts::Omitted } else { Verdicts::Included };
+        let path = request.uri_ref().unwrap().path().to_owned();
+        let reply = Reply::read(self.start(caller, request, body.to_string()).await).await;
+        assert_valid(verdicts, &path, reply.status, std::slice::from_ref(&reply.body));
+        reply
     }
 
     async fn post<M: Message>(&self, caller: Caller, path: &str, message: M) -> Reply {
@@ -160,6 +176,22 @@ async fn an_alert_is_created_found_read_updated_reported_and_cancelled_through_a
     port.post(nca(), "/v1/alerts/cancel", cancel).await.ok();
     let source = port.post(nca(), "/v1/search", search(context())).await.ok()["sources"][0].take();
     assert_eq!((&source["status"], &source["candidates"]), (&json!("SOURCE_STATUS_COMPLETE"), &json!([])));
+}
+
+#[tokio::test]
+async fn only_the_listed_callers_get_results_without_a_verdict() {
+    let world = World::new();
+    let id = world.create(1, "arrest");
+    let port = Port::of(&world);
+    for (caller, verdict) in [(Caller { system: OLD_SYSTEM.into(), ..nca() }, None), (nca(), Some(json!("CANDIDATES")))]
+    {
+        let one = port.post(caller.clone(), "/v1/search", search(context())).await.ok();
+        let many = port.post(caller, "/v1/search/batch", batch(40)).await.ok();
+        for result in answers(&many).into_iter().chain([&one]) {
+            assert_eq!(result["sources"][0]["candidates"][0]["alertId"], id);
+            assert_eq!((result.get("verdict"), result.get("reasons").is_some()), (verdict.as_ref(), verdict.is_some()));
+        }
+    }
 }
 
 #[tokio::test]

@@ -2,7 +2,7 @@
 //! installed, the feed compacted, agreements and rules changed. Every copy must have the same content hash as the
 //! alerts visible to its caller. Every event must arrive once and in order.
 //!
-//! `ALERT_SEED=n` replays a run. `ALERT_COPY_MINUTES=m` sets its length.
+//! `TEST_SEED=n` replays a run. `ALERT_COPY_MINUTES=m` sets its length.
 
 mod chronicle;
 mod faults;
@@ -44,7 +44,6 @@ use crate::{
         options::LogBounds,
         tests::world::{World, soon},
     },
-    seam::{OsRandom, Random},
 };
 
 const VOTERS: [u64; 3] = [1, 2, 3];
@@ -174,7 +173,7 @@ async fn until_kept(what: &str, holds: impl Fn() -> bool) {
 }
 
 async fn an_hour(seed: u64, minutes: u64) {
-    println!("ALERT_SEED={seed} ALERT_COPY_MINUTES={minutes}");
+    println!("TEST_SEED={seed} ALERT_COPY_MINUTES={minutes}");
     let mut random = StdRng::seed_from_u64(seed);
     let mut world = World::new();
     world.log = LogBounds { keep_bytes: 0, keep_entries: 5, ..LogBounds::default() };
@@ -295,6 +294,6 @@ fn from_environment(name: &str, otherwise: u64) -> u64 {
 
 #[tokio::test(start_paused = true)]
 async fn national_copies_are_kept_in_step_through_faults_by_the_hash_of_their_contents() {
-    let seed = from_environment("ALERT_SEED", OsRandom.next_u64());
+    let seed = alert_synth::test_seed();
     an_hour(seed, from_environment("ALERT_COPY_MINUTES", 10)).await;
 }
