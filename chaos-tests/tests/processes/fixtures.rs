@@ -11,14 +11,17 @@ use alert_core::state::{
     family::{FIRST_LAYOUT_VERSION, LAYOUT_VERSION},
 };
 use alert_harness::{
+    audit_log,
     process::{LocalCluster, NodeProcess, wait_until},
     traffic::create,
     upgrade::fixture::{DIRECTORIES, Expected},
 };
+use alert_proto::v1 as pb;
 use alert_synth::known;
 
 use crate::{
     desk::{Desk, Form},
+    exchange::until_shown,
     stage::{LIMIT, bureau},
 };
 
@@ -93,6 +96,26 @@ async fn the_data_directory_and_the_audit_log_of_every_release_open_whole() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_sealed_audit_files_and_the_followed_source_of_0_3_0_open_whole() {
+    let cluster = cluster(1);
+    let (desk, node) = (Desk::new(&cluster), cluster.node(1).unwrap());
+    let expected = Expected::unpack(&fixtures().nth(2).unwrap(), &desk.path("")).unwrap();
+    assert!(expected.written_by.starts_with("alertd 0.3.0 (3428bca"), "{}", expected.written_by);
+    assert_eq!(["sealed", "index"].map(|kind| audit_log::files(&desk.path("audit"), kind).unwrap().len()), [1, 1]);
+    copy_directories(&desk.path(""), &node);
+    assert_has_everything(&cluster, &node, &expected).await;
+
+    let address = node.client_address().unwrap();
+    for scope in [&["--node", &address][..], &["--offline", "--archive", "audit"]] {
+        let found = desk.done("auditor", Form::Json, &[&["audit", "who-saw", audit_log::ALERT], scope].concat()).json();
+        assert_eq!(found["records"].as_array().unwrap().len() as u64, audit_log::SIGHTINGS);
+    }
+    // The partner is gone, so a search must not be complete.
+    let search = format!("search number 999999999 --node {address}");
+    until_shown(&desk, "search", &search, "DE-ALERTS is out of date").await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_backup_of_every_release_restores_whole() {
     for fixture in fixtures() {
         let (cluster, place) = (cluster(2), tempfile::tempdir().unwrap());
@@ -114,6 +137,9 @@ async fn the_encrypted_backup_and_the_audit_archive_of_every_release_open_whole(
         let said = restore(&node, &["--from", &store, "--identity", &identity]);
         assert_eq!(said.contains(" 0 log entries"), !desk.path("store/log").exists(), "{said}");
         assert_has_everything(&cluster, &node, &expected).await;
+        let shipped = pb::SearchRequest::new(alert_synth::query_for(&known::numbered("shipped", 7)).unwrap());
+        let found = bureau(&cluster).at_node(node.client_address().unwrap()).search(shipped).await.unwrap();
+        assert_eq!(found.sources[0].candidates.len(), usize::from(desk.path("store/log").exists()));
 
         let fetch = ["backup", "fetch-audit", &store, "--identity", &identity, "--to", "fetched"];
         let archive = desk.done("auditor", Form::Json, &fetch).value(Form::Json, "/logs/0/directory", "");

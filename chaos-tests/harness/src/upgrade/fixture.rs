@@ -3,7 +3,8 @@
 //! The archive holds `log/`, `state/` and `audit/` of one node that was killed, a `backup/` of the same state, and
 //! `expected.json`. From release 0.2.0 on, it also holds a `store/` with an encrypted backup and an audit archive, their
 //! `identity`, a partner's `copy.sqlite`, and the `token.key` of its cursor. The keys protect nothing else. From
-//! 0.3.0 on, the store also has a shipped log with one more alert.
+//! 0.3.0 on, the store also has a shipped log with one more alert, the state has a followed source with hits in both
+//! directions, and `audit/` has a sealed file.
 
 use std::{fs, path::Path, process::Command, time::Duration};
 
@@ -16,6 +17,7 @@ use serde_json::Value;
 
 use super::{Release, manager, succeed};
 use crate::{
+    audit_log,
     demo::open_agreement,
     process::{LocalCluster, NodeProcess},
     traffic::create,
@@ -24,6 +26,8 @@ use crate::{
 /// The directories of a node, in the order of [`NodeProcess::directories`].
 pub const DIRECTORIES: [&str; 3] = ["log", "state", "audit"];
 const PHOTO: &[u8] = b"not a real photo";
+const SEALED_SEARCHES: u64 = 3500;
+const SEALED_FILE_BYTES: usize = 1 << 20;
 const AGREEMENT: &str = "agreement-fr";
 
 /// The content of `expected.json`.
@@ -32,12 +36,15 @@ pub struct Expected {
     /// The receipt of a search, and the alert that it disclosed.
     pub receipt: String,
     pub disclosed: String,
+    /// The release's `alertd --version`. It is empty before 0.3.0.
+    #[serde(default)]
+    pub written_by: String,
     answers: Vec<(Question, Value)>,
 }
 
 /// A question to the store.
 #[derive(Debug, Serialize, Deserialize)]
-enum Question {
+pub(super) enum Question {
     Record(String),
     Versions(String),
     /// A `SearchRequest`. The answer is the id of the best candidate.
@@ -52,6 +59,8 @@ enum Question {
     LiveSources,
     ExchangeRules,
     Copies(String),
+    /// The answer is whether the hit has reached the alert's owner, and when.
+    Delivery(String),
 }
 
 impl Question {
@@ -115,6 +124,13 @@ impl Question {
                     .await
                     .map(|answer| json::to_value(&pb::CopiesResponse { answer: None, ..answer }))
             }
+            Self::Delivery(id) => {
+                let request = pb::GetHitDeliveriesRequest { hit_ids: vec![id.clone()], ..Default::default() };
+                let answer = bureau.hit_deliveries(request).await;
+                let stored =
+                    |it: pb::HitDelivery| serde_json::json!([it.source, it.delivered_at.map(|at| at.to_string())]);
+                answer.map(|answer| answer.deliveries.into_iter().map(stored).collect())
+            }
             Self::LiveSources => {
                 let request = pb::GetRulesRequest { kind: pb::RuleKind::LiveSources.into(), ..Default::default() };
                 client("policy")?.rules(request).await.map(|answer| json::to_value(&answer.rules.unwrap_or_default()))
@@ -146,13 +162,15 @@ impl Expected {
 
 /// Fills a node of `release`, which is 0.3.0 or later, and writes its files to `file`.
 pub async fn write(release: &Release, file: &Path) -> anyhow::Result<()> {
-    let cluster = release.start(1).await?;
+    let cluster = release.start(LocalCluster::builder().nodes(1).partners(&["FR", "DE"])).await?;
     let (node, place) = (cluster.node(1)?, tempfile::tempdir()?);
     let path = |name: &str| place.path().join(name).display().to_string();
     let alertctl = async |client, arguments: &[&str]| succeed(release.alertctl(&cluster, client, arguments).await?);
     let (mut questions, receipt, disclosed) = fill(&cluster).await?;
     questions.extend(fill_feature_version_2(&cluster).await?);
     questions.extend(fill_feature_version_3(&cluster).await?);
+    let partner = release.start(LocalCluster::builder().nodes(1).home("DE").partners(&["GB"])).await?;
+    questions.extend(super::exchange::fill(&cluster, &partner).await?);
     alertctl("partner-fr", &["copy", "--once", &path("copy.sqlite")]).await?;
     fs::copy(node.config()?.tls.token_key.context("the token key")?, path("token.key"))?;
     // A search may be up to a second stale.
@@ -162,15 +180,22 @@ pub async fn write(release: &Release, file: &Path) -> anyhow::Result<()> {
         let answer = question.ask(&cluster, &node).await?;
         answers.push((question, answer));
     }
+    let written_by = succeed(Command::new(release.program("alertd")).arg("--version").output()?)?.trim().to_owned();
     fs::write(
         place.path().join("expected.json"),
-        serde_json::to_vec_pretty(&Expected { receipt, disclosed, answers })?,
+        serde_json::to_vec_pretty(&Expected { receipt, disclosed, written_by, answers })?,
     )?;
 
     node.kill()?;
     for (name, directory) in DIRECTORIES.iter().zip(node.directories()?) {
         succeed(Command::new("cp").arg("-a").arg(directory).arg(place.path().join(name)).output()?)?;
     }
+    // Only the copy gets a file that is large enough to be sealed. In the encrypted archive, it would not compress.
+    audit_log::append(&node, SEALED_SEARCHES, SEALED_FILE_BYTES)?;
+    for file in audit_log::files(&node.config()?.storage.audit_directory, "log")?.iter().skip(1) {
+        succeed(Command::new("mv").arg(file).arg(path("audit")).output()?)?;
+    }
+    alertctl("auditor", &["audit", "seal", &path("audit")]).await?;
     let recipient = alertctl("operator", &["backup", "keygen", &path("identity")]).await?;
     let (recipients, store) = ([recipient.trim()], path("store"));
     let backup = format!(
@@ -182,7 +207,7 @@ pub async fn write(release: &Release, file: &Path) -> anyhow::Result<()> {
     cluster.client("operator")?.admin().trigger_snapshot().await?;
     succeed(node.run_verb(&["backup".as_ref(), "--to".as_ref(), place.path().join("backup").as_os_str()])?)?;
     alertctl("operator", &["backup", "--to", &store]).await?;
-    create(&manager(&cluster, "bureau")?, known::numbered("shipped", 1)).await?;
+    create(&manager(&cluster, "bureau")?, known::numbered("shipped", 7)).await?;
     // A stopping node uploads the rest of its logs.
     node.terminate(Duration::from_secs(60)).await?;
     // RocksDB's own text logs name this machine's paths.

@@ -2,7 +2,9 @@
 //!
 //! * [`rolling`]: `make upgrade-test`
 //! * [`fixture`]: data that a release wrote, and the check that a later build finds all of it
+//! * `exchange`: the part of that data that needs a partner state
 
+mod exchange;
 pub mod fixture;
 pub mod rolling;
 
@@ -15,7 +17,7 @@ use std::{
 use alert_client::AlertClient;
 use anyhow::{Context, ensure};
 
-use crate::process::{Binaries, LocalCluster, NodeProcess};
+use crate::process::{Binaries, ClusterBuilder, LocalCluster, NodeProcess};
 
 /// The programs of an older build.
 pub struct Release {
@@ -53,9 +55,9 @@ impl Release {
     }
 
     /// Starts and bootstraps a cluster of this build.
-    async fn start(&self, nodes: u64) -> anyhow::Result<LocalCluster> {
+    async fn start(&self, builder: ClusterBuilder) -> anyhow::Result<LocalCluster> {
         let binaries = Binaries { alertd: self.program("alertd") };
-        let cluster = LocalCluster::builder().nodes(nodes).binaries(binaries).write()?;
+        let cluster = builder.binaries(binaries).write()?;
         cluster.nodes().iter().try_for_each(|node| self.restrict_config(node))?;
         cluster.start_all()?;
         cluster.wait_all_live().await?;

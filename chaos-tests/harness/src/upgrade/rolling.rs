@@ -26,7 +26,7 @@ const UNKNOWN_ALERT: &str = "01890000-0000-7000-8000-000000000000";
 /// A call failed, a write was lost, the nodes' states differ, or the old `alertctl` does not work.
 pub async fn run(old: &Release) -> anyhow::Result<()> {
     let new = Binaries::find()?.alertd;
-    let cluster = old.start(3).await?;
+    let cluster = old.start(LocalCluster::builder().nodes(3)).await?;
     let bureau = manager(&cluster, "bureau")?;
     let mut van = known::stolen_van().alert;
     van.core.get_or_insert_default().owner.get_or_insert_default().authority = Some(pb::Code::new("authority", "nca"));
@@ -45,6 +45,7 @@ pub async fn run(old: &Release) -> anyhow::Result<()> {
         node.start()?;
         node.wait_ready().await?;
         old_alertctl_works(old, &cluster, &node.client_address()?, &van).await?;
+        transfer_between_all(&cluster).await?;
         // The new build leads followers of the old one.
         if cluster.wait_leader().await? != node.id() {
             operator.admin().transfer_leader(node.id()).await?;
@@ -54,10 +55,15 @@ pub async fn run(old: &Release) -> anyhow::Result<()> {
     };
     let (first, previous) = (cluster.node(1)?, old.program("alertd"));
     let current = Release::in_directory(&new.with_file_name("."))?;
-    // Nodes of release 0.1.0 have no live sources, and refuse every SOURCE:ID.
-    let [when_old, when_mixed] = if old.alertctl(&cluster, "auditor", &MISTYPED_SOURCE).await?.status.success() {
+    let version = succeed(old.alertctl(&cluster, "auditor", &["--version"]).await?)?;
+    // Releases 0.1.0 and 0.2.0 both report this version.
+    let is_before_0_3_0 = version.contains(" 0.1.0");
+    let [when_old, when_mixed] = if !is_before_0_3_0 {
+        [(1, "not a live source"); 2]
+    } else if old.alertctl(&cluster, "auditor", &MISTYPED_SOURCE).await?.status.success() {
         [(0, "cannot be checked"), (1, "not a live source")]
     } else {
+        // Nodes of release 0.1.0 have no live sources, and refuse every SOURCE:ID.
         [(1, "not a hyphenated UUID"), (5, "MISSING")]
     };
     mistyped_source_gives(&current, &cluster, when_old).await?;
@@ -69,8 +75,15 @@ pub async fn run(old: &Release) -> anyhow::Result<()> {
     first.terminate(LIMIT).await?;
     first.set_program(&previous);
     first.start()?;
-    ensure!(!first.wait_ended(LIMIT).await?.success(), "the old build started on upgraded data");
-    println!("The old build refuses the upgraded data: {}", first.log_tail(1).trim());
+    if is_before_0_3_0 {
+        ensure!(!first.wait_ended(LIMIT).await?.success(), "the old build started on upgraded data");
+        println!("The old build refuses the upgraded data: {}", first.log_tail(1).trim());
+    } else {
+        first.wait_ready().await?;
+        transfer_between_all(&cluster).await?;
+        println!("The old build serves and leads with the data that the new build wrote.");
+        first.terminate(LIMIT).await?;
+    }
     cluster.remove(first.id()).await?;
     let replacement = cluster.write_node()?;
     old.restrict_config(&replacement)?;
@@ -113,6 +126,21 @@ pub async fn run(old: &Release) -> anyhow::Result<()> {
         writes.acknowledged.len(),
         searches.good.len()
     );
+    Ok(())
+}
+
+/// Transfers leadership from each running node to each other one. A transfer must take one election.
+async fn transfer_between_all(cluster: &LocalCluster) -> anyhow::Result<()> {
+    let operator = cluster.client("operator")?;
+    let ids: Vec<_> = cluster.nodes().iter().filter(|node| node.pid().is_some()).map(|node| node.id()).collect();
+    let mut term = None;
+    for to in [0, 1, 2, 0, 2, 1, 0].map(|index| ids[index]) {
+        if cluster.wait_leader().await? != to {
+            let done = operator.admin().transfer_leader(to).await?;
+            let is_next_term = term.replace(done.term).is_none_or(|before| done.term == before + 1);
+            ensure!(done.leader_id == to && is_next_term, "the transfer to node {to} ended with {done:?}");
+        }
+    }
     Ok(())
 }
 
