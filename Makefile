@@ -9,13 +9,13 @@ CARGO := .ci/cargo
 P ?=
 SELECTED = $(if $(P),$(addprefix -p ,$(P) workspace-features),--workspace)
 
-# The commits of the releases, oldest first: 0.1.0 and 0.2.0. `make upgrade-test` starts from each.
-RELEASE ?= ca5bf11 bdff472
+# The commits of the releases, oldest first: 0.1.0, 0.2.0 and 0.3.0. `make upgrade-test` starts from each.
+RELEASE ?= ca5bf11 bdff472 3428bcad
 
-# `make demo KEEP=1` leaves the cluster running. The other settings make it smaller, for a quick look.
+# `make demo KEEP=1` leaves the cluster running. The other settings choose the alerts that it imports.
 KEEP ?=
-PERSONS ?= 37000
-OBJECTS ?= 100000
+PERSONS ?= 3700
+OBJECTS ?= 10000
 SEED ?= 1
 
 # `make drill SCENARIO=disk-full` runs another scenario, or a scenario file.
@@ -30,13 +30,13 @@ QUALITY_PERSONS ?= 100000
 QUALITY_QUERIES ?= 500
 # `make speed SPEED_SIZES=100000,2000000+10000000` measures each kind of search among that many persons + objects.
 SPEED_SIZES ?= 100000
-# `make sim-fresh` simulates for this many seconds. The first seed comes from the commit hash, so each commit gets new
-# seeds and a rerun gets the same ones. Fixed seeds are among the tests.
-SIM_SECONDS ?= 120
-FRESH ?= $$(printf '%d' "0x$$(git rev-parse --short=7 HEAD 2>/dev/null || echo 1)")
+# `make test TEST_SEED=4711` repeats the random tests of another run. By default, the seed comes from the commit hash.
+export TEST_SEED := $(shell bash -c '. .ci/env && echo $$TEST_SEED')
+# `make sim-fresh` simulates this many seeds, from TEST_SEED on. Fixed seeds are among the tests.
+FRESH_SEEDS ?= 30
 
-.PHONY: fuzz bench drill upgrade-test check dist package features light-client shellcheck web-lint test-deps resolve-check semver-check
-.PHONY: image kubernetes-test package-test rules-test
+.PHONY: fuzz bench drill upgrade-test check dist package features light-client shellcheck web-lint test-deps semver-check
+.PHONY: image kubernetes-test package-test rules-test outsider-check outsider-test
 .PHONY: help speed quality quality-names demo test deps build fmt fmt-check clippy without-rocksdb deny sim sim-replay sim-test sim-fresh mutants
 
 help:
@@ -46,6 +46,7 @@ help:
 	@echo "make check         formatting, clippy and unit tests; P=alert-core selects one crate"
 	@echo "make test          every test"
 	@echo "make upgrade-test  upgrade a cluster from each release under load (RELEASE=)"
+	@echo "make outsider-test build and run a service by git URL with a fresh lock, and run the README's install command"
 	@echo "make semver-check  compare the client's public API with release $(lastword $(RELEASE))"
 	@echo "make fuzz          fuzz the PAXLST, MRZ and table parsers for ten minutes each"
 	@echo "make dist          optimised programs with RocksDB linked statically, for packages and benchmarks"
@@ -127,7 +128,7 @@ NOT_RUN_FILE := $(CARGO_TARGET_DIR)/not-run.txt
 # The programs first: tests start them as real processes.
 test: test-deps build
 	@rm -f "$(NOT_RUN_FILE)"
-	NOT_RUN_FILE="$(NOT_RUN_FILE)" $(CARGO) test --workspace --locked
+	NOT_RUN_FILE="$(NOT_RUN_FILE)" .ci/test
 	@$(MAKE) --no-print-directory sim-test
 	@if [ -s "$(NOT_RUN_FILE)" ]; then echo; sort -u "$(NOT_RUN_FILE)"; else echo "Every test was run."; fi
 
@@ -170,14 +171,14 @@ sim-replay: build
 mutants: build
 	$(SIM) mutants --seeds $(MUTANT_SEEDS)
 
-# One new seed twice, compared byte by byte, and three mutants that rotate daily.
+# One new seed twice, compared byte by byte, and three mutants that TEST_SEED selects.
 sim-test: build
-	$(SIM) repeat --seed $$(date +%s)
+	$(SIM) repeat --seed $(TEST_SEED)
 	$(SIM) mutants --seeds $(MUTANT_SEEDS) --rotate 3
 
 # New seeds.
 sim-fresh: build
-	$(SIM) run --first $(FRESH) --seeds 1000000 --seconds $(SIM_SECONDS)
+	$(SIM) run --first $(TEST_SEED) --seeds $(FRESH_SEEDS)
 
 build: deps
 	$(CARGO) build --workspace --locked --bins --examples
@@ -207,8 +208,12 @@ light-client:
 	@crates=$$(cargo tree --locked -p alert-client --no-default-features -e normal --prefix none) && \
 		! echo "$$crates" | grep -E '^(age|alert-core|axum|clap|object_store|prost-reflect|rcgen) '
 
-resolve-check:
-	.ci/resolve-check
+outsider-check:
+	.ci/outsider-test check
+
+# Outside .ci/run, because it makes a release build.
+outsider-test: deps
+	.ci/outsider-test run install
 
 # Outside .ci/run, because it builds the tool and two versions of each crate.
 fuzz:
@@ -230,7 +235,7 @@ shellcheck:
 	@.ci/deps lint
 	shellcheck --external-sources .ci/cargo .ci/cargo-deny .ci/deps .ci/env .ci/run .ci/upgrade-test .ci/web-lint \
 		.ci/rules-test .ci/package-test .ci/kubernetes/* cluster-config/image/build-image \
-		.ci/fuzz .ci/resolve-check .ci/semver-check $(addprefix cluster-config/package/,build-deb postinst prerm postrm)
+		.ci/fuzz .ci/outsider-test .ci/rustc .ci/test .ci/semver-check $(addprefix cluster-config/package/,build-deb postinst prerm postrm)
 
 web-lint:
 	@.ci/deps web

@@ -47,6 +47,7 @@ use crate::{
 };
 
 /// As in a node.
+#[cfg(not(debug_assertions))]
 #[global_allocator]
 static MEMORY: tikv_jemallocator::Jemalloc = tikv_jemallocator::Jemalloc;
 

@@ -11,7 +11,7 @@ use rand::{Rng, SeedableRng, rngs::StdRng};
 
 use crate::{
     clients::{Crew, Mix},
-    stage::{PATIENCE, Stage, judge, seed, work_goes_on},
+    stage::{PATIENCE, Stage, judge, work_goes_on},
 };
 
 const MIX: Mix = Mix { writes: 50, session_reads: 0, bounded_reads: 0 };
@@ -21,7 +21,7 @@ const ROUNDS: usize = 3;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn calls_make_sense_when_leaders_are_killed() {
-    let (stage, seed) = (Stage::set().await, seed("leader-kills"));
+    let (stage, seed) = (Stage::set().await, alert_synth::test_seed());
     let crew = Crew::start(&stage, MIX, seed).await;
     for _ in 0..ROUNDS {
         work_goes_on(&crew.notes, WORK).await;
@@ -39,7 +39,7 @@ async fn calls_make_sense_when_leaders_are_killed() {
 /// A stopped leader wakes up in a term that is over, with calls in its hands.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn calls_make_sense_when_leaders_are_stopped_and_wake_up() {
-    let (stage, seed) = (Stage::set().await, seed("leader-stops"));
+    let (stage, seed) = (Stage::set().await, alert_synth::test_seed());
     let crew = Crew::start(&stage, MIX, seed).await;
     for _ in 0..ROUNDS {
         work_goes_on(&crew.notes, WORK).await;
@@ -57,7 +57,7 @@ async fn calls_make_sense_when_leaders_are_stopped_and_wake_up() {
 /// Cut off from the other nodes, the old leader still has clients who ask it.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn calls_make_sense_when_leaders_are_cut_off_from_the_nodes() {
-    let (stage, seed) = (Stage::set().await, seed("partitions"));
+    let (stage, seed) = (Stage::set().await, alert_synth::test_seed());
     let crew = Crew::start(&stage, MIX, seed).await;
     for round in 0..ROUNDS + 1 {
         work_goes_on(&crew.notes, WORK).await;
@@ -99,7 +99,7 @@ async fn calls_make_sense_while_a_node_installs_a_snapshot() {
         config.storage.log_keep_bytes_max = LOG_KEPT_BYTES;
         config.storage.snapshot_send_mib_per_s = SNAPSHOT_MIB_PER_S;
     });
-    let (stage, seed) = (Stage::set_with(builder, |_| {}).await, seed("snapshots"));
+    let (stage, seed) = (Stage::set_with(builder, |_| {}).await, alert_synth::test_seed());
     let crew = Crew::start(&stage, MIX, seed).await;
     work_goes_on(&crew.notes, WORK).await;
     let leader = stage.leader().await;
@@ -162,7 +162,7 @@ async fn last_index(stage: &Stage, node: u64) -> u64 {
 /// Not a fault: the crew's own promise, that it works everywhere.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn linearizable_reads_are_answered_by_every_node_a_learner_too() {
-    let (stage, seed) = (Stage::set().await, seed("everywhere"));
+    let (stage, seed) = (Stage::set().await, alert_synth::test_seed());
     let learner = stage.cluster.add_node().unwrap();
     learner.wait_live().await.unwrap();
     stage.cluster.join_as_learner(&learner).await.unwrap();

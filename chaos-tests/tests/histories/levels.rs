@@ -4,7 +4,7 @@ use std::{path::Path, time::Duration};
 
 use crate::{
     clients::{Crew, Mix},
-    stage::{PATIENCE, Stage, judge, seed, work_goes_on},
+    stage::{PATIENCE, Stage, judge, work_goes_on},
 };
 use alert_client::pb;
 use alert_harness::process::{LocalCluster, not_run, wait_until};
@@ -17,7 +17,7 @@ const FAKETIME: &str = "/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1";
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn session_and_bounded_reads_keep_their_promise_through_partitions() {
-    let (stage, seed) = (Stage::set().await, seed("levels"));
+    let (stage, seed) = (Stage::set().await, alert_synth::test_seed());
     let crew = Crew::start(&stage, MIX, seed).await;
     for node in 1..=3 {
         work_goes_on(&crew.notes, WORK).await;
@@ -45,7 +45,7 @@ async fn session_and_bounded_reads_keep_their_promise_on_a_node_whose_clock_is_w
             node.set_environment("FAKETIME", skew);
             node.set_environment("FAKETIME_DONT_FAKE_MONOTONIC", "1");
         };
-        let (stage, seed) = (Stage::set_with(builder, prepare).await, seed(&test));
+        let (stage, seed) = (Stage::set_with(builder, prepare).await, alert_synth::test_seed());
         let crew = Crew::start(&stage, MIX, seed).await;
         work_goes_on(&crew.notes, WORK).await;
         // Also while it leads.

@@ -9,7 +9,7 @@
 //! * `losses`: the application's view of a lost or partitioned node
 //!
 //! All times come from the test's monotonic clock. Each alert has at most five clients and 300 calls, so that the
-//! checker finishes; an inconclusive result fails the test. Each run prints its seed. Set `HISTORY_SEED` to reuse it.
+//! checker finishes; an inconclusive result fails the test. Each run prints its seed. Set `TEST_SEED` to reuse it.
 
 mod clients;
 mod faults;

@@ -1,9 +1,6 @@
 //! The test fixture: a cluster of real processes with partitionable links, its clients, and conditions to wait for.
 
-use std::{
-    path::PathBuf,
-    time::{Duration, SystemTime, UNIX_EPOCH},
-};
+use std::{path::PathBuf, time::Duration};
 
 use alert_chaos::{
     model::History,
@@ -80,15 +77,6 @@ pub async fn work_goes_on(notes: &Notes, count: usize) {
     })
     .await
     .unwrap();
-}
-
-/// A seed that is printed, or the one that is asked for.
-pub fn seed(test: &str) -> u64 {
-    let seed = std::env::var("HISTORY_SEED").ok().and_then(|text| text.parse().ok());
-    let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
-    let seed = seed.unwrap_or(now.as_micros() as u64 % 1_000_000);
-    eprintln!("{test}: HISTORY_SEED={seed}");
-    seed
 }
 
 /// Linearizable calls and the weaker levels, each against its definition; and lies planted among them, each of which must

@@ -72,16 +72,10 @@ async fn nothing_is_lost(cluster: &LocalCluster, writes: Answers) {
     assert_eq!(held, [(1, count), (2, count), (3, count)]);
 }
 
-fn seeded(test: &str) -> StdRng {
-    let seed = StdRng::from_os_rng().random();
-    println!("{test}: seed {seed}");
-    StdRng::seed_from_u64(seed)
-}
-
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn nothing_acknowledged_is_lost_when_each_node_in_turn_loses_power() {
     let Some(disks) = disks("power loss of one node") else { return };
-    let mut chance = seeded("power loss of one node");
+    let mut chance = StdRng::seed_from_u64(alert_synth::test_seed());
     let cluster = on(&disks).start().await.unwrap();
     let writes = traffic::writes(bureau(&cluster), "power", WRITE_EVERY);
     writes.more(SOME, LIMIT).await.unwrap();
@@ -103,7 +97,7 @@ async fn nothing_acknowledged_is_lost_when_each_node_in_turn_loses_power() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn nothing_acknowledged_is_lost_when_all_nodes_lose_power_at_once() {
     let Some(disks) = disks("power loss of all nodes") else { return };
-    let mut chance = seeded("power loss of all nodes");
+    let mut chance = StdRng::seed_from_u64(alert_synth::test_seed());
     let cluster = on(&disks).start().await.unwrap();
     let writes = traffic::writes(bureau(&cluster), "blackout", WRITE_EVERY);
     for _ in 0..2 {

@@ -17,10 +17,10 @@ const INTERRUPTED: u8 = 130;
 #[command(name = "alert-demo", version)]
 struct Arguments {
     /// Person alerts to import.
-    #[arg(long, default_value_t = 37_000)]
+    #[arg(long, default_value_t = 3_700)]
     persons: u64,
     /// Object alerts to import.
-    #[arg(long, default_value_t = 100_000)]
+    #[arg(long, default_value_t = 10_000)]
     objects: u64,
     /// Seed of the synthetic alerts.
     #[arg(long, default_value_t = 1)]
