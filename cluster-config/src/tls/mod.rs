@@ -102,6 +102,15 @@ pub(crate) fn deny_faults(deny_serials: &[String]) -> impl Iterator<Item = Fault
 
 /// The one source of cryptography.
 pub(crate) fn provider() -> Arc<CryptoProvider> {
+    use rustls::crypto::ring::{self, kx_group};
+
+    // rustls prefers P-384, which makes each handshake cost several times as much CPU.
+    let kx_groups = vec![kx_group::X25519, kx_group::SECP256R1, kx_group::SECP384R1];
     #[allow(deprecated, reason = "ring has no post-quantum key exchange; see docs/limits.md")]
-    Arc::new(rustls::crypto::ring::default_provider())
+    Arc::new(CryptoProvider { kx_groups, ..ring::default_provider() })
+}
+
+#[test]
+fn the_preferred_key_exchange_is_x25519() {
+    assert_eq!(provider().kx_groups[0].name(), rustls::NamedGroup::X25519);
 }
