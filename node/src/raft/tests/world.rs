@@ -105,6 +105,15 @@ pub struct World {
     pub initial_members: Vec<String>,
 }
 
+/// Otherwise, a test with several cases would keep simulating the clusters of the earlier ones.
+impl Drop for World {
+    fn drop(&mut self) {
+        for (node, _) in std::mem::take(&mut self.nodes).into_values() {
+            tokio::spawn(async move { node.stop().await });
+        }
+    }
+}
+
 /// Makes the engines of a node.
 pub type MakeEngines = fn(&Host) -> Arc<dyn Engines>;
 
@@ -165,7 +174,9 @@ impl World {
     /// The same, configured to follow any jump of a majority of the clocks.
     pub async fn following_clocks(voters: u64) -> Self {
         let century = Duration::from_secs(100 * 365 * 24 * 3600);
-        Self { time: TimeBounds { step_max: century, downtime_max: century }, ..Self::new() }.formed(voters).await
+        let mut world = Self::new();
+        world.time = TimeBounds { step_max: century, downtime_max: century };
+        world.formed(voters).await
     }
 
     /// The same with what was set before.
