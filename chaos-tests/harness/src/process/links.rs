@@ -8,14 +8,13 @@
 use std::{
     collections::{BTreeMap, BTreeSet},
     fs,
-    io::{BufRead, BufReader},
-    net::{IpAddr, SocketAddr},
+    net::SocketAddr,
     sync::Arc,
     time::Duration,
 };
 
 use alert_cluster_config::NodeConfig;
-use anyhow::{Context, bail};
+use anyhow::Context;
 use tokio::{
     io::{AsyncReadExt, AsyncWriteExt},
     net::{
@@ -27,7 +26,7 @@ use tokio::{
     time::{Instant, sleep_until},
 };
 
-use super::{LocalCluster, NodeProcess};
+use super::{LocalCluster, NodeProcess, socket_inode::socket_inode};
 
 /// Stands for this process, and so for every client in it.
 pub const CLIENTS: u64 = 0;
@@ -298,25 +297,13 @@ async fn give(
 
 /// Which node's process has the connection from `peer` to `here`; [`CLIENTS`] for our own and all that is none.
 fn process_of(peer: SocketAddr, here: SocketAddr, nodes: &[Process]) -> anyhow::Result<u64> {
-    let wanted = format!("{} {}", in_table(peer)?, in_table(here)?);
-    // Proxies wait for this, and the table grows with each connection that times out. So stop at the first match.
-    let table = BufReader::new(fs::File::open("/proc/net/tcp").context("/proc/net/tcp: partitions need Linux")?);
-    let line = table.lines().map_while(Result::ok).find(|line| line.contains(&wanted));
-    let inode = line.as_deref().and_then(|line| line.split_whitespace().nth(9));
-    let Some(inode) = inode else { bail!("it is gone already") };
-    let socket = format!("socket:[{inode}]");
+    let socket = format!("socket:[{}]", socket_inode(peer, here)?);
     let holds = |pid: u32| {
         let Ok(files) = fs::read_dir(format!("/proc/{pid}/fd")) else { return false };
         files.flatten().any(|file| fs::read_link(file.path()).is_ok_and(|target| target.as_os_str() == socket.as_str()))
     };
     let node = nodes.iter().find(|(_, pid)| pid().is_some_and(holds));
     Ok(node.map_or(CLIENTS, |(id, _)| *id))
-}
-
-/// As /proc/net/tcp writes it: the address in the machine's byte order, hexadecimal.
-fn in_table(address: SocketAddr) -> anyhow::Result<String> {
-    let IpAddr::V4(ip) = address.ip() else { bail!("{address} is not of IPv4") };
-    Ok(format!("{:08X}:{:04X}", u32::from_ne_bytes(ip.octets()), address.port()))
 }
 
 #[cfg(test)]

@@ -44,6 +44,7 @@ mod node;
 mod not_run;
 mod ports;
 mod scheduler_delay;
+mod socket_inode;
 mod spawn;
 mod wait;
 
