@@ -245,7 +245,7 @@ impl Server {
                 };
                 let http = async {
                     if let Some(port) = http_port
-                        && let Err(error) = api::serve_http(api.clone(), Box::new(port), omit_verdict).await
+                        && let Err(error) = api::serve_http_with(api.clone(), Box::new(port), omit_verdict).await
                     {
                         failed.send_replace(Some(format!("the HTTP port failed: {error}")));
                     }

@@ -24,7 +24,7 @@ mod tokens;
 
 pub use admission::AdmissionLimits;
 pub use errors::{ApiError, CodeRow, ErrorCode, detail_of};
-pub use http::{Callers, serve as serve_http};
+pub use http::{Callers, serve as serve_http, serve_with as serve_http_with};
 pub use pipeline::unary::{Api, ApiOptions, ApiParts};
 pub use request::peer::Peer;
 pub use server::serve;

@@ -2,15 +2,20 @@
 
 use std::str::FromStr;
 
-use alert_core::alert::Caller;
+use alert_cluster_config::identity::{is_country, is_name};
+use alert_core::alert::{Caller, party};
 
 /// A list of `COUNTRY/AUTHORITY/SYSTEM`, separated by commas. A part that is `*` matches any value.
 #[derive(Debug, Clone, Default)]
 pub struct Callers(Vec<[String; 3]>);
 
 impl Callers {
+    pub(super) fn patterns(&self) -> impl Iterator<Item = String> {
+        self.0.iter().map(|pattern| pattern.join("/"))
+    }
+
     pub(super) fn contains(&self, caller: &Caller) -> bool {
-        let identity = [&caller.country, &caller.authority, &caller.system];
+        let identity = [&party::canonical(&caller.country), &caller.authority, &caller.system];
         let matches = |(part, value): (&String, &String)| part == "*" || part.eq_ignore_ascii_case(value);
         self.0.iter().any(|pattern| pattern.iter().zip(identity).all(matches))
     }
@@ -20,15 +25,21 @@ impl FromStr for Callers {
     type Err = String;
 
     fn from_str(list: &str) -> Result<Self, String> {
-        let is_valid = |part: &String| part == "*" || !part.is_empty() && !part.contains(['*', ' ']);
         let pattern = |text: &str| {
-            let parts = <[String; 3]>::try_from(Vec::from_iter(text.split('/').map(str::to_owned)));
-            parts.ok().filter(|parts| parts.iter().all(is_valid)).ok_or_else(|| {
+            parse_pattern(text).ok_or_else(|| {
                 format!("'{text}' is not COUNTRY/AUTHORITY/SYSTEM; write it like GB/border-force/gate-1 or FR/*/*")
             })
         };
         list.split(',').map(str::trim).filter(|text| !text.is_empty()).map(pattern).collect::<Result<_, _>>().map(Self)
     }
+}
+
+/// Accepts only parts that a certificate can have.
+fn parse_pattern(text: &str) -> Option<[String; 3]> {
+    let [country, authority, system] = Vec::from_iter(text.split('/')).try_into().ok()?;
+    let is_valid = (country == "*" || is_country(&country.to_ascii_uppercase()))
+        && [authority, system].iter().all(|name| *name == "*" || is_name(name));
+    is_valid.then(|| [party::canonical(country), authority.into(), system.into()])
 }
 
 #[cfg(test)]
@@ -42,10 +53,17 @@ mod tests {
         let caller =
             Caller { country: "FR".into(), authority: "police".into(), system: "gate".into(), role: Role::Partner };
         let contains = |list: &str| list.parse::<Callers>().unwrap().contains(&caller);
-        assert_eq!(["FR/police/gate", "GB/nca/desk, fr/*/*,", "*/*/*"].map(contains), [true; 3]);
+        assert_eq!(["FR/police/gate", "GB/nca/desk, fr/*/*,", "*/*/*", "FRA/*/*"].map(contains), [true; 4]);
         assert_eq!(["", "FR/police/gate-2", "FR/customs/*,GB/police/gate"].map(contains), [false; 3]);
-        for list in ["true", "FR", "FR//gate", "FR/police/gate*", "FR/police/gate/partner", "FR/police/gate (partner)"]
-        {
+        for list in [
+            "true",
+            "'FR/police/gate'",
+            "France/*/*",
+            "FR//gate",
+            "FR/police/gate*",
+            "FR/police/gate/partner",
+            "FR/police/gate (partner)",
+        ] {
             assert!(list.parse::<Callers>().unwrap_err().contains(list));
         }
     }

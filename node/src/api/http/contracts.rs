@@ -19,7 +19,8 @@ static CONTRACTS: LazyLock<Vec<Contract>> = LazyLock::new(|| {
         let file = File::open(format!("../proto/released/openapi-{release}.json.gz")).unwrap();
         Contract::new(release, verdicts, serde_json::from_reader(GzDecoder::new(file)).unwrap())
     });
-    released.into_iter().chain([Contract::new("this build", Verdicts::Included, super::openapi::document())]).collect()
+    let today = |verdicts| Contract::new("this build", verdicts, super::openapi::document());
+    released.into_iter().chain([Verdicts::Omitted, Verdicts::Included].map(today)).collect()
 });
 
 struct Contract {
@@ -109,7 +110,7 @@ fn the_clients_of_each_release_accept_every_field_of_every_response() {
 
 #[test]
 fn no_released_path_or_field_is_gone() {
-    let (today, released) = CONTRACTS.split_last().unwrap();
+    let (today, released) = (CONTRACTS.last().unwrap(), &CONTRACTS[..RELEASES.len()]);
     for old in released {
         let names = |pointer: &str| {
             old.document.pointer(pointer).and_then(Value::as_object).into_iter().flat_map(|it| it.keys())
@@ -126,10 +127,8 @@ fn no_released_path_or_field_is_gone() {
 
 #[test]
 fn validation_rejects_unknown_and_missing_fields() {
-    let error = |contract: &Contract, verdicts| {
-        let bodies: Vec<_> = encoded_samples(json::message("SearchResponse"), verdicts).collect();
-        contract.validate("/v1/search", 200, &bodies).unwrap_err()
-    };
-    assert!(error(&CONTRACTS[0], Verdicts::Included).contains("not allowed"));
-    assert!(error(CONTRACTS.last().unwrap(), Verdicts::Omitted).contains("missing properties"));
+    let bodies: Vec<_> = encoded_samples(json::message("SearchResponse"), Verdicts::Included).collect();
+    assert!(CONTRACTS[0].validate("/v1/search", 200, &bodies).unwrap_err().contains("not allowed"));
+    let error = CONTRACTS.last().unwrap().validate("/v1/search", 200, &[json!({"warnings": []})]).unwrap_err();
+    assert!(error.contains("missing properties 'sources'"), "{error}");
 }

@@ -22,4 +22,4 @@ mod transcode;
 pub(super) mod verdict;
 
 pub use callers::Callers;
-pub use server::serve;
+pub use server::{serve, serve_with};

@@ -155,8 +155,10 @@ impl Schemas {
             description += &format!(" At most one of {} is set.", names.join(", "));
         }
         let is_required = |name: &&String| match message.name() {
-            // A response has every default value. It lacks only unset messages and optional fields.
-            _ if self.has_all_requests => message.get_field_by_json_name(name).is_none_or(|it| !it.supports_presence()),
+            // A response has every default value. It lacks only unset messages, optional fields and an omitted verdict.
+            _ if self.has_all_requests => {
+                message.get_field_by_json_name(name).is_some_and(|it| !it.supports_presence())
+            }
             "CallContext" => REQUIRED_IN_CONTEXT.contains(&name.as_str()),
             _ => *name == "context",
         };

@@ -29,12 +29,23 @@ use crate::{
     seam::Listener,
 };
 
-/// Serves until [`Api::stop`], then waits at most [`SHUTDOWN_GRACE`] for the requests in flight. The callers in
-/// `omit_verdict` get search results in the form of release 0.2.0.
+/// Serves until [`Api::stop`], then waits at most [`SHUTDOWN_GRACE`] for the requests in flight.
 ///
 /// # Errors
 /// The listener has failed.
-pub async fn serve(api: Api, mut listener: Box<dyn Listener>, omit_verdict: Callers) -> io::Result<()> {
+pub async fn serve(api: Api, listener: Box<dyn Listener>) -> io::Result<()> {
+    serve_with(api, listener, Callers::default()).await
+}
+
+/// Like [`serve`]. The callers in `omit_verdict` get search results in the form of release 0.2.0.
+///
+/// # Errors
+/// The listener has failed.
+pub async fn serve_with(api: Api, mut listener: Box<dyn Listener>, omit_verdict: Callers) -> io::Result<()> {
+    let callers = Vec::from_iter(omit_verdict.patterns()).join(",");
+    if !callers.is_empty() {
+        tracing::info!(callers, "HTTP search results omit the verdict for these callers");
+    }
     let [including, omitting] = [Verdicts::Included, Verdicts::Omitted].map(|verdicts| router(&api, verdicts));
     let mut connections = JoinSet::new();
     while let Some(stream) = api.stopping().run_until_cancelled(accept(&api, &mut *listener)).await {

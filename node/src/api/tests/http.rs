@@ -33,7 +33,7 @@ use crate::{
         ApiOptions,
         admission::Class,
         http::{contracts::assert_valid, verdict::Verdicts},
-        serve_http,
+        serve_http_with,
     },
     limits::{
         ANSWER_STEP, HTTP_BODY_BYTES_MAX, HTTP_PART_TIMEOUT, JSON_INLINE_BYTES_MAX, MESSAGE_BYTES_MAX,
@@ -89,7 +89,11 @@ impl Port {
         let omit_verdict = format!("*/*/{OLD_SYSTEM}").parse().unwrap();
         Self {
             connect,
-            served: tokio::spawn(serve_http(world.api.clone(), Box::new(MemoryListener(connections)), omit_verdict)),
+            served: tokio::spawn(serve_http_with(
+                world.api.clone(),
+                Box::new(MemoryListener(connections)),
+                omit_verdict,
+            )),
         }
     }
 
