@@ -88,12 +88,11 @@ impl Row {
             let all = |text: &str| text.matches(mark).count();
             // In prose and addresses, a space or a line break follows a comma.
             let bare = |text: &str| text.split(mark).skip(1).filter(|rest| !rest.starts_with([' ', '\n'])).count();
+            let has_date = || cell.text.split(mark).any(|it| crate::field::date(it).is_some_and(|it| it.day.is_some()));
             let Some((_, last)) = cell.text.rsplit_once('\n') else {
                 // After a ditto mark, the line break was at the edge of the cell, and has been trimmed.
                 let is_at_edge = cell.column == 0 || cell.column >= per_row;
                 let is_open = cell.text.ends_with(mark) || cell.text.starts_with(mark);
-                let has_date =
-                    || cell.text.split(mark).any(|it| crate::field::date(it).is_some_and(|it| it.day.is_some()));
                 return is_at_edge
                     && all(&cell.text) >= per_row.max(1)
                     && (is_open || bare(&cell.text) >= per_row.max(2) || has_date());
@@ -101,9 +100,12 @@ impl Row {
             let first = cell.text.lines().next().unwrap_or_default();
             let is_aligned = all(first) + cell.column >= per_row
                 && all(last) >= cell.column
-                && all(&cell.text) >= per_row * cell.text.matches('\n').count();
+                && all(&cell.text) >= per_row * cell.text.lines().skip(1).filter(|line| !line.is_empty()).count();
+            // A hidden row with a line break of its own is not aligned.
+            let is_broken =
+                all(&cell.text) >= per_row && (cell.text.lines().any(|line| line.starts_with(mark)) || has_date());
             let is_short = self.width.is_some_and(|own| own < width) && all(&cell.text) > 0;
-            is_aligned || is_short || bare(&cell.text) >= per_row || bare(last) >= cell.column.max(2)
+            is_aligned || is_broken || is_short || bare(&cell.text) >= per_row || bare(last) >= cell.column.max(2)
         };
         self.cells.iter().any(|cell| ",;\t|^~\x1f".chars().any(|mark| hides(cell, mark)))
     }

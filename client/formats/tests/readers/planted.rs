@@ -138,6 +138,16 @@ fn placeholders_and_damaged_values_are_doubts() {
 }
 
 #[test]
+fn a_row_between_stray_quotes_is_a_doubt_wherever_a_line_breaks() {
+    let hidden = "AB1234567, 4 Fen Row\nЩуровин, Глеб, 15/06/1971, ";
+    for (at, _) in hidden.match_indices([',', ' ', '\n']) {
+        let (header, (before, after)) = (ROWS[0].replace('|', ", "), hidden.split_at(at));
+        let file = format!("{header}\nOrlend, Maud, 22/08/1951, \"{before}\n{after}\"{NUMBER}, 2 Ash Way\n");
+        assert!(is_doubted(&read(file.as_str())), "{file}");
+    }
+}
+
+#[test]
 fn an_ordinary_table_has_no_doubt() {
     let file = "Passenger list\nFlight,ZZ1417,Date,04/08/2026\n\
         No.,Title,Surname,Forenames,DOB,Seat,Home address,Booking reference,Mobile phone,Passport expiry,Checked in\n\
