@@ -10,7 +10,12 @@ const LINE: &str = r#"{"core":{"subjectKind":"SUBJECT_KIND_PERSON","source":{"sy
 "attachments":{"attachments":[{"contentHash":"ab12","sizeBytes":"70000"}]}}"#;
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 2_000, failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig {
+        cases: 2_000,
+        failure_persistence: None,
+        rng_seed: proptest::test_runner::RngSeed::Fixed(alert_synth::test_seed()),
+        ..ProptestConfig::default()
+    })]
 
     #[test]
     fn no_line_panics(line in prop_oneof![".{0,200}", "[\\[\\]{}\",:0-9a-zA-Z.\\-+\\\\ ]{0,200}"]) {

@@ -186,7 +186,12 @@ fn zones() -> impl Strategy<Value = String> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 1_000, failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig {
+        cases: 1_000,
+        failure_persistence: None,
+        rng_seed: proptest::test_runner::RngSeed::Fixed(alert_synth::test_seed()),
+        ..ProptestConfig::default()
+    })]
 
     #[test]
     fn no_query_panics_and_every_accepted_one_can_be_searched(asked in asked()) {

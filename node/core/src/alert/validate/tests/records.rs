@@ -331,6 +331,11 @@ mod random {
     use super::*;
 
     proptest! {
+        #![proptest_config(ProptestConfig {
+            rng_seed: proptest::test_runner::RngSeed::Fixed(alert_synth::test_seed()),
+            ..ProptestConfig::default()
+        })]
+
         /// Whatever decodes as an alert is answered, in bounded time and size, without a panic.
         #[test]
         fn no_bytes_make_it_panic(bytes in proptest::collection::vec(any::<u8>(), 0..400), cut in 0usize..400) {

@@ -164,7 +164,11 @@ fn any_caller() -> impl Strategy<Value = Caller> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(20_000))]
+    #![proptest_config(ProptestConfig {
+        cases: 20_000,
+        rng_seed: proptest::test_runner::RngSeed::Fixed(alert_synth::test_seed()),
+        ..ProptestConfig::default()
+    })]
 
     #[test]
     fn the_decision_is_the_one_the_domain_states(
