@@ -55,7 +55,14 @@ pub fn kinds() -> Vec<(&'static str, MakeEngines)> {
 pub async fn on_every_engine<F: Future<Output = ()>>(story: impl Fn(Bench) -> F) {
     for (name, kind) in kinds() {
         eprintln!("engine {name}");
-        story(Bench::new(kind)).await;
+        let bench = Bench::new(kind);
+        let disk = Arc::downgrade(&bench.disk);
+        story(bench).await;
+        // A worker thread may still be closing an engine, and RocksDB aborts if the process exits meanwhile. Each engine
+        // holds the disk. The wait is bounded, because a story's task may keep an engine until the runtime ends.
+        for _ in (0..1000).take_while(|_| disk.strong_count() > 0) {
+            tokio::time::sleep(Duration::from_millis(5)).await;
+        }
     }
 }
 
