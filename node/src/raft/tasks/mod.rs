@@ -1,19 +1,31 @@
 //! Background tasks. A leader task polls the state and proposes internal commands.
 
+#[path = "../../jobs/audit_anchor.rs"]
 pub mod audit_anchor;
+#[path = "../../jobs/audit_outbox.rs"]
 pub(super) mod audit_outbox;
+#[path = "../../jobs/audit_retention.rs"]
 pub mod audit_retention;
+#[path = "../../cluster/discovery.rs"]
 pub(super) mod discovery;
 pub mod disk_stall;
+#[path = "../../jobs/expiry.rs"]
 pub mod expiry;
+#[path = "../../cluster/feature_gate.rs"]
 pub mod feature_gate;
+#[path = "../../jobs/feed_compaction.rs"]
 pub mod feed_compaction;
+#[path = "../../jobs/hash_check.rs"]
 pub mod hash_check;
+#[path = "../../cluster/member_upkeep.rs"]
 pub(super) mod member_upkeep;
 pub(super) mod preferred_leader;
+#[path = "../../jobs/reindex.rs"]
 pub mod reindex;
+#[path = "../../jobs/scrub.rs"]
 pub mod scrub;
 pub(super) mod slow_leader;
+#[path = "../../jobs/tick.rs"]
 pub mod tick;
 
 use std::{future::Future, sync::Arc, time::Duration};
