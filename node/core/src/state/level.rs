@@ -31,16 +31,20 @@ pub const OUTBOX_LEVEL: u32 = 3;
 impl Command {
     /// The feature version that introduced it.
     pub fn level(&self) -> u32 {
-        match self {
+        // No recursion: in some optimised builds, Rust 1.95 compiles `inner.level().max(3)` to 3 for every command.
+        let (mut command, mut least) = (self, 0);
+        while let Self::Audited { command: inner, .. } = command {
+            (command, least) = (inner, OUTBOX_LEVEL);
+        }
+        least.max(match command {
             Self::MarkHash | Self::ConfirmHash { .. } | Self::SetTime { .. } | Self::RetireAudit { .. } => 1,
             Self::PutRules { rules, .. } if lists_live_sources(rules) => LIVE_SOURCES_LEVEL,
             Self::PutSource { .. } | Self::ForgetSource { .. } => SOURCE_RECORDS_LEVEL,
             Self::ReportLoss { .. } | Self::RevokeCertificate { .. } | Self::AcceptLoss { .. } => 3,
             Self::Exchange(_) => EXCHANGE_LEVEL,
             Self::TrimOutbox { .. } => OUTBOX_LEVEL,
-            Self::Audited { command, .. } => command.level().max(OUTBOX_LEVEL),
             _ => 0,
-        }
+        })
     }
 }
 
