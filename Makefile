@@ -21,6 +21,11 @@ SEED ?= 1
 # `make drill SCENARIO=disk-full` runs another scenario, or a scenario file.
 SCENARIO ?= leader-killed
 
+# `make soak SOAK_S=7200` mixes these faults for that many seconds. The waits for recovery come on top.
+SOAK_S ?= 1800
+FAULTS ?= kill stop pause isolate partition-outbound partition-inbound slow disk-full disk-low disk-stall slow-disk \
+	slow-audit-disk power-loss clock-jump wipe store-hang cpu-busy
+
 # `make sim SEEDS=1000 FIRST=1` simulates that many seeds. `make mutants` tries each mutant on up to MUTANT_SEEDS.
 SEEDS ?= 1000
 FIRST ?= 1
@@ -35,7 +40,7 @@ export TEST_SEED := $(shell bash -c '. .ci/env && echo $$TEST_SEED')
 # `make sim-fresh` simulates this many seeds, from TEST_SEED on. Fixed seeds are among the tests.
 FRESH_SEEDS ?= 30
 
-.PHONY: fuzz bench drill upgrade-test check dist package features light-client shellcheck web-lint test-deps semver-check
+.PHONY: fuzz bench drill soak upgrade-test check dist package features light-client shellcheck web-lint test-deps semver-check
 .PHONY: image kubernetes-test package-test rules-test outsider-check outsider-test
 .PHONY: help speed quality quality-names demo test deps build fmt fmt-check clippy without-rocksdb deny sim sim-replay sim-test sim-fresh mutants
 
@@ -43,6 +48,7 @@ help:
 	@echo "make demo          start three nodes, import $(PERSONS) persons and $(OBJECTS) objects, search, kill the leader"
 	@echo "make demo KEEP=1   the same, and leave the cluster running"
 	@echo "make drill         kill the leader of a local cluster under load, and write a report (SCENARIO=)"
+	@echo "make soak          mix all faults for $(SOAK_S) s, and plot memory, threads and disk (SOAK_S=, FAULTS=)"
 	@echo "make check         formatting, clippy and unit tests; P=alert-core selects one crate"
 	@echo "make test          every test"
 	@echo "make upgrade-test  upgrade a cluster from each release under load (RELEASE=)"
@@ -72,6 +78,10 @@ demo: deps
 drill: deps
 	$(CARGO) build --workspace --locked --bin alertd --bin alert-chaos
 	"$(CARGO_TARGET_DIR)/debug/alert-chaos" run "$(SCENARIO)"
+
+soak: test-deps
+	$(CARGO) build --workspace --locked --bin alertd --bin alert-chaos
+	"$(CARGO_TARGET_DIR)/debug/alert-chaos" soak --scenario soak --duration-s $(SOAK_S) $(addprefix --faults=,$(FAULTS))
 
 # Unit tests only. alert-quality has no library, and only it and alertctl have unit tests in a program.
 has = $(if $(P),$(filter $(1),$(P)),all)

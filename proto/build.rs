@@ -30,6 +30,7 @@ fn main() -> Result<(), Box<dyn Error>> {
         "maintenance",
         "upgrade",
         "recovery",
+        "shutdown",
         "trust",
         "raft",
         "link",

@@ -114,6 +114,14 @@ impl Admin {
         self.client.call(pb::AcceptLossRequest { loss: loss.into(), context: None }).await
     }
 
+    /// Says whether a quorum of ready voters remains without this node. With 0, it asks about the node that answers.
+    ///
+    /// # Errors
+    /// The node is not a member, or the answering node runs a release before 0.4.0.
+    pub async fn may_stop(&self, node_id: u64) -> Result<pb::MayStopResponse, Error> {
+        self.client.call(pb::MayStopRequest { node_id, context: None }).await
+    }
+
     /// Returns the status of `leader`, or of another member if no known address leads to the leader.
     ///
     /// # Errors
@@ -261,6 +269,7 @@ admin_calls! {
     Admin "admin_set_time" SetTimeRequest with context;
     Admin "admin_trigger_snapshot" TriggerSnapshotRequest with context;
     AdminRead "admin_versions" GetVersionsRequest with context;
+    AdminRead "admin_may_stop" MayStopRequest with context;
     Admin "admin_finalise_upgrade" FinaliseUpgradeRequest with context;
     Admin "admin_accept_loss" AcceptLossRequest with context;
     AdminRead "admin_get" TopologyRequest;

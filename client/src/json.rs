@@ -88,6 +88,7 @@ json_messages!(
     Versions,
     FinaliseUpgradeResponse,
     AcceptLossResponse,
+    MayStopResponse,
     RevokedCertificates,
 );
 

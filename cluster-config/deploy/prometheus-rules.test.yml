@@ -377,3 +377,21 @@ tests:
       - expr: count(ALERTS{alertname="AlertStoreCheckWarning",alertstate="firing"})
         eval_time: 4h
         exp_samples: [{labels: "{}", value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'alertstore_check{job="alertstore",check="node 3"}', values: 0+0x120 2+0x120}
+    alert_rule_test: [{alertname: AlertStoreMemberUnreachable, eval_time: 2h}]
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="AlertStoreMemberUnreachable",alertstate="firing"})
+        eval_time: 4h
+        exp_samples: [{labels: "{}", value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'alertstore_may_stop{job="alertstore"}', values: 1+0x120 0+0x120}
+      - {series: 'alertstore_check{job="alertstore",check="node 2"}', values: 0+0x240}
+      - {series: 'alertstore_check{job="alertstore",check="node 3"}', values: 0+0x240}
+    alert_rule_test: [{alertname: AlertStoreNoVoterToSpare, eval_time: 2h}]
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="AlertStoreNoVoterToSpare",alertstate="firing"})
+        eval_time: 4h
+        exp_samples: [{labels: "{}", value: 1}]

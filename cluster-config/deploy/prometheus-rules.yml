@@ -17,6 +17,22 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.instance }} does not respond on its ops port."
+      - alert: AlertStoreMemberUnreachable
+        # A pending pod has no address, so it is no target that could be down.
+        expr: max by (check) (alertstore_check{job="alertstore",check=~"node .+"}) == 2
+        for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: "A member cannot reach {{ $labels.check }}."
+      - alert: AlertStoreNoVoterToSpare
+        # A cluster of one or two nodes never has one.
+        expr: >-
+          min(alertstore_may_stop{job="alertstore"}) == 0
+          and max(count by (instance) (alertstore_check{job="alertstore",check=~"node .+"})) >= 2
+        for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: "The loss of one more voter stops the cluster. 'alertctl status' names those that are not ready."
       - alert: AlertStoreNodeNotReady
         expr: alertstore_ready{job="alertstore"} == 0
         for: 2m

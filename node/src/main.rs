@@ -1,6 +1,6 @@
 //! `alertd`: one node of the alert store.
 
-use std::{path::PathBuf, process::ExitCode};
+use std::path::PathBuf;
 
 use alert_cluster_config::build_info;
 use alert_node::{
@@ -67,7 +67,7 @@ enum Verb {
     Restore(command::restore::Restore),
 }
 
-fn main() -> ExitCode {
+fn main() {
     signals::block();
     alert_cluster_config::record_commit!();
     alert_cluster_config::manual::write_if_asked::<Arguments>("alertd");
@@ -101,15 +101,23 @@ fn main() -> ExitCode {
         (Ok(config), Some(Verb::Restore(restore))) => restore.run(&config).map(Some),
         (Ok(config), None) => command::serve::run_with(config, &path, &arguments.options).map(|()| None),
     };
-    match ended {
+    let code = match ended {
         Ok(said) => {
             said.iter().for_each(|sentence| println!("{sentence}"));
             finish_logging(None);
-            ExitCode::SUCCESS
+            libc::EXIT_SUCCESS
         }
         Err(sentence) => {
             finish_logging(Some(&format!("alertd: {sentence}")));
-            ExitCode::FAILURE
+            libc::EXIT_FAILURE
         }
+    };
+    // SAFETY: `_exit` has no preconditions.
+    #[allow(
+        unsafe_code,
+        reason = "`exit` destroys RocksDB's globals, which the thread of an abandoned job may still use"
+    )]
+    unsafe {
+        libc::_exit(code)
     }
 }

@@ -1,53 +1,44 @@
 //! Builds a complete node from its configuration: storage, consensus, services and ports.
 
-use std::{
-    net::SocketAddr,
-    sync::{Arc, Mutex},
-    time::Duration,
-};
+use std::{net::SocketAddr, sync::Arc, time::Duration};
 
 use alert_cluster_config::{
     NodeConfig,
     tls::{Reload, TlsError},
 };
 use alert_core::alert::UNITED_KINGDOM;
-use futures::FutureExt;
 use metrics_exporter_prometheus::PrometheusHandle;
 use thiserror::Error;
-use tokio::{sync::watch, task::JoinHandle};
-use tokio_util::sync::CancellationToken;
+use tokio::time::{Instant, sleep};
 
 use crate::{
-    api::{
-        Api, ApiOptions, TokenSealer, {self},
-    },
-    assembly::{Assembly, AssemblyError, Blueprint, read_tables},
-    audit::{AuditLog, AuditOptions},
-    maintenance::{
-        Maintenance, {self},
-    },
-    monitor::trust::{Enforcer, remember_crls},
-    monitor::{
-        DiskSpace, home, watch_certificates, watch_machine, watch_node, watch_stalls, {self},
-    },
+    api::{self, ApiOptions, TokenSealer},
+    assembly::{Assembly, AssemblyError, Blueprint, Extras, read_tables},
+    audit::AuditOptions,
+    health::{Condition, Health, Phase},
+    maintenance,
+    monitor::{self, home, trust::remember_crls},
     net::{Port, TcpConnector, TcpServer, TlsSourceConnector, Transport},
-    ops::{Health, OpsServer, otlp},
-    preflight::{
-        Obstacle, {self},
-    },
-    raft::{RaftNode, RaftOptions},
-    rejoin::Rejoin,
+    ops::{OpsServer, otlp},
+    preflight::{self, Obstacle},
+    raft::RaftOptions,
+    recovery::rejoin::Rejoin,
     seam::{Host, Lane, run},
-    storage::set_aside::Disks,
     storage::{
-        Storage,
         data_directory::DirectoryOptions,
         engine::rocks::{RocksEngines, RocksSettings},
+        set_aside::Disks,
         types::Node,
     },
 };
 
 const MIB: usize = 1 << 20;
+/// The block cache of a backup's verification, which reads each block once.
+const VERIFY_CACHE_BYTES: usize = 16 * MIB;
+/// By default, HAProxy takes a node out after three failed checks, two seconds apart.
+const DRAIN: Duration = Duration::from_secs(7);
+/// Without a request for `/readyz` for this long, no load balancer would notice within [`DRAIN`].
+const POLL_GAP_MAX: Duration = Duration::from_millis(2500);
 
 /// Why a node does not start. Each is one sentence that an operator can act on.
 #[derive(Debug, Error)]
@@ -92,6 +83,13 @@ pub struct StartOptions {
     /// admit such nodes. Set it on every node.
     #[arg(long, env = "ALERTD_REJOIN", value_parser = clap::builder::BoolishValueParser::new())]
     pub rejoin: bool,
+    /// After SIGTERM, fail /readyz but keep serving for this long, so that load balancers notice. Default: up to 7,
+    /// while /readyz is polled at least every 2.5 seconds.
+    #[arg(long, env = "ALERTD_DRAIN_S", value_name = "SECONDS", value_parser = clap::value_parser!(u64).range(..=3600))]
+    pub drain_s: Option<u64>,
+    /// After SIGTERM, keep running until the quorum can spare this node. A second signal stops it at once.
+    #[arg(long, env = "ALERTD_WAIT_TO_STOP", value_parser = clap::builder::BoolishValueParser::new())]
+    pub wait_to_stop: bool,
 }
 
 impl StartOptions {
@@ -103,19 +101,11 @@ impl StartOptions {
 
 /// A running node.
 pub struct Server {
-    node: RaftNode,
-    api: Api,
+    assembly: Assembly,
     transport: Arc<Transport>,
     sealer: TokenSealer,
-    storage: Storage,
-    audit: Arc<AuditLog>,
-    maintenance: Arc<Maintenance>,
-    health: Health,
-    rejoin: Option<Rejoin>,
-    stopping: CancellationToken,
-    failure: watch::Receiver<Option<String>>,
-    /// The client port with the HTTP port, and the raft port, until they are awaited.
-    ports: Mutex<Option<(JoinHandle<()>, JoinHandle<()>)>>,
+    options: StartOptions,
+    readiness_polled_at: Arc<parking_lot::Mutex<Option<Instant>>>,
 }
 
 impl Server {
@@ -145,18 +135,18 @@ impl Server {
         let ops = OpsServer::bind(config.listen.ops, health.clone(), metrics)
             .await
             .map_err(|error| Obstacle::Listen { field: "ops", address: config.listen.ops, error })?;
-        health.set_ready("started", false, "opening the data directories");
-        for later in ["leader", "quorum", "audit"] {
-            health.set_ready(later, false, "not checked yet");
+        health.raise(Condition::Starting, "opening the data directories");
+        for later in [Condition::NoLeader, Condition::CutOff] {
+            health.raise(later, "not checked yet");
         }
-        tokio::spawn(ops.serve());
+        let readiness_polled_at = ops.polls.clone();
+        health.task("ops port", Phase::Exit).spawn(ops.serve());
 
         let transport = Arc::new(Transport::open(&config)?);
         let sealer = TokenSealer::new(transport.token_key(&config.node.cluster_id), Arc::clone(&host.random));
         let tables = tokio::spawn(read_tables(Arc::clone(&host.blocking)));
         let (files, directories) = (Arc::clone(&host.files), config.storage.clone());
         run(&*host.blocking, Lane::Snapshot, move || preflight::check_directories(&*files, &directories)).await?;
-        let machine = host.clone();
         let blueprint = Blueprint {
             engines: Arc::new(RocksEngines::new(rocks_settings(&config))),
             directories: data_directories(&config),
@@ -174,7 +164,25 @@ impl Server {
             sealer: sealer.clone(),
         };
         let rejoin = options.rejoin.then(|| Rejoin::new(&blueprint, config.cluster.initial_members.clone()));
-        let assembly = match (Assembly::open(blueprint).await, rejoin.clone().map(Box::new)) {
+        let verifying = RocksSettings { block_cache_bytes: VERIFY_CACHE_BYTES, ..RocksSettings::default() };
+        let extras = Extras {
+            monitor: monitor::Settings {
+                home,
+                disk_reserve_mib: config.storage.disk_reserve_mib,
+                transport: Some(transport.clone()),
+            },
+            rejoin: rejoin.clone(),
+            backups: Some(maintenance::Setup {
+                config: config.clone(),
+                settings,
+                transport: transport.clone(),
+                engines: Arc::new(RocksEngines::new(verifying)),
+                store: None,
+                metrics: Box::new(move || rendered.render()),
+            }),
+            ..Default::default()
+        };
+        let assembly = match (Assembly::open_with(blueprint, extras).await, rejoin.map(Box::new)) {
             (Err(error), Some(rejoin)) => {
                 return Err(rejoin
                     .damage(&error)
@@ -183,30 +191,9 @@ impl Server {
             }
             (assembly, _) => assembly?,
         };
-        publish_trust(&assembly.node, &assembly.storage, &transport)?;
-        let mut revocations = Enforcer {
-            node: assembly.node.clone(),
-            state: assembly.storage.state.clone(),
-            transport: transport.clone(),
-            enforced: Default::default(),
-        };
-        revocations.update().await;
-        let maintenance = Maintenance::start(maintenance::Parts {
-            config: config.clone(),
-            settings,
-            assembly: assembly.clone(),
-            host: machine.clone(),
-            transport: transport.clone(),
-            health: health.clone(),
-            metrics: Box::new(move || rendered.render()),
-        });
-        let Assembly { node, api, storage, audit } = assembly;
-        api.connect_live_sources(Arc::new(TlsSourceConnector(Arc::clone(&transport))));
+        publish_trust(&assembly, &transport)?;
+        assembly.api.connect_live_sources(Arc::new(TlsSourceConnector(Arc::clone(&transport))));
 
-        let stopping = CancellationToken::new();
-        let (failed, failure) = watch::channel(None);
-        let mut space = DiskSpace::new(node.clone(), health.clone(), Arc::clone(&machine.blocking), &config.storage);
-        space.measure().await;
         let raft_port = bind(config.listen.raft, &transport, Port::Raft).await?;
         let client_port = bind(config.listen.client, &transport, Port::Client).await?;
         let http_port = match config.listen.http {
@@ -221,101 +208,24 @@ impl Server {
             http = config.listen.http.map(tracing::field::display),
             "node started"
         );
-        let raft_served = tokio::spawn({
-            let node = node.clone();
-            let failed = failed.clone();
-            async move {
-                if let Err(error) = node.serve(Box::new(raft_port)).await {
-                    failed.send_replace(Some(format!("the raft port failed: {error}")));
-                }
-            }
-        });
+        assembly.serve_peers(Box::new(raft_port));
         // Callers wait for them once, and not each for its first question.
         tables.await.expect("they are part of the program, and a test reads them");
-        let client_served = tokio::spawn({
-            let (api, stopping, failed) = (api.clone(), stopping.clone(), failed.clone());
-            let ready = health.watch_ready();
-            let omit_verdict = options.http_omit_verdict.clone().unwrap_or_default();
-            async move {
-                let stop = async move { stopping.cancelled().await };
-                let grpc = async {
-                    if let Err(error) = api::serve(api.clone(), Box::new(client_port), ready, stop).await {
-                        failed.send_replace(Some(format!("the client port failed: {error}")));
-                    }
-                };
-                let http = async {
-                    if let Some(port) = http_port
-                        && let Err(error) = api::serve_http_with(api.clone(), Box::new(port), omit_verdict).await
-                    {
-                        failed.send_replace(Some(format!("the HTTP port failed: {error}")));
-                    }
-                };
-                tokio::join!(grpc, http);
-            }
-        });
-        let home_check = home::watch(node.clone(), home, health.clone());
-        let disks =
-            [("log", storage.log.disk_work()), ("state", storage.state.disk_work()), ("audit", audit.disk_work())];
-        for watch in [
-            space.watch().boxed(),
-            home_check.boxed(),
-            revocations.run().boxed(),
-            monitor::watch_set_aside(self::disks(&config), machine.clone(), health.clone()).boxed(),
-            api.clone().run_exchange().boxed(),
-            monitor::watch_deadlines(node.clone(), machine.clone()).boxed(),
-            watch_stalls(node.clone(), disks, raft_options(&config).timings.no_progress, health.clone()).boxed(),
-            watch_certificates(Arc::clone(&transport), machine.clock, health.clone()).boxed(),
-            watch_machine(node.clone(), machine.blocking, health.clone()).boxed(),
-        ] {
-            monitor::spawn(stopping.clone().run_until_cancelled_owned(watch), failed.clone());
+        if let Some(port) = http_port {
+            assembly.serve_http(Box::new(port), options.http_omit_verdict.clone().unwrap_or_default());
         }
-        health.set_ready("started", true, "data directories are open and ports are bound");
-        let watch = watch_node(
-            node.clone(),
-            audit.head(),
-            audit.failure(),
-            health.clone(),
-            config.policy.local_without_quorum,
-            failed.clone(),
-            stopping.clone(),
-        );
-        monitor::spawn(watch, failed);
-        Ok(Self {
-            node,
-            api,
-            transport,
-            sealer,
-            storage,
-            audit,
-            maintenance,
-            stopping,
-            failure,
-            health,
-            rejoin,
-            ports: Mutex::new(Some((client_served, raft_served))),
-        })
+        assembly.serve_callers(Box::new(client_port));
+        Ok(Self { assembly, transport, sealer, options: options.clone(), readiness_polled_at })
     }
 
     /// Comes back when something has broken that only a restart, or an operator, can mend: what it was.
     pub async fn failed(&self) -> String {
-        let mut failure = self.failure.clone();
-        match failure.wait_for(Option::is_some).await {
-            Ok(failure) => failure.clone().unwrap_or_default(),
-            Err(_) => "the node's monitor task ended".into(),
-        }
-    }
-
-    /// Returns when the node must restart to rejoin its cluster.
-    pub async fn must_rejoin(&self) -> std::io::Result<()> {
-        match &self.rejoin {
-            Some(rejoin) => rejoin.watch(&self.node).await,
-            None => std::future::pending().await,
-        }
+        self.assembly.failed().await
     }
 
     /// The node's checks.
     pub fn health(&self) -> &Health {
-        &self.health
+        self.assembly.node.health()
     }
 
     /// Reads certificates, CAs, CRLs, deny lists, identity rules and the token key again. An error changes nothing.
@@ -323,48 +233,34 @@ impl Server {
         match self.transport.reload(config)? {
             Reload::Changed => {
                 tracing::info!("certificates reloaded: new connections use the new ones");
-                self.api.connect_live_sources(Arc::new(TlsSourceConnector(Arc::clone(&self.transport))));
+                self.assembly.api.connect_live_sources(Arc::new(TlsSourceConnector(Arc::clone(&self.transport))));
                 if self.sealer.exchange(self.transport.token_key(&config.node.cluster_id)) {
                     tracing::info!("the token key changed: tokens issued under the old key are now rejected");
                 }
             }
             Reload::Unchanged => tracing::info!("certificates are unchanged"),
         }
-        publish_trust(&self.node, &self.storage, &self.transport)
+        publish_trust(&self.assembly, &self.transport)
+    }
+
+    /// Prepares a planned stop. The node serves until the quorum can spare it and load balancers have noticed.
+    pub async fn drain(&self) {
+        if self.options.wait_to_stop {
+            self.assembly.admin.wait_to_stop().await;
+        }
+        let until = Instant::now() + self.options.drain_s.map_or(DRAIN, Duration::from_secs);
+        self.assembly.begin_drain().await;
+        let is_polled = || self.readiness_polled_at.lock().is_some_and(|at| at.elapsed() < POLL_GAP_MAX);
+        let has_others = !self.assembly.node.other_members().is_empty();
+        while Instant::now() < until && (self.options.drain_s.is_some() || has_others && is_polled()) {
+            sleep(POLL_GAP_MAX / 25).await;
+        }
     }
 
     /// Hands over the leadership, lets calls under way end, and closes everything in order.
     pub async fn stop(&self) {
-        const PORTS_GRACE: Duration = Duration::from_secs(12);
-        // Calls under way still find the leader, here or on the node that it goes to.
-        self.node.shutdown_leadership().await;
-        self.api.stop();
-        self.stopping.cancel();
-        let ports = self.ports.lock().expect("held for this line only").take();
-        let Some((client_port, raft_port)) = ports else { return };
-        // Calls under way may still need the other nodes, so consensus stops after them.
-        if tokio::time::timeout(PORTS_GRACE, client_port).await.is_err() {
-            tracing::warn!("requests were still in flight after {PORTS_GRACE:?}");
-        }
-        self.node.stop().await;
-        if tokio::time::timeout(PORTS_GRACE, raft_port).await.is_err() {
-            tracing::warn!("peer connections were still open after {PORTS_GRACE:?}");
-        }
-        if let Ok(view) = self.storage.state.read() {
-            // Records that are not copied now stay in the outbox.
-            let _ = tokio::time::timeout(
-                PORTS_GRACE,
-                crate::backend::AuditBackend::copy_outbox(&*self.audit, Arc::new(view)),
-            )
-            .await;
-        }
-        self.maintenance.stop().await;
-        if tokio::time::timeout(PORTS_GRACE, self.audit.flush()).await.is_err() {
-            tracing::warn!("audit records were still queued after {PORTS_GRACE:?}");
-        }
-        if let Err(error) = self.storage.close().await {
-            tracing::warn!(%error, "storage did not close cleanly");
-        }
+        self.assembly.begin_drain().await;
+        self.assembly.stop().await;
     }
 }
 
@@ -378,10 +274,10 @@ async fn bind(address: SocketAddr, transport: &Arc<Transport>, port: Port) -> Re
     Ok(bound.map_err(|error| Obstacle::Listen { field, address, error })?)
 }
 
-fn publish_trust(node: &RaftNode, storage: &Storage, transport: &Transport) -> Result<(), TlsError> {
+fn publish_trust(assembly: &Assembly, transport: &Transport) -> Result<(), TlsError> {
     let Some(tls) = transport.tls() else { return Ok(()) };
-    node.publish_trust(&tls.current());
-    remember_crls(tls, storage.directory.log_root())
+    assembly.admin.checks.publish_trust(&tls.current());
+    remember_crls(tls, assembly.storage.directory.log_root())
 }
 
 pub(crate) fn disks(config: &NodeConfig) -> Disks {

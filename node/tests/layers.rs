@@ -1,4 +1,5 @@
-//! The modules of `node/src` depend one way. Tests of a module may use any other.
+//! The modules of `node/src` depend one way. Tests of a module may use any other, and so may the
+//! re-exports of released paths.
 
 use std::{fs, path::Path};
 
@@ -7,16 +8,14 @@ const LAYERS: &[&[&str]] = &[
     &["main"],
     &["command"],
     &["server"],
-    &["maintenance"],
-    &["rejoin"],
     &["assembly", "preflight"],
-    &["monitor"],
+    &["maintenance", "monitor"],
     &["recovery"],
-    &["cluster"],
-    &["jobs"],
+    &["cluster", "jobs"],
     &["api", "raft", "audit"],
     &["backend", "storage"],
     &["net", "ops"],
+    &["health"],
     &["seam", "limits"],
 ];
 
@@ -45,7 +44,7 @@ fn imports(code: &str) -> Vec<&str> {
 }
 
 fn check(path: &Path, module: &str, faults: &mut Vec<String>) {
-    if path.file_stem().is_some_and(|name| name == "tests" || name == "testing") {
+    if path.file_stem().is_some_and(|name| name == "tests" || name == "testing" || name == "released") {
         return;
     }
     if path.is_dir() {

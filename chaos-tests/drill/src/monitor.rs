@@ -23,7 +23,7 @@ use crate::{
 
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
 /// A node that takes longer counts as not answering.
-const POLL_TIMEOUT: Duration = Duration::from_secs(1);
+pub(crate) const POLL_TIMEOUT: Duration = Duration::from_secs(1);
 const TOPOLOGY_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Asks the cluster for its members and its leader. Waits for an election to end.
@@ -107,6 +107,7 @@ impl Observed {
         let status = answer.filter(|answer| answer.node_id == node).map(|answer| Status {
             ready: answer.ready,
             leads: answer.role == "leader",
+            is_learner: answer.role == "learner",
             epoch: answer.epoch,
             term: answer.term,
             applied_index: answer.applied_index,

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use alert_cluster_config::identity::certifies;
 use anyhow::{Context, bail, ensure};
 use serde::{Deserialize, Serialize};
 
@@ -42,7 +43,10 @@ impl Topology {
     }
 
     pub fn member(&self, id: u64) -> anyhow::Result<&Member> {
-        self.members.iter().find(|member| member.id == id).with_context(|| format!("the cluster has no node {id}"))
+        self.members
+            .iter()
+            .find(|member| certifies(id, member.id))
+            .with_context(|| format!("the cluster has no node {id}"))
     }
 
     /// The sites, in the order of their first nodes.
@@ -212,10 +216,13 @@ mod tests {
     fn a_shipped_scenario_declares_a_lost_quorum_exactly_if_it_loses_it() {
         for (name, text) in SHIPPED {
             let mut scenario = Scenario::parse(text).unwrap();
-            if scenario.random.is_some() {
+            if let Some(overlaps) = scenario.random.as_ref().map(|random| random.at_once > 1) {
                 let soak = Soak { seed: 1, duration_s: 600.0, kinds: SOAK_KINDS.to_vec(), target: None };
                 scenario = soak.scenario(scenario).unwrap();
-                assert!(scenario.faults.chunks_exact(2).all(|pair| pair[1].at_s < pair[0].end_s()), "{name}");
+                assert!(
+                    scenario.faults.chunks_exact(2).all(|pair| (pair[1].at_s < pair[0].end_s()) == overlaps),
+                    "{name}"
+                );
             }
             let steps = steps(&scenario, &Topology::of_shape(&scenario.cluster)).unwrap();
             assert_eq!(steps.iter().any(|step| !step.quorum.is_kept()), scenario.loses_quorum, "{name}");

@@ -1,6 +1,7 @@
 //! The observations of one drill, and their files. All times are microseconds on the drill's clock.
 
 use std::{
+    collections::BTreeMap,
     fs::{self, File},
     io::{BufReader, BufWriter, Write},
     path::Path,
@@ -48,6 +49,12 @@ pub struct Recording {
     /// `None` on an existing cluster, where the drill writes no active alerts.
     pub sightings: Option<Vec<Sighting>>,
     pub alerts_removed: u64,
+    /// Searches that were answered but incomplete, by their reason.
+    #[serde(default)]
+    pub incomplete: BTreeMap<String, u64>,
+    /// Of the nodes that a local cluster started with.
+    #[serde(default)]
+    pub usage: Vec<Usage>,
     /// Why the drill ended early.
     pub aborted: Option<String>,
     /// Why the cluster counted as unhealthy when the wait for its recovery ran out.
@@ -112,6 +119,16 @@ pub struct Sighting {
     pub found: bool,
 }
 
+/// The resources that one node used at one time.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct Usage {
+    pub node: u64,
+    pub at_us: u64,
+    pub memory_mib: u64,
+    pub threads: u64,
+    pub disk_mib: u64,
+}
+
 /// One status request to one node.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct Poll {
@@ -133,6 +150,8 @@ impl Poll {
 pub struct Status {
     pub ready: bool,
     pub leads: bool,
+    #[serde(default)]
+    pub is_learner: bool,
     pub epoch: u64,
     pub term: u64,
     pub applied_index: u64,

@@ -21,6 +21,7 @@ use rand::{Rng, SeedableRng, rngs::SmallRng};
 use tokio::time::sleep;
 
 pub use alerts::{Alerts, Known};
+pub use policy::{AGREEMENT, agreement};
 pub use reader::read_all;
 pub use recorder::Recorder;
 pub use records::{Person, number_of, record, value_of};

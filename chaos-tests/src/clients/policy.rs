@@ -9,7 +9,7 @@ use super::{Client, Hands};
 pub const AGREEMENT: &str = "fr-1";
 
 /// Whether the partner may see covert alerts changes now and then.
-fn agreement(covert: bool) -> pb::Agreement {
+pub fn agreement(covert: bool) -> pb::Agreement {
     let rights =
         |fields: &[&str]| Some(pb::FieldRights { fields: fields.iter().map(|field| (*field).to_owned()).collect() });
     let categories = if covert { &["arrest", "discreet-check"][..] } else { &["arrest"] };

@@ -117,6 +117,10 @@ pub struct Plan {
     pub mistake: Option<Mistake>,
     /// Ends one in three of the other runs.
     pub disk_loss: Option<DiskLoss>,
+    /// In one run of five, a second cluster follows this one.
+    pub has_partner: bool,
+    /// One run of five ends with a rollback of all disks.
+    pub rolls_back: bool,
 }
 
 impl Plan {
@@ -149,6 +153,8 @@ impl Plan {
             lasting: Lasting::ALL.get(random.random_range(0..3 * Lasting::ALL.len())).copied(),
             mistake: Mistake::ALL.get(random.random_range(0..4 * Mistake::ALL.len())).copied(),
             disk_loss: DiskLoss::ALL.get(random.random_range(0..3 * DiskLoss::ALL.len())).copied(),
+            has_partner: random.random_ratio(1, 5),
+            rolls_back: random.random_ratio(1, 5),
         }
     }
 }

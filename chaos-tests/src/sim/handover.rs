@@ -1,12 +1,14 @@
 //! Requests a leadership transfer to a lagging node, with no other fault active. The leader must refuse and keep
 //! serving. If it began the transfer, it would accept no writes until another node was elected.
 
-use std::time::Duration;
+use std::{sync::atomic::Ordering::Relaxed, time::Duration};
 
-use super::{World, net::node_name};
+use super::World;
 use crate::{faults::Order, validate::Findings};
 
-/// A node that the leader has not heard of for a second is no candidate at all.
+/// Longer than the leader waits for a candidate.
+const STALL_MS: u64 = 4000;
+/// The leader waits longer for a candidate whose disk has been slow for longer.
 const LAG: Duration = Duration::from_millis(700);
 /// Acknowledged writes that the candidate lacks.
 const LACKS: usize = 2;
@@ -29,14 +31,11 @@ pub fn to_a_laggard(world: &mut World, voters: &[u64], findings: &mut Findings) 
         let others: Vec<u64> = voters.iter().copied().filter(|id| *id != leader).collect();
         // Without the candidate the rest must still be able to commit.
         let Some(candidate) = world.pick(&others).filter(|_| others.len() >= 2) else { return Ok(()) };
-        let (from, to) = (node_name(leader), node_name(candidate));
-        world.timeline.note(
-            "handover",
-            format!("node {candidate} is the transfer target but receives nothing from node {leader}"),
-        );
-        world.take_way(&from, &to);
-        world.sim.partition_oneway(from.as_str(), to.as_str());
-        world.note_cut(&from, &to);
+        world
+            .timeline
+            .note("handover", format!("node {candidate} is the transfer target, but its disk stores nothing"));
+        // It still answers pings, so only its log position speaks against it.
+        world.machines[&candidate].slow_disk_ms.store(STALL_MS, Relaxed);
         let cut_us = world.time.now_us();
         let lags = world.step_until(LAG, |world| written_since(world, cut_us) >= LACKS)?;
         let mut done = None;
@@ -49,8 +48,8 @@ pub fn to_a_laggard(world: &mut World, voters: &[u64], findings: &mut Findings) 
             })?;
         }
         let still_leads = leads(world);
-        world.sim.repair(from.as_str(), to.as_str());
-        world.free_way(&from, &to);
+        world.machines[&candidate].slow_disk_ms.store(0, Relaxed);
+        world.step_until(Duration::from_millis(STALL_MS), |_| false)?;
         if tried {
             findings.checked += 1;
             if done != Some(false) || !still_leads {

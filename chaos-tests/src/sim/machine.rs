@@ -41,6 +41,8 @@ pub struct Machine {
     pub mistake: Mutex<Option<Mistake>>,
     /// If not empty, the node rejoins through these Raft addresses.
     pub rejoins_at: Mutex<Vec<String>>,
+    /// The disk was rolled back, and its node has not found that out yet.
+    pub hides_rollback: AtomicBool,
     processes: AtomicU64,
     seed: u64,
 }
@@ -58,6 +60,7 @@ impl Machine {
             paused: AtomicBool::new(false),
             mistake: Mutex::default(),
             rejoins_at: Mutex::default(),
+            hides_rollback: false.into(),
             processes: AtomicU64::new(0),
             seed,
         })

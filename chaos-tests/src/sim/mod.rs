@@ -1,7 +1,10 @@
 //! Simulates whole clusters in one thread on virtual time. The real node code, from the key-value engine up, runs on
 //! simulated disks, clocks and network. The seed determines the entire run.
 
+mod backups;
+mod bucket;
 pub mod disk;
+mod exchange;
 mod handover;
 pub mod lasting;
 mod load;

@@ -10,7 +10,7 @@ use std::{
 };
 
 use alert_core::alert::{Caller, Role};
-use alert_node::seam::{Accepted, Connector, Io, Listener, PeerIdentity, PeerTarget};
+use alert_node::seam::{Accepted, Connector, Io, Listener, PeerIdentity, PeerTarget, SourceConnector, SourceTarget};
 use futures::future::BoxFuture;
 use parking_lot::Mutex;
 use tokio::time::sleep;
@@ -129,7 +129,11 @@ impl Listener for SimListener {
                 let (stream, from) = self.listener.accept().await?;
                 // The Raft port takes nodes only, as the certificates have it.
                 match self.directory.identify(from.ip()) {
-                    Ok(peer) if self.port == CLIENT_PORT || peer.node_id.is_some() => {
+                    Ok(mut peer) if self.port == CLIENT_PORT || peer.node_id.is_some() => {
+                        // Only the partner's nodes call a client port.
+                        if self.port == CLIENT_PORT && peer.node_id.take().is_some() {
+                            peer.caller = crate::clients::Task::WatchPartner.caller("store");
+                        }
                         return Ok(Accepted { stream: Box::new(stream), peer, remote_address: from.to_string() });
                     }
                     Ok(_) | Err(_) => drop(stream),
@@ -181,5 +185,11 @@ impl alert_client::Connector for SimConnector {
     fn connect(&self, address: &str) -> alert_client::BoxFuture<io::Result<Box<dyn alert_client::Io>>> {
         let (this, address) = (self.clone(), address.to_owned());
         Box::pin(async move { Ok(Box::new(this.open(address).await?) as Box<dyn alert_client::Io>) })
+    }
+}
+
+impl SourceConnector for SimConnector {
+    fn connect(&self, target: SourceTarget) -> BoxFuture<'static, io::Result<Box<dyn Io>>> {
+        Connector::connect(self, PeerTarget::any_at(&target.address))
     }
 }

@@ -16,7 +16,7 @@ use alert_core::{
 };
 use alert_node::{
     assembly::Assembly,
-    backend::AdminBackend,
+    health::Condition,
     storage::{
         inspect::{entries, fingerprint},
         state::StateStore,
@@ -77,6 +77,7 @@ struct Seen {
 pub struct NodeSeen {
     pub leads: bool,
     pub ready: bool,
+    pub is_learner: bool,
     pub term: u64,
     /// The last entry of its log.
     pub last: u64,
@@ -95,7 +96,7 @@ impl Observer {
     /// Watches a node's process until it ends.
     pub async fn watch(self, id: u64, assembly: Assembly) {
         let mut position = assembly.storage.state.position();
-        let admin = assembly.node.admin();
+        let admin = &assembly.admin;
         self.seen.lock().stores.insert(id, assembly.storage.state.clone());
         let mut next = 1;
         loop {
@@ -109,11 +110,12 @@ impl Observer {
             drop(view);
             let applied = print.position.applied_index().unwrap_or(0);
             self.state(id, applied, print.state_hash);
-            if let Some(reason) = assembly.node.fences().reason() {
+            let fences = [Condition::Superseded, Condition::Fork, Condition::UnreportedLoss, Condition::RolledBack];
+            if let Some(reason) = fences.into_iter().find_map(|fence| assembly.node.health().reason(fence)) {
                 self.violation(super::mistake::RULE, format!("node {id} is fenced: {reason}"));
                 return;
             }
-            if let Some(damage) = assembly.node.damage() {
+            if let Some(damage) = assembly.node.health().reason(Condition::StateDamaged) {
                 self.violation("no node finds its state damaged", format!("node {id}: {damage}"));
                 return;
             }
@@ -131,7 +133,7 @@ impl Observer {
                     found.into_iter().for_each(|entry| self.entry(id, entry));
                 }
             }
-            if let Ok(status) = admin.status().await {
+            if let Ok(status) = admin.brief_status() {
                 let members = status
                     .members
                     .iter()
@@ -147,6 +149,7 @@ impl Observer {
                     NodeSeen {
                         leads: status.role == "leader",
                         ready: status.ready,
+                        is_learner: status.role == "learner",
                         term: status.term,
                         last: status.last_log_index,
                         applied: status.applied_index,
@@ -200,14 +203,14 @@ impl Observer {
         }
     }
 
-    /// A member votes only after it has kept up with the log as a learner for a while; but for the one that founds.
+    /// A member votes only after it has kept up with the log as a learner for a while; but for the founders.
     fn stages(&self, members: &[pb::MemberStatus]) {
         let now_us = self.time.now_us();
         let mut seen = self.seen.lock();
-        seen.membership = members.to_vec();
+        let are_founders = std::mem::replace(&mut seen.membership, members.to_vec()).is_empty();
         for member in members {
             let since_us = *seen.member_since.entry(member.node_id).or_insert(now_us);
-            if member.kind != "voter" || !seen.voters.insert(member.node_id) || members.len() == 1 {
+            if member.kind != "voter" || !seen.voters.insert(member.node_id) || are_founders {
                 continue;
             }
             seen.findings.checked += 1;

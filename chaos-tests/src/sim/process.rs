@@ -1,17 +1,30 @@
 //! A node process on a simulated machine: the real node code on simulated seams.
 
-use std::{io, sync::Arc, time::Duration};
+use std::{
+    io,
+    sync::{Arc, atomic::Ordering::Relaxed},
+    time::Duration,
+};
 
+use alert_cluster_config::{Config, NodeConfig};
 use alert_node::{
-    api::{self, AdmissionLimits, ApiOptions, TokenSealer},
-    assembly::{Assembly, Blueprint},
+    api::{AdmissionLimits, ApiOptions, TokenSealer},
+    assembly::{Assembly, AssemblyError, Blueprint, Extras},
     audit::AuditOptions,
+    backend::{Deadline, Level, Store},
+    health::Condition,
+    maintenance::Setup,
+    net::Transport,
     raft::{RaftOptions, Timings, options::LogBounds},
+    rejoin::Rejoin,
     storage::{data_directory::DirectoryOptions, engine::memory::MemoryEngines, types::Node},
 };
+use object_store::memory::InMemory;
 use tokio::time::sleep;
 
 use super::{
+    bucket::Bucket,
+    exchange,
     machine::{AUDIT, LOG, Machine, STATE},
     mistake::{self, Mistake},
     net::{CLIENT_PORT, Directory, RAFT_PORT, SimConnector, SimListener, address, node_name},
@@ -45,6 +58,9 @@ pub struct Surroundings {
     pub timeline: Timeline,
     /// Small, so that snapshots and purges happen within a run.
     pub log: LogBounds,
+    /// The content of the backup store, and the key that it is encrypted to.
+    pub objects: InMemory,
+    pub recipient: String,
 }
 
 /// Runs a node until it fails by itself, or its machine crashes.
@@ -56,8 +72,8 @@ pub async fn run(machine: Arc<Machine>, around: Surroundings) -> turmoil::Result
         return run_fork(mistake, &machine, &around).await;
     }
     let (blueprint, seeds) = (blueprint(&machine, &around), machine.rejoins_at.lock().clone());
-    let rejoin = (!seeds.is_empty()).then(|| alert_node::rejoin::Rejoin::new(&blueprint, seeds));
-    let assembly = match Assembly::open(blueprint).await {
+    let rejoin = (!seeds.is_empty()).then(|| Rejoin::new(&blueprint, seeds));
+    let assembly = match open(blueprint, rejoin.clone(), &around).await {
         Ok(assembly) => assembly,
         Err(error) => {
             around.timeline.note(&name, format!("failed to start: {error}"));
@@ -71,22 +87,12 @@ pub async fn run(machine: Arc<Machine>, around: Surroundings) -> turmoil::Result
     };
     let process = machine.processes();
     around.timeline.note(&name, format!("started (process {process})"));
+    serve(&assembly, &name, &around.directory).await?;
+    if machine.hides_rollback.load(Relaxed) {
+        return run_rolled_back(&assembly, &machine, &around).await;
+    }
     let watching = tokio::spawn(around.observer.clone().watch(machine.id, assembly.clone()));
-    serve(&assembly, &around.directory).await?;
-    let node = assembly.node.clone();
-    let rejoining = rejoin.map(|rejoin| tokio::spawn(async move { rejoin.watch(&node).await }));
-    let failure = loop {
-        if rejoining.as_ref().is_some_and(|task| task.is_finished()) {
-            break "it must rejoin".into();
-        }
-        if let Some(failure) = assembly.node.failure() {
-            break failure;
-        }
-        if let Some(failure) = assembly.audit.failure().borrow().clone() {
-            break failure;
-        }
-        sleep(Duration::from_millis(5)).await;
-    };
+    let failure = assembly.failed().await;
     watching.abort();
     around.timeline.note(&name, format!("stopped itself: {failure}"));
     Ok(())
@@ -96,21 +102,50 @@ pub async fn run(machine: Arc<Machine>, around: Surroundings) -> turmoil::Result
 async fn run_fork(mistake: Mistake, machine: &Arc<Machine>, around: &Surroundings) -> turmoil::Result {
     let mut blueprint = blueprint(machine, around);
     mistake.make(&mut blueprint).await?;
-    let assembly = Assembly::open(blueprint).await?;
-    serve(&assembly, &around.directory).await?;
+    let assembly = open(blueprint, None, around).await?;
+    serve(&assembly, &node_name(machine.id), &around.directory).await?;
     *machine.mistake.lock() = None;
     alert_node::backend::Store::ready(&assembly.node).wait_for(|is_ready| *is_ready).await?;
     around.observer.violation(mistake::RULE, format!("the fork of node {} serves", machine.id));
     std::future::pending().await
 }
 
-async fn serve(assembly: &Assembly, directory: &Directory) -> io::Result<()> {
-    let raft_port = SimListener::bind(directory.clone(), RAFT_PORT).await?;
-    let client_port = SimListener::bind(directory.clone(), CLIENT_PORT).await?;
-    let node = assembly.node.clone();
-    tokio::spawn(async move { node.serve(Box::new(raft_port)).await });
-    let (api, ready) = (assembly.api.clone(), alert_node::backend::Store::ready(&assembly.node));
-    tokio::spawn(async move { api::serve(api, Box::new(client_port), ready, std::future::pending()).await });
+async fn run_rolled_back(assembly: &Assembly, machine: &Machine, around: &Surroundings) -> turmoil::Result {
+    while assembly.node.read(Level::Local, Deadline::now()).await.is_err() {
+        if assembly.node.health().is_raised(Condition::RolledBack) {
+            machine.hides_rollback.store(false, Relaxed);
+        }
+        sleep(Duration::from_millis(1)).await;
+    }
+    around.observer.violation(super::backups::WITNESS_RULE, format!("node {} serves", machine.id));
+    machine.hides_rollback.store(false, Relaxed);
+    std::future::pending().await
+}
+
+/// Opens the node with everything that `alertd` runs, apart from TLS and the limits of a process.
+async fn open(blueprint: Blueprint, rejoin: Option<Rejoin>, around: &Surroundings) -> Result<Assembly, AssemblyError> {
+    let (mut config, raft) = (NodeConfig::sample(), &blueprint.raft);
+    (config.node.cluster_id, config.node.id, config.node.name) =
+        (raft.cluster_id.clone(), raft.node_id, raft.node.name.clone());
+    config.storage.log_directory = blueprint.directories.log.clone();
+    config.storage.audit_directory = blueprint.audit.directory.clone();
+    config.backup = Default::default();
+    (config.backup.store, config.backup.audit_store) = (Some("/store".into()), Some("/store".into()));
+    config.backup.recipients = Some(vec![around.recipient.clone()]);
+    let (transport, mut seed) = (Arc::new(Transport::Plaintext { line: String::new() }), [0; 8]);
+    blueprint.host.random.fill(&mut seed);
+    let mut backups = Setup::new(config, transport, blueprint.engines.clone()).expect("the settings are valid");
+    backups.store =
+        Some(alert_backup::Store::simulated(Arc::new(Bucket::new(around.objects.clone(), u64::from_le_bytes(seed)))));
+    let mut extras = Extras::default();
+    (extras.monitor.home, extras.rejoin, extras.backups) = (Some(raft.home), rejoin, Some(backups));
+    Assembly::open_with(blueprint, extras).await
+}
+
+async fn serve(assembly: &Assembly, name: &str, directory: &Directory) -> io::Result<()> {
+    assembly.api.connect_live_sources(Arc::new(SimConnector { directory: directory.clone(), from: name.into() }));
+    assembly.serve_peers(Box::new(SimListener::bind(directory.clone(), RAFT_PORT).await?));
+    assembly.serve_callers(Box::new(SimListener::bind(directory.clone(), CLIENT_PORT).await?));
     Ok(())
 }
 
@@ -130,7 +165,10 @@ fn blueprint(machine: &Arc<Machine>, around: &Surroundings) -> Blueprint {
         alert_node::storage::set_aside::Disks { data: directories.clone(), audit: AUDIT.into() }.raft_id(&*host.files);
     let mut raft = RaftOptions::new(CLUSTER, directories.node_id, node, Timings::for_election_timeout(ELECTION));
     raft.log = around.log;
-    raft.admits_rejoins = true;
+    (raft.admits_rejoins, raft.has_backup_store, raft.has_audit_store) = (true, true, true);
+    if exchange::NODES.contains(&id) {
+        (raft.home, raft.cluster.initial_members) = ("FR", exchange::NODES.map(|id| address(id, RAFT_PORT)).into());
+    }
     raft.promote_after = PROMOTE_AFTER;
     (raft.integrity.hash_interval, raft.integrity.scrub_interval) = (CHECK_INTERVAL, CHECK_INTERVAL);
     Blueprint {

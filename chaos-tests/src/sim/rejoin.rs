@@ -47,6 +47,13 @@ impl DiskLoss {
         machine.disk.lose_power_after(world.random.random_range(1..200));
         let is_back = world.step_until(LIMIT, |world| {
             let seen = &world.observer;
+            if seen.node(victim).ready && seen.node(victim).is_learner && kind.as_deref() == Some("voter") {
+                seen.violation(
+                    "a rejoining voter is not ready until it votes",
+                    format!("node {victim} is a ready learner"),
+                );
+                return true;
+            }
             seen.node(victim).ready && seen.kind_of(victim).is_none() && seen.kind_of(victim + REJOIN_ID_STEP) == kind
         })?;
         machine.disk.disarm();

@@ -12,7 +12,10 @@ use std::{
 use alert_node::seam::FileSystem;
 
 use super::{
-    SimTime, World, handover,
+    SimTime, World,
+    backups::{self, Rollback},
+    exchange::Partner,
+    handover,
     load::{Load, acknowledged},
     machine::{AUDIT, START_MS},
     minority,
@@ -107,6 +110,11 @@ fn whole(seed: u64, plan: Plan, world: &mut World) -> Run {
     findings.merge(check_linearizable(&load.history, CheckerBounds::default()));
     findings.merge(check_levels(&load.history, CLOCK_ERROR_US));
     findings.merge(replay(world, &plan, &load, is_well));
+    if let Some(rollback) = world.rollback.take().filter(|_| is_well)
+        && let Err(broken) = rollback.check(world, &mut findings)
+    {
+        findings.violation("no part of the simulation fails", world.time.now_us(), broken);
+    }
     findings.merge(world.observer.findings());
     for (kind, times) in world.recorder.faults() {
         nemesis.tally.happened(kind, times);
@@ -134,12 +142,14 @@ fn course(world: &mut World, nemesis: &mut Nemesis, plan: &Plan, findings: &mut 
     if !findings.inconclusive.is_empty() {
         return Ok(());
     }
+    let mut partner = plan.has_partner.then(|| Partner::start(world)).transpose()?;
     world.recorder.begin_traffic();
     let end_us = world.time.now_us() + plan.traffic.as_micros() as u64;
     let latest_us = end_us + GRACE_US;
     let mut look_us = 0;
     loop {
         world.step()?;
+        partner.iter_mut().for_each(|partner| partner.disturb(world));
         let now_us = world.time.now_us();
         let unproven = !nemesis.missing().is_empty() || nemesis.is_waiting();
         // Past its time the cluster is left in peace, but for what has not happened yet.
@@ -155,7 +165,10 @@ fn course(world: &mut World, nemesis: &mut Nemesis, plan: &Plan, findings: &mut 
             }
         }
     }
-    liveness(world, nemesis, plan, findings)
+    liveness(world, nemesis, plan, findings)?;
+    let Some(leader) = world.observer.leader().filter(|_| findings.violations.is_empty()) else { return Ok(()) };
+    backups::check_shipped(world, world.observer.node(leader).applied, findings)?;
+    partner.map_or(Ok(()), |partner| partner.check(world, &standing_members(world), findings))
 }
 
 fn form(world: &mut World, plan: &Plan, findings: &mut Findings) -> Result<(), String> {
@@ -253,6 +266,10 @@ fn liveness(world: &mut World, nemesis: &mut Nemesis, plan: &Plan, findings: &mu
         if let Some(victim) = world.pick(&members).filter(|_| converged && voters >= 3) {
             loss.check(world, victim, &members, findings)?;
         }
+    }
+    if plan.rolls_back && converged {
+        world.rollback = Rollback::prepare(world, &standing_members(world))?;
+        findings.inconclusive.extend(world.rollback.is_none().then(|| "too little was shipped for a rollback".into()));
     }
     world.recorder.end_traffic();
     converged = converged && world.step_until(Duration::from_secs(90), |world| stands(world, nemesis, 0))?;

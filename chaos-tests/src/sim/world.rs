@@ -1,19 +1,23 @@
 //! One simulated cluster with its clients, and the controls to step, crash, partition and heal it.
 
 use std::{
+    cell::RefCell,
     collections::{BTreeMap, BTreeSet},
     net::SocketAddr,
+    rc::Rc,
     sync::{Arc, atomic::Ordering::Relaxed},
     time::{Duration, UNIX_EPOCH},
 };
 
+use alert_client::AlertClient;
+use alert_core::alert::Caller;
 use alert_node::raft::options::LogBounds;
 use rand::{Rng, SeedableRng, rngs::SmallRng};
 use turmoil::{Builder, Protocol, Segment, Sim};
 
 use super::{
     machine::{Machine, START_MS},
-    net::{Directory, SimConnector, node_name},
+    net::{CLIENT_PORT, Directory, SimConnector, address, node_name},
     observer::Observer,
     process::{self, Surroundings},
     time::{STEP_US, SimTime},
@@ -52,7 +56,9 @@ pub struct World {
     pub standing: BTreeMap<u64, Standing>,
     pub random: SmallRng,
     pub directory: Directory,
-    around: Surroundings,
+    pub(super) around: Surroundings,
+    /// Made at the end of the run.
+    pub(super) rollback: Option<super::backups::Rollback>,
     seed: u64,
     clients: BTreeSet<String>,
     /// Pairs of hosts between which something is wrong.
@@ -83,6 +89,8 @@ impl World {
             directory: directory.clone(),
             observer: observer.clone(),
             timeline: timeline.clone(),
+            objects: Default::default(),
+            recipient: alert_backup::generate_identity().1,
             log: LogBounds {
                 snapshot_after_bytes: plan.snapshot_after_bytes,
                 keep_bytes: plan.snapshot_after_bytes / 2,
@@ -105,6 +113,7 @@ impl World {
             random: SmallRng::seed_from_u64(seed ^ 0xFA_0175),
             directory,
             around,
+            rollback: None,
             seed,
             clients: BTreeSet::new(),
             broken: BTreeSet::new(),
@@ -151,6 +160,29 @@ impl World {
         self.sim.client(name, work);
         self.directory.add_client(name, task.caller(name), self.sim.lookup(name));
         self.clients.insert(name.to_owned());
+    }
+
+    /// Runs `work` to its end on a new client of `nodes`.
+    pub(super) fn call<T: 'static, F: Future<Output = Result<T, alert_client::Error>>>(
+        &mut self,
+        caller: Caller,
+        nodes: &[u64],
+        work: impl FnOnce(AlertClient) -> F + 'static,
+    ) -> Result<T, String> {
+        let (name, result) = (format!("caller-{}", self.clients.len()), Rc::new(RefCell::new(None)));
+        let connector = Arc::new(SimConnector { directory: self.directory.clone(), from: name.clone() });
+        let builder = AlertClient::builder().seeds(Vec::from_iter(nodes.iter().map(|id| address(*id, CLIENT_PORT))));
+        let builder =
+            builder.connector(connector).seed(self.random.random()).officer_ref("sim").purpose("border-control");
+        let slot = result.clone();
+        self.sim.client(name.as_str(), async move {
+            slot.replace(Some(work(builder.build()?).await));
+            Ok(())
+        });
+        self.directory.add_client(&name, caller.clone(), self.sim.lookup(name.as_str()));
+        self.clients.insert(name);
+        self.step_until(Duration::from_secs(60), |_| result.borrow().is_some())?;
+        result.take().ok_or(format!("{caller} waited in vain"))?.map_err(|error| format!("{caller}: {error}"))
     }
 
     /// One millisecond. Machines whose power went in the middle of their work are taken down, nodes whose time has come

@@ -24,8 +24,8 @@ fn start(cluster: &LocalCluster, node: &NodeProcess) {
 /// Waits until node 1 lists exactly these members, and all are ready.
 async fn until_members(cluster: &LocalCluster, expected: &str) {
     wait_until(expected, LIMIT, || async {
-        let members =
-            Vec::from_iter(cluster.status(1).await?.members.iter().map(|it| format!("{} {}", it.kind, it.node_id)));
+        let Ok(status) = cluster.status(1).await else { return Ok(None) };
+        let members = Vec::from_iter(status.members.iter().map(|it| format!("{} {}", it.kind, it.node_id)));
         Ok((members.join(", ") == expected).then_some(()))
     })
     .await

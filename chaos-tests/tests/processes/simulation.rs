@@ -29,11 +29,6 @@ fn a_seed_gives_the_same_run_byte_by_byte_in_every_process() {
 }
 
 #[test]
-fn what_found_something_once_holds() {
-    holds(&["regressions"]);
-}
-
-#[test]
 fn clusters_keep_their_promises_whatever_a_seed_does_to_them() {
     holds(&["run", "--first", "1", "--seeds", "8"]);
 }

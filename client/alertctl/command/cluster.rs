@@ -50,9 +50,15 @@ enum Verb {
     },
     /// Transfer leadership.
     TransferLeader {
-        /// The id of the target voter; default: the most up-to-date voter.
+        /// The id of the target voter; default: the fittest voter.
         #[arg(default_value_t = 0, hide_default_value = true)]
         to: u64,
+    },
+    /// Say whether a quorum of ready voters remains without a node. Exits with 0 only if it does.
+    MayStop {
+        /// The node's id.
+        #[arg(value_parser = clap::value_parser!(u64).range(1..))]
+        id: u64,
     },
     /// Show the nodes of the cluster and their health.
     Status(status::Status),
@@ -77,6 +83,7 @@ pub async fn run(app: &App, cluster: Cluster) -> Result<Exit, Failure> {
         Verb::Status(arguments) => return status::run(app, arguments).await,
         Verb::Revoke(arguments) => return super::revoke::run(app, arguments).await,
         Verb::Revocations => return super::revoke::list(app).await,
+        Verb::MayStop { id } => return may_stop(app, id).await,
         Verb::Init => {
             if app.client.defaults().only_node.is_none() {
                 return Err(Failure::usage("specify the node to bootstrap the cluster on: --node host:port"));
@@ -139,6 +146,18 @@ pub async fn run(app: &App, cluster: Cluster) -> Result<Exit, Failure> {
         }
     }
     Ok(Exit::Ok)
+}
+
+async fn may_stop(app: &App, id: u64) -> Result<Exit, Failure> {
+    let answer = app.client.admin().may_stop(id).await.map_err(|error| match error.grpc {
+        Code::Unimplemented => Failure::failed("the node runs a release before 0.4.0; ask another with --node"),
+        _ => error.into(),
+    })?;
+    app.output.message(&answer, |answer| match answer.may_stop {
+        true => format!("node {id} may stop"),
+        false => format!("node {id} must not stop: {}", answer.reason),
+    })?;
+    Ok(if answer.may_stop { Exit::Ok } else { Exit::Failed })
 }
 
 async fn accept_loss(app: &App) -> Result<(), Failure> {

@@ -73,6 +73,13 @@ impl Routing {
         self.route_to(id, address).filter(|node| !self.is_foreign_node(node))
     }
 
+    /// Reconnects if `node` is a gateway, because the member behind it does not serve.
+    pub(super) fn redial_gateway(&self, node: &Node) {
+        if self.gateways(&self.view()).iter().any(|(gateway, _)| gateway.address() == node.address()) {
+            node.renew_connections();
+        }
+    }
+
     /// If no connection leads to the leader, reconnects to the gateways: a load balancer may then choose the leader.
     pub(super) fn seek_leader(&self) {
         let view = self.view();

@@ -178,6 +178,7 @@ fn take_in(routing: &Routing, seen: Seen) {
                 }
                 None => node.serves(),
                 Some(reason) => {
+                    routing.redial_gateway(&node);
                     if node.serves_not() {
                         debug!(node = node.address(), reason, "node is not serving reads");
                     }

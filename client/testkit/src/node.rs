@@ -2,7 +2,6 @@
 
 use std::{
     error::Error,
-    future::pending,
     net::{Ipv4Addr, SocketAddr},
     path::Path,
     sync::{Arc, mpsc},
@@ -11,7 +10,7 @@ use std::{
 };
 
 use alert_node::{
-    api::{self, ApiOptions, TokenSealer},
+    api::{ApiOptions, TokenSealer},
     assembly::{Assembly, Blueprint, read_tables},
     audit::AuditOptions,
     backend::{AdminBackend, Store},
@@ -56,7 +55,7 @@ impl RunningNode {
                 };
                 let _ = started.send(Ok(address));
                 let _ = stopped.await;
-                assembly.api.stop();
+                // A graceful stop would wait for the clients, whose runtime may be blocked by this very drop.
                 assembly.node.stop().await;
                 // The files are deleted next.
                 let _ = assembly.storage.close().await;
@@ -107,11 +106,11 @@ async fn serve(directory: &Path, cluster_id: String) -> Result<(Assembly, Socket
         host,
     })
     .await?;
-    let admin = assembly.node.admin();
+    let admin = &assembly.admin;
     admin.init(deadline).await?;
     admin.finalise_upgrade(deadline).await?;
     tables.await?;
     let port = Box::new(TcpServer::on(listener, transport, Port::Client));
-    tokio::spawn(api::serve(assembly.api.clone(), port, assembly.node.ready(), pending()));
+    assembly.serve_callers(port);
     Ok((assembly, address))
 }

@@ -14,6 +14,8 @@ voters: 3
 readReplicas: 0
 # Nodes with an empty or damaged volume join by themselves.
 rejoin: true
+# A deleted pod keeps running while the quorum needs it, for at most this long.
+stopTimeoutSeconds: 3600
 clusterDomain: cluster.local
 
 zones:

@@ -106,8 +106,7 @@ impl AuditWriter {
             store.put_json(&head_name(&self.log), &head).await?;
             self.head = Some(head);
         }
-        let encrypted = tokio::task::spawn_blocking(move || to.encrypt(&bytes)).await;
-        let encrypted = encrypted.map_err(|error| Error::Io(error.to_string()))?;
+        let encrypted = store.compute(move || to.encrypt(&bytes)).await?;
         store.put(&format!("{AUDIT}/{}/{file}/{start:012}-{end:012}.age", self.log), encrypted).await?;
         self.stored.insert(file.to_owned(), end);
         Ok(())

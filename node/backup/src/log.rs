@@ -105,8 +105,7 @@ impl Store {
             let encrypted = to.encrypt(&content);
             (format!("{stem}-{}.age", checksum(&encrypted)), encrypted)
         };
-        let (name, encrypted) =
-            tokio::task::spawn_blocking(seal).await.map_err(|error| Error::Io(error.to_string()))?;
+        let (name, encrypted) = self.compute(seal).await?;
         self.put(&name, encrypted).await
     }
 

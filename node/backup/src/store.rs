@@ -28,6 +28,8 @@ pub struct Store {
     /// See [`Store::with_cache`].
     cache: Option<PathBuf>,
     notify: Option<fn(String)>,
+    /// See [`Store::simulated`].
+    is_simulated: bool,
 }
 
 /// The stored pieces by file id and position. Concurrent writers may each have stored a copy.
@@ -78,7 +80,7 @@ impl Store {
             }
             Location::S3 { bucket, prefix } => (Arc::new(PrefixStore::new(s3::client(bucket, options)?, prefix)), None),
         };
-        Ok(Self { objects, location: location.to_owned(), directory, cache: None, notify: None })
+        Ok(Self { objects, location: location.to_owned(), directory, cache: None, notify: None, is_simulated: false })
     }
 
     /// Like [`Store::open`], but creates a missing directory. A bucket must exist.
@@ -87,6 +89,29 @@ impl Store {
             fs::create_dir_all(path).map_err(Error::io(path))?;
         }
         Self::open(location, options)
+    }
+
+    /// A store over `objects` that uses no thread, so that a simulation stays deterministic.
+    pub fn simulated(objects: Arc<dyn ObjectStore>) -> Self {
+        Self {
+            objects,
+            location: "the simulated store".into(),
+            directory: None,
+            cache: None,
+            notify: None,
+            is_simulated: true,
+        }
+    }
+
+    /// Runs CPU-bound work off the async runtime.
+    pub(crate) async fn compute<T: Send + 'static>(
+        &self,
+        work: impl FnOnce() -> T + Send + 'static,
+    ) -> Result<T, Error> {
+        if self.is_simulated {
+            return Ok(work());
+        }
+        tokio::task::spawn_blocking(work).await.map_err(|error| Error::Io(error.to_string()))
     }
 
     /// Keeps the encrypted objects that are read from S3 in `directory`, so that a repeated restore resumes.

@@ -112,12 +112,24 @@ impl NamedMutant {
     pub const REJOIN_KEEPS_IDENTITY: Self = Self("rejoin-keeps-identity");
     /// The leader takes a follower's ReadIndex request as confirmation, without checking its term or the quorum.
     pub const ANY_FOLLOWER_CONFIRMS: Self = Self("any-follower-confirms");
+    /// A node that was added as a voter is ready while it is still a learner.
+    pub const READY_BEFORE_VOTING: Self = Self("ready-before-voting");
+    /// Log shipping advances its position past a segment that the store has refused.
+    pub const SHIPPING_IGNORES_FAILURE: Self = Self("shipping-ignores-failure");
+    /// A node serves although its backup store has a later history.
+    pub const WITNESS_IGNORED: Self = Self("witness-ignored");
+    /// A followed source keeps the alerts that its owner has removed.
+    pub const REMOVAL_NOT_FOLLOWED: Self = Self("removal-not-followed");
 
     const ALL: &[Self] = &[
         Self::AUDIT_NOT_REPLICATED,
         Self::OUTBOX_TRIMMED_EARLY,
         Self::REJOIN_KEEPS_IDENTITY,
         Self::ANY_FOLLOWER_CONFIRMS,
+        Self::READY_BEFORE_VOTING,
+        Self::SHIPPING_IGNORES_FAILURE,
+        Self::WITNESS_IGNORED,
+        Self::REMOVAL_NOT_FOLLOWED,
     ];
 
     /// True on a thread where it was planted.

@@ -1,6 +1,6 @@
 //! The gRPC services. They reach the rest of the node only through the traits of [`crate::backend`].
 //!
-//! * `server`: the client port; `http`: the HTTP/JSON API in front of the same services
+//! * `server`: the client port; `http`: the HTTP/JSON API in front of the same services; `port`: their connections
 //! * `request`: the caller, context and deadline of a call; `admission`: quotas, queues and connection slots
 //! * `pipeline`: the steps that all services share; `services`: one module for each service
 //! * `live`: calls to live sources; `exchange`: the leader's tasks that follow feeds and deliver hits
@@ -13,6 +13,7 @@ mod exchange;
 mod http;
 mod live;
 mod pipeline;
+mod port;
 mod receipts;
 mod rejections;
 mod request;

@@ -9,28 +9,23 @@ use alert_core::pb::{
     feed_service_server::FeedServiceServer, hit_service_server::HitServiceServer,
     maintenance_service_server::MaintenanceServiceServer, multiplex_service_server::MultiplexServiceServer,
     recovery_service_server::RecoveryServiceServer, rule_service_server::RuleServiceServer,
-    search_service_server::SearchServiceServer, source_service_server::SourceServiceServer,
-    statistics_service_server::StatisticsServiceServer, subject_access_service_server::SubjectAccessServiceServer,
-    topology_service_server::TopologyServiceServer, trust_service_server::TrustServiceServer,
-    upgrade_service_server::UpgradeServiceServer,
+    search_service_server::SearchServiceServer, shutdown_service_server::ShutdownServiceServer,
+    source_service_server::SourceServiceServer, statistics_service_server::StatisticsServiceServer,
+    subject_access_service_server::SubjectAccessServiceServer, topology_service_server::TopologyServiceServer,
+    trust_service_server::TrustServiceServer, upgrade_service_server::UpgradeServiceServer,
 };
-use futures::stream;
 use tokio::sync::watch;
-use tonic::{service::Routes, transport::Server};
+use tonic::service::Routes;
 use tonic_health::{ServingStatus, server::HealthReporter};
 
 use super::{
-    admission::{CallerKey, request_memory::RequestMemory},
+    admission::request_memory::RequestMemory,
     error_format::ErrorFormat,
     pipeline::unary::Api,
-    request::peer::{PeerStream, peer_stream},
+    port::{self, Protocol},
 };
 use crate::{
-    limits::{
-        CALL_FRAME_BYTES_MAX, CONNECTION_WINDOW_BYTES, KEEPALIVE_INTERVAL, KEEPALIVE_TIMEOUT, MESSAGE_BYTES_MAX,
-        SHUTDOWN_GRACE, STREAM_WINDOW_BYTES,
-    },
-    ops::metric,
+    limits::{CALL_FRAME_BYTES_MAX, MESSAGE_BYTES_MAX},
     seam::Listener,
 };
 
@@ -55,75 +50,38 @@ pub(super) fn services(api: &Api) -> Routes {
         AlertServiceServer SearchServiceServer FeedServiceServer HitServiceServer AgreementServiceServer
         RuleServiceServer AuditServiceServer StatisticsServiceServer TopologyServiceServer ClusterServiceServer
         SourceServiceServer MaintenanceServiceServer UpgradeServiceServer RecoveryServiceServer ExchangeServiceServer
-        AuditQueryServiceServer SubjectAccessServiceServer TrustServiceServer
+        AuditQueryServiceServer SubjectAccessServiceServer TrustServiceServer ShutdownServiceServer
     }
 }
 
-/// Accepts the next connection that gets a slot.
-pub(super) async fn accept(api: &Api, listener: &mut dyn Listener) -> io::Result<PeerStream> {
-    loop {
-        let accepted = listener.accept().await?;
-        match api.connections().take(CallerKey::from(&accepted.peer.caller)) {
-            Ok(permit) => return Ok(peer_stream(accepted, permit)),
-            // Closed at once: the caller goes to another node.
-            Err(why) => {
-                metrics::counter!(metric::OVERLOADS, "class" => why.class()).increment(1);
-                tracing::warn!(remote = accepted.remote_address, caller = %accepted.peer.caller, "{why}");
-            }
-        }
-    }
-}
-
-/// Serves until `shutdown`, then lets the calls under way end, for [`SHUTDOWN_GRACE`] at most. The gRPC health service
+/// Serves until `shutdown`, then lets the calls under way end, for a limited time. The gRPC health service
 /// follows `ready`.
 pub async fn serve(
     api: Api,
     listener: Box<dyn Listener>,
     ready: watch::Receiver<bool>,
     shutdown: impl Future<Output = ()> + Send,
-) -> Result<(), tonic::transport::Error> {
+) -> io::Result<()> {
     let (reporter, health) = tonic_health::server::health_reporter();
     let ready_now = *ready.borrow();
     report_health(&reporter, ready_now).await;
-    let following = tokio::spawn(follow_health(reporter.clone(), ready));
 
     let routes = services(&api);
     let multiplex = MultiplexServiceServer::new(api.clone()).max_decoding_message_size(CALL_FRAME_BYTES_MAX);
     let routes = routes.add_service(multiplex);
     let routes = routes.add_service(health).add_service(reflection_v1()).add_service(reflection_v1alpha());
 
-    let incoming = Box::pin(stream::unfold((api.clone(), listener), |(api, mut listener)| async {
-        let accepted = accept(&api, &mut *listener).await;
-        Some((accepted, (api, listener)))
-    }));
-    let stopping = api.stopping().clone();
+    let service = ErrorFormat(RequestMemory(api.clone(), routes.prepare()));
     let stop = async {
-        shutdown.await;
-        api.stop();
+        tokio::select! {
+            biased;
+            _ = api.stopping().run_until_cancelled(shutdown) => api.stop(),
+            () = follow_health(reporter.clone(), ready) => {}
+        }
         report_health(&reporter, false).await;
+        Ok(())
     };
-    // The multiplexed stream never ends, so it must not take the slot of a call.
-    let streams_max = api.options().calls_per_connection_max.saturating_add(1);
-    let serving = Server::builder()
-        .max_concurrent_streams(streams_max)
-        // Whoever gives up all its calls at once is no attacker.
-        .http2_max_pending_accept_reset_streams(Some(streams_max as usize))
-        .initial_connection_window_size(CONNECTION_WINDOW_BYTES)
-        .initial_stream_window_size(STREAM_WINDOW_BYTES)
-        .http2_keepalive_interval(Some(KEEPALIVE_INTERVAL))
-        .http2_keepalive_timeout(Some(KEEPALIVE_TIMEOUT))
-        .serve_with_incoming_shutdown(ErrorFormat(RequestMemory(api.clone(), routes.prepare())), incoming, stop);
-    let grace = async {
-        stopping.cancelled().await;
-        tokio::time::sleep(SHUTDOWN_GRACE).await;
-    };
-    let result = tokio::select! {
-        biased;
-        result = serving => result,
-        () = grace => Ok(()),
-    };
-    following.abort();
-    result
+    tokio::try_join!(port::serve(&api, listener, Protocol::Grpc, |_| service.clone()), stop).map(drop)
 }
 
 /// Keeps the health service in step with `ready`.
@@ -133,7 +91,7 @@ async fn follow_health(reporter: HealthReporter, mut ready: watch::Receiver<bool
         report_health(&reporter, now).await;
         if ready.changed().await.is_err() {
             report_health(&reporter, false).await;
-            return;
+            return std::future::pending().await;
         }
     }
 }

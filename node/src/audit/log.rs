@@ -33,13 +33,14 @@ use super::{
     },
     find::{Finder, Page},
     history::History,
-    sealing::Sealing,
+    sealing::{Sealer, Sealing},
 };
 use crate::{
     backend::{
         AuditBackend, AuditEntry, AuditError, AuditPage, AuditQuestion, AuditSink, AuditVerdict, BoxFuture, Receipt,
         record_of,
     },
+    health::{Condition, Duty, Health, Phase},
     limits,
     ops::metric::{AUDIT_SYNC_DURATION, AUDIT_SYNC_SECONDS, AUDIT_SYNCS},
     seam::{AppendFile, Host, Lane, run},
@@ -82,7 +83,6 @@ pub struct AuditLog {
     pub(super) options: AuditOptions,
     pub(super) copies: Copies,
     head: watch::Receiver<(u64, [u8; 32])>,
-    failure: watch::Receiver<Option<String>>,
     beginnings: Arc<Beginnings>,
     sealing: Arc<Sealing>,
     history: Arc<History>,
@@ -92,6 +92,11 @@ pub struct AuditLog {
 impl AuditLog {
     /// Opens the log, cutting a torn end, and starts its writer.
     pub async fn open(host: Host, options: AuditOptions) -> Result<Self, OpenError> {
+        Self::open_with(host, options, &Health::default()).await
+    }
+
+    /// [`Self::open`] for a node, which exits if the log cannot be written.
+    pub(crate) async fn open_with(host: Host, options: AuditOptions, health: &Health) -> Result<Self, OpenError> {
         let files = Arc::clone(&host.files);
         let (directory, cluster, node) =
             (options.directory.clone(), options.cluster_id.clone(), options.node_name.clone());
@@ -106,7 +111,7 @@ impl AuditLog {
         let history = Arc::new(history.await?);
         let (queue, waiting) = mpsc::unbounded_channel();
         let room = Arc::new(Semaphore::new(limits::AUDIT_QUEUE_RECORDS_MAX));
-        let (failed, failure) = watch::channel(None);
+        health.report(Condition::AuditUnwritable, false, "written and synced");
         let (head_sender, head) = watch::channel((tail.chain.next_sequence - 1, tail.chain.head));
         let work = DiskWork::new(host.clock.clone());
         let sealing = Arc::new(Sealing::new(&options.directory, tail.file.clone()));
@@ -119,17 +124,17 @@ impl AuditLog {
             tail: Some(Open { chain: tail.chain.clone(), path: tail.file.clone(), file: None }),
             attempts: Attempts::default(),
             head: head_sender,
-            failed,
+            failed: None,
+            health: health.clone(),
         };
         drop::<Tail>(tail);
-        tokio::spawn(writer.run(waiting));
+        health.task("audit writer", Phase::Exit).spawn(writer.run(waiting));
         Ok(Self {
             queue,
             room,
             host,
             options,
             head,
-            failure,
             beginnings: Arc::default(),
             copies: Copies::default(),
             sealing,
@@ -138,9 +143,10 @@ impl AuditLog {
         })
     }
 
-    /// The task that seals closed files. It never returns.
-    pub fn seal_closed_files(&self) -> impl Future<Output = ()> + use<> {
-        self.sealing.clone().run(self.host.clone())
+    /// The job that seals closed files.
+    pub(crate) fn sealer(&self) -> impl Duty<Host> + use<> {
+        let retry_at = tokio::time::Instant::now();
+        Sealer { sealing: self.sealing.clone(), queue: Vec::new(), failed: Default::default(), retry_at }
     }
 
     /// What this log has for its disk to do.
@@ -148,15 +154,9 @@ impl AuditLog {
         self.work.clone()
     }
 
-    /// Why nothing more is written, from the moment that it is so: a node without its log gives no answer, and takes no
-    /// change that it could not answer for, so it has to stop.
-    pub fn failure(&self) -> watch::Receiver<Option<String>> {
-        self.failure.clone()
-    }
-
     /// Returns when all records queued so far are durable, or the log has failed.
     pub async fn flush(&self) {
-        // A failure is reported through `failure`.
+        // A failure raises a condition.
         let _ = self.make_durable(Content::Records(Vec::new())).await;
     }
 
@@ -411,7 +411,8 @@ struct Writer {
     attempts: Attempts,
     head: watch::Sender<(u64, [u8; 32])>,
     /// After a failed write or sync nothing more is taken: what is on disk is not known.
-    failed: watch::Sender<Option<String>>,
+    failed: Option<AuditError>,
+    health: Health,
 }
 
 impl Writer {
@@ -433,11 +434,10 @@ impl Writer {
                     }
                 }
                 Err(error) => {
-                    self.failed.send_if_modified(|failed| {
-                        let is_first = failed.is_none();
-                        failed.get_or_insert_with(|| error.to_string());
-                        is_first
-                    });
+                    if self.failed.replace(error.clone()).is_none() {
+                        tracing::error!(%error, "the audit log cannot be written: this node has stopped serving requests");
+                        self.health.raise(Condition::AuditUnwritable, error.to_string());
+                    }
                     for (caller, _) in callers {
                         let _ = caller.send(Err(error.clone()));
                     }
@@ -447,8 +447,8 @@ impl Writer {
     }
 
     async fn write(&mut self, mut records: Vec<pb::AuditRecord>) -> Result<Vec<Receipt>, AuditError> {
-        if let Some(failed) = self.failed.borrow().clone() {
-            return Err(AuditError::Unwritable(failed));
+        if let Some(failed) = self.failed.clone() {
+            return Err(failed);
         }
         if records.is_empty() {
             return Ok(Vec::new());

@@ -17,7 +17,10 @@ use tokio::{
 };
 
 use super::SeamDisk;
-use crate::seam::{FileSystem, Host, Lane, run};
+use crate::{
+    health::{Duty, Round},
+    seam::{FileSystem, Host, Lane, run},
+};
 
 /// A file that could not be sealed is tried again this often.
 const RETRY_INTERVAL: Duration = Duration::from_secs(3600);
@@ -101,28 +104,35 @@ impl Sealing {
         let is_retired = !files.exists(&file.path) && !files.exists(&file.sealed_path());
         if is_retired { Ok(()) } else { self.directory.seal(&SeamDisk(files), file) }
     }
+}
 
-    /// Never returns.
-    pub async fn run(self: Arc<Self>, host: Host) {
-        let (mut failed, mut retry_at) = (BTreeSet::new(), Instant::now() + RETRY_INTERVAL);
-        loop {
-            let (this, files) = (self.clone(), host.files.clone());
-            let listed = run(&*host.blocking, Lane::Read, move || this.directory.list(&SeamDisk(&*files))).await;
-            let listed = listed.inspect_err(|error| tracing::warn!(%error, "failed to list the audit files to seal"));
-            // Queries are mostly about the newest.
-            for file in Directory::closed(listed.unwrap_or_default()).into_iter().rev().filter(|file| !file.is_indexed)
-            {
-                let (this, files, path) = (self.clone(), host.files.clone(), file.path.clone());
-                if !failed.contains(&path)
-                    && let Err(error) = run(&*host.blocking, Lane::Idle, move || this.seal(&*files, &file)).await
-                {
-                    tracing::error!(file = %path.display(), %error, "failed to seal an audit file");
-                    failed.insert(path);
-                }
+/// Seals one file in each round.
+pub(super) struct Sealer {
+    pub sealing: Arc<Sealing>,
+    /// The newest file comes last and is sealed first, because queries are mostly about it.
+    pub queue: Vec<LogFile>,
+    pub failed: BTreeSet<PathBuf>,
+    pub retry_at: Instant,
+}
+
+impl Duty<Host> for Sealer {
+    async fn round(&mut self, host: &Host) -> Round {
+        let (sealing, files) = (self.sealing.clone(), host.files.clone());
+        if let Some(file) = self.queue.pop() {
+            let path = file.path.clone();
+            if let Err(error) = run(&*host.blocking, Lane::Idle, move || sealing.seal(&*files, &file)).await {
+                tracing::error!(file = %path.display(), %error, "failed to seal an audit file");
+                self.failed.insert(path);
             }
-            if timeout_at(retry_at, self.work.notified()).await.is_err() {
-                (failed, retry_at) = (BTreeSet::new(), Instant::now() + RETRY_INTERVAL);
-            }
+            return Some(Duration::ZERO);
         }
+        if timeout_at(self.retry_at, sealing.work.notified()).await.is_err() {
+            (self.failed, self.retry_at) = (BTreeSet::new(), Instant::now() + RETRY_INTERVAL);
+        }
+        let listed = run(&*host.blocking, Lane::Read, move || sealing.directory.list(&SeamDisk(&*files))).await;
+        let listed = listed.inspect_err(|error| tracing::warn!(%error, "failed to list the audit files to seal"));
+        self.queue = Directory::closed(listed.ok()?);
+        self.queue.retain(|file| !file.is_indexed && !self.failed.contains(&file.path));
+        Some(Duration::ZERO)
     }
 }

@@ -1,4 +1,5 @@
-//! The traits through which the services reach the rest of the node. `raft/` implements [`Store`] and [`AdminBackend`].
+//! The traits through which the services reach the rest of the node. `raft/` implements [`Store`], and `cluster/`
+//! implements [`AdminBackend`].
 //! `audit/` implements [`AuditSink`] and [`AuditBackend`]. Tests and the simulator supply their own.
 
 mod record;
@@ -171,7 +172,6 @@ pub trait Store: Send + Sync + 'static {
     fn applied(&self) -> watch::Receiver<Applied>;
 
     /// True while reads may be served (after the first quorum-confirmed probe, not while a snapshot is installed).
-    /// Drives the health service.
     fn ready(&self) -> watch::Receiver<bool>;
 
     /// The nodes and their addresses; `answered_by` set to this node.
@@ -438,6 +438,10 @@ pub trait AdminBackend: Send + Sync + 'static {
         certificate: &'a alert_cluster_config::identity::Issued,
     ) -> BoxFuture<'a, Result<(), AdminError>>;
     fn versions(&self) -> Result<pb::Versions, AdminError>;
+    /// Says whether the quorum can spare a node, or (0) this one.
+    fn may_stop(&self, node_id: u64) -> BoxFuture<'_, Result<pb::MayStopResponse, AdminError>> {
+        Box::pin(async move { Err(AdminError::UnknownNode(node_id)) })
+    }
     /// Enables the feature version of this release, even if nodes hold it.
     fn finalise_upgrade(&self, deadline: Deadline) -> BoxFuture<'_, Result<pb::FinaliseUpgradeResponse, AdminError>>;
     /// Accepts the possible loss that the status describes as `loss`.

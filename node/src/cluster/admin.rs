@@ -2,21 +2,23 @@
 
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
+use alert_cluster_config::identity::certifies;
 use alert_core::{
     alert::time::{self, iso_text},
     pb,
-    state::{command::Command, is_founded},
+    state::{
+        command::{Command, Outcome},
+        is_founded, read_loss,
+    },
 };
-use openraft::{
-    ServerState,
-    async_runtime::WatchReceiver,
-    errors::{InitializeError, RaftError},
-};
+use openraft::ServerState;
 use tokio::time::{Instant, sleep, sleep_until, timeout_at};
 
-use super::{node::Inner, tasks::store_proposal};
+use super::{cluster_checks::ClusterChecks, join, placement::Placement, report::Reporter, upgrade};
 use crate::{
-    backend::{AdminBackend, AdminError, BoxFuture, Deadline, ProposeError},
+    backend::{AdminBackend, AdminError, BoxFuture, Deadline, Level, ProposeError, Store},
+    health::{Condition, Effect},
+    raft::{RaftNode, propose::store_proposal},
     storage::types::{LogId, NodeId},
 };
 
@@ -31,7 +33,12 @@ const QUORUM_PATIENCE: Duration = Duration::from_secs(3);
 
 /// Administration of one node's cluster.
 #[derive(Clone)]
-pub struct Admin(pub(super) Arc<Inner>);
+pub struct Admin {
+    pub(crate) node: RaftNode,
+    pub(crate) reporter: Arc<Reporter>,
+    pub(crate) checks: Arc<ClusterChecks>,
+    pub(crate) placement: Arc<Placement>,
+}
 
 fn failed(error: impl std::fmt::Display) -> AdminError {
     AdminError::Failed(error.to_string())
@@ -45,29 +52,26 @@ impl Admin {
     /// Forms a cluster of this one node. Once: repeated, and on a node that belongs to a cluster, it does nothing. A node
     /// that lost its disk is refused.
     async fn form(&self, deadline: Deadline) -> Result<pb::InitResponse, AdminError> {
-        let inner = &self.0;
+        let inner = &self.node;
         let answer =
-            |formed_now| pb::InitResponse { cluster_id: inner.options.cluster_id.clone(), formed_now, answer: None };
-        if inner.raft.is_initialized().await.map_err(failed)? {
+            |formed_now| pb::InitResponse { cluster_id: inner.options().cluster_id.clone(), formed_now, answer: None };
+        if !inner.is_empty().await {
             return Ok(answer(false));
         }
-        if !inner.options.cluster.initial_members.is_empty() {
+        if !inner.options().cluster.initial_members.is_empty() {
             return self.await_formation(deadline).await.map(|()| answer(false));
         }
         self.check_unknown(deadline).await?;
-        let members = BTreeMap::from([(inner.options.node_id, inner.options.node.clone())]);
-        match inner.raft.initialize(members).await {
-            Ok(()) => {}
-            Err(RaftError::APIError(InitializeError::NotAllowed(_))) => return Ok(answer(false)),
-            Err(error) => return Err(failed(error)),
+        let members = BTreeMap::from([(inner.id(), inner.options().node.clone())]);
+        if !inner.bootstrap(members).await.map_err(failed)? {
+            return Ok(answer(false));
         }
-        inner.hello.set_pristine(false);
         tracing::info!(
-            cluster_id = inner.options.cluster_id,
+            cluster_id = inner.options().cluster_id,
             "initialised a cluster with this node as its only member"
         );
         // Formed means usable: the next change need not be tried twice.
-        while !inner.cluster.leads() || inner.reads.check_ready().is_err() || !self.is_founded()? {
+        while !inner.view().leads() || !inner.is_serving() || !self.is_founded()? {
             if Instant::now() >= deadline {
                 return Err(AdminError::DeadlineExceeded);
             }
@@ -78,10 +82,10 @@ impl Admin {
 
     /// A node with initial members never forms a cluster alone: the others may be forming one, or have one already.
     async fn await_formation(&self, deadline: Deadline) -> Result<(), AdminError> {
-        let until = deadline.min(Instant::now() + self.0.options.timings.called_within() * 2);
-        while self.0.is_empty().await {
+        let until = deadline.min(Instant::now() + self.node.options().timings.called_within() * 2);
+        while self.node.is_empty().await {
             if Instant::now() + ASK_AGAIN >= until {
-                let waits = self.0.profile.formation_waits.lock().clone();
+                let waits = self.node.health().reason(Condition::FormationWaits).unwrap_or_default();
                 return Err(AdminError::Refused(format!(
                     "cluster.initial_members is set, so this node forms a cluster only with those nodes: {waits}"
                 )));
@@ -94,25 +98,19 @@ impl Admin {
     /// A node that lost its disk looks like a new one until a member calls it, which knows the disk that it had. Its
     /// cluster would be a second one, and empty.
     async fn check_unknown(&self, deadline: Deadline) -> Result<(), AdminError> {
-        let Inner { started_at, options, hello, .. } = &*self.0;
-        let called_within = options.timings.called_within();
-        let called = sleep_until(*started_at + called_within);
+        let called = sleep_until(self.reporter.started_at + self.node.options().timings.called_within());
         timeout_at(deadline, called).await.map_err(|_| AdminError::DeadlineExceeded)?;
-        hello
-            .estranged(called_within)
-            .or_else(|| self.0.reads.fences.reason())
-            .map_or(Ok(()), |reason| Err(AdminError::Refused(reason)))
+        self.node.health().cause(Effect::RefuseCalls).map_or(Ok(()), |reason| Err(AdminError::Refused(reason)))
     }
 
     fn is_founded(&self) -> Result<bool, AdminError> {
-        is_founded(&*self.0.reads.newest()?.view).map_err(failed)
+        is_founded(&*self.node.newest()?.view).map_err(failed)
     }
 
     /// Builds a snapshot that holds all that was acknowledged before the call. Where no quorum is reached it holds what
     /// this node has, and the answer says so.
     async fn build_snapshot(&self, deadline: Deadline) -> Result<pb::TriggerSnapshotResponse, AdminError> {
-        let metrics = self.0.raft.data_metrics();
-        let own = index(metrics.borrow_watched().last_applied);
+        let own = index(self.node.metrics().last_applied);
         if own == 0 {
             return Err(AdminError::Refused("cannot build a snapshot: this node has applied no log entries".into()));
         }
@@ -123,7 +121,7 @@ impl Admin {
         let mut asked: Option<Instant> = None;
         loop {
             let (applied, built) = {
-                let now = metrics.borrow_watched();
+                let now = self.node.metrics();
                 (index(now.last_applied), index(now.snapshot))
             };
             if built >= wanted {
@@ -135,7 +133,7 @@ impl Admin {
             // Asked again now and then: a request is dropped while another snapshot is being built.
             if applied >= wanted && asked.is_none_or(|asked| asked.elapsed() >= ASK_AGAIN) {
                 asked = Some(Instant::now());
-                self.0.raft.trigger().snapshot().await.map_err(failed)?;
+                self.node.request_snapshot().await.map_err(failed)?;
             }
             sleep(LOOK).await;
         }
@@ -145,12 +143,11 @@ impl Admin {
     async fn acknowledged(&self, deadline: Deadline) -> Option<u64> {
         let until = deadline.min(Instant::now() + QUORUM_PATIENCE);
         loop {
-            match self.0.pump.index(until).await {
-                Ok(index) => return Some(index),
-                Err(_) if Instant::now() + ASK_AGAIN < until => sleep(ASK_AGAIN).await,
-                Err(error) => {
+            match self.node.read_index(until).await {
+                Some(index) => return Some(index),
+                None if Instant::now() + ASK_AGAIN < until => sleep(ASK_AGAIN).await,
+                None => {
                     tracing::warn!(
-                        %error,
                         "building a snapshot from this node's state without a quorum: later writes may be missing"
                     );
                     return None;
@@ -160,20 +157,17 @@ impl Admin {
     }
 
     fn members(&self) -> Vec<pb::MemberStatus> {
-        let inner = &self.0;
-        let own_id = inner.options.node_id;
-        let membership = inner.cluster.membership();
+        let inner = &self.node;
+        let own_id = inner.id();
+        let membership = inner.view().membership();
         let voters: Vec<NodeId> = membership.voter_ids().collect();
-        let data = inner.raft.data_metrics();
-        let (last_log, replication) = {
-            let now = data.borrow_watched();
-            (index(now.last_log), now.replication.clone().unwrap_or_default())
-        };
+        let now = inner.metrics();
+        let (last_log, replication) = (now.last_log_index.unwrap_or(0), now.replication.unwrap_or_default());
         membership
             .nodes()
             .map(|(id, node)| {
                 let own = *id == own_id;
-                let contact = inner.peers.last_contact(*id).map(|at| at.elapsed());
+                let contact = inner.peers().last_contact(*id).map(|at| at.elapsed());
                 pb::MemberStatus {
                     node_id: *id,
                     name: node.name.clone(),
@@ -182,7 +176,7 @@ impl Admin {
                     data_centre: node.data_centre.clone(),
                     kind: if voters.contains(id) { "voter" } else { "learner" }.into(),
                     matched_index: if own { last_log } else { index(replication.get(id).copied().flatten()) },
-                    reachable: own || inner.peers.reachable(*id),
+                    reachable: own || inner.peers().reachable(*id),
                     last_contact: if own { Some(Duration::ZERO) } else { contact }
                         .and_then(|contact| contact.try_into().ok()),
                 }
@@ -190,11 +184,11 @@ impl Admin {
             .collect()
     }
 
-    fn status_now(&self) -> Result<pb::StatusResponse, AdminError> {
-        let inner = &self.0;
-        let metrics = inner.raft.metrics();
-        let now = metrics.borrow_watched().clone();
-        let handle = inner.reads.newest()?;
+    /// The node's status without its checks, which cost more than the rest.
+    pub fn brief_status(&self) -> Result<pb::StatusResponse, AdminError> {
+        let inner = &self.node;
+        let now = inner.metrics();
+        let handle = inner.newest()?;
         let role = match now.state {
             ServerState::Learner => "learner",
             ServerState::Follower => "follower",
@@ -203,9 +197,9 @@ impl Admin {
             ServerState::Shutdown => "shutdown",
         };
         Ok(pb::StatusResponse {
-            cluster_id: inner.options.cluster_id.clone(),
-            epoch: inner.epoch(),
-            node_id: inner.options.node_id,
+            cluster_id: inner.options().cluster_id.clone(),
+            epoch: inner.storage().state.epoch(),
+            node_id: inner.id(),
             leader_id: now.current_leader.unwrap_or(0),
             term: now.current_term,
             role: role.into(),
@@ -219,26 +213,26 @@ impl Admin {
             alerts: handle.meta.alerts(),
             members: self.members(),
             version: env!("CARGO_PKG_VERSION").into(),
-            data_directory_incarnation: inner.options.node.incarnation.clone(),
-            ready: inner.is_ready(),
-            checks: inner.options.health.checks_with(inner.checks()),
+            data_directory_incarnation: inner.options().node.incarnation.clone(),
+            ready: self.checks.is_ready(),
+            checks: Vec::new(),
             answer: None,
-            raft_address: inner.options.node.raft_address.clone(),
+            raft_address: inner.options().node.raft_address.clone(),
         })
     }
 
     /// Sets the replicated time to the median of the voters' clocks, however far away that is.
     async fn set_time_to_clocks(&self, deadline: Deadline) -> Result<pb::SetTimeResponse, AdminError> {
-        let inner = &self.0;
-        if !inner.cluster.leads() {
-            return Err(AdminError::NotLeader { hint: inner.cluster.hint() });
+        let inner = &self.node;
+        if !inner.view().leads() {
+            return Err(AdminError::NotLeader { hint: inner.view().hint() });
         }
-        let (from_ms, to_ms) = (inner.reads.newest()?.meta.time_ms, inner.cluster.median_time_ms());
+        let (from_ms, to_ms) = (inner.newest()?.meta.time_ms, inner.view().median_time_ms());
         // A single wrong or silent clock must not decide the median here.
-        if !inner.cluster.clocks_agree_on(to_ms) {
+        if !inner.view().clocks_agree_on(to_ms) {
             return Err(AdminError::Refused("a majority of the voters' clocks must be reachable and agree".into()));
         }
-        match inner.proposer.propose(store_proposal(Command::SetTime { to_ms }), deadline).await {
+        match inner.proposer().propose(store_proposal(Command::SetTime { to_ms }), deadline).await {
             Ok(Ok(_)) => {
                 tracing::warn!(from = iso_text(from_ms), to = iso_text(to_ms), "an operator set the replicated time");
                 Ok(pb::SetTimeResponse {
@@ -254,6 +248,22 @@ impl Admin {
         }
     }
 
+    async fn accept(&self, seen: String, deadline: Deadline) -> Result<pb::AcceptLossResponse, AdminError> {
+        let node = &self.node;
+        node.changes().check_leads()?;
+        if let Some(conflict) = node.health().reason(Condition::ForkConflict) {
+            return Err(AdminError::Refused(conflict));
+        }
+        let loss = read_loss(&*node.newest()?.view).map_err(|error| AdminError::NotReady(error.to_string()))?;
+        let Some(loss) = loss else { return Ok(pb::AcceptLossResponse::default()) };
+        if node.possible_loss() != Some(seen)
+            || propose_loss(node, Command::AcceptLoss { loss }, deadline).await? != Outcome::Changed
+        {
+            return Err(AdminError::Refused("the period of the loss has changed; run the command again".into()));
+        }
+        Ok(pb::AcceptLossResponse { accepted_now: true, answer: None })
+    }
+
     fn membership_response(&self) -> pb::MembershipResponse {
         pb::MembershipResponse { members: self.members(), answer: None }
     }
@@ -265,12 +275,15 @@ impl AdminBackend for Admin {
     }
 
     fn status(&self) -> BoxFuture<'_, Result<pb::StatusResponse, AdminError>> {
-        Box::pin(async { self.status_now() })
+        Box::pin(async {
+            self.checks.detect();
+            Ok(pb::StatusResponse { checks: self.node.health().ready().1, ..self.brief_status()? })
+        })
     }
 
     fn join(&self, node: pb::JoinRequest, deadline: Deadline) -> BoxFuture<'_, Result<pb::JoinResponse, AdminError>> {
         Box::pin(async move {
-            let node_id = within(deadline, self.0.changes.join(&node, deadline)).await?;
+            let node_id = within(deadline, join::join(&self.node, &node, deadline)).await?;
             Ok(pb::JoinResponse { node_id, members: self.members(), answer: None })
         })
     }
@@ -281,21 +294,21 @@ impl AdminBackend for Admin {
         deadline: Deadline,
     ) -> BoxFuture<'_, Result<pb::MembershipResponse, AdminError>> {
         Box::pin(async move {
-            within(deadline, self.0.changes.add_learner(&node, deadline)).await?;
+            within(deadline, join::add_learner(&self.node, &node, deadline)).await?;
             Ok(self.membership_response())
         })
     }
 
     fn promote(&self, node_id: u64, deadline: Deadline) -> BoxFuture<'_, Result<pb::MembershipResponse, AdminError>> {
         Box::pin(async move {
-            within(deadline, self.0.changes.promote(node_id, deadline)).await?;
+            within(deadline, self.node.changes().promote(node_id, deadline)).await?;
             Ok(self.membership_response())
         })
     }
 
     fn remove(&self, node_id: u64, deadline: Deadline) -> BoxFuture<'_, Result<pb::MembershipResponse, AdminError>> {
         Box::pin(async move {
-            within(deadline, self.0.changes.remove(node_id, deadline)).await?;
+            within(deadline, self.node.changes().remove(node_id, deadline)).await?;
             Ok(self.membership_response())
         })
     }
@@ -306,7 +319,7 @@ impl AdminBackend for Admin {
         deadline: Deadline,
     ) -> BoxFuture<'_, Result<pb::TransferLeaderResponse, AdminError>> {
         Box::pin(async move {
-            let (leader_id, term) = self.0.transfers.transfer(to_node_id, deadline).await?;
+            let (leader_id, term) = self.placement.transfer(to_node_id, deadline).await?;
             Ok(pb::TransferLeaderResponse { leader_id, term, answer: None })
         })
     }
@@ -316,18 +329,37 @@ impl AdminBackend for Admin {
     }
 
     fn enforced_revocations(&self) -> alert_core::state::Revoked {
-        self.0.profile.revoked.lock().clone()
+        self.checks.revoked.lock().clone()
     }
 
     fn check_unused<'a>(
         &'a self,
         certificate: &'a alert_cluster_config::identity::Issued,
     ) -> BoxFuture<'a, Result<(), AdminError>> {
-        Box::pin(self.0.check_unused(certificate))
+        Box::pin(self.checks.check_unused(certificate))
+    }
+
+    fn may_stop(&self, node_id: u64) -> BoxFuture<'_, Result<pb::MayStopResponse, AdminError>> {
+        Box::pin(async move {
+            let node_id = if node_id == 0 { self.node.id() } else { node_id };
+            // Only a confirmed membership counts: a learner may have become a voter since.
+            let is_confirmed = self.node.read(Level::Linearizable, Deadline::now() + QUORUM_PATIENCE).await.is_ok();
+            let member = self.node.view().membership().nodes().map(|(id, _)| *id).find(|id| certifies(node_id, *id));
+            let node_id = member.ok_or(AdminError::UnknownNode(node_id))?;
+            let unconfirmed =
+                (!is_confirmed).then(|| format!("node {} answered, and cannot confirm the membership", self.node.id()));
+            let reason = self.checks.may_stop(node_id).await.err().or(unconfirmed);
+            Ok(pb::MayStopResponse {
+                node_id,
+                may_stop: reason.is_none(),
+                reason: reason.unwrap_or_default(),
+                answer: None,
+            })
+        })
     }
 
     fn versions(&self) -> Result<pb::Versions, AdminError> {
-        self.0.versions()
+        upgrade::versions(&self.node)
     }
 
     fn accept_loss(
@@ -335,16 +367,23 @@ impl AdminBackend for Admin {
         loss: String,
         deadline: Deadline,
     ) -> BoxFuture<'_, Result<pb::AcceptLossResponse, AdminError>> {
-        Box::pin(self.0.accept_loss(loss, deadline))
+        Box::pin(self.accept(loss, deadline))
     }
 
     fn finalise_upgrade(&self, deadline: Deadline) -> BoxFuture<'_, Result<pb::FinaliseUpgradeResponse, AdminError>> {
-        Box::pin(self.0.finalise_upgrade(deadline))
+        Box::pin(upgrade::finalise_upgrade(&self.node, deadline))
     }
 
     fn trigger_snapshot(&self, deadline: Deadline) -> BoxFuture<'_, Result<pb::TriggerSnapshotResponse, AdminError>> {
         Box::pin(self.build_snapshot(deadline))
     }
+}
+
+/// Proposes a report or an acceptance of a loss, also while the node refuses calls.
+pub(crate) async fn propose_loss(node: &RaftNode, command: Command, deadline: Deadline) -> Result<Outcome, AdminError> {
+    let answer = node.proposer().propose(store_proposal(command), deadline).await?;
+    let advice = "this needs feature version 3: upgrade every node, and run 'alertctl cluster finalise-upgrade'";
+    answer.map(|done| done.outcome).map_err(|_| AdminError::Refused(advice.into()))
 }
 
 async fn within<T>(deadline: Deadline, action: impl Future<Output = Result<T, AdminError>>) -> Result<T, AdminError> {

@@ -1,20 +1,20 @@
 //! The checks that compare the members: fault tolerance, backups, trust settings and token keys.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::atomic::{AtomicBool, Ordering},
+};
 
 use alert_cluster_config::{identity::Issued, tls::NodeTlsSet};
-use alert_core::{
-    pb::{self, Check, PeerCondition},
-    state::Revoked,
-};
-use futures::future::join_all;
-use tokio::time::timeout;
+use alert_core::{pb::PeerCondition, state::Revoked};
+use parking_lot::Mutex;
 
-use super::{
-    node::{Inner, RaftNode},
-    tasks::feature_gate::other_members,
+use super::may_stop::may_stop;
+use crate::{
+    backend::AdminError,
+    health::{Condition, Effect},
+    raft::RaftNode,
 };
-use crate::backend::AdminError;
 
 fn fingerprint(bytes: &[u8]) -> u64 {
     u64::from_le_bytes(
@@ -22,45 +22,65 @@ fn fingerprint(bytes: &[u8]) -> u64 {
     )
 }
 
-impl RaftNode {
+/// What this node publishes for the comparisons.
+pub struct ClusterChecks {
+    node: RaftNode,
+    serves_without_quorum: bool,
+    published: Mutex<PeerCondition>,
+    /// The revocations in force.
+    pub revoked: Mutex<Revoked>,
+    /// Peers count this node as stopped.
+    pub is_leaving: AtomicBool,
+}
+
+impl ClusterChecks {
+    pub fn new(node: RaftNode, serves_without_quorum: bool) -> Self {
+        Self {
+            node,
+            serves_without_quorum,
+            published: Mutex::default(),
+            revoked: Mutex::default(),
+            is_leaving: false.into(),
+        }
+    }
+
     /// Tells the peers which TLS settings are in force here.
     pub fn publish_trust(&self, tls: &NodeTlsSet) {
         let (trust, token_key) = (fingerprint(tls.trust_summary().as_bytes()), fingerprint(&tls.token_key));
         let (serial, issuer) =
             tls.issued().map_or((0, 0), |own| (fingerprint(own.serial.as_bytes()), fingerprint(&own.issuer)));
-        let mut condition = self.0.profile.condition.lock();
+        let mut condition = self.published.lock();
         *condition = PeerCondition { trust, token_key, serial, issuer, ..*condition };
     }
 
     /// Tells the peers whether backups are taken here.
     pub fn publish_backups(&self, has_backups: bool) {
-        self.0.profile.condition.lock().has_backups = has_backups;
+        self.published.lock().has_backups = has_backups;
     }
 
-    /// Tells operators that these revocations are in force here.
-    pub fn publish_revocations(&self, revoked: Revoked) {
-        *self.0.profile.revoked.lock() = revoked;
-    }
-}
-
-impl Inner {
-    pub(super) fn condition(&self) -> PeerCondition {
-        let published = *self.profile.condition.lock();
-        PeerCondition { is_ready: self.is_ready(), ..published }
+    /// This node's facts, as of now.
+    pub fn condition(&self) -> PeerCondition {
+        let published = self.published.lock();
+        // Under the lock, so that an older result never replaces a newer one.
+        self.node.detect_conditions(self.serves_without_quorum);
+        PeerCondition { is_ready: self.is_ready(), ..*published }
     }
 
-    /// Pings every other member now; `None` for one that does not answer.
-    pub(super) async fn pongs(&self) -> Vec<(u64, Option<pb::PeerPong>)> {
-        join_all(other_members(&self.cluster, &self.peers).await.into_iter().map(|(id, connection)| async move {
-            let ping = async { connection.ok()?.link_client().ping(pb::PeerPing {}).await.ok() };
-            (id, timeout(self.peers.reply_timeout(id), ping).await.ok().flatten().map(tonic::Response::into_inner))
-        }))
-        .await
+    /// Unlike `/readyz`, it is false as soon as the quorum is late.
+    pub fn is_ready(&self) -> bool {
+        !self.node.health().has(Effect::Unready) && !self.is_leaving.load(Ordering::SeqCst) && self.node.is_serving()
+    }
+
+    /// Pings the members, and says why `id` may not stop.
+    pub async fn may_stop(&self, id: u64) -> Result<(), String> {
+        let others = self.node.pongs().await.into_iter().filter_map(|(id, pong)| Some((id, pong?.condition)));
+        let connected = others.chain([(self.node.id(), Some(self.condition()))]).collect();
+        may_stop(id, self.node.view().membership().membership().get_joint_config(), &ready(&connected))
     }
 
     pub(super) async fn check_unused(&self, certificate: &Issued) -> Result<(), AdminError> {
-        let others = self.pongs().await.into_iter().filter_map(|(id, pong)| Some((id, pong?.condition?)));
-        let user = others.chain([(self.options.node_id, self.condition())]).find(|(_, it)| {
+        let others = self.node.pongs().await.into_iter().filter_map(|(id, pong)| Some((id, pong?.condition?)));
+        let user = others.chain([(self.node.id(), self.condition())]).find(|(_, it)| {
             it.serial == fingerprint(certificate.serial.as_bytes())
                 && (certificate.issuer.is_empty() || it.issuer == fingerprint(&certificate.issuer))
         });
@@ -71,29 +91,32 @@ impl Inner {
         })
     }
 
-    pub(super) fn cluster_checks(&self) -> Vec<Check> {
-        let (membership, own) = (self.cluster.membership(), self.condition());
+    /// Updates the conditions of consensus and of the cluster. Returns true if this node may stop.
+    pub fn detect(&self) -> bool {
+        let health = self.node.health();
+        health.set(Condition::AddressOutdated, outdated_address(&self.node));
+        let (membership, own) = (self.node.view().membership(), self.condition());
         // The connected members. One of an older release tells nothing.
-        let mut connected = BTreeMap::from([(self.options.node_id, Some(own))]);
-        connected.extend(membership.nodes().filter_map(|(id, _)| Some((*id, self.peers.measured(*id)?.condition))));
-        let is_up = |id| connected.get(&id).is_some_and(|it| it.is_none_or(|it| it.is_ready));
+        let mut connected = BTreeMap::from([(self.node.id(), Some(own))]);
+        connected
+            .extend(membership.nodes().filter_map(|(id, _)| Some((*id, self.node.peers().measured(*id)?.condition))));
+        let ready = ready(&connected);
         let voters = Vec::from_iter(
-            membership.voter_ids().filter_map(|id| Some((&*membership.get_node(&id)?.data_centre, is_up(id)))),
+            membership
+                .voter_ids()
+                .filter_map(|id| Some((&*membership.get_node(&id)?.data_centre, ready.contains(&id)))),
         );
         if voters.is_empty() {
-            return Vec::new();
+            return true;
         }
-        let mut checks = vec![tolerance(&voters)];
-        checks.extend(majority_site(&voters).map(|site| {
-            Check::warn(
-                "sites",
-                &format!("the loss of site {site} stops the cluster: it has half or more of the voters"),
-            )
-        }));
-        if connected.values().flatten().all(|it| !it.has_backups) {
-            checks.push(Check::warn("backups", "no connected node reports backups; set backup.store (docs/backup.md)"));
-        }
-        let compare = |name: &str, what: &str, of: fn(&PeerCondition) -> u64| {
+        health.clear(Condition::FormationWaits);
+        let (is_exhausted, detail) = tolerance(&voters);
+        health.report(Condition::NoTolerance, is_exhausted, detail);
+        let risk = |site| format!("the loss of site {site} stops the cluster: it has half or more of the voters");
+        health.set(Condition::MajoritySite, majority_site(&voters).map(risk));
+        let advice = "no connected node reports backups; set backup.store (docs/backup.md)";
+        health.set(Condition::NoBackups, connected.values().flatten().all(|it| !it.has_backups).then_some(advice));
+        let compare = |differs, uncompared, what: &str, of: fn(&PeerCondition) -> u64| {
             let list = |is_wanted: &dyn Fn(Option<u64>) -> bool| {
                 let ids = membership
                     .nodes()
@@ -101,23 +124,41 @@ impl Inner {
                     .filter(|id| is_wanted(connected.get(id).and_then(Option::as_ref).map(of)));
                 Vec::from_iter(ids.map(|id| format!("node {id}"))).join(", ")
             };
-            match (list(&|other| other.is_some_and(|other| other != of(&own))), list(&|other| other.is_none())) {
-                (differing, _) if !differing.is_empty() => {
-                    Check { name: name.into(), ok: false, detail: format!("{what} on {differing}") }
-                }
-                (_, unknown) if !unknown.is_empty() => Check::warn(name, &format!("not compared with {unknown}")),
-                _ => Check { name: name.into(), ok: true, detail: "the same on every node".into() },
-            }
+            let (differing, unknown) =
+                (list(&|other| other.is_some_and(|other| other != of(&own))), list(&|other| other.is_none()));
+            health.check(
+                differs,
+                (!differing.is_empty()).then(|| format!("{what} on {differing}")),
+                "the same on every node",
+            );
+            health.set(uncompared, (!unknown.is_empty()).then(|| format!("not compared with {unknown}")));
         };
-        checks
-            .push(compare("trust settings", "the CAs, their rights or their revocations are different", |it| it.trust));
-        checks.push(compare("token key", "the token key is different", |it| it.token_key));
-        checks
+        let what = "the CAs, their rights or their revocations are different";
+        compare(Condition::TrustDiffers, Condition::TrustUncompared, what, |it| it.trust);
+        compare(Condition::TokenKeyDiffers, Condition::TokenKeyUncompared, "the token key is different", |it| {
+            it.token_key
+        });
+        may_stop(self.node.id(), membership.membership().get_joint_config(), &ready).is_ok()
     }
 }
 
-/// `voters`: the site of each, and whether it is ready.
-fn tolerance(voters: &[(&str, bool)]) -> Check {
+fn ready(connected: &BTreeMap<u64, Option<PeerCondition>>) -> BTreeSet<u64> {
+    connected.iter().filter(|(_, it)| it.is_none_or(|it| it.is_ready)).map(|(id, _)| *id).collect()
+}
+
+fn outdated_address(node: &RaftNode) -> Option<String> {
+    let (own, listed) = (&node.options().node, node.view().node(node.id())?);
+    ((&listed.raft_address, &listed.client_address) != (&own.raft_address, &own.client_address)).then(|| {
+        format!(
+            "this node advertises {} and {}, but the membership has {} and {}; the leader updates it once it reaches \
+             the advertised Raft address",
+            own.client_address, own.raft_address, listed.client_address, listed.raft_address
+        )
+    })
+}
+
+/// `voters`: the site of each, and whether it is ready. Returns true if no further voter may fail.
+fn tolerance(voters: &[(&str, bool)]) -> (bool, String) {
     let needed = voters.len() / 2 + 1;
     let ready_outside = |lost: &str| voters.iter().filter(|(site, is_ready)| *is_ready && *site != lost).count();
     let sites = BTreeSet::from_iter(voters.iter().map(|(site, _)| *site).filter(|site| ready_outside(site) >= needed));
@@ -129,11 +170,7 @@ fn tolerance(voters: &[(&str, bool)]) -> Check {
     let (ready, all) = (ready_outside(""), voters.len());
     let detail =
         format!("{ready} of {all} voters are ready, and {} more may fail; {sites}", ready.saturating_sub(needed));
-    if ready > needed {
-        Check { name: "tolerance".into(), ok: true, detail }
-    } else {
-        Check::warn("tolerance", &detail)
-    }
+    (ready <= needed, detail)
 }
 
 fn majority_site<'a>(voters: &[(&'a str, bool)]) -> Option<&'a str> {
@@ -151,19 +188,16 @@ mod tests {
     fn tolerance_counts_only_ready_voters() {
         let mut voters = [("a", true), ("a", true), ("b", true), ("b", true), ("c", true)];
         assert_eq!(
-            tolerance(&voters).detail,
+            tolerance(&voters).1,
             "5 of 5 voters are ready, and 2 more may fail; one of these sites may fail: a, b, c"
         );
         voters[0].1 = false;
         assert_eq!(
-            tolerance(&voters).detail,
+            tolerance(&voters).1,
             "4 of 5 voters are ready, and 1 more may fail; one of these sites may fail: a, c"
         );
         voters[2].1 = false;
-        assert_eq!(
-            tolerance(&voters).warning(),
-            Some("3 of 5 voters are ready, and 0 more may fail; no site may fail")
-        );
+        assert_eq!(tolerance(&voters), (true, "3 of 5 voters are ready, and 0 more may fail; no site may fail".into()));
         assert_eq!([5, 4, 3].map(|count| majority_site(&voters[..count])), [None, Some("a"), Some("a")]);
     }
 }

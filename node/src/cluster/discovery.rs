@@ -17,10 +17,12 @@ use alert_core::pb::NodeReport;
 use futures::future::join_all;
 use tokio::time::{sleep, timeout};
 
+use super::report::Reporter;
 use crate::{
+    health::Condition,
     raft::{
+        RaftNode,
         limits::DIAL_PAUSE,
-        node::Inner,
         transport::{
             advertisements::moved,
             visit::{VisitError, announce, describe},
@@ -36,62 +38,64 @@ const FORM_INTERVAL: Duration = Duration::from_millis(500);
 const SEARCH_INTERVAL: Duration = Duration::from_secs(2);
 
 /// Runs until it is cancelled. Does nothing without initial members.
-pub(in crate::raft) async fn run(node: Arc<Inner>) {
-    if node.options.cluster.initial_members.is_empty() {
+pub async fn run(node: RaftNode, reporter: Arc<Reporter>) {
+    if node.options().cluster.initial_members.is_empty() {
         return;
     }
     while node.is_empty().await {
-        let waits = form(&node).await.err().unwrap_or_default();
-        let before = std::mem::replace(&mut *node.profile.formation_waits.lock(), waits.clone());
-        if before != waits && !waits.is_empty() {
+        let waits = form(&node, &reporter).await.err();
+        if waits.is_some() && waits != node.health().reason(Condition::FormationWaits) {
             tracing::info!(reason = waits, "not forming a cluster");
         }
+        node.health().set(Condition::FormationWaits, waits);
         sleep(FORM_INTERVAL).await;
     }
-    node.profile.formation_waits.lock().clear();
-    let listed = &node.options.cluster.initial_members;
+    node.health().clear(Condition::FormationWaits);
+    let listed = &node.options().cluster.initial_members;
     let announcements: Vec<_> = listed.iter().map(|address| keep_announcing(&node, address)).collect();
     futures::future::join(join_all(announcements), keep_searching(&node)).await;
 }
 
 /// Calls `address` within every `Timings::called_within`, unless a connected member is there.
-async fn keep_announcing(node: &Inner, address: &str) {
+async fn keep_announcing(node: &RaftNode, address: &str) {
     loop {
-        let is_taken = node.hello.members().iter().any(|(id, member)| {
-            member.raft_address == address && (*id == node.options.node_id || node.peers.reachable(*id))
-        });
+        let is_taken =
+            node.hello().members().iter().any(|(id, member)| {
+                member.raft_address == address && (*id == node.id() || node.peers().reachable(*id))
+            });
         if !is_taken {
-            let call = announce(node.peers.connector(), PeerTarget::any_at(address));
+            let call = announce(node.peers().connector(), PeerTarget::any_at(address));
             // Often nothing runs there.
-            let _ = timeout(node.options.timings.connect, call).await;
+            let _ = timeout(node.options().timings.connect, call).await;
         }
         sleep(DIAL_PAUSE.1).await;
     }
 }
 
-async fn keep_searching(node: &Inner) {
+async fn keep_searching(node: &RaftNode) {
     loop {
         sleep(SEARCH_INTERVAL).await;
         find_moved_members(node).await;
     }
 }
 
-async fn reports(node: &Inner) -> Vec<Result<NodeReport, VisitError>> {
-    let ask = |address: &String| describe(node.peers.connector(), PeerTarget::any_at(address));
-    join_all(node.options.cluster.initial_members.iter().map(ask)).await
+async fn reports(node: &RaftNode) -> Vec<Result<NodeReport, VisitError>> {
+    let ask = |address: &String| describe(node.peers().connector(), PeerTarget::any_at(address));
+    join_all(node.options().cluster.initial_members.iter().map(ask)).await
 }
 
-async fn form(node: &Inner) -> Result<(), String> {
+async fn form(node: &RaftNode, reporter: &Reporter) -> Result<(), String> {
     let reports = reports(node).await;
-    let members = first_members(&node.report().await, reports)?;
+    let members = first_members(&reporter.report().await, reports)?;
     let founder = *members.keys().next().expect("this node is one of them");
-    if founder != node.options.node_id {
+    if founder != node.id() {
         return Err(format!("waiting for node {founder}, which has the lowest id, to form the cluster"));
     }
     let voters: Vec<NodeId> = members.keys().copied().collect();
-    node.raft.initialize(members).await.map_err(|error| error.to_string())?;
-    node.hello.set_pristine(false);
-    tracing::info!(cluster_id = node.options.cluster_id, ?voters, "formed the cluster from its initial members");
+    if !node.bootstrap(members).await? {
+        return Ok(());
+    }
+    tracing::info!(cluster_id = node.options().cluster_id, ?voters, "formed the cluster from its initial members");
     Ok(())
 }
 
@@ -130,14 +134,14 @@ fn first_members(
 }
 
 /// When all members move at once, none can tell the others where it is.
-async fn find_moved_members(node: &Inner) {
-    let members = node.hello.members();
-    if members.keys().all(|id| *id == node.options.node_id || node.peers.reachable(*id)) {
+async fn find_moved_members(node: &RaftNode) {
+    let members = node.hello().members();
+    if members.keys().all(|id| *id == node.id() || node.peers().reachable(*id)) {
         return;
     }
     for report in reports(node).await.into_iter().flatten() {
         if members.get(&report.node_id).is_some_and(|member| member.incarnation == report.incarnation) {
-            node.hello.advertisements.note(report.node_id, &report.incarnation, report.advertisement.as_ref());
+            node.hello().advertisements.note(report.node_id, &report.incarnation, report.advertisement.as_ref());
         }
     }
 }

@@ -5,11 +5,11 @@ use std::time::Duration;
 use alert_core::state::{command::Command, read_command_level};
 use futures::future::join_all;
 
-use super::{Duty, Leader};
 use crate::{
+    health::Round,
     raft::{
-        leadership::ClusterView,
-        transport::peers::{Connection, ConnectionKind, PeerError, Peers},
+        RaftNode,
+        transport::peers::{Connection, ConnectionKind, PeerError},
     },
     storage::types::NodeId,
 };
@@ -21,42 +21,25 @@ const PATIENCE: Duration = Duration::from_secs(1);
 
 /// Enables the highest level that all members know, learners too. Each says in its hello what its release knows; one that
 /// cannot be reached may come back with another.
-pub struct CommandLevel {
-    pub peers: Peers,
-    /// The level that this node announces.
-    pub known: u32,
-}
-
-impl Duty for CommandLevel {
-    async fn look(&mut self, leader: &Leader) -> Duration {
-        let enabled = leader.read("the cluster feature version", read_command_level).await;
-        if let Some(enabled) = enabled.filter(|enabled| *enabled < self.known)
-            && let Some(level) = self.known_by_all(leader).await.filter(|level| *level > enabled)
-        {
+pub async fn enable(node: RaftNode) -> Round {
+    let (enabled, known) = (
+        node.inspect("the cluster feature version", read_command_level).await?,
+        node.storage().state.release().command_level,
+    );
+    if enabled < known && !node.options().holds_feature_version {
+        let levels =
+            connections(&node).await.into_iter().map(|(_, connection)| connection.map_or(0, |it| it.command_level));
+        let level = levels.fold(known, u32::min);
+        if level > enabled {
             tracing::info!(level, "every member supports this cluster feature version: enabling it");
-            // Whatever comes of it: the next look tells.
-            let _ = leader.propose("a new cluster feature version", Command::Enable { level }).await;
+            node.commit("a new cluster feature version", Command::Enable { level }).await?;
         }
-        LOOK_INTERVAL
     }
-}
-
-impl CommandLevel {
-    /// `None` while a member cannot be asked.
-    async fn known_by_all(&self, leader: &Leader) -> Option<u32> {
-        let others = other_members(&leader.cluster, &self.peers).await;
-        let levels = others.into_iter().map(|(_, connection)| connection.ok().map(|it| it.command_level));
-        levels.chain([Some(self.known)]).min().flatten()
-    }
+    Some(LOOK_INTERVAL)
 }
 
 /// The control connection to every other member, including learners.
-pub(in crate::raft) async fn other_members(
-    cluster: &ClusterView,
-    peers: &Peers,
-) -> Vec<(NodeId, Result<Connection, PeerError>)> {
-    let members = cluster.membership();
-    let others: Vec<_> = members.nodes().map(|(id, _)| *id).filter(|id| *id != cluster.own_id()).collect();
-    join_all(others.into_iter().map(async |id| (id, peers.connection(id, ConnectionKind::Control, PATIENCE).await)))
-        .await
+pub async fn connections(node: &RaftNode) -> Vec<(NodeId, Result<Connection, PeerError>)> {
+    let connect = async |id| (id, node.peers().connection(id, ConnectionKind::Control, PATIENCE).await);
+    join_all(node.other_members().into_iter().map(connect)).await
 }

@@ -5,12 +5,12 @@ use std::collections::BTreeMap;
 use alert_core::pb;
 use openraft::ChangeMembers;
 
-use super::{
-    membership::MembershipChanges,
-    transport::visit::{describe, enrol},
-};
 use crate::{
-    backend::{AdminError, Deadline, Level},
+    backend::{AdminError, Deadline, Level, Store},
+    raft::{
+        RaftNode,
+        transport::visit::{describe, enrol},
+    },
     seam::PeerTarget,
     storage::{
         node_ids::read_used_node_ids,
@@ -22,98 +22,99 @@ fn refused(error: impl std::fmt::Display) -> AdminError {
     AdminError::Refused(error.to_string())
 }
 
-impl MembershipChanges {
-    /// Adds the empty node at an address, and returns its id. It is promoted later, unless it is a read replica.
-    ///
-    /// # Errors
-    /// Why it was not added.
-    pub async fn join(&self, request: &pb::JoinRequest, deadline: Deadline) -> Result<NodeId, AdminError> {
-        self.check_leads()?;
-        alert_cluster_config::host_and_port(&request.raft_address).map_err(AdminError::Invalid)?;
-        let target = PeerTarget::any_at(&request.raft_address);
-        let id = describe(self.peers.connector(), target).await.map_err(refused)?.node_id;
-        if ![0, id].contains(&request.node_id) {
-            let (address, given) = (&request.raft_address, request.node_id);
-            return Err(refused(format!("the node at {address} has id {id}, not {given}")));
-        }
-        self.add(&pb::JoinRequest { node_id: id, ..request.clone() }, deadline).await?;
-        Ok(id)
+/// Adds the empty node at an address, and returns its id. It is promoted later, unless it is a read replica.
+///
+/// # Errors
+/// Why it was not added.
+pub async fn join(node: &RaftNode, request: &pb::JoinRequest, deadline: Deadline) -> Result<NodeId, AdminError> {
+    node.changes().check_leads()?;
+    alert_cluster_config::host_and_port(&request.raft_address).map_err(AdminError::Invalid)?;
+    let target = PeerTarget::any_at(&request.raft_address);
+    let id = describe(node.peers().connector(), target).await.map_err(refused)?.node_id;
+    if ![0, id].contains(&request.node_id) {
+        let (address, given) = (&request.raft_address, request.node_id);
+        return Err(refused(format!("the node at {address} has id {id}, not {given}")));
     }
+    add(node, &pb::JoinRequest { node_id: id, ..request.clone() }, deadline).await?;
+    Ok(id)
+}
 
-    /// Adds an empty node as a learner, which only [`Self::promote`] makes a voter.
-    ///
-    /// # Errors
-    /// Why it was not added.
-    pub async fn add_learner(&self, request: &pb::AddLearnerRequest, deadline: Deadline) -> Result<(), AdminError> {
-        self.check_leads()?;
-        let pb::AddLearnerRequest { node_id, name, raft_address, client_address, data_centre, .. } = request.clone();
-        if node_id == 0 || raft_address.is_empty() || client_address.is_empty() || name.is_empty() {
-            return Err(AdminError::Invalid("node id, name, raft address and client address are required".into()));
-        }
-        let learner = pb::JoinRequest { read_replica: true, ..Default::default() };
-        self.add(&pb::JoinRequest { node_id, name, raft_address, client_address, data_centre, ..learner }, deadline)
-            .await
+/// Adds an empty node as a learner, which only a promotion makes a voter.
+///
+/// # Errors
+/// Why it was not added.
+pub async fn add_learner(
+    node: &RaftNode,
+    request: &pb::AddLearnerRequest,
+    deadline: Deadline,
+) -> Result<(), AdminError> {
+    node.changes().check_leads()?;
+    let pb::AddLearnerRequest { node_id, name, raft_address, client_address, data_centre, .. } = request.clone();
+    if node_id == 0 || raft_address.is_empty() || client_address.is_empty() || name.is_empty() {
+        return Err(AdminError::Invalid("node id, name, raft address and client address are required".into()));
     }
+    let learner = pb::JoinRequest { read_replica: true, ..Default::default() };
+    add(node, &pb::JoinRequest { node_id, name, raft_address, client_address, data_centre, ..learner }, deadline).await
+}
 
-    async fn add(&self, request: &pb::JoinRequest, deadline: Deadline) -> Result<(), AdminError> {
-        let mut turn = self.turn().await?;
-        let id = request.node_id;
-        if request.replaces != 0 && self.cluster.node(request.replaces).is_none() {
-            return Err(AdminError::UnknownNode(request.replaces));
-        }
-        let node = self.admit(request, deadline).await?;
-        let membership = self.cluster.membership();
-        let clashes =
-            membership.nodes().filter(|(_, other)| other.raft_address == node.raft_address || other.name == node.name);
-        let clashes: Vec<NodeId> = clashes.map(|(id, _)| *id).collect();
-        if let Some(other) = clashes.iter().find(|other| **other != request.replaces) {
-            return Err(refused(format!(
-                "another member has this name or raft address: node {other}; use 'cluster replace' to take its place"
-            )));
-        }
-        if !clashes.is_empty() {
-            self.remove_in_turn(turn, request.replaces, deadline).await?;
-            turn = self.turn().await?;
-        }
-        self.change(turn, ChangeMembers::AddNodes(BTreeMap::from([(id, node)])), true, deadline).await
+async fn add(node: &RaftNode, request: &pb::JoinRequest, deadline: Deadline) -> Result<(), AdminError> {
+    let mut turn = node.changes().turn().await?;
+    let id = request.node_id;
+    if request.replaces != 0 && node.view().node(request.replaces).is_none() {
+        return Err(AdminError::UnknownNode(request.replaces));
     }
+    let entry = admit(node, request, deadline).await?;
+    let membership = node.view().membership();
+    let clashes =
+        membership.nodes().filter(|(_, other)| other.raft_address == entry.raft_address || other.name == entry.name);
+    let clashes: Vec<NodeId> = clashes.map(|(id, _)| *id).collect();
+    if let Some(other) = clashes.iter().find(|other| **other != request.replaces) {
+        return Err(refused(format!(
+            "another member has this name or raft address: node {other}; use 'cluster replace' to take its place"
+        )));
+    }
+    if !clashes.is_empty() {
+        node.changes().remove_in_turn(turn, request.replaces, deadline).await?;
+        turn = node.changes().turn().await?;
+    }
+    node.changes().change(turn, ChangeMembers::AddNodes(BTreeMap::from([(id, entry)])), true, deadline).await
+}
 
-    /// Checks the node, tells it whether to ask for promotion, and returns its entry for the membership.
-    async fn admit(&self, request: &pb::JoinRequest, deadline: Deadline) -> Result<Node, AdminError> {
-        let (id, address) = (request.node_id, &request.raft_address);
-        if self.cluster.node(id).is_some() {
-            return Err(refused(format!("node {id} is already a member")));
-        }
-        let read = self.reads.read(Level::Linearizable, deadline).await?;
-        let used = read_used_node_ids(&*read.view).map_err(|error| AdminError::Failed(error.to_string()))?;
-        if used.contains_key(&id) {
-            return Err(refused(format!("node id {id} was used before; ids are never reused, so choose a new one")));
-        }
-        let hello = self.peers.interview(id, address).await.map_err(refused)?;
-        if !hello.pristine {
-            return Err(refused(format!(
-                "node {id} at {address} already holds cluster data; a node must join with empty directories"
-            )));
-        }
-        if used.values().any(|incarnation| *incarnation == hello.incarnation) {
-            return Err(refused(format!(
-                "the data directory of node {id} belonged to an earlier member; a node must join with empty directories"
-            )));
-        }
-        let Some(advertised) = hello.advertisement else {
-            // Release 0.1.0 does not describe itself, so the operator's values count.
-            let pb::JoinRequest { name, raft_address, client_address, data_centre, .. } = request.clone();
-            return Ok(Node { raft_address, client_address, name, data_centre, incarnation: hello.incarnation });
-        };
-        check_given(request, &advertised)?;
-        // The given address may be another name for the node. The advertised one is stored, so that one must work.
-        let target = PeerTarget { node_id: id, address: advertised.raft_address.clone() };
-        let enrolment = pb::EnrolRequest { incarnation: hello.incarnation.clone(), wants_vote: !request.read_replica };
-        let enrolled = enrol(self.peers.connector(), target, enrolment).await;
-        enrolled.map_err(|error| refused(format!("node {id} cannot be added at its advertised address: {error}")))?;
-        let pb::Advertisement { name, data_centre, raft_address, client_address, .. } = advertised;
-        Ok(Node { raft_address, client_address, name, data_centre, incarnation: hello.incarnation })
+/// Checks the node, tells it whether to ask for promotion, and returns its entry for the membership.
+async fn admit(node: &RaftNode, request: &pb::JoinRequest, deadline: Deadline) -> Result<Node, AdminError> {
+    let (id, address) = (request.node_id, &request.raft_address);
+    if node.view().node(id).is_some() {
+        return Err(refused(format!("node {id} is already a member")));
     }
+    let read = node.read(Level::Linearizable, deadline).await?;
+    let used = read_used_node_ids(&*read.view).map_err(|error| AdminError::Failed(error.to_string()))?;
+    if used.contains_key(&id) {
+        return Err(refused(format!("node id {id} was used before; ids are never reused, so choose a new one")));
+    }
+    let hello = node.peers().interview(id, address).await.map_err(refused)?;
+    if !hello.pristine {
+        return Err(refused(format!(
+            "node {id} at {address} already holds cluster data; a node must join with empty directories"
+        )));
+    }
+    if used.values().any(|incarnation| *incarnation == hello.incarnation) {
+        return Err(refused(format!(
+            "the data directory of node {id} belonged to an earlier member; a node must join with empty directories"
+        )));
+    }
+    let Some(advertised) = hello.advertisement else {
+        // Release 0.1.0 does not describe itself, so the operator's values count.
+        let pb::JoinRequest { name, raft_address, client_address, data_centre, .. } = request.clone();
+        return Ok(Node { raft_address, client_address, name, data_centre, incarnation: hello.incarnation });
+    };
+    check_given(request, &advertised)?;
+    // The given address may be another name for the node. The advertised one is stored, so that one must work.
+    let target = PeerTarget { node_id: id, address: advertised.raft_address.clone() };
+    let enrolment = pb::EnrolRequest { incarnation: hello.incarnation.clone(), wants_vote: !request.read_replica };
+    let enrolled = enrol(node.peers().connector(), target, enrolment).await;
+    enrolled.map_err(|error| refused(format!("node {id} cannot be added at its advertised address: {error}")))?;
+    let pb::Advertisement { name, data_centre, raft_address, client_address, .. } = advertised;
+    Ok(Node { raft_address, client_address, name, data_centre, incarnation: hello.incarnation })
 }
 
 fn check_given(request: &pb::JoinRequest, advertised: &pb::Advertisement) -> Result<(), AdminError> {

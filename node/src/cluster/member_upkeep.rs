@@ -3,16 +3,15 @@
 
 use std::{
     collections::{BTreeMap, BTreeSet},
-    sync::Arc,
     time::Duration,
 };
 
 use openraft::ChangeMembers;
 use tokio::time::Instant;
 
-use super::{Duty, Leader};
 use crate::{
-    raft::{node::Inner, transport::advertisements::moved},
+    health::{Duty, Round},
+    raft::{RaftNode, transport::advertisements::moved},
     storage::types::{Node, NodeId},
 };
 
@@ -20,31 +19,27 @@ const INTERVAL: Duration = Duration::from_millis(250);
 /// Pause after an advertised address did not work.
 const RETRY_INTERVAL: Duration = Duration::from_secs(2);
 
-pub(in crate::raft) struct MemberUpkeep {
-    node: Arc<Inner>,
+#[derive(Default)]
+pub struct MemberUpkeep {
     /// Since when each candidate has kept up, in this term of leadership.
     caught_up: BTreeMap<NodeId, Instant>,
-    term: Option<u64>,
+    term: u64,
     /// When an unreachable advertised address may be tried again.
     retry_at: BTreeMap<NodeId, Instant>,
 }
 
 impl MemberUpkeep {
-    pub fn new(node: Arc<Inner>) -> Self {
-        Self { node, caught_up: BTreeMap::new(), term: None, retry_at: BTreeMap::new() }
-    }
-
     /// The new entry of a member that has moved. Another node's new Raft address must reach that node.
-    async fn new_entry(&mut self, id: NodeId, member: &Node) -> Option<Node> {
-        let advertisements = &self.node.hello.advertisements;
-        if id == self.node.options.node_id {
+    async fn new_entry(&mut self, node: &RaftNode, id: NodeId, member: &Node) -> Option<Node> {
+        let advertisements = &node.hello().advertisements;
+        if id == node.id() {
             return Some(moved(member, &advertisements.own()?)).filter(|entry| entry != member);
         }
         let entry = Some(moved(member, &advertisements.of(id, member)?)).filter(|entry| entry != member)?;
         if self.retry_at.get(&id).is_some_and(|at| Instant::now() < *at) {
             return None;
         }
-        if let Ok(hello) = self.node.peers.interview(id, &entry.raft_address).await
+        if let Ok(hello) = node.peers().interview(id, &entry.raft_address).await
             && hello.incarnation == member.incarnation
             && hello.advertisement.is_some_and(|now| moved(member, &now) == entry)
         {
@@ -61,37 +56,37 @@ impl MemberUpkeep {
         None
     }
 
-    fn is_due_for_promotion(&mut self, id: NodeId, member: &Node) -> bool {
-        let changes = &self.node.changes;
-        let wants_vote = self.node.hello.advertisements.of(id, member).is_some_and(|said| said.wants_vote);
+    fn is_due_for_promotion(&mut self, node: &RaftNode, id: NodeId, member: &Node) -> bool {
+        let changes = node.changes();
+        let wants_vote = node.hello().advertisements.of(id, member).is_some_and(|said| said.wants_vote);
         if !(wants_vote && changes.keeps_up(id)) {
             self.caught_up.remove(&id);
             return false;
         }
-        self.caught_up.entry(id).or_insert_with(Instant::now).elapsed() >= changes.promotion.stable_for
+        self.caught_up.entry(id).or_insert_with(Instant::now).elapsed() >= node.options().promote_after
     }
 }
 
-impl Duty for MemberUpkeep {
-    async fn look(&mut self, leader: &Leader) -> Duration {
-        let term = leader.term();
+impl Duty<RaftNode> for MemberUpkeep {
+    async fn round(&mut self, node: &RaftNode) -> Round {
+        let term = node.metrics().current_term;
         if std::mem::replace(&mut self.term, term) != term {
             self.caught_up.clear();
         }
-        let membership = leader.cluster.membership();
+        let membership = node.view().membership();
         for (id, member) in membership.nodes() {
             let is_learner = membership.voter_ids().all(|voter| voter != *id);
-            let change = if let Some(entry) = self.new_entry(*id, member).await {
+            let change = if let Some(entry) = self.new_entry(node, *id, member).await {
                 // Safe, because the incarnation stays: no other node can answer for this id.
                 ChangeMembers::SetNodes(BTreeMap::from([(*id, entry)]))
-            } else if is_learner && self.is_due_for_promotion(*id, member) {
+            } else if is_learner && self.is_due_for_promotion(node, *id, member) {
                 ChangeMembers::AddVoterIds(BTreeSet::from([*id]))
             } else {
                 continue;
             };
-            self.node.changes.change_if_idle(*membership.log_id(), change).await;
+            node.changes().change_if_idle(*membership.log_id(), change).await;
             break;
         }
-        INTERVAL
+        Some(INTERVAL)
     }
 }

@@ -1,11 +1,13 @@
 //! The server process: logging, runtime, signals.
 
-use std::{env, fs::File, os::unix::process::CommandExt, path::Path, process::Command, time::Duration};
+use std::{env, fs::File, os::unix::process::CommandExt, path::Path, pin::pin, process::Command, time::Duration};
 
 use alert_cluster_config::{ConfigError, NodeConfig, node::Environment};
+use futures::future::select;
 use tokio::signal::unix::{Signal, SignalKind, signal};
 
 use crate::{
+    health::Condition,
     monitor::trust::{WatchedFiles, check_crls},
     monitor::trust_warnings,
     net::Transport,
@@ -81,9 +83,11 @@ pub fn run_with(config: NodeConfig, path: &Path, options: &StartOptions) -> Resu
     let endpoint = options.otlp_endpoint.as_ref().filter(|url| url.is_set());
     let _exporter = endpoint.map(|url| Exporter::start(url, &config.node)).transpose()?;
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build();
-    runtime
-        .map_err(|error| format!("failed to start the async runtime: {error}"))?
-        .block_on(serve(config, path, options))
+    let runtime = runtime.map_err(|error| format!("failed to start the async runtime: {error}"))?;
+    let ended = runtime.block_on(serve(config, path, options));
+    // A job's thread may hang on a mount.
+    runtime.shutdown_timeout(Duration::from_secs(1));
+    ended
 }
 
 async fn serve(config: NodeConfig, path: &Path, options: &StartOptions) -> Result<(), String> {
@@ -105,26 +109,40 @@ async fn serve(config: NodeConfig, path: &Path, options: &StartOptions) -> Resul
     }
     let server = started.map_err(|error| error.to_string())?;
     ops::systemd::started();
-    let ended = loop {
-        tokio::select! {
-            biased;
-            failure = server.failed() => break Err(failure),
-            _ = terminate.recv() => break Ok(()),
-            _ = interrupt.recv() => break Ok(()),
-            marked = server.must_rejoin() => break Err(marked.map_or_else(cannot_rejoin, |()| "it must rejoin".into())),
-            _ = hangup.recv() => {}
-            () = files.changed() => {}
-            () = tokio::time::sleep(RELOAD_RETRY), if has_failed => {}
+    let reloading = async {
+        loop {
+            tokio::select! {
+                biased;
+                _ = hangup.recv() => {}
+                () = files.changed() => {}
+                () = tokio::time::sleep(RELOAD_RETRY), if has_failed => {}
+            }
+            has_failed = !reload(&server, path, &mut files);
         }
-        has_failed = !reload(&server, path, &mut files);
     };
+    let mut is_told_to_stop = false;
+    let draining = async {
+        select(pin!(terminate.recv()), pin!(interrupt.recv())).await;
+        is_told_to_stop = true;
+        ops::systemd::stopping();
+        select(pin!(server.drain()), select(pin!(terminate.recv()), pin!(interrupt.recv()))).await;
+    };
+    let ended = tokio::select! {
+        biased;
+        failure = server.failed() => Err(failure),
+        () = draining => Ok(()),
+        never = reloading => never,
+    };
+    if let Err(reason) = &ended {
+        tracing::error!(reason, "the node must exit");
+    }
     tracing::info!("stopping");
     let rejoins = options.rejoin && ended.is_err() && disks.condemned(&RealFiles).is_some();
-    if !rejoins {
+    if !rejoins && !is_told_to_stop {
         ops::systemd::stopping();
     }
     server.stop().await;
-    let is_told_to_stop = futures::poll!(std::pin::pin!(terminate.recv())).is_ready();
+    is_told_to_stop |= futures::poll!(pin!(terminate.recv())).is_ready();
     if rejoins && !is_told_to_stop { Err(restart()) } else { ended }
 }
 
@@ -143,12 +161,11 @@ fn reload(server: &Server, path: &Path, files: &mut WatchedFiles) -> bool {
     });
     metrics::gauge!(metric::RELOAD_FAILED).set(f64::from(u8::from(reloaded.is_err())));
     match &reloaded {
-        Ok(()) => server.health().clear("reload"),
+        Ok(()) => server.health().clear(Condition::ReloadFailed),
         Err((what, error)) => {
             tracing::error!(%error, "failed to reload the {what}: the current certificates and revocations stay in use");
-            server.health().set_advisory(
-                "reload",
-                false,
+            server.health().raise(
+                Condition::ReloadFailed,
                 format!("the changed files are not in force: {}", error.replace('\n', " ")),
             );
         }

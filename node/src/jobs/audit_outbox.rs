@@ -9,10 +9,14 @@ use alert_core::{
         outbox::{Positions, Queues, read_queues},
     },
 };
-use tokio::time::sleep;
+use tokio::sync::watch;
 
-use super::{Duty, Leader};
-use crate::{backend::AuditBackend, raft::node::Inner, storage::state::StateStore};
+use crate::{
+    backend::AuditBackend,
+    health::{Duty, Round},
+    raft::RaftNode,
+    storage::state::Position,
+};
 
 /// No response waits for a copy, so many share one fsync.
 const COPY_INTERVAL: Duration = Duration::from_millis(200);
@@ -21,54 +25,54 @@ const TRIM_INTERVAL: Duration = Duration::from_secs(5);
 const TRIM_ITEMS_MAX: u64 = 2000;
 
 /// Copies the outbox whenever the state has changed.
-pub async fn copy(state: StateStore, log: Arc<dyn AuditBackend>) {
-    let mut position = state.position();
-    position.mark_changed();
-    while position.changed().await.is_ok() {
-        let copied = match state.read() {
-            Ok(view) => log.copy_outbox(Arc::new(view)).await.map_err(|error| error.to_string()),
-            Err(error) => Err(error.to_string()),
-        };
-        if let Err(error) = copied {
-            tracing::warn!(error, "failed to copy the audit records of applied writes");
-            position.mark_changed();
+pub struct CopyOutbox {
+    pub log: Arc<dyn AuditBackend>,
+    pub copied: Option<Position>,
+}
+
+impl Duty<RaftNode> for CopyOutbox {
+    async fn round(&mut self, node: &RaftNode) -> Round {
+        let view = node.storage().state.read().ok()?;
+        let position = Some(view.position());
+        if position != self.copied {
+            let copied = self.log.copy_outbox(Arc::new(view)).await;
+            copied
+                .inspect_err(|error| tracing::warn!(%error, "failed to copy the audit records of applied writes"))
+                .ok()?;
+            self.copied = position;
         }
-        sleep(COPY_INTERVAL).await;
+        Some(COPY_INTERVAL)
     }
 }
 
-pub(in crate::raft) struct TrimOutbox(pub Arc<Inner>);
+/// Holds this node's own positions.
+pub struct TrimOutbox(pub watch::Receiver<Positions>);
 
-impl Duty for TrimOutbox {
-    async fn look(&mut self, leader: &Leader) -> Duration {
-        let read = async || leader.read("the audit outbox", read_queues).await.unwrap_or_default();
-        if read().await.values().all(|queue| queue.is_empty()) {
-            return TRIM_INTERVAL;
+impl Duty<RaftNode> for TrimOutbox {
+    async fn round(&mut self, node: &RaftNode) -> Round {
+        let read = async || node.inspect("the audit outbox", read_queues).await;
+        if read().await?.values().all(|queue| queue.is_empty()) {
+            return Some(TRIM_INTERVAL);
         }
-        let (copied, membership) = (self.copied().await, leader.cluster.membership());
+        let (copied, membership) = (self.copied(node).await, node.view().membership());
         let voters = Vec::from_iter(membership.voter_ids());
         loop {
-            let before = trimmable(&read().await, &copied, &voters);
-            if before.is_empty()
-                || !matches!(
-                    leader.propose("a trim of the audit outbox", Command::TrimOutbox { before }).await,
-                    Ok(Ok(_))
-                )
-            {
-                return TRIM_INTERVAL;
+            let before = trimmable(&read().await?, &copied, &voters);
+            if before.is_empty() {
+                return Some(TRIM_INTERVAL);
             }
+            node.commit("a trim of the audit outbox", Command::TrimOutbox { before }).await?;
         }
     }
 }
 
 impl TrimOutbox {
     /// The positions of every member. One that does not answer has none.
-    async fn copied(&self) -> BTreeMap<u64, Positions> {
-        let others = self.0.pongs().await.into_iter().map(|(id, pong)| {
+    async fn copied(&self, node: &RaftNode) -> BTreeMap<u64, Positions> {
+        let others = node.pongs().await.into_iter().map(|(id, pong)| {
             (id, pong.into_iter().flat_map(|pong| pong.copied).map(|it| (it.node_id, it.next)).collect())
         });
-        let own = self.0.profile.copied.get().map(|copied| copied.borrow().clone()).unwrap_or_default();
-        others.chain([(self.0.options.node_id, own)]).collect()
+        others.chain([(node.id(), self.0.borrow().clone())]).collect()
     }
 }
 

@@ -6,63 +6,36 @@ use std::time::Duration;
 
 use alert_core::state::{command::Command, founding_for, is_founded, next_due_ms};
 
-use super::{Duty, Leader};
+use crate::{
+    health::{Duty, Round},
+    raft::RaftNode,
+};
 
 /// Longest time between two looks.
-const LOOK_INTERVAL: Duration = Duration::from_millis(250);
-/// Between two attempts to found the cluster.
-const FOUND_INTERVAL: Duration = Duration::from_millis(20);
+pub const LOOK_INTERVAL: Duration = Duration::from_millis(250);
 
 /// Founds the cluster, then proposes `Due`.
+#[derive(Default)]
 pub struct Due {
-    home: &'static str,
     founded: bool,
 }
 
-impl Due {
-    /// `home` is the party of a cluster that this node founds.
-    pub fn new(home: &'static str) -> Self {
-        Self { home, founded: false }
-    }
-}
-
-impl Duty for Due {
-    async fn look(&mut self, leader: &Leader) -> Duration {
-        if self.founded {
-            return look(leader).await;
+impl Duty<RaftNode> for Due {
+    async fn round(&mut self, node: &RaftNode) -> Round {
+        // The rules go through the log, because nodes of different releases ship different ones.
+        if !self.founded && !node.inspect("the rules", is_founded).await? {
+            let home = node.options().home;
+            node.commit("the initial rules", founding_for(home)).await?;
+            tracing::info!(home, "installed the cluster's initial rules");
         }
-        self.founded = found(leader, self.home).await;
-        if self.founded { Duration::ZERO } else { FOUND_INTERVAL }
-    }
-}
-
-/// Sees to it that the cluster has rules; true once it has. They go through the log like everything else: the nodes may
-/// be of releases that ship different ones.
-async fn found(leader: &Leader, home: &str) -> bool {
-    match leader.read("the rules", is_founded).await {
-        Some(true) => return true,
-        Some(false) => {}
-        None => return false,
-    }
-    match leader.propose("the initial rules", founding_for(home)).await {
-        Ok(Ok(done)) => {
-            tracing::info!(outcome = ?done.outcome, home, "installed the cluster's initial rules");
-            true
+        self.founded = true;
+        let (due_ms, now_ms) =
+            (node.inspect("the next due time", next_due_ms).await?.unwrap_or(u64::MAX), node.view().time_ms());
+        if due_ms > now_ms {
+            return Some(Duration::from_millis(due_ms - now_ms).min(LOOK_INTERVAL));
         }
-        Ok(Err(_)) | Err(_) => false,
-    }
-}
-
-/// One look at what is due next.
-async fn look(leader: &Leader) -> Duration {
-    let Some(Some(due_ms)) = leader.read("the next due time", next_due_ms).await else { return LOOK_INTERVAL };
-    let now_ms = leader.now_ms();
-    if due_ms > now_ms {
-        return Duration::from_millis(due_ms - now_ms).min(LOOK_INTERVAL);
-    }
-    match leader.propose("due state transitions", Command::Due).await {
+        node.commit("due state transitions", Command::Due).await?;
         // At once: one command handles only so many items.
-        Ok(Ok(_)) => Duration::ZERO,
-        Ok(Err(_)) | Err(_) => LOOK_INTERVAL,
+        Some(Duration::ZERO)
     }
 }

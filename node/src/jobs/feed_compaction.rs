@@ -6,28 +6,20 @@ use std::time::Duration;
 
 use alert_core::state::{Meta, RuleCache, View, ViewError, command::Command, compactable_before};
 
-use super::{Duty, Leader};
+use crate::{health::Round, raft::RaftNode};
 
 /// Time between two looks when nothing is old.
 const LOOK_INTERVAL: Duration = Duration::from_secs(60);
 
 /// Proposes `CompactFeed`.
-pub struct FeedCompaction;
-
-impl Duty for FeedCompaction {
-    async fn look(&mut self, leader: &Leader) -> Duration {
-        let now_ms = leader.now_ms();
-        let old = leader.read("the oldest feed entries", move |view| old_before(view, now_ms)).await;
-        let Some(Some(before_revision)) = old else { return LOOK_INTERVAL };
-        match leader.propose("feed compaction", Command::CompactFeed { before_revision }).await {
-            Ok(Ok(_)) => {
-                tracing::info!(before_revision, "compacted the feed");
-                // At once: one command drops only so many.
-                Duration::ZERO
-            }
-            Ok(Err(_)) | Err(_) => LOOK_INTERVAL,
-        }
-    }
+pub async fn compact(node: RaftNode) -> Round {
+    let now_ms = node.view().time_ms();
+    let old = node.inspect("the oldest feed entries", move |view| old_before(view, now_ms)).await;
+    let Some(before_revision) = old? else { return Some(LOOK_INTERVAL) };
+    node.commit("feed compaction", Command::CompactFeed { before_revision }).await?;
+    tracing::info!(before_revision, "compacted the feed");
+    // At once: one command drops only so many.
+    Some(Duration::ZERO)
 }
 
 fn old_before(view: &dyn View, now_ms: u64) -> Result<Option<u64>, ViewError> {

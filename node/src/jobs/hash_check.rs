@@ -1,20 +1,22 @@
 //! The leader's part in comparing state hashes; see `alert_core::state::hash_check`.
 
-use std::{collections::BTreeMap, sync::Arc, time::Duration};
+use std::{collections::BTreeMap, time::Duration};
 
 use alert_core::{
     pb::RaftFrame,
     state::{HashMark, Meta, command::Command, read_hash_mark},
 };
-use arc_swap::ArcSwapOption;
 use futures::future::join_all;
 use tokio::time::{Instant, sleep, timeout};
 
-use super::{Duty, Leader};
 use crate::{
-    raft::transport::{
-        peers::{ConnectionKind, Peers},
-        wire,
+    health::{Condition, Duty, Round},
+    raft::{
+        RaftNode,
+        transport::{
+            peers::{ConnectionKind, Peers},
+            wire,
+        },
     },
     storage::types::NodeId,
 };
@@ -27,35 +29,30 @@ const PAUSE: Duration = Duration::from_millis(200);
 /// A state that does not change is still compared this often.
 const UNCHANGED_INTERVAL: Duration = Duration::from_secs(6 * 3600);
 
-/// Why the last comparison was inconclusive although hashes differed.
-pub type Disagreement = Arc<ArcSwapOption<String>>;
-
 /// Compares the hashes once per interval.
 pub struct HashCheck {
-    peers: Peers,
     interval: Duration,
-    disagreement: Disagreement,
     due: Instant,
     /// The last hash on which all answers agreed, and when.
     agreed: Option<(u128, Instant)>,
 }
 
 impl HashCheck {
-    pub fn new(peers: Peers, interval: Duration, disagreement: Disagreement) -> Self {
-        Self { peers, interval, disagreement, due: Instant::now() + interval, agreed: None }
+    pub fn new(interval: Duration) -> Self {
+        Self { interval, due: Instant::now() + interval, agreed: None }
     }
 
-    async fn compare(&mut self, leader: &Leader) -> Option<()> {
-        let hash = leader.read("the state hash", Meta::read).await?.state_hash;
+    async fn compare(&mut self, node: &RaftNode) -> Option<()> {
+        let hash = node.inspect("the state hash", Meta::read).await?.state_hash;
         let is_unchanged = self.agreed.is_some_and(|(agreed, at)| agreed == hash && at.elapsed() < UNCHANGED_INTERVAL);
-        if is_unchanged || !leader.proposer.takes(&Command::MarkHash) {
-            return None;
+        if is_unchanged || !node.proposer().takes(&Command::MarkHash) {
+            return Some(());
         }
-        leader.propose("a state hash mark", Command::MarkHash).await.ok()?.ok()?;
-        let own = leader.read("the state hash mark", read_hash_mark).await??;
-        let voters: Vec<NodeId> = leader.cluster.membership().voter_ids().collect();
-        let own_id = leader.cluster.own_id();
-        let peers = &self.peers;
+        node.commit("a state hash mark", Command::MarkHash).await?;
+        let own = node.inspect("the state hash mark", read_hash_mark).await??;
+        let voters: Vec<NodeId> = node.view().membership().voter_ids().collect();
+        let own_id = node.view().own_id();
+        let peers = node.peers();
         let asked = voters.iter().map(|&id| async move {
             Some((id, if id == own_id { own.hash } else { hash_of(peers, id, own.round).await? }))
         });
@@ -70,21 +67,22 @@ impl HashCheck {
         if let Some(reason) = &disagreement {
             tracing::error!(reason, "failed to confirm the state hash");
         }
-        self.disagreement.store(disagreement.map(Arc::new));
-        let mark = HashMark { round: own.round, hash: majority? };
-        leader.propose("the majority's state hash", Command::ConfirmHash { mark }).await.ok()?.ok()?;
+        node.health().set(Condition::HashesDiffer, disagreement);
+        let Some(hash) = majority else { return Some(()) };
+        let mark = HashMark { round: own.round, hash };
+        node.commit("the majority's state hash", Command::ConfirmHash { mark }).await?;
         self.agreed = is_unanimous.then(|| (own.hash, Instant::now()));
         Some(())
     }
 }
 
-impl Duty for HashCheck {
-    async fn look(&mut self, leader: &Leader) -> Duration {
+impl Duty<RaftNode> for HashCheck {
+    async fn round(&mut self, node: &RaftNode) -> Round {
         if Instant::now() >= self.due {
-            self.compare(leader).await;
+            self.compare(node).await?;
             self.due = Instant::now() + self.interval;
         }
-        self.due.saturating_duration_since(Instant::now())
+        Some(self.due.saturating_duration_since(Instant::now()))
     }
 }
 

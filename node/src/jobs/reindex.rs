@@ -1,33 +1,27 @@
 //! Builds the next normaliser's index in the background on each node. The leader polls every member, including
 //! learners, and proposes the switch once all have the index.
 
-use std::{
-    sync::{Arc, Mutex},
-    time::Duration,
-};
+use std::time::Duration;
 
 use alert_core::{
     pb::RaftFrame,
     state::{IndexBuild, command::Command, read_rules},
 };
 use futures::future::join_all;
-use tokio::time::{Instant, sleep, timeout};
-use tokio_util::sync::CancellationToken;
+use tokio::time::timeout;
 
-use super::store_proposal;
 use crate::{
-    backend::Leadership,
+    health::{Condition, Duty, Round},
     raft::{
-        leadership::ClusterView,
-        propose::Proposer,
+        RaftNode,
         transport::{
             peers::{ConnectionKind, Peers},
             wire,
         },
     },
-    seam::{Host, Lane, run},
+    seam::{Lane, run},
     storage::{
-        state::{StateError, StateStore, Worked},
+        state::{StateError, Worked},
         types::NodeId,
     },
 };
@@ -36,147 +30,111 @@ use crate::{
 const LOOK_INTERVAL: Duration = Duration::from_millis(500);
 /// How often the names of removed alerts are taken out of the name index in memory.
 const PURGE_INTERVAL: Duration = Duration::from_secs(600);
-/// After an error of the state; `apply` will meet it too.
-const ERROR_PAUSE: Duration = Duration::from_secs(5);
 /// Shortest pause between two pieces of work.
 const PAUSE_MIN: Duration = Duration::from_millis(1);
 /// How long a request waits for a connection to a member.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
-/// Patience with the switch.
-const SWITCH_PATIENCE: Duration = Duration::from_secs(5);
 
-/// How a change of normaliser goes, as far as this node knows. Clones share it.
-#[derive(Clone)]
-pub struct NextIndex {
-    state: StateStore,
-    /// What the leader waits for, in words.
-    waiting_for: Arc<Mutex<String>>,
+/// How far this node is with the index of `normaliser`.
+///
+/// # Errors
+/// The state cannot be read.
+pub fn progress(node: &RaftNode, normaliser: u32) -> Result<wire::IndexReply, StateError> {
+    if node.storage().state.normalisers().get(normaliser).is_none() {
+        return Ok(wire::IndexReply::Lacking);
+    }
+    let build = IndexBuild::read(&node.storage().state.read()?)?.filter(|build| build.normaliser == normaliser);
+    Ok(match build {
+        Some(build) if build.complete => wire::IndexReply::Complete,
+        _ => wire::IndexReply::Building,
+    })
 }
 
-impl NextIndex {
-    /// Of this node's state.
-    pub fn new(state: StateStore) -> Self {
-        Self { state, waiting_for: Arc::default() }
-    }
+/// The normaliser that is to come into force; `None` while no change is under way.
+fn wanted(node: &RaftNode) -> Result<Option<u32>, StateError> {
+    let view = node.storage().state.read()?;
+    let waits = alert_core::state::read_next_profile(&view)?.is_some();
+    if waits { Ok(read_rules(&view)?.and_then(|rules| rules.next_normaliser())) } else { Ok(None) }
+}
 
-    /// How far this node is with the index of `normaliser`.
-    ///
-    /// # Errors
-    /// The state cannot be read.
-    pub fn progress(&self, normaliser: u32) -> Result<wire::IndexReply, StateError> {
-        if self.state.normalisers().get(normaliser).is_none() {
-            return Ok(wire::IndexReply::Lacking);
+/// Builds, merges, and drops what is not used any more.
+pub struct IndexWork {
+    purged_at: Duration,
+}
+
+impl IndexWork {
+    pub fn new(node: &RaftNode) -> Self {
+        Self { purged_at: node.host().clock.boot() }
+    }
+}
+
+impl Duty<RaftNode> for IndexWork {
+    async fn round(&mut self, node: &RaftNode) -> Round {
+        let (state, clock) = (node.storage().state.clone(), node.host().clock.clone());
+        let purge = clock.boot() >= self.purged_at + PURGE_INTERVAL;
+        if purge {
+            self.purged_at = clock.boot();
         }
-        let build = IndexBuild::read(&self.state.read()?)?.filter(|build| build.normaliser == normaliser);
-        Ok(match build {
-            Some(build) if build.complete => wire::IndexReply::Complete,
-            _ => wire::IndexReply::Building,
-        })
-    }
-
-    /// The normaliser that is to come into force; `None` while no change is under way.
-    fn wanted(&self) -> Result<Option<u32>, StateError> {
-        let view = self.state.read()?;
-        let waits = alert_core::state::read_next_profile(&view)?.is_some();
-        if waits { Ok(read_rules(&view)?.and_then(|rules| rules.next_normaliser())) } else { Ok(None) }
-    }
-
-    /// For an operator: what is under way here; `None` while no change is.
-    pub fn describe(&self) -> Option<String> {
-        let version = self.wanted().ok()??;
-        let here = match self.progress(version).ok()? {
-            wire::IndexReply::Complete => "complete on this node",
-            wire::IndexReply::Building => "being built on this node",
-            wire::IndexReply::Lacking => "not in this node's release; upgrade this node before the switch",
+        let work = move || {
+            state.merge_names(purge);
+            let began = clock.boot();
+            state.work_on_index().map(|worked| (worked, clock.boot().saturating_sub(began)))
         };
-        let waiting_for = self.waiting_for.lock().expect("held for this line only").clone();
-        Some(format!("the index of normaliser {version} is {here}{waiting_for}"))
-    }
-
-    /// Builds, merges, and drops what is not used any more; ends with `stopping`.
-    pub async fn run_work(self, host: Host, stopping: CancellationToken) {
-        let mut purged_at = host.clock.boot();
-        loop {
-            let purge = host.clock.boot() >= purged_at + PURGE_INTERVAL;
-            if purge {
-                purged_at = host.clock.boot();
-            }
-            let (state, clock) = (self.state.clone(), host.clock.clone());
-            let work = move || {
-                state.merge_names(purge);
-                let began = clock.boot();
-                state.work_on_index().map(|worked| (worked, clock.boot().saturating_sub(began)))
-            };
-            let pause = match run(&*host.blocking, Lane::Read, work).await {
-                Ok((Worked::Nothing, _)) => LOOK_INTERVAL,
-                // Half of the time is left to those who apply and search.
-                Ok((Worked::Built | Worked::Dropped, spent)) => spent.max(PAUSE_MIN),
-                Err(error) => {
-                    tracing::error!(%error, "failed to build or drop a search index");
-                    ERROR_PAUSE
-                }
-            };
-            tokio::select! {
-                biased;
-                () = stopping.cancelled() => return,
-                () = sleep(pause) => {}
-            }
+        let worked = run(&*node.host().blocking, Lane::Read, work).await;
+        match worked.inspect_err(|error| tracing::error!(%error, "failed to build or drop a search index")).ok()? {
+            (Worked::Nothing, _) => Some(LOOK_INTERVAL),
+            // Half of the time is left to those who apply and search.
+            (Worked::Built | Worked::Dropped, spent) => Some(spent.max(PAUSE_MIN)),
         }
     }
+}
 
-    /// Proposes the switch while this node leads; ends with `stopping`.
-    pub async fn run_switch(
-        self,
-        cluster: Arc<ClusterView>,
-        peers: Peers,
-        proposer: Proposer,
-        stopping: CancellationToken,
-    ) {
-        loop {
-            tokio::select! {
-                biased;
-                () = stopping.cancelled() => return,
-                () = sleep(LOOK_INTERVAL) => {}
-            }
-            let leads = matches!(*cluster.leadership().borrow(), Leadership::Me { .. });
-            let wanted = if leads { self.wanted() } else { Ok(None) };
-            let missing = match wanted {
-                Ok(Some(version)) => self.try_switch(version, &cluster, &peers, &proposer).await,
-                Ok(None) => String::new(),
-                Err(error) => error.to_string(),
-            };
-            *self.waiting_for.lock().expect("held for this line only") = missing;
-        }
+/// Lists the progress as a check, and proposes the switch while this node leads.
+pub async fn switch(node: RaftNode) -> Round {
+    match describe_and_switch(&node).await {
+        Ok(None) => node.health().clear(Condition::NextIndexUnreadable),
+        Ok(Some(detail)) => node.health().check(Condition::NextIndexUnreadable, None, &detail),
+        Err(error) => node.health().set(Condition::NextIndexUnreadable, Some(error.to_string())),
     }
+    Some(LOOK_INTERVAL)
+}
 
-    /// Proposes the switch if every member is ready for it; otherwise says in words who is not.
-    async fn try_switch(&self, version: u32, cluster: &ClusterView, peers: &Peers, proposer: &Proposer) -> String {
-        let members = cluster.membership();
-        let ids: Vec<NodeId> = members.nodes().map(|(id, _)| *id).collect();
-        let asked = ids.iter().map(|id| async move {
-            let reply = if *id == cluster.own_id() {
-                self.progress(version).map_err(|error| error.to_string())
-            } else {
-                ask(peers, *id, version).await
-            };
-            match reply {
-                Ok(wire::IndexReply::Complete) => None,
-                Ok(wire::IndexReply::Building) => Some(format!("node {id} is building it")),
-                Ok(wire::IndexReply::Lacking) => Some(format!("node {id} runs a release without it")),
-                Err(error) => Some(format!("node {id} does not respond: {error}")),
-            }
-        });
-        let missing: Vec<String> = join_all(asked).await.into_iter().flatten().collect();
-        // Who joined meanwhile was not asked.
-        if missing.is_empty() && cluster.membership().nodes().map(|(id, _)| *id).eq(ids.iter().copied()) {
-            tracing::info!(version, "every member has the index of the next normaliser: switching");
-            let proposal = store_proposal(Command::SwitchNormaliser { version });
-            if let Err(error) = proposer.propose(proposal, Instant::now() + SWITCH_PATIENCE).await {
-                tracing::debug!(%error, "failed to propose the normaliser switch");
-            }
+async fn describe_and_switch(node: &RaftNode) -> Result<Option<String>, StateError> {
+    let Some(version) = wanted(node)? else { return Ok(None) };
+    let here = match progress(node, version)? {
+        wire::IndexReply::Complete => "complete on this node",
+        wire::IndexReply::Building => "being built on this node",
+        wire::IndexReply::Lacking => "not in this node's release; upgrade this node before the switch",
+    };
+    let waiting_for = if node.view().leads() { try_switch(node, version).await } else { String::new() };
+    Ok(Some(format!("the index of normaliser {version} is {here}{waiting_for}")))
+}
+
+/// Proposes the switch if every member is ready for it; otherwise says in words who is not.
+async fn try_switch(node: &RaftNode, version: u32) -> String {
+    let (cluster, peers) = (node.view(), node.peers());
+    let members = cluster.membership();
+    let ids: Vec<NodeId> = members.nodes().map(|(id, _)| *id).collect();
+    let asked = ids.iter().map(|id| async move {
+        let reply = if *id == cluster.own_id() {
+            progress(node, version).map_err(|error| error.to_string())
+        } else {
+            ask(peers, *id, version).await
+        };
+        match reply {
+            Ok(wire::IndexReply::Complete) => None,
+            Ok(wire::IndexReply::Building) => Some(format!("node {id} is building it")),
+            Ok(wire::IndexReply::Lacking) => Some(format!("node {id} runs a release without it")),
+            Err(error) => Some(format!("node {id} does not respond: {error}")),
         }
-        if missing.is_empty() { String::new() } else { format!("; waiting: {}", missing.join(", ")) }
+    });
+    let missing: Vec<String> = join_all(asked).await.into_iter().flatten().collect();
+    // Who joined meanwhile was not asked.
+    if missing.is_empty() && cluster.membership().nodes().map(|(id, _)| *id).eq(ids.iter().copied()) {
+        tracing::info!(version, "every member has the index of the next normaliser: switching");
+        node.commit("the normaliser switch", Command::SwitchNormaliser { version }).await;
     }
+    if missing.is_empty() { String::new() } else { format!("; waiting: {}", missing.join(", ")) }
 }
 
 async fn ask(peers: &Peers, node: NodeId, normaliser: u32) -> Result<wire::IndexReply, String> {

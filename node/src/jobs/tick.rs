@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use alert_core::state::{Meta, command::Command};
 
-use super::{Duty, Leader};
+use crate::{health::Round, raft::RaftNode};
 
 /// Longest time without an entry, in replicated time.
 const QUIET_MAX: Duration = Duration::from_secs(3600);
@@ -14,17 +14,12 @@ const QUIET_MAX: Duration = Duration::from_secs(3600);
 const LOOK_INTERVAL: Duration = Duration::from_secs(60);
 
 /// Proposes `Tick` when nothing else was proposed for an hour.
-pub struct Tick;
-
-impl Duty for Tick {
-    async fn look(&mut self, leader: &Leader) -> Duration {
-        let Some(meta) = leader.read("the replicated time", Meta::read).await else { return LOOK_INTERVAL };
-        let quiet = Duration::from_millis(leader.now_ms().saturating_sub(meta.time_ms));
-        // Founding comes first.
-        if quiet >= QUIET_MAX && meta.time_ms > 0 {
-            // Whatever comes of it: the next look tells.
-            let _ = leader.propose("a time tick after an hour without writes", Command::Tick).await;
-        }
-        LOOK_INTERVAL
+pub async fn tick(node: RaftNode) -> Round {
+    let meta = node.inspect("the replicated time", Meta::read).await?;
+    let quiet = Duration::from_millis(node.view().time_ms().saturating_sub(meta.time_ms));
+    // Founding comes first.
+    if quiet >= QUIET_MAX && meta.time_ms > 0 {
+        node.commit("a time tick after an hour without writes", Command::Tick).await?;
     }
+    Some(LOOK_INTERVAL)
 }

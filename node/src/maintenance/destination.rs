@@ -1,14 +1,17 @@
 //! A configured store. The node remembers having used it, so that an empty mount point never passes for a new store.
 
-use std::{path::PathBuf, sync::Arc, time::Duration};
+use std::{path::PathBuf, time::Duration};
 
 use alert_backup::{Owner, S3Options, Store};
 use anyhow::ensure;
 use parking_lot::Mutex;
-use tokio::{task::spawn_blocking, time::Instant};
+use tokio::time::Instant;
 
 use super::{Maintenance, s3_options};
-use crate::{seam::FileSystem, storage::data_directory::replace_file};
+use crate::{
+    seam::{Host, Lane, run},
+    storage::data_directory::replace_file,
+};
 
 /// After this time the credentials are read again.
 const REOPEN_AFTER: Duration = Duration::from_secs(10);
@@ -16,7 +19,9 @@ const REOPEN_AFTER: Duration = Duration::from_secs(10);
 pub struct Destination {
     pub location: String,
     options: S3Options,
-    files: Arc<dyn FileSystem>,
+    host: Host,
+    /// Used instead of the location.
+    given: Option<Store>,
     /// The file beside the Raft log that holds the location, once the store has its marker.
     memory: PathBuf,
     opened: Mutex<Option<(Instant, Store)>>,
@@ -25,11 +30,12 @@ pub struct Destination {
 
 impl Destination {
     /// `key` is the name of the setting.
-    pub fn new(node: &Maintenance, key: &str, location: &str) -> Self {
+    pub fn new(node: &Maintenance, key: &str, location: &str, given: Option<Store>) -> Self {
         Self {
             location: location.to_owned(),
             options: s3_options(&node.config.backup),
-            files: node.host.files.clone(),
+            host: node.host.clone(),
+            given,
             memory: node.config.storage.log_directory.join(format!("used-{key}")),
             opened: Mutex::default(),
             claiming: tokio::sync::Mutex::default(),
@@ -39,14 +45,15 @@ impl Destination {
     /// Returns the store, and whether this node has used it. It needs a blocking thread, because a mount may stall.
     async fn open(&self) -> anyhow::Result<(Store, bool)> {
         let (files, memory, location, options) =
-            (self.files.clone(), self.memory.clone(), self.location.clone(), self.options.clone());
+            (self.host.files.clone(), self.memory.clone(), self.location.clone(), self.options.clone());
         let recent = self.opened.lock().clone().filter(|(at, _)| at.elapsed() < REOPEN_AFTER);
+        let recent = self.given.clone().map(|store| (Instant::now(), store)).or(recent);
         let open = move || {
             let was_used = files.read(&memory).is_ok_and(|used| used == location.as_bytes());
             let open = if was_used { Store::open } else { Store::create };
             (recent.map_or_else(|| open(&location, &options).map(|store| (Instant::now(), store)), Ok), was_used)
         };
-        let (opened, was_used) = spawn_blocking(open).await?;
+        let (opened, was_used) = run(&*self.host.blocking, Lane::Read, open).await;
         let store = self.opened.lock().insert(opened?).1.clone();
         ensure!(
             !was_used || store.is_marked().await?,
@@ -59,14 +66,15 @@ impl Destination {
     async fn remember(&self, store: &Store) -> anyhow::Result<()> {
         let _claiming = self.claiming.lock().await;
         store.mark().await?;
-        let (files, memory, location) = (self.files.clone(), self.memory.clone(), self.location.clone());
-        Ok(spawn_blocking(move || replace_file(&*files, &memory, location.as_bytes())).await??)
+        let (files, memory, location) = (self.host.files.clone(), self.memory.clone(), self.location.clone());
+        Ok(run(&*self.host.blocking, Lane::Read, move || replace_file(&*files, &memory, location.as_bytes())).await?)
     }
 
     /// True if a cluster has written backups here. A missing directory has none.
     pub async fn is_used(&self) -> anyhow::Result<bool> {
-        let (location, options) = (self.location.clone(), self.options.clone());
-        match spawn_blocking(move || Store::open(&location, &options)).await? {
+        let (location, options, given) = (self.location.clone(), self.options.clone(), self.given.clone());
+        let open = move || given.map_or_else(|| Store::open(&location, &options), Ok);
+        match run(&*self.host.blocking, Lane::Read, open).await {
             Err(alert_backup::Error::NotFound(_)) => Ok(false),
             store => Ok(store?.is_used().await?),
         }

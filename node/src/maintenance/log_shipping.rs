@@ -6,12 +6,14 @@
 use std::{collections::VecDeque, ops::ControlFlow, sync::Arc, time::Duration};
 
 use alert_backup::{Error, Position, Recipients, Signed, Store};
+use alert_core::mutants::NamedMutant;
 use anyhow::{Context, anyhow};
-use tokio::time::{Instant, sleep_until, timeout};
+use tokio::time::{Instant, timeout};
 
-use super::{Maintenance, destination::Destination, failures, witness::Comparison};
+use super::{Maintenance, destination::Destination, failures};
 use crate::{
-    raft::fence::Fence,
+    health::{Condition, Duty, Effect, Phase, Round},
+    recovery::witness::{Comparison, Witness},
     storage::backup::{LogSegment, entry_checksum},
 };
 
@@ -25,12 +27,13 @@ const TAKEOVER_ROUNDS: usize = 2;
 const HOLE_ROUNDS: u32 = 4;
 /// A starting node waits no longer for its store.
 const WITNESS_TIMEOUT: Duration = Duration::from_secs(5);
-/// A round that takes longer counts as a failure. The next one continues after its last segment.
-const ROUND_TIMEOUT: Duration = Duration::from_secs(90);
+/// A round that takes longer counts as a failure, but goes on: an abandoned one would leave its thread behind.
+const SLOW_AFTER: Duration = Duration::from_secs(90);
 
-struct Shipper<'a> {
-    node: &'a Maintenance,
-    destination: &'a Destination,
+pub struct Shipper {
+    node: Arc<Maintenance>,
+    destination: Arc<Destination>,
+    is_rolled_back: bool,
     recipients: Recipients,
     /// The applied index and the store's `written_ms` in the last rounds.
     seen: VecDeque<(u64, u64)>,
@@ -39,68 +42,71 @@ struct Shipper<'a> {
     has_checked_epochs: bool,
 }
 
-/// Runs until the node stops, and ships once more then.
-pub async fn run(node: Arc<Maintenance>, destination: Arc<Destination>, recipients: Recipients) {
-    if node.was_rolled_back() {
-        return node.fence_rolled_back().await;
-    }
-    let mut shipper = Shipper {
-        node: &node,
-        destination: &destination,
-        recipients,
-        seen: VecDeque::new(),
-        rounds_at_hole: 0,
-        has_checked_epochs: false,
-    };
-    let (failures, fences) = (failures("log"), node.node.fences());
-    // A failing store stops no member. Only an empty node keeps waiting for it.
-    let serve_unchecked = || {
-        if node.has_state() {
-            fences.set(Fence::Store, None);
+impl Duty<()> for Shipper {
+    async fn round(&mut self, (): &()) -> Round {
+        let (node, begun) = (self.node.clone(), Instant::now());
+        let (health, witness) = (&node.health, Witness(&node.node));
+        if self.is_rolled_back {
+            if !health.is_raised(Condition::RolledBack) {
+                witness.fence_rolled_back().await;
+            }
+            return Some(INTERVAL);
         }
-    };
-    loop {
-        let (is_last, begun) = (node.stopping.is_cancelled(), Instant::now());
-        let mut round = Box::pin(timeout(ROUND_TIMEOUT, shipper.round(is_last)));
+        // A failing store stops no member. Only an empty node keeps waiting for it.
+        let serve_unchecked = || {
+            if node.has_state() {
+                health.clear(Condition::StoreUnchecked);
+            }
+        };
+        let mut round = Box::pin(self.compare_and_ship(health.stopping(Phase::Shipping).is_cancelled()));
         let outcome = loop {
             match timeout(WITNESS_TIMEOUT, &mut round).await {
-                Ok(outcome) => {
-                    break outcome.unwrap_or_else(|_| Err(anyhow!("the store is too slow, or does not respond")));
-                }
-                Err(_) => serve_unchecked(),
+                Ok(outcome) => break outcome,
+                Err(_) if begun.elapsed() < SLOW_AFTER => {}
+                Err(_) => node
+                    .report_failure(Condition::ShippingFailed, &anyhow!("the store is too slow, or does not respond")),
             }
+            serve_unchecked();
         };
         drop(round);
-        node.report("log shipping", outcome.as_ref().err());
-        let interval = match outcome {
-            Ok(ControlFlow::Break(())) => return node.fence_rolled_back().await,
-            Ok(_) if fences.has(Fence::Store) => STARTING_INTERVAL,
-            Ok(_) => INTERVAL,
-            Err(error) => {
-                serve_unchecked();
-                shipper.has_checked_epochs = false;
-                failures.increment(1);
-                tracing::error!(error = format!("{error:#}"), "failed to ship the Raft log to the backup store");
-                INTERVAL
-            }
-        };
-        if is_last {
-            return;
-        }
-        node.stopping.run_until_cancelled(sleep_until(begun + interval)).await;
+        self.has_checked_epochs &= outcome.is_ok() && begun.elapsed() < SLOW_AFTER;
+        let outcome = outcome.inspect_err(|error| {
+            serve_unchecked();
+            node.report_failure(Condition::ShippingFailed, error);
+        });
+        self.is_rolled_back = outcome.ok()?.is_break();
+        node.report_success(Condition::ShippingFailed);
+        let interval = if health.is_raised(Condition::StoreUnchecked) { STARTING_INTERVAL } else { INTERVAL };
+        Some(if self.is_rolled_back { Duration::ZERO } else { interval.saturating_sub(begun.elapsed()) })
     }
 }
 
-impl Shipper<'_> {
+impl Shipper {
+    pub fn new(node: Arc<Maintenance>, destination: Arc<Destination>, recipients: Recipients) -> Self {
+        failures("log").increment(0);
+        let is_rolled_back = Witness(&node.node).was_rolled_back();
+        Self {
+            node,
+            destination,
+            is_rolled_back,
+            recipients,
+            seen: VecDeque::new(),
+            rounds_at_hole: 0,
+            has_checked_epochs: false,
+        }
+    }
+
     /// Breaks if the store proves that the cluster was rolled back.
-    async fn round(&mut self, is_last: bool) -> anyhow::Result<ControlFlow<()>> {
+    async fn compare_and_ship(&mut self, is_last: bool) -> anyhow::Result<ControlFlow<()>> {
         const NEXT: anyhow::Result<ControlFlow<()>> = Ok(ControlFlow::Continue(()));
-        let (node, fences) = (self.node, self.node.node.fences());
+        let node = &self.node.clone();
+        let (health, witness) = (&node.health, Witness(&node.node));
         if !node.has_state() {
-            return node.guard_formation(self.destination).await.and(NEXT);
+            witness.guard_formation(self.destination.is_used().await?);
+            return NEXT;
         }
         if node.is_drill() {
-            fences.set(Fence::Store, None);
+            health.clear(Condition::StoreUnchecked);
             return NEXT;
         }
         let Some(store) = self.destination.for_backups(node).await? else { return NEXT };
@@ -111,8 +117,9 @@ impl Shipper<'_> {
         let asked_ms = node.host.clock.wall_ms();
         let confirmed = node.read_index().await;
         if let Some(position) = &stored {
-            match node.compare(position, confirmed).await? {
+            match witness.compare(position, confirmed).await? {
                 Comparison::Agrees => {}
+                _ if NamedMutant::WITNESS_IGNORED.is_planted() => {}
                 Comparison::Undecided => return NEXT,
                 Comparison::Contradicts if position.is_signed_by(&node.signing_key()) => {
                     return Ok(ControlFlow::Break(()));
@@ -122,13 +129,13 @@ impl Shipper<'_> {
             }
         }
         if let Some(position) = stored.as_ref().filter(|_| !self.has_checked_epochs)
-            && !node.check_later_epochs(&store, position).await?
+            && !witness.check_later_epochs(&store, position, &node.signing_key()).await?
         {
             return NEXT;
         }
         self.has_checked_epochs = true;
-        fences.set(Fence::Store, None);
-        if fences.reason().is_some() {
+        health.clear(Condition::StoreUnchecked);
+        if health.has(Effect::RefuseCalls) {
             return NEXT;
         }
         let mut position = match (stored, confirmed) {
@@ -137,7 +144,7 @@ impl Shipper<'_> {
             (None, None) => return NEXT,
         };
         if self.is_on_duty(&position) || is_last {
-            let is_current = if let Some(index) = confirmed { node.reaches(index).await } else { false };
+            let is_current = if let Some(index) = confirmed { witness.reaches(index).await } else { false };
             self.ship(&store, &mut position, is_current.then_some(asked_ms)).await?;
         }
         node.node.keep_log_after(position.last_index);
@@ -164,9 +171,9 @@ impl Shipper<'_> {
 
     /// Ships what this node has applied. That includes every write acknowledged before `complete_ms`.
     async fn ship(&mut self, store: &Store, position: &mut Position, complete_ms: Option<u64>) -> anyhow::Result<()> {
-        let (node, view) = (self.node, self.node.storage.state.read()?);
+        let (node, view) = (&self.node, self.node.storage.state.read()?);
         let applied = view.position().applied_index().context("the state is empty")?;
-        if complete_ms.is_none() && position.last_index >= applied || node.storage.state.damage().is_some() {
+        if complete_ms.is_none() && position.last_index >= applied || node.health.has(Effect::RefuseCalls) {
             return Ok(());
         }
         let membership = node.storage.state.raft_meta().membership;
@@ -176,7 +183,10 @@ impl Shipper<'_> {
                 match LogSegment::read(&node.storage.log, &view, position.last_index, position.revision).await? {
                     Some(segment) => {
                         let keys = (self.recipients.clone(), node.signing_key());
-                        store.put_segment(position.epoch, segment.indexes(), segment.encode(), keys).await?;
+                        let stored = store.put_segment(position.epoch, segment.indexes(), segment.encode(), keys).await;
+                        if !NamedMutant::SHIPPING_IGNORES_FAILURE.is_planted() {
+                            stored?;
+                        }
                         (position.last_index, position.revision) = (*segment.indexes().end(), view.meta().revision);
                     }
                     None if self.rounds_at_hole < HOLE_ROUNDS => {

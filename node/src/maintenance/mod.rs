@@ -4,7 +4,7 @@
 //! * `prepare`: builds and verifies a snapshot, and encrypts its pieces
 //! * `sessions`: the backups that `alertctl` reads; `schedule`: those that the node stores itself
 //! * `shipping`: copies the audit log to a store; `log_shipping`: the same for the Raft log
-//! * `destination`: opens a configured store; `witness`: compares the node with it
+//! * `destination`: opens a configured store
 //! * [`selection`], [`staging`]: choose and decrypt a backup and its log for a restore
 //! * `diagnostics`: the node's part of `alertctl diag`
 //!
@@ -15,33 +15,40 @@ mod diagnostics;
 mod log_shipping;
 mod prepare;
 mod schedule;
+#[cfg(feature = "rocksdb")]
 pub mod selection;
 mod sessions;
 mod settings;
 mod shipping;
+#[cfg(feature = "rocksdb")]
 pub mod staging;
-mod witness;
 
 use std::{sync::Arc, time::Duration};
 
 use alert_backup::{Position, SigningKey};
 use alert_cluster_config::NodeConfig;
 use alert_core::pb;
-use futures::future::join_all;
-use parking_lot::Mutex;
-use tokio::{sync::watch, task::JoinHandle};
-use tokio_util::sync::CancellationToken;
+use tokio::sync::watch;
 
 pub use self::settings::{Settings, s3_options};
-use self::{destination::Destination, prepare::Preparer, schedule::Base, sessions::Sessions};
+use self::{
+    destination::Destination,
+    log_shipping::Shipper,
+    prepare::Preparer,
+    schedule::{Base, Schedule},
+    sessions::Sessions,
+    shipping::Archiver,
+};
 use crate::{
-    assembly::Assembly,
+    audit::AuditLog,
     backend::{AdminError, BoxFuture, Deadline, MaintenanceBackend, Store},
+    cluster::{Admin, cluster_checks::ClusterChecks},
+    health::{Condition, Phase, Round},
     net::Transport,
     ops::{Health, metric},
     raft::RaftNode,
     seam::Host,
-    storage::{Storage, fork::Fork},
+    storage::{Storage, engine::Engines, fork::Fork},
 };
 
 /// How often the age metrics are updated and idle sessions are released.
@@ -55,16 +62,27 @@ const OVERDUE_MARGIN: Duration = Duration::from_secs(3600);
 /// How long a job waits for a quorum.
 const QUORUM_TIMEOUT: Duration = Duration::from_millis(1500);
 
-/// The inputs of [`Maintenance::start`].
-pub struct Parts {
+/// What backups need from the node's surroundings.
+#[non_exhaustive]
+pub struct Setup {
     pub config: NodeConfig,
     pub settings: Settings,
-    pub assembly: Assembly,
-    pub host: Host,
+    /// Has the key that signs backups.
     pub transport: Arc<Transport>,
-    pub health: Health,
+    /// Opens snapshots for their verification.
+    pub engines: Arc<dyn Engines>,
+    /// Replaces the configured stores.
+    pub store: Option<alert_backup::Store>,
     /// Renders the text of `/metrics`.
     pub metrics: Box<dyn Fn() -> String + Send + Sync>,
+}
+
+impl Setup {
+    /// Fails as [`Settings::read`] does.
+    pub fn new(config: NodeConfig, transport: Arc<Transport>, engines: Arc<dyn Engines>) -> Result<Self, String> {
+        let settings = Settings::read(&config.backup)?;
+        Ok(Self { config, settings, transport, engines, store: None, metrics: Box::new(String::new) })
+    }
 }
 
 /// The background jobs and the backup sessions of one node.
@@ -86,69 +104,69 @@ pub struct Maintenance {
     scheduled_ms: watch::Sender<Option<u64>>,
     remote_ms: watch::Sender<Option<u64>>,
     shipped_ms: watch::Sender<Option<u64>>,
-    stopping: CancellationToken,
-    shipping: Mutex<Vec<JoinHandle<()>>>,
 }
 
 impl Maintenance {
-    /// Starts the configured jobs, and attaches the backend to the node's services.
-    pub fn start(Parts { config, settings, assembly, host, transport, health, metrics }: Parts) -> Arc<Self> {
-        let preparer = settings
-            .recipients
-            .clone()
-            .map(|keys| Arc::new(Preparer::new(&config, &assembly, &host, transport.clone(), keys)));
+    /// Starts the configured jobs.
+    pub(crate) fn start(admin: &Admin, audit: &Arc<AuditLog>, setup: Setup) -> Arc<Self> {
+        let preparer =
+            setup.settings.recipients.clone().map(|keys| Arc::new(Preparer::new(&setup, admin.clone(), keys)));
+        let (Setup { config, settings, transport, store, metrics, .. }, node) = (setup, &admin.node);
+        let health = node.health();
         let this = Arc::new(Self {
             config,
-            host,
-            node: assembly.node.clone(),
-            storage: assembly.storage.clone(),
+            host: node.host().clone(),
+            node: node.clone(),
+            storage: node.storage().clone(),
             transport,
             position: watch::Sender::default(),
             base: watch::Sender::default(),
-            health,
+            health: health.clone(),
             metrics,
             preparer,
             sessions: Sessions::default(),
             scheduled_ms: watch::Sender::default(),
             remote_ms: watch::Sender::default(),
             shipped_ms: watch::Sender::default(),
-            stopping: CancellationToken::new(),
-            shipping: Mutex::default(),
         });
+        let shipping =
+            |name, pause| health.job(name).finishing(Phase::Shipping, LAST_SHIPMENT_TIMEOUT).retry_after(pause, pause);
         if let (Some(location), Some(preparer), Some(keys)) =
             (&this.config.backup.store, &this.preparer, settings.recipients)
         {
-            let destination = Arc::new(Destination::new(&this, "store", location));
-            this.shipping.lock().push(tokio::spawn(log_shipping::run(this.clone(), destination.clone(), keys)));
-            let job = schedule::run(Arc::clone(&this), Arc::clone(preparer), Arc::clone(&assembly.audit), destination);
-            tokio::spawn(this.stopping.clone().run_until_cancelled_owned(job));
+            let destination = Arc::new(Destination::new(&this, "store", location, store.clone()));
+            let shipper = Shipper::new(this.clone(), destination.clone(), keys);
+            shipping("log shipping", log_shipping::INTERVAL).repeat(&(), shipper);
+            let schedule = Schedule::new(this.clone(), preparer.clone(), audit.clone(), destination);
+            let (shortest, longest) = schedule::RETRY_AFTER;
+            let backups = health.job("backups").retry_after(shortest, longest.min(this.config.backup.interval()));
+            backups.overdue_after(this.config.backup.interval() + sessions::LIFETIME_MAX).repeat(&(), schedule);
         }
         if let (Some(location), Some(keys)) = (&this.config.backup.audit_store, settings.audit_recipients) {
-            let destination = Destination::new(&this, "audit-store", location);
-            let job = shipping::run(Arc::clone(&this), Arc::clone(&assembly.audit), destination, keys);
-            this.shipping.lock().push(tokio::spawn(job));
+            let destination = Destination::new(&this, "audit-store", location, store);
+            let archiver = Archiver::new(this.clone(), audit.clone(), destination, keys);
+            shipping("audit archive", this.config.backup.audit_interval()).repeat(&(), archiver);
         }
-        tokio::spawn(this.stopping.clone().run_until_cancelled_owned(Arc::clone(&this).upkeep()));
-        tokio::spawn(this.stopping.clone().run_until_cancelled_owned(assembly.audit.seal_closed_files()));
-        assembly.api.maintenance().get_or_init(|| Arc::clone(&this) as _);
+        let checks = admin.checks.clone();
+        health.job("backup upkeep").repeat(&this, move |this: Arc<Self>| this.upkeep(checks.clone()));
         this
     }
 
-    /// Abandons running backups, and copies the last audit records. Call it after the last request.
-    pub async fn stop(&self) {
-        self.stopping.cancel();
-        self.sessions.clear();
-        let shipping = join_all(std::mem::take(&mut *self.shipping.lock()));
-        if tokio::time::timeout(LAST_SHIPMENT_TIMEOUT, shipping).await.is_err() {
-            tracing::warn!(
-                "the last audit records or log entries were not copied to the store; the next start copies them"
-            );
-        }
+    fn report_success(&self, condition: Condition) {
+        self.health.report(condition, false, "working");
     }
 
-    /// Sets the check of a job to the result of its last round.
-    fn report(&self, check: &'static str, error: Option<&anyhow::Error>) {
-        self.health.set_advisory(check, error.is_none(), error.map_or("working".into(), |error| format!("{error:#}")));
+    /// Raises the condition of a job, and counts and logs its failure.
+    fn report_failure(&self, condition: Condition, error: &anyhow::Error) {
+        let (job, message) = match condition {
+            Condition::ShippingFailed => ("log", "failed to ship the Raft log to the backup store"),
+            Condition::ArchiveFailed => ("audit", "failed to copy the audit log to its store"),
+            Condition::RetentionFailed => ("retention", "failed to delete expired backups"),
+            _ => ("backup", "the scheduled backup failed"),
+        };
+        self.health.raise(condition, format!("{error:#}"));
+        failures(job).increment(1);
+        tracing::error!(error = format!("{error:#}"), "{message}");
     }
 
     fn has_state(&self) -> bool {
@@ -182,38 +200,28 @@ impl Maintenance {
         Some(base.complete_ms.max(log.map_or(0, |position| position.complete_ms)))
     }
 
-    async fn upkeep(self: Arc<Self>) {
+    async fn upkeep(self: Arc<Self>, checks: Arc<ClusterChecks>) -> Round {
         let age = |at_ms: Option<u64>| {
             at_ms.map_or(f64::INFINITY, |at_ms| self.host.clock.wall_ms().saturating_sub(at_ms) as f64 / 1e3)
         };
-        loop {
-            self.sessions.release_idle();
-            self.node.publish_backups(
-                self.config.backup.store.is_some() || age(*self.remote_ms.borrow()) < REMOTE_AGE_MAX_S,
-            );
-            // A job that hangs reports no failure.
-            let is_overdue =
-                |at_ms: &u64| age(Some(*at_ms)) > (2 * self.config.backup.interval() + OVERDUE_MARGIN).as_secs_f64();
-            match self.scheduled_ms.borrow().filter(is_overdue) {
-                Some(at_ms) => self.health.set_advisory(
-                    "backup age",
-                    false,
-                    format!("the last backup is of {}", alert_core::alert::time::iso_text(at_ms)),
-                ),
-                None => self.health.clear("backup age"),
-            }
-            if self.config.backup.store.is_some() {
-                metrics::gauge!(metric::BACKUP_AGE, "kind" => "scheduled").set(age(*self.scheduled_ms.borrow()));
-                metrics::gauge!(metric::RESTORE_LOSS).set(age(self.restorable_ms()));
-            }
-            if self.remote_ms.borrow().is_some() {
-                metrics::gauge!(metric::BACKUP_AGE, "kind" => "remote").set(age(*self.remote_ms.borrow()));
-            }
-            if self.config.backup.audit_store.is_some() {
-                metrics::gauge!(metric::AUDIT_ARCHIVE_AGE).set(age(*self.shipped_ms.borrow()));
-            }
-            tokio::time::sleep(UPKEEP_INTERVAL).await;
+        self.sessions.release_idle();
+        checks.publish_backups(self.config.backup.store.is_some() || age(*self.remote_ms.borrow()) < REMOTE_AGE_MAX_S);
+        // A job that hangs reports no failure.
+        let is_overdue =
+            |at_ms: &u64| age(Some(*at_ms)) > (2 * self.config.backup.interval() + OVERDUE_MARGIN).as_secs_f64();
+        let overdue = self.scheduled_ms.borrow().filter(is_overdue).map(alert_core::alert::time::iso_text);
+        self.health.set(Condition::BackupOld, overdue.map(|at| format!("the last backup is of {at}")));
+        if self.config.backup.store.is_some() {
+            metrics::gauge!(metric::BACKUP_AGE, "kind" => "scheduled").set(age(*self.scheduled_ms.borrow()));
+            metrics::gauge!(metric::RESTORE_LOSS).set(age(self.restorable_ms()));
         }
+        if self.remote_ms.borrow().is_some() {
+            metrics::gauge!(metric::BACKUP_AGE, "kind" => "remote").set(age(*self.remote_ms.borrow()));
+        }
+        if self.config.backup.audit_store.is_some() {
+            metrics::gauge!(metric::AUDIT_ARCHIVE_AGE).set(age(*self.shipped_ms.borrow()));
+        }
+        Some(UPKEEP_INTERVAL)
     }
 }
 

@@ -3,32 +3,28 @@
 use std::{fmt::Display, sync::Arc, time::Duration};
 
 use alert_backup::{Index, IndexFile, Recipients, Signed, SigningKey, Source, limits::PIECE_BYTES};
-use alert_cluster_config::NodeConfig;
 use alert_core::alert::time::iso_text;
 use data_encoding::HEXLOWER;
 
+use super::Setup;
 use crate::{
-    assembly::Assembly,
     backend::{AdminBackend, AdminError, BoxFuture, Deadline, Store},
+    cluster::Admin,
     net::Transport,
-    raft::RaftNode,
-    seam::Host,
+    seam::{Host, Lane, run},
     storage::{
         backup::{Export, Inspection},
-        checkpoint::CheckpointStore,
-        engine::rocks::{RocksEngines, RocksSettings},
+        engine::Engines,
     },
 };
 
 /// How long building a snapshot may take. It computes the checksums of all new files.
 const SNAPSHOT_TIMEOUT: Duration = Duration::from_secs(3600);
-/// The block cache of the verification, which reads each block once.
-const CACHE_BYTES: usize = 16 << 20;
 
 /// Prepares the backups of one node.
 pub struct Preparer {
-    node: RaftNode,
-    checkpoints: CheckpointStore,
+    admin: Admin,
+    engines: Arc<dyn Engines>,
     transport: Arc<Transport>,
     host: Host,
     recipients: Recipients,
@@ -56,13 +52,7 @@ impl Drop for AbortOnDrop {
 }
 
 impl Preparer {
-    pub fn new(
-        config: &NodeConfig,
-        assembly: &Assembly,
-        host: &Host,
-        transport: Arc<Transport>,
-        recipients: Recipients,
-    ) -> Self {
+    pub fn new(Setup { config, transport, engines, .. }: &Setup, admin: Admin, recipients: Recipients) -> Self {
         let template = Index {
             format: Index::FORMAT,
             cluster_id: config.node.cluster_id.clone(),
@@ -71,43 +61,28 @@ impl Preparer {
             recipients: recipients.texts(),
             ..Index::default()
         };
-        let (node, checkpoints) = (assembly.node.clone(), assembly.storage.checkpoints.clone());
-        Self {
-            node,
-            checkpoints,
-            transport,
-            host: host.clone(),
-            recipients,
-            template,
-            verifying: tokio::sync::Mutex::default(),
-        }
+        let (host, transport, engines) = (admin.node.host().clone(), transport.clone(), engines.clone());
+        Self { admin, engines, transport, host, recipients, template, verifying: tokio::sync::Mutex::default() }
     }
 
     /// Builds a snapshot with every acknowledged write, and verifies it. Without a quorum it fails if `needs_quorum`,
     /// and otherwise marks the backup.
     pub async fn prepare(&self, needs_quorum: bool) -> Result<Prepared, String> {
         let _verifying = self.verifying.lock().await;
-        if let Some(damage) = self.node.damage() {
-            return Err(format!("this node's state is damaged, so take the backup on another node: {damage}"));
-        }
-        if let Some(reason) = self.node.fences().reason() {
+        if let Some(reason) = self.admin.node.health().refusal() {
             return Err(format!("this node takes no backup, because {reason}"));
         }
         let taken_ms = self.host.clock.wall_ms();
-        let built = self.node.admin().trigger_snapshot(Deadline::now() + SNAPSHOT_TIMEOUT).await;
+        let built = self.admin.trigger_snapshot(Deadline::now() + SNAPSHOT_TIMEOUT).await;
         let without_quorum = built.map_err(|error| error.to_string())?.answer.is_some_and(|it| it.without_quorum);
         if without_quorum && needs_quorum {
             return Err("no quorum confirms that this node's state is current".into());
         }
-        let checkpoint = self.checkpoints.newest().ok_or("this node has no snapshot")?;
-        let engines = RocksEngines::new(RocksSettings { block_cache_bytes: CACHE_BYTES, ..RocksSettings::default() });
-        let guard = AbortOnDrop(Arc::new(blocking(move || Inspection::open(&engines, checkpoint)).await?));
+        let checkpoint = self.admin.node.storage().checkpoints.newest().ok_or("this node has no snapshot")?;
+        let engines = self.engines.clone();
+        let guard = AbortOnDrop(Arc::new(blocking(&self.host, move || Inspection::open(&*engines, checkpoint)).await?));
         let (inspection, files) = (Arc::clone(&guard.0), Arc::clone(&self.host.files));
-        let (sender, verified) = tokio::sync::oneshot::channel();
-        // The runtime would wait for one of its own blocking threads at shutdown, and this can take minutes.
-        let verify = move || drop(sender.send(inspection.verify(&*files, PIECE_BYTES as usize)));
-        std::thread::Builder::new().name("alert-backup".into()).spawn(verify).map_err(|error| error.to_string())?;
-        let export = verified.await.map_err(|_| "the verification panicked")?.map_err(|error| error.to_string())?;
+        let export = blocking(&self.host, move || inspection.verify(&*files, PIECE_BYTES as usize)).await?;
 
         let mut suffix = [0; 3];
         self.host.random.fill(&mut suffix);
@@ -121,7 +96,7 @@ impl Preparer {
             taken_ms,
             state_ms: export.taken.at_ms,
             without_quorum,
-            lineage: self.node.topology().lineage,
+            lineage: self.admin.node.topology().lineage,
             last_erasure_ms: Some(export.last_erasure_ms),
             ..self.template.clone()
         };
@@ -142,7 +117,7 @@ impl Prepared {
             let plaintext = export.read(&*files, file as usize, piece as usize);
             plaintext.map(|found| found.map(|bytes| keys.encrypt(&bytes)))
         };
-        let found = blocking(read).await.map_err(AdminError::Failed)?;
+        let found = blocking(&self.host, read).await.map_err(AdminError::Failed)?;
         found.ok_or_else(|| AdminError::Invalid(format!("the backup has no piece {piece} of file {file}")))
     }
 }
@@ -156,8 +131,9 @@ impl Source for Prepared {
 }
 
 /// Runs `work` on a blocking thread.
-pub async fn blocking<T: Send + 'static, E: Display + Send + 'static>(
+async fn blocking<T: Send + 'static, E: Display + Send + 'static>(
+    host: &Host,
     work: impl FnOnce() -> Result<T, E> + Send + 'static,
 ) -> Result<T, String> {
-    tokio::task::spawn_blocking(work).await.map_err(|error| error.to_string())?.map_err(|error| error.to_string())
+    run(&*host.blocking, Lane::Read, work).await.map_err(|error| error.to_string())
 }

@@ -9,16 +9,17 @@ use alert_core::{
     pb,
 };
 use anyhow::{Context, anyhow};
-use tokio::time::{Instant, sleep, timeout, timeout_at};
+use tokio::time::{Instant, timeout, timeout_at};
 
 use super::{Maintenance, destination::Destination, failures, log_shipping, prepare::Preparer, sessions::LIFETIME_MAX};
 use crate::{
     audit::AuditLog,
     backend::{AuditEntry, AuditSink},
+    health::{Condition, Duty, Round},
 };
 
 /// The pause after a failure doubles between these bounds, and never exceeds the interval.
-const RETRY_AFTER: (Duration, Duration) = (Duration::from_secs(5), Duration::from_secs(300));
+pub const RETRY_AFTER: (Duration, Duration) = (Duration::from_secs(5), Duration::from_secs(300));
 /// The time between two verifications of new log segments.
 const VERIFY_INTERVAL: Duration = Duration::from_secs(30);
 
@@ -31,7 +32,7 @@ pub struct Base {
     pub intact_index: Option<u64>,
 }
 
-struct Schedule {
+pub struct Schedule {
     node: Arc<Maintenance>,
     preparer: Arc<Preparer>,
     audit: Arc<AuditLog>,
@@ -40,31 +41,35 @@ struct Schedule {
     cursor: String,
 }
 
-/// Runs until it is cancelled.
-pub async fn run(node: Arc<Maintenance>, preparer: Arc<Preparer>, audit: Arc<AuditLog>, destination: Arc<Destination>) {
-    let [backup_failures, ..] = ["backup", "retention", "verify"].map(failures);
-    let mut schedule = Schedule { node: node.clone(), preparer, audit, destination, cursor: String::new() };
-    let mut pause = RETRY_AFTER.0;
-    node.health.warn("backups", "this node has not stored or found a backup yet");
-    loop {
+impl Duty<()> for Schedule {
+    async fn round(&mut self, (): &()) -> Round {
         // A node that was removed or cut off must not keep storing an old state, which may hold erased data.
-        let _ = node.health.watch_ready().wait_for(|is_ready| *is_ready).await;
-        if node.is_drill() {
-            return;
+        let _ = self.node.health.watch_ready().wait_for(|is_ready| *is_ready).await;
+        if self.node.is_drill() {
+            return Some(VERIFY_INTERVAL);
         }
-        let Err(error) = schedule.step().await else {
-            pause = RETRY_AFTER.0;
-            continue;
-        };
-        backup_failures.increment(1);
-        node.report("backups", Some(&error));
-        tracing::error!(error = format!("{error:#}"), "the scheduled backup failed");
-        sleep(pause.min(node.config.backup.interval())).await;
-        pause = RETRY_AFTER.1.min(pause * 2);
+        self.step().await.inspect_err(|error| self.node.report_failure(Condition::BackupFailed, error)).ok()?;
+        Some(Duration::ZERO)
     }
 }
 
 impl Schedule {
+    pub fn new(
+        node: Arc<Maintenance>,
+        preparer: Arc<Preparer>,
+        audit: Arc<AuditLog>,
+        destination: Arc<Destination>,
+    ) -> Self {
+        ["backup", "retention", "verify"].into_iter().for_each(|job| failures(job).increment(0));
+        node.health.raise(Condition::NoBackupYet, "this node has not stored or found a backup yet");
+        Self { node, preparer, audit, destination, cursor: String::new() }
+    }
+
+    fn report_stored(&self) {
+        self.node.report_success(Condition::BackupFailed);
+        self.node.health.clear(Condition::NoBackupYet);
+    }
+
     async fn open(&self) -> anyhow::Result<Store> {
         self.destination.for_backups(&self.node).await?.context("there is no quorum")
     }
@@ -97,7 +102,7 @@ impl Schedule {
         if intact.is_none() || Instant::now() >= due {
             return self.take().await;
         }
-        node.report("backups", None);
+        self.report_stored();
         while let Some(index) = intact
             && Instant::now() < due
             && newest.is_signed_by(&node.signing_key())
@@ -135,15 +140,13 @@ impl Schedule {
         }
         drop(backup);
         tracing::info!(id = index.id, size_bytes = index.size_bytes(), uploaded_bytes = written.bytes, "backup stored");
-        self.node.report("backups", None);
-        let pruned = store.prune(&index).await.map_err(anyhow::Error::from);
-        self.node.report("backup retention", pruned.as_ref().err());
-        match pruned {
-            Ok(pruned) => tracing::debug!(backups = pruned.backups, pieces = pruned.pieces, "deleted expired backups"),
-            Err(error) => {
-                failures("retention").increment(1);
-                tracing::error!(%error, "failed to delete expired backups");
+        self.report_stored();
+        match store.prune(&index).await {
+            Ok(pruned) => {
+                self.node.report_success(Condition::RetentionFailed);
+                tracing::debug!(backups = pruned.backups, pieces = pruned.pieces, "deleted expired backups");
             }
+            Err(error) => self.node.report_failure(Condition::RetentionFailed, &error.into()),
         }
         Ok(())
     }

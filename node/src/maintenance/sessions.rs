@@ -87,8 +87,4 @@ impl Sessions {
     pub fn release_idle(&self) {
         self.0.lock().retain(|_, session| session.used.elapsed() < IDLE_MAX && session.begun.elapsed() < LIFETIME_MAX);
     }
-
-    pub fn clear(&self) {
-        self.0.lock().clear();
-    }
 }

@@ -7,10 +7,12 @@ use alert_backup::{AuditWriter, Recipients, Store, limits::PIECE_BYTES};
 use alert_core::{audit::LOG_ID_FILE, state::read_retirement};
 use anyhow::{anyhow, ensure};
 
-use super::{Maintenance, destination::Destination, failures, prepare::blocking};
+use super::{Maintenance, destination::Destination, failures};
 use crate::{
     audit::{AuditLog, SeamDisk},
     backend::AuditBackend,
+    health::{Condition, Duty, Round},
+    seam::{Lane, run},
 };
 
 /// The files that identify an audit directory.
@@ -18,7 +20,8 @@ const IDENTITY_FILES: [&str; 2] = [LOG_ID_FILE, "identity.json"];
 /// After this many rounds the archive is listed again, so that its holes are filled.
 const ROUNDS_PER_LISTING: u32 = 360;
 
-struct Archiver {
+/// It also deletes retired files, once they are archived.
+pub struct Archiver {
     node: Arc<Maintenance>,
     audit: Arc<AuditLog>,
     destination: Destination,
@@ -26,31 +29,20 @@ struct Archiver {
     /// `None` after a failure: the next round then asks the store what it has.
     writer: Option<AuditWriter>,
     retired_ms: u64,
+    rounds: u32,
 }
 
-/// Runs until the node stops, and copies once more then. It also deletes retired files, once they are archived.
-pub async fn run(node: Arc<Maintenance>, audit: Arc<AuditLog>, destination: Destination, recipients: Recipients) {
-    let mut archiver = Archiver { node: node.clone(), audit, destination, recipients, writer: None, retired_ms: 0 };
-    let failures = failures("audit");
-    for round in 0.. {
-        let (is_last, begun_ms) = (node.stopping.is_cancelled(), node.host.clock.wall_ms());
-        if node.is_drill() {
-            return;
+impl Duty<()> for Archiver {
+    async fn round(&mut self, (): &()) -> Round {
+        let (node, begun_ms) = (self.node.clone(), self.node.host.clock.wall_ms());
+        if !node.is_drill() {
+            self.rounds = (self.rounds + 1) % ROUNDS_PER_LISTING;
+            self.writer.take_if(|_| self.rounds == 0);
+            self.copy().await.inspect_err(|error| node.report_failure(Condition::ArchiveFailed, error)).ok()?;
+            node.report_success(Condition::ArchiveFailed);
+            node.shipped_ms.send_replace(Some(begun_ms));
         }
-        archiver.writer.take_if(|_| round % ROUNDS_PER_LISTING == 0);
-        let outcome = archiver.round().await;
-        node.report("audit archive", outcome.as_ref().err());
-        match outcome {
-            Ok(()) => node.shipped_ms.send_modify(|at_ms| *at_ms = Some(begun_ms)),
-            Err(error) => {
-                failures.increment(1);
-                tracing::error!(error = format!("{error:#}"), "failed to copy the audit log to its store");
-            }
-        }
-        if is_last {
-            return;
-        }
-        node.stopping.run_until_cancelled(tokio::time::sleep(node.config.backup.audit_interval())).await;
+        Some(node.config.backup.audit_interval())
     }
 }
 
@@ -59,7 +51,12 @@ fn name_of(file: &LogFile) -> String {
 }
 
 impl Archiver {
-    async fn round(&mut self) -> anyhow::Result<()> {
+    pub fn new(node: Arc<Maintenance>, audit: Arc<AuditLog>, destination: Destination, recipients: Recipients) -> Self {
+        failures("audit").increment(0);
+        Self { node, audit, destination, recipients, writer: None, retired_ms: 0, rounds: 0 }
+    }
+
+    async fn copy(&mut self) -> anyhow::Result<()> {
         let retirement = read_retirement(&self.node.storage.state.read()?)?;
         let retire_ms = retirement.map(|it| it.before_ms).filter(|before_ms| *before_ms > self.retired_ms);
         let known = self.writer.take().filter(|_| retire_ms.is_none());
@@ -134,7 +131,7 @@ impl Archiver {
             {
                 let bytes = read(&self.node, &file.path, start, PIECE_BYTES.min(file.size_bytes - start)).await?;
                 // After a failed write the file may end in a torn record, which the next start removes.
-                ensure!(self.audit.failure().borrow().is_none(), "the audit log is not writable");
+                ensure!(!self.node.health.is_raised(Condition::AuditUnwritable), "the audit log is not writable");
                 writer.append(store, &self.recipients, &name, bytes).await?;
             }
         }
@@ -153,5 +150,5 @@ async fn read(node: &Maintenance, path: &Path, offset: u64, length: u64) -> anyh
         bytes if bytes.is_empty() => Err(io::Error::from(io::ErrorKind::UnexpectedEof)),
         bytes => Ok(bytes),
     };
-    blocking(read).await.map_err(|error| anyhow!("{}: {error}", path.display()))
+    run(&*node.host.blocking, Lane::Read, read).await.map_err(|error| anyhow!("{}: {error}", path.display()))
 }

@@ -7,49 +7,56 @@ use alert_core::alert::time::iso_text;
 use metrics::gauge;
 
 use crate::{
+    health::{Condition, Duty, Health, Round},
     net::Transport,
-    ops::{Health, metric},
-    seam::Clock,
+    ops::metric,
+    raft::RaftNode,
 };
 
 const INTERVAL: Duration = Duration::from_secs(1);
 
 /// Keeps the checks `certificate` and `trust` and their metrics up to date.
-pub async fn watch_certificates(transport: Arc<Transport>, clock: Arc<dyn Clock>, health: Health) {
-    let mut gauges = BTreeMap::new();
-    let (mut warned, mut is_valid) = (Vec::new(), true);
-    loop {
-        if let Some(tls) = transport.tls() {
-            is_valid = check_own(tls, &health, is_valid);
+pub struct Certificates {
+    transport: Arc<Transport>,
+    gauges: BTreeMap<String, [f64; 3]>,
+    warned: Vec<String>,
+}
+
+impl Certificates {
+    pub fn new(transport: Arc<Transport>) -> Self {
+        Self { transport, gauges: BTreeMap::new(), warned: Vec::new() }
+    }
+}
+
+impl Duty<RaftNode> for Certificates {
+    async fn round(&mut self, node: &RaftNode) -> Round {
+        if let Some(tls) = self.transport.tls() {
+            check_own(tls, node.health());
             let set = tls.current();
-            export(&set.cas, &mut gauges);
-            let warnings = trust_warnings(&set.cas, clock.wall_ms());
-            for warning in warnings.iter().filter(|warning| !warned.contains(*warning)) {
+            export(&set.cas, &mut self.gauges);
+            let warnings = trust_warnings(&set.cas, node.host().clock.wall_ms());
+            for warning in warnings.iter().filter(|warning| !self.warned.contains(*warning)) {
                 tracing::warn!("{warning}");
             }
-            let detail =
-                if warnings.is_empty() { "no problem with CAs or CRLs".to_owned() } else { warnings.join("; ") };
-            health.set_advisory("trust", warnings.is_empty(), detail);
-            warned = warnings;
+            let problem = (!warnings.is_empty()).then(|| warnings.join("; "));
+            node.health().check(Condition::TrustProblem, problem, "no problem with CAs or CRLs");
+            self.warned = warnings;
         }
-        tokio::time::sleep(INTERVAL).await;
+        Some(INTERVAL)
     }
 }
 
 /// Verifies the certificate as a peer would. So the check also fails if the clock is before the start of its validity.
-fn check_own(tls: &NodeTls, health: &Health, was_valid: bool) -> bool {
+fn check_own(tls: &NodeTls, health: &Health) {
     let expires_s = tls.current().expires_s;
     gauge!(metric::CERTIFICATE_EXPIRES).set(expires_s as f64);
     let Err(error) = tls.check_own() else {
-        health.set_ready("certificate", true, format!("valid until {}", date(expires_s)));
-        return true;
+        return health.check(Condition::CertificateInvalid, None, &format!("valid until {}", date(expires_s)));
     };
     let detail = format!("{error}; renew it and reload, or correct the clock");
-    if was_valid {
+    if health.raise(Condition::CertificateInvalid, &detail) {
         tracing::error!("{detail}");
     }
-    health.set_ready("certificate", false, detail);
-    false
 }
 
 /// The problems of CAs and CRLs that do not stop the node, each with its remedy.

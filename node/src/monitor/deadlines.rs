@@ -6,13 +6,14 @@ use alert_core::state::{
     ViewError, count_late_copies, count_overdue_hits, exchange, purge_order, read_agreements, read_rules,
 };
 use metrics::gauge;
-use tokio::time::{Instant, sleep};
+use tokio::time::Instant;
 
 use crate::{
     backend::{Level, ReadHandle, Store},
+    health::Round,
     ops::metric,
     raft::RaftNode,
-    seam::{Host, Lane, run},
+    seam::{Lane, run},
 };
 
 const INTERVAL: Duration = Duration::from_secs(5);
@@ -21,18 +22,12 @@ const PAUSE_FACTOR: u32 = 50;
 const PAUSE_MAX: Duration = Duration::from_secs(300);
 
 /// Keeps the metrics up to date.
-pub async fn watch_deadlines(node: RaftNode, host: Host) {
-    loop {
-        let mut took = Duration::ZERO;
-        if let Ok(handle) = node.read(Level::Local, Instant::now() + INTERVAL).await {
-            let (started, now_ms) = (Instant::now(), handle.meta.time_ms.max(host.clock.wall_ms()));
-            if let Err(error) = run(&*host.blocking, Lane::Read, move || measure(&handle, now_ms)).await {
-                tracing::warn!(%error, "failed to count missed deadlines");
-            }
-            took = started.elapsed();
-        }
-        sleep((took * PAUSE_FACTOR).clamp(INTERVAL, PAUSE_MAX)).await;
-    }
+pub async fn watch(node: RaftNode) -> Round {
+    let Ok(handle) = node.read(Level::Local, Instant::now() + INTERVAL).await else { return Some(INTERVAL) };
+    let (started, now_ms) = (Instant::now(), handle.meta.time_ms.max(node.host().clock.wall_ms()));
+    let measured = run(&*node.host().blocking, Lane::Read, move || measure(&handle, now_ms)).await;
+    measured.inspect_err(|error| tracing::warn!(%error, "failed to count missed deadlines")).ok()?;
+    Some((started.elapsed() * PAUSE_FACTOR).clamp(INTERVAL, PAUSE_MAX))
 }
 
 fn measure(handle: &ReadHandle, now_ms: u64) -> Result<(), ViewError> {

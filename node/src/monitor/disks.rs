@@ -1,20 +1,15 @@
-//! Monitors the data directories for low free space and for stalls.
+//! Monitors the data directories for low free space .
 
-use std::{path::PathBuf, sync::Arc, time::Duration};
+use std::{path::PathBuf, time::Duration};
 
-use alert_cluster_config::node::StorageSection;
 use metrics::gauge;
 
 use crate::{
-    backend::Store,
-    limits::SERVED_STALENESS_MAX,
-    ops::{
-        Health, metric,
-        resources::{DiskUsage, disk_usage},
-    },
+    health::{Condition, Duty, Round},
+    ops::metric,
     raft::RaftNode,
-    seam::{Blocking, Lane, run},
-    storage::DiskWork,
+    seam::{DiskUsage, Lane, run},
+    storage::set_aside::Disks,
 };
 
 const INTERVAL: Duration = Duration::from_millis(500);
@@ -26,9 +21,6 @@ const RESERVE_INODES: u64 = 256;
 
 /// Compares the free space of each data directory with the reserve.
 pub struct DiskSpace {
-    node: RaftNode,
-    health: Health,
-    blocking: Arc<dyn Blocking>,
     directories: [(&'static str, PathBuf); 3],
     reserve_mib: Option<u64>,
     /// By directory: the description of its shortage.
@@ -36,36 +28,22 @@ pub struct DiskSpace {
 }
 
 impl DiskSpace {
-    pub fn new(node: RaftNode, health: Health, blocking: Arc<dyn Blocking>, storage: &StorageSection) -> Self {
-        let directories = [
-            ("log", storage.log_directory.clone()),
-            ("state", storage.state_directory.clone()),
-            ("audit", storage.audit_directory.clone()),
-        ];
-        let reserve_mib = storage.disk_reserve_mib;
-        Self { node, health, blocking, directories, reserve_mib, shortages: Default::default() }
+    pub fn new(disks: &Disks, reserve_mib: Option<u64>) -> Self {
+        let directories =
+            [("log", disks.data.log.clone()), ("state", disks.data.state.clone()), ("audit", disks.audit.clone())];
+        Self { directories, reserve_mib, shortages: Default::default() }
     }
+}
 
-    /// Measures again and again.
-    pub async fn watch(mut self) {
-        loop {
-            tokio::time::sleep(INTERVAL).await;
-            self.measure().await;
-        }
-    }
-
-    /// Measures once, and tells the node, the health checks and the metrics.
-    pub async fn measure(&mut self) {
-        let paths = self.directories.clone();
-        let usages = run(&*self.blocking, Lane::Read, move || paths.map(|(_, path)| disk_usage(&path))).await;
+impl Duty<RaftNode> for DiskSpace {
+    async fn round(&mut self, node: &RaftNode) -> Round {
+        let (paths, files) = (self.directories.clone(), node.host().files.clone());
+        let usages = run(&*node.host().blocking, Lane::Read, move || paths.map(|(_, path)| files.usage(&path))).await;
+        let is_complete = usages.iter().all(Result::is_ok);
         for (((name, path), usage), shortage) in self.directories.iter().zip(usages).zip(&mut self.shortages) {
-            let usage = match usage {
-                Ok(usage) => usage,
-                Err(error) => {
-                    tracing::warn!(path = %path.display(), %error, "failed to read the free disk space");
-                    continue;
-                }
-            };
+            let failed =
+                |error: &_| tracing::warn!(path = %path.display(), %error, "failed to read the free disk space");
+            let Ok(usage) = usage.inspect_err(failed) else { continue };
             let reserve_bytes = reserve_bytes(self.reserve_mib, usage.size_bytes);
             let now = shortage_of(usage, reserve_bytes, shortage.is_some());
             let now = now.map(|figures| format!("the {name} directory is nearly full: {figures}"));
@@ -82,13 +60,8 @@ impl DiskSpace {
                 gauge!(metric::DISK_FREE_INODES, "directory" => *name).set(free as f64);
             }
         }
-        let own = self.shortages.iter().flatten().next().cloned();
-        self.node.set_low_disk(own.clone());
-        let refusal = self.node.disk_shortage();
-        gauge!(metric::NEW_ALERTS_REFUSED).set(f64::from(u8::from(refusal.is_some())));
-        // The node stays ready, because searches and cancellations go on.
-        let problem = own.or(refusal);
-        self.health.set_advisory("space", problem.is_none(), problem.as_deref().unwrap_or("above the reserve"));
+        node.health().check(Condition::DiskLow, self.shortages.iter().flatten().next().cloned(), "above the reserve");
+        is_complete.then_some(INTERVAL)
     }
 }
 
@@ -105,28 +78,6 @@ fn shortage_of(usage: DiskUsage, reserve_bytes: u64, was_low: bool) -> Option<St
     }
     let inodes = usage.free_inodes.filter(|free| reserve_bytes > 0 && *free < needed(RESERVE_INODES))?;
     Some(format!("{inodes} inodes are free"))
-}
-
-/// Fails readiness while a disk has been busy with one operation for `limit`. Calls that need the disk hang meanwhile.
-pub async fn watch_stalls(node: RaftNode, disks: [(&'static str, DiskWork); 3], limit: Duration, health: Health) {
-    loop {
-        match disks.iter().map(|(name, work)| (name, work.age())).find(|(_, age)| *age >= limit) {
-            Some((name, age)) => {
-                let detail = format!("the disk of the {name} directory has stalled for {} s", age.as_secs());
-                health.set_ready("disks", false, detail);
-            }
-            // A response would be stale before its audit record is durable, or the state before it is applied.
-            None if node.disk_latency() > SERVED_STALENESS_MAX => {
-                health.set_ready(
-                    "disks",
-                    false,
-                    format!("an fsync takes about {} ms", node.disk_latency().as_millis()),
-                );
-            }
-            None => health.set_ready("disks", true, "responding"),
-        }
-        tokio::time::sleep(INTERVAL).await;
-    }
 }
 
 #[cfg(test)]

@@ -10,7 +10,7 @@ use alert_core::{
 
 use crate::{
     backend::{Deadline, Level, Store},
-    ops::Health,
+    health::Condition,
     raft::RaftNode,
 };
 
@@ -28,8 +28,8 @@ pub fn configured(config: &NodeConfig, option: Option<&str>) -> Result<Option<&'
     }
 }
 
-/// Makes the node unready if it is set up for another country than its cluster. Never returns.
-pub async fn watch(node: RaftNode, configured: Option<&'static str>, health: Health) {
+/// Makes the node unready if it is set up for another country than its cluster.
+pub(super) async fn watch(node: RaftNode, configured: &'static str) {
     let home = loop {
         if let Ok(handle) = node.read(Level::Local, Deadline::now() + INTERVAL).await
             && let (Ok(true), Ok(home)) = (is_founded(&*handle.view), read_home(&*handle.view))
@@ -38,13 +38,12 @@ pub async fn watch(node: RaftNode, configured: Option<&'static str>, health: Hea
         }
         tokio::time::sleep(INTERVAL).await;
     };
-    if let Some(configured) = configured.filter(|configured| *configured != home) {
+    if configured != home {
         let problem = format!(
             "the cluster was formed for {home}, but this node is set up for {configured}; correct tls.client_cas or \
              --home-country, and restart it"
         );
         tracing::error!("{problem}");
-        health.set_ready("home", false, &problem);
+        node.health().raise(Condition::OtherHome, problem);
     }
-    std::future::pending().await
 }

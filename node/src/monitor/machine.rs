@@ -1,13 +1,14 @@
 //! Monitors the size of the state, and the process's use of open files and memory.
 
-use std::{sync::Arc, time::Duration};
+use std::time::Duration;
 
 use metrics::gauge;
 
 use crate::{
-    ops::{Health, metric, resources},
+    health::{Condition, Round},
+    ops::{metric, resources},
     raft::RaftNode,
-    seam::{Blocking, Lane, run},
+    seam::{Lane, run},
 };
 
 const INTERVAL: Duration = Duration::from_secs(5);
@@ -15,21 +16,18 @@ const INTERVAL: Duration = Duration::from_secs(5);
 const SPARE_FILES_MIN: u64 = 16;
 
 /// Keeps the check `files` and the metrics of the machine up to date.
-pub async fn watch_machine(node: RaftNode, blocking: Arc<dyn Blocking>, health: Health) {
-    loop {
-        let (node, health) = (node.clone(), health.clone());
-        run(&*blocking, Lane::Read, move || measure(&node, &health)).await;
-        tokio::time::sleep(INTERVAL).await;
-    }
+pub async fn watch(node: RaftNode) -> Round {
+    run(&*node.host().blocking.clone(), Lane::Read, move || measure(&node)).await;
+    Some(INTERVAL)
 }
 
-fn measure(node: &RaftNode, health: &Health) {
+fn measure(node: &RaftNode) {
     if let Some((open, max)) = resources::open_files().zip(resources::open_files_max()) {
         gauge!(metric::OPEN_FILES).set(open as f64);
         gauge!(metric::OPEN_FILES_MAX).set(max as f64);
-        health.set_ready(
-            "files",
-            open + SPARE_FILES_MIN <= max,
+        node.health().report(
+            Condition::FilesExhausted,
+            open + SPARE_FILES_MIN > max,
             format!("{open} of {max} file descriptors are in use"),
         );
     }

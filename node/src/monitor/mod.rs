@@ -1,32 +1,60 @@
-//! Background tasks that turn the state of the node and its machine into health checks and metrics.
+//! Detects the conditions of the node's machine and files, and exports metrics.
 
 mod certificates;
 mod deadlines;
 mod disks;
-#[cfg(feature = "rocksdb")]
-pub(crate) mod home;
+pub mod home;
 mod machine;
 mod node;
 mod set_aside;
 mod sources;
+mod speed;
 pub mod trust;
 
-use std::panic::AssertUnwindSafe;
+use std::sync::Arc;
 
-pub use certificates::{trust_warnings, watch_certificates};
-pub use deadlines::watch_deadlines;
-pub use disks::{DiskSpace, watch_stalls};
-use futures::FutureExt;
-pub use machine::watch_machine;
-pub use node::watch_node;
-pub use set_aside::watch_set_aside;
-use tokio::sync::watch;
+pub use certificates::trust_warnings;
 
-/// Runs a monitor. If it panics the node stops, because its checks would report their last results for ever.
-pub fn spawn(monitor: impl Future<Output: Send> + Send + 'static, failed: watch::Sender<Option<String>>) {
-    tokio::spawn(async move {
-        if AssertUnwindSafe(monitor).catch_unwind().await.is_err() {
-            failed.send_replace(Some("a health monitor panicked".into()));
-        }
-    });
+use crate::{
+    audit::AuditLog,
+    cluster::Admin,
+    health::{Duty, Phase},
+    net::Transport,
+    storage::set_aside::Disks,
+};
+
+/// What the detectors compare the node with.
+#[derive(Default)]
+#[non_exhaustive]
+pub struct Settings {
+    /// The country that the configuration names.
+    pub home: Option<&'static str>,
+    /// See `storage.disk_reserve_mib`.
+    pub disk_reserve_mib: Option<u64>,
+    /// Set if the node is a process of its own, with certificates and resource limits.
+    pub transport: Option<Arc<Transport>>,
+}
+
+/// Returns when free space and revocations are known. A detector's panic stops the node, because its conditions would
+/// never change again.
+pub(crate) async fn start(admin: &Admin, audit: &AuditLog, directories: Disks, settings: Settings) {
+    let (node, health) = (&admin.node, admin.node.health());
+    let detector = |name| health.task(name, Phase::Jobs);
+    let mut space = disks::DiskSpace::new(&directories, settings.disk_reserve_mib);
+    space.round(node).await;
+    detector("disk space").repeat(node, space);
+    if let Some(transport) = settings.transport {
+        let mut revocations = trust::Enforcer(transport.clone());
+        revocations.round(admin).await;
+        detector("revocations").repeat(admin, revocations);
+        detector("certificates").repeat(node, certificates::Certificates::new(transport));
+        detector("process limits").repeat(node, machine::watch);
+    }
+    if let Some(configured) = settings.home {
+        detector("home country").spawn(home::watch(node.clone(), configured));
+    }
+    detector("speed").repeat(admin, speed::Speed::new(node, audit.disk_work()));
+    detector("conditions").repeat(admin, node::NodeGauges::new(audit.head()));
+    health.job("deadlines").repeat(node, deadlines::watch);
+    health.job("set aside").repeat(node, move |node| set_aside::watch(node, directories.clone()));
 }

@@ -5,62 +5,46 @@ use std::{collections::BTreeSet, time::Duration};
 use alert_core::pb;
 use metrics::{counter, gauge};
 use tokio::sync::watch;
-use tokio_util::sync::CancellationToken;
 
+use super::sources::SourceGauges;
 use crate::{
     backend::{AdminBackend, Deadline, Leadership, Level, Store},
+    cluster::Admin,
+    health::{Condition, Duty, Effect, Round},
     ops::{Health, metric},
-    raft::RaftNode,
 };
 
 /// How often the node is looked at.
 const INTERVAL: Duration = Duration::from_millis(200);
-/// A state that no quorum has confirmed for so long is that of a node that is cut off; an election takes less.
-const CUT_OFF_AFTER: Duration = Duration::from_secs(5);
 
-/// Looks at the node until it stops. `audit_head` is where its audit log ends, `audit_failure` why no more is written to
-/// it. `serves_without_quorum`: policy lets it answer some callers where it is cut off. What has broken for good goes to `failed`.
-pub async fn watch_node(
-    node: RaftNode,
+/// Keeps the conditions of consensus up to date, and exports all conditions.
+pub struct NodeGauges {
     audit_head: watch::Receiver<(u64, [u8; 32])>,
-    audit_failure: watch::Receiver<Option<String>>,
-    health: Health,
-    serves_without_quorum: bool,
-    failed: watch::Sender<Option<String>>,
-    stopping: CancellationToken,
-) {
-    let mut exported = BTreeSet::new();
-    let mut members = BTreeSet::new();
-    let mut sources = super::sources::SourceGauges::default();
-    loop {
-        let failure = node.failure();
-        let words = failure.clone().unwrap_or_else(|| "running".into());
-        health.set_live("consensus", failure.is_none(), words);
-        look(&node, &health, serves_without_quorum, &mut members).await;
-        sources.update(&node).await;
-        export_checks(&health, &mut exported);
-        let unwritable = audit_failure.borrow().clone();
-        health.set_ready("audit", unwritable.is_none(), unwritable.as_deref().unwrap_or("written and synced"));
-        if let Some(reason) = unwritable
-            && !stopping.is_cancelled()
-        {
-            tracing::error!(reason, "the audit log cannot be written: this node has stopped serving requests");
-            failed.send_replace(Some(format!("the audit log cannot be written: {reason}")));
-        }
-        gauge!(metric::AUDIT_SEQUENCE).set(audit_head.borrow().0 as f64);
-        if let Some(failure) = failure
-            && !stopping.is_cancelled()
-        {
-            tracing::error!(failure, "consensus has stopped");
-            failed.send_replace(Some(format!("consensus has stopped: {failure}")));
-        }
-        tokio::select! {
-            biased;
-            () = stopping.cancelled() => break,
-            () = tokio::time::sleep(INTERVAL) => {}
-        }
+    checks: BTreeSet<String>,
+    members: BTreeSet<String>,
+    sources: SourceGauges,
+}
+
+impl NodeGauges {
+    pub fn new(audit_head: watch::Receiver<(u64, [u8; 32])>) -> Self {
+        Self { audit_head, checks: BTreeSet::new(), members: BTreeSet::new(), sources: SourceGauges::default() }
     }
-    health.set_ready("started", false, "stopping");
+}
+
+impl Duty<Admin> for NodeGauges {
+    async fn round(&mut self, admin: &Admin) -> Round {
+        let (node, health) = (&admin.node, admin.node.health());
+        health.expire();
+        gauge!(metric::MAY_STOP).set(u8::from(admin.checks.detect()));
+        gauge!(metric::AUDIT_SEQUENCE).set(self.audit_head.borrow().0 as f64);
+        for (task, at) in health.successes() {
+            gauge!(metric::TASK_SUCCESS_AGE, "task" => task).set(at.elapsed());
+        }
+        look(admin, &mut self.members).await;
+        self.sources.update(node).await;
+        export_checks(health, &mut self.checks);
+        Some(INTERVAL)
+    }
 }
 
 /// A gauge cannot be removed, so a check that is gone reads 0.
@@ -76,39 +60,15 @@ fn export_checks(health: &Health, exported: &mut BTreeSet<String>) {
     }
 }
 
-async fn look(node: &RaftNode, health: &Health, serves_without_quorum: bool, members: &mut BTreeSet<String>) {
-    health.set_cluster(node.checks());
-    let leadership = node.leadership().borrow().clone();
-    let leader = match &leadership {
-        Leadership::Unknown => "no leader is known".to_owned(),
-        Leadership::Me { term } => format!("this node is the leader in term {term}"),
-        Leadership::Other(hint) => format!("node {} is the leader in term {}", hint.node_id, hint.term),
-    };
-    health.set_ready("leader", leadership != Leadership::Unknown, leader);
-    let age = node.state_age();
-    let estranged = node.estranged().or_else(|| node.fences().reason());
-    // A node that lost its disk may have become a cluster of its own, and be its own quorum.
-    let is_confirmed = estranged.is_none()
-        && (*node.ready().borrow() || node.damage().is_some())
-        && age.is_some_and(|age| serves_without_quorum || age < CUT_OFF_AFTER);
-    let words = match (estranged, age) {
-        (Some(reason), _) => reason,
-        _ if is_confirmed => "confirmed by a quorum".to_owned(),
-        (None, Some(age)) => format!("no quorum has confirmed this node's state for {} s", age.as_secs()),
-        (None, None) => "no quorum has confirmed this node's state yet".to_owned(),
-    };
-    health.set_ready("quorum", is_confirmed, words);
-
-    let (damage, time) = (node.damage(), node.time_problem());
-    health.set_ready("state", damage.is_none(), damage.as_deref().unwrap_or("no damage found"));
-    // All nodes see a wrong time at once. Taking them out of service would turn it into an outage.
-    health.set_advisory("time", time.is_none(), time.as_deref().unwrap_or("the replicated time follows the clocks"));
-    gauge!(metric::STATE_DAMAGED).set(f64::from(u8::from(damage.is_some())));
-    gauge!(metric::HASH_DISAGREEMENT).set(f64::from(u8::from(node.hash_disagreement().is_some())));
-    gauge!(metric::POSSIBLE_LOSS).set(f64::from(u8::from(node.possible_loss().is_some())));
-    gauge!(metric::TIME_WRONG).set(f64::from(u8::from(time.is_some())));
-
-    if let Ok(versions) = node.admin().versions() {
+async fn look(admin: &Admin, members: &mut BTreeSet<String>) {
+    let (node, health) = (&admin.node, admin.node.health());
+    let (leadership, raised) = (node.leadership().borrow().clone(), |condition| u8::from(health.is_raised(condition)));
+    gauge!(metric::STATE_DAMAGED).set(raised(Condition::StateDamaged));
+    gauge!(metric::HASH_DISAGREEMENT).set(raised(Condition::HashesDiffer));
+    gauge!(metric::POSSIBLE_LOSS).set(raised(Condition::PossibleLoss));
+    gauge!(metric::TIME_WRONG).set(raised(Condition::TimeWrong));
+    gauge!(metric::NEW_ALERTS_REFUSED).set(raised(Condition::QuorumLacksSpace));
+    if let Ok(versions) = admin.versions() {
         gauge!(metric::FEATURE_VERSION).set(versions.feature_version);
         gauge!(metric::FEATURE_VERSION_SUPPORTED).set(versions.feature_version_supported);
     }
@@ -134,7 +94,7 @@ async fn look(node: &RaftNode, health: &Health, serves_without_quorum: bool, mem
         gauge!(metric::MEMBER_LAG, "member" => member).set(lag as f64);
     }
     gauge!(metric::IS_LEADER).set(f64::from(u8::from(matches!(leadership, Leadership::Me { .. }))));
-    gauge!(metric::READY).set(f64::from(u8::from(health.ready().0)));
+    gauge!(metric::READY).set(u8::from(!health.has(Effect::Unready)));
     gauge!(metric::TERM).set(match leadership {
         Leadership::Unknown => 0.0,
         Leadership::Me { term } => term as f64,
@@ -165,15 +125,13 @@ mod tests {
         [1, 2].into_iter().for_each(|other| world.pipes.cut(3, other));
         world.start(3).await;
         // Nobody reaches it who could say that there is a cluster.
-        assert!(world.node(3).admin().init(soon(10)).await.unwrap().formed_now);
+        assert!(world.admin(3).init(soon(10)).await.unwrap().formed_now);
         world.until_ready(3).await;
-        let (node, health, mut members) = (world.node(3), Health::default(), BTreeSet::new());
-        look(&node, &health, false, &mut members).await;
-        assert!(health.ready().0, "{:?}", health.ready());
+        let health = world.node(3).health().clone();
+        world.until("it is ready", |_| health.ready().0).await;
 
         [1, 2].into_iter().for_each(|other| world.pipes.heal(3, other));
-        world.until("a member has called it", |_| node.estranged().is_some()).await;
-        look(&node, &health, false, &mut members).await;
+        world.until("a member has called it", |_| health.is_raised(Condition::UnknownDisk)).await;
         let (is_ready, checks) = health.ready();
         let says_why = checks.iter().any(|check| check.detail.contains("its disk was wiped or replaced"));
         assert!(!is_ready && says_why, "{checks:?}");

@@ -13,17 +13,15 @@ use alert_cluster_config::{
     identity::CrlVersions,
     tls::{NodeTls, TlsError},
 };
-use alert_core::state::{Revoked, read_revoked};
+use alert_core::state::read_revoked;
 use tokio::{task::spawn_blocking, time::sleep};
 
 use crate::{
+    cluster::Admin,
+    health::{Duty, Round},
     net::Transport,
-    raft::RaftNode,
-    seam::RealFiles,
-    storage::{
-        data_directory::{CRL_VERSIONS, replace_file},
-        state::StateStore,
-    },
+    seam::{Lane, RealFiles, run},
+    storage::data_directory::{CRL_VERSIONS, replace_file},
 };
 
 const FILE_POLL: Duration = Duration::from_millis(500);
@@ -60,7 +58,9 @@ impl WatchedFiles {
         let mut before = self.read.clone();
         loop {
             sleep(FILE_POLL).await;
-            let now = stamps(&self.paths);
+            let paths = self.paths.clone();
+            // A hung mount must not keep the caller from its signals.
+            let now = spawn_blocking(move || stamps(&paths)).await.unwrap_or_default();
             if now != self.read && now == before {
                 self.read = now;
                 return;
@@ -96,32 +96,17 @@ pub fn remember_crls(tls: &NodeTls, log_directory: &Path) -> Result<(), TlsError
 }
 
 /// Puts the replicated revocations into force.
-pub struct Enforcer {
-    pub node: RaftNode,
-    pub state: StateStore,
-    pub transport: Arc<Transport>,
-    pub enforced: Revoked,
-}
+/// While the state cannot be read, the last list stays in force.
+pub(super) struct Enforcer(pub Arc<Transport>);
 
-impl Enforcer {
-    /// While the state cannot be read, the last list stays in force.
-    pub async fn update(&mut self) {
-        if let Some(revoked) = self.state.read().ok().and_then(|view| read_revoked(&view).ok())
-            && revoked != self.enforced
-        {
-            let (transport, list) = (self.transport.clone(), revoked.clone());
-            if spawn_blocking(move || transport.deny(list)).await.is_ok() {
-                self.node.publish_revocations(revoked.clone());
-                self.enforced = revoked;
-            }
+impl Duty<Admin> for Enforcer {
+    async fn round(&mut self, admin: &Admin) -> Round {
+        let revoked = read_revoked(&admin.node.storage().state.read().ok()?).ok()?;
+        if revoked != *admin.checks.revoked.lock() {
+            let (transport, list) = (self.0.clone(), revoked.clone());
+            run(&*admin.node.host().blocking, Lane::Read, move || transport.deny(list)).await;
+            *admin.checks.revoked.lock() = revoked;
         }
-    }
-
-    /// Never returns.
-    pub async fn run(mut self) {
-        loop {
-            sleep(REVOCATION_POLL).await;
-            self.update().await;
-        }
+        Some(REVOCATION_POLL)
     }
 }

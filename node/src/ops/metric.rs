@@ -167,6 +167,10 @@ metrics! {
     AUDIT_SYNCS: counter = "alertstore_audit_syncs_total";
     /// 1 while /readyz reports ready.
     READY: gauge = "alertstore_ready";
+    /// 1 if this node has no vote, or if the other ready voters are a quorum.
+    MAY_STOP: gauge = "alertstore_may_stop";
+    /// Time since the last successful round of a background task, in seconds, by task.
+    TASK_SUCCESS_AGE: gauge = "alertstore_task_success_age_seconds";
 }
 
 #[cfg(test)]

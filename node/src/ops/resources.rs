@@ -1,40 +1,16 @@
 //! The operating system's limits on this process, and how much of them it uses.
 
 use std::{
-    ffi::CString,
     fs, io,
-    mem::MaybeUninit,
-    os::unix::ffi::OsStrExt,
     path::{Path, PathBuf},
 };
 
-/// The size and free room of a file system.
-#[derive(Debug, Clone, Copy)]
-pub struct DiskUsage {
-    pub size_bytes: u64,
-    /// Without the blocks that are reserved for root.
-    pub free_bytes: u64,
-    /// `None` if the file system allocates inodes on demand.
-    pub free_inodes: Option<u64>,
-}
+pub use crate::seam::DiskUsage;
+use crate::seam::{FileSystem, RealFiles};
 
 /// Measures the file system that holds `path`. Blocks.
-#[allow(unsafe_code, reason = "the standard library has no statvfs")]
 pub fn disk_usage(path: &Path) -> io::Result<DiskUsage> {
-    let path = CString::new(path.as_os_str().as_bytes())?;
-    let mut stat = MaybeUninit::<libc::statvfs>::uninit();
-    // SAFETY: `path` is a C string and `stat` has room for one statvfs, which is read only after success.
-    let stat = unsafe {
-        if libc::statvfs(path.as_ptr(), stat.as_mut_ptr()) != 0 {
-            return Err(io::Error::last_os_error());
-        }
-        stat.assume_init()
-    };
-    Ok(DiskUsage {
-        size_bytes: stat.f_blocks * stat.f_frsize,
-        free_bytes: stat.f_bavail * stat.f_frsize,
-        free_inodes: (stat.f_files > 0).then_some(stat.f_favail),
-    })
+    RealFiles.usage(path)
 }
 
 /// The soft and hard limit of a resource; `None` if it cannot be read.

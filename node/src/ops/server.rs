@@ -13,9 +13,10 @@ use http::{Method, Request, Response, StatusCode, header};
 use hyper::{body::Incoming, server::conn::http1, service::service_fn};
 use hyper_util::rt::{TokioIo, TokioTimer};
 use metrics_exporter_prometheus::{Matcher, PrometheusBuilder, PrometheusHandle};
-use tokio::{net::TcpListener, sync::Semaphore};
+use tokio::{net::TcpListener, sync::Semaphore, time::Instant};
 
 use super::{Health, metric};
+use crate::health::Phase;
 
 /// Latencies with this suffix are exported as histograms, and the others as summaries.
 const HISTOGRAM_SUFFIX: &str = "_duration_seconds";
@@ -43,12 +44,16 @@ pub struct OpsServer {
     listener: TcpListener,
     health: Health,
     metrics: PrometheusHandle,
+    pub(crate) polls: Polls,
 }
+
+/// When `/readyz` was last requested.
+pub(crate) type Polls = std::sync::Arc<parking_lot::Mutex<Option<Instant>>>;
 
 impl OpsServer {
     /// Binds the port.
     pub async fn bind(address: SocketAddr, health: Health, metrics: PrometheusHandle) -> io::Result<Self> {
-        Ok(Self { listener: TcpListener::bind(address).await?, health, metrics })
+        Ok(Self { listener: TcpListener::bind(address).await?, health, metrics, polls: Polls::default() })
     }
 
     /// Serves until the process ends.
@@ -56,12 +61,9 @@ impl OpsServer {
         const CONNECTIONS_MAX: usize = 64;
         // Histograms keep each value until somebody reads them or this folds them: nobody may be reading.
         const UPKEEP_INTERVAL: Duration = Duration::from_secs(5);
-        let metrics = self.metrics.clone();
-        tokio::spawn(async move {
-            loop {
-                tokio::time::sleep(UPKEEP_INTERVAL).await;
-                metrics.run_upkeep();
-            }
+        self.health.task("metrics upkeep", Phase::Exit).repeat(&self.metrics, |metrics: PrometheusHandle| async move {
+            metrics.run_upkeep();
+            Some(UPKEEP_INTERVAL)
         });
         let permits = std::sync::Arc::new(Semaphore::new(CONNECTIONS_MAX));
         loop {
@@ -71,9 +73,12 @@ impl OpsServer {
                 tokio::time::sleep(Duration::from_millis(100)).await;
                 continue;
             };
-            let (health, metrics) = (self.health.clone(), self.metrics.clone());
+            let (health, metrics, polls) = (self.health.clone(), self.metrics.clone(), self.polls.clone());
             tokio::spawn(async move {
-                let service = service_fn(move |request| {
+                let service = service_fn(move |request: Request<Incoming>| {
+                    if request.uri().path() == "/readyz" {
+                        *polls.lock() = Some(Instant::now());
+                    }
                     let response = respond(&request, &health, &metrics);
                     async move { Ok::<_, Infallible>(response) }
                 });

@@ -12,8 +12,10 @@ use parking_lot::Mutex;
 use tokio::time::Instant;
 use tonic::{Request, metadata::MetadataValue};
 
-use super::{RaftNode, node::Inner};
-use crate::storage::types::NodeId;
+use crate::{
+    health::{Effect, Health},
+    storage::types::NodeId,
+};
 
 const HEADER: &str = "alertstore-disk-low";
 /// A report counts for this long. A node that has stopped needs no more space.
@@ -22,22 +24,20 @@ const REPORT_AGE_MAX: Duration = Duration::from_secs(3);
 /// The nodes that are known to have a nearly full disk.
 #[derive(Default)]
 pub struct LowDisks {
-    /// Set while one of this node's disks is nearly full: which one, and by how much.
-    own: Mutex<Option<String>>,
+    health: Health,
     /// When each peer last reported one.
     peers: Mutex<BTreeMap<NodeId, Instant>>,
 }
 
 impl LowDisks {
-    /// Describes this node's nearly full disk, if it has one.
-    pub fn own(&self) -> Option<String> {
-        self.own.lock().clone()
+    pub(super) fn new(health: Health) -> Self {
+        Self { health, peers: Mutex::default() }
     }
 
     /// A request to the leader, marked if this node has a nearly full disk.
     pub fn request<T>(&self, message: T) -> Request<T> {
         let mut request = Request::new(message);
-        if self.own.lock().is_some() {
+        if self.health.has(Effect::RefuseAlerts) {
             request.metadata_mut().insert(HEADER, MetadataValue::from_static("1"));
         }
         request
@@ -54,7 +54,7 @@ impl LowDisks {
     }
 
     /// Why the leader `own_id` accepts no new alerts: the reachable voters with enough space are no majority.
-    fn shortage(
+    pub(super) fn shortage(
         &self,
         own_id: NodeId,
         voters: impl Iterator<Item = NodeId>,
@@ -62,7 +62,7 @@ impl LowDisks {
     ) -> Option<String> {
         let mut low: Vec<NodeId> =
             self.peers.lock().iter().filter(|(_, at)| at.elapsed() <= REPORT_AGE_MAX).map(|(id, _)| *id).collect();
-        low.extend(self.own.lock().is_some().then_some(own_id));
+        low.extend(self.health.has(Effect::RefuseAlerts).then_some(own_id));
         if low.is_empty() {
             return None;
         }
@@ -75,22 +75,6 @@ impl LowDisks {
     }
 }
 
-impl Inner {
-    /// On the leader: why it accepts no new alerts.
-    pub(super) fn disk_shortage(&self) -> Option<String> {
-        let (cluster, is_reachable) = (&self.cluster, |id| self.peers.reachable(id));
-        let shortage = cluster.low_disks.shortage(cluster.own_id(), cluster.membership().voter_ids(), is_reachable);
-        shortage.filter(|_| cluster.leads())
-    }
-}
-
-impl RaftNode {
-    /// Sets or clears the description of this node's nearly full disk.
-    pub fn set_low_disk(&self, description: Option<String>) {
-        *self.0.cluster.low_disks.own.lock() = description;
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -98,7 +82,7 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn a_low_disk_counts_only_while_the_quorum_needs_it_and_its_report_is_recent() {
         let (leader, low) = (LowDisks::default(), LowDisks::default());
-        *low.own.lock() = Some("low".into());
+        low.health.raise(crate::health::Condition::DiskLow, "low");
         let all = |_| true;
         assert!(low.shortage(1, 1..=1, all).is_some());
         assert_eq!(low.shortage(1, 1..=3, all), None, "the leader alone is a minority");

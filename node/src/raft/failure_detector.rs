@@ -13,7 +13,6 @@ use std::sync::Arc;
 use openraft::{async_runtime::WatchReceiver, raft::TransferLeaderRequest};
 use parking_lot::Mutex;
 use tokio::time::sleep;
-use tokio_util::sync::CancellationToken;
 
 use super::{Consensus, leadership::ClusterView, options::Timings, transport::peers::Peers};
 use crate::storage::{records::VoteRecord, types::NodeId};
@@ -74,20 +73,14 @@ impl FailureDetector {
         Some(observed.silent_ticks - observed.suspected_at?)
     }
 
-    /// Watches the leader until `stopping`, or until consensus stops.
-    pub async fn run(
-        self,
-        cluster: Arc<ClusterView>,
-        raft: Consensus,
-        peers: Peers,
-        timings: Timings,
-        stopping: CancellationToken,
-    ) {
+    /// Watches the leader until consensus stops.
+    pub async fn run(self, cluster: Arc<ClusterView>, raft: Consensus, peers: Peers, timings: Timings) {
         let tick = timings.heartbeat / TICKS_PER_HEARTBEAT;
         let timeout_ticks = timings.leader_timeout.div_duration_f64(tick).ceil() as u32;
         let metrics = raft.server_metrics();
         let (mut turn_ticks, mut timer_runs) = (TURN_TICKS, true);
-        while stopping.run_until_cancelled(sleep(tick)).await.is_some() {
+        loop {
+            sleep(tick).await;
             let (vote, membership, leads) = {
                 let now = metrics.borrow_watched();
                 (now.vote, now.membership_config.clone(), now.state.is_leader())

@@ -23,6 +23,7 @@ use super::{
 };
 use crate::{
     backend::Leadership,
+    health::Health,
     storage::types::{Membership, Node, NodeId, StoredMembership},
 };
 
@@ -34,6 +35,7 @@ pub struct ClusterView {
     own_id: NodeId,
     clocks: Arc<VoterClocks>,
     time: TimeGuard,
+    health: Health,
     pub(super) low_disks: super::disk_space::LowDisks,
     membership: ArcSwap<StoredMembership>,
     voters: ArcSwap<BTreeSet<NodeId>>,
@@ -55,12 +57,19 @@ impl Drop for Hold {
 
 impl ClusterView {
     /// Nothing known but what the state holds.
-    pub fn new(own_id: NodeId, clocks: Arc<VoterClocks>, time: TimeGuard, membership: StoredMembership) -> Arc<Self> {
+    pub fn new(
+        own_id: NodeId,
+        clocks: Arc<VoterClocks>,
+        time: TimeGuard,
+        membership: StoredMembership,
+        health: Health,
+    ) -> Arc<Self> {
         let view = Self {
             own_id,
             clocks,
             time,
-            low_disks: Default::default(),
+            low_disks: super::disk_space::LowDisks::new(health.clone()),
+            health,
             membership: ArcSwap::default(),
             voters: ArcSwap::default(),
             known: Mutex::default(),
@@ -178,6 +187,7 @@ impl ClusterView {
             Leadership::Me { .. } if self.holds_proposals() => Leadership::Unknown,
             other => other.clone(),
         };
+        self.health.set_leading(matches!(shown, Leadership::Me { .. }));
         self.published.send_if_modified(|published| {
             let changed = *published != shown;
             *published = shown;

@@ -10,7 +10,14 @@ use futures::{
 use tokio::time::sleep;
 use tonic::{Request, Response, Status};
 
-use super::service::{RaftRpc, connection};
+use super::{
+    service::{RaftRpc, connection},
+    transport::{
+        link::{OFFER_HEADER, STOP_HEADER},
+        wire,
+    },
+};
+use crate::health::Condition;
 
 /// Reports within the progress timeout. They come before the sender's HTTP/2 keep-alive is due, whose ping would wait
 /// behind its own data.
@@ -22,20 +29,17 @@ impl PeerLinkService for RaftRpc {
 
     async fn ping(&self, request: Request<pb::PeerPing>) -> Result<Response<pb::PeerPong>, Status> {
         self.caller(&request)?;
-        let copied = self.admin.0.profile.copied.get().map(|copied| copied.borrow().clone()).unwrap_or_default();
-        let latency = self.admin.0.offered_latency();
-        Ok(Response::new(pb::PeerPong {
-            leader_latency_us: latency.map(|latency| latency.as_micros() as u64),
-            held: self.hello.held.entries(),
-            condition: Some(self.admin.0.condition()),
-            copied: Vec::from_iter(copied.into_iter().map(|(node_id, next)| pb::PeerCopied { node_id, next })),
-        }))
+        let (pong, offer) = self.handler.pong();
+        let mut response = Response::new(pb::PeerPong { held: self.hello.held.entries(), ..pong });
+        wire::put_header(response.metadata_mut(), OFFER_HEADER, &offer);
+        wire::put_header(response.metadata_mut(), STOP_HEADER, &self.health.is_raised(Condition::StopDelayed));
+        Ok(response)
     }
 
     async fn rejoin(&self, request: Request<pb::PeerRejoin>) -> Result<Response<pb::PeerRejoinAnswer>, Status> {
-        let peer = connection(&request)?.peer.clone();
+        let (peer, handler) = (connection(&request)?.peer.clone(), self.handler.clone());
         // A task of its own, so that a caller that hangs up does not stop it between the removal and the addition.
-        let decided = tokio::spawn(self.admin.0.clone().decide_rejoin(peer, request.into_inner())).await;
+        let decided = tokio::spawn(async move { handler.rejoin(peer, request.into_inner()).await }).await;
         decided
             .map_err(|error| Status::internal(error.to_string()))?
             .map(Response::new)
@@ -44,7 +48,7 @@ impl PeerLinkService for RaftRpc {
 
     async fn report_loss(&self, request: Request<pb::PeerLoss>) -> Result<Response<pb::PeerLossRecorded>, Status> {
         let node_id = self.member(&request)?.node_id;
-        self.admin.0.record_loss(request.into_inner()).await.map_err(|error| Status::unavailable(error.to_string()))?;
+        self.handler.record_loss(request.into_inner()).await.map_err(|error| Status::unavailable(error.to_string()))?;
         tracing::error!(node_id, "a member knows of acknowledged writes that this cluster has lost");
         Ok(Response::new(pb::PeerLossRecorded {}))
     }

@@ -17,15 +17,10 @@ use tokio::{
     time::{Instant, sleep, timeout_at},
 };
 
-use super::{
-    Consensus,
-    leadership::ClusterView,
-    read::Reads,
-    tasks::{Duty, Leader},
-    transport::peers::Peers,
-};
+use super::{Consensus, leadership::ClusterView, transport::peers::Peers};
 use crate::{
     backend::{AdminError, Deadline},
+    health::{Duty, Round},
     storage::types::{LogId, Node, NodeId, TypeConfig},
 };
 
@@ -54,7 +49,7 @@ const FINISH_LOOK: Duration = Duration::from_secs(1);
 const FINISH_PATIENCE: Duration = Duration::from_secs(10);
 
 /// The right to change the membership.
-pub(super) type Turn = OwnedMutexGuard<()>;
+pub(crate) type Turn = OwnedMutexGuard<()>;
 
 /// Changes the membership. Clones share the right to do so.
 #[derive(Clone)]
@@ -62,7 +57,6 @@ pub struct MembershipChanges {
     pub(super) raft: Consensus,
     pub(super) cluster: Arc<ClusterView>,
     pub(super) peers: Peers,
-    pub(super) reads: Reads,
     pub(super) promotion: PromotionRule,
     pub(super) one_at_a_time: Arc<Mutex<()>>,
     /// Held during a change that the leader makes by itself.
@@ -98,7 +92,7 @@ impl MembershipChanges {
         self.remove_in_turn(self.turn().await?, id, deadline).await
     }
 
-    pub(super) async fn remove_in_turn(&self, turn: Turn, id: NodeId, deadline: Deadline) -> Result<(), AdminError> {
+    pub(crate) async fn remove_in_turn(&self, turn: Turn, id: NodeId, deadline: Deadline) -> Result<(), AdminError> {
         let membership = self.cluster.membership();
         if membership.get_node(&id).is_none() {
             return Err(AdminError::UnknownNode(id));
@@ -122,7 +116,7 @@ impl MembershipChanges {
     }
 
     /// Makes a change of the leader's own, if the membership is still the one at `seen` and no other change is running.
-    pub(super) async fn change_if_idle(&self, seen: Option<LogId>, change: ChangeMembers<NodeId, Node>) {
+    pub(crate) async fn change_if_idle(&self, seen: Option<LogId>, change: ChangeMembers<NodeId, Node>) {
         let _automatic = self.automatic.lock().await;
         if *self.cluster.membership().log_id() == seen
             && !self.is_half_changed()
@@ -134,12 +128,12 @@ impl MembershipChanges {
     }
 
     /// True while no membership change is running.
-    pub(super) fn is_idle(&self) -> bool {
+    pub(crate) fn is_idle(&self) -> bool {
         self.automatic.try_lock().is_ok_and(|_automatic| self.free_turn().is_some()) && !self.is_half_changed()
     }
 
     /// Says how many voters this node is connected to, if they are too few for a quorum.
-    pub(super) fn no_quorum(&self) -> Option<String> {
+    pub(crate) fn no_quorum(&self) -> Option<String> {
         let own_id = self.cluster.own_id();
         self.cluster.membership().membership().get_joint_config().iter().find_map(|voters| {
             let reached = voters.iter().filter(|id| **id == own_id || self.peers.reachable(**id)).count();
@@ -153,7 +147,7 @@ impl MembershipChanges {
         })
     }
 
-    pub(super) fn check_leads(&self) -> Result<(), AdminError> {
+    pub(crate) fn check_leads(&self) -> Result<(), AdminError> {
         if let Some(reason) = self.no_quorum() {
             return Err(AdminError::NotReady(reason));
         }
@@ -161,7 +155,7 @@ impl MembershipChanges {
     }
 
     /// The right to change the membership: on the leader, while no other change is under way, nor half made.
-    pub(super) async fn turn(&self) -> Result<Turn, AdminError> {
+    pub(crate) async fn turn(&self) -> Result<Turn, AdminError> {
         // An operator cannot foresee an automatic change, so the command waits for it instead of failing.
         let _automatic = self.automatic.lock().await;
         self.check_leads()?;
@@ -195,7 +189,7 @@ impl MembershipChanges {
     }
 
     /// True when another member can confirm a write at once: it is connected, and has nearly all of the log.
-    pub(super) fn keeps_up(&self, id: NodeId) -> bool {
+    pub(crate) fn keeps_up(&self, id: NodeId) -> bool {
         self.peers.reachable(id) && self.lag(id).is_some_and(|lag| lag <= self.promotion.lag_entries_max)
     }
 
@@ -234,7 +228,7 @@ impl MembershipChanges {
     }
 
     /// Makes the change, also when the caller no longer waits for it: half of it must not be all that is made.
-    pub(super) async fn change(
+    pub(crate) async fn change(
         &self,
         turn: Turn,
         change: ChangeMembers<NodeId, Node>,
@@ -294,8 +288,8 @@ impl MembershipChanges {
 }
 
 /// Makes the other half of a change whose leader fell in the middle of it.
-impl Duty for MembershipChanges {
-    async fn look(&mut self, _: &Leader) -> Duration {
+impl Duty<()> for MembershipChanges {
+    async fn round(&mut self, (): &()) -> Round {
         if self.is_half_changed()
             && let Some(turn) = self.free_turn()
         {
@@ -303,8 +297,9 @@ impl Duty for MembershipChanges {
             let rest = ChangeMembers::AddVoterIds(BTreeSet::new());
             if let Err(error) = self.change(turn, rest, false, Instant::now() + FINISH_PATIENCE).await {
                 tracing::warn!(%error, "failed to complete a joint-consensus membership change");
+                return None;
             }
         }
-        FINISH_LOOK
+        Some(FINISH_LOOK)
     }
 }

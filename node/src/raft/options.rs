@@ -227,14 +227,14 @@ pub struct RaftOptions {
     pub snapshot_bytes_per_second: Option<u64>,
     /// True: only an operator enables a higher cluster feature version.
     pub holds_feature_version: bool,
-    /// True: the node starts behind [`super::fence::Fence::Store`], which its owner must lift.
+    /// True: the node refuses calls until its log shipping has checked the backup store.
     pub has_backup_store: bool,
     /// True: the node's owner deletes retired audit files, once they are archived.
     pub has_audit_store: bool,
     /// As the leader, this node admits nodes that ask to rejoin.
     pub admits_rejoins: bool,
-    /// The checks of the process, which the status lists too.
-    pub health: crate::ops::Health,
+    /// The node's conditions and tasks.
+    pub health: crate::health::Health,
     /// The home party of a cluster that this node forms.
     pub home: &'static str,
 }

@@ -32,7 +32,7 @@ use tokio::{
 };
 use tokio_util::sync::CancellationToken;
 
-use super::{Consensus, leadership::ClusterView, options::ProposalBounds};
+use super::{Consensus, leadership::ClusterView, options::ProposalBounds, write_latency::WriteLatency};
 use crate::{
     backend::{Deadline, Leadership, ProposeError},
     storage::types::{EncodedBatch, TypeConfig},
@@ -81,6 +81,12 @@ pub struct Proposer {
     cluster: Arc<ClusterView>,
     takes: Gate,
     in_flight: Arc<watch::Sender<usize>>,
+    latency: Arc<parking_lot::Mutex<WriteLatency>>,
+}
+
+/// A command that no caller asked for.
+pub(crate) fn store_proposal(command: Command) -> Proposal {
+    Proposal { caller: None, request: None, rules_revision: 0, command }
 }
 
 /// Whether every member can read a command.
@@ -90,7 +96,7 @@ impl Proposer {
     /// An empty queue; [`Proposer::run`] serves it.
     pub fn new(bounds: ProposalBounds, cluster: Arc<ClusterView>, takes: Gate) -> Self {
         let in_flight = Arc::new(watch::channel(0).0);
-        Self { queue: Arc::default(), wake: Arc::default(), bounds, cluster, takes, in_flight }
+        Self { queue: Arc::default(), wake: Arc::default(), bounds, cluster, takes, in_flight, latency: Arc::default() }
     }
 
     /// Proposes one command and waits for its answer.
@@ -134,6 +140,11 @@ impl Proposer {
     /// Entries under way.
     pub fn in_flight(&self) -> watch::Receiver<usize> {
         self.in_flight.subscribe()
+    }
+
+    /// The recent time from a proposal to its answer.
+    pub(crate) fn latency(&self) -> Duration {
+        self.latency.lock().current()
     }
 
     fn push(&self, waiting: Waiting) -> Result<(), ProposeError> {
@@ -231,6 +242,7 @@ impl Proposer {
                     if commands.is_empty() {
                         break;
                     }
+                    self.latency.lock().proposed(commands.iter().map(|command| command.encoded.len()).sum());
                     let Some(outcome) = self.hand_over(&raft, commands).await else { return self.stop() };
                     under_way.push(outcome);
                     self.in_flight.send_replace(under_way.len());
@@ -240,6 +252,7 @@ impl Proposer {
                 biased;
                 Some(outcome) = under_way.next(), if !under_way.is_empty() => {
                     self.in_flight.send_replace(under_way.len());
+                    self.latency.lock().answered();
                     if let Some(refused) = settle(outcome) {
                         self.put_back(refused);
                         not_before = Instant::now() + LEASE_RETRY;
@@ -324,6 +337,7 @@ mod tests {
             clocks,
             crate::raft::time_guard::TimeGuard::new(Arc::new(crate::seam::SystemClock), Default::default()),
             StoredMembership::default(),
+            Default::default(),
         );
         let proposer = Proposer::new(bounds, cluster, Arc::new(|_| true));
         // A caller that has gone is left out.

@@ -4,10 +4,11 @@
 use std::{cmp::Ordering, pin::Pin, sync::Arc, time::Duration};
 
 use alert_core::pb::{
-    DescribeRequest, EnrolRequest, ForwardRequest, ForwardResponse, InitRequest, InitResponse, NodeReport, RaftFrame,
-    RaftHello, SnapshotChunk, SnapshotInstalled, SnapshotManifest, SnapshotWanted, raft_service_server::RaftService,
+    DescribeRequest, EnrolRequest, ForwardRequest, ForwardResponse, InitRequest, InitResponse, NodeReport, PeerLoss,
+    PeerPong, PeerRejoin, PeerRejoinAnswer, RaftFrame, RaftHello, SnapshotChunk, SnapshotInstalled, SnapshotManifest,
+    SnapshotWanted, raft_service_server::RaftService,
 };
-use futures::{Stream, StreamExt, future::BoxFuture};
+use futures::{Stream, StreamExt};
 use openraft::{
     async_runtime::WatchReceiver,
     raft::{AppendEntriesRequest, TransferLeaderRequest, VoteRequest},
@@ -18,56 +19,62 @@ use tokio_util::sync::CancellationToken;
 use tonic::{Request, Response, Status, Streaming};
 
 use super::{
-    Consensus,
-    admin::Admin,
-    divergence,
+    Consensus, divergence,
     failure_detector::FailureDetector,
-    fence::Fence,
     leadership::ClusterView,
-    limits::{ANCHOR_PATIENCE, APPEND_WORK_WINDOW},
-    propose::Proposer,
+    limits::APPEND_WORK_WINDOW,
     read::{confirm, read_index::ReadPump},
     server::{ConnectionInfo, SaidHello},
     snapshot::receive::SnapshotReceiver,
-    tasks::{
-        audit_anchor::{self, AuditHead},
-        reindex::NextIndex,
-    },
     transport::{
         clocks::VoterClocks,
         handshake::{Hello, HelloError, wire_version},
-        visit::FORK_HEADER,
+        link::Offer,
         wire,
     },
 };
 use crate::{
-    backend::{AdminBackend, ReadError},
-    storage::{DiskWork, types::TypeConfig},
+    backend::{AdminError, ReadError},
+    health::{Condition, Effect, Health},
+    seam::PeerIdentity,
+    storage::{
+        DiskWork,
+        state::{StateError, StateStore},
+        types::{NodeId, TypeConfig},
+    },
 };
 
 /// Looks at a disk that stands still, within the time after which it counts as such.
 const DISK_LOOKS: u32 = 32;
 
-/// Handles calls that another node forwards to the leader. `api` implements it.
-pub trait ForwardHandler: Send + Sync + 'static {
-    /// Authorises again, does it, and answers.
-    fn forwarded(&self, request: ForwardRequest) -> BoxFuture<'_, ForwardResponse>;
+/// Answers the calls on the Raft port that are not consensus. The caller has been checked.
+#[tonic::async_trait]
+pub(crate) trait PeerHandler: Send + Sync + 'static {
+    /// A caller's request that another node forwards to the leader.
+    async fn forwarded(&self, request: ForwardRequest) -> ForwardResponse;
+    async fn form(&self) -> Result<InitResponse, AdminError>;
+    async fn describe(&self, request: Request<DescribeRequest>) -> NodeReport;
+    async fn enrol(&self, request: EnrolRequest) -> Result<NodeReport, String>;
+    async fn rejoin(&self, peer: PeerIdentity, request: PeerRejoin) -> anyhow::Result<PeerRejoinAnswer>;
+    async fn record_loss(&self, evidence: PeerLoss) -> Result<(), AdminError>;
+    async fn anchor_audit(&self, node_id: NodeId, head: (u64, [u8; 32])) -> Result<(), String>;
+    fn next_index(&self, normaliser: u32) -> Result<wire::IndexReply, StateError>;
+    fn pong(&self) -> (PeerPong, Offer);
 }
 
 /// The service.
 #[derive(Clone)]
 pub struct RaftRpc {
-    pub(super) admin: Admin,
+    pub(super) handler: Arc<dyn PeerHandler>,
+    pub(super) health: Health,
+    pub(super) state: StateStore,
     pub(super) raft: Consensus,
     pub(super) hello: Arc<Hello>,
     pub(super) clocks: Arc<VoterClocks>,
     pub(super) cluster: Arc<ClusterView>,
     pub(super) detector: FailureDetector,
     pub(super) pump: ReadPump,
-    pub(super) next_index: NextIndex,
-    pub(super) proposer: Proposer,
     pub(super) snapshots: SnapshotReceiver,
-    pub(super) forward: Arc<std::sync::OnceLock<Arc<dyn ForwardHandler>>>,
     /// What the log has for its disk to do.
     pub(super) log_work: DiskWork,
     /// A disk that is at one piece of work for so long stands still.
@@ -113,14 +120,14 @@ impl RaftRpc {
 
     /// Who asks for a vote, unless this node may have forgotten its earlier votes.
     fn candidate<T>(&self, request: &Request<T>) -> Result<SaidHello, Status> {
-        if self.admin.0.reads.fences.has(Fence::RolledBack) {
+        if self.health.has(Effect::DoNotVote) {
             return Err(Status::failed_precondition("this node's disk was rolled back, so it does not vote"));
         }
         self.caller(request)
     }
 
     fn check(&self, said: &SaidHello) -> Result<(), Status> {
-        if self.hello.is_put_back() {
+        if self.health.is_raised(Condition::LogDiverged) {
             return Err(Status::failed_precondition(
                 "a disk was rolled back: this node has stopped taking part in consensus",
             ));
@@ -230,7 +237,7 @@ impl RaftService for RaftRpc {
         }
         let mut response = Response::new(answer);
         self.hello.add_held(hello.node_id, response.metadata_mut());
-        let supported = self.admin.0.storage.state.release().command_level;
+        let supported = self.state.release().command_level;
         response.metadata_mut().insert(wire::FEATURE_VERSION_HEADER, supported.into());
         Ok(response)
     }
@@ -241,27 +248,17 @@ impl RaftService for RaftRpc {
             return Err(Status::permission_denied("only the node itself or an operator may initialise the cluster"));
         }
         tracing::info!(remote = info.remote_address, "received a request to initialise the cluster");
-        let patience = self.admin.0.options.timings.form_patience();
-        let formed = self.admin.init(Instant::now() + patience).await;
-        formed.map(Response::new).map_err(|error| Status::failed_precondition(error.to_string()))
+        self.handler.form().await.map(Response::new).map_err(|error| Status::failed_precondition(error.to_string()))
     }
 
     async fn describe(&self, request: Request<DescribeRequest>) -> Result<Response<NodeReport>, Status> {
         require_node(&request)?;
-        let is_serving = match wire::header(request.metadata(), FORK_HEADER) {
-            Some(notice) => Some(self.admin.0.hear_of_fork(&notice).await),
-            None => None,
-        };
-        if request.into_inner().from_member {
-            *self.admin.0.profile.member_called_at.lock() = Some(Instant::now());
-        }
-        let report = self.admin.0.report().await;
-        Ok(Response::new(NodeReport { fit_to_lead: is_serving.unwrap_or(report.fit_to_lead), ..report }))
+        Ok(Response::new(self.handler.describe(request).await))
     }
 
     async fn enrol(&self, request: Request<EnrolRequest>) -> Result<Response<NodeReport>, Status> {
         require_node(&request)?;
-        self.admin.0.enrol(request.into_inner()).await.map(Response::new).map_err(Status::failed_precondition)
+        self.handler.enrol(request.into_inner()).await.map(Response::new).map_err(Status::failed_precondition)
     }
 
     async fn append(&self, request: Request<Streaming<RaftFrame>>) -> Result<Response<FrameStream>, Status> {
@@ -332,29 +329,26 @@ impl RaftService for RaftRpc {
 
     async fn forward(&self, request: Request<ForwardRequest>) -> Result<Response<ForwardResponse>, Status> {
         self.member(&request)?;
-        let handler = self.forward.get().ok_or_else(|| Status::unavailable("this node is starting"))?;
-        Ok(Response::new(handler.forwarded(request.into_inner()).await))
+        Ok(Response::new(self.handler.forwarded(request.into_inner()).await))
     }
 
     async fn next_index(&self, request: Request<RaftFrame>) -> Result<Response<RaftFrame>, Status> {
         self.caller(&request)?;
         let asked: wire::IndexAsked = decode(request.get_ref())?;
-        let reply = self.next_index.progress(asked.normaliser).map_err(stopped)?;
+        let reply = self.handler.next_index(asked.normaliser).map_err(stopped)?;
         Ok(Response::new(frame(&reply)))
     }
 
     async fn hash_mark(&self, request: Request<RaftFrame>) -> Result<Response<RaftFrame>, Status> {
         self.caller(&request)?;
-        let view = self.admin.0.storage.state.read().map_err(stopped)?;
+        let view = self.state.read().map_err(stopped)?;
         Ok(Response::new(frame(&alert_core::state::read_hash_mark(&view).map_err(stopped)?)))
     }
 
     async fn anchor_audit(&self, request: Request<RaftFrame>) -> Result<Response<RaftFrame>, Status> {
         // A node speaks for its own log only.
         let said = self.member(&request)?;
-        let head: AuditHead = decode(request.get_ref())?;
-        let deadline = Instant::now() + ANCHOR_PATIENCE;
-        audit_anchor::propose(&self.proposer, said.node_id, head, deadline).await.map_err(Status::unavailable)?;
+        self.handler.anchor_audit(said.node_id, decode(request.get_ref())?).await.map_err(Status::unavailable)?;
         Ok(Response::new(frame(&())))
     }
 

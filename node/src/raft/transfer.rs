@@ -2,7 +2,7 @@
 //! is the leader. openraft only triggers the transfer, and the old leader then accepts no writes until another is
 //! elected.
 
-use std::{cmp::Reverse, collections::BTreeSet, sync::Arc, time::Duration};
+use std::{cmp::Reverse, sync::Arc, time::Duration};
 
 use alert_core::mutants::Mutant;
 use openraft::async_runtime::WatchReceiver;
@@ -44,24 +44,14 @@ impl Transfers {
         Instant::now() + base + round_trip.unwrap_or_default() * TRANSFER_ROUND_TRIPS
     }
 
-    /// To `to`, or (0) to the best voter; the new leader's id and term once it leads.
+    /// Transfers leadership to the first of `candidates` that has the whole log. Returns the new leader and its term.
     ///
     /// # Errors
     /// Why it was not transferred.
-    pub async fn transfer(&self, to: NodeId, deadline: Deadline) -> Result<(NodeId, u64), AdminError> {
+    pub async fn transfer(&self, candidates: &[NodeId], deadline: Deadline) -> Result<(NodeId, u64), AdminError> {
         if !self.cluster.leads() {
             return Err(AdminError::NotLeader { hint: self.cluster.hint() });
         }
-        let own_id = self.cluster.own_id();
-        if to == own_id {
-            return Err(AdminError::Refused(format!("node {to} is already the leader")));
-        }
-        let voters: BTreeSet<NodeId> = self.cluster.membership().voter_ids().collect();
-        if to != 0 && !voters.contains(&to) {
-            return Err(AdminError::Refused(format!("node {to} is not a voter")));
-        }
-        let candidates: Vec<NodeId> =
-            voters.into_iter().filter(|id| *id != own_id && (to == 0 || *id == to) && self.alive(*id)).collect();
         if candidates.is_empty() {
             return Err(AdminError::Refused("no other voter is reachable to take over leadership".into()));
         }
@@ -73,14 +63,15 @@ impl Transfers {
         let mut in_flight = self.in_flight.clone();
         // Entries that are still under way then will be answered all the same, or as `MaybeApplied`.
         let _ = timeout_at(prepared.min(deadline), in_flight.wait_for(|in_flight| *in_flight == 0)).await;
-        let chosen = self.best_caught_up(&candidates, prepared.min(deadline)).await?;
+        let chosen = self.best_caught_up(candidates, prepared.min(deadline)).await?;
         tracing::info!(to = chosen, "transferring leadership");
         let triggered = self.raft.trigger().transfer_leader(chosen).await;
         triggered.map_err(|error| AdminError::Failed(error.to_string()))?;
         self.await_new_leader(deadline).await
     }
 
-    fn alive(&self, id: NodeId) -> bool {
+    /// True if a member has answered lately.
+    pub(crate) fn alive(&self, id: NodeId) -> bool {
         self.peers.reachable(id) && self.peers.last_contact(id).is_some_and(|last| last.elapsed() <= ALIVE_WITHIN)
     }
 

@@ -7,16 +7,24 @@
 //!
 //! No decision is stored and consensus goes on, so stopping the wrong side and restarting the other undoes it.
 
-use std::{sync::Arc, time::Duration};
+use std::{
+    sync::{
+        Arc,
+        atomic::{AtomicBool, Ordering::Relaxed},
+    },
+    time::Duration,
+};
 
 use alert_core::{pb::PeerLoss, state::has_changed_after};
 use futures::future::join_all;
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
-use tokio::time::{Instant, sleep};
+use tokio::time::Instant;
 
-use super::{fence::Fence, node::Inner, transport::visit};
+use super::loss::record_loss;
 use crate::{
+    health::{Condition, Phase, Round},
+    raft::{RaftNode, transport::visit},
     seam::PeerTarget,
     storage::{fork::Fork, records::NodeRecord},
 };
@@ -28,11 +36,11 @@ const ESTABLISHED_AFTER: Duration = Duration::from_secs(10);
 const REMEMBERED_FOR: Duration = Duration::from_secs(15);
 const RUNBOOK: &str = "see docs/operating.md#separate-clusters";
 /// The fence of a fork until its first round.
-pub(super) const UNCHECKED: &str = "it has not yet checked that the cluster before its restore or recovery is gone";
+const UNCHECKED: &str = "it has not yet checked that the cluster before its restore or recovery is gone";
 
 /// What a fork tells one former member.
 #[derive(Debug, Serialize, Deserialize)]
-pub(super) struct Notice {
+pub struct Notice {
     to_incarnation: String,
     from_node: u64,
     parent_epoch: u64,
@@ -44,105 +52,103 @@ pub(super) struct Notice {
 }
 
 /// What a node remembers for these decisions.
-#[derive(Default)]
-pub(super) struct ForkWatch {
+pub struct ForkWatch {
+    node: RaftNode,
+    was_outranked: AtomicBool,
     /// The start and the end of the current period of service.
     served: Mutex<Option<(Instant, Instant)>>,
     /// The revision of the last notice.
     forked_at: Mutex<Option<u64>>,
-    conflict: Mutex<Option<(Instant, String)>>,
 }
 
 impl ForkWatch {
+    pub fn start(node: &RaftNode) -> Arc<Self> {
+        let (health, node) = (node.health(), node.clone());
+        health.set(Condition::Fork, (node.storage().state.epoch() > 1).then_some(UNCHECKED));
+        let this =
+            Arc::new(Self { node, was_outranked: false.into(), served: Mutex::default(), forked_at: Mutex::default() });
+        health.task("fork guard", Phase::Jobs).repeat(&this, Self::guard);
+        health.task("service period", Phase::Jobs).repeat(&this, Self::note_service);
+        this
+    }
+
     /// A short interruption, such as an election, does not end the period.
     fn serving_since(&self) -> Option<Instant> {
         self.served.lock().filter(|(_, until)| until.elapsed() < ESTABLISHED_AFTER).map(|(since, _)| since)
     }
 
-    /// Records that this node serves with a quorum now.
-    pub fn note_serving(&self) {
-        let since = self.serving_since().unwrap_or_else(Instant::now);
-        *self.served.lock() = Some((since, Instant::now()));
-    }
-
-    /// Describes the other side of a fork, while it runs.
-    pub fn conflict(&self) -> Option<String> {
-        self.conflict.lock().clone().filter(|(at, _)| at.elapsed() < REMEMBERED_FOR).map(|(_, conflict)| conflict)
+    /// Apart from [`Self::guard`], which may wait long for a former member.
+    async fn note_service(self: Arc<Self>) -> Round {
+        if self.node.is_serving() {
+            let since = self.serving_since().unwrap_or_else(Instant::now);
+            *self.served.lock() = Some((since, Instant::now()));
+        }
+        Some(INTERVAL / 4)
     }
 
     fn note(&self, conflict: String) {
-        if self.conflict().is_none() {
+        if self.node.health().raise_for(Condition::ForkConflict, conflict.clone(), REMEMBERED_FOR) {
             tracing::error!("{conflict}");
         }
-        *self.conflict.lock() = Some((Instant::now(), conflict));
-    }
-}
-
-impl Inner {
-    fn is_serving(&self) -> bool {
-        self.reads.check_ready().is_ok() && !self.pump.without_quorum()
     }
 
     fn is_past_fork(&self) -> bool {
-        self.profile.forks.forked_at.lock().is_some_and(|revision| self.has_changed_after(revision))
+        self.forked_at.lock().is_some_and(|revision| self.has_changed_after(revision))
     }
 
     fn has_changed_after(&self, revision: u64) -> bool {
-        self.storage.state.read().is_ok_and(|view| has_changed_after(&view, revision).unwrap_or(false))
+        self.node.storage().state.read().is_ok_and(|view| has_changed_after(&view, revision).unwrap_or(false))
     }
 
     /// Acts on a notice, and returns true if this node keeps serving beside the fork.
-    pub(super) async fn hear_of_fork(&self, notice: &Notice) -> bool {
-        if notice.to_incarnation != self.options.node.incarnation || notice.parent_epoch != self.epoch() {
+    pub async fn hear_of_fork(&self, notice: &Notice) -> bool {
+        if notice.to_incarnation != self.node.options().node.incarnation
+            || notice.parent_epoch != self.node.storage().state.epoch()
+        {
             return false;
         }
-        let (watch, age) = (&self.profile.forks, Duration::from_millis(notice.age_ms));
-        let served_for = watch.serving_since().map(|since| since.elapsed());
+        let age = Duration::from_millis(notice.age_ms);
+        let served_for = self.serving_since().map(|since| since.elapsed());
         let is_established = served_for >= Some(age.min(ESTABLISHED_AFTER));
-        *watch.forked_at.lock() = Some(notice.revision);
+        *self.forked_at.lock() = Some(notice.revision);
         let reason = format!("it was a member before this cluster was recovered or restored; {RUNBOOK}");
         let stays = notice.is_outranked || is_established || self.is_past_fork();
-        self.reads.fences.set(Fence::Superseded, (!stays).then_some(&reason));
-        watch.note(format!("node {} runs a restored or recovered copy of this cluster; {RUNBOOK}", notice.from_node));
-        if stays && notice.has_changes && served_for < Some(age) && self.is_serving() {
+        self.node.health().set(Condition::Superseded, (!stays).then_some(&reason));
+        self.note(format!("node {} runs a restored or recovered copy of this cluster; {RUNBOOK}", notice.from_node));
+        if stays && notice.has_changes && served_for < Some(age) && self.node.is_serving() {
             // Only the leader succeeds.
-            let from_ms = self.clocks.own_ms().saturating_sub(notice.age_ms);
-            let _ = self.record_loss(PeerLoss { entry: None, from_ms }).await;
+            let from_ms = self.node.host().clock.wall_ms().saturating_sub(notice.age_ms);
+            let _ = record_loss(&self.node, PeerLoss { entry: None, from_ms }).await;
         }
-        self.is_serving()
+        self.node.is_serving()
     }
 
-    /// Runs until it is cancelled.
-    pub(super) async fn guard_forks(self: Arc<Self>) {
-        let (watch, mut was_outranked) = (&self.profile.forks, false);
-        loop {
-            let is_fit = |id: &u64| self.peers.measured(*id).is_some_and(|peer| peer.leader_latency.is_some());
-            // The fork has stopped, and other members were never fenced.
-            let is_over = watch.conflict().is_none() && self.hello.members().keys().any(is_fit);
-            if is_over || self.is_past_fork() {
-                self.reads.fences.set(Fence::Superseded, None);
-            }
-            let is_alone = self.cluster.membership().nodes().count() == 1;
-            let fork = self.storage.state.read().ok().and_then(|view| Fork::read(&view).ok().flatten());
-            if let Some(fork) = fork.filter(|_| is_alone || self.cluster.leads())
-                && let Some(rival) = self.find_rival(&fork, was_outranked).await
-            {
-                was_outranked = true;
-                watch.note(format!(
-                    "node {rival} still serves the cluster from before the restore or recovery; {RUNBOOK}"
-                ));
-                if is_alone {
-                    let reason = format!("the cluster that it was restored or recovered from still works; {RUNBOOK}");
-                    self.reads.fences.set(Fence::Fork, Some(&reason));
-                }
-                // The next round repeats a failed report.
-                let _ = self.record_loss(PeerLoss { entry: None, from_ms: fork.at_ms }).await;
-            }
-            if !was_outranked {
-                self.reads.fences.set(Fence::Fork, None);
-            }
-            sleep(INTERVAL).await;
+    async fn guard(self: Arc<Self>) -> Round {
+        let is_fit = |id: &u64| self.node.peers().measured(*id).is_some_and(|peer| peer.leader_latency.is_some());
+        // The fork has stopped, and other members were never fenced.
+        let is_over =
+            !self.node.health().is_raised(Condition::ForkConflict) && self.node.hello().members().keys().any(is_fit);
+        if is_over || self.is_past_fork() {
+            self.node.health().clear(Condition::Superseded);
         }
+        let is_alone = self.node.view().membership().nodes().count() == 1;
+        let fork = self.node.storage().state.read().ok().and_then(|view| Fork::read(&view).ok().flatten());
+        if let Some(fork) = fork.filter(|_| is_alone || self.node.view().leads())
+            && let Some(rival) = self.find_rival(&fork, self.was_outranked.load(Relaxed)).await
+        {
+            self.was_outranked.store(true, Relaxed);
+            self.note(format!("node {rival} still serves the cluster from before the restore or recovery; {RUNBOOK}"));
+            if is_alone {
+                let reason = format!("the cluster that it was restored or recovered from still works; {RUNBOOK}");
+                self.node.health().set(Condition::Fork, Some(&reason));
+            }
+            // The next round repeats a failed report.
+            let _ = record_loss(&self.node, PeerLoss { entry: None, from_ms: fork.at_ms }).await;
+        }
+        if !self.was_outranked.load(Relaxed) {
+            self.node.health().clear(Condition::Fork);
+        }
+        Some(INTERVAL)
     }
 
     /// Notifies the former members, and returns one that keeps serving.
@@ -150,19 +156,20 @@ impl Inner {
         let ask = |member: NodeRecord| async move {
             let notice = Notice {
                 to_incarnation: member.incarnation.clone(),
-                from_node: self.options.node_id,
+                from_node: self.node.id(),
                 parent_epoch: fork.parent_epoch,
                 revision: fork.revision,
-                age_ms: self.clocks.own_ms().saturating_sub(fork.at_ms),
+                age_ms: self.node.host().clock.wall_ms().saturating_sub(fork.at_ms),
                 has_changes: self.has_changed_after(fork.revision),
                 is_outranked,
             };
-            let report = visit::notify(self.peers.connector(), PeerTarget::any_at(&member.raft_address), &notice).await;
+            let report =
+                visit::notify(self.node.peers().connector(), PeerTarget::any_at(&member.raft_address), &notice).await;
             report
                 .is_ok_and(|it| it.incarnation == member.incarnation && it.epoch == fork.parent_epoch && it.fit_to_lead)
                 .then_some(member.id)
         };
-        let members = self.hello.members();
+        let members = self.node.hello().members();
         let mut former = fork.former_members.clone();
         former.retain(|old| members.values().all(|new| new.raft_address != old.raft_address));
         join_all(former.into_iter().map(ask)).await.into_iter().flatten().next()

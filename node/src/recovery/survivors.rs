@@ -6,8 +6,9 @@ use alert_core::pb::NodeReport;
 use futures::future::join_all;
 use tokio::time::timeout;
 
-use super::{report::LogEnd, transport::visit::describe};
 use crate::{
+    cluster::report::LogEnd,
+    raft::transport::visit::describe,
     seam::{Connector, PeerTarget},
     storage::recover::Survey,
 };

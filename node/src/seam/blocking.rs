@@ -2,6 +2,7 @@
 
 use std::{
     collections::HashMap,
+    panic::{AssertUnwindSafe, catch_unwind},
     sync::{Mutex, mpsc},
     thread,
 };
@@ -78,7 +79,8 @@ impl Blocking for Threads {
                     if lane == Lane::Idle && cfg!(target_os = "linux") {
                         let _ = rustix::process::setpriority_process(None, 19);
                     }
-                    receiver.into_iter().for_each(|work| work());
+                    // The panic reaches the caller, whose supervisor decides. The lane has other users.
+                    receiver.into_iter().for_each(|work| drop(catch_unwind(AssertUnwindSafe(work))));
                 })
                 .expect("a thread can be started");
             sender

@@ -15,6 +15,16 @@ pub struct FileInfo {
     pub is_directory: bool,
 }
 
+/// The size and free room of a file system.
+#[derive(Debug, Clone, Copy)]
+pub struct DiskUsage {
+    pub size_bytes: u64,
+    /// Without the blocks that are reserved for root.
+    pub free_bytes: u64,
+    /// `None` if the file system allocates inodes on demand.
+    pub free_inodes: Option<u64>,
+}
+
 /// A file that only grows.
 pub trait AppendFile: Send {
     /// Writes at the end; not durable before [`AppendFile::sync`].
@@ -57,6 +67,10 @@ pub trait FileSystem: Send + Sync + 'static {
     }
     /// Free bytes on the file system that holds `path`.
     fn free_bytes(&self, path: &Path) -> io::Result<u64>;
+    /// The same with its size and free inodes, where those are known.
+    fn usage(&self, path: &Path) -> io::Result<DiskUsage> {
+        Ok(DiskUsage { size_bytes: 0, free_bytes: self.free_bytes(path)?, free_inodes: None })
+    }
 }
 
 /// The machine's file system.
@@ -166,6 +180,10 @@ impl FileSystem for RealFiles {
     }
 
     fn free_bytes(&self, path: &Path) -> io::Result<u64> {
+        Ok(self.usage(path)?.free_bytes)
+    }
+
+    fn usage(&self, path: &Path) -> io::Result<DiskUsage> {
         use std::{ffi::CString, mem::MaybeUninit, os::unix::ffi::OsStrExt};
         let path = CString::new(path.as_os_str().as_bytes())?;
         let mut stat = MaybeUninit::<libc::statvfs>::uninit();
@@ -177,6 +195,10 @@ impl FileSystem for RealFiles {
             }
             stat.assume_init()
         };
-        Ok(stat.f_bavail * stat.f_frsize)
+        Ok(DiskUsage {
+            size_bytes: stat.f_blocks * stat.f_frsize,
+            free_bytes: stat.f_bavail * stat.f_frsize,
+            free_inodes: (stat.f_files > 0).then_some(stat.f_favail),
+        })
     }
 }

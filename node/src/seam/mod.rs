@@ -13,7 +13,7 @@ use std::sync::Arc;
 
 pub use blocking::{Blocking, Lane, Threads, run};
 pub use clock::{Clock, SystemClock};
-pub use files::{AppendFile, FileInfo, FileSystem, RealFiles};
+pub use files::{AppendFile, DiskUsage, FileInfo, FileSystem, RealFiles};
 pub use net::{
     Accepted, Connector, Io, Listener, PeerIdentity, PeerTarget, Ridden, Rider, SourceConnector, SourceTarget,
 };

@@ -55,14 +55,7 @@ pub fn kinds() -> Vec<(&'static str, MakeEngines)> {
 pub async fn on_every_engine<F: Future<Output = ()>>(story: impl Fn(Bench) -> F) {
     for (name, kind) in kinds() {
         eprintln!("engine {name}");
-        let bench = Bench::new(kind);
-        let disk = Arc::downgrade(&bench.disk);
-        story(bench).await;
-        // A worker thread may still be closing an engine, and RocksDB aborts if the process exits meanwhile. Each engine
-        // holds the disk. The wait is bounded, because a story's task may keep an engine until the runtime ends.
-        for _ in (0..1000).take_while(|_| disk.strong_count() > 0) {
-            tokio::time::sleep(Duration::from_millis(5)).await;
-        }
+        story(Bench::new(kind)).await;
     }
 }
 
@@ -376,4 +369,20 @@ impl Engine for WatchedEngine {
     fn close(&self) -> Result<(), EngineError> {
         self.inner.close()
     }
+}
+
+/// Ends the test process as `alertd` ends. A worker thread may still be closing a database when the test returns, and
+/// would abort the process once the exit handlers have destroyed RocksDB's globals. The newest handler runs first.
+#[cfg(all(feature = "rocksdb", target_env = "gnu"))]
+#[allow(unsafe_code, reason = "the standard library has no exit handlers")]
+pub fn skip_exit_handlers() {
+    use std::ffi::{c_int, c_void};
+    unsafe extern "C" {
+        safe fn on_exit(handler: extern "C" fn(c_int, *mut c_void), argument: *mut c_void) -> c_int;
+        safe fn _exit(status: c_int) -> !;
+    }
+    extern "C" fn exit_now(status: c_int, _: *mut c_void) {
+        _exit(status)
+    }
+    on_exit(exit_now, std::ptr::null_mut());
 }

@@ -3,7 +3,10 @@
 pub mod existing;
 pub mod local;
 
+use std::sync::Arc;
+
 use alert_client::{AlertClient, AlertClientBuilder, ClientConfig};
+use alert_harness::process::NodeProcess;
 
 pub use existing::Existing;
 pub use local::Local;
@@ -30,6 +33,8 @@ pub struct Clients {
     pub authority: String,
     /// True if the drill owns the cluster, and so may write active alerts.
     pub is_local: bool,
+    /// The processes that a local cluster started with.
+    pub nodes: Vec<Arc<NodeProcess>>,
 }
 
 /// The clients that prefer the nodes of one site.
@@ -37,6 +42,8 @@ pub struct SiteClients {
     pub name: String,
     pub bureau: AlertClient,
     pub search: AlertClient,
+    /// The same two behind the load balancer.
+    pub balanced: Option<[AlertClient; 2]>,
 }
 
 /// A client that prefers `site`, or no site. The audit log shows "drill" as the justification of its calls.

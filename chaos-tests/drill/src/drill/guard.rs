@@ -1,7 +1,8 @@
-//! Checks the abort conditions while a drill runs, and prints its progress.
+//! Checks the abort conditions while a drill runs, prints its progress, and samples the nodes' resources.
 
 use std::{collections::BTreeSet, time::Duration};
 
+use alert_harness::process::NodeProcess;
 use tokio::{task::JoinHandle, time::sleep};
 
 use super::Drill;
@@ -9,7 +10,7 @@ use crate::{
     monitor::Observed,
     plan::ids,
     progress::seconds,
-    recording::{CallRecord, Service},
+    recording::{CallRecord, Service, Usage},
     scenario::Abort,
 };
 
@@ -24,6 +25,7 @@ impl Guard {
     pub fn start(drill: &Drill<'_>, abort: Option<Abort>) -> Self {
         let (clock, stop, results) = (drill.clock, drill.stop.clone(), drill.results.clone());
         let (observed, targeted) = (drill.monitor.observed.clone(), drill.targeted.clone());
+        let nodes = drill.clients.nodes.clone();
         Self(tokio::spawn(async move {
             let (mut printed_us, mut printed_calls) = (clock.now_us(), results.calls.lock().len());
             loop {
@@ -44,6 +46,8 @@ impl Guard {
                         tally(recent, Service::Search)
                     ));
                     (printed_us, printed_calls) = (now_us, calls.len());
+                    drop(calls);
+                    results.usage.lock().extend(nodes.iter().filter_map(|node| usage(node, now_us)));
                 }
             }
         }))
@@ -77,4 +81,11 @@ fn other_node_down(abort: Abort, observed: &Observed, targeted: &BTreeSet<u64>, 
 fn tally(calls: &[CallRecord], service: Service) -> String {
     let count = |failed| calls.iter().filter(|call| call.service == service && call.error.is_some() == failed).count();
     format!("{:>4} ok {:>3} failed", count(false), count(true))
+}
+
+fn usage(node: &NodeProcess, at_us: u64) -> Option<Usage> {
+    let status = std::fs::read_to_string(format!("/proc/{}/status", node.pid()?)).ok()?;
+    let field = |name| status.split_once(name)?.1.split_whitespace().next()?.parse::<u64>().ok();
+    let disk_mib = node.files().ok()?.iter().map(|file| file.bytes).sum::<u64>() >> 20;
+    Some(Usage { node: node.id(), at_us, memory_mib: field("VmRSS:")? >> 10, threads: field("Threads:")?, disk_mib })
 }

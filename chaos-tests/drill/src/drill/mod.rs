@@ -12,7 +12,7 @@ use std::{
 
 use anyhow::Context;
 use parking_lot::Mutex;
-use tokio::time::sleep;
+use tokio::time::{sleep, timeout};
 
 use self::guard::Guard;
 use crate::{
@@ -24,6 +24,8 @@ use crate::{
     recording::Recording,
     stop::{INTERRUPTED, Stop},
 };
+
+const LAST_STEP_LIMIT: Duration = Duration::from_secs(45);
 
 /// A drill that is ready to run.
 pub struct Drill<'a> {
@@ -92,7 +94,7 @@ impl<'a> Drill<'a> {
                 self.clock.say("the cluster is healthy and serves every site");
                 return Some(load);
             }
-            self.note(load.stop().await);
+            self.note(self.bounded("stopping the load", load.stop()).await);
         }
         self.recording.aborted = self.stop.reason();
         None
@@ -100,7 +102,7 @@ impl<'a> Drill<'a> {
 
     async fn end(mut self, load: Load) -> Recording {
         self.recording.measured_until_us = self.clock.now_us();
-        self.note(load.stop().await);
+        self.note(self.bounded("stopping the load", load.stop()).await);
         self.finish().await
     }
 
@@ -111,10 +113,11 @@ impl<'a> Drill<'a> {
         self.clock.say(format!("reading {} drill alerts back from every node", self.results.registers.created().len()));
         let skipped = if self.is_recovered() { BTreeSet::new() } else { self.monitor.observed.lock().not_ready() };
         for node in self.monitor.topology().members.iter().filter(|node| !skipped.contains(&node.id)) {
-            let read = self.stop.unless_repeated(self.results.read_all_at(bureau, node)).await;
+            let read =
+                self.stop.unless_repeated(self.bounded("reading back", self.results.read_all_at(bureau, node))).await;
             self.note(read.context(INTERRUPTED).flatten());
         }
-        let removed = self.results.registers.remove_all(bureau).await;
+        let removed = self.bounded("the removal", self.results.registers.remove_all(bureau)).await;
         if let Some(removed) = self.note(removed.context("drill alerts remain; remove them with `alert-chaos heal`")) {
             self.recording.alerts_removed = removed;
             self.clock.say(format!("removed {removed} drill alerts"));
@@ -126,6 +129,8 @@ impl<'a> Drill<'a> {
             polls: mem::take(&mut observed.polls),
             calls,
             sightings: self.clients.is_local.then(|| mem::take(&mut *self.results.sightings.lock())),
+            incomplete: mem::take(&mut *self.results.incomplete.lock()),
+            usage: mem::take(&mut *self.results.usage.lock()),
             leaks: self.results.leaks.load(Ordering::Relaxed),
             history: self.results.registers.history(),
             ..self.recording
@@ -152,6 +157,13 @@ impl<'a> Drill<'a> {
     /// Sleeps until the time is over or a stop is requested.
     async fn pause(&self, seconds: f64) {
         self.stop.unless_requested(sleep(Duration::from_secs_f64(seconds))).await;
+    }
+
+    /// Limits one of the last steps. A long drill has more to read back, and stored alerts may still be exported.
+    async fn bounded<T>(&self, what: &str, step: impl Future<Output = anyhow::Result<T>>) -> anyhow::Result<T> {
+        let export = Duration::from_millis(20) * self.recording.scenario.cluster.alerts;
+        let limit = LAST_STEP_LIMIT + Duration::from_micros(self.recording.measured_until_us / 10) + export;
+        timeout(limit, step).await.with_context(|| format!("{what} took more than {} s", limit.as_secs()))?
     }
 
     fn recovery_limit(&self) -> Duration {

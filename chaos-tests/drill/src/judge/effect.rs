@@ -6,6 +6,7 @@ use alert_harness::traffic::percentile;
 
 use super::timeline::Outage;
 use crate::{
+    monitor::POLL_TIMEOUT,
     recording::{Injection, Poll, Recording, Status},
     scenario::Kind,
 };
@@ -19,13 +20,21 @@ pub(super) fn confirm(recording: &Recording, outages: &[Outage], injection: &Inj
     let (expected, shows): (&str, fn(&During<'_>, u64) -> bool) = match injection.fault.kind {
         Kind::Overload if injection.rejected == 0 => return Err("no search of the partner was rejected".to_owned()),
         Kind::Overload => return Ok(format!("{} searches of the partner were rejected", injection.rejected)),
+        Kind::StoreHang => return evidence(during.fails("tasks", None), "a node reported an overdue task"),
+        Kind::CpuBusy => {
+            return evidence(
+                recording.members.iter().all(|node| during.is_slower(node.id)),
+                "every node answered more slowly",
+            );
+        }
+        Kind::DiskLow => ("reported a nearly full disk", |during, node| during.fails("space", Some(node))),
         Kind::Slow => ("answered more slowly", |during, node| during.is_slower(node)),
         Kind::ClockJump => ("had a wrong clock", |during, node| during.has_wrong_clock(node)),
         Kind::DiskStall => ("stalled", |during, node| during.is_down(node) || during.has_stalled(node)),
         Kind::SlowDisk | Kind::SlowAuditDisk => ("slowed down", |during, node| {
             during.is_down(node) || during.has_stalled(node) || during.is_slower(node) || during.applies_in_steps(node)
         }),
-        Kind::Replace => ("left the membership", |during, node| during.is_replaced(node)),
+        Kind::Replace | Kind::Wipe => ("left the membership", |during, node| during.is_replaced(node)),
         Kind::Restore => ("gave way to a new epoch", |during, _| during.has_new_epoch()),
         // A node that only lost its quorum is not ready either, but it still responds.
         Kind::Kill | Kind::Stop | Kind::Pause | Kind::PowerLoss | Kind::FallBehind => {
@@ -39,6 +48,10 @@ pub(super) fn confirm(recording: &Recording, outages: &[Outage], injection: &Inj
         Some(target) => Err(format!("node {} never {expected}", target.id)),
         None => Ok(format!("every target {expected}")),
     }
+}
+
+fn evidence(is_seen: bool, what: &str) -> Result<String, String> {
+    if is_seen { Ok(what.into()) } else { Err(format!("not seen: {what}")) }
 }
 
 /// The observations around one fault.
@@ -67,6 +80,12 @@ impl During<'_> {
         self.status_at(self.injection.started_us).zip(self.status_at(self.injection.recovered_us.unwrap_or(u64::MAX)))
     }
 
+    fn fails(&self, check: &str, node: Option<u64>) -> bool {
+        self.statuses().any(|(poll, status)| {
+            node.is_none_or(|node| poll.node == node) && status.failing.iter().any(|it| it == check)
+        })
+    }
+
     fn is_down(&self, node: u64) -> bool {
         let Injection { started_us, healing_us, .. } = *self.injection;
         self.outages
@@ -88,8 +107,9 @@ impl During<'_> {
             percentile(&times.collect::<Vec<_>>(), 50)
         };
         let usual = median(&|poll| poll.is_ready() && poll.returned_us < self.injection.started_us);
-        median(&|poll| self.covers(poll))
-            >= usual + Duration::from_millis(self.injection.fault.delay_ms.unwrap_or(0).into())
+        let rise = self.injection.fault.delay_ms.map_or(usual / 2, |delay_ms| Duration::from_millis(delay_ms.into()));
+        // No poll lasts longer than its timeout.
+        median(&|poll| self.covers(poll)) >= usual + rise.min(POLL_TIMEOUT / 2)
     }
 
     /// The node sees other clocks as wrong, or another node sees its clock as wrong.

@@ -9,8 +9,9 @@ mod service;
 mod tests;
 mod timeline;
 
-use std::fmt;
+use std::{collections::BTreeMap, fmt};
 
+use alert_cluster_config::identity::REJOIN_ID_STEP;
 use serde::Serialize;
 
 pub use self::{
@@ -20,12 +21,19 @@ pub use self::{
     service::{Figures, Point, SiteService},
     timeline::{Leadership, Outage},
 };
-use crate::{plan::Member, recording::Recording, scenario::Scenario};
+use crate::{
+    plan::Member,
+    recording::{Recording, Usage},
+    scenario::{Kind, Scenario},
+};
 
 /// The most violations of one check that the reasons list. The check itself keeps all.
 const REASONS_PER_CHECK_MAX: usize = 3;
 /// A host that sent less of the load was overloaded, and may itself have caused a missed objective.
 const LOAD_SENT_MIN_PERCENT: f64 = 90.0;
+
+/// A gap this long that misses its objective is an outage, whatever else went wrong.
+const OUTAGE_MS: f64 = 5000.0;
 
 /// The result of a drill. Its number is the program's exit code.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
@@ -65,6 +73,11 @@ pub struct Report {
     pub alerts_removed: u64,
     pub scenario: Scenario,
     pub services: Vec<SiteService>,
+    /// Both are in `recording.json`.
+    #[serde(skip)]
+    pub incomplete: BTreeMap<String, u64>,
+    #[serde(skip)]
+    pub usage: Vec<Usage>,
 }
 
 pub fn judge(recording: &Recording) -> Report {
@@ -74,7 +87,10 @@ pub fn judge(recording: &Recording) -> Report {
     let objectives = objectives::compare(recording, &services, &faults, &leaders);
     let safety = safety::check(recording);
     let load_sent_percent = service::sent_percent(recording, &services);
-    let (mut missed, mut doubts) = (missed(&objectives), doubts(recording, &safety, &faults, &objectives));
+    let is_outage = |it: &&Objective| it.name.ends_with("gap_max_ms") && it.measured >= Some(OUTAGE_MS);
+    let (long, others) = objectives.iter().partition(is_outage);
+    let outages_missed = missed(long);
+    let (mut missed, mut doubts) = (missed(others), doubts(recording, &safety, &faults, &objectives));
     if load_sent_percent < LOAD_SENT_MIN_PERCENT && !missed.is_empty() {
         doubts.push(format!(
             "this host was too busy to measure objectives: it sent {load_sent_percent:.0} % of the load"
@@ -95,6 +111,8 @@ pub fn judge(recording: &Recording) -> Report {
     let grounds = [
         (Verdict::Violated, broken_guarantees(&safety)),
         (Verdict::Aborted, recording.aborted.iter().cloned().collect()),
+        (Verdict::Violated, outages_missed),
+        (Verdict::Violated, ready_too_early(recording)),
         (Verdict::Violated, missed),
         (Verdict::Inconclusive, doubts),
     ];
@@ -116,6 +134,8 @@ pub fn judge(recording: &Recording) -> Report {
         alerts_removed: recording.alerts_removed,
         scenario: recording.scenario.clone(),
         services,
+        incomplete: recording.incomplete.clone(),
+        usage: recording.usage.clone(),
     }
 }
 
@@ -125,7 +145,22 @@ fn broken_guarantees(safety: &Safety) -> Vec<String> {
     violations.map(ToString::to_string).collect()
 }
 
-fn missed(objectives: &[Objective]) -> Vec<String> {
+/// A script that waited for this node's readiness would have stopped the next one.
+fn ready_too_early(recording: &Recording) -> Vec<String> {
+    let wiped = recording.faults.iter().filter(|it| it.fault.kind == Kind::Wipe).flat_map(|it| &it.targets);
+    let is_early = |node: &&Member| {
+        recording
+            .statuses()
+            .any(|(poll, status)| poll.node == node.id + REJOIN_ID_STEP && status.ready && status.is_learner)
+    };
+    wiped
+        .filter(|node| node.voter)
+        .filter(is_early)
+        .map(|node| format!("node {} was ready before it voted again", node.id))
+        .collect()
+}
+
+fn missed(objectives: Vec<&Objective>) -> Vec<String> {
     let missed = objectives.iter().filter(|objective| objective.met == Some(false)).map(|objective| {
         format!(
             "{} is {}, but the drill measured {:.2}",

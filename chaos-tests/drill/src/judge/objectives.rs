@@ -60,6 +60,7 @@ pub(super) fn compare(
         // A watch does not know when healing began.
         at_most("recovery_max_s", wanted.recovery_max_s.filter(|_| !recording.watched), recovery_s),
         at_most("leader_changes_max", wanted.leader_changes_max, Some(changes as f64)),
+        at_least("leader_changes_min", wanted.leader_changes_min.map(f64::from), Some(changes as f64)),
     ];
     objectives.into_iter().flatten().collect()
 }

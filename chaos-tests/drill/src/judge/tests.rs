@@ -141,6 +141,19 @@ fn an_objective_missed_through_the_drills_own_failure_is_inconclusive() {
 }
 
 #[test]
+fn an_outage_is_a_violation_whatever_became_of_the_fault() {
+    assert_verdict(Verdict::Violated, "search_gap_max_ms", |recording| {
+        recording.scenario.objectives.search_gap_max_ms = Some(1000);
+        recording
+            .calls
+            .iter_mut()
+            .filter(|call| call.called_us > 2 * SECOND)
+            .for_each(|call| call.error = Some("NO_QUORUM".into()));
+        (recording.faults[0].targets, recording.faults[0].failed) = (recording.members[2..].to_vec(), true);
+    });
+}
+
+#[test]
 fn a_fault_of_any_kind_without_effect_is_inconclusive() {
     for kind in <Kind as clap::ValueEnum>::value_variants() {
         assert_verdict(Verdict::Inconclusive, "did not take effect", |recording| {

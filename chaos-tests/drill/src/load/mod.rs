@@ -6,6 +6,7 @@ pub mod probe;
 mod registers;
 
 use std::{
+    collections::BTreeMap,
     sync::{
         Arc,
         atomic::{AtomicBool, AtomicU64, Ordering},
@@ -13,7 +14,7 @@ use std::{
     time::Duration,
 };
 
-use alert_client::{AlertClient, Error};
+use alert_client::{AlertClient, Error, present::Verdict};
 use alert_harness::traffic::{Acknowledged, Stream};
 use alert_history::Level;
 use anyhow::Context;
@@ -30,7 +31,7 @@ use crate::{
     monitor::Observed,
     plan::Member,
     progress::Clock,
-    recording::{CallRecord, Service, Sighting},
+    recording::{CallRecord, Service, Sighting, Usage},
     scenario,
 };
 
@@ -47,6 +48,8 @@ pub struct Results {
     /// Searches that returned a drill alert.
     pub leaks: AtomicU64,
     pub sightings: Mutex<Vec<Sighting>>,
+    pub incomplete: Mutex<BTreeMap<String, u64>>,
+    pub usage: Mutex<Vec<Usage>>,
     clock: Clock,
 }
 
@@ -57,6 +60,8 @@ impl Results {
             calls: Mutex::default(),
             leaks: 0.into(),
             sightings: Mutex::default(),
+            incomplete: Mutex::default(),
+            usage: Mutex::default(),
             clock,
         }
     }
@@ -78,6 +83,10 @@ impl Results {
 
     async fn search(&self, client: &AlertClient, number: u64) -> Result<(), Error> {
         let response = client.search(alerts::search_request(number)).await?;
+        let verdict = Verdict::from(&response);
+        if !verdict.is_complete() {
+            *self.incomplete.lock().entry(verdict.to_string()).or_default() += 1;
+        }
         self.leaks.fetch_add(alerts::shows_a_drill_alert(&response).into(), Ordering::Relaxed);
         Ok(())
     }
@@ -121,8 +130,10 @@ impl Load {
         });
         let mut load = Self { served: Vec::new(), reads: Vec::new(), is_stopping, probe };
         for (index, site) in clients.sites.iter().enumerate() {
-            let (bureau, searcher) = (site.bureau.with_deadline(deadline), site.search.with_deadline(deadline));
-            let shared = (results.clone(), bureau.clone());
+            let own = site.balanced.as_ref().map_or([&site.bureau, &site.search], |both| both.each_ref());
+            let [writer, searcher] = own.map(|client| client.with_deadline(deadline));
+            let bureau = site.bureau.with_deadline(deadline);
+            let shared = (results.clone(), writer);
             let writes = Stream::start(every(settings.writes_per_s), move |_| {
                 let (results, bureau) = shared.clone();
                 async move { results.timed(Service::Write, index, results.registers.write(&bureau)).await }

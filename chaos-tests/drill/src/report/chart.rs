@@ -1,10 +1,12 @@
 //! The timeline and the plots, as inline SVG.
 
+use std::collections::BTreeSet;
+
 use super::{escape, tables::time};
 use crate::{
     judge::{Figures, Report},
     progress::seconds,
-    recording::Service,
+    recording::{Service, Usage},
 };
 
 /// One for each site. They are distinguishable with colour blindness.
@@ -118,7 +120,37 @@ pub(super) fn latency(report: &Report, service: Service) -> String {
     plot(report, service, &format!("{service:?} latency, p99"), &ticks, &share)
 }
 
-/// One line for each site. `ticks` and `share` give heights from 0 to 1. A line breaks where there is no value.
+/// Memory, threads and disk space, with one line for each node.
+pub(super) fn usage(report: &Report) -> String {
+    let nodes = BTreeSet::from_iter(report.usage.iter().map(|usage| usage.node));
+    let of = |title, value: fn(&Usage) -> u64| {
+        let top = report.usage.iter().map(value).max().unwrap_or(0).max(1).next_multiple_of(10) as f64;
+        let line = |node: &u64| {
+            let own = report.usage.iter().filter(|usage| usage.node == *node);
+            (format!("node {node}"), own.map(|usage| (seconds(usage.at_us), Some(value(usage) as f64 / top))).collect())
+        };
+        lines(
+            report,
+            title,
+            &[0.0, 0.5, 1.0].map(|share| (share, (share * top).to_string())),
+            nodes.iter().map(line).collect(),
+        )
+    };
+    let plots =
+        of("Memory, MiB", |it| it.memory_mib) + &of("Threads", |it| it.threads) + &of("Disk, MiB", |it| it.disk_mib);
+    let legend = String::from_iter(
+        nodes
+            .iter()
+            .enumerate()
+            .map(|(index, node)| format!(r#"<b style="color:{}">&#9632; node {node}</b> "#, colour(index))),
+    );
+    if nodes.is_empty() {
+        return String::new();
+    }
+    format!(r#"<h2>Resources by node</h2><p class="note">{legend}</p><div class="columns">{plots}</div>"#)
+}
+
+/// One line for each site.
 fn plot(
     report: &Report,
     service: Service,
@@ -126,23 +158,32 @@ fn plot(
     ticks: &[(f64, String)],
     share: &dyn Fn(&Figures) -> Option<f64>,
 ) -> String {
+    let sites = report.services.iter().filter(|site| site.service == service);
+    let all =
+        sites.map(|site| (site.site.clone(), site.series.iter().map(|it| (it.at_s, share(&it.figures))).collect()));
+    lines(report, title, ticks, all.collect())
+}
+
+/// A name, and heights from 0 to 1 by the second. It breaks where there is no value.
+type Line = (String, Vec<(f64, Option<f64>)>);
+
+fn lines(report: &Report, title: &str, ticks: &[(f64, String)], all: Vec<Line>) -> String {
     let mut canvas = Canvas::new(report, 510.0, PLOT_HEIGHT);
     let y = |share: f64| TOP + (1.0 - share.clamp(0.0, 1.0)) * PLOT_HEIGHT;
     for (share, label) in ticks {
         canvas.shapes.push(format!(r#"<path class="grid" d="M{LEFT} {:.1}H{}"/>"#, y(*share), canvas.width - RIGHT));
         canvas.label(y(*share), label);
     }
-    for (index, site) in report.services.iter().filter(|site| site.service == service).enumerate() {
+    for (index, (name, points)) in all.into_iter().enumerate() {
         let (mut path, mut is_drawing) = (String::new(), false);
-        for point in &site.series {
-            let value = share(&point.figures);
+        for (at_s, value) in points {
             if let Some(value) = value {
                 // "h0" makes a single point visible as a dot.
-                path += &format!("{}{:.1} {:.1}h0", if is_drawing { 'L' } else { 'M' }, canvas.x(point.at_s), y(value));
+                path += &format!("{}{:.1} {:.1}h0", if is_drawing { 'L' } else { 'M' }, canvas.x(at_s), y(value));
             }
             is_drawing = value.is_some();
         }
-        let (stroke, name) = (colour(index), escape(&site.site));
+        let (stroke, name) = (colour(index), escape(&name));
         canvas
             .shapes
             .push(format!(r#"<path class="series" stroke="{stroke}" d="{path}"><title>{name}</title></path>"#));

@@ -12,11 +12,11 @@ pub(super) fn page(report: &Report) -> String {
     let [name, description, cluster, started_at, repeat] =
         [&report.name, &report.scenario.description, &report.cluster, &report.started_at, &report.repeat]
             .map(|text| escape(text));
-    let (verdict, summary, removed) = (report.verdict, tables::summary(report), report.alerts_removed);
+    let (verdict, summary, removed) = (report.verdict, escape(&tables::summary(report)), report.alerts_removed);
     let reasons: String = report.reasons.iter().map(|reason| format!("<li>{}</li>", escape(reason))).collect();
     let [guarantees, objectives, faults, services] =
         [tables::guarantees, tables::objectives, tables::faults, tables::services].map(|of| table(&of(report)));
-    let timeline = chart::timeline(report);
+    let (timeline, usage) = (chart::timeline(report), chart::usage(report));
     let plots = [chart::availability, chart::latency]
         .map(|plot| plot(report, Service::Write) + &plot(report, Service::Search))
         .concat();
@@ -52,6 +52,7 @@ until every node is healthy. A gap is the longest time without a successful call
 Latency is that of the successful calls.</p>
 <div class="columns">{plots}</div>
 {services}
+{usage}
 <h2>Repeat this drill</h2>
 <pre>{repeat}</pre>
 </body>

@@ -45,6 +45,7 @@ pub(super) fn summary(report: &Report) -> String {
     });
     let mut lines =
         vec![durability(report), format!("Longest outage at any site: writes {writes}, searches {searches}.")];
+    lines.extend(report.incomplete.iter().map(|(why, count)| format!("Incomplete searches: {count} ({why}).")));
     if !report.safety.unknown.is_empty() {
         lines.push(format!("Unknown, because the drill wrote only drafts: {}.", report.safety.unknown.join("; ")));
     }

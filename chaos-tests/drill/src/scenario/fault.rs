@@ -32,12 +32,21 @@ pub enum Kind {
     SlowDisk,
     SlowAuditDisk,
     FallBehind,
+    Wipe,
+    DiskLow,
+    StoreHang,
+    CpuBusy,
 }
 
 impl Kind {
     /// True if the fault takes the key `delay_ms`.
     pub fn has_delay(self) -> bool {
         matches!(self, Self::Slow | Self::SlowDisk | Self::SlowAuditDisk)
+    }
+
+    /// False if the fault acts on no node in particular.
+    pub fn has_target(self) -> bool {
+        !matches!(self, Self::Overload | Self::StoreHang | Self::CpuBusy)
     }
 
     /// True if the fault acts on links and not on the node itself.
@@ -118,7 +127,7 @@ impl From<Target> for String {
 #[serde(deny_unknown_fields)]
 pub struct Fault {
     pub kind: Kind,
-    /// Absent only for an overload, which acts on no node.
+    /// See [`Kind::has_target`].
     pub target: Option<Target>,
     pub at_s: f64,
     pub for_s: f64,
@@ -139,7 +148,7 @@ impl Fault {
     pub fn new(kind: Kind, target: Target, at_s: f64, for_s: f64) -> Self {
         Self {
             kind,
-            target: Some(target),
+            target: kind.has_target().then_some(target),
             at_s,
             for_s,
             delay_ms: None,
@@ -158,7 +167,7 @@ impl Fault {
         within("at_s", self.at_s, 0.0..=SECONDS_MAX)?;
         within("for_s", self.for_s, DURATION_MIN_S..=SECONDS_MAX)?;
         let keys = [
-            ("target", self.target.is_some(), self.kind != Kind::Overload),
+            ("target", self.target.is_some(), self.kind.has_target()),
             ("delay_ms", self.delay_ms.is_some(), self.kind.has_delay()),
             ("offset_s", self.offset_s.is_some(), self.kind == Kind::ClockJump),
             ("searches_per_s", self.searches_per_s.is_some(), self.kind == Kind::Overload),

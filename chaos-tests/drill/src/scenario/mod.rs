@@ -49,6 +49,10 @@ pub struct Shape {
     pub client_kbit_per_s: Option<u32>,
     /// Imported before the drill. A client exports them under the load.
     pub alerts: u32,
+    /// The sites' writes and searches go through HAProxy.
+    pub balancer: bool,
+    /// The block cache and the write buffers of each node, if not the defaults.
+    pub cache_mib: Option<u64>,
 }
 
 impl Default for Shape {
@@ -60,6 +64,8 @@ impl Default for Shape {
             client_round_trip_ms: 0,
             client_kbit_per_s: None,
             alerts: 0,
+            balancer: false,
+            cache_mib: None,
         }
     }
 }
@@ -96,6 +102,7 @@ pub struct Objectives {
     pub search_availability_min_percent: Option<f64>,
     pub recovery_max_s: Option<u32>,
     pub leader_changes_max: Option<u32>,
+    pub leader_changes_min: Option<u32>,
 }
 
 /// Conditions that end the drill early and heal its faults.

@@ -30,4 +30,12 @@ pub const SHIPPED: &[(&str, &str)] = shipped![
     "node-replacement",
     "restore-from-backup",
     "partner-overload",
+    "rolling-replacement",
+    "balanced-cut-off",
+    "balanced-restart",
+    "backup-store-hangs",
+    "unready-leader",
+    "nearly-full-disk",
+    "cpu-starved",
+    "soak",
 ];

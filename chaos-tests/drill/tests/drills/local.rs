@@ -87,8 +87,8 @@ async fn open_in_a_browser(workspace: &Workspace) {
     ] {
         assert!(document.contains(text), "'{text}' is not in:\n{document}");
     }
-    // Four plots with a line for each of three sites. The browser closes each path, so it parsed them as SVG.
-    assert_eq!(document.matches(r#"<path class="series""#).count(), 12);
+    // Seven plots, with a line for each site or node. The browser closes each path, so it parsed them as SVG.
+    assert_eq!(document.matches(r#"<path class="series""#).count(), 21);
     assert!(document.contains(r#""></path><text"#) && !document.contains(r#"d="""#) && !document.contains("NaN"));
 }
 

@@ -63,7 +63,8 @@ impl Default for ClusterBuilder {
             directory: None,
             binaries: None,
             log_filter: "info".to_owned(),
-            environment: Vec::new(),
+            // The harness polls /readyz, which a node would take for a load balancer.
+            environment: vec![("ALERTD_DRAIN_S".into(), "0".into())],
             change: None,
             ready_limit: READY_LIMIT,
             keep: if kept { Keep::Files } else { Keep::Nothing },

@@ -55,10 +55,13 @@ impl LocalCluster {
         &self.directory
     }
 
-    /// A node by its number.
+    /// A node by its number, or by its Raft id after a rejoin.
     pub fn node(&self, id: u64) -> anyhow::Result<Arc<NodeProcess>> {
         let nodes = self.nodes.lock().unwrap_or_else(PoisonError::into_inner);
-        nodes.get(&id).cloned().with_context(|| format!("there is no node {id}"))
+        nodes
+            .get(&alert_cluster_config::identity::first_id(id))
+            .cloned()
+            .with_context(|| format!("there is no node {id}"))
     }
 
     /// All nodes, by number, also those that do not run.

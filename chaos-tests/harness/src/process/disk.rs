@@ -109,6 +109,19 @@ impl LoopDisk {
         }
     }
 
+    /// Like [`Self::fill`], but leaves `free_mib`.
+    ///
+    /// # Errors
+    /// The disk has less room.
+    pub fn fill_nearly(&self, free_mib: u64) -> anyhow::Result<()> {
+        let stat = Command::new("stat").args(["--file-system", "--format=%a %S"]).arg(self.path()).output()?.stdout;
+        let free: u64 = String::from_utf8(stat)?.split_whitespace().map(str::parse::<u64>).product::<Result<_, _>>()?;
+        let (path, length) =
+            (self.path().join(BALLAST), free.checked_sub(free_mib << 20).context("the disk is too full")?);
+        fs::create_dir_all(&path).context("the ballast directory")?;
+        run(Command::new("fallocate").arg("-l").arg(length.to_string()).arg(path.join("bulk"))).map(drop)
+    }
+
     /// Gives back the space that [`Self::fill`] took.
     ///
     /// # Errors

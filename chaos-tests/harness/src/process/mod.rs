@@ -31,6 +31,7 @@
 //! kills its processes by process id and removes its directory.
 
 mod administration;
+mod balancer;
 mod binaries;
 mod builder;
 mod cleanup;
@@ -39,6 +40,7 @@ mod cluster;
 mod disk;
 mod faulty_disk;
 mod http;
+mod hung_store;
 mod links;
 mod node;
 mod not_run;
@@ -48,6 +50,7 @@ mod socket_inode;
 mod spawn;
 mod wait;
 
+pub use balancer::Balancer;
 pub use binaries::{Binaries, find, find_example};
 pub use builder::{ClusterBuilder, Keep};
 pub use clock::FakeClock;
@@ -55,6 +58,7 @@ pub use cluster::LocalCluster;
 pub use disk::LoopDisk;
 pub use faulty_disk::{Ailment, SickDisk};
 pub use http::{Answer, get};
+pub use hung_store::HungStore;
 pub use links::{CLIENTS, Links};
 pub use node::{FileFound, NodeProcess, State};
 pub use not_run::not_run;

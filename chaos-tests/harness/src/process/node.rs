@@ -145,6 +145,11 @@ impl NodeProcess {
         inner.environment.push((name.to_owned(), value.to_owned()));
     }
 
+    /// Removes a variable of [`Self::set_environment`].
+    pub fn unset_environment(&self, name: &str) {
+        self.lock().environment.retain(|(known, _)| known != name);
+    }
+
     /// Starts it. It is an error when it runs already.
     pub fn start(&self) -> anyhow::Result<()> {
         let mut inner = self.lock();

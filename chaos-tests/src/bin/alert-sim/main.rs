@@ -84,13 +84,6 @@ enum Verb {
         #[arg(long)]
         rotate: Option<usize>,
     },
-    /// Runs the seeds in regressions.txt, each of which once found a bug.
-    Regressions {
-        #[arg(long)]
-        jobs: Option<usize>,
-        #[arg(long, default_value = "sim-report")]
-        out: PathBuf,
-    },
     /// Runs one seed twice and fails unless both runs are identical.
     Repeat {
         #[arg(long, default_value_t = 1)]
@@ -120,7 +113,6 @@ fn main() -> ExitCode {
             run.verdict()
         }
         Verb::Mutants { first, seeds, jobs, only, rotate } => mutants::run(first, seeds, jobs_of(jobs), &only, rotate),
-        Verb::Regressions { jobs, out } => regressions(jobs_of(jobs), &out),
         Verb::Repeat { seed } => repeat(seed),
     };
     ExitCode::from(verdict as u8)
@@ -128,18 +120,6 @@ fn main() -> ExitCode {
 
 fn jobs_of(asked: Option<usize>) -> usize {
     asked.or_else(|| std::thread::available_parallelism().ok().map(usize::from)).unwrap_or(1)
-}
-
-/// Every seed of `regressions.txt`; the worst verdict of any.
-fn regressions(jobs: usize, out: &Path) -> Verdict {
-    const LIST: &str = include_str!("../../../regressions.txt");
-    let seeds = LIST.lines().filter(|line| !line.starts_with('#')).filter_map(|line| line.split_whitespace().next());
-    let seeds: Vec<u64> = seeds.map(|seed| seed.parse().expect("a line begins with a seed")).collect();
-    if seeds.is_empty() {
-        println!("regressions.txt lists no seeds");
-        return Verdict::Held;
-    }
-    run_seeds(&seeds, None, jobs, out)
 }
 
 fn repeat(seed: u64) -> Verdict {

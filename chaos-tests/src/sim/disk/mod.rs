@@ -70,6 +70,12 @@ impl SimDisk {
         self.0.lock().wipe();
     }
 
+    /// Returns a function that rolls the disk back to this moment.
+    pub fn snapshot(&self) -> impl FnOnce() + use<> {
+        let (disk, copy) = (self.0.clone(), self.0.lock().clone());
+        move || *disk.lock() = copy
+    }
+
     /// Lets every fsync below `path` fail from now on; `None` heals the disk.
     pub fn fail_syncs(&self, path: Option<&Path>) {
         self.0.lock().failing = path.map(Path::to_path_buf);

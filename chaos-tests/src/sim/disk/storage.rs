@@ -54,6 +54,7 @@ impl NameChange {
 }
 
 /// What is shared by all who use the disk.
+#[derive(Clone)]
 pub struct Disk {
     pub mounted: BTreeMap<PathBuf, Entry>,
     pub names: BTreeMap<PathBuf, Entry>,

@@ -46,3 +46,18 @@ storage:
   audit_directory: /var/lib/alertstore/audit/log
 tls: {cluster_ca: /etc/trust/cluster-ca.pem, token_key: /etc/trust/token.key}
 {{- end }}
+
+{{/* Not empty if the installed release has both ready and unready voters. */}}
+{{- define "alertstore.lacksVoter" -}}
+{{- $set := lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name }}
+{{- $ready := dig "status" "readyReplicas" 0 $set | int }}
+{{- if and $ready (lt $ready (dig "spec" "replicas" 0 $set | int)) }}
+  {{- /* A server-side apply cannot remove this default, which a release from before 0.4.0 has. */}}
+  {{- if dig "spec" "updateStrategy" "rollingUpdate" false $set }}
+    {{- $patch := `{"spec": {"updateStrategy": {"type": "RollingUpdate", "rollingUpdate": null}}}` }}
+    {{- $command := printf "kubectl -n %s patch statefulset %s -p '%s'" .Release.Namespace .Release.Name $patch }}
+    {{- fail (print "a voter is not ready. Repair it, or run this and upgrade again: " $command) }}
+  {{- end }}
+  {{- true }}
+{{- end }}
+{{- end }}

@@ -23,6 +23,12 @@ spec:
   # The cluster forms only when all voters run.
   podManagementPolicy: Parallel
   minReadySeconds: 10
+  {{- if and (eq $component "voter") (include "alertstore.lacksVoter" $) }}
+  # A rolling update ignores the disruption budget, and would stop a ready voter first.
+  updateStrategy: {type: OnDelete}
+  {{- else }}
+  updateStrategy: {type: RollingUpdate}
+  {{- end }}
   selector:
     matchLabels: {{- $labels | nindent 6 }}
   template:
@@ -34,7 +40,7 @@ spec:
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
-      terminationGracePeriodSeconds: 90
+      terminationGracePeriodSeconds: {{ $.Values.stopTimeoutSeconds | default 3600 | int }}
       imagePullSecrets: {{ toJson $.Values.image.pullSecrets }}
       nodeSelector: {{ toJson $.Values.nodeSelector }}
       tolerations: {{ toJson $.Values.tolerations }}
@@ -67,6 +73,7 @@ spec:
           env:
             - {name: ALERTD_CONFIG, value: /etc/alertstore/node.toml}
             - {name: ALERTD_REJOIN, value: {{ quote $.Values.rejoin }}}
+            - {name: ALERTD_WAIT_TO_STOP, value: "true"}
             - name: ALERTD__NODE__NAME
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             - name: ALERTD__NODE__ID
@@ -89,6 +96,7 @@ spec:
             httpGet: {path: /livez, port: ops}
             timeoutSeconds: 5
             failureThreshold: 6
+            terminationGracePeriodSeconds: 90
           readinessProbe:
             httpGet: {path: /readyz, port: ops}
             periodSeconds: 2

@@ -62,17 +62,18 @@ pub struct Here {
     pub now_ms: u64,
 }
 
+#[derive(Clone)]
 pub struct Courier {
     pub api: Api,
     pub source: pb::LiveSource,
-    gate: Gate,
+    gate: Arc<Gate>,
     /// Of the state that `gate` was made from.
     agreements_revision: u64,
 }
 
 impl Courier {
     pub fn new(api: Api, gate: Gate, source: pb::LiveSource, agreements_revision: u64) -> Self {
-        Self { api, source, gate, agreements_revision }
+        Self { api, source, gate: gate.into(), agreements_revision }
     }
 
     /// Never returns once an agreement has changed, because the task is about to be replaced.

@@ -19,7 +19,7 @@ use super::{
     courier::{Courier, Here, Problem, Step},
     hit::Exchange,
 };
-use crate::{api::live::Failure, backend::Deadline};
+use crate::{api::live::Failure, backend::Deadline, health::Round};
 
 /// How often the source is asked for changed hits while an answer is awaited, and otherwise.
 const CHANGES_INTERVAL: Duration = Duration::from_secs(1);
@@ -45,7 +45,7 @@ struct Deliverer {
 }
 
 /// Never returns.
-pub async fn run(courier: Courier) {
+pub async fn run(courier: Courier) -> Round {
     let mut deliverer = Deliverer {
         courier,
         cursor: None,

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use alert_core::{
     alert::{AlertId, Passage, ReceivedSource, ReceivedState, party, time::field_ms},
+    mutants::NamedMutant,
     pb::{
         feed_event::Change,
         watch_response::Item,
@@ -29,6 +30,7 @@ use crate::{
         pipeline::write::{NO_ID, changed},
     },
     backend::Deadline,
+    health::Round,
 };
 
 /// The pause between two attempts doubles while nothing arrives.
@@ -54,7 +56,7 @@ struct Follower<'a> {
 }
 
 /// Never returns.
-pub async fn run(courier: Courier) {
+pub async fn run(courier: Courier) -> Round {
     let (stored_cursor, cursors) = watch::channel(Vec::new());
     let follower = Follower {
         courier: &courier,
@@ -65,6 +67,7 @@ pub async fn run(courier: Courier) {
         erasures_due: Deadline::now(),
     };
     tokio::join!(follower.run(), feed::acknowledge(&courier, cursors));
+    None
 }
 
 /// The version of the partner's code lists, which say what is covert.
@@ -229,6 +232,7 @@ impl Follower<'_> {
                         progress.position = event.cursor;
                         records.push(match event.change.ok_or(Failure::Malformed)? {
                             Change::Upsert(record) => (event.alert_id, Some(record)),
+                            Change::Removal(_) if NamedMutant::REMOVAL_NOT_FOLLOWED.is_planted() => continue,
                             Change::Removal(_) => (event.alert_id, None),
                         });
                     }

@@ -16,11 +16,15 @@ mod incoming;
 use std::time::Duration;
 
 use alert_core::{alert::Gate, pb, state::read_agreements};
-use tokio::{task::JoinSet, time::sleep};
+use tokio::task::JoinHandle;
+use tokio_util::task::AbortOnDropHandle;
 
 use self::courier::Courier;
-use super::{errors::ApiResult, pipeline::unary::Api};
-use crate::backend::{Deadline, Leadership, Level};
+use super::pipeline::unary::Api;
+use crate::{
+    backend::{Deadline, Leadership, Level},
+    health::{Duty, Round},
+};
 
 const POLL: Duration = Duration::from_millis(200);
 
@@ -34,41 +38,42 @@ struct Plan {
 }
 
 impl Api {
-    /// Runs the tasks whenever this node leads. Never returns.
-    pub async fn run_exchange(self) {
-        let mut running = None;
-        loop {
-            running = self.supervise(running).await.unwrap_or_default();
-            sleep(POLL).await;
-        }
+    /// Runs the tasks whenever this node leads.
+    pub(crate) fn start_exchange(&self) -> JoinHandle<()> {
+        self.health().job("exchange").repeat(self, Running(None))
     }
+}
 
-    async fn supervise(&self, running: Option<(Plan, JoinSet<()>)>) -> ApiResult<Option<(Plan, JoinSet<()>)>> {
-        let Leadership::Me { term } = self.store().leadership().borrow().clone() else { return Ok(None) };
-        let handle = self.store().read(Level::Local, Deadline::now() + POLL).await?;
-        let rules = self.caches().rules(&*handle.view, &handle.meta)?;
+struct Running(Option<(Plan, Vec<AbortOnDropHandle<()>>)>);
+
+impl Duty<Api> for Running {
+    async fn round(&mut self, api: &Api) -> Round {
+        let running = self.0.take();
+        let Leadership::Me { term } = api.store().leadership().borrow().clone() else { return Some(POLL) };
+        let handle = api.store().read(Level::Local, Deadline::now() + POLL).await.ok()?;
+        let rules = api.caches().rules(&*handle.view, &handle.meta).ok()?;
         let (connections, followed) = (rules.connections().to_vec(), rules.followed_names().to_vec());
         let plan = Plan { term, agreements_revision: handle.meta.agreements_revision, connections, followed };
-        // A task ends only by a panic.
-        if let Some((before, mut tasks)) = running
-            && before == plan
-            && tasks.try_join_next().is_none()
-        {
-            return Ok(Some((plan, tasks)));
+        self.0 = running.filter(|(before, _)| *before == plan);
+        if self.0.is_some() {
+            return Some(POLL);
         }
-        let agreements = read_agreements(&*handle.view)?;
+        let agreements = read_agreements(&*handle.view).ok()?;
         let courier = |source: pb::LiveSource| {
-            Courier::new(self.clone(), Gate::of(&source, &agreements), source, plan.agreements_revision)
+            Courier::new(api.clone(), Gate::of(&source, &agreements), source, plan.agreements_revision)
         };
-        let mut tasks = JoinSet::new();
+        // They never return. Their delays show as the age of the source and as undelivered hits.
+        let job = |name| api.health().job(name).overdue_after(Duration::MAX);
+        let mut tasks = Vec::new();
         for source in &plan.connections {
-            tasks.spawn(deliver::run(courier(source.clone())));
+            tasks.push(job("hit delivery").repeat(&courier(source.clone()), deliver::run));
         }
         for name in &plan.followed {
             let source = plan.connections.iter().find(|source| source.name.eq_ignore_ascii_case(name)).cloned();
             let removed = || pb::LiveSource { name: name.clone(), ..Default::default() };
-            tasks.spawn(follow::run(courier(source.unwrap_or_else(removed))));
+            tasks.push(job("following").repeat(&courier(source.unwrap_or_else(removed)), follow::run));
         }
-        Ok(Some((plan, tasks)))
+        self.0 = Some((plan, tasks.into_iter().map(AbortOnDropHandle::new).collect()));
+        Some(POLL)
     }
 }

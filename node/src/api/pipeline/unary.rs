@@ -25,6 +25,7 @@ use crate::{
         tokens::TokenSealer,
     },
     backend::{AdminBackend, AuditBackend, AuditSink, Deadline, ForwardedCaller, Store},
+    health::{Health, Phase},
     limits::ANSWER_MARGIN,
     seam::{Host, SourceConnector},
 };
@@ -87,7 +88,7 @@ pub struct Api {
     inner: Arc<Inner>,
 }
 
-/// Filled by the server after assembly. It stays empty in the simulator.
+/// It stays empty in the test kit.
 type MaintenanceSlot = std::sync::OnceLock<Arc<dyn crate::backend::MaintenanceBackend>>;
 
 struct Inner {
@@ -98,6 +99,7 @@ struct Inner {
     admission: Admission,
     connections: Places,
     stopping: CancellationToken,
+    health: Health,
 }
 
 /// A unary call: the request type says which operation it is and what it does.
@@ -113,6 +115,11 @@ pub trait Operate: PublicRequest + Sync {
 impl Api {
     /// The services on top of `parts`.
     pub fn new(parts: ApiParts) -> Self {
+        Self::with_health(parts, Health::default())
+    }
+
+    /// The services of a node with these conditions.
+    pub(crate) fn with_health(parts: ApiParts, health: Health) -> Self {
         let admission = Admission::new(parts.options.admission);
         let inner = Inner {
             connections: Places::new(parts.options.connections_max),
@@ -121,9 +128,14 @@ impl Api {
             maintenance: MaintenanceSlot::new(),
             links_to_sources: Links::default(),
             admission,
-            stopping: CancellationToken::new(),
+            stopping: health.stopping(Phase::Calls),
+            health,
         };
         Self { inner: Arc::new(inner) }
+    }
+
+    pub(crate) fn health(&self) -> &Health {
+        &self.inner.health
     }
 
     pub(crate) fn store(&self) -> &dyn Store {

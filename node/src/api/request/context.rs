@@ -244,6 +244,7 @@ public_requests! {
     GetVersionsRequest;
     FinaliseUpgradeRequest;
     AcceptLossRequest;
+    MayStopRequest;
     RevokeCertificateRequest;
     ListRevocationsRequest;
     GetExchangeRequest;

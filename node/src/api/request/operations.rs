@@ -158,6 +158,7 @@ operations! {
     REVOKE_CERTIFICATE = "TrustService"/"Revoke", "revoke-certificate", Kind::Write, OPERATOR;
     LIST_REVOCATIONS = "TrustService"/"List", "list-revocations", BOUNDED, OPERATOR;
     GET_VERSIONS = "UpgradeService"/"GetVersions", "get-versions", BOUNDED, OPERATOR;
+    MAY_STOP = "ShutdownService"/"MayStop", "may-stop", BOUNDED, OPERATOR;
     FINALISE_UPGRADE = "UpgradeService"/"FinaliseUpgrade", "finalise-upgrade", Kind::KeyedWrite, OPERATOR;
 }
 

@@ -4,6 +4,7 @@ use alert_core::{
     alert::Role,
     pb::{
         cluster_service_server::ClusterService,
+        shutdown_service_server::ShutdownService,
         topology_service_server::TopologyService,
         {self},
     },
@@ -26,6 +27,7 @@ use crate::{
         },
     },
     backend::{AdminBackend, AdminError, Deadline, Level, Receipt},
+    health::Effect,
     limits::CALL_DEADLINE_MAX,
 };
 
@@ -43,6 +45,9 @@ impl TopologyService for Api {
         match self.store().read(Level::Local, deadline).await {
             Ok(state) => topology.staleness = state.age_at(self.host().clock.boot()).map(duration),
             Err(error) => topology.serves_no_reads_because = error.to_string(),
+        }
+        if self.health().has(Effect::SendAway) && topology.serves_no_reads_because.is_empty() {
+            topology.serves_no_reads_because = "this node is not ready".into();
         }
         Ok(Response::new(topology))
     }
@@ -70,7 +75,7 @@ macro_rules! admin_answers {
 
 admin_answers! {
     InitResponse StatusResponse JoinResponse MembershipResponse TransferLeaderResponse TriggerSnapshotResponse
-    SetTimeResponse Versions FinaliseUpgradeResponse AcceptLossResponse RevokedCertificates
+    SetTimeResponse Versions FinaliseUpgradeResponse AcceptLossResponse RevokedCertificates MayStopResponse
 }
 
 impl Api {
@@ -170,6 +175,13 @@ impl ClusterService for Api {
     ) -> Result<Response<pb::TriggerSnapshotResponse>, Status> {
         self.administer(&operations::TRIGGER_SNAPSHOT, request, |admin, _, deadline| admin.trigger_snapshot(deadline))
             .await
+    }
+}
+
+#[tonic::async_trait]
+impl ShutdownService for Api {
+    async fn may_stop(&self, request: Request<pb::MayStopRequest>) -> Result<Response<pb::MayStopResponse>, Status> {
+        self.administer(&operations::MAY_STOP, request, |admin, asked, _| admin.may_stop(asked.node_id)).await
     }
 }
 

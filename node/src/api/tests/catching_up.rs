@@ -15,7 +15,7 @@ use super::{
     world::agreement,
 };
 use crate::{
-    api::{ApiOptions, pipeline::stream::AnswerStream},
+    api::pipeline::stream::AnswerStream,
     backend::{AdminBackend, Store},
     raft::tests::world::{World, soon},
     seam::Lane,
@@ -52,7 +52,7 @@ async fn next(watch: &mut Watch) -> (Vec<u8>, Vec<String>) {
 /// nothing that is wrong; when node 3 may follow again they tell the next change.
 async fn story(mut world: World, keep: impl Fn(&World), meanwhile: impl AsyncFn(&Cluster), let_go: impl Fn(&World)) {
     world.lag_entries_max = Some(10);
-    let cluster = Cluster::over(world.formed(3).await, [1, 2, 3], ApiOptions::default());
+    let cluster = Cluster::over(world.formed(3).await, [1, 2, 3]);
     cluster.create(1).await;
     let reached = cluster.world.node(1).applied().borrow().revision;
     cluster.world.until("node 3 has it", |world| world.node(BEHIND).applied().borrow().revision >= reached).await;
@@ -113,7 +113,7 @@ async fn it_waits_on_a_node_that_receives_a_snapshot() {
     let cut = |world: &World| [1, 2].iter().for_each(|other| world.pipes.cut(BEHIND, *other));
     let snapshot = async |cluster: &Cluster| {
         let world = &cluster.world;
-        let built = world.node(1).admin().trigger_snapshot(soon(10)).await.unwrap();
+        let built = world.admin(1).trigger_snapshot(soon(10)).await.unwrap();
         world.cut_log(1, built.snapshot_index).await;
         world.hold(BEHIND, Lane::Snapshot);
         [1, 2].iter().for_each(|other| world.pipes.heal(BEHIND, *other));

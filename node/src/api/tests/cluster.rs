@@ -8,7 +8,6 @@ use std::{
 
 use alert_core::{
     alert::{AlertId, Caller, attachment::hash_of},
-    audit::{Anchor, Chain},
     pb,
     state::command::{Command, Done, Proposal},
 };
@@ -20,20 +19,14 @@ use tonic_prost::ProstCodec;
 
 use super::{attachments::reference, nca, person};
 use crate::{
-    api::{Api, ApiOptions, ApiParts, Peer, TokenSealer},
-    backend::{
-        AuditBackend, AuditEntry, AuditError, AuditPage, AuditQuestion, AuditSink, AuditVerdict, BoxFuture, Receipt,
-        Store,
-    },
+    api::{Api, Peer},
+    backend::Store,
     raft::{
-        ForwardHandler, RaftNode,
+        RaftNode,
         tests::world::{World, soon},
     },
-    seam::{OsRandom, PeerIdentity},
+    seam::PeerIdentity,
 };
-
-/// The key of every node's tokens.
-pub(super) const TOKEN_KEY: [u8; 32] = [3; 32];
 
 pub(super) const LEARNER: u64 = 4;
 pub(super) const PHOTO: &[u8] = b"no photo of anybody";
@@ -45,38 +38,26 @@ pub(super) type Alive = Arc<Mutex<BTreeMap<u64, (RaftNode, Api)>>>;
 pub(super) struct Cluster {
     pub world: World,
     pub alive: Alive,
-    options: ApiOptions,
 }
 
 impl Cluster {
     /// Of `world`, whose nodes run already.
-    pub fn over(world: World, ids: impl IntoIterator<Item = u64>, options: ApiOptions) -> Self {
-        let cluster = Self { world, alive: Alive::default(), options };
+    pub fn over(world: World, ids: impl IntoIterator<Item = u64>) -> Self {
+        let cluster = Self { world, alive: Alive::default() };
         ids.into_iter().for_each(|id| cluster.serve(id));
         cluster
     }
 
     fn serve(&self, id: u64) {
-        let node = self.world.node(id);
-        let api = Api::new(ApiParts {
-            store: Arc::new(node.clone()),
-            audit: Arc::new(NoAudit),
-            audit_log: Arc::new(NoAudit),
-            admin: Arc::new(node.admin()),
-            host: self.world.host(id),
-            sealer: TokenSealer::new(TOKEN_KEY, Arc::new(OsRandom)),
-            options: self.options,
-        });
-        node.set_forward_handler(Arc::new(Forwarded(api.clone())));
-        self.alive.lock().unwrap().insert(id, (node, api));
+        self.alive.lock().unwrap().insert(id, (self.world.node(id), self.world.api(id)));
     }
 
     /// Of three voters, which `world` runs already, and [`LEARNER`].
-    pub async fn with_learner(mut world: World, options: ApiOptions) -> Self {
+    pub async fn with_learner(mut world: World) -> Self {
         world.start(LEARNER).await;
         world.join(1, LEARNER).await.unwrap();
         world.until_ready(LEARNER).await;
-        Self::over(world, [1, 2, 3, LEARNER], options)
+        Self::over(world, [1, 2, 3, LEARNER])
     }
 
     pub async fn start(&mut self, id: u64) {
@@ -85,8 +66,7 @@ impl Cluster {
     }
 
     pub async fn kill(&mut self, id: u64) {
-        let (_, api) = self.alive.lock().unwrap().remove(&id).unwrap();
-        api.stop();
+        self.alive.lock().unwrap().remove(&id).unwrap();
         self.world.kill(id).await;
     }
 
@@ -175,47 +155,4 @@ fn request<M>(caller: Caller, message: M, patience: Option<Duration>) -> Request
 /// What was answered, without its envelope.
 pub(super) fn answered<T>(result: Result<Response<T>, Status>) -> Result<T, Status> {
     result.map(Response::into_inner)
-}
-
-struct Forwarded(Api);
-
-impl ForwardHandler for Forwarded {
-    fn forwarded(&self, request: pb::ForwardRequest) -> BoxFuture<'_, pb::ForwardResponse> {
-        Box::pin(self.0.handle_forwarded(request))
-    }
-}
-
-/// Takes every record and keeps none.
-struct NoAudit;
-
-impl AuditSink for NoAudit {
-    fn record(&self, _: AuditEntry) -> BoxFuture<'_, Result<Receipt, AuditError>> {
-        Box::pin(async { Ok(Receipt("receipt".into())) })
-    }
-
-    fn record_intent(&self, entry: AuditEntry) -> BoxFuture<'_, Result<Receipt, AuditError>> {
-        self.record(entry)
-    }
-}
-
-impl AuditBackend for NoAudit {
-    fn copy_outbox(&self, _: Arc<dyn alert_core::state::View + Send + Sync>) -> BoxFuture<'_, Result<(), AuditError>> {
-        Box::pin(async { Ok(()) })
-    }
-
-    fn coverage(&self) -> BoxFuture<'_, Result<pb::AuditCoverage, AuditError>> {
-        Box::pin(async { Ok(pb::AuditCoverage::default()) })
-    }
-
-    fn retire(&self, _: u64) -> BoxFuture<'_, Result<(), AuditError>> {
-        Box::pin(async { Ok(()) })
-    }
-
-    fn verify(&self, _: Option<Chain>, _: Vec<Anchor>) -> BoxFuture<'_, Result<AuditVerdict, AuditError>> {
-        Box::pin(async { Err(AuditError::Unreadable("no log is kept".into())) })
-    }
-
-    fn find(&self, _: AuditQuestion, _: u64, _: u64, _: u64, _: usize) -> BoxFuture<'_, Result<AuditPage, AuditError>> {
-        Box::pin(async { Err(AuditError::Unreadable("no log is kept".into())) })
-    }
 }

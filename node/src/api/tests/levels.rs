@@ -17,7 +17,7 @@ use super::{
     world::agreement_with_photos,
 };
 use crate::{
-    api::{Api, ApiOptions, tokens::TokenKind},
+    api::{Api, tokens::TokenKind},
     raft::tests::world::World,
 };
 
@@ -134,7 +134,7 @@ async fn ask(
 }
 
 async fn four_nodes() -> Cluster {
-    let cluster = Cluster::with_learner(World::of(3).await, ApiOptions::default()).await;
+    let cluster = Cluster::with_learner(World::of(3).await).await;
     cluster.put_agreement(&agreement_with_photos("fr-1")).await;
     cluster
 }

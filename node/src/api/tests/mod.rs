@@ -6,6 +6,7 @@ mod agreements;
 mod attachments;
 mod catching_up;
 mod cluster;
+mod conditions;
 mod copies;
 mod exchange;
 mod fake;

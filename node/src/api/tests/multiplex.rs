@@ -41,6 +41,7 @@ use crate::{
         request::{call::Call, operations},
     },
     backend::{ForwardedCaller, Level},
+    health::Condition,
     limits::{ANSWER_STEP, CALL_FRAME_BYTES_MAX, FRAME_GROUP_READS_MAX, FRAMED_REQUEST_BYTES_MAX, RESULT_FRAME_BYTES},
 };
 
@@ -429,7 +430,7 @@ async fn a_stopping_node_finishes_the_calls_in_flight_and_then_ends_its_streams(
     let (mut idle, mut busy) = (Client::of(&world, nca()).await, Client::of(&world, nca()).await);
     busy.send([busy.call(1, &slow(&world))]);
     settle().await;
-    world.api.stop();
+    world.api.health().raise(Condition::Stopping, "draining");
     assert_eq!(idle.end().await, "STOPPING");
     busy.send([busy.call(2, &create(1, 1))]);
     assert_eq!(busy.outcomes(1).await, "2 STOPPING");
@@ -437,6 +438,15 @@ async fn a_stopping_node_finishes_the_calls_in_flight_and_then_ends_its_streams(
     assert_eq!(busy.end().await, "STOPPING");
     assert_eq!(world.store.proposals.load(Ordering::Relaxed), 0);
     assert_eq!(code_of(&Client::over(world.channel(nca()).await).await.err().unwrap()), "STOPPING");
+
+    // The same without a drain.
+    let world = World::new();
+    let mut busy = Client::of(&world, nca()).await;
+    busy.send([busy.call(1, &slow(&world))]);
+    settle().await;
+    world.api.stop();
+    assert_eq!(busy.outcomes(1).await, "1 DEADLINE_EXCEEDED");
+    assert_eq!(busy.end().await, "STOPPING");
 }
 
 #[tokio::test(start_paused = true)]

@@ -237,7 +237,9 @@ impl Ended {
 
 /// Four nodes with the alert, another that is linked to it, and its photo; and what callers hold.
 async fn stage(options: ApiOptions) -> (Cluster, AlertId, Begun) {
-    let cluster = Cluster::with_learner(world::World::of(3).await, options).await;
+    let mut world = world::World::new();
+    world.api = options;
+    let cluster = Cluster::with_learner(world.formed(3).await).await;
     cluster.put_agreement(&agreement_with_photos(AGREEMENT)).await;
     let export = pb::ExportRequest { context: under(AGREEMENT), ..Default::default() };
     let mut pages = answered(cluster.api(LEADER).export(call(partner(), export)).await).unwrap();
@@ -412,9 +414,9 @@ async fn a_session_goes_on_without_a_quorum_by_policy_alone_and_says_so() {
 
 #[tokio::test(start_paused = true)]
 async fn without_a_quorum_a_national_answer_says_that_it_is_local() {
-    let world = world::World::of(3).await;
-    let options = ApiOptions { local_without_quorum: true, ..ApiOptions::default() };
-    let cluster = Cluster::over(world, 1..=3, options);
+    let mut world = world::World::new();
+    world.api.local_without_quorum = true;
+    let cluster = Cluster::over(world.formed(3).await, 1..=3);
     cluster.create(1).await;
     sleep(Duration::from_millis(500)).await;
     for other in [1, 2] {

@@ -33,8 +33,10 @@ use super::{
 use crate::{
     api::{Api, ApiOptions, ApiParts, TokenSealer, serve, tokens::TokenKind},
     backend::Leadership,
-    seam::{Accepted, Host, Listener, OsRandom, PeerIdentity},
+    seam::{Accepted, Host, OsRandom, PeerIdentity},
 };
+
+pub(super) use crate::raft::tests::world::MemoryListener;
 
 pub(in crate::api) const START_MS: u64 = 1_790_000_000_000;
 
@@ -48,19 +50,6 @@ pub(in crate::api) struct World {
     connect: mpsc::UnboundedSender<Accepted>,
     /// Dropped with the world: the server stops.
     _stop: oneshot::Sender<()>,
-}
-
-pub(super) struct MemoryListener(pub mpsc::UnboundedReceiver<Accepted>);
-
-impl Listener for MemoryListener {
-    fn accept(&mut self) -> crate::backend::BoxFuture<'_, io::Result<Accepted>> {
-        Box::pin(async {
-            match self.0.recv().await {
-                Some(accepted) => Ok(accepted),
-                None => std::future::pending().await,
-            }
-        })
-    }
 }
 
 impl World {

@@ -1,54 +1,30 @@
 //! Creates the parts of consensus, connects them and starts their tasks.
 
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use alert_core::state::command::Command;
-use futures::FutureExt;
 use thiserror::Error;
-use tokio::{
-    sync::{mpsc, watch},
-    time::Instant,
-};
-use tokio_util::sync::CancellationToken;
+use tokio::sync::{mpsc, watch};
 
 use super::{Inner, RaftNode, watchers::reset_backoffs};
 use crate::{
     backend::Applied,
+    health::{Condition, Phase},
     raft::{
         Consensus,
         failure_detector::FailureDetector,
-        fence::Fence,
-        fork_guard,
         leadership::ClusterView,
         membership::{MembershipChanges, PromotionRule},
         network::Network,
         options::{OptionsError, RaftOptions},
         propose::Proposer,
         read::{Reads, confirm::HeartbeatRounds, prober::RaftProber, read_index::ReadPump},
-        report::{
-            Profile, {self},
-        },
         snapshot::{policy::SnapshotPolicy, receive::SnapshotReceiver, send::SnapshotSender},
         state_machine::StateMachine,
-        tasks::{
-            Leader,
-            audit_outbox::TrimOutbox,
-            audit_retention::AuditRetention,
-            discovery,
-            expiry::Due,
-            feature_gate::CommandLevel,
-            feed_compaction::FeedCompaction,
-            hash_check::{Disagreement, HashCheck},
-            member_upkeep::MemberUpkeep,
-            preferred_leader::PreferredLeader,
-            reindex::NextIndex,
-            scrub::{Scrubber, StepDown},
-            slow_leader::SlowLeader,
-            tick::Tick,
-        },
         time_guard::TimeGuard,
         transfer::Transfers,
         transport::{
+            advertisements::wants_vote,
             clocks::VoterClocks,
             handshake::{Hello, LogWitness},
             peers::Peers,
@@ -105,7 +81,7 @@ impl LogWitness for Holdings {
 }
 
 impl RaftNode {
-    /// Opens consensus on what the disk holds and starts its work. Nothing is served before [`RaftNode::serve`].
+    /// Opens consensus on what the disk holds and starts its work.
     ///
     /// # Errors
     /// Options that contradict each other, or storage that does not fit together.
@@ -126,18 +102,21 @@ impl RaftNode {
         let machine = StateMachine::new(storage.clone());
         let clocks = Arc::new(VoterClocks::new(host.clock.clone()));
         let known = if options.holds_feature_version { 0 } else { storage.state.release().command_level };
-        let hello = Arc::new(Hello::new(options.cluster_id.clone(), own_id, incarnation, known, clocks.clone()));
+        let health = options.health.clone();
+        health.report(Condition::ConsensusStopped, false, "running");
+        storage.state.report_damage_to(&health);
+        let hello = Hello::new(options.cluster_id.clone(), own_id, incarnation, known, clocks.clone());
+        let hello = Arc::new(hello.reporting_to(health.clone(), timings.called_within()));
         let membership = storage.state.raft_meta().membership;
         hello.held.load(&*host.files, storage.directory.log_root());
         hello.set_members(membership.membership());
-        hello.advertisements.set_own(&options.node, report::wants_vote(&*host.files, &storage.directory));
+        hello.advertisements.set_own(&options.node, wants_vote(&*host.files, &storage.directory));
         let (came_up, peers_up) = mpsc::unbounded_channel();
         let peers = Peers::new(hello.clone(), connector, timings, came_up);
-        let (damage, snapshot_damage) = watch::channel(None);
         let snapshots = SnapshotSender {
             no_progress: timings.no_progress,
             bytes_per_second: options.snapshot_bytes_per_second,
-            damage: Arc::new(damage),
+            health: health.clone(),
         };
         let network = Network { own_id, peers: peers.clone(), clocks: clocks.clone(), snapshots };
         let rounds = Arc::new(HeartbeatRounds::new(network.clone()));
@@ -147,16 +126,15 @@ impl RaftNode {
         hello.set_pristine(!initialized);
         hello.set_witness(Arc::new(Holdings { raft: raft.clone(), storage: storage.clone() }));
 
-        let stopping = CancellationToken::new();
         let time = TimeGuard::new(host.clock.clone(), options.time);
         time.observe(
             storage.state.read().map_err(|error| StartError::Consensus(error.to_string()))?.meta().time_ms,
             false,
         );
-        let cluster = ClusterView::new(own_id, clocks.clone(), time, membership);
+        let cluster = ClusterView::new(own_id, clocks.clone(), time, membership, health.clone());
         let pump = ReadPump::new(options.reads, host.clock.clone());
         let snapshots_in = SnapshotReceiver::new(raft.clone(), storage.checkpoints.clone(), timings.no_progress * 3);
-        let reads = Reads::new(
+        let mut reads = Reads::new(
             storage.state.clone(),
             machine.installing(),
             snapshots_in.under_way(),
@@ -164,8 +142,7 @@ impl RaftNode {
             host.clock.clone(),
             options.reads,
         );
-        reads.fences.set(Fence::Fork, (storage.state.epoch() > 1).then_some(fork_guard::UNCHECKED));
-        reads.fences.set(Fence::Store, options.has_backup_store.then_some("it has not yet checked its backup store"));
+        reads.health = health.clone();
         let state = storage.state.clone();
         let takes = Arc::new(move |command: &Command| state.takes(command));
         let proposer = Proposer::new(options.proposals, cluster.clone(), takes);
@@ -173,7 +150,6 @@ impl RaftNode {
             raft: raft.clone(),
             cluster: cluster.clone(),
             peers: peers.clone(),
-            reads: reads.clone(),
             promotion: PromotionRule {
                 lag_entries_max: options.promote_lag_entries,
                 stable_for: options.promote_after,
@@ -188,7 +164,6 @@ impl RaftNode {
             in_flight: proposer.in_flight(),
             drain: timings.election_min,
         };
-        let unfinished = changes.clone();
         let policy = SnapshotPolicy {
             peers: peers.clone(),
             raft: raft.clone(),
@@ -198,8 +173,9 @@ impl RaftNode {
             marks: machine.log_marks(),
             checkpoints: storage.checkpoints.clone(),
             installing: machine.installing(),
+            laggards: Default::default(),
+            looks: 0,
         };
-        let next_index = NextIndex::new(storage.state.clone());
         let prober = RaftProber {
             raft: raft.clone(),
             cluster: cluster.clone(),
@@ -209,10 +185,8 @@ impl RaftNode {
         };
         let node = Self(Arc::new(Inner {
             snapshots: snapshots_in,
-            snapshot_damage,
             shipped: policy.shipped.clone(),
             options,
-            started_at: Instant::now(),
             storage,
             hello: hello.clone(),
             clocks,
@@ -220,61 +194,28 @@ impl RaftNode {
             peers: peers.clone(),
             detector: FailureDetector::default(),
             pump: pump.clone(),
-            reads: reads.clone(),
+            reads,
             proposer: proposer.clone(),
-            changes,
-            profile: Profile::new(host.clone()),
+            changes: changes.clone(),
+            host: host.clone(),
+            lineage: Default::default(),
             transfers,
-            next_index: next_index.clone(),
-            hash_disagreement: Disagreement::default(),
-            forward: Arc::default(),
             ready: watch::channel(false).0,
             applied: watch::channel(Applied::default()).0,
-            stopping: stopping.clone(),
-            tasks: Mutex::default(),
             raft: raft.clone(),
         }));
-        node.spawn(cluster.clone().follow(raft.clone(), hello, peers.clone(), stopping.clone()));
-        node.spawn(node.0.detector.clone().run(
-            cluster.clone(),
-            raft.clone(),
-            peers.clone(),
-            timings,
-            stopping.clone(),
-        ));
-        node.spawn(pump.run(Arc::new(prober), stopping.clone()));
-        node.spawn(proposer.clone().run(raft.clone(), stopping.clone()));
-        node.spawn(next_index.clone().run_work(host.clone(), stopping.clone()));
-        node.spawn(next_index.run_switch(cluster.clone(), peers.clone(), proposer.clone(), stopping.clone()));
-        node.spawn(node.clone().mark_put_back(host.clone(), stopping.clone()));
-        node.spawn(node.clone().remember_progress(host.clone(), stopping.clone()));
-        node.spawn(stopping.clone().run_until_cancelled_owned(node.0.clone().guard_forks()).map(drop));
-        node.spawn(node.clone().hand_over_when_damaged(stopping.clone()));
-        let (state, checks) = (node.0.storage.state.clone(), node.0.options.integrity);
-        node.spawn(Scrubber { state: state.clone(), host: host.clone(), checks }.run(stopping.clone()));
-        let leader = Leader { cluster, reads, proposer, host };
-        let hash_check = HashCheck::new(peers.clone(), checks.hash_interval, node.0.hash_disagreement.clone());
-        node.spawn(leader.clone().perform(hash_check, stopping.clone()));
-        node.spawn(leader.clone().perform(StepDown { state, transfers: node.0.transfers.clone() }, stopping.clone()));
-        node.spawn(leader.clone().perform(Due::new(node.0.options.home), stopping.clone()));
-        node.spawn(leader.clone().perform(FeedCompaction, stopping.clone()));
-        node.spawn(leader.clone().perform(CommandLevel { peers: peers.clone(), known }, stopping.clone()));
-        node.spawn(leader.clone().perform(unfinished, stopping.clone()));
-        node.spawn(leader.clone().perform(MemberUpkeep::new(node.0.clone()), stopping.clone()));
-        if !node.0.options.cluster.preferred_data_centres.is_empty() {
-            node.spawn(leader.clone().perform(PreferredLeader::new(node.0.clone()), stopping.clone()));
-        }
-        node.spawn(stopping.clone().run_until_cancelled_owned(discovery::run(node.0.clone())).map(drop));
-        if let Some(retention) = node.0.options.audit_retention {
-            node.spawn(leader.clone().perform(AuditRetention(retention), stopping.clone()));
-        }
-        node.spawn(stopping.clone().run_until_cancelled_owned(node.0.clone().sample_disks()).map(drop));
-        node.spawn(leader.clone().perform(SlowLeader::new(node.0.clone()), stopping.clone()));
-        node.spawn(leader.clone().perform(TrimOutbox(node.0.clone()), stopping.clone()));
-        node.spawn(leader.perform(Tick, stopping.clone()));
-        node.spawn(policy.run(stopping.clone()));
-        node.spawn(reset_backoffs(raft, peers_up, stopping.clone()));
-        node.spawn(node.clone().publish(stopping));
+        let (stopping, detector) = (health.stopping(Phase::Consensus), node.0.detector.clone());
+        let task = |name| health.task(name, Phase::Consensus);
+        let finishing = |name| task(name).finishing(Phase::Consensus, timings.no_progress);
+        finishing("leadership").spawn(cluster.clone().follow(raft.clone(), hello, peers.clone(), stopping.clone()));
+        finishing("read index").spawn(pump.run(Arc::new(prober), stopping.clone()));
+        finishing("proposals").spawn(proposer.run(raft.clone(), stopping.clone()));
+        finishing("member progress").spawn(node.clone().remember_progress(host, stopping.clone()));
+        finishing("applied state").spawn(node.clone().publish(stopping));
+        task("failure detector").spawn(detector.run(cluster, raft.clone(), peers, timings));
+        task("reconnected peers").spawn(reset_backoffs(raft, peers_up));
+        task("snapshots").repeat(&(), policy);
+        task("joint consensus").while_leading().repeat(&(), changes);
         Ok(node)
     }
 }

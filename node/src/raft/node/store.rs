@@ -15,13 +15,14 @@ use crate::{
         Applied, BoxFuture, ClusterAbout, Deadline, ForwardError, ForwardedCaller, Leadership, Level, NodeAbout,
         ProposeError, ReadError, ReadHandle, Store, forward_answer, forward_request,
     },
+    health::Effect,
     raft::{RaftOptions, transport::peers::ConnectionKind},
 };
 
 impl Store for RaftNode {
     fn propose(&self, proposal: Proposal, deadline: Deadline) -> BoxFuture<'_, Result<Answer, ProposeError>> {
         // The result would come from the damaged or fenced state.
-        if self.0.storage.state.damage().is_some() || self.0.reads.fences.reason().is_some() {
+        if self.health().has(Effect::RefuseCalls) {
             return Box::pin(async { Err(ProposeError::NoLeader) });
         }
         Box::pin(self.0.proposer.propose(proposal, deadline))
@@ -73,13 +74,15 @@ impl Store for RaftNode {
                 .collect(),
             answered_by: self.0.options.node_id,
             lineage: self.0.lineage().to_vec(),
-            no_quorum: self.0.no_quorum().unwrap_or_default(),
+            no_quorum: self.no_quorum().unwrap_or_default(),
             ..Default::default()
         }
     }
 
     fn disk_shortage(&self) -> Option<String> {
-        self.0.disk_shortage()
+        let (cluster, is_reachable) = (&self.0.cluster, |id| self.0.peers.reachable(id));
+        let shortage = cluster.low_disks.shortage(cluster.own_id(), cluster.membership().voter_ids(), is_reachable);
+        shortage.filter(|_| cluster.leads())
     }
 
     fn normalisers(&self) -> Normalisers {

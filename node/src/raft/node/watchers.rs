@@ -1,4 +1,4 @@
-//! Tasks that react to changes in this node: progress, damage, a rolled-back disk, reconnected peers.
+//! Tasks that react to changes in this node: progress and reconnected peers.
 
 use std::time::Duration;
 
@@ -21,36 +21,6 @@ use crate::{
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(1);
 
 impl RaftNode {
-    /// A node whose disk was put back to an earlier state has forgotten what it promised, and one that has what the others
-    /// lost so has another state than theirs: neither shall come back with it.
-    pub(super) async fn mark_put_back(self, host: Host, stopping: CancellationToken) {
-        let mut put_back = self.0.hello.put_back();
-        let reason = tokio::select! {
-            biased;
-            () = stopping.cancelled() => return,
-            reason = put_back.wait_for(Option::is_some) => reason.ok().and_then(|reason| reason.clone()),
-        };
-        if let Some(reason) = reason {
-            let (directory, files) = (self.0.storage.directory.clone(), host.files.clone());
-            let mark = move || directory.mark_suspect(&*files, &reason);
-            // It would still vote for itself, and lead without what was committed.
-            let (stopped, ()) =
-                tokio::join!(self.0.raft.shutdown(), seam::run(&*host.blocking, seam::Lane::Snapshot, mark));
-            if let Err(error) = stopped {
-                tracing::warn!(%error, "consensus did not shut down cleanly");
-            }
-            if let Some(lost) = self.0.hello.unreported_loss.load_full() {
-                let entry = Some(pb::PeerEntry {
-                    node_id: self.0.options.node_id,
-                    term: lost.leader_id.term,
-                    index: lost.index,
-                });
-                stopping.run_until_cancelled(self.0.report_loss(pb::PeerLoss { entry, from_ms: 0 })).await;
-                self.0.hello.unreported_loss.store(None);
-            }
-        }
-    }
-
     /// Notes the members' progress while this node leads, and saves all that it knows. See `transport::held`.
     pub(super) async fn remember_progress(self, host: Host, stopping: CancellationToken) {
         let (held, metrics) = (&self.0.hello.held, self.0.raft.data_metrics());
@@ -70,24 +40,6 @@ impl RaftNode {
                     Ok(()) => saved = entries,
                     Err(error) => tracing::warn!(%error, "failed to save the progress of the members"),
                 }
-            }
-        }
-    }
-
-    /// A leader whose own snapshot is damaged brings no member up to date; the next leader sends its own.
-    pub(super) async fn hand_over_when_damaged(self, stopping: CancellationToken) {
-        let mut damage = self.0.snapshot_damage.clone();
-        loop {
-            tokio::select! {
-                biased;
-                () = stopping.cancelled() => return,
-                changed = damage.changed() => if changed.is_err() { return },
-            }
-            let reason = damage.borrow_and_update().clone().unwrap_or_default();
-            tracing::error!(reason, "transferring leadership because this node's snapshot is corrupt");
-            let patience = self.0.transfers.deadline(self.0.options.timings.election_max);
-            if let Err(error) = self.0.transfers.transfer(0, patience).await {
-                tracing::warn!(%error, "failed to transfer leadership to a node that can send a snapshot");
             }
         }
     }
@@ -122,9 +74,6 @@ impl RaftNode {
             self.note_removed(now.index, &mut members_known);
             self.0.applied.send_if_modified(|applied| std::mem::replace(applied, now) != now);
             let ready = self.0.reads.check_ready().is_ok();
-            if ready && !self.0.pump.without_quorum() {
-                self.0.profile.forks.note_serving();
-            }
             if let Ok(view) = self.0.storage.state.read() {
                 self.0.cluster.time_guard().observe(view.meta().time_ms, ready);
             }
@@ -143,14 +92,8 @@ impl RaftNode {
 }
 
 /// A peer whose entries can flow again is not left waiting for the end of a backoff.
-pub(super) async fn reset_backoffs(raft: Consensus, mut up: mpsc::UnboundedReceiver<u64>, stopping: CancellationToken) {
-    loop {
-        let node_id = tokio::select! {
-            biased;
-            () = stopping.cancelled() => return,
-            node_id = up.recv() => node_id,
-        };
-        let Some(node_id) = node_id else { return };
+pub(super) async fn reset_backoffs(raft: Consensus, mut up: mpsc::UnboundedReceiver<u64>) {
+    while let Some(node_id) = up.recv().await {
         if raft.is_leader() && raft.trigger().reset_backoff([node_id]).await.is_err() {
             return;
         }

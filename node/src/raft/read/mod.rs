@@ -13,9 +13,10 @@ use tokio::{
     time::{Instant, timeout_at},
 };
 
-use super::{fence::Fences, options::ReadBounds};
+use super::options::ReadBounds;
 use crate::{
     backend::{Deadline, Level, ReadError, ReadHandle},
+    health::Health,
     seam::Clock,
     storage::state::{Position, StateStore},
 };
@@ -24,7 +25,7 @@ use read_index::ReadPump;
 /// Serves reads. Clones share everything.
 #[derive(Clone)]
 pub struct Reads {
-    pub(super) fences: Fences,
+    pub(super) health: Health,
     store: StateStore,
     position: watch::Receiver<Position>,
     installing: watch::Receiver<bool>,
@@ -51,7 +52,7 @@ impl Reads {
         bounds: ReadBounds,
     ) -> Self {
         let position = store.position();
-        Self { fences: Fences::default(), store, position, installing, receiving, pump, clock, bounds }
+        Self { health: Health::default(), store, position, installing, receiving, pump, clock, bounds }
     }
 
     fn position(&self) -> Position {
@@ -111,11 +112,7 @@ impl Reads {
     /// # Errors
     /// The reason.
     pub fn check_ready(&self) -> Result<(), ReadError> {
-        if self.store.damage().is_some() {
-            // Callers get no details: they are in the status and in the log.
-            return Err(ReadError::NotReady { reason: "its state is damaged".into() });
-        }
-        if let Some(reason) = self.fences.reason() {
+        if let Some(reason) = self.health.refusal() {
             return Err(ReadError::NotReady { reason });
         }
         if *self.installing.borrow() {

@@ -13,10 +13,10 @@ use std::{
 };
 
 use openraft::async_runtime::WatchReceiver;
-use tokio::{sync::watch, time::sleep};
-use tokio_util::sync::CancellationToken;
+use tokio::sync::watch;
 
 use crate::{
+    health::{Duty, Round},
     raft::{Consensus, leadership::ClusterView, options::LogBounds, transport::peers::Peers},
     storage::{
         checkpoint::CheckpointStore,
@@ -62,54 +62,47 @@ pub struct SnapshotPolicy {
     pub(crate) marks: Arc<Mutex<LogMarks>>,
     pub(crate) checkpoints: CheckpointStore,
     pub(crate) installing: watch::Receiver<bool>,
+    pub(crate) laggards: Laggards,
+    pub(crate) looks: u32,
+}
+
+impl Duty<()> for SnapshotPolicy {
+    async fn round(&mut self, (): &()) -> Round {
+        self.looks = self.looks.wrapping_add(1);
+        let is_crowded = self.looks.is_multiple_of(ROOM_LOOKS) && self.is_crowded().await;
+        let look = self.look();
+        if look.applied == 0 || *self.installing.borrow() {
+            return Some(LOOK_INTERVAL);
+        }
+        let (due, upto, sending) = {
+            let mut marks = self.marks.lock().expect("held in this block only");
+            marks.forget_before(look.purged);
+            let now_ms = self.cluster.time_ms().max(marks.newest_ms());
+            let due = snapshot_due(&look, &marks, &self.bounds, now_ms);
+            let upto = purge_upto(&look, &marks, &self.bounds, now_ms);
+            (due, upto, kept_for_sending(&look, &marks, &self.bounds))
+        };
+        // Also where nothing was applied since: it is built for the room that the old one takes.
+        if due || is_crowded {
+            tracing::info!(applied = look.applied, snapshot = look.snapshot, is_crowded, "building a snapshot");
+            self.raft.trigger().snapshot().await.ok()?;
+        }
+        if let Some(upto) = upto {
+            tracing::info!(upto, purged = look.purged, "purging the Raft log");
+            self.raft.trigger().purge_log(upto).await.ok()?;
+        }
+        if self.looks.is_multiple_of(CATCH_UP_LOOKS) {
+            let upto = upto.filter(|_| sending.is_none());
+            for member in self.laggards.without_hope(&look, upto.unwrap_or(0)) {
+                tracing::warn!(member, "a member lags behind the retained log and will be sent a snapshot");
+                self.peers.break_off_appends(member);
+            }
+        }
+        Some(LOOK_INTERVAL)
+    }
 }
 
 impl SnapshotPolicy {
-    /// Looks again and again until `stopping`.
-    pub async fn run(self, stopping: CancellationToken) {
-        let mut laggards = Laggards::default();
-        for looks in 1_u32.. {
-            tokio::select! {
-                biased;
-                () = stopping.cancelled() => return,
-                () = sleep(LOOK_INTERVAL) => {}
-            }
-            let is_crowded = looks % ROOM_LOOKS == 0 && self.is_crowded().await;
-            let look = self.look();
-            if look.applied == 0 || *self.installing.borrow() {
-                continue;
-            }
-            let (due, upto, sending) = {
-                let mut marks = self.marks.lock().expect("held in this block only");
-                marks.forget_before(look.purged);
-                let now_ms = self.cluster.time_ms().max(marks.newest_ms());
-                let due = snapshot_due(&look, &marks, &self.bounds, now_ms);
-                let upto = purge_upto(&look, &marks, &self.bounds, now_ms);
-                (due, upto, kept_for_sending(&look, &marks, &self.bounds))
-            };
-            // Also where nothing was applied since: it is built for the room that the old one takes.
-            if due || is_crowded {
-                tracing::info!(applied = look.applied, snapshot = look.snapshot, is_crowded, "building a snapshot");
-                if self.raft.trigger().snapshot().await.is_err() {
-                    return;
-                }
-            }
-            if let Some(upto) = upto {
-                tracing::info!(upto, purged = look.purged, "purging the Raft log");
-                if self.raft.trigger().purge_log(upto).await.is_err() {
-                    return;
-                }
-            }
-            if looks % CATCH_UP_LOOKS == 0 {
-                let upto = upto.filter(|_| sending.is_none());
-                for member in laggards.without_hope(&look, upto.unwrap_or(0)) {
-                    tracing::warn!(member, "a member lags behind the retained log and will be sent a snapshot");
-                    self.peers.break_off_appends(member);
-                }
-            }
-        }
-    }
-
     /// Whether a new snapshot would give back more room than is left. The one after it has nothing to give back until the
     /// state has rewritten as much again.
     async fn is_crowded(&self) -> bool {
@@ -144,7 +137,7 @@ impl SnapshotPolicy {
 /// Members that lack entries which are to be cut, with how many they lacked when last looked at. openraft cuts nothing
 /// that is on its way to a member: one that is slow, and never away, would keep the whole log.
 #[derive(Default)]
-struct Laggards(BTreeMap<NodeId, u64>);
+pub(crate) struct Laggards(BTreeMap<NodeId, u64>);
 
 impl Laggards {
     /// Those that have come no nearer to the end of the log since the last call.

@@ -1,16 +1,17 @@
 //! Sends a snapshot to one peer: the manifest, then the files that the peer lacks, windowed and rate-limited. A
 //! transfer times out only if it stalls, however long it takes. The next attempt resumes where this one stopped.
 
-use std::{sync::Arc, time::Duration};
+use std::time::Duration;
 
 use alert_core::pb::{SnapshotChunk, SnapshotManifest, SnapshotPart, SnapshotWanted};
 use tokio::{
-    sync::{mpsc, watch},
+    sync::mpsc,
     time::{Instant, sleep_until},
 };
 use tokio_stream::wrappers::ReceiverStream;
 
 use crate::{
+    health::{Condition, Health},
     raft::{
         limits::SNAPSHOT_CHUNKS_QUEUED,
         state_machine::Snapshot,
@@ -38,8 +39,7 @@ pub struct SnapshotSender {
     pub no_progress: Duration,
     /// At most so many bytes per second, each; `None` = as fast as the connection.
     pub bytes_per_second: Option<u64>,
-    /// Told each time that a file on this node's disk is found to be no longer what it was.
-    pub damage: Arc<watch::Sender<Option<String>>>,
+    pub health: Health,
 }
 
 impl SnapshotSender {
@@ -144,7 +144,9 @@ impl SnapshotSender {
     /// Tells of damage on this node's disk, and gives the words for it.
     fn damaged(&self, what: &str) -> String {
         let reason = format!("this node's snapshot is corrupt on disk ({what}): {WAY_OUT}");
-        self.damage.send_replace(Some(reason.clone()));
+        if self.health.raise(Condition::SnapshotDamaged, &reason) {
+            tracing::error!("{reason}");
+        }
         reason
     }
 }

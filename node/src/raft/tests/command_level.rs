@@ -11,7 +11,7 @@ use tokio::time::sleep;
 use super::world::{World, soon};
 use crate::{
     backend::{AdminBackend, Store},
-    raft::tasks::store_proposal,
+    raft::propose::store_proposal,
     storage::{state::Release, types::NodeId},
 };
 
@@ -70,7 +70,7 @@ async fn a_new_command_waits_until_every_member_knows_it_and_then_an_older_relea
         world.start(id).await;
         world.join(leader, id).await.unwrap();
         world.until("it has stopped", |world| world.node(id).failure().is_some_and(|why| stays_out(&why))).await;
-        world.node(leader).admin().trigger_snapshot(soon(10)).await.unwrap();
+        world.admin(leader).trigger_snapshot(soon(10)).await.unwrap();
         let applied = world.node(leader).applied().borrow().index;
         world.cut_log(leader, applied).await;
     }

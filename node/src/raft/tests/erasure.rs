@@ -126,7 +126,7 @@ async fn a_day(world: &World, changed: &pb::Alert, version: u64) {
     let id = id_of(changed);
     done(world, Command::Update { id, expected_version: version, alert: changed.encode_to_vec() }).await;
     rewrite_the_state(world);
-    let built = world.node(1).admin().trigger_snapshot(soon(30)).await.unwrap();
+    let built = world.admin(1).trigger_snapshot(soon(30)).await.unwrap();
     world.cut_log(1, built.snapshot_index).await;
 }
 
@@ -139,7 +139,7 @@ async fn what_was_erased_is_in_no_file_of_a_node_once_its_files_were_renewed() {
     world.form().await;
     let (kept, of_kept) = lived(&world, 1, None, &mut chance).await;
     let (erased, of_erased) = lived(&world, 2, Some(id_of(&kept)), &mut chance).await;
-    world.node(1).admin().trigger_snapshot(soon(30)).await.unwrap();
+    world.admin(1).trigger_snapshot(soon(30)).await.unwrap();
     rewrite_the_state(&world);
     let disk = world.disk(1);
     assert_eq!(of_erased.on(&disk.join("state")), of_erased.all(), "the search sees what lies in the state");

@@ -272,7 +272,7 @@ async fn every_field_of_every_stored_message_comes_back_through_restart_snapshot
     world.form().await;
     let mut filler = Filler::new();
     let mut alerts = alerts(&mut filler);
-    let mut client = Client { api: world.api(1).await, sequence: 0 };
+    let mut client = Client { api: world.api(1), sequence: 0 };
     let mut ids = Vec::new();
     for alert in &alerts {
         ids.push(client.create(alert, true).await);
@@ -424,18 +424,18 @@ async fn every_field_of_every_stored_message_comes_back_through_restart_snapshot
     world.start(1).await;
     world.until_ready(1).await;
     world.leader().await;
-    let mut client = Client { api: world.api(1).await, sequence };
+    let mut client = Client { api: world.api(1), sequence };
     assert_eq!(everything(&mut client, &ids, &hit_id).await, before, "after a restart");
 
     // A snapshot, sent to a node that joins after the log was cut, read there.
-    let built = world.node(1).admin().trigger_snapshot(soon(30)).await.unwrap();
+    let built = world.admin(1).trigger_snapshot(soon(30)).await.unwrap();
     world.cut_log(1, built.snapshot_index).await;
     world.start(2).await;
     world.join(1, 2).await.unwrap();
     world.until_ready(2).await;
-    let there = world.node(2).admin().status().await.unwrap();
+    let there = world.admin(2).status().await.unwrap();
     assert_eq!(there.purged_index, built.snapshot_index, "it began from the snapshot");
-    let mut other = Client { api: world.api(2).await, sequence: 0 };
+    let mut other = Client { api: world.api(2), sequence: 0 };
     assert_eq!(everything(&mut other, &ids, &hit_id).await, before, "after a snapshot");
     let context = other.context("ann");
     let request = pb::GetAttachmentRequest {
@@ -466,7 +466,7 @@ async fn every_field_of_every_stored_message_comes_back_through_restart_snapshot
     }
     let mut second = self::world();
     second.form().await;
-    let mut there = Client { api: second.api(1).await, sequence: 0 };
+    let mut there = Client { api: second.api(1), sequence: 0 };
     let is_live = |alert: &pb::Alert| alert.lifecycle.as_ref().is_some_and(|life| life.tombstone.is_none());
     let live: Vec<_> = exported.iter().filter_map(|record| record.alert.clone()).filter(is_live).collect();
     let lines: Vec<_> = live

@@ -15,7 +15,7 @@ use crate::{
 async fn terms(world: &World) -> Vec<u64> {
     let mut terms = Vec::new();
     for id in world.running() {
-        terms.push(world.node(id).admin().status().await.unwrap().term);
+        terms.push(world.admin(id).status().await.unwrap().term);
     }
     terms
 }
@@ -63,7 +63,7 @@ async fn no_search_fails_when_the_leader_falls_silent() {
         // Its connections stay open.
         world.node(1).0.raft.shutdown().await.unwrap();
         let (writes, searches) = tokio::join!(write_gap(&world, &[2, 3]), search_gap(&world, 3));
-        assert_eq!(world.node(3).admin().status().await.unwrap().term, term + 1, "the vote was split");
+        assert_eq!(world.admin(3).status().await.unwrap().term, term + 1, "the vote was split");
         assert!((300..600).contains(&writes.as_millis()), "phase {phase_ms}: {writes:?}");
         assert!(searches < Duration::from_millis(350), "phase {phase_ms}: {searches:?}");
     }

@@ -37,8 +37,8 @@ async fn old_members_that_come_back_serve_only_if_they_have_later_changes() {
         world.start(3).await;
         world.until_ready(3).await;
         let loss = world.node(3).possible_loss().unwrap();
-        world.node(3).admin().accept_loss("another period".into(), soon(5)).await.unwrap_err();
-        assert!(world.node(3).admin().accept_loss(loss, soon(5)).await.unwrap().accepted_now);
+        world.admin(3).accept_loss("another period".into(), soon(5)).await.unwrap_err();
+        assert!(world.admin(3).accept_loss(loss, soon(5)).await.unwrap().accepted_now);
         world.node(3).propose(creation(2), soon(5)).await.unwrap().unwrap();
         world.start(1).await;
         world.start(2).await;

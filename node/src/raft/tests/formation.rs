@@ -18,6 +18,8 @@ use tonic::Code;
 use super::world::{World, soon};
 use crate::{
     backend::{AdminBackend, AdminError, Level, Store},
+    backend::{AuditEntry, AuditSink},
+    health::Condition,
     raft::{
         limits::RAFT_MESSAGE_BYTES_MAX,
         transport::{channel::Channel, wire::WIRE_VERSION},
@@ -37,12 +39,12 @@ fn refusal(error: AdminError) -> String {
 async fn a_cluster_is_formed_once_and_forming_it_again_does_nothing() {
     let mut world = World::of(1).await;
     world.write(1, 7, 1).await.unwrap().unwrap();
-    let again = world.node(1).admin().init(soon(5)).await.unwrap();
+    let again = world.admin(1).init(soon(5)).await.unwrap();
     assert!(!again.formed_now);
     assert_eq!(again.cluster_id, "test");
     world.kill(1).await;
     world.start(1).await;
-    assert!(!world.node(1).admin().init(soon(5)).await.unwrap().formed_now);
+    assert!(!world.admin(1).init(soon(5)).await.unwrap().formed_now);
     assert_eq!(world.leader().await, 1);
     // It serves once a quorum, here itself, has confirmed its state.
     world.node(1).ready().wait_for(|ready| *ready).await.unwrap();
@@ -58,11 +60,11 @@ async fn three_nodes_form_a_cluster_and_each_serves_what_was_acknowledged() {
             assert_eq!(world.read(id, Level::Linearizable, 7).await, Ok(Some(value)), "node {id}");
         }
     }
-    let status = world.node(2).admin().status().await.unwrap();
+    let status = world.admin(2).status().await.unwrap();
     assert_eq!((status.leader_id, status.role.as_str(), status.members.len()), (1, "follower", 3));
     assert!(status.members.iter().all(|member| member.kind == "voter"));
     let hashes: Vec<_> = futures::future::join_all((1..=3).map(|id| {
-        let admin = world.node(id).admin();
+        let admin = world.admin(id);
         async move { admin.status().await.unwrap().state_hash }
     }))
     .await;
@@ -76,17 +78,17 @@ async fn a_learner_joins_by_snapshot_once_the_log_is_cut() {
     world.log.keep_bytes = 0;
     world.log.snapshot_after_bytes = 1 << 40;
     world.start(1).await;
-    world.node(1).admin().init(soon(10)).await.unwrap();
+    world.admin(1).init(soon(10)).await.unwrap();
     for value in 1..=1500 {
         world.write(1, value % 10, value).await.unwrap().unwrap();
     }
-    let built = world.node(1).admin().trigger_snapshot(soon(10)).await.unwrap();
+    let built = world.admin(1).trigger_snapshot(soon(10)).await.unwrap();
     assert!(built.snapshot_index >= 1500);
     world.until_status(1, "the log is cut", |status| status.purged_index >= 1500).await;
     world.start(2).await;
     world.join(1, 2).await.unwrap();
-    world.node(1).admin().promote(2, soon(60)).await.unwrap();
-    let status = world.node(2).admin().status().await.unwrap();
+    world.admin(1).promote(2, soon(60)).await.unwrap();
+    let status = world.admin(2).status().await.unwrap();
     assert!(status.snapshot_index >= 1500, "{status:?}");
     assert_eq!(world.read(2, Level::Linearizable, 9).await, Ok(Some(1499)));
     world.write(1, 9, 2000).await.unwrap().unwrap();
@@ -106,7 +108,7 @@ async fn a_wiped_node_is_refused_under_its_old_id_and_cannot_vote() {
     world.wipe(3);
     world.start(3).await;
     sleep(Duration::from_secs(3)).await;
-    let status = world.node(1).admin().status().await.unwrap();
+    let status = world.admin(1).status().await.unwrap();
     let check = status.checks.iter().find(|check| check.name == "node 3").unwrap();
     assert!(!check.ok && check.detail.contains("wiped or replaced"), "{check:?}");
     // With node 2 gone as well, the wiped one makes no quorum, and no leader.
@@ -129,9 +131,9 @@ async fn a_node_that_lost_its_disk_forms_no_second_cluster() {
     world.kill(1).await;
     world.wipe(1);
     world.start(1).await;
-    let refused = refusal(world.node(1).admin().init(soon(10)).await.unwrap_err());
+    let refused = refusal(world.admin(1).init(soon(10)).await.unwrap_err());
     assert!(refused.contains("its disk was wiped or replaced"), "{refused}");
-    assert!(world.node(1).admin().status().await.unwrap().members.is_empty());
+    assert!(world.admin(1).status().await.unwrap().members.is_empty());
 }
 
 #[tokio::test(start_paused = true)]
@@ -142,11 +144,13 @@ async fn a_cluster_is_set_up_anew_under_the_same_ids_once_the_old_members_are_go
         world.wipe(id);
         world.start(id).await;
         if id == 1 {
-            world.until("an old member has called it", |world| world.node(1).estranged().is_some()).await;
+            world
+                .until("an old member has called it", |world| world.health(1).reason(Condition::UnknownDisk).is_some())
+                .await;
         }
     }
-    world.until("no old member calls any more", |world| world.node(1).estranged().is_none()).await;
-    assert!(world.node(1).admin().init(soon(10)).await.unwrap().formed_now);
+    world.until("no old member calls any more", |world| world.health(1).reason(Condition::UnknownDisk).is_none()).await;
+    assert!(world.admin(1).init(soon(10)).await.unwrap().formed_now);
 }
 
 #[tokio::test(start_paused = true)]
@@ -158,7 +162,7 @@ async fn empty_initial_members_form_no_cluster_until_the_member_that_lists_them_
         world.start(id).await;
     }
     sleep(Duration::from_secs(20)).await;
-    let reason = world.node(2).0.report().await.cannot_form_because;
+    let reason = world.admin(2).reporter.report().await.cannot_form_because;
     assert!(reason.contains("a member of an existing cluster lists it"), "{reason}");
     world.kill(1).await;
     world.until_status(3, "they form a cluster", |status| status.members.len() == 2).await;
@@ -167,23 +171,22 @@ async fn empty_initial_members_form_no_cluster_until_the_member_that_lists_them_
 #[tokio::test(start_paused = true)]
 async fn a_node_reports_its_last_term_and_is_unfit_to_lead_without_its_audit_log() {
     let world = World::of(1).await;
-    let (node, (failure, watched)) = (world.node(1), tokio::sync::watch::channel(None));
-    node.watch_audit(watched);
-    world.until_ready(1).await;
-    let report = node.0.report().await;
+    let (admin, health) = (world.admin(1), world.health(1));
+    world.until("it is ready", |_| health.ready().0).await;
+    let report = admin.reporter.report().await;
     assert!(report.fit_to_lead);
-    assert_eq!(report.last_log_term, node.admin().status().await.unwrap().term);
-    node.set_low_disk(Some("the audit disk is nearly full".into()));
-    assert!(!node.0.report().await.fit_to_lead);
-    node.set_low_disk(None);
-    failure.send_replace(Some("no space left on device".to_owned()));
-    assert!(!node.0.report().await.fit_to_lead);
+    assert_eq!(report.last_log_term, admin.status().await.unwrap().term);
+    health.raise(Condition::DiskLow, "the audit disk is nearly full");
+    assert!(!admin.reporter.report().await.fit_to_lead);
+    health.clear(Condition::DiskLow);
+    health.raise(Condition::AuditUnwritable, "no space left on device");
+    assert!(!admin.reporter.report().await.fit_to_lead);
 }
 
 #[tokio::test(start_paused = true)]
 async fn an_id_is_never_used_twice_and_a_node_joins_empty() {
     let mut world = World::of(3).await;
-    world.node(1).admin().remove(3, soon(10)).await.unwrap();
+    world.admin(1).remove(3, soon(10)).await.unwrap();
     world.kill(3).await;
     // The same node again, and an empty one under its id.
     world.start(3).await;
@@ -194,7 +197,7 @@ async fn an_id_is_never_used_twice_and_a_node_joins_empty() {
     assert!(refusal(world.join(1, 3).await.unwrap_err()).contains("never reused"));
     // A node that holds another cluster's data.
     world.start(4).await;
-    world.node(4).admin().init(soon(10)).await.unwrap();
+    world.admin(4).init(soon(10)).await.unwrap();
     assert!(
         refusal(world.join(1, 4).await.unwrap_err())
             .contains("already holds cluster data; a node must join with empty")
@@ -203,14 +206,14 @@ async fn an_id_is_never_used_twice_and_a_node_joins_empty() {
     assert!(refusal(world.join(1, 2).await.unwrap_err()).contains("already"));
     world.start(5).await;
     world.join(1, 5).await.unwrap();
-    let members = world.node(1).admin().status().await.unwrap().members;
+    let members = world.admin(1).status().await.unwrap().members;
     assert_eq!(members.iter().map(|member| member.node_id).collect::<Vec<_>>(), [1, 2, 5]);
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_removed_node_is_refused_by_those_that_stay() {
     let mut world = World::of(3).await;
-    world.node(1).admin().remove(3, soon(10)).await.unwrap();
+    world.admin(1).remove(3, soon(10)).await.unwrap();
     // Restarted, it still believes itself a member, and asks for votes.
     world.kill(3).await;
     world.start(3).await;
@@ -219,9 +222,9 @@ async fn a_removed_node_is_refused_by_those_that_stay() {
             status.checks.iter().any(|check| check.name == "node 1" && check.detail.contains("was removed"))
         })
         .await;
-    let term = world.node(1).admin().status().await.unwrap().term;
+    let term = world.admin(1).status().await.unwrap().term;
     sleep(Duration::from_secs(10)).await;
-    assert_eq!(world.node(1).admin().status().await.unwrap().term, term, "nobody was disturbed");
+    assert_eq!(world.admin(1).status().await.unwrap().term, term, "nobody was disturbed");
     assert!(!*world.node(3).ready().borrow());
     world.write(1, 7, 1).await.unwrap().unwrap();
 }
@@ -232,7 +235,7 @@ async fn a_cluster_has_its_rules_in_the_log_before_it_counts_as_formed() {
     world.form().await;
     let handle = world.node(1).read(Level::Local, soon(1)).await.unwrap();
     assert!(is_founded(&*handle.view).unwrap());
-    let status = world.node(1).admin().status().await.unwrap();
+    let status = world.admin(1).status().await.unwrap();
     world.start(2).await;
     world.join(1, 2).await.unwrap();
     world.until_ready(2).await;
@@ -243,18 +246,27 @@ async fn a_cluster_has_its_rules_in_the_log_before_it_counts_as_formed() {
     world.start(1).await;
     world.until_ready(1).await;
     sleep(Duration::from_secs(2)).await;
-    assert_eq!(world.node(1).admin().status().await.unwrap().revision, status.revision);
+    assert_eq!(world.admin(1).status().await.unwrap().revision, status.revision);
 }
 
 #[tokio::test(start_paused = true)]
 async fn the_head_of_every_node_s_audit_log_is_anchored_and_checked_on_each() {
     let world = World::of(3).await;
     for id in 1..=3 {
-        let (sender, head) = tokio::sync::watch::channel((0, [0; 32]));
-        world.node(id).anchor_audit(head, Duration::from_secs(1));
-        sender.send_replace((id * 10, [id as u8; 32]));
-        // The log goes on for as long as the node does.
-        std::mem::forget(sender);
+        let entry = AuditEntry {
+            search_id: crate::storage::testing::alert_id(id as _),
+            at_ms: 1,
+            caller: super::world::caller(),
+            certificate_serial: String::new(),
+            context: Default::default(),
+            operation: "search",
+            asked: Vec::new(),
+            disclosed: Vec::new(),
+            revision: 0,
+            outcome: Code::Ok,
+            may_have_changed: false,
+        };
+        world.assembly(id).audit.record_all(vec![entry; id as usize * 10]).await.unwrap();
     }
     let anchored = |world: &World, at: u64, of: u64| {
         let handle = futures::FutureExt::now_or_never(world.node(at).read(Level::Local, soon(1)));
@@ -264,7 +276,7 @@ async fn the_head_of_every_node_s_audit_log_is_anchored_and_checked_on_each() {
     for (at, of) in [(1, 2), (2, 3), (3, 1), (3, 3)] {
         world.until("the head is anchored", |world| !anchored(world, at, of).is_empty()).await;
         let anchors = anchored(&world, at, of);
-        assert_eq!((anchors[0].sequence, anchors[0].head), (of * 10, [of as u8; 32]));
+        assert_eq!((anchors[0].sequence, anchors[0].head), (of * 10, world.assembly(of).audit.head().borrow().1));
         assert_eq!(anchors.len(), 1, "a head that does not move is anchored once");
     }
 }
@@ -275,10 +287,10 @@ async fn a_learner_that_does_not_keep_up_is_not_promoted() {
     world.start(2).await;
     world.join(1, 2).await.unwrap();
     world.kill(2).await;
-    let refused = refusal(world.node(1).admin().promote(2, soon(5)).await.unwrap_err());
+    let refused = refusal(world.admin(1).promote(2, soon(5)).await.unwrap_err());
     assert!(refused.contains("has not caught up"), "{refused}");
     world.start(2).await;
-    world.node(1).admin().promote(2, soon(30)).await.unwrap();
+    world.admin(1).promote(2, soon(30)).await.unwrap();
 }
 
 #[tokio::test(start_paused = true)]
@@ -288,7 +300,7 @@ async fn the_membership_changes_one_change_at_a_time() {
         world.start(id).await;
         world.join(1, id).await.unwrap();
     }
-    let admin = world.node(1).admin();
+    let admin = world.admin(1);
     let (first, second) = tokio::join!(admin.promote(2, soon(30)), admin.promote(3, soon(30)));
     first.unwrap();
     assert!(refusal(second.unwrap_err()).contains("another membership change is in progress"));
@@ -303,7 +315,7 @@ async fn a_change_whose_leader_fell_in_the_middle_is_finished_by_the_next_one() 
     world.start(4).await;
     world.join(1, 4).await.unwrap();
     // What a promotion leaves behind whose leader makes the first of its two entries and no more.
-    let raft = &world.node(1).admin().0.raft;
+    let raft = &world.node(1).0.raft;
     let before = world.node(1).0.cluster.membership().membership().clone();
     let voters = [BTreeSet::from([1, 2, 3]), BTreeSet::from([1, 2, 3, 4])];
     let nodes: BTreeMap<_, _> = before.nodes().map(|(id, node)| (*id, node.clone())).collect();
@@ -313,9 +325,9 @@ async fn a_change_whose_leader_fell_in_the_middle_is_finished_by_the_next_one() 
     let leader = world.leader().await;
     let voters = |world: &World| world.node(leader).0.cluster.membership().membership().get_joint_config().clone();
     world.until("it is finished", |world| voters(world) == [BTreeSet::from([1, 2, 3, 4])]).await;
-    let is_free = |world: &World| world.node(leader).admin().0.changes.one_at_a_time.try_lock().is_ok();
+    let is_free = |world: &World| world.node(leader).0.changes.one_at_a_time.try_lock().is_ok();
     world.until("another change may begin", is_free).await;
-    world.node(leader).admin().remove(1, soon(10)).await.unwrap();
+    world.admin(leader).remove(1, soon(10)).await.unwrap();
 }
 
 #[tokio::test(start_paused = true)]
@@ -323,22 +335,22 @@ async fn a_voter_is_not_removed_when_no_quorum_would_be_left() {
     let mut world = World::of(3).await;
     world.kill(3).await;
     sleep(Duration::from_millis(100)).await;
-    let refused = refusal(world.node(1).admin().remove(2, soon(5)).await.unwrap_err());
+    let refused = refusal(world.admin(1).remove(2, soon(5)).await.unwrap_err());
     assert!(refused.contains("no quorum would be left"), "{refused}");
-    assert!(refusal(world.node(1).admin().remove(1, soon(5)).await.unwrap_err()).contains("transfer"));
-    assert_eq!(world.node(1).admin().remove(9, soon(5)).await, Err(AdminError::UnknownNode(9)));
+    assert!(refusal(world.admin(1).remove(1, soon(5)).await.unwrap_err()).contains("transfer"));
+    assert_eq!(world.admin(1).remove(9, soon(5)).await, Err(AdminError::UnknownNode(9)));
     assert!(matches!(
-        world.node(2).admin().remove(3, soon(5)).await,
+        world.admin(2).remove(3, soon(5)).await,
         Err(AdminError::NotLeader { hint: Some(hint) }) if hint.node_id == 1
     ));
-    world.node(1).admin().remove(3, soon(10)).await.unwrap();
+    world.admin(1).remove(3, soon(10)).await.unwrap();
     world.write(1, 7, 1).await.unwrap().unwrap();
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_voter_that_has_not_caught_up_is_no_part_of_the_quorum_that_stays() {
     let world = World::of(3).await;
-    let removal = || async { world.node(1).admin().remove(2, soon(10)).await };
+    let removal = || async { world.admin(1).remove(2, soon(10)).await };
     let has_all =
         |world: &World| world.node(3).applied().borrow().revision == world.node(1).applied().borrow().revision;
     // Node 3 comes back, and what it lacks is no longer in the log: few entries, and a whole snapshot.
@@ -346,7 +358,7 @@ async fn a_voter_that_has_not_caught_up_is_no_part_of_the_quorum_that_stays() {
     for value in 1..=50 {
         world.write(1, 7, value).await.unwrap().unwrap();
     }
-    let built = world.node(1).admin().trigger_snapshot(soon(10)).await.unwrap();
+    let built = world.admin(1).trigger_snapshot(soon(10)).await.unwrap();
     world.cut_log(1, built.snapshot_index).await;
     world.hold(3, Lane::Snapshot);
     [1, 2].into_iter().for_each(|other| world.pipes.heal(3, other));

@@ -11,6 +11,7 @@ use tokio::time::sleep;
 use super::world::{World, soon};
 use crate::{
     backend::{Level, ReadError, Store},
+    health::Condition,
     storage::{
         backup::{self, BackupError},
         data_directory::DirectoryOptions,
@@ -24,7 +25,7 @@ use crate::{
 const ROUND: Duration = Duration::from_secs(70);
 
 fn damaged(world: &World) -> Vec<NodeId> {
-    world.running().into_iter().filter(|id| world.node(*id).damage().is_some()).collect()
+    world.running().into_iter().filter(|id| world.health(*id).reason(Condition::StateDamaged).is_some()).collect()
 }
 
 async fn assert_does_not_serve(world: &World, id: NodeId, reason: &str) {
@@ -53,7 +54,7 @@ async fn a_diverged_node_stops_serving_also_as_leader_and_after_a_restart() {
     for leader in [1, 2] {
         let mut world = World::of(3).await;
         if leader != 1 {
-            world.node(1).admin().transfer_leader(leader, soon(5)).await.unwrap();
+            world.admin(1).transfer_leader(leader, soon(5)).await.unwrap();
         }
         sleep(ROUND).await;
         assert_eq!(damaged(&world), [0; 0]);
@@ -64,7 +65,7 @@ async fn a_diverged_node_stops_serving_also_as_leader_and_after_a_restart() {
         let leader = world.leader().await;
         assert_ne!(leader, 2);
         world.write(leader, 7, 1).await.unwrap().unwrap();
-        world.node(2).admin().trigger_snapshot(soon(10)).await.unwrap();
+        world.admin(2).trigger_snapshot(soon(10)).await.unwrap();
         let (files, disk) = (world.host(2).files, world.disk(2));
         let node = DirectoryOptions {
             log: disk.join("log"),
@@ -89,10 +90,12 @@ async fn without_a_majority_for_one_hash_the_leader_reports_and_no_node_stops() 
     diverge(&world).await;
     sleep(ROUND).await;
     assert_eq!(damaged(&world), [0; 0]);
-    assert!(world.node(1).hash_disagreement().is_some_and(|reason| reason.contains("none has a majority")));
+    assert!(
+        world.health(1).reason(Condition::HashesDiffer).is_some_and(|reason| reason.contains("none has a majority"))
+    );
     world.start(3).await;
     sleep(2 * ROUND).await;
-    assert_eq!((damaged(&world), world.node(1).hash_disagreement()), (vec![2], None));
+    assert_eq!((damaged(&world), world.health(1).reason(Condition::HashesDiffer)), (vec![2], None));
 }
 
 #[tokio::test(start_paused = true)]

@@ -13,7 +13,7 @@ use super::world::{World, proposal, soon};
 use crate::{
     backend::{AdminBackend, Leadership, Level, ProposeError, Store},
     seam::Lane,
-    storage::{DiskWork, testing::write_ahead_log, types::NodeId},
+    storage::{testing::write_ahead_log, types::NodeId},
 };
 
 #[tokio::test(start_paused = true)]
@@ -43,14 +43,14 @@ async fn a_killed_leader_is_replaced_and_keeps_nothing_back() {
 #[tokio::test(start_paused = true)]
 async fn a_leader_that_restarts_at_once_does_not_resume_its_term() {
     let mut world = World::of(3).await;
-    let term = world.node(1).admin().status().await.unwrap().term;
+    let term = world.admin(1).status().await.unwrap().term;
     world.kill(1).await;
     world.start(1).await;
     sleep(Duration::from_millis(50)).await;
-    let status = world.node(1).admin().status().await.unwrap();
+    let status = world.admin(1).status().await.unwrap();
     assert_ne!((status.role.as_str(), status.term), ("leader", term));
     let leader = world.leader().await;
-    assert!(world.node(leader).admin().status().await.unwrap().term > term);
+    assert!(world.admin(leader).status().await.unwrap().term > term);
 }
 
 #[tokio::test(start_paused = true)]
@@ -73,12 +73,12 @@ async fn the_leadership_moves_without_a_failed_write() {
     };
     let moving = async {
         sleep(Duration::from_millis(20)).await;
-        let moved = world.node(1).admin().transfer_leader(3, soon(5)).await.unwrap();
+        let moved = world.admin(1).transfer_leader(3, soon(5)).await.unwrap();
         assert_eq!(moved.leader_id, 3);
         // The old leader may hear of it before the new one has said so to its own services.
         let mut leadership = world.node(3).leadership();
         leadership.wait_for(|leadership| matches!(leadership, Leadership::Me { .. })).await.unwrap();
-        let best = world.node(3).admin().transfer_leader(0, soon(5)).await.unwrap();
+        let best = world.admin(3).transfer_leader(0, soon(5)).await.unwrap();
         assert_ne!(best.leader_id, 3);
     };
     let began = Instant::now();
@@ -94,12 +94,12 @@ async fn the_leadership_goes_only_to_a_voter_that_can_be_reached() {
     world.join(1, 4).await.unwrap();
     world.kill(3).await;
     sleep(Duration::from_millis(100)).await;
-    assert!(world.node(1).admin().transfer_leader(3, soon(5)).await.is_err(), "it is gone");
-    assert!(world.node(1).admin().transfer_leader(4, soon(5)).await.is_err(), "a learner");
-    assert!(world.node(1).admin().transfer_leader(1, soon(5)).await.is_err(), "it leads already");
-    assert!(world.node(2).admin().transfer_leader(0, soon(5)).await.is_err(), "it does not lead");
+    assert!(world.admin(1).transfer_leader(3, soon(5)).await.is_err(), "it is gone");
+    assert!(world.admin(1).transfer_leader(4, soon(5)).await.is_err(), "a learner");
+    assert!(world.admin(1).transfer_leader(1, soon(5)).await.is_err(), "it leads already");
+    assert!(world.admin(2).transfer_leader(0, soon(5)).await.is_err(), "it does not lead");
     world.write(1, 7, 1).await.unwrap().unwrap();
-    assert_eq!(world.node(1).admin().transfer_leader(0, soon(5)).await.unwrap().leader_id, 2);
+    assert_eq!(world.admin(1).transfer_leader(0, soon(5)).await.unwrap().leader_id, 2);
 }
 
 fn leads(world: &World, id: NodeId) -> bool {
@@ -109,17 +109,15 @@ fn leads(world: &World, id: NodeId) -> bool {
 #[tokio::test(start_paused = true)]
 async fn the_lead_goes_round_until_it_is_with_a_node_whose_disk_works() {
     let world = World::of(3).await;
-    world.node(1).admin().transfer_leader(2, soon(5)).await.unwrap();
+    world.admin(1).transfer_leader(2, soon(5)).await.unwrap();
     for id in [2, 3] {
         // Its audit log waits for its disk, its log does not.
-        let work = DiskWork::new(world.host(id).clock);
-        work.begin();
-        world.node(id).watch_disks(vec![("audit", work)]);
+        world.assembly(id).audit.disk_work().begin();
     }
     world.until("the one whose disk works leads", |world| leads(world, 1)).await;
-    let term = world.node(1).admin().status().await.unwrap().term;
+    let term = world.admin(1).status().await.unwrap().term;
     sleep(Duration::from_secs(60)).await;
-    let status = world.node(2).admin().status().await.unwrap();
+    let status = world.admin(2).status().await.unwrap();
     assert_eq!((status.leader_id, status.term), (1, term));
 }
 
@@ -154,7 +152,7 @@ async fn a_damaged_snapshot(damage: impl Fn(&Path)) {
         world.write(1, 7, value).await.unwrap().unwrap();
     }
     for id in [1, 2] {
-        let built = world.node(id).admin().trigger_snapshot(soon(10)).await.unwrap();
+        let built = world.admin(id).trigger_snapshot(soon(10)).await.unwrap();
         world.cut_log(id, built.snapshot_index).await;
     }
     let found = std::fs::read_dir(world.disk(1).join("state/checkpoints")).unwrap();
@@ -166,7 +164,7 @@ async fn a_damaged_snapshot(damage: impl Fn(&Path)) {
     world.until_status(3, "it has a snapshot", |status| status.snapshot_index > 0).await;
     world.until("a quorum is in reach again", |world| !world.node(3).0.pump.without_quorum()).await;
     assert_eq!(world.read(3, Level::Linearizable, 7).await, Ok(Some(50)));
-    let status = world.node(1).admin().status().await.unwrap();
+    let status = world.admin(1).status().await.unwrap();
     let check = status.checks.iter().find(|check| check.name == "snapshot").unwrap();
     assert!(!check.ok && check.detail.contains("is corrupt on disk"), "{check:?}");
 }
@@ -174,7 +172,6 @@ async fn a_damaged_snapshot(damage: impl Fn(&Path)) {
 #[tokio::test(start_paused = true)]
 async fn a_leader_whose_log_stands_still_makes_nobody_wait_for_it() {
     let world = World::of(3).await;
-    world.node(1).watch_disks(vec![("log", world.storage(1).log.disk_work())]);
     world.hold(1, Lane::Log);
     let node = world.node(1);
     let waiting = tokio::spawn(async move { node.propose(proposal(7, 1), soon(5)).await });
@@ -203,7 +200,7 @@ async fn a_node_whose_consensus_panicked_has_failed() {
 #[tokio::test(start_paused = true)]
 async fn a_node_cut_off_for_a_minute_comes_back_without_an_election() {
     let world = World::of(3).await;
-    let term = world.node(1).admin().status().await.unwrap().term;
+    let term = world.admin(1).status().await.unwrap().term;
     world.pipes.cut(3, 1);
     world.pipes.cut(3, 2);
     sleep(Duration::from_secs(60)).await;
@@ -212,7 +209,7 @@ async fn a_node_cut_off_for_a_minute_comes_back_without_an_election() {
     world.pipes.heal(3, 2);
     sleep(Duration::from_secs(5)).await;
     for id in 1..=3 {
-        let status = world.node(id).admin().status().await.unwrap();
+        let status = world.admin(id).status().await.unwrap();
         assert_eq!((status.leader_id, status.term), (1, term), "node {id}");
     }
     assert_eq!(world.read(3, Level::Linearizable, 7).await, Ok(Some(1)));
@@ -266,16 +263,16 @@ async fn without_a_leader_nothing_is_proposed_and_a_held_write_goes_on_when_ther
 #[tokio::test(start_paused = true)]
 async fn many_writes_share_entries_large_ones_pass_and_one_too_large_is_refused() {
     let world = World::of(3).await;
-    let before = world.node(1).admin().status().await.unwrap().last_log_index;
+    let before = world.admin(1).status().await.unwrap().last_log_index;
     let node = world.node(1);
     let writes = (0..2000u64).map(|key| {
         let node = node.clone();
-        async move { node.propose(proposal(key, key), soon(10)).await.unwrap().unwrap() }
+        async move { node.propose(proposal(7, key), soon(10)).await.unwrap().unwrap() }
     });
     futures::future::join_all(writes).await;
-    let entries = world.node(1).admin().status().await.unwrap().last_log_index - before;
+    let entries = world.admin(1).status().await.unwrap().last_log_index - before;
     assert!(entries < 50, "{entries} entries for 2000 writes at once");
-    assert_eq!(world.read(3, Level::Linearizable, 1999).await, Ok(Some(1999)));
+    assert_eq!(world.read(3, Level::Linearizable, 7).await, Ok(Some(1999)));
 
     // Twenty entries of almost a megabyte at once, in several messages. Each holds a message
     // that decodes: one that does not is of another version, and stops every node that applies it.
@@ -299,7 +296,7 @@ async fn a_leader_that_stops_hands_over_first() {
     let mut world = World::of(3).await;
     world.write(1, 7, 1).await.unwrap().unwrap();
     let began = Instant::now();
-    world.node(1).shutdown_leadership().await;
+    world.assembly(1).begin_drain().await;
     world.kill(1).await;
     let leader = world.leader().await;
     assert_ne!(leader, 1);
@@ -313,7 +310,7 @@ async fn a_store_that_nobody_uses_renews_its_snapshots_and_cuts_its_log() {
     world.log.snapshot_after = Duration::from_secs(10);
     world.form().await;
     world.write(1, 7, 1).await.unwrap().unwrap();
-    let built = world.node(1).admin().trigger_snapshot(soon(30)).await.unwrap();
+    let built = world.admin(1).trigger_snapshot(soon(30)).await.unwrap();
     // An hour by the clocks; the looks themselves go by timers.
     world.set_skew(1, 3_600_000);
     sleep(Duration::from_secs(60)).await;

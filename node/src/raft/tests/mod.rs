@@ -1,6 +1,5 @@
 //! In-process clusters: consensus over pipes, on virtual time, with the in-memory engine.
 
-mod batching;
 mod command_level;
 #[cfg(feature = "rocksdb")]
 mod erasure;
@@ -15,6 +14,7 @@ mod network;
 mod normaliser;
 mod persons;
 pub(crate) mod pipes;
+mod placement;
 mod put_back;
 mod reading;
 mod same_answers;

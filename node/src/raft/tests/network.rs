@@ -67,7 +67,8 @@ async fn a_handle_is_there_at_once_and_however_many_are_made_four_connections_ar
     let clocks = Arc::new(VoterClocks::new(Arc::new(SystemClock)));
     let hello = Arc::new(Hello::new("test".into(), 1, "one".into(), 0, clocks.clone()));
     let peers = Peers::new(hello, nowhere.clone(), timings, mpsc::unbounded_channel().0);
-    let snapshots = SnapshotSender { no_progress: timings.no_progress, bytes_per_second: None, damage: Arc::default() };
+    let snapshots =
+        SnapshotSender { no_progress: timings.no_progress, bytes_per_second: None, health: Default::default() };
     let mut network = Network { own_id: 1, peers, clocks, snapshots };
     let node = Node { raft_address: "node-2:1".into(), ..Node::default() };
     let began = Instant::now();
@@ -193,7 +194,7 @@ async fn a_leader_has_several_appends_under_way_to_a_follower_whose_disk_answers
     let world = World::of(3).await;
     world.write(1, 7, 0).await.unwrap().unwrap();
     world.until("node 3 has all", |world| world.storage(3).log.last_index() == world.storage(1).log.last_index()).await;
-    let term = world.node(1).admin().status().await.unwrap().term;
+    let term = world.admin(1).status().await.unwrap().term;
     // The disk of node 3 stands still: what it is sent it has in memory, and acknowledges nothing of it.
     world.hold(3, Lane::Log);
     let before = world.storage(3).log.last_index();
@@ -206,7 +207,7 @@ async fn a_leader_has_several_appends_under_way_to_a_follower_whose_disk_answers
     // And not because the stream was given up and all that had gathered was sent anew.
     let no_progress = Timings::for_election_timeout(Duration::from_secs(1)).no_progress;
     assert!(began.elapsed() < no_progress, "{:?}", began.elapsed());
-    let status = world.node(1).admin().status().await.unwrap();
+    let status = world.admin(1).status().await.unwrap();
     let matched = status.members.iter().find(|member| member.node_id == 3).unwrap().matched_index;
     assert!(matched <= before, "{matched}: it has acknowledged none");
     // Heartbeats go their own way meanwhile: nobody misses the leader.
@@ -218,7 +219,7 @@ async fn a_leader_has_several_appends_under_way_to_a_follower_whose_disk_answers
         })
         .await;
     for id in 1..=3 {
-        let status = world.node(id).admin().status().await.unwrap();
+        let status = world.admin(id).status().await.unwrap();
         assert_eq!((status.leader_id, status.term), (1, term), "node {id}");
     }
 }
@@ -264,7 +265,7 @@ async fn entries_heartbeats_and_snapshots_have_connections_of_their_own() {
     for key in 0..1000 {
         world.write(1, key, 1).await.unwrap().unwrap();
     }
-    let built = world.node(1).admin().trigger_snapshot(soon(10)).await.unwrap();
+    let built = world.admin(1).trigger_snapshot(soon(10)).await.unwrap();
     world.cut_log(1, built.snapshot_index).await;
     world.start(2).await;
     world.join(1, 2).await.unwrap();
@@ -292,7 +293,7 @@ async fn a_snapshot_may_take_any_time_while_it_moves_and_one_that_stood_still_is
     for key in 0..1000 {
         world.write(1, key, 1).await.unwrap().unwrap();
     }
-    let built = world.node(1).admin().trigger_snapshot(soon(10)).await.unwrap();
+    let built = world.admin(1).trigger_snapshot(soon(10)).await.unwrap();
     world.cut_log(1, built.snapshot_index).await;
     let began = Instant::now();
     world.start(2).await;
@@ -320,7 +321,7 @@ async fn several_entries_are_under_way_while_none_is_committed() {
     let writes: Vec<_> = (0..2000)
         .map(|key| {
             let node = node.clone();
-            tokio::spawn(async move { node.propose(proposal(key, 1), soon(10)).await })
+            tokio::spawn(async move { node.propose(proposal(7, key + 1), soon(10)).await })
         })
         .collect();
     let mut in_flight = node.0.proposer.in_flight();

@@ -108,7 +108,7 @@ async fn all_switch_once_every_member_has_built_the_index_learners_included() {
     until_switched(&world).await;
     all_answer_alike(&world).await;
     let hashes: Vec<_> = futures::future::join_all((1..=4).map(|id| {
-        let admin = world.node(id).admin();
+        let admin = world.admin(id);
         async move { admin.status().await.unwrap().state_hash }
     }))
     .await;
@@ -174,7 +174,7 @@ async fn a_node_that_gets_a_snapshot_in_the_middle_goes_on_where_the_snapshot_wa
     load(&world, 1, 0..PERSONS).await;
     want(&world, 1, NEW).await;
     until_in_the_middle(&world, 1).await;
-    world.node(1).admin().trigger_snapshot(super::world::soon(10)).await.unwrap();
+    world.admin(1).trigger_snapshot(super::world::soon(10)).await.unwrap();
     world.start(2).await;
     world.join(1, 2).await.unwrap();
     until_switched(&world).await;
@@ -191,7 +191,7 @@ async fn a_node_that_meets_the_switch_in_the_log_completes_its_index_first() {
     // It gets the whole story at once: alerts, the wish, the switch.
     world.start(2).await;
     world.join(1, 2).await.unwrap();
-    world.node(1).admin().promote(2, super::world::soon(60)).await.unwrap();
+    world.admin(1).promote(2, super::world::soon(60)).await.unwrap();
     world.until("it has switched", |world| normalisers(world, 2) == (NEW, None)).await;
     until_switched(&world).await;
     all_answer_alike(&world).await;

@@ -5,7 +5,7 @@ use std::time::Duration;
 use tokio::time::sleep;
 
 use super::world::World;
-use crate::{backend::Store, raft::fence::Fence, storage::data_directory::WAY_OUT};
+use crate::{backend::Store, health::Condition, storage::data_directory::WAY_OUT};
 
 #[tokio::test(start_paused = true)]
 async fn a_sound_node_does_not_follow_a_leader_that_lacks_what_it_has_applied() {
@@ -64,7 +64,7 @@ async fn a_restarted_follower_remembers_what_a_rolled_back_member_had() {
 #[tokio::test(start_paused = true)]
 async fn nodes_that_the_store_found_rolled_back_elect_no_leader() {
     let mut world = World::of(3).await;
-    [2, 3].into_iter().for_each(|id| world.node(id).fences().set(Fence::RolledBack, Some("rolled back")));
+    [2, 3].into_iter().for_each(|id| world.health(id).set(Condition::RolledBack, Some("rolled back")));
     world.kill(1).await;
     sleep(Duration::from_secs(30)).await;
     assert!([2, 3].into_iter().all(|id| !world.node(id).0.cluster.leads()));

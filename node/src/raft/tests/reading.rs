@@ -226,7 +226,7 @@ async fn a_node_that_receives_a_snapshot_refuses_at_once_whoever_would_have_to_w
     for value in 2..=1500 {
         world.write(1, 7, value).await.unwrap().unwrap();
     }
-    world.node(1).admin().trigger_snapshot(soon(10)).await.unwrap();
+    world.admin(1).trigger_snapshot(soon(10)).await.unwrap();
     world.until_status(1, "the log is cut", |status| status.purged_index >= 1500).await;
     // From now on a snapshot takes its time: the leader is another one after its restart.
     for id in [1, 2] {
@@ -237,9 +237,9 @@ async fn a_node_that_receives_a_snapshot_refuses_at_once_whoever_would_have_to_w
         world.until_ready(id).await;
     }
     let leader = world.leader().await;
-    world.node(leader).admin().trigger_snapshot(soon(10)).await.unwrap();
+    world.admin(leader).trigger_snapshot(soon(10)).await.unwrap();
     world.until_status(leader, "the log is cut", |status| status.purged_index >= 1500).await;
-    let term = world.node(leader).admin().status().await.unwrap().term;
+    let term = world.admin(leader).status().await.unwrap().term;
     world.pipes.heal(3, 1);
     world.pipes.heal(3, 2);
     let receiving = world.node(3).snapshots_under_way();
@@ -255,7 +255,7 @@ async fn a_node_that_receives_a_snapshot_refuses_at_once_whoever_would_have_to_w
     world.until("it is installed", |world| world.node(3).applied().borrow().revision >= 1400).await;
     assert_eq!(world.read(3, Level::Linearizable, 7).await, Ok(Some(1500)));
     // Heartbeats went by while the snapshot came: nobody missed the leader.
-    assert_eq!(world.node(leader).admin().status().await.unwrap().term, term);
+    assert_eq!(world.admin(leader).status().await.unwrap().term, term);
 }
 
 #[tokio::test(start_paused = true)]
@@ -308,7 +308,7 @@ async fn while_a_snapshot_takes_the_place_of_its_state_a_node_serves_no_level() 
     for value in 2..=50 {
         world.write(1, 7, value).await.unwrap().unwrap();
     }
-    let built = world.node(1).admin().trigger_snapshot(soon(10)).await.unwrap();
+    let built = world.admin(1).trigger_snapshot(soon(10)).await.unwrap();
     world.cut_log(1, built.snapshot_index).await;
     world.hold(3, Lane::Snapshot);
     [1, 2].into_iter().for_each(|other| world.pipes.heal(3, other));

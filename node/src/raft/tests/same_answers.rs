@@ -52,7 +52,7 @@ async fn nodes_answer_alike_also_after_a_snapshot_install_and_a_change_of_normal
     for value in 0..1_100 {
         world.write(1, 8, value).await.unwrap().unwrap();
     }
-    world.node(1).admin().trigger_snapshot(soon(60)).await.unwrap();
+    world.admin(1).trigger_snapshot(soon(60)).await.unwrap();
     world.until_status(1, "the log is cut", |status| status.purged_index > PERSONS / 256).await;
     world.start(4).await;
     world.join(1, 4).await.unwrap();

@@ -8,10 +8,11 @@ use tokio::time::{Instant, sleep};
 use super::world::{World, soon};
 use crate::{
     backend::{AdminBackend, Leadership, Level, Store},
+    health::Condition,
     limits::SERVED_STALENESS_MAX,
     raft::read::confirm,
     seam::Lane,
-    storage::{DiskWork, types::NodeId},
+    storage::types::NodeId,
 };
 
 const NEAR: Duration = Duration::from_millis(2);
@@ -85,9 +86,6 @@ async fn slow_logs(world: &World, nodes: &[NodeId], fsync: Duration) -> Infallib
 }
 
 async fn with_slow_logs(world: &World, nodes: &[NodeId], fsync: Duration, test: impl Future<Output = ()>) {
-    for id in world.running() {
-        world.node(id).watch_disks(vec![("log", world.storage(id).log.disk_work())]);
-    }
     tokio::select! {
         () = under_writes(world, test) => {}
         never = slow_logs(world, nodes, fsync) => match never {},
@@ -190,7 +188,7 @@ async fn leadership_is_transferred_under_load_over_long_links() {
     under_writes(&world, async {
         for to in [2, 3, 1, 3, 2, 1] {
             sleep(2 * SECOND).await;
-            let admin = world.node(world.leader().await).admin();
+            let admin = world.admin(world.leader().await);
             assert_eq!(admin.transfer_leader(to, soon(10)).await.unwrap().leader_id, to);
         }
     })
@@ -202,7 +200,7 @@ async fn a_leader_does_not_campaign_against_a_distant_successor() {
     let world = cluster(2, 2 * FAR).await;
     for to in [2, 1].repeat(5) {
         let (term, from) = leader(&world).unwrap();
-        world.node(from).admin().transfer_leader(to, soon(10)).await.unwrap();
+        world.admin(from).transfer_leader(to, soon(10)).await.unwrap();
         sleep(3 * SECOND).await;
         assert_eq!(leader(&world), Some((term + 1, to)));
     }
@@ -228,7 +226,7 @@ async fn a_leader_with_long_links_hands_over_while_its_followers_serve_searches(
 async fn a_leader_with_a_slow_log_hands_over() {
     let world = cluster(3, NEAR).await;
     with_slow_logs(&world, &[1], 2 * SECOND, assert_hands_over_once(&world)).await;
-    assert!(world.node(1).disk_latency() > SERVED_STALENESS_MAX, "so it is not ready");
+    assert!(world.health(1).is_raised(Condition::DiskSlow), "so it is not ready");
 }
 
 #[tokio::test(start_paused = true)]
@@ -244,8 +242,7 @@ async fn slow_followers_or_equally_slow_nodes_serve_searches_and_keep_their_lead
 #[tokio::test(start_paused = true)]
 async fn audit_disks_that_are_slow_only_under_a_leader_do_not_make_leadership_circle() {
     let world = cluster(3, NEAR).await;
-    let disks = [1, 2, 3].map(|id| (id, DiskWork::new(world.host(id).clock)));
-    disks.iter().for_each(|(id, disk)| world.node(*id).watch_disks(vec![("audit", disk.clone())]));
+    let disks = [1, 2, 3].map(|id| (id, world.assembly(id).audit.disk_work()));
     let (first_term, _) = leader(&world).unwrap();
     for _ in 0..30 {
         let leads = world.leader().await;
@@ -262,7 +259,7 @@ async fn a_follower_catches_up_at_one_megabit_by_log_and_by_snapshot() {
         world.kill(3).await;
         super::persons::load(&world, 1, 0..2000).await;
         if by_snapshot {
-            let built = world.node(1).admin().trigger_snapshot(soon(10)).await.unwrap();
+            let built = world.admin(1).trigger_snapshot(soon(10)).await.unwrap();
             world.cut_log(1, built.snapshot_index).await;
         }
         let (before, applied) = (leader(&world), world.node(1).applied().borrow().index);
@@ -309,7 +306,7 @@ async fn a_distant_leader_hands_over_before_it_stops() {
     let world = cluster(3, FAR).await;
     under_writes(&world, async {
         sleep(SECOND).await;
-        world.node(1).shutdown_leadership().await;
+        world.assembly(1).begin_drain().await;
         assert!(matches!(*world.node(1).leadership().borrow(), Leadership::Other(_)));
     })
     .await;

@@ -14,8 +14,8 @@ async fn a_snapshot_of_a_node_that_lags_holds_all_that_was_acknowledged_before_i
     for value in 1..=20 {
         world.write(1, 7, value).await.unwrap().unwrap();
     }
-    let acknowledged = world.node(1).admin().status().await.unwrap().applied_index;
-    let admin = world.node(3).admin();
+    let acknowledged = world.admin(1).status().await.unwrap().applied_index;
+    let admin = world.admin(3);
     let building = tokio::spawn(async move { admin.trigger_snapshot(soon(60)).await });
     sleep(Duration::from_secs(5)).await;
     assert!(!building.is_finished(), "it has not applied all of it");
@@ -26,7 +26,7 @@ async fn a_snapshot_of_a_node_that_lags_holds_all_that_was_acknowledged_before_i
     // Cut off, it holds what the node has, and the answer says so.
     [1, 2].into_iter().for_each(|other| world.pipes.cut(3, other));
     world.write(1, 7, 21).await.unwrap().unwrap();
-    let alone = world.node(3).admin().trigger_snapshot(soon(60)).await.unwrap();
+    let alone = world.admin(3).trigger_snapshot(soon(60)).await.unwrap();
     assert!(alone.answer.is_some_and(|answer| answer.without_quorum));
 }
 
@@ -37,7 +37,7 @@ async fn a_member_that_is_gone_and_needs_a_snapshot_keeps_no_log() {
     for value in 1..=50 {
         world.write(1, 7, value).await.unwrap().unwrap();
     }
-    let built = world.node(1).admin().trigger_snapshot(soon(10)).await.unwrap();
+    let built = world.admin(1).trigger_snapshot(soon(10)).await.unwrap();
     world.cut_log(1, built.snapshot_index).await;
     // The leader tries to send it again and again meanwhile.
     for _ in 0..200 {

@@ -5,7 +5,10 @@ use std::time::Duration;
 use tokio::time::sleep;
 
 use super::world::{START_MS, World, soon};
-use crate::backend::{AdminBackend, AdminError};
+use crate::{
+    backend::{AdminBackend, AdminError},
+    health::Condition,
+};
 
 const DAY_MS: i64 = 24 * 3600 * 1000;
 
@@ -24,7 +27,7 @@ async fn day(world: &World) -> u64 {
 
 fn assert_check(world: &World, expected: Option<&str>) {
     for id in 1..=3 {
-        let problem = world.node(id).time_problem();
+        let problem = world.health(id).reason(Condition::TimeWrong);
         assert_eq!(problem.is_some(), expected.is_some(), "node {id}: {problem:?}");
         assert!(problem.as_deref().unwrap_or_default().contains(expected.unwrap_or_default()), "{problem:?}");
     }
@@ -67,7 +70,7 @@ async fn a_month_of_downtime_is_accepted_and_a_longer_one_needs_an_operator() {
     restart_after(&mut world, 231).await;
     assert_eq!(day(&world).await, 31);
     assert_check(&world, Some("is held"));
-    world.node(world.leader().await).admin().set_time(soon(5)).await.unwrap();
+    world.admin(world.leader().await).set_time(soon(5)).await.unwrap();
     assert_eq!(day(&world).await, 231);
     assert_check(&world, None);
 }
@@ -76,12 +79,12 @@ async fn a_month_of_downtime_is_accepted_and_a_longer_one_needs_an_operator() {
 async fn an_operator_sets_back_a_time_that_is_ahead() {
     let mut world = World::of(3).await;
     set_clocks(&world, 200).await;
-    world.node(1).admin().set_time(soon(5)).await.unwrap();
+    world.admin(1).set_time(soon(5)).await.unwrap();
     set_clocks(&world, 0).await;
     assert_eq!(day(&world).await, 200);
     assert_check(&world, Some("is ahead"));
 
-    world.node(1).admin().set_time(soon(5)).await.unwrap();
+    world.admin(1).set_time(soon(5)).await.unwrap();
     assert_eq!(day(&world).await, 0);
     assert_check(&world, None);
     set_clocks(&world, 200).await;
@@ -92,7 +95,7 @@ async fn an_operator_sets_back_a_time_that_is_ahead() {
     world.kill(3).await;
     world.set_skew(2, -400 * DAY_MS);
     sleep(Duration::from_secs(5)).await;
-    let refused = world.node(1).admin().set_time(soon(5)).await;
+    let refused = world.admin(1).set_time(soon(5)).await;
     assert!(matches!(refused, Err(AdminError::Refused(_))), "{refused:?}");
 }
 
@@ -121,7 +124,7 @@ async fn restarting_one_node_does_not_make_a_jump_look_like_downtime() {
     world.start(3).await;
     world.until_ready(3).await;
     assert_eq!(day(&world).await, 0);
-    world.node(1).admin().transfer_leader(3, soon(5)).await.unwrap();
+    world.admin(1).transfer_leader(3, soon(5)).await.unwrap();
     assert_eq!(day(&world).await, 0);
     assert_check(&world, Some("is held"));
 }

@@ -18,17 +18,26 @@ use alert_core::{
         family::{Family, sys},
     },
 };
-use tokio::time::{Instant, sleep};
+use tokio::{
+    io::{DuplexStream, duplex},
+    sync::mpsc,
+    time::{Instant, sleep},
+};
 
 use super::pipes::Pipes;
 use crate::{
-    api::{Api, ApiOptions, ApiParts, TokenSealer},
-    audit::{AuditLog, AuditOptions},
+    api::{Api, ApiOptions, TokenSealer},
+    assembly::{Assembly, AssemblyError, Blueprint, Extras},
+    audit::AuditOptions,
     backend::{AdminBackend, Leadership, Level, ProposeError, ReadError, ReadHandle, Store},
+    cluster::Admin,
+    health::Health,
+    monitor,
     raft::{RaftNode, RaftOptions, Timings, options::LogBounds, time_guard::TimeBounds},
-    seam::{Blocking, Clock, Host, Lane, OsRandom, RealFiles, Threads},
+    rejoin::Rejoin,
+    seam::{Accepted, Blocking, Clock, Host, Lane, Listener, OsRandom, PeerIdentity, RealFiles},
     storage::{
-        OpenError, Stopped, Storage,
+        Stopped, Storage,
         data_directory::DirectoryOptions,
         engine::{Engines, memory::MemoryEngines},
         recover,
@@ -76,6 +85,22 @@ impl Clock for TestClock {
     }
 }
 
+pub struct MemoryListener(pub mpsc::UnboundedReceiver<Accepted>);
+
+impl Listener for MemoryListener {
+    fn accept(&mut self) -> crate::backend::BoxFuture<'_, std::io::Result<Accepted>> {
+        Box::pin(async {
+            match self.0.recv().await {
+                Some(accepted) => Ok(accepted),
+                None => std::future::pending().await,
+            }
+        })
+    }
+}
+
+/// The key of every node's tokens.
+pub const TOKEN_KEY: [u8; 32] = [3; 32];
+
 /// The cluster.
 pub struct World {
     pub pipes: Pipes,
@@ -84,7 +109,11 @@ pub struct World {
     disks: BTreeMap<NodeId, PathBuf>,
     root: tempfile::TempDir,
     clocks: BTreeMap<NodeId, Arc<TestClock>>,
-    nodes: BTreeMap<NodeId, (RaftNode, Storage)>,
+    nodes: BTreeMap<NodeId, Assembly>,
+    client_ports: BTreeMap<NodeId, mpsc::UnboundedSender<Accepted>>,
+    pub api: ApiOptions,
+    /// Nodes run with `--rejoin`, and ask nodes 1 to 3.
+    pub rejoins: bool,
     hosts: BTreeMap<NodeId, Host>,
     blocking: BTreeMap<NodeId, Arc<Inline>>,
     engines: MakeEngines,
@@ -95,8 +124,6 @@ pub struct World {
     pub releases: BTreeMap<NodeId, Release>,
     /// Of a snapshot being sent; `None` = as fast as it goes.
     pub snapshot_bytes_per_second: Option<u64>,
-    /// Blocking work runs on threads of its own, as in production; time is then to be real.
-    pub on_threads: bool,
     /// A node further behind refuses reads at once; `None` = as shipped.
     pub lag_entries_max: Option<u64>,
     /// The longest election time-out; all other times follow from it.
@@ -108,7 +135,7 @@ pub struct World {
 /// Otherwise, a test with several cases would keep simulating the clusters of the earlier ones.
 impl Drop for World {
     fn drop(&mut self) {
-        for (node, _) in std::mem::take(&mut self.nodes).into_values() {
+        for node in std::mem::take(&mut self.nodes).into_values() {
             tokio::spawn(async move { node.stop().await });
         }
     }
@@ -118,19 +145,15 @@ impl Drop for World {
 pub type MakeEngines = fn(&Host) -> Arc<dyn Engines>;
 
 /// Opens a disk, once the node that had it before has let go of all of it.
-async fn open(
-    host: &Host,
-    engines: &Arc<dyn Engines>,
-    directory: &DirectoryOptions,
-    release: Release,
-) -> Result<Storage, OpenError> {
+async fn open(parts: impl Fn() -> (Blueprint, Extras)) -> Result<Assembly, AssemblyError> {
     for _ in 0..1000 {
-        match Storage::open_as(host, engines, directory, release) {
+        let (blueprint, extras) = parts();
+        match Assembly::open_with(blueprint, extras).await {
             Err(error) if error.to_string().contains("in use") => sleep(Duration::from_millis(1)).await,
             opened => return opened,
         }
     }
-    panic!("{} is still in use", directory.log.display());
+    panic!("the disk is still in use");
 }
 
 pub fn soon(seconds: u64) -> Instant {
@@ -151,6 +174,9 @@ impl World {
             root: tempfile::tempdir().unwrap(),
             clocks: BTreeMap::new(),
             nodes: BTreeMap::new(),
+            client_ports: BTreeMap::new(),
+            api: ApiOptions::default(),
+            rejoins: false,
             hosts: BTreeMap::new(),
             blocking: BTreeMap::new(),
             engines,
@@ -159,7 +185,6 @@ impl World {
             audit_retention: None,
             releases: BTreeMap::new(),
             snapshot_bytes_per_second: None,
-            on_threads: false,
             lag_entries_max: None,
             election_max: Duration::from_secs(1),
             initial_members: Vec::new(),
@@ -186,7 +211,7 @@ impl World {
         for id in 2..=voters {
             world.start(id).await;
             world.join(1, id).await.unwrap();
-            world.node(1).admin().promote(id, soon(30)).await.unwrap();
+            world.admin(1).promote(id, soon(30)).await.unwrap();
         }
         self
     }
@@ -194,30 +219,35 @@ impl World {
     /// Node 1 is a cluster.
     pub async fn form(&mut self) {
         self.start(1).await;
-        let formed = self.node(1).admin().init(soon(30)).await.unwrap();
+        let formed = self.admin(1).init(soon(30)).await.unwrap();
         assert!(formed.formed_now);
     }
 
-    /// The services of a node, with an audit log of its own.
-    pub async fn api(&self, id: NodeId) -> Api {
-        let (node, host) = (self.node(id), self.hosts[&id].clone());
-        let options = AuditOptions {
-            directory: self.root.path().join(format!("audit-{id}")),
-            cluster_id: "test".into(),
-            node_name: format!("node-{id}"),
-            history_file: self.root.path().join(format!("audit-history-{id}")),
-        };
-        let audit = Arc::new(AuditLog::open(host.clone(), options).await.unwrap());
-        node.anchor_audit(audit.head(), Duration::from_secs(1));
-        Api::new(ApiParts {
-            store: Arc::new(node.clone()),
-            audit: audit.clone(),
-            audit_log: audit,
-            admin: Arc::new(node.admin()),
-            sealer: TokenSealer::new([7; 32], host.random.clone()),
-            host,
-            options: ApiOptions::default(),
-        })
+    pub fn assembly(&self, id: NodeId) -> &Assembly {
+        &self.nodes[&id]
+    }
+
+    pub fn api(&self, id: NodeId) -> Api {
+        self.nodes[&id].api.clone()
+    }
+
+    pub fn admin(&self, id: NodeId) -> Admin {
+        self.nodes[&id].admin.clone()
+    }
+
+    pub fn health(&self, id: NodeId) -> &Health {
+        self.nodes[&id].node.health()
+    }
+
+    /// A connection of `peer` to a node's client port.
+    pub fn connect(&self, id: NodeId, peer: PeerIdentity) -> DuplexStream {
+        let (client, server) = duplex(1 << 20);
+        assert!(
+            self.client_ports[&id]
+                .send(Accepted { stream: Box::new(server), peer, remote_address: "memory".into() })
+                .is_ok()
+        );
+        client
     }
 
     fn address(id: NodeId) -> String {
@@ -236,7 +266,7 @@ impl World {
     }
 
     pub async fn join(&self, leader: NodeId, id: NodeId) -> Result<(), crate::backend::AdminError> {
-        self.node(leader).admin().add_learner(Self::join_request(id), soon(10)).await.map(drop)
+        self.admin(leader).add_learner(Self::join_request(id), soon(10)).await.map(drop)
     }
 
     /// Starts a node on its disk, a new one the first time.
@@ -245,7 +275,7 @@ impl World {
     }
 
     /// The same, where the node may refuse.
-    pub async fn try_start(&mut self, id: NodeId) -> Result<(), OpenError> {
+    pub async fn try_start(&mut self, id: NodeId) -> Result<(), AssemblyError> {
         let disk = self.disks.entry(id).or_insert_with(|| self.root.path().join(format!("node-{id}")));
         let start = self.start;
         let clock = self.clocks.entry(id).or_insert_with(|| Arc::new(TestClock { start, skew_ms: AtomicI64::new(0) }));
@@ -253,11 +283,7 @@ impl World {
             clock: clock.clone(),
             random: Arc::new(OsRandom),
             files: Arc::new(RealFiles),
-            blocking: if self.on_threads {
-                Arc::new(Threads::new())
-            } else {
-                self.blocking.entry(id).or_default().clone()
-            },
+            blocking: self.blocking.entry(id).or_default().clone(),
         };
         let node = Node {
             raft_address: Self::address(id),
@@ -284,22 +310,39 @@ impl World {
             node_id: id,
         };
         let release = self.releases.get(&id).copied().unwrap_or_default();
-        let storage = open(&host, &engines, &directory, release).await?;
-        let connector = self.pipes.connector(id);
-        let started = RaftNode::start(options, host, storage.clone(), connector).await.unwrap();
-        let listener = self.pipes.listen(id, &Self::address(id));
-        let serving = started.clone();
-        tokio::spawn(async move { serving.serve(listener).await.unwrap() });
-        self.nodes.insert(id, (started, storage));
+        let audit = AuditOptions {
+            directory: disk.join("audit"),
+            cluster_id: "test".into(),
+            node_name: format!("node-{id}"),
+            history_file: disk.join("log/audit-history.json"),
+        };
+        let parts = || {
+            let blueprint = Blueprint {
+                host: host.clone(),
+                engines: engines.clone(),
+                directories: directory.clone(),
+                audit: audit.clone(),
+                raft: RaftOptions { health: Health::default(), admits_rejoins: self.rejoins, ..options.clone() },
+                connector: self.pipes.connector(id),
+                sealer: TokenSealer::new(TOKEN_KEY, host.random.clone()),
+                options: self.api,
+            };
+            let rejoin = self.rejoins.then(|| Rejoin::new(&blueprint, (1..=3).map(Self::address).collect()));
+            let monitor = monitor::Settings { disk_reserve_mib: Some(0), ..Default::default() };
+            (blueprint, Extras { release, rejoin, monitor, ..Default::default() })
+        };
+        let (assembly, (connect, connections)) = (open(parts).await?, mpsc::unbounded_channel());
+        assembly.serve_peers(self.pipes.listen(id, &Self::address(id)));
+        assembly.serve_callers(Box::new(MemoryListener(connections)));
+        self.client_ports.insert(id, connect);
+        self.nodes.insert(id, assembly);
         Ok(())
     }
 
     /// The node is gone from one moment to the next; its disk stays.
     pub async fn kill(&mut self, id: NodeId) {
         self.pipes.kill(id);
-        let (node, storage) = self.nodes.remove(&id).unwrap();
-        node.stop().await;
-        storage.close().await.unwrap();
+        self.nodes.remove(&id).unwrap().stop().await;
     }
 
     /// Stops a node and recovers it, without asking the other members.
@@ -343,11 +386,11 @@ impl World {
     }
 
     pub fn node(&self, id: NodeId) -> RaftNode {
-        self.nodes[&id].0.clone()
+        self.nodes[&id].node.clone()
     }
 
     pub fn storage(&self, id: NodeId) -> Storage {
-        self.nodes[&id].1.clone()
+        self.nodes[&id].storage.clone()
     }
 
     /// Members that run.
@@ -385,14 +428,14 @@ impl World {
 
     /// Cuts a node's log up to `index`, which its snapshot covers.
     pub async fn cut_log(&self, id: NodeId, index: u64) {
-        self.node(id).admin().0.raft.trigger().purge_log(index).await.unwrap();
+        self.node(id).0.raft.trigger().purge_log(index).await.unwrap();
         self.until_status(id, "its log is cut", |status| status.purged_index >= index).await;
     }
 
     /// Waits until a node takes proposals, and says which.
     pub async fn leader(&self) -> NodeId {
         for _ in 0..10_000 {
-            for (id, (node, _)) in &self.nodes {
+            for (id, Assembly { node, .. }) in &self.nodes {
                 if matches!(*node.leadership().borrow(), Leadership::Me { .. }) {
                     return *id;
                 }
@@ -416,7 +459,7 @@ impl World {
     /// Waits until a node's status shows it.
     pub async fn until_status(&self, id: NodeId, what: &str, holds: impl Fn(&pb::StatusResponse) -> bool) {
         for _ in 0..10_000 {
-            if holds(&self.node(id).admin().status().await.unwrap()) {
+            if holds(&self.admin(id).status().await.unwrap()) {
                 return;
             }
             sleep(Duration::from_millis(5)).await;

@@ -8,7 +8,13 @@ use std::collections::BTreeMap;
 use alert_core::pb::Advertisement;
 use parking_lot::Mutex;
 
-use crate::storage::types::{Node, NodeId};
+use crate::{
+    seam::FileSystem,
+    storage::{
+        data_directory::{DataDirectory, replace_file},
+        types::{Node, NodeId},
+    },
+};
 
 /// This node's advertisement, and the latest one from each peer.
 #[derive(Default)]
@@ -57,4 +63,22 @@ impl Advertisements {
 pub fn moved(member: &Node, advertisement: &Advertisement) -> Node {
     let Advertisement { raft_address, client_address, data_centre, .. } = advertisement.clone();
     Node { raft_address, client_address, data_centre, ..member.clone() }
+}
+
+/// The file beside the Raft log that says what the node was added as. Only [`VOTER`] leads to automatic promotion, so a
+/// learner from release 0.1.0, which has no such file, stays a learner.
+const JOINED_AS: &str = "joined-as";
+const VOTER: &[u8] = b"voter\n";
+const LEARNER: &[u8] = b"learner\n";
+
+/// True if this node was added to become a voter.
+pub(crate) fn wants_vote(files: &dyn FileSystem, directory: &DataDirectory) -> bool {
+    files.read(&directory.log_root().join(JOINED_AS)).is_ok_and(|joined_as| joined_as == VOTER)
+}
+
+/// Stores the answer of [`wants_vote`]. Blocks.
+pub(crate) fn store_wants_vote(files: &dyn FileSystem, directory: &DataDirectory, votes: bool) -> Result<(), String> {
+    let file = directory.log_root().join(JOINED_AS);
+    replace_file(files, &file, if votes { VOTER } else { LEARNER })
+        .map_err(|error| format!("failed to write {}: {error}", file.display()))
 }

@@ -20,7 +20,6 @@ use std::{
 use alert_core::{mutants::Mutant, pb::RaftHello};
 use arc_swap::{ArcSwap, ArcSwapOption};
 use thiserror::Error;
-use tokio::{sync::watch, time::Instant};
 use tonic::metadata::MetadataMap;
 
 use super::{
@@ -29,9 +28,12 @@ use super::{
     held::{HELD_HEADER, Held},
     wire::{self, WIRE_VERSION, WIRE_VERSION_MAX, common_version},
 };
-use crate::storage::{
-    records::LogIdRecord,
-    types::{LogId, Membership, Node, NodeId},
+use crate::{
+    health::{Condition, Health},
+    storage::{
+        records::LogIdRecord,
+        types::{LogId, Membership, Node, NodeId},
+    },
 };
 
 /// Why two nodes do not talk.
@@ -111,12 +113,11 @@ pub struct Hello {
     /// Nodes that were members once, as far as this node has applied the log.
     removed: ArcSwap<BTreeSet<NodeId>>,
     clocks: Arc<VoterClocks>,
-    /// When a member last called this node by another incarnation, and what is wrong with that.
-    estranged: ArcSwapOption<(Instant, String)>,
     /// Until it is set, nothing is known.
     witness: OnceLock<Arc<dyn LogWitness>>,
-    /// Why this node takes no further part: its disk was put back, or another's, and what is here is gone there.
-    put_back: watch::Sender<Option<String>>,
+    pub(super) health: Health,
+    /// Members call this often while they are refused.
+    called_within: Duration,
 }
 
 impl Hello {
@@ -140,10 +141,15 @@ impl Hello {
             members: ArcSwap::default(),
             removed: ArcSwap::default(),
             clocks,
-            estranged: ArcSwapOption::empty(),
             witness: OnceLock::new(),
-            put_back: watch::channel(None).0,
+            health: Health::default(),
+            called_within: Duration::ZERO,
         }
+    }
+
+    /// Raises the conditions that handshakes reveal in `health`.
+    pub(crate) fn reporting_to(self, health: Health, called_within: Duration) -> Self {
+        Self { health, called_within, ..self }
     }
 
     /// From now on what was acknowledged is compared with what is held.
@@ -152,24 +158,14 @@ impl Hello {
         let _ = self.witness.set(witness);
     }
 
-    /// Why this node takes no further part after a disk was put back, from the moment that a leader has shown it.
-    pub fn put_back(&self) -> watch::Receiver<Option<String>> {
-        self.put_back.subscribe()
-    }
-
-    /// True once this node takes no further part: it promises nothing any more.
-    pub fn is_put_back(&self) -> bool {
-        self.put_back.borrow().is_some()
-    }
-
     /// From now on this node takes no further part.
     pub fn leave(&self, reason: &HelloError) {
         if let HelloError::OtherLog { ours, .. } = reason
-            && !self.is_put_back()
+            && !self.health.is_raised(Condition::LogDiverged)
         {
             self.unreported_loss.store(Some(Arc::new(*ours)));
         }
-        self.put_back.send_replace(Some(reason.to_string()));
+        self.health.raise(Condition::LogDiverged, reason.to_string());
     }
 
     /// Nodes that were members and are no longer, by what was applied: a removal that is only in the log may still be
@@ -205,13 +201,6 @@ impl Hello {
     /// This node.
     pub fn node_id(&self) -> NodeId {
         self.node_id
-    }
-
-    /// Why no member talks to this node, when that is so: its disk is not the one that the membership knows. Only an
-    /// operator can mend it. Members call again and again: what none has said for longer than `called_within` is over.
-    pub fn estranged(&self, called_within: Duration) -> Option<String> {
-        let last = self.estranged.load();
-        last.as_deref().filter(|(at, _)| at.elapsed() <= called_within).map(|(_, reason)| reason.clone())
     }
 
     /// What this node says to `to`. An empty incarnation asks for it.
@@ -305,7 +294,7 @@ impl Hello {
                 theirs: self.incarnation.clone(),
                 expected: hello.to_incarnation.clone(),
             };
-            self.estranged.store(Some(Arc::new((Instant::now(), error.to_string()))));
+            self.health.raise_for(Condition::UnknownDisk, error.to_string(), self.called_within);
             return Err(error);
         }
         self.check_member(hello.node_id, &hello.incarnation)?;
@@ -404,7 +393,7 @@ mod tests {
 
     fn node(id: NodeId, incarnation: &str, members: &[(NodeId, &str)]) -> Hello {
         let clocks = Arc::new(VoterClocks::new(Arc::new(SystemClock)));
-        let hello = Hello::new("c".into(), id, incarnation.into(), 0, clocks);
+        let hello = Hello::new("c".into(), id, incarnation.into(), 0, clocks).reporting_to(Health::default(), WINDOW);
         hello.set_pristine(true);
         let nodes: BTreeMap<NodeId, Node> = members
             .iter()
@@ -425,8 +414,12 @@ mod tests {
         assert!(matches!(from_wiped, Err(HelloError::OtherIncarnation { node_id: 2, .. })), "{from_wiped:?}");
         let to_wiped = wiped.check_caller(&one.say(2, "two"), 1);
         assert!(matches!(to_wiped, Err(HelloError::OtherIncarnation { node_id: 2, .. })), "{to_wiped:?}");
-        assert_eq!(wiped.estranged(WINDOW), to_wiped.err().map(|error| error.to_string()), "it can say so itself");
-        assert_eq!(one.estranged(WINDOW), None);
+        assert_eq!(
+            wiped.health.reason(Condition::UnknownDisk),
+            to_wiped.err().map(|error| error.to_string()),
+            "it can say so itself"
+        );
+        assert_eq!(one.health.reason(Condition::UnknownDisk), None);
         let answer = one.check_answer(&one.say(2, "two"), &wiped.say(1, "one"));
         assert!(matches!(answer, Err(HelloError::OtherIncarnation { node_id: 2, .. })), "{answer:?}");
     }
@@ -437,9 +430,11 @@ mod tests {
         let (one, three, two) = (node(1, "one", &members), node(3, "three", &members), node(2, "two", &[]));
         assert!(two.check_caller(&one.say(2, "before"), 1).is_err());
         assert_eq!(two.check_caller(&three.say(2, "two"), 3), Ok(()));
-        assert!(two.estranged(WINDOW).is_some(), "node 1 still knows it by another name");
+        two.health.expire();
+        assert!(two.health.reason(Condition::UnknownDisk).is_some(), "node 1 still knows it by another name");
         advance(WINDOW * 2).await;
-        assert_eq!(two.estranged(WINDOW), None);
+        two.health.expire();
+        assert_eq!(two.health.reason(Condition::UnknownDisk), None);
     }
 
     #[test]
@@ -541,7 +536,7 @@ mod tests {
             let said = leader.say(2, "two");
             let asked = follower.check_caller(&said, 1);
             assert_eq!(leader.check_answer(&said, &follower.say(1, "one")), asked);
-            let knows = follower.put_back().borrow().clone();
+            let knows = follower.health.reason(Condition::LogDiverged);
             assert_eq!(knows, asked.clone().err().map(|error| error.to_string()));
             // The follower calls: it finds out by the answer.
             let said = follower.say(1, "one");
@@ -570,7 +565,7 @@ mod tests {
         assert_eq!(follower.check_answer(&calling, &leader.say(2, "two")), Ok(()));
         assert_eq!(follower.check_caller(&called, 1), Ok(()));
         assert_eq!(leader.check_answer(&called, &answer), Ok(()));
-        assert_eq!(*follower.put_back().borrow(), None);
+        assert_eq!(follower.health.reason(Condition::LogDiverged), None);
     }
 
     #[test]

@@ -4,10 +4,11 @@ use std::{collections::VecDeque, convert::Infallible, future::pending, pin::pin,
 
 use alert_core::pb::{self, peer_link_service_client::PeerLinkServiceClient};
 use parking_lot::Mutex;
+use serde::{Deserialize, Serialize};
 use tokio::time::{Instant, sleep, timeout_at};
 use tonic::{Code, Streaming};
 
-use super::{channel::Channel, held::Held};
+use super::{channel::Channel, held::Held, wire};
 
 const PING_INTERVAL: Duration = Duration::from_millis(500);
 /// The round trip is the median of this many pings, so that one hiccup changes nothing.
@@ -23,6 +24,49 @@ pub struct Measured {
     pub leader_latency: Option<Duration>,
     /// `None` from a release before 0.3.0.
     pub condition: Option<pb::PeerCondition>,
+    /// `None` from a release before 0.4.0.
+    pub(crate) offer: Option<Offer>,
+    pub(crate) wants_to_stop: bool,
+}
+
+/// The header of a pong that carries an [`Offer`].
+pub(in crate::raft) const OFFER_HEADER: &str = "alertstore-offer-bin";
+
+/// The header of a pong that says whether the node waits to stop.
+pub(in crate::raft) const STOP_HEADER: &str = "alertstore-stop-bin";
+
+/// What a node's conditions say about leading. Lower is better.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub(crate) enum Fitness {
+    Fit,
+    Impaired,
+    Unfit,
+}
+
+/// How good a leader a node would be.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Offer {
+    pub fitness: Fitness,
+    /// Of a write under its leadership; `None` if it is not known.
+    pub latency: Option<Duration>,
+}
+
+pub(super) async fn ping_once(client: &mut PeerLinkServiceClient<Channel>) -> Option<(pb::PeerPong, Measured)> {
+    let sent_at = Instant::now();
+    let (headers, pong, _) = match client.ping(pb::PeerPing {}).await {
+        Ok(pong) => pong.into_parts(),
+        // The refusal of an older release takes one round trip too.
+        Err(status) => (status.code() == Code::Unimplemented).then(Default::default)?,
+    };
+    let leader_latency = pong.leader_latency_us.map(Duration::from_micros);
+    let measured = Measured {
+        round_trip: sent_at.elapsed(),
+        leader_latency,
+        condition: pong.condition,
+        offer: wire::header(&headers, OFFER_HEADER),
+        wants_to_stop: wire::header(&headers, STOP_HEADER) == Some(true),
+    };
+    Some((pong, measured))
 }
 
 /// Pings the peer until dropped, and publishes the results in `measured` and `held`.
@@ -33,21 +77,12 @@ pub(super) async fn ping(
 ) -> Infallible {
     let mut samples = VecDeque::new();
     loop {
-        let sent_at = Instant::now();
-        let pong = match client.ping(pb::PeerPing {}).await {
-            Ok(pong) => Some(pong.into_inner()),
-            // The refusal of an older release takes one round trip too.
-            Err(status) => (status.code() == Code::Unimplemented).then(pb::PeerPong::default),
-        };
-        *measured.lock() = pong.map(|pong| {
+        let answer = ping_once(&mut client).await;
+        *measured.lock() = answer.map(|(pong, now)| {
             held.merge(pong.held);
-            samples.push_front(sent_at.elapsed());
+            samples.push_front(now.round_trip);
             samples.truncate(SAMPLES);
-            Measured {
-                condition: pong.condition,
-                round_trip: median(&samples),
-                leader_latency: pong.leader_latency_us.map(Duration::from_micros),
-            }
+            Measured { round_trip: median(&samples), ..now }
         });
         sleep(PING_INTERVAL).await;
     }

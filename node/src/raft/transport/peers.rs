@@ -9,7 +9,7 @@ use std::{
 };
 
 use alert_core::pb::{
-    RaftHello, peer_link_service_client::PeerLinkServiceClient, raft_service_client::RaftServiceClient,
+    PeerPong, RaftHello, peer_link_service_client::PeerLinkServiceClient, raft_service_client::RaftServiceClient,
 };
 use arc_swap::ArcSwap;
 use futures::{StreamExt, future::OptionFuture, stream::FuturesUnordered};
@@ -31,6 +31,7 @@ use super::{
     wire::FEATURE_VERSION_HEADER,
 };
 use crate::{
+    health::Phase,
     raft::{
         limits::{DIAL_PAUSE, RAFT_MESSAGE_BYTES_MAX},
         options::Timings,
@@ -251,6 +252,17 @@ impl Peers {
         self.peer(node_id).ok()?.state.measured.lock().filter(|_| self.reachable(node_id))
     }
 
+    /// Pings a peer now, which updates what it reports; `None` if it does not answer within `limit`.
+    pub(crate) async fn ping(&self, node_id: NodeId, limit: Duration) -> Option<PeerPong> {
+        let connection = self.connection(node_id, ConnectionKind::Control, Duration::ZERO).await.ok()?;
+        let (pong, now) = timeout(limit, link::ping_once(&mut connection.link_client())).await.ok()??;
+        self.note_contact(node_id);
+        let peer = self.peer(node_id).ok()?;
+        let mut measured = peer.state.measured.lock();
+        *measured = Some(Measured { round_trip: measured.unwrap_or(now).round_trip, ..now });
+        Some(pong)
+    }
+
     /// The round trip to a peer; zero if it is not known.
     pub fn round_trip(&self, node_id: NodeId) -> Duration {
         self.measured(node_id).map_or(Duration::ZERO, |measured| measured.round_trip)
@@ -306,7 +318,12 @@ impl Inner {
             let (up, receiver) = watch::channel(None);
             connections.insert(kind, receiver);
             let (inner, state) = (self.clone(), state.clone());
-            tasks.push(tokio::spawn(async move { inner.keep_up(node_id, kind, &state, &up).await }));
+            tasks.push(
+                self.hello
+                    .health
+                    .task("peer connection", Phase::Exit)
+                    .spawn(async move { inner.keep_up(node_id, kind, &state, &up).await }),
+            );
         }
         Arc::new(Peer { state, connections, tasks })
     }

@@ -12,10 +12,7 @@ use tokio::time::timeout;
 use tonic::{Code, Request, Response, Status};
 
 use super::{channel::Channel, wire};
-use crate::{
-    raft::fork_guard::Notice,
-    seam::{Connector, PeerTarget},
-};
+use crate::seam::{Connector, PeerTarget};
 
 /// Time for the connection and the call.
 const VISIT_TIMEOUT: Duration = Duration::from_secs(5);
@@ -41,13 +38,13 @@ pub async fn announce(connector: &dyn Connector, target: PeerTarget) -> Result<(
 }
 
 /// The header of `Describe` that carries the notice of a fork.
-pub(in crate::raft) const FORK_HEADER: &str = "alertstore-fork-bin";
+pub(crate) const FORK_HEADER: &str = "alertstore-fork-bin";
 
 /// Like [`describe`], with the notice of a fork. In the report, `fit_to_lead` says whether the node keeps serving.
-pub(in crate::raft) async fn notify(
+pub(crate) async fn notify(
     connector: &dyn Connector,
     target: PeerTarget,
-    notice: &Notice,
+    notice: &impl serde::Serialize,
 ) -> Result<NodeReport, VisitError> {
     let mut request = Request::new(DescribeRequest::default());
     wire::put_header(request.metadata_mut(), FORK_HEADER, notice);

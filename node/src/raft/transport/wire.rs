@@ -361,14 +361,14 @@ pub(in crate::raft) fn put_header(headers: &mut MetadataMap, name: &'static str,
 }
 
 /// The value of [`put_header`], if the peer sent one.
-pub(in crate::raft) fn header<T: DeserializeOwned>(headers: &MetadataMap, name: &'static str) -> Option<T> {
+pub(crate) fn header<T: DeserializeOwned>(headers: &MetadataMap, name: &'static str) -> Option<T> {
     decode(&headers.get_bin(name)?.to_bytes().ok()?).ok()
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::raft::tasks::audit_anchor::AuditHead;
+    use crate::jobs::audit_anchor::AuditHead;
 
     const VOTE: VoteRecord = VoteRecord { term: 300, node_id: 2, committed: true };
 

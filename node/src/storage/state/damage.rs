@@ -3,11 +3,6 @@
 //! A state is *corrupt* when a read failed or a scrub found a wrong hash. It is *diverged* when its hash differs from the
 //! majority's. Both marks are stored, so they survive a restart and travel with a checkpoint.
 
-use std::sync::{
-    Arc,
-    atomic::{AtomicBool, Ordering},
-};
-
 use alert_core::{
     codec,
     state::{
@@ -16,29 +11,58 @@ use alert_core::{
         read_divergence,
     },
 };
-use arc_swap::ArcSwapOption;
+use parking_lot::Mutex;
 
 use super::{StateError, StateStore, families};
-use crate::storage::{
-    data_directory::WAY_OUT,
-    engine::{EngineError, WriteBatch},
+use crate::{
+    health::{Condition, Health},
+    storage::{
+        data_directory::WAY_OUT,
+        engine::{EngineError, WriteBatch},
+    },
 };
 
 /// The marks of one open database.
 #[derive(Default)]
-pub(super) struct Damage {
-    corrupt: ArcSwapOption<String>,
-    diverged: ArcSwapOption<String>,
+pub(super) struct Damage(Mutex<Marks>);
+
+#[derive(Default)]
+struct Marks {
+    corrupt: Option<String>,
+    diverged: Option<String>,
     /// The corruption mark was read from the database, and no scrub has tested it since.
-    is_unverified: AtomicBool,
+    is_unverified: bool,
+    /// Set while a running node uses this database.
+    health: Option<Health>,
+}
+
+impl Marks {
+    fn reason(&self) -> Option<String> {
+        let corrupt = self.corrupt.as_ref().map(|reason| format!("the state is corrupt ({reason}): {WAY_OUT}"));
+        corrupt.or_else(|| self.diverged.as_ref().map(|reason| format!("the state has diverged ({reason}): {WAY_OUT}")))
+    }
 }
 
 impl Damage {
+    fn change(&self, change: impl FnOnce(&mut Marks)) {
+        let mut marks = self.0.lock();
+        change(&mut marks);
+        if let Some(health) = &marks.health {
+            health.check(Condition::StateDamaged, marks.reason(), "no damage found");
+        }
+    }
+
+    /// Makes the node's condition follow the marks of `next`, and no longer these.
+    pub fn pass_on(&self, next: &Self) {
+        let health = self.0.lock().health.take();
+        next.change(|marks| marks.health = health);
+    }
+
     /// Reads the stored marks.
     pub fn load(&self, view: &dyn View) -> Result<(), ViewError> {
         if let Some(bytes) = view.get(Family::Sys, sys::CORRUPT)? {
-            self.corrupt.store(Some(Arc::new(codec::decode(&bytes)?)));
-            self.is_unverified.store(true, Ordering::Relaxed);
+            let reason = codec::decode(&bytes)?;
+            self.change(|marks| (marks.corrupt, marks.is_unverified) = (Some(reason), true));
         }
         self.load_divergence(view)
     }
@@ -48,7 +72,7 @@ impl Damage {
         let reason = read_divergence(view)?.map(|found| {
             format!("its hash is {:032x}, but the majority has {:032x}", found.own_hash, found.majority_hash)
         });
-        self.diverged.store(reason.map(Arc::new));
+        self.change(|marks| marks.diverged = reason);
         Ok(())
     }
 
@@ -60,38 +84,37 @@ impl Damage {
     }
 
     pub fn note_corruption(&self, reason: String) {
-        self.corrupt.rcu(|first| first.clone().or_else(|| Some(Arc::new(reason.clone()))));
+        self.change(|marks| marks.corrupt = marks.corrupt.take().or(Some(reason)));
     }
 }
 
 impl StateStore {
     /// Why this node must not serve from its state, and what to do; `None` if the state is healthy.
     pub fn damage(&self) -> Option<String> {
-        self.with_database(|database| {
-            let Damage { corrupt, diverged, .. } = database.damage();
-            let corrupt = corrupt.load().as_ref().map(|reason| format!("the state is corrupt ({reason}): {WAY_OUT}"));
-            corrupt.or_else(|| {
-                diverged.load().as_ref().map(|reason| format!("the state has diverged ({reason}): {WAY_OUT}"))
-            })
-        })
+        self.with_database(|database| database.damage().0.lock().reason())
+    }
+
+    /// From now on, damage raises its condition as soon as it is found.
+    pub(crate) fn report_damage_to(&self, health: &Health) {
+        self.database().damage().change(|marks| marks.health = Some(health.clone()));
     }
 
     /// True if a read has failed or a scrub has found a wrong hash.
     pub fn is_corrupt(&self) -> bool {
-        self.with_database(|database| database.damage().corrupt.load().is_some())
+        self.with_database(|database| database.damage().0.lock().corrupt.is_some())
     }
 
     /// True once for a corruption mark from before this start, or from the sender of a snapshot.
     pub fn take_unverified_mark(&self) -> bool {
-        self.with_database(|database| database.damage().is_unverified.swap(false, Ordering::Relaxed))
+        self.with_database(|database| std::mem::take(&mut database.damage().0.lock().is_unverified))
     }
 
     /// Stores the corruption mark, so that it survives a restart. Blocks.
     pub fn store_corruption_mark(&self) -> Result<(), StateError> {
         let database = self.database();
-        let Some(reason) = database.damage().corrupt.load_full() else { return Ok(()) };
+        let Some(reason) = database.damage().0.lock().corrupt.clone() else { return Ok(()) };
         let mut batch = WriteBatch::default();
-        batch.put(families::index(Family::Sys), sys::CORRUPT, codec::encode(&*reason));
+        batch.put(families::index(Family::Sys), sys::CORRUPT, codec::encode(&reason));
         database.engine().write(batch)?;
         Ok(database.engine().flush_wal(true)?)
     }
@@ -102,7 +125,7 @@ impl StateStore {
         let mut batch = WriteBatch::default();
         batch.delete(families::index(Family::Sys), sys::CORRUPT);
         database.engine().write(batch)?;
-        database.damage().corrupt.store(None);
+        database.damage().change(|marks| marks.corrupt = None);
         Ok(())
     }
 

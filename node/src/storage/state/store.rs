@@ -232,6 +232,7 @@ impl StateStore {
         *writer = Writer { raft, caches: Caches::new(self.shared.release.normalisers) };
         let old = self.shared.database.swap(database);
         self.shared.publish(newest);
+        old.damage().pass_on(self.database().damage());
         Ok(old)
     }
 }

@@ -5,10 +5,7 @@ mod inspect;
 mod job;
 mod run;
 
-use std::{
-    io::{self, Write},
-    process::ExitCode,
-};
+use std::io::{self, Write};
 
 use alert_drill::{
     cluster::existing::{self, ClusterFile},
@@ -24,7 +21,7 @@ use crate::{
 };
 
 #[tokio::main]
-async fn main() -> ExitCode {
+async fn main() {
     alert_cluster_config::record_commit!();
     alert_cluster_config::manual::write_if_asked::<Cli>("alert-chaos");
     // Clap's own exit code for bad usage is 2, which means "inconclusive" here.
@@ -42,7 +39,8 @@ async fn main() -> ExitCode {
             if error.use_stderr() { Verdict::Aborted } else { Verdict::Held }
         }
     };
-    ExitCode::from(verdict as u8)
+    // Unlike a return, this waits for no task or thread that is stuck.
+    std::process::exit(verdict as i32)
 }
 
 async fn execute(verb: Verb) -> anyhow::Result<Verdict> {

@@ -18,6 +18,7 @@ use alert_drill::{
     report,
     stop::{INTERRUPTED, Stop},
 };
+use alert_harness::process::Balancer;
 use anyhow::{Context, ensure};
 
 use crate::{
@@ -60,7 +61,9 @@ async fn show_plan(job: &Job) -> anyhow::Result<Option<Planned>> {
     for (kind, why) in &impossible {
         say(format!("NOT RUN: cannot inject {kind}: {why}"));
     }
-    Ok(impossible.is_empty().then_some(Planned { steps, topology, clients }))
+    let no_balancer = (job.file.is_none() && job.scenario.cluster.balancer).then(Balancer::missing).flatten();
+    no_balancer.iter().for_each(|why| say(format!("NOT RUN: {why}")));
+    Ok((impossible.is_empty() && no_balancer.is_none()).then_some(Planned { steps, topology, clients }))
 }
 
 pub async fn run(job: &Job, options: &Options) -> anyhow::Result<Verdict> {

@@ -102,6 +102,7 @@ impl ClusterFile {
         }
         for (kind, commands) in &self.faults {
             ensure!(*kind != Kind::Overload, "faults.overload takes no commands: set clients.partner instead");
+            ensure!(kind.has_target(), "faults.{kind} works only on a local cluster");
             let of_kind = OF_KIND.iter().filter(|(of, _)| of == kind).map(|(_, name)| *name);
             let names: Vec<&str> = node.values.keys().map(String::as_str).chain(BUILT_IN).chain(of_kind).collect();
             commands.inject.validate(&names).with_context(|| format!("faults.{kind}.inject"))?;

@@ -42,11 +42,14 @@ pub async fn connect(file: &ClusterFile) -> anyhow::Result<(Clients, Topology)> 
     let site = |name: String| {
         let [bureau, search] =
             [&file.clients.bureau, &file.clients.search].map(|path| client_of(file, path, Some(&name)));
-        anyhow::Ok(SiteClients { name, bureau: bureau?, search: search? })
+        anyhow::Ok(SiteClients { name, bureau: bureau?, search: search?, balanced: None })
     };
     let sites = topology.sites().into_iter().map(site).collect::<Result<_, _>>()?;
     let partner = file.clients.partner.as_ref().map(|path| client_of(file, path, None)).transpose()?;
-    Ok((Clients { operator, sites, partner, authority: file.authority.clone(), is_local: false }, topology))
+    Ok((
+        Clients { operator, sites, partner, authority: file.authority.clone(), is_local: false, nodes: Vec::new() },
+        topology,
+    ))
 }
 
 fn client_of(file: &ClusterFile, path: &Path, site: Option<&str>) -> anyhow::Result<AlertClient> {

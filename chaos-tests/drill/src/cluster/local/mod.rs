@@ -3,6 +3,7 @@
 //! No fault outlives the drill's process. The kernel kills the nodes with it, the proxies run inside it, and the
 //! harness's cleanup processes unmount the disks and remove the files.
 
+mod busy;
 mod network;
 mod rebuild;
 
@@ -11,21 +12,23 @@ use std::{collections::BTreeMap, fs, path::Path, sync::Arc, time::Duration};
 use alert_client::{AlertClient, pb};
 use alert_harness::{
     demo::{partner_agreement, partner_name},
-    process::{Ailment, FakeClock, LocalCluster, LoopDisk, NodeProcess, SickDisk, State},
+    process::{Ailment, Balancer, FakeClock, HungStore, LocalCluster, LoopDisk, NodeProcess, SickDisk, State},
 };
 use alert_synth::known;
 use anyhow::{Context, ensure};
 use futures::{TryStreamExt, stream};
 
-use self::network::Network;
+use self::{busy::BusyCores, network::Network};
 use super::{Clients, Injector, SiteClients, client};
 use crate::{
-    plan::{Member, ids},
+    plan::Member,
     scenario::{Fault, Kind, Scenario},
 };
 
 /// The size of a node's disk. The image is sparse.
 const DISK_MIB: u64 = 512;
+/// Below the default reserve, which is a tenth of the disk.
+const LOW_DISK_FREE_MIB: u64 = 40;
 /// The time that a node has to stop after SIGTERM.
 const STOP_LIMIT: Duration = Duration::from_secs(60);
 /// The partner's quota on each node.
@@ -44,7 +47,7 @@ pub fn missing(kind: Kind) -> Option<String> {
 }
 
 fn needs_disks(kind: Kind) -> bool {
-    matches!(kind, Kind::DiskFull | Kind::PowerLoss)
+    matches!(kind, Kind::DiskFull | Kind::PowerLoss | Kind::DiskLow)
 }
 
 /// A running local cluster. The fields are dropped in this order, so the nodes end before their disks are unmounted.
@@ -55,8 +58,11 @@ pub struct Local {
     network: Option<Network>,
     disks: BTreeMap<u64, LoopDisk>,
     clocks: BTreeMap<u64, FakeClock>,
-    /// The identity and the recipient of backups, if the scenario has a restore.
-    backup_keys: Option<(String, String)>,
+    /// The identity and the recipient of backups.
+    backup_keys: (String, String),
+    balancer: Option<Balancer>,
+    hung_store: Option<HungStore>,
+    busy: Option<BusyCores>,
 }
 
 impl Local {
@@ -69,14 +75,33 @@ impl Local {
             || shape.client_kbit_per_s.is_some()
             || scenario.uses(|kind| kind.is_network() || kind == Kind::FallBehind);
         let network = if needs_proxies { Some(Network::of(&cluster, shape).await?) } else { None };
-        let (stalls, disks, clocks) = Default::default();
-        let mut local = Self { scenario: scenario.clone(), stalls, cluster, network, disks, clocks, backup_keys: None };
-        for node in local.cluster.nodes() {
-            local.equip(&node)?;
+        let (stalls, disks, clocks, balancer, hung_store, busy) = Default::default();
+        let mut local = Self {
+            scenario: scenario.clone(),
+            stalls,
+            cluster,
+            network,
+            disks,
+            clocks,
+            backup_keys: alert_backup::generate_identity(),
+            balancer,
+            hung_store,
+            busy,
+        };
+        let nodes = local.cluster.nodes();
+        let members = nodes.iter().map(|node| Ok(node.config()?.raft_address())).collect::<anyhow::Result<Vec<_>>>()?;
+        for node in &nodes {
+            local.equip(node)?;
+            node.configure(|config| config.cluster.initial_members.clone_from(&members))?;
+            node.set_environment("ALERTD_REJOIN", "true");
+            node.unset_environment("ALERTD_DRAIN_S");
         }
-        local.cluster.bring_up().await?;
-        if local.backup_keys.is_some() {
-            local.cluster.node(1)?.wait_for_log("backup stored").await?;
+        local.cluster.start_all()?;
+        for node in &nodes {
+            node.wait_for_log("backup stored").await?;
+        }
+        if shape.balancer {
+            local.balancer = Some(Balancer::start(&local.cluster).await?);
         }
         local.import("stored", shape.alerts).await?;
         if scenario.uses(|kind| kind == Kind::Overload) {
@@ -103,10 +128,11 @@ impl Local {
         Ok(())
     }
 
-    /// Gives a node that is not yet started its own disk and clock, if a fault needs them.
+    /// Gives a node that is not yet started the backup store, and its own disk and clock if a fault needs them.
     fn equip(&mut self, node: &NodeProcess) -> anyhow::Result<()> {
-        if self.scenario.uses(|kind| kind == Kind::Restore) {
-            self.configure_backups(node)?;
+        self.configure_backups(node)?;
+        if let Some(mib) = self.scenario.cluster.cache_mib {
+            node.configure(|config| (config.storage.block_cache_mib, config.storage.write_buffer_mib) = (mib, mib))?;
         }
         if self.scenario.uses(needs_disks) {
             let disk = LoopDisk::create(DISK_MIB)?;
@@ -126,11 +152,20 @@ impl Local {
     pub fn clients(&self) -> anyhow::Result<Clients> {
         let site = |name: &String| {
             let [bureau, search] = ["bureau", "search"].map(|role| self.client(role, Some(name)));
-            anyhow::Ok(SiteClients { name: name.clone(), bureau: bureau?, search: search? })
+            let behind =
+                |balancer: &Balancer, role| anyhow::Ok(balancer.client(self.cluster.client_config(role)?)?.build()?);
+            let balanced = self.balancer.as_ref().map(|it| anyhow::Ok([behind(it, "bureau")?, behind(it, "search")?]));
+            anyhow::Ok(SiteClients {
+                name: name.clone(),
+                bureau: bureau?,
+                search: search?,
+                balanced: balanced.transpose()?,
+            })
         };
         let has_overload = self.scenario.uses(|kind| kind == Kind::Overload);
         Ok(Clients {
             is_local: true,
+            nodes: self.cluster.nodes(),
             operator: self.client("operator", None)?,
             sites: self.scenario.cluster.sites.iter().map(site).collect::<Result<_, _>>()?,
             partner: has_overload.then(|| self.client(&partner_name(), None)).transpose()?,
@@ -161,7 +196,8 @@ impl Local {
     }
 
     fn set_network_fault(&mut self, targets: &[Member], fault: Option<&Fault>) -> anyhow::Result<()> {
-        self.network.as_mut().context("the cluster has no proxies")?.set_fault(&ids(targets), fault);
+        let ids = Vec::from_iter(self.processes(targets)?.iter().map(|node| node.id()));
+        self.network.as_mut().context("the cluster has no proxies")?.set_fault(&ids, fault);
         Ok(())
     }
 }
@@ -209,8 +245,11 @@ impl Injector for Local {
             Kind::ClockJump => {
                 nodes.iter().try_for_each(|node| self.clocks[&node.id()].set_offset(fault.offset_s.unwrap_or(0)))
             }
-            Kind::Replace => rebuild::destroy(&nodes),
-            Kind::Restore => rebuild::destroy(&nodes),
+            Kind::DiskLow => nodes.iter().try_for_each(|node| self.disks[&node.id()].fill_nearly(LOW_DISK_FREE_MIB)),
+            Kind::StoreHang => HungStore::inject(&self.cluster.directory().join(rebuild::STORE))
+                .map(|hung| self.hung_store = Some(hung)),
+            Kind::CpuBusy => Ok(BusyCores::start().map(|busy| self.busy = Some(busy))?),
+            Kind::Replace | Kind::Wipe | Kind::Restore => rebuild::destroy(&nodes),
             Kind::Overload => unreachable!("the drill sends an overload itself"),
         }
     }
@@ -223,9 +262,12 @@ impl Injector for Local {
             kind if kind.is_network() => return self.set_network_fault(targets, None),
             Kind::ClockJump => return nodes.iter().try_for_each(|node| self.clocks[&node.id()].set_offset(0)),
             Kind::DiskStall | Kind::SlowDisk | Kind::SlowAuditDisk => {
-                self.stalls.retain(|id, _| !ids(targets).contains(id));
+                self.stalls.retain(|id, _| nodes.iter().all(|node| node.id() != *id));
                 return Ok(());
             }
+            Kind::DiskLow => return nodes.iter().try_for_each(|node| self.disks[&node.id()].free()),
+            Kind::StoreHang => return self.hung_store.take().map_or(Ok(()), HungStore::heal),
+            Kind::CpuBusy => self.busy = None,
             Kind::Pause => return nodes.iter().try_for_each(|node| node.resume()),
             Kind::DiskFull => nodes.iter().try_for_each(|node| self.disks[&node.id()].free())?,
             Kind::PowerLoss => {

@@ -2,6 +2,7 @@
 
 use std::{fs, sync::Arc};
 
+use alert_cluster_config::identity::first_id;
 use alert_harness::process::NodeProcess;
 use anyhow::{Context, ensure};
 
@@ -9,7 +10,7 @@ use super::Local;
 use crate::plan::Member;
 
 /// The backup store and its secret key, in the cluster's directory.
-const STORE: &str = "backups";
+pub(super) const STORE: &str = "backups";
 const KEY: &str = "backup.key";
 
 /// Kills nodes and deletes their data.
@@ -29,11 +30,12 @@ impl Local {
     }
 
     /// Gives a node that is not yet started the cluster's backup store.
-    pub(super) fn configure_backups(&mut self, node: &NodeProcess) -> anyhow::Result<()> {
-        let (identity, recipient) = self.backup_keys.get_or_insert_with(alert_backup::generate_identity);
+    pub(super) fn configure_backups(&self, node: &NodeProcess) -> anyhow::Result<()> {
+        let (identity, recipient) = &self.backup_keys;
         fs::write(self.cluster.directory().join(KEY), identity)?;
         let store = self.cluster.directory().join(STORE).display().to_string();
         node.configure(|config| {
+            config.backup.audit_store = Some(store.clone());
             (config.backup.store, config.backup.recipients) = (Some(store), Some(vec![recipient.clone()]))
         })
     }
@@ -59,7 +61,7 @@ impl Local {
         let admin = self.cluster.client("operator")?.admin().at(first.client_address()?);
         let loss = admin.status().await?.checks.into_iter().find(|check| check.name == "loss");
         admin.accept_loss(&loss.context("the restored node reports no possible loss")?.detail).await?;
-        for member in lost.iter().filter(|member| member.id != old.node.id) {
+        for member in lost.iter().filter(|member| first_id(member.id) != old.node.id) {
             self.add_voter(&member.site).await?;
         }
         Ok(())

@@ -11,7 +11,6 @@ use std::{
     collections::{BTreeMap, VecDeque, btree_map::Entry},
     future::poll_fn,
     mem,
-    pin::Pin,
     sync::Arc,
     task::Poll,
     time::Duration,
@@ -24,7 +23,6 @@ use alert_core::pb::{
 use futures::{FutureExt, StreamExt, future::AbortHandle, stream};
 use prost::Message;
 use tokio::{sync::mpsc, task::JoinSet};
-use tokio_util::sync::WaitForCancellationFutureOwned;
 use tonic::{Request, Response, Status, Streaming};
 
 use self::{
@@ -41,7 +39,8 @@ use crate::{
         },
         request::{call::peer_of, deadline, peer::Peer},
     },
-    backend::Deadline,
+    backend::{BoxFuture, Deadline},
+    health::Effect,
     limits::{
         FRAME_GROUP_READS_MAX, FRAMED_REQUEST_BYTES_MAX, FRAMES_MERGED_MAX, PADDED_GROUP_READS_MAX, RESULT_FRAME_BYTES,
         RETRY_AFTER_MIN,
@@ -74,7 +73,7 @@ struct CallStream {
     frames: Streaming<pb::CallFrame>,
     /// False once the client has closed its side.
     is_reading: bool,
-    stopping: Pin<Box<WaitForCancellationFutureOwned>>,
+    stopping: BoxFuture<'static, ()>,
     is_stopping: bool,
     /// Calls whose results have not been passed to the transport, by id.
     in_flight: BTreeMap<u64, AbortHandle>,
@@ -89,7 +88,8 @@ impl CallStream {
     fn new(api: &Api, request: Request<Streaming<pb::CallFrame>>) -> ApiResult<Self> {
         let peer = peer_of(&request)?;
         let connection = request.extensions().get::<Peer>().expect("`peer_of` found it");
-        if api.stopping().is_cancelled() {
+        // The client then sends unary calls, which follow a GOAWAY to the next connection.
+        if api.stopping().is_cancelled() || api.health().has(Effect::SendAway) {
             return Err(ApiError::plain(ErrorCode::Stopping));
         }
         let _slot = api.admission().enter_multiplexed(connection)?;
@@ -99,7 +99,7 @@ impl CallStream {
             calls_max: api.options().calls_per_connection_max as usize,
             frames: request.into_inner(),
             is_reading: true,
-            stopping: Box::pin(api.stopping().clone().cancelled_owned()),
+            stopping: api.stopping().clone().run_until_cancelled_owned(api.health().sends_away()).map(drop).boxed(),
             is_stopping: false,
             in_flight: BTreeMap::new(),
             groups: JoinSet::new(),

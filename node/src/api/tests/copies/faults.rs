@@ -67,14 +67,14 @@ pub(super) async fn fault(cluster: &mut Cluster, random: &mut StdRng, faults: &m
         LEADERSHIP_MOVED => {
             if let Some(leader) = leader(cluster) {
                 // It may well be refused: the others lag, or another fault is not over yet.
-                drop(cluster.world.node(leader).admin().transfer_leader(0, soon(5)).await);
+                drop(cluster.world.admin(leader).transfer_leader(0, soon(5)).await);
             }
         }
         _ => {
             others.iter().for_each(|other| cluster.world.pipes.cut(node, *other));
             sleep(Duration::from_secs(5)).await;
             for other in others.iter().filter(|other| VOTERS.contains(other)) {
-                if let Ok(built) = cluster.world.node(*other).admin().trigger_snapshot(soon(5)).await {
+                if let Ok(built) = cluster.world.admin(*other).trigger_snapshot(soon(5)).await {
                     cluster.world.cut_log(*other, built.snapshot_index).await;
                 }
             }

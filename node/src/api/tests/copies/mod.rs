@@ -38,7 +38,7 @@ use super::{
     world::agreement,
 };
 use crate::{
-    api::{Api, ApiOptions},
+    api::Api,
     backend::{Level, Store},
     raft::{
         options::LogBounds,
@@ -177,7 +177,7 @@ async fn an_hour(seed: u64, minutes: u64) {
     let mut random = StdRng::seed_from_u64(seed);
     let mut world = World::new();
     world.log = LogBounds { keep_bytes: 0, keep_entries: 5, ..LogBounds::default() };
-    let mut cluster = Cluster::with_learner(world.formed(3).await, ApiOptions::default()).await;
+    let mut cluster = Cluster::with_learner(world.formed(3).await).await;
     cluster.put_agreement(&agreement(AGREEMENT)).await;
 
     let (pause, written) = (Arc::new(AtomicBool::new(false)), Arc::new(AtomicU64::new(0)));

@@ -172,7 +172,7 @@ impl States {
             covert: true,
             ..world::agreement(THEIRS)
         });
-        let leader = tokio::spawn(gb.api.clone().run_exchange());
+        let leader = gb.api.start_exchange();
         let states = Self { gb, nl, is_up: watch::Sender::new(true), leader };
         states.connect(false);
         states
@@ -189,7 +189,7 @@ impl States {
     /// The tasks stop wherever they are, and start again from the replicated state.
     fn fail_over(&mut self) {
         self.leader.abort();
-        self.leader = tokio::spawn(self.gb.api.clone().run_exchange());
+        self.leader = self.gb.api.start_exchange();
     }
 
     fn ask_live(&self) {

@@ -124,7 +124,10 @@ impl RocksEngines {
 
 impl Engines for RocksEngines {
     fn open(&self, path: &Path, spec: &EngineSpec, access: Access) -> Result<Arc<dyn Engine>, EngineError> {
-        Ok(Arc::new(self.open_rocks(path, spec, access)?))
+        let engine = self.open_rocks(path, spec, access)?;
+        #[cfg(all(test, target_env = "gnu"))]
+        crate::storage::testing::skip_exit_handlers();
+        Ok(Arc::new(engine))
     }
 
     fn lock(&self, path: &Path) -> Result<Box<dyn Send>, EngineError> {

@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use arc_swap::ArcSwap;
 
-use super::node::Inner;
+use super::Inner;
 use crate::storage::{node_ids::read_used_node_ids, types::LogId};
 
 /// Past members that a lineage lists, lowest ids first.
@@ -22,7 +22,7 @@ impl Inner {
     /// In the order of node ids; empty outside a cluster.
     pub(super) fn lineage(&self) -> Arc<[u64]> {
         let membership = self.cluster.membership();
-        let cached = self.profile.lineage.0.load();
+        let cached = self.lineage.0.load();
         if cached.0 == *membership.log_id() {
             return cached.1.clone();
         }
@@ -36,7 +36,7 @@ impl Inner {
         nodes.extend(membership.nodes().map(|(id, node)| (*id, node.incarnation.clone())));
         let lineage: Arc<[u64]> = nodes.values().map(|incarnation| fingerprint(incarnation)).collect();
         if is_complete {
-            self.profile.lineage.0.store(Arc::new((*membership.log_id(), lineage.clone())));
+            self.lineage.0.store(Arc::new((*membership.log_id(), lineage.clone())));
         }
         lineage
     }

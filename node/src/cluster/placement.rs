@@ -1,0 +1,290 @@
+//! Moves leadership to the best voter of the `ranking`: by itself, for an operator, and before a shutdown.
+
+use std::{collections::BTreeMap, sync::Arc, time::Duration};
+
+use alert_core::pb::DescribeRequest;
+use parking_lot::Mutex;
+use tokio::time::{Instant, timeout};
+
+use super::ranking::{Reason, Voter, successors};
+use crate::{
+    backend::{AdminError, Deadline},
+    health::{Duty, Effect, Round},
+    raft::{
+        RaftNode,
+        leadership::Hold,
+        transport::{
+            link::{Fitness, Measured, Offer},
+            peers::ConnectionKind,
+        },
+    },
+    storage::types::NodeId,
+};
+
+const INTERVAL: Duration = Duration::from_millis(200);
+/// A leader must be degraded for this long. The followers' offers arrive later than its own.
+const CONFIRM_FOR: Duration = Duration::from_millis(1400);
+/// The least time between two transfers for one reason. Writes wait during each.
+const RETRY_AFTER: Duration = Duration::from_secs(3);
+/// The wait doubles at most this often.
+const DOUBLINGS_MAX: u32 = 6;
+/// Some delays show only under a leader's load. So a former leader keeps reporting its own for this long.
+const REMEMBER_FOR: Duration = Duration::from_secs(600);
+
+/// The recent delays on this node.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct Delays {
+    /// The usual fsync time.
+    pub disk: Duration,
+    /// The age of the oldest running disk operation.
+    pub disk_now: Duration,
+    /// How long a write would wait for the CPU.
+    pub scheduling: Duration,
+    /// On the leader: the usual time from a proposal to its answer.
+    pub writes: Duration,
+}
+
+pub struct Placement {
+    node: RaftNode,
+    pub delays: Mutex<Delays>,
+    /// When this node last handed over as degraded, and its latency beyond the round trip.
+    remembered: Mutex<Option<(Instant, Duration)>>,
+    /// Held during a transfer.
+    moving: tokio::sync::Mutex<()>,
+}
+
+impl Placement {
+    pub fn new(node: RaftNode) -> Self {
+        Self { node, delays: Mutex::default(), remembered: Mutex::default(), moving: Default::default() }
+    }
+
+    /// This node as a successor. The estimate is cautious, so that noise on equally slow nodes moves nothing.
+    pub fn offer(&self) -> Offer {
+        let delays = *self.delays.lock();
+        let remembered = self.remembered.lock().filter(|(at, _)| at.elapsed() < REMEMBER_FOR).map(|(_, delay)| delay);
+        let own = (delays.disk.max(delays.disk_now) + delays.scheduling).max(remembered.unwrap_or_default());
+        let latency = self.round_trip().map(|round_trip| round_trip + own);
+        Offer { fitness: if latency.is_some() { self.fitness() } else { Fitness::Unfit }, latency }
+    }
+
+    /// True if this node would keep leadership, apart from its site.
+    pub fn would_stay(&self) -> bool {
+        let own = Voter { offer: self.offer(), site: 0, ..self.as_leader() };
+        let others = Vec::from_iter(self.others().into_iter().map(|voter| Voter { lags: false, ..voter }));
+        own.offer.fitness == Fitness::Fit && successors(&own, &others).1.is_none()
+    }
+
+    /// An operator's transfer to the voter `to`, or with 0 to the best one. Returns the new leader and its term.
+    pub async fn transfer(&self, to: NodeId, deadline: Deadline) -> Result<(NodeId, u64), AdminError> {
+        let (_moving, node) = (self.moving.lock().await, &self.node);
+        let refused = |why: String| Err(AdminError::Refused(format!("{why}; node {} stays the leader", node.id())));
+        if !node.view().leads() {
+            return Err(AdminError::NotLeader { hint: node.view().hint() });
+        }
+        if to == node.id() {
+            return Err(AdminError::Refused(format!("node {to} is already the leader")));
+        }
+        if to != 0 && node.view().membership().voter_ids().all(|id| id != to) {
+            return refused(format!("node {to} is not a voter"));
+        }
+        let answered = Vec::from_iter(node.pongs().await.into_iter().filter_map(|(id, pong)| pong.and(Some(id))));
+        let mut candidates = self.others();
+        candidates.retain(|voter| [0, voter.id].contains(&to) && answered.contains(&voter.id));
+        let Some(&Voter { id, .. }) = candidates.first() else {
+            let who = if to == 0 { "no other voter is".into() } else { format!("node {to} is not") };
+            return refused(format!("{who} reachable to take over leadership"));
+        };
+        candidates.retain(|voter| voter.offer.fitness <= self.fitness());
+        if candidates.is_empty() {
+            return refused(format!("node {id} is not fit to lead: see its checks in 'alertctl status'"));
+        }
+        match node.transfers().transfer(&successors(&self.as_leader(), &candidates).0, deadline).await? {
+            (leader, term) if [0, leader].contains(&to) => Ok((leader, term)),
+            (leader, _) => {
+                Err(AdminError::Refused(format!("node {to} did not take over; node {leader} is the leader")))
+            }
+        }
+    }
+
+    /// Hands leadership over before a shutdown, even to a voter that is not fit.
+    pub async fn resign(&self) {
+        let (_moving, transfers) = (self.moving.lock().await, self.node.transfers());
+        let (best, _) = successors(&self.as_leader(), &self.others());
+        let deadline = transfers.deadline(self.node.options().timings.election_max);
+        if self.node.view().leads()
+            && !best.is_empty()
+            && let Err(error) = transfers.transfer(&best, deadline).await
+        {
+            tracing::info!(%error, "failed to transfer leadership before shutdown");
+        }
+    }
+
+    fn fitness(&self) -> Fitness {
+        match self.node.health() {
+            health if health.has(Effect::DoNotLead) => Fitness::Unfit,
+            health if health.has(Effect::AvoidLeading) => Fitness::Impaired,
+            _ => Fitness::Fit,
+        }
+    }
+
+    fn round_trip(&self) -> Option<Duration> {
+        self.node.peers().quorum_round_trip(self.node.view().membership().voter_ids())
+    }
+
+    /// Sites that are not listed come last.
+    fn site(&self, data_centre: &str) -> usize {
+        let preferred = &self.node.options().cluster.preferred_data_centres;
+        preferred.iter().position(|name| name == data_centre).unwrap_or(preferred.len())
+    }
+
+    fn as_leader(&self) -> Voter {
+        let (delays, site) = (*self.delays.lock(), self.site(&self.node.options().node.data_centre));
+        let latency = self.round_trip().map(|round_trip| delays.writes.max(round_trip + delays.disk));
+        Voter { id: self.node.id(), offer: Offer { fitness: self.fitness(), latency }, lags: false, site }
+    }
+
+    /// The other voters that have answered lately.
+    fn others(&self) -> Vec<Voter> {
+        let (node, membership) = (&self.node, self.node.view().membership());
+        let voter = |id| {
+            Some(Voter {
+                id,
+                offer: offer_of(&node.peers().measured(id)?),
+                lags: !node.changes().keeps_up(id),
+                site: self.site(&membership.get_node(&id)?.data_centre),
+            })
+        };
+        membership.voter_ids().filter(|id| node.transfers().alive(*id)).filter_map(voter).collect()
+    }
+
+    /// True if a voter has the same preferred sites, so that it would not hand back.
+    async fn agrees_on_sites(&self, id: NodeId) -> bool {
+        let options = self.node.options();
+        let ask = async {
+            let connection = self.node.peers().connection(id, ConnectionKind::Control, Duration::ZERO).await.ok()?;
+            Some(connection.client().describe(DescribeRequest::default()).await.ok()?.into_inner())
+        };
+        let Ok(Some(report)) = timeout(options.timings.election_max, ask).await else { return false };
+        report.fit_to_lead
+            && report.preferred_data_centres == options.cluster.preferred_data_centres
+            && report
+                .advertisement
+                .is_some_and(|now| self.site(&now.data_centre) < self.site(&options.node.data_centre))
+    }
+}
+
+/// Release 0.3.0 reports a latency only if it would lead. Earlier ones report nothing.
+fn offer_of(peer: &Measured) -> Offer {
+    let fitness = match peer.condition.filter(|_| peer.leader_latency.is_none()) {
+        None => Fitness::Fit,
+        Some(condition) if condition.is_ready => Fitness::Impaired,
+        Some(_) => Fitness::Unfit,
+    };
+    peer.offer.unwrap_or(Offer { fitness, latency: peer.leader_latency })
+}
+
+/// The task that acts on the ranking.
+pub struct Mover {
+    /// Since when each successor has been better without a break.
+    better: BTreeMap<(Reason, NodeId), Instant>,
+    /// One for each [`Reason`].
+    backoffs: [Backoff; 3],
+    /// It outlasts a transfer: with a stalled log, openraft takes this node for the leader until its vote is synced.
+    hold: Option<Hold>,
+}
+
+impl Mover {
+    pub fn new(node: &RaftNode) -> Self {
+        let waits = [Duration::ZERO, CONFIRM_FOR, Duration::from_secs(node.options().cluster.preferred_after_s)];
+        Self {
+            better: BTreeMap::new(),
+            backoffs: waits.map(|base| Backoff { base, transfers: 0, last_transfer: None }),
+            hold: None,
+        }
+    }
+}
+
+impl Duty<Arc<Placement>> for Mover {
+    async fn round(&mut self, placement: &Arc<Placement>) -> Round {
+        let (node, before) = (&placement.node, std::mem::take(&mut self.better));
+        self.hold = node.health().has(Effect::HoldWrites).then(|| node.view().hold());
+        let (true, Ok(_moving)) = (node.view().leads(), placement.moving.try_lock()) else { return Some(INTERVAL) };
+        let own = placement.as_leader();
+        let (mut best, Some(reason)) = successors(&own, &placement.others()) else { return Some(INTERVAL) };
+        let since = |id| before.get(&(reason, id)).copied().unwrap_or_else(Instant::now);
+        self.better = best.iter().map(|id| ((reason, *id), since(*id))).collect();
+        let backoff = &mut self.backoffs[reason as usize];
+        best.retain(|id| since(*id).elapsed() >= backoff.wait());
+        if best.is_empty() || reason != Reason::Unfit && !node.changes().is_idle() {
+            return Some(INTERVAL);
+        }
+        if reason == Reason::Site {
+            let agreements = futures::future::join_all(best.iter().map(|id| placement.agrees_on_sites(*id))).await;
+            best = best.into_iter().zip(agreements).filter_map(|(id, agrees)| agrees.then_some(id)).collect();
+            if best.is_empty() {
+                return Some(INTERVAL);
+            }
+        }
+        self.better.clear();
+        let (latency, health) = (own.offer.latency.unwrap_or_default(), node.health());
+        let condition = health.cause(Effect::DoNotLead).or_else(|| health.cause(Effect::AvoidLeading));
+        match (reason, condition) {
+            (Reason::Site, _) => tracing::info!(?best, "moving leadership to a preferred data centre"),
+            (_, Some(reason)) => tracing::warn!(?best, reason, "another voter is fitter: transferring leadership"),
+            _ => tracing::warn!(?best, ?latency, "this leader is much slower than a follower: transferring leadership"),
+        }
+        if reason == Reason::Degraded {
+            let delay = latency.saturating_sub(placement.round_trip().unwrap_or_default());
+            *placement.remembered.lock() = Some((Instant::now(), delay));
+        }
+        let deadline = node.transfers().deadline(node.options().timings.no_progress + latency);
+        if let Err(error) = node.transfers().transfer(&best, deadline).await {
+            tracing::warn!(%error, ?best, "failed to transfer leadership");
+        }
+        backoff.note_transfer();
+        Some(INTERVAL)
+    }
+}
+
+/// How long a successor must be better. The time doubles while leadership keeps coming back.
+struct Backoff {
+    base: Duration,
+    transfers: u32,
+    last_transfer: Option<Instant>,
+}
+
+impl Backoff {
+    fn wait(&mut self) -> Duration {
+        match self.last_transfer.map(|at| at.elapsed()) {
+            Some(quiet) if quiet < RETRY_AFTER => return Duration::MAX,
+            Some(quiet) if quiet > REMEMBER_FOR.max(self.base * (2 << DOUBLINGS_MAX)) => self.transfers = 0,
+            _ => {}
+        }
+        self.base * (1 << self.transfers.min(DOUBLINGS_MAX))
+    }
+
+    fn note_transfer(&mut self) {
+        self.transfers = self.transfers.saturating_add(1);
+        self.last_transfer = Some(Instant::now());
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn the_wait_doubles_while_leadership_keeps_coming_back_and_resets_after_a_quiet_period() {
+        let mut backoff = Backoff { base: Duration::from_secs(60), transfers: 0, last_transfer: None };
+        for minutes in [1, 2, 4, 8, 16, 32, 64, 64] {
+            tokio::time::advance(RETRY_AFTER).await;
+            let wait = backoff.wait();
+            assert_eq!(wait, Duration::from_secs(60 * minutes));
+            tokio::time::advance(wait).await;
+            assert_eq!(backoff.wait(), wait, "waiting does not reset it");
+            backoff.note_transfer();
+        }
+        tokio::time::advance(Duration::from_secs(60 * 129)).await;
+        assert_eq!(backoff.wait(), Duration::from_secs(60));
+    }
+}

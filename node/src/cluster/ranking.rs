@@ -1,0 +1,113 @@
+//! Ranks the voters as leaders. Every leadership transfer uses this ranking.
+
+use std::time::Duration;
+
+use crate::{
+    limits::SERVED_STALENESS_MAX,
+    raft::transport::link::{Fitness, Offer},
+    storage::types::NodeId,
+};
+
+/// A voter is slow if its latency exceeds twice the best one by this much.
+const MARGIN: Duration = Duration::from_millis(200);
+
+#[derive(Debug, Clone, Copy)]
+pub struct Voter {
+    pub id: NodeId,
+    pub offer: Offer,
+    /// It lacks much of the log.
+    pub lags: bool,
+    /// The position of its site among the preferred ones.
+    pub site: usize,
+}
+
+/// Why a leader should hand over.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Reason {
+    Unfit,
+    /// It is impaired or slow.
+    Degraded,
+    Site,
+}
+
+/// Returns the best of `others`, and the reason if they are better than the `leader`.
+pub fn successors(leader: &Voter, others: &[Voter]) -> (Vec<NodeId>, Option<Reason>) {
+    let class = |voter: &Voter| {
+        // Such a voter would be as impaired once it leads. A slow audit disk, for example, is idle until then.
+        let is_no_better =
+            leader.offer.fitness == Fitness::Impaired && voter.offer.latency > Some(SERVED_STALENESS_MAX);
+        (voter.offer.fitness == Fitness::Unfit, voter.lags, voter.offer.fitness == Fitness::Impaired || is_no_better)
+    };
+    let rank = |voter: &Voter| {
+        let rivals = others.iter().chain([leader]).filter(|other| class(other) == class(voter));
+        let limit = rivals.filter_map(|other| other.offer.latency).min().map(|fastest| 2 * fastest + MARGIN);
+        // A voter of an old release reports no latency, and counts as neither faster nor slower than the leader.
+        (class(voter), limit.is_some() && voter.offer.latency.or(leader.offer.latency) > limit, voter.site)
+    };
+    let (own, Some(best)) = (rank(leader), others.iter().map(rank).min()) else { return (Vec::new(), None) };
+    let reason = match (own, best) {
+        (_, ((true, ..), ..)) => None,
+        (((true, ..), ..), _) => Some(Reason::Unfit),
+        _ if (best.0, best.1) < (own.0, own.1) => Some(Reason::Degraded),
+        _ => (best < own).then_some(Reason::Site),
+    };
+    (others.iter().filter(|voter| rank(voter) == best).map(|voter| voter.id).collect(), reason)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{Fitness::*, *};
+
+    /// Node 1 leads. A latency of 0 is unknown.
+    fn voters(all: [(Fitness, u64, usize); 3]) -> Vec<Voter> {
+        let voter = |(id, (fitness, ms, site))| Voter {
+            id,
+            offer: Offer { fitness, latency: (ms > 0).then(|| Duration::from_millis(ms)) },
+            lags: false,
+            site,
+        };
+        (1..).zip(all).map(voter).collect()
+    }
+
+    #[test]
+    fn conditions_outrank_latency_and_latency_outranks_the_site() {
+        for (all, best, reason) in [
+            ([(Fit, 5, 0), (Fit, 1, 0), (Fit, 9, 0)], &[2, 3][..], None),
+            ([(Fit, 900, 0), (Fit, 700, 0), (Fit, 400, 0)], &[2, 3], None),
+            ([(Fit, 300, 0), (Fit, 5, 1), (Fit, 0, 0)], &[2], Some(Reason::Degraded)),
+            ([(Fit, 300, 0), (Impaired, 5, 0), (Unfit, 5, 0)], &[2], None),
+            ([(Impaired, 5, 0), (Impaired, 5, 0), (Fit, 300, 1)], &[3], Some(Reason::Degraded)),
+            ([(Impaired, 2000, 0), (Fit, 2000, 0), (Fit, 1500, 0)], &[2, 3], None),
+            ([(Unfit, 5, 0), (Unfit, 5, 0), (Impaired, 2000, 1)], &[3], Some(Reason::Unfit)),
+            ([(Unfit, 900, 1), (Unfit, 5, 0), (Unfit, 5, 0)], &[2, 3], None),
+            ([(Fit, 5, 2), (Fit, 300, 0), (Fit, 0, 1)], &[3], Some(Reason::Site)),
+        ] {
+            let all = voters(all);
+            assert_eq!(successors(&all[0], &all[1..]), (best.to_vec(), reason), "{all:?}");
+        }
+    }
+
+    #[test]
+    fn only_an_unfit_leader_hands_over_to_a_lagging_voter() {
+        for (fitness, reason) in [(Impaired, None), (Unfit, Some(Reason::Unfit))] {
+            let all = voters([(fitness, 900, 1), (Fit, 5, 0), (Fit, 5, 0)]);
+            assert_eq!(successors(&all[0], &[Voter { lags: true, ..all[1] }]).1, reason);
+        }
+    }
+
+    #[test]
+    fn leadership_never_returns_while_the_offers_stay_the_same() {
+        let kinds = [Fit, Impaired, Unfit]
+            .map(|fitness| [5, 150, 400, 1100, 3000].map(|ms| [0, 1].map(|site| (fitness, ms, site))));
+        let kinds = kinds.as_flattened().as_flattened();
+        for number in 0..kinds.len().pow(3) {
+            let mut all = voters([0, 1, 2].map(|digit| kinds[number / kinds.len().pow(digit) % kinds.len()]));
+            let mut leaders = vec![1];
+            while let (best, Some(_)) = successors(&all[0], &all[1..]) {
+                assert!(!leaders.contains(&best[0]), "{all:?} after {leaders:?}");
+                leaders.push(best[0]);
+                all.sort_by_key(|voter| voter.id != best[0]);
+            }
+        }
+    }
+}
