@@ -25,10 +25,10 @@ groups:
         annotations:
           summary: "A member cannot reach {{ $labels.check }}."
       - alert: AlertStoreNoVoterToSpare
-        # A cluster of one or two nodes never has one.
+        # A cluster of one or two voters never has one.
         expr: >-
           min(alertstore_may_stop{job="alertstore"}) == 0
-          and max(count by (instance) (alertstore_check{job="alertstore",check=~"node .+"})) >= 2
+          and max(alertstore_voters{job="alertstore"}) >= 3
         for: 5m
         labels: {severity: page}
         annotations:

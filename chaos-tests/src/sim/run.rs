@@ -102,6 +102,7 @@ fn whole(seed: u64, plan: Plan, world: &mut World) -> Run {
     if let Err(broken) = course(world, &mut nemesis, &plan, &mut findings) {
         findings.violation("no part of the simulation fails", world.time.now_us(), broken);
     }
+    let ignores_witness = alert_core::mutants::NamedMutant::WITNESS_IGNORED.is_planted();
     // The judge has none of the planted bugs.
     alert_core::mutants::Mutant::plant(None);
     let is_well = findings.violations.is_empty();
@@ -110,6 +111,9 @@ fn whole(seed: u64, plan: Plan, world: &mut World) -> Run {
     findings.merge(check_linearizable(&load.history, CheckerBounds::default()));
     findings.merge(check_levels(&load.history, CLOCK_ERROR_US));
     findings.merge(replay(world, &plan, &load, is_well));
+    if ignores_witness {
+        alert_core::mutants::plant("witness-ignored");
+    }
     if let Some(rollback) = world.rollback.take().filter(|_| is_well)
         && let Err(broken) = rollback.check(world, &mut findings)
     {

@@ -75,7 +75,12 @@ impl ClusterChecks {
     pub async fn may_stop(&self, id: u64) -> Result<(), String> {
         let others = self.node.pongs().await.into_iter().filter_map(|(id, pong)| Some((id, pong?.condition)));
         let connected = others.chain([(self.node.id(), Some(self.condition()))]).collect();
-        may_stop(id, self.node.view().membership().membership().get_joint_config(), &ready(&connected))
+        may_stop(id, self.node.view().membership().membership().get_joint_config(), &ready(&connected)).map_err(
+            |reason| {
+                let has_old = connected.values().any(Option::is_none);
+                reason + if has_old { "; a release before 0.3.0 does not report its readiness" } else { "" }
+            },
+        )
     }
 
     pub(super) async fn check_unused(&self, certificate: &Issued) -> Result<(), AdminError> {
@@ -101,11 +106,12 @@ impl ClusterChecks {
         connected
             .extend(membership.nodes().filter_map(|(id, _)| Some((*id, self.node.peers().measured(*id)?.condition))));
         let ready = ready(&connected);
-        let voters = Vec::from_iter(
-            membership
-                .voter_ids()
-                .filter_map(|id| Some((&*membership.get_node(&id)?.data_centre, ready.contains(&id)))),
-        );
+        let voters = Vec::from_iter(membership.voter_ids().filter_map(|id| {
+            Some((
+                &*membership.get_node(&id)?.data_centre,
+                ready.contains(&id) || connected.get(&id).is_some_and(Option::is_none),
+            ))
+        }));
         if voters.is_empty() {
             return true;
         }
@@ -143,7 +149,7 @@ impl ClusterChecks {
 }
 
 fn ready(connected: &BTreeMap<u64, Option<PeerCondition>>) -> BTreeSet<u64> {
-    connected.iter().filter(|(_, it)| it.is_none_or(|it| it.is_ready)).map(|(id, _)| *id).collect()
+    connected.iter().filter(|(_, it)| it.is_some_and(|it| it.is_ready)).map(|(id, _)| *id).collect()
 }
 
 fn outdated_address(node: &RaftNode) -> Option<String> {

@@ -59,7 +59,9 @@ impl MemberUpkeep {
     fn is_due_for_promotion(&mut self, node: &RaftNode, id: NodeId, member: &Node) -> bool {
         let changes = node.changes();
         let wants_vote = node.hello().advertisements.of(id, member).is_some_and(|said| said.wants_vote);
-        if !(wants_vote && changes.keeps_up(id)) {
+        // A draining learner still keeps up.
+        let is_stopping = node.peers().measured(id).is_some_and(|peer| peer.wants_to_stop);
+        if is_stopping || !(wants_vote && changes.keeps_up(id)) {
             self.caught_up.remove(&id);
             return false;
         }

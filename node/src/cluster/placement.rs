@@ -9,7 +9,8 @@ use tokio::time::{Instant, timeout};
 use super::ranking::{Reason, Voter, successors};
 use crate::{
     backend::{AdminError, Deadline},
-    health::{Duty, Effect, Round},
+    health::{Condition, Duty, Effect, Round},
+    limits::SERVED_STALENESS_MAX,
     raft::{
         RaftNode,
         leadership::Hold,
@@ -108,20 +109,33 @@ impl Placement {
 
     /// Hands leadership over before a shutdown, even to a voter that is not fit.
     pub async fn resign(&self) {
-        let (_moving, transfers) = (self.moving.lock().await, self.node.transfers());
+        let _moving = self.moving.lock().await;
         let (best, _) = successors(&self.as_leader(), &self.others());
-        let deadline = transfers.deadline(self.node.options().timings.election_max);
         if self.node.view().leads()
             && !best.is_empty()
-            && let Err(error) = transfers.transfer(&best, deadline).await
+            && let Err(error) = self.hand_over(&best, self.node.options().timings.election_max).await
         {
             tracing::info!(%error, "failed to transfer leadership before shutdown");
+        }
+    }
+
+    /// If the `best` do not catch up, an unfit leader tries the other voters at once.
+    async fn hand_over(&self, best: &[NodeId], patience: Duration) -> Result<(NodeId, u64), AdminError> {
+        let transfers = self.node.transfers();
+        let result = transfers.transfer(best, transfers.deadline(patience)).await;
+        let rest = Vec::from_iter(self.others().into_iter().filter(|voter| !best.contains(&voter.id)));
+        match (result, successors(&self.as_leader(), &rest)) {
+            (Err(AdminError::Refused(_)), (next, Some(Reason::Unfit))) => {
+                transfers.transfer(&next, transfers.deadline(patience)).await
+            }
+            (result, _) => result,
         }
     }
 
     fn fitness(&self) -> Fitness {
         match self.node.health() {
             health if health.has(Effect::DoNotLead) => Fitness::Unfit,
+            health if health.has(Effect::RefuseCalls) => Fitness::Refusing,
             health if health.has(Effect::AvoidLeading) => Fitness::Impaired,
             _ => Fitness::Fit,
         }
@@ -139,7 +153,9 @@ impl Placement {
 
     fn as_leader(&self) -> Voter {
         let (delays, site) = (*self.delays.lock(), self.site(&self.node.options().node.data_centre));
-        let latency = self.round_trip().map(|round_trip| delays.writes.max(round_trip + delays.disk));
+        let least =
+            if self.node.health().is_raised(Condition::DiskSlow) { SERVED_STALENESS_MAX } else { Duration::ZERO };
+        let latency = self.round_trip().map(|round_trip| delays.writes.max(round_trip + delays.disk).max(least));
         Voter { id: self.node.id(), offer: Offer { fitness: self.fitness(), latency }, lags: false, site }
     }
 
@@ -175,10 +191,10 @@ impl Placement {
 
 /// Release 0.3.0 reports a latency only if it would lead. Earlier ones report nothing.
 fn offer_of(peer: &Measured) -> Offer {
-    let fitness = match peer.condition.filter(|_| peer.leader_latency.is_none()) {
-        None => Fitness::Fit,
-        Some(condition) if condition.is_ready => Fitness::Impaired,
-        Some(_) => Fitness::Unfit,
+    let fitness = match peer.condition {
+        Some(condition) if !condition.is_ready => Fitness::Unfit,
+        Some(_) if peer.leader_latency.is_none() => Fitness::Impaired,
+        _ => Fitness::Fit,
     };
     peer.offer.unwrap_or(Offer { fitness, latency: peer.leader_latency })
 }
@@ -237,8 +253,7 @@ impl Duty<Arc<Placement>> for Mover {
             let delay = latency.saturating_sub(placement.round_trip().unwrap_or_default());
             *placement.remembered.lock() = Some((Instant::now(), delay));
         }
-        let deadline = node.transfers().deadline(node.options().timings.no_progress + latency);
-        if let Err(error) = node.transfers().transfer(&best, deadline).await {
+        if let Err(error) = placement.hand_over(&best, node.options().timings.no_progress + latency).await {
             tracing::warn!(%error, ?best, "failed to transfer leadership");
         }
         backoff.note_transfer();

@@ -32,11 +32,12 @@ pub enum Reason {
 
 /// Returns the best of `others`, and the reason if they are better than the `leader`.
 pub fn successors(leader: &Voter, others: &[Voter]) -> (Vec<NodeId>, Option<Reason>) {
+    let is_too_slow = |voter: &Voter| voter.offer.latency >= Some(SERVED_STALENESS_MAX);
     let class = |voter: &Voter| {
         // Such a voter would be as impaired once it leads. A slow audit disk, for example, is idle until then.
-        let is_no_better =
-            leader.offer.fitness == Fitness::Impaired && voter.offer.latency > Some(SERVED_STALENESS_MAX);
-        (voter.offer.fitness == Fitness::Unfit, voter.lags, voter.offer.fitness == Fitness::Impaired || is_no_better)
+        let is_no_better = leader.offer.fitness == Fitness::Impaired && is_too_slow(leader) && is_too_slow(voter);
+        let fitness = voter.offer.fitness.max(if is_no_better { Fitness::Impaired } else { Fitness::Fit });
+        (fitness == Fitness::Unfit, voter.lags, fitness)
     };
     let rank = |voter: &Voter| {
         let rivals = others.iter().chain([leader]).filter(|other| class(other) == class(voter));
@@ -79,6 +80,8 @@ mod tests {
             ([(Impaired, 5, 0), (Impaired, 5, 0), (Fit, 300, 1)], &[3], Some(Reason::Degraded)),
             ([(Impaired, 2000, 0), (Fit, 2000, 0), (Fit, 1500, 0)], &[2, 3], None),
             ([(Unfit, 5, 0), (Unfit, 5, 0), (Impaired, 2000, 1)], &[3], Some(Reason::Unfit)),
+            ([(Refusing, 5, 0), (Refusing, 5, 0), (Impaired, 5, 1)], &[3], Some(Reason::Degraded)),
+            ([(Impaired, 5, 0), (Fit, 2000, 0), (Fit, 1500, 0)], &[2, 3], Some(Reason::Degraded)),
             ([(Unfit, 900, 1), (Unfit, 5, 0), (Unfit, 5, 0)], &[2, 3], None),
             ([(Fit, 5, 2), (Fit, 300, 0), (Fit, 0, 1)], &[3], Some(Reason::Site)),
         ] {
@@ -97,7 +100,7 @@ mod tests {
 
     #[test]
     fn leadership_never_returns_while_the_offers_stay_the_same() {
-        let kinds = [Fit, Impaired, Unfit]
+        let kinds = [Fit, Impaired, Refusing, Unfit]
             .map(|fitness| [5, 150, 400, 1100, 3000].map(|ms| [0, 1].map(|site| (fitness, ms, site))));
         let kinds = kinds.as_flattened().as_flattened();
         for number in 0..kinds.len().pow(3) {

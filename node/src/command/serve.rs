@@ -21,6 +21,8 @@ use crate::{
 
 /// A failed reload is repeated this often, because a certificate may not be valid yet.
 const RELOAD_RETRY: Duration = Duration::from_secs(30);
+/// After SIGTERM, a start has this long to finish, so that the node can stop in order.
+const START_GRACE: Duration = Duration::from_secs(80);
 
 /// This process's variables and memory limit.
 pub fn environment() -> Environment {
@@ -93,10 +95,18 @@ pub fn run_with(config: NodeConfig, path: &Path, options: &StartOptions) -> Resu
 async fn serve(config: NodeConfig, path: &Path, options: &StartOptions) -> Result<(), String> {
     let (mut terminate, mut interrupt, mut hangup) =
         (listen(SignalKind::terminate())?, listen(SignalKind::interrupt())?, listen(SignalKind::hangup())?);
+    let mut terminate_start = listen(SignalKind::terminate())?;
     ops::signals::hand_over();
     let metrics = ops::install_recorder()?;
     let (mut files, disks, mut has_failed) = (WatchedFiles::of(path, &config), disks(&config), false);
-    let started = Server::start_with(config, metrics, options).await;
+    let abandoned = async {
+        terminate_start.recv().await;
+        tokio::time::sleep(START_GRACE).await
+    };
+    let started = tokio::select! {
+        started = Server::start_with(config, metrics, options) => started,
+        () = abandoned => return Err(format!("the start had not finished {START_GRACE:?} after SIGTERM")),
+    };
     let cannot_rejoin = |error| format!("failed to set the data aside for a rejoin: {error}");
     if let Err(ServerError::Damaged { damage, rejoin }) = started {
         // The wait may be longer than systemd allows for a start.

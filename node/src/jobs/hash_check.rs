@@ -35,11 +35,13 @@ pub struct HashCheck {
     due: Instant,
     /// The last hash on which all answers agreed, and when.
     agreed: Option<(u128, Instant)>,
+    /// The finding of the last comparison.
+    disagreement: Option<String>,
 }
 
 impl HashCheck {
     pub fn new(interval: Duration) -> Self {
-        Self { interval, due: Instant::now() + interval, agreed: None }
+        Self { interval, due: Instant::now() + interval, agreed: None, disagreement: None }
     }
 
     async fn compare(&mut self, node: &RaftNode) -> Option<()> {
@@ -67,7 +69,8 @@ impl HashCheck {
         if let Some(reason) = &disagreement {
             tracing::error!(reason, "failed to confirm the state hash");
         }
-        node.health().set(Condition::HashesDiffer, disagreement);
+        node.health().set(Condition::HashesDiffer, disagreement.as_ref());
+        self.disagreement = disagreement;
         let Some(hash) = majority else { return Some(()) };
         let mark = HashMark { round: own.round, hash };
         node.commit("the majority's state hash", Command::ConfirmHash { mark }).await?;
@@ -78,11 +81,14 @@ impl HashCheck {
 
 impl Duty<RaftNode> for HashCheck {
     async fn round(&mut self, node: &RaftNode) -> Round {
+        // The condition is cleared while the node does not lead.
+        node.health().set(Condition::HashesDiffer, self.disagreement.as_ref());
         if Instant::now() >= self.due {
             self.compare(node).await?;
             self.due = Instant::now() + self.interval;
         }
-        Some(self.due.saturating_duration_since(Instant::now()))
+        let left = self.due.saturating_duration_since(Instant::now());
+        Some(if self.disagreement.is_some() { left.min(PAUSE) } else { left })
     }
 }
 

@@ -14,7 +14,7 @@ use super::{Maintenance, destination::Destination, failures};
 use crate::{
     health::{Condition, Duty, Effect, Phase, Round},
     recovery::witness::{Comparison, Witness},
-    storage::backup::{LogSegment, entry_checksum},
+    storage::backup::{LogSegment, applied_checksum},
 };
 
 /// The time between two rounds.
@@ -76,8 +76,11 @@ impl Duty<()> for Shipper {
         });
         self.is_rolled_back = outcome.ok()?.is_break();
         node.report_success(Condition::ShippingFailed);
+        if self.is_rolled_back {
+            witness.fence_rolled_back().await;
+        }
         let interval = if health.is_raised(Condition::StoreUnchecked) { STARTING_INTERVAL } else { INTERVAL };
-        Some(if self.is_rolled_back { Duration::ZERO } else { interval.saturating_sub(begun.elapsed()) })
+        Some(interval.saturating_sub(begun.elapsed()))
     }
 }
 
@@ -136,6 +139,10 @@ impl Shipper {
         self.has_checked_epochs = true;
         health.clear(Condition::StoreUnchecked);
         if health.has(Effect::RefuseCalls) {
+            // The other members ship.
+            if stored.is_some() {
+                node.position.send_replace(stored);
+            }
             return NEXT;
         }
         let mut position = match (stored, confirmed) {
@@ -200,7 +207,7 @@ impl Shipper {
             self.rounds_at_hole = 0;
             let is_done = position.last_index >= applied;
             position.complete_ms = complete_ms.filter(|_| is_done).unwrap_or(position.complete_ms);
-            position.last_checksum = entry_checksum(&node.storage.log, position.last_index).await?;
+            position.last_checksum = applied_checksum(&node.storage.log, &view, position.last_index).await?;
             (position.node_id, position.written_ms) = (node.config.node.id, node.host.clock.wall_ms());
             store.put_position(&position.clone().signed(&node.signing_key())).await?;
             if is_done {

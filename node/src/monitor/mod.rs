@@ -11,7 +11,7 @@ mod sources;
 mod speed;
 pub mod trust;
 
-use std::sync::Arc;
+use std::{sync::Arc, time::Duration};
 
 pub use certificates::trust_warnings;
 
@@ -55,6 +55,9 @@ pub(crate) async fn start(admin: &Admin, audit: &AuditLog, directories: Disks, s
     }
     detector("speed").repeat(admin, speed::Speed::new(node, audit.disk_work()));
     detector("conditions").repeat(admin, node::NodeGauges::new(audit.head()));
-    health.job("deadlines").repeat(node, deadlines::watch);
+    health
+        .job("deadlines")
+        .retry_after(Duration::from_secs(5), Duration::from_secs(300))
+        .repeat(node, deadlines::watch);
     health.job("set aside").repeat(node, move |node| set_aside::watch(node, directories.clone()));
 }

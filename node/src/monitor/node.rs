@@ -36,6 +36,7 @@ impl Duty<Admin> for NodeGauges {
         let (node, health) = (&admin.node, admin.node.health());
         health.expire();
         gauge!(metric::MAY_STOP).set(u8::from(admin.checks.detect()));
+        gauge!(metric::VOTERS).set(node.view().membership().voter_ids().count() as f64);
         gauge!(metric::AUDIT_SEQUENCE).set(self.audit_head.borrow().0 as f64);
         for (task, at) in health.successes() {
             gauge!(metric::TASK_SUCCESS_AGE, "task" => task).set(at.elapsed());

@@ -169,6 +169,8 @@ metrics! {
     READY: gauge = "alertstore_ready";
     /// 1 if this node has no vote, or if the other ready voters are a quorum.
     MAY_STOP: gauge = "alertstore_may_stop";
+    /// Voters in the membership.
+    VOTERS: gauge = "alertstore_voters";
     /// Time since the last successful round of a background task, in seconds, by task.
     TASK_SUCCESS_AGE: gauge = "alertstore_task_success_age_seconds";
 }

@@ -32,7 +32,8 @@ impl PeerLinkService for RaftRpc {
         let (pong, offer) = self.handler.pong();
         let mut response = Response::new(pb::PeerPong { held: self.hello.held.entries(), ..pong });
         wire::put_header(response.metadata_mut(), OFFER_HEADER, &offer);
-        wire::put_header(response.metadata_mut(), STOP_HEADER, &self.health.is_raised(Condition::StopDelayed));
+        let wants_to_stop = self.health.is_raised(Condition::StopDelayed) || self.health.is_raised(Condition::Stopping);
+        wire::put_header(response.metadata_mut(), STOP_HEADER, &wants_to_stop);
         Ok(response)
     }
 

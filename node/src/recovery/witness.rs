@@ -11,7 +11,7 @@ use crate::{
     health::{Condition, Phase},
     raft::RaftNode,
     seam::{Lane, run},
-    storage::{backup::entry_checksum, data_directory::replace_file},
+    storage::{backup::applied_checksum, data_directory::replace_file},
 };
 
 /// How long a node waits to apply the store's last entry.
@@ -46,7 +46,8 @@ impl Witness<'_> {
         if !self.reaches(position.last_index).await {
             return Ok(Comparison::Undecided);
         }
-        let both = entry_checksum(&self.0.storage().log, position.last_index).await?.zip(position.last_checksum);
+        let (log, view) = (&self.0.storage().log, self.0.storage().state.read()?);
+        let both = applied_checksum(log, &view, position.last_index).await?.zip(position.last_checksum);
         Ok(if both.is_some_and(|(own, stored)| own != stored) { Comparison::Contradicts } else { Comparison::Agrees })
     }
 

@@ -51,7 +51,7 @@ tls: {cluster_ca: /etc/trust/cluster-ca.pem, token_key: /etc/trust/token.key}
 {{- define "alertstore.lacksVoter" -}}
 {{- $set := lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name }}
 {{- $ready := dig "status" "readyReplicas" 0 $set | int }}
-{{- if and $ready (lt $ready (dig "spec" "replicas" 0 $set | int)) }}
+{{- if and $ready (lt $ready (min (dig "spec" "replicas" 0 $set) .Values.voters | int)) }}
   {{- /* A server-side apply cannot remove this default, which a release from before 0.4.0 has. */}}
   {{- if dig "spec" "updateStrategy" "rollingUpdate" false $set }}
     {{- $patch := `{"spec": {"updateStrategy": {"type": "RollingUpdate", "rollingUpdate": null}}}` }}

@@ -10,7 +10,7 @@ use tokio::time::sleep;
 
 use super::world::{World, soon};
 use crate::{
-    backend::{Level, ReadError, Store},
+    backend::{AdminBackend, Level, ReadError, Store},
     health::Condition,
     storage::{
         backup::{self, BackupError},
@@ -93,6 +93,11 @@ async fn without_a_majority_for_one_hash_the_leader_reports_and_no_node_stops() 
     assert!(
         world.health(1).reason(Condition::HashesDiffer).is_some_and(|reason| reason.contains("none has a majority"))
     );
+    for (from, to) in [(1, 2), (2, 1)] {
+        world.admin(from).transfer_leader(to, soon(5)).await.unwrap();
+        sleep(Duration::from_secs(1)).await;
+    }
+    assert!(world.health(1).is_raised(Condition::HashesDiffer), "the finding outlasts an election");
     world.start(3).await;
     sleep(2 * ROUND).await;
     assert_eq!((damaged(&world), world.health(1).reason(Condition::HashesDiffer)), (vec![2], None));

@@ -107,3 +107,31 @@ async fn of_two_voters_that_are_told_to_stop_only_one_does_but_a_whole_cluster_c
     waiting.spawn(wait(world.admin(1)));
     timeout(15 * SECOND, waiting.join_all()).await.unwrap();
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_draining_learner_is_not_promoted() {
+    let mut world = World::of(1).await;
+    world.start(2).await;
+    let request = pb::JoinRequest { raft_address: "node-2:1".into(), ..Default::default() };
+    world.admin(1).join(request, soon(5)).await.unwrap();
+    world.assembly(2).begin_drain().await;
+    let voters = || world.node(1).view().membership().voter_ids().count();
+    sleep(20 * SECOND).await;
+    assert_eq!(voters(), 1);
+    world.health(2).clear(Condition::Stopping);
+    sleep(20 * SECOND).await;
+    assert_eq!(voters(), 2);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_stopping_leader_takes_the_second_best_voter_if_the_best_does_not_catch_up() {
+    let world = World::new();
+    world.pipes.shape(1, 2, Duration::ZERO, None);
+    let world = world.formed(3).await;
+    world.health(3).pin(Condition::FilesExhausted);
+    sleep(SECOND).await;
+    world.pipes.shape(1, 2, 100 * SECOND, None);
+    world.write(1, 7, 1).await.unwrap().unwrap();
+    world.assembly(1).begin_drain().await;
+    assert_eq!(world.node(1).view().leader_id(), Some(3));
+}

@@ -40,6 +40,8 @@ pub(in crate::raft) const STOP_HEADER: &str = "alertstore-stop-bin";
 pub(crate) enum Fitness {
     Fit,
     Impaired,
+    /// It refuses calls, but may have to lead for that to end.
+    Refusing,
     Unfit,
 }
 

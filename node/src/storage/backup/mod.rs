@@ -42,6 +42,7 @@ pub use replay::Replay;
 pub(super) use restore::restore_as;
 pub use restore::{RestoreOptions, Restored, read_manifest, restore};
 pub use salvage::salvage;
+pub(crate) use segment::applied_checksum;
 pub use segment::{LogSegment, entry_checksum};
 pub use take::{Taken, take, take_erasures};
 

@@ -32,6 +32,9 @@ impl LogSegment {
     /// The next entries after `index` that `view` has applied, and its erasures after `revision`. Returns `None` if the
     /// log no longer has the first of them.
     pub async fn read(log: &LogStore, view: &StateView, index: u64, revision: u64) -> io::Result<Option<Self>> {
+        if !leads_up_to(log, view).await? {
+            return Ok(None);
+        }
         let (first_index, applied) = (index + 1, view.position().applied_index().unwrap_or(0));
         let entries = log.reader().read(first_index, applied + 1, SEGMENT_BYTES).await?;
         if entries.first().is_none_or(|first| first.log_id.index != first_index) {
@@ -63,4 +66,16 @@ impl LogSegment {
 /// The checksum of the entry at `index`, which is the same on every node; `None` if the log lacks it.
 pub async fn entry_checksum(log: &LogStore, index: u64) -> Result<Option<u32>, LogError> {
     Ok(log.reader().read(index, index + 1, 1).await?.first().map(|it| entry::encode(it, 0).1))
+}
+
+/// [`entry_checksum`] for an entry that `view` has applied.
+pub(crate) async fn applied_checksum(log: &LogStore, view: &StateView, index: u64) -> Result<Option<u32>, LogError> {
+    if leads_up_to(log, view).await? { entry_checksum(log, index).await } else { Ok(None) }
+}
+
+/// True if the log has the last entry that `view` has applied, so that all entries before it are committed. Between
+/// the install of a snapshot and the purge, a log can still hold entries that were never committed.
+async fn leads_up_to(log: &LogStore, view: &StateView) -> Result<bool, LogError> {
+    let Some(applied) = view.position().applied else { return Ok(false) };
+    Ok(log.reader().read(applied.index, applied.index + 1, 1).await?.first().is_some_and(|it| it.log_id == applied))
 }

@@ -333,3 +333,25 @@ async fn nothing_is_restored_from_a_bad_backup_or_over_what_is_there() {
     })
     .await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn entries_that_a_snapshot_has_replaced_are_neither_shipped_nor_compared() {
+    use openraft::storage::RaftLogStorageExt;
+
+    on_every_engine(|bench| async move {
+        let storage = node(&bench).await;
+        let member = Entry { log_id: log_id(1, 0), payload: Payload::Membership(membership()) };
+        let entries = Vec::from_iter([member].into_iter().chain((1..=11).map(|index| create(1, index))));
+        storage.log.clone().blocking_append(entries).await.unwrap();
+        let uses = async |index| {
+            let view = storage.state.read().unwrap();
+            let segment = super::LogSegment::read(&storage.log, &view, index - 1, 0).await.unwrap();
+            (segment.is_some(), super::applied_checksum(&storage.log, &view, index).await.unwrap().is_some())
+        };
+        assert_eq!(uses(10).await, (true, true));
+        // The state of a later leader's snapshot. The log's entry 11 was never committed.
+        storage.state.apply(vec![create(2, 11), create(2, 12)]).await.unwrap();
+        assert_eq!(uses(11).await, (false, false));
+    })
+    .await;
+}
