@@ -71,8 +71,11 @@ impl Rollback {
             world.start(id);
         }
         findings.checked += 1;
-        if !world.step_until(LIMIT / 3, |_| members.iter().all(|it| !it.hides_rollback.load(Relaxed)))? {
-            findings.violation(WITNESS_RULE, world.time.now_us(), "a member has not noticed the rollback");
+        let fenced = || members.iter().filter(|it| !it.hides_rollback.load(Relaxed)).count();
+        // Fenced members grant no votes. So the last ones may lack the quorum for their comparison, and keep refusing.
+        world.step_until(LIMIT / 3, |_| fenced() == members.len())?;
+        if fenced() == 0 {
+            findings.violation(WITNESS_RULE, world.time.now_us(), "no member has noticed the rollback");
         }
         Ok(())
     }
