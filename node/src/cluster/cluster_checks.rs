@@ -5,7 +5,7 @@ use std::{
     sync::atomic::{AtomicBool, Ordering},
 };
 
-use alert_cluster_config::{identity::Issued, tls::NodeTlsSet};
+use alert_cluster_config::identity::Issued;
 use alert_core::{pb::PeerCondition, state::Revoked};
 use parking_lot::Mutex;
 
@@ -45,7 +45,8 @@ impl ClusterChecks {
     }
 
     /// Tells the peers which TLS settings are in force here.
-    pub fn publish_trust(&self, tls: &NodeTlsSet) {
+    #[cfg(feature = "rocksdb")]
+    pub fn publish_trust(&self, tls: &alert_cluster_config::tls::NodeTlsSet) {
         let (trust, token_key) = (fingerprint(tls.trust_summary().as_bytes()), fingerprint(&tls.token_key));
         let (serial, issuer) =
             tls.issued().map_or((0, 0), |own| (fingerprint(own.serial.as_bytes()), fingerprint(&own.issuer)));
