@@ -105,9 +105,9 @@ impl Links {
         let at = |offset| SocketAddr::new(client.ip(), client.port() + offset);
         let process = node.clone();
         self.add_process(node.id(), move || process.pid());
-        for (behind, before) in [(client, at(CLIENT_PROXY)), (raft, at(RAFT_PROXY))] {
-            self.listen(before, None, node.id(), behind).await?;
-        }
+        // No member dials a client port. A lookup for each reconnecting client would stall all links.
+        self.listen(at(CLIENT_PROXY), Some(CLIENTS), node.id(), client).await?;
+        self.listen(at(RAFT_PROXY), None, node.id(), raft).await?;
         node.configure(|config: &mut NodeConfig| {
             config.advertise.client = Some(at(CLIENT_PROXY).to_string());
             config.advertise.raft = Some(at(RAFT_PROXY).to_string());
