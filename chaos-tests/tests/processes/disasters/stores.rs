@@ -88,6 +88,8 @@ async fn retired_audit_files_stay_until_they_are_archived() {
     let node = site.node(1);
     site.put(1).await;
     site.put(2).await;
+    // The records of changes reach the log after their responses. A query waits for them.
+    Desk::new(&site.cluster).done("auditor", Form::Table, &["audit", "asked", "--by", "nobody"]);
     let before = next_second().await;
     node.terminate(LIMIT).await.unwrap();
     let first = node.audit_log_file().unwrap();
