@@ -13,7 +13,7 @@ use alert_node::{
     api::{ApiOptions, TokenSealer},
     assembly::{Assembly, Blueprint, read_tables},
     audit::AuditOptions,
-    backend::{AdminBackend, Store},
+    backend::AdminBackend,
     net::{Port, TcpConnector, TcpServer, Transport},
     raft::{RaftOptions, Timings},
     seam::Host,
