@@ -112,3 +112,29 @@ async fn the_log_flushes_while_a_flush_of_the_state_is_stuck() {
     until("the log has flushed", || log.figures().disk_bytes > 0).await;
     assert_eq!(state.figures().disk_bytes, 0, "the log waited for the state's flush");
 }
+
+#[test]
+fn a_record_type_on_which_rocksdb_would_loop_is_refused() {
+    for spec in [log::spec(), state::spec()] {
+        let root = tempfile::tempdir().unwrap();
+        let engine = open(root.path(), &spec).unwrap();
+        (0..3).for_each(|key| put(&*engine, 0, key, b"value"));
+        engine.flush_wal(true).unwrap();
+        drop(engine);
+        let manifest = root.path().join(fs::read_to_string(root.path().join("CURRENT")).unwrap().trim_end());
+        for file in [manifest, wal_files(root.path()).pop().unwrap()] {
+            let healthy = fs::read(&file).unwrap();
+            let second_record = 7 + usize::from(u16::from_le_bytes([healthy[4], healthy[5]]));
+            let mut flipped = healthy.clone();
+            flipped[second_record + 6] ^= 4;
+            fs::write(&file, flipped).unwrap();
+            for access in [Access::ReadOnly, Access::ReadWrite] {
+                let opened = RocksEngines::new(RocksSettings::default()).open(root.path(), &spec, access);
+                let refused = opened.map(drop).unwrap_err().to_string();
+                assert!(refused.contains(&format!("unknown type at byte {second_record}")), "{refused}");
+            }
+            fs::write(&file, healthy).unwrap();
+        }
+        open(root.path(), &spec).unwrap();
+    }
+}

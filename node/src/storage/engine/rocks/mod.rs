@@ -49,7 +49,16 @@ impl RocksEngines {
 
     fn open_rocks(&self, path: &Path, spec: &EngineSpec, access: Access) -> Result<RocksEngine, EngineError> {
         let mut options = options::database(spec, access, &self.shared);
-        let mut lock = None;
+        // RocksDB's own lock comes too late: the files that are repaired here may be another process's.
+        let lock = match access {
+            Access::ReadWrite => {
+                std::fs::create_dir_all(path).map_err(|error| EngineError::from_io(path, &error))?;
+                Some(lock_directory(path)?)
+            }
+            Access::ReadOnly if !path.join("CURRENT").exists() => return Err(EngineError::NotFound(path.into())),
+            Access::ReadOnly => None,
+        };
+        check_log_files(path, spec.recovery, access)?;
         // Fails where there is no database yet, or a corrupt one, which opening reports.
         let found = DB::list_cf(&options, path).unwrap_or_default();
         let is_known = |name: &str| name == DEFAULT_FAMILY || spec.families.iter().any(|family| family.name == name);
@@ -67,13 +76,6 @@ impl RocksEngines {
         };
         let opened = match access {
             Access::ReadWrite => {
-                std::fs::create_dir_all(path).map_err(|error| EngineError::from_io(path, &error))?;
-                // RocksDB's own lock comes too late: what is mended here may be another process's, and being written to.
-                lock = Some(lock_directory(path)?);
-                mend_manifest(path)?;
-                if spec.recovery == Recovery::RefuseDamage {
-                    check_write_ahead_log(path)?;
-                }
                 if path.join("CURRENT").exists() && !synced::has_file(path, "log")? {
                     // Before RocksDB changes anything, so that putting the files back still helps.
                     let is_log = spec.recovery == Recovery::RefuseDamage;
@@ -88,7 +90,6 @@ impl RocksEngines {
                 }
                 DB::open_cf_descriptors(&options, path, families())
             }
-            Access::ReadOnly if !path.join("CURRENT").exists() => return Err(EngineError::NotFound(path.into())),
             Access::ReadOnly => DB::open_cf_descriptors_read_only(&options, path, families(), false),
         };
         let mut db = opened.map_err(|error| open_error(path, &error))?;
@@ -326,49 +327,40 @@ fn lock_directory(path: &Path) -> Result<File, EngineError> {
     }
 }
 
-/// Every file of the write-ahead log in `path`, before RocksDB forgives what it must not.
-fn check_write_ahead_log(path: &Path) -> Result<(), EngineError> {
+/// Checks the write-ahead log and the MANIFEST before RocksDB reads them, and truncates a tail that was never synced.
+fn check_log_files(path: &Path, recovery: Recovery, access: Access) -> Result<(), EngineError> {
     let io = |error: std::io::Error| EngineError::from_io(path, &error);
+    let manifest = std::fs::read_to_string(path.join("CURRENT")).ok().map(|name| path.join(name.trim_end()));
     for entry in std::fs::read_dir(path).map_err(io)? {
         let file = entry.map_err(io)?.path();
-        if file.extension().is_some_and(|extension| extension == "log") {
-            cut_torn_tail(&file).map_err(io)?.map_err(|damage| EngineError::Corrupt {
-                what: format!("{} at byte {}", damage.what, damage.at),
-                place: file.display().to_string(),
-            })?;
+        let is_manifest = manifest.as_ref() == Some(&file);
+        if !is_manifest && file.extension().is_none_or(|extension| extension != "log") {
+            continue;
+        }
+        let corrupt = |wal::Damage { at, what }| EngineError::Corrupt {
+            what: format!("{what} at byte {at}"),
+            place: file.display().to_string(),
+        };
+        let bytes = std::fs::read(&file).map_err(io)?;
+        wal::check_types(&bytes).map_err(corrupt)?;
+        let whole = match (access, recovery) {
+            // RocksDB refuses other damage in a MANIFEST.
+            (Access::ReadWrite, _) if is_manifest => wal::whole_bytes(&bytes).unwrap_or(bytes.len()),
+            (Access::ReadWrite, Recovery::RefuseDamage) => wal::whole_bytes(&bytes).map_err(corrupt)?,
+            _ => continue,
+        };
+        if whole < bytes.len() {
+            tracing::warn!(
+                file = %file.display(),
+                at = whole,
+                bytes = bytes.len() - whole,
+                "truncated an incomplete write at the end of a RocksDB log file"
+            );
+            let open = File::options().write(true).open(&file).map_err(io)?;
+            open.set_len(whole as u64).and_then(|()| open.sync_all()).map_err(io)?;
         }
     }
     Ok(())
-}
-
-/// The end of the MANIFEST in use, if the power went while it was written. Damage is left to RocksDB, which refuses it.
-fn mend_manifest(path: &Path) -> Result<(), EngineError> {
-    let Ok(current) = std::fs::read_to_string(path.join("CURRENT")) else { return Ok(()) };
-    match cut_torn_tail(&path.join(current.trim_end())) {
-        Err(error) if error.kind() != std::io::ErrorKind::NotFound => Err(EngineError::from_io(path, &error)),
-        _ => Ok(()),
-    }
-}
-
-/// Leaves the whole records of `file`: what follows them was never synced, so nobody relies on it.
-fn cut_torn_tail(file: &Path) -> std::io::Result<Result<(), wal::Damage>> {
-    let bytes = std::fs::read(file)?;
-    let whole = match wal::whole_bytes(&bytes) {
-        Ok(whole) => whole,
-        Err(damage) => return Ok(Err(damage)),
-    };
-    if whole < bytes.len() {
-        tracing::warn!(
-            file = %file.display(),
-            at = whole,
-            bytes = bytes.len() - whole,
-            "truncated an incomplete write at the end of a RocksDB log file"
-        );
-        let open = File::options().write(true).open(file)?;
-        open.set_len(whole as u64)?;
-        open.sync_all()?;
-    }
-    Ok(Ok(()))
 }
 
 fn open_error(path: &Path, error: &rocksdb::Error) -> EngineError {

@@ -2,8 +2,8 @@
 //!
 //! RocksDB treats a record that extends past the end of its file as a torn write, and drops it with the rest of its
 //! block. One flipped bit in the length of a synced record looks the same, so acknowledged data would be lost silently.
-//! (One flipped bit in a record's type can even make its reader loop for ever.) This check is stricter: an incomplete
-//! record is a torn tail only if no other length makes it a valid record, and no other record begins after it.
+//! This check is stricter: an incomplete record is a torn tail only if no other length makes it a valid record, and no
+//! other record begins after it.
 //!
 //! In another case RocksDB is too strict. A file system may record a file's new length before it writes the new blocks.
 //! After a power cut, the last record then has its full length but only zeros from a block boundary on. RocksDB reports
@@ -23,6 +23,8 @@ const BEGINNINGS: [u8; 2] = [1, 2];
 /// Those, middle and last part, and the records about the log itself. Records of recycled files (5 to 8) are not among
 /// them: our logs are never recycled.
 const KNOWN_TYPES: [u8; 7] = [1, 2, 3, 4, 9, 10, 130];
+
+const RECYCLED_TYPES: [u8; 6] = [5, 6, 7, 8, 11, 131];
 
 /// Where a log is damaged, and how.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -67,6 +69,22 @@ pub(super) fn whole_bytes(bytes: &[u8]) -> Result<usize, Damage> {
         at = end;
     }
     Ok(bytes.len())
+}
+
+/// Finds a record whose type has changed to that of a recycled file. RocksDB's reader never gets past one.
+pub(super) fn check_types(bytes: &[u8]) -> Result<(), Damage> {
+    for (number, block) in bytes.chunks(BLOCK_BYTES).enumerate() {
+        let mut at = 0;
+        while let Some(header) = Header::read(block, at) {
+            if RECYCLED_TYPES.contains(&header.kind) {
+                return Err(Damage { at: number * BLOCK_BYTES + at, what: "a record of unknown type" });
+            }
+            let end = at + HEADER_BYTES + header.length;
+            // After any other invalid record, RocksDB skips the rest of the block.
+            at = if block.get(at + 6..end).map(crc32c::crc32c) == Some(header.crc) { end } else { BLOCK_BYTES };
+        }
+    }
+    Ok(())
 }
 
 /// `at` begins what could be the torn tail; returned if it does.
