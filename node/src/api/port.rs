@@ -45,20 +45,19 @@ pub(super) enum Protocol {
     Http,
 }
 
+pub(super) trait Routes:
+    Service<Request<Body>, Response = Response<Body>, Error = Infallible, Future: Send>
+{
+}
+impl<S: Service<Request<Body>, Response = Response<Body>, Error = Infallible, Future: Send>> Routes for S {}
+
 /// Serves until [`Api::stop`], then waits at most [`SHUTDOWN_GRACE`] for the requests in flight.
-pub(super) async fn serve<S>(
+pub(super) async fn serve<S: Routes + Clone + Send + Sync + 'static>(
     api: &Api,
     mut listener: Box<dyn Listener>,
     protocol: Protocol,
     service_for: impl Fn(&Caller) -> S,
-) -> io::Result<()>
-where
-    S: Service<Request<Body>, Response = Response<Body>, Error = Infallible, Future: Send>
-        + Clone
-        + Send
-        + Sync
-        + 'static,
-{
+) -> io::Result<()> {
     let mut connections = JoinSet::new();
     while let Some(stream) = api.stopping().run_until_cancelled(accept(api, &mut *listener)).await {
         while connections.try_join_next().is_some() {}
@@ -87,14 +86,12 @@ async fn accept(api: &Api, listener: &mut dyn Listener) -> io::Result<PeerStream
     }
 }
 
-async fn serve_connection<S>(api: Api, protocol: Protocol, service: S, stream: PeerStream)
-where
-    S: Service<Request<Body>, Response = Response<Body>, Error = Infallible, Future: Send>
-        + Clone
-        + Send
-        + Sync
-        + 'static,
-{
+async fn serve_connection<S: Routes + Clone + Send + Sync + 'static>(
+    api: Api,
+    protocol: Protocol,
+    service: S,
+    stream: PeerStream,
+) {
     let (peer, opened_at, version) = (stream.connect_info(), Instant::now(), OnceLock::new());
     // These roles ask about this very node, above all when it does not serve.
     let may_move = !matches!(peer.0.caller.role, Role::Operator | Role::Auditor);

@@ -1,6 +1,7 @@
 //! Reserves memory for each gRPC message when its length prefix arrives, before tonic buffers it.
 //!
-//! A call holds the size of its longest message, until both its body and its handler have ended.
+//! A call holds the size of its longest message, until both its body and its handler have ended. A call whose
+//! message has not arrived by its deadline is ended here.
 
 use std::{
     pin::Pin,
@@ -10,20 +11,25 @@ use std::{
 
 use bytes::Bytes;
 use futures::{FutureExt, future::BoxFuture};
-use http::Request;
+use http::{Request, Response};
 use hyper::body::Frame;
 use parking_lot::Mutex;
 use tonic::{Status, body::Body};
 use tower::Service;
 
 use super::{CallerKey, Ticket};
-use crate::api::{pipeline::unary::Api, request::peer::Peer};
+use crate::api::{
+    pipeline::unary::Api,
+    request::{deadline, peer::Peer},
+};
 
 /// Wraps the services of the client port.
 #[derive(Clone)]
 pub(in crate::api) struct RequestMemory<S>(pub Api, pub S);
 
-impl<S: Service<Request<Body>, Future: Send + 'static>> Service<Request<Body>> for RequestMemory<S> {
+impl<S: Service<Request<Body>, Response = Response<Body>, Future: Send + 'static>> Service<Request<Body>>
+    for RequestMemory<S>
+{
     type Response = S::Response;
     type Error = S::Error;
     type Future = BoxFuture<'static, Result<S::Response, S::Error>>;
@@ -35,9 +41,13 @@ impl<S: Service<Request<Body>, Future: Send + 'static>> Service<Request<Body>> f
     fn call(&mut self, request: Request<Body>) -> Self::Future {
         let peer = request.extensions().get::<Peer>().expect("every connection of this port has a peer");
         let (api, caller, held) = (self.0.clone(), CallerKey::from(&peer.0.caller), Arc::default());
-        let ticket = Arc::clone(&held);
+        let (ticket, limit) = (Arc::clone(&held), deadline::timeout(request.headers()));
         let request = request.map(|body| Body::new(Metered { body, api, caller, framing: Framing::default(), ticket }));
-        self.1.call(request).inspect(move |_| drop(held)).boxed()
+        let response = self.1.call(request).inspect(move |_| drop(held));
+        let Some(limit) = limit else { return response.boxed() };
+        // Without details, a client takes the outcome of a write as unknown.
+        let late = |_| Ok(Status::deadline_exceeded("the deadline of the call has passed").into_http());
+        tokio::time::timeout(limit, response).map(move |response| response.unwrap_or_else(late)).boxed()
     }
 }
 

@@ -12,8 +12,8 @@ use crate::{
 };
 
 /// The header's value as a duration; `None` when it is absent or no timeout.
-fn timeout(metadata: &MetadataMap) -> Option<Duration> {
-    let text = metadata.get("grpc-timeout")?.to_str().ok()?;
+pub fn timeout(headers: &http::HeaderMap) -> Option<Duration> {
+    let text = headers.get("grpc-timeout")?.to_str().ok()?;
     let (digits, unit) = text.split_at_checked(text.len().checked_sub(1)?)?;
     if digits.len() > 8 {
         return None;
@@ -33,7 +33,7 @@ fn timeout(metadata: &MetadataMap) -> Option<Duration> {
 /// When a unary call gives up: a little before its caller does, so that a typed error still arrives; after `longest` in
 /// any case.
 pub fn of_call(metadata: &MetadataMap, longest: Duration) -> Deadline {
-    after(Deadline::now(), timeout(metadata), longest)
+    after(Deadline::now(), timeout(metadata.as_ref()), longest)
 }
 
 /// The deadline of a call that `arrived` with this timeout, by the rules of [`of_call`].
@@ -44,7 +44,7 @@ pub fn after(arrived: Deadline, timeout: Option<Duration>, longest: Duration) ->
 
 /// When a stream gives up: only if the caller says so.
 pub fn of_stream(metadata: &MetadataMap) -> Option<Deadline> {
-    timeout(metadata).map(|timeout| Deadline::now() + timeout)
+    timeout(metadata.as_ref()).map(|timeout| Deadline::now() + timeout)
 }
 
 /// When one step of a stream gives up.
@@ -67,7 +67,7 @@ mod tests {
     fn parsed(text: &str) -> Option<Duration> {
         let mut metadata = MetadataMap::new();
         metadata.insert("grpc-timeout", text.parse().unwrap());
-        timeout(&metadata)
+        timeout(metadata.as_ref())
     }
 
     #[test]
@@ -79,7 +79,7 @@ mod tests {
             if let Ok(value) = broken.parse::<tonic::metadata::MetadataValue<_>>() {
                 let mut metadata = MetadataMap::new();
                 metadata.insert("grpc-timeout", value);
-                assert_eq!(timeout(&metadata), None, "{broken}");
+                assert_eq!(timeout(metadata.as_ref()), None, "{broken}");
             }
         }
     }

@@ -451,6 +451,20 @@ async fn unfinished_large_requests_use_up_only_their_callers_memory_on_both_port
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_grpc_call_whose_message_never_arrives_ends_at_its_deadline() {
+    let world = World::new();
+    let body = axum::body::Body::from_stream(futures::stream::pending::<io::Result<Vec<u8>>>());
+    let request = Request::post("http://node/alertstore.v1.SearchService/Search").header("grpc-timeout", "2S");
+    // tonic's channel would enforce the timeout itself.
+    let stream = hyper_util::rt::TokioIo::new(world.connection(nca()));
+    let (mut sender, connection) =
+        hyper::client::conn::http2::handshake(hyper_util::rt::TokioExecutor::new(), stream).await.unwrap();
+    tokio::spawn(connection);
+    let response = sender.send_request(request.body(body).unwrap()).await.unwrap();
+    assert_eq!(tonic::Status::from_header_map(response.headers()).unwrap().code(), tonic::Code::DeadlineExceeded);
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_large_body_may_take_minutes_unless_it_only_trickles() {
     let world = World::new();
     let port = Port::of(&world);
