@@ -225,10 +225,13 @@ impl Duty<Arc<Placement>> for Mover {
         let (node, before) = (&placement.node, std::mem::take(&mut self.better));
         self.hold = node.health().has(Effect::HoldWrites).then(|| node.view().hold());
         let (true, Ok(_moving)) = (node.view().leads(), placement.moving.try_lock()) else { return Some(INTERVAL) };
-        let own = placement.as_leader();
-        let (mut best, Some(reason)) = successors(&own, &placement.others()) else { return Some(INTERVAL) };
+        let (own, others) = (placement.as_leader(), placement.others());
+        // One slow disk operation does not restart the long wait for a preferred site.
+        let steady = others.iter().filter(|voter| voter.offer.fitness == Fitness::Fit && !voter.lags);
+        self.better.extend(steady.filter_map(|voter| before.get_key_value(&(Reason::Site, voter.id))));
+        let (mut best, Some(reason)) = successors(&own, &others) else { return Some(INTERVAL) };
         let since = |id| before.get(&(reason, id)).copied().unwrap_or_else(Instant::now);
-        self.better = best.iter().map(|id| ((reason, *id), since(*id))).collect();
+        self.better.extend(best.iter().map(|id| ((reason, *id), since(*id))));
         let backoff = &mut self.backoffs[reason as usize];
         best.retain(|id| since(*id).elapsed() >= backoff.wait());
         if best.is_empty() || reason != Reason::Unfit && !node.changes().is_idle() {

@@ -42,5 +42,8 @@ pub(crate) fn start(node: &RaftNode, audit: &Arc<AuditLog>) {
     health.job("audit sealing").overdue_after(2 * LONG_ROUND).repeat(node.host(), audit.sealer());
     health.job("index build").overdue_after(LONG_ROUND).repeat(node, reindex::IndexWork::new(node));
     health.job("index switch").repeat(node, reindex::switch);
-    health.job("scrub").repeat(node, scrub::Scrubber::new(node));
+    health
+        .job("scrub")
+        .retry_after(Duration::from_secs(1), Duration::from_secs(30))
+        .repeat(node, scrub::Scrubber::new(node));
 }
