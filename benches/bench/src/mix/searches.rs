@@ -41,6 +41,11 @@ impl Searches {
         Ok(Self { clients: clients.collect(), queries, level })
     }
 
+    /// Through one client, at its own read level.
+    pub fn of_client(client: AlertClient, queries: Vec<pb::Query>) -> Self {
+        Self { clients: vec![client], queries, level: pb::ReadLevel::Unspecified }
+    }
+
     /// For subjects that no alert is about, of the border's questions those that `is_asked` lets pass.
     ///
     /// # Errors

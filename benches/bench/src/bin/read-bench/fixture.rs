@@ -19,19 +19,8 @@ const CALLS_PER_S_UNLIMITED: u64 = 1_000_000;
 pub struct Scene {
     cluster: LocalCluster,
     pub links: Links,
-    questions: Questions,
+    pub queries: Vec<pb::Query>,
     own_metrics: PrometheusHandle,
-}
-
-/// Questions by number.
-#[derive(Clone)]
-pub struct Questions(Arc<Vec<pb::Query>>);
-
-impl Questions {
-    pub fn nth(&self, number: u64) -> pb::SearchRequest {
-        let query = self.0[number as usize % self.0.len()].clone();
-        pb::SearchRequest { query: Some(query), ..Default::default() }
-    }
 }
 
 /// A node that does not lead.
@@ -72,9 +61,9 @@ impl Scene {
         let found = plates.iter().filter_map(alert_synth::query_for);
         let strangers = Generator::new(SEED);
         let not_found = (0..alerts).filter_map(|number| alert_synth::query_for(&strangers.object(number)));
-        let questions = found.zip(not_found).flat_map(|(one, other)| [one, other]).collect();
+        let queries = found.zip(not_found).flat_map(|(one, other)| [one, other]).collect();
         let own_metrics = PrometheusBuilder::new().install_recorder()?;
-        let scene = Self { cluster, links, questions: Questions(Arc::new(questions)), own_metrics };
+        let scene = Self { cluster, links, queries, own_metrics };
         let bureau = scene.builder("bureau")?.purpose("alert-management").build()?;
         let lines = (1..).zip(plates).map(|(line, alert)| pb::ImportLine { line, alert: Some(alert) });
         let mut outcomes = bureau.import(stream::iter(lines)).take(alerts as usize);
@@ -111,14 +100,6 @@ impl Scene {
     /// Attempts that the clients of this process have sent, hedges and retries included.
     pub fn attempts(&self) -> u64 {
         sum_of(&self.own_metrics.render(), alert_client::metric::ATTEMPTS) as u64
-    }
-
-    pub fn questions(&self) -> Questions {
-        self.questions.clone()
-    }
-
-    pub fn question(&self, number: u64) -> pb::SearchRequest {
-        self.questions.nth(number)
     }
 
     /// The first voter that does not lead.

@@ -8,19 +8,19 @@
 //! ```
 
 mod fixture;
-mod load;
 
-use std::{collections::BTreeMap, time::Duration};
+use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
+use alert_bench::{
+    load::{self, Outcome, Work},
+    mix::Searches,
+};
 use alert_client::{AlertClient, pb};
 use alert_harness::process::CLIENTS;
 use clap::Parser;
 use comfy_table::{Table, presets::ASCII_MARKDOWN};
 
-use crate::{
-    fixture::Scene,
-    load::{Outcome, closed, open},
-};
+use crate::fixture::Scene;
 
 /// Measures read levels, load balancing and hedging on a local cluster.
 #[derive(Debug, Parser)]
@@ -45,7 +45,7 @@ const SLOW: Duration = Duration::from_millis(100);
 /// It is slow in the first so many milliseconds of each second.
 const SLOW_MILLIS: u64 = 200;
 /// Reads a second of the measurement of the tail: far from the nodes' limit, so that waiting is the network's.
-const TAIL_RATE: u64 = 400;
+const TAIL_RATE: f64 = 400.0;
 
 #[tokio::main]
 async fn main() -> anyhow::Result<()> {
@@ -56,6 +56,22 @@ async fn main() -> anyhow::Result<()> {
     println!("{}", spread(&scene, &arguments).await?);
     println!("{}", tail(&scene, &arguments).await?);
     Ok(())
+}
+
+fn searches(client: AlertClient, scene: &Scene) -> Arc<dyn Work> {
+    Arc::new(Searches::of_client(client, scene.queries.clone()))
+}
+
+fn without_failures(outcome: Outcome) -> anyhow::Result<Outcome> {
+    match &outcome.first_error {
+        Some(error) => anyhow::bail!("a search failed: {error}"),
+        None => Ok(outcome),
+    }
+}
+
+async fn closed(client: AlertClient, scene: &Scene, arguments: &Arguments) -> anyhow::Result<Outcome> {
+    let time = Duration::from_secs(arguments.seconds);
+    without_failures(load::closed(&searches(client, scene), arguments.callers, 0, time / 8, time).await)
 }
 
 fn table(head: &[&str]) -> Table {
@@ -85,11 +101,12 @@ async fn levels(scene: &Scene, arguments: &Arguments) -> anyhow::Result<Table> {
         for (name, level) in levels {
             let client = scene.client()?.at_node(follower.address.clone()).with_read_level(level);
             // A session begins with an answer.
-            client.with_read_level(pb::ReadLevel::Linearizable).search(scene.question(0)).await?;
+            let first = pb::SearchRequest { query: scene.queries.first().cloned(), ..Default::default() };
+            client.with_read_level(pb::ReadLevel::Linearizable).search(first).await?;
             let probes_before = follower.probes().await?;
-            let outcome = closed(&client, scene, arguments.callers, Duration::from_secs(arguments.seconds)).await?;
+            let outcome = closed(client, scene, arguments).await?;
             let probes = (follower.probes().await? - probes_before).max(1.0);
-            let answered = outcome.latencies_us.len() as f64;
+            let answered = outcome.latency.len() as f64;
             let rate = answered / outcome.time.as_secs_f64();
             rates.entry(name).or_default().push((rate, outcome.ms(0.5), outcome.ms(0.99), answered / probes));
         }
@@ -122,11 +139,11 @@ async fn spread(scene: &Scene, arguments: &Arguments) -> anyhow::Result<Table> {
     let far = scene.data_centre_of_a_follower().await?;
     for (what, data_centre) in [("no data centre".to_owned(), None), (format!("in {far}"), Some(far))] {
         let client = scene.client_in(data_centre.as_deref())?;
-        let outcome = closed(&client, scene, arguments.callers, Duration::from_secs(arguments.seconds)).await?;
-        let answered = outcome.latencies_us.len() as f64;
+        let outcome = closed(client, scene, arguments).await?;
+        let answered = outcome.latency.len() as f64;
         let mut row = vec![what, format!("{:.0}", answered / outcome.time.as_secs_f64())];
         row.extend(names.iter().map(|name| {
-            let share = outcome.by_node.get(name).copied().unwrap_or_default() as f64 / answered;
+            let share = outcome.by_node.get(name).map_or(0, |latencies| latencies.len()) as f64 / answered;
             format!("{:.1} %", share * 100.0)
         }));
         table.add_row(row);
@@ -144,18 +161,21 @@ async fn tail(scene: &Scene, arguments: &Arguments) -> anyhow::Result<Table> {
         ("always 100 ms late", 1000),
     ] {
         for hedges in [false, true] {
-            let mut outcomes: Vec<Outcome> = Vec::new();
+            let (mut outcomes, mut attempts) = (Vec::new(), Vec::new());
             for _ in 0..arguments.rounds {
                 let client: AlertClient = scene.client()?.with_defaults(|defaults| defaults.without_hedges = !hedges);
+                let work = searches(client, scene);
                 // A client that has just begun does not know yet how long reads take.
-                open(&client, scene, TAIL_RATE, Duration::from_secs(1)).await?;
+                without_failures(load::open(&work, TAIL_RATE, 0, Duration::ZERO, Duration::from_secs(1)).await)?;
+                let attempts_before = scene.attempts();
                 let time = Duration::from_secs(arguments.seconds);
                 let troubles = trouble(scene, slow.id, slow_millis);
                 let outcome = tokio::select! {
-                    outcome = open(&client, scene, TAIL_RATE, time) => outcome?,
+                    outcome = load::open(&work, TAIL_RATE, 0, Duration::ZERO, time) => without_failures(outcome)?,
                     never = troubles => never,
                 };
                 scene.links.heal();
+                attempts.push((scene.attempts() - attempts_before) as f64 / outcome.latency.len() as f64);
                 outcomes.push(outcome);
             }
             let of = |pick: &dyn Fn(&Outcome) -> f64| median(outcomes.iter().map(pick).collect());
@@ -166,7 +186,7 @@ async fn tail(scene: &Scene, arguments: &Arguments) -> anyhow::Result<Table> {
                 format!("{:.2}", of(&|one| one.ms(0.99))),
                 format!("{:.2}", of(&|one| one.ms(0.999))),
                 format!("{:.1}", of(&|one| one.ms(1.0))),
-                format!("{:.3}", of(&|one| one.attempts as f64 / one.latencies_us.len() as f64)),
+                format!("{:.3}", median(attempts)),
             ]);
         }
     }
