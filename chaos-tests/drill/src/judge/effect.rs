@@ -22,8 +22,9 @@ pub(super) fn confirm(recording: &Recording, outages: &[Outage], injection: &Inj
         Kind::Overload => return Ok(format!("{} searches of the partner were rejected", injection.rejected)),
         Kind::StoreHang => return evidence(during.fails("tasks", None), "a node reported an overdue task"),
         Kind::CpuBusy => {
+            let before = during.status_at(injection.started_us).filter(|status| !status.members.is_empty());
             return evidence(
-                recording.members.iter().all(|node| during.is_slower(node.id)),
+                before.is_some_and(|status| status.members.iter().all(|node| during.is_slower(*node))),
                 "every node answered more slowly",
             );
         }

@@ -141,6 +141,9 @@ pub struct Fault {
     pub alerts: Option<u32>,
     /// For `fall-behind`: the bandwidth of its links to other nodes from its restart on.
     pub kbit_per_s: Option<u32>,
+    /// For `cpu-busy`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub threads_per_core: Option<u32>,
 }
 
 impl Fault {
@@ -156,6 +159,7 @@ impl Fault {
             searches_per_s: None,
             alerts: None,
             kbit_per_s: None,
+            threads_per_core: None,
         }
     }
 
@@ -171,6 +175,7 @@ impl Fault {
             ("delay_ms", self.delay_ms.is_some(), self.kind.has_delay()),
             ("offset_s", self.offset_s.is_some(), self.kind == Kind::ClockJump),
             ("searches_per_s", self.searches_per_s.is_some(), self.kind == Kind::Overload),
+            ("threads_per_core", self.threads_per_core.is_some(), self.kind == Kind::CpuBusy),
             ("alerts", self.alerts.is_some(), self.kind == Kind::FallBehind),
             ("kbit_per_s", self.kbit_per_s.is_some(), self.kind == Kind::FallBehind),
         ];
@@ -183,6 +188,7 @@ impl Fault {
         }
         self.delay_ms.map_or(Ok(()), |delay_ms| within("delay_ms", delay_ms, 10..=10_000))?;
         self.searches_per_s.map_or(Ok(()), |rate| within("searches_per_s", rate, 1..=100_000))?;
+        self.threads_per_core.map_or(Ok(()), |threads| within("threads_per_core", threads, 1..=64))?;
         self.alerts.map_or(Ok(()), |alerts| within("alerts", alerts, 1..=ALERTS_MAX))?;
         self.kbit_per_s.map_or(Ok(()), |rate| within("kbit_per_s", rate, KBIT_PER_S))?;
         ensure!(

@@ -14,6 +14,9 @@ const QUIET_S: f64 = 3.0;
 /// Between the starts of overlapping faults.
 const STAGGER_S: f64 = 0.5;
 
+/// Leaves enough CPU for the default load.
+const BUSY_THREADS_PER_CORE: u32 = 6;
+
 /// The `[random]` table of a scenario.
 #[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -21,6 +24,9 @@ pub struct Random {
     pub duration_s: u32,
     /// The faults that overlap, each on another node.
     pub at_once: usize,
+    /// No fault restarts the nodes of the first site, so that a leak shows in their memory.
+    #[serde(default)]
+    pub spare_first_site: bool,
 }
 
 /// The settings of a soak.
@@ -49,6 +55,13 @@ impl Soak {
             let overlapping = &faults[faults.len() - faults.len() % at_once..];
             let is_leader_free = overlapping.iter().all(|fault| fault.target != Some(Target::Leader));
             let role = if random.random_bool(0.6) && is_leader_free { Target::Leader } else { Target::Follower };
+            let restarts = matches!(kind, Kind::Kill | Kind::Stop | Kind::DiskFull | Kind::PowerLoss | Kind::Wipe);
+            let role = if restarts && base.random.is_some_and(|random| random.spare_first_site) {
+                let others = base.cluster.sites.get(1..).unwrap_or_default();
+                Target::Site(others.choose(&mut random).context("spare_first_site needs a second site")?.clone())
+            } else {
+                role
+            };
             let after_all_s = faults.iter().map(Fault::end_s).fold(0.0, f64::max) + QUIET_S;
             let at_s = overlapping.last().map_or(after_all_s, |before| before.at_s + STAGGER_S);
             // A node takes several seconds to notice a disk or clock fault.
@@ -61,6 +74,7 @@ impl Soak {
                     .has_delay()
                     .then(|| random.random_range(50..=150) * if kind == Kind::Slow { 1 } else { 6 }),
                 offset_s: (kind == Kind::ClockJump).then(|| random.random_range(60..=3600)),
+                threads_per_core: (kind == Kind::CpuBusy).then_some(BUSY_THREADS_PER_CORE),
                 ..Fault::new(kind, self.target.clone().unwrap_or(role), at_s, for_s.into())
             };
             if fault.end_s() > self.duration_s {
@@ -76,6 +90,16 @@ impl Soak {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_spared_site_is_never_restarted() {
+        let random = Some(Random { duration_s: 600, at_once: 1, spare_first_site: true });
+        let soak = Soak { seed: 1, duration_s: 600.0, kinds: vec![Kind::Kill, Kind::Wipe], target: None };
+        let faults = soak.scenario(Scenario { random, ..Scenario::default() }).unwrap().faults;
+        let targets =
+            std::collections::BTreeSet::from_iter(faults.into_iter().map(|it| it.target.unwrap().to_string()));
+        assert_eq!(Vec::from_iter(targets), ["site:edi", "site:man"]);
+    }
 
     #[test]
     fn a_seed_gives_the_same_valid_faults_one_at_a_time() {

@@ -27,6 +27,7 @@ use crate::{
 
 /// The size of a node's disk. The image is sparse.
 const DISK_MIB: u64 = 512;
+const DISK_MIB_PER_MINUTE: u64 = 6;
 /// Below the default reserve, which is a tenth of the disk.
 const LOW_DISK_FREE_MIB: u64 = 40;
 /// The time that a node has to stop after SIGTERM.
@@ -135,7 +136,9 @@ impl Local {
             node.configure(|config| (config.storage.block_cache_mib, config.storage.write_buffer_mib) = (mib, mib))?;
         }
         if self.scenario.uses(needs_disks) {
-            let disk = LoopDisk::create(DISK_MIB)?;
+            // The Raft log and the audit log grow throughout a soak.
+            let minutes = self.scenario.faults.iter().map(Fault::end_s).fold(0.0, f64::max) as u64 / 60;
+            let disk = LoopDisk::create(DISK_MIB + DISK_MIB_PER_MINUTE * minutes)?;
             node.configure(|config| {
                 let storage = &mut config.storage;
                 [storage.log_directory, storage.state_directory, storage.audit_directory] =
@@ -248,7 +251,9 @@ impl Injector for Local {
             Kind::DiskLow => nodes.iter().try_for_each(|node| self.disks[&node.id()].fill_nearly(LOW_DISK_FREE_MIB)),
             Kind::StoreHang => HungStore::inject(&self.cluster.directory().join(rebuild::STORE))
                 .map(|hung| self.hung_store = Some(hung)),
-            Kind::CpuBusy => Ok(BusyCores::start().map(|busy| self.busy = Some(busy))?),
+            Kind::CpuBusy => {
+                Ok(BusyCores::start(fault.threads_per_core.unwrap_or_default()).map(|busy| self.busy = Some(busy))?)
+            }
             Kind::Replace | Kind::Wipe | Kind::Restore => rebuild::destroy(&nodes),
             Kind::Overload => unreachable!("the drill sends an overload itself"),
         }
