@@ -23,7 +23,7 @@ use crate::{
     preflight::{self, Obstacle},
     raft::RaftOptions,
     recovery::rejoin::Rejoin,
-    seam::{Host, Lane, run},
+    seam::{Host, Lane},
     storage::{
         data_directory::DirectoryOptions,
         engine::rocks::{RocksEngines, RocksSettings},
@@ -146,7 +146,7 @@ impl Server {
         let sealer = TokenSealer::new(transport.token_key(&config.node.cluster_id), Arc::clone(&host.random));
         let tables = tokio::spawn(read_tables(Arc::clone(&host.blocking)));
         let (files, directories) = (Arc::clone(&host.files), config.storage.clone());
-        run(&*host.blocking, Lane::Snapshot, move || preflight::check_directories(&*files, &directories)).await?;
+        host.run(Lane::Snapshot, move || preflight::check_directories(&*files, &directories)).await?;
         let blueprint = Blueprint {
             engines: Arc::new(RocksEngines::new(rocks_settings(&config))),
             directories: data_directories(&config),

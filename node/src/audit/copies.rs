@@ -17,11 +17,7 @@ use prost::Message;
 use tokio::sync::{Mutex, watch};
 
 use super::{AuditLog, log::Content};
-use crate::{
-    backend::AuditError,
-    limits::AUDIT_GROUP_RECORDS_MAX,
-    seam::{Lane, run},
-};
+use crate::{backend::AuditError, limits::AUDIT_GROUP_RECORDS_MAX, seam::Lane};
 
 /// Keeps a record far below the size limit of the log.
 const CHANGES_PER_RECORD_MAX: usize = 4096;
@@ -43,7 +39,7 @@ impl AuditLog {
         loop {
             let (view, copied) = (view.clone(), self.copies.durable.borrow().clone());
             let (node, now_ms) = (self.options.node_name.clone(), self.host.clock.wall_ms());
-            let next = run(&*self.host.blocking, Lane::Read, move || next_copies(&*view, copied, &node, now_ms)).await;
+            let next = self.host.run(Lane::Read, move || next_copies(&*view, copied, &node, now_ms)).await;
             let (records, copied) = next.map_err(|error| AuditError::Unreadable(error.to_string()))?;
             if records.is_empty() {
                 return Ok(());

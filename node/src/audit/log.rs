@@ -25,12 +25,8 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc, oneshot, watch};
 use super::{
     SeamDisk,
     copies::Copies,
-    coverage::{
-        Starts, {self},
-    },
-    files::{
-        Beginnings, OpenError, Tail, {self},
-    },
+    coverage::{self, Starts},
+    files::{self, Beginnings, OpenError},
     find::{Finder, Page},
     history::History,
     sealing::{Sealer, Sealing},
@@ -42,8 +38,8 @@ use crate::{
     },
     health::{Condition, Duty, Health, Phase},
     limits,
-    ops::metric::{AUDIT_SYNC_DURATION, AUDIT_SYNC_SECONDS, AUDIT_SYNCS},
-    seam::{AppendFile, Host, Lane, run},
+    ops::metric::{AUDIT_SEQUENCE, AUDIT_SYNC_DURATION, AUDIT_SYNC_SECONDS, AUDIT_SYNCS},
+    seam::{AppendFile, Host, Lane},
     storage::DiskWork,
 };
 
@@ -100,10 +96,10 @@ impl AuditLog {
         let files = Arc::clone(&host.files);
         let (directory, cluster, node) =
             (options.directory.clone(), options.cluster_id.clone(), options.node_name.clone());
-        let tail = run(&*host.blocking, Lane::Audit, move || files::open(&*files, &directory, &cluster, &node)).await?;
+        let tail = host.run(Lane::Audit, move || files::open(&*files, &directory, &cluster, &node)).await?;
         let history = {
             let (own, options, has_records) = (host.clone(), options.clone(), tail.file.is_some());
-            run(&*host.blocking, Lane::Audit, move || {
+            host.run(Lane::Audit, move || {
                 History::open(&own, options.history_file, &options.directory, has_records)
                     .map_err(|error| OpenError::Io { path: options.directory, error })
             })
@@ -113,6 +109,7 @@ impl AuditLog {
         let room = Arc::new(Semaphore::new(limits::AUDIT_QUEUE_RECORDS_MAX));
         health.report(Condition::AuditUnwritable, false, "written and synced");
         let (head_sender, head) = watch::channel((tail.chain.next_sequence - 1, tail.chain.head));
+        metrics::gauge!(AUDIT_SEQUENCE).set(head.borrow().0 as f64);
         let work = DiskWork::new(host.clock.clone());
         let sealing = Arc::new(Sealing::new(&options.directory, tail.file.clone()));
         let writer = Writer {
@@ -121,13 +118,12 @@ impl AuditLog {
             work: work.clone(),
             host: host.clone(),
             options: options.clone(),
-            tail: Some(Open { chain: tail.chain.clone(), path: tail.file.clone(), file: None }),
+            tail: Some(Open { chain: tail.chain, path: tail.file, file: None }),
             attempts: Attempts::default(),
             head: head_sender,
             failed: None,
             health: health.clone(),
         };
-        drop::<Tail>(tail);
         health.task("audit writer", Phase::Exit).spawn(writer.run(waiting));
         Ok(Self {
             queue,
@@ -182,14 +178,14 @@ impl AuditLog {
             let last = self.sealing.last_file.lock().clone();
             let (files, sealing) = (self.host.files.clone(), self.sealing.clone());
             let list = move || sealing.directory.list(&SeamDisk(&*files));
-            let mut written = run(&*self.host.blocking, Lane::Read, list).await?;
+            let mut written = self.host.run(Lane::Read, list).await?;
             let listed_last = written.iter_mut().rfind(|file| Some(&file.path) == last.as_ref());
             let (files, sealing, head) = (self.host.files.clone(), self.sealing.clone(), self.head.clone());
             let measure = move || {
                 let (head, is_same) = (*head.borrow(), *sealing.last_file.lock() == last);
                 is_same.then(|| (head, last.map(|path| files.size_bytes(&path))))
             };
-            let Some((head, size)) = run(&*self.host.blocking, Lane::Audit, measure).await else { continue };
+            let Some((head, size)) = self.host.run(Lane::Audit, measure).await else { continue };
             if let Some((file, size)) = listed_last.zip(size) {
                 file.size_bytes = size?;
             }
@@ -203,10 +199,8 @@ impl AuditLog {
     async fn listing(&self) -> io::Result<(Vec<LogFile>, Starts)> {
         let (_, listed) = self.written().await?;
         let (host, beginnings) = (self.host.clone(), Arc::clone(&self.beginnings));
-        run(&*self.host.blocking, Lane::Read, move || {
-            Starts::of(&*host.files, &beginnings, &listed).map(|starts| (listed, starts))
-        })
-        .await
+        let read = move || Starts::of(&*host.files, &beginnings, &listed).map(|starts| (listed, starts));
+        self.host.run(Lane::Read, read).await
     }
 
     /// Sequence and hash of the last durable record: what is anchored through Raft.
@@ -261,9 +255,7 @@ impl AuditBackend for AuditLog {
             let (host, directory) = (self.host.clone(), self.options.directory.clone());
             let sealing = self.sealing.clone();
             let retire = move || coverage::retire(&*host.files, &sealing, &directory, &listed, &starts, before_ms);
-            run(&*self.host.blocking, Lane::Read, retire)
-                .await
-                .map_err(|error| AuditError::Unwritable(error.to_string()))
+            self.host.run(Lane::Read, retire).await.map_err(|error| AuditError::Unwritable(error.to_string()))
         })
     }
 
@@ -282,9 +274,8 @@ impl AuditBackend for AuditLog {
             // One file at a time in memory, and none any more once the caller has gone.
             for file in left.by_ref() {
                 let host = self.host.clone();
-                verifier = run(&*self.host.blocking, Lane::Read, move || files::verify(&*host.files, &file, verifier))
-                    .await
-                    .map_err(unreadable)?;
+                let verify = move || files::verify(&*host.files, &file, verifier);
+                verifier = self.host.run(Lane::Read, verify).await.map_err(unreadable)?;
                 if self.host.clock.boot() >= until {
                     break;
                 }
@@ -335,7 +326,7 @@ impl AuditBackend for AuditLog {
                 (finder, chosen.into_iter())
             };
             let mut left;
-            (finder, left) = run(&*self.host.blocking, Lane::Read, begin).await;
+            (finder, left) = self.host.run(Lane::Read, begin).await;
             // One file at a time in memory, and none any more once the caller has gone.
             while !finder.is_done()
                 && let Some(file) = left.next()
@@ -347,7 +338,7 @@ impl AuditBackend for AuditLog {
                 let first = file.first_sequence().unwrap_or(0);
                 let read = move || (finder.read(&*host.files, &sealing, &file), finder);
                 let last;
-                (last, finder) = run(&*self.host.blocking, Lane::Read, read).await;
+                (last, finder) = self.host.run(Lane::Read, read).await;
                 let log_id = self.history.log_id();
                 match last {
                     Ok(Some(last)) if !finder.is_done() => {
@@ -361,9 +352,7 @@ impl AuditBackend for AuditLog {
                 }
             }
             let is_end = left.next().is_none();
-            run(&*self.host.blocking, Lane::Read, move || Ok(AuditPage { missing, ..finder.finish(is_end) }))
-                .await
-                .map_err(unreadable)
+            Ok(self.host.run(Lane::Read, move || AuditPage { missing, ..finder.finish(is_end) }).await)
         })
     }
 }
@@ -456,8 +445,7 @@ impl Writer {
         let mut tail = self.tail.take().expect("one write at a time, and each gives the tail back");
         let (host, directory, head) = (self.host.clone(), self.options.directory.clone(), self.head.clone());
         let (history, sealing) = (Arc::clone(&self.history), self.sealing.clone());
-        self.work.begin();
-        let (tail, result) = run(&*self.host.blocking, Lane::Audit, move || {
+        let write = move || {
             let mut bytes = Vec::with_capacity(records.len() * FRAME_BYTES_USUAL);
             let mut receipts = Vec::with_capacity(records.len());
             let first = tail.chain.next_sequence;
@@ -474,13 +462,14 @@ impl Writer {
                 head.send_replace((tail.chain.next_sequence - 1, tail.chain.head));
             }
             (tail, result.map(|()| receipts))
-        })
-        .await;
+        };
+        self.work.begin();
+        let (tail, result) = self.host.run(Lane::Audit, write).await;
         self.work.end();
 
         self.tail = Some(tail);
         let receipts = result.map_err(|error| AuditError::Unwritable(error.to_string()))?;
-        metrics::gauge!(crate::ops::metric::AUDIT_SEQUENCE).set(self.head.borrow().0 as f64);
+        metrics::gauge!(AUDIT_SEQUENCE).set(self.head.borrow().0 as f64);
         Ok(receipts)
     }
 

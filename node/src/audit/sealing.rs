@@ -19,7 +19,7 @@ use tokio::{
 use super::SeamDisk;
 use crate::{
     health::{Duty, Round},
-    seam::{FileSystem, Host, Lane, run},
+    seam::{FileSystem, Host, Lane},
 };
 
 /// A file that could not be sealed is tried again this often.
@@ -120,7 +120,7 @@ impl Duty<Host> for Sealer {
         let (sealing, files) = (self.sealing.clone(), host.files.clone());
         if let Some(file) = self.queue.pop() {
             let path = file.path.clone();
-            if let Err(error) = run(&*host.blocking, Lane::Idle, move || sealing.seal(&*files, &file)).await {
+            if let Err(error) = host.run(Lane::Idle, move || sealing.seal(&*files, &file)).await {
                 tracing::error!(file = %path.display(), %error, "failed to seal an audit file");
                 self.failed.insert(path);
             }
@@ -129,7 +129,7 @@ impl Duty<Host> for Sealer {
         if timeout_at(self.retry_at, sealing.work.notified()).await.is_err() {
             (self.failed, self.retry_at) = (BTreeSet::new(), Instant::now() + RETRY_INTERVAL);
         }
-        let listed = run(&*host.blocking, Lane::Read, move || sealing.directory.list(&SeamDisk(&*files))).await;
+        let listed = host.run(Lane::Read, move || sealing.directory.list(&SeamDisk(&*files))).await;
         let listed = listed.inspect_err(|error| tracing::warn!(%error, "failed to list the audit files to seal"));
         self.queue = Directory::closed(listed.ok()?);
         self.queue.retain(|file| !file.is_indexed && !self.failed.contains(&file.path));

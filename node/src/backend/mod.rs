@@ -123,6 +123,17 @@ pub enum Leadership {
     Other(pb::LeaderHint),
 }
 
+impl Leadership {
+    /// The leader's term; 0 if no leader is known.
+    pub(crate) fn term(&self) -> u64 {
+        match self {
+            Self::Unknown => 0,
+            Self::Me { term } => *term,
+            Self::Other(hint) => hint.term,
+        }
+    }
+}
+
 /// This node, as its configuration says.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NodeAbout {

@@ -120,10 +120,8 @@ impl Admin {
         let answer = acknowledged.is_none().then_some(without_quorum);
         let mut asked: Option<Instant> = None;
         loop {
-            let (applied, built) = {
-                let now = self.node.metrics();
-                (index(now.last_applied), index(now.snapshot))
-            };
+            let now = self.node.metrics();
+            let (applied, built) = (index(now.last_applied), index(now.snapshot));
             if built >= wanted {
                 return Ok(pb::TriggerSnapshotResponse { snapshot_index: built, answer });
             }
@@ -224,9 +222,7 @@ impl Admin {
     /// Sets the replicated time to the median of the voters' clocks, however far away that is.
     async fn set_time_to_clocks(&self, deadline: Deadline) -> Result<pb::SetTimeResponse, AdminError> {
         let inner = &self.node;
-        if !inner.view().leads() {
-            return Err(AdminError::NotLeader { hint: inner.view().hint() });
-        }
+        inner.view().require_leader()?;
         let (from_ms, to_ms) = (inner.newest()?.meta.time_ms, inner.view().median_time_ms());
         // A single wrong or silent clock must not decide the median here.
         if !inner.view().clocks_agree_on(to_ms) {
@@ -264,8 +260,13 @@ impl Admin {
         Ok(pb::AcceptLossResponse { accepted_now: true, answer: None })
     }
 
-    fn membership_response(&self) -> pb::MembershipResponse {
-        pb::MembershipResponse { members: self.members(), answer: None }
+    async fn members_after(
+        &self,
+        deadline: Deadline,
+        change: impl Future<Output = Result<(), AdminError>>,
+    ) -> Result<pb::MembershipResponse, AdminError> {
+        within(deadline, change).await?;
+        Ok(pb::MembershipResponse { members: self.members(), answer: None })
     }
 }
 
@@ -293,24 +294,15 @@ impl AdminBackend for Admin {
         node: pb::AddLearnerRequest,
         deadline: Deadline,
     ) -> BoxFuture<'_, Result<pb::MembershipResponse, AdminError>> {
-        Box::pin(async move {
-            within(deadline, join::add_learner(&self.node, &node, deadline)).await?;
-            Ok(self.membership_response())
-        })
+        Box::pin(async move { self.members_after(deadline, join::add_learner(&self.node, &node, deadline)).await })
     }
 
     fn promote(&self, node_id: u64, deadline: Deadline) -> BoxFuture<'_, Result<pb::MembershipResponse, AdminError>> {
-        Box::pin(async move {
-            within(deadline, self.node.changes().promote(node_id, deadline)).await?;
-            Ok(self.membership_response())
-        })
+        Box::pin(self.members_after(deadline, self.node.changes().promote(node_id, deadline)))
     }
 
     fn remove(&self, node_id: u64, deadline: Deadline) -> BoxFuture<'_, Result<pb::MembershipResponse, AdminError>> {
-        Box::pin(async move {
-            within(deadline, self.node.changes().remove(node_id, deadline)).await?;
-            Ok(self.membership_response())
-        })
+        Box::pin(self.members_after(deadline, self.node.changes().remove(node_id, deadline)))
     }
 
     fn transfer_leader(

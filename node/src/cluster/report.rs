@@ -11,7 +11,7 @@ use super::placement::Placement;
 use crate::{
     health::{Condition, Effect},
     raft::{RaftNode, transport::advertisements::store_wants_vote},
-    seam::{Lane, run},
+    seam::Lane,
     storage::Storage,
 };
 
@@ -59,7 +59,7 @@ impl Reporter {
         }
         let (host, directory) = (self.node.host(), self.node.storage().directory.clone());
         let files = host.files.clone();
-        run(&*host.blocking, Lane::Snapshot, move || store_wants_vote(&*files, &directory, request.wants_vote)).await?;
+        host.run(Lane::Snapshot, move || store_wants_vote(&*files, &directory, request.wants_vote)).await?;
         self.node.hello().advertisements.set_own(&self.node.options().node, request.wants_vote);
         Ok(self.report().await)
     }

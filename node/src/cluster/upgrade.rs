@@ -32,9 +32,7 @@ pub(super) async fn finalise_upgrade(
     node: &RaftNode,
     deadline: Deadline,
 ) -> Result<pb::FinaliseUpgradeResponse, AdminError> {
-    if !node.view().leads() {
-        return Err(AdminError::NotLeader { hint: node.view().hint() });
-    }
+    node.view().require_leader()?;
     let pb::Versions { feature_version: previous, feature_version_supported: level, .. } = versions(node)?;
     for (id, connection) in connections(node).await {
         let obstacle = match connection.map(|connection| connection.command_level_supported) {

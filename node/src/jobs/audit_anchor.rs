@@ -3,19 +3,14 @@
 
 use std::time::Duration;
 
-use alert_core::{pb::RaftFrame, state::command::Command};
+use alert_core::state::command::Command;
 use tokio::{sync::watch, time::timeout};
 
 use crate::{
     backend::Deadline,
     health::{Duty, Round},
     limits::AUDIT_ANCHOR_INTERVAL,
-    raft::{
-        RaftNode,
-        limits::ANCHOR_PATIENCE,
-        propose::store_proposal,
-        transport::{peers::ConnectionKind, wire},
-    },
+    raft::{RaftNode, limits::ANCHOR_PATIENCE, propose::store_proposal, transport::wire},
     storage::types::NodeId,
 };
 
@@ -47,9 +42,8 @@ async fn send(node: &RaftNode, head: AuditHead) -> Result<(), String> {
     if leader == node.id() {
         return propose(node, leader, head).await;
     }
-    let connection = node.peers().connection(leader, ConnectionKind::Forward, ANCHOR_PATIENCE).await;
-    let mut client = connection.map_err(|error| error.to_string())?.client();
-    let sent = client.anchor_audit(RaftFrame { payload: wire::encode(&head) }).await;
+    let mut client = node.peers().client(leader, ANCHOR_PATIENCE).await?;
+    let sent = client.anchor_audit(wire::frame(&head)).await;
     sent.map(drop).map_err(|status| status.message().to_owned())
 }
 

@@ -2,10 +2,7 @@
 
 use std::{collections::BTreeMap, time::Duration};
 
-use alert_core::{
-    pb::RaftFrame,
-    state::{HashMark, Meta, command::Command, read_hash_mark},
-};
+use alert_core::state::{HashMark, Meta, command::Command, read_hash_mark};
 use futures::future::join_all;
 use tokio::time::{Instant, sleep, timeout};
 
@@ -13,10 +10,7 @@ use crate::{
     health::{Condition, Duty, Round},
     raft::{
         RaftNode,
-        transport::{
-            peers::{ConnectionKind, Peers},
-            wire,
-        },
+        transport::{peers::Peers, wire},
     },
     storage::types::NodeId,
 };
@@ -95,9 +89,8 @@ impl Duty<RaftNode> for HashCheck {
 /// The hash that a voter noted in `round`; `None` if it does not answer or lags.
 async fn hash_of(peers: &Peers, node: NodeId, round: u64) -> Option<u128> {
     for _ in 0..ATTEMPTS {
-        let connection = peers.connection(node, ConnectionKind::Forward, CONNECT_TIMEOUT).await.ok()?;
-        let mut client = connection.client();
-        let asked = client.hash_mark(RaftFrame { payload: wire::encode(&()) });
+        let mut client = peers.client(node, CONNECT_TIMEOUT).await.ok()?;
+        let asked = client.hash_mark(wire::frame(&()));
         let reply = timeout(peers.reply_timeout(node), asked).await.ok()?.ok()?;
         match wire::decode::<Option<HashMark>>(&reply.into_inner().payload).ok()? {
             Some(mark) if mark.round == round => return Some(mark.hash),

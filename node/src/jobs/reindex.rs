@@ -3,10 +3,7 @@
 
 use std::time::Duration;
 
-use alert_core::{
-    pb::RaftFrame,
-    state::{IndexBuild, command::Command, read_rules},
-};
+use alert_core::state::{IndexBuild, command::Command, read_rules};
 use futures::future::join_all;
 use tokio::time::timeout;
 
@@ -14,12 +11,9 @@ use crate::{
     health::{Condition, Duty, Round},
     raft::{
         RaftNode,
-        transport::{
-            peers::{ConnectionKind, Peers},
-            wire,
-        },
+        transport::{peers::Peers, wire},
     },
-    seam::{Lane, run},
+    seam::Lane,
     storage::{
         state::{StateError, Worked},
         types::NodeId,
@@ -80,7 +74,7 @@ impl Duty<RaftNode> for IndexWork {
             let began = clock.boot();
             state.work_on_index().map(|worked| (worked, clock.boot().saturating_sub(began)))
         };
-        let worked = run(&*node.host().blocking, Lane::Read, work).await;
+        let worked = node.host().run(Lane::Read, work).await;
         match worked.inspect_err(|error| tracing::error!(%error, "failed to build or drop a search index")).ok()? {
             (Worked::Nothing, _) => Some(LOOK_INTERVAL),
             // Half of the time is left to those who apply and search.
@@ -139,12 +133,9 @@ async fn try_switch(node: &RaftNode, version: u32) -> String {
 
 async fn ask(peers: &Peers, node: NodeId, normaliser: u32) -> Result<wire::IndexReply, String> {
     let answer = async {
-        let connection = peers
-            .connection(node, ConnectionKind::Forward, CONNECT_TIMEOUT)
-            .await
-            .map_err(|error| error.to_string())?;
-        let frame = RaftFrame { payload: wire::encode(&wire::IndexAsked { normaliser }) };
-        let reply = connection.client().next_index(frame).await.map_err(|status| status.message().to_owned())?;
+        let mut client = peers.client(node, CONNECT_TIMEOUT).await?;
+        let frame = wire::frame(&wire::IndexAsked { normaliser });
+        let reply = client.next_index(frame).await.map_err(|status| status.message().to_owned())?;
         peers.note_contact(node);
         wire::decode(&reply.into_inner().payload).map_err(|error| error.to_string())
     };

@@ -8,7 +8,7 @@ use crate::{
     health::{Condition, Duty, Round},
     ops::metric,
     raft::RaftNode,
-    seam::{Lane, run},
+    seam::Lane,
     storage::state::{Scrub, StateError, StateStore},
 };
 
@@ -50,7 +50,7 @@ impl Duty<RaftNode> for Scrubber {
         }
         self.reported = damage;
         let Some(mut pass) = self.pass.take() else { return Some(POLL) };
-        let (step, pass) = run(&*node.host().blocking, Lane::Read, move || (pass.step(STEP_BYTES), pass)).await;
+        let (step, pass) = node.host().run(Lane::Read, move || (pass.step(STEP_BYTES), pass)).await;
         match step {
             Ok(false) => {
                 self.pass = Some(pass);
@@ -71,6 +71,6 @@ impl Duty<RaftNode> for Scrubber {
 
 async fn write_mark(node: &RaftNode, write: fn(&StateStore) -> Result<(), StateError>) -> Option<()> {
     let state = node.storage().state.clone();
-    let written = run(&*node.host().blocking, Lane::Read, move || write(&state)).await;
+    let written = node.host().run(Lane::Read, move || write(&state)).await;
     written.inspect_err(|error| tracing::warn!(%error, "failed to write the state's corruption mark")).ok()
 }

@@ -9,7 +9,7 @@ use tokio::time::Instant;
 
 use super::{Maintenance, s3_options};
 use crate::{
-    seam::{Host, Lane, run},
+    seam::{Host, Lane},
     storage::data_directory::replace_file,
 };
 
@@ -53,7 +53,7 @@ impl Destination {
             let open = if was_used { Store::open } else { Store::create };
             (recent.map_or_else(|| open(&location, &options).map(|store| (Instant::now(), store)), Ok), was_used)
         };
-        let (opened, was_used) = run(&*self.host.blocking, Lane::Read, open).await;
+        let (opened, was_used) = self.host.run(Lane::Read, open).await;
         let store = self.opened.lock().insert(opened?).1.clone();
         ensure!(
             !was_used || store.is_marked().await?,
@@ -67,14 +67,14 @@ impl Destination {
         let _claiming = self.claiming.lock().await;
         store.mark().await?;
         let (files, memory, location) = (self.host.files.clone(), self.memory.clone(), self.location.clone());
-        Ok(run(&*self.host.blocking, Lane::Read, move || replace_file(&*files, &memory, location.as_bytes())).await?)
+        Ok(self.host.run(Lane::Read, move || replace_file(&*files, &memory, location.as_bytes())).await?)
     }
 
     /// True if a cluster has written backups here. A missing directory has none.
     pub async fn is_used(&self) -> anyhow::Result<bool> {
         let (location, options, given) = (self.location.clone(), self.options.clone(), self.given.clone());
         let open = move || given.map_or_else(|| Store::open(&location, &options), Ok);
-        match run(&*self.host.blocking, Lane::Read, open).await {
+        match self.host.run(Lane::Read, open).await {
             Err(alert_backup::Error::NotFound(_)) => Ok(false),
             store => Ok(store?.is_used().await?),
         }

@@ -11,7 +11,7 @@ use crate::{
     backend::{AdminBackend, AdminError, BoxFuture, Deadline, Store},
     cluster::Admin,
     net::Transport,
-    seam::{Host, Lane, run},
+    seam::{Host, Lane},
     storage::{
         backup::{Export, Inspection},
         engine::Engines,
@@ -135,5 +135,5 @@ async fn blocking<T: Send + 'static, E: Display + Send + 'static>(
     host: &Host,
     work: impl FnOnce() -> Result<T, E> + Send + 'static,
 ) -> Result<T, String> {
-    run(&*host.blocking, Lane::Read, work).await.map_err(|error| error.to_string())
+    host.run(Lane::Read, work).await.map_err(|error| error.to_string())
 }

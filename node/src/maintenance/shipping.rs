@@ -12,7 +12,7 @@ use crate::{
     audit::{AuditLog, SeamDisk},
     backend::AuditBackend,
     health::{Condition, Duty, Round},
-    seam::{Lane, run},
+    seam::Lane,
 };
 
 /// The files that identify an audit directory.
@@ -150,5 +150,5 @@ async fn read(node: &Maintenance, path: &Path, offset: u64, length: u64) -> anyh
         bytes if bytes.is_empty() => Err(io::Error::from(io::ErrorKind::UnexpectedEof)),
         bytes => Ok(bytes),
     };
-    run(&*node.host.blocking, Lane::Read, read).await.map_err(|error| anyhow!("{}: {error}", path.display()))
+    node.host.run(Lane::Read, read).await.map_err(|error| anyhow!("{}: {error}", path.display()))
 }

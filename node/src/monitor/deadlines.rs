@@ -8,13 +8,7 @@ use alert_core::state::{
 use metrics::gauge;
 use tokio::time::Instant;
 
-use crate::{
-    backend::{Level, ReadHandle, Store},
-    health::Round,
-    ops::metric,
-    raft::RaftNode,
-    seam::{Lane, run},
-};
+use crate::{backend::ReadHandle, health::Round, ops::metric, raft::RaftNode, seam::Lane};
 
 const INTERVAL: Duration = Duration::from_secs(5);
 /// The pause after a pass is at least this many times as long as the pass, so a large backlog costs little CPU time.
@@ -23,9 +17,9 @@ const PAUSE_MAX: Duration = Duration::from_secs(300);
 
 /// Keeps the metrics up to date.
 pub async fn watch(node: RaftNode) -> Round {
-    let Ok(handle) = node.read(Level::Local, Instant::now() + INTERVAL).await else { return Some(INTERVAL) };
+    let Ok(handle) = node.served() else { return Some(INTERVAL) };
     let (started, now_ms) = (Instant::now(), handle.meta.time_ms.max(node.host().clock.wall_ms()));
-    let measured = run(&*node.host().blocking, Lane::Read, move || measure(&handle, now_ms)).await;
+    let measured = node.host().run(Lane::Read, move || measure(&handle, now_ms)).await;
     measured.inspect_err(|error| tracing::warn!(%error, "failed to count missed deadlines")).ok()?;
     Some((started.elapsed() * PAUSE_FACTOR).clamp(INTERVAL, PAUSE_MAX))
 }

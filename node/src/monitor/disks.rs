@@ -8,7 +8,7 @@ use crate::{
     health::{Condition, Duty, Round},
     ops::metric,
     raft::RaftNode,
-    seam::{DiskUsage, Lane, run},
+    seam::{DiskUsage, Lane},
     storage::set_aside::Disks,
 };
 
@@ -38,7 +38,7 @@ impl DiskSpace {
 impl Duty<RaftNode> for DiskSpace {
     async fn round(&mut self, node: &RaftNode) -> Round {
         let (paths, files) = (self.directories.clone(), node.host().files.clone());
-        let usages = run(&*node.host().blocking, Lane::Read, move || paths.map(|(_, path)| files.usage(&path))).await;
+        let usages = node.host().run(Lane::Read, move || paths.map(|(_, path)| files.usage(&path))).await;
         let is_complete = usages.iter().all(Result::is_ok);
         for (((name, path), usage), shortage) in self.directories.iter().zip(usages).zip(&mut self.shortages) {
             let failed =

@@ -8,11 +8,7 @@ use alert_core::{
     state::{is_founded, read_home},
 };
 
-use crate::{
-    backend::{Deadline, Level, Store},
-    health::Condition,
-    raft::RaftNode,
-};
+use crate::{health::Condition, raft::RaftNode};
 
 const INTERVAL: Duration = Duration::from_millis(200);
 
@@ -31,7 +27,7 @@ pub fn configured(config: &NodeConfig, option: Option<&str>) -> Result<Option<&'
 /// Makes the node unready if it is set up for another country than its cluster.
 pub(super) async fn watch(node: RaftNode, configured: &'static str) {
     let home = loop {
-        if let Ok(handle) = node.read(Level::Local, Deadline::now() + INTERVAL).await
+        if let Ok(handle) = node.served()
             && let (Ok(true), Ok(home)) = (is_founded(&*handle.view), read_home(&*handle.view))
         {
             break home;

@@ -54,7 +54,7 @@ pub(crate) async fn start(admin: &Admin, audit: &AuditLog, directories: Disks, s
         detector("home country").spawn(home::watch(node.clone(), configured));
     }
     detector("speed").repeat(admin, speed::Speed::new(node, audit.disk_work()));
-    detector("conditions").repeat(admin, node::NodeGauges::new(audit.head()));
+    detector("conditions").repeat(admin, node::NodeGauges::default());
     health
         .job("deadlines")
         .retry_after(Duration::from_secs(5), Duration::from_secs(300))

@@ -4,11 +4,10 @@ use std::{collections::BTreeSet, time::Duration};
 
 use alert_core::pb;
 use metrics::{counter, gauge};
-use tokio::sync::watch;
 
 use super::sources::SourceGauges;
 use crate::{
-    backend::{AdminBackend, Deadline, Leadership, Level, Store},
+    backend::{AdminBackend, Leadership, Store},
     cluster::Admin,
     health::{Condition, Duty, Effect, Round},
     ops::{Health, metric},
@@ -18,17 +17,11 @@ use crate::{
 const INTERVAL: Duration = Duration::from_millis(200);
 
 /// Keeps the conditions of consensus up to date, and exports all conditions.
+#[derive(Default)]
 pub struct NodeGauges {
-    audit_head: watch::Receiver<(u64, [u8; 32])>,
     checks: BTreeSet<String>,
     members: BTreeSet<String>,
     sources: SourceGauges,
-}
-
-impl NodeGauges {
-    pub fn new(audit_head: watch::Receiver<(u64, [u8; 32])>) -> Self {
-        Self { audit_head, checks: BTreeSet::new(), members: BTreeSet::new(), sources: SourceGauges::default() }
-    }
 }
 
 impl Duty<Admin> for NodeGauges {
@@ -37,12 +30,11 @@ impl Duty<Admin> for NodeGauges {
         health.expire();
         gauge!(metric::MAY_STOP).set(u8::from(admin.checks.detect()));
         gauge!(metric::VOTERS).set(node.view().membership().voter_ids().count() as f64);
-        gauge!(metric::AUDIT_SEQUENCE).set(self.audit_head.borrow().0 as f64);
         for (task, at) in health.successes() {
             gauge!(metric::TASK_SUCCESS_AGE, "task" => task).set(at.elapsed());
         }
-        look(admin, &mut self.members).await;
-        self.sources.update(node).await;
+        look(admin, &mut self.members);
+        self.sources.update(node);
         export_checks(health, &mut self.checks);
         Some(INTERVAL)
     }
@@ -61,7 +53,7 @@ fn export_checks(health: &Health, exported: &mut BTreeSet<String>) {
     }
 }
 
-async fn look(admin: &Admin, members: &mut BTreeSet<String>) {
+fn look(admin: &Admin, members: &mut BTreeSet<String>) {
     let (node, health) = (&admin.node, admin.node.health());
     let (leadership, raised) = (node.leadership().borrow().clone(), |condition| u8::from(health.is_raised(condition)));
     gauge!(metric::STATE_DAMAGED).set(raised(Condition::StateDamaged));
@@ -83,25 +75,17 @@ async fn look(admin: &Admin, members: &mut BTreeSet<String>) {
     gauge!(metric::STATE_AGE).set(node.state_age().map_or(f64::INFINITY, |age| age.as_secs_f64()));
     let lags = node.member_lags();
     // Who is no member any more lacks nothing.
-    members.retain(|member| {
-        let is_member = lags.iter().any(|(name, _)| name == member);
-        if !is_member {
-            gauge!(metric::MEMBER_LAG, "member" => member.clone()).set(0.0);
-        }
-        is_member
-    });
+    let names = lags.iter().map(|(name, _)| name.clone()).collect();
+    for gone in std::mem::replace(members, names).difference(members) {
+        gauge!(metric::MEMBER_LAG, "member" => gone.clone()).set(0.0);
+    }
     for (member, lag) in lags {
-        members.insert(member.clone());
         gauge!(metric::MEMBER_LAG, "member" => member).set(lag as f64);
     }
     gauge!(metric::IS_LEADER).set(f64::from(u8::from(matches!(leadership, Leadership::Me { .. }))));
     gauge!(metric::READY).set(u8::from(!health.has(Effect::Unready)));
-    gauge!(metric::TERM).set(match leadership {
-        Leadership::Unknown => 0.0,
-        Leadership::Me { term } => term as f64,
-        Leadership::Other(hint) => hint.term as f64,
-    });
-    if let Ok(handle) = node.read(Level::Local, Deadline::now() + INTERVAL).await {
+    gauge!(metric::TERM).set(leadership.term() as f64);
+    if let Ok(handle) = node.served() {
         for state in 1..=pb::AlertState::Deleted as i32 {
             let name = pb::AlertState::try_from(state).map_or("", |state| state.as_str_name());
             let count = handle.meta.alerts_by_state.get(&state).copied().unwrap_or(0);

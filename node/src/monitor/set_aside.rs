@@ -7,7 +7,7 @@ use alert_core::alert::time::iso_text;
 use crate::{
     health::{Condition, Round},
     raft::RaftNode,
-    seam::{Lane, run},
+    seam::Lane,
     storage::set_aside::{Disks, KEPT_MS},
 };
 
@@ -16,7 +16,7 @@ const INTERVAL: Duration = Duration::from_secs(10);
 /// Keeps the check `set aside` up to date.
 pub async fn watch(node: RaftNode, disks: Disks) -> Round {
     let host = node.host().clone();
-    let kept = run(&*node.host().blocking, Lane::Read, move || disks.expire(&host)).await;
+    let kept = node.host().run(Lane::Read, move || disks.expire(&host)).await;
     let failure = kept.as_ref().err().map(|error| format!("failed to delete data that was set aside: {error}"));
     node.health().set(Condition::SetAsideUndeleted, failure);
     let notice = kept.ok()?.map(|at_ms| {

@@ -1,17 +1,11 @@
 //! Metrics for the age of each synchronised source.
 
-use std::{collections::BTreeSet, time::Duration};
+use std::collections::BTreeSet;
 
 use alert_core::state::read_source_records;
 use metrics::gauge;
 
-use crate::{
-    backend::{Deadline, Level, Store},
-    ops::metric,
-    raft::RaftNode,
-};
-
-const READ_TIMEOUT: Duration = Duration::from_millis(50);
+use crate::{ops::metric, raft::RaftNode};
 
 /// The (source, authority) pairs that have gauges.
 #[derive(Default)]
@@ -19,8 +13,8 @@ pub(super) struct SourceGauges(BTreeSet<(String, String)>);
 
 impl SourceGauges {
     /// Publishes times, not ages, so that the values stay right while the node cannot read its state.
-    pub async fn update(&mut self, node: &RaftNode) {
-        let Ok(handle) = node.read(Level::Local, Deadline::now() + READ_TIMEOUT).await else { return };
+    pub fn update(&mut self, node: &RaftNode) {
+        let Ok(handle) = node.served() else { return };
         let Ok(records) = read_source_records(&*handle.view) else { return };
         let mut forgotten = std::mem::take(&mut self.0);
         for record in records {

@@ -20,7 +20,7 @@ use crate::{
     cluster::Admin,
     health::{Duty, Round},
     net::Transport,
-    seam::{Lane, RealFiles, run},
+    seam::{Lane, RealFiles},
     storage::data_directory::{CRL_VERSIONS, replace_file},
 };
 
@@ -104,7 +104,7 @@ impl Duty<Admin> for Enforcer {
         let revoked = read_revoked(&admin.node.storage().state.read().ok()?).ok()?;
         if revoked != *admin.checks.revoked.lock() {
             let (transport, list) = (self.0.clone(), revoked.clone());
-            run(&*admin.node.host().blocking, Lane::Read, move || transport.deny(list)).await;
+            admin.node.host().run(Lane::Read, move || transport.deny(list)).await;
             *admin.checks.revoked.lock() = revoked;
         }
         Some(REVOCATION_POLL)

@@ -22,7 +22,7 @@ use super::{
     transport::{clocks::VoterClocks, handshake::Hello, peers::Peers},
 };
 use crate::{
-    backend::Leadership,
+    backend::{AdminError, Leadership},
     health::Health,
     storage::types::{Membership, Node, NodeId, StoredMembership},
 };
@@ -103,6 +103,11 @@ impl ClusterView {
     /// True when this node leads and a quorum has confirmed it, whether or not proposals are held.
     pub fn leads(&self) -> bool {
         matches!(*self.known.lock().expect("held for this line only"), Leadership::Me { .. })
+    }
+
+    /// Fails with a hint to the leader, unless this node leads.
+    pub(crate) fn require_leader(&self) -> Result<(), AdminError> {
+        if self.leads() { Ok(()) } else { Err(AdminError::NotLeader { hint: self.hint() }) }
     }
 
     /// The leader, this node included.
@@ -230,21 +235,13 @@ impl ClusterView {
                     self.set_known(Leadership::Other(hint));
                 }
             }
-            let changed = if confirm {
-                tokio::select! {
-                    biased;
-                    () = stopping.cancelled() => return self.set_known(Leadership::Unknown),
-                    changed = changes.changed() => changed,
-                    () = quorum_confirms(&raft) => {
-                        self.set_known(Leadership::Me { term });
-                        continue;
-                    }
-                }
-            } else {
-                tokio::select! {
-                    biased;
-                    () = stopping.cancelled() => return self.set_known(Leadership::Unknown),
-                    changed = changes.changed() => changed,
+            let changed = tokio::select! {
+                biased;
+                () = stopping.cancelled() => return self.set_known(Leadership::Unknown),
+                changed = changes.changed() => changed,
+                () = quorum_confirms(&raft), if confirm => {
+                    self.set_known(Leadership::Me { term });
+                    continue;
                 }
             };
             if changed.is_err() {

@@ -17,7 +17,7 @@ use super::{
         wire,
     },
 };
-use crate::health::Condition;
+use crate::health::{Condition, Phase};
 
 /// Reports within the progress timeout. They come before the sender's HTTP/2 keep-alive is due, whose ping would wait
 /// behind its own data.
@@ -30,9 +30,10 @@ impl PeerLinkService for RaftRpc {
     async fn ping(&self, request: Request<pb::PeerPing>) -> Result<Response<pb::PeerPong>, Status> {
         self.caller(&request)?;
         let (pong, offer) = self.handler.pong();
-        let mut response = Response::new(pb::PeerPong { held: self.hello.held.entries(), ..pong });
+        let mut response = Response::new(pb::PeerPong { held: self.node.hello.held.entries(), ..pong });
         wire::put_header(response.metadata_mut(), OFFER_HEADER, &offer);
-        let wants_to_stop = self.health.is_raised(Condition::StopDelayed) || self.health.is_raised(Condition::Stopping);
+        let health = &self.node.options.health;
+        let wants_to_stop = health.is_raised(Condition::StopDelayed) || health.is_raised(Condition::Stopping);
         wire::put_header(response.metadata_mut(), STOP_HEADER, &wants_to_stop);
         Ok(response)
     }
@@ -59,11 +60,12 @@ impl PeerLinkService for RaftRpc {
         request: Request<pb::PeerReceivedRequest>,
     ) -> Result<Response<Self::ReceivedStream>, Status> {
         self.caller(&request)?;
-        let interval = self.no_progress / REPORTS_PER_TIMEOUT;
+        let interval = self.node.options.timings.no_progress / REPORTS_PER_TIMEOUT;
         let reports = stream::repeat(connection(&request)?.received_bytes.clone()).then(move |bytes| async move {
             sleep(interval).await;
             Ok(pb::PeerReceived { bytes: bytes.load(Ordering::Relaxed) })
         });
-        Ok(Response::new(reports.take_until(self.stopping.clone().cancelled_owned()).boxed()))
+        let stopping = self.node.options.health.stopping(Phase::Consensus);
+        Ok(Response::new(reports.take_until(stopping.cancelled_owned()).boxed()))
     }
 }

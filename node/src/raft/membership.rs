@@ -151,7 +151,7 @@ impl MembershipChanges {
         if let Some(reason) = self.no_quorum() {
             return Err(AdminError::NotReady(reason));
         }
-        if self.cluster.leads() { Ok(()) } else { Err(AdminError::NotLeader { hint: self.cluster.hint() }) }
+        self.cluster.require_leader()
     }
 
     /// The right to change the membership: on the leader, while no other change is under way, nor half made.
@@ -212,9 +212,7 @@ impl MembershipChanges {
             if since.is_some_and(|since| since.elapsed() >= self.promotion.stable_for) {
                 return Ok(());
             }
-            if !self.cluster.leads() {
-                return Err(AdminError::NotLeader { hint: self.cluster.hint() });
-            }
+            self.cluster.require_leader()?;
             if Instant::now() + LAG_LOOK >= deadline {
                 let lag =
                     self.lag(id).map_or_else(|| "an unknown number of entries".into(), |lag| format!("{lag} entries"));

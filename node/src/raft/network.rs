@@ -3,7 +3,7 @@
 
 use std::{future::Future, sync::Arc, time::Duration};
 
-use alert_core::{codec::CodecError, pb::RaftFrame};
+use alert_core::codec::CodecError;
 use bytes::Bytes;
 use futures::{Stream, StreamExt, stream};
 use openraft::{
@@ -128,7 +128,7 @@ impl Network {
         request: &Q,
         connect: Duration,
     ) -> Result<A, Error> {
-        let frame = RaftFrame { payload: wire::encode(request) };
+        let frame = wire::frame(request);
         let connection = self.peers.connection(target, ConnectionKind::Control, connect).await;
         let mut client = connection.map_err(|error| unreachable(&error))?.client();
         let reply = async {

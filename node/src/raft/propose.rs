@@ -210,10 +210,7 @@ impl Proposer {
     }
 
     fn answer_all(&self, error: &ProposeError) {
-        for command in self.gather_all() {
-            // A caller that has gone needs no answer.
-            let _ = command.answer.send(Err(error.clone()));
-        }
+        fail(self.gather_all(), error);
     }
 
     fn gather_all(&self) -> Vec<Waiting> {
@@ -277,9 +274,7 @@ impl Proposer {
         let entry = EncodedBatch(encode_batch(self.cluster.time_ms(), commands.len(), parts).into());
         let (responder, answered) = ProgressResponder::<TypeConfig, ClientWriteResult<TypeConfig>>::complete_only();
         if raft.client_write_ff(entry, Some(responder)).await.is_err() {
-            for command in commands {
-                let _ = command.answer.send(Err(ProposeError::Stopped));
-            }
+            fail(commands, &ProposeError::Stopped);
             return None;
         }
         Some(Box::pin(async move { (commands, answered.await.ok()) }))
@@ -287,6 +282,13 @@ impl Proposer {
 }
 
 type Outcome = (Vec<Waiting>, Option<ClientWriteResult<TypeConfig>>);
+
+fn fail(commands: Vec<Waiting>, error: &ProposeError) {
+    for command in commands {
+        // A caller that has gone needs no answer.
+        let _ = command.answer.send(Err(error.clone()));
+    }
+}
 
 /// Answers the callers; gives back commands that were surely not appended.
 fn settle((commands, outcome): Outcome) -> Option<Vec<Waiting>> {
@@ -303,9 +305,7 @@ fn settle((commands, outcome): Outcome) -> Option<Vec<Waiting>> {
         Some(Err(ClientWriteError::ForwardToLeader(_))) => Some(commands),
         // Discarded after it was appended, or consensus ended meanwhile: another leader may have committed it.
         Some(Err(_)) | None => {
-            for command in commands {
-                let _ = command.answer.send(Err(ProposeError::MaybeApplied));
-            }
+            fail(commands, &ProposeError::MaybeApplied);
             None
         }
     }

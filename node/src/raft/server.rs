@@ -1,6 +1,7 @@
 //! The Raft port: accepts and serves connections from other nodes.
 
 use std::{
+    io,
     sync::{
         Arc, OnceLock,
         atomic::{AtomicU64, Ordering},
@@ -69,15 +70,9 @@ pub async fn serve(
     stopping: CancellationToken,
 ) -> Result<(), tonic::transport::Error> {
     let incoming = stream::unfold(listener, |mut listener| async move {
-        let accepted = listener.accept().await;
-        let ended = accepted.is_err();
-        let item = accepted.map(|Accepted { stream, peer, remote_address }| {
-            Ridden::new(
-                stream,
-                ConnectionInfo { peer, remote_address, hello: Arc::default(), received_bytes: Arc::default() },
-            )
-        });
-        if ended { None } else { Some((item, listener)) }
+        let Accepted { stream, peer, remote_address } = listener.accept().await.ok()?;
+        let info = ConnectionInfo { peer, remote_address, hello: Arc::default(), received_bytes: Arc::default() };
+        Some((Ok::<_, io::Error>(Ridden::new(stream, info)), listener))
     });
     let link = PeerLinkServiceServer::new(service.clone());
     let service = RaftServiceServer::new(service)

@@ -13,33 +13,28 @@ use openraft::{
     async_runtime::WatchReceiver,
     raft::{AppendEntriesRequest, TransferLeaderRequest, VoteRequest},
 };
-use serde::{Serialize, de::DeserializeOwned};
+use serde::de::DeserializeOwned;
 use tokio::time::{Instant, sleep};
-use tokio_util::sync::CancellationToken;
 use tonic::{Request, Response, Status, Streaming};
 
 use super::{
-    Consensus, divergence,
-    failure_detector::FailureDetector,
-    leadership::ClusterView,
+    divergence,
     limits::APPEND_WORK_WINDOW,
-    read::{confirm, read_index::ReadPump},
+    node::Inner,
+    read::confirm,
     server::{ConnectionInfo, SaidHello},
-    snapshot::receive::SnapshotReceiver,
     transport::{
-        clocks::VoterClocks,
-        handshake::{Hello, HelloError, wire_version},
+        handshake::{HelloError, wire_version},
         link::Offer,
-        wire,
+        wire::{self, frame},
     },
 };
 use crate::{
     backend::{AdminError, ReadError},
-    health::{Condition, Effect, Health},
+    health::{Condition, Effect, Phase},
     seam::PeerIdentity,
     storage::{
-        DiskWork,
-        state::{StateError, StateStore},
+        state::StateError,
         types::{NodeId, TypeConfig},
     },
 };
@@ -66,28 +61,11 @@ pub(crate) trait PeerHandler: Send + Sync + 'static {
 #[derive(Clone)]
 pub struct RaftRpc {
     pub(super) handler: Arc<dyn PeerHandler>,
-    pub(super) health: Health,
-    pub(super) state: StateStore,
-    pub(super) raft: Consensus,
-    pub(super) hello: Arc<Hello>,
-    pub(super) clocks: Arc<VoterClocks>,
-    pub(super) cluster: Arc<ClusterView>,
-    pub(super) detector: FailureDetector,
-    pub(super) pump: ReadPump,
-    pub(super) snapshots: SnapshotReceiver,
-    /// What the log has for its disk to do.
-    pub(super) log_work: DiskWork,
-    /// A disk that is at one piece of work for so long stands still.
-    pub(super) no_progress: Duration,
-    pub(super) stopping: CancellationToken,
+    pub(super) node: Arc<Inner>,
 }
 
 fn decode<T: DeserializeOwned>(frame: &RaftFrame) -> Result<T, Status> {
     wire::decode(&frame.payload).map_err(|error| Status::invalid_argument(error.to_string()))
-}
-
-fn frame<T: Serialize>(message: &T) -> RaftFrame {
-    RaftFrame { payload: wire::encode(message) }
 }
 
 /// Consensus has stopped: to a peer that is as if the node were gone.
@@ -112,7 +90,7 @@ impl RaftRpc {
     /// Who calls, where it has to be a member by what this node knows: the leader knows.
     pub(super) fn member<T>(&self, request: &Request<T>) -> Result<SaidHello, Status> {
         let said = self.caller(request)?;
-        match self.hello.member(said.node_id) {
+        match self.node.hello.member(said.node_id) {
             Some(_) => Ok(said),
             None => Err(Status::permission_denied(format!("node {} is not a member of this cluster", said.node_id))),
         }
@@ -120,31 +98,32 @@ impl RaftRpc {
 
     /// Who asks for a vote, unless this node may have forgotten its earlier votes.
     fn candidate<T>(&self, request: &Request<T>) -> Result<SaidHello, Status> {
-        if self.health.has(Effect::DoNotVote) {
+        if self.node.options.health.has(Effect::DoNotVote) {
             return Err(Status::failed_precondition("this node's disk was rolled back, so it does not vote"));
         }
         self.caller(request)
     }
 
     fn check(&self, said: &SaidHello) -> Result<(), Status> {
-        if self.health.is_raised(Condition::LogDiverged) {
+        if self.node.options.health.is_raised(Condition::LogDiverged) {
             return Err(Status::failed_precondition(
                 "a disk was rolled back: this node has stopped taking part in consensus",
             ));
         }
-        let checked = self.hello.check_member(said.node_id, &said.incarnation);
+        let checked = self.node.hello.check_member(said.node_id, &said.incarnation);
         checked.map_err(|error| Status::permission_denied(error.to_string()))
     }
 
     /// Keeps entries from consensus while the log's disk stands still: waiting for the disk, it would keep in memory
     /// whatever it is sent, also when the sender has given up and sends the same again.
     async fn check_disk(&self) -> Result<(), Status> {
-        if self.log_work.age() < self.no_progress {
+        let (log_work, no_progress) = (self.node.storage.log.disk_work(), self.node.options.timings.no_progress);
+        if log_work.age() < no_progress {
             return Ok(());
         }
         // Refused at once, the sender would try again at once.
-        while self.log_work.age() >= self.no_progress {
-            sleep(self.no_progress / DISK_LOOKS).await;
+        while log_work.age() >= no_progress {
+            sleep(no_progress / DISK_LOOKS).await;
         }
         Err(Status::unavailable("this node's Raft log disk has stalled"))
     }
@@ -162,25 +141,25 @@ impl RaftRpc {
         request: wire::AppendRequest,
     ) -> Result<wire::AppendReply, Status> {
         self.check_history(&request)?;
-        self.detector.heard(request.vote);
+        self.node.detector.heard(request.vote);
         let request = AppendEntriesRequest::<TypeConfig>::try_from(request)
             .map_err(|error| Status::invalid_argument(error.to_string()))?;
         let range = wire::LogRange::from(&request);
-        let result = self.raft.append_entries(request).await.map_err(stopped)?;
+        let result = self.node.raft.append_entries(request).await.map_err(stopped)?;
         Ok(wire::AppendReply::new(result, range, said.wire_version))
     }
 
     async fn vote_request(&self, request: &Request<RaftFrame>) -> Result<VoteRequest<TypeConfig>, Status> {
         self.candidate(request)?;
         let asked: wire::VoteAsked = decode(request.get_ref())?;
-        self.raft.with_raft_state(move |state| asked.into_request(*state.vote_ref())).await.map_err(stopped)
+        self.node.raft.with_raft_state(move |state| asked.into_request(*state.vote_ref())).await.map_err(stopped)
     }
 
     /// Keeps this node from following a leader that lacks what is committed here.
     fn check_history(&self, request: &wire::AppendRequest) -> Result<(), Status> {
         let leader = request.vote;
         let committed = {
-            let metrics = self.raft.metrics();
+            let metrics = self.node.raft.metrics();
             let now = metrics.borrow_watched();
             // Consensus refuses all others; and who led before need not know what was committed since.
             let is_followed = match leader.term.cmp(&now.current_term) {
@@ -192,9 +171,9 @@ impl RaftRpc {
         };
         let Some(ours) = committed else { return Ok(()) };
         let Some(theirs) = divergence::contradiction(request, ours.into()) else { return Ok(()) };
-        let (node_id, leader, theirs) = (self.hello.node_id(), leader.node_id, theirs.into());
+        let (node_id, leader, theirs) = (self.node.hello.node_id(), leader.node_id, theirs.into());
         let error = HelloError::OtherLog { node_id, ours, leader, theirs };
-        self.hello.leave(&error);
+        self.node.hello.leave(&error);
         Err(Status::failed_precondition(error.to_string()))
     }
 }
@@ -203,9 +182,10 @@ pub(super) fn connection<T>(request: &Request<T>) -> Result<&ConnectionInfo, Sta
     request.extensions().get::<ConnectionInfo>().ok_or_else(|| Status::internal("the connection has no peer identity"))
 }
 
-fn require_node<T>(request: &Request<T>) -> Result<(), Status> {
+/// The node id in the caller's certificate.
+fn require_node<T>(request: &Request<T>) -> Result<NodeId, Status> {
     let node_id = connection(request)?.peer.node_id;
-    node_id.map(drop).ok_or_else(|| Status::permission_denied("this port accepts only node certificates"))
+    node_id.ok_or_else(|| Status::permission_denied("this port accepts only node certificates"))
 }
 
 type FrameStream = Pin<Box<dyn Stream<Item = Result<RaftFrame, Status>> + Send>>;
@@ -216,16 +196,15 @@ impl RaftService for RaftRpc {
 
     async fn hello(&self, request: Request<RaftHello>) -> Result<Response<RaftHello>, Status> {
         let info = connection(&request)?.clone();
-        let Some(certificate) = info.peer.node_id else {
-            return Err(Status::permission_denied("this port accepts only node certificates"));
-        };
+        let certificate = require_node(&request)?;
         let (headers, _, hello) = request.into_parts();
-        let check_held = |()| if hello.to_incarnation.is_empty() { Ok(()) } else { self.hello.check_held(&headers) };
-        if let Err(error) = self.hello.check_caller(&hello, certificate).and_then(check_held) {
+        let check_held =
+            |()| if hello.to_incarnation.is_empty() { Ok(()) } else { self.node.hello.check_held(&headers) };
+        if let Err(error) = self.node.hello.check_caller(&hello, certificate).and_then(check_held) {
             tracing::warn!(remote = info.remote_address, %error, "rejected a node's handshake");
             return Err(Status::permission_denied(error.to_string()));
         }
-        let answer = self.hello.say(hello.node_id, &hello.incarnation);
+        let answer = self.node.hello.say(hello.node_id, &hello.incarnation);
         let said = SaidHello {
             wire_version: wire_version(&hello).map_err(|error| Status::permission_denied(error.to_string()))?,
             node_id: hello.node_id,
@@ -236,15 +215,16 @@ impl RaftService for RaftRpc {
             return Err(Status::failed_precondition("this connection has already completed its handshake"));
         }
         let mut response = Response::new(answer);
-        self.hello.add_held(hello.node_id, response.metadata_mut());
-        let supported = self.state.release().command_level;
+        self.node.hello.add_held(hello.node_id, response.metadata_mut());
+        let supported = self.node.storage.state.release().command_level;
         response.metadata_mut().insert(wire::FEATURE_VERSION_HEADER, supported.into());
         Ok(response)
     }
 
     async fn form(&self, request: Request<InitRequest>) -> Result<Response<InitResponse>, Status> {
         let info = connection(&request)?;
-        if !info.peer.node_id.is_some_and(|id| alert_cluster_config::identity::certifies(id, self.hello.node_id())) {
+        if !info.peer.node_id.is_some_and(|id| alert_cluster_config::identity::certifies(id, self.node.hello.node_id()))
+        {
             return Err(Status::permission_denied("only the node itself or an operator may initialise the cluster"));
         }
         tracing::info!(remote = info.remote_address, "received a request to initialise the cluster");
@@ -276,7 +256,7 @@ impl RaftService for RaftRpc {
                 });
                 futures::future::ready(item)
             })
-            .take_until(self.stopping.clone().cancelled_owned());
+            .take_until(self.node.options.health.stopping(Phase::Consensus).cancelled_owned());
         Ok(Response::new(Box::pin(replies)))
     }
 
@@ -284,45 +264,46 @@ impl RaftService for RaftRpc {
         let said = self.caller(&request)?;
         let reply = self.append_entries(&said, decode(request.get_ref())?).await?;
         tracing::trace!(from = said.node_id, "heartbeat");
-        let reply = wire::HeartbeatReply { reply, wall_clock_ms: self.clocks.own_ms() };
+        let reply = wire::HeartbeatReply { reply, wall_clock_ms: self.node.clocks.own_ms() };
         Ok(Response::new(frame(&reply)))
     }
 
     async fn vote(&self, request: Request<RaftFrame>) -> Result<Response<RaftFrame>, Status> {
-        let response = self.raft.vote(self.vote_request(&request).await?).await.map_err(stopped)?;
+        let response = self.node.raft.vote(self.vote_request(&request).await?).await.map_err(stopped)?;
         Ok(Response::new(frame(&wire::VoteReply::from(response))))
     }
 
     async fn pre_vote(&self, request: Request<RaftFrame>) -> Result<Response<RaftFrame>, Status> {
-        let mut response = self.raft.pre_vote(self.vote_request(&request).await?).await.map_err(stopped)?;
-        response.vote_granted &= !self.detector.rejects_pre_votes();
+        let mut response = self.node.raft.pre_vote(self.vote_request(&request).await?).await.map_err(stopped)?;
+        response.vote_granted &= !self.node.detector.rejects_pre_votes();
         Ok(Response::new(frame(&wire::VoteReply::from(response))))
     }
 
     async fn transfer_leader(&self, request: Request<RaftFrame>) -> Result<Response<RaftFrame>, Status> {
         self.caller(&request)?;
         let asked: wire::TransferAsked = decode(request.get_ref())?;
-        let response = self.raft.handle_transfer_leader(TransferLeaderRequest::from(asked)).await.map_err(stopped)?;
+        let response =
+            self.node.raft.handle_transfer_leader(TransferLeaderRequest::from(asked)).await.map_err(stopped)?;
         Ok(Response::new(frame(&wire::TransferReply::from(response))))
     }
 
     async fn read_index(&self, request: Request<RaftFrame>) -> Result<Response<RaftFrame>, Status> {
         let said = self.caller(&request)?;
         let asked: wire::ReadIndexAsked = decode(request.get_ref())?;
-        self.clocks.note(said.node_id, asked.wall_clock_ms);
-        self.cluster.low_disks.note(said.node_id, &request);
-        let reply = if let Some(index) = confirm::by_follower(&self.raft, said.node_id, request.metadata()).await {
+        self.node.clocks.note(said.node_id, asked.wall_clock_ms);
+        self.node.cluster.low_disks.note(said.node_id, &request);
+        let reply = if let Some(index) = confirm::by_follower(&self.node.raft, said.node_id, request.metadata()).await {
             wire::ReadIndexReply::Index(index)
-        } else if self.cluster.leads() {
+        } else if self.node.cluster.leads() {
             let deadline = Instant::now() + Duration::from_millis(asked.patience_ms);
-            match self.pump.index(deadline).await {
+            match self.node.pump.index(deadline).await {
                 Ok(index) => wire::ReadIndexReply::Index(index),
                 Err(ReadError::Stopped) => return Err(stopped("this node is stopping")),
-                Err(_) if !self.cluster.leads() => wire::ReadIndexReply::NotLeader(self.cluster.leader_id()),
+                Err(_) if !self.node.cluster.leads() => wire::ReadIndexReply::NotLeader(self.node.cluster.leader_id()),
                 Err(_) => wire::ReadIndexReply::NoQuorum,
             }
         } else {
-            wire::ReadIndexReply::NotLeader(self.cluster.leader_id())
+            wire::ReadIndexReply::NotLeader(self.node.cluster.leader_id())
         };
         Ok(Response::new(frame(&reply)))
     }
@@ -341,7 +322,7 @@ impl RaftService for RaftRpc {
 
     async fn hash_mark(&self, request: Request<RaftFrame>) -> Result<Response<RaftFrame>, Status> {
         self.caller(&request)?;
-        let view = self.state.read().map_err(stopped)?;
+        let view = self.node.storage.state.read().map_err(stopped)?;
         Ok(Response::new(frame(&alert_core::state::read_hash_mark(&view).map_err(stopped)?)))
     }
 
@@ -354,7 +335,7 @@ impl RaftService for RaftRpc {
 
     async fn snapshot_offer(&self, request: Request<SnapshotManifest>) -> Result<Response<SnapshotWanted>, Status> {
         let said = self.caller(&request)?;
-        self.snapshots.offer(said.node_id, request.into_inner()).await.map(Response::new)
+        self.node.snapshots.offer(said.node_id, request.into_inner()).await.map(Response::new)
     }
 
     async fn snapshot_files(
@@ -362,6 +343,6 @@ impl RaftService for RaftRpc {
         request: Request<Streaming<SnapshotChunk>>,
     ) -> Result<Response<SnapshotInstalled>, Status> {
         let said = self.caller(&request)?;
-        self.snapshots.files(said.node_id, request.into_inner()).await.map(Response::new)
+        self.node.snapshots.files(said.node_id, request.into_inner()).await.map(Response::new)
     }
 }

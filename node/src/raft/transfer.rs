@@ -49,9 +49,7 @@ impl Transfers {
     /// # Errors
     /// Why it was not transferred.
     pub async fn transfer(&self, candidates: &[NodeId], deadline: Deadline) -> Result<(NodeId, u64), AdminError> {
-        if !self.cluster.leads() {
-            return Err(AdminError::NotLeader { hint: self.cluster.hint() });
-        }
+        self.cluster.require_leader()?;
         if candidates.is_empty() {
             return Err(AdminError::Refused("no other voter is reachable to take over leadership".into()));
         }

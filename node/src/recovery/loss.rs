@@ -13,7 +13,7 @@ use crate::{
     cluster::admin::propose_loss,
     health::{Condition, Phase},
     raft::{RaftNode, transport::peers::ConnectionKind},
-    seam::{Lane, run},
+    seam::Lane,
     storage::{
         inspect,
         log::entry::proposed_at_ms,
@@ -75,7 +75,7 @@ pub async fn leave_when_diverged(node: RaftNode) {
     stopping.run_until_cancelled(health.until(|health| health.reason(Condition::LogDiverged))).await;
     let Some(reason) = health.reason(Condition::LogDiverged) else { return };
     let (directory, files, stored) = (node.storage().directory.clone(), node.host().files.clone(), reason.clone());
-    let mark = run(&*node.host().blocking, Lane::Snapshot, move || directory.mark_suspect(&*files, &stored));
+    let mark = node.host().run(Lane::Snapshot, move || directory.mark_suspect(&*files, &stored));
     // It would still vote for itself, and lead without what was committed.
     tokio::join!(node.leave_consensus(), mark);
     if let Some(lost) = node.hello().unreported_loss.swap(None) {

@@ -12,7 +12,7 @@ use super::readmit::ask;
 use crate::{
     health::{Condition, Duty, Effect, Health, Round},
     raft::RaftNode,
-    seam::{Connector, Host, Lane, run},
+    seam::{Connector, Host, Lane},
     storage::set_aside::{Disks, NO_DATA},
 };
 
@@ -40,7 +40,7 @@ impl std::fmt::Debug for Rejoin {
 impl Rejoin {
     pub(crate) async fn on_disk<T: Send + 'static>(&self, work: impl FnOnce(&Disks, &Host) -> T + Send + 'static) -> T {
         let (disks, host) = (self.disks.clone(), self.host.clone());
-        run(&*self.host.blocking, Lane::Snapshot, move || work(&disks, &host)).await
+        self.host.run(Lane::Snapshot, move || work(&disks, &host)).await
     }
 
     /// Returns the new id, once the leader has agreed.

@@ -10,7 +10,7 @@ use super::loss::report_loss;
 use crate::{
     health::{Condition, Phase},
     raft::RaftNode,
-    seam::{Lane, run},
+    seam::Lane,
     storage::{backup::applied_checksum, data_directory::replace_file},
 };
 
@@ -91,7 +91,7 @@ impl Witness<'_> {
         tracing::error!("this node does not serve: {ROLLED_BACK}");
         let (files, path) = (self.0.host().files.clone(), self.verdict_file());
         let store = move || replace_file(&*files, &path, ROLLED_BACK.as_bytes());
-        if let Err(error) = run(&*self.0.host().blocking, Lane::Snapshot, store).await {
+        if let Err(error) = self.0.host().run(Lane::Snapshot, store).await {
             tracing::warn!(%error, "failed to record the rollback");
         }
         let stopping = self.0.health().stopping(Phase::Jobs);

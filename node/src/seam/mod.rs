@@ -38,4 +38,13 @@ impl Host {
             blocking: Arc::new(Threads::new()),
         }
     }
+
+    /// Runs `work` on `lane`. See [`run`].
+    pub(crate) fn run<T: Send + 'static>(
+        &self,
+        lane: Lane,
+        work: impl FnOnce() -> T + Send + 'static,
+    ) -> impl Future<Output = T> {
+        run(&*self.blocking, lane, work)
+    }
 }

@@ -20,7 +20,7 @@ use crate::{
     },
     backend::{AuditEntry, Deadline, Level},
     limits::WORK_STALENESS_MAX,
-    seam::{Lane, run},
+    seam::Lane,
 };
 
 /// Timeout of one call, read or proposal.
@@ -95,7 +95,7 @@ impl Courier {
         work: impl FnOnce(&Here) -> Result<T, ViewError> + Send + 'static,
     ) -> Step<T> {
         let here = here.clone();
-        Ok(run(&*self.api.host().blocking, Lane::Read, move || work(&here)).await?)
+        Ok(self.api.host().run(Lane::Read, move || work(&here)).await?)
     }
 
     pub fn passage(&self, here: &Here) -> Passage<'_> {

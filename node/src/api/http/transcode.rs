@@ -24,7 +24,7 @@ use crate::{
     },
     backend::Deadline,
     limits::{CALL_DEADLINE_DEFAULT, JSON_INLINE_BYTES_MAX},
-    seam::{Lane, run},
+    seam::Lane,
 };
 
 /// The request header with the caller's timeout, in milliseconds.
@@ -74,7 +74,7 @@ impl Transcoder {
             let _turn = turn;
             json::decode(input, &body).map(Bytes::from)
         };
-        run(&*self.api.host().blocking, Lane::Read, decode).await
+        self.api.host().run(Lane::Read, decode).await
     }
 
     /// On the wire, a unary call is a stream of one message in each direction.
@@ -110,7 +110,7 @@ impl Transcoder {
         let (output, is_small) = (self.method.output(), message.len() <= JSON_INLINE_BYTES_MAX);
         let verdicts = self.verdicts;
         let encode = move || json::encode(output, &message, verdicts);
-        let json = if is_small { encode() } else { run(&*self.api.host().blocking, Lane::Read, encode).await };
+        let json = if is_small { encode() } else { self.api.host().run(Lane::Read, encode).await };
         json.map_err(|error| self.lost(error))
     }
 

@@ -17,7 +17,7 @@ use crate::{
         errors::{ApiError, ApiResult, ErrorCode},
         request::call::Call,
     },
-    seam::{Lane, run},
+    seam::Lane,
 };
 
 /// Held by whoever waits; dropped with the call.
@@ -149,7 +149,7 @@ impl Api {
     ) -> ApiResult<T> {
         let left = Arc::new(AtomicBool::new(false));
         let (present, gone) = (Present(Arc::clone(&left)), Gone(left));
-        let done = run(&*self.host().blocking, Lane::Read, move || {
+        let done = self.host().run(Lane::Read, move || {
             let _turn = turn;
             gone.check()?;
             work(&gone)

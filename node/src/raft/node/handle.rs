@@ -25,7 +25,7 @@ use crate::{
         transfer::Transfers,
         transport::{handshake::Hello, peers::Peers},
     },
-    seam::{Host, Lane, run},
+    seam::{Host, Lane},
     storage::{
         Storage,
         types::{Node, NodeId, TypeConfig},
@@ -90,6 +90,12 @@ impl RaftNode {
         self.0.reads.newest()
     }
 
+    /// The newest state, if the node serves reads.
+    pub(crate) fn served(&self) -> Result<ReadHandle, ReadError> {
+        self.0.reads.check_ready()?;
+        self.newest()
+    }
+
     /// True while the node has no vote and no log.
     pub(crate) async fn is_empty(&self) -> bool {
         matches!(self.0.raft.is_initialized().await, Ok(false))
@@ -135,7 +141,7 @@ impl RaftNode {
         read: impl FnOnce(&dyn View) -> Result<T, ViewError> + Send + 'static,
     ) -> Option<T> {
         let handle = self.newest().ok()?;
-        let read = run(&*self.0.host.blocking, Lane::Read, move || read(&*handle.view)).await;
+        let read = self.0.host.run(Lane::Read, move || read(&*handle.view)).await;
         read.inspect_err(|error| tracing::error!(%error, what, "a background task failed to read the state")).ok()
     }
 

@@ -51,7 +51,7 @@ pub(super) struct Inner {
     pub(super) clocks: Arc<VoterClocks>,
     pub(super) cluster: Arc<ClusterView>,
     pub(super) peers: Peers,
-    detector: FailureDetector,
+    pub(super) detector: FailureDetector,
     pub(super) pump: ReadPump,
     pub(super) reads: Reads,
     pub(super) proposer: Proposer,
@@ -59,7 +59,7 @@ pub(super) struct Inner {
     host: Host,
     lineage: lineage::Lineage,
     pub(super) transfers: Transfers,
-    snapshots: SnapshotReceiver,
+    pub(super) snapshots: SnapshotReceiver,
     shipped: Arc<AtomicU64>,
     ready: watch::Sender<bool>,
     applied: watch::Sender<Applied>,
@@ -81,21 +81,7 @@ impl RaftNode {
         listener: Box<dyn Listener>,
         handler: Arc<dyn PeerHandler>,
     ) -> Result<(), tonic::transport::Error> {
-        let service = RaftRpc {
-            handler,
-            health: self.health().clone(),
-            state: self.0.storage.state.clone(),
-            raft: self.0.raft.clone(),
-            hello: self.0.hello.clone(),
-            clocks: self.0.clocks.clone(),
-            cluster: self.0.cluster.clone(),
-            detector: self.0.detector.clone(),
-            pump: self.0.pump.clone(),
-            snapshots: self.0.snapshots.clone(),
-            log_work: self.0.storage.log.disk_work(),
-            no_progress: self.0.options.timings.no_progress,
-            stopping: self.health().stopping(Phase::Consensus),
-        };
+        let service = RaftRpc { handler, node: self.0.clone() };
         server::serve(listener, service, self.0.options.timings.no_progress, self.health().stopping(Phase::Consensus))
             .await
     }

@@ -197,7 +197,7 @@ impl RaftNode {
             reads,
             proposer: proposer.clone(),
             changes: changes.clone(),
-            host: host.clone(),
+            host,
             lineage: Default::default(),
             transfers,
             ready: watch::channel(false).0,
@@ -210,7 +210,7 @@ impl RaftNode {
         finishing("leadership").spawn(cluster.clone().follow(raft.clone(), hello, peers.clone(), stopping.clone()));
         finishing("read index").spawn(pump.run(Arc::new(prober), stopping.clone()));
         finishing("proposals").spawn(proposer.run(raft.clone(), stopping.clone()));
-        finishing("member progress").spawn(node.clone().remember_progress(host, stopping.clone()));
+        finishing("member progress").spawn(node.clone().remember_progress(stopping.clone()));
         finishing("applied state").spawn(node.clone().publish(stopping));
         task("failure detector").spawn(detector.run(cluster, raft.clone(), peers, timings));
         task("reconnected peers").spawn(reset_backoffs(raft, peers_up));

@@ -9,7 +9,7 @@ use bytes::Bytes;
 use tokio::{sync::watch, time::Instant};
 use tonic::{Code, Status};
 
-use super::{Inner, RaftNode};
+use super::RaftNode;
 use crate::{
     backend::{
         Applied, BoxFuture, ClusterAbout, Deadline, ForwardError, ForwardedCaller, Leadership, Level, NodeAbout,
@@ -51,15 +51,10 @@ impl Store for RaftNode {
     fn topology(&self) -> pb::Topology {
         let membership = self.0.cluster.membership();
         let voters: Vec<u64> = membership.voter_ids().collect();
-        let leadership = self.0.cluster.leadership().borrow().clone();
-        let term = match leadership {
-            Leadership::Me { term } => term,
-            Leadership::Other(hint) => hint.term,
-            Leadership::Unknown => 0,
-        };
+        let term = self.leadership().borrow().term();
         pb::Topology {
             cluster_id: self.0.options.cluster_id.clone(),
-            epoch: self.0.epoch(),
+            epoch: self.storage().state.epoch(),
             leader_id: self.0.cluster.leader_id().unwrap_or(0),
             term,
             nodes: membership
@@ -95,7 +90,8 @@ impl Store for RaftNode {
     }
 
     fn cluster(&self) -> ClusterAbout {
-        ClusterAbout { cluster_id: self.0.options.cluster_id.clone(), epoch: self.0.epoch() }
+        // The epoch comes with the state: a node that joins a restored cluster learns it from the snapshot.
+        ClusterAbout { cluster_id: self.0.options.cluster_id.clone(), epoch: self.storage().state.epoch() }
     }
 
     fn lineage(&self) -> u64 {
@@ -110,56 +106,40 @@ impl Store for RaftNode {
         caller: ForwardedCaller,
         deadline: Deadline,
     ) -> BoxFuture<'_, Result<Result<Bytes, Status>, ForwardError>> {
-        Box::pin(self.0.forward_call(to, method, message, caller, deadline))
-    }
-}
-
-impl Inner {
-    /// It comes with the state: a node that joins a restored cluster learns it from the snapshot.
-    pub(in crate::raft) fn epoch(&self) -> u64 {
-        self.storage.state.epoch()
-    }
-
-    async fn forward_call(
-        &self,
-        to: pb::LeaderHint,
-        method: &'static str,
-        message: Bytes,
-        caller: ForwardedCaller,
-        deadline: Deadline,
-    ) -> Result<Result<Bytes, Status>, ForwardError> {
-        let left = deadline.saturating_duration_since(Instant::now());
-        let patience = left.min(self.options.timings.connect);
-        let connection = tokio::select! {
-            biased;
-            connection = self.peers.connection(to.node_id, ConnectionKind::Forward, patience) => {
-                connection.map_err(|error| ForwardError::Unreachable(error.to_string()))?
-            }
-            _ = self.cluster.successor_of(to.node_id) => {
-                return Err(ForwardError::Unreachable(format!("node {} is no longer the leader", to.node_id)));
-            }
-        };
-        let request = forward_request(method, message, &caller, deadline);
-        let mut client = connection.client();
-        // A leader that transferred its leadership still responds, so it gets some time. A failed one never does.
-        let replaced = async {
-            self.cluster.successor_of(to.node_id).await;
-            tokio::time::sleep(self.options.timings.heartbeat + self.peers.round_trip(to.node_id)).await;
-        };
-        let answer = tokio::select! {
-            biased;
-            answer = tokio::time::timeout_at(deadline, client.forward(request)) => answer,
-            () = replaced => return Err(ForwardError::Broken),
-        };
-        let answer = match answer {
-            Ok(Ok(answer)) => answer.into_inner(),
-            // Refused before anything was looked at.
-            Ok(Err(status)) if matches!(status.code(), Code::PermissionDenied | Code::FailedPrecondition) => {
-                return Err(ForwardError::Unreachable(status.message().to_owned()));
-            }
-            Ok(Err(_)) | Err(_) => return Err(ForwardError::Broken),
-        };
-        self.peers.note_contact(to.node_id);
-        Ok(forward_answer(answer))
+        Box::pin(async move {
+            let left = deadline.saturating_duration_since(Instant::now());
+            let patience = left.min(self.options().timings.connect);
+            let connection = tokio::select! {
+                biased;
+                connection = self.peers().connection(to.node_id, ConnectionKind::Forward, patience) => {
+                    connection.map_err(|error| ForwardError::Unreachable(error.to_string()))?
+                }
+                _ = self.view().successor_of(to.node_id) => {
+                    return Err(ForwardError::Unreachable(format!("node {} is no longer the leader", to.node_id)));
+                }
+            };
+            let request = forward_request(method, message, &caller, deadline);
+            let mut client = connection.client();
+            // A leader that transferred its leadership still responds, so it gets some time. A failed one never does.
+            let replaced = async {
+                self.view().successor_of(to.node_id).await;
+                tokio::time::sleep(self.options().timings.heartbeat + self.peers().round_trip(to.node_id)).await;
+            };
+            let answer = tokio::select! {
+                biased;
+                answer = tokio::time::timeout_at(deadline, client.forward(request)) => answer,
+                () = replaced => return Err(ForwardError::Broken),
+            };
+            let answer = match answer {
+                Ok(Ok(answer)) => answer.into_inner(),
+                // Refused before anything was looked at.
+                Ok(Err(status)) if matches!(status.code(), Code::PermissionDenied | Code::FailedPrecondition) => {
+                    return Err(ForwardError::Unreachable(status.message().to_owned()));
+                }
+                Ok(Err(_)) | Err(_) => return Err(ForwardError::Broken),
+            };
+            self.peers().note_contact(to.node_id);
+            Ok(forward_answer(answer))
+        })
     }
 }

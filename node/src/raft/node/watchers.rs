@@ -11,9 +11,7 @@ use super::RaftNode;
 use crate::{
     backend::Applied,
     raft::Consensus,
-    seam::{
-        Host, {self},
-    },
+    seam::Lane,
     storage::{node_ids::read_removed_node_ids, types::LogId},
 };
 
@@ -22,7 +20,7 @@ const PROGRESS_INTERVAL: Duration = Duration::from_secs(1);
 
 impl RaftNode {
     /// Notes the members' progress while this node leads, and saves all that it knows. See `transport::held`.
-    pub(super) async fn remember_progress(self, host: Host, stopping: CancellationToken) {
+    pub(super) async fn remember_progress(self, stopping: CancellationToken) {
         let (held, metrics) = (&self.0.hello.held, self.0.raft.data_metrics());
         let mut saved = held.entries();
         while !stopping.is_cancelled() {
@@ -34,9 +32,9 @@ impl RaftNode {
             }));
             let entries = held.entries();
             if entries != saved {
-                let (node, files) = (self.0.clone(), host.files.clone());
+                let (node, files) = (self.0.clone(), self.host().files.clone());
                 let save = move || node.hello.held.save(&*files, node.storage.directory.log_root());
-                match seam::run(&*host.blocking, seam::Lane::Snapshot, save).await {
+                match self.host().run(Lane::Snapshot, save).await {
                     Ok(()) => saved = entries,
                     Err(error) => tracing::warn!(%error, "failed to save the progress of the members"),
                 }

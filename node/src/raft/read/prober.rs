@@ -2,7 +2,6 @@
 
 use std::{sync::Arc, time::Duration};
 
-use alert_core::pb::RaftFrame;
 use futures::{FutureExt, future::BoxFuture};
 
 use super::{
@@ -13,11 +12,7 @@ use crate::{
     raft::{
         Consensus,
         leadership::ClusterView,
-        transport::{
-            clocks::VoterClocks,
-            peers::{ConnectionKind, Peers},
-            wire,
-        },
+        transport::{clocks::VoterClocks, peers::Peers, wire},
     },
     storage::types::NodeId,
 };
@@ -47,8 +42,7 @@ impl RaftProber {
                 if leader == self.cluster.own_id() {
                     self.rounds.read_index(&self.raft).await
                 } else {
-                    ask(&self.raft, self.peers.clone(), self.cluster.clone(), leader, patience, self.clocks.own_ms())
-                        .await
+                    self.ask(leader, patience).await
                 }
             };
             leader = tokio::select! {
@@ -58,26 +52,21 @@ impl RaftProber {
             };
         }
     }
-}
 
-async fn ask(
-    raft: &Consensus,
-    peers: Peers,
-    cluster: Arc<ClusterView>,
-    leader: NodeId,
-    patience: Duration,
-    wall_clock_ms: u64,
-) -> Result<u64, String> {
-    let connection =
-        peers.connection(leader, ConnectionKind::Forward, patience).await.map_err(|error| error.to_string())?;
-    let asked = wire::ReadIndexAsked { patience_ms: patience.as_millis() as u64, wall_clock_ms };
-    let mut frame = cluster.low_disks.request(RaftFrame { payload: wire::encode(&asked) });
-    confirm::add_term(raft, frame.metadata_mut()).await;
-    let reply = connection.client().read_index(frame).await.map_err(|status| status.message().to_owned())?;
-    peers.note_contact(leader);
-    match wire::decode(&reply.into_inner().payload).map_err(|error| error.to_string())? {
-        wire::ReadIndexReply::Index(index) => Ok(index),
-        wire::ReadIndexReply::NotLeader(other) => Err(format!("node {leader} is not the leader; it follows {other:?}")),
-        wire::ReadIndexReply::NoQuorum => Err(format!("leader {leader} cannot reach a quorum")),
+    async fn ask(&self, leader: NodeId, patience: Duration) -> Result<u64, String> {
+        let wall_clock_ms = self.clocks.own_ms();
+        let mut client = self.peers.client(leader, patience).await?;
+        let asked = wire::ReadIndexAsked { patience_ms: patience.as_millis() as u64, wall_clock_ms };
+        let mut frame = self.cluster.low_disks.request(wire::frame(&asked));
+        confirm::add_term(&self.raft, frame.metadata_mut()).await;
+        let reply = client.read_index(frame).await.map_err(|status| status.message().to_owned())?;
+        self.peers.note_contact(leader);
+        match wire::decode(&reply.into_inner().payload).map_err(|error| error.to_string())? {
+            wire::ReadIndexReply::Index(index) => Ok(index),
+            wire::ReadIndexReply::NotLeader(other) => {
+                Err(format!("node {leader} is not the leader; it follows {other:?}"))
+            }
+            wire::ReadIndexReply::NoQuorum => Err(format!("leader {leader} cannot reach a quorum")),
+        }
     }
 }

@@ -220,6 +220,12 @@ impl Peers {
         })
     }
 
+    /// A client on the [`ConnectionKind::Forward`] connection. It waits as [`Self::connection`] does.
+    pub(crate) async fn client(&self, node_id: NodeId, wait: Duration) -> Result<RaftServiceClient<Channel>, String> {
+        let connection = self.connection(node_id, ConnectionKind::Forward, wait).await;
+        Ok(connection.map_err(|error| error.to_string())?.client())
+    }
+
     /// A peer answered something just now.
     pub fn note_contact(&self, node_id: NodeId) {
         if let Ok(peer) = self.peer(node_id) {

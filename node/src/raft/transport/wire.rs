@@ -4,8 +4,9 @@
 
 use std::ops::RangeInclusive;
 
-use alert_core::codec::{
-    CodecError, {self},
+use alert_core::{
+    codec::{self, CodecError},
+    pb::RaftFrame,
 };
 use bytes::Bytes;
 use openraft::raft::{
@@ -39,6 +40,11 @@ pub fn common_version(ours: RangeInclusive<u32>, theirs: RangeInclusive<u32>) ->
 /// Encodes a message behind format byte and version.
 pub fn encode<T: Serialize>(message: &T) -> Bytes {
     codec::encode(&(WIRE_VERSION, message)).into()
+}
+
+/// A message as the payload of a call or of its reply.
+pub(crate) fn frame<T: Serialize>(message: &T) -> RaftFrame {
+    RaftFrame { payload: encode(message) }
 }
 
 /// Decodes a message of this version.

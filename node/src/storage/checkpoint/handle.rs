@@ -105,7 +105,7 @@ impl Checkpoint {
         let files = self.held.host.files.clone();
         let work =
             move || files.read_at(&path, offset, limits::CHECKPOINT_CHUNK_BYTES).map_err(CheckpointError::io(&path));
-        seam::run(&*self.held.host.blocking, Lane::Read, work).await
+        self.held.host.run(Lane::Read, work).await
     }
 }
 

@@ -13,7 +13,7 @@ use alert_core::{
 
 use super::{Checkpoint, CheckpointError, CheckpointStore, Manifest, files, handle, store::Shared};
 use crate::{
-    seam::{self, FileSystem, Lane},
+    seam::{FileSystem, Lane},
     storage::{
         data_directory::{WAY_OUT, replace_file},
         engine::{Access, EngineError, Engines, WriteBatch},
@@ -187,7 +187,7 @@ impl CheckpointStore {
             shared.reached(Step::LogFlushed)?;
             shared.exchange(checkpoint)
         };
-        let old = seam::run(&*self.shared.host.blocking, Lane::Snapshot, work).await?;
+        let old = self.shared.host.run(Lane::Snapshot, work).await?;
         let retire = retire(self.shared.clone(), old);
         tokio::spawn(retire);
         self.shared.reached(Step::Exchanged)

@@ -169,7 +169,7 @@ impl Receiver {
             target.append(&piece).map_err(CheckpointError::io(&path))?;
             Ok(target)
         };
-        let target = seam::run(&*self.host.blocking, Lane::Snapshot, work).await?;
+        let target = self.host.run(Lane::Snapshot, work).await?;
         self.arrived[file] = end;
         self.open = Some((file, target));
         Ok(())
@@ -186,7 +186,7 @@ impl Receiver {
         // This may take minutes. If nobody waits for it any more, the files stay where the next transfer finds them.
         let (host, directory, manifest) = (self.host.clone(), self.directory.clone(), self.manifest.clone());
         let work = move || verify(&host, &directory, &manifest);
-        if let Err(error) = seam::run(&*self.host.blocking, Lane::Snapshot, work).await {
+        if let Err(error) = self.host.run(Lane::Snapshot, work).await {
             if let CheckpointError::Damaged(name) = &error
                 && let Some(file) = self.manifest.files.iter().position(|file| file.name == *name)
             {
@@ -203,7 +203,7 @@ impl Receiver {
             checkpoint.retire();
             Ok(checkpoint)
         };
-        seam::run(&*self.host.blocking, Lane::Snapshot, work).await
+        self.host.run(Lane::Snapshot, work).await
     }
 }
 

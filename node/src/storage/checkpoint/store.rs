@@ -17,7 +17,7 @@ use super::{
     install, receive,
 };
 use crate::{
-    seam::{self, FileSystem, Host, Lane},
+    seam::{FileSystem, Host, Lane},
     storage::{
         data_directory::DataDirectory,
         engine::{Access, Engines},
@@ -89,7 +89,7 @@ impl CheckpointStore {
     /// log. Position, membership and hash are read back from it.
     pub async fn build(&self) -> Result<Checkpoint, CheckpointError> {
         let shared = self.shared.clone();
-        seam::run(&*self.shared.host.blocking, Lane::Snapshot, move || shared.build()).await
+        self.shared.host.run(Lane::Snapshot, move || shared.build()).await
     }
 
     /// Begins, or resumes, to receive another node's checkpoint. Fails when the disk has no room for it.
@@ -104,7 +104,7 @@ impl CheckpointStore {
             *shared.receiving.lock() = Arc::downgrade(&alive);
             Receiver::begin(&shared.host, &*shared.engines, (&places.0, &places.1, number), manifest, &own, alive)
         };
-        seam::run(&*self.shared.host.blocking, Lane::Snapshot, work).await
+        self.shared.host.run(Lane::Snapshot, work).await
     }
 
     /// The oldest position of a checkpoint that is being sent: its receiver goes on from the log behind it.
@@ -121,7 +121,7 @@ impl CheckpointStore {
         let Some(newest) = self.newest() else { return Ok(false) };
         let shared = self.shared.clone();
         // Not behind a checkpoint that is being built or verified: that takes minutes.
-        seam::run(&*self.shared.host.blocking, Lane::Read, move || shared.is_crowded_by(&newest)).await
+        self.shared.host.run(Lane::Read, move || shared.is_crowded_by(&newest)).await
     }
 
     /// Lets the next install stop at a step, as if the node had died there.

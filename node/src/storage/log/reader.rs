@@ -12,7 +12,7 @@ use openraft::{OptionalSend, RaftLogReader};
 
 use super::{ENTRIES, LogError, commit::Shared, entry};
 use crate::{
-    seam::{self, Lane},
+    seam::Lane,
     storage::{
         engine::{EngineError, EngineSnapshot},
         limits,
@@ -44,7 +44,7 @@ impl LogReader {
         if let Some((from, to, snapshot)) = plan.stored {
             let shared = self.shared.clone();
             let work = move || read_stored(&*snapshot, from, to, bytes_max);
-            let read = seam::run(&*shared.host.blocking, Lane::Read, work).await;
+            let read = shared.host.run(Lane::Read, work).await;
             (found, bytes) = read.map_err(|error| match error {
                 ReadError::Engine(error) => LogError::from_engine(&shared.directory.log_database(), error),
                 ReadError::Damage(what) => LogError::Damaged { path: shared.directory.log_database(), what },
@@ -104,7 +104,7 @@ impl LogReader {
         let engine = self.shared.engine.clone();
         let path = self.shared.directory.log_database();
         let work = move || engine.get(ENTRIES, &entry::key(index));
-        let bytes = seam::run(&*self.shared.host.blocking, Lane::Read, work).await;
+        let bytes = self.shared.host.run(Lane::Read, work).await;
         let bytes = bytes.map_err(|error| LogError::from_engine(&path, error))?;
         let stored = bytes.map(|bytes| entry::decode(index, &bytes));
         match stored {

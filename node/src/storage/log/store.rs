@@ -15,7 +15,7 @@ use super::{
     entry, open, spec,
 };
 use crate::{
-    seam::{self, Host, Lane},
+    seam::{Host, Lane},
     storage::{
         DiskWork,
         data_directory::DataDirectory,
@@ -125,11 +125,10 @@ impl LogStore {
     /// Makes everything durable and closes the database. Later calls fail.
     pub async fn close(&self) -> Result<(), LogError> {
         let flushed = self.flush().await;
-        let blocking = &*self.shared.host.blocking;
         // Compactions of what was purged run on this lane: the last of them has begun before this.
-        seam::run(blocking, Lane::Snapshot, || ()).await;
+        self.shared.host.run(Lane::Snapshot, || ()).await;
         let engine = self.shared.engine.clone();
-        seam::run(blocking, Lane::Log, move || engine.close()).await?;
+        self.shared.host.run(Lane::Log, move || engine.close()).await?;
         flushed
     }
 

@@ -26,7 +26,7 @@ use tokio::sync::watch;
 
 use super::{Database, Position, Release, StateError, StateView, families, names::indexed_view};
 use crate::{
-    seam::{self, Host, Lane},
+    seam::{Host, Lane},
     storage::{
         DiskWork,
         engine::{Access, EngineError, EngineFigures, Engines, WriteBatch},
@@ -122,7 +122,7 @@ impl StateStore {
     /// Applies a chunk of log entries in one batch. One result for each entry, in order.
     pub async fn apply(&self, entries: Vec<Entry>) -> Result<Vec<Applied>, StateError> {
         let shared = self.shared.clone();
-        seam::run(&*self.shared.host.blocking, Lane::Apply, move || shared.apply(&entries)).await
+        self.shared.host.run(Lane::Apply, move || shared.apply(&entries)).await
     }
 
     /// Writes `writes` and the position that they lead to in one batch, and publishes the position after it. Blocks.
@@ -205,7 +205,7 @@ impl StateStore {
             shared.closed.store(true, Ordering::Release);
             shared.database.load().engine().close()
         };
-        Ok(seam::run(&*self.shared.host.blocking, Lane::Apply, close).await?)
+        Ok(self.shared.host.run(Lane::Apply, close).await?)
     }
 
     /// Rewrites a family, as the engine does by itself in time.

@@ -31,7 +31,7 @@ use crate::{
         },
     },
     limits::{IMPORT_LINES_IN_FLIGHT, IMPORT_LINES_PER_MESSAGE_MAX, IMPORT_MESSAGES_IN_FLIGHT},
-    seam::{Lane, run},
+    seam::Lane,
 };
 
 impl Api {
@@ -76,7 +76,7 @@ impl Operate for pb::ImportRequest {
         let (rules_revision, checked_at) = (here.handle.meta.rules_revision, here.handle.meta.revision);
         let lines = self.lines.clone();
         let checker = api.clone();
-        let checked = run(&*api.host().blocking, Lane::Read, move || {
+        let checked = api.host().run(Lane::Read, move || {
             let check = |line: pb::ImportLine| Checked::new(&checker, &line, &here).map(|checked| (checked, line));
             lines.into_iter().map(check).collect::<ApiResult<Vec<_>>>()
         });
