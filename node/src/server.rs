@@ -26,7 +26,10 @@ use crate::{
     seam::{Host, Lane},
     storage::{
         data_directory::DirectoryOptions,
-        engine::rocks::{RocksEngines, RocksSettings},
+        engine::{
+            Engines,
+            rocks::{RocksEngines, RocksSettings},
+        },
         set_aside::Disks,
         types::Node,
     },
@@ -148,7 +151,7 @@ impl Server {
         let (files, directories) = (Arc::clone(&host.files), config.storage.clone());
         host.run(Lane::Snapshot, move || preflight::check_directories(&*files, &directories)).await?;
         let blueprint = Blueprint {
-            engines: Arc::new(RocksEngines::new(rocks_settings(&config))),
+            engines: rocks_engines(&config),
             directories: data_directories(&config),
             audit: audit_options(&config),
             raft: RaftOptions {
@@ -293,13 +296,13 @@ pub(crate) fn data_directories(config: &NodeConfig) -> DirectoryOptions {
     }
 }
 
-pub(crate) fn rocks_settings(config: &NodeConfig) -> RocksSettings {
-    RocksSettings {
+pub(crate) fn rocks_engines(config: &NodeConfig) -> Arc<dyn Engines> {
+    Arc::new(RocksEngines::new(RocksSettings {
         block_cache_bytes: config.storage.block_cache_mib as usize * MIB,
         write_buffer_bytes: config.storage.write_buffer_mib as usize * MIB,
         background_bytes_per_second: config.storage.compaction_rate_mib_per_s * MIB as u64,
         ..RocksSettings::default()
-    }
+    }))
 }
 
 pub(crate) fn audit_options(config: &NodeConfig) -> AuditOptions {

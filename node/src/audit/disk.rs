@@ -7,7 +7,10 @@ use std::{
 
 use alert_audit::Disk;
 
-use crate::seam::FileSystem;
+use crate::{
+    seam::FileSystem,
+    storage::data_directory::{replace_via, sync_parent},
+};
 
 /// A [`Disk`] on a node's file system.
 pub struct SeamDisk<'a>(pub &'a dyn FileSystem);
@@ -24,9 +27,8 @@ impl Disk for SeamDisk<'_> {
     fn replace(&self, path: &Path, bytes: &[u8]) -> io::Result<()> {
         let (files, new) = (self.0, path.with_extension("new"));
         // The log needs the space that a failed attempt has taken.
-        files.write(&new, bytes).and_then(|()| files.sync_file(&new)).inspect_err(|_| drop(files.remove_file(&new)))?;
-        files.rename(&new, path)?;
-        files.sync_directory(path.parent().unwrap_or(Path::new(".")))
+        replace_via(files, &new, path, bytes).inspect_err(|_| drop(files.remove_file(&new)))?;
+        sync_parent(files, path)
     }
 
     fn remove(&self, path: &Path) -> io::Result<()> {

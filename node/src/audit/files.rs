@@ -92,9 +92,7 @@ pub fn open(files: &dyn FileSystem, directory: &Path, cluster: &str, node: &str)
 
 /// Puts what is cut off beside the log: an interrupted write it is by all that can be told here, and evidence if not.
 fn keep_aside(files: &dyn FileSystem, file: &Path, offset: usize, cut: &[u8]) -> io::Result<()> {
-    let mut name = file.as_os_str().to_owned();
-    name.push(format!(".cut-at-{offset}"));
-    let aside = PathBuf::from(name);
+    let aside = file.with_added_extension(format!("cut-at-{offset}"));
     tracing::warn!(
         bytes = cut.len(),
         kept = %aside.display(),

@@ -10,7 +10,6 @@ use std::{
 };
 
 use alert_core::{alert::time::from_ms, audit::LOG_ID_FILE, pb};
-use data_encoding::HEXLOWER;
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 
@@ -66,9 +65,7 @@ impl History {
 
     /// Gives the present log a new id. Called before its first record is written. Blocks.
     pub fn begin_log(&self, from_ms: u64) -> io::Result<()> {
-        let mut random = [0; 16];
-        self.host.random.fill(&mut random);
-        let log_id = HEXLOWER.encode(&random);
+        let log_id = self.host.random_hex(16);
         replace_file(&*self.host.files, &self.id_file, log_id.as_bytes())?;
         self.add(log_id, from_ms)
     }

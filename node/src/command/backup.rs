@@ -1,9 +1,6 @@
 //! `alertd backup`: an unencrypted backup on a node's machine. docs/backup.md gives the procedure.
 
-use std::{
-    path::{Path, PathBuf},
-    sync::Arc,
-};
+use std::path::{Path, PathBuf};
 
 use alert_cluster_config::NodeConfig;
 use alert_core::alert::time::iso_text;
@@ -12,12 +9,12 @@ use super::{guard, restore::Restore};
 use crate::{
     maintenance::staging,
     seam::Host,
-    server::{data_directories, rocks_settings},
+    server::{data_directories, rocks_engines},
     storage::{
         Stopped,
         backup::{self, BackupError, Taken},
         data_directory::DirectoryOptions,
-        engine::{EngineError, Engines, rocks::RocksEngines},
+        engine::EngineError,
     },
 };
 
@@ -28,7 +25,7 @@ use crate::{
 /// One sentence.
 pub fn back_up(config: &NodeConfig, to: &Path, erasures_only: bool) -> Result<String, String> {
     let (host, node) = (Host::real(), data_directories(config));
-    let engines: Arc<dyn Engines> = Arc::new(RocksEngines::new(rocks_settings(config)));
+    let engines = rocks_engines(config);
     let take = if erasures_only { backup::take_erasures } else { backup::take };
     let take =
         |node: &DirectoryOptions| take(&*host.files, &*engines, node, to).map(|it| summary(it, to, erasures_only));

@@ -1,10 +1,7 @@
 //! `alertd recover`: makes a working cluster from one stopped survivor. docs/operating.md has the procedure.
 
 use std::{
-    io::{
-        IsTerminal, {self},
-    },
-    sync::Arc,
+    io::{self, IsTerminal},
     time::Duration,
 };
 
@@ -19,14 +16,11 @@ use super::guard::{
 use crate::{
     maintenance::s3_options,
     seam::Host,
-    server::{data_directories, raft_options, rocks_settings},
+    server::{data_directories, raft_options, rocks_engines},
     storage::{
         Stopped, Storage,
         backup::entry_checksum,
-        engine::{Engines, rocks::RocksEngines},
-        recover::{
-            Survey, {self},
-        },
+        recover::{self, Survey},
     },
 };
 
@@ -56,7 +50,7 @@ pub fn recover_with(config: &NodeConfig, confirmed: bool, overrides: &Overrides)
     guard::run(async {
         guard::check_user(config)?;
         let (host, directories) = (Host::real(), data_directories(config));
-        let engines: Arc<dyn Engines> = Arc::new(RocksEngines::new(rocks_settings(config)));
+        let engines = rocks_engines(config);
         let unusable = |error| anyhow!("recovery needs a stopped node with intact data: {error}");
         let stopped = Stopped::open(&host, &engines, &directories).map_err(unusable)?;
         let survey = recover::survey(&stopped).await?;

@@ -1,6 +1,6 @@
 //! `alertd restore`: a new cluster from a backup, after the loss of all nodes. docs/backup.md has the procedure.
 
-use std::{collections::BTreeSet, path::PathBuf, sync::Arc};
+use std::{collections::BTreeSet, path::PathBuf};
 
 use alert_backup::SigningKey;
 use alert_cluster_config::NodeConfig;
@@ -12,11 +12,8 @@ use crate::{
     maintenance::{selection::Selection, staging},
     net::Transport,
     seam::Host,
-    server::{audit_options, data_directories, raft_options, rocks_settings},
-    storage::{
-        backup::{self, BackupError, Replay, RestoreOptions},
-        engine::{Engines, rocks::RocksEngines},
-    },
+    server::{audit_options, data_directories, raft_options, rocks_engines},
+    storage::backup::{self, BackupError, Replay, RestoreOptions},
 };
 
 const DRILL_ADVICE: &str = "To test a backup beside a running cluster, pass --drill.";
@@ -113,7 +110,7 @@ impl Restore {
 }
 
 async fn restore(config: &NodeConfig, options: &RestoreOptions) -> anyhow::Result<String> {
-    let engines: Arc<dyn Engines> = Arc::new(RocksEngines::new(rocks_settings(config)));
+    let engines = rocks_engines(config);
     let restored = backup::restore(&Host::real(), &engines, options).await?;
     let next = if options.is_drill {
         "and call it with 'alertctl --node'. It is a drill, and cannot become the real cluster".into()

@@ -4,7 +4,6 @@ use std::{fmt::Display, sync::Arc, time::Duration};
 
 use alert_backup::{Index, IndexFile, Recipients, Signed, SigningKey, Source, limits::PIECE_BYTES};
 use alert_core::alert::time::iso_text;
-use data_encoding::HEXLOWER;
 
 use super::Setup;
 use crate::{
@@ -84,11 +83,9 @@ impl Preparer {
         let (inspection, files) = (Arc::clone(&guard.0), Arc::clone(&self.host.files));
         let export = blocking(&self.host, move || inspection.verify(&*files, PIECE_BYTES as usize)).await?;
 
-        let mut suffix = [0; 3];
-        self.host.random.fill(&mut suffix);
         let time: String = iso_text(taken_ms).chars().take(19).filter(char::is_ascii_alphanumeric).collect();
         let mut index = Index {
-            id: format!("{time}Z-{}-{}", self.template.node_id, HEXLOWER.encode(&suffix)),
+            id: format!("{time}Z-{}-{}", self.template.node_id, self.host.random_hex(3)),
             epoch: export.epoch,
             log_index: export.taken.log_index,
             revision: export.taken.revision,

@@ -5,7 +5,7 @@ use std::{sync::Arc, time::Duration};
 
 use alert_backup::{Index, Signed, Store};
 use alert_core::{
-    alert::{AlertId, Caller, Role, UNITED_KINGDOM},
+    alert::{Caller, Role, UNITED_KINGDOM},
     pb,
 };
 use anyhow::{Context, anyhow};
@@ -153,9 +153,8 @@ impl Schedule {
 }
 
 fn audit_entry(node: &Maintenance, index: &Index, location: &str) -> AuditEntry {
-    let (at_ms, mut random) = (node.host.clock.wall_ms(), [0; 10]);
-    node.host.random.fill(&mut random);
-    let search_id = AlertId::from_time_and_random(at_ms, random);
+    let at_ms = node.host.clock.wall_ms();
+    let search_id = node.host.id_at(at_ms);
     let (authority, system) = (index.cluster_id.clone(), node.config.node.name.clone());
     AuditEntry {
         search_id,

@@ -2,7 +2,6 @@
 
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
-use data_encoding::HEXLOWER;
 use parking_lot::Mutex;
 use tokio::{sync::watch, time::Instant};
 use tokio_util::task::AbortOnDropHandle;
@@ -38,9 +37,7 @@ pub struct Sessions(Mutex<BTreeMap<String, Session>>);
 impl Sessions {
     /// Starts to prepare a backup, and returns the session's id, which cannot be guessed.
     pub fn begin(&self, host: &Host, preparer: Arc<Preparer>) -> String {
-        let mut random = [0; 16];
-        host.random.fill(&mut random);
-        let id = HEXLOWER.encode(&random);
+        let id = host.random_hex(16);
         let (sender, outcome) = watch::channel(None);
         let task = AbortOnDropHandle::new(tokio::spawn(async move {
             sender.send_replace(Some(preparer.prepare(false).await.map(Arc::new)));

@@ -14,7 +14,7 @@ use tokio::signal::unix::{Signal, SignalKind, signal};
 
 use super::selection::{Selection, Signatures, Until};
 use crate::{
-    seam::Host,
+    seam::{FileSystem, Host, RealFiles},
     storage::{backup::Replay, data_directory::check_free},
 };
 
@@ -258,10 +258,7 @@ fn on_different_devices(one: &Path, other: &Path) -> bool {
 }
 
 fn remove(directory: &Path) -> Result<(), Error> {
-    match fs::remove_dir_all(directory) {
-        Err(error) if error.kind() != io::ErrorKind::NotFound => Err(Error::io(directory)(error)),
-        _ => Ok(()),
-    }
+    RealFiles.remove_directory(directory).map_err(Error::io(directory))
 }
 
 #[cfg(test)]

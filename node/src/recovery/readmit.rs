@@ -7,7 +7,6 @@ use std::time::Duration;
 
 use alert_cluster_config::identity::{REJOIN_ID_STEP, certifies};
 use alert_core::{
-    alert::AlertId,
     audit::PROPOSED,
     pb,
     state::{command::Command, read_command_level},
@@ -128,10 +127,9 @@ impl Readmission {
         outcome: &str,
         deadline: Deadline,
     ) -> anyhow::Result<()> {
-        let (at_ms, mut random) = (self.node.host().clock.wall_ms(), [0; 10]);
-        self.node.host().random.fill(&mut random);
+        let at_ms = self.node.host().clock.wall_ms();
         let entry = AuditEntry {
-            search_id: AlertId::from_time_and_random(at_ms, random),
+            search_id: self.node.host().id_at(at_ms),
             at_ms,
             caller: peer.caller,
             certificate_serial: peer.certificate_serial,

@@ -15,6 +15,13 @@ pub struct FileInfo {
     pub is_directory: bool,
 }
 
+impl FileInfo {
+    /// The last part of the path; empty if it is not UTF-8.
+    pub(crate) fn name(&self) -> &str {
+        self.path.file_name().and_then(|name| name.to_str()).unwrap_or_default()
+    }
+}
+
 /// The size and free room of a file system.
 #[derive(Debug, Clone, Copy)]
 pub struct DiskUsage {

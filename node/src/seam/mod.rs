@@ -11,6 +11,9 @@ mod random;
 
 use std::sync::Arc;
 
+use alert_core::alert::AlertId;
+use data_encoding::HEXLOWER;
+
 pub use blocking::{Blocking, Lane, Threads, run};
 pub use clock::{Clock, SystemClock};
 pub use files::{AppendFile, DiskUsage, FileInfo, FileSystem, RealFiles};
@@ -37,6 +40,20 @@ impl Host {
             files: Arc::new(RealFiles),
             blocking: Arc::new(Threads::new()),
         }
+    }
+
+    /// `length` random bytes, as hexadecimal digits.
+    pub(crate) fn random_hex(&self, length: usize) -> String {
+        let mut bytes = vec![0; length];
+        self.random.fill(&mut bytes);
+        HEXLOWER.encode(&bytes)
+    }
+
+    /// A random id that sorts by `at_ms`.
+    pub(crate) fn id_at(&self, at_ms: u64) -> AlertId {
+        let mut random = [0; 10];
+        self.random.fill(&mut random);
+        AlertId::from_time_and_random(at_ms, random)
     }
 
     /// Runs `work` on `lane`. See [`run`].

@@ -17,7 +17,6 @@ use std::{
 };
 
 use alert_core::{mutants::Mutant, state::family::LAYOUT_VERSION};
-use data_encoding::HEXLOWER;
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
@@ -329,13 +328,11 @@ fn mint(host: &Host, options: &DirectoryOptions, layout: u32) -> Result<Identity
 }
 
 fn new_identity(host: &Host, options: &DirectoryOptions, layout_version: u32) -> Identity {
-    let mut incarnation = [0; 16];
-    host.random.fill(&mut incarnation);
     Identity {
         layout_version,
         cluster_id: options.cluster_id.clone(),
         node_id: options.node_id,
-        incarnation: HEXLOWER.encode(&incarnation),
+        incarnation: host.random_hex(16),
     }
 }
 
@@ -380,7 +377,7 @@ fn holds_nothing_else(files: &dyn FileSystem, path: &Path) -> Result<bool, Direc
     let own = |name: &str| name.starts_with(IDENTITY) || super::set_aside::STAYING.contains(&name);
     for entry in files.list(path).map_err(unreadable(path))? {
         // First of all: only root may look into a file system's own.
-        if entry.path.file_name().and_then(|name| name.to_str()).is_some_and(own) {
+        if own(entry.name()) {
             continue;
         }
         let is_empty_directory = entry.is_directory
@@ -408,20 +405,22 @@ pub(super) fn suspect_reason(files: &dyn FileSystem, path: &Path) -> Option<Stri
 
 /// Replaces a file durably: after a crash it is the old one or the new one.
 pub fn replace_file(files: &dyn FileSystem, path: &Path, bytes: &[u8]) -> io::Result<()> {
-    let mut name = path.file_name().unwrap_or_default().to_owned();
-    name.push(".new");
-    let new = path.with_file_name(name);
-    files.write(&new, bytes)?;
-    files.sync_file(&new)?;
-    files.rename(&new, path)?;
+    replace_via(files, &path.with_added_extension("new"), path, bytes)?;
     if Mutant::PointerNotSynced.is_planted() {
         return Ok(());
     }
     sync_parent(files, path)
 }
 
+/// Replaces a file atomically, through the temporary file `new`. The caller makes it durable with [`sync_parent`].
+pub(crate) fn replace_via(files: &dyn FileSystem, new: &Path, path: &Path, bytes: &[u8]) -> io::Result<()> {
+    files.write(new, bytes)?;
+    files.sync_file(new)?;
+    files.rename(new, path)
+}
+
 /// Makes the name of a file or directory durable.
-pub(super) fn sync_parent(files: &dyn FileSystem, path: &Path) -> io::Result<()> {
+pub(crate) fn sync_parent(files: &dyn FileSystem, path: &Path) -> io::Result<()> {
     let parent = path.parent().filter(|parent| !parent.as_os_str().is_empty());
     files.sync_directory(parent.unwrap_or(Path::new(".")))
 }

@@ -102,9 +102,7 @@ impl Disks {
         let (files, mut newest) = (&*host.files, None);
         for directory in [&self.data.state, &self.data.log].into_iter().filter(|it| files.exists(&it.join(FOLDER))) {
             for folder in files.list(&directory.join(FOLDER))? {
-                let Some(at_ms) = folder.path.file_name().and_then(|name| name.to_str()?.parse::<u64>().ok()) else {
-                    continue;
-                };
+                let Ok(at_ms) = folder.name().parse::<u64>() else { continue };
                 if at_ms.abs_diff(host.clock.wall_ms()) >= KEPT_MS {
                     files.remove_directory(&folder.path)?;
                     tracing::info!(path = %folder.path.display(), "deleted data that was set aside");

@@ -192,9 +192,7 @@ impl Api {
     /// A fresh id: the time and randomness of this node, the leader. A retry under the same request id is answered
     /// with the id of the first attempt.
     pub(crate) fn new_id(&self) -> AlertId {
-        let mut random = [0; 10];
-        self.host().random.fill(&mut random);
-        AlertId::from_time_and_random(self.host().clock.wall_ms(), random)
+        self.host().id_at(self.host().clock.wall_ms())
     }
 }
 

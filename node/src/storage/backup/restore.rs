@@ -33,11 +33,10 @@ use super::{
 use crate::{
     seam::{FileSystem, Host},
     storage::{
-        checkpoint::{CheckpointError, CheckpointStore, Manifest, begin_with},
+        checkpoint::{CheckpointError, CheckpointStore, Manifest, begin_with, check_space},
         data_directory::{DataDirectory, DirectoryOptions, check_free},
         engine::Engines,
         fork::Fork,
-        limits,
         log::LogStore,
         node_ids::used_node_ids,
         records::{MembershipRecord, RaftMeta},
@@ -107,7 +106,7 @@ pub(in crate::storage) async fn restore_as(
     used_nodes(options, &backup, &newer)?;
     check_free(files, &options.audit_directory)?;
     let directory = DataDirectory::for_restore(host, directories, release.layout())?;
-    check_space(files, &manifest, directory.state_root())?;
+    check_space(files, directory.state_root(), manifest.size_bytes())?;
     begin_with(files, &**engines, &manifest, &from.join(STATE), directory.state_root(), release)?;
 
     let release = Release { renews_index: true, ..release };
@@ -229,13 +228,4 @@ fn alone(parent: &RaftMeta, id: NodeId, node: Node) -> Result<RaftMeta, Checkpoi
     let membership = Membership::new(vec![BTreeSet::from([id])], BTreeMap::from([(id, node)]));
     let membership = membership.map_err(|error| CheckpointError::Manifest(error.to_string()))?;
     Ok(RaftMeta { last_applied: Some(last), membership: StoredMembership::new(Some(last), membership) })
-}
-
-fn check_space(files: &dyn FileSystem, manifest: &Manifest, path: &Path) -> Result<(), BackupError> {
-    let needed_bytes = manifest.size_bytes() + limits::DISK_RESERVE_BYTES;
-    let free_bytes = files.free_bytes(path).map_err(BackupError::io(path))?;
-    if free_bytes < needed_bytes {
-        return Err(CheckpointError::NoSpace { path: path.to_path_buf(), needed_bytes, free_bytes }.into());
-    }
-    Ok(())
 }

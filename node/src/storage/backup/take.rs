@@ -2,7 +2,6 @@
 
 use std::{
     collections::BTreeSet,
-    ffi::OsStr,
     path::{Path, PathBuf},
     sync::Arc,
 };
@@ -58,7 +57,7 @@ pub fn take(
         // What an older checkpoint had is no part of it.
         let known: BTreeSet<&str> = manifest.files.iter().map(|file| file.name.as_str()).collect();
         for entry in files.list(&state).map_err(BackupError::io(&state))? {
-            if !entry.path.file_name().and_then(OsStr::to_str).is_some_and(|name| known.contains(name)) {
+            if !known.contains(entry.name()) {
                 files.remove_file(&entry.path).map_err(BackupError::io(&entry.path))?;
             }
         }

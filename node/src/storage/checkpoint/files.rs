@@ -22,6 +22,16 @@ pub(super) fn checksum(files: &dyn FileSystem, path: &Path) -> Result<[u8; 32], 
     }
 }
 
+/// Fails unless the disk of `path` has room for `bytes` and the reserve.
+pub(in crate::storage) fn check_space(files: &dyn FileSystem, path: &Path, bytes: u64) -> Result<(), CheckpointError> {
+    let needed_bytes = bytes + limits::DISK_RESERVE_BYTES;
+    let free_bytes = files.free_bytes(path).map_err(CheckpointError::io(path))?;
+    if free_bytes < needed_bytes {
+        return Err(CheckpointError::NoSpace { path: path.to_path_buf(), needed_bytes, free_bytes });
+    }
+    Ok(())
+}
+
 /// Names and sizes of the files in `directory` that belong to the database's content, by name.
 pub(super) fn content(
     files: &dyn FileSystem,
@@ -30,7 +40,7 @@ pub(super) fn content(
 ) -> Result<Vec<(String, u64)>, CheckpointError> {
     let mut found = Vec::new();
     for entry in files.list(directory).map_err(CheckpointError::io(directory))? {
-        let name = entry.path.file_name().and_then(|name| name.to_str()).unwrap_or_default();
+        let name = entry.name();
         if !entry.is_directory && engines.is_content(name) {
             found.push((name.to_owned(), entry.size_bytes));
         }

@@ -69,8 +69,7 @@ fn number_of(name: &str) -> Option<u64> {
 pub(super) fn databases(files: &dyn FileSystem, root: &Path) -> Result<Vec<(u64, PathBuf)>, CheckpointError> {
     let mut found = Vec::new();
     for entry in files.list(root).map_err(CheckpointError::io(root))? {
-        let number = entry.path.file_name().and_then(|name| name.to_str()).and_then(number_of);
-        if let Some(number) = number.filter(|_| entry.is_directory) {
+        if let Some(number) = number_of(entry.name()).filter(|_| entry.is_directory) {
             found.push((number, entry.path));
         }
     }

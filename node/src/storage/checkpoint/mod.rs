@@ -37,7 +37,7 @@ pub use manifest::{Manifest, ManifestFile};
 pub use receive::{MissingPart, Receiver};
 pub use store::CheckpointStore;
 
-pub(in crate::storage) use files::copy_checked;
+pub(in crate::storage) use files::{check_space, copy_checked};
 pub(in crate::storage) use install::{begin_with, begin_with_copy, check_all, check_content, in_use};
 pub(in crate::storage) use store::find_newest;
 pub(in crate::storage) use sweep::sweep;

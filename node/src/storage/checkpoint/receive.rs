@@ -9,7 +9,7 @@ use std::{
 use super::{Checkpoint, CheckpointError, Manifest, ManifestFile, files};
 use crate::{
     seam::{self, AppendFile, Host, Lane},
-    storage::{engine::Engines, limits},
+    storage::engine::Engines,
 };
 
 /// Characters of the name that a transfer has by its manifest. The first half tells the lineage.
@@ -26,7 +26,7 @@ pub(super) fn revive(files: &dyn seam::FileSystem, staging: &Path, received: &Pa
         files.create_directories(path).map_err(CheckpointError::io(path))?;
     }
     for entry in files.list(received).map_err(CheckpointError::io(received))? {
-        let name = entry.path.file_name().and_then(|name| name.to_str()).unwrap_or_default();
+        let name = entry.name();
         let target = staging.join(name.get(..ID_CHARACTERS).unwrap_or(name));
         if files.exists(&target) {
             files.remove_directory(&entry.path).map_err(CheckpointError::io(&entry.path))?;
@@ -80,7 +80,7 @@ impl Receiver {
         let complete = received.join(format!("{id}-{number}"));
         // One transfer at a time: what an earlier one left is gone on from, or of no use any more.
         for other in files.list(staging).map_err(CheckpointError::io(staging))? {
-            let name = other.path.file_name().and_then(|name| name.to_str()).unwrap_or_default();
+            let name = other.name();
             if name == id {
                 continue;
             }
@@ -119,20 +119,9 @@ impl Receiver {
             }
             arrived.push(present.unwrap_or(0));
         }
-        let receiver = Self { host: host.clone(), manifest, directory, complete, arrived, open: None, _alive: alive };
-        receiver.check_space(staging)?;
-        Ok(receiver)
-    }
-
-    /// Old and new state lie side by side for a while: the rest must fit beside what is there.
-    fn check_space(&self, staging: &Path) -> Result<(), CheckpointError> {
-        let arrived: u64 = self.arrived.iter().sum();
-        let needed_bytes = self.manifest.size_bytes().saturating_sub(arrived) + limits::DISK_RESERVE_BYTES;
-        let free_bytes = self.host.files.free_bytes(staging).map_err(CheckpointError::io(staging))?;
-        if free_bytes < needed_bytes {
-            return Err(CheckpointError::NoSpace { path: staging.to_path_buf(), needed_bytes, free_bytes });
-        }
-        Ok(())
+        // Old and new state lie side by side for a while: the rest must fit beside what is there.
+        files::check_space(files, staging, manifest.size_bytes().saturating_sub(arrived.iter().sum()))?;
+        Ok(Self { host: host.clone(), manifest, directory, complete, arrived, open: None, _alive: alive })
     }
 
     /// What it will hold.
@@ -238,7 +227,7 @@ fn keep_shared(
 ) -> Result<(), CheckpointError> {
     let wanted: BTreeSet<&str> = manifest.files.iter().map(|file| file.name.as_str()).collect();
     for entry in files.list(directory).map_err(CheckpointError::io(directory))? {
-        let name = entry.path.file_name().and_then(|name| name.to_str()).unwrap_or_default();
+        let name = entry.name();
         if !engines.is_immutable(name) || !wanted.contains(name) {
             files.remove_file(&entry.path).map_err(CheckpointError::io(&entry.path))?;
         }

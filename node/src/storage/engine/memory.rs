@@ -20,7 +20,10 @@ use super::{
     Access, Change, Engine, EngineCursor, EngineError, EngineFigures, EngineSnapshot, EngineSpec, Engines, FamilyIndex,
     Recovery, WriteBatch,
 };
-use crate::seam::{AppendFile, FileSystem};
+use crate::{
+    seam::{AppendFile, FileSystem},
+    storage::data_directory::replace_via,
+};
 
 const FILE: &str = "changes";
 const RECORD_HEADER_BYTES: usize = 8;
@@ -500,10 +503,7 @@ fn dump(names: &[String], state: &State, sequence: u64) -> Vec<u8> {
 
 /// Writes the file anew: whole or not at all.
 fn replace(files: &dyn FileSystem, directory: &Path, bytes: &[u8]) -> std::io::Result<()> {
-    let new = directory.join("changes.new");
-    files.write(&new, bytes)?;
-    files.sync_file(&new)?;
-    files.rename(&new, &directory.join(FILE))?;
+    replace_via(files, &directory.join("changes.new"), &directory.join(FILE), bytes)?;
     files.sync_directory(directory)
 }
 
