@@ -69,7 +69,10 @@ pub async fn serve(
     let routes = services(&api);
     let multiplex = MultiplexServiceServer::new(api.clone()).max_decoding_message_size(CALL_FRAME_BYTES_MAX);
     let routes = routes.add_service(multiplex);
-    let routes = routes.add_service(health).add_service(reflection_v1()).add_service(reflection_v1alpha());
+    let routes = routes
+        .add_service(health)
+        .add_service(reflection().build_v1().expect(DESCRIPTORS_DECODE))
+        .add_service(reflection().build_v1alpha().expect(DESCRIPTORS_DECODE));
 
     let service = ErrorFormat(RequestMemory(api.clone(), routes.prepare()));
     let stop = async {
@@ -111,13 +114,3 @@ fn reflection() -> tonic_reflection::server::Builder<'static> {
 }
 
 const DESCRIPTORS_DECODE: &str = "the descriptor sets were made by the build and decode";
-
-fn reflection_v1()
--> tonic_reflection::server::v1::ServerReflectionServer<impl tonic_reflection::server::v1::ServerReflection> {
-    reflection().build_v1().expect(DESCRIPTORS_DECODE)
-}
-
-fn reflection_v1alpha()
--> tonic_reflection::server::v1alpha::ServerReflectionServer<impl tonic_reflection::server::v1alpha::ServerReflection> {
-    reflection().build_v1alpha().expect(DESCRIPTORS_DECODE)
-}

@@ -229,6 +229,10 @@ impl AuditSink for AuditLog {
     }
 }
 
+fn unreadable(error: io::Error) -> AuditError {
+    AuditError::Unreadable(error.to_string())
+}
+
 impl AuditBackend for AuditLog {
     fn copy_outbox(&self, view: Arc<dyn View + Send + Sync>) -> BoxFuture<'_, Result<(), AuditError>> {
         Box::pin(self.copy_from(view))
@@ -236,7 +240,7 @@ impl AuditBackend for AuditLog {
 
     fn coverage(&self) -> BoxFuture<'_, Result<pb::AuditCoverage, AuditError>> {
         Box::pin(async move {
-            let (_, starts) = self.listing().await.map_err(|error| AuditError::Unreadable(error.to_string()))?;
+            let (_, starts) = self.listing().await.map_err(unreadable)?;
             let mut missing = self.history.gaps();
             missing.extend(starts.gap_after(&self.history.log_id(), 0, None));
             Ok(pb::AuditCoverage {
@@ -251,7 +255,7 @@ impl AuditBackend for AuditLog {
 
     fn retire(&self, before_ms: u64) -> BoxFuture<'_, Result<(), AuditError>> {
         Box::pin(async move {
-            let (listed, starts) = self.listing().await.map_err(|error| AuditError::Unreadable(error.to_string()))?;
+            let (listed, starts) = self.listing().await.map_err(unreadable)?;
             let (host, directory) = (self.host.clone(), self.options.directory.clone());
             let sealing = self.sealing.clone();
             let retire = move || coverage::retire(&*host.files, &sealing, &directory, &listed, &starts, before_ms);
@@ -261,7 +265,6 @@ impl AuditBackend for AuditLog {
 
     fn verify(&self, begun: Option<Chain>, anchors: Vec<Anchor>) -> BoxFuture<'_, Result<AuditVerdict, AuditError>> {
         Box::pin(async move {
-            let unreadable = |error: io::Error| AuditError::Unreadable(error.to_string());
             let until = self.host.clock.boot() + limits::AUDIT_FIND_TIME_MAX;
             let (head, written) = self.written().await.map_err(unreadable)?;
             let first = begun.as_ref().map_or(0, |chain| files::holding(&written, chain.next_sequence));
@@ -314,7 +317,6 @@ impl AuditBackend for AuditLog {
         limit: usize,
     ) -> BoxFuture<'_, Result<AuditPage, AuditError>> {
         Box::pin(async move {
-            let unreadable = |error: io::Error| AuditError::Unreadable(error.to_string());
             let until = self.host.clock.boot() + limits::AUDIT_FIND_TIME_MAX;
             let (written, starts) = self.listing().await.map_err(unreadable)?;
             // The oldest clients of the other calls ignore gaps, so they get an error.

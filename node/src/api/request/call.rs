@@ -76,30 +76,37 @@ impl Call {
     ) -> ApiResult<Self> {
         operation.permit(&peer.caller)?;
         let context = Context::check(operation, &peer.caller, message.take_context())?;
-        let (audited, counted) = (AtomicBool::new(false), AtomicBool::new(false));
-        let (asked, asked_for_audit) = (message.encode_to_vec(), message.for_audit());
         let counts_as = operation.counts_as(context.message.relayed);
-        let (came, caller_key) = (Deadline::now(), CallerKey::from(&peer.caller));
-        Ok(Self {
+        Ok(Self { counts_as, ..Self::new(operation, peer, context, deadline, message) })
+    }
+
+    fn new<M: PublicRequest>(
+        operation: &'static Operation,
+        peer: ForwardedCaller,
+        context: Context,
+        deadline: Deadline,
+        message: &M,
+    ) -> Self {
+        Self {
             operation,
-            peer,
             context,
             deadline,
-            asked,
-            asked_for_audit,
-            counts_as,
+            asked: message.encode_to_vec(),
+            asked_for_audit: message.for_audit(),
+            counts_as: 0,
             scope: OnceLock::new(),
             frame: None,
             quota_time: None,
             trace: Trace::default(),
-            came,
-            caller_key,
-            audited,
+            came: Deadline::now(),
+            caller_key: CallerKey::from(&peer.caller),
+            peer,
+            audited: AtomicBool::new(false),
             fresh_until: OnceLock::new(),
             carried: OnceLock::new(),
             intent: OnceCell::new(),
-            counted,
-        })
+            counted: AtomicBool::new(false),
+        }
     }
 
     /// [`Call::enter`] within a new span, whose parent is the caller's.
@@ -118,26 +125,8 @@ impl Call {
 
     /// One step of a stream: the same caller and context, another deadline and question.
     pub fn step<M: PublicRequest>(&self, deadline: Deadline, message: &M) -> Self {
-        Self {
-            operation: self.operation,
-            peer: self.peer.clone(),
-            context: self.context.clone(),
-            deadline,
-            asked: message.encode_to_vec(),
-            asked_for_audit: message.for_audit(),
-            counts_as: 0,
-            scope: self.scope.clone(),
-            frame: None,
-            quota_time: None,
-            trace: self.trace.clone(),
-            came: Deadline::now(),
-            caller_key: self.caller_key,
-            audited: AtomicBool::new(false),
-            fresh_until: OnceLock::new(),
-            carried: OnceLock::new(),
-            intent: OnceCell::new(),
-            counted: AtomicBool::new(false),
-        }
+        let step = Self::new(self.operation, self.peer.clone(), self.context.clone(), deadline, message);
+        Self { scope: self.scope.clone(), trace: self.trace.clone(), ..step }
     }
 
     /// The same step with another question.

@@ -12,9 +12,9 @@ use alert_core::{
     state::{command::Command, read_anchored_nodes, read_audit_anchors, read_retirement},
 };
 use prost::Message;
-use tonic::{Request, Response, Status};
+use tonic::Request;
 
-use super::alerts::Page;
+use super::{Reply, alerts::Page, service};
 use crate::{
     api::{
         errors::{ApiError, ApiResult},
@@ -37,44 +37,19 @@ use crate::{
 /// Bytes of an anchor in an answer, at most.
 const ANCHOR_BYTES: usize = 80;
 
-#[tonic::async_trait]
-impl AuditService for Api {
-    async fn who_saw(&self, request: Request<pb::WhoSawRequest>) -> Result<Response<pb::AuditRecords>, Status> {
-        self.unary(request).await
-    }
-
-    async fn what_did_ask(
-        &self,
-        request: Request<pb::WhatDidAskRequest>,
-    ) -> Result<Response<pb::AuditRecords>, Status> {
-        self.unary(request).await
-    }
-
-    async fn verify(
-        &self,
-        request: Request<pb::VerifyAuditRequest>,
-    ) -> Result<Response<pb::VerifyAuditResponse>, Status> {
-        self.unary(request).await
-    }
-
-    async fn retire(
-        &self,
-        request: Request<pb::RetireAuditRequest>,
-    ) -> Result<Response<pb::RetireAuditResponse>, Status> {
-        self.unary(request).await
-    }
-
-    async fn anchors(
-        &self,
-        request: Request<pb::AuditAnchorsRequest>,
-    ) -> Result<Response<pb::AuditAnchorsResponse>, Status> {
-        self.unary(request).await
+service! {
+    AuditService {
+        who_saw(WhoSawRequest) -> AuditRecords;
+        what_did_ask(WhatDidAskRequest) -> AuditRecords;
+        verify(VerifyAuditRequest) -> VerifyAuditResponse;
+        retire(RetireAuditRequest) -> RetireAuditResponse;
+        anchors(AuditAnchorsRequest) -> AuditAnchorsResponse;
     }
 }
 
 #[tonic::async_trait]
 impl AuditQueryService for Api {
-    async fn find(&self, request: Request<pb::FindAuditRequest>) -> Result<Response<pb::AuditRecords>, Status> {
+    async fn find(&self, request: Request<pb::FindAuditRequest>) -> Reply<pb::AuditRecords> {
         self.unary(request).await
     }
 }
@@ -103,7 +78,7 @@ impl Api {
     ) -> ApiResult<pb::AuditRecords> {
         let from_ms = time_ms("from", times[0])?.unwrap_or(0);
         let until_ms = time_ms("until", times[1])?.unwrap_or(u64::MAX);
-        let after = page.after.as_deref().and_then(|key| Some(u64::from_be_bytes(key.try_into().ok()?))).unwrap_or(0);
+        let after = page.after_number();
         let country = match &question {
             AuditQuestion::WhatDidAsk { country, .. } => country.clone(),
             _ => String::new(),

@@ -10,9 +10,10 @@ use alert_core::{
     },
 };
 use alert_proto::TraceContext;
-use tonic::{Request, Response, Status};
+use tonic::{Request, Response};
 use tracing::Instrument;
 
+use super::Reply;
 use crate::{
     api::{
         errors::{ApiError, ErrorCode, duration},
@@ -33,7 +34,7 @@ use crate::{
 
 #[tonic::async_trait]
 impl TopologyService for Api {
-    async fn get(&self, request: Request<pb::TopologyRequest>) -> Result<Response<pb::Topology>, Status> {
+    async fn get(&self, request: Request<pb::TopologyRequest>) -> Reply<pb::Topology> {
         let peer = peer_of(&request)?;
         if peer.caller.role == Role::Node {
             let message = "a node certificate is valid only on the Raft port; use a client certificate";
@@ -76,6 +77,7 @@ macro_rules! admin_answers {
 admin_answers! {
     InitResponse StatusResponse JoinResponse MembershipResponse TransferLeaderResponse TriggerSnapshotResponse
     SetTimeResponse Versions FinaliseUpgradeResponse AcceptLossResponse RevokedCertificates MayStopResponse
+    BeginBackupResponse AwaitBackupResponse ReadBackupResponse EndBackupResponse DiagnosticsResponse
 }
 
 impl Api {
@@ -86,7 +88,7 @@ impl Api {
         operation: &'static Operation,
         request: Request<M>,
         work: impl FnOnce(&'a dyn AdminBackend, M, Deadline) -> F,
-    ) -> Result<Response<R>, Status>
+    ) -> Reply<R>
     where
         M: PublicRequest,
         R: AdminAnswer,
@@ -125,54 +127,48 @@ impl Api {
 
 #[tonic::async_trait]
 impl ClusterService for Api {
-    async fn init(&self, request: Request<pb::InitRequest>) -> Result<Response<pb::InitResponse>, Status> {
+    async fn init(&self, request: Request<pb::InitRequest>) -> Reply<pb::InitResponse> {
         self.administer(&operations::INIT_CLUSTER, request, |admin, _, deadline| admin.init(deadline)).await
     }
 
-    async fn status(&self, request: Request<pb::StatusRequest>) -> Result<Response<pb::StatusResponse>, Status> {
+    async fn status(&self, request: Request<pb::StatusRequest>) -> Reply<pb::StatusResponse> {
         self.administer(&operations::CLUSTER_STATUS, request, |admin, _, _| admin.status()).await
     }
 
-    async fn join(&self, request: Request<pb::JoinRequest>) -> Result<Response<pb::JoinResponse>, Status> {
+    async fn join(&self, request: Request<pb::JoinRequest>) -> Reply<pb::JoinResponse> {
         self.administer(&operations::JOIN, request, |admin, node, deadline| admin.join(node, deadline)).await
     }
 
-    async fn add_learner(
-        &self,
-        request: Request<pb::AddLearnerRequest>,
-    ) -> Result<Response<pb::MembershipResponse>, Status> {
+    async fn add_learner(&self, request: Request<pb::AddLearnerRequest>) -> Reply<pb::MembershipResponse> {
         self.administer(&operations::ADD_LEARNER, request, |admin, node, deadline| admin.add_learner(node, deadline))
             .await
     }
 
-    async fn promote(&self, request: Request<pb::PromoteRequest>) -> Result<Response<pb::MembershipResponse>, Status> {
+    async fn promote(&self, request: Request<pb::PromoteRequest>) -> Reply<pb::MembershipResponse> {
         self.administer(&operations::PROMOTE, request, |admin, node, deadline| admin.promote(node.node_id, deadline))
             .await
     }
 
-    async fn remove(&self, request: Request<pb::RemoveRequest>) -> Result<Response<pb::MembershipResponse>, Status> {
+    async fn remove(&self, request: Request<pb::RemoveRequest>) -> Reply<pb::MembershipResponse> {
         self.administer(&operations::REMOVE_NODE, request, |admin, node, deadline| admin.remove(node.node_id, deadline))
             .await
     }
 
-    async fn transfer_leader(
-        &self,
-        request: Request<pb::TransferLeaderRequest>,
-    ) -> Result<Response<pb::TransferLeaderResponse>, Status> {
+    async fn transfer_leader(&self, request: Request<pb::TransferLeaderRequest>) -> Reply<pb::TransferLeaderResponse> {
         self.administer(&operations::TRANSFER_LEADER, request, |admin, to, deadline| {
             admin.transfer_leader(to.to_node_id, deadline)
         })
         .await
     }
 
-    async fn set_time(&self, request: Request<pb::SetTimeRequest>) -> Result<Response<pb::SetTimeResponse>, Status> {
+    async fn set_time(&self, request: Request<pb::SetTimeRequest>) -> Reply<pb::SetTimeResponse> {
         self.administer(&operations::SET_TIME, request, |admin, _, deadline| admin.set_time(deadline)).await
     }
 
     async fn trigger_snapshot(
         &self,
         request: Request<pb::TriggerSnapshotRequest>,
-    ) -> Result<Response<pb::TriggerSnapshotResponse>, Status> {
+    ) -> Reply<pb::TriggerSnapshotResponse> {
         self.administer(&operations::TRIGGER_SNAPSHOT, request, |admin, _, deadline| admin.trigger_snapshot(deadline))
             .await
     }
@@ -180,7 +176,7 @@ impl ClusterService for Api {
 
 #[tonic::async_trait]
 impl ShutdownService for Api {
-    async fn may_stop(&self, request: Request<pb::MayStopRequest>) -> Result<Response<pb::MayStopResponse>, Status> {
+    async fn may_stop(&self, request: Request<pb::MayStopRequest>) -> Reply<pb::MayStopResponse> {
         self.administer(&operations::MAY_STOP, request, |admin, asked, _| admin.may_stop(asked.node_id)).await
     }
 }

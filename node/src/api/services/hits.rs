@@ -16,9 +16,11 @@ use alert_core::{
 };
 use prost::Message;
 use std::sync::Arc;
-use tonic::{Request, Response, Status};
 
-use super::alerts::{Page, Room};
+use super::{
+    alerts::{Page, Room},
+    service,
+};
 use crate::{
     api::{
         admission::Class,
@@ -41,26 +43,13 @@ use crate::{
     backend::{Level, Receipt},
 };
 
-#[tonic::async_trait]
-impl HitService for Api {
-    async fn report(&self, request: Request<pb::ReportHitRequest>) -> Result<Response<pb::HitResponse>, Status> {
-        self.unary(request).await
-    }
-
-    async fn answer(&self, request: Request<pb::AnswerHitRequest>) -> Result<Response<pb::HitResponse>, Status> {
-        self.unary(request).await
-    }
-
-    async fn converse(&self, request: Request<pb::ConverseRequest>) -> Result<Response<pb::HitResponse>, Status> {
-        self.unary(request).await
-    }
-
-    async fn get(&self, request: Request<pb::GetHitRequest>) -> Result<Response<pb::HitResponse>, Status> {
-        self.unary(request).await
-    }
-
-    async fn list(&self, request: Request<pb::ListHitsRequest>) -> Result<Response<pb::ListHitsResponse>, Status> {
-        self.unary(request).await
+service! {
+    HitService {
+        report(ReportHitRequest) -> HitResponse;
+        answer(AnswerHitRequest) -> HitResponse;
+        converse(ConverseRequest) -> HitResponse;
+        get(GetHitRequest) -> HitResponse;
+        list(ListHitsRequest) -> ListHitsResponse;
     }
 }
 

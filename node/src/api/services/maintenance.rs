@@ -1,25 +1,13 @@
 //! Encrypted backups and diagnostics, for operators. Neither exposes alerts.
 
 use alert_core::pb::{self, maintenance_service_server::MaintenanceService};
-use tonic::{Request, Response, Status};
+use tonic::Request;
 
-use super::cluster::AdminAnswer;
+use super::Reply;
 use crate::{
     api::{pipeline::unary::Api, request::operations},
     backend::{AdminError, MaintenanceBackend},
 };
-
-macro_rules! answers {
-    ($($answer:ident)*) => {
-        $(impl AdminAnswer for pb::$answer {
-            fn set_answer(&mut self, answer: pb::AnswerContext) {
-                self.answer = Some(answer);
-            }
-        })*
-    };
-}
-
-answers! { BeginBackupResponse AwaitBackupResponse ReadBackupResponse EndBackupResponse DiagnosticsResponse }
 
 impl Api {
     fn maintenance_backend(&self) -> Result<&dyn MaintenanceBackend, AdminError> {
@@ -31,20 +19,14 @@ impl Api {
 #[tonic::async_trait]
 impl MaintenanceService for Api {
     /// The caller learns the session only once the audit record is durable, so no backup is read without one.
-    async fn begin_backup(
-        &self,
-        request: Request<pb::BeginBackupRequest>,
-    ) -> Result<Response<pb::BeginBackupResponse>, Status> {
+    async fn begin_backup(&self, request: Request<pb::BeginBackupRequest>) -> Reply<pb::BeginBackupResponse> {
         self.administer(&operations::BEGIN_BACKUP, request, |_, _, _| async {
             Ok(pb::BeginBackupResponse { session: self.maintenance_backend()?.begin_backup()?, answer: None })
         })
         .await
     }
 
-    async fn await_backup(
-        &self,
-        request: Request<pb::AwaitBackupRequest>,
-    ) -> Result<Response<pb::AwaitBackupResponse>, Status> {
+    async fn await_backup(&self, request: Request<pb::AwaitBackupRequest>) -> Reply<pb::AwaitBackupResponse> {
         self.administer(&operations::AWAIT_BACKUP, request, |_, asked, deadline| async move {
             let index = self.maintenance_backend()?.await_backup(&asked.session, deadline).await?;
             Ok(pb::AwaitBackupResponse { index: index.unwrap_or_default(), answer: None })
@@ -52,10 +34,7 @@ impl MaintenanceService for Api {
         .await
     }
 
-    async fn read_backup(
-        &self,
-        request: Request<pb::ReadBackupRequest>,
-    ) -> Result<Response<pb::ReadBackupResponse>, Status> {
+    async fn read_backup(&self, request: Request<pb::ReadBackupRequest>) -> Reply<pb::ReadBackupResponse> {
         self.administer(&operations::READ_BACKUP, request, |_, asked, _| async move {
             let encrypted = self.maintenance_backend()?.read_backup(&asked.session, asked.file, asked.piece).await?;
             Ok(pb::ReadBackupResponse { encrypted, answer: None })
@@ -63,10 +42,7 @@ impl MaintenanceService for Api {
         .await
     }
 
-    async fn end_backup(
-        &self,
-        request: Request<pb::EndBackupRequest>,
-    ) -> Result<Response<pb::EndBackupResponse>, Status> {
+    async fn end_backup(&self, request: Request<pb::EndBackupRequest>) -> Reply<pb::EndBackupResponse> {
         self.administer(&operations::END_BACKUP, request, |_, asked, _| async move {
             self.maintenance_backend()?.end_backup(&asked.session, asked.stored)?;
             Ok(pb::EndBackupResponse::default())
@@ -74,10 +50,7 @@ impl MaintenanceService for Api {
         .await
     }
 
-    async fn diagnostics(
-        &self,
-        request: Request<pb::DiagnosticsRequest>,
-    ) -> Result<Response<pb::DiagnosticsResponse>, Status> {
+    async fn diagnostics(&self, request: Request<pb::DiagnosticsRequest>) -> Reply<pb::DiagnosticsResponse> {
         self.administer(&operations::DIAGNOSTICS, request, |_, _, _| async {
             Ok(self.maintenance_backend()?.diagnostics())
         })

@@ -19,3 +19,24 @@ pub(super) mod statistics;
 mod subject_access;
 mod trust;
 mod upgrade;
+
+/// The result of a gRPC method.
+type Reply<T> = Result<tonic::Response<T>, tonic::Status>;
+
+/// Implements a gRPC service for `Api`. Each listed method is a unary call, which its request's `Operate` answers.
+/// Streaming methods follow the list, written out.
+macro_rules! service {
+    ($service:ident { $($method:ident($request:ident) -> $reply:ident;)* } $($streaming:tt)*) => {
+        #[tonic::async_trait]
+        impl $service for Api {
+            $(async fn $method(
+                &self,
+                request: tonic::Request<pb::$request>,
+            ) -> $crate::api::services::Reply<pb::$reply> {
+                self.unary(request).await
+            })*
+            $($streaming)*
+        }
+    };
+}
+use service;

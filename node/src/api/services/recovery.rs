@@ -8,8 +8,9 @@ use alert_core::{
     },
     state::read_loss,
 };
-use tonic::{Request, Response, Status};
+use tonic::Request;
 
+use super::Reply;
 use crate::api::{
     errors::ApiResult,
     pipeline::{read::Reading, unary::Api},
@@ -18,10 +19,7 @@ use crate::api::{
 
 #[tonic::async_trait]
 impl RecoveryService for Api {
-    async fn accept_loss(
-        &self,
-        request: Request<pb::AcceptLossRequest>,
-    ) -> Result<Response<pb::AcceptLossResponse>, Status> {
+    async fn accept_loss(&self, request: Request<pb::AcceptLossRequest>) -> Reply<pb::AcceptLossResponse> {
         self.administer(&operations::ACCEPT_LOSS, request, |admin, asked, deadline| {
             admin.accept_loss(asked.loss, deadline)
         })

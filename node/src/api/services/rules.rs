@@ -7,8 +7,8 @@ use alert_core::{
     state::{View, command::Command, read_next_profile, read_rule_document, rule_kind},
 };
 use prost::Message;
-use tonic::{Request, Response, Status};
 
+use super::service;
 use crate::api::{
     errors::{ApiError, ApiResult, ErrorCode},
     pipeline::unary::{Api, Operate},
@@ -18,14 +18,10 @@ use crate::api::{
     },
 };
 
-#[tonic::async_trait]
-impl RuleService for Api {
-    async fn put(&self, request: Request<pb::PutRulesRequest>) -> Result<Response<pb::RulesResponse>, Status> {
-        self.unary(request).await
-    }
-
-    async fn get(&self, request: Request<pb::GetRulesRequest>) -> Result<Response<pb::RulesResponse>, Status> {
-        self.unary(request).await
+service! {
+    RuleService {
+        put(PutRulesRequest) -> RulesResponse;
+        get(GetRulesRequest) -> RulesResponse;
     }
 }
 

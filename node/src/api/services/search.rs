@@ -27,9 +27,9 @@ use alert_core::{
 };
 use futures::{StreamExt, stream};
 use prost::Message as _;
-use tonic::{Request, Response, Status, Streaming};
+use tonic::{Request, Response, Streaming};
 
-use super::search_batch::Message;
+use super::{Reply, search_batch::Message};
 use crate::api::{
     admission::Class,
     errors::{ApiError, ApiResult, ErrorCode, fault},
@@ -50,7 +50,7 @@ use crate::api::{
 
 #[tonic::async_trait]
 impl SearchService for Api {
-    async fn search(&self, request: Request<pb::SearchRequest>) -> Result<Response<pb::SearchResponse>, Status> {
+    async fn search(&self, request: Request<pb::SearchRequest>) -> Reply<pb::SearchResponse> {
         self.unary(request).await
     }
 
@@ -59,7 +59,7 @@ impl SearchService for Api {
     async fn search_batch(
         &self,
         request: Request<Streaming<pb::SearchBatchRequest>>,
-    ) -> Result<Response<Self::SearchBatchStream>, Status> {
+    ) -> Reply<Self::SearchBatchStream> {
         let (call, first, messages) = self.enter_streams(&operations::SEARCH_BATCH, request).await?;
         let options = (first.read, first.max_candidates);
         let (call, api) = (Arc::new(call), self.clone());

@@ -12,8 +12,8 @@ use alert_core::{
     pb::{self, source_service_server::SourceService},
     state::{SOURCE_RECORDS_LEVEL, command::Command, read_command_level},
 };
-use tonic::{Request, Response, Status};
 
+use super::service;
 use crate::api::{
     errors::{ApiError, ApiResult, duration},
     pipeline::{
@@ -27,17 +27,10 @@ use crate::api::{
     },
 };
 
-#[tonic::async_trait]
-impl SourceService for Api {
-    async fn put(&self, request: Request<pb::PutSourceRequest>) -> Result<Response<pb::PutSourceResponse>, Status> {
-        self.unary(request).await
-    }
-
-    async fn list(
-        &self,
-        request: Request<pb::ListSourcesRequest>,
-    ) -> Result<Response<pb::ListSourcesResponse>, Status> {
-        self.unary(request).await
+service! {
+    SourceService {
+        put(PutSourceRequest) -> PutSourceResponse;
+        list(ListSourcesRequest) -> ListSourcesResponse;
     }
 }
 

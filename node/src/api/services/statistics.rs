@@ -9,8 +9,9 @@ use alert_core::{
     state::{Hits, View, read_hit, scan_hits},
 };
 use prost_types::Timestamp;
-use tonic::{Request, Response, Status};
+use tonic::Request;
 
+use super::Reply;
 use crate::{
     api::{
         admission::Class,
@@ -32,10 +33,7 @@ use crate::{
 
 #[tonic::async_trait]
 impl StatisticsService for Api {
-    async fn report(
-        &self,
-        request: Request<pb::StatisticsRequest>,
-    ) -> Result<Response<pb::StatisticsResponse>, Status> {
+    async fn report(&self, request: Request<pb::StatisticsRequest>) -> Reply<pb::StatisticsResponse> {
         self.unary(request).await
     }
 }

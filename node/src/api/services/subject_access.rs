@@ -5,9 +5,9 @@ use alert_core::{
     search::held,
 };
 use prost::Message;
-use tonic::{Request, Response, Status};
+use tonic::Request;
 
-use super::{alerts::Page, recovery::possible_loss, search::parsed};
+use super::{Reply, alerts::Page, recovery::possible_loss, search::parsed};
 use crate::{
     api::{
         admission::Class,
@@ -31,10 +31,7 @@ const QUERIES_MAX: usize = 16;
 
 #[tonic::async_trait]
 impl SubjectAccessService for Api {
-    async fn find(
-        &self,
-        request: Request<pb::SubjectAccessRequest>,
-    ) -> Result<Response<pb::SubjectAccessResponse>, Status> {
+    async fn find(&self, request: Request<pb::SubjectAccessRequest>) -> Reply<pb::SubjectAccessResponse> {
         self.unary(request).await
     }
 }

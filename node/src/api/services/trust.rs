@@ -5,8 +5,9 @@ use alert_core::{
     pb::{self, trust_service_server::TrustService},
     state::{Revoked, command::Command, read_revoked},
 };
-use tonic::{Request, Response, Status};
+use tonic::Request;
 
+use super::Reply;
 use crate::{
     api::{
         errors::{ApiError, ApiResult},
@@ -24,17 +25,11 @@ const ISSUER_BYTES_MAX: usize = 1024;
 
 #[tonic::async_trait]
 impl TrustService for Api {
-    async fn revoke(
-        &self,
-        request: Request<pb::RevokeCertificateRequest>,
-    ) -> Result<Response<pb::RevokedCertificates>, Status> {
+    async fn revoke(&self, request: Request<pb::RevokeCertificateRequest>) -> Reply<pb::RevokedCertificates> {
         self.unary(request).await
     }
 
-    async fn list(
-        &self,
-        request: Request<pb::ListRevocationsRequest>,
-    ) -> Result<Response<pb::RevokedCertificates>, Status> {
+    async fn list(&self, request: Request<pb::ListRevocationsRequest>) -> Reply<pb::RevokedCertificates> {
         self.administer(&operations::LIST_REVOCATIONS, request, |admin, _, _| async {
             Ok(listed(admin.enforced_revocations()))
         })

@@ -13,7 +13,7 @@ use std::{
 
 use alert_core::{codec, mutants::Mutant};
 use openraft::storage::IOFlushed;
-use parking_lot::Mutex;
+use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::{Notify, oneshot};
 
 use super::{COMMITTED, END, ENTRIES, LogError, LogMarks, MARKS, PURGED, VOTE, entry};
@@ -101,13 +101,6 @@ impl Log {
             && self.tail.front().is_some_and(|oldest| oldest.sequence <= self.written)
         {
             self.tail_bytes -= self.tail.pop_front().map_or(0, |entry| entry.bytes);
-        }
-    }
-
-    pub fn check(&self) -> Result<(), LogError> {
-        match &self.stopped {
-            Some(reason) => Err(LogError::Stopped(reason.clone())),
-            None => Ok(()),
         }
     }
 }
@@ -245,6 +238,15 @@ impl Shared {
         Self { engine, directory, host, log: Mutex::new(log), progress, counters, work }
     }
 
+    /// Locks the log. Fails once it has stopped.
+    pub fn running_log(&self) -> Result<MutexGuard<'_, Log>, LogError> {
+        let log = self.log.lock();
+        match &log.stopped {
+            Some(reason) => Err(LogError::Stopped(reason.clone())),
+            None => Ok(log),
+        }
+    }
+
     /// Waits while too many bytes wait for the disk.
     pub async fn wait_for_room(&self) {
         loop {
@@ -260,12 +262,8 @@ impl Shared {
     pub async fn wait_until_durable(&self, index: u64) -> Result<(), LogError> {
         loop {
             let progress = self.progress.notified();
-            {
-                let log = self.log.lock();
-                log.check()?;
-                if log.is_durable(index) {
-                    return Ok(());
-                }
+            if self.running_log()?.is_durable(index) {
+                return Ok(());
             }
             progress.await;
         }
@@ -276,8 +274,7 @@ impl Shared {
         self: &Arc<Self>,
         change: impl FnOnce(&mut Log, u64) -> Result<Operation, LogError>,
     ) -> Result<(), LogError> {
-        let mut log = self.log.lock();
-        log.check()?;
+        let mut log = self.running_log()?;
         let sequence = log.sequence + 1;
         let operation = change(&mut log, sequence)?;
         log.sequence = sequence;

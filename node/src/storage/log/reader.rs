@@ -64,8 +64,7 @@ impl LogReader {
     }
 
     fn plan(&self, from: u64, to: u64, bytes_max: usize) -> Result<Plan, LogError> {
-        let log = self.shared.log.lock();
-        log.check()?;
+        let log = self.shared.running_log()?;
         let (Some(first), Some(last)) = (log.first, log.last) else {
             return Ok(Plan { stored: None, tail: Vec::new() });
         };
@@ -188,9 +187,7 @@ impl RaftLogReader<TypeConfig> for LogReader {
     }
 
     async fn read_vote(&mut self) -> Result<Option<Vote>, io::Error> {
-        let log = self.shared.log.lock();
-        log.check()?;
-        Ok(log.vote)
+        Ok(self.shared.running_log()?.vote)
     }
 
     /// At most [`limits::LOG_READ_BYTES_MAX`], or one entry. Nothing when `start` is purged: a later slice would be

@@ -91,9 +91,7 @@ impl LogStore {
 
     /// The log begins behind this index; 0 = nothing was cut off. Fails once the log has failed.
     pub fn purged_index(&self) -> Result<u64, LogError> {
-        let log = self.shared.log.lock();
-        log.check()?;
-        Ok(log.purged.map_or(0, |id| id.index))
+        Ok(self.shared.running_log()?.purged.map_or(0, |id| id.index))
     }
 
     /// Marks along what lay on disk when the log was opened.
@@ -153,8 +151,7 @@ impl LogStore {
     ) -> Result<(), LogError> {
         // Encoded outside the lock: consensus is the only writer, so the log's end stays where it is.
         let (mut crc, mut next) = {
-            let log = self.shared.log.lock();
-            log.check()?;
+            let log = self.shared.running_log()?;
             (log.last_crc, log.next_index())
         };
         let mut encoded = Vec::new();
@@ -194,8 +191,7 @@ impl RaftLogStorage<TypeConfig> for LogStore {
     type LogReader = LogReader;
 
     async fn get_log_state(&mut self) -> Result<LogState<TypeConfig>, io::Error> {
-        let log = self.shared.log.lock();
-        log.check()?;
+        let log = self.shared.running_log()?;
         Ok(LogState { last_purged_log_id: log.purged, last_log_id: log.last })
     }
 
@@ -227,9 +223,7 @@ impl RaftLogStorage<TypeConfig> for LogStore {
     }
 
     async fn read_committed(&mut self) -> Result<Option<LogId>, io::Error> {
-        let log = self.shared.log.lock();
-        log.check()?;
-        Ok(log.committed)
+        Ok(self.shared.running_log()?.committed)
     }
 
     async fn append<I>(&mut self, entries: I, callback: IOFlushed<TypeConfig>) -> Result<(), io::Error>
@@ -250,8 +244,7 @@ impl RaftLogStorage<TypeConfig> for LogStore {
     async fn truncate_after(&mut self, last_log_id: Option<LogId>) -> Result<(), io::Error> {
         let keep = last_log_id.map(|id| id.index);
         let (first, last) = {
-            let log = self.shared.log.lock();
-            log.check()?;
+            let log = self.shared.running_log()?;
             (log.first, log.last)
         };
         let (Some(first), Some(last)) = (first, last) else { return Ok(()) };

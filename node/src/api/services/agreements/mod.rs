@@ -14,8 +14,8 @@ use alert_core::{
     },
 };
 use prost::Message;
-use tonic::{Request, Response, Status};
 
+use super::service;
 use crate::api::{
     errors::{ApiError, ApiResult, ErrorCode},
     pipeline::{
@@ -30,64 +30,18 @@ use crate::api::{
     },
 };
 
-#[tonic::async_trait]
-impl AgreementService for Api {
-    async fn put(&self, request: Request<pb::PutAgreementRequest>) -> Result<Response<pb::AgreementResponse>, Status> {
-        self.unary(request).await
-    }
-
-    async fn get(&self, request: Request<pb::GetAgreementRequest>) -> Result<Response<pb::AgreementResponse>, Status> {
-        self.unary(request).await
-    }
-
-    async fn list(
-        &self,
-        request: Request<pb::ListAgreementsRequest>,
-    ) -> Result<Response<pb::ListAgreementsResponse>, Status> {
-        self.unary(request).await
-    }
-
-    async fn suspend(
-        &self,
-        request: Request<pb::SuspendAgreementRequest>,
-    ) -> Result<Response<pb::AgreementResponse>, Status> {
-        self.unary(request).await
-    }
-
-    async fn resume(
-        &self,
-        request: Request<pb::ResumeAgreementRequest>,
-    ) -> Result<Response<pb::AgreementResponse>, Status> {
-        self.unary(request).await
-    }
-
-    async fn end(&self, request: Request<pb::EndAgreementRequest>) -> Result<Response<pb::AgreementResponse>, Status> {
-        self.unary(request).await
-    }
-
-    async fn report(
-        &self,
-        request: Request<pb::AgreementReportRequest>,
-    ) -> Result<Response<pb::AgreementReport>, Status> {
-        self.unary(request).await
-    }
-
-    async fn usage(&self, request: Request<pb::AgreementUsageRequest>) -> Result<Response<pb::AgreementUsage>, Status> {
-        self.unary(request).await
-    }
-
-    async fn get_purge_order(
-        &self,
-        request: Request<pb::GetPurgeOrderRequest>,
-    ) -> Result<Response<pb::PurgeOrderResponse>, Status> {
-        self.unary(request).await
-    }
-
-    async fn confirm_purge(
-        &self,
-        request: Request<pb::ConfirmPurgeRequest>,
-    ) -> Result<Response<pb::PurgeOrderResponse>, Status> {
-        self.unary(request).await
+service! {
+    AgreementService {
+        put(PutAgreementRequest) -> AgreementResponse;
+        get(GetAgreementRequest) -> AgreementResponse;
+        list(ListAgreementsRequest) -> ListAgreementsResponse;
+        suspend(SuspendAgreementRequest) -> AgreementResponse;
+        resume(ResumeAgreementRequest) -> AgreementResponse;
+        end(EndAgreementRequest) -> AgreementResponse;
+        report(AgreementReportRequest) -> AgreementReport;
+        usage(AgreementUsageRequest) -> AgreementUsage;
+        get_purge_order(GetPurgeOrderRequest) -> PurgeOrderResponse;
+        confirm_purge(ConfirmPurgeRequest) -> PurgeOrderResponse;
     }
 }
 

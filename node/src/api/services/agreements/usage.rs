@@ -39,7 +39,7 @@ impl Operate for pb::AgreementUsageRequest {
         let span = time_range(&self.from, &self.until)?;
         let asked = Self { page_token: Vec::new(), ..self.clone() }.encode_to_vec();
         let page = Page::open(api, call, 0, &self.page_token, &asked)?;
-        let after = page.after.as_deref().and_then(|key| Some(u64::from_be_bytes(key.try_into().ok()?))).unwrap_or(0);
+        let after = page.after_number();
         let here = api.reading_at(call, Level::Local).await?;
         let agreement = named_agreement(&here, &self.agreement_id)?;
         let country = agreement.partner.unwrap_or_default().code;

@@ -27,6 +27,7 @@ use crate::api::{
         call::Call,
         operations::{self, Operation},
     },
+    services::Reply,
 };
 
 /// What an upload says in its first message.
@@ -65,7 +66,7 @@ impl Api {
     pub(super) async fn put_attachment_stream(
         &self,
         request: Request<Streaming<pb::PutAttachmentRequest>>,
-    ) -> Result<Response<pb::PutAttachmentResponse>, Status> {
+    ) -> Reply<pb::PutAttachmentResponse> {
         let (stream, first, messages) = self.enter_streams(&operations::PUT_ATTACHMENT, request).await?;
         let upload = match Upload::of(&first) {
             Ok(upload) => upload,
@@ -160,7 +161,7 @@ impl Api {
     pub(super) async fn get_attachment_stream(
         &self,
         request: Request<pb::GetAttachmentRequest>,
-    ) -> Result<Response<AnswerStream<pb::GetAttachmentResponse>>, Status> {
+    ) -> Reply<AnswerStream<pb::GetAttachmentResponse>> {
         let (stream, request) = self.enter_stream(&operations::GET_ATTACHMENT, request)?;
         let (head, opened) = self.step(&stream.call, self.open_attachment(&stream.call, &request)).await?;
         let Opened { id, hash, size_bytes } = opened;

@@ -2,8 +2,6 @@
 //! ones; replaying the feed from the starting revision makes the copy exact. A broken stream resumes after its last
 //! message, on any node.
 
-use std::sync::Arc;
-
 use alert_core::{alert::AlertId, pb};
 use futures::stream;
 use serde::{Deserialize, Serialize};
@@ -20,7 +18,10 @@ use crate::{
             unary::Api,
         },
         request::{call::Call, operations},
-        services::feed::{Scope, feed_cursor},
+        services::{
+            Reply,
+            feed::{Scope, feed_cursor},
+        },
         tokens::TokenKind,
     },
     backend::Level,
@@ -56,7 +57,7 @@ impl Api {
     pub(super) async fn export_stream(
         &self,
         request: Request<pb::ExportRequest>,
-    ) -> Result<Response<AnswerStream<pb::ExportResponse>>, Status> {
+    ) -> Reply<AnswerStream<pb::ExportResponse>> {
         let (stream, request) = self.enter_stream(&operations::EXPORT, request)?;
         let begin = || -> ApiResult<(Filter, Position)> {
             let filter = Filter::new(request.filter.as_ref())?;
@@ -71,9 +72,8 @@ impl Api {
             Err(error) => return Err(self.refuse(&stream.call, error).await.into()),
         };
         let state = Exporting { api: self.clone(), stream, request, filter, position, first: true, done: false };
-        let state = Arc::new(tokio::sync::Mutex::new(state));
-        let answers = stream::try_unfold(state, |state| async move {
-            let answer = state.lock().await.next().await?;
+        let answers = stream::try_unfold(state, |mut state| async move {
+            let answer = state.next().await?;
             Ok(answer.map(|answer| (answer, state)))
         });
         Ok(Response::new(Box::pin(answers)))

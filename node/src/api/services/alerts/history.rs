@@ -35,7 +35,7 @@ impl Operate for pb::HistoryRequest {
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let id = parse_id("alert_id", &self.alert_id)?;
         let page = Page::open(api, call, self.page_size, &self.page_token, id.as_bytes())?;
-        let after = page.after.as_deref().and_then(|key| Some(u64::from_be_bytes(key.try_into().ok()?))).unwrap_or(0);
+        let after = page.after_number();
         let reading = api.reading(call, self.read.as_ref()).await?;
         // A page of versions is too much reading for the threads that answer calls.
         let (api_there, size) = (api.clone(), page.size);

@@ -13,7 +13,7 @@ use alert_core::{
 };
 use futures::{StreamExt, TryStreamExt, stream};
 use prost::Message;
-use tonic::{Request, Response, Status, Streaming};
+use tonic::{Request, Response, Streaming};
 
 use super::prepare;
 use crate::{
@@ -29,6 +29,7 @@ use crate::{
             call::Call,
             operations::{self, Operation},
         },
+        services::Reply,
     },
     limits::{IMPORT_LINES_IN_FLIGHT, IMPORT_LINES_PER_MESSAGE_MAX, IMPORT_MESSAGES_IN_FLIGHT},
     seam::Lane,
@@ -39,7 +40,7 @@ impl Api {
     pub(super) async fn import_stream(
         &self,
         request: Request<Streaming<pb::ImportRequest>>,
-    ) -> Result<Response<AnswerStream<pb::ImportResponse>>, Status> {
+    ) -> Reply<AnswerStream<pb::ImportResponse>> {
         let (call, _, messages) = self.enter_streams(&operations::IMPORT, request).await?;
         let call = std::sync::Arc::new(call);
         let api = self.clone();

@@ -61,6 +61,11 @@ impl Page {
         Ok(Self { size: page_size(size), after, question })
     }
 
+    /// The key of a list that is ordered by a number; 0 on the first page.
+    pub fn after_number(&self) -> u64 {
+        self.after.as_deref().and_then(|key| key.try_into().ok()).map_or(0, u64::from_be_bytes)
+    }
+
     /// The token of the page that begins after `key`.
     pub fn next(&self, api: &Api, key: &[u8]) -> Vec<u8> {
         let position = Position { question: self.question, after: key.to_vec() };

@@ -13,8 +13,8 @@ use alert_core::{
     },
     state::{EXCHANGE_LEVEL, read_command_level},
 };
-use tonic::{Request, Response, Status};
 
+use super::service;
 use crate::{
     api::{
         errors::{ApiError, ApiResult, ErrorCode},
@@ -24,52 +24,19 @@ use crate::{
     backend::Receipt,
 };
 
-type Reply<T> = Result<Response<T>, Status>;
-
-#[tonic::async_trait]
-impl ExchangeService for Api {
-    async fn get(&self, request: Request<pb::GetExchangeRequest>) -> Reply<pb::ExchangeResponse> {
-        self.unary(request).await
-    }
-
-    async fn put_rules(&self, request: Request<pb::PutExchangeRulesRequest>) -> Reply<pb::ExchangeResponse> {
-        self.unary(request).await
-    }
-
-    async fn search(&self, request: Request<pb::ScopedSearchRequest>) -> Reply<pb::ScopedSearchResponse> {
-        self.unary(request).await
-    }
-
-    async fn get_terms(&self, request: Request<pb::GetTermsRequest>) -> Reply<pb::Terms> {
-        self.unary(request).await
-    }
-
-    async fn list_erasures(&self, request: Request<pb::ListErasuresRequest>) -> Reply<pb::ErasedAlerts> {
-        self.unary(request).await
-    }
-
-    async fn list_hit_changes(&self, request: Request<pb::ListHitChangesRequest>) -> Reply<pb::HitChanges> {
-        self.unary(request).await
-    }
-
-    async fn list_recent_hits(&self, request: Request<pb::ListRecentHitsRequest>) -> Reply<pb::ListHitsResponse> {
-        self.unary(request).await
-    }
-
-    async fn get_hit_deliveries(&self, request: Request<pb::GetHitDeliveriesRequest>) -> Reply<pb::HitDeliveries> {
-        self.unary(request).await
-    }
-
-    async fn register_copy(&self, request: Request<pb::RegisterCopyRequest>) -> Reply<pb::CopiesResponse> {
-        self.unary(request).await
-    }
-
-    async fn confirm_copy_purge(&self, request: Request<pb::ConfirmCopyPurgeRequest>) -> Reply<pb::CopiesResponse> {
-        self.unary(request).await
-    }
-
-    async fn list_copies(&self, request: Request<pb::ListCopiesRequest>) -> Reply<pb::CopiesResponse> {
-        self.unary(request).await
+service! {
+    ExchangeService {
+        get(GetExchangeRequest) -> ExchangeResponse;
+        put_rules(PutExchangeRulesRequest) -> ExchangeResponse;
+        search(ScopedSearchRequest) -> ScopedSearchResponse;
+        get_terms(GetTermsRequest) -> Terms;
+        list_erasures(ListErasuresRequest) -> ErasedAlerts;
+        list_hit_changes(ListHitChangesRequest) -> HitChanges;
+        list_recent_hits(ListRecentHitsRequest) -> ListHitsResponse;
+        get_hit_deliveries(GetHitDeliveriesRequest) -> HitDeliveries;
+        register_copy(RegisterCopyRequest) -> CopiesResponse;
+        confirm_copy_purge(ConfirmCopyPurgeRequest) -> CopiesResponse;
+        list_copies(ListCopiesRequest) -> CopiesResponse;
     }
 }
 

@@ -21,7 +21,7 @@ use crate::{
             worker::Gone,
         },
         request::{call::Call, operations},
-        services::alerts::Filter,
+        services::{Reply, alerts::Filter},
     },
     backend::{Deadline, Level, Receipt},
     limits::{RETRY_AFTER_MIN, WATCH_PROGRESS_INTERVAL, WORK_STALENESS_MAX},
@@ -31,7 +31,7 @@ use crate::{
 impl FeedService for Api {
     type WatchStream = AnswerStream<pb::WatchResponse>;
 
-    async fn watch(&self, request: Request<pb::WatchRequest>) -> Result<Response<Self::WatchStream>, Status> {
+    async fn watch(&self, request: Request<pb::WatchRequest>) -> Reply<Self::WatchStream> {
         let (stream, request) = self.enter_stream(&operations::WATCH, request)?;
         let (filter, position) = self.step(&stream.call, self.begin_watch(&stream.call, &request)).await?;
         let mut watching = Watching {
@@ -48,18 +48,14 @@ impl FeedService for Api {
             ended: false,
         };
         watching.note_place();
-        let state = Arc::new(tokio::sync::Mutex::new(watching));
-        let answers = stream::try_unfold(state, |state| async move {
-            let answer = state.lock().await.next().await?;
+        let answers = stream::try_unfold(watching, |mut state| async move {
+            let answer = state.next().await?;
             Ok(answer.map(|answer| (answer, state)))
         });
         Ok(Response::new(Box::pin(answers)))
     }
 
-    async fn acknowledge(
-        &self,
-        request: Request<pb::AcknowledgeRequest>,
-    ) -> Result<Response<pb::AcknowledgeResponse>, Status> {
+    async fn acknowledge(&self, request: Request<pb::AcknowledgeRequest>) -> Reply<pb::AcknowledgeResponse> {
         self.unary(request).await
     }
 }

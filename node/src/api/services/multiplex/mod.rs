@@ -29,6 +29,7 @@ use self::{
     group::{Accepted, Caller, failure},
     methods::{METHODS, Method},
 };
+use super::Reply;
 use crate::{
     api::{
         admission::{Now, StreamSlot},
@@ -52,7 +53,7 @@ use crate::{
 impl MultiplexService for Api {
     type OpenStream = AnswerStream<pb::ResultFrame>;
 
-    async fn open(&self, request: Request<Streaming<pb::CallFrame>>) -> Result<Response<Self::OpenStream>, Status> {
+    async fn open(&self, request: Request<Streaming<pb::CallFrame>>) -> Reply<Self::OpenStream> {
         let calls = CallStream::new(self, request)?;
         let terms = pb::MultiplexTerms {
             methods: METHODS.iter().map(|method| method.operation.method.to_owned()).collect(),
