@@ -130,7 +130,10 @@ impl Duty<Host> for Sealer {
             (self.failed, self.retry_at) = (BTreeSet::new(), Instant::now() + RETRY_INTERVAL);
         }
         let listed = host.run(Lane::Read, move || sealing.directory.list(&SeamDisk(&*files))).await;
-        let listed = listed.inspect_err(|error| tracing::warn!(%error, "failed to list the audit files to seal"));
+        let listed = listed.inspect_err(|error| {
+            tracing::warn!(%error, "failed to list the audit files to seal");
+            self.sealing.work.notify_one();
+        });
         self.queue = Directory::closed(listed.ok()?);
         self.queue.retain(|file| !file.is_indexed && !self.failed.contains(&file.path));
         Some(Duration::ZERO)

@@ -79,9 +79,7 @@ impl Placement {
     pub async fn transfer(&self, to: NodeId, deadline: Deadline) -> Result<(NodeId, u64), AdminError> {
         let (_moving, node) = (self.moving.lock().await, &self.node);
         let refused = |why: String| Err(AdminError::Refused(format!("{why}; node {} stays the leader", node.id())));
-        if !node.view().leads() {
-            return Err(AdminError::NotLeader { hint: node.view().hint() });
-        }
+        node.view().require_leader()?;
         if to == node.id() {
             return Err(AdminError::Refused(format!("node {to} is already the leader")));
         }

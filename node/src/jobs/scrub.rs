@@ -58,8 +58,11 @@ impl Duty<RaftNode> for Scrubber {
                 return Some(if self.tests_mark { Duration::ZERO } else { pause });
             }
             Ok(true) if self.tests_mark => {
+                if write_mark(node, StateStore::clear_corruption_mark).await.is_none() {
+                    self.pass = Some(Scrub::new(state.read().ok()?));
+                    return None;
+                }
                 tracing::info!("the state was marked as corrupt, but a full scrub found no damage: serving again");
-                write_mark(node, StateStore::clear_corruption_mark).await?;
             }
             Ok(true) => metrics::counter!(metric::SCRUBS).increment(1),
             Err(error) => tracing::warn!(%error, "the scrub of the state did not complete"),
