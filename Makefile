@@ -69,9 +69,10 @@ help:
 	@echo "make speed         the latency of each kind of search on RocksDB, also during writes (SPEED_SIZES=)"
 	@echo "make fmt clippy deny web-lint   the other checks of .ci/run"
 
-# The profile and the features of the tests, so that they reuse this build.
+# The tests reuse the dependencies of this build. The largest crates compile four times as fast without optimisation.
 demo: deps
-	$(CARGO) build --workspace --locked --bin alertd --bin alertctl --bin alert-demo --example csv_source
+	CARGO_INCREMENTAL=0 $(CARGO) build --workspace --locked --bin alertd --bin alertctl --bin alert-demo \
+		--example csv_source $(patsubst %,--config=profile.dev.package.alert-%.opt-level=0,node client formats harness)
 	"$(CARGO_TARGET_DIR)/debug/alert-demo" --seed $(SEED) --persons $(PERSONS) --objects $(OBJECTS) \
 		$(if $(filter-out 0 no false,$(KEEP)),--keep)
 
@@ -135,8 +136,9 @@ rules-test:
 # With NOT_RUN_FAILS=1, as in .ci/run, they fail.
 NOT_RUN_FILE := $(CARGO_TARGET_DIR)/not-run.txt
 
-# The programs first: tests start them as real processes.
-test: test-deps build
+# Tests start the programs as real processes. One build for both keeps all cores busy.
+test: deps test-deps
+	$(CARGO) build --workspace --locked --bins --examples --tests
 	@rm -f "$(NOT_RUN_FILE)"
 	NOT_RUN_FILE="$(NOT_RUN_FILE)" .ci/test
 	@$(MAKE) --no-print-directory sim-test
