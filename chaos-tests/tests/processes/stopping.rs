@@ -43,6 +43,11 @@ async fn a_hung_backup_store_prevents_neither_a_stop_nor_a_start() {
     node.configure(|config| (config.backup.store, config.backup.recipients) = settings).unwrap();
     cluster.bring_up().await.unwrap();
     node.wait_for_log("backup stored").await.unwrap();
+    // A round that finds no backup due succeeds too. Otherwise the back-off after failures would never reset.
+    assert!(node.terminate(LIMIT).await.unwrap().success());
+    node.start().unwrap();
+    node.wait_ready().await.unwrap();
+    until_metric(&node, "alertstore_task_success_age_seconds{task=\"backups\"}", f64::is_finite).await;
     let _hung = HungStore::inject(&store).unwrap();
     assert!(node.terminate(LIMIT).await.unwrap().success());
     assert!(node.log_tail(20).contains("a task did not finish"), "{}", node.log_tail(20));

@@ -39,6 +39,8 @@ pub struct Schedule {
     destination: Arc<Destination>,
     /// The last piece that was verified.
     cursor: String,
+    /// Between backups: the newest one, the end of the verified log, and when the next one is due.
+    verified: Option<(Index, u64, Instant)>,
 }
 
 impl Duty<()> for Schedule {
@@ -62,7 +64,7 @@ impl Schedule {
     ) -> Self {
         ["backup", "retention", "verify"].into_iter().for_each(|job| failures(job).increment(0));
         node.health.raise(Condition::NoBackupYet, "this node has not stored or found a backup yet");
-        Self { node, preparer, audit, destination, cursor: String::new() }
+        Self { node, preparer, audit, destination, cursor: String::new(), verified: None }
     }
 
     fn report_stored(&self) {
@@ -74,11 +76,20 @@ impl Schedule {
         self.destination.for_backups(&self.node).await?.context("there is no quorum")
     }
 
-    /// Takes a backup if one is due. Otherwise verifies the log until one may be.
+    /// Takes a backup if one is due. Otherwise verifies the next part of the log.
     async fn step(&mut self) -> anyhow::Result<()> {
-        let (node, store) = (self.node.clone(), self.open().await?);
+        let (node, mut position) = (self.node.clone(), self.node.position.subscribe());
+        if let Some((newest, index, due)) = self.verified.take()
+            && Instant::now() < due
+            && newest.is_signed_by(&node.signing_key())
+        {
+            let is_cut = position.wait_for(|it| it.as_ref().is_some_and(|it| it.base_index > index));
+            let _ = timeout_at(due.min(Instant::now() + VERIFY_INTERVAL), is_cut).await;
+            self.verified = self.verify_log(&newest, index).await?.map(|index| (newest, index, due));
+            return Ok(());
+        }
+        let store = self.open().await?;
         // The shipped log should begin before the first backup.
-        let mut position = node.position.subscribe();
         let _ = timeout(2 * log_shipping::INTERVAL, position.wait_for(Option::is_some)).await;
         let (epoch, key) = (node.storage.state.epoch(), node.signing_key());
         let mut backups = store.catalogue().await?.backups;
@@ -90,11 +101,11 @@ impl Schedule {
         node.scheduled_ms.send_replace(last_ms);
         let age = Duration::from_millis(now_ms - last_ms.unwrap_or(0));
         let due = Instant::now() + node.config.backup.interval().saturating_sub(age);
-        let Some(newest) = backups.last() else {
+        let Some(newest) = backups.pop() else {
             node.base.send_replace(None);
             return self.take().await;
         };
-        let mut intact = self.verify_log(newest, newest.log_index).await?;
+        let intact = self.verify_log(&newest, newest.log_index).await?;
         if intact.is_none() {
             failures("verify").increment(1);
             tracing::error!(after = newest.id, "the shipped log has a hole: taking a new backup");
@@ -103,14 +114,7 @@ impl Schedule {
             return self.take().await;
         }
         self.report_stored();
-        while let Some(index) = intact
-            && Instant::now() < due
-            && newest.is_signed_by(&node.signing_key())
-        {
-            let is_cut = position.wait_for(|it| it.as_ref().is_some_and(|it| it.base_index > index));
-            let _ = timeout_at(due.min(Instant::now() + VERIFY_INTERVAL), is_cut).await;
-            intact = self.verify_log(newest, index).await?;
-        }
+        self.verified = intact.map(|index| (newest, index, due));
         Ok(())
     }
 

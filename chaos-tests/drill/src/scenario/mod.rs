@@ -51,7 +51,7 @@ pub struct Shape {
     pub alerts: u32,
     /// The sites' writes and searches go through HAProxy.
     pub balancer: bool,
-    /// The block cache and the write buffers of each node, if not the defaults.
+    /// The block cache, the write buffers and the log between two snapshots of each node, if not the defaults.
     pub cache_mib: Option<u64>,
 }
 

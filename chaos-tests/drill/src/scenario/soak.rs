@@ -65,14 +65,21 @@ impl Soak {
             let after_all_s = faults.iter().map(Fault::end_s).fold(0.0, f64::max) + QUIET_S;
             let at_s = overlapping.last().map_or(after_all_s, |before| before.at_s + STAGGER_S);
             // A node takes several seconds to notice a disk or clock fault.
-            let is_gradual = matches!(kind, Kind::DiskFull | Kind::DiskStall | Kind::ClockJump | Kind::CpuBusy);
+            let is_gradual = matches!(
+                kind,
+                Kind::DiskFull | Kind::DiskStall | Kind::ClockJump | Kind::CpuBusy | Kind::SlowAuditDisk
+            );
             let for_s = if is_gradual { 10 } else { random.random_range(4..=7) };
             // A hung job is overdue after a minute.
             let for_s = if kind == Kind::StoreHang { 65 } else { for_s };
+            let delay_factor = match kind {
+                Kind::Slow => 1,
+                // On a node without callers, a shorter delay has no visible effect.
+                Kind::SlowAuditDisk => 14,
+                _ => 6,
+            };
             let fault = Fault {
-                delay_ms: kind
-                    .has_delay()
-                    .then(|| random.random_range(50..=150) * if kind == Kind::Slow { 1 } else { 6 }),
+                delay_ms: kind.has_delay().then(|| random.random_range(50..=150) * delay_factor),
                 offset_s: (kind == Kind::ClockJump).then(|| random.random_range(60..=3600)),
                 threads_per_core: (kind == Kind::CpuBusy).then_some(BUSY_THREADS_PER_CORE),
                 ..Fault::new(kind, self.target.clone().unwrap_or(role), at_s, for_s.into())

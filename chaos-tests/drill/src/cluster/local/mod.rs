@@ -134,6 +134,7 @@ impl Local {
         self.configure_backups(node)?;
         if let Some(mib) = self.scenario.cluster.cache_mib {
             node.configure(|config| (config.storage.block_cache_mib, config.storage.write_buffer_mib) = (mib, mib))?;
+            node.configure(|config| config.storage.snapshot_log_bytes = mib << 20)?;
         }
         if self.scenario.uses(needs_disks) {
             // The Raft log and the audit log grow throughout a soak.
