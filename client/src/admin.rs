@@ -117,9 +117,22 @@ impl Admin {
     /// Says whether a quorum of ready voters remains without this node. With 0, it asks about the node that answers.
     ///
     /// # Errors
-    /// The node is not a member, or the answering node runs a release before 0.4.0.
+    /// The node is not a member, there is no quorum, or only nodes of a release before 0.4.0 answer.
     pub async fn may_stop(&self, node_id: u64) -> Result<pb::MayStopResponse, Error> {
-        self.client.call(pb::MayStopRequest { node_id, context: None }).await
+        let request = || pb::MayStopRequest { node_id, context: None };
+        let result = self.client.call(request()).await;
+        let is_too_old = result.as_ref().is_err_and(|error| error.grpc == tonic::Code::Unimplemented);
+        if is_too_old && self.client.defaults().only_node.is_none() {
+            let nodes = self.client.routing().known_nodes().into_iter();
+            let mut asked: FuturesUnordered<_> =
+                nodes.map(|node| async move { self.client.at_node(node.address()).call(request()).await }).collect();
+            while let Some(answer) = asked.next().await {
+                if answer.is_ok() {
+                    return answer;
+                }
+            }
+        }
+        result
     }
 
     /// Returns the status of `leader`, or of another member if no known address leads to the leader.

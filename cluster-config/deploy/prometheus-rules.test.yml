@@ -389,6 +389,9 @@ tests:
     input_series:
       - {series: 'alertstore_may_stop{job="alertstore"}', values: 1+0x120 0+0x120}
       - {series: 'alertstore_voters{job="alertstore"}', values: 3+0x240}
+      - {series: 'alertstore_ready{job="alertstore"}', values: 1+0x240}
+      - {series: 'alertstore_may_stop{job="alertstore",instance="removed"}', values: 0+0x240}
+      - {series: 'alertstore_ready{job="alertstore",instance="removed"}', values: 0+0x240}
     alert_rule_test: [{alertname: AlertStoreNoVoterToSpare, eval_time: 2h}]
     promql_expr_test:
       - expr: count(ALERTS{alertname="AlertStoreNoVoterToSpare",alertstate="firing"})

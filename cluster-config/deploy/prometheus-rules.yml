@@ -25,9 +25,9 @@ groups:
         annotations:
           summary: "A member cannot reach {{ $labels.check }}."
       - alert: AlertStoreNoVoterToSpare
-        # A cluster of one or two voters never has one.
+        # A cluster of one or two voters never has one. A removed or cut-off node cannot tell.
         expr: >-
-          min(alertstore_may_stop{job="alertstore"}) == 0
+          min(alertstore_may_stop{job="alertstore"} and alertstore_ready == 1) == 0
           and max(alertstore_voters{job="alertstore"}) >= 3
         for: 5m
         labels: {severity: page}

@@ -251,8 +251,8 @@ impl Server {
         if self.options.wait_to_stop {
             self.assembly.admin.wait_to_stop().await;
         }
-        let until = Instant::now() + self.options.drain_s.map_or(DRAIN, Duration::from_secs);
         self.assembly.begin_drain().await;
+        let until = self.health().sends_away().await + self.options.drain_s.map_or(DRAIN, Duration::from_secs);
         let is_polled = || self.readiness_polled_at.lock().is_some_and(|at| at.elapsed() < POLL_GAP_MAX);
         let has_others = !self.assembly.node.other_members().is_empty();
         while Instant::now() < until && (self.options.drain_s.is_some() || has_others && is_polled()) {

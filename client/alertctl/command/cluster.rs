@@ -150,7 +150,7 @@ pub async fn run(app: &App, cluster: Cluster) -> Result<Exit, Failure> {
 
 async fn may_stop(app: &App, id: u64) -> Result<Exit, Failure> {
     let answer = app.client.admin().may_stop(id).await.map_err(|error| match error.grpc {
-        Code::Unimplemented => Failure::failed("the node runs a release before 0.4.0; ask another with --node"),
+        Code::Unimplemented => Failure::failed("no node of release 0.4.0 or later gave an answer"),
         _ => error.into(),
     })?;
     app.output.message(&answer, |answer| match answer.may_stop {

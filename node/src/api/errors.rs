@@ -141,7 +141,7 @@ codes! {
         "The token refers to a revision that the cluster has not reached.",
         "Start again without it.";
     NoLeader = "NO_LEADER", Unavailable, retry, never,
-        "No leader was found before the deadline. Nothing was written. If this persists, there is no quorum; see \
+        "No leader was found in time. Nothing was written. If this persists, there is no quorum; see \
          docs/operating.md#lost-quorum.",
         "Retry on any node.";
     NotLeader = "NOT_LEADER", Unavailable, retry, never,

@@ -204,6 +204,11 @@ pub trait Store: Send + Sync + 'static {
     /// The cluster.
     fn cluster(&self) -> ClusterAbout;
 
+    /// True while the node sends its callers away and has no connection to a quorum. A write then waits in vain.
+    fn is_isolated(&self) -> bool {
+        false
+    }
+
     /// The first fingerprint of the cluster's lineage; 0 = not known.
     fn lineage(&self) -> u64 {
         0

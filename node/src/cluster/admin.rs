@@ -335,12 +335,12 @@ impl AdminBackend for Admin {
         Box::pin(async move {
             let node_id = if node_id == 0 { self.node.id() } else { node_id };
             // Only a confirmed membership counts: a learner may have become a voter since.
-            let is_confirmed = self.node.read(Level::Linearizable, Deadline::now() + QUORUM_PATIENCE).await.is_ok();
+            self.node.read(Level::Linearizable, Deadline::now() + QUORUM_PATIENCE).await.map_err(|error| {
+                AdminError::NotReady(format!("node {} cannot confirm the membership: {error}", self.node.id()))
+            })?;
             let member = self.node.view().membership().nodes().map(|(id, _)| *id).find(|id| certifies(node_id, *id));
             let node_id = member.ok_or(AdminError::UnknownNode(node_id))?;
-            let unconfirmed =
-                (!is_confirmed).then(|| format!("node {} answered, and cannot confirm the membership", self.node.id()));
-            let reason = self.checks.may_stop(node_id).await.err().or(unconfirmed);
+            let reason = self.checks.may_stop(node_id).await.err();
             Ok(pb::MayStopResponse {
                 node_id,
                 may_stop: reason.is_none(),

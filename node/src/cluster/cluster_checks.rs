@@ -145,7 +145,7 @@ impl ClusterChecks {
         compare(Condition::TokenKeyDiffers, Condition::TokenKeyUncompared, "the token key is different", |it| {
             it.token_key
         });
-        may_stop(self.node.id(), membership.membership().get_joint_config(), &ready).is_ok()
+        self.node.is_serving() && may_stop(self.node.id(), membership.membership().get_joint_config(), &ready).is_ok()
     }
 }
 

@@ -1,6 +1,6 @@
 //! The write path: forward to the leader, propose to the Raft log, and return a typed response.
 
-use std::{sync::Arc, time::Duration};
+use std::{pin::pin, sync::Arc, time::Duration};
 
 use alert_core::{
     alert::AlertId,
@@ -12,6 +12,10 @@ use alert_core::{
     },
 };
 use bytes::Bytes;
+use futures::{
+    FutureExt,
+    future::{Either, select},
+};
 use prost::Message;
 use tonic::Status;
 
@@ -28,6 +32,9 @@ use crate::{
     limits::LEADER_POLL,
 };
 
+/// An isolated node holds a write for this long, so that its caller can then try another node.
+const HOLD_MIN: Duration = Duration::from_secs(1);
+
 /// A change as the rules here see it: the command, and what is to be said of it; or why it is refused.
 pub(crate) type Judged = ApiResult<(Command, Vec<pb::Fault>)>;
 
@@ -38,11 +45,22 @@ impl Api {
         let mut leadership = self.store().leadership();
         let mut maybe_applied = false;
         let mut encoded: Option<Bytes> = None;
+        let mut isolated = pin!(async {
+            tokio::time::sleep(HOLD_MIN).await;
+            while !self.store().is_isolated() {
+                tokio::time::sleep(LEADER_POLL).await;
+            }
+        });
+        let unknown = || Refusal::Here(ApiError::plain(ErrorCode::MaybeApplied));
         loop {
             let leader = leadership.borrow_and_update().clone();
             let held = match leader {
                 Leadership::Me { .. } => {
-                    match tokio::time::timeout_at(call.deadline, message.operate(self, call)).await {
+                    let attempt = pin!(tokio::time::timeout_at(call.deadline, message.operate(self, call)));
+                    let Either::Left((outcome, _)) = select(attempt, &mut isolated).await else {
+                        return Err(unknown());
+                    };
+                    match outcome {
                         Ok(Ok(reply)) => return Ok(reply),
                         Ok(Err(error)) => hold_or_fail(error, &mut maybe_applied)?,
                         Err(_) => return Err(Refusal::Here(too_late_for_a_change())),
@@ -56,7 +74,11 @@ impl Api {
                     }
                     let peer = call.peer.clone();
                     let method = call.operation.method;
-                    match self.store().forward(hint.clone(), method, bytes, peer, call.deadline).await {
+                    let attempt = self.store().forward(hint.clone(), method, bytes, peer, call.deadline);
+                    let Either::Left((outcome, _)) = select(attempt, &mut isolated).await else {
+                        return Err(unknown());
+                    };
+                    match outcome {
                         Ok(Ok(reply)) => {
                             return M::Reply::decode(reply).map_err(|error| Refusal::Here(ApiError::internal(error)));
                         }
@@ -72,11 +94,9 @@ impl Api {
                 }
                 Leadership::Unknown => ApiError::plain(ErrorCode::NoLeader),
             };
-            if !until_leader_changes(&mut leadership, call.deadline).await {
-                return Err(Refusal::Here(match maybe_applied {
-                    true => ApiError::plain(ErrorCode::MaybeApplied),
-                    false => held,
-                }));
+            if isolated.as_mut().now_or_never().is_some() || !until_leader_changes(&mut leadership, call.deadline).await
+            {
+                return Err(if maybe_applied { unknown() } else { Refusal::Here(held) });
             }
         }
     }

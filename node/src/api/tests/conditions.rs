@@ -18,6 +18,7 @@ use tonic_health::pb::{HealthCheckRequest, health_check_response::ServingStatus,
 use super::{caller, cluster::call, context, create, nca, search};
 use crate::{
     api::detail_of,
+    backend::{AdminBackend as _, AdminError},
     health::{Condition, Effect},
     raft::tests::world::World,
     seam::PeerIdentity,
@@ -98,6 +99,22 @@ async fn each_condition_has_the_effects_of_its_row_and_no_others() {
         wrong.extend((seen != condition.effects().iter().copied().collect()).then_some((condition, seen)));
     }
     assert_eq!(wrong, []);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_cut_off_node_holds_no_write_and_gives_no_answer_on_stopping() {
+    for id in [1, 2] {
+        let world = World::of(3).await;
+        sleep(SECOND).await;
+        (1..=3).filter(|other| *other != id).for_each(|other| world.pipes.cut(id, other));
+        for (number, limit) in [(1, 5 * SECOND), (2, 2 * SECOND)] {
+            let api = world.api(id);
+            let written = tokio::time::timeout(limit, api.create(call(nca(), create(number, number)))).await;
+            assert!(detail_of(&written.unwrap().unwrap_err()).unwrap().retryable);
+        }
+        assert!(matches!(world.admin(id).may_stop(id).await, Err(AdminError::NotReady(_))));
+        assert!(world.admin(3).may_stop(id).await.unwrap().may_stop);
+    }
 }
 
 #[test]

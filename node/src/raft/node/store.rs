@@ -89,6 +89,10 @@ impl Store for RaftNode {
         NodeAbout { node_id: *node_id, name: node.name.clone(), data_centre: node.data_centre.clone() }
     }
 
+    fn is_isolated(&self) -> bool {
+        self.health().has(crate::health::Effect::SendAway) && self.no_quorum().is_some()
+    }
+
     fn cluster(&self) -> ClusterAbout {
         // The epoch comes with the state: a node that joins a restored cluster learns it from the snapshot.
         ClusterAbout { cluster_id: self.0.options.cluster_id.clone(), epoch: self.storage().state.epoch() }
