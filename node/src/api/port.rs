@@ -3,7 +3,7 @@
 //! A load balancer chooses a node only for a new connection. So a node that cannot serve, or is about to stop, sends
 //! its callers away: with GOAWAY over HTTP/2, and with `Connection: close` over HTTP/1.1. Calls in flight go on.
 
-use std::{convert::Infallible, io, pin::pin, sync::OnceLock, time::Duration};
+use std::{convert::Infallible, future::pending, io, pin::pin, sync::OnceLock, time::Duration};
 
 use alert_core::alert::{Caller, Role};
 use futures::TryFutureExt;
@@ -92,11 +92,12 @@ async fn serve_connection<S: Routes + Clone + Send + Sync + 'static>(
     service: S,
     stream: PeerStream,
 ) {
-    let (peer, opened_at, version) = (stream.connect_info(), Instant::now(), OnceLock::new());
+    let (peer, opened_at, first) = (stream.connect_info(), Instant::now(), OnceLock::new());
     // These roles ask about this very node, above all when it does not serve.
     let may_move = !matches!(peer.0.caller.role, Role::Operator | Role::Auditor);
     let service = service_fn(|mut request: Request<Incoming>| {
-        let is_http1 = *version.get_or_init(|| request.version()) < Version::HTTP_2;
+        let (version, _) = first.get_or_init(|| (request.version(), request.uri().authority().cloned()));
+        let is_http1 = *version < Version::HTTP_2;
         let health = (is_http1 && may_move).then(|| api.health().clone());
         request.extensions_mut().insert(peer.clone());
         service.clone().oneshot(request.map(Body::new)).map_ok(|mut response| {
@@ -117,14 +118,18 @@ async fn serve_connection<S: Routes + Clone + Send + Sync + 'static>(
     // hyper's timers start only once the first bytes have shown the HTTP version.
     let unused = async {
         sleep(HTTP_IDLE_TIMEOUT).await;
-        protocol == Protocol::Http && version.get().is_none()
+        protocol == Protocol::Http && first.get().is_none()
     };
     let sent_away = async {
         loop {
             let since = api.health().sends_away().await;
             sleep_until(opened_at + (since.elapsed() / 20).clamp(STAY.0, STAY.1)).await;
-            let is_http2 = protocol == Protocol::Grpc || version.get() == Some(&Version::HTTP_2);
-            if may_move && is_http2 && api.health().has(Effect::SendAway) {
+            let would_move = match first.get() {
+                Some((_, Some(authority))) if is_own_address(&api, authority.as_str()) => return pending().await,
+                Some((version, _)) => *version == Version::HTTP_2,
+                None => protocol == Protocol::Grpc && (opened_at <= since || opened_at.elapsed() >= STAY.1),
+            };
+            if may_move && would_move && api.health().has(Effect::SendAway) {
                 return;
             }
             sleep(STAY.0).await;
@@ -142,6 +147,12 @@ async fn serve_connection<S: Routes + Clone + Send + Sync + 'static>(
     if let Err(error) = result {
         tracing::debug!(%error, "a caller's connection failed");
     }
+}
+
+/// A caller that named this node alone would only come back, and its handshakes would prolong an overload.
+fn is_own_address(api: &Api, authority: &str) -> bool {
+    let named = api.store().topology().nodes.into_iter().filter(|node| node.client_address == authority);
+    named.map(|node| node.node_id).eq([api.store().node().node_id])
 }
 
 fn builder(streams_max: u32) -> Builder<TokioExecutor> {

@@ -27,11 +27,13 @@ use crate::{
 const SECOND: Duration = Duration::from_secs(1);
 
 /// The gRPC health of node 1, over a connection that is never opened again.
-async fn health_client(world: &World, role: Role) -> HealthClient<tonic::transport::Channel> {
+async fn health_client(world: &World, role: Role, address: &str) -> HealthClient<tonic::transport::Channel> {
     let peer = PeerIdentity { caller: caller(role, "nca"), node_id: None, certificate_serial: "0a".into() };
     let mut stream = Some(TokioIo::new(world.connect(1, peer)));
     let connect = tower::service_fn(move |_| std::future::ready(stream.take().ok_or("sent away")));
-    HealthClient::new(Endpoint::from_static("http://node").connect_with_connector(connect).await.unwrap())
+    HealthClient::new(
+        Endpoint::from_shared(format!("http://{address}")).unwrap().connect_with_connector(connect).await.unwrap(),
+    )
 }
 
 /// Raises `condition` on the leader and then on all nodes, and returns the effects that calls show.
@@ -43,8 +45,10 @@ async fn observe(condition: Condition) -> BTreeSet<Effect> {
     }
     assert_eq!(world.leader().await, 1);
     sleep(SECOND).await;
-    let (mut officer, mut operator) =
-        (health_client(&world, Role::Search).await, health_client(&world, Role::Operator).await);
+    let (mut officer, mut operator) = (
+        health_client(&world, Role::Search, "balancer").await,
+        health_client(&world, Role::Operator, "balancer").await,
+    );
     let mut seen = BTreeSet::new();
     let mut note = |effect, is_seen: bool| seen.extend(is_seen.then_some(effect));
     let code = |status| detail_of(&status).unwrap().code;
@@ -114,6 +118,19 @@ async fn a_cut_off_node_holds_no_write_and_gives_no_answer_on_stopping() {
         }
         assert!(matches!(world.admin(id).may_stop(id).await, Err(AdminError::NotReady(_))));
         assert!(world.admin(3).may_stop(id).await.unwrap().may_stop);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_caller_that_named_the_node_itself_is_not_sent_away() {
+    let world = World::of(3).await;
+    world.health(1).pin(Condition::CutOff);
+    let own = world.node(1).view().node(1).unwrap().client_address;
+    for (address, stays) in [(&*own, true), ("balancer", false)] {
+        let mut officer = health_client(&world, Role::Search, address).await;
+        officer.check(HealthCheckRequest::default()).await.unwrap();
+        sleep(SECOND).await;
+        assert_eq!(officer.check(HealthCheckRequest::default()).await.is_ok(), stays, "{address}");
     }
 }
 
