@@ -33,7 +33,11 @@ pub(super) fn confirm(recording: &Recording, outages: &[Outage], injection: &Inj
         Kind::ClockJump => ("had a wrong clock", |during, node| during.has_wrong_clock(node)),
         Kind::DiskStall => ("stalled", |during, node| during.is_down(node) || during.has_stalled(node)),
         Kind::SlowDisk | Kind::SlowAuditDisk => ("slowed down", |during, node| {
-            during.is_down(node) || during.has_stalled(node) || during.is_slower(node) || during.applies_in_steps(node)
+            during.fails("disks", Some(node))
+                || during.is_down(node)
+                || during.has_stalled(node)
+                || during.is_slower(node)
+                || during.applies_in_steps(node)
         }),
         Kind::Replace | Kind::Wipe => ("left the membership", |during, node| during.is_replaced(node)),
         Kind::Restore => ("gave way to a new epoch", |during, _| during.has_new_epoch()),

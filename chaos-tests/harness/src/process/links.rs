@@ -9,6 +9,7 @@ use std::{
     collections::{BTreeMap, BTreeSet},
     fs,
     net::SocketAddr,
+    path::PathBuf,
     sync::Arc,
     time::Duration,
 };
@@ -78,6 +79,7 @@ impl Faults {
 pub struct Links {
     faults: watch::Sender<Faults>,
     nodes: Nodes,
+    owners: Owners,
     /// By the address that they listen on.
     proxies: BTreeMap<SocketAddr, JoinHandle<()>>,
 }
@@ -141,7 +143,14 @@ impl Links {
         }
         let listener = TcpListener::bind(at).await.with_context(|| at.to_string())?;
         let address = listener.local_addr()?;
-        let proxy = Proxy { from, to, behind, nodes: self.nodes.clone(), faults: self.faults.clone() };
+        let proxy = Proxy {
+            from,
+            to,
+            behind,
+            nodes: self.nodes.clone(),
+            owners: self.owners.clone(),
+            faults: self.faults.clone(),
+        };
         self.proxies.insert(address, tokio::spawn(proxy.run(listener)));
         Ok(address)
     }
@@ -205,23 +214,39 @@ impl Drop for Links {
     }
 }
 
+/// The last result of [`open_files`]. One scan serves a whole burst of connections, at all proxies.
+type Owners = Arc<Mutex<BTreeMap<PathBuf, u64>>>;
+
 struct Proxy {
     /// The sender of every connection. `None`: it is looked up for each connection.
     from: Option<u64>,
     to: u64,
     behind: SocketAddr,
     nodes: Nodes,
+    owners: Owners,
     faults: watch::Sender<Faults>,
 }
 
 impl Proxy {
+    /// Which node's process has the connection from `peer` to `here`; [`CLIENTS`] for any other process.
+    async fn process_of(&self, peer: SocketAddr, here: SocketAddr) -> anyhow::Result<u64> {
+        let socket = PathBuf::from(format!("socket:[{}]", socket_inode(peer, here)?));
+        let mut owners = self.owners.lock().await;
+        if !owners.contains_key(&socket) {
+            let pids = self.nodes.borrow().iter().filter_map(|(id, pid)| Some((*id, pid()?))).collect();
+            *owners = tokio::task::spawn_blocking(|| open_files(pids)).await?;
+        }
+        Ok(owners.get(&socket).copied().unwrap_or(CLIENTS))
+    }
+
     async fn run(self, listener: TcpListener) {
         // Its connections end with it.
         let mut connections = JoinSet::new();
         while let Ok((near, peer)) = listener.accept().await {
             while connections.try_join_next().is_some() {}
             let Ok(here) = near.local_addr() else { continue };
-            let from = match self.from.map_or_else(|| process_of(peer, here, &self.nodes.borrow()), Ok) {
+            let from = if let Some(from) = self.from { Ok(from) } else { self.process_of(peer, here).await };
+            let from = match from {
                 Ok(from) => from,
                 Err(error) => {
                     eprintln!("a connection from {peer} is refused: {error:#}");
@@ -295,15 +320,13 @@ async fn give(
     }
 }
 
-/// Which node's process has the connection from `peer` to `here`; [`CLIENTS`] for our own and all that is none.
-fn process_of(peer: SocketAddr, here: SocketAddr, nodes: &[Process]) -> anyhow::Result<u64> {
-    let socket = format!("socket:[{}]", socket_inode(peer, here)?);
-    let holds = |pid: u32| {
-        let Ok(files) = fs::read_dir(format!("/proc/{pid}/fd")) else { return false };
-        files.flatten().any(|file| fs::read_link(file.path()).is_ok_and(|target| target.as_os_str() == socket.as_str()))
+/// The open files of each node's process, as `/proc` names them. Blocks.
+fn open_files(pids: Vec<(u64, u32)>) -> BTreeMap<PathBuf, u64> {
+    let of_node = |(id, pid)| {
+        let files = fs::read_dir(format!("/proc/{pid}/fd")).into_iter().flatten().flatten();
+        files.filter_map(move |file| Some((fs::read_link(file.path()).ok()?, id)))
     };
-    let node = nodes.iter().find(|(_, pid)| pid().is_some_and(holds));
-    Ok(node.map_or(CLIENTS, |(id, _)| *id))
+    pids.into_iter().flat_map(of_node).collect()
 }
 
 #[cfg(test)]
@@ -320,7 +343,14 @@ mod tests {
         let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await.unwrap();
         let (behind, before) = (server.local_addr().unwrap(), listener.local_addr().unwrap());
         let faults = watch::Sender::new(Faults::default());
-        let proxy = Proxy { from: None, to: 1, behind, nodes: Nodes::default(), faults: faults.clone() };
+        let proxy = Proxy {
+            from: None,
+            to: 1,
+            behind,
+            nodes: Nodes::default(),
+            owners: Owners::default(),
+            faults: faults.clone(),
+        };
         let serving = tokio::spawn(async move {
             while let Ok((stream, _)) = server.accept().await {
                 tokio::spawn(async move {

@@ -388,7 +388,8 @@ impl NodeProcess {
     /// The audit file that is being written.
     pub fn audit_log_file(&self) -> anyhow::Result<PathBuf> {
         let [.., audit] = self.directories()?;
-        let files = self.files()?.into_iter().filter(|file| file.path.starts_with(&audit));
+        // A rejoined node keeps its former log in a subdirectory.
+        let files = self.files()?.into_iter().filter(|file| file.path.parent() == Some(&audit));
         let numbered = files
             .filter_map(|file| Some((alert_base::audit::first_sequence(file.path.file_name()?.to_str()?)?, file.path)));
         numbered.max().map(|(_, path)| path).with_context(|| format!("{} holds no audit file", audit.display()))
