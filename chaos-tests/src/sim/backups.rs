@@ -40,6 +40,8 @@ pub fn check_shipped(world: &mut World, index: u64, findings: &mut Findings) -> 
         findings.violation("liveness", world.time.now_us(), format!("a restore would not reach index {index}"));
     }
     let Position { base_index, last_index, .. } = position(world);
+    // Retention deletes the segments before the oldest backup.
+    let base_index = base_index.max(at_once(store.catalogue()).backups.first().map_or(0, |it| it.log_index));
     if reach(base_index) < last_index {
         let what = format!("it claims {base_index} to {last_index}, but lacks entry {}", reach(base_index) + 1);
         findings.violation("the shipped log has no hole", world.time.now_us(), what);

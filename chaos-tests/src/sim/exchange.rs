@@ -24,6 +24,8 @@ const SOURCE: &str = "GB-ALERTS";
 /// The source has this many seconds to catch up.
 const TRIES: u32 = 60;
 const SECOND: Duration = Duration::from_secs(1);
+/// The default of a followed source.
+const MAX_AGE: Duration = Duration::from_secs(30);
 
 pub struct Partner {
     machines: BTreeMap<u64, Arc<Machine>>,
@@ -95,6 +97,7 @@ impl Partner {
             }
             Ok(())
         })?;
+        readdress(world, members, findings)?;
         let shared = compare(world, members, findings)?;
         if let Some((theirs, ours)) = shared.into_iter().next() {
             let search_id = "0190b0a2-7c3d-7000-8000-000000000001".into();
@@ -137,6 +140,29 @@ impl Partner {
         NODES.into_iter().for_each(|id| world.sim.crash(node_name(id)));
         Ok(())
     }
+}
+
+/// If every node that the partner knows was replaced, its searches must say so until it gets the new addresses.
+fn readdress(world: &mut World, members: &[u64], findings: &mut Findings) -> Result<(), String> {
+    let addresses = Vec::from_iter(members.iter().map(|id| address(*id, CLIENT_PORT)));
+    let mut rules =
+        world.call(french(Role::Policy), &NODES, async |api| Ok(api.exchange(Default::default()).await?.rules))?;
+    let known = &mut rules.get_or_insert_default().followed[0].addresses;
+    if known.iter().any(|it| addresses.contains(it)) {
+        return Ok(());
+    }
+    *known = addresses;
+    world.step_until(MAX_AGE + SECOND, |_| false)?;
+    let is_complete = world.call(french(Role::Search), &NODES, async |api| {
+        let response = api.search(pb::SearchRequest::new(pb::Query::document(number_of(0)))).await?;
+        Ok(alert_client::present::verdict(&response.sources).is_complete())
+    })?;
+    if is_complete {
+        findings.violation("a source that cannot be followed goes stale", world.time.now_us(), "a search is complete");
+    }
+    world.call(french(Role::Policy), &NODES, async |api| {
+        api.put_exchange_rules(pb::PutExchangeRulesRequest { context: None, rules }).await.map(drop)
+    })
 }
 
 /// Returns the ids of each shared alert, abroad and at its owner, once searches on both sides agree.

@@ -10,12 +10,19 @@ use std::{
     time::Duration,
 };
 
-use alert_node::seam::{Blocking, Clock, Host, Lane, Random};
+use alert_node::{
+    seam::{Blocking, Clock, Host, Lane, Random},
+    storage::{
+        Storage,
+        data_directory::DirectoryOptions,
+        engine::{Engines, memory::MemoryEngines},
+    },
+};
 use parking_lot::Mutex;
 use rand::{Rng, RngCore, SeedableRng, rngs::SmallRng};
 use tokio::{sync::mpsc, time::sleep};
 
-use super::{disk::SimDisk, mistake::Mistake, time::SimTime};
+use super::{disk::SimDisk, mistake::Mistake, process::CLUSTER, time::SimTime};
 
 /// Wall clock at the start of a simulation, milliseconds since 1970.
 pub const START_MS: u64 = 1_790_000_000_000;
@@ -76,6 +83,17 @@ impl Machine {
         let now_us = self.time.now_us() as i64;
         let mut drift = self.drift.lock();
         *drift = Drift { gained_us: drift.at(now_us), since_us: now_us, ppm };
+    }
+
+    /// Opens a copy of the disk after a power loss. `None` if it does not open, as after a disk fault.
+    pub(super) fn open_crash_image(&self) -> Option<Storage> {
+        let seed = self.seed ^ self.time.now_us();
+        let files = Arc::new(self.disk.crash_image(seed));
+        let host = Host { files, ..Self::new(self.id, seed, self.time.clone()).host() };
+        let engines: Arc<dyn Engines> = Arc::new(MemoryEngines::new(host.files.clone()));
+        let options =
+            DirectoryOptions { log: LOG.into(), state: STATE.into(), cluster_id: CLUSTER.into(), node_id: self.id };
+        Storage::open(&host, &engines, &options).ok()
     }
 
     /// The world of a new process on this machine.
@@ -188,15 +206,7 @@ mod tests {
     use std::path::Path;
 
     use alert_cluster_config::node::StorageSection;
-    use alert_node::{
-        preflight,
-        seam::FileSystem,
-        storage::{
-            Storage,
-            data_directory::DirectoryOptions,
-            engine::{Engines, memory::MemoryEngines},
-        },
-    };
+    use alert_node::{preflight, seam::FileSystem};
 
     use super::*;
 

@@ -59,6 +59,7 @@ struct Seen {
     /// Snapshots that each node was given.
     installs: BTreeMap<u64, u64>,
     stores: BTreeMap<u64, StateStore>,
+    crash_states: Vec<HeldState>,
     nodes: BTreeMap<u64, NodeSeen>,
     members: BTreeMap<u64, Vec<u64>>,
     /// When each member was first seen, in microseconds; and those that have been seen to vote.
@@ -341,6 +342,15 @@ impl Observer {
         let seen = self.seen.lock();
         let hashes = seen.hashes.iter().map(|(index, (hash, _))| (*index, *hash)).collect();
         (seen.entries.values().map(|(applied, _)| applied.clone()).collect(), hashes)
+    }
+
+    /// Records the state that a node would have after a power loss.
+    pub(super) fn note_crash_state(&self, id: u64, store: &StateStore) {
+        self.seen.lock().crash_states.extend(held_state(id, store));
+    }
+
+    pub(super) fn take_crash_states(&self) -> Vec<HeldState> {
+        std::mem::take(&mut self.seen.lock().crash_states)
     }
 
     /// All that each running node holds now.

@@ -35,6 +35,8 @@ use crate::{
 
 /// What has not happened yet, a fault or enough load, has so long beyond a run's time to happen.
 const GRACE_US: u64 = 60_000_000;
+/// Real power losses are too few to hit a narrow window, so a copy of a disk loses power this often.
+const CRASH_IMAGE_US: u64 = 250_000;
 /// Entries that a member may lack while writers write.
 const WRITES_UNDER_WAY: u64 = 20;
 
@@ -155,6 +157,13 @@ fn course(world: &mut World, nemesis: &mut Nemesis, plan: &Plan, findings: &mut 
         world.step()?;
         partner.iter_mut().for_each(|partner| partner.disturb(world));
         let now_us = world.time.now_us();
+        if now_us < end_us
+            && now_us.is_multiple_of(CRASH_IMAGE_US)
+            && let Some(id) = world.observer.leader()
+            && let Some(image) = world.machines[&id].open_crash_image()
+        {
+            world.observer.note_crash_state(id, &image.state);
+        }
         let unproven = !nemesis.missing().is_empty() || nemesis.is_waiting();
         // Past its time the cluster is left in peace, but for what has not happened yet.
         if now_us < end_us || unproven {
@@ -375,7 +384,10 @@ const RECEIVING: Duration = Duration::from_millis(10);
 
 fn replay(world: &World, plan: &Plan, load: &Load, is_well: bool) -> Findings {
     let (log, hashes) = world.observer.applied_log();
-    let held = world.observer.held_states();
+    let mut held = world.observer.held_states();
+    let last = log.last().map_or(0, |applied| applied.entry.log_id.index);
+    let can_compare = held.iter().any(|held| held.index <= last);
+    held.extend(world.observer.take_crash_states());
     let (acknowledged, agreement_changes) = world.recorder.acknowledgements();
     let holds = plan.faults.iter().any(|kind| HOLDING.contains(kind));
     let audit_logs = audit_logs(world);
@@ -397,8 +409,7 @@ fn replay(world: &World, plan: &Plan, load: &Load, is_well: bool) -> Findings {
     };
     let mut findings = replay.judge();
     findings.merge(check_audit(&audit_logs, &load.searches, world.time.now_us()));
-    let last = log.last().map_or(0, |applied| applied.entry.log_id.index);
-    if !held.iter().any(|held| held.index <= last) {
+    if !can_compare {
         findings.inconclusive.push("no node's state could be compared with a rebuild".into());
     }
     findings

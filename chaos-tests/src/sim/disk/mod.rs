@@ -76,6 +76,16 @@ impl SimDisk {
         move || *disk.lock() = copy
     }
 
+    /// A copy of the disk as a power loss at this moment could leave it.
+    pub(super) fn crash_image(&self, seed: u64) -> Self {
+        let mut copy = self.0.lock().clone();
+        copy.random = rand::SeedableRng::seed_from_u64(seed);
+        copy.lose_power();
+        let image = Self(Arc::new(Mutex::new(copy)));
+        image.restore_power();
+        image
+    }
+
     /// Lets every fsync below `path` fail from now on; `None` heals the disk.
     pub fn fail_syncs(&self, path: Option<&Path>) {
         self.0.lock().failing = path.map(Path::to_path_buf);
