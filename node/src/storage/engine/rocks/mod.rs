@@ -341,13 +341,20 @@ fn check_log_files(path: &Path, recovery: Recovery, access: Access) -> Result<()
             what: format!("{what} at byte {at}"),
             place: file.display().to_string(),
         };
+        let opened = match File::open(&file) {
+            // Another process has the database open, and has deleted the file.
+            Err(error) if access == Access::ReadOnly && error.kind() == std::io::ErrorKind::NotFound => continue,
+            opened => opened.map_err(io)?,
+        };
+        wal::check_types(opened).map_err(io)?.map_err(corrupt)?;
+        if access == Access::ReadOnly || !is_manifest && recovery != Recovery::RefuseDamage {
+            continue;
+        }
         let bytes = std::fs::read(&file).map_err(io)?;
-        wal::check_types(&bytes).map_err(corrupt)?;
-        let whole = match (access, recovery) {
+        let whole = match wal::whole_bytes(&bytes) {
             // RocksDB refuses other damage in a MANIFEST.
-            (Access::ReadWrite, _) if is_manifest => wal::whole_bytes(&bytes).unwrap_or(bytes.len()),
-            (Access::ReadWrite, Recovery::RefuseDamage) => wal::whole_bytes(&bytes).map_err(corrupt)?,
-            _ => continue,
+            Err(_) if is_manifest => continue,
+            whole => whole.map_err(corrupt)?,
         };
         if whole < bytes.len() {
             tracing::warn!(

@@ -13,6 +13,8 @@
 //! Format: blocks of 32 KiB. A record is [masked CRC32C of type and content, 4 bytes][length, 2 bytes][type, 1 byte]
 //! and the content. No record crosses a block boundary. Trailing bytes of a block that cannot hold a header are zero.
 
+use std::io::{self, Read};
+
 const BLOCK_BYTES: usize = 32 * 1024;
 const HEADER_BYTES: usize = 4 + 2 + 1;
 /// The least that a disk or a file system writes as a whole.
@@ -72,19 +74,24 @@ pub(super) fn whole_bytes(bytes: &[u8]) -> Result<usize, Damage> {
 }
 
 /// Finds a record whose type has changed to that of a recycled file. RocksDB's reader never gets past one.
-pub(super) fn check_types(bytes: &[u8]) -> Result<(), Damage> {
-    for (number, block) in bytes.chunks(BLOCK_BYTES).enumerate() {
+pub(super) fn check_types(mut file: impl Read) -> io::Result<Result<(), Damage>> {
+    let mut block = Vec::with_capacity(BLOCK_BYTES);
+    for number in 0.. {
+        block.clear();
+        if file.by_ref().take(BLOCK_BYTES as u64).read_to_end(&mut block)? == 0 {
+            break;
+        }
         let mut at = 0;
-        while let Some(header) = Header::read(block, at) {
+        while let Some(header) = Header::read(&block, at) {
             if RECYCLED_TYPES.contains(&header.kind) {
-                return Err(Damage { at: number * BLOCK_BYTES + at, what: "a record of unknown type" });
+                return Ok(Err(Damage { at: number * BLOCK_BYTES + at, what: "a record of unknown type" }));
             }
             let end = at + HEADER_BYTES + header.length;
             // After any other invalid record, RocksDB skips the rest of the block.
             at = if block.get(at + 6..end).map(crc32c::crc32c) == Some(header.crc) { end } else { BLOCK_BYTES };
         }
     }
-    Ok(())
+    Ok(Ok(()))
 }
 
 /// `at` begins what could be the torn tail; returned if it does.
