@@ -69,7 +69,7 @@ help:
 	@echo "make speed         the latency of each kind of search on RocksDB, also during writes (SPEED_SIZES=)"
 	@echo "make fmt clippy deny web-lint   the other checks of .ci/run"
 
-# The tests reuse the dependencies of this build. The largest crates compile four times as fast without optimisation.
+# The tests reuse the dependencies of this build. The largest crates compile much faster without optimisation.
 demo: deps
 	CARGO_INCREMENTAL=0 $(CARGO) build --workspace --locked --bin alertd --bin alertctl --bin alert-demo \
 		--example csv_source $(patsubst %,--config=profile.dev.package.alert-%.opt-level=0,node client formats harness)
@@ -80,9 +80,10 @@ drill: deps
 	$(CARGO) build --workspace --locked --bin alertd --bin alert-chaos
 	"$(CARGO_TARGET_DIR)/debug/alert-chaos" run "$(SCENARIO)"
 
+# A release build, because development builds have another allocator.
 soak: test-deps
-	$(CARGO) build --workspace --locked --bin alertd --bin alert-chaos
-	"$(CARGO_TARGET_DIR)/debug/alert-chaos" soak --scenario soak --duration-s $(SOAK_S) $(addprefix --faults=,$(FAULTS))
+	$(CARGO) build --release --workspace --locked --bin alertd --bin alert-chaos
+	"$(CARGO_TARGET_DIR)/release/alert-chaos" soak --scenario soak --duration-s $(SOAK_S) $(addprefix --faults=,$(FAULTS))
 
 # Unit tests only. alert-quality has no library, and only it and alertctl have unit tests in a program.
 has = $(if $(P),$(filter $(1),$(P)),all)

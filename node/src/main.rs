@@ -67,8 +67,20 @@ enum Verb {
     Restore(command::restore::Restore),
 }
 
+/// Makes glibc return RocksDB's large buffers to the kernel. By default it raises this threshold at the first `free`,
+/// and each of its arenas then keeps its own peak.
+#[allow(unsafe_code, reason = "there is no safe wrapper")]
+fn pin_mmap_threshold() {
+    // SAFETY: `mallopt` has no preconditions.
+    #[cfg(all(target_env = "gnu", not(debug_assertions)))]
+    unsafe {
+        libc::mallopt(libc::M_MMAP_THRESHOLD, 256 << 10);
+    }
+}
+
 fn main() {
     signals::block();
+    pin_mmap_threshold();
     alert_cluster_config::record_commit!();
     alert_cluster_config::manual::write_if_asked::<Arguments>("alertd");
     let arguments = Arguments::parse();
