@@ -40,8 +40,6 @@ const MIB: usize = 1 << 20;
 const VERIFY_CACHE_BYTES: usize = 16 * MIB;
 /// By default, HAProxy takes a node out after three failed checks, two seconds apart.
 const DRAIN: Duration = Duration::from_secs(7);
-/// Without a request for `/readyz` for this long, no load balancer would notice within [`DRAIN`].
-const POLL_GAP_MAX: Duration = Duration::from_millis(2500);
 
 /// Why a node does not start. Each is one sentence that an operator can act on.
 #[derive(Debug, Error)]
@@ -108,7 +106,6 @@ pub struct Server {
     transport: Arc<Transport>,
     sealer: TokenSealer,
     options: StartOptions,
-    readiness_polled_at: Arc<parking_lot::Mutex<Option<Instant>>>,
 }
 
 impl Server {
@@ -142,7 +139,6 @@ impl Server {
         for later in [Condition::NoLeader, Condition::CutOff] {
             health.raise(later, "not checked yet");
         }
-        let readiness_polled_at = ops.polls.clone();
         health.task("ops port", Phase::Exit).spawn(ops.serve());
 
         let transport = Arc::new(Transport::open(&config)?);
@@ -218,7 +214,7 @@ impl Server {
             assembly.serve_http(Box::new(port), options.http_omit_verdict.clone().unwrap_or_default());
         }
         assembly.serve_callers(Box::new(client_port));
-        Ok(Self { assembly, transport, sealer, options: options.clone(), readiness_polled_at })
+        Ok(Self { assembly, transport, sealer, options: options.clone() })
     }
 
     /// Comes back when something has broken that only a restart, or an operator, can mend: what it was.
@@ -253,10 +249,9 @@ impl Server {
         }
         self.assembly.begin_drain().await;
         let until = self.health().sends_away().await + self.options.drain_s.map_or(DRAIN, Duration::from_secs);
-        let is_polled = || self.readiness_polled_at.lock().is_some_and(|at| at.elapsed() < POLL_GAP_MAX);
         let has_others = !self.assembly.node.other_members().is_empty();
-        while Instant::now() < until && (self.options.drain_s.is_some() || has_others && is_polled()) {
-            sleep(POLL_GAP_MAX / 25).await;
+        while Instant::now() < until && (self.options.drain_s.is_some() || has_others && self.health().is_polled()) {
+            sleep(Duration::from_millis(100)).await;
         }
     }
 

@@ -15,6 +15,9 @@ use tokio::{sync::watch, time::Instant};
 
 use super::{Condition, Effect, supervisor::Supervisor};
 
+/// A load balancer that checks less often would not notice a drain in time.
+const POLL_GAP_MAX: Duration = Duration::from_millis(2500);
+
 /// The conditions and tasks of one node. Clones share them.
 #[derive(Debug, Clone, Default)]
 pub struct Health(pub(super) Arc<Shared>);
@@ -27,6 +30,7 @@ pub(super) struct Shared {
     changes: watch::Sender<u64>,
     is_ready: watch::Sender<bool>,
     sends_away_since: watch::Sender<Option<Instant>>,
+    polled_at: Mutex<Option<Instant>>,
     pub supervisor: Supervisor,
 }
 
@@ -59,6 +63,16 @@ impl Health {
     /// Clears the conditions of [`Self::raise_for`] that have ended.
     pub(crate) fn expire(&self) {
         self.change(|all| all.retain(|_, it| it.expires.is_none_or(|at| Instant::now() <= at)));
+    }
+
+    /// Records a request for `/readyz`.
+    pub(crate) fn note_poll(&self) {
+        *self.0.polled_at.lock() = Some(Instant::now());
+    }
+
+    /// Whether a load balancer seems to check this node.
+    pub(crate) fn is_polled(&self) -> bool {
+        self.0.polled_at.lock().is_some_and(|at| at.elapsed() < POLL_GAP_MAX)
     }
 
     /// Clears a condition, and no longer lists it.

@@ -13,7 +13,7 @@ use http::{Method, Request, Response, StatusCode, header};
 use hyper::{body::Incoming, server::conn::http1, service::service_fn};
 use hyper_util::rt::{TokioIo, TokioTimer};
 use metrics_exporter_prometheus::{Matcher, PrometheusBuilder, PrometheusHandle};
-use tokio::{net::TcpListener, sync::Semaphore, time::Instant};
+use tokio::{net::TcpListener, sync::Semaphore};
 
 use super::{Health, metric};
 use crate::health::Phase;
@@ -44,16 +44,12 @@ pub struct OpsServer {
     listener: TcpListener,
     health: Health,
     metrics: PrometheusHandle,
-    pub(crate) polls: Polls,
 }
-
-/// When `/readyz` was last requested.
-pub(crate) type Polls = std::sync::Arc<parking_lot::Mutex<Option<Instant>>>;
 
 impl OpsServer {
     /// Binds the port.
     pub async fn bind(address: SocketAddr, health: Health, metrics: PrometheusHandle) -> io::Result<Self> {
-        Ok(Self { listener: TcpListener::bind(address).await?, health, metrics, polls: Polls::default() })
+        Ok(Self { listener: TcpListener::bind(address).await?, health, metrics })
     }
 
     /// Serves until the process ends.
@@ -73,11 +69,11 @@ impl OpsServer {
                 tokio::time::sleep(Duration::from_millis(100)).await;
                 continue;
             };
-            let (health, metrics, polls) = (self.health.clone(), self.metrics.clone(), self.polls.clone());
+            let (health, metrics) = (self.health.clone(), self.metrics.clone());
             tokio::spawn(async move {
                 let service = service_fn(move |request: Request<Incoming>| {
                     if request.uri().path() == "/readyz" {
-                        *polls.lock() = Some(Instant::now());
+                        health.note_poll();
                     }
                     let response = respond(&request, &health, &metrics);
                     async move { Ok::<_, Infallible>(response) }

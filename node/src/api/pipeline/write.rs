@@ -32,7 +32,7 @@ use crate::{
     limits::LEADER_POLL,
 };
 
-/// An isolated node holds a write for this long, so that its caller can then try another node.
+/// Behind a load balancer, an isolated node holds a write only this long, so that its caller can try another node.
 const HOLD_MIN: Duration = Duration::from_secs(1);
 
 /// A change as the rules here see it: the command, and what is to be said of it; or why it is refused.
@@ -47,7 +47,7 @@ impl Api {
         let mut encoded: Option<Bytes> = None;
         let mut isolated = pin!(async {
             tokio::time::sleep(HOLD_MIN).await;
-            while !self.store().is_isolated() {
+            while !(self.health().is_polled() && self.store().is_isolated()) {
                 tokio::time::sleep(LEADER_POLL).await;
             }
         });

@@ -106,9 +106,30 @@ async fn each_condition_has_the_effects_of_its_row_and_no_others() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_cut_off_node_holds_no_write_and_gives_no_answer_on_stopping() {
+async fn without_a_load_balancer_a_write_outlasts_a_lost_quorum() {
+    let world = World::of(3).await;
+    sleep(SECOND).await;
+    [1, 3].into_iter().for_each(|other| world.pipes.cut(2, other));
+    let (api, mut request) = (world.api(2), call(nca(), create(1, 1)));
+    request.set_timeout(20 * SECOND);
+    let (written, ()) = tokio::join!(api.create(request), async {
+        sleep(6 * SECOND).await;
+        [1, 3].into_iter().for_each(|other| world.pipes.heal(2, other));
+    });
+    written.unwrap();
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_cut_off_node_behind_a_load_balancer_holds_no_write_and_gives_no_answer_on_stopping() {
     for id in [1, 2] {
         let world = World::of(3).await;
+        let health = world.api(id).health().clone();
+        tokio::spawn(async move {
+            loop {
+                health.note_poll();
+                sleep(SECOND).await;
+            }
+        });
         sleep(SECOND).await;
         (1..=3).filter(|other| *other != id).for_each(|other| world.pipes.cut(id, other));
         for (number, limit) in [(1, 5 * SECOND), (2, 2 * SECOND)] {
