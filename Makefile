@@ -1,4 +1,4 @@
-# `make help` lists the targets. .ci/run calls them one by one.
+# `make help` lists the targets.
 
 # Outside the checkout, so that the next clone reuses the dependencies.
 export CARGO_TARGET_DIR ?= $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/uk-alert-store/target
@@ -69,10 +69,10 @@ help:
 	@echo "make speed         the latency of each kind of search on RocksDB, also during writes (SPEED_SIZES=)"
 	@echo "make fmt clippy deny web-lint   the other checks of .ci/run"
 
-# The tests reuse the dependencies of this build. The largest crates compile much faster without optimisation.
+# The tests reuse most dependencies of this build.
 demo: deps
 	CARGO_INCREMENTAL=0 $(CARGO) build --workspace --locked --bin alertd --bin alertctl --bin alert-demo \
-		--example csv_source $(patsubst %,--config=profile.dev.package.alert-%.opt-level=0,node client formats harness)
+		--example csv_source --config=.cargo/demo.toml
 	"$(CARGO_TARGET_DIR)/debug/alert-demo" --seed $(SEED) --persons $(PERSONS) --objects $(OBJECTS) \
 		$(if $(filter-out 0 no false,$(KEEP)),--keep)
 
