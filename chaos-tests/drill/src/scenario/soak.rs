@@ -75,7 +75,7 @@ impl Soak {
             let delay_factor = match kind {
                 Kind::Slow => 1,
                 // On a node without callers, a shorter delay has no visible effect.
-                Kind::SlowAuditDisk => 14,
+                Kind::SlowAuditDisk => 26,
                 _ => 6,
             };
             let fault = Fault {

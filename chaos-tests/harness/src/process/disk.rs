@@ -147,6 +147,12 @@ impl LoopDisk {
             Ok(run(Command::new("umount").arg(self.path())).ok())
         })
         .await?;
+        // A mount namespace that began meanwhile keeps the dead file system, and a mount of its image would share it.
+        if !Command::new("losetup").arg("--associated").arg(self.image()).output()?.stdout.is_empty() {
+            let copy = self.directory.join("copy");
+            run(Command::new("cp").arg("--sparse=always").arg(self.image()).arg(&copy))?;
+            fs::rename(copy, self.image()).context("the copy of the image")?;
+        }
         self.mount()
     }
 }
