@@ -54,6 +54,8 @@ impl From<Error> for Failure {
     fn from(error: Error) -> Self {
         let exit = if error.maybe_applied {
             Exit::Unknown
+        } else if error.has_gaps() {
+            Exit::Partial
         } else if error.is_not_found() {
             Exit::NotFound
         } else if error.code == codes::CONFIGURATION || error.code == codes::CERTIFICATE {

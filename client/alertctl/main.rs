@@ -22,7 +22,7 @@ mod sync;
 
 use std::{io::IsTerminal, process::ExitCode};
 
-use alert_client::{AlertClient, ClientConfig, TraceContext};
+use alert_client::{AlertClient, ClientConfig, Gaps, TraceContext, present};
 use clap::Parser;
 use tracing_subscriber::EnvFilter;
 
@@ -100,8 +100,26 @@ async fn run(cli: Cli) -> Result<Exit, Failure> {
         return done;
     }
     let (client, config) = connect(&cli.global)?;
-    let app = App { client, config, output, yes: cli.global.yes };
-    match cli.command {
+    // These commands show alerts without a verdict. A record that was found is a result despite a gap.
+    let exit_with_gaps = match cli.command {
+        Command::List(_) | Command::Export(_) | Command::Due(_) | Command::Duplicates(_) | Command::Statistics(_) => {
+            Some(Exit::Partial)
+        }
+        Command::Get(_) | Command::History(_) | Command::Hit(_) => Some(Exit::Ok),
+        _ => None,
+    };
+    let (client, gaps) = if exit_with_gaps.is_some() { client.with_gaps() } else { (client, Gaps::default()) };
+    let exit = dispatch(App { client, config, output, yes: cli.global.yes }, cli.command).await?;
+    let gaps = gaps.take();
+    if gaps.is_empty() {
+        return Ok(exit);
+    }
+    say(present::gaps(&gaps));
+    Ok(exit_with_gaps.filter(|_| exit == Exit::Ok).unwrap_or(exit))
+}
+
+async fn dispatch(app: App, command: Command) -> Result<Exit, Failure> {
+    match command {
         Command::Import(arguments) => command::import::run(&app, arguments).await,
         Command::Sync(arguments) => sync::run(&app, arguments).await,
         Command::Sources(arguments) => command::sources::run(&app, arguments).await,

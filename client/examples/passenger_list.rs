@@ -11,7 +11,7 @@
 
 use std::{collections::BTreeMap, env, path::Path, time::Instant};
 
-use alert_client::{AlertClient, BatchAnswer, BatchOptions, ClientConfig, Config, pb, present};
+use alert_client::{AlertClient, BatchOptions, ClientConfig, Config, pb, present};
 use alert_synth::{Generator, known, query_for};
 use anyhow::{Context, bail};
 use futures::stream;
@@ -30,14 +30,10 @@ async fn main() -> anyhow::Result<()> {
     while let Some(answer) = answers.next().await {
         let found = answer?;
         let verdict = present::Verdict::from(&found);
-        let BatchAnswer { answer, context } = found;
+        let answer = found.answer;
         first_answer.get_or_insert_with(|| started.elapsed());
-        if context.is_some_and(|context| context.without_quorum) {
-            println!("seat {}: the newest alerts may be missing, the node has no quorum", answer.key);
-        }
-        if let Some(error) = &answer.error {
-            println!("seat {}: not searched: {}", answer.key, error.message);
-            continue;
+        if !verdict.is_complete() {
+            println!("seat {}: {verdict}", answer.key);
         }
         complete += usize::from(verdict.is_complete());
         left_out += usize::from(verdict.coincidences() > 0);

@@ -41,6 +41,7 @@ async fn main() -> anyhow::Result<()> {
     let Some(best) = answer.sources.iter().flat_map(|source| &source.candidates).next() else { return Ok(()) };
     match client.get(pb::GetRequest::new(&best.alert_id)).await {
         Ok(found) => print!("\n{}", present::record(&found.record.unwrap_or_default())),
+        Err(error) if error.has_gaps() => println!("\nThe store may have lost this alert: ask its owner."),
         Err(error) if error.is_not_found() => println!("\nEnded since the search: take no action."),
         Err(error) if error.retryable => println!("\nNo node can confirm the current state ({error}): try again."),
         Err(error) => return Err(error.into()),

@@ -17,6 +17,7 @@ use crate::{
     },
     certificates::{Certificates, Reloader},
     error::Error,
+    gaps::Gaps,
     limits, metric,
     routing::{NodeView, Routing, TopologyView, Watcher},
     session::{Demand, Session},
@@ -55,6 +56,7 @@ pub struct AlertClient {
     shared: Arc<Shared>,
     defaults: Arc<CallDefaults>,
     trace: Option<Arc<dyn Fn() -> Option<TraceContext> + Send + Sync>>,
+    gaps: Option<Gaps>,
 }
 
 struct Shared {
@@ -93,7 +95,7 @@ impl AlertClient {
             _watcher: watcher,
             _reloader: reloader,
         };
-        Self { shared: Arc::new(shared), defaults: Arc::new(defaults), trace: None }
+        Self { shared: Arc::new(shared), defaults: Arc::new(defaults), trace: None, gaps: None }
     }
 
     /// Returns a handle with other call defaults. It shares this client's connections.
@@ -113,7 +115,12 @@ impl AlertClient {
     pub fn with_defaults(&self, change: impl FnOnce(&mut CallDefaults)) -> Self {
         let mut defaults = (*self.defaults).clone();
         change(&mut defaults);
-        Self { shared: self.shared.clone(), defaults: Arc::new(defaults), trace: self.trace.clone() }
+        Self {
+            shared: self.shared.clone(),
+            defaults: Arc::new(defaults),
+            trace: self.trace.clone(),
+            gaps: self.gaps.clone(),
+        }
     }
 
     /// Returns a handle with one deadline for all calls. With a zero deadline, calls fail immediately with
@@ -140,6 +147,22 @@ impl AlertClient {
     #[must_use]
     pub fn with_trace_context(&self, current: impl Fn() -> Option<TraceContext> + Send + Sync + 'static) -> Self {
         Self { trace: Some(Arc::new(current)), ..self.clone() }
+    }
+
+    /// Returns a handle, and the collector of its reads' gaps. While a get, list, export or feed has a gap, a missing
+    /// alert is not a negative result. A search does not need this, because its verdict covers its gaps.
+    ///
+    /// The handle's calls are not multiplexed.
+    pub fn with_gaps(&self) -> (Self, Gaps) {
+        let gaps = Gaps::default();
+        (Self { gaps: Some(gaps.clone()), ..self.clone() }, gaps)
+    }
+
+    pub(crate) fn note_gaps(&self, found: &[crate::Gap], answer: Option<&pb::AnswerContext>) {
+        if let Some(gaps) = &self.gaps {
+            gaps.note(found);
+            gaps.note(answer.filter(|it| it.without_quorum).map(|it| crate::Gap::no_quorum(&it.node)).as_slice());
+        }
     }
 
     pub(crate) fn trace_context(&self) -> Option<TraceContext> {
@@ -273,6 +296,7 @@ impl AlertClient {
         let takes_old = request.read_options().is_some_and(|read| call::takes_old(read.as_ref()));
         let manner = Manner {
             trace: self.trace_context(),
+            needs_metadata: self.gaps.is_some(),
             only_node: self.defaults.only_node.as_deref(),
             takes_first_answer: takes_old || self.defaults.only_node.is_some(),
             limit: limit.saturating_sub(started.elapsed()),
@@ -295,6 +319,7 @@ impl AlertClient {
         histogram!(metric::CALL_SECONDS, "method" => shape.method).record(started.elapsed().as_secs_f64());
         match result {
             Ok(answer) => {
+                self.note_gaps(&answer.gaps, (shape.answer_context)(&answer));
                 if let Some(context) = (shape.answer_context)(&answer) {
                     session.note(context, &mut mark);
                 }

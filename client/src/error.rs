@@ -203,6 +203,11 @@ impl Error {
         self.grpc == Code::NotFound
     }
 
+    /// True if the record was not found, but the store may lack it: see [`crate::Gap`]. `faults` has the reasons.
+    pub fn has_gaps(&self) -> bool {
+        self.faults.iter().any(|fault| fault.code == crate::Gap::FAULT)
+    }
+
     /// True if no node could respond in time: the cluster is unreachable, overloaded or without a quorum.
     pub fn is_unavailable(&self) -> bool {
         matches!(self.grpc, Code::Unavailable | Code::DeadlineExceeded | Code::ResourceExhausted)

@@ -31,6 +31,7 @@ pub mod codes;
 mod connector;
 pub mod copy;
 mod error;
+mod gaps;
 #[cfg(feature = "json")]
 pub mod json;
 pub mod limits;
@@ -50,7 +51,7 @@ pub use alert_cluster_config::{
     client::ClientTlsSection,
     tls::{ClientPem, ClientTls},
 };
-pub use alert_proto::{Grade, InvalidDate, TraceContext, v1 as pb};
+pub use alert_proto::{Gap, Grade, InvalidDate, TraceContext, v1 as pb};
 // The crates whose types appear in this crate's signatures, so that callers need not match their versions.
 pub use bytes::{self, Bytes};
 pub use futures::{self, Stream, StreamExt};
@@ -69,6 +70,7 @@ pub use self::{
     client::AlertClient,
     connector::{BoxFuture, Connector, Io, PlaintextLoopback, TlsConnector},
     error::{Error, ErrorInfo},
+    gaps::Gaps,
     routing::{NodeView, TopologyView, Trouble},
     service::{Attachment, NewAttachment},
     stream::{Answers, BatchAnswer, BatchOptions, ExportStream, ImportStream, Listing, Paged, Pages, WatchStream},

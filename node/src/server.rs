@@ -91,6 +91,9 @@ pub struct StartOptions {
     /// After SIGTERM, keep running until the quorum can spare this node. A second signal stops it at once.
     #[arg(long, env = "ALERTD_WAIT_TO_STOP", value_parser = clap::builder::BoolishValueParser::new())]
     pub wait_to_stop: bool,
+    /// Give no negative result until a bureau runs 'alertctl sources loaded'. Set it on every node.
+    #[arg(long, env = "ALERTD_AWAIT_LOAD", value_parser = clap::builder::BoolishValueParser::new())]
+    pub await_load: bool,
 }
 
 impl StartOptions {
@@ -169,6 +172,7 @@ impl Server {
                 home,
                 disk_reserve_mib: config.storage.disk_reserve_mib,
                 transport: Some(transport.clone()),
+                awaits_load: options.await_load,
             },
             rejoin: rejoin.clone(),
             backups: Some(maintenance::Setup {

@@ -18,6 +18,11 @@ impl Findings {
     /// The code of a warning that names a source or a sub-query that was not asked. Show it beside the verdict.
     pub const NOT_ASKED: &'static str = "NOT_ASKED";
 
+    /// The code of a warning: some of the persons left out are worth a second look.
+    pub const SECOND_LOOK: &'static str = "SECOND_LOOK";
+    /// The code of a warning: all persons left out are probably chance namesakes.
+    pub const CHANCE_NAMESAKES: &'static str = "CHANCE_NAMESAKES";
+
     /// The findings of one search.
     pub fn of(sources: &[pb::SourceAnswer], context: Option<&pb::AnswerContext>) -> Self {
         let count = sources.iter().map(|source| source.candidates.len()).sum();
@@ -27,7 +32,7 @@ impl Findings {
             reasons.push("no source was searched".to_owned());
         }
         if context.is_some_and(|context| context.without_quorum) {
-            reasons.push("the node had no quorum, so the newest alerts may be missing".to_owned());
+            reasons.push(crate::Gap::no_quorum("").reason);
         }
         Self { count, coincidences, reasons }
     }

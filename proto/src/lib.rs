@@ -6,18 +6,22 @@ mod check;
 mod codec;
 mod constructors;
 mod findings;
+mod gap;
 mod grade;
 #[cfg(feature = "json")]
 pub mod json;
 pub mod reflect;
 pub mod status;
 mod trace;
+mod verdict;
 
 pub use codec::{Parts, decode};
 pub use constructors::InvalidDate;
 pub use findings::Findings;
+pub use gap::Gap;
 pub use grade::Grade;
 pub use trace::TraceContext;
+pub use verdict::encode;
 
 /// Package `alertstore.v1`: messages, clients and servers. The documentation of each item is copied from the `.proto`
 /// files.

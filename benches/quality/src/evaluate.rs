@@ -10,7 +10,7 @@ use std::{
 use alert_core::{
     alert::{Caller, Role, Viewer},
     pb,
-    search::{Normaliser, SearchAnswer, SearchLimits, explain, index::form::name_forms, query, run, score},
+    search::{Batch, Normaliser, SearchAnswer, SearchLimits, explain, index::form::name_forms, query, score},
     state::View,
 };
 use alert_synth::{
@@ -216,6 +216,8 @@ pub struct Outcome {
     pub by_origin: BTreeMap<Origin, Tally>,
     /// Dated questions with one fault, by script.
     pub by_script: BTreeMap<Script, Tally>,
+    /// The highest weight left out, for each non-matching query and each query that left out the person sought.
+    pub left_out_bits: BTreeMap<Series, Vec<i32>>,
     /// A few that were missed, and others that were shown: (series, asked, what came).
     pub missed: Vec<(Series, String, String)>,
     pub shown: Vec<(Series, String, String)>,
@@ -303,7 +305,8 @@ pub fn evaluate(
         let query = pb::Query { person: Some(task.asked.clone()), ..Default::default() };
         let started = processor_time();
         let Ok(parsed) = query::parse(&query, YEAR, Normaliser::default()) else { continue };
-        let answer = run(view, &parsed, &viewer, &labels, profile, SearchLimits::default())?;
+        let mut batch = Batch::new(view, parsed.normaliser, &viewer, &labels, profile)?;
+        let answer = batch.search(&parsed, SearchLimits::default())?;
         let took = processor_time() - started;
         let wanted = task.wanted.map(id);
         let is_silent = answer.truncation.is_none() && answer.coincidences == 0;
@@ -312,6 +315,16 @@ pub fn evaluate(
             let forms = name_forms(&population.alert(number).identities.unwrap_or_default(), parsed.normaliser);
             parsed.persons.iter().any(|person| score::person::score(person, &forms, profile).is_some())
         });
+        let has_wanted = |answer: &SearchAnswer| answer.found.iter().any(|found| Some(found.id) == wanted);
+        if let Some(bits) = batch.left_out_bits().filter(|_| !has_wanted(&answer)) {
+            let mut all = parsed.clone();
+            all.persons.iter_mut().for_each(|person| person.with_coincidences = true);
+            if wanted.is_none()
+                || has_wanted(&batch.search(&all, SearchLimits { max_candidates: u32::MAX, except: None })?)
+            {
+                outcome.left_out_bits.entry(task.series).or_default().push(bits);
+            }
+        }
         outcome.file(task, |tally| {
             tally.add(&answer, wanted, took);
             tally.lost_by_index += u64::from(is_lost);

@@ -196,6 +196,7 @@ fn main() -> Result<()> {
         report::print(&outcome);
         report::print_reasons(&outcome);
         report::print_cuts(&outcome);
+        report::print_second_looks(&outcome);
         report::print_slowest(&outcome, arguments.slowest);
         if arguments.asks_for("document") {
             documents::measure(view, &population, arguments.queries, arguments.fault_seed, &shipped)?;

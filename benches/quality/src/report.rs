@@ -92,6 +92,21 @@ pub fn print_cuts(outcome: &Outcome) {
     }
 }
 
+/// Prints the share of second looks at each weight limit: of all non-matching queries, and of the matching queries
+/// that left out the person sought.
+pub fn print_second_looks(outcome: &Outcome) {
+    let limits = || (-12..=2).rev();
+    println!("\n| second look % from bits | n |{}", String::from_iter(limits().map(|bits| format!(" {bits} |"))));
+    println!("|---|--:|{}", "--:|".repeat(limits().count()));
+    for (series, weights) in &outcome.left_out_bits {
+        let tally = &outcome.by_series[series];
+        let all = if tally.wanted == 0 { tally.asked as f64 } else { weights.len() as f64 };
+        let cell =
+            |limit| format!(" {:.1} |", 100.0 * weights.iter().filter(|bits| **bits >= limit).count() as f64 / all);
+        println!("| {} | {all} |{}", series.name(), String::from_iter(limits().map(cell)));
+    }
+}
+
 /// Prints the searches that took longest.
 pub fn print_slowest(outcome: &Outcome, count: usize) {
     let mut costs: Vec<_> = outcome.costs.iter().collect();

@@ -112,6 +112,7 @@ async fn the_examples_for_other_languages_work() {
     assert_shows(&shell(&cluster, batch), screened);
     if !is_missing("grpcurl") {
         let over_grpc = shell(&cluster, grpcurl);
+        assert_eq!([&over_grpc["verdict"], &over_http["verdict"]], ["CANDIDATES"; 2]);
         assert!(
             includes(&over_grpc["sources"][0]["candidates"], &over_http["sources"][0]["candidates"]),
             "{over_grpc}"
@@ -125,20 +126,20 @@ async fn the_examples_for_other_languages_work() {
         let nodes = [3, 2, 1].map(|id| cluster.node(id).unwrap().http_address().unwrap().to_string());
         let run = |arguments: &[&str]| stdout(command(&cluster, "python3").args(arguments).args(&nodes));
         let printed = run(&["search.py"]);
-        assert!(printed.starts_with(&format!("CANDIDATE {id} ")) && printed.lines().count() == 1, "{printed}");
+        assert!(
+            printed.starts_with(&format!("CANDIDATE {id} ")) && printed.lines().skip(1).eq(["CANDIDATES"]),
+            "{printed}"
+        );
         let outcomes = "from search import *\n\
             response = search(sys.argv[1:], {'anyNumber': '500000001'})\n\
             show(response)\n\
-            response['sources'][0]['coincidences'] = 2\n\
-            response['warnings'].append({'message': 'check digit'})\n\
-            show(response)\n\
-            response['sources'][0]['coincidences'], response['warnings'] = 0, []\n\
-            response['sources'].append({'status': 'SOURCE_STATUS_STALE', 'candidates': [], 'coincidences': 0})\n\
+            show(search(sys.argv[1:], {'person': {'names': ['Anna Eriksson'], 'birthDate': '1950-02-03'}}))\n\
+            del response['verdict']\n\
             show(response)\n\
             try: search(sys.argv[1:], {})\n\
             except RuntimeError as error: print(str(error).split(':')[0])";
-        let left_out = "WARNING check digit\nLIKELY NAMESAKES LEFT OUT: 2\nNO HIT, BUT PERSONS LEFT OUT";
-        assert_eq!(run(&["-c", outcomes]), format!("NO HIT\n{left_out}\nNOT FULLY SEARCHED\nQUERY_INVALID\n"));
+        let left_out = "WARNING a person who was left out is worth a second look\nPERSONS_LEFT_OUT";
+        assert_eq!(run(&["-c", outcomes]), format!("NO_HIT\n{left_out}\nNOT_FULLY_SEARCHED\nQUERY_INVALID\n"));
     }
 
     cluster.wait_leader().await.unwrap();

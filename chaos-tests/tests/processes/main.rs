@@ -24,6 +24,7 @@ mod examples;
 mod exchange;
 mod fixtures;
 mod formation;
+mod gaps;
 mod health;
 mod http_api;
 mod killed;

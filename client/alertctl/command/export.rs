@@ -5,7 +5,7 @@ use std::{
     path::PathBuf,
 };
 
-use alert_client::{pb, present};
+use alert_client::pb;
 use clap::Args;
 use futures::StreamExt;
 use indicatif::{ProgressBar, ProgressStyle};
@@ -49,11 +49,9 @@ pub async fn run(app: &App, arguments: Export) -> Result<Exit, Failure> {
         Some(replacement) => Box::new(BufWriter::new(replacement.writer().map_err(wrong)?)),
         None => Box::new(BufWriter::new(io::stdout())),
     };
-    let (mut is_old, mut left_out) = (false, 0_u64);
+    let mut left_out = 0_u64;
     while let Some(page) = pages.next().await {
-        let page = page?;
-        is_old |= page.answer.is_some_and(|answer| answer.without_quorum);
-        for record in page.records {
+        for record in page?.records {
             if !arguments.records && !is_in_force(&record) {
                 left_out += 1;
                 continue;
@@ -73,9 +71,6 @@ pub async fn run(app: &App, arguments: Export) -> Result<Exit, Failure> {
     eprintln!("{} alerts written to {name}", progress.position());
     if left_out > 0 {
         eprintln!("{left_out} left out: drafts, under review, or ended (--records writes them too)");
-    }
-    if is_old {
-        eprintln!("{}", present::CAUTION);
     }
     Ok(Exit::Ok)
 }

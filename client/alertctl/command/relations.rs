@@ -154,7 +154,8 @@ pub async fn duplicates(app: &App, arguments: Duplicates) -> Result<Exit, Failur
     let request = pb::CheckDuplicatesRequest { alert: Some(alert), ..Default::default() };
     let answer = app.client.check_duplicates(request).await?;
     app.output.message(&answer, |answer| {
-        let found = pb::SearchResponse { sources: answer.sources.clone(), ..Default::default() };
+        let found =
+            pb::SearchResponse { sources: answer.sources.clone(), answer: answer.answer.clone(), warnings: Vec::new() };
         present::search(&found)
     })?;
     Ok(Exit::Ok)

@@ -103,6 +103,11 @@ fn summary(result: &Screening) -> String {
         count(Outcome::PersonsLeftOut),
         count(Outcome::NoHit),
     );
+    let second_looks = result.travellers.iter().filter(|found| found.needs_second_look());
+    let second_looks = Vec::from_iter(second_looks.map(|found| position(&result.lists, found)));
+    if !second_looks.is_empty() {
+        text += &format!("\nSECOND LOOK for no. {}", present::one_line(&second_looks.join(", ")));
+    }
     result.not_asked().iter().for_each(|line| text += &format!("\n{line}"));
     for list in &result.lists {
         for problem in &list.problems {
@@ -148,7 +153,8 @@ pub fn details(found: &Screened) -> Vec<String> {
             screening::matched_on(it)
         )
     };
-    let left_out = (found.coincidences > 0).then(|| format!("{} left out", found.coincidences));
+    let advice = if found.needs_second_look() { ", SECOND LOOK" } else { ", probably chance" };
+    let left_out = (found.coincidences > 0).then(|| format!("{} left out{advice}", found.coincidences));
     found.candidates.iter().map(candidate).chain(left_out).chain(found.reasons.clone()).collect()
 }
 

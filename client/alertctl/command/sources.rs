@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use alert_client::{pb, present};
+use alert_client::{Gap, pb, present};
 use clap::{Args, Subcommand};
 use jiff::{Span, SpanRelativeTo, Timestamp};
 
@@ -29,6 +29,8 @@ enum Change {
         #[arg(long, value_parser = max_age, value_name = "AGE")]
         max_age: prost_types::Duration,
     },
+    /// Declare that the store has its alerts. Until then, nodes with --await-load give no negative result.
+    Loaded,
     /// Stop tracking the age of a source that your bureau synchronises. Its alerts stay.
     Forget {
         /// The source's name.
@@ -53,6 +55,11 @@ pub async fn run(app: &App, arguments: Sources) -> Result<Exit, Failure> {
             Change::Set { source, max_age } => {
                 pb::PutSourceRequest { source, max_age: Some(max_age), ..Default::default() }
             }
+            Change::Loaded => {
+                app.confirm("Searches will report \"no hit\" for everything that the store does not hold.")?;
+                let (sync, max_age) = (Some(Default::default()), Some(Default::default()));
+                pb::PutSourceRequest { source: Gap::INITIAL_LOAD.into(), sync, max_age, ..Default::default() }
+            }
             Change::Forget { source } => {
                 app.confirm(&format!("Searches will no longer report that {source} is out of date."))?;
                 pb::PutSourceRequest { source, forget: true, ..Default::default() }
@@ -68,7 +75,17 @@ pub async fn run(app: &App, arguments: Sources) -> Result<Exit, Failure> {
     let head =
         ["SOURCE", "AUTHORITY", "STATE", "LIST DATE", "LAST COMPLETE SYNC", "AGE", "MAX AGE", "ENTRIES", "REJECTED"];
     app.output.message(&answer, |answer| table(head, answer.sources.iter().map(row)))?;
-    Ok(if !is_change && answer.sources.iter().any(|source| source.is_stale) { Exit::Partial } else { Exit::Ok })
+    Ok(if !is_change && answer.sources.iter().any(|source| state(source) != FRESH) { Exit::Partial } else { Exit::Ok })
+}
+
+const FRESH: &str = "fresh";
+
+fn state(record: &pb::SourceRecord) -> &'static str {
+    match record.last_sync.unwrap_or_default().rejected {
+        _ if record.is_stale => "STALE",
+        0 => FRESH,
+        _ => "INCOMPLETE",
+    }
 }
 
 /// The day of a time in UTC.
@@ -83,7 +100,7 @@ pub fn row(record: &pb::SourceRecord) -> [String; 9] {
     [
         record.source.clone(),
         record.authority.clone(),
-        if record.is_stale { "STALE" } else { "fresh" }.to_owned(),
+        state(record).to_owned(),
         sync.list_date.as_ref().map_or("-".to_owned(), day),
         present::time(&synced_at),
         age(Timestamp::now().as_second().saturating_sub(synced_at.seconds)),

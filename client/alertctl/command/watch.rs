@@ -47,7 +47,8 @@ pub async fn run(app: &App, arguments: Watch) -> Result<Exit, Failure> {
 /// Prints one line per change. `cursor` follows what has been printed.
 async fn print(app: &App, arguments: &Watch, cursor: &mut Vec<u8>) -> Result<Exit, Failure> {
     let request = pb::WatchRequest { cursor: cursor.clone(), filter: Some(arguments.filter.to_pb()), context: None };
-    let mut feed = app.client.watch(request);
+    let (client, gaps) = app.client.with_gaps();
+    let (mut feed, mut reported) = (client.watch(request), Vec::new());
     let (mut printed, mut has_begun) = (0, false);
     while let Some(message) = feed.next().await {
         let message = message.map_err(|error| match error.code.as_str() {
@@ -56,6 +57,11 @@ async fn print(app: &App, arguments: &Watch, cursor: &mut Vec<u8>) -> Result<Exi
         })?;
         if !std::mem::replace(&mut has_begun, true) {
             say("watching for changes; press Ctrl-C to stop");
+        }
+        let gaps = gaps.take();
+        if gaps != reported {
+            say(present::gaps(&gaps));
+            reported = gaps;
         }
         match message.item {
             Some(Item::Events(events)) => {

@@ -71,6 +71,10 @@ pub async fn run(app: &App, arguments: Copy) -> Result<Exit, Failure> {
         say(format_args!("the copy has ended: {count} alerts are purged. The proof covers this file only"));
         return Ok(if arguments.purge { Exit::Ok } else { Exit::Purged });
     }
+    if end == End::Incomplete {
+        say("the copy has every change, but is not current while the store has gaps");
+        return Ok(Exit::Partial);
+    }
     say("the copy is up to date");
     Ok(Exit::Ok)
 }

@@ -138,15 +138,22 @@ pub async fn run(app: &App, arguments: Sync) -> Result<Exit, Failure> {
         report.incomplete = Some(format!("{} of {entries} entries were rejected", report.rejected));
     }
     // A delta keeps a source current, but cannot show that it was ever complete.
-    if !arguments.dry_run && report.incomplete.is_none() && (!list.is_delta || record.is_some()) {
+    let is_complete = report.incomplete.is_none() && (!list.is_delta || record.is_some());
+    let rejected_before = record.and_then(|record| record.last_sync).map_or(0, |sync| sync.rejected);
+    // Rejected entries are a gap, which only the record reports.
+    let opens_gap = report.rejected > 0 && rejected_before == 0;
+    if !arguments.dry_run && (is_complete || opens_gap) {
         if records.is_some() {
             let entries = if list.is_delta { entries - report.count(report::Change::Cancelled) } else { entries };
-            let list_date = list.date.or(recorded_date.filter(|_| list.is_delta));
-            let sync = Some(pb::SourceSync { list_date, entries: entries as u64, rejected: report.rejected as u64 });
+            let list_date =
+                if is_complete { list.date.or(recorded_date.filter(|_| list.is_delta)) } else { recorded_date };
+            // Only a whole list can show that the earlier rejections are fixed.
+            let rejected = report.rejected as u64 + if list.is_delta { rejected_before } else { 0 };
+            let sync = Some(pb::SourceSync { list_date, entries: entries as u64, rejected });
             let source = destination.source.clone();
             let request = pb::PutSourceRequest { source, sync, max_age: arguments.max_age, ..Default::default() };
             app.client.put_source(request).await?;
-            report.is_recorded = true;
+            report.is_recorded = is_complete;
         } else {
             say("warning: the sync is not recorded, so searches cannot tell its age: finish upgrading every node");
         }

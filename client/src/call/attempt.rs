@@ -56,6 +56,8 @@ pub(super) struct Terms {
     /// The caller named this node: nothing but time ends the attempt.
     pub is_bound: bool,
     pub expected: Option<Expected>,
+    /// A multiplexed response has none.
+    pub needs_metadata: bool,
     pub trace: Option<TraceContext>,
 }
 
@@ -74,7 +76,7 @@ pub(super) async fn attempt(
     let timed = matches!(shape.kind, Kind::Read) && !terms.is_bound;
     let under_way = node.begin().timed(terms.expected.filter(|_| timed));
     let connection = if shape.is_large { node.bulk_connection() } else { node.connection() };
-    let mut response = send(connection, request, terms.deadline, terms.trace).boxed();
+    let mut response = send(connection, request, terms.deadline, terms.trace, terms.needs_metadata).boxed();
     let time = terms.until.saturating_duration_since(began);
     let overdue = async {
         match shape.path {
@@ -142,8 +144,9 @@ async fn send(
     request: Arc<dyn AnyCall>,
     deadline: Instant,
     trace: Option<TraceContext>,
+    needs_metadata: bool,
 ) -> Result<AnyAnswer, Error> {
-    if let Some(call) = connection.submit(&*request, deadline, trace) {
+    if !needs_metadata && let Some(call) = connection.submit(&*request, deadline, trace) {
         match call.await {
             Outcome::Response(bytes) => {
                 return request.decode_answer(bytes).map_err(|status| Error::from_status(&status));
@@ -152,7 +155,7 @@ async fn send(
             Outcome::NotSent => {}
         }
     }
-    let may_multiplex = request.shape().path.is_some();
+    let may_multiplex = !needs_metadata && request.shape().path.is_some();
     let time = deadline.saturating_duration_since(Instant::now());
     let result = request.send_once(connection.channel(), time, trace).await;
     // Only a node sends details.

@@ -2,7 +2,7 @@
 
 use std::{any::Any, sync::Arc, time::Duration};
 
-use alert_proto::{TraceContext, v1 as pb};
+use alert_proto::{Gap, TraceContext, v1 as pb};
 use bytes::Bytes;
 use futures::future::BoxFuture;
 use tonic::{Status, transport::Channel};
@@ -10,7 +10,10 @@ use tonic::{Status, transport::Channel};
 use super::{Call, Kind, traced};
 
 /// The [`Call::Answer`] of some call.
-pub(crate) type AnyAnswer = Box<dyn Any + Send>;
+pub(crate) struct AnyAnswer {
+    message: Box<dyn Any + Send>,
+    pub gaps: Vec<Gap>,
+}
 
 /// The constants of a [`Call`].
 #[derive(Clone, Copy)]
@@ -51,7 +54,7 @@ impl<C: Call> AnyCall for C {
             kind: C::KIND,
             is_large: C::IS_LARGE,
             is_scan: C::IS_SCAN,
-            answer_context: |answer| C::answer_context(answer.downcast_ref()?),
+            answer_context: |answer| C::answer_context(answer.message.downcast_ref()?),
         }
     }
 
@@ -75,7 +78,7 @@ impl<C: Call> AnyCall for C {
         let framing = C::FRAMING.expect("only an encoded call has a response");
         // The status that tonic gives a unary call.
         let answer = (framing.decode)(response).map_err(|error| Status::internal(error.to_string()))?;
-        Ok(Box::new(answer))
+        Ok(AnyAnswer { message: Box::new(answer), gaps: Vec::new() })
     }
 
     fn send_once(
@@ -86,11 +89,14 @@ impl<C: Call> AnyCall for C {
     ) -> BoxFuture<'static, Result<AnyAnswer, Status>> {
         let mut request = traced(self, trace);
         request.set_timeout(timeout);
-        Box::pin(async move { Ok(Box::new(C::send(channel, request).await?.into_inner()) as AnyAnswer) })
+        Box::pin(async move {
+            let (metadata, answer, _) = C::send(channel, request).await?.into_parts();
+            Ok(AnyAnswer { message: Box::new(answer), gaps: Gap::from_metadata(&metadata) })
+        })
     }
 }
 
 /// The answer to a call of type `C`, with its type again.
 pub(crate) fn answer_of<C: Call>(answer: AnyAnswer) -> C::Answer {
-    *answer.downcast().expect("a call is answered with its own answer type")
+    *answer.message.downcast().expect("a call is answered with its own answer type")
 }

@@ -51,6 +51,7 @@ pub(crate) struct Manner<'a> {
     pub takes_first_answer: bool,
     pub limit: Duration,
     pub may_hedge: bool,
+    pub needs_metadata: bool,
     pub trace: Option<TraceContext>,
 }
 
@@ -77,7 +78,8 @@ pub(crate) async fn find_cluster(
     if routing.has_found_cluster() {
         return Ok(());
     }
-    let manner = Manner { only_node, takes_first_answer: true, limit, may_hedge: false, trace: None };
+    let manner =
+        Manner { only_node, takes_first_answer: true, limit, may_hedge: false, trace: None, needs_metadata: false };
     let asked = Arc::new(pb::TopologyRequest {});
     let topology =
         answer_of::<pb::TopologyRequest>(Attempts::new(routing, budgets, manner).all(asked, &mut None).await?);
@@ -332,8 +334,14 @@ impl<'a> Attempts<'a> {
         let first = node.timeout(first).min(first.max(limit / 2));
         let is_bound = self.manner.only_node.is_some();
         let until = if is_bound { self.deadline } else { self.deadline.min(now + pause(first, limit, self.count - 1)) };
-        let terms =
-            Terms { until, deadline: self.deadline, is_bound, expected: self.expected, trace: self.manner.trace };
+        let terms = Terms {
+            until,
+            deadline: self.deadline,
+            is_bound,
+            expected: self.expected,
+            trace: self.manner.trace,
+            needs_metadata: self.manner.needs_metadata,
+        };
         Box::pin(attempt(self.routing, node, request, cause, terms))
     }
 

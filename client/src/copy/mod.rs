@@ -17,7 +17,7 @@ pub use self::{
     outcome::{CopyError, End, Event},
     storage::{State, Status, Storage},
 };
-use crate::{AlertClient, Error, codes};
+use crate::{AlertClient, Error, Gap, codes};
 
 /// The pause before a failed step is tried again.
 const PAUSE: Duration = Duration::from_secs(2);
@@ -37,6 +37,8 @@ pub struct NationalCopy<S> {
     export_token: Vec<u8>,
     /// Refusals in a row under an agreement that is still active.
     refusals: u32,
+    /// The gaps that were last reported.
+    gaps: Vec<Gap>,
 }
 
 impl<S: Storage> NationalCopy<S> {
@@ -50,6 +52,7 @@ impl<S: Storage> NationalCopy<S> {
             is_registered: false,
             export_token: Vec::new(),
             refusals: 0,
+            gaps: Vec::new(),
         }
     }
 
@@ -174,7 +177,8 @@ impl<S: Storage> NationalCopy<S> {
     async fn export(&mut self, mut status: Status) -> Step<Option<End>, S> {
         status.as_of = Some(std::time::SystemTime::now().into());
         let request = pb::ExportRequest { resume_token: self.export_token.clone(), ..Default::default() };
-        let (mut pages, mut count) = (self.client.export(request), 0);
+        let (client, gaps) = self.client.with_gaps();
+        let (mut pages, mut count) = (client.export(request), 0);
         self.storage.begin().await.map_err(CopyError::Storage)?;
         self.storage.clear().await.map_err(CopyError::Storage)?;
         while let Some(page) = pages.next().await.transpose()? {
@@ -188,9 +192,19 @@ impl<S: Storage> NationalCopy<S> {
             return Err(Error::protocol("the export ended without a feed cursor; the copy is unchanged").into());
         }
         status.state = State::Current;
+        self.note_gaps(gaps.take(), &mut status);
         self.storage.commit(&status).await.map_err(CopyError::Storage)?;
         (self.report)(Event::Exported(count));
         Ok(None)
+    }
+
+    /// A copy of a store with gaps stays readable, but is not complete as of any time.
+    fn note_gaps(&mut self, gaps: Vec<Gap>, status: &mut Status) {
+        status.as_of = status.as_of.filter(|_| gaps.is_empty());
+        if gaps != self.gaps {
+            self.gaps.clone_from(&gaps);
+            (self.report)(Event::Gaps(gaps));
+        }
     }
 
     async fn put(&mut self, record: &pb::AlertRecord) -> Step<(), S> {
@@ -211,7 +225,8 @@ impl<S: Storage> NationalCopy<S> {
 
     /// Applies the feed until it must be opened again.
     async fn watch(&mut self, mut status: Status) -> Step<Option<End>, S> {
-        let mut feed = self.client.watch(pb::WatchRequest { cursor: status.cursor.clone(), ..Default::default() });
+        let (client, gaps) = self.client.with_gaps();
+        let mut feed = client.watch(pb::WatchRequest { cursor: status.cursor.clone(), ..Default::default() });
         // `None` while the store may not know of something that the copy holds.
         let mut acknowledged: Option<Instant> = None;
         while let Some(message) = feed.next().await.transpose()? {
@@ -235,6 +250,7 @@ impl<S: Storage> NationalCopy<S> {
                 status.cursor.clone_from(&event.cursor);
             }
             (status.state, status.as_of) = (State::Current, as_of.or(status.as_of));
+            self.note_gaps(gaps.take(), &mut status);
             self.storage.commit(&status).await.map_err(CopyError::Storage)?;
 
             // Only after the commit: an acknowledgement states that the changes are durable here.
@@ -243,7 +259,7 @@ impl<S: Storage> NationalCopy<S> {
                 acknowledged = self.acknowledge(&status.cursor).await?;
             }
             if self.once && as_of.is_some() {
-                return Ok(Some(End::UpToDate));
+                return Ok(Some(if self.gaps.is_empty() { End::UpToDate } else { End::Incomplete }));
             }
             // A busy feed sends few progress marks, but a new watch begins with one if it has nothing to send.
             if self.once && !events.is_empty() {

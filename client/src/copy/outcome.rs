@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use crate::Error;
+use crate::{Error, Gap, present};
 
 /// Progress of the loop. Its text is a log line.
 #[derive(Debug)]
@@ -24,6 +24,8 @@ pub enum Event {
     Purging(String),
     /// The storage cannot be scrubbed yet.
     ScrubBlocked,
+    /// The store's gaps have changed. While it has any, the copy is not current.
+    Gaps(Vec<Gap>),
 }
 
 impl fmt::Display for Event {
@@ -36,6 +38,7 @@ impl fmt::Display for Event {
             Self::NotAcknowledged(error) => write!(formatter, "not acknowledged yet: {error}"),
             Self::PurgeOrderUnknown(error) => write!(formatter, "failed to ask for a purge order: {error}"),
             Self::Purging(agreement) => write!(formatter, "purging the copy under agreement {agreement}"),
+            Self::Gaps(gaps) => formatter.write_str(&present::gaps(gaps)),
             Self::ScrubBlocked => formatter.write_str("the storage is in use, so the purge cannot finish yet"),
         }
     }
@@ -50,6 +53,8 @@ pub enum End {
     UpToDate,
     /// This many alerts are purged, and the store has the proof.
     Purged(u64),
+    /// The copy has every change, but the store has [gaps](Event::Gaps). Only `catch_up` ends so.
+    Incomplete,
 }
 
 /// Why the loop failed. The storage has its last committed state, from which a later run resumes.

@@ -65,7 +65,7 @@ pub struct Status {
     pub copy_id: String,
     /// The position in the feed; empty = the next step is an export.
     pub cursor: Vec<u8>,
-    /// The copy holds every change that was acknowledged before this time.
+    /// The copy holds every change that was acknowledged before this time. `None` while the store has a gap.
     pub as_of: Option<Timestamp>,
     /// The number of alerts that the purge deleted.
     pub purged_alerts: u64,

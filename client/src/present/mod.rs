@@ -65,6 +65,15 @@ pub fn keyed(found: &BatchAnswer) -> String {
     format!("[{}] {body}", answer.key)
 }
 
+/// Formats the gaps of a read.
+pub fn gaps(gaps: &[crate::Gap]) -> String {
+    if gaps.is_empty() {
+        return "the store reports no gaps".to_owned();
+    }
+    let lines = gaps.iter().map(|gap| format!("\n  - {}", one_line(&gap.to_string())));
+    format!("INCOMPLETE: alerts or changes may be missing{}", String::from_iter(lines))
+}
+
 /// The start of each line of [`not_asked`].
 pub(crate) const NOT_ASKED: &str = "NOT ASKED: ";
 

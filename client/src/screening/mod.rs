@@ -23,6 +23,7 @@ pub use alert_formats::{
     Encoding,
     manifest::{Columns, Document, Extras, List, Manifest, Reader, Role, Traveller},
 };
+use alert_proto::Findings;
 use futures::{StreamExt, stream};
 use prost::Message;
 
@@ -123,6 +124,11 @@ impl Screened {
         self.warnings.iter().map(String::as_str).filter(|it| it.starts_with(present::NOT_ASKED))
     }
 
+    /// True if persons were left out, unless the store found them all to be probable chance namesakes.
+    pub fn needs_second_look(&self) -> bool {
+        self.coincidences > 0 && !self.warnings.iter().any(|it| is_chance(it))
+    }
+
     /// Lists file some persons as legal entities, so an organisation with exactly the traveller's name stays.
     fn is_other_organisation(&self, candidate: &pb::Candidate) -> bool {
         let words = |name: &str| name.split_whitespace().map(fold).collect::<BTreeSet<_>>();
@@ -133,6 +139,8 @@ impl Screened {
 
     fn add(&mut self, found: BatchAnswer) {
         let (verdict, answer) = (present::Verdict::from(&found), found.answer);
+        let is_weighed = answer.warnings.iter().any(|it| it.code == Findings::CHANCE_NAMESAKES);
+        let needs_second_look = self.needs_second_look() || verdict.coincidences() > 0 && !is_weighed;
         self.coincidences = self.coincidences.max(verdict.coincidences());
         let mut reasons = match verdict {
             present::Verdict::NotFullySearched { reasons, .. } => reasons,
@@ -145,6 +153,8 @@ impl Screened {
                 self.warnings.push(warning);
             }
         }
+        // One query of the traveller is enough.
+        self.warnings.retain(|it| !(needs_second_look && is_chance(it)));
         let candidates = answer.sources.into_iter().flat_map(|source| source.candidates);
         let candidates: Vec<_> = candidates.filter(|candidate| !self.is_other_organisation(candidate)).collect();
         self.candidates.extend(candidates);
@@ -153,6 +163,10 @@ impl Screened {
         self.candidates.sort_by_key(pb::Candidate::rank);
         self.candidates.shrink_to_fit();
     }
+}
+
+fn is_chance(warning: &str) -> bool {
+    warning.strip_suffix(')').is_some_and(|it| it.ends_with(Findings::CHANCE_NAMESAKES))
 }
 
 /// The result for all lists.

@@ -2,7 +2,7 @@
 
 use std::{future::Future, sync::Arc, time::Duration};
 
-use alert_proto::v1 as pb;
+use alert_proto::{Gap, v1 as pb};
 use futures::{Stream, stream::try_unfold};
 use tokio::time::{Instant, timeout};
 use tonic::{Request, Response, Status, Streaming};
@@ -52,6 +52,8 @@ struct State<R: Resume> {
     course: Course,
     request: R,
     connection: Option<(Arc<Node>, Streaming<R::Message>)>,
+    /// Those of the open connection.
+    gaps: Vec<Gap>,
     received: Progress,
     is_over: bool,
 }
@@ -66,6 +68,7 @@ pub(crate) fn start<R: Resume>(
         course: Course::new(client, demand),
         request,
         connection: None,
+        gaps: Vec::new(),
         received: Progress::default(),
         is_over: false,
     };
@@ -94,6 +97,7 @@ impl<R: Resume> State<R> {
                         self.course.begin_anew();
                     }
                     self.request.advance(&message);
+                    self.course.client.note_gaps(&self.gaps, R::answer_context(&message));
                     self.is_over = R::is_last(&message);
                     if let Some(answer) = R::answer_context(&message) {
                         self.course.note(answer);
@@ -150,7 +154,10 @@ impl<R: Resume> State<R> {
                     Err(_) => Err(Error::attempt_timeout(patience)),
                 };
                 match opened {
-                    Ok(response) => self.connection.insert((node, response.into_inner())),
+                    Ok(response) => {
+                        self.gaps = Gap::from_metadata(response.metadata());
+                        self.connection.insert((node, response.into_inner()))
+                    }
                     Err(mut error) => {
                         self.course.lost(node, &mut error, R::NAME, true);
                         return Err(error);

@@ -112,6 +112,7 @@ impl Assembly {
         }
         let admin = cluster::start(&node, options.local_without_quorum);
         jobs::start(&node, &audit);
+        let awaits_load = extras.monitor.awaits_load;
         monitor::start(&admin, &audit, disks, extras.monitor).await;
         let parts = ApiParts {
             store: Arc::new(node.clone()),
@@ -123,6 +124,9 @@ impl Assembly {
             options,
         };
         let api = Api::with_health(parts, health);
+        if awaits_load {
+            api.await_load();
+        }
         #[cfg(feature = "backup")]
         if let Some(setup) = extras.backups {
             api.maintenance().get_or_init(|| crate::maintenance::Maintenance::start(&admin, &audit, setup));

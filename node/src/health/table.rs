@@ -117,6 +117,7 @@ conditions! {
     /// All nodes see a wrong time at once. Taking them out of service would turn it into an outage.
     TimeWrong: "time";
     PossibleLoss: "loss";
+    NotLoaded: "load";
     ForkConflict: "fork";
     NextIndexUnreadable: "next index";
     TrustProblem: "trust";

@@ -33,6 +33,8 @@ pub struct Settings {
     pub disk_reserve_mib: Option<u64>,
     /// Set if the node is a process of its own, with certificates and resource limits.
     pub transport: Option<Arc<Transport>>,
+    /// See `--await-load`.
+    pub awaits_load: bool,
 }
 
 /// Returns when free space and revocations are known. A detector's panic stops the node, because its conditions would
@@ -52,6 +54,9 @@ pub(crate) async fn start(admin: &Admin, audit: &AuditLog, directories: Disks, s
     }
     if let Some(configured) = settings.home {
         detector("home country").spawn(home::watch(node.clone(), configured));
+    }
+    if settings.awaits_load {
+        detector("initial load").repeat(node, sources::watch_load);
     }
     detector("speed").repeat(admin, speed::Speed::new(node, audit.disk_work()));
     detector("conditions").repeat(admin, node::NodeGauges::default());

@@ -1,11 +1,23 @@
-//! Metrics for the age of each synchronised source.
+//! Metrics for the age of each synchronised source, and the check of the initial load.
 
-use std::collections::BTreeSet;
+use std::{collections::BTreeSet, time::Duration};
 
-use alert_core::state::read_source_records;
+use alert_core::{alert::SourceRecord, state::read_source_records};
 use metrics::gauge;
 
-use crate::{ops::metric, raft::RaftNode};
+use crate::{
+    health::{Condition, Round},
+    ops::metric,
+    raft::RaftNode,
+};
+
+pub(super) async fn watch_load(node: RaftNode) -> Round {
+    let records = node.newest().ok().and_then(|handle| read_source_records(&*handle.view).ok());
+    let is_loaded = records.iter().flatten().any(SourceRecord::declares_loaded);
+    let problem = "no read is complete until a bureau runs 'alertctl sources loaded'";
+    node.health().set(Condition::NotLoaded, (!is_loaded).then_some(problem));
+    Some(Duration::from_millis(500))
+}
 
 /// The (source, authority) pairs that have gauges.
 #[derive(Default)]

@@ -23,7 +23,7 @@ use crate::console::{
 const PHOTO_TYPES: [&str; 3] = ["image/jpeg", "image/png", "image/webp"];
 
 pub async fn show(console: &Console<'_>, mut form: Form) -> Page {
-    let client = &console.app.client;
+    let (client, gaps) = &console.app.client.with_gaps();
     let request =
         pb::GetRequest { context: Some(form.context()), with_links: true, ..pb::GetRequest::new(form.get("alert")) };
     let (response, ()) = tokio::join!(client.get(request), console.code_lists.load(client));
@@ -32,11 +32,15 @@ pub async fn show(console: &Console<'_>, mut form: Form) -> Page {
             console.code_lists.instruct_record(client, &mut response.record).await;
             record(console, &mut form, &response).await
         }
-        Err(error) if error.is_not_found() => panel::failure("This alert is no longer available", error),
+        Err(error) if error.is_not_found() && !error.has_gaps() => {
+            panel::failure("This alert is no longer available", error)
+        }
         Err(error) => panel::failure("The record could not be fetched", error),
     };
+    let gaps = Vec::from_iter(gaps.take().iter().map(ToString::to_string));
     let body = html! {
         (candidates::back_to_results(&form))
+        @if !gaps.is_empty() { (panel(Tone::Caution, "May be out of date", panel::list(gaps))) }
         (record)
         // An officer who has acted must be able to report it, even if the alert has ended since.
         h2 #report { "Report a hit" }
@@ -69,7 +73,6 @@ async fn record(console: &Console<'_>, form: &mut Form, response: &pb::GetRespon
         }
     };
     html! {
-        (panel::quorum_caution(&response.answer))
         @if !is_active {
             (panel(Tone::Caution, "This alert is not in force", html! { p { "Do not act on it." } }))
         } @else if has_changed {

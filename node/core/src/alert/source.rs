@@ -37,6 +37,11 @@ impl SourceRecord {
         self.max_age_ms > 0 && now_ms.saturating_sub(self.synced_at_ms) > self.max_age_ms
     }
 
+    /// True for the record with which a bureau declares the store loaded.
+    pub fn declares_loaded(&self) -> bool {
+        self.system.eq_ignore_ascii_case(alert_proto::Gap::INITIAL_LOAD)
+    }
+
     /// True if `label` is that of an active alert which this source's bureau keeps under this source.
     pub fn covers(&self, label: &Label, rules: &RuleSet) -> bool {
         let keeper = || Caller {

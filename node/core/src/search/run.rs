@@ -3,14 +3,17 @@
 use std::{cmp::Reverse, sync::Arc};
 
 use alert_proto::Grade;
-use foldhash::{HashMap, HashSet};
+use foldhash::HashMap;
 
 use super::{
     Normaliser, explain,
     index::key::Tail,
     leg::{self, person::Described},
     query::ParsedQuery,
-    score::{person::Scorer, weight::Ruling},
+    score::{
+        person::Scorer,
+        weight::{Ruling, SECOND_LOOK_BITS},
+    },
     session::{Counters, LabelSource, Session, unreadable},
 };
 use crate::{
@@ -83,6 +86,7 @@ pub fn run(
 pub struct Batch<'a> {
     session: Session<'a>,
     normaliser: Normaliser,
+    left_out_bits: Option<i32>,
 }
 
 impl<'a> Batch<'a> {
@@ -94,7 +98,7 @@ impl<'a> Batch<'a> {
         labels: &'a dyn LabelSource,
         profile: &'a pb::SearchProfile,
     ) -> Result<Self, ViewError> {
-        Ok(Self { session: Session::new(view, normaliser, viewer, labels, profile)?, normaliser })
+        Ok(Self { session: Session::new(view, normaliser, viewer, labels, profile)?, normaliser, left_out_bits: None })
     }
 
     /// Runs every leg of `query`.
@@ -110,21 +114,34 @@ impl<'a> Batch<'a> {
             asked => asked.min(SEARCH_CANDIDATES_MAX),
         };
         self.session.begin(most);
-        search(&mut self.session, query, limits, most as usize)
+        let answer;
+        (answer, self.left_out_bits) = search(&mut self.session, query, limits, most as usize)?;
+        Ok(answer)
+    }
+
+    /// The highest weight among the persons that the last search left out. At `w` bits, about 2^-w stored persons
+    /// match this well by chance.
+    pub fn left_out_bits(&self) -> Option<i32> {
+        self.left_out_bits
+    }
+
+    /// Whether one of those persons is worth a second look. `None` if nobody was left out.
+    pub fn needs_second_look(&self) -> Option<bool> {
+        self.left_out_bits.map(|bits| bits >= SECOND_LOOK_BITS)
     }
 }
 
-/// `most`: so many candidates are shown.
+/// `most`: so many candidates are shown. Also returns [`Batch::left_out_bits`].
 fn search(
     session: &mut Session<'_>,
     query: &ParsedQuery,
     limits: SearchLimits,
     most: usize,
-) -> Result<SearchAnswer, ViewError> {
+) -> Result<(SearchAnswer, Option<i32>), ViewError> {
     let mut found: HashMap<AlertId, Box<Found>> = HashMap::default();
     numbers(session, query, limits, &mut found)?;
-    let doubted = persons(session, query, limits, most, &mut found)?;
-    let coincidences = doubted.iter().filter(|id| !found.contains_key(id)).count() as u32;
+    let mut doubted = persons(session, query, limits, most, &mut found)?;
+    doubted.retain(|id, _| !found.contains_key(id));
     let mut found: Vec<Box<Found>> = found.into_values().collect();
     // Of those with the number, whoever has the name too comes first.
     let is_nameless = |found: &Found| found.explanation.tokens.is_empty();
@@ -151,12 +168,13 @@ fn search(
         limit_value,
         narrow_by: query.narrow_by().into(),
     });
-    Ok(SearchAnswer {
+    let answer = SearchAnswer {
         found: found.into_iter().map(|found| *found).collect(),
-        coincidences,
+        coincidences: doubted.len() as u32,
         truncation: gap.or(truncation),
         counters: session.counters,
-    })
+    };
+    Ok((answer, doubted.into_values().max()))
 }
 
 fn numbers(
@@ -203,16 +221,16 @@ fn numbers(
     Ok(())
 }
 
-/// Alerts that persons of the query may mean, into `found`. Gives back those that were left out as coincidences.
+/// Alerts that persons of the query may mean, into `found`. Returns those that were left out, with their weights.
 fn persons(
     session: &mut Session<'_>,
     query: &ParsedQuery,
     limits: SearchLimits,
     most: usize,
     found: &mut HashMap<AlertId, Box<Found>>,
-) -> Result<HashSet<AlertId>, ViewError> {
+) -> Result<HashMap<AlertId, i32>, ViewError> {
     session.share = (1, 1);
-    let mut doubted = HashSet::default();
+    let mut doubted = HashMap::default();
     for person in &query.persons {
         let scorer = Scorer::new(person, session.profile);
         let mut shown = 0;
@@ -229,7 +247,8 @@ fn persons(
                 Ruling::Show(_) if shown > most => continue,
                 Ruling::Show(grade) => grade,
                 Ruling::Count => {
-                    doubted.insert(tail.id);
+                    let bits = doubted.entry(tail.id).or_insert(person.bits);
+                    *bits = person.bits.max(*bits);
                     continue;
                 }
             };

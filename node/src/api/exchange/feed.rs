@@ -21,6 +21,8 @@ const ACKNOWLEDGE_INTERVAL: Duration = Duration::from_secs(1);
 
 /// One export or watch. After a failure, the link moves on to the partner's next node.
 pub struct Feed<T> {
+    /// The partner's store may lack alerts.
+    pub has_gaps: bool,
     messages: Streaming<T>,
     line: Line,
 }
@@ -49,7 +51,8 @@ impl<T> Feed<T> {
     {
         let (position, channel) = link.channel().ok_or(Failure::Unreachable)?;
         let line = Line { link, position, silence_max };
-        Ok(Self { messages: line.wait(call(channel)).await?.into_inner(), line })
+        let (metadata, messages, _) = line.wait(call(channel)).await?.into_parts();
+        Ok(Self { has_gaps: metadata.contains_key(alert_proto::Gap::HEADER), messages, line })
     }
 
     /// The next message. The last one says that it is, so any end of the stream is a failure.

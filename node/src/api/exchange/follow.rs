@@ -46,6 +46,8 @@ const MARKS_PER_MAX_AGE: u64 = 4;
 /// How often the partner is asked for erasures. Such an alert has left the feed before.
 const ERASURES_INTERVAL: Duration = Duration::from_secs(10);
 
+const PARTNER_GAP: &str = "the partner's store reports that it may lack alerts";
+
 struct Follower<'a> {
     courier: &'a Courier,
     state: Following,
@@ -53,6 +55,7 @@ struct Follower<'a> {
     pause: Duration,
     silence_max: Duration,
     erasures_due: Deadline,
+    marked_at_ms: u64,
 }
 
 /// Never returns.
@@ -65,6 +68,7 @@ pub async fn run(courier: Courier) -> Round {
         pause: PAUSE_MIN,
         silence_max: TIMEOUT,
         erasures_due: Deadline::now(),
+        marked_at_ms: 0,
     };
     tokio::join!(follower.run(), feed::acknowledge(&courier, cursors));
     None
@@ -215,6 +219,9 @@ impl Follower<'_> {
     async fn watch(&mut self, terms: &pb::Terms) -> Step {
         let (courier, cursor) = (self.courier, self.state.progress.position.clone());
         let mut messages = feed::watch(courier, &courier.here().await?, cursor, self.silence_max).await?;
+        if messages.has_gaps && self.state.progress.as_of_ms > 0 {
+            self.update(|it| (it.as_of_ms, it.problem) = (0, PARTNER_GAP.into())).await?;
+        }
         loop {
             let (message, here) = (messages.next().await?, courier.here().await?);
             if code_lists(&message.answer) > code_lists(&terms.answer) || !messages.is_current(courier, &here) {
@@ -225,7 +232,7 @@ impl Follower<'_> {
             }
             match message.item.ok_or(Failure::Malformed)? {
                 Item::Restart(_) => return self.update(Progress::export_again).await,
-                Item::Progress(mark) => self.mark(mark, &here).await?,
+                Item::Progress(mark) => self.mark(mark, messages.has_gaps, &here).await?,
                 Item::Events(events) => {
                     let (mut records, mut progress) = (Vec::new(), self.progress());
                     for event in events.events {
@@ -243,16 +250,23 @@ impl Follower<'_> {
     }
 
     /// A mark with a time says that the copy has caught up.
-    async fn mark(&mut self, mark: pb::FeedProgress, here: &Here) -> Step {
+    async fn mark(&mut self, mark: pb::FeedProgress, has_gaps: bool, here: &Here) -> Step {
         let Some(as_of_ms) = field_ms(&mark.as_of).map(|at_ms| at_ms.min(here.now_ms)) else { return Ok(()) };
         if Deadline::now() >= self.erasures_due {
             self.erase().await?;
         }
         (self.pause, self.silence_max) = (PAUSE_MIN, TIMEOUT);
         let before = &self.state.progress;
-        let is_due = as_of_ms.abs_diff(before.as_of_ms) >= here.rules.max_age_ms(&self.state.name) / MARKS_PER_MAX_AGE;
-        if is_due || before.right != Right::Granted || !before.problem.is_empty() {
-            self.update(|it| (it.position, it.as_of_ms, it.right) = (mark.cursor, as_of_ms, Right::Granted)).await?;
+        let (as_of_ms, problem) = if has_gaps { (0, PARTNER_GAP) } else { (as_of_ms, "") };
+        let interval_ms = here.rules.max_age_ms(&self.state.name) / MARKS_PER_MAX_AGE;
+        // With gaps the stored time stays at 0, but the cursor must still move.
+        let age_ms =
+            if has_gaps { here.now_ms.abs_diff(self.marked_at_ms) } else { as_of_ms.abs_diff(before.as_of_ms) };
+        if age_ms >= interval_ms || before.right != Right::Granted || before.problem != problem {
+            let (position, problem) = (mark.cursor, problem.into());
+            let progress = Progress { position, as_of_ms, right: Right::Granted, problem, ..self.progress() };
+            self.commit(Vec::new(), Some(progress)).await?;
+            self.marked_at_ms = here.now_ms;
         }
         Ok(())
     }

@@ -107,7 +107,7 @@ impl Batch {
             ..Default::default()
         };
         let part = pb::SearchBatchResponse { answers: self.unanswered.iter().map(failed).collect(), answer: None };
-        self.record(part.encode_to_vec().into()).await
+        self.record(alert_proto::encode(&part).into()).await
     }
 
     /// Converts a part to JSON. Only then do its queries count as answered.

@@ -3,6 +3,7 @@
 
 use std::{fs::File, sync::LazyLock};
 
+use alert_core::pb;
 use boon::{Compiler, Schemas};
 use flate2::read::GzDecoder;
 use prost::Message;
@@ -91,7 +92,12 @@ fn samples(descriptor: &MessageDescriptor) -> Vec<DynamicMessage> {
 
 fn encoded_samples(descriptor: MessageDescriptor, verdicts: Verdicts) -> impl Iterator<Item = Value> {
     samples(&descriptor).into_iter().map(move |message| {
-        serde_json::from_slice(&json::encode(descriptor.clone(), &message.encode_to_vec(), verdicts).unwrap()).unwrap()
+        let sent = match descriptor.name() {
+            "SearchResponse" => alert_proto::encode(&message.transcode_to::<pb::SearchResponse>().unwrap()),
+            "SearchBatchResponse" => alert_proto::encode(&message.transcode_to::<pb::SearchBatchResponse>().unwrap()),
+            _ => message.encode_to_vec(),
+        };
+        serde_json::from_slice(&json::encode(descriptor.clone(), &sent, verdicts).unwrap()).unwrap()
     })
 }
 

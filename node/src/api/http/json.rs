@@ -31,7 +31,7 @@ pub fn encode(descriptor: MessageDescriptor, protobuf: &[u8], verdicts: Verdicts
     let mut serializer = serde_json::Serializer::new(Vec::new());
     let options = SerializeOptions::new().skip_default_fields(false);
     message.serialize_with_options(&mut serializer, &options).map_err(ApiError::internal)?;
-    verdict::add(descriptor.name(), protobuf, serializer.into_inner(), verdicts)
+    verdict::filter(descriptor.name(), serializer.into_inner(), verdicts)
 }
 
 #[cfg(test)]

@@ -142,12 +142,9 @@ impl Schemas {
         }
         let mut properties: BTreeMap<_, _> =
             message.fields().map(|field| (field.json_name().to_owned(), self.field(&field))).collect();
-        if matches!(message.name(), "SearchResponse" | "KeyedAnswer") {
-            let names = ["CANDIDATES", "NOT_FULLY_SEARCHED", "PERSONS_LEFT_OUT", "NO_HIT"];
-            let verdict = json!({ "type": "string", "enum": names, "description": "Only `NO_HIT` means clear." });
-            let reasons =
-                json!({ "type": "array", "items": { "type": "string" }, "description": "What was not searched." });
-            properties.extend([("verdict".to_owned(), verdict), ("reasons".to_owned(), reasons)]);
+        let has_verdict = matches!(message.name(), "SearchResponse" | "KeyedAnswer");
+        if let Some(verdict) = properties.get_mut("verdict").filter(|_| has_verdict) {
+            verdict["enum"] = json!(["CANDIDATES", "NOT_FULLY_SEARCHED", "PERSONS_LEFT_OUT", "NO_HIT"]);
         }
         let mut description = comment(&message.parent_file(), message.path());
         for oneof in message.oneofs().filter(|oneof| oneof.fields().len() > 1) {
@@ -156,6 +153,7 @@ impl Schemas {
         }
         let is_required = |name: &&String| match message.name() {
             // A response has every default value. It lacks only unset messages, optional fields and an omitted verdict.
+            _ if has_verdict && super::verdict::FIELDS.contains(&name.as_str()) => false,
             _ if self.has_all_requests => {
                 message.get_field_by_json_name(name).is_some_and(|it| !it.supports_presence())
             }

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use alert_proto::TraceContext;
+use alert_proto::{Gap, TraceContext};
 use axum::{body::Body, response::Response};
 use bytes::{Buf, BufMut, Bytes};
 use http::{HeaderMap, StatusCode, uri::PathAndQuery};
@@ -53,13 +53,17 @@ impl Transcoder {
         if self.route.is_batch() {
             let keys = batch::keys(request.clone())?;
             let responses = self.start(peer, request, deadline, trace).await?;
-            return batch::respond(self, keys, responses).await;
+            return batch::respond(self, keys, responses.into_inner()).await;
         }
-        let mut responses = self.start(peer, request, deadline, trace).await?;
+        let (metadata, mut responses, _) = self.start(peer, request, deadline, trace).await?.into_parts();
         let response = self.next(&mut responses).await?;
         let mut json = self.encode(response).await?;
         json.push(b'\n');
-        Ok(Response::new(Body::from(json)))
+        let mut response = Response::new(Body::from(json));
+        for gap in metadata.into_headers().get_all(Gap::HEADER) {
+            response.headers_mut().append(Gap::HEADER, gap.clone());
+        }
+        Ok(response)
     }
 
     /// A large body waits in the fair queue of batch work, which bounds the threads and memory used for decoding.
@@ -84,7 +88,7 @@ impl Transcoder {
         message: Bytes,
         deadline: Option<Deadline>,
         trace: Option<TraceContext>,
-    ) -> Result<Streaming<Bytes>, Failure> {
+    ) -> Result<tonic::Response<Streaming<Bytes>>, Failure> {
         let mut request = Request::new(tokio_stream::once(message));
         request.extensions_mut().insert(peer);
         if let Some(trace) = trace {
@@ -96,7 +100,7 @@ impl Transcoder {
         let path = PathAndQuery::from_static(self.route.operation.method);
         // `Routes` is always ready.
         let response = Grpc::new(self.services.clone()).streaming(request, path, Encoded).await;
-        response.map(tonic::Response::into_inner).map_err(|status| self.failure(&status))
+        response.map_err(|status| self.failure(&status))
     }
 
     /// The next response message. It is an error if there is none.

@@ -1,11 +1,10 @@
-//! Adds the verdict to the JSON of search results, so that no caller has to derive it.
+//! Omits the verdict from the JSON of search results, for callers that cannot parse it.
 
-use alert_core::pb;
-use alert_proto::Findings;
-use prost::Message;
 use serde_json::Value;
 
 use crate::api::errors::{ApiError, ApiResult};
+
+pub const FIELDS: [&str; 2] = ["verdict", "reasons"];
 
 /// Whether search results have `verdict` and `reasons`. Strict clients of release 0.2.0 reject these fields.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -14,31 +13,27 @@ pub enum Verdicts {
     Omitted,
 }
 
-/// `protobuf` and `json` are the same message, of the type `name`. Any other than a search result stays as it is.
-pub fn add(name: &str, protobuf: &[u8], json: Vec<u8>, verdicts: Verdicts) -> ApiResult<Vec<u8>> {
-    if verdicts == Verdicts::Omitted || !matches!(name, "SearchResponse" | "SearchBatchResponse") {
+/// `json` is a message of the type `name`.
+pub fn filter(name: &str, json: Vec<u8>, verdicts: Verdicts) -> ApiResult<Vec<u8>> {
+    if verdicts == Verdicts::Included || !matches!(name, "SearchResponse" | "SearchBatchResponse") {
         return Ok(json);
     }
     let mut value: Value = serde_json::from_slice(&json).map_err(ApiError::internal)?;
-    if name == "SearchResponse" {
-        let response = pb::SearchResponse::decode(protobuf).map_err(ApiError::internal)?;
-        set(&mut value, Findings::of(&response.sources, response.answer.as_ref()));
-    } else {
-        let part = pb::SearchBatchResponse::decode(protobuf).map_err(ApiError::internal)?;
-        for (result, answer) in value["answers"].as_array_mut().into_iter().flatten().zip(&part.answers) {
-            set(result, Findings::of_batch(answer, part.answer.as_ref()));
-        }
-    }
+    omit(&mut value);
+    value.get_mut("answers").and_then(Value::as_array_mut).into_iter().flatten().for_each(omit);
     serde_json::to_vec(&value).map_err(ApiError::internal)
 }
 
-fn set(result: &mut Value, findings: Findings) {
-    result["verdict"] = findings.verdict().into();
-    result["reasons"] = findings.reasons.into();
+fn omit(result: &mut Value) {
+    if let Some(fields) = result.as_object_mut() {
+        fields.retain(|name, _| !FIELDS.contains(&name.as_str()));
+    }
 }
 
 #[cfg(test)]
 mod tests {
+    use alert_core::pb;
+
     use super::{super::json, *};
 
     #[test]
@@ -50,9 +45,10 @@ mod tests {
             let answer = Some(pb::AnswerContext { without_quorum, ..Default::default() });
             let sources = vec![pb::SourceAnswer { status: pb::SourceStatus::Complete.into(), ..Default::default() }];
             let one = pb::SearchResponse { answer: answer.clone(), sources: sources.clone(), ..Default::default() };
-            assert_eq!(encode("SearchResponse", one.encode_to_vec())["verdict"], verdict);
+            assert_eq!(encode("SearchResponse", alert_proto::encode(&one))["verdict"], verdict);
             let answers = vec![pb::KeyedAnswer { sources, ..Default::default() }, pb::KeyedAnswer::default()];
-            let batch = encode("SearchBatchResponse", pb::SearchBatchResponse { answer, answers }.encode_to_vec());
+            let batch =
+                encode("SearchBatchResponse", alert_proto::encode(&pb::SearchBatchResponse { answer, answers }));
             assert_eq!(batch["answers"][0]["verdict"], verdict);
             assert_eq!(batch["answers"][1]["reasons"][0], "no source was searched");
         }

@@ -30,7 +30,7 @@ use alert_core::{
 };
 pub(super) use link::{Failure, Lane, Link, Links};
 pub(super) use outgoing::Outgoing;
-pub(super) use search::{disclosures, withdraw_unentitled};
+pub(super) use search::{disclosures, weigh_left_out, withdraw_unentitled};
 
 use super::{pipeline::read::Reading, request::call::Call};
 

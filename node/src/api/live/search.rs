@@ -4,6 +4,7 @@ use alert_core::{
     alert::{Passage, time::from_ms},
     pb,
 };
+use alert_proto::Findings;
 use futures::future::{try_join, try_join_all};
 
 use super::{
@@ -18,7 +19,7 @@ use crate::{
         errors::ApiResult,
         pipeline::{read::Reading, unary::Api},
         request::call::Call,
-        services::search::parsed,
+        services::search::{left_out_warning, parsed},
     },
     backend::Deadline,
 };
@@ -48,6 +49,7 @@ impl Api {
             source.status() != pb::SourceStatus::NotEntitled
                 || !remote.iter().any(|asked| asked.source.eq_ignore_ascii_case(&source.source))
         });
+        weigh_left_out(&remote, &mut local.warnings);
         local.sources.extend(remote);
         local
             .warnings
@@ -128,6 +130,14 @@ pub fn withdraw_unentitled(call: &Call, reading: &Reading, answers: &mut [pb::So
             }
             _ => *answer = without_candidates(&answer.source, pb::SourceStatus::NotEntitled, reading),
         }
+    }
+}
+
+/// A live source states no weights, so every person that it left out is worth a second look.
+pub fn weigh_left_out(remote: &[pb::SourceAnswer], warnings: &mut Vec<pb::Fault>) {
+    if remote.iter().any(|source| source.coincidences > 0) {
+        warnings.retain(|it| ![Findings::SECOND_LOOK, Findings::CHANCE_NAMESAKES].contains(&it.code.as_str()));
+        warnings.push(left_out_warning(true));
     }
 }
 

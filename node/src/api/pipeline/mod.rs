@@ -5,6 +5,7 @@ pub(super) mod caches;
 mod disk_space;
 pub(super) mod forward;
 pub(super) mod frame;
+mod gaps;
 pub(super) mod read;
 pub(super) mod redact;
 mod sights;

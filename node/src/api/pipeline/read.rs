@@ -9,17 +9,17 @@ use alert_core::{
     search::Normaliser,
     state::normaliser_in_force,
 };
-use alert_proto::reflect::Reflect;
+use alert_proto::{Gap, reflect::Reflect};
 use futures::FutureExt;
 
-use super::{frame::SharedToken, redact::known, sights::Sights, terms, unary::Api, viewers::Rights};
+use super::{frame::SharedToken, gaps::StateGap, redact::known, sights::Sights, terms, unary::Api, viewers::Rights};
 use crate::{
     api::{
         admission::Class,
         errors::{ApiError, ApiResult, ErrorCode, duration},
         request::{
             call::Call,
-            operations::{DefaultLevel, Kind},
+            operations::{DefaultLevel, GapScope, Kind},
         },
         tokens::TokenKind,
     },
@@ -51,6 +51,7 @@ pub struct Reading {
     /// From when the state is, milliseconds since 1970: the time of the newest proof, or where there is none the last
     /// replicated time.
     pub as_of_ms: u64,
+    pub(crate) gaps: Vec<StateGap>,
     /// Set if the reads of a frame share this state.
     token: Option<SharedToken>,
 }
@@ -98,9 +99,8 @@ impl Api {
                     Level::Session { .. } => asked.level,
                     _ => Level::Local,
                 };
-                let mut reading = self.look(call, self.state(call, level).await?, level)?;
-                (reading.may_be_old, reading.handle.without_quorum) = (true, true);
-                Ok(reading)
+                let handle = ReadHandle { without_quorum: true, ..self.state(call, level).await? };
+                Ok(Reading { may_be_old: true, ..self.look(call, handle, level)? })
             }
             other => other,
         }
@@ -239,7 +239,7 @@ impl Api {
             caller.role = Role::Search;
             viewer = Arc::new(Viewer::of_authority(caller, agreement.as_deref().map(Agreement::new), &rules));
         }
-        Ok(Reading {
+        let mut reading = Reading {
             handle,
             level: served(level),
             may_be_old: agreement.is_none() && level == Level::Local,
@@ -251,8 +251,16 @@ impl Api {
             normaliser,
             now_ms,
             as_of_ms,
+            gaps: Vec::new(),
             token: None,
-        })
+        };
+        let scope = call.operation.gap_scope();
+        reading.gaps = self.gaps(scope, &reading)?;
+        if reading.handle.without_quorum && scope != GapScope::None {
+            call.note_gap(Gap::no_quorum(&self.store().node().name));
+        }
+        reading.gaps.iter().for_each(|it| call.note_gap(it.gap.clone()));
+        Ok(reading)
     }
 
     /// The one-second promise, kept to the last step: however long the work and the audit record took, an answer from a

@@ -1,10 +1,16 @@
 //! The state that all services share (store, audit log, caches), and the path of a unary call through it.
 
-use std::{sync::Arc, time::Duration};
+use std::{
+    sync::{
+        Arc,
+        atomic::{AtomicBool, Ordering},
+    },
+    time::Duration,
+};
 
 use alert_cluster_config::node::{LimitsSection, PolicySection};
 use alert_core::alert::{Caller, Role};
-use alert_proto::TraceContext;
+use alert_proto::{Gap, TraceContext};
 use prost::Message;
 use tokio_util::sync::CancellationToken;
 use tonic::{Request, Response, Status};
@@ -99,6 +105,7 @@ struct Inner {
     admission: Admission,
     connections: Places,
     stopping: CancellationToken,
+    awaits_load: AtomicBool,
     health: Health,
 }
 
@@ -129,9 +136,19 @@ impl Api {
             links_to_sources: Links::default(),
             admission,
             stopping: health.stopping(Phase::Calls),
+            awaits_load: AtomicBool::new(false),
             health,
         };
         Self { inner: Arc::new(inner) }
+    }
+
+    /// Gives every read a gap until a bureau declares the store loaded.
+    pub(crate) fn await_load(&self) {
+        self.inner.awaits_load.store(true, Ordering::Relaxed);
+    }
+
+    pub(super) fn awaits_load(&self) -> bool {
+        self.inner.awaits_load.load(Ordering::Relaxed)
     }
 
     pub(crate) fn health(&self) -> &Health {
@@ -225,7 +242,7 @@ impl Api {
             Err(error) => Err(error.into()),
         };
         observe::call(M::OPERATION, result.as_ref().err(), started.elapsed());
-        result.map(|reply| Response::new(reply.value))
+        result.map(|reply| Gap::respond(reply.value, &reply.gaps))
     }
 
     /// Answers a call, however it arrived. The message is boxed: it is large, and a future that holds it is moved
@@ -274,7 +291,8 @@ impl Api {
                     Box::pin(self.through_leader(&call, &*message)).await
                 }
             };
-            Ok(Expiring { value: change.end(result).await?, fresh_until: call.fresh_until.get().copied() })
+            let value = change.end(result).await?;
+            Ok(Expiring { value, fresh_until: call.fresh_until.get().copied(), gaps: call.gaps() })
         }
         .instrument(span)
         .await
@@ -312,7 +330,10 @@ impl Api {
         Box::pin(self.log_refusal(call, error)).instrument(span).await
     }
 
-    async fn log_refusal(&self, call: &Call, error: Box<ApiError>) -> Box<ApiError> {
+    async fn log_refusal(&self, call: &Call, mut error: Box<ApiError>) -> Box<ApiError> {
+        if error.code == ErrorCode::NotFound {
+            error.faults.extend(call.gaps().iter().map(Gap::to_fault));
+        }
         observe::refused(call.operation, &error);
         call.trace.fail(error.code.row().name);
         if !matches!(error.code, ErrorCode::AuditUnavailable | ErrorCode::Overloaded | ErrorCode::QuotaExceeded) {
@@ -395,16 +416,17 @@ pub(crate) struct Expiring<T> {
     pub value: T,
     /// See [`Call::fresh_until`].
     pub fresh_until: Option<Duration>,
+    pub gaps: Vec<Gap>,
 }
 
 impl<T> Expiring<T> {
     /// A response that discloses no alert.
     pub fn never(value: T) -> Self {
-        Self { value, fresh_until: None }
+        Self { value, fresh_until: None, gaps: Vec::new() }
     }
 
     pub fn map<U>(self, convert: impl FnOnce(T) -> U) -> Expiring<U> {
-        Expiring { value: convert(self.value), fresh_until: self.fresh_until }
+        Expiring { value: convert(self.value), fresh_until: self.fresh_until, gaps: self.gaps }
     }
 }
 

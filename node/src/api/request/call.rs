@@ -12,7 +12,8 @@ use alert_core::{
     alert::{Caller, Role},
     state::command::RequestKey,
 };
-use alert_proto::TraceContext;
+use alert_proto::{Gap, TraceContext};
+use parking_lot::Mutex;
 use tokio::sync::OnceCell;
 use tonic::Request;
 use tracing::Span;
@@ -60,6 +61,7 @@ pub struct Call {
     pub carried: OnceLock<crate::api::pipeline::audited::Carried>,
     /// Set once a write's intent record is durable.
     pub intent: OnceCell<crate::backend::Receipt>,
+    gaps: Mutex<Vec<Gap>>,
     came: Deadline,
     caller_key: CallerKey,
     audited: AtomicBool,
@@ -98,6 +100,7 @@ impl Call {
             frame: None,
             quota_time: None,
             trace: Trace::default(),
+            gaps: Mutex::default(),
             came: Deadline::now(),
             caller_key: CallerKey::from(&peer.caller),
             peer,
@@ -132,6 +135,18 @@ impl Call {
     /// The same step with another question.
     pub fn about<M: PublicRequest>(&self, message: &M) -> Self {
         Self { came: self.came, ..self.step(self.deadline, message) }
+    }
+
+    /// The gaps of every state that was read for this call.
+    pub(crate) fn gaps(&self) -> Vec<Gap> {
+        self.gaps.lock().clone()
+    }
+
+    pub(crate) fn note_gap(&self, gap: Gap) {
+        let mut gaps = self.gaps.lock();
+        if !gaps.iter().any(|known| known.is_same(&gap)) {
+            gaps.push(gap);
+        }
     }
 
     /// Who calls, as far as fairness goes.

@@ -28,6 +28,16 @@ pub enum DefaultLevel {
     Linearizable,
 }
 
+/// The gaps that a call reports.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(in crate::api) enum GapScope {
+    None,
+    /// Those of the store as a whole.
+    Store,
+    /// Also those of single sources.
+    All,
+}
+
 /// One public call.
 #[derive(Debug)]
 pub struct Operation {
@@ -194,6 +204,19 @@ impl Operation {
     pub fn counts_as(&self, is_relayed: bool) -> u32 {
         let open = [&WATCH, &ACKNOWLEDGE, &REPORT_HIT, &CONVERSE, &LIST_HIT_CHANGES, &LIST_ERASURES, &REGISTER_COPY];
         u32::from(!(self.is_one_of(&open) || is_relayed && self.is_one_of(&[&GET_HIT])))
+    }
+
+    /// Every read that a bureau or a partner may make reports all gaps, unless it is listed here.
+    pub(in crate::api) fn gap_scope(&self) -> GapScope {
+        let without_alerts = [&VALIDATE, &GET_RULES, &LIST_SOURCES, &GET_EXCHANGE];
+        let hits = [&GET_HIT, &LIST_HITS, &LIST_RECENT_HITS, &LIST_HIT_CHANGES, &GET_HIT_DELIVERIES];
+        if !matches!(self.kind, Kind::Read(_)) || self.outlives_agreement() || self.is_one_of(&without_alerts) {
+            GapScope::None
+        } else if self.is_one_of(&hits) || !self.roles.iter().any(|role| matches!(role, Role::Bureau | Role::Partner)) {
+            GapScope::Store
+        } else {
+            GapScope::All
+        }
     }
 
     /// True for the calls that read alerts in bulk.

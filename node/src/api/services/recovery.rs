@@ -1,21 +1,10 @@
-//! The possible loss of writes after a restore or recovery: in search results, and its acceptance by an operator.
+//! The acceptance of a possible loss of writes, after a restore or recovery.
 
-use alert_core::{
-    alert::time::from_ms,
-    pb::{
-        recovery_service_server::RecoveryService,
-        {self},
-    },
-    state::read_loss,
-};
+use alert_core::pb::{self, recovery_service_server::RecoveryService};
 use tonic::Request;
 
 use super::Reply;
-use crate::api::{
-    errors::ApiResult,
-    pipeline::{read::Reading, unary::Api},
-    request::operations,
-};
+use crate::api::{pipeline::unary::Api, request::operations};
 
 #[tonic::async_trait]
 impl RecoveryService for Api {
@@ -25,15 +14,4 @@ impl RecoveryService for Api {
         })
         .await
     }
-}
-
-/// A result without candidates that makes a search incomplete, while a loss has not been accepted.
-pub(super) fn possible_loss(reading: &Reading) -> ApiResult<Option<pb::SourceAnswer>> {
-    Ok(read_loss(&*reading.handle.view)?.map(|loss| pb::SourceAnswer {
-        source: reading.rules.own_source().into(),
-        as_of: Some(from_ms(loss.from_ms)),
-        status: pb::SourceStatus::Stale as i32,
-        reason: loss.to_string(),
-        ..Default::default()
-    }))
 }

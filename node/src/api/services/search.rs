@@ -15,7 +15,7 @@ use alert_core::{
         {self},
     },
     search::{
-        SearchAnswer, SearchLimits,
+        Batch, SearchAnswer, SearchLimits,
         candidate::{
             CandidateScope, {self},
         },
@@ -25,6 +25,7 @@ use alert_core::{
         {self},
     },
 };
+use alert_proto::Findings;
 use futures::{StreamExt, stream};
 use prost::Message as _;
 use tonic::{Request, Response, Streaming};
@@ -130,7 +131,7 @@ impl Operate for pb::CheckDuplicatesRequest {
         }
         ApiError::unless_valid(ErrorCode::RecordInvalid, "alert", faults)?;
         let (asker, alert) = (api.clone(), reading.canonical(alert));
-        let (reading, (source, disclosed)) = api
+        let (reading, (sources, disclosed)) = api
             .work_on(call, Class::Search, reading, move |state, gone| {
                 let found = gone.watch(&*state.handle.view, |view| {
                     search::duplicates(
@@ -143,12 +144,10 @@ impl Operate for pb::CheckDuplicatesRequest {
                     )
                 })?;
                 let mut disclosed = Vec::new();
-                Ok((source_answer(state, found, &mut disclosed)?, disclosed))
+                Ok((source_answers(state, found, &mut disclosed)?, disclosed))
             })
             .await?;
-        let sources =
-            [vec![source], api.withheld_sources(&reading)?, Vec::from_iter(super::recovery::possible_loss(&reading)?)]
-                .concat();
+
         let answer = api.disclose(call, &reading, disclosed).await?;
         Ok(pb::CheckDuplicatesResponse { answer: Some(answer), sources })
     }
@@ -184,8 +183,8 @@ impl Api {
         reading: Reading,
     ) -> ApiResult<LocalResult> {
         let parsed = parsed(&reading, request.query.as_ref())?;
-        let warnings = parsed.warnings.clone();
-        let (reading, (sources, disclosed)) = if parsed.persons.is_empty() {
+        let mut warnings = parsed.warnings.clone();
+        let (reading, (sources, disclosed, second_look)) = if parsed.persons.is_empty() {
             // A few look-ups: less than it costs to change threads.
             let answers =
                 self.answers(&reading, &request.sources, &parsed, request.max_candidates, &Gone::default())?;
@@ -197,10 +196,12 @@ impl Api {
             // Boxed, so that the future of a number search stays small.
             Box::pin(self.work_on(call, Class::Search, reading, work)).await?
         };
+        warnings.extend(second_look.map(left_out_warning));
         Ok(LocalResult { reading, sources, disclosed, warnings })
     }
 
     /// One answer for each source: this store's own, and "not entitled" for those asked for that it does not hold.
+    /// Also returns [`Batch::needs_second_look`].
     fn answers(
         &self,
         reading: &Reading,
@@ -208,11 +209,17 @@ impl Api {
         query: &ParsedQuery,
         max_candidates: u32,
         gone: &Gone,
-    ) -> ApiResult<(Vec<pb::SourceAnswer>, Vec<pb::AuditDisclosure>)> {
-        let (mut answers, mut disclosed) = (Vec::new(), Vec::new());
+    ) -> ApiResult<(Vec<pb::SourceAnswer>, Vec<pb::AuditDisclosure>, Option<bool>)> {
+        let (mut answers, mut disclosed, mut second_look) = (Vec::new(), Vec::new(), None);
         if asked.is_empty() || asked.iter().any(|source| source.eq_ignore_ascii_case(reading.rules.own_source())) {
-            answers.push(self.ask(reading, query, max_candidates, gone, &mut disclosed)?);
-            answers.extend(self.stale_sources(reading)?);
+            let (labels, profile) = (self.labels(reading), reading.rules.search_profile());
+            let found = gone.watch(&*reading.handle.view, |view| {
+                let mut batch = Batch::new(view, query.normaliser, &reading.viewer, &labels, profile)?;
+                let found = batch.search(query, SearchLimits { max_candidates, except: None });
+                second_look = batch.needs_second_look();
+                found
+            })?;
+            answers = source_answers(reading, found, &mut disclosed)?;
         }
         for source in asked.iter().filter(|source| !source.eq_ignore_ascii_case(reading.rules.own_source())) {
             answers.push(pb::SourceAnswer {
@@ -222,32 +229,25 @@ impl Api {
                 ..Default::default()
             });
         }
-        Ok((answers, disclosed))
-    }
-
-    /// Asks this store.
-    fn ask(
-        &self,
-        reading: &Reading,
-        query: &ParsedQuery,
-        max_candidates: u32,
-        gone: &Gone,
-        disclosed: &mut Vec<pb::AuditDisclosure>,
-    ) -> ApiResult<pb::SourceAnswer> {
-        let (labels, profile) = (self.labels(reading), reading.rules.search_profile());
-        let limits = SearchLimits { max_candidates, except: None };
-        let found = gone
-            .watch(&*reading.handle.view, |view| search::run(view, query, &reading.viewer, &labels, profile, limits))?;
-        source_answer(reading, found, disclosed)
+        Ok((answers, disclosed, second_look))
     }
 }
 
-/// What this store says, with what is given out noted for the audit log.
-pub(crate) fn source_answer(
+/// Says whether the persons that were left out are worth a second look.
+pub(crate) fn left_out_warning(needs_second_look: bool) -> pb::Fault {
+    let (code, message) = match needs_second_look {
+        true => (Findings::SECOND_LOOK, "a person who was left out is worth a second look"),
+        false => (Findings::CHANCE_NAMESAKES, "the persons left out are probably chance namesakes"),
+    };
+    pb::Fault { warning: true, ..fault("", code, message) }
+}
+
+/// This store's result, and one for each gap. The candidates are noted for the audit log.
+pub(crate) fn source_answers(
     reading: &Reading,
     found: SearchAnswer,
     disclosed: &mut Vec<pb::AuditDisclosure>,
-) -> ApiResult<pb::SourceAnswer> {
+) -> ApiResult<Vec<pb::SourceAnswer>> {
     let agreement = reading.viewer.agreement();
     // The category is no field to have a right to: an agreement names the categories that it covers.
     let may_have =
@@ -268,7 +268,7 @@ pub(crate) fn source_answer(
         None => pb::SourceStatus::Complete,
         Some(_) => pb::SourceStatus::Truncated,
     };
-    Ok(pb::SourceAnswer {
+    let own = pb::SourceAnswer {
         source: reading.rules.own_source().into(),
         as_of: Some(from_ms(reading.as_of_ms)),
         status: status as i32,
@@ -276,5 +276,6 @@ pub(crate) fn source_answer(
         candidates,
         reason: String::new(),
         coincidences: found.coincidences,
-    })
+    };
+    Ok([own].into_iter().chain(reading.gaps.iter().map(|gap| gap.to_source())).collect())
 }

@@ -16,7 +16,7 @@ use parking_lot::Mutex;
 use prost::Message as _;
 use tonic::Status;
 
-use super::search::{parsed, source_answer};
+use super::search::{left_out_warning, parsed, source_answers};
 use crate::{
     api::{
         admission::Class,
@@ -151,6 +151,7 @@ impl Message {
         for (keyed, mut answer) in local.answered.into_iter().zip(local.answers) {
             let mut results = remote.get(&keyed.encode_to_vec()).cloned().unwrap_or_default();
             live::withdraw_unentitled(call, &reading, &mut results);
+            live::weigh_left_out(&results, &mut answer.warnings);
             answer.sources.extend(results);
             answer.warnings.extend(keyed.query.iter().flat_map(|it| live::not_asked::sources(call, &reading, it, &[])));
             bytes += answer.encoded_len();
@@ -224,17 +225,16 @@ impl Api {
         let labels = self.labels(reading);
         let profile = reading.rules.search_profile();
         let mut batch = Batch::new(&*reading.handle.view, reading.normaliser, &reading.viewer, &labels, profile)?;
-        let stale = self.stale_sources(reading)?;
         let (mut disclosed, mut left, mut bytes) = (Vec::new(), Vec::new(), 0);
-        for (keyed, query) in waiting {
+        for (keyed, mut query) in waiting {
             gone.check()?;
             if !answers.is_empty() && (bytes >= ANSWER_BYTES_MAX || Deadline::now() >= until) {
                 left.push(keyed);
                 continue;
             }
             let found = batch.search(&query, SearchLimits { max_candidates, except: None })?;
-            let mut sources = vec![source_answer(reading, found, &mut disclosed)?];
-            sources.extend_from_slice(&stale);
+            let sources = source_answers(reading, found, &mut disclosed)?;
+            query.warnings.extend(batch.needs_second_look().map(left_out_warning));
             let key = keyed.key.clone();
             let answer = pb::KeyedAnswer { key, sources, warnings: query.warnings, ..Default::default() };
             bytes += answer.encoded_len();

@@ -1,13 +1,9 @@
-//! Source records, and the stale sources that a search reports.
+//! Source records.
 
 use std::time::Duration;
 
 use alert_core::{
-    alert::{
-        Role, Sight, SourceRecord, SourceSync,
-        rules::lists,
-        time::{from_ms, iso_text},
-    },
+    alert::{Role, SourceRecord, SourceSync, rules::lists, time::from_ms},
     limits::CODE_BYTES_MAX,
     pb::{self, source_service_server::SourceService},
     state::{SOURCE_RECORDS_LEVEL, command::Command, read_command_level},
@@ -101,38 +97,5 @@ fn to_proto(record: &SourceRecord, now_ms: u64, with_counts: bool) -> pb::Source
         synced_at: Some(from_ms(record.synced_at_ms)),
         max_age: (record.max_age_ms > 0).then(|| duration(Duration::from_millis(record.max_age_ms))),
         is_stale: record.is_stale(now_ms),
-    }
-}
-
-impl Api {
-    /// One answer for each withheld or stale source that the caller relies on, and one for a possible loss.
-    pub(super) fn stale_sources(&self, reading: &Reading) -> ApiResult<Vec<pb::SourceAnswer>> {
-        let mut answers = self.withheld_sources(reading)?;
-        answers.extend(super::recovery::possible_loss(reading)?);
-        for record in reading.rules.sources() {
-            if record.is_stale(reading.now_ms) && self.relies_on(reading, record)? {
-                answers.push(pb::SourceAnswer {
-                    source: record.system.clone(),
-                    as_of: Some(from_ms(record.synced_at_ms)),
-                    status: pb::SourceStatus::Stale as i32,
-                    reason: format!("its last complete sync was at {}", iso_text(record.synced_at_ms)),
-                    ..Default::default()
-                });
-            }
-        }
-        Ok(answers)
-    }
-
-    /// True if the source has, or once had, an active alert with a label that the caller may see. For any other caller
-    /// the source does not exist.
-    fn relies_on(&self, reading: &Reading, record: &SourceRecord) -> ApiResult<bool> {
-        let labels = self.labels(reading);
-        for id in 0..reading.handle.meta.next_label {
-            let label = labels.get(id)?;
-            if record.covers(&label, &reading.rules) && reading.viewer.sight(&label) != Sight::Hidden {
-                return Ok(true);
-            }
-        }
-        Ok(false)
     }
 }

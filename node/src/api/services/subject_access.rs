@@ -7,7 +7,7 @@ use alert_core::{
 use prost::Message;
 use tonic::Request;
 
-use super::{Reply, alerts::Page, recovery::possible_loss, search::parsed};
+use super::{Reply, alerts::Page, search::parsed};
 use crate::{
     api::{
         admission::Class,
@@ -67,7 +67,7 @@ impl Operate for pb::SubjectAccessRequest {
         if !found.next_page_token.is_empty() {
             found.next_page_token = page.next(api, &found.next_page_token);
         }
-        found.incomplete.extend(possible_loss(&reading)?.map(|loss| loss.reason));
+        found.incomplete.extend(reading.state_gaps().into_iter().map(|gap| gap.reason));
         Ok(pb::SubjectAccessResponse { answer: Some(api.disclose(call, &reading, disclosed).await?), ..found })
     }
 }

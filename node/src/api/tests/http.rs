@@ -199,6 +199,15 @@ async fn only_the_listed_callers_get_results_without_a_verdict() {
 }
 
 #[tokio::test]
+async fn a_gap_is_a_header() {
+    let world = World::new();
+    let request = pb::GetRequest { context: context(), ..pb::GetRequest::new(world.create(1, "arrest")) };
+    world.api.await_load();
+    let reply = Port::of(&world).post(nca(), "/v1/alerts/get", request).await;
+    assert_eq!(reply.headers["alertstore-gap"], "NOT_LOADED; uk-alert-store; the store has not been declared loaded");
+}
+
+#[tokio::test]
 async fn http2_is_served_and_audited_exactly_as_grpc() {
     let world = World::new();
     let id = world.create(1, "arrest");

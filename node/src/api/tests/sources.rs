@@ -16,7 +16,7 @@ fn synced(sequence: u64, source: &str) -> pb::PutSourceRequest {
     pb::PutSourceRequest {
         context: change(sequence),
         source: source.into(),
-        sync: Some(pb::SourceSync { entries: 2, rejected: 1, ..Default::default() }),
+        sync: Some(pb::SourceSync { entries: 2, ..Default::default() }),
         max_age: Some(prost_types::Duration { seconds: 3600, nanos: 0 }),
         forget: false,
     }
@@ -88,7 +88,8 @@ async fn a_stale_source_is_named_only_to_callers_that_may_see_its_alerts() {
 #[tokio::test]
 async fn only_the_keeping_bureau_and_policy_learn_the_counts() {
     let world = world_with(&[("MIXED", "discreet-check"), ("MIXED", "missing")]);
-    put(&world, nca(), synced(1, "MIXED")).await;
+    let sync = Some(pb::SourceSync { entries: 2, rejected: 1, ..Default::default() });
+    put(&world, nca(), pb::PutSourceRequest { sync, ..synced(1, "MIXED") }).await;
     for (caller, counts) in [
         (nca(), (2, 1)),
         (caller(Role::Policy, "x"), (2, 1)),

@@ -289,7 +289,9 @@ impl<'a> AskedName<'a> {
         };
         let are_close = chosen.iter().filter(strong).all(|pairing| pairing.points >= CLOSE);
         // A compound that merely sounds alike is too little to stand for a whole query.
-        let has_all = asked.names == 0 && chosen.iter().all(is_same) && (are_close || !is_weak);
+        let is_one_script = || query[0].script == record[0].script;
+        let is_too_little = !are_close && (is_weak || matched == 1 && is_one_script());
+        let has_all = asked.names == 0 && chosen.iter().all(is_same) && !is_too_little;
         let names: Places =
             query_free.iter().filter(|at| identifies(&query[*at]) && !query[*at].is_customary()).collect();
         let naming = if has_all && known.names == 0 {

@@ -138,8 +138,12 @@ impl<'a> Scorer<'a> {
         let score = total(base as i32 - taken as i32);
         let is_found_undated = may_be_true && total(name.points.max(least) as i32) >= profile.threshold;
         let needs_rare_name = score < profile.threshold && !is_found_undated;
-        let may_be_rare = if may_be_true { name.has_extra_word } else { name.is_full_name };
-        if needs_rare_name && (!may_be_rare || gender.is_some()) {
+        // Only a conflicting date may silence what the name alone finds.
+        let is_counted = match date {
+            DateMatch::Conflict => name.is_full_name && gender.is_none(),
+            _ => name.points.max(least) >= profile.threshold || name.has_extra_word,
+        };
+        if needs_rare_name && !is_counted {
             return None;
         }
         let (raised, missing) = (profile.threshold.saturating_sub(score), name.missing_points + taken);
@@ -187,7 +191,7 @@ pub struct Match {
     pub may_be_true: bool,
     /// How the names agree.
     pub name: Rc<NameScore>,
-    /// The score was raised to the threshold despite another date or an extra word. It counts only for a rare name.
+    /// The score was raised to the threshold despite another date, another gender or an extra word.
     pub needs_rare_name: bool,
     /// Name and date together.
     base: u32,

@@ -28,6 +28,8 @@ const BIT: i32 = 4;
 const STRONG: i32 = 6 * BIT;
 /// With this `coincidence_ppm_max`, candidates are shown from a weight of zero. Each doubling takes one bit off.
 const PPM_AT_ZERO: u64 = 8_000;
+/// The least weight, in bits, with which a person who was left out is worth a second look.
+pub(crate) const SECOND_LOOK_BITS: i32 = -5;
 /// Names come in cultures, so each name after the rarest says less than its frequency suggests.
 const DEPENDENCE: i32 = 3 * BIT;
 /// Added to the number of alerts. In a nearly empty store every name would otherwise look common.
@@ -97,21 +99,38 @@ impl NameWeight {
         Self { weight, is_rare: names(record, name.matched).iter().any(|count| *count <= RARE_ALERTS_MAX) }
     }
 
-    /// `None` if it is no match: a common name with another date of birth.
+    /// `None` if it is no match: a common name with a conflicting date of birth.
     pub fn rule(self, found: &Match, profile: &pb::SearchProfile) -> Option<Ruling> {
-        if found.needs_rare_name && !found.may_be_true {
+        if found.needs_rare_name && found.date == DateMatch::Conflict {
             return self.is_rare.then_some(Ruling::Count);
         }
         // Probably another person, but IMOGEN SMITH-PELLOWAY may be IMOGEN RUTH PELLOWAY.
-        if found.needs_rare_name && found.name.has_other_middle_name {
+        if found.needs_rare_name && (!found.may_be_true || found.gender.is_some() || found.name.has_other_middle_name) {
             return Some(Ruling::Count);
         }
-        let gender = if found.gender.is_some() { -3 * BIT } else { 0 };
-        let weight = self.weight + of_date(found.date) + gender + found.nationality.map_or(0, i32::signum) * BIT;
+        let weight = self.total(found);
         if weight >= STRONG && !found.needs_rare_name {
             return Some(Ruling::Show(Grade::Strong));
         }
-        let benefit = match found.date {
+        let is_enough = weight + self.benefit(found) >= log2(PPM_AT_ZERO) - log2(profile.coincidence_ppm_max.into());
+        let is_shown =
+            if found.needs_rare_name { self.is_rare && is_enough } else { is_enough || has_all_asked(found) };
+        Some(if is_shown { Ruling::Show(Grade::Possible) } else { Ruling::Count })
+    }
+
+    /// The weight of the whole match, in whole bits.
+    pub(crate) fn bits(self, found: &Match) -> i32 {
+        self.total(found).div_euclid(BIT)
+    }
+
+    fn total(self, found: &Match) -> i32 {
+        let gender = if found.gender.is_some() { -3 * BIT } else { 0 };
+        self.weight + of_date(found.date) + gender + found.nationality.map_or(0, i32::signum) * BIT
+    }
+
+    /// Lowers the limit for a possible candidate.
+    fn benefit(self, found: &Match) -> i32 {
+        match found.date {
             // The year may well agree. More than that would let a true year hide a candidate.
             DateMatch::NotAsked => of_date(DateMatch::Within),
             // Few of the persons with a name are recorded by that name alone.
@@ -121,11 +140,7 @@ impl NameWeight {
                 (of_date(DateMatch::Within) - of_date(date)).max(0)
             }
             _ => 0,
-        };
-        let is_enough = weight + benefit >= log2(PPM_AT_ZERO) - log2(profile.coincidence_ppm_max.into());
-        let is_shown =
-            if found.needs_rare_name { self.is_rare && is_enough } else { is_enough || has_all_asked(found) };
-        Some(if is_shown { Ruling::Show(Grade::Possible) } else { Ruling::Count })
+        }
     }
 }
 

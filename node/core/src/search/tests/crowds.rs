@@ -64,7 +64,7 @@ fn unrelated_persons_never_turn_a_candidate_into_no_hit() {
     for (pair, (recorded, born)) in PAIRS.iter().step_by(3).zip(dates.into_iter().cycle()) {
         let mut store = Store::new();
         let wanted = store.add(1, person(&pair.stored, recorded));
-        if !has(&search(&store, &pair.asked, born, false), wanted) {
+        if !has(&search(&store, &pair.asked, born, true), wanted) {
             continue;
         }
         candidates += 1;
@@ -79,4 +79,64 @@ fn unrelated_persons_never_turn_a_candidate_into_no_hit() {
         assert!(has(&all, wanted) || all.truncation.is_some(), "{case}");
     }
     assert!(candidates > 150, "{candidates}");
+}
+
+fn year(year: u32) -> Option<pb::PartialDate> {
+    Some(pb::PartialDate { year: Some(year), ..Default::default() })
+}
+
+#[test]
+fn only_a_conflicting_date_silences_what_the_name_alone_finds() {
+    let full = Some(date(1961, 5, 7));
+    let near = [date(1961, 5, 8), date(1961, 7, 5), date(1961, 1, 1), date(1962, 5, 7), date(1916, 5, 7)].map(Some);
+    let dates = Vec::from_iter(near.into_iter().chain([year(1960), year(1961), full, None]));
+    let mut checked = 0;
+    for (at, pair) in PAIRS.iter().enumerate().step_by(2) {
+        // The pair has one difference. A further name is the second.
+        let stored = if at % 4 == 0 { pair.stored.replacen(' ', " Tarek ", 1) } else { pair.stored.clone() };
+        let (recorded, mut store) = (dates[at % dates.len()], Store::new());
+        let mut alert = person(&stored, recorded);
+        alert.identities.as_mut().unwrap().identities[0].gender = Some(pb::Code::new("gender", "male"));
+        let wanted = store.add(1, alert);
+        if !has(&search(&store, &pair.asked, None, true), wanted) {
+            continue;
+        }
+        stored.split(' ').for_each(|word| add_crowd(&mut store, &format!("{word} *"), Some(date(1950, 7, 7)), 12));
+        let asked_dates = if recorded == full { &dates[..] } else { &[full] };
+        for (born, gender) in asked_dates.iter().flat_map(|born| [(*born, "male"), (*born, "female")]) {
+            let [usual, all] = [false, true].map(|with_coincidences| {
+                let (gender, nationalities) = (Some(pb::Code::new("gender", gender)), vec![pb::Party::new("SE")]);
+                let person = pb::PersonQuery { with_coincidences, gender, nationalities, ..by_name(&pair.asked, born) };
+                store.search(&officer(), &pb::Query { person: Some(person), ..Default::default() })
+            });
+            let case = format!("{stored} {recorded:?} by {} {born:?} {gender}", pair.asked);
+            assert!(has(&all, wanted) && (has(&usual, wanted) || usual.coincidences > 0), "{case}");
+            checked += 1;
+        }
+    }
+    assert!(checked > 600, "{checked}");
+}
+
+#[test]
+fn a_joined_surname_is_found_beside_a_nickname_of_any_length() {
+    for (stored, asked) in [
+        ("Anthony Mc Alinder", "Tony McAlinder"),
+        ("Christopher Mac Quillan", "Chris Macquillan"),
+        ("Margaret De Lacourt", "Peggy Delacourt"),
+        ("Mary Jo St Aubyn", "Maryjo Staubyn"),
+        ("James Mc Tavener", "Jimmy McTavener"),
+    ] {
+        let mut store = Store::new();
+        let wanted = store.add(1, person(stored, year(1960)));
+        for born in [Some(date(1960, 5, 17)), None] {
+            assert!(has(&search(&store, asked, born, false), wanted), "{asked} {born:?}");
+        }
+    }
+}
+
+#[test]
+fn a_compound_that_sounds_alike_is_not_shown_with_another_year() {
+    let mut store = Store::new();
+    store.add(1, person("Miguel", year(1977)));
+    assert_eq!(search(&store, "Michael Lee", Some(date(1976, 5, 5)), false).found, []);
 }

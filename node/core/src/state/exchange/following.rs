@@ -95,6 +95,9 @@ impl Following {
             _ if rules.followed(&self.name).is_none() => "it is being removed".into(),
             Right::Suspended => "the partner has suspended its agreement".into(),
             Right::Ended => "the partner has ended our right to a copy".into(),
+            _ if as_of_ms == 0 && self.progress.phase == Phase::Watch => {
+                "the partner has not confirmed that the copy is complete".into()
+            }
             _ if as_of_ms == 0 => "its first copy is not complete".into(),
             _ if self.is_stale(rules, now_ms) => {
                 format!("it was last up to date at {}", iso_text(as_of_ms))

@@ -1,7 +1,6 @@
 //! The agreement service. An agreement defines a partner's rights. The policy role administers agreements.
 
 pub(super) mod purge;
-mod received;
 mod report;
 mod usage;
 

@@ -3,9 +3,10 @@
 //! message, on any node.
 
 use alert_core::{alert::AlertId, pb};
-use futures::stream;
+use alert_proto::Gap;
+use futures::{StreamExt, stream};
 use serde::{Deserialize, Serialize};
-use tonic::{Request, Response, Status};
+use tonic::{Request, Status};
 
 use super::Filter;
 use crate::{
@@ -46,6 +47,8 @@ struct Exporting {
     /// True until the first message of this stream, resumed ones too.
     first: bool,
     done: bool,
+    /// The gaps of the first message, which the headers name.
+    gaps: Vec<Gap>,
 }
 
 impl Api {
@@ -71,12 +74,24 @@ impl Api {
             Ok(begun) => begun,
             Err(error) => return Err(self.refuse(&stream.call, error).await.into()),
         };
-        let state = Exporting { api: self.clone(), stream, request, filter, position, first: true, done: false };
+        let mut state = Exporting {
+            api: self.clone(),
+            stream,
+            request,
+            filter,
+            position,
+            first: true,
+            done: false,
+            gaps: Vec::new(),
+        };
+        let first = state.next().await;
+        state.done |= first.is_err();
+        let gaps = state.gaps.clone();
         let answers = stream::try_unfold(state, |mut state| async move {
             let answer = state.next().await?;
             Ok(answer.map(|answer| (answer, state)))
         });
-        Ok(Response::new(Box::pin(answers)))
+        Ok(Gap::respond(stream::iter(first.transpose()).chain(answers).boxed(), &gaps))
     }
 }
 
@@ -105,7 +120,7 @@ impl Exporting {
     }
 
     /// One message, and where the next one begins.
-    async fn message(&self, call: &Call, position: Position) -> ApiResult<(pb::ExportResponse, Option<Position>)> {
+    async fn message(&mut self, call: &Call, position: Position) -> ApiResult<(pb::ExportResponse, Option<Position>)> {
         let reading = self.read(call, position).await?;
         let (reading, found) =
             self.api.scan(call, Class::Feed, reading, &self.filter, position.after, EXPORT_RECORDS_PER_MESSAGE).await?;
@@ -117,6 +132,10 @@ impl Exporting {
                            began; start a new export";
             return Err(ApiError::new(ErrorCode::TokenInvalid, message));
         }
+        if self.first {
+            self.gaps = reading.state_gaps();
+        }
+        reading.check_gaps_are(&self.gaps)?;
         let next = found.last.map(|last| Position { start: Some(start), after: Some(last) });
         let cluster = self.api.store().cluster();
         let answer = Some(self.api.disclose(call, &reading, found.disclosed).await?);

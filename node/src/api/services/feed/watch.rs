@@ -3,8 +3,9 @@
 use std::sync::Arc;
 
 use alert_core::{alert::time::from_ms, mutants::Mutant, pb, pb::feed_service_server::FeedService};
+use alert_proto::Gap;
 use futures::stream;
-use tonic::{Request, Response, Status};
+use tonic::{Request, Status};
 
 use super::{
     cursor::{Position, Scope, feed_cursor, open_cursor},
@@ -34,6 +35,7 @@ impl FeedService for Api {
     async fn watch(&self, request: Request<pb::WatchRequest>) -> Reply<Self::WatchStream> {
         let (stream, request) = self.enter_stream(&operations::WATCH, request)?;
         let (filter, position) = self.step(&stream.call, self.begin_watch(&stream.call, &request)).await?;
+        let gaps = Vec::from_iter(stream.call.gaps().into_iter().filter(|gap| gap.code != Gap::NO_QUORUM));
         let mut watching = Watching {
             api: self.clone(),
             stream,
@@ -44,6 +46,7 @@ impl FeedService for Api {
             progress_due: Deadline::now(),
             marked_at: Deadline::now(),
             mark: None,
+            gaps: gaps.clone(),
             waits: false,
             ended: false,
         };
@@ -52,7 +55,7 @@ impl FeedService for Api {
             let answer = state.next().await?;
             Ok(answer.map(|answer| (answer, state)))
         });
-        Ok(Response::new(Box::pin(answers)))
+        Ok(Gap::respond(Box::pin(answers) as Self::WatchStream, &gaps))
     }
 
     async fn acknowledge(&self, request: Request<pb::AcknowledgeRequest>) -> Reply<pb::AcknowledgeResponse> {
@@ -136,6 +139,8 @@ struct Watching {
     /// how young its state is.
     waits: bool,
     ended: bool,
+    /// The gaps that the headers name.
+    gaps: Vec<Gap>,
 }
 
 impl Watching {
@@ -254,15 +259,21 @@ impl Watching {
             let mut look = Look::new(api, reading.clone(), filter, position.scope);
             look.stretch(position.revision, gone).map(Found::Stretch)
         };
-        self.api.work_on(call, Class::Feed, reading, work).await
+        let (reading, found) = self.api.work_on(call, Class::Feed, reading, work).await?;
+        if matches!(found, Found::Stretch(_)) {
+            reading.check_gaps_are(&self.gaps)?;
+        }
+        Ok((reading, found))
     }
 
     /// Everything up to this mark has been sent. From when that is, is told where this state ends there.
     fn progress(&self, reading: &Reading) -> pb::FeedProgress {
         let complete = self.position.revision == reading.handle.meta.revision;
+        // Later writes may have been acknowledged and lost.
+        let lost_from_ms = reading.gaps.iter().find(|it| it.gap.code == Gap::POSSIBLE_LOSS).and_then(|it| it.as_of_ms);
         pb::FeedProgress {
             cursor: feed_cursor(&self.api, self.position.revision, self.position.scope),
-            as_of: complete.then(|| from_ms(reading.as_of_ms)),
+            as_of: complete.then(|| from_ms(lost_from_ms.unwrap_or(reading.as_of_ms))),
         }
     }
 }

@@ -3,7 +3,7 @@
 use alert_core::pb;
 use alert_proto::Parts;
 use bytes::Bytes;
-use prost::Message;
+
 use tonic::Status;
 
 use crate::{
@@ -55,7 +55,7 @@ const fn method<M: Operate + Parts>() -> Method {
 fn answer<M: Operate + Parts>(api: &Api, origin: Origin, request: Bytes) -> Encoded<'_> {
     Box::pin(async move {
         let message = Box::new(alert_proto::decode::<M>(request)?);
-        let response = api.unary_from(origin, message).await?.map(|reply| Bytes::from(reply.encode_to_vec()));
+        let response = api.unary_from(origin, message).await?.map(|reply| Bytes::from(alert_proto::encode(&reply)));
         let bytes = response.value.len();
         if bytes > MESSAGE_BYTES_MAX {
             let message = format!("the response has {bytes} bytes; at most {MESSAGE_BYTES_MAX} are allowed");

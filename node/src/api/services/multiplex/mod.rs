@@ -149,7 +149,7 @@ impl CallStream {
         let (mut results, mut bytes) = (Vec::with_capacity(self.ready.len()), 0);
         let now = self.caller.api.host().clock.boot();
         while bytes < RESULT_FRAME_BYTES
-            && let Some(Expiring { value: mut result, fresh_until }) = self.ready.pop_front()
+            && let Some(Expiring { value: mut result, fresh_until, .. }) = self.ready.pop_front()
         {
             if fresh_until.is_some_and(|until| now > until) {
                 let message = "the result became stale while it waited for the caller to read the stream; retry";

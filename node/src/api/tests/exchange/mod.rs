@@ -3,6 +3,7 @@
 mod copies;
 mod decisions;
 mod following;
+mod gaps;
 mod hits;
 mod live;
 

@@ -19,8 +19,6 @@ use crate::search::{
 const HALF_MIN: usize = 3;
 /// A shorter name has many common names one typo away. They are looked up only if there is no other name.
 const TYPO_ANCHOR_MIN: usize = 5;
-/// In letters.
-const COMPOUND_MIN: usize = 7;
 
 /// A key, and the mark that its words get.
 pub struct Lookup {
@@ -39,12 +37,11 @@ impl Lookup {
 /// All lookups of a query. `is_single`: the query has only one name to find a record by.
 pub fn lookups(scorer: &Scorer<'_>, is_single: bool) -> Vec<Lookup> {
     let (tokens, mut keys) = (&scorer.query.tokens, Keys(Vec::with_capacity(128)));
-    // A short name is rarely a compound, and finds the record whatever became of the others.
-    let needs_halves = is_single || effective(tokens).all(|token| token.base.len() >= COMPOUND_MIN);
+
     for (at, token) in tokens.iter().enumerate() {
         let is_vietnamese = vietnamese::is_word_of(tokens, token);
-        // Most variants and halves have long lists. Another name finds the record, unless it is too short to be found
-        // in another spelling.
+        // Most variants and two-letter halves have long lists. Another name finds the record, unless it is too short to
+        // be found in another spelling.
         let others_are_short =
             effective(tokens).all(|other| std::ptr::eq(other, token) || other.base.len() < TYPO_ANCHOR_MIN);
         for token in [token].into_iter().chain(token.spoken()) {
@@ -56,9 +53,7 @@ pub fn lookups(scorer: &Scorer<'_>, is_single: bool) -> Vec<Lookup> {
         }
         if token.role == Role::Name {
             keys.of_longer_forms(token, 1 << at);
-            if needs_halves || others_are_short {
-                keys.of_halves(token, 1 << at, is_single, others_are_short);
-            }
+            keys.of_halves(token, 1 << at, is_single, others_are_short);
         }
         for (other_at, other) in tokens.iter().enumerate().filter(|(other_at, _)| *other_at != at) {
             keys.of_pair([token, other], 1 << at | 1 << other_at, other_at == at + 1);

@@ -73,6 +73,8 @@ pub struct Person<'s> {
     pub tail: Tail,
     pub ruling: Ruling,
     pub found: Match,
+    /// The highest weight of its names.
+    pub bits: i32,
     name: Indexed<'s>,
 }
 
@@ -107,7 +109,7 @@ pub fn search<'s>(session: &mut Session<'s>, scorer: &Scorer<'_>) -> Result<Vec<
             };
             let Some(ruling) = weight.rule(&found, profile) else { continue };
             let ruling = if shows_all { ruling.min(Ruling::Show(Grade::Possible)) } else { ruling };
-            persons.push(Person { tail: name.alert().tail, ruling, found, name });
+            persons.push(Person { tail: name.alert().tail, ruling, bits: weight.bits(&found), found, name });
         }
     }
     // An alert has the best grade and the best score of its shown names. Of equal names the first counts.
@@ -124,6 +126,7 @@ pub fn search<'s>(session: &mut Session<'s>, scorer: &Scorer<'_>) -> Result<Vec<
         let is_same = next.tail.id == best.tail.id;
         if is_same {
             best.ruling = best.ruling.min(next.ruling);
+            best.bits = best.bits.max(next.bits);
         }
         is_same
     });
