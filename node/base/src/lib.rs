@@ -6,6 +6,7 @@
 //! * [`fault`], [`limits`], [`text`]: validation error codes, size limits and forbidden characters
 //! * [`fields`]: field names in agreements
 //! * [`party`]: codes and names of countries and organisations
+//! * [`readings`]: the names and numbers within the text of one field
 //! * [`spelling`]: case-insensitive comparison, and suggestions for unknown values
 //! * [`spreadsheet`]: numbers that a spreadsheet has reformatted
 //! * [`time`]: timestamps and calendar dates
@@ -18,6 +19,7 @@ pub mod fields;
 pub mod limits;
 pub mod mutants;
 pub mod party;
+pub mod readings;
 pub mod spelling;
 pub mod spreadsheet;
 pub mod text;

@@ -75,15 +75,8 @@ pub async fn run(old: &Release) -> anyhow::Result<()> {
     first.terminate(LIMIT).await?;
     first.set_program(&previous);
     first.start()?;
-    if is_before_0_3_0 {
-        ensure!(!first.wait_ended(LIMIT).await?.success(), "the old build started on upgraded data");
-        println!("The old build refuses the upgraded data: {}", first.log_tail(1).trim());
-    } else {
-        first.wait_ready().await?;
-        transfer_between_all(&cluster).await?;
-        println!("The old build serves and leads with the data that the new build wrote.");
-        first.terminate(LIMIT).await?;
-    }
+    ensure!(!first.wait_ended(LIMIT).await?.success(), "the old build started on upgraded data");
+    println!("The old build refuses the upgraded data: {}", first.log_tail(1).trim());
     cluster.remove(first.id()).await?;
     let replacement = cluster.write_node()?;
     old.restrict_config(&replacement)?;

@@ -76,7 +76,10 @@ impl Single {
     /// Higher for the identity that `title` came from: it has that number, or else the closest name.
     fn rank(&self, title: &str) -> (bool, Option<(bool, usize)>) {
         let numbers = identifier::of_sections(Some(&self.0), None, Normaliser::default());
-        if numbers.iter().any(|identifier| identifier.number == title) {
+        if numbers
+            .iter()
+            .any(|identifier| identifier.number == title || identifier.parts.iter().any(|it| it.number == title))
+        {
             return (true, None);
         }
         (false, self.names().map(|form| closeness(form, title)).max())

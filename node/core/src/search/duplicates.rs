@@ -70,14 +70,17 @@ pub fn compared_by(alert: &pb::Alert) -> pb::Alert {
 /// The alert as a query for alerts like it.
 fn query(alert: &pb::Alert, normaliser: Normaliser) -> ParsedQuery {
     let identifiers = identifier::identifiers(alert, normaliser).into_iter().take(PARTS_MAX);
-    let numbers = identifiers.map(|identifier| NumberQuery {
-        kinds: vec![identifier.kind],
-        only_leg: true,
-        country: identifier.country,
-        only_country: true,
-        make: identifier.make,
-        model: identifier.model,
-        ..NumberQuery::new(normaliser, Leg::Any, &identifier.number)
+    let numbers = identifiers.flat_map(|identifier| {
+        let whole = NumberQuery {
+            kinds: vec![identifier.kind],
+            only_leg: true,
+            country: identifier.country,
+            only_country: true,
+            make: identifier.make,
+            model: identifier.model,
+            ..NumberQuery::new(normaliser, Leg::Any, &identifier.number)
+        };
+        [whole.clone()].into_iter().chain(identifier.parts.into_iter().map(move |part| whole.for_part(part)))
     });
     let forms = alert.identities.iter().flat_map(|section| form::name_forms(section, normaliser));
     let persons = forms.take(PARTS_MAX).map(person);

@@ -55,6 +55,8 @@ pub const OTHER_KIND: &str = "other-kind";
 pub const COUNTRY_UNKNOWN: &str = "country-unknown";
 /// Adjustment of a number: the alert has the same number from another country.
 pub const COUNTRY_DIFFERS: &str = "country-differs";
+/// Adjustment of a number: one side has more characters, such as a series or a check digit.
+pub const PART_OF_NUMBER: &str = "part-of-number";
 /// Adjustment of a number: another type of document.
 pub const DOCUMENT_TYPE: &str = "document-type";
 /// Adjustment of a number: another make, model or calibre.

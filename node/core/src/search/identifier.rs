@@ -4,7 +4,11 @@ use crate::pb;
 
 use super::{
     Normaliser,
-    normalise::{country::Country, number::NumberKind},
+    normalise::{
+        country::Country,
+        number::NumberKind,
+        parts::{self, PARTS_MAX, Part},
+    },
 };
 
 /// One number of an alert, in its normalised form.
@@ -16,6 +20,8 @@ pub struct Identifier {
     pub country: Country,
     /// Normalised, never empty.
     pub number: String,
+    /// The numbers within its text. Searches find them, but `apply` does not compare them.
+    pub parts: Vec<Part>,
     /// The upper end of a range of numbers (blank documents, banknotes), of the same form.
     pub range_to: Option<String>,
     /// Value of the list "document-type" for documents, of "national-number" for these, else empty.
@@ -56,6 +62,7 @@ pub fn of_sections(
         for national in &identity.national_numbers {
             let (kind, country) = (NumberKind::NationalNumber, Country::of(national.country.as_ref()));
             found.push(kind, country, normaliser.number(kind, &national.number), None, value(&national.kind));
+            found.read_parts(&national.number);
         }
     }
     for organisation in identities.iter().flat_map(|section| &section.organisations) {
@@ -96,6 +103,16 @@ struct Collector {
 impl Collector {
     fn add(&mut self, kind: NumberKind, country: Option<&pb::Party>, text: &str) {
         self.push(kind, Country::of(country), self.normaliser.number(kind, text), None, String::new());
+        self.read_parts(text);
+    }
+
+    /// Adds the parts of the number that was just pushed.
+    fn read_parts(&mut self, text: &str) {
+        let (normaliser, parts) = (self.normaliser, parts::of(text, self.normaliser));
+        if let Some(last) = self.numbers.last_mut().filter(|last| last.range_to.is_none()) {
+            let refined = |part: Part| Part { number: normaliser.refine(last.kind, part.number), ..part };
+            last.parts.extend(parts.into_iter().take(PARTS_MAX).map(refined));
+        }
     }
 
     fn push(
@@ -113,6 +130,7 @@ impl Collector {
             kind,
             country,
             number,
+            parts: Vec::new(),
             range_to,
             type_code,
             identity_kind: self.identity_kind.clone(),
@@ -131,6 +149,7 @@ impl Collector {
         let range_to = range_to.map(|to| normaliser.plain(to)).filter(|to| !to.is_empty());
         let number = normaliser.number(NumberKind::Document, &document.number);
         self.push(NumberKind::Document, country, number.clone(), range_to, value(&document.r#type));
+        self.read_parts(&document.number);
         // The machine-readable zone may carry a number that the field does not.
         if let Some(zone) =
             Some(&document.mrz).filter(|zone| !zone.is_empty()).and_then(|zone| normaliser.zone(zone).ok())
@@ -212,6 +231,7 @@ impl Collector {
                 let number = self.normaliser.plain(&note.serial_number);
                 let range_to = range_to.map(|to| self.normaliser.plain(to)).filter(|to| !to.is_empty());
                 self.push(NumberKind::Banknote, Country::UNKNOWN, number, range_to, String::new());
+                self.read_parts(&note.serial_number);
             }
             Some(Detail::PaymentMeans(means)) => {
                 self.add(NumberKind::PaymentMeans, means.country.as_ref(), &means.number);

@@ -33,6 +33,7 @@ mod session;
 mod sharing;
 mod version;
 
+pub use alert_base::readings;
 pub use alert_proto::Grade;
 pub use duplicates::duplicates;
 pub use identifier::identifiers;

@@ -15,7 +15,7 @@ use super::{
 use crate::{codec, search::Normalisers};
 
 /// Entry `n` migrates layout `FIRST_LAYOUT_VERSION + n` to the next one. Only ever append to this list.
-pub const MIGRATIONS: &[Migration] = &[Migration::REBUILD_INDEX];
+pub const MIGRATIONS: &[Migration] = &[Migration::REBUILD_INDEX, Migration::REBUILD_INDEX];
 
 /// The change from one layout to the next, in steps of bounded size.
 #[derive(Debug, Clone, Copy)]

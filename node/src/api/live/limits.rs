@@ -39,3 +39,5 @@ pub const CANDIDATE_BYTES_MAX: usize = 16 * 1024;
 pub const CANDIDATE_TEXT_BYTES_MAX: usize = 1024;
 /// Longest id that a source may give a hit, in bytes. Its encrypted form must be short enough for a remote id.
 pub const HIT_ID_BYTES_MAX: usize = 128;
+/// Further readings of one query that a source is asked for.
+pub const READINGS_MAX: usize = 4;

@@ -1,6 +1,9 @@
 //! The part of a query that a live source gets.
 
-use alert_core::pb::{self, Leg};
+use alert_core::{
+    pb::{self, Leg},
+    search::readings,
+};
 
 const LEGS: [Leg; 4] = [Leg::Document, Leg::Person, Leg::Vehicle, Leg::Object];
 
@@ -26,4 +29,36 @@ pub fn for_source(query: &pb::Query, source: &pb::LiveSource) -> Option<pb::Quer
     let is_unrestricted = query.legs.is_empty() && LEGS.into_iter().all(runs);
     let legs = LEGS.into_iter().filter(|leg| !is_unrestricted && runs(*leg)).map(|leg| leg as i32).collect();
     Some(pb::Query { legs, mrz_with_coincidences: query.mrz_with_coincidences, ..input })
+}
+
+/// The names and numbers within the texts of `query`, which a source may not read. The n-th query has the n-th
+/// reading of each field. Cut readings are guesses, and are not sent.
+pub fn other_readings(query: &pb::Query) -> Vec<pb::Query> {
+    let nth = |n: usize| {
+        let (mut other, mut is_new) = (query.clone(), false);
+        let mut numbers = vec![&mut other.any_number];
+        numbers.extend(other.document.as_mut().map(|it| &mut it.number));
+        numbers.extend(other.object.as_mut().map(|it| &mut it.number));
+        if let Some(vehicle) = &mut other.vehicle {
+            numbers.extend([&mut vehicle.vin, &mut vehicle.engine_number]);
+            numbers.extend(vehicle.plate.as_mut().map(|it| &mut it.number));
+        }
+        if let Some(person) = &mut other.person {
+            numbers.push(&mut person.national_number);
+            let names = readings::names(&Vec::from_iter(person.names.iter().map(String::as_str)));
+            if let Some(name) = names.into_iter().nth(n) {
+                (person.names, is_new) = (vec![name], true);
+            }
+            is_new |=
+                person.birth_date.take_if(|it| readings::is_placeholder_date(it.year, it.month, it.day)).is_some()
+                    && n == 0;
+        }
+        for text in numbers {
+            if let Some(number) = readings::numbers(text).into_iter().filter(|it| !it.is_cut).nth(n) {
+                (*text, is_new) = (number.text, true);
+            }
+        }
+        is_new.then_some(other)
+    };
+    (0..=super::limits::READINGS_MAX).map_while(nth).collect()
 }

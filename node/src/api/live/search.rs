@@ -9,7 +9,7 @@ use futures::future::{try_join, try_join_all};
 
 use super::{
     entitled,
-    limits::CANDIDATES_MAX,
+    limits::{CANDIDATES_MAX, READINGS_MAX},
     link::{Failure, Lane},
     not_asked, passage, query,
     relay::Relay,
@@ -95,11 +95,41 @@ impl Api {
                 && let Some(query) = query::for_source(&query, source)
             {
                 let relay = Relay { api: self, call, reading, source };
-                asking.push(ask(relay, query, max_candidates.min(CANDIDATES_MAX), lane));
+                asking.push(ask_each_reading(relay, query, max_candidates.min(CANDIDATES_MAX), lane));
             }
         }
         try_join_all(asking).await
     }
+}
+
+/// The result is complete only if that of every reading is.
+async fn ask_each_reading(
+    relay: Relay<'_>,
+    query: pb::Query,
+    max_candidates: u32,
+    lane: Lane,
+) -> ApiResult<pb::SourceAnswer> {
+    let others = query::other_readings(&query);
+    let mut limit = (others.len() > READINGS_MAX).then_some("query");
+    let queries = [query].into_iter().chain(others.into_iter().take(READINGS_MAX));
+    let mut answers = try_join_all(queries.map(|query| ask(Relay { ..relay }, query, max_candidates, lane))).await?;
+    let mut all = answers.remove(answers.iter().position(|it| it.status() != pb::SourceStatus::Complete).unwrap_or(0));
+    for mut answer in answers {
+        answer.candidates.retain(|new| all.candidates.iter().all(|known| known.alert_id != new.alert_id));
+        all.candidates.extend(answer.candidates);
+        all.candidates.sort_by_key(pb::Candidate::rank);
+        all.coincidences = all.coincidences.max(answer.coincidences);
+    }
+    if all.candidates.len() > max_candidates as usize {
+        all.candidates.truncate(max_candidates as usize);
+        limit = Some("candidates");
+    }
+    if let Some(limit) = limit.filter(|_| all.status() == pb::SourceStatus::Complete) {
+        let narrow_by = "give one name or number in each field".into();
+        all.truncation = Some(pb::Truncation { limit: limit.into(), limit_value: max_candidates.into(), narrow_by });
+        all.set_status(pb::SourceStatus::Truncated);
+    }
+    Ok(all)
 }
 
 async fn ask(relay: Relay<'_>, query: pb::Query, max_candidates: u32, lane: Lane) -> ApiResult<pb::SourceAnswer> {

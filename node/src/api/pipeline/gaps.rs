@@ -110,14 +110,16 @@ impl Api {
         let mut gaps = Vec::new();
         for record in reading.rules.sources() {
             let (source, as_of_ms) = (&record.system, Some(record.synced_at_ms));
-            // A rejected entry has no label, so these roles may have had the right to it.
+            // Anybody may have had the right to an entry of an empty list, but its name may be covert.
             let may_see_any = matches!(reading.viewer.caller().role, Role::Bureau | Role::Search);
             if record.is_stale(reading.now_ms) && self.relies_on(reading, record)? {
                 let reason = format!("its last complete sync was at {}", iso_text(record.synced_at_ms));
                 gaps.push(StateGap::new(Gap::LIST_STALE, source, &reason, Stale, as_of_ms));
             } else if record.sync.rejected > 0 {
                 let is_empty = || self.has_label(reading, |label| record.covers(label, &reading.rules)).map(|has| !has);
-                if self.relies_on(reading, record)? || may_see_any && is_empty()? {
+                let relies = self.relies_on(reading, record)?;
+                if relies || is_empty()? {
+                    let source = if relies || may_see_any { source } else { "a new list" };
                     let reason = "some of its entries could not be stored";
                     gaps.push(StateGap::new(Gap::ENTRIES_REJECTED, source, reason, Unavailable, as_of_ms));
                 }

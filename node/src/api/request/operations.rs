@@ -208,7 +208,7 @@ impl Operation {
 
     /// Every read that a bureau or a partner may make reports all gaps, unless it is listed here.
     pub(in crate::api) fn gap_scope(&self) -> GapScope {
-        let without_alerts = [&VALIDATE, &GET_RULES, &LIST_SOURCES, &GET_EXCHANGE];
+        let without_alerts = [&VALIDATE, &GET_RULES, &GET_EXCHANGE];
         let hits = [&GET_HIT, &LIST_HITS, &LIST_RECENT_HITS, &LIST_HIT_CHANGES, &GET_HIT_DELIVERIES];
         if !matches!(self.kind, Kind::Read(_)) || self.outlives_agreement() || self.is_one_of(&without_alerts) {
             GapScope::None

@@ -556,3 +556,18 @@ async fn a_result_names_what_was_not_asked_unless_the_caller_may_not_know_the_so
     let restricted = pb::Query { document: document.document, legs: vec![pb::Leg::Person as i32], ..name };
     assert_eq!(warnings(restricted, &[]).await, "uk-alert-store was not asked for documents");
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_source_is_asked_for_each_number_in_a_field_and_for_no_guess() {
+    let (world, source, _) = scripted();
+    let status = async |text: &str| {
+        let remote = batch(&world, vec![pb::Query::document(text)]).await.remove(0).sources.remove(1);
+        assert_eq!(remote.candidates.len(), 1);
+        remote.status()
+    };
+    assert_eq!(status("QK 7730415 (FRA)").await, SourceStatus::Complete);
+    let mut sent = Vec::from_iter(source.requests().into_iter().map(|it| it.query.unwrap().document.unwrap().number));
+    sent.sort();
+    assert_eq!(sent, ["QK 7730415", "QK 7730415 (FRA)"]);
+    assert_eq!(status("A100001; A100002; A100003; A100004; A100005").await, SourceStatus::Truncated);
+}

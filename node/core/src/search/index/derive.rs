@@ -76,10 +76,12 @@ impl Entries {
     fn number(&mut self, identifier: &identifier::Identifier) {
         let signature = NumberSignature { label: self.label, kind: Some(identifier.kind), country: identifier.country };
         self.number_key(NumberKey::Whole, &identifier.number, signature);
-        if identifier.kind == NumberKind::Vin
-            && let Some(tail) = number::vin_tail(&identifier.number)
-        {
-            self.number_key(NumberKey::VinTail, &tail, signature);
+        identifier.parts.iter().for_each(|part| self.number_key(NumberKey::Part, &part.number, signature));
+        if identifier.kind == NumberKind::Vin {
+            let parts = identifier.parts.iter().filter(|part| !part.is_cut).map(|part| &part.number);
+            for tail in parts.chain([&identifier.number]).filter_map(|vin| number::vin_tail(vin)) {
+                self.number_key(NumberKey::VinTail, &tail, signature);
+            }
         }
         if let Some(to) = &identifier.range_to {
             // No block leads to it where the range crosses a letter.

@@ -1,5 +1,6 @@
 //! An alert's names, each with the personal details recorded under that name.
 
+use alert_base::readings;
 use smallvec::SmallVec;
 
 use super::name_entry::Traits;
@@ -84,7 +85,7 @@ pub fn name_forms(section: &pb::IdentitySection, normaliser: Normaliser) -> Vec<
     let persons = section.identities.iter().map(|person| {
         let identity = Identity {
             kind: kind(&person.kind),
-            dates: person.birth_dates.iter().flat_map(BirthDate::all).collect(),
+            dates: dates(&person.birth_dates),
             gender: gender(kind(&person.gender)),
             nationalities: person.nationalities.iter().map(|party| Country::new(&party.code)).collect(),
             is_organisation: false,
@@ -100,13 +101,25 @@ pub fn name_forms(section: &pb::IdentitySection, normaliser: Normaliser) -> Vec<
     for (identity, names) in identities.iter().zip(names) {
         for name in names {
             let parts = name.parts.iter().map(|part| (kind(&part.kind), part.text.as_str()));
-            let tokens = tokens_of(parts, &name.full_text, normaliser);
+            let (texts, tokens) = tokens_of(parts, &name.full_text, normaliser);
             if !tokens.is_empty() {
                 forms.push(identity.form(tokens, name.origin() == pb::NameOrigin::Generated));
+            }
+            // "Orlend & Sons (UK)" is one name.
+            if !identity.is_organisation {
+                let others = readings::names(&texts).into_iter().map(|text| normaliser.tokens(&[&text]));
+                forms.extend(others.filter(|tokens| !tokens.is_empty()).map(|tokens| identity.form(tokens, true)));
             }
         }
     }
     forms
+}
+
+/// A placeholder contradicts no date.
+fn dates(given: &[pb::BirthDate]) -> Dates {
+    let is_placeholder = |date: &pb::BirthDate| readings::is_placeholder_date(date.year, date.month, date.day);
+    let unknown = given.iter().any(is_placeholder).then_some(BirthDate::UNKNOWN);
+    unknown.into_iter().chain(given.iter().flat_map(BirthDate::all)).collect()
 }
 
 /// Of a value of the list "gender": b'M', b'F', or 0 when unknown or neither.
@@ -122,13 +135,13 @@ fn kind(code: &Option<pb::Code>) -> &str {
     code.as_ref().map_or("", |code| code.value.as_str())
 }
 
-/// The tokens of a name, by its `parts` (kind and text), or by its full text where these have none.
+/// The texts and tokens of a name, by its `parts` (kind and text), or by its full text where these have none.
 fn tokens_of<'a>(
     parts: impl Iterator<Item = (&'a str, &'a str)>,
-    full_text: &str,
+    full_text: &'a str,
     normaliser: Normaliser,
-) -> Vec<Token> {
+) -> (SmallVec<[&'a str; 8]>, Vec<Token>) {
     let parts: SmallVec<[&str; 8]> = parts.filter(|(kind, _)| *kind != "title").map(|(_, text)| text).collect();
     let tokens = normaliser.tokens(&parts);
-    if tokens.is_empty() { normaliser.tokens(&[full_text]) } else { tokens }
+    if tokens.is_empty() { (smallvec::smallvec![full_text], normaliser.tokens(&[full_text])) } else { (parts, tokens) }
 }

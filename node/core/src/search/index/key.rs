@@ -125,6 +125,8 @@ pub enum NumberKey {
     VinTail = b't',
     /// A block of a range: a number whose last digits are open.
     Block = b'r',
+    /// A number within the text of a field.
+    Part = b'p',
 }
 
 /// The hash of a number in keys: the same for all that look alike.

@@ -36,6 +36,8 @@ const OTHER_KIND_CHARS_MIN: usize = 5;
 const COUNTRY_UNKNOWN: u32 = 100;
 /// What another country takes. Only the exact number matches then.
 const COUNTRY_DIFFERS: u32 = 2_500;
+/// What a series or a check digit takes that only one side has.
+const PART_OF_NUMBER: u32 = 1_500;
 /// What another type of document takes.
 const DOCUMENT_TYPE: u32 = 500;
 /// What another make of a vehicle takes, for plates are cloned; or another model of anything, or calibre.
@@ -84,9 +86,11 @@ pub fn gather(session: &mut Session<'_>, query: &NumberQuery) -> Result<Vec<Tail
 fn hashes(query: &NumberQuery) -> Vec<[u8; 8]> {
     let mut hashes = Vec::with_capacity(16);
     let mut add = |what: NumberKey, number: &str| {
-        let hash = key::number_hash(what, number);
-        if !hashes.contains(&hash) {
-            hashes.push(hash);
+        let part = (matches!(what, NumberKey::Whole)).then_some(NumberKey::Part);
+        for hash in [what].into_iter().chain(part).map(|what| key::number_hash(what, number)) {
+            if !hashes.contains(&hash) {
+                hashes.push(hash);
+            }
         }
     };
     add(NumberKey::Whole, &query.number);
@@ -129,17 +133,24 @@ pub fn score(
     objects: &pb::ObjectSection,
 ) -> Option<NumberScore> {
     let mut best: Option<NumberScore> = None;
-    for identifier in identifier::of_sections(Some(identities), Some(objects), query.normaliser) {
-        if let Some(scored) = compare(query, &identifier)
-            && best.as_ref().is_none_or(|best| scored.score > best.score)
-        {
-            best = Some(scored);
+    for mut identifier in identifier::of_sections(Some(identities), Some(objects), query.normaliser) {
+        let whole = compare(query, &identifier, query.is_cut);
+        let parts = std::mem::take(&mut identifier.parts).into_iter().filter(|part| !(part.is_cut && query.is_cut));
+        let parts = parts.filter_map(|part| {
+            let scored =
+                compare(query, &Identifier { number: part.number, ..identifier.clone() }, part.is_cut || query.is_cut)?;
+            Some(if part.is_cut { NumberScore { title: identifier.number.clone(), ..scored } } else { scored })
+        });
+        for scored in whole.into_iter().chain(parts) {
+            if best.as_ref().is_none_or(|best| scored.score > best.score) {
+                best = Some(scored);
+            }
         }
     }
     best
 }
 
-fn compare(query: &NumberQuery, identifier: &Identifier) -> Option<NumberScore> {
+fn compare(query: &NumberQuery, identifier: &Identifier, is_cut: bool) -> Option<NumberScore> {
     let is_foreign = query.country.conflicts(identifier.country);
     if !query.may_be(identifier.kind) || is_foreign && query.only_country {
         return None;
@@ -159,6 +170,13 @@ fn compare(query: &NumberQuery, identifier: &Identifier) -> Option<NumberScore> 
     let differs =
         |asked: &str, known: &str| !asked.is_empty() && !known.is_empty() && !asked.eq_ignore_ascii_case(known);
     let other_class = differs(&query.object_class, &identifier.object_class);
+    if is_cut {
+        // A guess leaves no room for a second difference.
+        if asked != identifier.number || is_foreign || other_class || !query.expects(identifier.kind) {
+            return None;
+        }
+        take(explain::PART_OF_NUMBER, PART_OF_NUMBER);
+    }
     if !query.expects(identifier.kind) || other_class {
         if asked.chars().count() < OTHER_KIND_CHARS_MIN {
             return None;

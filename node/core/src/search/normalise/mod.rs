@@ -8,6 +8,7 @@ pub mod date;
 pub mod name;
 pub mod number;
 pub mod number_forms;
+pub mod parts;
 pub mod phonetic;
 pub mod retyped;
 pub mod scripts;

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use super::{name::Token, phonetic::key, variants};
+use super::{name::Token, phonetic::key};
 
 /// What they write for a name that is not known, beside rows of X.
 const PLACEHOLDERS: [&str; 8] = ["FNU", "LNU", "NFN", "NLN", "NMN", "NXX", "UNK", "UNKNOWN"];
@@ -37,40 +37,6 @@ fn is_placeholder(word: &str) -> bool {
 fn says_no_name(text: &str) -> bool {
     let kind = text.strip_prefix("NO").and_then(|text| text.strip_suffix("NAME"));
     kind.is_some_and(|kind| KINDS_OF_NAME.contains(&kind))
-}
-
-/// Titles that airlines write onto the last given name. With `true`, names end so too: WILLIAMS, ALEXANDR.
-const TITLES_WRITTEN_ON: [(&str, bool); 6] =
-    [("MSTR", false), ("MISS", false), ("MRS", false), ("MR", false), ("MS", true), ("DR", true)];
-
-/// A name as it is asked for, and the title that an airline wrote onto its end, if one did: SMITH/JOHNMR is SMITH/JOHN and MR.
-/// Neighbours are sought as one word too, so whoever is called like that is found all the same.
-pub fn title_apart(name: &str) -> [&str; 2] {
-    let name = name.trim_end();
-    let word = name.rsplit(|letter: char| !letter.is_alphabetic()).next().unwrap_or_default().to_ascii_uppercase();
-    let title = TITLES_WRITTEN_ON.iter().find(|(title, ends_names)| has_title(&word, title, *ends_names));
-    let (name, title) = name.split_at(name.len() - title.map_or(0, |(title, _)| title.len()));
-    [name, title]
-}
-
-/// What Arabic names are written as one word with: ALBADR is AL-BADR, and not ALBA with a title.
-const WRITTEN_BEFORE: [&str; 6] = ["AL", "EL", "BEN", "BIN", "ABU", "ABOU"];
-
-/// `title` stands behind a given name, as far as the table of variants and the length of the rest tell.
-fn has_title(word: &str, title: &str, ends_names: bool) -> bool {
-    let Some(given) = word.strip_suffix(title).filter(|_| word.is_ascii()) else { return false };
-    let is_name = |word: &str| !variants::groups(word).is_empty();
-    let is_joined = WRITTEN_BEFORE.into_iter().any(|first| word.strip_prefix(first).is_some_and(is_name));
-    // WILLIAMS is a name, and GRIMMS is of GRIMM.
-    if is_joined || is_name(word) || word.strip_suffix('S').is_some_and(is_name) {
-        return false;
-    }
-    match (is_name(given) || is_placeholder(given), ends_names) {
-        (true, false) => given.len() >= 3,
-        (true, true) => given.len() >= 4,
-        (false, false) => given.len() >= 5,
-        (false, true) => false,
-    }
 }
 
 /// More neighbours than this are one word only where these are all names of somebody, or all but the first or last.
@@ -127,31 +93,7 @@ mod tests {
     }
 
     #[test]
-    fn a_title_is_taken_off_a_name_and_off_nothing_else() {
-        for (written, parts) in [
-            ("SMITH/JOHNMR", ["SMITH/JOHN", "MR"]),
-            ("Jones/Marymrs ", ["Jones/Mary", "mrs"]),
-            ("KHAN/ALIMSTR", ["KHAN/ALI", "MSTR"]),
-            ("KHAN/ALIMR", ["KHAN/ALI", "MR"]),
-            ("ANNMISS", ["ANN", "MISS"]),
-            ("JOHNDR", ["JOHN", "DR"]),
-            ("SMITH/JANEMS", ["SMITH/JANE", "MS"]),
-            ("OKAFOR/OLUWADAMILAREMR", ["OKAFOR/OLUWADAMILARE", "MR"]),
-            ("SUHARTO/FNUMR", ["SUHARTO/FNU", "MR"]),
-        ] {
-            assert_eq!(title_apart(written), parts);
-        }
-        for name in
-            ["Omar", "Emir", "Amr", "Zamr", "Elnemr", "John Williams", "Grimms", "Timms", "Alexandr", "Khodr", ""]
-        {
-            assert_eq!(title_apart(name), [name, ""]);
-        }
-        for name in ["Hassan Albadr", "ELSADR", "ALAMR", "Benamr", "Binamr", "Abouamr"] {
-            assert_eq!(title_apart(name), [name, ""]);
-        }
-    }
 
-    #[test]
     fn many_names_are_one_word_only_where_these_are_nearly_all() {
         assert!(runs(0).chain(runs(1)).next().is_none());
         assert_eq!(runs(4).collect::<Vec<_>>(), [0..2, 1..3, 2..4, 0..3, 1..4, 0..4]);

@@ -13,6 +13,7 @@ use super::{
         date::Date,
         name::Token,
         number::{self, NumberKind},
+        parts::Part,
     },
 };
 use crate::{
@@ -92,6 +93,8 @@ pub struct NumberQuery {
     pub leg: Leg,
     /// As [`Normaliser::plain`] gives it.
     pub number: String,
+    /// True for a [cut](alert_base::readings::Number::is_cut) part of the text that was asked.
+    pub is_cut: bool,
     /// The same number with more or fewer zeros, which spreadsheets drop and add.
     pub with_other_zeros: Vec<String>,
     /// The kinds that count as asked for; empty = all that the leg expects.
@@ -131,6 +134,7 @@ impl NumberQuery {
             normaliser,
             leg,
             number: normaliser.plain(text),
+            is_cut: false,
             with_other_zeros: Vec::new(),
             kinds: Vec::new(),
             only_leg: false,
@@ -147,6 +151,12 @@ impl NumberQuery {
             listed: Vec::new(),
             notes: Vec::new(),
         }
+    }
+
+    /// The same query for a number within its text.
+    pub(super) fn for_part(&self, Part { number, is_cut }: Part) -> Self {
+        let with_other_zeros = if is_cut { Vec::new() } else { typed::with_other_zeros(&number, &number) };
+        Self { number, is_cut, with_other_zeros, ..self.clone() }
     }
 
     /// True if the number may be a VIN or its last eight characters.

@@ -1,8 +1,10 @@
 //! Converts `pb::Query` to [`ParsedQuery`]. Every searchable part is kept, and all validation errors are reported at
 //! once.
 
+mod readings;
 mod zone;
 
+use alert_base::readings::is_placeholder_date;
 use prost::Message;
 
 use super::{Gap, Leg, NumberQuery, ParsedQuery, PersonQuery, typed};
@@ -21,7 +23,7 @@ use crate::{
             date::Date,
             name::effective,
             number::{NumberKind, VIN_CHARS, VIN_TAIL_CHARS},
-            retyped, written,
+            retyped,
         },
     },
 };
@@ -158,7 +160,7 @@ impl Parser {
         let mut number = NumberQuery { only_leg: self.explicit, ..NumberQuery::new(self.parsed.normaliser, leg, text) };
         number.with_other_zeros = typed::with_other_zeros(text, &number.number);
         if number.number.is_empty() {
-            self.fault(path, "NO_CONTENT", "must contain a letter or a digit");
+            self.refuse(path, "NO_CONTENT", "must contain a letter or a digit");
             return None;
         }
         self.runs(leg).then_some(number)
@@ -168,9 +170,12 @@ impl Parser {
         if let Some(mut number) = self.number(Leg::Document, "query.document.number", &document.number) {
             number.country = self.party("query.document.issuing_country", document.issuing_country.as_ref());
             number.document_type = value(&document.r#type);
-            self.parsed.numbers.push(number);
+            if typed::is_remark(&document.number) {
+                self.parsed.gaps.push(Gap::unless_found("give the document's number, not a remark"));
+            }
+            self.add_number(number, &document.number);
         } else if document.number.is_empty() {
-            self.fault("query.document.number", "REQUIRED", "a document search needs a number");
+            self.refuse("query.document.number", "REQUIRED", "a document search needs a number");
         }
     }
 
@@ -179,7 +184,7 @@ impl Parser {
         if let Some(mut number) = self.number(Leg::Person, "query.person.national_number", &person.national_number) {
             number.kinds = vec![NumberKind::NationalNumber];
             number.national_kinds = person.national_number_kinds.iter().map(|kind| kind.value.clone()).collect();
-            self.parsed.numbers.push(number);
+            self.add_number(number, &person.national_number);
         }
         if let Some(date) = &person.birth_date {
             self.birth_date(date);
@@ -198,13 +203,13 @@ impl Parser {
                 out and mark the names as cut";
             return self.refuse(&format!("{PATH}.names"), "WILDCARD", message);
         }
-        let names: Vec<&str> = person.names.iter().flat_map(|name| written::title_apart(name)).collect();
+        let names: Vec<&str> = person.names.iter().map(String::as_str).collect();
         let mut tokens = self.parsed.normaliser.tokens(&names);
         if tokens.is_empty() {
             if person.names.iter().any(|name| !name.trim().is_empty()) {
-                self.fault(&format!("{PATH}.names"), "NO_CONTENT", "contain no searchable name");
+                self.refuse(&format!("{PATH}.names"), "NO_CONTENT", "contain no searchable name");
             } else if person.national_number.is_empty() {
-                self.fault(&format!("{PATH}.names"), "REQUIRED", "a person search needs a name or a national number");
+                self.refuse(&format!("{PATH}.names"), "REQUIRED", "a person search needs a name or a national number");
             }
             return;
         }
@@ -243,11 +248,19 @@ impl Parser {
             if person.names_may_be_cut && !is_dated {
                 self.parsed.gaps.push(Gap::unless_found("give one whole name, or the full date of birth"));
             }
-            self.add_person(plain.clone(), &names);
+            self.add_names(&plain, &names);
+            if person.birth_date.is_some_and(|date| is_placeholder_date(date.year, date.month, date.day)) {
+                self.warn(
+                    &format!("{PATH}.birth_date"),
+                    "UNUSUAL",
+                    "may stand for an unknown date: searched with and without it",
+                );
+                self.add_names(&PersonQuery { birth_date: Date::UNKNOWN, ..plain.clone() }, &names);
+            }
             if let Some(text) = typed::without_numbers(&names) {
                 self.warn(&format!("{PATH}.names"), "UNUSUAL", "have a number: searched with and without it");
                 self.parsed.gaps.push(Gap::unless_found("give dates and numbers in their own fields, not in the name"));
-                self.add_person(PersonQuery { tokens: self.parsed.normaliser.tokens(&[&text]), ..plain }, &[&text]);
+                self.add_reading(&plain, &text);
             }
         }
     }
@@ -298,7 +311,7 @@ impl Parser {
                 vin.notes.push("check digit of the vehicle identification number failed".into());
             }
             (vin.make, vin.model) = (make.clone(), model.clone());
-            self.parsed.numbers.push(vin);
+            self.add_number(vin, &vehicle.vin);
         }
         if let Some(plate) = &vehicle.plate
             && let Some(mut number) = self.number(Leg::Vehicle, "query.vehicle.plate.number", &plate.number)
@@ -306,16 +319,16 @@ impl Parser {
             number.kinds = vec![NumberKind::Plate];
             number.country = self.party("query.vehicle.plate.country", plate.country.as_ref());
             (number.make, number.model) = (make.clone(), model.clone());
-            self.parsed.numbers.push(number);
+            self.add_number(number, &plate.number);
         }
         if let Some(mut engine) = self.number(Leg::Vehicle, "query.vehicle.engine_number", &vehicle.engine_number) {
             engine.kinds = vec![NumberKind::VehicleEngine, NumberKind::EngineSerial];
             (engine.make, engine.model) = (make, model);
-            self.parsed.numbers.push(engine);
+            self.add_number(engine, &vehicle.engine_number);
         }
         let plate = vehicle.plate.as_ref().map_or("", |plate| plate.number.as_str());
         if vehicle.vin.is_empty() && plate.is_empty() && vehicle.engine_number.is_empty() {
-            self.fault("query.vehicle", "REQUIRED", "a vehicle search needs a VIN, plate or engine number");
+            self.refuse("query.vehicle", "REQUIRED", "a vehicle search needs a VIN, plate or engine number");
         }
     }
 
@@ -341,9 +354,9 @@ impl Parser {
                     "the check digit of the container number does not match",
                 );
             }
-            self.parsed.numbers.push(number);
+            self.add_number(number, &object.number);
         } else if object.number.is_empty() {
-            self.fault("query.object.number", "REQUIRED", "an object search needs a number");
+            self.refuse("query.object.number", "REQUIRED", "an object search needs a number");
         }
     }
 
@@ -367,11 +380,11 @@ impl Parser {
         self.explicit = explicit;
         let Some(number) = number else { return };
         if !explicit {
-            self.parsed.numbers.push(number);
+            self.add_number(number, text);
             return;
         }
         for leg in self.legs.clone() {
-            self.parsed.numbers.push(NumberQuery { leg, only_leg: true, ..number.clone() });
+            self.add_number(NumberQuery { leg, only_leg: true, ..number.clone() }, text);
         }
     }
 

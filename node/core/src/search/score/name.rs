@@ -155,7 +155,10 @@ impl<'a> AskedName<'a> {
         let (respaced, rivals) = (spacing::respaced(self.tokens, record, profile), by_words.rivals_of_joins());
         let by_words = self.judge(record, by_words, profile);
         let is_poor = by_words.as_ref().is_none_or(|score| score.points < spacing::A_LETTER_OFF);
-        let mistyped = is_poor.then(|| spacing::a_letter_off(self.tokens, record)).flatten();
+        // A match with an extra word counts without a date too, which this one does not.
+        let may_be_attached = by_words.as_ref().is_some_and(|score| !score.has_extra_word);
+        let attached = || may_be_attached.then(|| spacing::with_attached_letters(self.tokens, record))?;
+        let mistyped = is_poor.then(|| spacing::a_letter_off(self.tokens, record).or_else(attached)).flatten();
         let others = [respaced, mistyped.into_iter().collect(), rivals].into_iter().filter(|first| !first.is_empty());
         let judge = |first| self.judge(record, self.assign(first, record, may_be_cut, profile), profile);
         others.filter_map(judge).fold(by_words, |best, other| {

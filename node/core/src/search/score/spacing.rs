@@ -104,6 +104,29 @@ fn same_letters(one: &[Token], other: &[Token], letters: impl Fn(&Token) -> &str
     Some(words)
 }
 
+/// Two names that differ by letters attached to one word, as an unlisted title is: JAN DREVIK and JANADT DREVIK. One
+/// side may have further names.
+pub fn with_attached_letters(query: &[Token], record: &[Token]) -> Option<Pairing> {
+    fn own<'t>(name: &'t [Token], other: &[Token]) -> SmallVec<[&'t str; 4]> {
+        effective(name)
+            .filter(|word| other.iter().all(|it| it.base != word.base))
+            .map(|word| word.original.as_str())
+            .collect()
+    }
+    let (asked, known) = (own(query, record), own(record, query));
+    let is_longer = |long: &str, short: &str| {
+        let extra = long.len().saturating_sub(short.len());
+        long.is_ascii()
+            && extra > 1
+            && (long.starts_with(short) || short.len() > 2 && extra <= 4 && long.ends_with(short))
+    };
+    let is_attached = asked.len() < effective(query).count()
+        && asked.len().min(known.len()) == 1
+        && asked.iter().any(|one| known.iter().any(|other| is_longer(one, other) || is_longer(other, one)));
+    let (query, record) = (Places::run(0..query.len()), Places::run(0..record.len()));
+    is_attached.then_some(Pairing { points: A_LETTER_OFF, how: explain::TYPING_ERROR, query, record })
+}
+
 /// Two whole names one typing error apart, in the characters that were typed: GU KUNSHI and GUO KUNSHI, ثاقب ان and ثاقب خان, 项蕾倩 and 项倩蕾. Word by
 /// word that may be too much: the word is short, or the character is several of our letters, or it moves the place where the name is divided.
 pub fn a_letter_off(query: &[Token], record: &[Token]) -> Option<Pairing> {

@@ -29,7 +29,7 @@ const STRONG: i32 = 6 * BIT;
 /// With this `coincidence_ppm_max`, candidates are shown from a weight of zero. Each doubling takes one bit off.
 const PPM_AT_ZERO: u64 = 8_000;
 /// The least weight, in bits, with which a person who was left out is worth a second look.
-pub(crate) const SECOND_LOOK_BITS: i32 = -5;
+pub(crate) const SECOND_LOOK_BITS: i32 = -7;
 /// Names come in cultures, so each name after the rarest says less than its frequency suggests.
 const DEPENDENCE: i32 = 3 * BIT;
 /// Added to the number of alerts. In a nearly empty store every name would otherwise look common.

@@ -278,3 +278,106 @@ fn an_mrz_that_was_not_understood_is_not_fully_searched() {
         assert_eq!(answer(&text).truncation, None, "{text}");
     }
 }
+
+#[test]
+fn a_number_is_found_within_the_text_of_a_query_or_a_record() {
+    let check_digit = crate::alert::check_digit::icao_9303("QK7730415").unwrap();
+    let texts = "# (FRA)|Passport #|ppt #|FRA#|#FRA|PASSPORT#|TR5520871/#|TR5520871 #|# exp 01/02/2030|#%|#%FRA|#-%|\
+        #FRANCE|#GB|护照#|QK: 7730415 FR|7730415 series QK|\
+        QK No. 7730415|series QK, number 7730415|7730415 or #|TR5520871 (old: #)";
+    for text in texts.replace('#', "QK7730415").replace('%', &check_digit.to_string()).split('|') {
+        for (stored, asked) in [(text, "QK7730415"), ("QK7730415", text), (text, "QK7730415 (lost)")] {
+            for query in [document(asked, "FR"), any(asked)] {
+                assert_eq!(search(passport(stored, "FR"), query).found.len(), 1, "{stored} by {asked}");
+            }
+        }
+    }
+    for stored in ["QX11 AAB / QX22 BBC", "QX11 AAB QX22 BBC", "Ford QX22 BBC (GB)", "GB-QX22BBC"] {
+        assert_eq!(search(vehicle("", stored, ""), any("QX22BBC")).found.len(), 1, "{stored}");
+    }
+}
+
+#[test]
+fn a_short_or_grouped_number_or_a_ship_is_found_among_words() {
+    let boat = pb::object::Detail::Boat(pb::Boat { name: "Morvane Dawn".into(), ..Default::default() });
+    for (alert, texts) in [
+        (passport("648201937", "GB"), "648 201 937 exp 2031|No648201937|P648201937|648 201 937 561 203 948"),
+        (vehicle("", "A1 XQ", ""), "A1 XQ/AB12 CDE|A1 XQ and AB12 CDE|A1 XQ GB|BMW A1 XQ"),
+        (object_alert("boat", boat), "Tanker Morvane Dawn V.123|Morvane Dawn (IMO 1234567)"),
+    ] {
+        texts.split('|').for_each(|text| assert_eq!(search(alert.clone(), any(text)).found.len(), 1, "{text}"));
+    }
+}
+
+#[test]
+fn any_attached_letters_are_forgiven_beside_the_exact_date() {
+    let born = Some(date(1983, 4, 21));
+    for text in ["DREVIK JANADT", "DREVIK/JANMONSIEUR", "PANJAN DREVIK"] {
+        for (stored, asked) in [(text, "Jan Drevik"), ("Jan Drevik", text), ("Jan Olof Drevik", text)] {
+            assert_eq!(search(person(stored, born), named(by_name(asked, born))).found.len(), 1, "{stored} by {asked}");
+        }
+    }
+}
+
+#[test]
+fn a_missing_series_gives_a_possible_match_and_another_series_none() {
+    let found = |asked| search(passport("75 9104826", "RU"), document(asked, "RU")).found;
+    assert_eq!(found("9104826")[0].grade, crate::search::Grade::Possible);
+    assert_eq!([found("76 9104826"), found("9I04826")], [[], []]);
+}
+
+#[test]
+fn a_name_is_found_within_the_text_of_a_query_or_a_record() {
+    let is_found = |stored, asked| {
+        let born = Some(date(1992, 8, 17));
+        [born, None]
+            .iter()
+            .all(|asked_date| search(person(stored, born), named(by_name(asked, *asked_date))).found.len() == 1)
+    };
+    for (text, name) in [
+        ("Edita Solvaska (née Brenkova)", "Edita Jolana Brenkova"),
+        ("Nerys Wilbrook formerly Tayleur", "Nerys Louise Tayleur"),
+        ("Pim Orlend; Edda Harnwick", "Edda Ruth Harnwick"),
+        ("TZOU MEIMDM", "Mei Tzou"),
+    ] {
+        assert!(is_found(text, name) && is_found(name, text), "{text}");
+    }
+    for asked in ["TZOU/MEIMS", "MEIDR TZOU", "MRSMEI TZOU", "TZOU MEISGT"] {
+        assert!(is_found("Mei Tzou", asked), "{asked}");
+    }
+}
+
+#[test]
+fn a_placeholder_clears_nobody() {
+    let (real, none) = (Some(date(1987, 11, 23)), Some(date(1900, 1, 1)));
+    for (recorded, born) in [(real, none), (none, real)] {
+        assert_eq!(search(person("Imogen Pelloway", recorded), named(by_name("Imogen Pelloway", born))).found.len(), 1);
+    }
+    for query in [
+        document("see attached", ""),
+        document("see page 2", ""),
+        pb::Query { any_number: "AB1234567".into(), ..document("", "") },
+        document("XXXXX0426", ""),
+        any("000000000"),
+        named(by_name("Harrowmere TBA", real)),
+        named(by_name("Aa Bb Cc Dd Ee Ff Gg Hh Ii Jj Kk Ll Imogen Pelloway", real)),
+        pb::Query { any_number: "AB1234567".into(), ..named(by_name("FNU LNU", real)) },
+    ] {
+        assert!(is_incomplete(&search(person("Imogen Pelloway", real), query.clone())), "{query:?}");
+    }
+}
+
+#[test]
+fn fillers_that_were_read_as_letters_hide_no_name() {
+    for (stored, names) in [
+        ("Imogen Pelloway", format!("{:K<39}", "PELLOWAY<<IMOGEN")),
+        ("Imogen Pelloway", format!("{:C<39}", "PELLOWAY<<IMOGEN")),
+        ("Imogen Pelloway", format!("{:<<39}", "PELLOWAYKKIMOGEN")),
+        ("Imogen Ruth Pelloway", format!("{:<<39}", "PELLOWAY<<IMOGENK<KLK<<KKC")),
+        ("Imogen Ruth Pelloway", format!("{:K<39}", "PELLOWAYKKIMOGENKRUTH")),
+        ("Annik Pelloway", format!("{:K<39}", "PELLOWAY<<ANNIK")),
+    ] {
+        let answer = search(person(stored, Some(date(1987, 11, 23))), zone(&format!("P<GBR{names}\n{LINE_2}")));
+        assert_eq!(answer.found.len(), 1, "{names}");
+    }
+}

@@ -5,7 +5,12 @@
 
 use std::ops::Range;
 
-use super::{Plan, filter::Overlap, marks::Mark, words::Words};
+use super::{
+    Plan,
+    filter::{ByWord, Overlap},
+    marks::Mark,
+    words::Words,
+};
 use crate::search::{
     names::segment::{Row, Segment},
     normalise::name::TOKENS_MAX,
@@ -13,6 +18,7 @@ use crate::search::{
         assign::{Pairings, Places},
         bound::Bound,
         person::Scorer,
+        spacing::with_attached_letters,
     },
 };
 
@@ -159,6 +165,12 @@ impl<'a, 's: 'a> Scan<'a, 's> {
         }
         let marks = &mut [Mark::default(); TOKENS_MAX][..length];
         marks.iter_mut().zip(row.words).for_each(|(mark, word)| *mark = self.words.marks.get(*word));
+        if dated == Dated::Exact && marks.iter().any(|mark| mark.is(Mark::CLOSE)) {
+            let name = ByWord::from_iter(row.words.iter().map(|word| self.segment.words[*word as usize].token.clone()));
+            if with_attached_letters(&self.scorer.query.tokens, &name).is_some() {
+                return self.survivors.push(Survivor { row, dated, unrelated: Places::default(), distance: 1 });
+            }
+        }
         let overlap = filter.overlap(marks);
         if !is_enough(overlap, dated) {
             return;

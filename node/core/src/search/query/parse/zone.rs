@@ -99,7 +99,8 @@ impl Parser {
             notes: notes.to_vec(),
         };
         if self.runs(Leg::Person) {
-            self.add_person(person, &words);
+            self.add_person(person.clone(), &words);
+            self.add_without_fillers(&person, &zone.primary, &zone.secondary);
         }
     }
 }

@@ -1,0 +1,28 @@
+//! The names and numbers within the text of one field, such as "QK7730415 (FRA)" or "Brown (née Quenneby)".
+//!
+//! The node indexes and searches these readings beside the text as written. So a change of a rule needs a migration
+//! that rebuilds the index.
+
+mod name;
+mod number;
+
+pub use name::{is_link, is_placeholder_name, is_title, names, untitled};
+pub use number::{Number, craft_names, is_placeholder_number, numbers};
+
+/// The letters and digits, in capitals.
+pub fn compact(text: &str) -> String {
+    text.chars().filter(|next| next.is_alphanumeric()).flat_map(char::to_uppercase).collect()
+}
+
+/// True for a date that programs write when they have none, such as 1 January 1900.
+pub fn is_placeholder_date(year: Option<u32>, month: Option<u32>, day: Option<u32>) -> bool {
+    matches!(
+        (year, month, day),
+        (Some(1899), Some(12), Some(30 | 31)) | (Some(..=1901), None | Some(1), None | Some(1))
+    )
+}
+
+/// True for a promise of a value, in [`compact`] form.
+fn is_promise(key: &str) -> bool {
+    matches!(key, "TBA" | "TBC" | "TBD" | "TBN" | "TOBEADVISED" | "TOBECONFIRMED" | "TOFOLLOW" | "DITTO" | "ASABOVE")
+}

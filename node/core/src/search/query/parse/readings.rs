@@ -1,0 +1,111 @@
+//! Adds the further readings of a query's names and numbers, and a gap for text that stands for no value.
+
+use alert_base::readings;
+
+use super::Parser;
+use crate::{
+    limits::QUERY_TOKENS_MAX,
+    search::{
+        normalise::{
+            date::Date,
+            parts::{self, PARTS_MAX},
+            text, variants,
+        },
+        query::{Gap, Leg, NumberQuery, PersonQuery},
+    },
+};
+
+/// Each reading of a name costs a search.
+const NAMES_MAX: usize = 12;
+/// Scanners read the filler of an MRZ as one of these.
+const MISREAD_FILLERS: [char; 6] = ['K', 'C', 'L', 'S', 'E', 'X'];
+
+impl Parser {
+    /// Adds `whole`, which was read from `text`, and each number within that text.
+    pub(super) fn add_number(&mut self, whole: NumberQuery, text: &str) {
+        let mut parts = parts::of(text, whole.normaliser);
+        let is_craft = whole.leg == Leg::Any
+            || whole.leg == Leg::Object && matches!(&*whole.object_class, "" | "boat" | "aircraft");
+        if is_craft && !text.chars().all(char::is_alphanumeric) {
+            for number in readings::craft_names(text).iter().map(|name| whole.normaliser.plain(name)) {
+                if number != whole.number && parts.iter().all(|part| part.number != number) {
+                    parts.push(parts::Part { number, is_cut: true });
+                }
+            }
+        }
+        if parts.len() > PARTS_MAX {
+            self.parsed.gaps.push(Gap::always("give fewer numbers in one field"));
+        }
+        if readings::is_placeholder_number(text) {
+            self.parsed.gaps.push(Gap::unless_found("give the number itself, not a placeholder"));
+        }
+        let parts = Vec::from_iter(parts.into_iter().take(PARTS_MAX).map(|part| whole.for_part(part)));
+        self.parsed.numbers.push(whole);
+        self.parsed.numbers.extend(parts);
+    }
+
+    /// Adds `plain`, which was read from `texts`, and its other readings.
+    pub(super) fn add_names(&mut self, plain: &PersonQuery, texts: &[&str]) {
+        let words: Vec<String> = texts.iter().flat_map(|it| text::words(it)).collect();
+        let mut others = readings::names(texts);
+        others.extend(without_titles(&words, plain.birth_date));
+        if others.len() > NAMES_MAX || words.len() > QUERY_TOKENS_MAX {
+            self.parsed.gaps.push(Gap::always("give fewer names in one query"));
+        }
+        if texts.iter().copied().chain(words.iter().map(String::as_str)).any(readings::is_placeholder_name) {
+            self.parsed.gaps.push(Gap::unless_found("give the name itself, not a placeholder"));
+        }
+        self.add_person(plain.clone(), texts);
+        others.iter().take(NAMES_MAX).for_each(|name| self.add_reading(plain, name));
+    }
+
+    pub(super) fn add_reading(&mut self, plain: &PersonQuery, name: &str) {
+        self.add_person(PersonQuery { tokens: self.parsed.normaliser.tokens(&[name]), ..plain.clone() }, &[name]);
+    }
+
+    /// Adds the readings of an MRZ's name in which letters are misread fillers.
+    pub(super) fn add_without_fillers(&mut self, plain: &PersonQuery, primary: &[String], secondary: &[String]) {
+        let field = [primary, secondary].concat().join(" ");
+        let tail = field.trim_end_matches(|last| last == ' ' || MISREAD_FILLERS.contains(&last)).len();
+        let starts_fillers = |at: &usize| match field.as_bytes()[*at..] {
+            [first, second, third, ..] if first == second && second == third => true,
+            [b'K' | b' ', _, _, _, _, ..] | [b' ', b'K', b'K', ..] => true,
+            _ => false,
+        };
+        let name = &field[..(tail..field.len()).find(starts_fillers).unwrap_or(field.len())];
+        let lacks_separator = secondary.is_empty() && (name.contains("KK") || name.len() < field.len());
+        if name.len() == field.len() && !lacks_separator {
+            // One filler of the separator may be misread.
+            if secondary.is_empty() && name.contains('K') {
+                [" K", "K "].iter().for_each(|pair| self.add_reading(plain, &name.replacen(pair, " ", 1)));
+            }
+            return;
+        }
+        // The name itself may end with such a letter.
+        let cut = PersonQuery { names_may_be_cut: true, ..plain.clone() };
+        let filler = field[name.len()..].trim_start().get(..1).unwrap_or("K");
+        for name in [name.to_owned(), name.replacen(&filler.repeat(2), " ", 1), name.replace(filler, " ")] {
+            self.add_reading(&cut, &name);
+        }
+        if name.contains(filler) && (filler == "K" || lacks_separator) {
+            self.parsed.gaps.push(Gap::unless_found("scan the MRZ again, because its fillers were read as letters"));
+        }
+    }
+}
+
+/// The name with one word freed of what may be a title. A listed name, such as ADAMS, is cut only beside a full date.
+fn without_titles(words: &[String], born: Date) -> Vec<String> {
+    let is_name = |word: &str| !variants::groups(word).is_empty();
+    let mut found = Vec::new();
+    for (at, word) in words.iter().enumerate().filter(|(_, word)| word.is_ascii()) {
+        // Most abbreviations have no vowel.
+        let consonants = word.len() - word.trim_end_matches(|last| !"AEIOUY".contains(last)).len();
+        let unlisted = (3..=consonants.min(4)).map(|count| &word[..word.len() - count]);
+        let unlisted = unlisted.filter(|rest| rest.len() > 2 && is_name(rest) && !is_name(word));
+        let listed = readings::untitled(word).filter(|rest| !is_name(word) || born.is_full() && is_name(rest));
+        for rest in listed.chain(unlisted) {
+            found.push([&words[..at], &[rest.to_owned()], &words[at + 1..]].concat().join(" "));
+        }
+    }
+    found
+}
