@@ -88,3 +88,9 @@ pub fn config(path: &Path) -> Result<ClientConfig, Failure> {
     [&tls.certificate, &tls.key, &tls.cluster_ca].into_iter().flatten().try_for_each(|path| check_size(path))?;
     Ok(config)
 }
+
+/// Reads the layout file at `path`.
+pub fn layout(path: &str) -> Result<alert_formats::Layout, String> {
+    let file = std::fs::File::open(path).map_err(|error| error.to_string())?;
+    alert_formats::Layout::read(file).map_err(|error| error.to_string())
+}

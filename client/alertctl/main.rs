@@ -105,6 +105,7 @@ async fn run(cli: Cli) -> Result<Exit, Failure> {
         Command::List(_) | Command::Export(_) | Command::Due(_) | Command::Duplicates(_) | Command::Statistics(_) => {
             Some(Exit::Partial)
         }
+
         Command::Get(_) | Command::History(_) | Command::Hit(_) => Some(Exit::Ok),
         _ => None,
     };

@@ -5,7 +5,7 @@ use std::io::{self, Write};
 use alert_proto::v1 as pb;
 use serde_json::json;
 
-use crate::{Generator, query::name_parts};
+use crate::{Generator, query::name_parts, rng::Rng};
 
 /// The first numbers of the listed persons and of the other passengers. No other use of the generator reaches them.
 const FIRST_LISTED: u64 = 1 << 40;
@@ -126,4 +126,38 @@ pub fn write_flight(generator: &Generator, passengers: u64, out: &mut impl Write
         writeln!(out, "RFF+SEA:{row}{seat}'\nDOC+P+{passport}'")?;
     }
     writeln!(out, "CNT+42:{passengers}'\nUNT+{}+1'\nUNZ+1+1'", 8 + 6 * passengers)
+}
+
+/// Writes unlisted passengers as CSV, with nine columns that screening can only guess at.
+///
+/// # Errors
+/// The error of `out`.
+pub fn write_table(generator: &Generator, passengers: u64, out: &mut impl Write) -> io::Result<()> {
+    const LETTERS: &str = "ABCDEFGHJKLMNPRSTUWXYZ";
+    writeln!(out, "Surname,Forenames,DOB,Passport,Title,Booking,Ticket,Phone,Address,Port,Job,Meal,Remarks")?;
+    for index in 0..passengers {
+        let Person { given, surname, born: (year, month, day), is_female, passport, .. } =
+            person(generator, FIRST_UNLISTED + index);
+        let (mut rng, title) = (Rng::new(0, "table", index), if is_female { "Ms" } else { "Mr" });
+        write!(out, "\"{surname}\",\"{given}\",{day}/{month}/{year},{passport},{title},")?;
+        write!(
+            out,
+            "{},{},07700 900{},",
+            rng.text("ABCDEFGHJKLMNPRSTUWXYZ23456789", 6),
+            rng.digits(13),
+            rng.digits(3)
+        )?;
+        // Many streets and towns are also names.
+        let street = person(generator, FIRST_UNLISTED + passengers + index).surname;
+        let kind = rng.pick(&["Road", "Street", "Lane", "Hill", "Park", "Close", "Avenue", "Green"]);
+        let [town, port] =
+            [(); 2].map(|()| rng.pick(&["Dover", "Hull", "Preston", "Hamilton", "Milton Keynes", "Poole"]));
+        let postcode =
+            format!("{}{} {}{}", rng.text(LETTERS, 2), rng.between(1, 29), rng.digits(1), rng.text(LETTERS, 2));
+        write!(out, "\"{} {street} {kind}, {town} {postcode}\",{port},", rng.between(1, 200))?;
+        let job = rng.pick(&["Cook", "Teacher", "Student", "Chief engineer", "Baker", "Retired", "Nurse"]);
+        let remark = rng.pick(&["", "", "Needs a wheelchair at the gate", "Will join in May", "GOLD CARD HOLDER"]);
+        writeln!(out, "{job},{},{remark}", rng.pick(&["Standard", "Vegetarian", "Halal", "Gluten free"]))?;
+    }
+    Ok(())
 }

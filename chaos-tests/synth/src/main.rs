@@ -35,6 +35,9 @@ struct Arguments {
     /// Print a flight with this many passengers instead, in PAXLST. One in a hundred is on the list of the same seed.
     #[arg(long, value_name = "PASSENGERS", conflicts_with_all = ["persons", "objects", "known"])]
     flight: Option<u64>,
+    /// Print the flight as CSV instead, with addresses and remarks, and with nobody from the list.
+    #[arg(long, requires = "flight")]
+    csv: bool,
 }
 
 fn main() -> anyhow::Result<()> {
@@ -53,7 +56,8 @@ fn write(arguments: &Arguments, mut out: impl Write) -> io::Result<()> {
         write(&generator, arguments.first..arguments.first + entries, &mut out)?;
     }
     if let Some(passengers) = arguments.flight {
-        lists::write_flight(&generator, passengers, &mut out)?;
+        let write = if arguments.csv { lists::write_table } else { lists::write_flight };
+        write(&generator, passengers, &mut out)?;
     }
     let (mut persons, mut objects) = (arguments.persons, arguments.objects);
     if arguments.known {

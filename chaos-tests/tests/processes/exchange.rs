@@ -68,7 +68,7 @@ async fn alerts_and_hits_cross_in_both_directions_and_outlast_the_leaders() {
 
     hague.done("policy", Form::Table, &["agreement", "end", "agreement-gb", "--yes"]);
     until_shown(&hague, "policy", "agreement get agreement-gb", "by uk-alert-store: Every alert").await;
-    london.refused("bureau", &["get", &ours], 3, "NOT_FOUND");
+    london.refused("bureau", &["get", &ours], 5, "NOT_FOUND");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -54,8 +54,16 @@ async fn a_new_store_and_a_list_with_rejected_entries_clear_nobody() {
     for (category, gap) in [("unheard-of", Some("could not be stored")), ("missing", None)] {
         let row = |number, category| format!("M/{number},{category},Quorvane,Ida,03/02/198{number},+44 20 7946 0100\n");
         let rows = [HEAD.into(), row(1, "missing"), row(2, category), row(3, category)].concat();
-        let ran = desk.run("bureau", &["sync", "--source", "LIST", &desk.file("entries.csv", rows)]);
+        let ran = desk
+            .run("bureau", &["sync", "--source", "LIST", "--set", "Owner country=GB", &desk.file("entries.csv", rows)]);
         assert_eq!(ran.code, gap.map_or(0, |_| 5), "{ran:?}");
         assert_reads(&desk, gap);
     }
+    let swallowed = format!("{HEAD}M/1,locate,Quorvane,\"Ida,03/02/1981,\nM/4,locate,Vexley,Bram\",09/05/1983,\n");
+    desk.run(
+        "bureau",
+        &["sync", "--source", "LIST", "--set", "Owner country=GB", &desk.file("entries.csv", swallowed)],
+    );
+    assert_reads(&desk, Some("could not be stored"));
+    assert_eq!(desk.run("search", &["sources", "--read-level", "linearizable"]).code, 5);
 }

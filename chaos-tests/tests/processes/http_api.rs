@@ -21,14 +21,14 @@ fn blocks<const N: usize>(language: &str) -> [&'static str; N] {
     found.try_into().expect("each example of the page is run by a test")
 }
 
-async fn start(builder: ClusterBuilder) -> LocalCluster {
+pub async fn start(builder: ClusterBuilder) -> LocalCluster {
     let cluster = builder.http().write().unwrap();
     cluster.start_all().unwrap();
     form_when_serving(&cluster).await;
     cluster
 }
 
-fn is_missing(program: &str) -> bool {
+pub fn is_missing(program: &str) -> bool {
     let is_missing = Command::new(program).arg("--help").output().is_err();
     if is_missing {
         not_run("examples of docs/other-languages.md", &format!("they need {program}"));
@@ -58,7 +58,7 @@ fn shell(cluster: &LocalCluster, script: &str) -> Value {
 }
 
 /// Posts `request` to node 1 with a context and with the certificate `tls/NAME.pem`.
-fn curl(cluster: &LocalCluster, name: &str, options: &[&str], path: &str, mut request: Value) -> Output {
+pub fn curl(cluster: &LocalCluster, name: &str, options: &[&str], path: &str, mut request: Value) -> Output {
     request["context"] = json!({
         "searchId": "01890000-0000-7000-8000-000000000001",
         "officerRef": "desk",

@@ -61,6 +61,14 @@ async fn an_officer_searches_gets_and_reports_at_both_stand_ins_and_learns_when_
     eventually(&desk, "search-open", "search person Torrebruna Eulalia --born 1990").await.shows(&["NO HIT"]);
     eventually(&desk, "search", "search vehicle --vin 8W000003").await.shows(&["SYN-1003", "secure-and-report"]);
 
+    // A guess stays in this store, so it cannot be a traveller's only document.
+    let list = desk.file("list", "Name,Passport,Zwq\nMaud Orlend,TR5520871,TR6630982\nPim Vantrey,,TR7741093\n");
+    let screened = desk.run("search", &["screen", &list]).shows(&["TR7741093"]);
+    assert!(screened.code == 5 && screened.talk.contains("live sources were not asked"), "{screened:?}");
+    eventually(&desk, "search", &format!("screen {list} --ignore-column Zwq")).await;
+    let sent = eventually(&abroad, "auditor", "audit asked --country GB -o json").await.shows(&["TR5520871"]);
+    assert!(!sent.data.contains("TR6630982") && !sent.data.contains("TR7741093"), "{sent:?}");
+
     // The adapter's certificate is for another name now.
     let rules = eventually(&desk, "policy", "rules get live-sources").await.data;
     let file = desk.file("rules.json", rules.replace("csv.stand-in.example", "other.example"));

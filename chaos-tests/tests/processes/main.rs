@@ -20,6 +20,7 @@ mod desk;
 mod diag;
 mod disasters;
 mod encrypted_backup;
+mod entry_points;
 mod examples;
 mod exchange;
 mod fixtures;

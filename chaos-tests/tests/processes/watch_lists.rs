@@ -116,7 +116,9 @@ async fn every_format_is_stored_under_any_source_name() {
         sync(desk, source, &[&sample(file)], code, json!({ "added": count }));
         sync(desk, source, &[&sample(file)], code, json!({ "unchanged": count }));
     }
-    let cut = bureau(desk, &["sync", "--source", "D", &sample("interpol/red-list-cut.json"), "--max-age", "1d"]);
+    officer(desk, &["search", "number", "QB2000005"]).shows(&["NOT FULLY SEARCHED", "D is unavailable"]);
+    assert_eq!(bureau(desk, &["sources", "forget", "D", "--yes"]).code, 0);
+    let cut = bureau(desk, &["sync", "--source", "D", &sample("interpol/red-list-cut.json"), "--partial"]);
     assert!(cut.talk.contains("D has never had a complete sync"), "{cut:?}");
     let before = found(desk, "ZX0000552");
     sync(desk, "G", &[&sample("ftm/entities.delta.json")], 0, json!({ "updated": 2 }));
@@ -247,8 +249,8 @@ async fn other_names_vehicles_and_ships_are_screened_and_companies_are_not() {
          Orlend,Maud,,,Q604417 (FRA),\nVantrey,Pim,,,,ZZ19 QXV\nBrennoc,Albert,,19/10/1958,,\n",
     );
     for format in ["table", "json", "csv"] {
-        let shown = ["'PPT' is not recognised", "Marisol Quenneby", "name and date"];
-        assert_eq!(officer(desk, &["screen", &list, "-o", format]).shows(&shown).code, 5);
+        let shown = ["document", "Marisol Quenneby", "name and date"];
+        assert_eq!(officer(desk, &["screen", &list, "-o", format]).shows(&shown).code, 0);
     }
     let ran = officer(desk, &["screen", &list, "-o", "json", "--column", "PPT=Passport number"]);
     let mut rows = ran.json()["travellers"].as_array().unwrap().clone();
@@ -278,4 +280,47 @@ async fn a_doubtful_table_removes_no_alert_and_no_document() {
     let two = desk.file("two", text.replace("612047501", "612047501 / QC3777772 (FRA)"));
     sync(desk, source, &[&two], 0, json!({ "updated": 1, "unchanged": 3 }));
     assert_eq!(found(desk, "QC3777772")["source"]["reference"], "R1");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_descriptive_field_rejects_no_entry_and_a_dry_run_agrees() {
+    let cluster = cluster().await;
+    let desk = &Desk::new(&cluster);
+    let layout = desk.file("layout", "key = ['Plate', 'Document number']\n[set]\nCategory = 'object-seizure'");
+    let rows = "Plate,Vehicle type,Colour,Document number,Document type,Offence,Handling\nQX44 DDE,Saloon,Teal,,,twoc,\n\
+                ,,,FX604417,Travel pass,,\n,,,FX604418,,,\nQX55 EEF,car,,,,,hush\n";
+    let arguments = [&desk.file("list", rows), "--layout", &layout, "--dry-run"];
+    for count in [4, 3] {
+        assert_eq!(found(desk, "QX44DDE"), Value::Null);
+        sync(desk, "UK", &arguments[..count], 5, json!({ "added": 3, "rejected": 1 }));
+    }
+    assert_eq!(
+        ["QX44DDE", "FX604417", "FX604418", "QX55EEF"].map(|it| found(desk, it).is_object()),
+        [true, true, true, false]
+    );
+    bureau(desk, &["get", found(desk, "QX44DDE")["alertId"].as_str().unwrap()]).shows(&["unreadable-field", "twoc"]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn every_name_and_number_of_an_entity_is_found() {
+    let cluster = cluster().await;
+    let desk = &Desk::new(&cluster);
+    let passport = json!({ "schema": "Passport", "properties": { "number": ["KD5509999"] } });
+    let person = json!({
+        "name": ["Ludmila Orsavik"], "lastName": ["Orsavik", "Trebenkova"], "innCode": ["990412077315"],
+        "identification": [passport],
+    });
+    let entities = [
+        ("Person", person),
+        ("Vessel", json!({ "name": ["Morvane Star"], "callSign": ["ZQXV"], "mmsi": ["999123456"] })),
+        ("Airplane", json!({ "name": ["N977QZ"], "serialNumber": ["70412"] })),
+        ("Company", json!({ "name": ["Brennoc Trust"], "taxNumber": ["9904120001"] })),
+    ];
+    let lines =
+        entities.map(|(id, properties)| json!({ "id": id, "schema": id, "properties": properties }).to_string());
+    sync(desk, "OPENSANCTIONS", &[&desk.file("list", lines.join("\n"))], 0, json!({ "added": 4 }));
+    for number in ["KD5509999", "990412077315", "ZQXV", "999123456", "N977QZ", "70412", "9904120001"] {
+        assert!(found(desk, number).is_object(), "{number}");
+    }
+    officer(desk, &["search", "person", "Ludmila Trebenkova"]).shows(&["OPENSANCTIONS"]);
 }

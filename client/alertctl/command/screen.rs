@@ -33,6 +33,9 @@ pub struct Screen {
     /// A column that holds nothing to search, by its header or as "column C"; may be repeated.
     #[arg(long = "ignore-column", value_name = "HEADER")]
     ignored: Vec<String>,
+    /// A file that describes the sender's form: sheets, header row, columns and key.
+    #[arg(long, value_name = "FILE", value_parser = crate::input::layout)]
+    layout: Option<alert_formats::Layout>,
     /// The encoding of text that is not Unicode, such as windows-1251; default: guessed.
     #[arg(long, value_name = "NAME")]
     encoding: Option<alert_formats::Encoding>,
@@ -50,6 +53,9 @@ pub async fn run(app: &App, arguments: Screen) -> Result<Exit, Failure> {
     }
     arguments.ignored.iter().for_each(|header| columns.ignore(header));
     let mut reader = screening::reader().with_columns(columns);
+    if let Some(layout) = arguments.layout {
+        reader = reader.with_layout(layout);
+    }
     for path in &arguments.files {
         reader.read(&path.display().to_string(), input::open_as(path, arguments.encoding)?.0);
     }
@@ -138,7 +144,11 @@ fn matched_name(candidate: &pb::Candidate) -> String {
 }
 
 fn role(found: &Screened) -> &'static str {
-    if found.is_craft() { "craft" } else { found.traveller.role.name() }
+    match (found.is_craft(), found.guesses().next()) {
+        (true, None) => "craft",
+        (true, _) => "text",
+        _ => found.traveller.role.name(),
+    }
 }
 
 /// Each candidate with what it matched on, the number of persons left out, and why the search was incomplete.
@@ -155,7 +165,14 @@ pub fn details(found: &Screened) -> Vec<String> {
     };
     let advice = if found.needs_second_look() { ", SECOND LOOK" } else { ", probably chance" };
     let left_out = (found.coincidences > 0).then(|| format!("{} left out{advice}", found.coincidences));
-    found.candidates.iter().map(candidate).chain(left_out).chain(found.reasons.clone()).collect()
+    found
+        .candidates
+        .iter()
+        .map(candidate)
+        .chain(left_out)
+        .chain(found.guesses().map(str::to_owned))
+        .chain(found.reasons.clone())
+        .collect()
 }
 
 pub fn position(lists: &[Manifest], found: &Screened) -> String {

@@ -61,30 +61,48 @@ pub async fn run(app: &App, arguments: Sources) -> Result<Exit, Failure> {
                 pb::PutSourceRequest { source: Gap::INITIAL_LOAD.into(), sync, max_age, ..Default::default() }
             }
             Change::Forget { source } => {
-                app.confirm(&format!("Searches will no longer report that {source} is out of date."))?;
+                app.confirm(&match source.eq_ignore_ascii_case(Gap::INITIAL_LOAD) {
+                    true => "Nodes with --await-load will give no negative result.".to_owned(),
+                    false => format!("Searches will no longer report that {source} is out of date or incomplete."),
+                })?;
                 pb::PutSourceRequest { source, forget: true, ..Default::default() }
             }
         };
         app.client.put_source(request).await?;
     }
-    let answer = app.client.sources(pb::ListSourcesRequest::default()).await?;
+    let (client, gaps) = app.client.with_gaps();
+    let answer = client.sources(pb::ListSourcesRequest::default()).await?;
     if !answer.is_enabled {
         say("warning: sources have no records until every node is upgraded; if the feature version is held, run \
              'alertctl cluster finalise-upgrade'");
     }
     let head =
         ["SOURCE", "AUTHORITY", "STATE", "LIST DATE", "LAST COMPLETE SYNC", "AGE", "MAX AGE", "ENTRIES", "REJECTED"];
-    app.output.message(&answer, |answer| table(head, answer.sources.iter().map(row)))?;
-    Ok(if !is_change && answer.sources.iter().any(|source| state(source) != FRESH) { Exit::Partial } else { Exit::Ok })
+    // Most callers get no count of rejections.
+    let gaps = Vec::from_iter(gaps.take().into_iter().filter(|gap| gap.code == Gap::ENTRIES_REJECTED));
+    let marked = |record: &pb::SourceRecord| {
+        let mut cells = row(record);
+        if gaps.iter().any(|gap| gap.source == record.source) {
+            cells[2] = INCOMPLETE.to_owned();
+        }
+        cells
+    };
+    app.output.message(&answer, |answer| table(head, answer.sources.iter().map(marked)))?;
+    if !gaps.is_empty() {
+        crate::output::say(present::gaps(&gaps));
+    }
+    let is_whole = gaps.is_empty() && answer.sources.iter().all(|source| state(source) == FRESH);
+    Ok(if is_change || is_whole { Exit::Ok } else { Exit::Partial })
 }
 
 const FRESH: &str = "fresh";
+const INCOMPLETE: &str = "INCOMPLETE";
 
 fn state(record: &pb::SourceRecord) -> &'static str {
     match record.last_sync.unwrap_or_default().rejected {
         _ if record.is_stale => "STALE",
         0 => FRESH,
-        _ => "INCOMPLETE",
+        _ => INCOMPLETE,
     }
 }
 

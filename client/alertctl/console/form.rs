@@ -21,6 +21,8 @@ pub struct Form {
     fields: HashMap<String, String>,
     /// Name and content of each uploaded file.
     pub files: Vec<(String, Bytes)>,
+    /// The content of the upload `layout`.
+    pub layout: Option<Bytes>,
     pub errors: Vec<FieldError>,
 }
 
@@ -65,6 +67,7 @@ impl Form {
             match part.file_name().map(str::to_owned) {
                 // A file input without a selection.
                 Some(file) if file.is_empty() => {}
+                Some(_) if name == "layout" => form.layout = Some(part.bytes().await?),
                 Some(file) => form.files.push((file, part.bytes().await?)),
                 None => drop(form.fields.insert(name, part.text().await?)),
             }

@@ -5,6 +5,7 @@ use std::{collections::HashSet, fs::File, io};
 use alert_client::{Error, Timestamp, codes, pb, present};
 use alert_formats::lists::Destination;
 use futures::{StreamExt, stream};
+use parking_lot::Mutex;
 
 use super::{
     list::{List, Slot, put_digest, temporary_file_failed},
@@ -48,6 +49,8 @@ enum Call<'a> {
     CreateExpired,
     /// An import changes neither a reference, nor content whose source version is the same.
     Update(&'a Held),
+    /// A dry run.
+    Validate,
 }
 
 struct Writer<'a> {
@@ -56,6 +59,8 @@ struct Writer<'a> {
     list: &'a List,
     plan: &'a Plan,
     revive_expired: bool,
+    /// The entries that were repaired, with their errors.
+    repaired: Mutex<Vec<String>>,
 }
 
 /// The change and the alert's id, or the reason for the rejection.
@@ -69,7 +74,8 @@ pub async fn apply(
     revive_expired: bool,
     report: &mut Report,
 ) -> Result<(), Failure> {
-    let written = Writer { app, destination, list, plan, revive_expired }.write_all(report).await?;
+    let written =
+        Writer { app, destination, list, plan, revive_expired, repaired: Mutex::default() }.write_all(report).await?;
 
     // An import of a foreign alert has started a new period already.
     let due = plan.due.iter().map(|index| &plan.held[*index]);
@@ -90,6 +96,31 @@ pub async fn apply(
         app.client.cancel(pb::CancelRequest { alert_id: held.id.clone(), reason, ..Default::default() })
     };
     each(gone, cancel, Change::Cancelled, report).await
+}
+
+/// Has the store validate each entry, and counts the plan as done. It does not tell which additions would be revivals.
+pub async fn predict(
+    app: &App,
+    destination: &Destination,
+    list: &List,
+    plan: &Plan,
+    report: &mut Report,
+) -> Result<(), Failure> {
+    let writer = &Writer { app, destination, list, plan, revive_expired: false, repaired: Mutex::default() };
+    let calls = plan.writes.iter().map(|write| async move { (write, writer.write_one(*write, Call::Validate).await) });
+    let mut results = stream::iter(calls).buffered(SYNC_CALLS_IN_FLIGHT);
+    while let Some((write, written)) = results.next().await {
+        let reference = &list.entries[write.entry].reference;
+        match written? {
+            Ok((change, _)) => report.add(change, reference),
+            Err(cause) => report.reject(reference, &cause),
+        }
+    }
+    writer.report_repairs(report);
+    for (change, alerts) in [(Change::Renewed, &plan.due), (Change::Cancelled, &plan.gone)] {
+        alerts.iter().for_each(|index| report.add(change, &plan.held[*index].key.reference));
+    }
+    Ok(())
 }
 
 /// Separates the rejection of one alert from a failure that ends the run.
@@ -169,7 +200,12 @@ impl<'a> Writer<'a> {
         while let Some((write, written)) = results.next().await {
             settle(write, written?);
         }
+        self.report_repairs(report);
         Ok(ids)
+    }
+
+    fn report_repairs(&self, report: &mut Report) {
+        self.repaired.lock().iter().for_each(|errors| report.warn("left-out", format_args!("{errors}")));
     }
 
     /// The change that an import made, or else the call to try next.
@@ -193,6 +229,18 @@ impl<'a> Writer<'a> {
         let mut first_errors = None;
         for _ in 0..=SYNC_REPAIRS_MAX {
             let faults = match call {
+                Call::Validate => {
+                    let request = pb::ValidateRequest { alert: Some(alert.clone()), ..Default::default() };
+                    let response = rejection(self.app.client.validate(request).await)?;
+                    let faults = response.map_or_else(|error| faults_of(&error), |response| response.faults);
+                    if !alert_base::fault::blocks(&faults) {
+                        return Ok(Ok((
+                            if write.held.is_some() { Change::Updated } else { Change::Added },
+                            String::new(),
+                        )));
+                    }
+                    faults
+                }
                 Call::Import => {
                     let line = pb::ImportLine { line: 0, alert: Some(alert.clone()) };
                     let outcome = StreamExt::next(&mut self.app.client.import(stream::iter([line]))).await;
@@ -234,8 +282,12 @@ impl<'a> Writer<'a> {
                 },
             };
             let errors: Vec<_> = faults.into_iter().filter(|fault| !fault.warning).collect();
-            first_errors.get_or_insert_with(|| errors.iter().map(present::fault).collect::<Vec<_>>().join("; "));
+            let is_first = first_errors.is_none();
+            let first =
+                first_errors.get_or_insert_with(|| errors.iter().map(present::fault).collect::<Vec<_>>().join("; "));
             let Some(repaired) = repair(&alert, &errors, self.destination) else { break };
+            let reference = &self.list.entries[write.entry].reference;
+            self.repaired.lock().extend(is_first.then(|| format!("{reference}: left out {first}")));
             alert = repaired;
         }
         Ok(Err(first_errors.unwrap_or_default()))

@@ -12,7 +12,7 @@ use std::{
 use alert_base::{party, spelling::fold};
 use alert_client::{pb, present, prost::Message, serde_json};
 use alert_formats::{
-    Error, Input,
+    Error, Input, Layout,
     alerts::{self, Column, Options},
     lists::{Destination, Format, Item, Reader},
 };
@@ -112,6 +112,10 @@ pub struct List {
     pub date: Option<prost_types::Timestamp>,
     /// Why an entry's absence proves nothing.
     pub partial: Option<String>,
+    /// The user has chosen a part of the list.
+    pub is_excerpt: bool,
+    /// A stray quote may have swallowed entries.
+    pub hides_rows: bool,
 }
 
 pub fn temporary_file_failed(error: io::Error) -> Failure {
@@ -124,6 +128,7 @@ impl List {
         encoding: Option<alert_formats::Encoding>,
         destination: &Destination,
         options: Options,
+        layout: &Layout,
         report: &mut Report,
     ) -> Result<Self, Failure> {
         let list = Self {
@@ -139,6 +144,8 @@ impl List {
             is_delta: false,
             date: None,
             partial: None,
+            is_excerpt: false,
+            hides_rows: false,
         };
         let mut builder = Builder { list, destination, report };
         let mut reader = Reader::new(destination.today);
@@ -153,7 +160,7 @@ impl List {
                 reader.read(input::open_as(path, encoding)?.0, |item| builder.item(item)).map_err(failed)?
             {
                 has_import_format = true;
-                builder.import(input, &options).map_err(failed)?;
+                builder.import(input, &options, layout).map_err(failed)?;
                 if builder.report.entries == entries_before && files.len() > 1 {
                     builder.list.partial = Some(format!("{} is empty", path.display()));
                 }
@@ -251,7 +258,7 @@ impl Builder<'_> {
         Ok(index)
     }
 
-    fn import(&mut self, input: Input, given: &Options) -> Result<(), Error> {
+    fn import(&mut self, input: Input, given: &Options, layout: &Layout) -> Result<(), Error> {
         let mut options = given.clone();
         options.defaults.insert(0, (Column::Source, self.destination.source.clone()));
         match input {
@@ -269,6 +276,7 @@ impl Builder<'_> {
                 self.record(record)
             }),
             Input::Table(mut table) => {
+                table.set_layout(layout.clone());
                 for note in alerts::survey(&mut table, &options)? {
                     self.report.warn("note", format_args!("{note}"));
                 }
@@ -276,9 +284,11 @@ impl Builder<'_> {
                     return Err(Error::Invalid("the last row has too few cells: the file is truncated".to_owned()));
                 }
                 if let Some(doubt) = table.doubt(|header| Column::find(header).is_some())? {
+                    self.list.hides_rows |= table.guessed_encoding().is_none_or(|name| !doubt.contains(name));
                     self.list.partial = Some(doubt);
                 }
                 if table.sheets().iter().any(|sheet| !given.selects(&sheet.name)) {
+                    self.list.is_excerpt = true;
                     self.list.partial = Some("--sheet leaves out sheets, which may list other alerts".to_owned());
                 }
                 alerts::read_leniently(&mut table, &options, |place, row, dropped| {

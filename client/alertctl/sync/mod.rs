@@ -67,6 +67,9 @@ pub struct Sync {
 }
 
 fn source_name(text: &str) -> Result<String, String> {
+    if text.eq_ignore_ascii_case(alert_client::Gap::INITIAL_LOAD) {
+        return Err("this name is reserved for `sources loaded`".to_owned());
+    }
     let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b"-_./:+".contains(&byte);
     let is_valid = (1..=alert_base::limits::CODE_BYTES_MAX).contains(&text.len()) && text.bytes().all(is_plain);
     if is_valid { Ok(text.to_owned()) } else { Err("use 1 to 64 letters, digits or - _ . / : +".to_owned()) }
@@ -78,16 +81,17 @@ fn refused(message: impl std::fmt::Display) -> Failure {
 }
 
 pub async fn run(app: &App, arguments: Sync) -> Result<Exit, Failure> {
-    let encoding = arguments.tables.encoding;
+    let (encoding, layout) = (arguments.tables.encoding, arguments.tables.layout.clone().unwrap_or_default());
     let options = arguments.tables.options(&app.config);
     let (_, authority) = options.owner.clone().ok_or_else(|| Failure::usage("sync needs a bureau's certificate"))?;
     let destination = destination(app, &arguments.source, authority, options.today).await?;
     let records = source_records(app).await?;
     let mut report = Report::new(&destination.source, arguments.dry_run);
-    let read = || List::read(&arguments.files, encoding, &destination, options, &mut report);
+    let read = || List::read(&arguments.files, encoding, &destination, options, &layout, &mut report);
     let mut list = tokio::task::block_in_place(read)?;
     list.date = arguments.list_date.or(list.date);
     if arguments.partial {
+        list.is_excerpt = true;
         list.partial = Some("--partial was given".to_owned());
     }
     let latest_seconds = jiff::Timestamp::now().as_second() + DATE_AHEAD_SECONDS_MAX;
@@ -122,8 +126,18 @@ pub async fn run(app: &App, arguments: Sync) -> Result<Exit, Failure> {
             std::mem::take(&mut plan.gone).into_iter().map(|held| plan.held[held].key.reference.clone()).collect();
     }
 
+    let put = async |sync| {
+        let (source, max_age) = (destination.source.clone(), arguments.max_age);
+        app.client.put_source(pb::PutSourceRequest { source, sync, max_age, ..Default::default() }).await
+    };
+    // Until a first sync is complete, its entries count as not stored.
+    let is_first = records.is_some() && record.is_none() && !list.is_delta && !list.is_excerpt;
+    if is_first && !arguments.dry_run {
+        let (entries, rejected) = (report.entries as u64, plan.writes.len().max(1) as u64);
+        put(Some(pb::SourceSync { list_date: None, entries, rejected })).await?;
+    }
     if arguments.dry_run {
-        report.predict(&list, &plan);
+        apply::predict(app, &destination, &list, &plan, &mut report).await?;
     } else if let Err(failure) =
         apply::apply(app, &destination, &list, &plan, arguments.revive_expired, &mut report).await
     {
@@ -141,18 +155,16 @@ pub async fn run(app: &App, arguments: Sync) -> Result<Exit, Failure> {
     let is_complete = report.incomplete.is_none() && (!list.is_delta || record.is_some());
     let rejected_before = record.and_then(|record| record.last_sync).map_or(0, |sync| sync.rejected);
     // Rejected entries are a gap, which only the record reports.
-    let opens_gap = report.rejected > 0 && rejected_before == 0;
+    let missing = report.rejected.max(usize::from(list.hides_rows || is_first && !is_complete));
+    let opens_gap = missing > 0 && rejected_before == 0;
     if !arguments.dry_run && (is_complete || opens_gap) {
         if records.is_some() {
             let entries = if list.is_delta { entries - report.count(report::Change::Cancelled) } else { entries };
             let list_date =
                 if is_complete { list.date.or(recorded_date.filter(|_| list.is_delta)) } else { recorded_date };
             // Only a whole list can show that the earlier rejections are fixed.
-            let rejected = report.rejected as u64 + if list.is_delta { rejected_before } else { 0 };
-            let sync = Some(pb::SourceSync { list_date, entries: entries as u64, rejected });
-            let source = destination.source.clone();
-            let request = pb::PutSourceRequest { source, sync, max_age: arguments.max_age, ..Default::default() };
-            app.client.put_source(request).await?;
+            let rejected = missing as u64 + if list.is_delta { rejected_before } else { 0 };
+            put(Some(pb::SourceSync { list_date, entries: entries as u64, rejected })).await?;
             report.is_recorded = is_complete;
         } else {
             say("warning: the sync is not recorded, so searches cannot tell its age: finish upgrading every node");
@@ -164,8 +176,7 @@ pub async fn run(app: &App, arguments: Sync) -> Result<Exit, Failure> {
             destination.source
         ));
     } else if !arguments.dry_run && arguments.max_age.is_some() {
-        let (source, max_age) = (destination.source.clone(), arguments.max_age);
-        app.client.put_source(pb::PutSourceRequest { source, max_age, ..Default::default() }).await?;
+        put(None).await?;
     }
     report.print(app.output)?;
     Ok(if report.incomplete.is_some() || report.rejected > 0 { Exit::Partial } else { Exit::Ok })

@@ -8,25 +8,37 @@ use alert_client::{json, pb};
 use alert_formats::{field, lists::Destination};
 use serde_json::Value;
 
-/// Fields of an identity or an object that a search can do without, as JSON names.
-const EXPENDABLE: [&str; 16] = [
-    "birthDates",
-    "gender",
-    "nationalities",
-    "birthPlaces",
-    "addresses",
-    "physicalMarks",
-    "heightCm",
-    "country",
-    "issuingCountry",
-    "issued",
-    "expires",
-    "flag",
-    "colour",
-    "make",
-    "script",
-    "language",
-];
+/// True for the JSON name of a field that finds the subject, or decides what an officer does. Every other field of an
+/// identity or an object is descriptive.
+fn is_essential(name: &str) -> bool {
+    let others = ["text", "fullText", "name", "vin", "mrz", "registration", "class", "status", "markers", "grading"];
+    name.to_lowercase().contains("number") || others.contains(&name)
+}
+
+/// The number of steps to the outermost field that holds nothing essential.
+fn descriptive(alert: &mut Value, steps: &[String]) -> Option<usize> {
+    fn holds_essential(value: &Value) -> bool {
+        match value {
+            Value::Array(items) => items.iter().any(holds_essential),
+            // The text of a place or a mark finds nobody.
+            Value::Object(fields) => fields
+                .iter()
+                .any(|(name, it)| name != "text" && is_essential(name) || name == "parts" || holds_essential(it)),
+            _ => false,
+        }
+    }
+    for count in 2..=steps.len() {
+        let (name, value) = (&steps[count - 1], at(alert, &steps[..count]));
+        let is_list = value.as_ref().is_some_and(|it| it.is_array());
+        let is_subject = count <= 3 && name != "markers" || name == "parts" || name.parse::<usize>().is_ok();
+        if !is_subject && !value.is_some_and(|it| name != "markers" && holds_essential(it)) {
+            // The kind of an identity may be "misused".
+            let is_kept = is_essential(name) || name == "kind" && count == 4;
+            return (!is_kept).then_some(count + usize::from(is_list && count < steps.len()));
+        }
+    }
+    None
+}
 
 /// The JSON pointer's steps for a path such as "identities.identities[0].birth_dates[1].day".
 fn steps(path: &str) -> Vec<String> {
@@ -63,9 +75,26 @@ fn sweep(value: &mut Value) {
 /// `None` if one of the errors cannot be repaired.
 pub fn repair(alert: &pb::Alert, errors: &[pb::Fault], destination: &Destination) -> Option<pb::Alert> {
     let (mut value, mut flags) = (json::to_value(alert), Vec::new());
+    let mut original = value.clone();
     for error in errors {
         let steps = steps(&error.field_path);
-        steps.first().filter(|section| ["identities", "objects"].contains(&section.as_str()))?;
+        if let [_, offences, _, name, ..] = &steps[..]
+            && offences == "offences"
+            && name == "offence"
+        {
+            let offence = at(&mut value, &steps[..3])?;
+            let code = offence["offence"].take();
+            let texts = [&code["value"], &offence["description"]].map(|it| it.as_str().unwrap_or_default());
+            offence["description"] = texts.join(" ").trim().into();
+            flags.push("unreadable-field");
+            continue;
+        }
+        let is_subject = ["identities", "objects"].contains(&steps.first()?.as_str());
+        let is_remark =
+            steps[0] == "internal" || steps.iter().any(|it| ["offences", "decision", "contact"].contains(&it.as_str()));
+        if !is_subject && !is_remark {
+            return None;
+        }
         if [fault::TOO_LONG, fault::BAD_CHARACTER].contains(&&*error.code)
             && let Some(Value::String(text)) = at(&mut value, &steps)
         {
@@ -73,9 +102,28 @@ pub fn repair(alert: &pb::Alert, errors: &[pb::Fault], destination: &Destination
             flags.push(if error.code == fault::TOO_LONG { "shortened" } else { "unreadable-field" });
             continue;
         }
-        let name = steps.iter().position(|step| EXPENDABLE.contains(&step.as_str()))?;
-        let is_list = steps.get(name + 1).is_some_and(|step| step.parse::<usize>().is_ok());
-        *at(&mut value, &steps[..=name + usize::from(is_list)])? = Value::Null;
+        // "---" is no number. A national number or a plate goes with its text.
+        let text = at(&mut original, &steps).and_then(|it| it.as_str());
+        let count = match text.filter(|text| !text.contains(char::is_alphanumeric)) {
+            Some(_) => steps.len() - usize::from(steps.last()? == "number"),
+            None if is_subject => descriptive(&mut original, &steps)?,
+            None => return None,
+        };
+        let steps = &steps[..count];
+        let (name, parent) = steps.split_last()?;
+        let list = at(&mut original, steps)
+            .and_then(|code| code.get("list")?.as_str())
+            .or((name == "type").then_some("document-type"));
+        // A document needs a type, and a number a kind.
+        let list = list.filter(|_| name == "type" || name == "kind").unwrap_or_default();
+        match ["other", "unknown"].into_iter().find(|it| destination.code(list, it).is_some()) {
+            Some(other) => {
+                at(&mut value, parent)?
+                    .as_object_mut()?
+                    .insert(name.clone(), serde_json::json!({ "list": list, "value": other }));
+            }
+            None => *at(&mut value, steps)? = Value::Null,
+        }
         flags.push(if error.code == fault::UNKNOWN_PARTY { "unknown-country" } else { "unreadable-field" });
     }
     sweep(&mut value);

@@ -86,19 +86,6 @@ impl Report {
         self.unchanged = plan.unchanged;
     }
 
-    /// Counts the plan as done. The store does not tell which additions would be revivals.
-    pub fn predict(&mut self, list: &List, plan: &Plan) {
-        for write in &plan.writes {
-            self.add(
-                if write.held.is_some() { Change::Updated } else { Change::Added },
-                &list.entries[write.entry].reference,
-            );
-        }
-        for (change, alerts) in [(Change::Renewed, &plan.due), (Change::Cancelled, &plan.gone)] {
-            alerts.iter().for_each(|index| self.add(change, &plan.held[*index].key.reference));
-        }
-    }
-
     pub fn print(&self, output: Output) -> Result<(), Failure> {
         for (kind, count) in self.warnings.iter().filter(|(_, count)| **count > SHOWN_PER_KIND_MAX) {
             say(format_args!("warning: {} more of the kind {kind}", count - SHOWN_PER_KIND_MAX));

@@ -4,6 +4,7 @@
 //! - [`Input`] unpacks gzip, decodes UTF-16 and detects the format.
 //! - [`json`] splits NDJSON, JSON arrays and pretty-printed JSON into records.
 //! - [`table`] reads the rows of CSV files and Excel workbooks. It knows nothing about alerts.
+//! - [`Layout`] describes a sender's form to every reader of tables.
 //! - [`alerts`] turns rows into alerts on persons, documents and vehicles.
 //! - [`lists`] reads published watch lists, and turns their entries into alerts.
 //! - [`manifest`] reads passenger and crew lists.
@@ -17,6 +18,7 @@ mod error;
 pub mod field;
 mod input;
 pub mod json;
+mod layout;
 pub mod limits;
 pub mod lists;
 pub mod manifest;
@@ -28,4 +30,5 @@ pub mod table;
 pub use encoding::Encoding;
 pub use error::Error;
 pub use input::{Input, read_text};
+pub use layout::Layout;
 pub use place::Place;

@@ -60,6 +60,10 @@ pub const MANIFEST_BYTES_MAX: usize = 16 * MIB;
 pub const TRAVELLERS_MAX: usize = 50_000;
 /// Documents, problems or warnings of one traveller.
 pub const TRAVELLER_VALUES_MAX: usize = 16;
+/// Different guesses that are searched for one list.
+pub const GUESSES_MAX: usize = 500_000;
+/// Largest layout file.
+pub const LAYOUT_BYTES_MAX: usize = 64 * 1024;
 /// Longest EDIFACT segment.
 pub const SEGMENT_BYTES_MAX: usize = 4096;
 /// Elements and components of one EDIFACT segment.

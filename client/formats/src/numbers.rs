@@ -2,7 +2,8 @@
 
 use std::collections::HashSet;
 
-use alert_base::{limits::SHORT_TEXT_BYTES_MAX, spreadsheet::is_rounded};
+pub(crate) use alert_base::readings::compact;
+use alert_base::{limits::SHORT_TEXT_BYTES_MAX, readings, spreadsheet::is_rounded};
 
 use crate::field;
 
@@ -55,11 +56,6 @@ pub(crate) fn passports(remark: &str) -> Vec<String> {
     starts.flat_map(|start| among_words(&clause(start))).collect()
 }
 
-/// The letters and digits, in capitals.
-pub(crate) fn compact(text: &str) -> String {
-    text.chars().filter(|next| next.is_alphanumeric()).flat_map(char::to_uppercase).collect()
-}
-
 fn digits(text: &str) -> usize {
     text.chars().filter(|next| next.is_numeric()).count()
 }
@@ -83,30 +79,10 @@ fn is_date(text: &str) -> bool {
         && field::date(text).is_some_and(|date| date.year.is_some_and(|year| (1900..2100).contains(&year)))
 }
 
-/// The numbers within `run` if it is several numbers, or a number beside a country, a label or a date.
+/// The node's readings of `run`, except for short guesses.
 fn parts(run: &str) -> Vec<String> {
-    let is_whole = |text: &str| length(text) >= WHOLE_CHARACTERS_MIN && digits(text) > 0;
-    let tokens = |text| str::split(text, |next: char| !next.is_alphanumeric()).filter(|it| !it.is_empty()).collect();
-    let all: Vec<&str> = tokens(run);
-    let is_several = all.iter().filter(|token| is_whole(token)).count() > 1;
-    let mut groups = vec![all.clone()];
-    groups.extend(run.split(['/', ',', '|', '&', '+']).map(tokens));
-    groups.extend(all.split_inclusive(|token| is_whole(token)).map(<[_]>::to_vec));
-    groups.extend(all.iter().map(|token| vec![*token]));
-    let mut found = Vec::new();
-    for group in &groups {
-        let has_digit = |token: &&str| digits(token) > 0;
-        let Some((first, last)) = group.iter().position(has_digit).zip(group.iter().rposition(has_digit)) else {
-            continue;
-        };
-        found.extend((0..=first).map(|start| group[start..=last].join(" ")));
-    }
-    let is_complete = |part: &String| {
-        let has_series = part.starts_with(char::is_alphabetic);
-        is_whole(part) && !is_date(part) && (is_several || has_series || length(part) >= LONG_CHARACTERS_MIN)
-    };
-    found.retain(is_complete);
-    found
+    let is_likely = |it: &readings::Number| !it.is_cut || length(&it.text) >= LONG_CHARACTERS_MIN;
+    readings::numbers(run).into_iter().filter(is_likely).map(|it| it.text).collect()
 }
 
 /// The runs of digits and series in one line. Beside a number, only a likely document counts within brackets.

@@ -14,19 +14,21 @@
 //! # }
 //! ```
 
+mod guesses;
 mod queries;
 
 use std::collections::BTreeSet;
 
 use alert_base::{spelling::fold, time::civil_date};
 pub use alert_formats::{
-    Encoding,
+    Encoding, Layout,
     manifest::{Columns, Document, Extras, List, Manifest, Reader, Role, Traveller},
 };
 use alert_proto::Findings;
 use futures::{StreamExt, stream};
 use prost::Message;
 
+use self::guesses::{FOUND_IN_TEXT, Guesses, Results};
 use crate::{AlertClient, BatchAnswer, BatchOptions, Error, pb, present};
 
 /// A reader for PAXLST, General Aviation Reports, tables and MRZ lines, as of today.
@@ -114,9 +116,16 @@ impl Screened {
         }
     }
 
-    /// True for the list's aircraft or ship, which is reported only if it has candidates. Its name is the surname.
+    /// True for a result of the whole list: its aircraft or ship, or [text](Self::guesses) around the table. It is
+    /// reported only if it matches. Its name is the surname.
     pub fn is_craft(&self) -> bool {
         self.number == 0
+    }
+
+    /// Those of [`Screened::warnings`] that name a match in free text or an unrecognised column. Such a candidate may be
+    /// another person than the traveller.
+    pub fn guesses(&self) -> impl Iterator<Item = &str> {
+        self.warnings.iter().map(String::as_str).filter(|it| it.starts_with(FOUND_IN_TEXT))
     }
 
     /// Those of [`Screened::warnings`] that name a source or sub-query that was not asked.
@@ -157,6 +166,10 @@ impl Screened {
         self.warnings.retain(|it| !(needs_second_look && is_chance(it)));
         let candidates = answer.sources.into_iter().flat_map(|source| source.candidates);
         let candidates: Vec<_> = candidates.filter(|candidate| !self.is_other_organisation(candidate)).collect();
+        self.add_candidates(candidates);
+    }
+
+    fn add_candidates(&mut self, candidates: Vec<pb::Candidate>) {
         self.candidates.extend(candidates);
         self.candidates.sort_by(|a, b| a.alert_id.cmp(&b.alert_id).then(a.rank().cmp(&b.rank())));
         self.candidates.dedup_by(|other, best| other.alert_id == best.alert_id);
@@ -213,10 +226,13 @@ impl AlertClient {
     /// As [`AlertClient::screen`].
     pub async fn screen_lists(
         &self,
-        options: BatchOptions,
+        mut options: BatchOptions,
         lists: Vec<List>,
         namesakes: Namesakes,
     ) -> Result<Screening, Error> {
+        // All searches share one id.
+        crate::call::fill_context(&mut options.context, self.defaults(), self.routing().random());
+        let (mut guesses, mut first, mut store) = (Vec::new(), 0, None);
         let (mut manifests, mut travellers, mut batch, mut unanswered) =
             (Vec::new(), Vec::new(), Vec::new(), Vec::new());
         let mut add = |list, number, traveller: Traveller, queries: Vec<pb::Query>| {
@@ -229,8 +245,10 @@ impl AlertClient {
             unanswered.resize(batch.len(), Some(travellers.len()));
             travellers.push(Screened { list, number, traveller, reasons, warnings, ..Screened::default() });
         };
-        for (list, read) in lists.into_iter().enumerate() {
+        for (list, mut read) in lists.into_iter().enumerate() {
             let craft = read.craft_readings();
+            guesses.push(Guesses::of(&mut read, first));
+            first += read.manifest.travellers.len() + craft.len();
             let List { mut manifest, mut extras, .. } = read;
             for (index, traveller) in std::mem::take(&mut manifest.travellers).into_iter().enumerate() {
                 let extras = extras.remove(&index).unwrap_or_default();
@@ -247,8 +265,10 @@ impl AlertClient {
                 key: key.to_string(),
                 query: pb::Query::decode(&query[..]).ok(),
             };
-            let mut answers = self.search_batch(options, stream::iter(batch.into_iter().enumerate().map(keyed)));
+            let mut answers =
+                self.search_batch(options.clone(), stream::iter(batch.into_iter().enumerate().map(keyed)));
             while let Some(answer) = StreamExt::next(&mut answers).await.transpose()? {
+                store = store.or_else(|| answer.answer.sources.first().map(|own| own.source.clone()));
                 let asked = answer.answer.key.parse().ok().and_then(|key: usize| unanswered.get_mut(key)?.take());
                 if let Some(index) = asked {
                     travellers[index].add(answer);
@@ -258,7 +278,20 @@ impl AlertClient {
         for index in unanswered.into_iter().flatten() {
             travellers[index].reasons.push("a search got no response".to_owned());
         }
-        for craft in travellers.extract_if(.., |found| found.is_craft() && found.candidates.is_empty()) {
+        // Without the store's name no traveller was searched, so nobody is clear.
+        if let Some(store) = &store {
+            for (list, (guesses, manifest)) in guesses.into_iter().zip(&mut manifests).enumerate() {
+                guesses
+                    .search(self, &options, namesakes, Results { list, manifest, travellers: &mut travellers, store })
+                    .await;
+            }
+        }
+        let mut seen = BTreeSet::new();
+        // Several readings of a craft find the same alert.
+        for craft in travellers.iter_mut().filter(|found| found.is_craft()) {
+            craft.candidates.retain(|it| seen.insert((craft.list, it.alert_id.clone())));
+        }
+        for craft in travellers.extract_if(.., |it| it.is_craft() && it.candidates.is_empty() && it.coincidences == 0) {
             let problem = |reason| format!("the search for {} was incomplete: {reason}", craft.traveller.surname);
             manifests[craft.list].problems.extend(craft.reasons.iter().map(problem));
         }

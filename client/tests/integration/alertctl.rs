@@ -306,8 +306,8 @@ async fn what_is_exported_can_be_imported() {
         desk.cluster.behave(id, |node| node.is_cut_off = true);
     }
     let old = desk.run(&["export"]).await;
-    assert_eq!((old.code, old.data.lines().count()), (0, 10), "{}", old.talk);
-    assert!(old.talk.contains("CAUTION: answered without a quorum"), "{}", old.talk);
+    assert_eq!((old.code, old.data.lines().count()), (5, 10), "{}", old.talk);
+    assert!(old.talk.contains("the node had no quorum"), "{}", old.talk);
     let unsure = desk.run(&["-o", "json", "search", "number", "999999999"]).await;
     assert_eq!((unsure.code, &unsure.json()["verdict"]), (5, &"NOT_FULLY_SEARCHED".into()));
 }

@@ -74,6 +74,7 @@ pub async fn run(app: &App, arguments: Import) -> Result<Exit, Failure> {
     let (file, size) = input::open_as(&arguments.file, arguments.tables.encoding)?;
     let progress = bar(size);
     let settings = reader::Settings {
+        layout: arguments.tables.layout.clone().unwrap_or_default(),
         tables: arguments.tables.options(&app.config),
         last_wins: arguments.last_wins,
         stops_early: !arguments.keep_going,

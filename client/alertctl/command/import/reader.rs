@@ -22,6 +22,7 @@ use crate::limits::{IMPORT_IN_FLIGHT_BYTES, IMPORT_READ_AHEAD, REJECTED_AT_START
 
 pub struct Settings {
     pub tables: alerts::Options,
+    pub layout: alert_formats::Layout,
     pub last_wins: bool,
     /// Stop if the first records are all invalid.
     pub stops_early: bool,
@@ -85,7 +86,8 @@ impl Reading {
             last_wins: settings.last_wins,
             count: 0,
         };
-        let thread = tokio::task::spawn_blocking(move || sender.read(file, &settings.tables, &progress));
+        let thread =
+            tokio::task::spawn_blocking(move || sender.read(file, &settings.tables, settings.layout, &progress));
         (Self { events, go_on: Some(go_on), rejected: 0, thread }, alerts)
     }
 
@@ -127,6 +129,7 @@ impl Sender {
         &mut self,
         file: Box<dyn Read + Send>,
         options: &alerts::Options,
+        layout: alert_formats::Layout,
         progress: &ProgressBar,
     ) -> Result<(), Stop> {
         match Input::open(progress.wrap_read(file))? {
@@ -144,6 +147,7 @@ impl Sender {
                 })
             }
             Input::Table(mut table) => {
+                table.set_layout(layout);
                 // The file has been copied, so the bytes read say nothing about the progress.
                 progress.set_style(ProgressStyle::default_spinner());
                 alerts::survey(&mut table, options)?.into_iter().try_for_each(|note| self.emit(Event::Note(note)))?;

@@ -24,6 +24,9 @@ pub struct Tables {
     /// Read only this sheet; may be repeated. Default: every sheet.
     #[arg(long = "sheet", value_name = "NAME")]
     sheets: Vec<String>,
+    /// A file that describes the sender's form: sheets, header row, columns and key.
+    #[arg(long, value_name = "FILE", value_parser = crate::input::layout)]
+    pub layout: Option<alert_formats::Layout>,
     /// The encoding of text that is not Unicode, such as windows-1251; default: guessed.
     #[arg(long, value_name = "NAME")]
     pub encoding: Option<alert_formats::Encoding>,
@@ -41,7 +44,8 @@ fn renamed(text: &str) -> Result<(String, Column), String> {
 
 impl Tables {
     pub fn options(self, config: &ClientConfig) -> Options {
-        let Self { defaults, renamed, ignored, sheets, .. } = self;
+        let Self { defaults, renamed, ignored, sheets, layout, .. } = self;
+        let defaults = [layout.unwrap_or_default().defaults(), defaults].concat();
         let today = civil_date(jiff::Timestamp::now().as_millisecond().try_into().unwrap_or_default());
         Options { defaults, renamed, ignored, sheets, owner: caller(config), today }
     }

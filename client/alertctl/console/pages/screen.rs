@@ -36,10 +36,12 @@ pub fn page(console: &Console<'_>, form: &Form, results: Markup) -> Page {
         UPLOAD_BYTES_MAX >> 20
     );
     let files = html! { input type="file" id="files" name="files" multiple aria-describedby="files-help"; };
+    let layout = html! { input type="file" id="layout" name="layout" aria-describedby="layout-help"; };
     let body = html! {
         @if !results.0.is_empty() { (results) h2 { "Screen another list" } }
         form method="post" action="screen" enctype="multipart/form-data" autocomplete="off" spellcheck="false" {
             (form.field("files", "Passenger or crew list", &hint, files))
+            (form.field("layout", "Layout file (optional)", "Describes a form that is not recognised.", layout))
             (form.checkbox("namesakes", "Also show likely namesakes"))
             (form.context_fields(console))
             button #screen { "Screen the list" }
@@ -54,8 +56,15 @@ pub async fn submit(console: &Console<'_>, mut form: Form) -> Page {
         form.errors.push(("files", "Choose a file".to_owned()));
         return page(console, &form, panel::not_searched(form.error_list()));
     }
+    let mut reader = match form.layout.take().map(|file| screening::Layout::read(&file[..])) {
+        None => screening::reader(),
+        Some(Ok(layout)) => screening::reader().with_layout(layout),
+        Some(Err(error)) => {
+            form.errors.push(("layout", error.to_string()));
+            return page(console, &form, panel::not_searched(form.error_list()));
+        }
+    };
     let read = tokio::task::spawn_blocking(move || {
-        let mut reader = screening::reader();
         files.into_iter().for_each(|(name, content)| reader.read(&name, Cursor::new(content)));
         reader.into_lists()
     });
@@ -77,6 +86,12 @@ pub async fn submit(console: &Console<'_>, mut form: Form) -> Page {
     page(console, &form, results)
 }
 
+fn notes(found: &Screened) -> String {
+    let details = details(found);
+    let warnings = found.warnings.iter().filter(|it| !details.contains(it));
+    Vec::from_iter(details.iter().chain(warnings).map(String::as_str)).join("; ")
+}
+
 fn results(form: &Form, search_id: &str, screening: &Screening) -> Markup {
     let Screening { lists, travellers } = screening;
     let position = |found| position(lists, found);
@@ -92,7 +107,7 @@ fn results(form: &Form, search_id: &str, screening: &Screening) -> Markup {
                     Outcome::NoHit => tag(Tone::Clear, "No hit"),
                 }) }
                 (cells([position(found), found.traveller.name(), born(found), documents(found)]))
-                (cells([found.traveller.seat.clone(), [&details(found)[..], &found.warnings].concat().join("; ")]))
+                (cells([found.traveller.seat.clone(), notes(found)]))
             }
         }
     };

@@ -115,6 +115,17 @@ pub fn read_leniently<E: From<Error>>(
         Column::IssueDate,
         Column::ExpiryDate,
         Column::Colour,
+        Column::DecisionDate,
+        Column::CaseReference,
+        Column::Make,
+        Column::Model,
+        Column::VehicleType,
+        Column::RegistrationCountry,
+        Column::Country,
+        Column::DocumentType,
+        Column::Description,
+        Column::OffenceDescription,
+        Column::Note,
     ];
     read(table, options, |place, row| {
         let errors: Vec<_> = row.faults.iter().filter(|fault| !fault.warning).cloned().collect();

@@ -251,10 +251,10 @@ impl<'a> Values<'a> {
     /// A number that is searched for.
     pub fn number(&mut self, column: Column) -> String {
         let text = self.identifier(column);
-        if self.long_text(column).trim().contains(ITEM_SEPARATORS) {
-            let cause = "has several numbers, separated by ';', '|' or a line break";
-            self.fault(column, fault::TOO_MANY, format!("{} {cause}: give one number per cell", quoted(&text)));
-        }
+        // A line break between two numbers must not read as a space within one.
+        let lines = self.long_text(column);
+        let text =
+            if lines.trim().contains('\n') { Vec::from_iter(items(&lines).map(one_line)).join("; ") } else { text };
         let is_number_cell = self.values.get(&column).is_some_and(|value| value.kind == CellKind::Number);
         let number = plain_digits(&text).unwrap_or_else(|| text.clone());
         if (is_number_cell || number != text) && number.len() < NUMBER_DIGITS_USUAL {

@@ -261,6 +261,13 @@ impl<'a> Parts<'a> {
                 number: card.number.clone(),
             }));
         }
+        let room = LIST_ITEMS_MAX.saturating_sub(identities[0].national_numbers.len());
+        let national = |number: &String| pb::NationalNumber {
+            kind: code("national-number", "other"),
+            country: None,
+            number: number.clone(),
+        };
+        identities[0].national_numbers.extend(self.at_most(&entry.numbers, room).iter().map(national));
         let place = |text: &String| pb::Place { text: text.clone(), ..Default::default() };
         identities[0].birth_places = self.at_most(&entry.birth_places, LIST_ITEMS_MAX).iter().map(place).collect();
         identities[0].height_cm = entry.height_cm;
@@ -328,17 +335,19 @@ impl<'a> Parts<'a> {
                 ("vehicle", "plate", Detail::Vehicle(pb::Vehicle { plate, ..Default::default() }))
             }
         };
-        let further = |number: &String| pb::ObjectNumber {
-            kind: code("number-kind", number_kind),
-            number: number.clone(),
-            country: None,
-        };
+        let further = |kind, number| pb::ObjectNumber { kind: code("number-kind", kind), number, country: None };
+        let marks = entry.names.iter().skip(numbers.is_empty().into()).map(Name::text);
+        let marks = marks.filter(|mark| entry.subject != Subject::Ship && !numbers.contains(mark));
+        let others = entry.documents.iter().map(|it| further("other", it.number.clone()));
+        let numbers = Vec::from_iter(
+            numbers.iter().skip(1).cloned().chain(marks).map(|it| further(number_kind, it)).chain(others),
+        );
         let names = entry.names.iter().map(|name| format!("Name: {}", name.text()));
         let description: Vec<_> = names.chain(entry.notes.iter().cloned()).collect();
         pb::Object {
             class: code("object-class", class),
             detail: Some(detail),
-            numbers: numbers.iter().skip(1).map(further).collect(),
+            numbers: self.at_most(&numbers, LIST_ITEMS_MAX).to_vec(),
             description: self.long(&description.join("\n")),
             ..Default::default()
         }

@@ -2,20 +2,27 @@
 //! copied to an anonymous temporary file and read twice.
 
 use std::{
+    collections::HashSet,
     fs::File,
     io::{self, Read, Seek},
 };
 
-use alert_base::time::CivilDate;
+use alert_base::{spelling::words, time::CivilDate};
 use prost_types::Timestamp;
 use serde_json::Value;
 
 use super::{
-    Entry, Format, Item, Listing, NameKind, Subject, Visit,
+    Document, Entry, Format, Item, Listing, Name, NameKind, Subject, Visit,
     ftm_attached::{Attached, Attachments},
-    values::{parse, text, texts, too_large, unreadable},
+    values::{items, parse, text, texts, too_large, unreadable},
 };
-use crate::{Error, decode::Stream, field, json::Records, limits::LIST_BYTES_MAX};
+use crate::{
+    Error,
+    decode::Stream,
+    field,
+    json::Records,
+    limits::{ALERT_NAMES_MAX, LIST_BYTES_MAX},
+};
 
 fn records(copy: &mut File) -> Result<Records, Error> {
     copy.rewind()?;
@@ -97,7 +104,44 @@ fn is_unsearchable(schema: &str) -> bool {
     matches!(schema, "CryptoWallet" | "Security" | "Address" | "BankAccount" | "Position" | "RealEstate" | "Asset")
 }
 
-fn entry(entity: &Value, subject: Subject, attached: Attached, today: CivilDate) -> Entry {
+/// True for an identifier that has no field of its own in an alert.
+fn is_other_number(property: &str, subject: Subject) -> bool {
+    match property {
+        "passportNumber" | "idNumber" => false,
+        "imoNumber" => subject != Subject::Ship,
+        "registrationNumber" => subject == Subject::Ship,
+        "serialNumber" => subject != Subject::Aircraft,
+        // Many entities share the code of a trade, an office, a district or a type of aircraft.
+        "okvedCode" | "okopfCode" | "kppCode" | "fnsCode" | "fssCode" | "postalCode" | "icaoCode" => false,
+        "callSign" | "mmsi" | "swiftBic" | "vin" | "uniqueEntityId" => true,
+        _ => property.ends_with("Number") || property.ends_with("Code"),
+    }
+}
+
+/// Adds a name for each part that no whole name has.
+fn add_name_parts(entity: &Value, entry: &mut Entry) {
+    let all = |name: &str| texts(&entity["properties"][name]).take(ALERT_NAMES_MAX + 1).collect::<Vec<_>>();
+    let known: HashSet<_> = entry.names.iter().flat_map(|name| words(&name.text())).collect();
+    let is_new = |part: &str| words(part).iter().any(|word| !known.contains(word));
+    let primary = entry.names.first().map(Name::text).unwrap_or_default();
+    let (given, last) = primary.rsplit_once(' ').unwrap_or((&primary, &primary));
+    let or = |parts: Vec<String>, other: &str| if parts.is_empty() { vec![other.to_owned()] } else { parts };
+    let (firsts, lasts) = (or(all("firstName"), given), or(all("lastName"), last));
+    for (first, last) in firsts.iter().flat_map(|first| lasts.iter().map(move |last| (first, last))) {
+        if is_new(first) || is_new(last) {
+            entry.name(NameKind::Variation, first, last);
+        }
+    }
+    for middle in
+        ["secondName", "middleName", "fatherName", "motherName"].into_iter().flat_map(all).filter(|it| is_new(it))
+    {
+        entry.name(NameKind::Variation, &format!("{} {middle}", firsts[0]), &lasts[0]);
+    }
+}
+
+fn entry(entity: &Value, subject: Subject, mut attached: Attached, today: CivilDate) -> Entry {
+    let properties = || entity["properties"].as_object().into_iter().flatten();
+    properties().flat_map(|(_, values)| items(values)).filter(|it| it.is_object()).for_each(|it| attached.add(it));
     let all = |name: &str| texts(&entity["properties"][name]);
     let has_topic = |topic: &str| all("topics").any(|given| given == topic);
     // Another state's travel ban has no effect here, so this format never means "refuse entry".
@@ -114,11 +158,17 @@ fn entry(entity: &Value, subject: Subject, attached: Attached, today: CivilDate)
             ["firstName", "middleName", "fatherName"].iter().filter_map(|name| all(name).next()).collect();
         entry.name(NameKind::Primary, &given.join(" "), &all("lastName").next().unwrap_or_default());
     }
-    for (property, kind) in
-        [("alias", NameKind::Alias), ("previousName", NameKind::Former), ("weakAlias", NameKind::WeakAlias)]
-    {
+    for (property, kind) in [
+        ("alias", NameKind::Alias),
+        ("previousName", NameKind::Former),
+        ("pastNames", NameKind::Former),
+        ("weakAlias", NameKind::WeakAlias),
+        ("abbreviation", NameKind::WeakAlias),
+    ] {
         all(property).for_each(|name| entry.name(kind, "", &name));
     }
+    add_name_parts(entity, &mut entry);
+    attached.found.names.into_iter().for_each(|name| entry.push(|entry| &mut entry.names, name));
     all("birthDate").for_each(|date| entry.born(&date, today));
     entry.gender = all("gender").find_map(|gender| field::gender(&gender));
     // In this format "na" is Namibia.
@@ -134,7 +184,18 @@ fn entry(entity: &Value, subject: Subject, attached: Attached, today: CivilDate)
     if subject == Subject::Aircraft {
         all("serialNumber").for_each(|number| entry.number(&number));
     }
+    for (_, values) in properties().filter(|(property, _)| is_other_number(property, subject)) {
+        for text in texts(values) {
+            let number = entry.short(&text);
+            if matches!(subject, Subject::Person | Subject::Organisation) {
+                entry.number(&number);
+            } else if !number.is_empty() {
+                entry.push(|entry| &mut entry.documents, Document { kind: None, number, country: None });
+            }
+        }
+    }
     all("notes").for_each(|text| entry.remark(&text));
+
     entry.note("Topics", &all("topics").collect::<Vec<_>>().join(", "));
     attached.found.notes.into_iter().for_each(|note| entry.push(|entry| &mut entry.notes, note));
     attached.found.flaws.into_iter().for_each(|flaw| entry.flaw(flaw.flag, flaw.message));

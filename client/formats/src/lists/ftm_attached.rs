@@ -59,7 +59,7 @@ impl Attachments {
 }
 
 impl Attached {
-    fn add(&mut self, entity: &Value) {
+    pub fn add(&mut self, entity: &Value) {
         let all = |name: &str| texts(&entity["properties"][name]);
         let schema = text(&entity["schema"]);
         if schema == "Sanction" {
@@ -67,8 +67,13 @@ impl Attached {
             self.found.note("Listing", &facts.collect::<Vec<_>>().join("; "));
             self.is_sanctioned = true;
         } else if let Some(kind) = field::document_kind(&schema) {
+            let [given, surname] = ["givenName", "surname"].map(|name| all(name).collect::<Vec<_>>().join(" "));
+            self.found.name(super::NameKind::Alias, &given, &surname);
             let country = all("country").next().unwrap_or_default().to_uppercase();
-            all("number").chain(all("passportNumber")).for_each(|it| self.found.document(Some(kind), &it, &country));
+            all("number")
+                .chain(all("passportNumber"))
+                .chain(all("personalNumber"))
+                .for_each(|it| self.found.document(Some(kind), &it, &country));
         }
     }
 }

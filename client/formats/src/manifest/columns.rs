@@ -6,34 +6,6 @@ use crate::{
     field,
 };
 
-/// A header with one of these words describes the journey or a contact.
-const UNUSED_WORDS: [&str; 19] = [
-    "address",
-    "street",
-    "postcode",
-    "zip",
-    "phone",
-    "telephone",
-    "tel",
-    "mobile",
-    "email",
-    "mail",
-    "contact",
-    "kin",
-    "ticket",
-    "booking",
-    "reservation",
-    "locator",
-    "bag",
-    "baggage",
-    "flyer",
-];
-/// A header made only of these words describes the journey or the traveller.
-const DESCRIPTIVE_WORDS: &str = "age airline airport arrival berth birth boarding cabin carrier city class code country date \
-    deck departure destination disembarkation embarkation fare flight from meal no number of or origin place port \
-    position post rank rating residence status time title to town transit voyage weight \
-    assistance check in make model on pick point sign special up vehicle";
-
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Meaning {
     Surname,
@@ -53,17 +25,16 @@ pub(super) enum Meaning {
     Issuer,
     Mrz,
     Vehicle,
-    /// A make, model or type, beside which lists often write the plate.
-    VehicleDetail,
+
     /// The aircraft or ship.
     Craft,
     Remark,
     Seat,
     Booking,
     Role,
-    /// Of no use to a search, unless a document number has strayed into it.
+    /// Neither a name nor a number is expected. It is searched as free text.
     Descriptive,
-    /// Of no use to a search, whatever it holds.
+    /// The user has said that it holds nothing to search.
     Unused,
 }
 
@@ -102,7 +73,18 @@ impl Columns {
     }
 }
 
+/// Forms add a hint on a second line or in brackets.
 pub(super) fn meaning(header: &str) -> Option<Meaning> {
+    let first_line = header.split_once('\n').and_then(|(line, _)| exactly(line));
+    // "Name (next of kin)" is no hint.
+    let unbracketed = || {
+        exactly(header.split_once('(')?.0)
+            .filter(|it| !matches!(it, Meaning::FullName | Meaning::Surname | Meaning::Given))
+    };
+    exactly(header).or(first_line).or_else(unbracketed)
+}
+
+fn exactly(header: &str) -> Option<Meaning> {
     // Forms number their headers: "4. Family name".
     let header = header.trim_start_matches(|next: char| !next.is_alphabetic() && !",;\t|".contains(next));
     // The IMO's crew and passenger lists.
@@ -127,7 +109,8 @@ pub(super) fn meaning(header: &str) -> Option<Meaning> {
         Some(Column::Registration | Column::Vin) => Meaning::Vehicle,
         Some(Column::Note) => Meaning::Remark,
         Some(Column::IssueDate | Column::PlaceOfBirth | Column::RegistrationCountry) => Meaning::Descriptive,
-        Some(Column::Make | Column::Model | Column::Colour | Column::VehicleType) => Meaning::VehicleDetail,
+        Some(Column::Make | Column::Model | Column::Colour | Column::VehicleType) => Meaning::Descriptive,
+        Some(Column::Address | Column::ContactName) => Meaning::Descriptive,
         _ => return by_words(&header.to_lowercase()),
     })
 }
@@ -138,7 +121,7 @@ fn by_words(header: &str) -> Option<Meaning> {
     let key = words.concat();
     let has = |parts: &[&str]| parts.iter().any(|part| key.contains(part));
     let has_word = |wanted: &[&str]| words.iter().any(|word| wanted.contains(word));
-    let is_document = has(&["passport", "doc", "visa", "card", "permit", "licen", "nationalid", "seaman"])
+    let is_document = has(&["passport", "doc", "visa", "card", "permit", "licen", "nationalid", "seaman", "seamen"])
         || key.starts_with("td")
         || key.starts_with("id");
     let is_number = has(&["number"])
@@ -156,6 +139,7 @@ fn by_words(header: &str) -> Option<Meaning> {
         "othernames" | "othername" => Meaning::GivenOrOther,
         "last" | "family" | "surnames" => Meaning::Surname,
         "vehicle" | "car" | "trailer" | "coach" | "coachreg" => Meaning::Vehicle,
+        "birthday" => Meaning::Born,
         "nat" => Meaning::Nationality,
         _ if has(&["name"]) && has(&["maiden", "birth", "former", "previous", "nick", "married"]) => Meaning::OtherName,
         _ if has(&["birth", "dob"]) && has(&["mmdd"]) && !has(&["yymmdd"]) => Meaning::BornMonthFirst,
@@ -164,17 +148,20 @@ fn by_words(header: &str) -> Option<Meaning> {
         _ if has_word(&["ship", "vessel", "aircraft", "tail", "imo"]) && !has(&["type", "flag", "list"]) => {
             Meaning::Craft
         }
-        _ if has_word(&["plate"]) || has_word(&["vehicle", "car", "trailer"]) && has(&["reg"]) => Meaning::Vehicle,
+        _ if has_word(&["plate"]) || has_word(&["vehicle", "car", "trailer"]) && (has(&["reg"]) || says_number) => {
+            Meaning::Vehicle
+        }
         _ if is_document && says_number => Meaning::Number(field::document_kind(&key)),
         _ if has(&["expir", "valid", "nature"]) || is_document && has(&["date"]) => Meaning::Descriptive,
         _ if key.ends_with("issued") || key.ends_with("issuedon") => Meaning::Descriptive,
         _ if is_document && has(&["type"]) => Meaning::DocumentType,
         _ if has(&["issu"]) && !has(&["date"]) || is_document && has(&["country"]) => Meaning::Issuer,
         _ if is_document && is_number => Meaning::Number(field::document_kind(&key)),
-        _ if !is_document && has_word(&UNUSED_WORDS) && (!has(&["name"]) || has_word(&["contact", "kin"])) => {
-            Meaning::Unused
+
+        _ => {
+            return person
+                .filter(|rest| rest.contains("name"))
+                .and_then(|rest| exactly(rest).or_else(|| exactly(rest.strip_prefix('s')?)));
         }
-        _ if words.iter().all(|word| DESCRIPTIVE_WORDS.split(' ').any(|it| it == *word)) => Meaning::Descriptive,
-        _ => return person.filter(|rest| rest.contains("name")).and_then(meaning),
     })
 }

@@ -2,7 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{Manifest, Traveller, row::Account};
+use alert_base::readings;
+
+use super::{Manifest, Traveller, guess::is_understood, row::Account};
 use crate::{
     Error, Place,
     error::quoted,
@@ -10,6 +12,10 @@ use crate::{
     limits::{NOTES_MAX, TRAVELLER_VALUES_MAX},
     numbers, table,
 };
+
+/// A [`Manifest`] names the texts that were not understood in warnings that start so.
+pub(super) const FREE_TEXT: &str = "free text: ";
+const UNRECOGNISED: &str = "in an unrecognised column: ";
 
 /// Further values of one traveller.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -19,49 +25,38 @@ pub struct Extras {
     pub other_names: Vec<String>,
     /// Each reading of the plates and VINs.
     pub vehicles: BTreeSet<String>,
+    /// Remarks, addresses and other free text.
+    pub(super) texts: Vec<String>,
+    /// The values of unrecognised columns.
+    pub(super) unrecognised: Vec<String>,
+}
+
+impl Extras {
+    pub(super) fn add_text(&mut self, text: &str) {
+        self.texts.extend((!is_understood(text)).then(|| field::line(text)));
+    }
+
+    /// The problem of a traveller whose only document may be in an unrecognised column. It applies wherever guesses are
+    /// not searched.
+    pub fn guessed_document(&self, traveller: &Traveller) -> Option<String> {
+        let has_none = traveller.documents.is_empty() && traveller.mrz.is_empty();
+        let is_number = |text: &&String| numbers::among_words(text).iter().any(|it| numbers::compact(it).len() <= 10);
+        let text = self.unrecognised.iter().filter(|_| has_none).find(is_number)?;
+        Some(format!("{} may be a document number, but its column is not recognised: name or ignore it", quoted(text)))
+    }
 }
 
 /// Each plausible reading of a text that names a vehicle, an aircraft or a ship.
 pub(super) fn transport_readings(text: &str) -> BTreeSet<String> {
-    let mut found = BTreeSet::new();
-    let is_given = |text: &str| !field::is_placeholder(text) && numbers::compact(text).len() > 1;
-    let parts = text.split([';', '|', '/', ',', '+', '&', '(', ')', '\n']).map(field::line);
-    for part in parts.filter(|part| is_given(text) && is_given(part)) {
-        let words: Vec<_> = part.split([' ', '-']).collect();
-        // A plate has up to three groups, and may stand beside a country or a make.
-        let runs = (1..=3).flat_map(|length| words.windows(length)).map(|run| run.join(" "));
-        found.extend(
-            runs.filter(|run| (6..=10).contains(&numbers::compact(run).len()) && run.contains(char::is_numeric)),
-        );
-        found.extend(part.split(' ').filter(|word| is_aircraft_mark(word)).map(str::to_owned));
-        // "MV Keldra Bay".
-        let prefixed = part.split_once(' ').filter(|(prefix, rest)| {
-            numbers::compact(prefix).len() <= 3 && rest.len() > 3 && !rest.contains(char::is_numeric)
-        });
-        found.extend(prefixed.map(|(_, rest)| rest.to_owned()));
-        found.insert(part);
+    if field::is_placeholder(text) || numbers::compact(text).len() < 2 {
+        return BTreeSet::new();
     }
-    found
-}
-
-/// The readings that may be plates, in a text that need not hold one.
-pub(super) fn plates_among(text: &str) -> impl Iterator<Item = String> {
-    transport_readings(text).into_iter().filter(|reading| {
-        let is_group = |word: &str| word.len() <= 3 || word.contains(char::is_numeric);
-        let count = |is_kind: fn(char) -> bool| reading.matches(is_kind).count();
-        reading.split(' ').all(is_group)
-            && count(char::is_alphabetic) >= 3
-            && (2..=4).contains(&count(char::is_numeric))
-    })
-}
-
-/// True for a registration such as G-ABCD or ZZ-QXV.
-pub(super) fn is_aircraft_mark(word: &str) -> bool {
-    word.split_once('-').is_some_and(|(state, mark)| {
-        (1..=2).contains(&state.len())
-            && (3..=4).contains(&mark.len())
-            && mark.bytes().all(|it| it.is_ascii_uppercase())
-    })
+    readings::numbers(text)
+        .into_iter()
+        .map(|number| number.text)
+        .filter(|it| it.len() > 4)
+        .chain([field::line(text)])
+        .collect()
 }
 
 /// One flight or file.
@@ -74,22 +69,39 @@ pub struct List {
     pub extras: BTreeMap<usize, Extras>,
     /// Names and numbers of the aircraft, ship or coach, beside [`Manifest::flight`].
     pub craft: BTreeSet<String>,
+    /// The free text outside the travellers' rows.
+    pub(super) texts: BTreeSet<String>,
 }
 
 impl From<Manifest> for List {
-    fn from(manifest: Manifest) -> Self {
-        Self { manifest, ..Self::default() }
+    fn from(mut manifest: Manifest) -> Self {
+        let take = |warnings: &mut Vec<String>, start: &str| {
+            Vec::from_iter(warnings.extract_if(.., |it| it.starts_with(start)).map(|it| it[start.len()..].to_owned()))
+        };
+        let extras = manifest.travellers.iter_mut().map(|traveller| {
+            let [texts, unrecognised] = [FREE_TEXT, UNRECOGNISED].map(|start| take(&mut traveller.warnings, start));
+            Extras { texts, unrecognised, ..Extras::default() }
+        });
+        let extras = extras.enumerate().filter(|(_, extras)| *extras != Extras::default()).collect();
+        let texts = take(&mut manifest.warnings, FREE_TEXT).into_iter().collect();
+        Self { manifest, extras, texts, ..Self::default() }
     }
 }
 
 /// Each value that a manifest cannot hold becomes a problem.
 impl From<List> for Manifest {
-    fn from(List { mut manifest, extras, craft }: List) -> Self {
+    fn from(List { mut manifest, extras, craft, texts }: List) -> Self {
         let problem = |what: &str| format!("its {what} can only be searched by `screen_lists`");
-        for (_, traveller) in manifest.travellers.iter_mut().enumerate().filter(|(index, _)| extras.contains_key(index))
-        {
-            traveller.problem(problem("other names and vehicles"));
+        for (index, extras) in extras {
+            let Some(traveller) = manifest.travellers.get_mut(index) else { continue };
+            if !extras.other_names.is_empty() || !extras.vehicles.is_empty() {
+                traveller.problem(problem("other names and vehicles"));
+            }
+            extras.guessed_document(traveller).into_iter().for_each(|it| traveller.problem(it));
+            traveller.warnings.extend(extras.texts.iter().map(|text| format!("{FREE_TEXT}{text}")));
+            traveller.warnings.extend(extras.unrecognised.iter().map(|text| format!("{UNRECOGNISED}{text}")));
         }
+        manifest.warnings.extend(texts.iter().map(|text| format!("{FREE_TEXT}{text}")));
         manifest.problems.extend((!craft.is_empty()).then(|| problem("aircraft or ship")));
         manifest
     }
@@ -114,7 +126,12 @@ impl List {
         self.craft.iter().chain([&self.manifest.flight]).flat_map(|text| transport_readings(text)).collect()
     }
 
+    pub(super) fn add_text(&mut self, text: &str) {
+        self.texts.extend((!is_understood(text)).then(|| field::line(text)));
+    }
+
     pub(super) fn add_craft(&mut self, text: &str) {
+        self.add_text(text);
         let readings = transport_readings(text).len();
         if readings <= TRAVELLER_VALUES_MAX {
             self.craft.extend((readings > 0).then(|| text.to_owned()));
@@ -134,13 +151,22 @@ impl List {
     /// Marks each traveller with a searched value that another encoding would read differently.
     pub(super) fn doubt_encoding(&mut self, encoding: &str) {
         for (index, traveller) in self.manifest.travellers.iter_mut().enumerate() {
-            let extras = self.extras.get(&index).into_iter().flat_map(|it| it.other_names.iter().chain(&it.vehicles));
+            let extras = self
+                .extras
+                .get(&index)
+                .into_iter()
+                .flat_map(|it| it.other_names.iter().chain(&it.vehicles).chain(&it.texts).chain(&it.unrecognised));
             let numbers = traveller.documents.iter().map(|document| &document.number);
             if !traveller.name().is_ascii() || extras.chain(numbers).any(|text| !text.is_ascii()) {
                 traveller.problem(table::guessed(encoding));
             }
         }
-        if self.craft.iter().any(|text| !text.is_ascii()) {
+        if self
+            .craft
+            .iter()
+            .chain(&self.texts)
+            .any(|text| text.contains(|it: char| !it.is_ascii() && it.is_alphabetic()))
+        {
             self.manifest.problems.push(table::guessed(encoding));
         }
     }

@@ -5,7 +5,8 @@
 
 mod columns;
 mod edifact;
-mod gar;
+mod form;
+mod guess;
 mod list;
 mod margin;
 mod mrz;
@@ -23,12 +24,13 @@ use encoding_rs::UTF_8;
 
 pub use self::{
     columns::Columns,
+    guess::Guess,
     list::{Extras, List},
     traveller::{Role, Traveller},
 };
 pub use crate::lists::Document;
 use crate::{
-    Error,
+    Error, Layout,
     decode::{Content, content},
     encoding,
     limits::{MANIFEST_BYTES_MAX, TRAVELLERS_MAX},
@@ -36,8 +38,8 @@ use crate::{
     table::Table,
 };
 
-const EXPECTED: &str =
-    "expected PAXLST, a General Aviation Report, MRZ lines, or a table with a column such as Surname";
+const EXPECTED: &str = "expected PAXLST, a General Aviation Report, MRZ lines, or a table with a column such as \
+    Surname; --column or --layout names other columns";
 
 /// The travellers of one flight or one file. A text that the list does not give is empty.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -66,6 +68,7 @@ pub struct Manifest {
 pub struct Reader {
     today: CivilDate,
     columns: Columns,
+    layout: Option<Layout>,
     lists: Vec<List>,
     messages: Vec<paxlst::Message>,
 }
@@ -73,13 +76,19 @@ pub struct Reader {
 impl Reader {
     /// `today` decides the century of a two-digit year of birth.
     pub fn new(today: CivilDate) -> Self {
-        Self { today, columns: Columns::default(), lists: Vec::new(), messages: Vec::new() }
+        Self { today, columns: Columns::default(), layout: None, lists: Vec::new(), messages: Vec::new() }
     }
 
     /// Renames or ignores columns in every table.
     #[must_use]
     pub fn with_columns(self, columns: Columns) -> Self {
         Self { columns, ..self }
+    }
+
+    /// Reads every table by this layout, instead of recognising a shipped one.
+    #[must_use]
+    pub fn with_layout(self, layout: Layout) -> Self {
+        Self { layout: Some(layout), ..self }
     }
 
     /// Detects the format of a file and reads it. A file that cannot be read becomes a list with that problem.
@@ -126,7 +135,7 @@ impl Reader {
             for message in messages {
                 let mut list = List::from(message.manifest);
                 check_encoding(&mut list);
-                self.messages.push(paxlst::Message { manifest: list.manifest, ..message });
+                self.messages.push(paxlst::Message { manifest: list.into(), ..message });
             }
             return Ok(true);
         }
@@ -142,9 +151,9 @@ impl Reader {
     }
 
     fn read_table(&self, mut table: Table, list: &mut List) -> Result<(), Error> {
-        if gar::is_report(&mut table) {
-            gar::read(&mut table, &self.columns, self.today, list)?;
-        } else if !table::read(&mut table, &self.columns, self.today, list)? {
+        let layout = self.layout.as_ref().or_else(|| Layout::recognise(&mut table)).cloned().unwrap_or_default();
+        table.set_layout(layout.clone());
+        if !table::read(&mut table, &self.columns, &layout, self.today, list)? {
             return Err(signature::unsupported("no passenger list", EXPECTED));
         }
         Ok(())
@@ -159,6 +168,10 @@ impl Reader {
     pub fn finish(self) -> Vec<Manifest> {
         self.into_lists().into_iter().map(Manifest::from).collect()
     }
+}
+
+pub(crate) fn is_column(header: &str) -> bool {
+    columns::meaning(header).is_some()
 }
 
 fn too_many() -> Error {

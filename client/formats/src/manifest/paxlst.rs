@@ -5,6 +5,7 @@ use alert_base::time::CivilDate;
 use super::{
     Manifest, Role, Traveller,
     edifact::{Segment, Segments, count_travellers, unwrapped},
+    list::FREE_TEXT,
     row::Account,
     too_many,
 };
@@ -205,10 +206,11 @@ impl Open {
             ("RFF", "AVF", Some(traveller)) => traveller.booking = value.to_owned(),
             ("RFF", "SEA", Some(traveller)) => traveller.seat = value.to_owned(),
             ("RFF", _, Some(traveller)) if qualifier != "ABO" => {
-                traveller.documents_among(value);
+                traveller.warnings.push(format!("{FREE_TEXT}{value}"));
             }
             ("FTX", _, Some(traveller)) if qualifier != "BAG" => {
-                traveller.documents_among(&free_text());
+                numbers::passports(&free_text()).iter().for_each(|number| traveller.document(None, number, ""));
+                traveller.warnings.push(format!("{FREE_TEXT}{}", free_text()));
             }
             ("DOC", _, Some(traveller)) => {
                 let count = traveller.documents.len();
@@ -238,6 +240,7 @@ impl Open {
             ("FTX", _, None) if !numbers::passports(&free_text()).is_empty() => {
                 return Account::Doubt("a passport in an FTX segment belongs to no traveller".to_owned());
             }
+            ("FTX", _, None) => self.message.manifest.warnings.push(format!("{FREE_TEXT}{}", free_text())),
             // These describe the journey, contacts and baggage.
             ("ATT" | "AUT" | "CNT" | "COM" | "CPI" | "CTA" | "DTM" | "EMP" | "FTX" | "GEI" | "GID" | "GIS", ..)
             | ("LOC" | "MEA" | "QTY" | "RFF", ..) => return Account::Harmless,

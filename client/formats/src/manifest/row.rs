@@ -2,12 +2,14 @@
 
 use std::collections::BTreeMap;
 
-use alert_base::time::CivilDate;
+use alert_base::{spreadsheet::is_rounded, time::CivilDate};
 
 use super::{
     Extras, List, Role, Traveller,
     columns::{Columns, Meaning},
-    list::{is_aircraft_mark, plates_among, transport_readings},
+    guess,
+    list::transport_readings,
+    margin::is_sentence,
     names,
     traveller::with_short_year,
 };
@@ -54,7 +56,7 @@ pub(super) fn is_trivial(text: &str) -> bool {
         || field::is_placeholder(text)
 }
 
-fn is_date(text: &str) -> bool {
+pub(super) fn is_date(text: &str) -> bool {
     let date = field::date(text).filter(|date| date.year.is_some_and(|year| (1850..2100).contains(&year)));
     date.or_else(|| with_short_year(text)).is_some_and(|date| date.month <= Some(12) && date.day <= Some(31))
 }
@@ -95,10 +97,31 @@ impl<'a> Header<'a> {
     /// True for a form's unused row, with at most its number and preselected values.
     fn is_blank(&self, row: &Row) -> bool {
         row.cells.iter().all(|cell| match self.meaning(cell.column) {
-            None | Some(Meaning::Descriptive | Meaning::VehicleDetail | Meaning::Unused) => is_trivial(&cell.text),
+            None | Some(Meaning::Descriptive | Meaning::Unused) => is_trivial(&cell.text),
             Some(Meaning::DocumentType) => field::document_kind(&cell.text).is_some() && cell.text.len() < 15,
             Some(_) => false,
         })
+    }
+
+    /// True for instructions directly below the header, one for each column.
+    pub fn is_hints(&self, row: &Row) -> bool {
+        let is_name = |cell: &Cell| {
+            matches!(self.meaning(cell.column), Some(Meaning::Surname | Meaning::Given | Meaning::FullName))
+        };
+        let has = |wanted| row.cells.iter().any(|cell| self.meaning(cell.column) == Some(wanted) && is_sentence(cell));
+        row.place.line <= self.row.place.line + 1
+            && has(Meaning::Born)
+            && row.cells.iter().all(|cell| is_sentence(cell) || !is_name(cell) && !cell.text.contains(char::is_numeric))
+            && row.cells.iter().any(is_name)
+    }
+
+    /// True for sentences outside the columns of names and numbers, or for one that fills a row.
+    pub fn is_note(&self, row: &Row) -> bool {
+        let is_free = |cell: &Cell| {
+            matches!(self.meaning(cell.column), None | Some(Meaning::Descriptive | Meaning::DocumentType))
+        };
+        let has_given = self.meanings.values().any(|it| *it == Meaning::Given);
+        row.cells.iter().all(|cell| is_sentence(cell) && (is_free(cell) || has_given && row.cells.len() == 1))
     }
 
     /// Adds the row's traveller to the list, with a problem for each doubtful cell.
@@ -133,7 +156,7 @@ impl<'a> Header<'a> {
 
     fn read_cell<'r>(&self, row: &Row, cell: &'r Cell, today: CivilDate, draft: &mut Draft<'r>) -> Account {
         let (text, traveller) = (cell.text.as_str(), &mut draft.traveller);
-        let Some(meaning) = self.meaning(cell.column) else { return self.unknown(row, cell, traveller) };
+        let Some(meaning) = self.meaning(cell.column) else { return self.unknown(row, cell, draft) };
         match meaning {
             Meaning::Surname => draft.surnames.push(text),
             Meaning::Given => draft.given.push(text),
@@ -147,6 +170,9 @@ impl<'a> Header<'a> {
                 [month, day, year] if month.len() <= 2 => traveller.born(&format!("{day}/{month}/{year}"), today),
                 _ => traveller.born(text, today),
             },
+            // Many travellers need no visa, and say so.
+            Meaning::Number(Some("visa"))
+                if text.len() <= 3 && text.chars().all(char::is_alphabetic) && !names::is_placeholder(text) => {}
             Meaning::Number(kind) => return self.document(row, cell, kind, traveller),
             Meaning::Mrz => traveller.mrz = format!("{}\n{text}", traveller.mrz).trim().to_owned(),
             Meaning::Vehicle => {
@@ -156,15 +182,11 @@ impl<'a> Header<'a> {
             }
             Meaning::Craft => draft.craft.push(text),
             Meaning::Remark => {
-                traveller.documents_among(text);
-                traveller.documents_among(&text.to_uppercase());
+                numbers::passports(text).iter().for_each(|number| traveller.document(None, number, ""));
                 draft.extras.other_names.extend(names::in_remark(text));
-                draft.extras.vehicles.extend(plates_among(text));
+                draft.extras.add_text(text);
             }
-            Meaning::VehicleDetail => {
-                draft.extras.vehicles.extend(plates_among(text));
-                return self.describe(cell, Meaning::Descriptive, traveller);
-            }
+            Meaning::Descriptive => draft.extras.add_text(text),
             Meaning::BornAndPlace => {
                 let words: Vec<_> = text.split([' ', ',', '\n']).filter(|word| !word.is_empty()).collect();
                 let mut runs = [3, 1].into_iter().flat_map(|length| words.windows(length)).map(|run| run.join(" "));
@@ -176,7 +198,7 @@ impl<'a> Header<'a> {
             }
             Meaning::Booking => {
                 traveller.booking = field::line(text);
-                return Account::Harmless;
+                draft.extras.add_text(text);
             }
             Meaning::Unused => return Account::Harmless,
             Meaning::Sex
@@ -184,9 +206,10 @@ impl<'a> Header<'a> {
             | Meaning::Seat
             | Meaning::Role
             | Meaning::DocumentType
-            | Meaning::Issuer
-            | Meaning::Descriptive => {
-                draft.craft.extend(is_aircraft_mark(text).then_some(text));
+            | Meaning::Issuer => {
+                if text.len() > 4 && field::gender(text).is_none() {
+                    draft.extras.add_text(text);
+                }
                 return self.describe(cell, meaning, traveller);
             }
         }
@@ -203,7 +226,7 @@ impl<'a> Header<'a> {
             Meaning::Role if text.to_lowercase().contains("crew") => traveller.role = Role::Crew,
             _ => {}
         }
-        if meaning != Meaning::Descriptive && text.len() >= 8 && is_date(text) {
+        if text.len() >= 8 && is_date(text) {
             return Account::Doubt(format!("{} holds a date: the row's cells may have shifted", self.label(cell)));
         }
         let is_time =
@@ -214,16 +237,51 @@ impl<'a> Header<'a> {
         Account::Doubt(format!("{} holds {}, which may be a document number", self.label(cell), quoted(text)))
     }
 
-    fn unknown(&self, row: &Row, cell: &Cell, traveller: &mut Traveller) -> Account {
-        let is_row_number = cell.text.parse::<u64>().is_ok_and(|number| number <= row.place.line);
-        if is_trivial(&cell.text) || is_row_number {
+    fn unknown(&self, row: &Row, cell: &Cell, draft: &mut Draft) -> Account {
+        let (text, extras) = (cell.text.as_str(), &mut draft.extras);
+        let is_row_number = self.row.cells.first().is_some_and(|first| cell.column <= first.column)
+            && text.parse::<u64>().is_ok_and(|number| number <= row.place.line);
+        if is_row_number {
             return Account::Harmless;
         }
-        traveller.documents_among(&cell.text);
-        Account::Doubt(format!(
-            "{} is not recognised: rename it, or pass --column or --ignore-column",
-            self.label(cell)
-        ))
+        for other in row.cells.iter().filter(|other| other.column.abs_diff(cell.column) == 1) {
+            let is_series = numbers::compact(text).chars().count() <= 4
+                && other.text.len() > 4
+                && other.text.bytes().all(|it| it.is_ascii_digit());
+            if is_series && matches!(self.meaning(other.column), None | Some(Meaning::Number(_))) {
+                extras.add_text(&format!("{text}{}", other.text));
+            }
+        }
+        let later = row
+            .cells
+            .iter()
+            .skip_while(|it| it.column <= cell.column)
+            .take_while(|it| self.meaning(it.column).is_none());
+        if let Some(name) = later.take(3).find_map(|other| guess::joined(text, &other.text)) {
+            extras.add_text(&name);
+        }
+        if guess::is_understood(text) {
+            return Account::Harmless;
+        }
+        extras.unrecognised.push(field::line(text));
+        // Guesses tolerate few errors, so the traveller's own name must not depend on one.
+        let has_whole_name = self.row.cells.iter().any(|it| {
+            matches!(
+                self.meaning(it.column),
+                Some(Meaning::Given | Meaning::GivenOrOther | Meaning::FullName | Meaning::Mrz)
+            )
+        });
+        if !has_whole_name && !text.contains(char::is_numeric) {
+            let advice = "rename it, or pass --column or --ignore-column";
+            return Account::Doubt(format!(
+                "{} is not recognised, and may hold the given names: {advice}",
+                self.label(cell)
+            ));
+        }
+        if is_rounded(text) && self.meanings.values().all(|it| !matches!(it, Meaning::Number(_))) {
+            return Account::Doubt(format!("a spreadsheet has rounded the number in {}", self.label(cell)));
+        }
+        Account::Searched
     }
 
     fn label(&self, cell: &Cell) -> String {

@@ -1,37 +1,61 @@
 //! A passenger list as CSV or a workbook, with a header row. Every row must be given an [`Account`].
 
-use std::collections::BTreeMap;
-
 use alert_base::time::CivilDate;
 
 use super::{
-    Columns, List, Role, margin,
+    Columns, List,
+    form::Form,
+    margin,
     row::{Account, Header},
 };
 use crate::{
-    Error,
+    Error, Layout,
     table::{HIDDEN_ROWS, Row, Table},
 };
 
 /// Returns false if no sheet has a header.
-pub(super) fn read(table: &mut Table, columns: &Columns, today: CivilDate, list: &mut List) -> Result<bool, Error> {
-    let mut header: Option<Header> = None;
-    // The first row of each sheet that has had no header so far.
-    let mut headerless = BTreeMap::new();
-    let (mut before_section, mut box_labels) = (0, None);
+pub(super) fn read(
+    table: &mut Table,
+    columns: &Columns,
+    layout: &Layout,
+    today: CivilDate,
+    list: &mut List,
+) -> Result<bool, Error> {
+    let (mut header, mut form, mut before_section) = (None::<Header>, Form::new(layout), 0);
+    let mut above = String::new();
+    table
+        .sheets()
+        .iter()
+        .filter(|sheet| !layout.skips_sheet(&sheet.name) && !layout.0.guidance_sheets.contains(&sheet.name))
+        .for_each(|sheet| list.add_text(&sheet.name));
     table.read(
         |text| columns.by_header(text).is_some(),
         |row| {
+            if header.is_none() {
+                header = form.take_section_header().and_then(|row| Header::new(&row, columns));
+            }
             let current = header.as_ref().filter(|header| header.row.place.sheet == row.place.sheet);
+            if let Some(account) = form.read(&row, current.is_some(), today, list) {
+                list.note(&row.place, account);
+                return Ok(());
+            }
             // A traveller's surname may be "Name" or "Last", so a later header needs several known columns.
-            let is_header = |new: &Header| {
-                current.is_none_or(|old| new.known() > 2 && new.personal() > 1 || new.row.cells == old.row.cells)
+            let is_header = |new: &Header| match current {
+                Some(old) => {
+                    new.personal() > 1 && (new.known() > 2 || row.cells.len() == new.known())
+                        || new.row.cells == old.row.cells
+                }
+                // A glossary names one column in each row.
+                None => header.is_none() || new.personal() > 1 || row.cells.len() == new.known(),
             };
             let count = list.manifest.travellers.len();
             let account = match (Header::new(&row, columns).filter(is_header), current, total(&row)) {
                 (Some(new), ..) => {
-                    let hides_rows = row.may_hide_rows(new.width().max(2)) || margin::has_personal_data(&row, today);
-                    headerless.remove(&row.place.sheet);
+                    let hides_rows = row.may_hide_rows(new.width().max(2)) || margin::has_birth_date(&row, today);
+                    row.cells
+                        .iter()
+                        .filter(|it| new.meaning(it.column).is_none())
+                        .for_each(|it| list.add_text(&it.text));
                     (header, before_section) = (Some(new), count);
                     if hides_rows { Account::Doubt(HIDDEN_ROWS.to_owned()) } else { Account::Harmless }
                 }
@@ -39,32 +63,35 @@ pub(super) fn read(table: &mut Table, columns: &Columns, today: CivilDate, list:
                 (None, Some(_), Some(total)) => {
                     Account::Doubt(format!("the total is {total}, but the list has {count}"))
                 }
-                (None, Some(_), None) if margin::is_footer(&row) => margin::read(&row, today, list),
-                (None, Some(current), None) => current.read(&row, Role::Passenger, today, list)?,
-                (None, None, _) => {
-                    headerless.entry(row.place.sheet.clone()).or_insert_with(|| row.place.clone());
-                    let labels = std::mem::replace(&mut box_labels, margin::is_box_labels(&row).then(|| row.clone()));
-                    let boxes = labels.filter(|_| box_labels.is_none()).and_then(|it| margin::with_labels(&it, &row));
-                    if let Some(boxes) = boxes {
-                        margin::read(&boxes, today, list)
-                    } else if row.cells.len() == 1 || margin::has_label(&row) {
-                        margin::read(&row, today, list)
-                    } else {
-                        Account::Doubt("the row has no header above it, so it was not read".to_owned())
+                (None, Some(current), None) if current.is_hints(&row) => {
+                    if !layout.0.list.skip_hints {
+                        margin::add_texts(&row, list);
                     }
+                    Account::Harmless
+                }
+                (None, Some(current), None) if !margin::is_footer(&row) && !current.is_note(&row) => {
+                    current.read(&row, form.role, today, list)?
+                }
+                (None, ..) => {
+                    // A form may give a surname in one row, and the forename in the next.
+                    if let [_, value] = &row.cells[..]
+                        && let Some(name) =
+                            super::guess::joined(&std::mem::replace(&mut above, value.text.clone()), &value.text)
+                    {
+                        list.add_text(&name);
+                    }
+                    margin::read(&row, today, list)
                 }
             };
             list.note(&row.place, account);
             Ok::<_, Error>(())
         },
     )?;
-    let rows = std::mem::take(&mut list.manifest.problems);
-    if header.is_some() {
-        for place in headerless.into_values() {
-            list.note(&place, Account::Doubt("the sheet has no header, so it was not read".to_owned()));
-        }
-        list.manifest.problems.extend(rows);
+    if header.is_none() {
+        list.manifest.problems.clear();
+        list.texts.clear();
     }
+    form.finish(&mut list.manifest);
     Ok(header.is_some())
 }
 

@@ -12,11 +12,12 @@ use self::{delimited::Delimited, workbook::Workbook};
 use crate::{
     Error, Place,
     decode::Stream,
+    layout::{Layout, Rewriter},
     limits::{TABLE_BYTES_MAX, TABLE_IN_MEMORY_BYTES, WORKBOOK_BYTES_MAX},
 };
 
 /// A CSV file or a workbook. It can be read any number of times.
-pub struct Table(Format);
+pub struct Table(Format, Layout);
 
 enum Format {
     Delimited(Delimited),
@@ -126,12 +127,17 @@ pub fn column_letters(column: usize) -> String {
 impl Table {
     pub(crate) fn delimited(text: Stream, is_unicode: bool) -> Result<Self, Error> {
         let copy = copy(text, TABLE_BYTES_MAX, "CSV file")?;
-        Ok(Self(Format::Delimited(Delimited::new(copy, is_unicode)?)))
+        Ok(Self(Format::Delimited(Delimited::new(copy, is_unicode)?), Layout::default()))
     }
 
     pub(crate) fn workbook(zip: Stream) -> Result<Self, Error> {
         let copy = copy(zip, WORKBOOK_BYTES_MAX, "workbook or zip archive")?;
-        Ok(Self(Format::Workbook(Box::new(Workbook::open(copy)?))))
+        Ok(Self(Format::Workbook(Box::new(Workbook::open(copy)?)), Layout::default()))
+    }
+
+    /// Makes every later read follow `layout`.
+    pub fn set_layout(&mut self, layout: Layout) {
+        self.1 = layout;
     }
 
     /// The worksheets of a workbook. CSV has none.
@@ -206,12 +212,18 @@ impl Table {
         is_column: impl Fn(&str) -> bool,
         mut visit: impl FnMut(Row) -> Result<(), E>,
     ) -> Result<(), E> {
+        let (layout, mut rewriter) = (&self.1, Rewriter::new(&self.1));
+        let is_column = |text: &str| is_column(text) || layout.names(text);
+        let mut visit = |row| rewriter.visit(row, &mut visit);
         match &mut self.0 {
-            Format::Delimited(delimited) => delimited.rows(&is_column)?.try_for_each(|row| visit(row?)),
+            Format::Delimited(delimited) => delimited.rows(&is_column)?.try_for_each(|row| visit(row?))?,
             Format::Workbook(workbook) => {
-                workbook.sheets().iter().try_for_each(|sheet| workbook.read(&sheet.name, &mut visit))
+                for sheet in workbook.sheets().iter().filter(|sheet| !layout.skips_sheet(&sheet.name)) {
+                    workbook.read(&sheet.name, &mut visit)?;
+                }
             }
         }
+        Ok(rewriter.finish()?)
     }
 }
 

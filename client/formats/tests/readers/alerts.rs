@@ -114,9 +114,6 @@ fn a_value_that_cannot_be_stored_rejects_its_row() {
     for (cell, fault) in [
         (("Passport number", "5.33191E+08"), "Passport number: '5.33191E+08' was rounded"),
         (("VIN", "1,2E+16"), "VIN: '1,2E+16' was rounded"),
-        (("Passport number", "533190426; 123456789"), "Passport number: '533190426; 123456789' has several numbers"),
-        (("Registration", "AB12 CDE|CD34 EFG"), "has several numbers"),
-        (("PNC ID", "\"2001/123A\n2002/456B\""), "has several numbers"),
         (("Passport number", "1981-02-03"), "Passport number: '1981-02-03' was turned into a date"),
         (("Decision reference", "1981-02-03T10:30:00"), "was turned into a date"),
         (("Source", "INTERPOL-NOMINAL"), "Owner country: is required if Source is not UK"),

@@ -5,6 +5,7 @@ mod damage;
 mod detection;
 mod files;
 mod json;
+mod layouts;
 mod lists;
 mod manifests;
 mod planted;

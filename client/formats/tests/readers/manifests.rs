@@ -117,13 +117,14 @@ fn a_table_is_read_by_its_headers() {
 }
 
 #[test]
-fn an_unread_sheet_or_document_column_is_a_problem() {
+fn another_sheet_or_document_column_is_searched_or_a_problem() {
     let first = || ("One", sheet(&["Operator|Invented Air", "Surname|Forenames", "Voskrellin|Odmar"]));
     assert!(is_whole(&read(workbook(&[first(), ("Two", sheet(&[]))]))));
     for row in ["Thawzelin|Anwe", "Anwe Thawzelin", "Thawzelin|Anwe|Flight ZZ417"] {
         let list = read(workbook(&[first(), ("Two", sheet(&[row]))]));
-        assert_has(&list.problems[0], "the sheet has no header");
         assert_eq!(list.travellers.len(), 1);
+        let searched = crate::planted::searched(&[list.into()]);
+        assert!(searched.iter().any(|it| it == "THAWZELINANWE" || it == "ANWETHAWZELIN"), "{row}");
     }
     let with = |column: &str| read(format!("Surname,Forenames,{column}\nVoskrellin,Odmar,ZX0000552\n"));
     for column in ["Document ID", "Passport ID", "ID", "National ID"] {
@@ -134,7 +135,7 @@ fn an_unread_sheet_or_document_column_is_a_problem() {
     for column in ["Passport details", "Travel doc"] {
         assert_has(&with(column).travellers[0].problems[0], "is not recognised");
     }
-    assert!(!is_whole(&with("Passport valid")));
+    assert!(crate::planted::searched(&[with("Passport valid").into()]).contains(&"ZX0000552".to_owned()));
     let list = read("Surname,Forenames,Passport valid\nVoskrellin,Odmar,01/02/2030\n");
     assert!(is_whole(&list) && list.travellers[0].documents.is_empty(), "{list:?}");
 }

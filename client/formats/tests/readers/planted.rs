@@ -4,7 +4,7 @@ use std::io::{Cursor, Read};
 
 use alert_formats::{
     Encoding, lists,
-    manifest::{Columns, List, Manifest, Reader},
+    manifest::{Columns, Guess, List, Manifest, Reader},
 };
 use proptest::{prelude::*, sample::Index, test_runner::RngSeed};
 
@@ -33,18 +33,18 @@ fn read_with(columns: Columns, file: impl Read + Send + 'static) -> Vec<List> {
     reader.into_lists()
 }
 
-fn read(file: impl Into<Vec<u8>>) -> Vec<List> {
+pub fn read(file: impl Into<Vec<u8>>) -> Vec<List> {
     read_with(Columns::default(), Cursor::new(file.into()))
 }
 
-fn is_doubted(lists: &[List]) -> bool {
+pub fn is_doubted(lists: &[List]) -> bool {
     let doubted =
         |list: &Manifest| !list.problems.is_empty() || list.travellers.iter().any(|it| !it.problems.is_empty());
     lists.iter().any(|list| doubted(&list.manifest))
 }
 
 /// Everything that is searched, in capitals and without spaces and punctuation.
-fn searched(lists: &[List]) -> Vec<String> {
+pub fn searched(lists: &[List]) -> Vec<String> {
     let mut all = Vec::new();
     for list in lists {
         all.extend(list.craft_readings());
@@ -54,6 +54,10 @@ fn searched(lists: &[List]) -> Vec<String> {
             all.extend(traveller.documents.iter().map(|it| it.number.clone()).chain(extras.vehicles));
             all.push(traveller.mrz.clone());
         }
+        all.extend(list.guesses().map(|(_, guess)| match guess {
+            Guess::Number(text) | Guess::Name(text) | Guess::OwnName(text, _) => text,
+            _ => unreachable!(),
+        }));
     }
     all.iter().map(|text| text.to_uppercase().replace(|next: char| !next.is_alphanumeric(), "")).collect()
 }
@@ -102,6 +106,33 @@ fn every_plausible_reading_is_searched() {
     ] {
         assert_searches(file, value);
     }
+}
+
+#[test]
+fn a_value_is_searched_under_any_label_and_among_any_words() {
+    let values =
+        [("Edda Harnwick", "EDDAHARNWICK"), ("zx4410927", NUMBER), ("ZZ19 QXV", "ZZ19QXV"), ("Z-ZQXV", "ZZQXV")];
+    for (label, (value, key)) in
+        ["Zwq", "Booking", "Address", "Remarks", "Make"].iter().flat_map(|it| values.map(|value| (it, value)))
+    {
+        for text in
+            [value.to_owned(), format!("2026-01-02 {value}"), format!("AS AGREED WITH THE OFFICE {value} ON 2 MAY")]
+        {
+            for file in
+                [format!("Name,{label}\nMaud Orlend,{text}"), format!("{label}:,{text}\nName,Sex\nMaud Orlend,F")]
+            {
+                assert_searches(&file, key);
+                let again = List::from(Manifest::from(read(file).remove(0)));
+                assert!(searched(&[again]).contains(&key.to_owned()), "a manifest keeps {text}");
+            }
+        }
+    }
+    assert_searches("Name,Geburtsnachname\nMaud Orlend,Harnwick", "MAUDHARNWICK");
+    assert_searches("Name,Zwq,Qwz\nMaud Orlend,Edda,Harnwick", "EDDAHARNWICK");
+    assert_searches("Name,Seria,Passport\nMaud Orlend,75,9104826", "759104826");
+    assert_searches("Name,Zwq\nMaud Orlend,edda.harnwick83@example.org", "EDDAHARNWICK");
+    assert_searches("Name,Zwq\nMaud Orlend,A1 XQ", "A1XQ");
+    assert!(is_doubted(&read("Surname,Vorname\nOrlend,Maud")));
 }
 
 #[test]
@@ -164,13 +195,14 @@ fn report(rows: &[&str], second_sheet: &[&str]) -> Vec<u8> {
 }
 
 #[test]
-fn a_report_may_have_guidance_but_no_travellers_on_another_sheet() {
+fn the_other_sheets_of_a_report_are_searched_too() {
     let guidance = ["Field|How to fill it in", "SURNAME|The family name|DEU|Germany"];
     let lists = read(report(&ROWS, &guidance));
     assert!(!is_doubted(&lists), "{lists:?}");
-    for rows in [&ROWS[..], &["Orlend|Maud"], &[guidance[0], guidance[1], ROWS[2]]] {
-        assert!(is_doubted(&read(report(&ROWS, rows))), "{rows:?}");
+    for rows in [&["Surname|Forenames", "Edda|Brennoc"][..], &["Brennoc|Edda"]] {
+        assert!(searched(&read(report(&ROWS, rows))).contains(&"BRENNOCEDDA".to_owned()), "{rows:?}");
     }
+    assert!(is_doubted(&read(report(&ROWS, &[guidance[0], guidance[1], ROWS[2]]))));
 }
 
 #[test]
