@@ -119,8 +119,7 @@ impl<'a> Batch<'a> {
         Ok(answer)
     }
 
-    /// The highest weight among the persons that the last search left out. At `w` bits, about 2^-w stored persons
-    /// match this well by chance.
+    /// The highest weight among the persons that the last search left out, less a cost for their differences.
     pub fn left_out_bits(&self) -> Option<i32> {
         self.left_out_bits
     }

@@ -29,7 +29,11 @@ const STRONG: i32 = 6 * BIT;
 /// With this `coincidence_ppm_max`, candidates are shown from a weight of zero. Each doubling takes one bit off.
 const PPM_AT_ZERO: u64 = 8_000;
 /// The least weight, in bits, with which a person who was left out is worth a second look.
-pub(crate) const SECOND_LOOK_BITS: i32 = -7;
+pub(crate) const SECOND_LOOK_BITS: i32 = -8;
+/// For a second look, each loss of this many name points costs a bit.
+const POINTS_PER_BIT: u32 = 250;
+/// The cost of a date, a gender or a word that takes the score below the threshold.
+const FURTHER_DIFFERENCE_BITS: i32 = 2;
 /// Names come in cultures, so each name after the rarest says less than its frequency suggests.
 const DEPENDENCE: i32 = 3 * BIT;
 /// Added to the number of alerts. In a nearly empty store every name would otherwise look common.
@@ -118,9 +122,13 @@ impl NameWeight {
         Some(if is_shown { Ruling::Show(Grade::Possible) } else { Ruling::Count })
     }
 
-    /// The weight of the whole match, in whole bits.
+    /// The weight of the whole match in whole bits, less a cost for its differences. Namesakes have them more often than
+    /// the person sought.
     pub(crate) fn bits(self, found: &Match) -> i32 {
+        let of_name = super::FULL.saturating_sub(found.name.points) / POINTS_PER_BIT;
         self.total(found).div_euclid(BIT)
+            - of_name as i32
+            - if found.needs_rare_name { FURTHER_DIFFERENCE_BITS } else { 0 }
     }
 
     fn total(self, found: &Match) -> i32 {

@@ -140,3 +140,19 @@ fn a_compound_that_sounds_alike_is_not_shown_with_another_year() {
     store.add(1, person("Miguel", year(1977)));
     assert_eq!(search(&store, "Michael Lee", Some(date(1976, 5, 5)), false).found, []);
 }
+
+#[test]
+fn a_rare_name_that_is_left_out_gets_a_second_look_and_a_distant_common_one_does_not() {
+    let (mut store, viewer) = (Store::new(), officer());
+    store.add(1, person("Quillon Bartrevane", Some(date(1961, 4, 9))));
+    store.add(2, person("John Paul Smith", None));
+    ["John *", "* Smith"].iter().for_each(|pattern| add_crowd(&mut store, pattern, year(1930), 600));
+    let profile = store.rules.search_profile();
+    let mut batch = crate::search::Batch::new(&store.view, Default::default(), &viewer, &store, profile).unwrap();
+    let looks = ["Quillon Bartrevane", "John Smith female", "Edda Harnwick"].map(|name| {
+        let query = pb::Query { person: Some(by_name(name, Some(date(1974, 8, 12)))), ..Default::default() };
+        batch.search(&parse(&query).unwrap(), Default::default()).unwrap();
+        batch.needs_second_look()
+    });
+    assert_eq!(looks, [Some(true), Some(false), None]);
+}
