@@ -40,6 +40,11 @@ async fn alerts_and_hits_cross_in_both_directions_and_outlast_the_leaders() {
         .await
         .shows(&["No power of arrest", "GB-ALERTS REF-1"]);
 
+    // A partner's remark names the alert's passport, but guesses do not cross the border.
+    let list = london.file("list", format!("Name,Remarks\nMaud Orlend,{}\n", plain::passport(1)));
+    let screened = london.run("partner-nl", &["screen", &list]);
+    assert_eq!(screened.shows(&["0 with candidates", "guesses are not sent"]).code, 5);
+
     // Node 1 serves the other state's feed, and leads unless there was an election.
     for cluster in [&gb, &nl] {
         cluster.node(cluster.wait_leader().await.unwrap()).unwrap().kill().unwrap();

@@ -117,9 +117,15 @@ async fn a_node_rejoins_with_only_its_audit_log_and_with_corrupt_files() {
     third.start().unwrap();
     until_members(&cluster, "voter 1, voter 2, voter 2000003").await;
 
+    let tables = || {
+        let databases = files_in(&second.directories().unwrap()[1]).into_iter().filter(|it| it.is_dir());
+        databases.flat_map(|it| files_in(&it)).filter(|it| it.extension().is_some_and(|it| it == "sst"))
+    };
+    // Before its first snapshot, a node has no table to damage.
+    cluster.client("operator").unwrap().admin().at(second.client_address().unwrap()).trigger_snapshot().await.unwrap();
+    wait_until("a table", LIMIT, || async { Ok(tables().next()) }).await.unwrap();
     second.terminate(LIMIT).await.unwrap();
-    let databases = files_in(&second.directories().unwrap()[1]).into_iter().filter(|it| it.is_dir());
-    for table in databases.flat_map(|it| files_in(&it)).filter(|it| it.extension().is_some_and(|it| it == "sst")) {
+    for table in tables() {
         let mut bytes = fs::read(&table).unwrap();
         bytes[10] ^= 0xff;
         fs::write(table, bytes).unwrap();

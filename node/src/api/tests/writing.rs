@@ -176,7 +176,7 @@ async fn hits_on_covert_alerts_are_there_for_those_who_may_know_of_them() {
     assert!(open.list(list).await.unwrap().into_inner().hits.is_empty());
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_change_is_held_while_there_is_no_leader() {
     let world = World::new();
     world.store.leadership.send_replace(Leadership::Unknown);
@@ -195,7 +195,7 @@ async fn a_change_is_held_while_there_is_no_leader() {
     assert_eq!(held.await.unwrap().unwrap().into_inner().version, 1);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_outcome_that_stays_unknown_says_so() {
     let world = World::new();
     world.store.next_proposals.lock().extend(std::iter::repeat_n(Some(ProposeError::MaybeApplied), 1000));
