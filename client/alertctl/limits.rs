@@ -35,7 +35,7 @@ pub const CHECK_CALLS_IN_FLIGHT: usize = 32;
 /// Concurrent calls of `sync` that renew, cancel or revive an alert.
 pub const SYNC_CALLS_IN_FLIGHT: usize = 32;
 /// Further attempts of `sync` to write an entry, each without the fields that the store rejected.
-pub const SYNC_REPAIRS_MAX: usize = 3;
+pub const SYNC_REPAIRS_MAX: usize = 4;
 /// Rejected entries that a sync prints.
 pub const SYNC_REJECTIONS_SHOWN_MAX: usize = 100;
 /// An import stops if it has rejected this many records and accepted none.
@@ -44,8 +44,7 @@ pub const REJECTED_AT_START_MAX: u64 = 100;
 pub const SHOWN_PER_KIND_MAX: u64 = 10;
 /// Kinds of errors and warnings that an import prints.
 pub const SHOWN_KINDS_MAX: usize = 100;
-/// Hash buckets for the references of one import; each takes four bytes.
-pub const REFERENCE_BUCKETS: usize = 2 * 1024 * 1024;
+
 /// References beyond this size are kept, as hashes, in an anonymous temporary file.
 pub const REFERENCES_IN_MEMORY_BYTES: usize = 4 * MIB;
 /// Deeper JSON is written to the rejects file as a string, because JSON parsers limit the depth.

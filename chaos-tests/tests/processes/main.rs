@@ -43,6 +43,7 @@ mod refused_callers;
 mod refused_starts;
 mod rejoin;
 mod request_ids;
+mod resuming;
 mod s3_server;
 mod sick_disk;
 mod simulation;

@@ -17,12 +17,15 @@ pub use self::{
     outcome::{CopyError, End, Event},
     storage::{State, Status, Storage},
 };
-use crate::{AlertClient, Error, Gap, codes};
+use crate::{AlertClient, Error, Gap, Timestamp, codes};
 
 /// The pause before a failed step is tried again.
 const PAUSE: Duration = Duration::from_secs(2);
 /// Progress marks are acknowledged at most this often, because each acknowledgement is a replicated write.
 const IDLE_ACKNOWLEDGE_INTERVAL: Duration = Duration::from_secs(30);
+
+/// A first copy commits after this many alerts.
+const EXPORT_COMMIT_ALERTS: usize = 1000;
 
 type Step<T, S> = Result<T, CopyError<<S as Storage>::Error>>;
 
@@ -118,7 +121,7 @@ impl<S: Storage> NationalCopy<S> {
         }
         let done = if !self.is_registered && !status.agreement.is_empty() {
             self.register(status).await
-        } else if status.cursor.is_empty() {
+        } else if status.cursor.is_empty() || status.state == State::Empty {
             self.export(status).await
         } else {
             self.watch(status).await
@@ -173,28 +176,74 @@ impl<S: Storage> NationalCopy<S> {
         self.set_status(&Status { state, cursor: Vec::new(), ..status }).await
     }
 
-    /// Replaces the contents in one transaction, so readers keep the old copy until the new one is complete.
+    /// Replaces the contents in one transaction, so readers keep the old copy until the new one is complete. A first
+    /// copy has no readers yet, so it commits as it goes, and resumes from there.
     async fn export(&mut self, mut status: Status) -> Step<Option<End>, S> {
-        status.as_of = Some(std::time::SystemTime::now().into());
-        let request = pb::ExportRequest { resume_token: self.export_token.clone(), ..Default::default() };
+        let is_resumed = !status.cursor.is_empty();
+        let mut as_of = Some(std::time::SystemTime::now().into());
+        let resume_token = if is_resumed { std::mem::take(&mut status.cursor) } else { self.export_token.clone() };
+        let request = pb::ExportRequest { resume_token, ..Default::default() };
         let (client, gaps) = self.client.with_gaps();
         let (mut pages, mut count) = (client.export(request), 0);
         self.storage.begin().await.map_err(CopyError::Storage)?;
-        self.storage.clear().await.map_err(CopyError::Storage)?;
+        if !is_resumed {
+            self.storage.clear().await.map_err(CopyError::Storage)?;
+        }
+        let mut committed = 0;
         while let Some(page) = pages.next().await.transpose()? {
             bind_cluster(&mut status, &page.answer)?;
             for record in &page.records {
                 self.put(record).await?;
             }
             (status.cursor, count) = (page.feed_cursor, count + page.records.len());
+            if status.state == State::Empty
+                && !page.resume_token.is_empty()
+                && count >= committed + EXPORT_COMMIT_ALERTS
+            {
+                self.storage
+                    .commit(&Status { cursor: page.resume_token, ..status.clone() })
+                    .await
+                    .map_err(CopyError::Storage)?;
+                self.storage.begin().await.map_err(CopyError::Storage)?;
+                committed = count;
+            }
         }
         if status.cursor.is_empty() {
             return Err(Error::protocol("the export ended without a feed cursor; the copy is unchanged").into());
         }
-        status.state = State::Current;
+        if is_resumed {
+            as_of = self.replay(&client, &mut status).await?;
+            if as_of.is_none() {
+                self.storage.rollback().await.map_err(CopyError::Storage)?;
+                return self.forget_cursor().await.map(|()| None);
+            }
+        }
+        (status.state, status.as_of) = (State::Current, as_of);
         self.note_gaps(gaps.take(), &mut status);
         self.storage.commit(&status).await.map_err(CopyError::Storage)?;
         (self.report)(Event::Exported(count));
+        Ok(None)
+    }
+
+    /// Applies the feed within the open transaction, because a resumed export may hold alerts that ended long ago. Returns
+    /// the time until which the copy is complete, or `None` if the feed demands a new export.
+    async fn replay(&mut self, client: &AlertClient, status: &mut Status) -> Step<Option<Timestamp>, S> {
+        let mut feed = client.watch(pb::WatchRequest { cursor: status.cursor.clone(), ..Default::default() });
+        while let Some(message) = feed.next().await.transpose()? {
+            match message.item {
+                Some(Item::Events(events)) => {
+                    for event in events.events {
+                        self.apply(&event).await?;
+                        status.cursor = event.cursor;
+                    }
+                    // A busy feed sends few progress marks, but a new watch begins with one if it has nothing to send.
+                    feed = client.watch(pb::WatchRequest { cursor: status.cursor.clone(), ..Default::default() });
+                }
+                Some(Item::Progress(progress)) if progress.as_of.is_some() => return Ok(progress.as_of),
+                Some(Item::Restart(_)) => break,
+                _ => {}
+            }
+        }
         Ok(None)
     }
 

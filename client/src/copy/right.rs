@@ -70,7 +70,10 @@ impl<S: Storage> NationalCopy<S> {
 
     /// Locks the copy, then asks whether it must be purged. An error alone never deletes anything.
     pub(super) async fn refused(&mut self, refusal: Error) -> Step<(), S> {
-        let mut status = Status { state: State::Suspended, ..self.status().await? };
+        let mut status = self.status().await?;
+        if std::mem::replace(&mut status.state, State::Suspended) == State::Empty {
+            status.cursor.clear();
+        }
         self.set_status(&status).await?;
         let response = match self.client.purge_order(pb::GetPurgeOrderRequest::default()).await {
             Ok(response) => response,

@@ -10,7 +10,7 @@ use crate::Timestamp;
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum State {
-    /// No export has completed.
+    /// No export has completed. The storage may hold a part of the alerts.
     #[default]
     Empty,
     /// The copy follows the feed.
@@ -63,7 +63,7 @@ pub struct Status {
     pub cluster: String,
     /// The id under which the store has registered this copy; empty until then.
     pub copy_id: String,
-    /// The position in the feed; empty = the next step is an export.
+    /// The position in the feed; empty = the next step is an export. In [`State::Empty`], the position in the export.
     pub cursor: Vec<u8>,
     /// The copy holds every change that was acknowledged before this time. `None` while the store has a gap.
     pub as_of: Option<Timestamp>,

@@ -8,6 +8,7 @@ mod reader;
 pub mod record;
 mod rejects;
 mod repeats;
+mod resume;
 pub mod tables;
 mod tally;
 
@@ -24,6 +25,7 @@ use tokio_stream::wrappers::ReceiverStream;
 use self::{
     reader::{Reading, Stop},
     rejects::Rejects,
+    resume::Resume,
     tally::Tally,
 };
 use crate::{
@@ -73,12 +75,26 @@ pub async fn run(app: &App, arguments: Import) -> Result<Exit, Failure> {
     let mut rejects = Rejects::new(&arguments.file, arguments.rejected, arguments.check)?;
     let (file, size) = input::open_as(&arguments.file, arguments.tables.encoding)?;
     let progress = bar(size);
-    let settings = reader::Settings {
+    let encoding = arguments.tables.encoding;
+    let mut settings = reader::Settings {
+        checkpoint: Default::default(),
         layout: arguments.tables.layout.clone().unwrap_or_default(),
         tables: arguments.tables.options(&app.config),
         last_wins: arguments.last_wins,
         stops_early: !arguments.keep_going,
     };
+    let mut resume = None;
+    if !arguments.check {
+        let tables =
+            alert_formats::alerts::Options { today: alert_base::time::civil_date(0), ..settings.tables.clone() };
+        resume = Resume::open(
+            app,
+            &arguments.file,
+            &format!("{:?}", (tables, &settings.layout, encoding, settings.last_wins)),
+        )
+        .await;
+        settings.checkpoint = resume.as_ref().map(|it| it.found.clone()).unwrap_or_default();
+    }
     let (mut reading, alerts) = Reading::start(file, settings, progress.clone());
     let stream = if arguments.check {
         validate(&app.client, alerts)
@@ -87,7 +103,7 @@ pub async fn run(app: &App, arguments: Import) -> Result<Exit, Failure> {
     };
     let outcomes = Outcomes { stream, early: BTreeMap::new() };
     let mut tally = Tally::new(arguments.check, progress.clone());
-    let followed = follow(&mut reading, outcomes, &mut tally, &mut rejects).await;
+    let followed = follow(&mut reading, outcomes, &mut tally, &mut rejects, &mut resume).await;
     let failure = match followed {
         Ok(()) => reading.finish().await.err().map(|stop| stopped(&name, &stop, tally.records())),
         Err(failure) if arguments.check => Some(failure),
@@ -98,6 +114,7 @@ pub async fn run(app: &App, arguments: Import) -> Result<Exit, Failure> {
     };
     progress.finish_and_clear();
     let rejected_file = rejects.finish(failure.is_none())?;
+    resume.filter(|_| failure.is_none()).into_iter().for_each(Resume::finish);
     if failure.is_none() && tally.records() == 0 {
         tally.note(&format!("{name}: the file is empty: it has no alerts"));
     }
@@ -117,6 +134,7 @@ async fn follow(
     mut outcomes: Outcomes,
     tally: &mut Tally,
     rejects: &mut Rejects,
+    resume: &mut Option<Resume>,
 ) -> Result<(), Failure> {
     while let Some(event) = reading.next().await {
         let mut pending = match event {
@@ -128,8 +146,12 @@ async fn follow(
         };
         let outcome = match pending.sent_as {
             Some(number) => outcomes.take(number).await?,
+            None if pending.is_stored => {
+                pb::ImportOutcome { status: pb::ImportStatus::Unchanged.into(), ..Default::default() }
+            }
             None => pb::ImportOutcome { status: pb::ImportStatus::Rejected.into(), ..Default::default() },
         };
+        resume.iter_mut().for_each(|resume| resume.note(&outcome));
         let is_accepted = tally.add(&mut pending.record, outcome)?;
         if !is_accepted {
             rejects.add(&pending.record)?;

@@ -1,4 +1,4 @@
-//! The thread that reads the file. It waits when the cluster is slower, so memory does not grow with the file.
+//! The thread that reads the file. It waits when the cluster is slower, so few records are in memory.
 
 use std::{
     io::{self, Read},
@@ -17,6 +17,7 @@ use tokio::{
 use super::{
     record::Record,
     repeats::{self, Seen},
+    resume::Checkpoint,
 };
 use crate::limits::{IMPORT_IN_FLIGHT_BYTES, IMPORT_READ_AHEAD, REJECTED_AT_START_MAX};
 
@@ -24,6 +25,7 @@ pub struct Settings {
     pub tables: alerts::Options,
     pub layout: alert_formats::Layout,
     pub last_wins: bool,
+    pub checkpoint: Checkpoint,
     /// Stop if the first records are all invalid.
     pub stops_early: bool,
 }
@@ -37,8 +39,10 @@ pub enum Event {
 /// A record that has been read and not yet reported.
 pub struct Pending {
     pub record: Record,
-    /// The number under which its alert went to the cluster; `None` if it was rejected here.
+    /// The number under which its alert went to the cluster; `None` if it was rejected here, or is stored.
     pub sent_as: Option<u64>,
+    /// An interrupted run has stored it.
+    pub is_stored: bool,
     _memory: OwnedSemaphorePermit,
 }
 
@@ -85,6 +89,7 @@ impl Reading {
             seen: Seen::new(),
             last_wins: settings.last_wins,
             count: 0,
+            checkpoint: settings.checkpoint,
         };
         let thread =
             tokio::task::spawn_blocking(move || sender.read(file, &settings.tables, settings.layout, &progress));
@@ -122,6 +127,7 @@ struct Sender {
     seen: Seen,
     last_wins: bool,
     count: u64,
+    checkpoint: Checkpoint,
 }
 
 impl Sender {
@@ -150,6 +156,7 @@ impl Sender {
                 table.set_layout(layout);
                 // The file has been copied, so the bytes read say nothing about the progress.
                 progress.set_style(ProgressStyle::default_spinner());
+                progress.unset_length();
                 alerts::survey(&mut table, options)?.into_iter().try_for_each(|note| self.emit(Event::Note(note)))?;
                 alerts::read(&mut table, options, |place, row| self.send(Record::from_row(place, row)))
             }
@@ -168,9 +175,12 @@ impl Sender {
         repeats::check(&mut self.seen, &mut record, self.last_wins).map_err(alert_formats::Error::Io)?;
         let bytes = record.memory_bytes().min(IMPORT_IN_FLIGHT_BYTES) as u32;
         let memory = block_on(self.memory.clone().acquire_many_owned(bytes)).map_err(|_| Stop::Abandoned)?;
+        // A repeat must still follow an earlier record that is sent again.
+        let is_stored =
+            record.alert.take_if(|_| !record.is_known_repeat && self.checkpoint.has_stored(self.count)).is_some();
         let alert = record.alert.take();
         let sent_as = alert.is_some().then_some(self.count);
-        self.emit(Event::Record(Box::new(Pending { record, sent_as, _memory: memory })))?;
+        self.emit(Event::Record(Box::new(Pending { record, sent_as, is_stored, _memory: memory })))?;
         match sent_as {
             Some(line) => self.alerts.blocking_send(pb::ImportLine { line, alert }).map_err(|_| Stop::Abandoned),
             None => Ok(()),

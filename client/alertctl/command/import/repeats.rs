@@ -2,7 +2,8 @@
 //! earlier subject would be lost.
 
 use std::{
-    io::{self, Read, Seek, SeekFrom, Write},
+    collections::HashMap,
+    io::{self, BufWriter, Read, Seek, SeekFrom, Write},
     sync::Arc,
 };
 
@@ -12,7 +13,7 @@ use alert_formats::Place;
 use tempfile::SpooledTempFile;
 
 use super::record::{Original, Record};
-use crate::limits::{REFERENCE_BUCKETS, REFERENCES_IN_MEMORY_BYTES};
+use crate::limits::REFERENCES_IN_MEMORY_BYTES;
 
 pub const REPEATED_REFERENCE: &str = "REPEATED_REFERENCE";
 
@@ -88,35 +89,44 @@ pub struct Sighting {
 const ENTRY_WORDS: usize = 8;
 const ENTRY_BYTES: u64 = 8 * ENTRY_WORDS as u64;
 
-/// A hash map with fixed memory, for files of any size. Entries are appended to a temporary file. Each links to the
+/// A hash map with 10 to 20 bytes of memory per entry. Entries are appended to a temporary file. Each links to the
 /// previous entry of its bucket, and memory holds only the newest entry's number for each bucket.
 pub struct Seen {
     /// Entries are numbered from 1; 0 = none.
-    newest: Vec<u32>,
-    entries: SpooledTempFile,
+    newest: HashMap<u32, u32>,
+    buckets: u32,
+    /// Positioned at its end.
+    entries: BufWriter<SpooledTempFile>,
     count: u32,
     sheets: Vec<Option<Arc<str>>>,
 }
 
 impl Seen {
     pub fn new() -> Self {
-        Self::with_size(REFERENCE_BUCKETS, REFERENCES_IN_MEMORY_BYTES)
+        Self::with_size(u32::MAX, REFERENCES_IN_MEMORY_BYTES)
     }
 
-    fn with_size(buckets: usize, memory_bytes: usize) -> Self {
-        Self { newest: vec![0; buckets], entries: SpooledTempFile::new(memory_bytes), count: 0, sheets: Vec::new() }
+    fn with_size(buckets: u32, memory_bytes: usize) -> Self {
+        Self {
+            newest: HashMap::new(),
+            buckets,
+            entries: BufWriter::new(SpooledTempFile::new(memory_bytes)),
+            count: 0,
+            sheets: Vec::new(),
+        }
     }
 
-    fn bucket(&self, key: Key) -> usize {
-        (key[0] % self.newest.len() as u64) as usize
+    fn bucket(&self, key: Key) -> u32 {
+        key[0] as u32 % self.buckets
     }
 
     pub fn get(&mut self, key: Key) -> io::Result<Option<Sighting>> {
-        let mut number = u64::from(self.newest[self.bucket(key)]);
+        let mut number = u64::from(self.newest.get(&self.bucket(key)).copied().unwrap_or(0));
         while number > 0 {
             let mut words = [[0; 8]; ENTRY_WORDS];
             self.entries.seek(SeekFrom::Start((number - 1) * ENTRY_BYTES))?;
-            self.entries.read_exact(words.as_flattened_mut())?;
+            self.entries.get_mut().read_exact(words.as_flattened_mut())?;
+            self.entries.seek(SeekFrom::End(0))?;
             let [link, low, high, version, content, sheet, line, earlier_on_line] = words.map(u64::from_le_bytes);
             if [low, high] == key {
                 let place = Place { sheet: self.sheets[sheet as usize].clone(), line, earlier_on_line };
@@ -132,16 +142,16 @@ impl Seen {
             self.sheets.push(place.sheet.clone());
         }
         let (bucket, sheet) = (self.bucket(key), self.sheets.len() as u64 - 1);
-        let link = self.newest[bucket].into();
+        let link = self.newest.get(&bucket).copied().unwrap_or(0).into();
         let words = [link, key[0], key[1], *version, *content, sheet, place.line, place.earlier_on_line];
-        self.entries.seek(SeekFrom::Start(u64::from(self.count) * ENTRY_BYTES))?;
+
         self.entries.write_all(words.map(u64::to_le_bytes).as_flattened()).map_err(|error| {
             io::Error::other(format!(
                 "failed to write a temporary file ({error}): set TMPDIR to a directory with space"
             ))
         })?;
         self.count = self.count.checked_add(1).ok_or_else(|| io::Error::other("too many records: split the file"))?;
-        self.newest[bucket] = self.count;
+        self.newest.insert(bucket, self.count);
         Ok(())
     }
 }
@@ -164,7 +174,7 @@ mod tests {
             seen.put(key(number), &sighting(number, 1)).unwrap();
         }
         seen.put(key(5), &sighting(5, 2)).unwrap();
-        assert!(seen.entries.is_rolled());
+        assert!(seen.entries.get_ref().is_rolled());
         for number in 0..300 {
             assert_eq!(seen.get(key(number)).unwrap(), Some(sighting(number, if number == 5 { 2 } else { 1 })));
         }

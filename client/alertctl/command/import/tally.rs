@@ -1,11 +1,15 @@
 //! Counts the outcomes of an import, prints its errors and warnings, and writes the summary.
 
-use std::{collections::BTreeMap, path::Path, time::Instant};
+use std::{
+    collections::BTreeMap,
+    path::Path,
+    time::{Duration, Instant},
+};
 
 use alert_base::fault;
 use alert_client::{pb, present};
 use alert_formats::Place;
-use indicatif::ProgressBar;
+use indicatif::{HumanDuration, ProgressBar};
 use serde_json::json;
 
 use super::{
@@ -18,10 +22,15 @@ use crate::{
     output::{Output, facts, say},
 };
 
+const PROGRESS_RECORDS: u64 = 100;
+/// Without a terminal, the progress is printed this often.
+const PROGRESS_LINE_INTERVAL: Duration = Duration::from_secs(30);
+
 pub struct Tally {
     is_check: bool,
     progress: ProgressBar,
     started: Instant,
+    printed: Instant,
     created: u64,
     updated: u64,
     /// In a check: the valid records.
@@ -43,6 +52,7 @@ impl Tally {
             is_check,
             progress,
             started: Instant::now(),
+            printed: Instant::now(),
             created: 0,
             updated: 0,
             unchanged: 0,
@@ -93,8 +103,21 @@ impl Tally {
         for fault in record.faults.iter().filter(|fault| shows_warnings || !fault.warning) {
             self.show(&record.place, fault);
         }
-        self.progress.set_message(format!("{} records, {} rejected", self.records(), self.rejected));
+        if self.records().is_multiple_of(PROGRESS_RECORDS) {
+            self.show_progress();
+        }
         Ok(is_accepted)
+    }
+
+    fn show_progress(&mut self) {
+        let (bar, counts) = (&self.progress, format!("{} records, {} rejected", self.records(), self.rejected));
+        if bar.is_hidden() && self.printed.elapsed() >= PROGRESS_LINE_INTERVAL {
+            let percent = (100 * bar.position()).checked_div(bar.length().unwrap_or(0));
+            let left = percent.map(|percent| format!(", {percent} %, about {} left", HumanDuration(bar.eta())));
+            say(format_args!("{counts}{}", left.unwrap_or_default()));
+            self.printed = Instant::now();
+        }
+        bar.set_message(counts);
     }
 
     /// Only the store knows that a code and its label in a code list are equal. The alert's id reveals such a repeat.
