@@ -246,8 +246,28 @@ impl Records {
                 }
                 has_closed_early = true;
             }
+            if !starts_line {
+                self.keep_within_line(&mut nesting, text);
+            }
         }
         Ok(())
+    }
+
+    /// Takes the buffered bytes up to a line break or the record's last bracket at once.
+    fn keep_within_line(&mut self, nesting: &mut Nesting, text: &mut Text) {
+        let (buffer, mut count) = (self.input.buffer(), 0);
+        for &byte in buffer.iter().take(RECORD_BYTES_MAX.saturating_sub(text.length)) {
+            if is_line_break(byte) || nesting.depth <= 1 && matches!(byte, b'}' | b']') {
+                break;
+            }
+            nesting.follow(byte);
+            count += 1;
+        }
+        text.kept.extend_from_slice(&buffer[..count]);
+        self.previous_byte = buffer[..count].last().copied().unwrap_or(self.previous_byte);
+        text.length += count;
+        self.column += count;
+        self.input.consume(count);
     }
 
     /// False if the object is followed by more of its fields. A surplus bracket has then closed it early, and its first

@@ -158,7 +158,8 @@ type Source<T> = Peekable<BoxStream<'static, T>>;
 
 /// What is sent, or about to be, and unanswered.
 struct Window<D: Duplex> {
-    items: BTreeMap<u64, D::Item>,
+    /// Boxed, because a B-tree moves its values, and an alert takes kilobytes.
+    items: BTreeMap<u64, Box<D::Item>>,
     places: BTreeMap<D::Key, u64>,
     order_keys: BTreeSet<(String, String)>,
     last: u64,
@@ -180,7 +181,7 @@ impl<D: Duplex> Window<D> {
         self.last += 1;
         self.places.insert(key, self.last);
         self.order_keys.extend(D::order_key(&item));
-        self.items.insert(self.last, item);
+        self.items.insert(self.last, Box::new(item));
         Some(self.last)
     }
 
@@ -440,7 +441,7 @@ impl<D: Duplex> Driver<D> {
                     // The first of the next message.
                     break;
                 }
-                items.push(item.clone());
+                items.push(D::Item::clone(item));
             }
             to_send.pop_front();
         }

@@ -1,6 +1,6 @@
 //! Transcodes JSON into protobuf's wire format, guided by the message's descriptor.
 //!
-//! `prost-reflect` converts the scalar values. This module walks the structure itself, because it must name the field
+//! `prost-reflect` converts most scalar values. This module walks the structure itself, because it must name the field
 //! of an error, refuse repeated keys, accept [plain strings](super::plain) and bound the memory that lists take.
 
 use std::{collections::BTreeSet, fmt};
@@ -33,7 +33,13 @@ pub fn transcode(
     entries_left: &mut usize,
     values: Values,
 ) -> Result<Vec<u8>, Invalid> {
-    let mut writer = Writer { bytes: Vec::new(), path: Vec::new(), entries_left: *entries_left, values, cause: None };
+    let mut writer = Writer {
+        bytes: Vec::with_capacity(text.len()),
+        path: Vec::new(),
+        entries_left: *entries_left,
+        values,
+        cause: None,
+    };
     let mut deserializer = serde_json::Deserializer::from_slice(text.strip_prefix(BYTE_ORDER_MARK).unwrap_or(text));
     let read = deserializer.deserialize_any(Root(&mut writer, descriptor)).and_then(|()| deserializer.end());
     *entries_left = writer.entries_left;
@@ -303,6 +309,12 @@ impl<'de> Visitor<'de> for Slot<'_> {
     }
 
     fn visit_u64<E: Error>(self, number: u64) -> Result<(), E> {
+        if let (Kind::Uint32 | Kind::Uint64, Ok(small @ 1..), false) =
+            (self.field.kind(), u32::try_from(number), self.is_list())
+        {
+            encoding::uint32::encode(self.field.number(), &small, &mut self.writer.bytes);
+            return Ok(());
+        }
         self.number(json!(number))
     }
 
@@ -317,6 +329,20 @@ impl<'de> Visitor<'de> for Slot<'_> {
                 writer.bytes.extend(text.as_bytes());
                 Ok(())
             }),
+            Kind::Enum(all)
+                if !self.is_list()
+                    && let Some(value @ 1..) = all.get_value_by_name(text).map(|it| it.number()) =>
+            {
+                encoding::int32::encode(number, &value, &mut self.writer.bytes);
+                Ok(())
+            }
+            Kind::Uint64
+                if !self.is_list()
+                    && let Ok(value @ 1..) = text.parse::<u64>() =>
+            {
+                encoding::uint64::encode(number, &value, &mut self.writer.bytes);
+                Ok(())
+            }
             Kind::Bytes => self.scalar(&values.string(text), json!(text)),
             _ if text.len() > SCALAR_BYTES_MAX => Err(self.mismatch(&values.string(text))),
             // One plain string may also stand for a list of one.

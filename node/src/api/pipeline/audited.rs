@@ -49,7 +49,7 @@ impl Api {
         {
             let _stage = call.trace.stage("audit");
             let named = Vec::from_iter(alert_of(&command).map(|id| changed(id, 0)));
-            call.intent.get_or_try_init(|| self.audit_sink().record_intent(entry(named))).await?;
+            Box::pin(call.intent.get_or_try_init(|| self.audit_sink().record_intent(entry(named)))).await?;
             return Ok(command);
         }
         let linked = self.linked_alerts(call, &command).await?;
@@ -73,7 +73,9 @@ impl Api {
     async fn linked_alerts(&self, call: &Call, command: &Command) -> ApiResult<Vec<pb::AuditDisclosure>> {
         let link = match command {
             Command::Link { link, .. } => Some(link.clone()),
-            Command::Unlink { id } => self.here(call).await?.handle.view.get(Family::Links, &family::link(*id))?,
+            Command::Unlink { id } => {
+                Box::pin(self.here(call)).await?.handle.view.get(Family::Links, &family::link(*id))?
+            }
             _ => None,
         };
         let ends = link

@@ -19,6 +19,9 @@ use crate::storage::{
     types::LogId,
 };
 
+/// Keys of `sys` that every search or every proposal reads.
+const CACHED: [&[u8]; 2] = [sys::LOSS, sys::COMMAND_LEVEL];
+
 /// How far a state is.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Position {
@@ -44,8 +47,7 @@ pub struct StateView {
     database: Arc<Database>,
     position: Position,
     meta: Arc<Meta>,
-    /// The value of [`sys::LOSS`], which every search reads.
-    loss: Arc<OnceLock<Option<Vec<u8>>>>,
+    cached: Arc<[OnceLock<Option<Vec<u8>>>; CACHED.len()]>,
     /// The name index of the snapshot. Only the views that a running store publishes have one.
     pub(super) names: Option<Arc<NameIndex>>,
     /// Of its cursors.
@@ -60,7 +62,7 @@ impl StateView {
             database,
             position: Position::default(),
             meta: Arc::default(),
-            loss: Arc::default(),
+            cached: Arc::default(),
             names: None,
             read_ahead_bytes: 0,
         }
@@ -123,10 +125,10 @@ impl View for StateView {
     fn get(&self, family: Family, key: &[u8]) -> Result<Option<Vec<u8>>, ViewError> {
         self.check()?;
         let read = || self.snapshot.get(families::index(family), key).map_err(|error| self.read_error(&error));
-        match self.loss.get() {
-            _ if family != Family::Sys || key != sys::LOSS => read(),
+        let Some(at) = CACHED.iter().position(|it| family == Family::Sys && *it == key) else { return read() };
+        match self.cached[at].get() {
             Some(cached) => Ok(cached.clone()),
-            None => read().map(|value| self.loss.get_or_init(|| value).clone()),
+            None => read().map(|value| self.cached[at].get_or_init(|| value).clone()),
         }
     }
 

@@ -62,7 +62,7 @@ pub(super) fn from_documents(documents: impl IntoIterator<Item = pb::Rules>) -> 
         live_sources: (parts.live_sources.0, parts.live_sources.1.sources),
         sight_hash: sight_hash(&lists),
         received: Vec::new(),
-        lists,
+        lists: lists.into_iter().collect(),
         categories,
     })
 }

@@ -63,7 +63,7 @@ pub mod attributes {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct CodeList {
     closed: bool,
-    entries: BTreeMap<String, Entry>,
+    entries: super::ByName<Entry>,
     /// Folded spelling -> value; `None` if the spelling fits several values.
     spellings: BTreeMap<String, Option<String>>,
 }
@@ -96,7 +96,7 @@ pub enum CodeStatus<'a> {
 impl CodeList {
     pub(super) fn new(list: &pb::CodeList) -> Self {
         let entries = list.entries.iter().map(|entry| (entry.value.clone(), Entry::new(entry))).collect();
-        Self { closed: list.closed, spellings: spellings(&list.name, &entries), entries }
+        Self { closed: list.closed, spellings: spellings(&list.name, &entries), entries: entries.into_iter().collect() }
     }
 
     /// The value that `text` spells or labels, ignoring case, diacritics and punctuation; `None` if there is none, or

@@ -20,6 +20,9 @@ pub use home::home_party;
 use super::{EVERYWHERE, Partition, ReceivedSource, SourceRecord};
 use crate::{limits, pb};
 
+/// A hash map that is filled, and therefore iterated, in key order. Each write looks up dozens of codes.
+type ByName<T> = indexmap::IndexMap<String, T, foldhash::fast::RandomState>;
+
 /// Least urgent; also that of an unknown category.
 pub const PRIORITY_LOWEST: u8 = u8::MAX;
 
@@ -48,7 +51,7 @@ pub struct RuleSet {
     connections: Vec<pb::LiveSource>,
     followed_names: Vec<String>,
     versions: RuleSetVersions,
-    lists: BTreeMap<String, CodeList>,
+    lists: ByName<CodeList>,
     sight_hash: [u8; 32],
     received: Vec<ReceivedSource>,
     categories: BTreeMap<String, Category>,

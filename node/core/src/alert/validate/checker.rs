@@ -227,7 +227,9 @@ impl<'a> Checker<'a> {
                 return None;
             }
             CodeStatus::Unknown { closed: false } => {
-                let message = format!("this value is not in list \"{list}\"{}", self.allowed(list, &code.value));
+                // Most unlisted authorities are foreign. Finding the nearest national one is slow, and no help.
+                let allowed = if list == lists::AUTHORITY { String::new() } else { self.allowed(list, &code.value) };
+                let message = format!("this value is not in list \"{list}\"{allowed}");
                 self.warn_at("value", fault::UNKNOWN_CODE, &message);
             }
         }

@@ -78,11 +78,10 @@ impl Operate for pb::ImportRequest {
         let lines = self.lines.clone();
         let checker = api.clone();
         let checked = api.host().run(Lane::Read, move || {
-            let check = |line: pb::ImportLine| Checked::new(&checker, &line, &here).map(|checked| (checked, line));
-            lines.into_iter().map(check).collect::<ApiResult<Vec<_>>>()
+            lines.iter().map(|line| Checked::new(&checker, line, &here)).collect::<ApiResult<Vec<_>>>()
         });
-        let results: Vec<(pb::ImportOutcome, Option<Done>)> = stream::iter(checked.await?)
-            .map(|(checked, line)| api.import_line(call, rules_revision, checked, line))
+        let results: Vec<(pb::ImportOutcome, Option<Done>)> = stream::iter(checked.await?.into_iter().enumerate())
+            .map(|(at, checked)| Box::pin(api.import_line(call, rules_revision, checked, &self.lines[at])))
             .buffer_unordered(IMPORT_LINES_IN_FLIGHT)
             .try_collect()
             .await?;
@@ -175,7 +174,7 @@ impl Api {
         call: &Call,
         mut rules_revision: u64,
         mut checked: Checked,
-        line: pb::ImportLine,
+        line: &pb::ImportLine,
     ) -> ApiResult<(pb::ImportOutcome, Option<Done>)> {
         let rejected = |faults| pb::ImportOutcome {
             line: line.line,
@@ -193,9 +192,9 @@ impl Api {
                 }
                 // New rules have overtaken the line: it is judged by them.
                 Ok(Err(Rejection::RulesChanged)) => {
-                    let here = self.here(call).await?;
+                    let here = Box::pin(self.here(call)).await?;
                     rules_revision = here.handle.meta.rules_revision;
-                    checked = Checked::new(self, &line, &here)?;
+                    checked = Checked::new(self, line, &here)?;
                 }
                 other => break other?,
             }
