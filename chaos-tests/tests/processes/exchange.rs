@@ -41,9 +41,13 @@ async fn alerts_and_hits_cross_in_both_directions_and_outlast_the_leaders() {
         .shows(&["No power of arrest", "GB-ALERTS REF-1"]);
 
     // A partner's remark names the alert's passport, but guesses do not cross the border.
-    let list = london.file("list", format!("Name,Remarks\nMaud Orlend,{}\n", plain::passport(1)));
-    let screened = london.run("partner-nl", &["screen", &list]);
-    assert_eq!(screened.shows(&["0 with candidates", "guesses are not sent"]).code, 5);
+    let number = plain::passport(1);
+    for list in
+        [format!("Name,Remarks\nMaud Orlend,{number}\n"), format!("Driver: {number},\nSurname,Forename\nOrlend,Maud\n")]
+    {
+        let screened = london.run("partner-nl", &["screen", &london.file("list", list)]);
+        assert_eq!(screened.shows(&["0 with candidates", "guesses are not sent"]).code, 5);
+    }
 
     // Node 1 serves the other state's feed, and leads unless there was an election.
     for cluster in [&gb, &nl] {

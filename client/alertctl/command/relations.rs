@@ -158,5 +158,7 @@ pub async fn duplicates(app: &App, arguments: Duplicates) -> Result<Exit, Failur
             pb::SearchResponse { sources: answer.sources.clone(), answer: answer.answer.clone(), warnings: Vec::new() };
         present::search(&found)
     })?;
-    Ok(Exit::Ok)
+    // More candidates than fit are no failure.
+    let is_cut = answer.sources.iter().flat_map(|it| &it.truncation).any(|it| it.limit != "candidates");
+    Ok(if is_cut { Exit::Partial } else { Exit::Ok })
 }

@@ -10,6 +10,7 @@ use super::{List, Manifest, Namesakes, Screened, Traveller, is_chance};
 use crate::{AlertClient, BatchOptions, Grade, codes, pb, present};
 
 const CALLS_IN_FLIGHT: usize = 16;
+const QUOTED_BYTES_MAX: usize = 60;
 /// A shorter number with a look-alike character matches by chance.
 const LOOK_ALIKE_CHARACTERS_MIN: usize = 9;
 const STRONG_CHARACTERS_MIN: usize = 7;
@@ -26,6 +27,7 @@ pub(super) struct Guesses {
     all: BTreeMap<Guess, BTreeSet<Option<usize>>>,
     /// The travellers that are not fully searched if a live source misses their guesses.
     doubts: Vec<(usize, String)>,
+    outside_table: Option<String>,
 }
 
 /// The results so far, and the name of the store that gave them.
@@ -39,17 +41,24 @@ pub(super) struct Results<'a> {
 impl Guesses {
     pub fn of(list: &mut List, first: usize) -> Self {
         let mut all = BTreeMap::<_, BTreeSet<_>>::new();
-        let is_whole = list.guesses().all(|(traveller, guess)| {
-            all.entry(guess).or_default().insert(traveller);
-            all.len() <= GUESSES_MAX
-        });
-        if !is_whole {
+        let mut left_out = BTreeSet::new();
+        for (traveller, guess) in list.guesses() {
+            if all.len() < GUESSES_MAX || all.contains_key(&guess) {
+                all.entry(guess).or_default().insert(traveller);
+            } else {
+                left_out.insert(traveller);
+            }
+        }
+        for at in left_out.iter().flatten() {
+            list.manifest.travellers[*at].problems.push("its other text was not searched".to_owned());
+        }
+        if !left_out.is_empty() {
             list.manifest.problems.push("it has too much other text to search: split it, or skip columns".to_owned());
         }
         let travellers = list.manifest.travellers.iter().enumerate();
         let doubts =
             travellers.filter_map(|(at, it)| Some((at, list.extras.get(&at)?.guessed_document(it)?))).collect();
-        Self { first, all, doubts }
+        Self { first, all, doubts, outside_table: list.text_outside_table().map(str::to_owned) }
     }
 
     pub async fn search(
@@ -71,8 +80,13 @@ impl Guesses {
                     .reasons
                     .push(format!("it has other text, and {cause}: name or ignore its columns"));
             }
-            if self.all.values().any(|owners| owners.contains(&None)) {
-                let note = format!("{}the text around the table, because {cause}", present::NOT_ASKED);
+            if let Some(text) = self.outside_table {
+                let text = alert_formats::field::shortened(&text, QUOTED_BYTES_MAX);
+                manifest
+                    .problems
+                    .push(format!("'{text}' is outside the table, and {cause}: move it into the table, or delete it"));
+            } else if self.all.values().any(|owners| owners.contains(&None)) {
+                let note = format!("{}the names of sheets and ships, because {cause}", present::NOT_ASKED);
                 travellers.iter_mut().filter(|it| it.list == list).for_each(|it| it.warnings.push(note.clone()));
             }
             return;
@@ -80,12 +94,14 @@ impl Guesses {
         // The best guess for each traveller and alert.
         let mut best = BTreeMap::<(Option<usize>, String), Match>::new();
         let calls = stream::iter(self.all).map(|(guess, owners)| {
-            let (text, query) = match guess {
+            let is_dated = matches!(guess, Guess::OwnName(_, at) if born[at].is_some());
+            let (text, mut query) = match guess {
                 Guess::Number(text) => (text.clone(), pb::Query { any_number: text, ..Default::default() }),
                 Guess::Name(text) => (text.clone(), person(text, None)),
                 Guess::OwnName(text, at) => (text.clone(), person(text, born[at])),
                 _ => unreachable!("alert-formats has no other guess"),
             };
+            query.person.iter_mut().for_each(|it| it.with_coincidences = is_dated && namesakes == Namesakes::Show);
             let BatchOptions { context, read, max_candidates } = options.clone();
             // Only a single search can name its sources.
             let request = pb::SearchRequest {
@@ -95,10 +111,10 @@ impl Guesses {
                 max_candidates,
                 sources: vec![store.to_owned()],
             };
-            async move { (text, owners, client.search(request).await) }
+            async move { (text, is_dated, owners, client.search(request).await) }
         });
         let (mut responses, mut has_live_sources, mut failure) = (calls.buffered(CALLS_IN_FLIGHT), false, None);
-        while let Some((text, owners, response)) = responses.next().await {
+        while let Some((text, is_dated, owners, response)) = responses.next().await {
             let mut response = match response {
                 // The text is no name or number.
                 Err(error) if error.code == codes::QUERY_INVALID => continue,
@@ -109,7 +125,11 @@ impl Guesses {
                 Ok(response) => response,
             };
             has_live_sources |= present::not_asked(&response.warnings).next().is_some();
-            let matches = sift(&text, &mut response);
+            // Without a date, nearly any two words have likely namesakes.
+            if is_dated && response.warnings.iter().any(|it| it.code == alert_proto::Findings::SECOND_LOOK) {
+                owners.iter().flatten().for_each(|at| travellers[self.first + at].add_guess(&text, None));
+            }
+            let matches = sift(&text, is_dated && namesakes == Namesakes::Show, &mut response);
             failure = failure.or(alert_proto::Findings::of(&response.sources, response.answer.as_ref()).reasons.pop());
             for (owner, new) in owners.into_iter().flat_map(|owner| matches.iter().map(move |it| (owner, it))) {
                 let known = best.entry((owner, new.candidate.alert_id.clone())).or_insert_with(|| new.clone());
@@ -127,7 +147,10 @@ impl Guesses {
             };
             let at =
                 owner.map_or_else(|| *rows.entry(found.text.clone()).or_insert_with(row), |index| self.first + index);
-            travellers[at].add_guess(found, namesakes);
+            if travellers[at].candidates.iter().all(|known| known.alert_id != found.candidate.alert_id) {
+                let is_shown = found.grade == Grade::Strong || namesakes == Namesakes::Show;
+                travellers[at].add_guess(&found.text, is_shown.then_some(found.candidate));
+            }
         }
         if let Some(cause) = failure {
             let reason = format!("its other text was not fully searched: {cause}");
@@ -160,7 +183,7 @@ struct Match {
 }
 
 /// Takes the candidates that are close enough.
-fn sift(text: &str, response: &mut pb::SearchResponse) -> Vec<Match> {
+fn sift(text: &str, takes_all: bool, response: &mut pb::SearchResponse) -> Vec<Match> {
     let mut matches = Vec::new();
     for source in &mut response.sources {
         // The best candidates come first, and the node's doubts about a query are expected of a guess.
@@ -168,7 +191,7 @@ fn sift(text: &str, response: &mut pb::SearchResponse) -> Vec<Match> {
             source.set_status(pb::SourceStatus::Complete);
         }
         for mut candidate in source.candidates.drain(..) {
-            let Some(grade) = grade(text, &candidate) else { continue };
+            let Some(grade) = grade(text, &candidate).or(takes_all.then_some(Grade::Possible)) else { continue };
             // A word may be a ship's name by chance, and a flight number a plate.
             if let Some(why) = candidate.explanation.as_mut().filter(|why| !why.number_how.is_empty())
                 && (text.len() < STRONG_CHARACTERS_MIN || !text.contains(char::is_numeric))
@@ -216,16 +239,20 @@ fn grade(text: &str, candidate: &pb::Candidate) -> Option<Grade> {
         () if is_strong && same().count() > 0 && names().count() > 1 || is_whole && why.date == "exact" => {
             Some(Grade::Strong)
         }
+        // Across scripts, the same name seldom has the same letters.
+        () if is_latin(text) != is_latin(&candidate.title) && same().count() > 1 => Some(Grade::Possible),
         () => is_whole.then_some(Grade::Possible),
     }
 }
 
+fn is_latin(text: &str) -> bool {
+    text.contains(|it: char| it.is_ascii_alphabetic())
+}
+
 impl Screened {
-    fn add_guess(&mut self, Match { text, grade, candidate }: Match, namesakes: Namesakes) {
-        if self.candidates.iter().any(|known| known.alert_id == candidate.alert_id) {
-            return;
-        }
-        if grade == Grade::Strong || namesakes == Namesakes::Show {
+    /// `None` counts a person as left out.
+    fn add_guess(&mut self, text: &str, candidate: Option<pb::Candidate>) {
+        if let Some(candidate) = candidate {
             self.add_candidates(vec![candidate]);
         } else {
             self.coincidences += 1;

@@ -32,9 +32,18 @@ pub enum Guess {
 }
 
 impl List {
+    /// A text outside the table that only a guess searches, and that may name a person or a number.
+    pub fn text_outside_table(&self) -> Option<&str> {
+        self.texts.difference(&self.craft).map(String::as_str).find(|text| in_text(text).next().is_some())
+    }
+
     /// The guesses, each with the index of its traveller, or with `None` if it concerns the whole list.
     pub fn guesses(&self) -> impl Iterator<Item = (Option<usize>, Guess)> {
-        let of_list = self.texts.iter().flat_map(|text| in_text(text).chain(ships(text, 1))).map(|guess| (None, guess));
+        let of_list = self
+            .texts
+            .union(&self.sheet_names)
+            .flat_map(|text| in_text(text).chain(ships(text, 1)))
+            .map(|guess| (None, guess));
         of_list.chain(self.extras.iter().flat_map(|(index, extras)| {
             let texts = || extras.texts.iter().chain(&extras.unrecognised);
             let others = Vec::from_iter(

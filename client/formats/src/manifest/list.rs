@@ -71,6 +71,8 @@ pub struct List {
     pub craft: BTreeSet<String>,
     /// The free text outside the travellers' rows.
     pub(super) texts: BTreeSet<String>,
+
+    pub(super) sheet_names: BTreeSet<String>,
 }
 
 impl From<Manifest> for List {
@@ -90,7 +92,7 @@ impl From<Manifest> for List {
 
 /// Each value that a manifest cannot hold becomes a problem.
 impl From<List> for Manifest {
-    fn from(List { mut manifest, extras, craft, texts }: List) -> Self {
+    fn from(List { mut manifest, extras, craft, texts, sheet_names }: List) -> Self {
         let problem = |what: &str| format!("its {what} can only be searched by `screen_lists`");
         for (index, extras) in extras {
             let Some(traveller) = manifest.travellers.get_mut(index) else { continue };
@@ -101,7 +103,7 @@ impl From<List> for Manifest {
             traveller.warnings.extend(extras.texts.iter().map(|text| format!("{FREE_TEXT}{text}")));
             traveller.warnings.extend(extras.unrecognised.iter().map(|text| format!("{UNRECOGNISED}{text}")));
         }
-        manifest.warnings.extend(texts.iter().map(|text| format!("{FREE_TEXT}{text}")));
+        manifest.warnings.extend(texts.union(&sheet_names).map(|text| format!("{FREE_TEXT}{text}")));
         manifest.problems.extend((!craft.is_empty()).then(|| problem("aircraft or ship")));
         manifest
     }
@@ -128,6 +130,10 @@ impl List {
 
     pub(super) fn add_text(&mut self, text: &str) {
         self.texts.extend((!is_understood(text)).then(|| field::line(text)));
+    }
+
+    pub(super) fn add_sheet_name(&mut self, text: &str) {
+        self.sheet_names.extend((!is_understood(text)).then(|| field::line(text)));
     }
 
     pub(super) fn add_craft(&mut self, text: &str) {
@@ -164,7 +170,7 @@ impl List {
         if self
             .craft
             .iter()
-            .chain(&self.texts)
+            .chain(self.texts.union(&self.sheet_names))
             .any(|text| text.contains(|it: char| !it.is_ascii() && it.is_alphabetic()))
         {
             self.manifest.problems.push(table::guessed(encoding));

@@ -27,7 +27,8 @@ pub(super) fn read(
         .sheets()
         .iter()
         .filter(|sheet| !layout.skips_sheet(&sheet.name) && !layout.0.guidance_sheets.contains(&sheet.name))
-        .for_each(|sheet| list.add_text(&sheet.name));
+        .for_each(|sheet| list.add_sheet_name(&sheet.name));
+    table.notes().iter().flat_map(|note| note.lines()).for_each(|line| list.add_text(line));
     table.read(
         |text| columns.by_header(text).is_some(),
         |row| {
@@ -90,6 +91,7 @@ pub(super) fn read(
     if header.is_none() {
         list.manifest.problems.clear();
         list.texts.clear();
+        list.sheet_names.clear();
     }
     form.finish(&mut list.manifest);
     Ok(header.is_some())

@@ -2,6 +2,7 @@
 
 mod delimited;
 mod workbook;
+mod workbook_notes;
 mod workbook_size;
 
 use std::io::{self, Read, Seek};
@@ -145,6 +146,14 @@ impl Table {
         match &self.0 {
             Format::Delimited(_) => Vec::new(),
             Format::Workbook(workbook) => workbook.sheets(),
+        }
+    }
+
+    /// The text of a workbook that is in no cell.
+    pub(crate) fn notes(&self) -> &[String] {
+        match &self.0 {
+            Format::Delimited(_) => &[],
+            Format::Workbook(workbook) => &workbook.notes,
         }
     }
 

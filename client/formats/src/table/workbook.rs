@@ -26,6 +26,7 @@ pub(super) struct Workbook {
     xlsx: Xlsx<BufReader<SpooledTempFile>>,
     has_merged_cells: bool,
     needs_calculation: bool,
+    pub notes: Vec<String>,
 }
 
 pub(super) fn damaged(error: impl std::fmt::Display) -> Error {
@@ -36,13 +37,13 @@ pub(super) fn damaged(error: impl std::fmt::Display) -> Error {
 impl Workbook {
     pub fn open(copy: SpooledTempFile) -> Result<Self, Error> {
         let mut file = BufReader::new(copy);
-        let workbook_size::Size { has_merged_cells, needs_calculation, .. } = workbook_size::check(&mut file)?;
+        let workbook_size::Size { has_merged_cells, needs_calculation, notes, .. } = workbook_size::check(&mut file)?;
         file.rewind()?;
         let xlsx = Xlsx::new(file).map_err(damaged)?;
         if xlsx.sheets_metadata().len() > SHEETS_MAX {
             return Err(Error::TooLarge(format!("the workbook has more than {SHEETS_MAX} sheets: split it")));
         }
-        Ok(Self { xlsx, has_merged_cells, needs_calculation })
+        Ok(Self { xlsx, has_merged_cells, needs_calculation, notes: notes.all })
     }
 
     pub fn sheets(&self) -> Vec<Sheet> {

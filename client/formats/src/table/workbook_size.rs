@@ -6,7 +6,7 @@ use std::io::{BufRead, BufReader, Read, Seek};
 use quick_xml::events::Event;
 use zip::ZipArchive;
 
-use super::workbook::damaged;
+use super::{workbook::damaged, workbook_notes::Notes};
 use crate::{
     Error,
     limits::{
@@ -29,6 +29,8 @@ pub(super) struct Size {
     pub has_merged_cells: bool,
     /// The writer left the formulas for Excel to calculate, and may have stored 0 or "" as their results.
     pub needs_calculation: bool,
+    /// Collected in the same pass.
+    pub notes: Notes,
 }
 
 /// The memory that `calamine` needs for one element, apart from its text. 0 if it does not keep the element.
@@ -100,6 +102,11 @@ impl Size {
             let item_bytes = (ITEM_BYTES_MAX - xml.get_ref().limit()) as usize;
             if xml.get_ref().limit() == 0 {
                 return Err(too_large(format!("a row or text exceeds {} MiB", ROW_BYTES_MAX >> 20)));
+            }
+            if item.is_none()
+                && let Ok(event) = &event
+            {
+                self.notes.follow(event);
             }
             match &event {
                 Ok(Event::Start(tag) | Event::Empty(tag)) => {

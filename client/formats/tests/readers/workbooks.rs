@@ -97,3 +97,22 @@ fn a_workbook_that_would_fill_the_memory_is_refused() {
         assert_has(&Rows::refusal(zip(&parts)), cause);
     }
 }
+
+#[test]
+fn a_name_in_a_comment_a_text_box_or_a_footer_is_text_to_search() {
+    for (xml, expected) in [
+        ("<comment><text><r><t>Ida Quor</t></r><r><t>vane</t></r></text></comment>", Some("Ida Quorvane")),
+        ("<xdr:txBody><a:p><a:t>Ida</a:t></a:p><a:p><a:t>Quorvane</a:t></a:p></xdr:txBody>", Some("Ida Quorvane")),
+        (
+            r#"<headerFooter><oddFooter>&amp;C&amp;"Arial"&amp;12Ida Quorvane</oddFooter></headerFooter>"#,
+            Some("Ida Quorvane"),
+        ),
+        ("<headerFooter><oddFooter>&amp;CPage &amp;P of &amp;N</oddFooter></headerFooter>", None),
+    ] {
+        let mut parts = workbook_parts(&[("Sheet1", sheet(&["Surname|Forenames", "Ash|Ann"]))]);
+        parts.push(("xl/notes.xml".into(), xml.into()));
+        let mut reader = alert_formats::manifest::Reader::new(options().today);
+        reader.read("list", std::io::Cursor::new(zip(&parts)));
+        assert_eq!(reader.into_lists()[0].text_outside_table(), expected);
+    }
+}

@@ -3,7 +3,7 @@
 use super::{
     Normaliser, SearchAnswer, SearchLimits, identifier,
     index::form::{self, NameForm},
-    query::{Leg, NumberQuery, ParsedQuery, PersonQuery},
+    query::{Gap, Leg, NumberQuery, ParsedQuery, PersonQuery},
     run::run,
     session::LabelSource,
 };
@@ -69,8 +69,12 @@ pub fn compared_by(alert: &pb::Alert) -> pb::Alert {
 
 /// The alert as a query for alerts like it.
 fn query(alert: &pb::Alert, normaliser: Normaliser) -> ParsedQuery {
-    let identifiers = identifier::identifiers(alert, normaliser).into_iter().take(PARTS_MAX);
-    let numbers = identifiers.flat_map(|identifier| {
+    let identifiers = identifier::identifiers(alert, normaliser);
+    let mut forms = Vec::from_iter(alert.identities.iter().flat_map(|section| form::name_forms(section, normaliser)));
+    forms.sort_by_key(|form| form.is_generated);
+    let is_cut = identifiers.len().max(forms.len()) > PARTS_MAX;
+    let gaps = is_cut.then(|| Gap::always("check fewer names and numbers at a time")).into_iter().collect();
+    let numbers = identifiers.into_iter().take(PARTS_MAX).flat_map(|identifier| {
         let whole = NumberQuery {
             kinds: vec![identifier.kind],
             only_leg: true,
@@ -82,9 +86,8 @@ fn query(alert: &pb::Alert, normaliser: Normaliser) -> ParsedQuery {
         };
         [whole.clone()].into_iter().chain(identifier.parts.into_iter().map(move |part| whole.for_part(part)))
     });
-    let forms = alert.identities.iter().flat_map(|section| form::name_forms(section, normaliser));
-    let persons = forms.take(PARTS_MAX).map(person);
-    ParsedQuery { normaliser, numbers: numbers.collect(), persons: persons.collect(), ..Default::default() }
+    let persons = forms.into_iter().take(PARTS_MAX).map(person);
+    ParsedQuery { normaliser, numbers: numbers.collect(), persons: persons.collect(), gaps, ..Default::default() }
 }
 
 fn person(form: NameForm) -> PersonQuery {
@@ -110,6 +113,15 @@ mod tests {
     use alert_synth::Generator;
 
     use super::*;
+
+    #[test]
+    fn names_beyond_the_limit_are_a_gap() {
+        let mut alert = Generator::new(3).person(1);
+        assert!(query(&alert, Normaliser::default()).gaps.is_empty());
+        let identities = &mut alert.identities.as_mut().unwrap().identities;
+        identities.resize(PARTS_MAX + 1, identities[0].clone());
+        assert!(query(&alert, Normaliser::default()).gaps[0].is_certain);
+    }
 
     #[test]
     fn the_parts_that_an_alert_is_compared_by_ask_the_same_as_the_whole() {

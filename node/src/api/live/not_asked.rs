@@ -5,7 +5,10 @@ use alert_core::pb::{
 };
 use alert_proto::Findings;
 
-use super::{admits_purpose, has_ended, known};
+use super::{
+    admits_purpose, has_ended, known,
+    query::{for_source, has_cut_readings},
+};
 use crate::api::{pipeline::read::Reading, request::call::Call};
 
 fn warning(message: String) -> pb::Fault {
@@ -45,7 +48,10 @@ pub fn sources(call: &Call, reading: &Reading, query: &pb::Query, named: &[Strin
             return Some(warning(format!("{} was not asked: it is not open to this purpose", source.name)));
         }
         let legs = source.legs.iter().copied().filter(|leg| query.legs.is_empty() || query.legs.contains(leg));
-        unnamed(&source.name).or_else(|| of_legs(&source.name, query, &Vec::from_iter(legs)))
+        unnamed(&source.name).or_else(|| of_legs(&source.name, query, &Vec::from_iter(legs))).or_else(|| {
+            let is_cut = has_cut_readings(for_source(query, source)?);
+            is_cut.then(|| warning(format!("{} was not asked for parts of the number", source.name)))
+        })
     });
     unnamed(reading.rules.own_source()).into_iter().chain(live).collect()
 }

@@ -36,15 +36,7 @@ pub fn for_source(query: &pb::Query, source: &pb::LiveSource) -> Option<pb::Quer
 pub fn other_readings(query: &pb::Query) -> Vec<pb::Query> {
     let nth = |n: usize| {
         let (mut other, mut is_new) = (query.clone(), false);
-        let mut numbers = vec![&mut other.any_number];
-        numbers.extend(other.document.as_mut().map(|it| &mut it.number));
-        numbers.extend(other.object.as_mut().map(|it| &mut it.number));
-        if let Some(vehicle) = &mut other.vehicle {
-            numbers.extend([&mut vehicle.vin, &mut vehicle.engine_number]);
-            numbers.extend(vehicle.plate.as_mut().map(|it| &mut it.number));
-        }
         if let Some(person) = &mut other.person {
-            numbers.push(&mut person.national_number);
             let names = readings::names(&Vec::from_iter(person.names.iter().map(String::as_str)));
             if let Some(name) = names.into_iter().nth(n) {
                 (person.names, is_new) = (vec![name], true);
@@ -53,7 +45,7 @@ pub fn other_readings(query: &pb::Query) -> Vec<pb::Query> {
                 person.birth_date.take_if(|it| readings::is_placeholder_date(it.year, it.month, it.day)).is_some()
                     && n == 0;
         }
-        for text in numbers {
+        for text in numbers(&mut other) {
             if let Some(number) = readings::numbers(text).into_iter().filter(|it| !it.is_cut).nth(n) {
                 (*text, is_new) = (number.text, true);
             }
@@ -61,4 +53,21 @@ pub fn other_readings(query: &pb::Query) -> Vec<pb::Query> {
         is_new.then_some(other)
     };
     (0..=super::limits::READINGS_MAX).map_while(nth).collect()
+}
+
+/// True if the text of a number has a reading that is not sent.
+pub fn has_cut_readings(mut query: pb::Query) -> bool {
+    numbers(&mut query).into_iter().flat_map(|text| readings::numbers(text)).any(|it| it.is_cut)
+}
+
+fn numbers(query: &mut pb::Query) -> Vec<&mut String> {
+    let mut numbers = vec![&mut query.any_number];
+    numbers.extend(query.document.as_mut().map(|it| &mut it.number));
+    numbers.extend(query.object.as_mut().map(|it| &mut it.number));
+    numbers.extend(query.person.as_mut().map(|it| &mut it.national_number));
+    if let Some(vehicle) = &mut query.vehicle {
+        numbers.extend([&mut vehicle.vin, &mut vehicle.engine_number]);
+        numbers.extend(vehicle.plate.as_mut().map(|it| &mut it.number));
+    }
+    numbers
 }

@@ -75,7 +75,7 @@ pub struct Gap {
 }
 
 impl Gap {
-    fn always(advice: &'static str) -> Self {
+    pub(super) fn always(advice: &'static str) -> Self {
         Self { advice, is_certain: true }
     }
 

@@ -1,0 +1,54 @@
+//! Collects the comments, text boxes, page headers and footers of a workbook, which `calamine` does not read.
+
+use quick_xml::{escape::resolve_xml_entity, events::Event};
+
+#[derive(Default)]
+pub(super) struct Notes {
+    pub all: Vec<String>,
+    open: Option<String>,
+}
+
+fn is_note(element: &str) -> bool {
+    matches!(element, "comment" | "threadedComment" | "txBody" | "headerFooter")
+}
+
+impl Notes {
+    pub fn follow(&mut self, event: &Event<'_>) {
+        match (event, &mut self.open) {
+            (Event::Start(tag), None) if is_note(tag.local_name().as_ref()) => self.open = Some(String::new()),
+            (Event::Text(text), Some(note)) => note.push_str(text),
+            (Event::CData(text), Some(note)) => note.push_str(text),
+            (Event::GeneralRef(name), Some(note)) => {
+                note.extend(name.resolve_char_ref().ok().flatten());
+                note.extend(resolve_xml_entity(name));
+            }
+            (Event::End(tag), Some(note)) => match tag.local_name().as_ref() {
+                "headerFooter" => self.all.extend(self.open.take().map(|note| without_codes(&note))),
+                name if is_note(name) => self.all.extend(self.open.take()),
+                name if matches!(name, "p" | "br") || name.ends_with("Header") || name.ends_with("Footer") => {
+                    note.push(' ')
+                }
+                _ => {}
+            },
+            _ => {}
+        }
+    }
+}
+
+/// Removes the formatting codes of a header or footer: a font, a colour, a size, or one letter. A page number also takes
+/// the word before it, as in "Page &P of &N".
+fn without_codes(text: &str) -> String {
+    let mut parts = text.split('&');
+    let mut words = Vec::from_iter(parts.next().into_iter().flat_map(str::split_whitespace));
+    for part in parts {
+        words.pop_if(|word| part.starts_with(['P', 'N']) && ["page", "of"].contains(&&*word.to_lowercase()));
+        let rest = match part.bytes().next() {
+            Some(b'"') => part.splitn(3, '"').nth(2),
+            Some(b'K') => part.get(7..),
+            Some(b'0'..=b'9') => Some(part.trim_start_matches(|it: char| it.is_ascii_digit())),
+            _ => part.get(1..),
+        };
+        words.extend(rest.unwrap_or(part).split_whitespace());
+    }
+    words.join(" ")
+}
