@@ -175,6 +175,15 @@ impl<'a, 's: 'a> Scan<'a, 's> {
         if !is_enough(overlap, dated) {
             return;
         }
+
+        if overlap.compounds != 0 {
+            // Most of these rows rest on a compound that the features alone rule out.
+            let mut possible = Pairings::new();
+            filter.compounds(features, marks, &mut possible);
+            if self.narrowed(dated, &mut ByWord::from_slice(marks), &possible).is_none() {
+                return;
+            }
+        }
         marks.iter_mut().zip(row.words).for_each(|(mark, word)| *mark = self.words.compared(*word));
         let mut pairings = Pairings::new();
         if overlap.compounds != 0 {
@@ -189,19 +198,25 @@ impl<'a, 's: 'a> Scan<'a, 's> {
         self.survivors.extend(survivor);
     }
 
-    /// The row, if it can match with its single words and the compounds in `pairings`. Narrows the parts of `marks` to
-    /// these compounds.
-    fn bounded(&self, row: Row<'s>, dated: Dated, marks: &mut [Mark], pairings: &mut Pairings) -> Option<Survivor<'s>> {
+    /// Narrows the parts of `marks` to these compounds. Returns the overlap if it is still enough.
+    fn narrowed(&self, dated: Dated, marks: &mut [Mark], compounds: &Pairings) -> Option<Overlap> {
         marks.iter_mut().for_each(|mark| *mark = mark.with(mark.matches(), 0));
-        for compound in &*pairings {
+        for compound in compounds {
             compound.record.iter().for_each(|at| marks[at] |= Mark::new(0, compound.query.0));
         }
+        Some(self.plan.filter.overlap(marks)).filter(|overlap| self.is_possible(marks, *overlap, dated))
+    }
+
+    /// Marks only shrink, so a name that fails this once fails it after any further comparison.
+    fn is_possible(&self, marks: &[Mark], overlap: Overlap, dated: Dated) -> bool {
         let filter = &self.plan.filter;
-        let overlap @ Overlap { missing, conflicts, .. } = filter.overlap(marks);
         let is_reached = || marks.iter().copied().any(leads_to_rows) && filter.may_match_several(marks.iter().copied());
-        if !is_enough(overlap, dated) || dated != Dated::Exact && !is_reached() {
-            return None;
-        }
+        is_enough(overlap, dated) && (dated == Dated::Exact || is_reached())
+    }
+
+    /// The row, if it can match with its single words and the compounds in `pairings`, to which it narrows `marks`.
+    fn bounded(&self, row: Row<'s>, dated: Dated, marks: &mut [Mark], pairings: &mut Pairings) -> Option<Survivor<'s>> {
+        let (filter, Overlap { missing, conflicts, .. }) = (&self.plan.filter, self.narrowed(dated, marks, pairings)?);
         let bound = Bound {
             points: if dated == Dated::Exact { self.plan.points_if_exact } else { self.plan.points },
             query: Places(filter.required),
