@@ -37,7 +37,7 @@ async fn nodes_whose_log_files_were_deleted_refuse_to_start() {
     }
 }
 
-/// The only SST file of the number index, once it is not the one in the snapshot.
+/// The only SST file of the number index, once a compaction has zeroed its sequence numbers.
 fn compacted_number_index(node: &NodeProcess) -> Option<PathBuf> {
     let mut files: Vec<_> = node.files().ok()?.into_iter().map(|file| file.path).collect();
     // An SST file has the name of its column family among its properties.
@@ -45,10 +45,9 @@ fn compacted_number_index(node: &NodeProcess) -> Option<PathBuf> {
         file.extension().is_some_and(|found| found == "sst")
             && fs::read(file).is_ok_and(|bytes| bytes.windows(10).any(|at| at == b"namenumber"))
     });
-    let (in_snapshot, live): (Vec<_>, Vec<_>) =
-        files.into_iter().partition(|file| file.to_string_lossy().contains("checkpoints"));
-    let [file] = <[PathBuf; 1]>::try_from(live).ok()?;
-    in_snapshot.iter().all(|other| other.file_name() != file.file_name()).then_some(file)
+    files.retain(|file| !file.to_string_lossy().contains("checkpoints"));
+    let [file] = <[PathBuf; 1]>::try_from(files).ok()?;
+    fs::read(&file).ok()?.windows(14).any(|at| at == b"largest.seqno\0").then_some(file)
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -71,6 +70,8 @@ async fn a_node_with_a_corrupt_sst_file_stops_serving_and_says_so() {
     // An SST file begins with a data block.
     let mut bytes = fs::read(&file).unwrap();
     bytes[4] ^= 1;
+    // The snapshot may have a hard link to it.
+    fs::remove_file(&file).unwrap();
     fs::write(&file, bytes).unwrap();
     node.start().unwrap();
     // Not ready: a background task may read the file before the search does.

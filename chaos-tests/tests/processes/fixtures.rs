@@ -25,8 +25,8 @@ use crate::{
     stage::{LIMIT, bureau},
 };
 
-/// The storage layout and feature version of each fixture: releases 0.1.0, 0.2.0, 0.3.0 and 0.4.0.
-const FORMATS: [(u32, u32); 4] = [(5, 0), (5, 2), (6, 3), (7, 3)];
+/// The storage layout and feature version of each fixture: releases 0.1.0, 0.2.0, 0.3.0, none and 0.4.0.
+const FORMATS: [(u32, u32); 5] = [(5, 0), (5, 2), (6, 3), (7, 3), (8, 4)];
 
 fn fixtures() -> impl Iterator<Item = PathBuf> {
     let directory = Path::new(env!("CARGO_MANIFEST_DIR")).join("fixtures");

@@ -42,7 +42,7 @@ async fn a_new_store_and_a_list_with_rejected_entries_clear_nobody() {
     }
     form_when_serving(&cluster).await;
     for node in cluster.nodes() {
-        until_metric(&node, "alertstore_feature_version", |version| version >= 3.0).await;
+        until_metric(&node, "alertstore_feature_version", |version| version >= 4.0).await;
         until_readyz(&node, 200, "[FAILED] load").await;
     }
     let desk = Desk::new(&cluster);
@@ -59,6 +59,9 @@ async fn a_new_store_and_a_list_with_rejected_entries_clear_nobody() {
         assert_eq!(ran.code, gap.map_or(0, |_| 5), "{ran:?}");
         assert_reads(&desk, gap);
     }
+    let record = || desk.run("bureau", &["sources", "--output", "json"]).json()["sources"][1]["syncedAt"].clone();
+    let synced_at = record();
+    assert!(synced_at.is_string());
     let swallowed = format!("{HEAD}M/1,locate,Quorvane,\"Ida,03/02/1981,\nM/4,locate,Vexley,Bram\",09/05/1983,\n");
     desk.run(
         "bureau",
@@ -66,4 +69,5 @@ async fn a_new_store_and_a_list_with_rejected_entries_clear_nobody() {
     );
     assert_reads(&desk, Some("could not be stored"));
     assert_eq!(desk.run("search", &["sources", "--read-level", "linearizable"]).code, 5);
+    assert_eq!(record(), synced_at);
 }

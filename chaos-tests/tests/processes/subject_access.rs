@@ -84,7 +84,7 @@ async fn the_report_has_cancelled_alerts_and_searches_and_nothing_of_covert_aler
         .into_iter()
         .for_each(|role| desk.refused(role, &words, 1, "NOT_PERMITTED"));
     desk.refused("subject-access", &["audit", "asked", "--by", "dated"], 1, "NOT_PERMITTED");
-    assert_eq!(desk.done("subject-access", Form::Json, &words).json()["scanned"], 205);
+    assert_eq!(desk.done("subject-access", Form::Json, &words).json()["scanned"], 5);
     desk.refused("subject-access", &words, 2, "exists");
 
     let [report, restricted] = files(&desk, "out");

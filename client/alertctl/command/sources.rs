@@ -100,7 +100,7 @@ const INCOMPLETE: &str = "INCOMPLETE";
 
 fn state(record: &pb::SourceRecord) -> &'static str {
     match record.last_sync.unwrap_or_default().rejected {
-        _ if record.is_stale => "STALE",
+        _ if record.is_stale && record.synced_at.is_some() => "STALE",
         0 => FRESH,
         _ => INCOMPLETE,
     }
@@ -112,16 +112,16 @@ pub fn day(time: &prost_types::Timestamp) -> String {
 }
 
 pub fn row(record: &pb::SourceRecord) -> [String; 9] {
-    let (sync, synced_at) = (record.last_sync.unwrap_or_default(), record.synced_at.unwrap_or_default());
+    let (sync, synced_at) = (record.last_sync.unwrap_or_default(), record.synced_at);
     // The store sends zeros to a caller that may not see the counts.
-    let count = |count: u64| if sync.entries == 0 { "-".to_owned() } else { count.to_string() };
+    let count = |count: u64| if sync.entries == 0 && count == 0 { "-".to_owned() } else { count.to_string() };
     [
         record.source.clone(),
         record.authority.clone(),
         state(record).to_owned(),
         sync.list_date.as_ref().map_or("-".to_owned(), day),
-        present::time(&synced_at),
-        age(Timestamp::now().as_second().saturating_sub(synced_at.seconds)),
+        synced_at.as_ref().map_or("never".to_owned(), present::time),
+        synced_at.map_or("-".to_owned(), |at| age(Timestamp::now().as_second().saturating_sub(at.seconds))),
         record.max_age.map_or("never".to_owned(), |max| age(max.seconds)),
         count(sync.entries),
         count(sync.rejected),

@@ -168,7 +168,10 @@ impl<'a> Writer<'a> {
                 report.add(change, reference(write));
                 ids.insert(id);
             }
-            Err(cause) => report.reject(reference(write), &cause),
+            Err(cause) => {
+                report.missing.add(self.list.entries[write.entry].slot.read(&self.list.file).ok());
+                report.reject(reference(write), &cause);
+            }
         };
         for &write in &self.plan.writes {
             match write.held.map(|held| &self.plan.held[held]) {

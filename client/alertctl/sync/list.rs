@@ -234,6 +234,7 @@ impl Builder<'_> {
 
     fn unreadable(&mut self, reference: Option<String>, cause: &str) {
         self.report.entries += 1;
+        self.report.missing.add(None);
         self.report.reject(reference.as_deref().unwrap_or_default(), cause);
         match reference {
             Some(reference) => drop(self.list.unreadable.insert(reference)),

@@ -11,16 +11,22 @@ mod apply;
 mod list;
 mod loss;
 mod plan;
+mod record;
 mod repair;
 mod report;
 
 use std::path::PathBuf;
 
-use alert_client::{pb, tonic::Code};
+use alert_client::pb;
 use alert_formats::lists::Destination;
 use clap::Args;
 
-use self::{list::List, plan::Plan, report::Report};
+use self::{
+    list::List,
+    plan::Plan,
+    record::{Missing, Record},
+    report::Report,
+};
 use crate::{
     App, arguments,
     command::{import::tables::Tables, sources},
@@ -85,7 +91,7 @@ pub async fn run(app: &App, arguments: Sync) -> Result<Exit, Failure> {
     let options = arguments.tables.options(&app.config);
     let (_, authority) = options.owner.clone().ok_or_else(|| Failure::usage("sync needs a bureau's certificate"))?;
     let destination = destination(app, &arguments.source, authority, options.today).await?;
-    let records = source_records(app).await?;
+    let record = Record::read(app, &destination).await?;
     let mut report = Report::new(&destination.source, arguments.dry_run);
     let read = || List::read(&arguments.files, encoding, &destination, options, &layout, &mut report);
     let mut list = tokio::task::block_in_place(read)?;
@@ -100,11 +106,8 @@ pub async fn run(app: &App, arguments: Sync) -> Result<Exit, Failure> {
     }
 
     let mut plan = Plan::new(app, &destination, &mut list).await?;
-    let is_ours = |record: &&pb::SourceRecord| {
-        record.source.eq_ignore_ascii_case(&destination.source) && record.authority == destination.authority
-    };
-    let record = records.iter().flatten().find(is_ours);
-    let recorded_date = record.and_then(|record| record.last_sync?.list_date);
+    let before = record.as_ref().and_then(|record| record.before.as_ref());
+    let recorded_date = before.and_then(|record| record.last_sync?.list_date);
     if let Some(cause) = plan.older(&list, recorded_date).filter(|_| !arguments.allow_older) {
         return Err(refused(format!("{cause}: get the current list, or pass --allow-older")));
     }
@@ -126,15 +129,13 @@ pub async fn run(app: &App, arguments: Sync) -> Result<Exit, Failure> {
             std::mem::take(&mut plan.gone).into_iter().map(|held| plan.held[held].key.reference.clone()).collect();
     }
 
-    let put = async |sync| {
-        let (source, max_age) = (destination.source.clone(), arguments.max_age);
-        app.client.put_source(pb::PutSourceRequest { source, sync, max_age, ..Default::default() }).await
-    };
     // Until a first sync is complete, its entries count as not stored.
-    let is_first = records.is_some() && record.is_none() && !list.is_delta && !list.is_excerpt;
-    if is_first && !arguments.dry_run {
-        let (entries, rejected) = (report.entries as u64, plan.writes.len().max(1) as u64);
-        put(Some(pb::SourceSync { list_date: None, entries, rejected })).await?;
+    let is_whole = !list.is_delta && !list.is_excerpt;
+    let is_first = before.is_none() && is_whole;
+    if let Some(record) = record.as_ref().filter(|_| is_first && !arguments.dry_run && !list.entries.is_empty()) {
+        let mut all = Missing::default();
+        list.entries.iter().for_each(|entry| all.add(entry.slot.read(&list.file).ok()));
+        record.put_gap(&all, true).await?;
     }
     if arguments.dry_run {
         apply::predict(app, &destination, &list, &plan, &mut report).await?;
@@ -152,31 +153,41 @@ pub async fn run(app: &App, arguments: Sync) -> Result<Exit, Failure> {
         report.incomplete = Some(format!("{} of {entries} entries were rejected", report.rejected));
     }
     // A delta keeps a source current, but cannot show that it was ever complete.
-    let is_complete = report.incomplete.is_none() && (!list.is_delta || record.is_some());
-    let rejected_before = record.and_then(|record| record.last_sync).map_or(0, |sync| sync.rejected);
-    // Rejected entries are a gap, which only the record reports.
-    let missing = report.rejected.max(usize::from(list.hides_rows || is_first && !is_complete));
-    let opens_gap = missing > 0 && rejected_before == 0;
-    if !arguments.dry_run && (is_complete || opens_gap) {
-        if records.is_some() {
-            let entries = if list.is_delta { entries - report.count(report::Change::Cancelled) } else { entries };
-            let list_date =
-                if is_complete { list.date.or(recorded_date.filter(|_| list.is_delta)) } else { recorded_date };
-            // Only a whole list can show that the earlier rejections are fixed.
-            let rejected = missing as u64 + if list.is_delta { rejected_before } else { 0 };
-            put(Some(pb::SourceSync { list_date, entries: entries as u64, rejected })).await?;
-            report.is_recorded = is_complete;
-        } else {
-            say("warning: the sync is not recorded, so searches cannot tell its age: finish upgrading every node");
+    let is_complete =
+        report.incomplete.is_none() && (!list.is_delta || before.is_some_and(|it| it.synced_at.is_some()));
+    if list.hides_rows || is_first && !is_complete && list.entries.is_empty() {
+        report.missing.add(None);
+    }
+    match &record {
+        _ if arguments.dry_run => {}
+        None => say("warning: the sync is not recorded, so searches cannot tell its age: finish upgrading every node"),
+        Some(record) => {
+            let missing = report.missing.count;
+            if missing > 0 {
+                record
+                    .put_gap(&report.missing, is_whole && list.partial.is_none() && (is_complete || is_first))
+                    .await?;
+            }
+            if is_complete {
+                let mut sync = pb::SourceSync { list_date: list.date, entries: entries as u64, rejected: missing };
+                if list.is_delta {
+                    sync.entries -= report.count(report::Change::Cancelled) as u64;
+                    sync.list_date = sync.list_date.or(recorded_date);
+                    // Only a whole list can show that the earlier rejections are fixed.
+                    sync.rejected = missing.max(before.and_then(|it| it.last_sync).unwrap_or_default().rejected);
+                }
+                record.put(Some(sync), arguments.max_age).await?;
+                report.is_recorded = true;
+            } else if before.is_none() && !is_first && missing == 0 {
+                say(format_args!(
+                    "warning: {} has never had a complete sync, so it has no record and --max-age has no effect: \
+                     searches will NOT report that it is incomplete or out of date. Sync the whole list.",
+                    destination.source
+                ));
+            } else if arguments.max_age.is_some() {
+                record.put(None, arguments.max_age).await?;
+            }
         }
-    } else if !arguments.dry_run && record.is_none() {
-        say(format_args!(
-            "warning: {} has never had a complete sync, so it has no record and --max-age has no effect: searches \
-             will NOT report that it is incomplete or out of date. Sync the whole list.",
-            destination.source
-        ));
-    } else if !arguments.dry_run && arguments.max_age.is_some() {
-        put(None).await?;
     }
     report.print(app.output)?;
     Ok(if report.incomplete.is_some() || report.rejected > 0 { Exit::Partial } else { Exit::Ok })
@@ -205,13 +216,4 @@ async fn destination(
         }
     }
     Ok(destination)
-}
-
-/// `None` while the cluster has no source records, during an upgrade.
-async fn source_records(app: &App) -> Result<Option<Vec<pb::SourceRecord>>, Failure> {
-    match app.client.sources(pb::ListSourcesRequest::default()).await {
-        Ok(response) => Ok(response.is_enabled.then_some(response.sources)),
-        Err(error) if error.grpc == Code::Unimplemented => Ok(None),
-        Err(error) => Err(error.into()),
-    }
 }

@@ -3,7 +3,10 @@
 //! Only descriptions of the subject are touched. A bad handling code or distribution still rejects the alert, because
 //! dropping it would widen who sees the alert.
 
-use alert_base::{fault, limits::SHORT_TEXT_BYTES_MAX};
+use alert_base::{
+    fault,
+    limits::{LONG_TEXT_BYTES_MAX, SHORT_TEXT_BYTES_MAX},
+};
 use alert_client::{json, pb};
 use alert_formats::{field, lists::Destination};
 use serde_json::Value;
@@ -98,7 +101,11 @@ pub fn repair(alert: &pb::Alert, errors: &[pb::Fault], destination: &Destination
         if [fault::TOO_LONG, fault::BAD_CHARACTER].contains(&&*error.code)
             && let Some(Value::String(text)) = at(&mut value, &steps)
         {
-            *text = field::shortened(&field::line(text), SHORT_TEXT_BYTES_MAX).to_owned();
+            // Only the store knows which limit a field has, so a text is cut further if it is rejected again.
+            let line = field::line(text);
+            let is_short = error.code == fault::TOO_LONG && text.len() <= LONG_TEXT_BYTES_MAX;
+            *text =
+                field::shortened(&line, if is_short { SHORT_TEXT_BYTES_MAX } else { LONG_TEXT_BYTES_MAX }).to_owned();
             flags.push(if error.code == fault::TOO_LONG { "shortened" } else { "unreadable-field" });
             continue;
         }
@@ -130,4 +137,25 @@ pub fn repair(alert: &pb::Alert, errors: &[pb::Fault], destination: &Destination
     let mut alert: pb::Alert = json::from_str(&value.to_string()).ok().filter(|_| !flags.is_empty())?;
     flags.into_iter().for_each(|flag| destination.flag(&mut alert, flag));
     Some(alert)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_bad_character_does_not_shorten_a_long_text() {
+        let (source, authority, code_lists, minimum_fields) = Default::default();
+        let destination =
+            Destination { source, authority, code_lists, minimum_fields, today: alert_base::time::civil_date(0) };
+        let internal =
+            Some(pb::InternalSection { note: format!("{}\u{7} end", "word ".repeat(200)), ..Default::default() });
+        let errors = [fault::fault("internal.note", fault::BAD_CHARACTER, "")];
+        let note = repair(&pb::Alert { internal, ..Default::default() }, &errors, &destination)
+            .unwrap()
+            .internal
+            .unwrap()
+            .note;
+        assert!(note.ends_with("end") && !note.contains('\u{7}'), "{note}");
+    }
 }

@@ -5,7 +5,7 @@ use std::{collections::BTreeMap, fmt};
 use alert_client::present::one_line;
 use serde_json::json;
 
-use super::{list::List, plan::Plan};
+use super::{list::List, plan::Plan, record::Missing};
 use crate::{
     command::sources::day,
     exit::Failure,
@@ -44,6 +44,8 @@ pub struct Report {
     /// Entries in the list, readable or not.
     pub entries: usize,
     pub rejected: usize,
+    /// Unlike `rejected`, without failed renewals and cancellations.
+    pub missing: Missing,
     /// References of alerts that are not in the files, and were not removed.
     pub kept: Vec<String>,
     /// Why the source may still differ from the list.

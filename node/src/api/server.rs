@@ -10,9 +10,10 @@ use alert_core::pb::{
     maintenance_service_server::MaintenanceServiceServer, multiplex_service_server::MultiplexServiceServer,
     recovery_service_server::RecoveryServiceServer, rule_service_server::RuleServiceServer,
     search_service_server::SearchServiceServer, shutdown_service_server::ShutdownServiceServer,
-    source_service_server::SourceServiceServer, statistics_service_server::StatisticsServiceServer,
-    subject_access_service_server::SubjectAccessServiceServer, topology_service_server::TopologyServiceServer,
-    trust_service_server::TrustServiceServer, upgrade_service_server::UpgradeServiceServer,
+    source_gap_service_server::SourceGapServiceServer, source_service_server::SourceServiceServer,
+    statistics_service_server::StatisticsServiceServer, subject_access_service_server::SubjectAccessServiceServer,
+    topology_service_server::TopologyServiceServer, trust_service_server::TrustServiceServer,
+    upgrade_service_server::UpgradeServiceServer,
 };
 use tokio::sync::watch;
 use tonic::service::Routes;
@@ -49,6 +50,7 @@ pub(super) fn services(api: &Api) -> Routes {
     services! { api:
         AlertServiceServer SearchServiceServer FeedServiceServer HitServiceServer AgreementServiceServer
         RuleServiceServer AuditServiceServer StatisticsServiceServer TopologyServiceServer ClusterServiceServer
+        SourceGapServiceServer
         SourceServiceServer MaintenanceServiceServer UpgradeServiceServer RecoveryServiceServer ExchangeServiceServer
         AuditQueryServiceServer SubjectAccessServiceServer TrustServiceServer ShutdownServiceServer
     }

@@ -24,6 +24,8 @@ use crate::{
 const LOOK_INTERVAL: Duration = Duration::from_millis(500);
 /// How often the names of removed alerts are taken out of the name index in memory.
 const PURGE_INTERVAL: Duration = Duration::from_secs(600);
+/// The store is quiet if it has had fewer changes than this for so long.
+const QUIET: (u64, Duration) = (500, Duration::from_secs(10));
 /// Shortest pause between two pieces of work.
 const PAUSE_MIN: Duration = Duration::from_millis(1);
 /// How long a request waits for a connection to a member.
@@ -54,11 +56,14 @@ fn wanted(node: &RaftNode) -> Result<Option<u32>, StateError> {
 /// Builds, merges, and drops what is not used any more.
 pub struct IndexWork {
     purged_at: Duration,
+    /// The revision and the time from which changes are being counted.
+    counted_from: (u64, Duration),
 }
 
 impl IndexWork {
     pub fn new(node: &RaftNode) -> Self {
-        Self { purged_at: node.host().clock.boot() }
+        let now = node.host().clock.boot();
+        Self { purged_at: now, counted_from: (0, now) }
     }
 }
 
@@ -69,8 +74,13 @@ impl Duty<RaftNode> for IndexWork {
         if purge {
             self.purged_at = clock.boot();
         }
+        let revision = state.position().borrow().revision;
+        if revision.abs_diff(self.counted_from.0) >= QUIET.0 {
+            self.counted_from = (revision, clock.boot());
+        }
+        let is_quiet = clock.boot() >= self.counted_from.1 + QUIET.1;
         let work = move || {
-            state.merge_names(purge);
+            state.merge_names(purge, is_quiet);
             let began = clock.boot();
             state.work_on_index().map(|worked| (worked, clock.boot().saturating_sub(began)))
         };

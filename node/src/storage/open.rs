@@ -7,11 +7,11 @@ use thiserror::Error;
 use super::{
     checkpoint::{self, CheckpointError, CheckpointStore},
     data_directory::{DataDirectory, DirectoryError, DirectoryOptions},
-    engine::Engines,
+    engine::{Access, Engines},
     log::{LogError, LogStore},
-    state::{Release, StateError, StateStore},
+    state::{Database, Release, StateError, StateStore, require_memory_to_migrate},
 };
-use crate::seam::Host;
+use crate::{ops::resources::memory_bytes_max, seam::Host};
 
 /// What a node keeps on disk, open.
 #[derive(Clone)]
@@ -63,6 +63,17 @@ impl Storage {
             return Err(half().into());
         }
         let log = LogStore::open(host, &**engines, &directory)?;
+        if directory.identity().layout_version < release.layout()
+            && let Some(path) = checkpoint::in_use(&*host.files, &state)?
+        {
+            // Until the layout is raised, the earlier release can still run here. Opening for writing reports other errors.
+            let database = Database::open(&**engines, &path, Access::ReadOnly, release);
+            if let Err(error @ StateError::Memory { .. }) =
+                database.and_then(|it| require_memory_to_migrate(&it, memory_bytes_max()))
+            {
+                return Err(CheckpointError::from(error).into());
+            }
+        }
         directory.raise_layout(&*host.files, release.layout())?;
         let (state, checkpoints) = CheckpointStore::open(host, engines, &directory, release)?;
         // In an emptied directory the engine makes a new log. A vote is on disk before anything is applied or installed.

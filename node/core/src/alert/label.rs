@@ -28,6 +28,9 @@ pub enum Partition {
     Open = b'o',
     /// Discreet, inquiry and specific checks, information alerts: never sought for a caller without the right.
     Covert = b'c',
+    /// The names and numbers of inactive alerts, earlier versions and victims. No label has it, and only subject access
+    /// reads it.
+    Held = b'h',
 }
 
 /// Everything that decides who may see an alert, at one moment of replicated time.

@@ -1,5 +1,7 @@
 //! The replicated record of a source that is synchronised with a published list.
 
+use std::collections::BTreeSet;
+
 use serde::{Deserialize, Serialize};
 
 use super::{Caller, Label, Role, RuleSet, Viewer};
@@ -25,16 +27,24 @@ pub struct SourceRecord {
     pub authority: String,
     /// The last complete sync.
     pub sync: SourceSync,
-    /// Replicated time of that sync.
+    /// Replicated time of that sync; 0 = none was complete.
     pub synced_at_ms: u64,
     /// 0 = never stale.
     pub max_age_ms: u64,
+    /// The categories of the rejected entries, where `None` is any; empty = not reported. Stored after all records.
+    #[serde(skip)]
+    pub missing: BTreeSet<Option<String>>,
 }
 
 impl SourceRecord {
     /// True if the last complete sync is older than the maximum age.
     pub fn is_stale(&self, now_ms: u64) -> bool {
-        self.max_age_ms > 0 && now_ms.saturating_sub(self.synced_at_ms) > self.max_age_ms
+        self.max_age_ms > 0 && self.complete_at_ms().is_some_and(|at_ms| now_ms.saturating_sub(at_ms) > self.max_age_ms)
+    }
+
+    /// The time of the last complete sync. A source without one has rejected entries.
+    pub fn complete_at_ms(&self) -> Option<u64> {
+        Some(self.synced_at_ms).filter(|at_ms| *at_ms > 0)
     }
 
     /// True for the record with which a bureau declares the store loaded.

@@ -295,6 +295,15 @@ impl Viewer {
             && self.hidden_sources.iter().any(|source| !source.has_ended() && self.misses(source, label))
     }
 
+    /// True if the viewer could see some alert of this source and category. `None` is any category.
+    pub fn may_see_some(&self, source: &str, category: Option<&str>, rules: &RuleSet) -> bool {
+        let is_granted = |agreement: &Agreement| {
+            is_named(&agreement.sources, source) && category.is_none_or(|it| agreement.categories.contains(it))
+        };
+        category.is_none_or(|it| self.partitions().contains(&rules.partition(it)))
+            && self.agreement.as_ref().is_none_or(is_granted)
+    }
+
     /// **The** visibility decision.
     pub fn sight(&self, label: &Label) -> Sight {
         if self.is_withheld(label) { Sight::Hidden } else { self.sight_by_label(label) }

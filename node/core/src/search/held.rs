@@ -1,27 +1,33 @@
 //! Searches all that the store holds about a person: ended alerts, drafts, earlier versions and victims too.
 //!
-//! The store indexes only active alerts. So a scan indexes a few alerts at a time in memory, and runs the ordinary
-//! search there. It bypasses visibility, and is for the role `subject-access` alone.
+//! All partitions of the index give the candidates. The versions of each candidate are then indexed in memory, and the
+//! ordinary search runs there. It bypasses visibility, and is for the role `subject-access` alone.
 
-use std::{collections::BTreeMap, sync::Arc};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+};
 
 use prost::Message;
 
 use super::{
     LabelSource, Normaliser, SearchLimits,
     index::{self, IndexInput},
+    leg,
     query::ParsedQuery,
     run,
+    score::person::Scorer,
+    session::Session,
 };
 use crate::{
-    alert::{AlertId, Header, Label, LabelId, Partition, RuleSet, Sight, StoredAlert, Viewer, sections},
+    alert::{AlertId, Header, Label, LabelId, Partition, RuleSet, Sight, StoredAlert, Viewer},
     limits::SEARCH_CANDIDATES_MAX,
     pb,
-    state::{MemoryView, View, ViewError, Write, family::Family, read_label, read_version, scan_from, scan_prefix},
+    state::{MemoryView, View, ViewError, Write, family::Family, read_label, read_version, scan_versions},
 };
 
 /// A step ends once it has read this many alerts or bytes.
-const STEP_ALERTS: u64 = 128;
+const STEP_ALERTS: u64 = 512;
 const STEP_BYTES: usize = 512 * 1024;
 const EXACT_SCORE: u32 = 10_000;
 
@@ -67,7 +73,7 @@ struct Match {
     is_misused: bool,
 }
 
-/// The index of one step. The id of each part is its position in `parts`.
+/// The index of one alert. The id of each part is its position in `parts`.
 #[derive(Default)]
 struct Scratch {
     parts: Vec<Part>,
@@ -86,19 +92,49 @@ impl LabelSource for SeesAll<'_> {
     }
 }
 
-/// Visits the kept versions of an alert, oldest first.
-fn versions(
-    view: &dyn View,
-    id: AlertId,
-    current: StoredAlert,
-    mut visit: impl FnMut(StoredAlert) -> Result<(), ViewError>,
-) -> Result<(), ViewError> {
-    if current.header.version > 1 {
-        scan_prefix(view, Family::History, id.as_bytes(), |_, value| {
-            visit(StoredAlert::decode(value)?).map(|()| true)
-        })?;
+/// The sections that name an alert's subject.
+pub(crate) fn subject(alert: &pb::Alert) -> pb::Alert {
+    pb::Alert {
+        identities: Some(alert.identities.clone().unwrap_or_default()),
+        objects: Some(alert.objects.clone().unwrap_or_default()),
+        ..Default::default()
     }
-    visit(current)
+}
+
+/// Each victim as the subject of an alert.
+pub(crate) fn victims(alert: &pb::Alert) -> impl Iterator<Item = pb::Alert> {
+    alert.victims.iter().flat_map(|section| &section.victims).map(|victim| {
+        let identities =
+            Some(pb::IdentitySection { identities: Vec::from_iter(victim.identity.clone()), ..Default::default() });
+        pb::Alert { identities, ..Default::default() }
+    })
+}
+
+/// The alerts of which some version may match. No budget applies, so none is left out.
+fn candidates(
+    view: &dyn View,
+    queries: &[ParsedQuery],
+    viewer: &Viewer,
+    rules: &RuleSet,
+) -> Result<BTreeSet<AlertId>, ViewError> {
+    let profile = pb::SearchProfile {
+        budget_seeks: u32::MAX,
+        budget_postings: u32::MAX,
+        budget_scores: u32::MAX,
+        ..*rules.search_profile()
+    };
+    let (labels, mut ids) = (SeesAll(view), BTreeSet::new());
+    for query in queries {
+        let mut session = Session::new(view, query.normaliser, viewer, &labels, &profile)?;
+        session.partitions = &[Partition::Open, Partition::Covert, Partition::Held];
+        for number in &query.numbers {
+            ids.extend(leg::number::gather(&mut session, number)?.iter().map(|tail| tail.id));
+        }
+        for person in &query.persons {
+            ids.extend(leg::person::search(&mut session, &Scorer::new(person, &profile))?.iter().map(|it| it.tail.id));
+        }
+    }
+    Ok(ids)
 }
 
 impl Scratch {
@@ -111,18 +147,10 @@ impl Scratch {
         normaliser: Normaliser,
     ) -> Result<usize, ViewError> {
         let (header, mut distinct, mut bytes) = (current.header.clone(), BTreeMap::new(), 0);
-        versions(view, id, current, |stored| {
+        scan_versions(view, id, current, |stored| {
             bytes = bytes.max(stored.alert.len());
-            let (identities, objects) =
-                (Some(stored.section(sections::IDENTITIES)?), Some(stored.section(sections::OBJECTS)?));
-            let victims = stored.section::<pb::VictimSection>(sections::VICTIMS)?.victims.into_iter().map(|victim| {
-                let identities =
-                    Some(pb::IdentitySection { identities: Vec::from_iter(victim.identity), ..Default::default() });
-                pb::Alert { identities, ..Default::default() }
-            });
-            for (place, alert) in
-                [pb::Alert { identities, objects, ..Default::default() }].into_iter().chain(victims).enumerate()
-            {
+            let whole = stored.to_alert()?;
+            for (place, alert) in [subject(&whole)].into_iter().chain(victims(&whole)).enumerate() {
                 let part = Part { id, version: stored.header.version, victim: place.checked_sub(1) };
                 distinct.insert(alert.encode_to_vec(), (part, alert));
             }
@@ -153,7 +181,7 @@ impl Scratch {
     }
 }
 
-/// Searches the next few alerts, from the key `from`.
+/// Searches the next few candidates, from the key `from`.
 pub fn step(
     view: &dyn View,
     from: &[u8],
@@ -161,26 +189,41 @@ pub fn step(
     viewer: &Viewer,
     rules: &RuleSet,
 ) -> Result<Step, ViewError> {
-    let (mut step, mut scratch, mut bytes) = (Step::default(), Scratch::default(), 0);
-    let Some(first) = queries.first() else { return Ok(step) };
-    scan_from(view, Family::Alerts, from, |key, value| {
+    let (mut step, mut bytes) = (Step::default(), 0);
+    for id in candidates(view, queries, viewer, rules)?.into_iter().filter(|id| &id.as_bytes()[..] >= from) {
         if step.scanned == STEP_ALERTS || bytes >= STEP_BYTES {
-            step.next = Some(key.to_vec());
-            return Ok(false);
+            step.next = Some(id.as_bytes().to_vec());
+            break;
         }
-        let id =
-            AlertId::from_slice(key).ok_or_else(|| ViewError("a key in column family 'alerts' is not an id".into()))?;
-        bytes += scratch.add(view, id, StoredAlert::decode(value)?, first.normaliser)?;
+        let mut scratch = Scratch::default();
+        bytes += scratch.add(view, id, current(view, id)?, queries[0].normaliser)?;
         step.scanned += 1;
-        Ok(true)
-    })?;
+        search(view, scratch, queries, viewer, rules, &mut step)?;
+    }
+    Ok(step)
+}
+
+fn current(view: &dyn View, id: AlertId) -> Result<StoredAlert, ViewError> {
+    let absent = || ViewError(format!("the index refers to alert {id}, which does not exist"));
+    Ok(StoredAlert::decode(&view.get(Family::Alerts, id.as_bytes())?.ok_or_else(absent)?)?)
+}
+
+/// Searches one alert by itself, so that its namesakes do not lower its weight.
+fn search(
+    view: &dyn View,
+    scratch: Scratch,
+    queries: &[ParsedQuery],
+    viewer: &Viewer,
+    rules: &RuleSet,
+    step: &mut Step,
+) -> Result<(), ViewError> {
     let (mut index, mut matches) = (MemoryView::default(), BTreeMap::new());
     index.write(scratch.writes);
     for query in queries {
         let limits = SearchLimits { max_candidates: SEARCH_CANDIDATES_MAX, except: None };
         let answer = run(&index, query, viewer, &SeesAll(view), rules.search_profile(), limits)?;
         step.coincidences += answer.coincidences;
-        step.truncation = step.truncation.or(answer.truncation);
+        step.truncation = step.truncation.take().or(answer.truncation);
         for found in answer.found {
             let part = scratch.parts[u128::from_be_bytes(*found.id.as_bytes()) as usize];
             let known = matches.entry(part).or_insert(Match {
@@ -193,8 +236,7 @@ pub fn step(
             known.is_misused |= found.identity_kind == "misused";
         }
     }
-    step.held = matches.into_iter().map(|(part, how)| describe(view, part, &how, rules)).collect::<Result<_, _>>()?;
-    Ok(step)
+    matches.into_iter().try_for_each(|(part, how)| describe(view, part, &how, rules).map(|it| step.held.push(it)))
 }
 
 fn describe(
@@ -204,13 +246,13 @@ fn describe(
     rules: &RuleSet,
 ) -> Result<Held, ViewError> {
     let gone = || ViewError(format!("alert {id} has vanished from a snapshot"));
-    let current = StoredAlert::decode(&view.get(Family::Alerts, id.as_bytes())?.ok_or_else(gone)?)?;
+    let current = current(view, id)?;
     let mut alert = pb::Alert { id: id.to_string(), ..read_version(view, id, version)?.ok_or_else(gone)?.to_alert()? };
     let victims = alert.victims.take().zip(victim);
     alert.victims =
         victims.map(|(all, victim)| pb::VictimSection { victims: Vec::from_iter(all.victims.into_iter().nth(victim)) });
     let (header, mut labels, mut is_superseded) = (current.header.clone(), Vec::new(), false);
-    versions(view, id, current, |stored| {
+    scan_versions(view, id, current, |stored| {
         let is_tombstone =
             [pb::AlertState::Expired as i32, pb::AlertState::Deleted as i32].contains(&stored.header.state);
         is_superseded |= stored.header.version > version && !is_tombstone;

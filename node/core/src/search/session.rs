@@ -54,6 +54,8 @@ pub struct Session<'a> {
     view: &'a dyn View,
     viewer: &'a Viewer,
     labels: &'a dyn LabelSource,
+    /// The viewer's, except for subject access.
+    pub(super) partitions: &'static [Partition],
     /// Weights and budgets.
     pub profile: &'a pb::SearchProfile,
     numbers: Option<Box<dyn Cursor + 'a>>,
@@ -95,6 +97,7 @@ impl<'a> Session<'a> {
             viewer,
             labels,
             profile,
+            partitions: viewer.partitions(),
             numbers: None,
             sights: Vec::new(),
             records: HashMap::new(),
@@ -122,7 +125,7 @@ impl<'a> Session<'a> {
     /// The lists that may be sought, open ones first.
     pub fn heads(&self) -> impl Iterator<Item = Head> + use<'a> {
         let normaliser = self.profile.normaliser_version;
-        self.viewer.partitions().iter().map(move |partition: &Partition| Head { normaliser, partition: *partition })
+        self.partitions.iter().map(move |partition: &Partition| Head { normaliser, partition: *partition })
     }
 
     /// Notes that a limit cut the search short; the first one is told.
@@ -196,6 +199,10 @@ impl<'a> Session<'a> {
 
     /// The number of visible alerts with this frequency key.
     pub fn alerts_with(&mut self, key: u64) -> Result<u64, ViewError> {
+        // Subject access takes every name for rare, so that no match is dropped as a namesake.
+        if self.partitions.contains(&Partition::Held) {
+            return Ok(0);
+        }
         if let Some(count) = self.frequencies.get(&key) {
             return Ok(*count);
         }

@@ -3,16 +3,16 @@
 //! Index entries, due times and counts are pure functions of the stored record. A write computes them for the old and
 //! the new record and stores the difference, so no stale entry remains.
 
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, sync::Arc};
 
 use prost::Message;
 
 use super::{
-    View, ViewError, Write,
+    View, ViewError, Write, catalogue,
     commands::{attachments, hits, upsert::parent_of},
-    family::{self, Due, Family, Hanging, sys},
+    family::{self, Due, Family, Hanging},
     feed::Change,
-    indexing,
+    held, indexing,
     writer::Writer,
 };
 use crate::{
@@ -45,6 +45,18 @@ pub(super) struct Loaded {
 }
 
 impl Loaded {
+    pub fn new(view: &dyn View, stored: StoredAlert) -> Result<Self, ViewError> {
+        Ok(Self {
+            alert: stored.to_alert()?,
+            label: Arc::unwrap_or_clone(super::read_label(view, stored.header.label)?),
+            stored,
+        })
+    }
+
+    fn as_version(&self) -> held::Version<'_> {
+        (&self.alert, self.state() == pb::AlertState::Active)
+    }
+
     pub fn state(&self) -> pb::AlertState {
         pb::AlertState::try_from(self.stored.header.state).unwrap_or(pb::AlertState::Unspecified)
     }
@@ -61,10 +73,7 @@ impl Loaded {
 
 pub(super) fn load(writer: &Writer<'_>, id: AlertId) -> Result<Option<Loaded>, ViewError> {
     let Some(bytes) = writer.get(Family::Alerts, id.as_bytes())? else { return Ok(None) };
-    let stored = StoredAlert::decode(&bytes)?;
-    let alert = stored.to_alert()?;
-    let label = (*super::read_label(writer.view(), stored.header.label)?).clone();
-    Ok(Some(Loaded { stored, alert, label }))
+    Loaded::new(writer.view(), StoredAlert::decode(&bytes)?).map(Some)
 }
 
 /// One version of an alert: the one that it has, or one before it that is kept.
@@ -75,6 +84,21 @@ pub fn read_version(view: &dyn View, id: AlertId, version: u64) -> Result<Option
         return Ok(current);
     }
     Ok(stored(view.get(Family::History, &family::history(id, version))?)?)
+}
+
+/// Visits the kept versions of an alert, oldest first.
+pub(crate) fn scan_versions(
+    view: &dyn View,
+    id: AlertId,
+    current: StoredAlert,
+    mut visit: impl FnMut(StoredAlert) -> Result<(), ViewError>,
+) -> Result<(), ViewError> {
+    if current.header.version > 1 {
+        super::scan_prefix(view, Family::History, id.as_bytes(), |_, value| {
+            visit(StoredAlert::decode(value)?).map(|()| true)
+        })?;
+    }
+    visit(current)
 }
 
 /// When an alert ends by itself.
@@ -155,11 +179,12 @@ pub(super) fn store(
 /// Removes the record and every version before it. The feed tells it as a removal.
 pub(super) fn erase(writer: &mut Writer<'_>, rules: &RuleSet, id: AlertId, loaded: &Loaded) -> Result<(), ViewError> {
     writer.meta.revision += 1;
-    writer.set(Family::Alerts, id.as_bytes().to_vec(), None)?;
+    purge_history(writer, rules, id)?;
+    held::remove(writer, rules, id, vec![(Family::Alerts, id.as_bytes().to_vec(), None)])?;
     if !Mutant::ErasedKeyLeft.is_planted() {
         write_derived(writer, rules, id, Some(loaded), None)?;
     }
-    purge_history(writer, id)?;
+
     attachments::keep_referenced(writer, id, &loaded.alert, None)?;
     let change =
         Change::Alert { id, version: loaded.version() + 1, before: Some(loaded.stored.header.label), after: None };
@@ -168,20 +193,17 @@ pub(super) fn erase(writer: &mut Writer<'_>, rules: &RuleSet, id: AlertId, loade
 }
 
 /// Removes every superseded version of an alert.
-pub(super) fn purge_history(writer: &mut Writer<'_>, id: AlertId) -> Result<(), ViewError> {
+pub(super) fn purge_history(writer: &mut Writer<'_>, rules: &RuleSet, id: AlertId) -> Result<(), ViewError> {
     let mut keys = Vec::new();
     super::scan_prefix(writer.view(), Family::History, id.as_bytes(), |key, _| {
-        keys.push(key.to_vec());
+        keys.push((Family::History, key.to_vec(), None));
         Ok(true)
     })?;
-    for key in keys {
-        writer.set(Family::History, key, None)?;
-    }
-    Ok(())
+    held::remove(writer, rules, id, keys)
 }
 
 /// Removes the data of victims from every superseded version of an alert. Which consents were withdrawn stays.
-pub(super) fn forget_victims(writer: &mut Writer<'_>, id: AlertId) -> Result<(), ViewError> {
+pub(super) fn forget_victims(writer: &mut Writer<'_>, rules: &RuleSet, id: AlertId) -> Result<(), ViewError> {
     let mut without = Vec::new();
     super::scan_prefix(writer.view(), Family::History, id.as_bytes(), |key, value| {
         let mut stored = StoredAlert::decode(value)?;
@@ -190,14 +212,11 @@ pub(super) fn forget_victims(writer: &mut Writer<'_>, id: AlertId) -> Result<(),
         stored.replace_section(sections::VICTIMS, Some(left.as_slice()).filter(|left| !left.is_empty()))?;
         let stored = stored.encode();
         if stored != value {
-            without.push((key.to_vec(), stored));
+            without.push((Family::History, key.to_vec(), Some(stored)));
         }
         Ok(true)
     })?;
-    for (key, stored) in without {
-        writer.set(Family::History, key, Some(stored))?;
-    }
-    Ok(())
+    held::remove(writer, rules, id, without)
 }
 
 /// An alert as the index sees it; only active ones are there.
@@ -217,18 +236,11 @@ fn index_input(id: AlertId, loaded: &Loaded, normaliser: Normaliser) -> Option<I
 pub(super) fn index_entries(
     view: &dyn View,
     id: AlertId,
-    stored: StoredAlert,
+    loaded: &Loaded,
     normaliser: Normaliser,
 ) -> Result<Vec<Write>, ViewError> {
-    if stored.header.state != pb::AlertState::Active as i32 {
-        return Ok(Vec::new());
-    }
-    let alert = stored.to_alert()?;
-    let label = (*super::read_label(view, stored.header.label)?).clone();
-    let loaded = Loaded { stored, alert, label };
-    let input = index_input(id, &loaded, normaliser);
-    let mut writes = Vec::new();
-    if let Some(input) = &input {
+    let mut writes = held::entries(view, id, loaded.stored.clone(), &[normaliser])?;
+    if let Some(input) = &index_input(id, loaded, normaliser) {
         index::derive(input, &mut |family, key, value| writes.push((family, key, Some(value))));
     }
     Ok(writes)
@@ -282,10 +294,13 @@ fn write_derived(
     before: Option<&Loaded>,
     after: Option<&Loaded>,
 ) -> Result<(), ViewError> {
-    if indexing::is_orphaned(writer.view(), rules, writer.caches.normalisers)? {
-        writer.set(Family::Sys, sys::INDEX_BUILD.to_vec(), None)?;
+    let normalisers = indexing::kept(writer, rules, id)?;
+    catalogue::note_alert(writer.unhashed(), id, before, after)?;
+    if let Some(after) = after {
+        for normaliser in &normalisers {
+            held::add(writer.unhashed(), id, *normaliser, before.map(Loaded::as_version), after.as_version())?;
+        }
     }
-    let normalisers = indexing::kept(writer.view(), rules, writer.caches.normalisers, id)?;
     let new = after.map(|loaded| derived(id, loaded, &normalisers)).unwrap_or_default();
     match before {
         // Each of these keys holds the id, so none is there yet.

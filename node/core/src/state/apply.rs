@@ -9,8 +9,8 @@ use super::{
     family::{Family, parse_due},
     feed, hash_check, level, loss, purposes,
     requests::{self, Seen},
-    rules, scan_prefix,
-    writer::{Caches, Writer},
+    rules, scan_from,
+    writer::{Caches, Writer, read_due_from},
 };
 use crate::{alert::lifecycle::Step, limits};
 
@@ -100,6 +100,9 @@ fn execute_without_rules(writer: &mut Writer<'_>, proposal: &Proposal) -> Option
         Command::PutSource { system, sync, max_age_ms } => {
             sources::put(writer, proposal.caller.as_ref(), system, *sync, *max_age_ms)
         }
+        Command::PutSourceGap { system, missing, categories, replace } => {
+            sources::put_gap(writer, proposal.caller.as_ref(), system, *missing, categories, *replace)
+        }
         Command::ForgetSource { system } => sources::forget(writer, proposal.caller.as_ref(), system),
         Command::ReportLoss { loss } => loss::report(writer, *loss),
         Command::AcceptLoss { loss } => loss::accept(writer, *loss),
@@ -148,6 +151,7 @@ fn execute(step: &mut Context<'_, '_>, command: Command) -> Applied {
         | Command::SetTime { .. }
         | Command::RetireAudit { .. }
         | Command::PutSource { .. }
+        | Command::PutSourceGap { .. }
         | Command::ForgetSource { .. }
         | Command::ReportLoss { .. }
         | Command::AcceptLoss { .. }
@@ -180,7 +184,7 @@ fn execute(step: &mut Context<'_, '_>, command: Command) -> Applied {
 fn due(step: &mut Context<'_, '_>) -> Applied {
     let now = step.now_ms();
     let mut fallen = Vec::new();
-    scan_prefix(step.writer.view(), Family::Expiry, b"", |key, _| {
+    scan_from(step.writer.view(), Family::Expiry, &read_due_from(step.writer.view())?, |key, _| {
         let (at_ms, due, id) = parse_due(key)?;
         if at_ms > now || fallen.len() == limits::DUE_ITEMS_PER_COMMAND {
             return Ok(false);
@@ -188,6 +192,9 @@ fn due(step: &mut Context<'_, '_>) -> Applied {
         fallen.push((key.to_vec(), due, id));
         Ok(true)
     })?;
+    if let Some((last, ..)) = fallen.last() {
+        step.writer.set_due_from(last.clone());
+    }
     let mut has_changed = !fallen.is_empty();
     for (key, due, id) in fallen {
         // What an earlier item of this very command has settled is no longer due.
@@ -209,7 +216,7 @@ pub fn next_due_ms(view: &dyn View) -> Result<Option<u64>, ViewError> {
         return Ok(Some(0));
     }
     let mut next = policy::next_agreement_ms(view)?;
-    scan_prefix(view, Family::Expiry, b"", |key, _| {
+    scan_from(view, Family::Expiry, &read_due_from(view)?, |key, _| {
         let (due_ms, ..) = parse_due(key)?;
         next = Some(next.map_or(due_ms, |begins_ms| begins_ms.min(due_ms)));
         Ok(false)

@@ -1,5 +1,7 @@
 //! The commands in the Raft log, and their responses.
 
+use std::collections::BTreeSet;
+
 use serde::{Deserialize, Serialize};
 
 use super::{HashMark, Loss};
@@ -169,6 +171,8 @@ pub enum Command {
     TrimOutbox { before: super::outbox::Positions },
     /// Revokes a certificate on every node, or undoes that.
     RevokeCertificate { serial: String, issuer: Vec<u8>, undo: bool },
+    /// Records the entries of a list that are not stored. See `pb::PutSourceGapRequest`. Feature version 4.
+    PutSourceGap { system: String, missing: u64, categories: BTreeSet<Option<String>>, replace: bool },
 }
 
 impl Command {

@@ -66,6 +66,8 @@ families! {
     Attachments = "attachments", true;
     /// Single values: applied index, membership, revision, time, hash, counters, labels.
     Sys = "sys", false;
+    /// Indexes and counters by label, and indexes of hits. See [`catalogue`](super::catalogue).
+    Catalogue = "catalogue", false;
 }
 
 /// The column families of the name index of layout 5. Opening a database for writing drops them.
@@ -121,6 +123,8 @@ pub mod sys {
     pub const OUTBOX_QUEUES: &[u8] = b"outbox";
     /// Prefix: (node id, number) -> an item of the audit outbox. It sorts last, so no scan meets its tombstones.
     pub const OUTBOX_ITEM: &[u8] = b"z/";
+    /// No key of `expiry` is lower. A scan from here skips the tombstones of a mass expiry. Not in the state hash.
+    pub const DUE_FROM: &[u8] = b"due";
     /// Where an interrupted migration resumes.
     pub const MIGRATION: &[u8] = b"migration";
 
@@ -355,7 +359,7 @@ mod tests {
         assert_eq!(
             names.join(" "),
             "alerts links history changes expiry requests sources hits agreements rules number names \
-             attachments sys"
+             attachments sys catalogue"
         );
     }
 }

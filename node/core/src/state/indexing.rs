@@ -15,9 +15,11 @@ use std::collections::BTreeSet;
 use serde::{Deserialize, Serialize};
 
 use super::{
-    Caches, Meta, View, ViewError, Write, alerts,
+    Caches, Meta, View, ViewError, Write,
+    alerts::{self, Loaded},
     family::{Family, sys},
     scan_from,
+    writer::Writer,
 };
 use crate::{
     alert::{AlertId, RuleSet, StoredAlert},
@@ -37,7 +39,7 @@ pub struct IndexBuild {
 }
 
 impl IndexBuild {
-    pub(super) fn of(normaliser: u32) -> Self {
+    fn of(normaliser: u32) -> Self {
         Self { normaliser, upto: None, complete: false }
     }
 
@@ -70,12 +72,12 @@ pub fn normaliser_in_force(rules: &RuleSet, normalisers: Normalisers) -> Result<
 }
 
 /// The normalisers under which the entries of `id` are kept now.
-pub(super) fn kept(
-    view: &dyn View,
-    rules: &RuleSet,
-    normalisers: Normalisers,
-    id: AlertId,
-) -> Result<Vec<Normaliser>, ViewError> {
+pub(super) fn kept(writer: &mut Writer<'_>, rules: &RuleSet, id: AlertId) -> Result<Vec<Normaliser>, ViewError> {
+    let normalisers = writer.caches.normalisers;
+    if is_orphaned(writer.view(), rules, normalisers)? {
+        writer.set(Family::Sys, sys::INDEX_BUILD.to_vec(), None)?;
+    }
+    let view = writer.view();
     let mut kept = vec![normaliser_in_force(rules, normalisers)?];
     if let Some(next) = rules.next_normaliser()
         && let Some(build) = IndexBuild::read(view)?
@@ -89,7 +91,7 @@ pub(super) fn kept(
 
 /// True when a node that does not have the next normaliser finds an index of it, built under another release: what it
 /// cannot keep up it must not leave standing.
-pub(super) fn is_orphaned(view: &dyn View, rules: &RuleSet, normalisers: Normalisers) -> Result<bool, ViewError> {
+fn is_orphaned(view: &dyn View, rules: &RuleSet, normalisers: Normalisers) -> Result<bool, ViewError> {
     match rules.next_normaliser() {
         Some(next) if normalisers.get(next).is_none() => Ok(IndexBuild::read(view)?.is_some()),
         _ => Ok(false),
@@ -151,14 +153,24 @@ fn unused(view: &dyn View, in_force: u32, built: Option<IndexBuild>) -> Result<V
 }
 
 /// Derives the entries of the next few alerts. Returns them with the progress after them.
-pub(super) fn step(
+fn step(view: &dyn View, normaliser: Normaliser, mut build: IndexBuild) -> Result<(Vec<Write>, IndexBuild), ViewError> {
+    let ((chunk, has_more), mut writes) = (next_alerts(view, build.upto)?, Vec::new());
+    for (id, loaded) in chunk {
+        writes.extend(alerts::index_entries(view, id, &loaded, normaliser)?);
+        build.upto = Some(id);
+    }
+    build.complete = !has_more;
+    Ok((writes, build))
+}
+
+/// The alerts of one step, and whether more follow.
+pub(super) fn next_alerts(
     view: &dyn View,
-    normaliser: Normaliser,
-    mut build: IndexBuild,
-) -> Result<(Vec<Write>, IndexBuild), ViewError> {
+    after: Option<AlertId>,
+) -> Result<(Vec<(AlertId, Loaded)>, bool), ViewError> {
     let mut chunk = Vec::new();
     let mut bytes = 0;
-    let from = build.upto.map_or_else(Vec::new, |upto| [upto.as_bytes().as_slice(), &[0]].concat());
+    let from = after.map_or_else(Vec::new, |upto| [upto.as_bytes().as_slice(), &[0]].concat());
     let mut more = false;
     scan_from(view, Family::Alerts, &from, |key, value| {
         more = chunk.len() == limits::INDEX_BUILD_ALERTS || bytes >= limits::INDEX_BUILD_BYTES;
@@ -168,14 +180,8 @@ pub(super) fn step(
         let id =
             AlertId::from_slice(key).ok_or_else(|| ViewError("a key in column family 'alerts' is not an id".into()))?;
         bytes += value.len();
-        chunk.push((id, StoredAlert::decode(value)?));
+        chunk.push((id, Loaded::new(view, StoredAlert::decode(value)?)?));
         Ok(true)
     })?;
-    let mut writes = Vec::new();
-    for (id, stored) in chunk {
-        writes.extend(alerts::index_entries(view, id, stored, normaliser)?);
-        build.upto = Some(id);
-    }
-    build.complete = !more;
-    Ok((writes, build))
+    Ok((chunk, more))
 }

@@ -15,7 +15,7 @@ use super::{
 use crate::{codec, pb};
 
 /// The highest level that this release knows.
-pub const COMMAND_LEVEL: u32 = 3;
+pub const COMMAND_LEVEL: u32 = 4;
 /// The feature version that introduced received sources, purge deadlines and the count of late changes.
 pub const AGREEMENT_DUTIES_LEVEL: u32 = 2;
 /// The feature version that introduced source records.
@@ -27,6 +27,10 @@ const LIVE_SOURCES_LEVEL: u32 = 2;
 pub const EXCHANGE_LEVEL: u32 = 3;
 /// The feature version from which a write carries its audit record.
 pub const OUTBOX_LEVEL: u32 = 3;
+/// The feature version from which a source record has the categories of its missing entries.
+pub const SOURCE_GAPS_LEVEL: u32 = 4;
+/// The feature version from which the erasure of an ended source reads only that source's alerts.
+pub(super) const SWEEP_BY_LABEL_LEVEL: u32 = 4;
 
 impl Command {
     /// The feature version that introduced it.
@@ -43,6 +47,7 @@ impl Command {
             Self::ReportLoss { .. } | Self::RevokeCertificate { .. } | Self::AcceptLoss { .. } => 3,
             Self::Exchange(_) => EXCHANGE_LEVEL,
             Self::TrimOutbox { .. } => OUTBOX_LEVEL,
+            Self::PutSourceGap { .. } => SOURCE_GAPS_LEVEL,
             _ => 0,
         })
     }

@@ -9,6 +9,7 @@
 mod alerts;
 mod apply;
 mod audit;
+pub mod catalogue;
 pub mod command;
 mod commands;
 mod context;
@@ -17,6 +18,7 @@ pub mod exchange;
 pub mod family;
 mod feed;
 mod hash_check;
+mod held;
 mod indexing;
 mod level;
 mod loss;
@@ -35,6 +37,7 @@ mod view;
 mod writer;
 
 pub use alerts::read_version;
+pub(crate) use alerts::scan_versions;
 pub use apply::{Effects, apply, next_due_ms};
 pub use audit::{Retirement, read_anchored_nodes, read_audit_anchors, read_retirement};
 pub use commands::{
@@ -55,11 +58,12 @@ pub use feed::{
 pub use hash_check::{Divergence, HashMark, read_divergence, read_hash_mark};
 pub use indexing::{IndexBuild, IndexWork, index_families, index_work, normaliser_in_force};
 pub use level::{
-    AGREEMENT_DUTIES_LEVEL, COMMAND_LEVEL, EXCHANGE_LEVEL, OUTBOX_LEVEL, SOURCE_RECORDS_LEVEL, read_command_level,
+    AGREEMENT_DUTIES_LEVEL, COMMAND_LEVEL, EXCHANGE_LEVEL, OUTBOX_LEVEL, SOURCE_GAPS_LEVEL, SOURCE_RECORDS_LEVEL,
+    read_command_level,
 };
 pub use loss::{Loss, has_changed_after, read_loss};
 pub use meta::Meta;
-pub use migration::{MIGRATIONS, Migration, MigrationStep, read_layout};
+pub use migration::{MIGRATIONS, Migration, MigrationStep, estimate_name_entries, read_layout};
 pub use origin::{Origin, read_reference};
 pub use requests::done_before;
 pub use revocations::{Revoked, read_revoked};

@@ -44,12 +44,14 @@ impl Caches {
 pub(super) struct Writer<'a> {
     overlay: Overlay<'a>,
     pub meta: Meta,
+    /// [`sys::DUE_FROM`].
+    due_from: Vec<u8>,
     pub caches: &'a mut Caches,
 }
 
 impl<'a> Writer<'a> {
     pub fn new(base: &'a dyn View, caches: &'a mut Caches) -> Result<Self, ViewError> {
-        Ok(Self { meta: Meta::read(base)?, overlay: Overlay::new(base), caches })
+        Ok(Self { meta: Meta::read(base)?, due_from: read_due_from(base)?, overlay: Overlay::new(base), caches })
     }
 
     /// The answer of a command that took effect, or had nothing to do.
@@ -65,6 +67,11 @@ impl<'a> Writer<'a> {
     /// What the batch has made of the state so far.
     pub fn view(&self) -> &Overlay<'a> {
         &self.overlay
+    }
+
+    /// For writes to column families outside the state hash.
+    pub fn unhashed(&mut self) -> &mut Overlay<'a> {
+        &mut self.overlay
     }
 
     /// The rules in force; `None` before the cluster is founded.
@@ -90,7 +97,7 @@ impl<'a> Writer<'a> {
                 self.meta.state_hash = self.meta.state_hash.wrapping_add(entry_hash(family, &key, new));
             }
         }
-        self.overlay.set(family, key, value);
+        self.put(family, key, value);
         Ok(())
     }
 
@@ -99,7 +106,19 @@ impl<'a> Writer<'a> {
         if is_hashed(family, &key) {
             self.meta.state_hash = self.meta.state_hash.wrapping_add(entry_hash(family, &key, &value));
         }
-        self.overlay.set(family, key, Some(value));
+        self.put(family, key, Some(value));
+    }
+
+    fn put(&mut self, family: Family, key: Vec<u8>, value: Option<Vec<u8>>) {
+        if family == Family::Expiry && value.is_some() && key < self.due_from {
+            self.set_due_from(key.clone());
+        }
+        self.overlay.set(family, key, value);
+    }
+
+    pub fn set_due_from(&mut self, key: Vec<u8>) {
+        self.due_from.clone_from(&key);
+        self.overlay.set(Family::Sys, sys::DUE_FROM.to_vec(), Some(key));
     }
 
     /// Writes into the feed what the present revision changed.
@@ -134,6 +153,10 @@ impl<'a> Writer<'a> {
         self.overlay.set(Family::Sys, sys::META.to_vec(), Some(codec::encode(&self.meta)));
         (self.overlay.into_writes(), self.meta)
     }
+}
+
+pub(super) fn read_due_from(view: &dyn View) -> Result<Vec<u8>, ViewError> {
+    Ok(view.get(Family::Sys, sys::DUE_FROM)?.unwrap_or_default())
 }
 
 /// The label of a number.

@@ -161,6 +161,19 @@ impl Store {
             Ok(true)
         })
         .unwrap();
+        // The held partition is that of a rebuild from the first alert.
+        let mut resume = Some(alert_core::codec::encode(&(0_u32, None::<AlertId>, normaliser.version())));
+        while let Some(from) = resume {
+            let step = (alert_core::state::Migration::REBUILD_INDEX.step)(&self.view, BOTH, Some(&from)).unwrap();
+            for (family, key, value) in step.writes.into_iter().filter(|write| write.0 != Family::Catalogue) {
+                if key[2] == alert_core::alert::Partition::Held as u8
+                    && holds(AlertId::from_bytes(*key.last_chunk().unwrap()))
+                {
+                    made.set(family, key, value);
+                }
+            }
+            resume = step.resume;
+        }
         made.into_writes().into_iter().map(|(family, key, value)| (family, key, value.unwrap())).collect()
     }
 

@@ -71,6 +71,11 @@ pub struct Labels<'a> {
 }
 
 impl Labels<'_> {
+    /// The sorted numbers of the labels of `meta`'s state that pass `test`.
+    pub fn select(&self, meta: &Meta, test: impl Fn(&Label) -> bool) -> Result<Vec<LabelId>, ViewError> {
+        (0..meta.next_label).filter_map(|id| self.get(id).map(|label| test(&label).then_some(id)).transpose()).collect()
+    }
+
     /// One label.
     pub fn get(&self, id: LabelId) -> Result<Arc<Label>, ViewError> {
         {

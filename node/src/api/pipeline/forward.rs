@@ -69,7 +69,7 @@ impl Api {
             TransferOwnerRequest ImportRequest AcknowledgeRequest ReportHitRequest AnswerHitRequest ConverseRequest
             ConfirmPurgeRequest PutExchangeRulesRequest RegisterCopyRequest ConfirmCopyPurgeRequest
             PutAgreementRequest SuspendAgreementRequest ResumeAgreementRequest EndAgreementRequest PutRulesRequest
-            PutAttachmentRequest RetireAuditRequest PutSourceRequest
+            PutAttachmentRequest RetireAuditRequest PutSourceRequest PutSourceGapRequest
             RevokeCertificateRequest
         }
     }

@@ -109,17 +109,21 @@ impl Api {
     fn gaps_of_lists(&self, reading: &Reading) -> ApiResult<Vec<StateGap>> {
         let mut gaps = Vec::new();
         for record in reading.rules.sources() {
-            let (source, as_of_ms) = (&record.system, Some(record.synced_at_ms));
-            // Anybody may have had the right to an entry of an empty list, but its name may be covert.
+            let (source, as_of_ms) = (&record.system, record.complete_at_ms());
+            // The name of a list may be covert.
             let may_see_any = matches!(reading.viewer.caller().role, Role::Bureau | Role::Search);
             if record.is_stale(reading.now_ms) && self.relies_on(reading, record)? {
                 let reason = format!("its last complete sync was at {}", iso_text(record.synced_at_ms));
                 gaps.push(StateGap::new(Gap::LIST_STALE, source, &reason, Stale, as_of_ms));
             } else if record.sync.rejected > 0 {
-                let is_empty = || self.has_label(reading, |label| record.covers(label, &reading.rules)).map(|has| !has);
                 let relies = self.relies_on(reading, record)?;
-                if relies || is_empty()? {
-                    let source = if relies || may_see_any { source } else { "a new list" };
+                let may_see = |category: Option<&str>| reading.viewer.may_see_some(source, category, &reading.rules);
+                // An older release records no categories, so they may be any.
+                if relies
+                    || record.missing.iter().map(Option::as_deref).any(may_see)
+                    || record.missing.is_empty() && may_see(None)
+                {
+                    let source = if relies || may_see_any { source } else { "a list" };
                     let reason = "some of its entries could not be stored";
                     gaps.push(StateGap::new(Gap::ENTRIES_REJECTED, source, reason, Unavailable, as_of_ms));
                 }

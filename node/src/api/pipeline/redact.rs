@@ -14,7 +14,7 @@ use alert_core::{
     },
     limits::{LONG_TEXT_BYTES_MAX, SHORT_TEXT_BYTES_MAX},
     pb,
-    state::{Origin, View, family::Family, read_links_of},
+    state::{Origin, family::Family, read_links_of},
 };
 use prost::Message;
 
@@ -238,26 +238,6 @@ fn other_end(link: &pb::Link, id: AlertId) -> Option<AlertId> {
 /// Encoded size of a record, to keep answers below the message limit.
 pub fn size(record: &pb::AlertRecord) -> usize {
     record.encoded_len()
-}
-
-/// All records of one state by id, from after `after`.
-pub fn scan_alerts(
-    view: &dyn View,
-    after: Option<AlertId>,
-    mut visit: impl FnMut(AlertId, &[u8]) -> ApiResult<bool>,
-) -> ApiResult<()> {
-    let mut cursor = view.cursor(Family::Alerts);
-    let from = after.map(|after| after.as_bytes().to_vec()).unwrap_or_default();
-    cursor.seek(&from, b"")?;
-    while let Some((key, value)) = cursor.entry() {
-        let id = AlertId::from_slice(key)
-            .ok_or_else(|| ApiError::internal("a key in column family 'alerts' is not a valid id"))?;
-        if Some(id) != after && !visit(id, value)? {
-            break;
-        }
-        cursor.next()?;
-    }
-    Ok(())
 }
 
 #[cfg(test)]

@@ -218,6 +218,7 @@ public_requests! {
     PutRulesRequest;
     GetRulesRequest;
     PutSourceRequest;
+    PutSourceGapRequest;
     ListSourcesRequest;
     WhoSawRequest;
     WhatDidAskRequest;

@@ -308,7 +308,7 @@ impl Api {
             let hits = match alert {
                 Some(alert) => Hits::Of(alert),
                 None if unanswered_only => Hits::Unanswered(&state.viewer),
-                None => Hits::All,
+                None => Hits::Concerning(&state.viewer),
             };
             scan_hits(&*state.handle.view, hits, after, |id| -> ApiResult<bool> {
                 if let Some((hit, _)) = finder.find_hit(state, id)?

@@ -5,13 +5,13 @@ use std::time::Duration;
 use alert_core::{
     alert::{Role, SourceRecord, SourceSync, rules::lists, time::from_ms},
     limits::CODE_BYTES_MAX,
-    pb::{self, source_service_server::SourceService},
-    state::{SOURCE_RECORDS_LEVEL, command::Command, read_command_level},
+    pb::{self, source_gap_service_server::SourceGapService, source_service_server::SourceService},
+    state::{SOURCE_GAPS_LEVEL, SOURCE_RECORDS_LEVEL, command::Command, read_command_level},
 };
 
 use super::service;
 use crate::api::{
-    errors::{ApiError, ApiResult, duration},
+    errors::{ApiError, ApiResult, ErrorCode, duration},
     pipeline::{
         read::Reading,
         redact::time_ms,
@@ -42,13 +42,51 @@ impl Operate for pb::PutSourceRequest {
     }
 }
 
-fn command(request: &pb::PutSourceRequest, here: &Reading) -> ApiResult<Command> {
+service! {
+    SourceGapService {
+        put(PutSourceGapRequest) -> PutSourceResponse;
+    }
+}
+
+impl Operate for pb::PutSourceGapRequest {
+    const OPERATION: &'static Operation = &operations::PUT_SOURCE_GAP;
+    type Reply = pb::PutSourceResponse;
+
+    async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
+        let here = api.here(call).await?;
+        let (done, _) = api.propose_judged(call, &here, gap_command(self, &here).map(|it| (it, Vec::new()))).await?;
+        Ok(pb::PutSourceResponse { answer: Some(api.written(call, &done).await?) })
+    }
+}
+
+fn gap_command(request: &pb::PutSourceGapRequest, here: &Reading) -> ApiResult<Command> {
+    if read_command_level(&*here.handle.view)? < SOURCE_GAPS_LEVEL {
+        return Err(ApiError::new(ErrorCode::Unimplemented, "this needs feature version 4: upgrade every node"));
+    }
+    if request.missing == 0 {
+        return Err(ApiError::field("missing", "OUT_OF_RANGE", "must be at least 1"));
+    }
+    if request.source.eq_ignore_ascii_case(alert_proto::Gap::INITIAL_LOAD) {
+        return Err(ApiError::field("source", "INVALID", "this name is reserved"));
+    }
+    let known = |text: &String| here.rules.list(lists::CATEGORY)?.resolve(text).map(str::to_owned);
+    let categories =
+        request.categories.iter().map(known).chain(request.categories.is_empty().then_some(None)).collect();
+    let system = system(&request.source, here)?;
+    Ok(Command::PutSourceGap { system, missing: request.missing, categories, replace: request.replace })
+}
+
+fn system(source: &str, here: &Reading) -> ApiResult<String> {
     let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b"-_./:+".contains(&byte);
-    if !(1..=CODE_BYTES_MAX).contains(&request.source.len()) || !request.source.bytes().all(is_plain) {
+    if !(1..=CODE_BYTES_MAX).contains(&source.len()) || !source.bytes().all(is_plain) {
         let message = format!("must be 1 to {CODE_BYTES_MAX} letters, digits or - _ . / : +");
         return Err(ApiError::field("source", "BAD_FORMAT", message));
     }
-    let system = here.rules.resolve(lists::SOURCE_SYSTEM, &request.source).to_owned();
+    Ok(here.rules.resolve(lists::SOURCE_SYSTEM, source).to_owned())
+}
+
+fn command(request: &pb::PutSourceRequest, here: &Reading) -> ApiResult<Command> {
+    let system = system(&request.source, here)?;
     if request.forget == (request.sync.is_some() || request.max_age.is_some()) {
         return Err(ApiError::field("forget", "INVALID", "give either forget, or a sync or a maximum age"));
     }
@@ -94,8 +132,8 @@ fn to_proto(record: &SourceRecord, now_ms: u64, with_counts: bool) -> pb::Source
         source: record.system.clone(),
         authority: record.authority.clone(),
         last_sync: Some(pb::SourceSync { list_date: list_date_ms.map(from_ms), entries, rejected }),
-        synced_at: Some(from_ms(record.synced_at_ms)),
+        synced_at: record.complete_at_ms().map(from_ms),
         max_age: (record.max_age_ms > 0).then(|| duration(Duration::from_millis(record.max_age_ms))),
-        is_stale: record.is_stale(now_ms),
+        is_stale: record.is_stale(now_ms) || record.complete_at_ms().is_none(),
     }
 }

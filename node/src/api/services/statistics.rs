@@ -4,9 +4,13 @@
 use std::{collections::BTreeMap, ops::Range};
 
 use alert_core::{
-    alert::{AlertId, Label, Partition, Role, Sight, StoredAlert, time::field_ms},
+    alert::{AlertId, Label, Partition, Role, Sight},
     pb::{self, statistics_service_server::StatisticsService},
-    state::{Hits, View, read_hit, scan_hits},
+    state::{
+        View,
+        catalogue::{self, AlertEvent, HitEvent},
+        read_hit,
+    },
 };
 use prost_types::Timestamp;
 use tonic::Request;
@@ -18,7 +22,7 @@ use crate::{
         errors::{ApiError, ApiResult},
         pipeline::{
             read::Reading,
-            redact::{scan_alerts, time_ms},
+            redact::time_ms,
             unary::{Api, Operate},
             worker::Gone,
         },
@@ -28,7 +32,7 @@ use crate::{
         },
     },
     backend::Deadline,
-    limits::{PAGE_SCAN_TIME_MAX, SCAN_ENTRIES_PER_CHECK},
+    limits::PAGE_SCAN_TIME_MAX,
 };
 
 #[tonic::async_trait]
@@ -47,7 +51,7 @@ impl Operate for pb::StatisticsRequest {
         let reading = api.reading(call, self.read.as_ref()).await?;
         let mut counter = Counter::new(api.clone(), reading.clone(), span);
         // One state, counted in turns: what others wait for is done in between.
-        while let Some(place) = counter.next {
+        while let Some(place) = counter.next.take() {
             let work = move |gone: &Gone| counter.count(place, Deadline::now() + PAGE_SCAN_TIME_MAX, gone);
             counter = api.work(call, Class::Batch, work).await?;
         }
@@ -74,11 +78,10 @@ pub(super) fn time_range(from: &Option<Timestamp>, until: &Option<Timestamp>) ->
     Ok(from..until)
 }
 
-/// Where a count goes on: with the first alert or hit, or after this one.
-#[derive(Clone, Copy)]
+/// The key of the catalogue at which a count continues.
 enum Place {
-    Alerts(Option<AlertId>),
-    Hits(Option<AlertId>),
+    Alerts(Vec<u8>),
+    Hits(Vec<u8>),
 }
 
 struct Counter {
@@ -93,39 +96,45 @@ struct Counter {
 
 impl Counter {
     fn new(api: Api, reading: Reading, span: Option<Range<u64>>) -> Self {
-        Self { api, reading, span, next: Some(Place::Alerts(None)), counts: BTreeMap::new() }
+        Self { api, reading, span, next: Some(Place::Alerts(Vec::new())), counts: BTreeMap::new() }
     }
 
     /// Counts from `place` on until it is time for others. Work whose caller has gone is dropped.
     fn count(mut self, place: Place, until: Deadline, gone: &Gone) -> ApiResult<Self> {
         let reading = self.reading.clone();
         let view = &*reading.handle.view;
-        let (mut looked_at, mut stopped) = (0usize, None);
-        let mut goes_on = |here: Place| -> ApiResult<bool> {
-            looked_at += 1;
-            if looked_at.is_multiple_of(SCAN_ENTRIES_PER_CHECK) {
-                gone.check()?;
-                stopped = (Deadline::now() >= until).then_some(here);
-            }
-            Ok(stopped.is_none())
-        };
-        let then = match place {
-            Place::Alerts(after) => {
-                scan_alerts(view, after, |id, value| {
-                    self.alert(value)?;
-                    goes_on(Place::Alerts(Some(id)))
-                })?;
-                self.span.is_some().then_some(Place::Hits(None))
-            }
-            Place::Hits(after) => {
-                scan_hits(view, Hits::All, after, |id| -> ApiResult<bool> {
-                    self.hit(view, id)?;
-                    goes_on(Place::Hits(Some(id)))
-                })?;
+        let api = self.api.clone();
+        let labels = api.labels(&reading);
+        let counted = labels.select(&reading.handle.meta, |label| self.may_count(label))?;
+        let goes_on = || gone.check().map(|()| Deadline::now() < until);
+        self.next = match (self.span.clone(), place) {
+            (None, _) => {
+                for (id, count) in
+                    catalogue::count_alerts(view)?.into_iter().filter(|(id, _)| counted.binary_search(id).is_ok())
+                {
+                    let label = labels.get(id)?;
+                    self.add("alerts", &label, label.state, count);
+                }
                 None
             }
+            (Some(span), Place::Alerts(from)) => {
+                let next = catalogue::count_events(view, &counted, &span, &from, |event, id, count| {
+                    let label = labels.get(id)?;
+                    let (measure, state) = if event == AlertEvent::Created {
+                        ("alerts-created", 0)
+                    } else {
+                        ("alerts-ended", label.state)
+                    };
+                    self.add(measure, &label, state, count);
+                    goes_on()
+                })?;
+                Some(next.map_or(Place::Hits(Vec::new()), Place::Alerts))
+            }
+            (Some(span), Place::Hits(from)) => {
+                let visit = |event, id| self.hit(view, event, id).and_then(|()| goes_on());
+                catalogue::scan_hit_events(view, &span, &from, visit)?.map(Place::Hits)
+            }
         };
-        self.next = stopped.or(then);
         Ok(self)
     }
 
@@ -137,52 +146,21 @@ impl Counter {
             state,
             count,
         };
-        self.counts.into_iter().map(row).collect()
+        self.counts.into_iter().filter(|(_, count)| *count > 0).map(row).collect()
     }
 
-    fn add(&mut self, measure: &'static str, label: &Label, state: i32) {
-        *self.counts.entry((measure, label.category.clone(), state)).or_default() += 1;
+    fn add(&mut self, measure: &'static str, label: &Label, state: i32, count: u64) {
+        *self.counts.entry((measure, label.category.clone(), state)).or_default() += count;
     }
 
-    /// True for a time in the stretch that was asked for.
-    fn is_within(&self, at_ms: Option<u64>) -> bool {
-        self.span.as_ref().zip(at_ms).is_some_and(|(span, at_ms)| span.contains(&at_ms))
-    }
-
-    fn alert(&mut self, value: &[u8]) -> ApiResult<()> {
-        let header = StoredAlert::decode_header(value)?;
-        let label = self.api.labels(&self.reading).get(header.label)?;
-        if !self.may_count(&label) {
-            return Ok(());
-        }
-        if self.span.is_none() {
-            self.add("alerts", &label, label.state);
-            return Ok(());
-        }
-        if self.is_within(Some(header.created_at_ms)) {
-            self.add("alerts-created", &label, 0);
-        }
-        let has_ended = [pb::AlertState::Expired as i32, pb::AlertState::Deleted as i32].contains(&header.state);
-        // A tombstone does not change any more: its last change was the end.
-        if has_ended && self.is_within(Some(header.changed_at_ms)) {
-            self.add("alerts-ended", &label, header.state);
-        }
-        Ok(())
-    }
-
-    fn hit(&mut self, view: &dyn View, id: AlertId) -> ApiResult<()> {
+    fn hit(&mut self, view: &dyn View, event: HitEvent, id: AlertId) -> ApiResult<()> {
         let hit = read_hit(view, id)?.unwrap_or_default();
         // What was found while the alert was covert is not counted by who may not know of such alerts.
         if let Some(label) = self.api.label_of(&self.reading, &hit)?
             && self.may_count(&label)
             && self.api.label_seen(&self.reading, &hit)?.is_some_and(|seen| self.may_count(&seen))
         {
-            if self.is_within(field_ms(&hit.reported_at)) {
-                self.add("hits-reported", &label, 0);
-            }
-            if self.is_within(field_ms(&hit.answered_at)) {
-                self.add("hits-answered", &label, 0);
-            }
+            self.add(if event == HitEvent::Reported { "hits-reported" } else { "hits-answered" }, &label, 0, 1);
         }
         Ok(())
     }
@@ -211,7 +189,7 @@ mod tests {
 
     #[tokio::test]
     async fn a_count_of_many_turns_counts_everything_once() {
-        const MANY: u64 = SCAN_ENTRIES_PER_CHECK as u64 + 1;
+        const MANY: u64 = 20;
         let world = World::new();
         for number in 1..=MANY {
             let id = AlertId::from_bytes(u128::from(number).to_be_bytes());
@@ -228,13 +206,13 @@ mod tests {
 
         let mut counter = Counter::new(world.api.clone(), reading, Some(0..u64::MAX));
         let mut turns = 0;
-        while let Some(place) = counter.next {
+        while let Some(place) = counter.next.take() {
             // Each is over at its first look at the clock.
             counter = counter.count(place, Deadline::now(), &Gone::default()).unwrap();
             turns += 1;
         }
         let counts: Vec<_> = counter.rows().into_iter().map(|row| (row.measure, row.count)).collect();
         assert_eq!(counts, [("alerts-created".to_owned(), MANY), ("hits-reported".to_owned(), MANY)]);
-        assert_eq!(turns, 4);
+        assert_eq!(turns, MANY + 3);
     }
 }

@@ -97,6 +97,8 @@ pub struct FakeStore {
     pub read_takes_ms: Mutex<u64>,
     /// Commands that were applied.
     pub proposals: AtomicU64,
+    /// Entries of the state that were read.
+    pub reads: Arc<AtomicU64>,
 }
 
 impl FakeStore {
@@ -121,6 +123,7 @@ impl FakeStore {
             levels: Mutex::new(Vec::new()),
             read_takes_ms: Mutex::new(0),
             proposals: AtomicU64::new(0),
+            reads: Arc::default(),
         }
     }
 
@@ -202,7 +205,7 @@ impl Store for FakeStore {
                 return Err(ReadError::DeadlineExceeded);
             }
             Ok(ReadHandle {
-                view: Arc::new(view),
+                view: Arc::new(super::costs::Counted(view, self.reads.clone())),
                 applied_index: meta.revision,
                 meta: Arc::new(meta),
                 proven_at: (*self.staleness.lock()).map(|staleness| self.clock.boot().saturating_sub(staleness)),

@@ -8,6 +8,7 @@ mod catching_up;
 mod cluster;
 mod conditions;
 mod copies;
+mod costs;
 mod exchange;
 mod fake;
 mod forwarding;

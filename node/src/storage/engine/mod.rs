@@ -53,7 +53,7 @@ pub struct FamilySpec {
     pub prefix_length: Option<usize>,
     /// How it is used.
     pub tuning: Tuning,
-    /// Holds personal data: rewritten at least daily, so that what was erased leaves the disk.
+    /// Holds personal data: a change is compacted to the last level within a day, so that erased data leaves the disk.
     pub personal_data: bool,
 }
 
@@ -66,6 +66,8 @@ pub enum Tuning {
     Records,
     /// Many small keys, sought by prefix, mostly in vain.
     Index,
+    /// Many small entries that are read in key order, and often deleted in long runs.
+    Sorted,
     /// A few values, or short queues.
     Small,
 }

@@ -1,7 +1,8 @@
 //! An in-memory Bloom filter of the key prefixes in a database. It answers a seek into an empty posting list with one
 //! memory access, where RocksDB would ask the memtable and each level.
 //!
-//! Prefixes are only added, so the filter holds for every snapshot. A deleted prefix costs a seek until the next start.
+//! Prefixes are only added, so a filter holds for every later snapshot. A full filter is replaced by a larger one, which
+//! also lacks the deleted prefixes.
 
 use std::{
     hash::BuildHasher,
@@ -18,6 +19,9 @@ const BITS_PER_PREFIX: u32 = 4;
 /// differ only at the start, so they cost one cache miss together.
 const LINE_KEY_BYTES: usize = 8;
 const LINE_WORDS: usize = 8;
+/// A new filter has this much room for each key. It is full at half of it, where about 1 % of empty lists pass.
+const BYTES_PER_KEY: u64 = 3;
+const BYTES_MIN: u64 = if cfg!(test) { 16 << 10 } else { 1 << 20 };
 
 #[derive(Default)]
 #[repr(align(64))]
@@ -26,6 +30,7 @@ struct Line([AtomicU64; LINE_WORDS]);
 pub(super) struct PrefixFilter {
     lines: Box<[Line]>,
     hasher: RandomState,
+    prefixes: AtomicU64,
     families: Vec<Family>,
 }
 
@@ -42,13 +47,23 @@ impl PrefixFilter {
         Self {
             lines: (0..(bytes / size_of::<Line>()).max(1)).map(|_| Line::default()).collect(),
             hasher: RandomState::default(),
+            prefixes: 0.into(),
             families: families.iter().map(family).collect(),
         }
     }
 
-    /// With more keys than this, over a third of the empty lists would pass.
-    pub fn capacity_keys(&self) -> u64 {
-        (self.lines.len() * LINE_WORDS) as u64 * u64::from(u64::BITS) / 3
+    /// An empty filter with room for twice as many keys.
+    pub fn for_keys(families: &[FamilySpec], keys: u64) -> Self {
+        Self::new(families, (keys * BYTES_PER_KEY).max(BYTES_MIN) as usize)
+    }
+
+    /// About the number of distinct prefixes that were added.
+    pub fn prefixes(&self) -> u64 {
+        self.prefixes.load(Ordering::Relaxed)
+    }
+
+    pub fn is_full(&self) -> bool {
+        self.prefixes() * BYTES_PER_KEY > 2 * size_of_val(&*self.lines) as u64
     }
 
     /// Adds the prefix of `key`. Call it before the key is written: publishing the write then publishes these bits.
@@ -57,6 +72,7 @@ impl PrefixFilter {
             && word.load(Ordering::Relaxed) & mask != mask
         {
             word.fetch_or(mask, Ordering::Relaxed);
+            self.prefixes.fetch_add(1, Ordering::Relaxed);
         }
     }
 

@@ -28,11 +28,13 @@ pub fn index(family: Family) -> FamilyIndex {
 fn family_spec(family: Family) -> FamilySpec {
     let (tuning, personal_data) = match family {
         Family::Alerts | Family::History | Family::Hits | Family::Attachments => (Tuning::Records, true),
-        Family::Links | Family::Changes | Family::Requests | Family::Sources => (Tuning::Records, true),
+        Family::Links | Family::Requests | Family::Sources => (Tuning::Records, true),
         Family::Number => (Tuning::Index, true),
         Family::Names => (Tuning::Records, true),
+        Family::Changes | Family::Catalogue => (Tuning::Sorted, true),
+        Family::Expiry => (Tuning::Sorted, false),
         // Labels, acknowledgements, erasure list: who, never what.
-        Family::Expiry | Family::Agreements | Family::Rules | Family::Sys => (Tuning::Small, false),
+        Family::Agreements | Family::Rules | Family::Sys => (Tuning::Small, false),
     };
     FamilySpec { name: family.name(), prefix_length: prefix_length(family), tuning, personal_data }
 }

@@ -4,27 +4,43 @@ use std::sync::Arc;
 
 use alert_core::{
     codec,
+    limits::INDEX_BUILD_ALERTS,
     state::{
-        MigrationStep, View, ViewError,
+        Meta, MigrationStep, View, ViewError,
         family::{FIRST_LAYOUT_VERSION, Family, is_hashed, sys},
         read_layout,
     },
 };
 
-use super::{Database, Release, StateError, families, store::put};
-use crate::storage::engine::WriteBatch;
+use super::{Database, Release, StateError, families, require_memory_to_migrate, store::put};
+use crate::{ops::resources::memory_bytes_max, storage::engine::WriteBatch};
 
+const STEPS_PER_LOG_LINE: u64 = 31_250;
 /// Greater than every key of an index family.
 pub(super) const BEYOND_ALL_KEYS: [u8; 64] = [u8::MAX; 64];
 
 /// Brings the database to the layout of `release`. After a crash it resumes at the last step that was written. Blocks.
 pub(super) fn migrate(database: &Arc<Database>, release: Release) -> Result<(), StateError> {
+    let mut steps = 0_u64;
     loop {
         let view = database.raw_view()?;
         let layout = read_layout(&view)?;
-        let Some(migration) = release.migrations.get((layout - FIRST_LAYOUT_VERSION) as usize) else { return Ok(()) };
+        let Some((migration, later)) = release.migrations[(layout - FIRST_LAYOUT_VERSION) as usize..].split_first()
+        else {
+            return Ok(());
+        };
+        if later.first().is_some_and(|next| next.name == migration.name) {
+            database.engine().write(batch(MigrationStep::default(), layout + 1)?)?;
+            continue;
+        }
         let resume = view.get(Family::Sys, sys::MIGRATION)?;
+        steps += 1;
+        if steps.is_multiple_of(STEPS_PER_LOG_LINE) {
+            let (done, alerts) = (steps * INDEX_BUILD_ALERTS as u64, Meta::read(&view)?.alerts());
+            tracing::info!(done, alerts, "still migrating the state");
+        }
         if resume.is_none() {
+            require_memory_to_migrate(database, memory_bytes_max())?;
             tracing::info!(from = layout, to = layout + 1, migration = migration.name, "migrating the state");
         }
         let step = (migration.step)(&view, release.normalisers, resume.as_deref())?;

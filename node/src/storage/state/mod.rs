@@ -29,3 +29,4 @@ pub use store::{StateStore, Worked};
 pub use view::{Position, StateView};
 
 pub(in crate::storage) use database::Database;
+pub(in crate::storage) use names::require_memory_to_migrate;

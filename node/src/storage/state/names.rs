@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use alert_core::{
     search::names::NameIndex,
-    state::{family::Family, scan_prefix},
+    state::{Meta, estimate_name_entries, family::Family, scan_prefix},
 };
 
 use super::{Database, StateError, StateView};
@@ -14,6 +14,8 @@ use crate::ops::resources;
 /// The finished index takes about half of it.
 const MEMORY_BASE_BYTES: u64 = 128 << 20;
 const MEMORY_PER_ENTRY_BYTE: u64 = 8;
+/// The filters and indexes of the SST files and the prefix filter, which are outside the block cache.
+const MEMORY_PER_ALERT_BYTES: u64 = 16;
 
 /// The current state of `database` with its name index. Blocks for seconds per million persons.
 pub(super) fn indexed_view(database: &Arc<Database>) -> Result<StateView, StateError> {
@@ -23,7 +25,8 @@ pub(super) fn indexed_view(database: &Arc<Database>) -> Result<StateView, StateE
     let names = NameIndex::load(&scanning)?;
     tracing::info!(alerts, mib = names.bytes() >> 20, "built the name index");
     // A merge holds the old and the new segments at once. The caches may never fill, so this is only a warning.
-    let needed = 2 * names.bytes() as u64 + database.engine().cache_bytes();
+    let needed =
+        2 * names.bytes() as u64 + database.engine().cache_bytes() + MEMORY_PER_ALERT_BYTES * view.meta().alerts();
     if let Some(max) = resources::memory_bytes_max().filter(|max| alerts > 0 && *max < needed) {
         tracing::warn!(
             needed_mib = needed >> 20,
@@ -37,12 +40,28 @@ pub(super) fn indexed_view(database: &Arc<Database>) -> Result<StateView, StateE
 /// Fails if the index cannot fit, because the kernel would otherwise kill the node without a message. Returns the number
 /// of alerts with names.
 pub(super) fn require_memory(view: &StateView, bytes_max: Option<u64>) -> Result<u64, StateError> {
-    let (mut alerts, mut needed) = (0, MEMORY_BASE_BYTES);
+    let (mut alerts, mut bytes) = (0, 0);
     scan_prefix(view, Family::Names, b"", |key, value| {
         alerts += 1;
-        needed += MEMORY_PER_ENTRY_BYTE * (key.len() + value.len()) as u64;
+        bytes += (key.len() + value.len()) as u64;
         Ok(true)
     })?;
+    require(view, alerts, bytes, bytes_max)
+}
+
+/// The same for a database that has yet to be migrated. Reads every record, and writes nothing.
+pub(in crate::storage) fn require_memory_to_migrate(
+    database: &Arc<Database>,
+    bytes_max: Option<u64>,
+) -> Result<(), StateError> {
+    let view = &database.raw_view()?.for_long_scans();
+    let (alerts, bytes) = estimate_name_entries(view)?;
+    require(view, alerts, bytes, bytes_max).map(drop)
+}
+
+fn require(view: &StateView, alerts: u64, entry_bytes: u64, bytes_max: Option<u64>) -> Result<u64, StateError> {
+    let needed =
+        MEMORY_BASE_BYTES + MEMORY_PER_ENTRY_BYTE * entry_bytes + MEMORY_PER_ALERT_BYTES * Meta::read(view)?.alerts();
     match bytes_max.filter(|max| alerts > 0 && *max < needed) {
         Some(max) => Err(StateError::Memory { alerts, needed_mib: needed.div_ceil(1 << 20), max_mib: max >> 20 }),
         None => Ok(alerts),

@@ -171,8 +171,9 @@ impl StateStore {
 
     /// Runs the due merges of the name index. With `purge`, they also take the names of removed alerts out of memory.
     /// `apply` does not wait for them. Blocks.
-    pub fn merge_names(&self, purge: bool) {
-        let merges = self.shared.names().map(|names| names.merges(purge));
+    pub fn merge_names(&self, purge: bool, is_quiet: bool) {
+        let merges =
+            self.shared.names().map(|names| if is_quiet { names.quiet_merges(purge) } else { names.merges(purge) });
         for merge in merges.into_iter().flatten() {
             let merged = merge.run();
             let _writer = self.shared.writer.lock();

@@ -96,7 +96,7 @@ async fn a_start_migrates_resumes_after_a_crash_and_locks_the_older_release_out(
             assert!(refused.contains("a newer release wrote it"), "{refused}");
             assert!(crashes < 10, "each attempt starts from the beginning");
         };
-        assert_eq!(crashes, 4);
+        assert_eq!(crashes, 5);
         assert_migrated(&new, &expected);
         assert_eq!(inspect::verified_fingerprint(&new.state).unwrap(), before);
     })

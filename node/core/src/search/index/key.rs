@@ -66,8 +66,9 @@ impl Head {
     /// The parts of a key that [`Self::names`] made.
     pub fn of_names(key: &[u8]) -> Option<(Self, AlertId)> {
         let (head, id) = key.split_first_chunk::<HEAD_BYTES>()?;
-        let partition =
-            [Partition::Open, Partition::Covert].into_iter().find(|partition| *partition as u8 == head[2])?;
+        let partition = [Partition::Open, Partition::Covert, Partition::Held]
+            .into_iter()
+            .find(|partition| *partition as u8 == head[2])?;
         Some((Self { normaliser: version_of(head)?, partition }, AlertId::from_slice(id)?))
     }
 }

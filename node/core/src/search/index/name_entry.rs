@@ -24,7 +24,7 @@ pub struct NameEntry {
 }
 
 /// Consecutive names that share their details.
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct EntryIdentity {
     pub traits: Traits,
     pub dates: Vec<BirthDate>,

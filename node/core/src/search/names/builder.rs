@@ -14,11 +14,11 @@ use super::{
     word::Word,
 };
 use crate::{
-    alert::{AlertId, LabelId},
+    alert::{AlertId, LabelId, Partition},
     search::{
         index::{
             form::Dates,
-            key::Tail,
+            key::{Head, Tail},
             name_entry::{NameEntry, Traits},
         },
         normalise::{
@@ -131,7 +131,19 @@ impl Builder {
         keys.into_iter().for_each(|key| *self.counts.entry((key, label)).or_default() += change);
     }
 
-    pub fn finish(self) -> Segment {
+    pub fn alerts(&self) -> usize {
+        self.alerts.len()
+    }
+
+    /// Held names do not count in the name frequencies, so their segments are independent of each other.
+    pub(super) fn into_layer(mut self, head: Head) -> Layer {
+        if head.partition == Partition::Held {
+            self.counts.clear();
+        }
+        Layer::new(self.finish())
+    }
+
+    fn finish(self) -> Segment {
         let (rows, days) = self.rows();
         let Self { words, traits, dates, mut alerts, mut names, mut text, counts } = self;
         alerts.shrink_to_fit();

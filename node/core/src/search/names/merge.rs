@@ -3,9 +3,17 @@
 use std::sync::Arc;
 
 use super::{Builder, Head, Layer, NameIndex};
+use crate::alert::Partition;
 
 /// A segment is merged with all newer ones unless it is more than this many times their size.
 const RATIO: usize = 2;
+/// The same while there are few writes. Each segment repeats a search's lookups and comparisons.
+const QUIET_RATIO: usize = 32;
+/// A purge rebuilds a segment once this part of its alerts has been replaced.
+const REPLACED_PART: usize = 16;
+/// A segment of [`Partition::Held`] has about this many alerts, and is not merged once it has half of them. Names leave
+/// the store from there all day, and each rebuilds only its own segment.
+pub(super) const HELD_SEGMENT_ALERTS: usize = if cfg!(test) { 8 } else { 65_536 };
 /// A write merges segments below this [size](super::Segment::size), which takes about a millisecond.
 const SMALL: usize = 4_096;
 /// A write merges only when there are this many small segments, so that a name is copied less often.
@@ -18,7 +26,7 @@ pub(super) fn push(stack: &mut Vec<Layer>, layer: Layer) {
     stack.push(layer);
     let from = if stack.len() > LAYERS_MAX { 0 } else { first_small(stack) };
     if stack.len() - from >= SMALL_LAYERS_MIN
-        && let Some(first) = first_due(&stack[from..])
+        && let Some(first) = first_due(&stack[from..], RATIO)
     {
         let merged = Builder::merge(&stack.split_off(from + first));
         stack.push(Layer::new(merged));
@@ -32,11 +40,11 @@ fn first_small(stack: &[Layer]) -> usize {
 }
 
 /// The oldest layer that is due to be merged with all newer ones.
-fn first_due(layers: &[Layer]) -> Option<usize> {
+fn first_due(layers: &[Layer], ratio: usize) -> Option<usize> {
     let mut newer: usize = layers.iter().map(|layer| layer.segment.size()).sum();
     layers.split_last()?.1.iter().position(|layer| {
         newer -= layer.segment.size();
-        layer.segment.size() <= RATIO * newer
+        layer.segment.size() <= ratio * newer
     })
 }
 
@@ -60,18 +68,45 @@ impl Merge {
 }
 
 impl NameIndex {
-    /// The merges that are due. With `purge`, they also take the names of all removed alerts out of memory.
+    /// The merges that are due. With `purge`, they also take the names that the store no longer holds out of memory.
     pub fn merges(&self, purge: bool) -> Vec<Merge> {
+        self.merges_by(purge, RATIO)
+    }
+
+    /// The same while there are few writes. They leave fewer segments.
+    pub fn quiet_merges(&self, purge: bool) -> Vec<Merge> {
+        self.merges_by(purge, QUIET_RATIO)
+    }
+
+    fn merges_by(&self, purge: bool, ratio: usize) -> Vec<Merge> {
         let mut merges = Vec::new();
         for (head, stack) in &self.stacks {
+            let is_held = head.partition == Partition::Held;
+            let is_full = |layer: &Layer| is_held && layer.segment.alerts.len() >= HELD_SEGMENT_ALERTS / 2;
             let (large, small) = stack.split_at(first_small(stack));
-            for layers in [small, large] {
-                let first_stale = layers.iter().position(|layer| purge && !layer.removed.is_empty());
-                let first = first_due(layers).into_iter().chain(first_stale).min();
+            for layers in
+                [small, large].into_iter().flat_map(|layers| layers.chunk_by(|a, b| !is_full(a) && !is_full(b)))
+            {
+                let first_stale = layers.iter().position(|layer| purge && self.is_stale(*head, layer));
+                let first = first_due(layers, if is_held { RATIO } else { ratio }).into_iter().chain(first_stale).min();
                 merges.extend(first.map(|first| Merge { head: *head, sources: layers[first..].to_vec() }));
             }
         }
         merges
+    }
+
+    /// The earlier names of a changed or ended alert are held with its history. They may stay until the alert has no entry,
+    /// or has become covert.
+    fn is_stale(&self, head: Head, layer: &Layer) -> bool {
+        let is_gone = |at: usize| {
+            let has = |other: &Layer| {
+                other.segment.position_of(layer.segment.alerts[at].tail.id).is_some_and(|at| other.has(at))
+            };
+            let is_in = |partition| self.layers(Head { partition, ..head }).iter().any(has);
+            !is_in(head.partition) && (is_in(Partition::Covert) || !is_in(Partition::Held))
+        };
+        layer.removed.count_ones(..) * REPLACED_PART > layer.segment.alerts.len()
+            || layer.removed.ones().any(|at| head.partition == Partition::Held || is_gone(at))
     }
 
     /// Replaces the sources of a merge with its result. Does nothing if another merge has taken one of them.

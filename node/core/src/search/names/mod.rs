@@ -20,7 +20,7 @@ pub use self::merge::{Merge, Merged};
 use self::{builder::Builder, segment::Segment};
 use super::index::key::Head;
 use crate::{
-    alert::{AlertId, LabelId},
+    alert::{AlertId, LabelId, Partition},
     codec,
     state::{View, ViewError, Write, family::Family, scan_prefix},
 };
@@ -28,7 +28,7 @@ use crate::{
 /// The frequency key under which every alert is counted.
 pub(super) const ALL_ALERTS: u64 = 0;
 
-/// The names of all active alerts at one revision.
+/// The names of all alerts at one revision.
 #[derive(Clone, Default)]
 pub struct NameIndex {
     /// Oldest layer first.
@@ -64,14 +64,20 @@ impl Layer {
 impl NameIndex {
     /// Builds the index of `view`.
     pub fn load(view: &dyn View) -> Result<Self, ViewError> {
-        let mut builders = BTreeMap::<Head, Builder>::new();
+        let (mut index, mut builders) = (Self::default(), BTreeMap::<Head, Builder>::new());
         scan_prefix(view, Family::Names, b"", |key, value| {
             let (head, id) = parse_key(key)?;
-            builders.entry(head).or_default().add(id, codec::decode(value)?, &[])?;
+            let (stack, builder) = (index.stacks.entry(head).or_default(), builders.entry(head).or_default());
+            if head.partition == Partition::Held && builder.alerts() == merge::HELD_SEGMENT_ALERTS {
+                stack.push(std::mem::take(builder).into_layer(head));
+            }
+            builder.add(id, codec::decode(value)?, stack)?;
             Ok(true)
         })?;
-        let stacks = builders.into_iter().map(|(head, builder)| (head, vec![Layer::new(builder.finish())]));
-        Ok(Self { stacks: stacks.collect() })
+        for (head, builder) in builders {
+            index.stacks.entry(head).or_default().push(builder.into_layer(head));
+        }
+        Ok(index)
     }
 
     /// The index after a batch of `writes` to any column families.
@@ -94,7 +100,7 @@ impl NameIndex {
             }
         }
         for (head, builder) in builders {
-            merge::push(next.stacks.entry(head).or_default(), Layer::new(builder.finish()));
+            merge::push(next.stacks.entry(head).or_default(), builder.into_layer(head));
         }
         Ok(Arc::new(next))
     }

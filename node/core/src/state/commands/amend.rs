@@ -209,7 +209,7 @@ impl Context<'_, '_> {
         }
         victim::withdraw(victim, categories, now);
         let done = self.change_section(id, loaded, sections::VICTIMS, &section.encode_to_vec(), "withdraw-consent")?;
-        alerts::forget_victims(self.writer, id)?;
+        alerts::forget_victims(self.writer, self.rules, id)?;
         Ok(done)
     }
 

@@ -12,10 +12,11 @@ use crate::{
     },
     limits, pb,
     state::{
-        Cursor, View, ViewError,
+        View, ViewError,
         alerts::{
             Loaded, {self},
         },
+        catalogue::{self, Merged},
         command::{Outcome, Rejection},
         context::{Applied, Context, check_length, invalid, undecodable},
         exchange::outbox,
@@ -24,7 +25,7 @@ use crate::{
         },
         feed::Change,
         read_home, read_label,
-        view::{read_ids, scan_prefix},
+        view::{Overlay, read_ids, scan_prefix},
         writer::Writer,
     },
 };
@@ -132,7 +133,15 @@ fn load_alert_of(step: &Context<'_, '_>, hit: &pb::Hit) -> Applied<(AlertId, Loa
 pub(crate) fn store(step: &mut Context<'_, '_>, id: AlertId, hit: &pb::Hit) -> Result<(), ViewError> {
     step.writer.meta.revision += 1;
     step.writer.tell(Change::Hit { id });
+    add_to_catalogue(step.writer.unhashed(), id, hit)?;
     step.writer.set(Family::Hits, family::hit(id), Some(hit.encode_to_vec()))
+}
+
+/// The times of a hit never change once they are set, so no earlier entry needs removing.
+pub(crate) fn add_to_catalogue(state: &mut Overlay<'_>, id: AlertId, hit: &pb::Hit) -> Result<(), ViewError> {
+    let record = state.get(Family::Alerts, hit_subject(&hit.alert_id).as_bytes())?;
+    let label = record.map(|bytes| read_label(state, StoredAlert::decode_header(&bytes)?.label)).transpose()?;
+    catalogue::note_hit(state, id, hit, label.as_deref(), true)
 }
 
 /// Lists a hit as unanswered with the owner of its alert and with its reporter, or no longer.
@@ -171,7 +180,10 @@ pub(crate) fn follow_owner(
         return Ok(());
     }
     for id in read_ids(writer.view(), Family::Hits, &of_alert(alert))? {
-        if let Some(hit) = read_hit(writer.view(), id)?.filter(|hit| hit.answered_at.is_none()) {
+        let Some(hit) = read_hit(writer.view(), id)? else { continue };
+        catalogue::note_hit(writer.unhashed(), id, &hit, Some(before), false)?;
+        catalogue::note_hit(writer.unhashed(), id, &hit, Some(after), true)?;
+        if hit.answered_at.is_none() {
             set_unanswered(writer, id, &hit, Some(before), false)?;
             set_unanswered(writer, id, &hit, Some(after), true)?;
         }
@@ -190,6 +202,7 @@ pub(crate) fn remove_of_alert(writer: &mut Writer<'_>, alert: AlertId, label: &L
 pub(crate) fn remove(writer: &mut Writer<'_>, id: AlertId, label: Option<&Label>) -> Result<(), ViewError> {
     let Some(hit) = read_hit(writer.view(), id)? else { return Ok(()) };
     set_unanswered(writer, id, &hit, label, false)?;
+    catalogue::note_hit(writer.unhashed(), id, &hit, label, false)?;
     outbox::remove(writer, id)?;
     writer.set(Family::Hits, family::hit(id), None)?;
     writer.set(Family::Hits, family::hit_of_alert(hit_subject(&hit.alert_id), id), None)
@@ -251,12 +264,15 @@ pub enum Hits<'a> {
     /// Those that nobody has answered and that may be the viewer's business: its authority owns the alert, keeps it for an
     /// owner abroad, or reported the hit.
     Unanswered(&'a Viewer),
+    /// The same, answered or not.
+    Concerning(&'a Viewer),
 }
 
 impl Hits<'_> {
     /// Prefixes of the keys that list them, each key ending with the id of a hit.
-    fn lists(self) -> Vec<Vec<u8>> {
-        match self {
+    fn lists(self, view: &dyn View) -> Result<(Family, Vec<Vec<u8>>), ViewError> {
+        let lists = match self {
+            Self::Concerning(viewer) => return Ok((Family::Catalogue, catalogue::hit_lists(view, viewer)?)),
             Self::All => vec![b"h".to_vec()],
             Self::Of(alert) => vec![of_alert(alert)],
             Self::Unanswered(viewer) => {
@@ -264,7 +280,8 @@ impl Hits<'_> {
                 let own = family::unanswered_hits(&party::canonical(&caller.country), &caller.authority);
                 [own].into_iter().chain(viewer.is_gateway().then(unanswered_abroad)).collect()
             }
-        }
+        };
+        Ok((Family::Hits, lists))
     }
 }
 
@@ -275,31 +292,12 @@ pub fn scan_hits<E: From<ViewError>>(
     after: Option<AlertId>,
     mut visit: impl FnMut(AlertId) -> Result<bool, E>,
 ) -> Result<(), E> {
-    let lists = hits.lists();
-    let mut cursors = Vec::new();
-    for list in &lists {
-        // No key lies between an id and the same with a zero byte more.
-        let from = after.map_or_else(|| list.clone(), |after| family::key(&[list, after.as_bytes(), &[0]]));
-        let mut cursor = view.cursor(Family::Hits);
-        cursor.seek(&from, list)?;
-        cursors.push((list, cursor));
-    }
-    while let Some(id) = cursors.iter().filter_map(|(list, cursor)| hit_at(&**cursor, list)).min() {
-        if !visit(id)? {
-            break;
-        }
-        // It may stand in several lists.
-        for (list, cursor) in &mut cursors {
-            if hit_at(&**cursor, list) == Some(id) {
-                cursor.next()?;
-            }
-        }
-    }
+    let (family, lists) = hits.lists(view)?;
+    let mut listed = Merged::new(view, family, lists, after.as_ref().map_or(&[], |id| id.as_bytes()))?;
+    while let Some((key, _)) = listed.next_entry()?
+        && visit(AlertId::from_slice(&key).ok_or_else(|| ViewError("the key of a hit has no id".into()))?)?
+    {}
     Ok(())
-}
-
-fn hit_at(cursor: &dyn Cursor, list: &[u8]) -> Option<AlertId> {
-    cursor.entry().and_then(|(key, _)| AlertId::from_slice(&key[list.len()..]))
 }
 
 /// Prefix of the keys that list the hits on one alert.

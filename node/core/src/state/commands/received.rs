@@ -15,13 +15,15 @@ use crate::{
     pb,
     state::{
         Origin, View, ViewError, alerts,
+        catalogue::{self, Selection},
         command::Rejection,
         context::{Applied, Context, invalid},
         exchange::{Right, following, lineage, mirror},
         family::{
             Family, {self},
         },
-        read_agreements, read_label, scan_from,
+        level::SWEEP_BY_LABEL_LEVEL,
+        read_agreements, read_command_level, read_label, scan_from,
         writer::Writer,
     },
 };
@@ -197,7 +199,11 @@ pub(crate) fn sweep(step: &mut Context<'_, '_>) -> Applied<bool> {
     if ended.is_empty() {
         return Ok(false);
     }
-    let (found, mut next) = find(step.writer.view(), &ended, step.rules.home())?;
+    let (found, mut next) = if read_command_level(step.writer.view())? >= SWEEP_BY_LABEL_LEVEL {
+        find_by_label(step, &ended)?
+    } else {
+        find(step.writer.view(), &ended, step.rules.home())?
+    };
     let revision_max = step.writer.meta.revision + SWEEP_REVISIONS_PER_COMMAND;
     for (id, source) in found {
         if step.writer.meta.revision >= revision_max {
@@ -217,7 +223,26 @@ pub(crate) fn sweep(step: &mut Context<'_, '_>) -> Applied<bool> {
 /// Alerts with their sources, and the key of the first record that was not examined.
 type Found<'a> = (Vec<(AlertId, &'a ReceivedSource)>, Option<Vec<u8>>);
 
-/// The alerts of the `ended` sources among the next records.
+/// The next alerts of the `ended` sources.
+fn find_by_label<'a>(step: &Context<'_, '_>, ended: &[&'a ReceivedSource]) -> Result<Found<'a>, ViewError> {
+    let (view, mut sources) = (step.writer.view(), BTreeMap::new());
+    for (id, _) in catalogue::count_alerts(view)? {
+        let label = read_label(view, id)?;
+        let source = ended.iter().find(|source| source.governs(&label.source, &label.owner_party, step.rules.home()));
+        sources.extend(source.map(|source| (id, *source)));
+    }
+    let from = view.get(Family::Rules, family::SWEEP)?.and_then(|key| key.try_into().ok()).map(u128::from_be_bytes);
+    let after = from.and_then(|from| from.checked_sub(1)).map(|id| AlertId::from_bytes(id.to_be_bytes()));
+    let (mut found, mut next) = (Vec::new(), None);
+    catalogue::scan_alerts(view, &Selection::new(sources.keys().copied().collect(), None), after, |id, stored| {
+        next = (found.len() as u64 == SWEEP_REVISIONS_PER_COMMAND).then(|| id.as_bytes().to_vec());
+        found.extend(stored.filter(|_| next.is_none()).map(|it| (id, sources[&it.header.label])));
+        Ok::<_, ViewError>(next.is_none())
+    })?;
+    Ok((found, next))
+}
+
+/// The alerts of the `ended` sources among the next records, as releases before 0.4.0 find them.
 fn find<'a>(view: &dyn View, ended: &[&'a ReceivedSource], home: &str) -> Result<Found<'a>, ViewError> {
     let from = view.get(Family::Rules, family::SWEEP)?.unwrap_or_default();
     let (mut found, mut next, mut examined) = (Vec::new(), None, 0);

@@ -71,7 +71,7 @@ impl Context<'_, '_> {
         let draft = Draft { id, content, alert, state, change, by: self.caller.cloned() };
         let version = alerts::store(self.writer, self.rules, Some(&loaded), draft)?;
         // A victim's data are gone with the alert, not with its history (Regulation (EU) 2018/1862 Art. 62(5)).
-        alerts::forget_victims(self.writer, id)?;
+        alerts::forget_victims(self.writer, self.rules, id)?;
         Ok(version)
     }
 
@@ -160,7 +160,7 @@ impl Context<'_, '_> {
                 self.end(id, loaded, pb::AlertState::Deleted, "expired", "", "expire")?;
             }
             Due::PurgeHistory => {
-                alerts::purge_history(self.writer, id)?;
+                alerts::purge_history(self.writer, self.rules, id)?;
                 links::remove_of_alert(self.writer, id)?;
                 hits::remove_of_alert(self.writer, id, &loaded.label)?;
             }

@@ -1,5 +1,7 @@
 //! Source records. They are stored and cached with the rules, so a search reads nothing extra to check them.
 
+use std::collections::BTreeSet;
+
 use crate::{
     alert::{Caller, SourceRecord, SourceSync},
     codec,
@@ -15,8 +17,12 @@ use crate::{
 
 /// Every source record, ordered by source and authority.
 pub fn read_source_records(view: &dyn View) -> Result<Vec<SourceRecord>, ViewError> {
-    let bytes = view.get(Family::Rules, family::SOURCE_RECORDS)?;
-    Ok(bytes.map(|bytes| codec::decode(&bytes)).transpose()?.unwrap_or_default())
+    let Some(bytes) = view.get(Family::Rules, family::SOURCE_RECORDS)? else { return Ok(Vec::new()) };
+    let (mut records, rest): (Vec<SourceRecord>, _) = codec::decode_prefix(&bytes)?;
+    if !rest.is_empty() {
+        records.iter_mut().zip(codec::decode::<Vec<_>>(rest)?).for_each(|(record, missing)| record.missing = missing);
+    }
+    Ok(records)
 }
 
 pub(crate) fn put(
@@ -26,21 +32,64 @@ pub(crate) fn put(
     sync: Option<SourceSync>,
     max_age_ms: Option<u64>,
 ) -> Applied {
+    let now_ms = writer.meta.time_ms;
+    change(writer, caller, system, sync.is_some(), |record| {
+        if let Some(sync) = sync {
+            // The categories describe only the entries that were counted with them.
+            record.missing.retain(|_| sync.rejected == record.sync.rejected);
+            (record.sync, record.synced_at_ms) = (sync, now_ms);
+        }
+        record.max_age_ms = max_age_ms.unwrap_or(record.max_age_ms);
+    })
+}
+
+pub(crate) fn put_gap(
+    writer: &mut Writer<'_>,
+    caller: Option<&Caller>,
+    system: &str,
+    missing: u64,
+    categories: &BTreeSet<Option<String>>,
+    replace: bool,
+) -> Applied {
+    change(writer, caller, system, true, |record| {
+        if replace {
+            (record.sync.rejected, record.missing) = Default::default();
+        } else if record.sync.rejected > 0 && record.missing.is_empty() {
+            record.missing.insert(None);
+        }
+        record.sync.rejected = record.sync.rejected.max(missing);
+        record.missing.extend(categories.iter().cloned());
+    })
+}
+
+fn change(
+    writer: &mut Writer<'_>,
+    caller: Option<&Caller>,
+    system: &str,
+    may_create: bool,
+    edit: impl FnOnce(&mut SourceRecord),
+) -> Applied {
     let authority = &caller.ok_or(Rejection::NotOwner)?.authority;
     let mut records = read_source_records(writer.view())?;
     let old = take(&mut records, system, authority);
     if records.len() >= SOURCE_RECORDS_MAX {
         return Err(Rejection::LimitReached { what: "source records".into() }.into());
     }
-    let (sync, synced_at_ms) = match (sync, &old) {
-        (Some(sync), _) => (sync, writer.meta.time_ms),
-        (None, Some(old)) => (old.sync, old.synced_at_ms),
-        (None, None) => return Err(Rejection::NotFound.into()),
+    let outcome = if old.is_some() { Outcome::Changed } else { Outcome::Created };
+    let new = || SourceRecord {
+        system: String::new(),
+        authority: authority.clone(),
+        sync: SourceSync { list_date_ms: None, entries: 0, rejected: 0 },
+        synced_at_ms: 0,
+        max_age_ms: SOURCE_MAX_AGE_DEFAULT_MS,
+        missing: BTreeSet::new(),
     };
-    let max_age_ms = max_age_ms.or(old.as_ref().map(|old| old.max_age_ms)).unwrap_or(SOURCE_MAX_AGE_DEFAULT_MS);
-    records.push(SourceRecord { system: system.into(), authority: authority.clone(), sync, synced_at_ms, max_age_ms });
+    let mut record =
+        SourceRecord { system: system.into(), ..old.or_else(|| may_create.then(new)).ok_or(Rejection::NotFound)? };
+    edit(&mut record);
+    records.push(record);
     records.sort_by(|a, b| (&a.system, &a.authority).cmp(&(&b.system, &b.authority)));
-    store(writer, &records, if old.is_some() { Outcome::Changed } else { Outcome::Created })
+    store(writer, &records, outcome)
 }
 
 pub(crate) fn forget(writer: &mut Writer<'_>, caller: Option<&Caller>, system: &str) -> Applied {
@@ -59,7 +108,10 @@ fn store(writer: &mut Writer<'_>, records: &[SourceRecord], outcome: Outcome) ->
     // A new rules revision makes every node reload its cached copy.
     writer.meta.revision += 1;
     writer.meta.rules_revision = writer.meta.revision;
-    let value = (!records.is_empty()).then(|| codec::encode(&records));
-    writer.set(Family::Rules, family::SOURCE_RECORDS.to_vec(), value)?;
+    let mut value = codec::encode(&records);
+    if records.iter().any(|record| !record.missing.is_empty()) {
+        value.extend(codec::encode(&Vec::from_iter(records.iter().map(|record| &record.missing))));
+    }
+    writer.set(Family::Rules, family::SOURCE_RECORDS.to_vec(), (!records.is_empty()).then_some(value))?;
     Ok(writer.done_without_id(outcome))
 }

@@ -91,6 +91,12 @@ fn commands() -> Vec<Command> {
         Command::Audited { node_id: 2, record: bytes(), command: Box::new(Command::Tick) },
         Command::TrimOutbox { before: [(2, 300)].into() },
         Command::RevokeCertificate { serial: text("a1"), issuer: bytes(), undo: false },
+        Command::PutSourceGap {
+            system: text("LIST"),
+            missing: 300,
+            categories: [None, Some(text("arrest"))].into(),
+            replace: true,
+        },
     ]
 }
 

@@ -1,5 +1,6 @@
 //! Scenario tests of the state machine over an in-memory state.
 
+mod catalogue;
 mod erasures;
 mod feed;
 mod golden;
@@ -152,8 +153,13 @@ impl Store {
         Family::ALL.iter().copied().filter(has).map(Family::name).collect()
     }
 
+    /// Those that a search reads.
     fn index_entries(&self) -> usize {
         let families = [Family::Number, Family::Names];
-        families.iter().map(|family| self.view.entries(*family).count()).sum()
+        families
+            .iter()
+            .flat_map(|family| self.view.entries(*family))
+            .filter(|(key, _)| key[2] != crate::alert::Partition::Held as u8)
+            .count()
     }
 }

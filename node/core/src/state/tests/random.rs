@@ -18,7 +18,7 @@ use crate::{
 const AUTHORITIES: [&str; 2] = ["nca", "border-force"];
 
 /// A stream of commands from a seed: enough different ones to touch every family.
-fn random_batches(seed: u64) -> Vec<Batch> {
+pub(super) fn random_batches(seed: u64) -> Vec<Batch> {
     let mut state = seed.wrapping_mul(0x9E37_79B9_7F4A_7C15) | 1;
     let mut next = move |below: u64| {
         state ^= state << 13;
@@ -42,7 +42,11 @@ fn random_batches(seed: u64) -> Vec<Batch> {
                     };
                     let misused = pb::Identity { kind: code("identity-kind", "misused"), ..Default::default() };
                     alert.identities.as_mut().unwrap().identities.push(misused);
-                    let victim = pb::Victim { how_to_tell_apart: "by a scar".into(), ..Default::default() };
+                    let victim = pb::Victim {
+                        how_to_tell_apart: "by a scar".into(),
+                        identity: bearer(number + 50, category, "VV1234567").identities.unwrap().identities.pop(),
+                        ..Default::default()
+                    };
                     alert.victims = Some(pb::VictimSection { victims: vec![victim] });
                     alert.core.as_mut().unwrap().owner = Some(sample::owner("GB", authority));
                     alert.core.as_mut().unwrap().source.as_mut().unwrap().source_version = next(4);
@@ -50,7 +54,7 @@ fn random_batches(seed: u64) -> Vec<Batch> {
                         alert.core.as_mut().unwrap().parent_alert_id = id(next(12) as u8).to_string();
                     }
                     let alert = alert.encode_to_vec();
-                    let command = match next(11) {
+                    let command = match next(13) {
                         0 | 1 => Command::Create { id: id(number), alert, as_draft: next(5) == 0 },
                         2 => Command::Update { id: id(number), expected_version: 1 + next(3), alert },
                         3 => Command::Import { id: id(number + 20), alert, line_hash: 0 },
@@ -81,6 +85,12 @@ fn random_batches(seed: u64) -> Vec<Batch> {
                             victim_index: 0,
                             field_categories: Vec::new(),
                         },
+                        10 => {
+                            let hit =
+                                pb::Hit { alert_id: id(number).to_string(), version_seen: 1, ..Default::default() };
+                            Command::ReportHit { id: id(200 + next(20) as u8), hit: hit.encode_to_vec() }
+                        }
+                        11 => Command::HitMessage { id: id(200 + next(20) as u8), message: Vec::new(), answers: true },
                         _ => Command::Due,
                     };
                     let caller = (command != Command::Due).then(|| bureau(authority));
@@ -170,7 +180,15 @@ fn when_every_alert_is_erased_nothing_hangs_on() {
         assert!(answers.iter().any(Result::is_ok), "{answers:?}");
     }
     assert_eq!(store.index_entries(), 0);
-    for family in [Family::Alerts, Family::Links, Family::History, Family::Expiry] {
+    for family in [
+        Family::Alerts,
+        Family::Links,
+        Family::History,
+        Family::Expiry,
+        Family::Number,
+        Family::Names,
+        Family::Catalogue,
+    ] {
         assert_eq!(store.view.entries(family).count(), 0, "{}", family.name());
     }
 }

@@ -4,13 +4,16 @@ use std::{collections::BTreeMap, ops::Range};
 
 use alert_core::{
     alert::{
-        Agreement, AlertId, Caller, Partition, Role, Viewer,
+        Agreement, Caller, Partition, Role, Viewer,
         rules::{attributes, lists},
         shown_action,
         time::field_ms,
     },
     pb,
-    state::{Hits, is_overdue, read_hit, read_late_changes, read_version, scan_hits},
+    state::{
+        catalogue::{HitEvent, scan_hit_events},
+        is_overdue, read_hit, read_late_changes, read_version,
+    },
 };
 
 use super::named_agreement;
@@ -42,8 +45,8 @@ impl Operate for pb::AgreementReportRequest {
         let late_changes = read_late_changes(&*reading.handle.view, &agreement.id, &span)?;
         let mut counter = Counter::new(api.clone(), reading.clone(), &agreement, span);
         // One state, counted in pieces so that other work runs in between.
-        while !counter.is_done {
-            counter = api.work(call, Class::Batch, move |gone: &Gone| counter.count(gone)).await?;
+        while let Some(from) = counter.next.take() {
+            counter = api.work(call, Class::Batch, move |gone: &Gone| counter.count(&from, gone)).await?;
         }
         let answer = Some(api.disclose(call, &reading, Vec::new()).await?);
         let actions = counter.actions.into_values().collect();
@@ -57,8 +60,8 @@ struct Counter {
     terms: Agreement,
     /// The part of the requested time range in which the agreement was valid.
     span: Range<u64>,
-    after: Option<AlertId>,
-    is_done: bool,
+    /// Where the count continues; `None` = it is complete.
+    next: Option<Vec<u8>>,
     report: pb::AgreementReport,
     actions: BTreeMap<String, pb::ActionCount>,
 }
@@ -78,27 +81,23 @@ impl Counter {
             reading,
             terms: Agreement::new(agreement),
             span: span.start.max(from_ms)..span.end.min(until_ms),
-            after: None,
-            is_done: false,
+            next: Some(Vec::new()),
             report: pb::AgreementReport::default(),
             actions: agreement.actions_expected.iter().map(agreed).collect(),
         }
     }
 
     /// Counts the next hits, for as long as one page may take.
-    fn count(mut self, gone: &Gone) -> ApiResult<Self> {
+    fn count(mut self, from: &[u8], gone: &Gone) -> ApiResult<Self> {
         let view = self.reading.handle.view.clone();
-        let (mut room, mut last) = (Room::new(usize::MAX, gone), None);
-        scan_hits(&*view, Hits::All, self.after, |id| -> ApiResult<bool> {
-            let hit = read_hit(&*view, id)?.unwrap_or_default();
-            if field_ms(&hit.reported_at).is_some_and(|at_ms| self.span.contains(&at_ms)) {
-                self.hit(&hit)?;
+        let mut room = Room::new(usize::MAX, gone);
+        self.next = scan_hit_events(&*view, &self.span.clone(), from, |event, id| -> ApiResult<bool> {
+            if event == HitEvent::Reported {
+                self.hit(&read_hit(&*view, id)?.unwrap_or_default())?;
             }
-            last = room.is_over().then_some(id);
-            Ok(last.is_none())
+            Ok(!room.is_over())
         })?;
         gone.check()?;
-        (self.after, self.is_done) = (last, last.is_none());
         Ok(self)
     }
 

@@ -3,11 +3,14 @@
 
 use alert_core::{
     alert::{
-        Sight,
+        AlertId, Sight,
         time::{add_months, field_ms, subtract_months},
     },
     pb,
-    state::family::{Due, Family, parse_due},
+    state::{
+        catalogue::scan_expiries,
+        family::{self, Due, parse_due},
+    },
 };
 use prost::Message;
 
@@ -65,16 +68,19 @@ impl Api {
         // A month more than any rule warns before: months differ in length.
         let latest_ms = before_ms.unwrap_or_else(|| add_months(reading.now_ms, reading.rules.warn_months_max() + 1));
         let (mut records, mut disclosed, mut room) = (Vec::new(), Vec::new(), Room::new(limit, gone));
-        let mut cursor = reading.handle.view.cursor(Family::Expiry);
-        cursor.seek(after.unwrap_or_default(), b"")?;
-        while let Some((key, _)) = cursor.entry() {
-            let (at_ms, due, id) = parse_due(key)?;
+        let labels =
+            self.labels(reading).select(&reading.handle.meta, |it| reading.viewer.sight(it) == Sight::Owner)?;
+        // A token of an earlier release may stand at another kind of due item.
+        let after = after.map(parse_due).transpose()?.map(|(at_ms, due, id)| match due {
+            Due::Expire => (at_ms, id),
+            _ => (at_ms, AlertId::from_bytes([if due < Due::Expire { 0 } else { u8::MAX }; 16])),
+        });
+        let mut last = None;
+        scan_expiries(&*reading.handle.view, &labels, after, |at_ms, id| -> ApiResult<bool> {
             if at_ms >= latest_ms {
-                break;
+                return Ok(false);
             }
-            if after != Some(key)
-                && due == Due::Expire
-                && let Some(seen) = self.find(reading, id)?
+            if let Some(seen) = self.find(reading, id)?
                 && seen.sight == Sight::Owner
                 && (before_ms.is_some() || is_warned(reading, &seen)?)
             {
@@ -83,12 +89,10 @@ impl Api {
                 disclosed.extend(given_record(id, &record));
                 records.push(record);
             }
-            if room.is_over() {
-                return Ok((records, disclosed, Some(key.to_vec())));
-            }
-            cursor.next()?;
-        }
-        Ok((records, disclosed, None))
+            last = room.is_over().then(|| family::due(at_ms, Due::Expire, id));
+            Ok(last.is_none())
+        })?;
+        Ok((records, disclosed, last))
     }
 }
 

@@ -3,9 +3,10 @@
 use std::collections::BTreeSet;
 
 use alert_core::{
-    alert::{Label, Sight, StoredAlert, Viewer, party::PartyKind, rules::lists, sections, spelling, time::field_ms},
+    alert::{Label, LabelId, Sight, Viewer, party::PartyKind, rules::lists, spelling},
     limits::SEARCH_BYTES_MAX,
     pb,
+    state::catalogue::Selection,
 };
 use prost::Message;
 
@@ -121,11 +122,9 @@ impl Filter {
             && (self.states.is_empty() || self.states.contains(&label.state))
     }
 
-    /// What the record says beyond its label.
-    pub fn takes_record(&self, stored: &StoredAlert) -> ApiResult<bool> {
-        let Some(before) = self.expires_before_ms else { return Ok(true) };
-        let lifecycle: pb::Lifecycle = stored.section(sections::LIFECYCLE)?;
-        Ok(field_ms(&lifecycle.expires_at).is_some_and(|expires| expires < before))
+    /// The alerts that it takes among those with these labels.
+    pub fn selection(&self, labels: Vec<LabelId>) -> Selection {
+        Selection::new(labels, self.expires_before_ms)
     }
 }
 

@@ -1,10 +1,9 @@
 //! Lists alerts in id order, one page at a time. Exports use the same scan.
 
-use std::collections::BTreeMap;
-
 use alert_core::{
-    alert::{AlertId, LabelId, Sight, StoredAlert},
+    alert::{AlertId, Sight},
     pb,
+    state::catalogue::scan_alerts,
 };
 use prost::Message;
 
@@ -14,7 +13,7 @@ use crate::api::{
     errors::ApiResult,
     pipeline::{
         read::Reading,
-        redact::{Seen, given_record, scan_alerts, size},
+        redact::{Seen, given_record, size},
         unary::{Api, Operate},
         worker::Gone,
     },
@@ -58,30 +57,17 @@ impl Api {
         gone: &Gone,
     ) -> ApiResult<Found> {
         let filter = filter.resolve(self, reading)?;
-        let labels = self.labels(reading);
-        let mut decided: BTreeMap<LabelId, Option<Sight>> = BTreeMap::new();
+        let labels = self
+            .labels(reading)
+            .select(&reading.handle.meta, |it| filter.takes(it) && reading.viewer.sight(it) != Sight::Hidden)?;
         let mut found = Found { records: Vec::new(), disclosed: Vec::new(), last: None };
         let mut room = Room::new(limit, gone);
-        scan_alerts(&*reading.handle.view, after, |id, value| {
-            let header = StoredAlert::decode_header(value)?;
-            let sight = match decided.get(&header.label) {
-                Some(sight) => *sight,
-                None => {
-                    let label = labels.get(header.label)?;
-                    let sight = Some(reading.viewer.sight(&label))
-                        .filter(|sight| *sight != Sight::Hidden && filter.takes(&label));
-                    decided.insert(header.label, sight);
-                    sight
-                }
-            };
-            if let Some(sight) = sight {
-                let seen = Seen { id, sight, stored: StoredAlert::decode(value)? };
-                if filter.takes_record(&seen.stored)? {
-                    let record = self.record(reading, &seen)?;
-                    room.take(size(&record));
-                    found.disclosed.extend(given_record(id, &record));
-                    found.records.push(record);
-                }
+        scan_alerts(&*reading.handle.view, &filter.selection(labels), after, |id, stored| -> ApiResult<bool> {
+            if let Some(stored) = stored {
+                let record = self.record(reading, &Seen { id, sight: self.sight(reading, &stored.header)?, stored })?;
+                room.take(size(&record));
+                found.disclosed.extend(given_record(id, &record));
+                found.records.push(record);
             }
             found.last = room.is_over().then_some(id);
             Ok(found.last.is_none())

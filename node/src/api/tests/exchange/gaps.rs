@@ -129,11 +129,37 @@ async fn a_gap_of_a_covert_list_reaches_only_the_feeds_that_may_see_the_list() {
     for (caller, sees) in [(nca(), true), (partner(), false), (caller(Role::SearchOpen, "met"), false)] {
         set(&world, nca(), "LIST", Gap::ENTRIES_REJECTED, false);
         let feed = watch_as(&world, caller.clone()).await.unwrap().into_inner();
-        set(&world, nca(), "LIST", Gap::ENTRIES_REJECTED, true);
+        let categories = [Some("discreet-check".into())].into();
+        world.run(nca(), Command::PutSourceGap { system: "LIST".into(), missing: 1, categories, replace: true });
         let errors = feed.take(4).filter_map(async |it| detail_of(&it.err()?));
         assert_eq!(errors.map(|it| it.retryable).collect::<Vec<_>>().await, sees.then_some(true).as_slice());
         assert_eq!(named(&watch_as(&world, caller).await.unwrap()).len(), usize::from(sees));
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_missing_entry_of_a_covert_list_is_a_gap_for_those_who_may_see_its_category() {
+    let world = States::new().gb;
+    listed(&world, 1, "discreet-check");
+    world.agree("fr-1");
+    for (category, replace, is_gap) in [
+        (Some("arrest"), true, true),
+        (Some("discreet-check"), false, true),
+        (Some("discreet-check"), true, false),
+        (None, true, true),
+    ] {
+        let categories = [category.map(str::to_owned)].into();
+        world.run(nca(), Command::PutSourceGap { system: "LIST".into(), missing: 1, categories, replace });
+        for caller in [partner(), caller(Role::SearchOpen, "met")] {
+            let response = watch_as(&world, caller).await.unwrap();
+            assert_eq!(named(&response).len(), usize::from(is_gap), "{category:?}");
+            assert!(!format!("{:?}", named(&response)).contains("LIST"));
+        }
+    }
+    set(&world, nca(), "LIST", Gap::ENTRIES_REJECTED, false);
+    assert!(named(&watch_as(&world, partner()).await.unwrap()).is_empty());
+    set(&world, nca(), "LIST", Gap::ENTRIES_REJECTED, true);
+    assert_eq!(named(&watch_as(&world, partner()).await.unwrap()).len(), 1, "no category was recorded");
 }
 
 #[tokio::test(start_paused = true)]

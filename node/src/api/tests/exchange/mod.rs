@@ -65,7 +65,7 @@ fn codes(list: &str, values: &[&str]) -> Vec<pb::Code> {
 }
 
 /// One unary call, with a complete context unless it has one. An error is its code.
-async fn call<M: Operate>(world: &World, caller: Caller, mut message: M) -> Result<M::Reply, String> {
+pub(super) async fn call<M: Operate>(world: &World, caller: Caller, mut message: M) -> Result<M::Reply, String> {
     let request_id = Some(pb::RequestId { session: world.api.new_id().as_bytes().to_vec(), sequence: 1 });
     let context = message.take_context().or(context()).unwrap();
     message.set_context(pb::CallContext { request_id, ..context });

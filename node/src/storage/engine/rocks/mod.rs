@@ -17,7 +17,7 @@ use std::{
     },
 };
 
-use parking_lot::Mutex;
+use parking_lot::{Mutex, RwLock};
 use rocksdb::{
     ColumnFamily, ColumnFamilyDescriptor, DB, ErrorKind, Options, WriteOptions, checkpoint::Checkpoint, properties,
 };
@@ -102,10 +102,8 @@ impl RocksEngines {
         let is_filtered =
             access == Access::ReadWrite && spec.families.iter().any(|family| family.prefix_length.is_some());
         let core = Arc::new(Core {
-            filter: PrefixFilter::new(
-                &spec.families,
-                if is_filtered { self.shared.settings.filter_bytes() } else { 0 },
-            ),
+            filter: RwLock::new(PrefixFilter::new(&spec.families, 0).into()),
+            next_filter: Mutex::default(),
             cache_bytes: (self.shared.settings.block_cache_bytes + self.shared.settings.write_buffer_bytes) as u64,
             idle_iterators: Mutex::default(),
             synced: synced.transpose()?,
@@ -147,7 +145,10 @@ impl Engines for RocksEngines {
 struct Core {
     cache_bytes: u64,
     pub db: DB,
-    pub filter: PrefixFilter,
+    /// Locked while a snapshot is taken, so that the snapshot's filter has all its keys.
+    filter: RwLock<Arc<PrefixFilter>>,
+    /// The filter that is being filled. Locked during each write.
+    next_filter: Mutex<Option<Arc<PrefixFilter>>>,
     /// The snapshots that have idle iterators. `None` until the upkeep thread is ready to drop them.
     idle_iterators: Mutex<Option<Vec<Weak<IdleIterators>>>>,
     name: &'static str,
@@ -244,10 +245,12 @@ impl Engine for RocksEngine {
         let core = self.writable()?;
         let families: Vec<_> = (0..core.families.len()).map(|index| core.family(index)).collect();
         let mut native = rocksdb::WriteBatch::with_capacity_bytes(batch.size_bytes());
+        let next_filter = core.next_filter.lock();
+        let filter = core.filter.read().clone();
         for change in &batch.changes {
             match change {
                 Change::Put(family, key, value) => {
-                    core.filter.add(*family, key);
+                    next_filter.iter().chain([&filter]).for_each(|filter| filter.add(*family, key));
                     native.put_cf(families[*family], key, value);
                 }
                 Change::Delete(family, key) => native.delete_cf(families[*family], key),
@@ -493,7 +496,7 @@ mod tests {
             "wal_bytes_per_sync=524288",
             "bytes_per_sync=524288",
             "max_manifest_file_size=4096",
-            "max_manifest_space_amp_pct=25",
+            "max_manifest_space_amp_pct=0",
         ] {
             assert!(options.contains(line), "{line}");
         }
@@ -501,18 +504,48 @@ mod tests {
             let options = family(&options, name);
             assert!(options.contains("compression=kLZ4Compression"), "{name}");
             // What searches read by the dozen is to be opened fast.
-            let at_the_bottom = if *tuning == Tuning::Index { "kLZ4Compression" } else { "kZSTD" };
+            let at_the_bottom =
+                if matches!(tuning, Tuning::Index | Tuning::Sorted) { "kLZ4Compression" } else { "kZSTD" };
             assert!(options.contains(&format!("bottommost_compression={at_the_bottom}")), "{name}");
             let is_kept_in_cache = options.contains("prepopulate_block_cache=kFlushAndCompaction");
             assert_eq!(is_kept_in_cache, *tuning == Tuning::Index, "{name}");
             // The other options of its tables stay.
-            assert_eq!(options.contains("block_size=8192"), *tuning == Tuning::Index, "{name}");
-            assert!(options.contains("cache_index_and_filter_blocks=true"), "{name}");
-            assert_eq!(options.contains("periodic_compaction_seconds=86400"), *personal_data, "{name}");
+            assert_eq!(options.contains("block_size=8192"), matches!(tuning, Tuning::Index | Tuning::Sorted), "{name}");
+            assert!(options.contains("cache_index_and_filter_blocks=false"), "{name}");
+
             assert_eq!(options.contains("ttl=86400"), *personal_data, "{name}");
             let extractor = prefix_length.map(|length| format!("prefix_extractor=rocksdb.FixedPrefix.{length}"));
             assert!(options.contains(extractor.as_deref().unwrap_or("prefix_extractor=nullptr")), "{name}");
         }
+    }
+
+    #[test]
+    fn a_deleted_value_leaves_the_disk_by_age_and_files_without_a_change_stay() {
+        let (root, family) =
+            (tempfile::tempdir().unwrap(), state::family_index(alert_core::state::family::Family::Alerts));
+        let engines = RocksEngines::new(RocksSettings { is_compressed: false, ..RocksSettings::default() });
+        let engine = engines.open_rocks(root.path(), &state::spec(), Access::ReadWrite).unwrap();
+        let (db, handle) = (&engine.core.db, engine.core.family(family));
+        let write = |change| {
+            engine.write(WriteBatch { changes: vec![change] }).unwrap();
+            db.flush_cf(handle).unwrap();
+        };
+        for key in [&b"kept"[..], b"secret-key"] {
+            write(Change::Put(family, key.into(), [key, b"'s value"].concat()));
+            engine.compact(family, Some(key), Some(key)).unwrap();
+        }
+        let kept =
+            || db.live_files().unwrap().into_iter().find(|it| it.end_key.as_deref() == Some(b"kept")).unwrap().name;
+        let (before, is_on_disk) = (kept(), || crate::storage::testing::holds_bytes(root.path(), b"secret-key"));
+        write(Change::Delete(family, b"secret-key".into()));
+        assert!(is_on_disk());
+        upkeep::tests::wait_until(|| {
+            db.set_options_cf(handle, &[("ttl", "1")]).unwrap();
+            // As the hourly tick does, this changes the manifest.
+            db.put(b"tick", b"").and_then(|()| db.flush()).unwrap();
+            !is_on_disk()
+        });
+        assert_eq!(kept(), before);
     }
 
     #[test]

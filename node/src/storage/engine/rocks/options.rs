@@ -1,24 +1,26 @@
 //! The options of RocksDB, each with its reason.
 
 use rocksdb::{
-    BlockBasedOptions, BlockBasedTablePinningTier, Cache, DBCompressionType, DBRecoveryMode, DataBlockIndexType, Env,
-    InfoLogger, LogLevel, Options, SliceTransform, WriteBufferManager,
+    BlockBasedOptions, Cache, DBCompressionType, DBRecoveryMode, DataBlockIndexType, Env, InfoLogger, LogLevel,
+    Options, SliceTransform, WriteBufferManager,
 };
 
 use crate::storage::engine::{Access, EngineSpec, FamilySpec, Recovery, Tuning};
 
 const MIB: usize = 1024 * 1024;
 
-/// How often families with personal data are rewritten: with log and checkpoints, what was erased is gone within days.
-const PERIODIC_COMPACTION_SECONDS: u64 = 24 * 60 * 60;
+/// A change of personal data reaches the last level after this time. With log and checkpoints, erased data is gone within
+/// days.
+const ERASURE_SECONDS: u64 = 24 * 60 * 60;
+/// A file with this many deletions among twice as many consecutive entries is compacted, because each scan skips them.
+const DELETIONS_IN_A_RUN: usize = 4096;
 /// Bytes after which a growing write-ahead log or table file is handed to the disk in the background, so that no
 /// large writeback piles up in front of the log's fsyncs.
 const BYTES_PER_SYNC: u64 = 512 * 1024;
 
-/// A manifest names the first and the last key of every table, and keys are made of numbers and names. It is written anew,
-/// without the tables that are gone, once it has grown by so much: with a store whose tables are rewritten daily that is
-/// daily, too. (RocksDB's own bounds are 1 GiB and six times.)
-const MANIFEST_GROWTH_PERCENT: u32 = 25;
+/// A manifest names the first and the last key of every table, and keys are made of numbers and names. It is rewritten at
+/// each change, without the tables that are gone.
+const MANIFEST_GROWTH_PERCENT: u32 = 0;
 /// Smaller than any manifest, so that the growth alone decides.
 const MANIFEST_BYTES_MIN: usize = 4096;
 
@@ -31,7 +33,7 @@ const KEPT_IN_CACHE: &str =
 /// What the machine grants to RocksDB, over all databases of the process.
 #[derive(Debug, Clone)]
 pub struct RocksSettings {
-    /// Cache of uncompressed blocks, indexes and filters.
+    /// Cache of uncompressed data blocks.
     pub block_cache_bytes: usize,
     /// Most memory for writes that are not in tables yet.
     pub write_buffer_bytes: usize,
@@ -61,13 +63,6 @@ impl Default for RocksSettings {
     }
 }
 
-impl RocksSettings {
-    /// Size of the prefix filter. It is taken out of the block cache.
-    pub(super) fn filter_bytes(&self) -> usize {
-        (self.block_cache_bytes / 16).min(64 * MIB)
-    }
-}
-
 /// No family may grow beyond this part of what is granted for writes that are not in tables yet.
 const FAMILIES_SHARE: usize = 8;
 
@@ -89,7 +84,7 @@ impl Shared {
         let mut env = Env::new().expect("the default environment always exists");
         env.set_high_priority_background_threads(threads);
         env.set_low_priority_background_threads(threads);
-        let cache = Cache::new_lru_cache(settings.block_cache_bytes - settings.filter_bytes());
+        let cache = Cache::new_lru_cache(settings.block_cache_bytes);
         let buffers = WriteBufferManager::new_write_buffer_manager(settings.write_buffer_bytes, false);
         Self { settings, cache, buffers }
     }
@@ -158,6 +153,7 @@ pub(super) fn database(spec: &EngineSpec, access: Access, shared: &Shared) -> Op
     options.set_max_log_file_size(8 * MIB);
     options.set_stats_dump_period_sec(0);
     options.set_stats_persist_period_sec(0);
+
     options
 }
 
@@ -173,12 +169,15 @@ pub(super) fn family(spec: &FamilySpec, access: Access, shared: &Shared) -> Opti
     let mut options = Options::default();
     let mut table = BlockBasedOptions::default();
     table.set_block_cache(&shared.cache);
-    table.set_cache_index_and_filter_blocks(true);
+    // The filters of a large store exceed the cache, and each lookup would then read megabytes.
+    table.set_cache_index_and_filter_blocks(access == Access::ReadOnly);
     table.set_cache_index_and_filter_blocks_with_high_priority(true);
     table.set_pin_l0_filter_and_index_blocks_in_cache(true);
     table.set_format_version(6);
 
     options.set_level_compaction_dynamic_level_bytes(true);
+    // Hashed keys make each compaction of level 0 rewrite all of the next level, so that is kept about as small.
+    options.set_max_bytes_for_level_base(64 * MIB as u64);
     options.set_disable_auto_compactions(!shared.settings.is_merged);
     let compressed = |kind| if shared.settings.is_compressed { kind } else { DBCompressionType::None };
     options.set_compression_type(compressed(DBCompressionType::Lz4));
@@ -188,19 +187,20 @@ pub(super) fn family(spec: &FamilySpec, access: Access, shared: &Shared) -> Opti
     let write_buffer = (shared.settings.write_buffer_bytes / FAMILIES_SHARE).clamp(MIB, 32 * MIB);
     options.set_write_buffer_size(write_buffer);
     if spec.personal_data {
-        options.set_periodic_compaction_seconds(PERIODIC_COMPACTION_SECONDS);
-        // Rewriting alone takes a deletion one level down a day. This takes it to what it deletes.
-        options.set_ttl(PERIODIC_COMPACTION_SECONDS);
+        // A file of the last level is rewritten only if a change overlaps it.
+        options.set_ttl(ERASURE_SECONDS);
     }
 
     match spec.tuning {
         Tuning::Log => {
+            options.set_periodic_compaction_seconds(ERASURE_SECONDS);
             // Keys only grow, so files never overlap and compaction only renames them.
             options.set_bottommost_compression_type(compressed(DBCompressionType::Lz4));
             table.set_block_size(64 * 1024);
         }
         Tuning::Records => {
             table.set_block_size(16 * 1024);
+            options = with(options, "bottommost_compression_opts={level=1;enabled=true}");
             // A record is found in its block by a hash: going past each one before it would miss the processor's cache.
             table.set_block_restart_interval(1);
             table.set_data_block_index_type(DataBlockIndexType::BinaryAndHash);
@@ -215,13 +215,16 @@ pub(super) fn family(spec: &FamilySpec, access: Access, shared: &Shared) -> Opti
             table.set_bloom_filter(10.0, false);
             table.set_whole_key_filtering(false);
             table.set_optimize_filters_for_memory(true);
-            // A search looks into dozens of lists. Where a table's filter and index lie need not be looked up each time.
-            table.set_unpartitioned_pinning_tier(BlockBasedTablePinningTier::All);
-            // Each table that was flushed and not merged yet is one more place to look, for every list.
-            options.set_level_zero_file_num_compaction_trigger(2);
+
             options.set_memtable_prefix_bloom_ratio(0.02);
             // Hashes and ids leave little to compress, and each search reads dozens of blocks.
             options.set_bottommost_compression_type(compressed(DBCompressionType::Lz4));
+        }
+        Tuning::Sorted => {
+            table.set_block_size(8 * 1024);
+            options.set_write_buffer_size(write_buffer.min(16 * MIB));
+            options.set_bottommost_compression_type(compressed(DBCompressionType::Lz4));
+            options.add_compact_on_deletion_collector_factory(2 * DELETIONS_IN_A_RUN, DELETIONS_IN_A_RUN, 0.0);
         }
         Tuning::Small => {
             table.set_block_size(4 * 1024);
@@ -235,5 +238,6 @@ pub(super) fn family(spec: &FamilySpec, access: Access, shared: &Shared) -> Opti
     if spec.tuning == Tuning::Index && access == Access::ReadWrite {
         options = with(options, KEPT_IN_CACHE);
     }
+
     options
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use parking_lot::Mutex;
 use rocksdb::{DB, DBRawIterator, ReadOptions, Snapshot};
 
-use super::Core;
+use super::{Core, PrefixFilter};
 use crate::storage::engine::{EngineCursor, EngineError, EngineSnapshot, FamilyIndex};
 
 /// Prefix iterators of one snapshot that no cursor uses. Creating one costs several seeks.
@@ -14,6 +14,7 @@ pub(super) type IdleIterators = Mutex<Vec<(FamilyIndex, DBRawIterator<'static>)>
 /// A snapshot that owns its database. Fields are dropped in order: the snapshot before what it points into.
 pub(super) struct RocksSnapshot {
     idle: Arc<IdleIterators>,
+    filter: Arc<PrefixFilter>,
     options: ReadOptions,
     snapshot: Snapshot<'static>,
     db: &'static DB,
@@ -27,10 +28,13 @@ impl RocksSnapshot {
         // iterators with their borrow of `self`.
         #[allow(unsafe_code)]
         let db: &'static DB = unsafe { &*std::ptr::from_ref(&core.db) };
-        let snapshot = db.snapshot();
+        let (snapshot, filter) = {
+            let filter = core.filter.read();
+            (db.snapshot(), filter.clone())
+        };
         let mut options = ReadOptions::default();
         options.set_snapshot(&snapshot);
-        Self { idle: Arc::default(), options, snapshot, db, core }
+        Self { idle: Arc::default(), filter, options, snapshot, db, core }
     }
 
     /// An iterator at the first key of a whole family.
@@ -78,7 +82,7 @@ impl Drop for RocksSnapshot {
 
 impl EngineSnapshot for RocksSnapshot {
     fn get(&self, family: FamilyIndex, key: &[u8]) -> Result<Option<Vec<u8>>, EngineError> {
-        if self.core.filter.excludes(family, key) {
+        if self.filter.excludes(family, key) {
             return Ok(None);
         }
         let found = self.db.get_pinned_cf_opt(self.core.family(family), key, &self.options);
@@ -86,7 +90,7 @@ impl EngineSnapshot for RocksSnapshot {
     }
 
     fn may_contain(&self, family: FamilyIndex, key: &[u8]) -> Result<bool, EngineError> {
-        let is_excluded = self.core.filter.excludes(family, key);
+        let is_excluded = self.filter.excludes(family, key);
         Ok(!is_excluded && self.db.key_may_exist_cf_opt(self.core.family(family), key, &self.options))
     }
 
@@ -156,7 +160,7 @@ impl Drop for RocksCursor<'_> {
 impl EngineCursor for RocksCursor<'_> {
     fn seek(&mut self, key: &[u8], prefix: &[u8]) -> Result<(), EngineError> {
         debug_assert!(key.starts_with(prefix), "the prefix of a seek is a prefix of its key");
-        if self.snapshot.core.filter.excludes(self.family, prefix) {
+        if self.snapshot.filter.excludes(self.family, prefix) {
             self.valid = false;
             return Ok(());
         }

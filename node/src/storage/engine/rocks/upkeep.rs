@@ -1,5 +1,5 @@
-//! Background work that keeps index seeks cheap. After opening, one scan fills the prefix filter and the block cache.
-//! From then on, large memtables are flushed when writes pause, because an SST file is faster to seek.
+//! Background work that keeps index seeks cheap. After opening, and whenever the prefix filter is full, a scan fills a new
+//! filter and the block cache. Large memtables are flushed when writes pause, because an SST file is faster to seek.
 
 use std::{
     sync::{
@@ -16,7 +16,7 @@ use std::{
 
 use rocksdb::{FlushOptions, properties};
 
-use super::{Core, snapshot::RocksSnapshot};
+use super::{Core, PrefixFilter, snapshot::RocksSnapshot};
 use crate::storage::engine::{FamilyIndex, Tuning};
 
 const POLL_INTERVAL: Duration = Duration::from_secs(2);
@@ -46,14 +46,26 @@ impl Upkeep {
         // Small ones first: the most families then fit.
         indexes.sort_by_cached_key(|family| core.property(*family, properties::ESTIMATE_NUM_KEYS));
         let (stop, stopped) = mpsc::channel();
-        let (opened, core) = (RocksSnapshot::new(core.clone()), core.clone());
+        // Snapshots get the first filter at once. It excludes nothing until it is complete.
+        let ((filter, opened), core) = (begin_filter(core, &indexes, 0), core.clone());
+        *core.filter.write() = filter.clone();
         let work = move || {
-            warm_up(&core, opened, &indexes, cache_bytes as u64, &stopped);
+            let fill = |filter: Arc<PrefixFilter>, snapshot| {
+                warm_up(&core, &filter, snapshot, &indexes, cache_bytes as u64, &stopped);
+                let mut next = core.next_filter.lock();
+                (*core.filter.write(), *next) = (filter.clone(), None);
+                filter.prefixes()
+            };
+            let mut prefixes = fill(filter, opened);
             let mut entries = vec![0; indexes.len()];
             core.drop_idle_iterators();
             while stopped.recv_timeout(POLL_INTERVAL) == Err(RecvTimeoutError::Timeout) {
                 indexes.iter().zip(&mut entries).for_each(|(family, before)| flush_if_idle(&core, *family, before));
                 core.drop_idle_iterators();
+                if core.filter.read().is_full() {
+                    let (filter, snapshot) = begin_filter(&core, &indexes, prefixes);
+                    prefixes = fill(filter, snapshot);
+                }
             }
         };
         let thread = thread::Builder::new().name("alert-upkeep".into()).spawn(work);
@@ -71,9 +83,19 @@ impl Drop for Upkeep {
     }
 }
 
-/// Scans each index that fits in the filter or in half of the cache. `opened` has the keys of all earlier runs.
+/// A new filter that gets all later keys, and a snapshot with all earlier ones. RocksDB's estimate of their number can be
+/// too low after deletions, so the filter has room for `keys_min` at least.
+fn begin_filter(core: &Arc<Core>, indexes: &[FamilyIndex], keys_min: u64) -> (Arc<PrefixFilter>, RocksSnapshot) {
+    let keys: u64 = indexes.iter().map(|family| core.property(*family, properties::ESTIMATE_NUM_KEYS)).sum();
+    let filter = Arc::new(PrefixFilter::for_keys(&core.families, keys.max(keys_min)));
+    *core.next_filter.lock() = Some(filter.clone());
+    (filter, RocksSnapshot::new(core.clone()))
+}
+
+/// Scans each index into the filter, and into the cache if it fits in half of that.
 fn warm_up(
     core: &Core,
+    filter: &PrefixFilter,
     opened: RocksSnapshot,
     indexes: &[FamilyIndex],
     cache_bytes: u64,
@@ -84,20 +106,18 @@ fn warm_up(
         keys += core.property(family, properties::ESTIMATE_NUM_KEYS);
         bytes += core.property(family, properties::LIVE_SST_FILES_SIZE);
         let fills_cache = bytes <= cache_bytes / 2;
-        if keys > core.filter.capacity_keys() && !fills_cache {
-            return;
-        }
+
         let mut scan = opened.scan(family, fills_cache);
         for scanned in 0.. {
             if scanned % KEYS_PER_CHECK == 0 && stopped.try_recv() != Err(TryRecvError::Empty) {
                 return;
             }
             let Some(key) = scan.key() else { break };
-            core.filter.add(family, key);
+            filter.add(family, key);
             scan.next();
         }
         match scan.status() {
-            Ok(()) => core.filter.complete(family),
+            Ok(()) => filter.complete(family),
             // Searches then seek every list, and report the error if they meet it.
             Err(error) => tracing::warn!(%error, index = core.families[family].name, "failed to scan an index"),
         }
@@ -124,7 +144,7 @@ fn flush_if_idle(core: &Core, family: FamilyIndex, before: &mut u64) {
 }
 
 #[cfg(test)]
-mod tests {
+pub(super) mod tests {
     use std::time::Instant;
 
     use super::{
@@ -150,7 +170,7 @@ mod tests {
         engine.write(batch).unwrap();
     }
 
-    fn wait_until(condition: impl Fn() -> bool) {
+    pub fn wait_until(condition: impl Fn() -> bool) {
         let began = Instant::now();
         while !condition() {
             assert!(began.elapsed() < Duration::from_secs(120), "the condition never held");
@@ -169,7 +189,7 @@ mod tests {
         batch.delete_range(0, 0_u32.to_be_bytes(), 5000_u32.to_be_bytes());
         engine.write(batch).unwrap();
         put(&engine, 10_000..12_000);
-        wait_until(|| (20_000..20_010_u32).any(|list| engine.core.filter.excludes(0, &list.to_be_bytes())));
+        wait_until(|| (20_000..20_010_u32).any(|list| engine.core.filter.read().excludes(0, &list.to_be_bytes())));
         for (snapshot, expected) in [(old, 0..10_000), (engine.snapshot().unwrap(), 5000..12_000)] {
             // A cursor for each seek, so that they pass their iterator on.
             let has = |list: &u32| {
@@ -180,6 +200,25 @@ mod tests {
             };
             assert!((0..15_000).filter(has).eq(expected));
         }
+    }
+
+    #[test]
+    fn a_full_filter_grows_during_writes_and_loses_no_key() {
+        let root = tempfile::tempdir().unwrap();
+        let engine =
+            RocksEngines::new(RocksSettings::default()).open_rocks(root.path(), &spec(), Access::ReadWrite).unwrap();
+        put(&engine, 0..100_000);
+        let (old, end) = (engine.snapshot().unwrap(), std::cell::Cell::new(100_000_u32));
+        engine
+            .write(WriteBatch { changes: vec![crate::storage::engine::Change::Delete(0, b"\0\0\0\0entry".into())] })
+            .unwrap();
+        let is_excluded = |list: &u32| engine.core.filter.read().excludes(0, &list.to_be_bytes());
+        wait_until(|| {
+            put(&engine, end.replace(end.get() + 10)..end.get());
+            (u32::MAX - 1000..u32::MAX).filter(is_excluded).count() > 950
+        });
+        assert_eq!((1..end.get()).filter(is_excluded).count(), 0);
+        assert!(old.get(0, b"\0\0\0\0entry").unwrap().is_some());
     }
 
     #[test]
