@@ -62,6 +62,7 @@ help:
 	@echo "make kubernetes-test  install the Helm chart on a local control plane, and drill its pods as containers"
 	@echo "make rules-test    make each Prometheus alert rule fire"
 	@echo "make bench         searches and writes beside etcd and PostgreSQL, and on 1 to 3 replicas (about 10 minutes)"
+	@echo "make national      load a national store, and drill it under load (ONE_NODE=, THREE_NODES=, NATIONAL_DATA=)"
 	@echo "make sim           simulate $(SEEDS) clusters from seed $(FIRST) on (SEEDS=, FIRST=)"
 	@echo "make mutants       inject each mutant, and count the seeds until the simulator detects it"
 	@echo "make quality       recall and false positives, with FEBRL's data sets and baselines (QUALITY_PERSONS=)"
@@ -104,6 +105,18 @@ bench:
 	$(CARGO) build --release --workspace --locked --bin alertd --bin alert-bench
 	"$(CARGO_TARGET_DIR)/release/alert-bench" compare --against reads,writes,persons,border,replicas --readers 256 \
 		--clients 1,256 --rounds 5 --seconds 3
+
+# Hours, and about 100 GB. A second run continues the first. Delete NATIONAL_DATA afterwards.
+NATIONAL_DATA ?= $(CARGO_TARGET_DIR)/national
+ONE_NODE ?= 2000000+90000000
+THREE_NODES ?= 2000000+18000000
+
+.PHONY: national
+national: deps
+	$(CARGO) build --release --workspace --locked --bin alertd --bin alertctl --bin alert-bench
+	$(if $(ONE_NODE),"$(CARGO_TARGET_DIR)/release/alert-bench" national --data "$(NATIONAL_DATA)" --stored $(ONE_NODE))
+	$(if $(THREE_NODES),"$(CARGO_TARGET_DIR)/release/alert-bench" national --data "$(NATIONAL_DATA)" \
+		--stored $(THREE_NODES) --nodes 3)
 
 # Packages and the in-process search figures never use a prebuilt RocksDB.
 dist speed: export ROCKSDB_COMPILE = 1

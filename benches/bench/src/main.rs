@@ -10,6 +10,7 @@ use alert_bench::{
         audit, counters, exchange, failover,
         grow::{self, GrowOptions},
         load::{self, Level, LoadOptions, Mix},
+        national,
         searches::{self, SearchesOptions},
         slow,
     },
@@ -19,6 +20,11 @@ use alert_bench::{
 };
 use alert_synth::kinds::Stored;
 use clap::{Args, Parser, Subcommand};
+
+/// The load generator shares the cores with the nodes. The C allocator would take a tenth of them in an import.
+#[cfg(not(debug_assertions))]
+#[global_allocator]
+static MEMORY: tikv_jemallocator::Jemalloc = tikv_jemallocator::Jemalloc;
 
 /// Measures the alert store. Each command prints a table and writes NAME.json and NAME.html.
 #[derive(Parser)]
@@ -145,6 +151,8 @@ enum Command {
         #[arg(long, default_value_t = 17)]
         persons_per_hundred: u64,
     },
+    /// Loads a store of national size, and runs everyday work and failures on it under load. It can resume.
+    National(national::Options),
     /// Counts fsyncs, ReadIndex requests, allocations and bytes per operation.
     Counters,
     /// Counts the instructions and allocations of the hot paths.
@@ -190,6 +198,7 @@ async fn main() -> anyhow::Result<()> {
         Command::Grow { sizes, persons_per_hundred } => {
             grow::run(&data, &GrowOptions { sizes, persons_per_hundred, time }).await?
         }
+        Command::National(options) => national::run(&data, &options, time).await?,
         Command::Counters => counters::counters(&data, time).await?,
         Command::Instructions { check } => counters::instructions(check)?,
     };

@@ -67,7 +67,10 @@ impl Target {
             let own = tempfile::Builder::new().prefix("alertstore-").tempdir_in(parent)?.keep();
             builder = builder.directory(own);
         }
-        let cluster = builder.start().await?;
+        Self::of(builder.start().await?)
+    }
+
+    pub(crate) fn of(cluster: LocalCluster) -> anyhow::Result<Self> {
         let addresses = cluster.nodes().iter().map(|node| node.client_address()).collect::<Result<_, _>>()?;
         let configs = cluster.directory().to_owned();
         Ok(Self { cluster: Some(cluster), configs, addresses })
@@ -216,7 +219,7 @@ impl Target {
         let request = pb::PutAgreementRequest { agreement: Some(agreement(id)), ..Default::default() };
         match policy.put_agreement(request).await {
             // It was put by an earlier run.
-            Err(error) if error.code == "VERSION_CONFLICT" => Ok(()),
+            Err(error) if ["VERSION_CONFLICT", "ALREADY_EXISTS"].contains(&&*error.code) => Ok(()),
             other => other.map(drop).context("putting the partner's agreement"),
         }
     }

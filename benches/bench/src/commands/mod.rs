@@ -6,5 +6,6 @@ pub mod exchange;
 pub mod failover;
 pub mod grow;
 pub mod load;
+pub mod national;
 pub mod searches;
 pub mod slow;

@@ -109,7 +109,7 @@ impl Outcome {
         }
     }
 
-    fn add(&mut self, other: Self) {
+    pub(crate) fn add(&mut self, other: Self) {
         fn merge<K: Ord>(into: &mut BTreeMap<K, Histogram<u64>>, from: BTreeMap<K, Histogram<u64>>) {
             for (key, histogram) in from {
                 into.entry(key).or_insert_with(self::histogram).add(histogram).expect("all have the same bounds");

@@ -1,6 +1,13 @@
 //! Configures and builds a local cluster.
 
-use std::{collections::BTreeMap, env, net::IpAddr, path::PathBuf, sync::Mutex, time::Duration};
+use std::{
+    collections::BTreeMap,
+    env,
+    net::IpAddr,
+    path::{Path, PathBuf},
+    sync::Mutex,
+    time::Duration,
+};
 
 use alert_cluster_config::{
     NodeConfig,
@@ -49,6 +56,7 @@ pub struct ClusterBuilder {
     change: Option<Change>,
     ready_limit: Duration,
     keep: Keep,
+    is_resumable: bool,
 }
 
 impl Default for ClusterBuilder {
@@ -66,6 +74,7 @@ impl Default for ClusterBuilder {
             // The harness polls /readyz, which a node would take for a load balancer.
             environment: vec![("ALERTD_DRAIN_S".into(), "0".into())],
             change: None,
+            is_resumable: false,
             ready_limit: READY_LIMIT,
             keep: if kept { Keep::Files } else { Keep::Nothing },
         }
@@ -146,6 +155,11 @@ impl ClusterBuilder {
         self
     }
 
+    /// Keeps the files, and reuses the data and ports of an earlier cluster in `directory`.
+    pub fn resumable(self, directory: &Path) -> Self {
+        Self { is_resumable: true, ..self.directory(directory).keep(Keep::Files) }
+    }
+
     /// Writes everything; nothing is started.
     pub fn write(self) -> anyhow::Result<LocalCluster> {
         let binaries = self.binaries.map_or_else(Binaries::find, Ok)?;
@@ -156,7 +170,7 @@ impl ClusterBuilder {
         for address in &addresses {
             check_address(*address)?;
         }
-        let ports = PortBlock::take(&addresses)?;
+
         let directory = match self.directory {
             Some(path) => std::path::absolute(path)?,
             // Its name only: the cluster removes it, if it is to be removed.
@@ -165,6 +179,11 @@ impl ClusterBuilder {
         let keeper = if self.keep == Keep::Nothing { Some(Keeper::of(&directory)?) } else { None };
         let logs = directory.join("logs");
         std::fs::create_dir_all(&logs).with_context(|| logs.display().to_string())?;
+        let ports = if self.is_resumable {
+            PortBlock::take_again(&addresses, &directory.join("first-port"))?
+        } else {
+            PortBlock::take(&addresses)?
+        };
         let plan = DevCluster {
             partners: self.partners,
             http: self.http,

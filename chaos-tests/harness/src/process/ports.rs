@@ -4,7 +4,10 @@
 //! blocks of ports below the ephemeral range. A process reserves a block by listening on its last port. The reservation
 //! ends with the process and leaves no file behind.
 
-use std::net::{IpAddr, Ipv4Addr, TcpListener};
+use std::{
+    net::{IpAddr, Ipv4Addr, TcpListener},
+    path::Path,
+};
 
 use anyhow::{Context, bail};
 
@@ -39,6 +42,18 @@ impl PortBlock {
             }
         }
         bail!("all {BLOCKS} blocks of ports from {FIRST} on are taken")
+    }
+
+    /// Takes the block that `file` names, or else any block, and names it there.
+    pub fn take_again(addresses: &[IpAddr], file: &Path) -> anyhow::Result<Self> {
+        let Ok(text) = std::fs::read_to_string(file) else {
+            let block = Self::take(addresses)?;
+            std::fs::write(file, block.first.to_string())?;
+            return Ok(block);
+        };
+        let first: u16 = text.parse().with_context(|| file.display().to_string())?;
+        let holder = TcpListener::bind((Ipv4Addr::LOCALHOST, first + BLOCK - 1));
+        Ok(Self { first, _holder: holder.with_context(|| format!("another cluster uses the ports from {first} on"))? })
     }
 }
 
