@@ -14,8 +14,7 @@ use clap::{CommandFactory, Parser, Subcommand, error::ErrorKind};
 /// Development builds do without it, so that `.ci/cargo` need not compile it.
 #[cfg(not(debug_assertions))]
 #[global_allocator]
-static MEMORY: alert_node::ops::huge_pages::HugePages<tikv_jemallocator::Jemalloc> =
-    alert_node::ops::huge_pages::HugePages(tikv_jemallocator::Jemalloc);
+static MEMORY: tikv_jemallocator::Jemalloc = tikv_jemallocator::Jemalloc;
 
 /// Runs before `main` and before the initialisers of shared libraries, with the GNU C library.
 #[allow(unsafe_code, reason = "the loader calls the functions in this section")]

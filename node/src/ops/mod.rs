@@ -1,8 +1,6 @@
 //! Observability: logs, metrics, liveness and readiness. None of them contains personal data.
 //! Also the process's signals and resource limits.
 
-#[doc(hidden)]
-pub mod huge_pages;
 mod logging;
 pub mod metric;
 #[cfg(feature = "rocksdb")]
