@@ -240,7 +240,11 @@ fn grade(text: &str, candidate: &pb::Candidate) -> Option<Grade> {
             Some(Grade::Strong)
         }
         // Across scripts, the same name seldom has the same letters.
-        () if is_latin(text) != is_latin(&candidate.title) && same().count() > 1 => Some(Grade::Possible),
+        () if is_latin(text) != is_latin(&candidate.title)
+            && same().count() >= candidate.title.split(' ').count().max(2) =>
+        {
+            Some(Grade::Possible)
+        }
         () => is_whole.then_some(Grade::Possible),
     }
 }
