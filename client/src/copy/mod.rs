@@ -225,8 +225,8 @@ impl<S: Storage> NationalCopy<S> {
         Ok(None)
     }
 
-    /// Applies the feed within the open transaction, because a resumed export may hold alerts that ended long ago. Returns
-    /// the time until which the copy is complete, or `None` if the feed demands a new export.
+    /// Applies the feed within the open transaction, because a resumed export may hold alerts that ended long ago.
+    /// Returns the time until which the copy is complete, or `None` if the feed demands a new export.
     async fn replay(&mut self, client: &AlertClient, status: &mut Status) -> Step<Option<Timestamp>, S> {
         let mut feed = client.watch(pb::WatchRequest { cursor: status.cursor.clone(), ..Default::default() });
         while let Some(message) = feed.next().await.transpose()? {

@@ -66,7 +66,8 @@ impl Storage {
         if directory.identity().layout_version < release.layout()
             && let Some(path) = checkpoint::in_use(&*host.files, &state)?
         {
-            // Until the layout is raised, the earlier release can still run here. Opening for writing reports other errors.
+            // Until the layout is raised, the earlier release can still run here. Opening for writing reports other
+            // errors.
             let database = Database::open(&**engines, &path, Access::ReadOnly, release);
             if let Err(error @ StateError::Memory { .. }) =
                 database.and_then(|it| require_memory_to_migrate(&it, memory_bytes_max()))

@@ -35,8 +35,8 @@ impl Notes {
     }
 }
 
-/// Removes the formatting codes of a header or footer: a font, a colour, a size, or one letter. A page number also takes
-/// the word before it, as in "Page &P of &N".
+/// Removes the formatting codes of a header or footer: a font, a colour, a size, or one letter. A page number also
+/// takes the word before it, as in "Page &P of &N".
 fn without_codes(text: &str) -> String {
     let mut parts = text.split('&');
     let mut words = Vec::from_iter(parts.next().into_iter().flat_map(str::split_whitespace));

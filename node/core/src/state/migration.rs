@@ -102,7 +102,8 @@ fn rebuild_index(view: &dyn View, normalisers: Normalisers, resume: Option<&[u8]
     Ok(MigrationStep { clear, writes: state.into_writes(), resume: next.map(|next| codec::encode(&next)) })
 }
 
-/// Estimates the number and the bytes of the entries that a rebuild puts into column family `names`. Works on any layout.
+/// Estimates the number and the bytes of the entries that a rebuild puts into column family `names`. Works on any
+/// layout.
 pub fn estimate_name_entries(view: &dyn View) -> Result<(u64, u64), ViewError> {
     /// A prime, so that a regular order of persons and objects does not bias the sample.
     const SAMPLE_EVERY: u64 = 61;

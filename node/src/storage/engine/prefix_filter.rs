@@ -1,8 +1,8 @@
 //! An in-memory Bloom filter of the key prefixes in a database. It answers a seek into an empty posting list with one
 //! memory access, where RocksDB would ask the memtable and each level.
 //!
-//! Prefixes are only added, so a filter holds for every later snapshot. A full filter is replaced by a larger one, which
-//! also lacks the deleted prefixes.
+//! Prefixes are only added, so a filter holds for every later snapshot. A full filter is replaced by a larger one,
+//! which also lacks the deleted prefixes.
 
 use std::{
     hash::BuildHasher,

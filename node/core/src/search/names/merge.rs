@@ -95,8 +95,8 @@ impl NameIndex {
         merges
     }
 
-    /// The earlier names of a changed or ended alert are held with its history. They may stay until the alert has no entry,
-    /// or has become covert.
+    /// The earlier names of a changed or ended alert are held with its history. They may stay until the alert has no
+    /// entry, or has become covert.
     fn is_stale(&self, head: Head, layer: &Layer) -> bool {
         let is_gone = |at: usize| {
             let has = |other: &Layer| {

@@ -104,8 +104,8 @@ impl Selection {
     }
 }
 
-/// Visits the selected alerts after `after` in id order, until `visit` returns false. It may also get `None` for an alert
-/// that has a selected label but expires too late. It never learns of other labels.
+/// Visits the selected alerts after `after` in id order, until `visit` returns false. It may also get `None` for an
+/// alert that has a selected label but expires too late. It never learns of other labels.
 pub fn scan_alerts<E: From<ViewError>>(
     view: &dyn View,
     selection: &Selection,

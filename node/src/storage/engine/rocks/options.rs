@@ -9,8 +9,8 @@ use crate::storage::engine::{Access, EngineSpec, FamilySpec, Recovery, Tuning};
 
 const MIB: usize = 1024 * 1024;
 
-/// A change of personal data reaches the last level after this time. With log and checkpoints, erased data is gone within
-/// days.
+/// A change of personal data reaches the last level after this time. With log and checkpoints, erased data is gone
+/// within days.
 const ERASURE_SECONDS: u64 = 24 * 60 * 60;
 /// A file with this many deletions among twice as many consecutive entries is compacted, because each scan skips them.
 const DELETIONS_IN_A_RUN: usize = 4096;
@@ -18,8 +18,8 @@ const DELETIONS_IN_A_RUN: usize = 4096;
 /// large writeback piles up in front of the log's fsyncs.
 const BYTES_PER_SYNC: u64 = 512 * 1024;
 
-/// A manifest names the first and the last key of every table, and keys are made of numbers and names. It is rewritten at
-/// each change, without the tables that are gone.
+/// A manifest names the first and the last key of every table, and keys are made of numbers and names. It is rewritten
+/// at each change, without the tables that are gone.
 const MANIFEST_GROWTH_PERCENT: u32 = 0;
 /// Smaller than any manifest, so that the growth alone decides.
 const MANIFEST_BYTES_MIN: usize = 4096;

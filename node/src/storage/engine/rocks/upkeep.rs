@@ -1,5 +1,6 @@
-//! Background work that keeps index seeks cheap. After opening, and whenever the prefix filter is full, a scan fills a new
-//! filter and the block cache. Large memtables are flushed when writes pause, because an SST file is faster to seek.
+//! Background work that keeps index seeks cheap. After opening, and whenever the prefix filter is full, a scan fills a
+//! new filter and the block cache. Large memtables are flushed when writes pause, because an SST file is faster to
+//! seek.
 
 use std::{
     sync::{
@@ -83,8 +84,8 @@ impl Drop for Upkeep {
     }
 }
 
-/// A new filter that gets all later keys, and a snapshot with all earlier ones. RocksDB's estimate of their number can be
-/// too low after deletions, so the filter has room for `keys_min` at least.
+/// A new filter that gets all later keys, and a snapshot with all earlier ones. RocksDB's estimate of their number can
+/// be too low after deletions, so the filter has room for `keys_min` at least.
 fn begin_filter(core: &Arc<Core>, indexes: &[FamilyIndex], keys_min: u64) -> (Arc<PrefixFilter>, RocksSnapshot) {
     let keys: u64 = indexes.iter().map(|family| core.property(*family, properties::ESTIMATE_NUM_KEYS)).sum();
     let filter = Arc::new(PrefixFilter::for_keys(&core.families, keys.max(keys_min)));
