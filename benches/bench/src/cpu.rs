@@ -37,6 +37,13 @@ pub fn resident_bytes(pids: &[u32]) -> u64 {
     pids.iter().filter_map(of).sum::<u64>() * 4096
 }
 
+/// The highest resident memory of a process since its start, in bytes.
+pub fn peak_bytes(pid: u32) -> Option<u64> {
+    let status = fs::read_to_string(format!("/proc/{pid}/status")).ok()?;
+    let kib = status.lines().find_map(|line| line.strip_prefix("VmHWM:")?.split_whitespace().next())?;
+    Some(kib.parse::<u64>().ok()? * 1024)
+}
+
 /// Bytes that processes have had written to disk.
 pub fn written_bytes(pids: &[u32]) -> u64 {
     let of = |pid: &u32| {

@@ -1,7 +1,6 @@
 //! Sealing and `alertctl audit` on one node with a long log.
 
 use std::{
-    fs,
     path::{Path, PathBuf},
     process::Command,
     time::{Duration, Instant},
@@ -56,12 +55,6 @@ fn query(cluster: &LocalCluster, words: &[&str], expected: u64) -> anyhow::Resul
     Ok(took.as_secs_f64() * 1e3)
 }
 
-fn peak_megabytes(pid: u32) -> anyhow::Result<f64> {
-    let status = fs::read_to_string(format!("/proc/{pid}/status"))?;
-    let peak = status.lines().find_map(|line| line.strip_prefix("VmHWM:")?.split_whitespace().next());
-    Ok(peak.context("no peak memory")?.parse::<f64>()? * 1024.0 / 1e6)
-}
-
 fn sealed_records(directory: &Path) -> anyhow::Result<f64> {
     let last = files(directory, "log")?.pop().and_then(|path| first_sequence(path.file_name()?.to_str()?));
     Ok(last.context("no plain file")? as f64)
@@ -96,6 +89,6 @@ async fn measure(records: u64) -> anyhow::Result<Vec<(&'static str, f64)>> {
         times.sort_by(f64::total_cmp);
         figures.push((name, times[ROUNDS / 2]));
     }
-    figures.push(("peak memory of the node, MB", peak_megabytes(pid)?));
+    figures.push(("peak memory of the node, MB", crate::cpu::peak_bytes(pid).context("no peak memory")? as f64 / 1e6));
     Ok(figures)
 }

@@ -94,7 +94,11 @@ impl LocalCluster {
     /// Adds a node that runs to the cluster, first as a learner, then as a voter.
     pub async fn join(&self, node: &NodeProcess) -> anyhow::Result<()> {
         self.join_as_learner(node).await?;
-        let id = node.id();
+        self.promote(node.id()).await
+    }
+
+    /// Makes a learner a voter, once it has caught up.
+    pub async fn promote(&self, id: u64) -> anyhow::Result<()> {
         self.ask_leader("promoting", id, "voter", |admin| async move { admin.promote(id).await.map(drop) }).await
     }
 

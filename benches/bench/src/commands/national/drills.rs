@@ -8,7 +8,9 @@ use std::{
 use alert_client::AlertClient;
 use alert_harness::process::wait_until;
 use alert_proto::v1 as pb;
+use alert_synth::plain;
 use anyhow::ensure;
+use futures::stream;
 use tokio::{task::spawn_blocking, time::sleep};
 
 use super::{
@@ -16,6 +18,8 @@ use super::{
     store::{LIMIT, Store},
     traffic::finds_planted,
 };
+
+const SAMPLE_PARTS: u32 = 20;
 
 fn since(what: &str, began: Instant) -> (String, f64) {
     (format!("{what}, s"), began.elapsed().as_secs_f64())
@@ -53,31 +57,44 @@ async fn count(client: &AlertClient, is_counted: impl Fn(pb::AlertState) -> bool
     Ok(rows.iter().filter(|row| is_counted(row.state())).map(|row| row.count).sum())
 }
 
-/// Imports alerts with one expiry, and waits for that time. Returns how many alerts must then be expired.
+/// Imports alerts with one expiry and one that starts right after it, and waits for that time. Returns how many alerts
+/// must then be expired.
 pub async fn await_expiry(store: &Store, alerts: u64) -> anyhow::Result<u64> {
     let bureau = store.target.client("bureau", 1)?;
     let (all, expired) =
         (count(&bureau, |_| true).await?, count(&bureau, |state| state == pb::AlertState::Expired).await?);
-    let at = SystemTime::now() + Duration::from_secs_f64(5.0 + 1.5 * alerts as f64 / store.progress.last_rate);
     // Beyond the loaded objects, and beyond those of an earlier attempt.
     let first = 300_000_000 + 2 * all;
-    let expiring = store.records.mixed(0..0, first..first + alerts).map(move |mut alert| {
+    // A sample predicts the duration of the import.
+    let (began, sample) = (Instant::now(), alerts.div_ceil(SAMPLE_PARTS.into()));
+    store.target.import(stream::iter(store.records.mixed(0..0, first..first + sample))).await?;
+    let at = SystemTime::now() + Duration::from_secs(5) + began.elapsed().mul_f64(1.5) * SAMPLE_PARTS;
+    let expiring = store.records.mixed(0..0, first + sample..first + sample + alerts).map(move |mut alert| {
         alert.core.get_or_insert_default().requested_expiry = Some(at.into());
         alert
     });
-    let created = store.target.import(futures::stream::iter(expiring)).await?;
+    let expected = expired + store.target.import(stream::iter(expiring)).await?;
+    let number = store.planted() + expected;
+    let mut scheduled = plain::person(number, format!("planted-{number}"));
+    scheduled.core.get_or_insert_default().valid_from = Some((at + Duration::from_millis(1)).into());
+    store.target.import(stream::iter([scheduled])).await?;
     sleep(at.duration_since(SystemTime::now()).unwrap_or_default()).await;
-    Ok(expired + created)
+    Ok(expected)
 }
 
 pub async fn expire(store: &Store, expected: u64) -> anyhow::Result<Figures> {
     let (began, bureau) = (Instant::now(), store.target.client("bureau", 1)?);
+    wait_until("the scheduled alert", LIMIT, || async {
+        Ok(finds_planted(&bureau, 2 * (store.planted() + expected)).await?.then_some(()))
+    })
+    .await?;
+    let scheduled = since("until an alert that starts meanwhile is found", began);
     wait_until("the expiry", LIMIT, || async {
         sleep(Duration::from_secs(1)).await;
         Ok((count(&bureau, |state| state == pb::AlertState::Expired).await? >= expected).then_some(()))
     })
     .await?;
-    Ok(vec![since("until all have expired", began), store.memory()])
+    Ok(vec![scheduled, since("until all have expired", began), store.memory()])
 }
 
 /// Deletes the backup and the copy afterwards.

@@ -66,9 +66,11 @@ struct Progress {
     persons: u64,
     objects: u64,
     load_s: f64,
-    /// Alerts per second at the end of the load.
-    last_rate: f64,
+
     written_bytes: u64,
+    /// All nodes are voters.
+    #[serde(default)]
+    has_grown: bool,
     results: BTreeMap<Step, Figures>,
 }
 
@@ -77,6 +79,7 @@ struct Progress {
 pub async fn run(data: &Path, options: &Options, time: Duration) -> anyhow::Result<Report> {
     let mut store = Store::open(&data.join(format!("national-{}", options.nodes)), options.nodes).await?;
     store.load(options.stored).await?;
+    store.grow().await?;
     let traffic = Traffic::new(&store, options.rate).await?;
     let is_due = |step: &&Step| **step != Step::Day && !store.progress.results.contains_key(step);
     let due = Vec::from_iter(Step::value_variants().iter().filter(is_due).copied());

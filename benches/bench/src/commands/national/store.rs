@@ -55,24 +55,50 @@ impl Store {
         let recipients = Vec::from_iter(
             fs::read_to_string(recipient)?.split_whitespace().filter(|it| it.starts_with("age1")).map(str::to_owned),
         );
-        let nodes = store.cluster().nodes();
-        let members = nodes.iter().map(|node| Ok(node.config()?.raft_address())).collect::<anyhow::Result<Vec<_>>>()?;
-        for node in nodes {
-            node.configure(|config| {
-                if members.len() > 1 {
-                    config.cluster.initial_members.clone_from(&members);
-                }
-                config.backup.recipients = Some(recipients.clone());
-            })?;
-            node.set_environment("ALERTD_REJOIN", &(members.len() > 1).to_string());
-            node.start()?;
+        for node in store.cluster().nodes() {
+            node.configure(|config| config.backup.recipients = Some(recipients.clone()))?;
         }
-        if members.len() == 1 && !store.path(PROGRESS).exists() {
-            store.cluster().wait_all_live().await?;
+        if store.progress.has_grown {
+            store.allow_rejoins()?;
+        }
+        store.cluster().start_all()?;
+        store.cluster().wait_all_live().await?;
+        if !store.path(PROGRESS).exists() {
             store.cluster().init(1).await?;
         }
-        store.cluster().wait_all_ready().await?;
+        store.cluster().node(1)?.wait_ready().await?;
         Ok(store)
+    }
+
+    /// Adds the other nodes to the first. Copying a loaded state is much faster than loading it on each node.
+    pub async fn grow(&mut self) -> anyhow::Result<()> {
+        let cluster = self.cluster();
+        if !self.progress.has_grown && cluster.nodes().len() > 1 {
+            let members = cluster.status(1).await?.members;
+            for node in cluster.nodes() {
+                match members.iter().find(|it| it.node_id == node.id()) {
+                    None => cluster.join(&node).await?,
+                    Some(member) if member.kind != "voter" => cluster.promote(node.id()).await?,
+                    Some(_) => {}
+                }
+                println!("node {} votes", node.id());
+            }
+            self.allow_rejoins()?;
+            self.progress.has_grown = true;
+            self.save()?;
+        }
+        self.cluster().wait_all_ready().await
+    }
+
+    /// Takes effect at each node's next start.
+    fn allow_rejoins(&self) -> anyhow::Result<()> {
+        let nodes = self.cluster().nodes();
+        let members = nodes.iter().map(|node| Ok(node.config()?.raft_address())).collect::<anyhow::Result<Vec<_>>>()?;
+        for node in nodes {
+            node.configure(|config| config.cluster.initial_members.clone_from(&members))?;
+            node.set_environment("ALERTD_REJOIN", "true");
+        }
+        Ok(())
     }
 
     pub fn cluster(&self) -> &LocalCluster {
@@ -138,15 +164,15 @@ impl Store {
             self.target.import(futures::stream::iter(alerts.chain(planted))).await?;
             let progress = &mut self.progress;
             progress.load_s += began.elapsed().as_secs_f64();
-            progress.last_rate = count as f64 / began.elapsed().as_secs_f64();
+            let rate = count as f64 / began.elapsed().as_secs_f64();
             progress.written_bytes += cpu::written_bytes(&pids).saturating_sub(written);
             progress.results.clear();
             println!(
                 "{} alerts, {:.0} a second, {} us of server CPU each, {:.0} minutes left",
                 progress.persons + progress.objects,
-                progress.last_rate,
+                rate,
                 cpu::used_us(&pids).saturating_sub(used_us) / count,
-                (left - count) as f64 / progress.last_rate / 60.0
+                (left - count) as f64 / rate / 60.0
             );
             self.save()?;
         }
@@ -178,8 +204,8 @@ impl Store {
     }
 
     pub fn memory(&self) -> (String, f64) {
-        let most = self.target.pids().into_iter().map(|pid| cpu::resident_bytes(&[pid])).max();
-        ("memory of a node afterwards, MiB".into(), most.unwrap_or(0) as f64 / MIB)
+        let most = self.target.pids().into_iter().filter_map(cpu::peak_bytes).max();
+        ("peak memory of a node, MiB".into(), most.unwrap_or(0) as f64 / MIB)
     }
 }
 
