@@ -56,8 +56,8 @@ pub enum StateError {
     OtherNormaliser(ViewError),
     /// The name index does not fit in memory.
     #[error(
-        "the name index of {alerts} alerts needs about {needed_mib} MiB of memory, but the process can get only \
-         {max_mib} MiB: give it that much in addition to storage.block_cache_mib and storage.write_buffer_mib"
+        "the filters and the name index of {alerts} alerts need about {needed_mib} MiB of memory, but the process can \
+         get only {max_mib} MiB: give it that much in addition to storage.block_cache_mib and storage.write_buffer_mib"
     )]
     Memory { alerts: u64, needed_mib: u64, max_mib: u64 },
     /// An entry came twice, or out of order.

@@ -230,7 +230,7 @@ async fn a_name_index_that_cannot_fit_in_memory_is_refused_with_its_size() {
         let view = state.database().view().unwrap();
         assert_eq!(super::names::require_memory(&view, Some(140 << 20)).unwrap(), 1);
         let refused = super::names::require_memory(&view, Some(134 << 20)).unwrap_err().to_string();
-        assert!(refused.contains("needs about") && refused.contains("can get only 134 MiB"), "{refused}");
+        assert!(refused.contains("need about") && refused.contains("can get only 134 MiB"), "{refused}");
         assert!(
             super::names::indexed_view(&state.database()).is_err(),
             "an entry that does not decode is never skipped"

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use parking_lot::Mutex;
-use rocksdb::{DB, DBRawIterator, ReadOptions, Snapshot};
+use rocksdb::{DB, DBRawIterator, PrefixRange, ReadOptions, Snapshot};
 
 use super::{Core, PrefixFilter};
 use crate::storage::engine::{EngineCursor, EngineError, EngineSnapshot, FamilyIndex};
@@ -109,7 +109,7 @@ impl EngineSnapshot for RocksSnapshot {
     }
 }
 
-/// Two iterators, made when first needed: one that uses the filters and sees one prefix only, one that sees all.
+/// Two iterators, made when first needed: one that uses the filters, and one for a prefix that they do not cover.
 struct RocksCursor<'a> {
     snapshot: &'a RocksSnapshot,
     family: FamilyIndex,
@@ -133,6 +133,10 @@ impl RocksCursor<'_> {
                 snapshot.iterator(family, uses_prefix, |options| {
                     options.set_readahead_size(read_ahead);
                     options.fill_cache(read_ahead == 0);
+                    // Without a bound, the step beyond the last entry would skip every deleted key that follows.
+                    if !uses_prefix && !self.prefix.is_empty() {
+                        options.set_iterate_range(PrefixRange(self.prefix.as_slice()));
+                    }
                 })
             })
         });
@@ -165,6 +169,9 @@ impl EngineCursor for RocksCursor<'_> {
             return Ok(());
         }
         self.uses_prefix = self.prefix_length.is_some_and(|length| prefix.len() >= length);
+        if self.prefix != prefix {
+            self.total_order = None;
+        }
         self.prefix.clear();
         self.prefix.extend_from_slice(prefix);
         self.step(|iterator| iterator.seek(key))
@@ -177,5 +184,39 @@ impl EngineCursor for RocksCursor<'_> {
 
     fn next(&mut self) -> Result<(), EngineError> {
         if self.valid { self.step(|iterator| iterator.next()) } else { Ok(()) }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use alert_core::state::family::Family;
+    use rocksdb::perf::{PerfContext, PerfMetric, PerfStatsLevel, set_perf_stats};
+
+    use super::super::{RocksEngines, RocksSettings};
+    use crate::storage::{
+        engine::{Access, Engines, WriteBatch},
+        state,
+    };
+
+    #[test]
+    fn a_scan_skips_no_deleted_key_beyond_its_prefix() {
+        let (root, family) = (tempfile::tempdir().unwrap(), state::family_index(Family::History));
+        let engine =
+            RocksEngines::new(RocksSettings::default()).open(root.path(), &state::spec(), Access::ReadWrite).unwrap();
+        let mut batch = WriteBatch::default();
+        (0..100).for_each(|number| batch.delete(family, [2, number]));
+        batch.put(family, [255, 1], []);
+        engine.write(batch).unwrap();
+        let (snapshot, mut counters) = (engine.snapshot().unwrap(), PerfContext::default());
+        let mut cursor = snapshot.cursor(family, 0);
+        set_perf_stats(PerfStatsLevel::EnableCount);
+        for (prefix, skipped, is_found) in [(&[1][..], 0, false), (&[255], 0, true), (&[], 100, true)] {
+            counters.reset();
+            cursor.seek(prefix, prefix).unwrap();
+            assert_eq!(
+                (counters.metric(PerfMetric::InternalDeleteSkippedCount), cursor.entry().is_some()),
+                (skipped, is_found)
+            );
+        }
     }
 }
