@@ -74,7 +74,7 @@ impl Context<'_, '_> {
         if source.is_some_and(|entry| entry.live) {
             return Err(Rejection::DuplicateSource.into());
         }
-        self.insert(id, content, alert, as_draft, source)
+        self.insert(id, content, alert, as_draft, source, 0)
     }
 
     pub fn update(&mut self, id: AlertId, expected_version: u64, content: Vec<u8>) -> Applied {
@@ -95,7 +95,12 @@ impl Context<'_, '_> {
         self.check_owner_named(&alert)?;
         self.check_source_open(&alert)?;
         let key = source_key(&alert);
-        let done = self.import_line(id, content, alert, line_hash)?;
+        let Some(entry) = key.as_ref().map_or(Ok(None), |key| self.read_entry(key))? else {
+            self.check_rules()?;
+            self.check_free(id)?;
+            return self.insert(id, content, alert, false, None, line_hash);
+        };
+        let done = self.import_again(id, content, alert, line_hash, entry)?;
         if let Some(key) = key.filter(|_| line_hash != 0 && done.outcome != Outcome::Unchanged)
             && let Some(entry) = self.read_entry(&key)?
         {
@@ -104,12 +109,14 @@ impl Context<'_, '_> {
         Ok(done)
     }
 
-    fn import_line(&mut self, id: AlertId, content: Vec<u8>, mut alert: pb::Alert, line_hash: u64) -> Applied {
-        let Some(entry) = self.source_entry(&alert)? else {
-            self.check_rules()?;
-            self.check_free(id)?;
-            return self.insert(id, content, alert, false, None);
-        };
+    fn import_again(
+        &mut self,
+        id: AlertId,
+        content: Vec<u8>,
+        mut alert: pb::Alert,
+        line_hash: u64,
+        entry: SourceEntry,
+    ) -> Applied {
         let held = alerts::load(self.writer, entry.id)?;
         // It went to another owner. What is another's is not told of, only that the reference was used.
         if held.as_ref().is_some_and(|held| owner_of(&held.alert) != owner_of(&alert)) {
@@ -136,7 +143,7 @@ impl Context<'_, '_> {
                 Some(ended) => self.keep_of_ended(entry.id, &ended, &mut alert, content)?,
                 None => content,
             };
-            return self.insert(id, content, alert, false, Some(entry));
+            return self.insert(id, content, alert, false, Some(entry), 0);
         }
         let loaded = held.ok_or(Rejection::NotFound)?;
         let next = transition(loaded.state(), Step::Update)?;
@@ -168,7 +175,7 @@ impl Context<'_, '_> {
         }
         self.check_free(id)?;
         alert.lifecycle.get_or_insert_default().restrictions.extend(kept);
-        self.insert(id, content, alert, false, entry)
+        self.insert(id, content, alert, false, entry, 0)
     }
 
     fn keep_additions(&self, before: &pb::Alert, alert: &mut pb::Alert, content: Vec<u8>) -> Applied<Vec<u8>> {
@@ -207,6 +214,7 @@ impl Context<'_, '_> {
         mut alert: pb::Alert,
         as_draft: bool,
         source: Option<SourceEntry>,
+        line_hash: u64,
     ) -> Applied {
         self.check_received(None, &alert)?;
         let planned = alert.core.as_ref().and_then(|core| field_ms(&core.valid_from));
@@ -220,7 +228,7 @@ impl Context<'_, '_> {
         alert.lifecycle = Some(self.with_expiry(id, &alert, lifecycle)?);
         let (state, held) = if as_draft { (pb::AlertState::Draft, Held::default()) } else { self.settle(id, &alert)? };
         match source {
-            None => self.insert_source(id, &alert),
+            None => self.insert_source(id, &alert, line_hash),
             Some(_) => self.put_source(id, &alert, true)?,
         }
         let draft = Draft { id, content, alert, state, change: "create", by: self.caller.cloned() };
@@ -362,9 +370,9 @@ impl Context<'_, '_> {
     }
 
     /// Where nothing is known of the source yet.
-    fn insert_source(&mut self, id: AlertId, alert: &pb::Alert) {
+    fn insert_source(&mut self, id: AlertId, alert: &pb::Alert, line_hash: u64) {
         if let Some(key) = source_key(alert) {
-            let entry = SourceEntry { id, source_version: source_version(alert), live: true, line_hash: 0 };
+            let entry = SourceEntry { id, source_version: source_version(alert), live: true, line_hash };
             self.writer.insert(Family::Sources, key, codec::encode(&entry));
         }
     }

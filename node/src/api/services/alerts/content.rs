@@ -4,7 +4,7 @@ use std::borrow::Cow;
 
 use alert_core::{
     alert::{
-        Sight, canonicalise_owner,
+        Sight, canonicalise, canonicalise_owner,
         fault::{TOO_LARGE, TOO_MANY, blocks, fault},
         party,
         validate::{quality_flags, validate, validate_update},
@@ -67,14 +67,15 @@ pub(crate) fn prepare(alert: &pb::Alert, old: Option<&pb::Alert>, here: &Reading
 
 /// The record with canonical codes. A record beyond a size limit is not copied: validation refuses it anyway, and it
 /// may take hundreds of times its encoded size in memory.
-fn canonical<'a>(alert: &'a pb::Alert, here: &Reading) -> Cow<'a, pb::Alert> {
+fn canonical<'a>(alert: Cow<'a, pb::Alert>, here: &Reading) -> Cow<'a, pb::Alert> {
     let is_excess = |fault: &pb::Fault| [TOO_LARGE, TOO_MANY].contains(&fault.code.as_str());
     if alert.encoded_len() > RECORD_BYTES_COPIED_UNCHECKED_MAX
-        && validate(alert, &here.rules, here.now_ms).iter().any(is_excess)
+        && validate(&alert, &here.rules, here.now_ms).iter().any(is_excess)
     {
-        return Cow::Borrowed(alert);
+        return alert;
     }
-    let mut alert = here.canonical(alert);
+    let mut alert = alert.into_owned();
+    canonicalise(&mut alert, &here.rules);
     if let Some(owner) = alert.core.as_mut().and_then(|core| core.owner.as_mut()) {
         canonicalise_owner(owner, &here.viewer.caller().authority, &here.rules);
     }
@@ -109,10 +110,14 @@ fn refuse(faults: Vec<pb::Fault>) -> Box<ApiError> {
 
 impl Api {
     /// The canonical form of a record that is identified by its source and reference.
-    pub(super) fn canonical_record<'a>(&self, here: &Reading, sent: &'a pb::Alert) -> ApiResult<Cow<'a, pb::Alert>> {
-        let mut alert = canonical(sent, here);
+    pub(super) fn canonical_record<'a>(
+        &self,
+        here: &Reading,
+        sent: Cow<'a, pb::Alert>,
+    ) -> ApiResult<Cow<'a, pb::Alert>> {
+        let (origin, mut alert) = (Origin::of(&sent), canonical(sent, here));
         if let Cow::Owned(alert) = &mut alert {
-            self.keep_stored_origin(here, &Origin::of(sent), alert)?;
+            self.keep_stored_origin(here, &origin, alert)?;
         }
         Ok(alert)
     }
@@ -125,7 +130,7 @@ impl Operate for pb::ValidateRequest {
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let alert = required(&self.alert)?;
         let reading = api.reading(call, self.read.as_ref()).await?;
-        let alert = api.canonical_record(&reading, alert)?;
+        let alert = api.canonical_record(&reading, Cow::Borrowed(alert))?;
         let faults = prepare(&alert, None, &reading).map_or_else(|faults| faults, |prepared| prepared.warnings);
         let answer = Some(api.disclose(call, &reading, Vec::new()).await?);
         Ok(pb::ValidateResponse { answer, faults })
@@ -146,7 +151,7 @@ impl Operate for pb::CreateRequest {
             ));
         }
         api.change(call, |here| {
-            let alert = api.canonical_record(here, alert)?;
+            let alert = api.canonical_record(here, Cow::Borrowed(alert))?;
             let Prepared { content, warnings } = prepare(&alert, None, here).map_err(refuse)?;
             Ok((Command::Create { id: api.new_id(), alert: content, as_draft: self.as_draft }, warnings))
         })
@@ -171,7 +176,7 @@ impl Operate for pb::UpdateRequest {
         api.change(call, |here| {
             let old = api.find(here, id)?.filter(|seen| seen.sight == Sight::Owner);
             let old = old.map(|seen| seen.stored.to_alert()).transpose()?;
-            let (sent, mut alert) = (Origin::of(alert), canonical(alert, here));
+            let (sent, mut alert) = (Origin::of(alert), canonical(Cow::Borrowed(alert), here));
             // An update that leaves the origin as it is must not move the record to another spelling of it.
             if let Cow::Owned(alert) = &mut alert
                 && old.as_ref().is_some_and(|old| Origin::of(old) == sent)

@@ -1,7 +1,7 @@
 //! Import: a stream of lines, each with its own independent outcome. Lines are keyed by (owner, source, reference), so
 //! they are idempotent and need no request id.
 
-use std::time::Duration;
+use std::{borrow::Cow, time::Duration};
 
 use alert_core::{
     alert::{Sight, attachment, lifecycle::is_over, validate::validate_restriction},
@@ -78,7 +78,7 @@ impl Operate for pb::ImportRequest {
         let lines = self.lines.clone();
         let checker = api.clone();
         let checked = api.host().run(Lane::Read, move || {
-            lines.iter().map(|line| Checked::new(&checker, line, &here)).collect::<ApiResult<Vec<_>>>()
+            lines.into_iter().map(|line| Checked::new(&checker, line, &here)).collect::<ApiResult<Vec<_>>>()
         });
         let results: Vec<(pb::ImportOutcome, Option<Done>)> = stream::iter(checked.await?.into_iter().enumerate())
             .map(|(at, checked)| Box::pin(api.import_line(call, rules_revision, checked, &self.lines[at])))
@@ -108,9 +108,9 @@ struct Checked {
 }
 
 impl Checked {
-    fn new(api: &Api, line: &pb::ImportLine, here: &Reading) -> ApiResult<Self> {
+    fn new(api: &Api, line: pb::ImportLine, here: &Reading) -> ApiResult<Self> {
         let refused = |faults| Ok(Self { content: None, line_hash: 0, faults });
-        let Some(sent) = &line.alert else {
+        let Some(sent) = line.alert else {
             return refused(vec![fault("alert", "REQUIRED", "the record is required")]);
         };
         let source = sent.core.as_ref().and_then(|core| core.source.as_ref());
@@ -118,7 +118,9 @@ impl Checked {
             let message = "an imported record needs a source system and reference to identify it";
             return refused(vec![fault("core.source", "REQUIRED", message)]);
         };
-        let alert = &*api.canonical_record(here, sent)?;
+        // Of the line as sent, so that the hash depends neither on the release nor on the code lists.
+        let line_hash = if source.source_version == 0 { hash_of(&sent) } else { 0 };
+        let alert = &*api.canonical_record(here, Cow::Owned(sent))?;
         // New content of an own alert may hold the codes that it had before.
         let held = read_source(&*here.handle.view, alert)?;
         let held = held.map(|id| api.find(here, id)).transpose()?.flatten().filter(|seen| seen.sight == Sight::Owner);
@@ -132,12 +134,7 @@ impl Checked {
             Ok(prepared)
         });
         match prepared {
-            Ok(prepared) => Ok(Self {
-                content: Some(prepared.content),
-                // Of the line as sent, so that the hash depends neither on the release nor on the code lists.
-                line_hash: if source.source_version == 0 { hash_of(sent) } else { 0 },
-                faults: prepared.warnings,
-            }),
+            Ok(prepared) => Ok(Self { content: Some(prepared.content), line_hash, faults: prepared.warnings }),
             Err(faults) => refused(faults),
         }
     }
@@ -194,7 +191,7 @@ impl Api {
                 Ok(Err(Rejection::RulesChanged)) => {
                     let here = Box::pin(self.here(call)).await?;
                     rules_revision = here.handle.meta.rules_revision;
-                    checked = Checked::new(self, line, &here)?;
+                    checked = Checked::new(self, line.clone(), &here)?;
                 }
                 other => break other?,
             }
