@@ -8,6 +8,7 @@ use std::{
     io::{self, Write},
     os::unix::fs::MetadataExt,
     path::{Path, PathBuf},
+    time::Duration,
 };
 
 use alert_client::pb;
@@ -21,6 +22,8 @@ const INTERVAL_RECORDS: u64 = 5_000;
 const FILE_BYTES_MIN: u64 = 256 * 1024;
 /// With more rejected records the checkpoint stops advancing.
 const REJECTED_MAX: usize = 100_000;
+/// An older checkpoint is ignored, because other imports may have changed its records.
+const AGE_MAX: Duration = Duration::from_hours(24);
 
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub struct Checkpoint {
@@ -68,8 +71,14 @@ impl Resume {
                 return None;
             };
             let request = pb::GetRequest { read: read(), ..pb::GetRequest::new(&stored.last_alert) };
-            if stored.input == input && app.client.get(request).await.is_ok() {
-                say(format_args!("Resuming after record {}. The earlier ones count as unchanged.", stored.records));
+            let age = path.metadata().and_then(|it| it.modified()).ok().and_then(|at| at.elapsed().ok());
+            if age.is_some_and(|age| age > AGE_MAX) {
+                say("The checkpoint is over a day old, so the import starts from the beginning.");
+            } else if stored.input == input && app.client.get(request).await.is_ok() {
+                say(format_args!(
+                    "Resuming after record {}. The earlier ones are not sent again, and count as unchanged.",
+                    stored.records
+                ));
                 found = stored;
             } else {
                 say("The file, the options or the store have changed, so the import starts from the beginning.");
