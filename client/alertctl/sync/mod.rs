@@ -135,7 +135,7 @@ pub async fn run(app: &App, arguments: Sync) -> Result<Exit, Failure> {
     if let Some(record) = record.as_ref().filter(|_| is_first && !arguments.dry_run && !list.entries.is_empty()) {
         let mut all = Missing::default();
         list.entries.iter().for_each(|entry| all.add(entry.slot.read(&list.file).ok()));
-        record.put_gap(&all, true).await?;
+        record.put_gap(&all, true, None).await?;
     }
     if arguments.dry_run {
         apply::predict(app, &destination, &list, &plan, &mut report).await?;
@@ -163,21 +163,23 @@ pub async fn run(app: &App, arguments: Sync) -> Result<Exit, Failure> {
         None => say("warning: the sync is not recorded, so searches cannot tell its age: finish upgrading every node"),
         Some(record) => {
             let missing = report.missing.count;
-            if missing > 0 {
-                record
-                    .put_gap(&report.missing, is_whole && list.partial.is_none() && (is_complete || is_first))
-                    .await?;
+            let mut sync = is_complete.then_some(pb::SourceSync {
+                list_date: list.date,
+                entries: entries as u64,
+                rejected: missing,
+            });
+            if let Some(sync) = sync.as_mut().filter(|_| list.is_delta) {
+                sync.entries -= report.count(report::Change::Cancelled) as u64;
+                sync.list_date = sync.list_date.or(recorded_date);
             }
-            if is_complete {
-                let mut sync = pb::SourceSync { list_date: list.date, entries: entries as u64, rejected: missing };
-                if list.is_delta {
-                    sync.entries -= report.count(report::Change::Cancelled) as u64;
-                    sync.list_date = sync.list_date.or(recorded_date);
-                    // Only a whole list can show that the earlier rejections are fixed.
-                    sync.rejected = missing.max(before.and_then(|it| it.last_sync).unwrap_or_default().rejected);
-                }
-                record.put(Some(sync), arguments.max_age).await?;
-                report.is_recorded = true;
+            // Only a whole list can show that the earlier rejections are fixed.
+            let replace = is_whole && list.partial.is_none() && (is_complete || is_first);
+            if missing > 0 || is_complete && !replace && record.rejected_before() > 0 {
+                record.put_gap(&report.missing, replace, sync.take()).await?;
+            }
+            report.is_recorded = is_complete;
+            if sync.is_some() {
+                record.put(sync, arguments.max_age).await?;
             } else if before.is_none() && !is_first && missing == 0 {
                 say(format_args!(
                     "warning: {} has never had a complete sync, so it has no record and --max-age has no effect: \

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use alert_client::{pb, tonic::Code};
 use alert_formats::lists::Destination;
 
-use crate::{App, exit::Failure};
+use crate::{App, exit::Failure, output::say};
 
 /// The entries of a list that are not stored.
 #[derive(Default)]
@@ -60,22 +60,26 @@ impl<'a> Record<'a> {
         Ok(())
     }
 
-    /// With `replace`, no other entry is missing.
-    pub async fn put_gap(&self, missing: &Missing, replace: bool) -> Result<(), Failure> {
+    /// With `replace`, no other entry is missing. A complete `sync` is recorded in the same step.
+    pub async fn put_gap(&self, missing: &Missing, replace: bool, sync: Option<pb::SourceSync>) -> Result<(), Failure> {
         let (source, categories) = (self.source.clone(), missing.categories.iter().cloned().collect());
-        let request = pb::PutSourceGapRequest { context: None, source, missing: missing.count, categories, replace };
+        let request =
+            pb::PutSourceGapRequest { context: None, source, missing: missing.count, categories, replace, sync };
         match self.app.client.put_source_gap(request).await {
-            // Below feature version 4 a gap can only be recorded as a sync, which also makes the source fresh. Nodes
-            // before 0.4.0 report no such gap, so for them the source must stay old.
-            Err(error) if error.grpc == Code::Unimplemented => {
-                let last = self.before.as_ref().and_then(|it| it.last_sync).unwrap_or_default();
-                let reports_gap = error.message.contains("feature version");
-                if last.rejected > 0 || self.before.as_ref().is_some_and(|it| it.is_stale || !reports_gap) {
-                    return Ok(());
-                }
-                self.put(Some(pb::SourceSync { rejected: missing.count, ..last }), None).await
-            }
-            response => Ok(response.map(drop)?),
+            Err(error) if error.grpc == Code::Unimplemented => {}
+            response => return Ok(response.map(drop)?),
         }
+        // An older node can only record a sync, which would make an existing source fresh.
+        if sync.is_none() && self.before.is_some() {
+            say("warning: the missing entries are not recorded, so searches may NOT report them: upgrade every node, \
+                 then sync again");
+            return Ok(());
+        }
+        let rejected = if replace { missing.count } else { missing.count.max(self.rejected_before()) };
+        self.put(Some(pb::SourceSync { rejected, ..sync.unwrap_or_default() }), None).await
+    }
+
+    pub fn rejected_before(&self) -> u64 {
+        self.before.as_ref().and_then(|it| it.last_sync).map_or(0, |it| it.rejected)
     }
 }

@@ -4,7 +4,7 @@
 
 use std::time::Duration;
 
-use alert_core::state::{command::Command, founding_for, is_founded, next_due_ms};
+use alert_core::state::{command::Command, founding_for, is_founded, next_due_ms, urgent_items};
 
 use crate::{
     health::{Duty, Round},
@@ -18,6 +18,8 @@ pub const LOOK_INTERVAL: Duration = Duration::from_millis(250);
 #[derive(Default)]
 pub struct Due {
     founded: bool,
+    /// The backlog has no urgent item before this key.
+    scanned: Vec<u8>,
 }
 
 impl Duty<RaftNode> for Due {
@@ -32,9 +34,16 @@ impl Duty<RaftNode> for Due {
         let (due_ms, now_ms) =
             (node.inspect("the next due time", next_due_ms).await?.unwrap_or(u64::MAX), node.view().time_ms());
         if due_ms > now_ms {
+            self.scanned.clear();
             return Some(Duration::from_millis(due_ms - now_ms).min(LOOK_INTERVAL));
         }
         node.commit("due state transitions", Command::Due).await?;
+        let from = std::mem::take(&mut self.scanned);
+        let (keys, next) = node.inspect("the overdue transitions", move |view| urgent_items(view, from)).await?;
+        if !keys.is_empty() {
+            node.commit("overdue starts and restrictions", Command::DueFirst { keys }).await?;
+        }
+        self.scanned = next;
         // At once: one command handles only so many items.
         Some(Duration::ZERO)
     }

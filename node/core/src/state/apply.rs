@@ -4,15 +4,14 @@
 use super::{
     Meta, View, ViewError, Write, audit,
     command::{Answer, Batch, Command, Outcome, Proposal, Rejection},
-    commands::{hits, links, policy, received, sources},
+    commands::{hits, links, policy, sources},
     context::{Applied, Context, answered},
-    family::{Family, parse_due},
-    feed, hash_check, level, loss, purposes,
+    due, feed, hash_check, level, loss,
     requests::{self, Seen},
-    rules, scan_from,
-    writer::{Caches, Writer, read_due_from},
+    rules,
+    writer::{Caches, Writer},
 };
-use crate::{alert::lifecycle::Step, limits};
+use crate::alert::lifecycle::Step;
 
 /// What applying a chunk of log entries comes to. The node writes it all in one engine batch.
 #[derive(Debug)]
@@ -100,8 +99,8 @@ fn execute_without_rules(writer: &mut Writer<'_>, proposal: &Proposal) -> Option
         Command::PutSource { system, sync, max_age_ms } => {
             sources::put(writer, proposal.caller.as_ref(), system, *sync, *max_age_ms)
         }
-        Command::PutSourceGap { system, missing, categories, replace } => {
-            sources::put_gap(writer, proposal.caller.as_ref(), system, *missing, categories, *replace)
+        Command::PutSourceGap { system, missing, categories, replace, sync } => {
+            sources::put_gap(writer, proposal.caller.as_ref(), system, *missing, categories, *replace, *sync)
         }
         Command::ForgetSource { system } => sources::forget(writer, proposal.caller.as_ref(), system),
         Command::ReportLoss { loss } => loss::report(writer, *loss),
@@ -126,7 +125,8 @@ fn execute(step: &mut Context<'_, '_>, command: Command) -> Applied {
         Command::Link { id, link } => links::link(step, id, &link),
         Command::Unlink { id } => links::unlink(step, id),
         Command::Exchange(command) => super::exchange::execute(step, *command),
-        Command::Due => due(step),
+        Command::Due => due::earliest(step),
+        Command::DueFirst { keys } => due::first(step, keys),
         Command::Audited { command, .. } => execute(step, *command),
         Command::PutAgreement { agreement, expected_version } => {
             policy::put_agreement(step, &agreement, expected_version)
@@ -178,48 +178,4 @@ fn execute(step: &mut Context<'_, '_>, command: Command) -> Applied {
         }
         Command::TransferOwner { id, expected_version, owner } => step.transfer_owner(id, expected_version, &owner),
     }
-}
-
-/// Handles what has fallen due, earliest first, at most so many: the leader proposes again while more is due.
-fn due(step: &mut Context<'_, '_>) -> Applied {
-    let now = step.now_ms();
-    let mut fallen = Vec::new();
-    scan_from(step.writer.view(), Family::Expiry, &read_due_from(step.writer.view())?, |key, _| {
-        let (at_ms, due, id) = parse_due(key)?;
-        if at_ms > now || fallen.len() == limits::DUE_ITEMS_PER_COMMAND {
-            return Ok(false);
-        }
-        fallen.push((key.to_vec(), due, id));
-        Ok(true)
-    })?;
-    if let Some((last, ..)) = fallen.last() {
-        step.writer.set_due_from(last.clone());
-    }
-    let mut has_changed = !fallen.is_empty();
-    for (key, due, id) in fallen {
-        // What an earlier item of this very command has settled is no longer due.
-        if step.writer.get(Family::Expiry, &key)?.is_some() {
-            step.writer.set(Family::Expiry, key, None)?;
-            step.fall_due(due, id)?;
-        }
-    }
-    has_changed |= policy::end_lapsed(step)?;
-    has_changed |= received::refresh(step.writer)?;
-    has_changed |= received::sweep(step)?;
-    has_changed |= purposes::relabel(step)?;
-    Ok(step.writer.done_without_id(if has_changed { Outcome::Changed } else { Outcome::Unchanged }))
-}
-
-/// When the next item falls due or an agreement needs the command `Due`, in replicated milliseconds.
-pub fn next_due_ms(view: &dyn View) -> Result<Option<u64>, ViewError> {
-    if purposes::is_relabelling(view)? {
-        return Ok(Some(0));
-    }
-    let mut next = policy::next_agreement_ms(view)?;
-    scan_from(view, Family::Expiry, &read_due_from(view)?, |key, _| {
-        let (due_ms, ..) = parse_due(key)?;
-        next = Some(next.map_or(due_ms, |begins_ms| begins_ms.min(due_ms)));
-        Ok(false)
-    })?;
-    Ok(next)
 }

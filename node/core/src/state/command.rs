@@ -172,7 +172,15 @@ pub enum Command {
     /// Revokes a certificate on every node, or undoes that.
     RevokeCertificate { serial: String, issuer: Vec<u8>, undo: bool },
     /// Records the entries of a list that are not stored. See `pb::PutSourceGapRequest`. Feature version 4.
-    PutSourceGap { system: String, missing: u64, categories: BTreeSet<Option<String>>, replace: bool },
+    PutSourceGap {
+        system: String,
+        missing: u64,
+        categories: BTreeSet<Option<String>>,
+        replace: bool,
+        sync: Option<SourceSync>,
+    },
+    /// Handles these due items ahead of earlier ones. They are keys of column family `expiry`. Feature version 4.
+    DueFirst { keys: Vec<Vec<u8>> },
 }
 
 impl Command {

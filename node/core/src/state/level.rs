@@ -31,6 +31,8 @@ pub const OUTBOX_LEVEL: u32 = 3;
 pub const SOURCE_GAPS_LEVEL: u32 = 4;
 /// The feature version from which the erasure of an ended source reads only that source's alerts.
 pub(super) const SWEEP_BY_LABEL_LEVEL: u32 = 4;
+/// The feature version from which starts and restrictions overtake a backlog of expiries.
+pub(super) const DUE_FIRST_LEVEL: u32 = 4;
 
 impl Command {
     /// The feature version that introduced it.
@@ -48,6 +50,7 @@ impl Command {
             Self::Exchange(_) => EXCHANGE_LEVEL,
             Self::TrimOutbox { .. } => OUTBOX_LEVEL,
             Self::PutSourceGap { .. } => SOURCE_GAPS_LEVEL,
+            Self::DueFirst { .. } => DUE_FIRST_LEVEL,
             _ => 0,
         })
     }

@@ -13,6 +13,7 @@ pub mod catalogue;
 pub mod command;
 mod commands;
 mod context;
+mod due;
 mod erasures;
 pub mod exchange;
 pub mod family;
@@ -38,7 +39,7 @@ mod writer;
 
 pub use alerts::read_version;
 pub(crate) use alerts::scan_versions;
-pub use apply::{Effects, apply, next_due_ms};
+pub use apply::{Effects, apply};
 pub use audit::{Retirement, read_anchored_nodes, read_audit_anchors, read_retirement};
 pub use commands::{
     amend::PARENT_EXTENDED,
@@ -51,6 +52,7 @@ pub use commands::{
     sources::read_source_records,
     upsert::read_source,
 };
+pub use due::{next_due_ms, urgent_items};
 pub use erasures::{Erasure, erase_again, read_erasures, read_erasures_after, scan_erased_labels};
 pub use feed::{
     Acknowledgement, Change, FeedEntries, FeedEntry, compactable_before, read_acknowledgement, read_acknowledgements,

@@ -60,20 +60,46 @@ impl Operate for pb::PutSourceGapRequest {
 }
 
 fn gap_command(request: &pb::PutSourceGapRequest, here: &Reading) -> ApiResult<Command> {
-    if read_command_level(&*here.handle.view)? < SOURCE_GAPS_LEVEL {
-        return Err(ApiError::new(ErrorCode::Unimplemented, "this needs feature version 4: upgrade every node"));
+    let pb::PutSourceGapRequest { missing, replace, .. } = *request;
+    let sync = request.sync.map(from_proto).transpose()?;
+    if sync.is_some_and(|sync| sync.rejected != missing) {
+        return Err(ApiError::field("sync.rejected", "INVALID", "must equal missing"));
     }
-    if request.missing == 0 {
+    if missing == 0 && sync.is_none() {
         return Err(ApiError::field("missing", "OUT_OF_RANGE", "must be at least 1"));
     }
     if request.source.eq_ignore_ascii_case(alert_proto::Gap::INITIAL_LOAD) {
         return Err(ApiError::field("source", "INVALID", "this name is reserved"));
     }
     let known = |text: &String| here.rules.list(lists::CATEGORY)?.resolve(text).map(str::to_owned);
-    let categories =
-        request.categories.iter().map(known).chain(request.categories.is_empty().then_some(None)).collect();
+    let categories = request
+        .categories
+        .iter()
+        .map(known)
+        .chain(request.categories.is_empty().then_some(None))
+        .filter(|_| missing > 0)
+        .collect();
     let system = system(&request.source, here)?;
-    Ok(Command::PutSourceGap { system, missing: request.missing, categories, replace: request.replace })
+    if read_command_level(&*here.handle.view)? >= SOURCE_GAPS_LEVEL {
+        return Ok(Command::PutSourceGap { system, missing, categories, replace, sync });
+    }
+    let is_ours =
+        |it: &&SourceRecord| it.system.eq_ignore_ascii_case(&system) && it.authority == here.viewer.caller().authority;
+    let record = here.rules.sources().iter().find(is_ours);
+    let last = record.map_or(SourceSync { list_date_ms: None, entries: 0, rejected: 0 }, |it| it.sync);
+    let sync = match sync {
+        Some(sync) => Some(SourceSync { rejected: if replace { missing } else { missing.max(last.rejected) }, ..sync }),
+        None if last.rejected > 0 => None,
+        None if record.is_some_and(|it| it.is_stale(here.now_ms)) => {
+            return Err(ApiError::new(ErrorCode::Unimplemented, "this needs feature version 4: upgrade every node"));
+        }
+        None => Some(SourceSync { rejected: missing, ..last }),
+    };
+    Ok(Command::PutSource { system, sync, max_age_ms: None })
+}
+
+fn from_proto(pb::SourceSync { list_date, entries, rejected }: pb::SourceSync) -> ApiResult<SourceSync> {
+    Ok(SourceSync { list_date_ms: time_ms("sync.list_date", &list_date)?, entries, rejected })
 }
 
 fn system(source: &str, here: &Reading) -> ApiResult<String> {
@@ -93,9 +119,7 @@ fn command(request: &pb::PutSourceRequest, here: &Reading) -> ApiResult<Command>
     if request.forget {
         return Ok(Command::ForgetSource { system });
     }
-    let sync = request.sync.map(|pb::SourceSync { list_date, entries, rejected }| {
-        time_ms("sync.list_date", &list_date).map(|list_date_ms| SourceSync { list_date_ms, entries, rejected })
-    });
+    let sync = request.sync.map(from_proto);
     let max_age_ms = request.max_age.map(|age| {
         let ms = Duration::try_from(age).ok().and_then(|age| u64::try_from(age.as_nanos().div_ceil(1_000_000)).ok());
         ms.ok_or_else(|| ApiError::field("max_age", "OUT_OF_RANGE", "is negative or too long"))

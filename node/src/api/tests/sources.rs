@@ -134,3 +134,29 @@ async fn invalid_changes_are_rejected_and_the_list_reports_the_feature_version()
     assert_eq!(Command::ForgetSource { system: "A".into() }.level(), SOURCE_RECORDS_LEVEL);
     assert_eq!(Command::PutSource { system: "A".into(), sync: None, max_age_ms: None }.level(), SOURCE_RECORDS_LEVEL);
 }
+
+#[tokio::test]
+async fn a_gap_is_recorded_at_every_feature_version() {
+    for level in [SOURCE_RECORDS_LEVEL, alert_core::state::SOURCE_GAPS_LEVEL] {
+        let world = world_with(&[]);
+        world.run(nca(), Command::Enable { level });
+        put(&world, nca(), synced(1, "LIST")).await;
+        let mut client = pb::source_gap_service_client::SourceGapServiceClient::new(world.channel(nca()).await);
+        for (sequence, missing, entries, replace, expected) in
+            [(2, 3, None, false, (2, 3)), (3, 0, Some(5), false, (5, 3)), (4, 1, Some(6), true, (6, 1))]
+        {
+            let sync = entries.map(|entries| pb::SourceSync { list_date: None, entries, rejected: missing });
+            let request = pb::PutSourceGapRequest {
+                context: change(sequence),
+                source: "list".into(),
+                missing,
+                categories: Vec::new(),
+                replace,
+                sync,
+            };
+            client.put(request).await.unwrap();
+            let last = list(&world, nca()).await.sources[0].last_sync.unwrap();
+            assert_eq!((last.entries, last.rejected), expected, "level {level}, request {sequence}");
+        }
+    }
+}

@@ -35,8 +35,8 @@ pub(crate) fn put(
     let now_ms = writer.meta.time_ms;
     change(writer, caller, system, sync.is_some(), |record| {
         if let Some(sync) = sync {
-            // The categories describe only the entries that were counted with them.
-            record.missing.retain(|_| sync.rejected == record.sync.rejected);
+            // These rejected entries may have any category.
+            record.missing.clear();
             (record.sync, record.synced_at_ms) = (sync, now_ms);
         }
         record.max_age_ms = max_age_ms.unwrap_or(record.max_age_ms);
@@ -50,7 +50,9 @@ pub(crate) fn put_gap(
     missing: u64,
     categories: &BTreeSet<Option<String>>,
     replace: bool,
+    completed: Option<SourceSync>,
 ) -> Applied {
+    let now_ms = writer.meta.time_ms;
     change(writer, caller, system, true, |record| {
         if replace {
             (record.sync.rejected, record.missing) = Default::default();
@@ -59,6 +61,9 @@ pub(crate) fn put_gap(
         }
         record.sync.rejected = record.sync.rejected.max(missing);
         record.missing.extend(categories.iter().cloned());
+        if let Some(sync) = completed {
+            (record.sync, record.synced_at_ms) = (SourceSync { rejected: record.sync.rejected, ..sync }, now_ms);
+        }
     })
 }
 

@@ -96,7 +96,9 @@ fn commands() -> Vec<Command> {
             missing: 300,
             categories: [None, Some(text("arrest"))].into(),
             replace: true,
+            sync: Some(crate::alert::SourceSync { list_date_ms: None, entries: 2, rejected: 0 }),
         },
+        Command::DueFirst { keys: vec![vec![7]] },
     ]
 }
 

@@ -1,6 +1,7 @@
 //! Scenario tests of the state machine over an in-memory state.
 
 mod catalogue;
+mod due;
 mod erasures;
 mod feed;
 mod golden;
@@ -10,6 +11,7 @@ mod links;
 mod policy;
 mod random;
 mod requests;
+mod sources;
 
 use prost::Message;
 

@@ -130,7 +130,10 @@ async fn a_gap_of_a_covert_list_reaches_only_the_feeds_that_may_see_the_list() {
         set(&world, nca(), "LIST", Gap::ENTRIES_REJECTED, false);
         let feed = watch_as(&world, caller.clone()).await.unwrap().into_inner();
         let categories = [Some("discreet-check".into())].into();
-        world.run(nca(), Command::PutSourceGap { system: "LIST".into(), missing: 1, categories, replace: true });
+        world.run(
+            nca(),
+            Command::PutSourceGap { system: "LIST".into(), missing: 1, categories, replace: true, sync: None },
+        );
         let errors = feed.take(4).filter_map(async |it| detail_of(&it.err()?));
         assert_eq!(errors.map(|it| it.retryable).collect::<Vec<_>>().await, sees.then_some(true).as_slice());
         assert_eq!(named(&watch_as(&world, caller).await.unwrap()).len(), usize::from(sees));
@@ -149,7 +152,7 @@ async fn a_missing_entry_of_a_covert_list_is_a_gap_for_those_who_may_see_its_cat
         (None, true, true),
     ] {
         let categories = [category.map(str::to_owned)].into();
-        world.run(nca(), Command::PutSourceGap { system: "LIST".into(), missing: 1, categories, replace });
+        world.run(nca(), Command::PutSourceGap { system: "LIST".into(), missing: 1, categories, replace, sync: None });
         for caller in [partner(), caller(Role::SearchOpen, "met")] {
             let response = watch_as(&world, caller).await.unwrap();
             assert_eq!(named(&response).len(), usize::from(is_gap), "{category:?}");

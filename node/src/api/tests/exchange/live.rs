@@ -150,3 +150,15 @@ async fn batches_keep_to_the_partners_quota() {
         assert_eq!((reasons.len(), reasons.concat()), (180, Vec::new()), "{per_second} a second");
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_shortened_number_is_reported_as_not_asked() {
+    let states = States::new();
+    states.ask_live();
+    for (number, warnings) in [("FRAQK7730415", 1), ("77304", 0)] {
+        let mut request = by_passport(1);
+        request.query = Some(pb::Query { any_number: number.into(), ..Default::default() });
+        let response = call(&states.gb, officer(), request).await.unwrap();
+        assert_eq!(response.warnings.iter().filter(|it| it.code == Findings::NOT_ASKED).count(), warnings, "{number}");
+    }
+}
