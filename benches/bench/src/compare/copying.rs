@@ -1,6 +1,5 @@
 //! Compares import with PostgreSQL's `COPY` of the same records and index entries into tables with the same keys.
-//!
-//! PostgreSQL runs as one server. The store runs as three nodes, so an acknowledged import is on two disks.
+//! Each side is one server.
 
 use std::{path::Path, time::Instant};
 
@@ -54,7 +53,7 @@ pub(super) async fn compare(
     };
     let client = postgres.connect().await?;
     client.batch_execute(TABLES).await?;
-    let target = Target::start(3, Some(directory)).await?;
+    let target = Target::start(1, Some(directory)).await?;
     let (nodes, server) = (target.pids(), postgres.pids());
     let _sides = part("Import", &[nodes.as_slice(), server.as_slice()].concat(), report);
     // So many records that each side works for about the time asked for.
@@ -73,7 +72,7 @@ pub(super) async fn compare(
             copies.push(round(&server, total, copy(&client, &prepared)).await?);
         }
         let title = format!("Import of {mix}, alerts per second; each has {entries:.1} index entries");
-        let results = [("import, 3 nodes", imports), ("PostgreSQL COPY, 1 node", copies)];
+        let results = [("import, 1 node", imports), ("PostgreSQL COPY, 1 node", copies)];
         report.table(table(&title, &results, Some(1), Floor::of_records(floors)));
     }
     report.note("COPY receives precomputed records and index entries; our import validates, indexes and audits.");
