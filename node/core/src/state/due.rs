@@ -5,7 +5,7 @@ use super::{
     command::Outcome,
     commands::{policy, received},
     context::{Applied, Context},
-    family::{Due, Family, parse_due},
+    family::{Due, Family, Hanging, hanging_prefix, parse_due},
     level::{DUE_FIRST_LEVEL, read_command_level},
     purposes, scan_from,
     writer::read_due_from,
@@ -73,20 +73,29 @@ fn handle(step: &mut Context<'_, '_>, keys: Vec<Vec<u8>>) -> Applied<bool> {
     Ok(has_changed)
 }
 
-/// The overdue starts and restrictions from the key `from`, for the command `DueFirst`. A late one is a missed hit or a
-/// disclosure. Also returns the key at which the next call continues.
+/// The overdue items from the key `from` whose delay is a missed hit or a disclosure: starts, restrictions, and expiries
+/// that another alert waits for. They are for the command `DueFirst`. Also returns the key for the next call.
 pub fn urgent_items(view: &dyn View, from: Vec<u8>) -> Result<(Vec<Vec<u8>>, Vec<u8>), ViewError> {
     let (mut keys, mut next, mut read) = (Vec::new(), from.max(read_due_from(view)?), 0);
     if read_command_level(view)? < DUE_FIRST_LEVEL {
         return Ok((keys, next));
     }
-    let now_ms = Meta::read(view)?.time_ms;
+    let (now_ms, mut links) = (Meta::read(view)?.time_ms, view.cursor(Family::Links));
     scan_from(view, Family::Expiry, &next.clone(), |key, _| {
-        let (at_ms, due, _) = parse_due(key)?;
+        let (at_ms, due, id) = parse_due(key)?;
         if at_ms > now_ms {
             return Ok(false);
         }
-        keys.extend(matches!(due, Due::Activate | Due::Restriction).then(|| key.to_vec()));
+        let is_urgent = match due {
+            Due::Activate | Due::Restriction => true,
+            Due::Expire => {
+                let waiting = hanging_prefix(id, Hanging::Waiting);
+                links.seek(&waiting, &waiting)?;
+                links.entry().is_some()
+            }
+            Due::PurgeHistory | Due::PurgeHit => false,
+        };
+        keys.extend(is_urgent.then(|| key.to_vec()));
         key.clone_into(&mut next);
         read += 1;
         Ok(read < BACKLOG_SCAN_ITEMS && keys.len() < limits::DUE_ITEMS_PER_COMMAND)

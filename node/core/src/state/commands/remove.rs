@@ -24,6 +24,7 @@ use crate::{
         erasures::{Erasure, note_labels},
         exchange::mirror,
         family::{Due, Family, Hanging, sys},
+        level::{DUE_FIRST_LEVEL, read_command_level},
     },
 };
 
@@ -144,10 +145,34 @@ impl Context<'_, '_> {
         Ok(self.done(id, 0, pb::AlertState::Deleted as i32, Outcome::Changed))
     }
 
+    /// Ends those of these alerts whose expiry is waiting in a backlog. Returns true if there were any.
+    pub fn expire_overdue(&mut self, ids: &[AlertId]) -> Applied<bool> {
+        if ids.is_empty() || read_command_level(self.writer.view())? < DUE_FIRST_LEVEL {
+            return Ok(false);
+        }
+        let mut ended = Vec::new();
+        for &id in ids {
+            if let Some(loaded) = alerts::load(self.writer, id)?
+                && transition(loaded.state(), Step::Expire).is_ok()
+                && alerts::ends_ms(&loaded.alert).is_some_and(|at_ms| at_ms <= self.now_ms())
+            {
+                self.bury(id, loaded, pb::AlertState::Expired, "expired", "", "expire")?;
+                ended.push(id);
+            }
+        }
+        // Only now, so that the recursion does not deepen with each of them.
+        ended.iter().try_for_each(|id| self.follow(*id))?;
+        Ok(!ended.is_empty())
+    }
+
     /// One item whose time has come.
     pub fn fall_due(&mut self, due: Due, id: AlertId) -> Applied<()> {
         if due == Due::PurgeHit {
             return Ok(hits::remove(self.writer, id, None)?);
+        }
+        // The end of a restriction must not disclose an alert that expired under it.
+        if due == Due::Restriction && self.expire_overdue(&[id])? {
+            return Ok(());
         }
         let Some(loaded) = alerts::load(self.writer, id)? else { return Ok(()) };
         match due {

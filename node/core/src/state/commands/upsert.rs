@@ -326,9 +326,10 @@ impl Context<'_, '_> {
 
     /// Writes down who waits for whom, and makes wait whom this alert outranks.
     pub fn hold(&mut self, id: AlertId, held: Held) -> Applied<()> {
-        for blocker in held.by {
+        for &blocker in &held.by {
             self.writer.set(Family::Links, family::hanging(blocker, Hanging::Waiting, id), Some(Vec::new()))?;
         }
+        self.expire_overdue(&held.by)?;
         for outranked in &held.these {
             let Some(loaded) = alerts::load(self.writer, *outranked)? else { continue };
             self.change_life(*outranked, loaded, None, pb::AlertState::Waiting, OUTRANKED)?;

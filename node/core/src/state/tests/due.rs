@@ -51,3 +51,36 @@ fn a_start_and_a_suspension_overtake_a_backlog_of_expiries() {
     assert_eq!(urgent_items(&store.view, next).unwrap().0, [family::due(at_ms + 2, Due::Activate, id(2))]);
     assert_eq!(full_hash(&store.view).unwrap(), store.meta().state_hash);
 }
+
+#[test]
+fn an_overdue_alert_is_not_disclosed_by_a_lapsed_restriction_and_keeps_no_other_waiting() {
+    use pb::AlertState::{Active, Expired};
+    let (mut store, at_ms) = (Store::new(), START_MS + DAY_MS);
+    store.run(Command::Enable { level: 4 }).unwrap();
+    let passport = |number: u8| format!("ZX981234{number}");
+    for number in 1..=5 {
+        let mut alert = bearer(number, "arrest", &passport(number));
+        alert.core.as_mut().unwrap().requested_expiry = Some(from_ms(at_ms));
+        store.run(create_alert(number, &alert)).unwrap();
+    }
+    let restriction = pb::Restriction {
+        kind: pb::RestrictionKind::Suspended as i32,
+        until: Some(from_ms(at_ms + 1)),
+        ..Default::default()
+    };
+    store.run(Command::Restrict { id: id(1), expected_version: 1, restriction: restriction.encode_to_vec() }).unwrap();
+    let behind = |number: u8, from: Option<u64>| {
+        let mut alert = bearer(10 + number, "discreet-check", &passport(number));
+        alert.core.as_mut().unwrap().valid_from = from.map(from_ms);
+        create_alert(10 + number, &alert)
+    };
+    store.run(behind(2, None)).unwrap();
+    store.run(behind(3, Some(at_ms + 1))).unwrap();
+
+    store.now_ms = at_ms + 1;
+    assert_eq!(store.run(behind(4, None)).unwrap().state, Active as i32);
+    let (keys, _) = urgent_items(&store.view, Vec::new()).unwrap();
+    store.run(Command::DueFirst { keys }).unwrap();
+    assert_eq!([1, 2, 3, 4].map(|number| store.state(number)), [Expired; 4]);
+    assert_eq!([5, 12, 13, 14].map(|number| store.state(number)), [Active; 4]);
+}
