@@ -233,8 +233,12 @@ impl Builder<'_> {
     }
 
     fn unreadable(&mut self, reference: Option<String>, cause: &str) {
+        self.reject(reference, None, cause);
+    }
+
+    fn reject(&mut self, reference: Option<String>, alert: Option<pb::Alert>, cause: &str) {
         self.report.entries += 1;
-        self.report.missing.add(None);
+        self.report.missing.add(alert);
         self.report.reject(reference.as_deref().unwrap_or_default(), cause);
         match reference {
             Some(reference) => drop(self.list.unreadable.insert(reference)),
@@ -254,7 +258,10 @@ impl Builder<'_> {
             }
             Some(earlier) if listed.source_version > earlier.source_version => *earlier = listed,
             Some(earlier) if listed.source_version < earlier.source_version || listed.digest == earlier.digest => {}
-            Some(_) => self.unreadable(Some(listed.reference), "an earlier entry has the same reference"),
+            Some(_) => {
+                let alert = listed.slot.read(&self.list.file).ok();
+                self.reject(Some(listed.reference), alert, "an earlier entry has the same reference");
+            }
         }
         Ok(index)
     }

@@ -174,7 +174,7 @@ pub async fn run(app: &App, arguments: Sync) -> Result<Exit, Failure> {
             }
             // Only a whole list can show that the earlier rejections are fixed.
             let replace = is_whole && list.partial.is_none() && (is_complete || is_first);
-            if missing > 0 || is_complete && !replace && record.rejected_before() > 0 {
+            if missing > 0 || is_complete && (!replace || is_first || record.rejected_before() > 0) {
                 record.put_gap(&report.missing, replace, sync.take()).await?;
             }
             report.is_recorded = is_complete;

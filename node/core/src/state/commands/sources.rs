@@ -34,9 +34,12 @@ pub(crate) fn put(
 ) -> Applied {
     let now_ms = writer.meta.time_ms;
     change(writer, caller, system, sync.is_some(), |record| {
-        if let Some(sync) = sync {
-            // These rejected entries may have any category.
-            record.missing.clear();
+        if let Some(mut sync) = sync {
+            // This may be an older client's delta, so it closes no gap of `put_gap`. Its own rejections have any category.
+            if !record.missing.is_empty() {
+                record.missing.extend((sync.rejected > 0).then_some(None));
+                sync.rejected = sync.rejected.max(record.sync.rejected);
+            }
             (record.sync, record.synced_at_ms) = (sync, now_ms);
         }
         record.max_age_ms = max_age_ms.unwrap_or(record.max_age_ms);
@@ -56,7 +59,7 @@ pub(crate) fn put_gap(
     change(writer, caller, system, true, |record| {
         if replace {
             (record.sync.rejected, record.missing) = Default::default();
-        } else if record.sync.rejected > 0 && record.missing.is_empty() {
+        } else if missing > 0 && record.sync.rejected > 0 && record.missing.is_empty() {
             record.missing.insert(None);
         }
         record.sync.rejected = record.sync.rejected.max(missing);

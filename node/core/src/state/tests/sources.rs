@@ -19,9 +19,13 @@ fn the_categories_of_a_gap_cover_every_missing_entry() {
         (gap(covert, true, sync(0)), 1, &[covert][..], true),
         (plain(None), 1, &[covert], false),
         (gap(None, false, sync(0)), 1, &[covert], true),
+        (plain(sync(0)), 1, &[covert], true),
+        (plain(sync(1)), 1, &[None, covert], true),
+        (gap(None, true, sync(0)), 0, &[], true),
+        (plain(sync(1)), 1, &[], true),
+        (plain(sync(0)), 0, &[], true),
         (plain(sync(1)), 1, &[], true),
         (gap(covert, false, None), 1, &[None, covert], false),
-        (plain(sync(0)), 0, &[], true),
     ] {
         store.now_ms += 1;
         store.run(command.clone()).unwrap();

@@ -23,7 +23,14 @@ fn set(world: &World, bureau: Caller, system: &str, gap: &str, is_open: bool) {
         (Gap::NOT_LOADED, true) => world.api.await_load(),
         (Gap::NOT_LOADED, false) => record(world, bureau, Gap::INITIAL_LOAD, 0, 0),
         (Gap::LIST_STALE, _) => record(world, bureau, system, 0, is_open.into()),
-        (Gap::ENTRIES_REJECTED, _) => record(world, bureau, system, is_open.into(), 0),
+        (Gap::ENTRIES_REJECTED, _) => {
+            let (categories, replace) = (Default::default(), true);
+            world.run(
+                bureau.clone(),
+                Command::PutSourceGap { system: system.into(), missing: 0, categories, replace, sync: None },
+            );
+            record(world, bureau, system, is_open.into(), 0);
+        }
         _ => unreachable!("{gap}"),
     }
 }

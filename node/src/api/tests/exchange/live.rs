@@ -156,8 +156,7 @@ async fn a_shortened_number_is_reported_as_not_asked() {
     let states = States::new();
     states.ask_live();
     for (number, warnings) in [("FRAQK7730415", 1), ("77304", 0)] {
-        let mut request = by_passport(1);
-        request.query = Some(pb::Query { any_number: number.into(), ..Default::default() });
+        let request = pb::SearchRequest::new(pb::Query::document(number));
         let response = call(&states.gb, officer(), request).await.unwrap();
         assert_eq!(response.warnings.iter().filter(|it| it.code == Findings::NOT_ASKED).count(), warnings, "{number}");
     }
