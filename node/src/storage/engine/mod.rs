@@ -66,8 +66,10 @@ pub enum Tuning {
     Records,
     /// Many small keys, sought by prefix, mostly in vain.
     Index,
-    /// Many small entries that are read in key order, and often deleted in long runs.
+    /// Many small entries that are read in key order.
     Sorted,
+    /// The same, deleted in long runs from the front.
+    Queue,
     /// A few values, or short queues.
     Small,
 }

@@ -31,8 +31,9 @@ fn family_spec(family: Family) -> FamilySpec {
         Family::Links | Family::Requests | Family::Sources => (Tuning::Records, true),
         Family::Number => (Tuning::Index, true),
         Family::Names => (Tuning::Records, true),
-        Family::Changes | Family::Catalogue => (Tuning::Sorted, true),
-        Family::Expiry => (Tuning::Sorted, false),
+        Family::Changes => (Tuning::Queue, true),
+        Family::Catalogue => (Tuning::Sorted, true),
+        Family::Expiry => (Tuning::Queue, false),
         // Labels, acknowledgements, erasure list: who, never what.
         Family::Agreements | Family::Rules | Family::Sys => (Tuning::Small, false),
     };

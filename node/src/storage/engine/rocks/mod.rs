@@ -504,15 +504,23 @@ mod tests {
             let options = family(&options, name);
             assert!(options.contains("compression=kLZ4Compression"), "{name}");
             // What searches read by the dozen is to be opened fast.
-            let at_the_bottom =
-                if matches!(tuning, Tuning::Index | Tuning::Sorted) { "kLZ4Compression" } else { "kZSTD" };
+            let at_the_bottom = if matches!(tuning, Tuning::Index | Tuning::Sorted | Tuning::Queue) {
+                "kLZ4Compression"
+            } else {
+                "kZSTD"
+            };
             assert!(options.contains(&format!("bottommost_compression={at_the_bottom}")), "{name}");
             let is_kept_in_cache = options.contains("prepopulate_block_cache=kFlushAndCompaction");
             assert_eq!(is_kept_in_cache, *tuning == Tuning::Index, "{name}");
             // The other options of its tables stay.
-            assert_eq!(options.contains("block_size=8192"), matches!(tuning, Tuning::Index | Tuning::Sorted), "{name}");
+            assert_eq!(
+                options.contains("block_size=8192"),
+                matches!(tuning, Tuning::Index | Tuning::Sorted | Tuning::Queue),
+                "{name}"
+            );
             assert!(options.contains("cache_index_and_filter_blocks=false"), "{name}");
 
+            assert_eq!(options.contains("CompactOnDeletion"), ["changes", "expiry"].contains(name), "{name}");
             assert_eq!(options.contains("ttl=86400"), *personal_data, "{name}");
             let extractor = prefix_length.map(|length| format!("prefix_extractor=rocksdb.FixedPrefix.{length}"));
             assert!(options.contains(extractor.as_deref().unwrap_or("prefix_extractor=nullptr")), "{name}");

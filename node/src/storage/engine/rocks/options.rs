@@ -220,11 +220,14 @@ pub(super) fn family(spec: &FamilySpec, access: Access, shared: &Shared) -> Opti
             // Hashes and ids leave little to compress, and each search reads dozens of blocks.
             options.set_bottommost_compression_type(compressed(DBCompressionType::Lz4));
         }
-        Tuning::Sorted => {
+        Tuning::Sorted | Tuning::Queue => {
             table.set_block_size(8 * 1024);
             options.set_write_buffer_size(write_buffer.min(16 * MIB));
             options.set_bottommost_compression_type(compressed(DBCompressionType::Lz4));
-            options.add_compact_on_deletion_collector_factory(2 * DELETIONS_IN_A_RUN, DELETIONS_IN_A_RUN, 0.0);
+            // Elsewhere a new file overlaps all others, so each flush would rewrite the whole column family.
+            if spec.tuning == Tuning::Queue {
+                options.add_compact_on_deletion_collector_factory(2 * DELETIONS_IN_A_RUN, DELETIONS_IN_A_RUN, 0.0);
+            }
         }
         Tuning::Small => {
             table.set_block_size(4 * 1024);
