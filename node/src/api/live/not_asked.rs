@@ -1,14 +1,13 @@
 //! Warnings that name the sources and sub-queries that a search left out.
 
-use alert_core::pb::{
-    Leg, {self},
+use alert_core::{
+    alert::time::civil_date,
+    pb::{self, Leg},
+    search::query::parse,
 };
 use alert_proto::Findings;
 
-use super::{
-    admits_purpose, has_ended, known,
-    query::{for_source, has_cut_readings},
-};
+use super::{admits_purpose, has_ended, known, query::for_source};
 use crate::api::{pipeline::read::Reading, request::call::Call};
 
 fn warning(message: String) -> pb::Fault {
@@ -48,10 +47,20 @@ pub fn sources(call: &Call, reading: &Reading, query: &pb::Query, named: &[Strin
             return Some(warning(format!("{} was not asked: it is not open to this purpose", source.name)));
         }
         let legs = source.legs.iter().copied().filter(|leg| query.legs.is_empty() || query.legs.contains(leg));
-        unnamed(&source.name).or_else(|| of_legs(&source.name, query, &Vec::from_iter(legs))).or_else(|| {
-            let is_cut = has_cut_readings(for_source(query, source)?);
-            is_cut.then(|| warning(format!("{} was not asked for parts of the number", source.name)))
+        unnamed(&source.name).or_else(|| {
+            let of_legs = of_legs(&source.name, query, &Vec::from_iter(legs));
+            if !for_source(query, source).is_some_and(|sent| has_cut_readings(reading, &sent)) {
+                return of_legs;
+            }
+            let start = of_legs.map_or_else(|| format!("{} was not asked for", source.name), |it| it.message + ",");
+            Some(warning(format!("{start} parts of the number")))
         })
     });
     unnamed(reading.rules.own_source()).into_iter().chain(live).collect()
+}
+
+/// True if our own search also tries a shortened number, which is not sent.
+fn has_cut_readings(reading: &Reading, query: &pb::Query) -> bool {
+    let parsed = parse(&reading.canonical(query), civil_date(reading.now_ms).year, reading.normaliser);
+    parsed.is_ok_and(|parsed| parsed.numbers.iter().any(|number| number.is_cut))
 }

@@ -55,11 +55,6 @@ pub fn other_readings(query: &pb::Query) -> Vec<pb::Query> {
     (0..=super::limits::READINGS_MAX).map_while(nth).collect()
 }
 
-/// True if the text of a number has a reading that is not sent.
-pub fn has_cut_readings(mut query: pb::Query) -> bool {
-    numbers(&mut query).into_iter().flat_map(|text| readings::numbers(text)).any(|it| it.is_cut)
-}
-
 fn numbers(query: &mut pb::Query) -> Vec<&mut String> {
     let mut numbers = vec![&mut query.any_number];
     numbers.extend(query.document.as_mut().map(|it| &mut it.number));

@@ -155,7 +155,7 @@ async fn batches_keep_to_the_partners_quota() {
 async fn a_shortened_number_is_reported_as_not_asked() {
     let states = States::new();
     states.ask_live();
-    for (number, warnings) in [("FRAQK7730415", 1), ("77304", 0)] {
+    for (number, warnings) in [("FRAQK7730415", 1), ("75 9104826", 1), ("QK7730415", 0)] {
         let request = pb::SearchRequest::new(pb::Query::document(number));
         let response = call(&states.gb, officer(), request).await.unwrap();
         assert_eq!(response.warnings.iter().filter(|it| it.code == Findings::NOT_ASKED).count(), warnings, "{number}");
