@@ -63,6 +63,10 @@ pub struct ParsedQuery {
     pub warnings: Vec<pb::Fault>,
     /// Reasons why an empty result would not prove that there is no such alert.
     pub gaps: Vec<Gap>,
+    /// True if `persons` has a reading of the typed name beyond those of `readings::names`.
+    pub has_guessed_name: bool,
+    /// True if the MRZ is also searched in a repaired form.
+    pub has_repaired_mrz: bool,
 }
 
 /// A part of a query that cannot be searched in full.

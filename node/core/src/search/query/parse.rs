@@ -260,13 +260,14 @@ impl Parser {
             if let Some(text) = typed::without_numbers(&names) {
                 self.warn(&format!("{PATH}.names"), "UNUSUAL", "have a number: searched with and without it");
                 self.parsed.gaps.push(Gap::unless_found("give dates and numbers in their own fields, not in the name"));
-                self.add_reading(&plain, &text);
+                self.parsed.has_guessed_name |= self.add_reading(&plain, &text) > 0;
             }
         }
     }
 
-    /// Adds the plain reading of a name, and its retyped reading if there is one.
-    fn add_person(&mut self, plain: PersonQuery, texts: &[&str]) {
+    /// Adds the plain reading of a name, and its retyped reading if there is one. Returns how many are new.
+    fn add_person(&mut self, plain: PersonQuery, texts: &[&str]) -> usize {
+        let before = self.parsed.persons.len();
         let retyped = retyped::name(&plain.tokens, texts.iter().copied());
         let retyped = retyped.map(|tokens| PersonQuery { tokens, ..plain.clone() });
         for person in [plain].into_iter().chain(retyped).filter(|person| !person.tokens.is_empty()) {
@@ -274,6 +275,7 @@ impl Parser {
                 self.parsed.persons.push(person);
             }
         }
+        self.parsed.persons.len() - before
     }
 
     /// Parts that no date has count as unknown, and are told.

@@ -152,12 +152,28 @@ async fn batches_keep_to_the_partners_quota() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_shortened_number_is_reported_as_not_asked() {
+async fn a_guessed_reading_is_reported_as_not_asked() {
     let states = States::new();
     states.ask_live();
-    for (number, warnings) in [("FRAQK7730415", 1), ("75 9104826", 1), ("QK7730415", 0)] {
-        let request = pb::SearchRequest::new(pb::Query::document(number));
+    let name = |text: &str| pb::Query {
+        person: Some(pb::PersonQuery { names: vec![text.into()], ..Default::default() }),
+        ..Default::default()
+    };
+    let scan = "P<UTOERIKSSON<<ANNA<MARIA<<<<<<<<<<<<<<<<<<<\nL898902C36UTO7408122F1204159ZE184226B<<<<<10";
+    let mrz = |from, to| pb::Query { mrz: scan.replace(from, to), ..Default::default() };
+    for (query, warnings) in [
+        (pb::Query::document("FRAQK7730415"), 1),
+        (pb::Query::document("75 9104826"), 1),
+        (pb::Query::document("QK7730415"), 0),
+        (name("ORLEND MEIMS"), 1),
+        (name("ORLEND MEIMRS"), 0),
+        (name("ORLEND MEI"), 0),
+        (mrz("MARIA<<<<<", "MARIAKKKKK"), 1),
+        (mrz("<<<<<<<<<\n", "\n"), 1),
+        (mrz("", ""), 0),
+    ] {
+        let request = pb::SearchRequest::new(query.clone());
         let response = call(&states.gb, officer(), request).await.unwrap();
-        assert_eq!(response.warnings.iter().filter(|it| it.code == Findings::NOT_ASKED).count(), warnings, "{number}");
+        assert_eq!(response.warnings.iter().filter(|it| it.code == Findings::NOT_ASKED).count(), warnings, "{query:?}");
     }
 }

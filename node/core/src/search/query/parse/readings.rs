@@ -48,6 +48,7 @@ impl Parser {
     pub(super) fn add_names(&mut self, plain: &PersonQuery, texts: &[&str]) {
         let words: Vec<String> = texts.iter().flat_map(|it| text::words(it)).collect();
         let mut others = readings::names(texts);
+        let certain = others.len();
         others.extend(without_titles(&words, plain.birth_date));
         if others.len() > NAMES_MAX || words.len() > QUERY_TOKENS_MAX {
             self.parsed.gaps.push(Gap::always("give fewer names in one query"));
@@ -55,12 +56,15 @@ impl Parser {
         if texts.iter().copied().chain(words.iter().map(String::as_str)).any(readings::is_placeholder_name) {
             self.parsed.gaps.push(Gap::unless_found("give the name itself, not a placeholder"));
         }
-        self.add_person(plain.clone(), texts);
-        others.iter().take(NAMES_MAX).for_each(|name| self.add_reading(plain, name));
+        self.parsed.has_guessed_name |= self.add_person(plain.clone(), texts) > 1;
+        for (at, name) in others.iter().enumerate().take(NAMES_MAX) {
+            self.parsed.has_guessed_name |= self.add_reading(plain, name) > usize::from(at < certain);
+        }
     }
 
-    pub(super) fn add_reading(&mut self, plain: &PersonQuery, name: &str) {
-        self.add_person(PersonQuery { tokens: self.parsed.normaliser.tokens(&[name]), ..plain.clone() }, &[name]);
+    /// Returns the number of new sub-queries.
+    pub(super) fn add_reading(&mut self, plain: &PersonQuery, name: &str) -> usize {
+        self.add_person(PersonQuery { tokens: self.parsed.normaliser.tokens(&[name]), ..plain.clone() }, &[name])
     }
 
     /// Adds the readings of an MRZ's name in which letters are misread fillers.
@@ -77,7 +81,9 @@ impl Parser {
         if name.len() == field.len() && !lacks_separator {
             // One filler of the separator may be misread.
             if secondary.is_empty() && name.contains('K') {
-                [" K", "K "].iter().for_each(|pair| self.add_reading(plain, &name.replacen(pair, " ", 1)));
+                for pair in [" K", "K "] {
+                    self.add_reading(plain, &name.replacen(pair, " ", 1));
+                }
             }
             return;
         }

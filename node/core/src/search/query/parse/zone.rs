@@ -48,10 +48,12 @@ impl Parser {
         if !best.is_understood() || typed::has_wildcard(&query.mrz) {
             self.parsed.gaps.push(Gap::always("check the MRZ, or search by its name and its document number"));
         }
+        let (is_repaired, before) = (other.is_some() || !best.notes.is_empty(), self.parsed.persons.len());
         for zone in [best].into_iter().chain(other) {
             self.zone_numbers(&zone, &notes);
             self.zone_person(&zone, query.mrz_with_coincidences, &notes);
         }
+        self.parsed.has_repaired_mrz = is_repaired || self.parsed.persons.len() > before + 1;
     }
 
     fn zone_numbers(&mut self, zone: &Mrz, notes: &[String]) {
