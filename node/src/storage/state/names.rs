@@ -61,9 +61,10 @@ pub(in crate::storage) fn require_memory_to_migrate(
 
 fn require(view: &StateView, alerts: u64, entry_bytes: u64, bytes_max: Option<u64>) -> Result<u64, StateError> {
     let base = if alerts > 0 { MEMORY_BASE_BYTES } else { 0 };
-    let needed = base + MEMORY_PER_ENTRY_BYTE * entry_bytes + MEMORY_PER_ALERT_BYTES * Meta::read(view)?.alerts();
+    let all = Meta::read(view)?.alerts();
+    let needed = base + MEMORY_PER_ENTRY_BYTE * entry_bytes + MEMORY_PER_ALERT_BYTES * all;
     match bytes_max.filter(|max| *max < needed) {
-        Some(max) => Err(StateError::Memory { alerts, needed_mib: needed.div_ceil(1 << 20), max_mib: max >> 20 }),
+        Some(max) => Err(StateError::Memory { alerts: all, needed_mib: needed.div_ceil(1 << 20), max_mib: max >> 20 }),
         None => Ok(alerts),
     }
 }

@@ -66,7 +66,6 @@ struct Progress {
     persons: u64,
     objects: u64,
     load_s: f64,
-
     written_bytes: u64,
     /// All nodes are voters.
     #[serde(default)]

@@ -186,6 +186,10 @@ impl Context<'_, '_> {
         if restriction.lifted_at.is_some() {
             return Ok(self.done(id, loaded.version(), state as i32, Outcome::Unchanged));
         }
+        // An alert that expired under the restriction must not be disclosed.
+        if self.expire_overdue(&[id])? {
+            return Ok(self.done(id, loaded.version() + 1, pb::AlertState::Expired as i32, Outcome::Changed));
+        }
         (restriction.lifted_at, restriction.lifted_by) = (Some(lifted_at), by);
         self.change_and_settle(id, loaded, Some(lifecycle), "lift-restriction")
     }

@@ -58,7 +58,7 @@ fn an_overdue_alert_is_not_disclosed_by_a_lapsed_restriction_and_keeps_no_other_
     let (mut store, at_ms) = (Store::new(), START_MS + DAY_MS);
     store.run(Command::Enable { level: 4 }).unwrap();
     let passport = |number: u8| format!("ZX981234{number}");
-    for number in 1..=5 {
+    for number in 1..=6 {
         let mut alert = bearer(number, "arrest", &passport(number));
         alert.core.as_mut().unwrap().requested_expiry = Some(from_ms(at_ms));
         store.run(create_alert(number, &alert)).unwrap();
@@ -69,6 +69,7 @@ fn an_overdue_alert_is_not_disclosed_by_a_lapsed_restriction_and_keeps_no_other_
         ..Default::default()
     };
     store.run(Command::Restrict { id: id(1), expected_version: 1, restriction: restriction.encode_to_vec() }).unwrap();
+    store.run(Command::Restrict { id: id(6), expected_version: 1, restriction: restriction.encode_to_vec() }).unwrap();
     let behind = |number: u8, from: Option<u64>| {
         let mut alert = bearer(10 + number, "discreet-check", &passport(number));
         alert.core.as_mut().unwrap().valid_from = from.map(from_ms);
@@ -78,6 +79,8 @@ fn an_overdue_alert_is_not_disclosed_by_a_lapsed_restriction_and_keeps_no_other_
     store.run(behind(3, Some(at_ms + 1))).unwrap();
 
     store.now_ms = at_ms + 1;
+    let lift = Command::LiftRestriction { id: id(6), expected_version: 2, number: 1, by: "officer".into() };
+    assert_eq!((store.run(lift).unwrap().version, store.state(6)), (3, Expired));
     assert_eq!(store.run(behind(4, None)).unwrap().state, Active as i32);
     let (keys, _) = urgent_items(&store.view, Vec::new()).unwrap();
     store.run(Command::DueFirst { keys }).unwrap();
