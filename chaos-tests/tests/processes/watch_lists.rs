@@ -324,3 +324,17 @@ async fn every_name_and_number_of_an_entity_is_found() {
     }
     officer(desk, &["search", "person", "Ludmila Trebenkova"]).shows(&["OPENSANCTIONS"]);
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_unreadable_entry_is_no_gap_for_those_who_may_not_see_it() {
+    let cluster = cluster().await;
+    let desk = &Desk::new(&cluster);
+    for (source, handling, code) in [("HIDDEN", "counter-terrorism", 0), ("SHOWN", "domestic-only", 5)] {
+        let row =
+            format!("Reference,Category,Plate,Alert expiry,Handling\n1,object-seizure,QX55EEF,31/02/2090,{handling}\n");
+        let core = json!({ "source": { "reference": "2" }, "purposes": 7, "handling": [{ "list": "handling", "value": handling }] });
+        let files = [desk.file("rows", &row), desk.file("records", &json!({ "core": core }).to_string())];
+        sync(desk, source, &[&files[0], &files[1]], 5, json!({ "rejected": 2 }));
+        assert_eq!(officer(desk, &["search", "number", "QX55EEF"]).code, code, "{source}");
+    }
+}

@@ -223,17 +223,13 @@ impl Builder<'_> {
                     .by_former_reference
                     .extend(entry.former_references.iter().map(|former| (hash(former.as_bytes()), index)));
             }
-            Item::Unreadable { reference, cause } => self.unreadable(reference, &cause),
+            Item::Unreadable { reference, cause } => self.reject(reference, None, &cause),
             Item::Deleted(reference) => drop(self.list.deleted.insert(reference)),
             Item::Documents(holder, documents) => {
                 self.list.documents.entry(holder).or_default().extend(documents.iter().map(Into::into));
             }
         }
         Ok(())
-    }
-
-    fn unreadable(&mut self, reference: Option<String>, cause: &str) {
-        self.reject(reference, None, cause);
     }
 
     fn reject(&mut self, reference: Option<String>, alert: Option<pb::Alert>, cause: &str) {
@@ -281,7 +277,7 @@ impl Builder<'_> {
                 if !is_whole {
                     self.list.partial = Some(format!("{} is truncated or damaged", record.place));
                 }
-                self.record(record)
+                self.record(record, &options)
             }),
             Input::Table(mut table) => {
                 table.set_layout(layout.clone());
@@ -304,18 +300,20 @@ impl Builder<'_> {
                     if let Some(alert) = record.alert.as_mut().filter(|_| dropped) {
                         self.destination.flag(alert, "unreadable-field");
                     }
-                    self.record(record)
+                    self.record(record, &options)
                 })
             }
         }
     }
 
-    fn record(&mut self, record: Record) -> Result<(), Error> {
+    fn record(&mut self, mut record: Record, options: &Options) -> Result<(), Error> {
         let reference = record.source().map(|source| source.reference.clone()).filter(|it| !it.is_empty());
-        let (Some(mut alert), Some(reference)) = (record.alert, reference.clone()) else {
+        let (Some(mut alert), Some(reference)) = (record.alert.take_if(|_| reference.is_some()), reference.clone())
+        else {
             let errors: Vec<_> = record.faults.iter().filter(|fault| !fault.warning).map(present::fault).collect();
             let cause = if errors.is_empty() { "it has no source reference".to_owned() } else { errors.join("; ") };
-            self.unreadable(reference, &format!("{}: {cause}", record.place));
+            let alert = record.alert.take().or_else(|| record.salvage(options));
+            self.reject(reference, alert, &format!("{}: {cause}", record.place));
             return Ok(());
         };
         for fault in &record.faults {

@@ -135,7 +135,7 @@ pub async fn run(app: &App, arguments: Sync) -> Result<Exit, Failure> {
     if let Some(record) = record.as_ref().filter(|_| is_first && !arguments.dry_run && !list.entries.is_empty()) {
         let mut all = Missing::default();
         list.entries.iter().for_each(|entry| all.add(entry.slot.read(&list.file).ok()));
-        record.put_gap(&all, true, None).await?;
+        record.put_gap(&all, Some(0), None).await?;
     }
     if arguments.dry_run {
         apply::predict(app, &destination, &list, &plan, &mut report).await?;
@@ -174,13 +174,12 @@ pub async fn run(app: &App, arguments: Sync) -> Result<Exit, Failure> {
             }
             // Only a whole list can show that the earlier rejections are fixed.
             let replace = is_whole && list.partial.is_none() && (is_complete || is_first);
-            if missing > 0 || is_complete && (!replace || is_first || record.rejected_before() > 0) {
-                record.put_gap(&report.missing, replace, sync.take()).await?;
+            let known = if is_first { list.entries.len() as u64 } else { record.rejected_before() };
+            if missing > 0 || is_complete {
+                record.put_gap(&report.missing, replace.then_some(known), sync).await?;
             }
             report.is_recorded = is_complete;
-            if sync.is_some() {
-                record.put(sync, arguments.max_age).await?;
-            } else if before.is_none() && !is_first && missing == 0 {
+            if before.is_none() && !is_first && missing == 0 {
                 say(format_args!(
                     "warning: {} has never had a complete sync, so it has no record and --max-age has no effect: \
                      searches will NOT report that it is incomplete or out of date. Sync the whole list.",

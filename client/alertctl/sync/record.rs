@@ -1,28 +1,49 @@
 //! Keeps the source's record, from which reads report that the source is stale or lacks entries.
 
-use std::collections::BTreeSet;
-
-use alert_client::{pb, tonic::Code};
+use alert_base::limits::LIST_ITEMS_MAX;
+use alert_client::{pb, prost::Message, tonic::Code};
 use alert_formats::lists::Destination;
 
 use crate::{App, exit::Failure, output::say};
+
+/// Bounds the request, whatever the file holds.
+const ENTRY_BYTES_MAX: usize = 2048;
 
 /// The entries of a list that are not stored.
 #[derive(Default)]
 pub struct Missing {
     pub count: u64,
-    /// An empty text is an unknown category.
-    categories: BTreeSet<String>,
+    /// Only the fields that decide who may see them, without repeats.
+    entries: Vec<pb::Alert>,
 }
 
 impl Missing {
     /// `None` for an entry that cannot be read.
     pub fn add(&mut self, alert: Option<pb::Alert>) {
         self.count += 1;
-        let category = alert.and_then(|alert| alert.core?.category).unwrap_or_default().value;
-        let fits = self.categories.len() < alert_base::limits::LIST_ITEMS_MAX
-            && category.len() <= alert_base::limits::CODE_BYTES_MAX;
-        self.categories.insert(if fits { category } else { String::new() });
+        let pb::Alert { core, objects, .. } = alert.unwrap_or_default();
+        let pb::Core { owner, category, handling, distribution, jurisdictions, purposes, .. } =
+            core.unwrap_or_default();
+        let owner = owner.map(|it| pb::Owner { party: it.party, ..Default::default() });
+        let objects = objects.unwrap_or_default().objects.into_iter();
+        let mut objects = Vec::from_iter(objects.map(|it| pb::Object { class: it.class, ..Default::default() }));
+        objects.dedup();
+        let coarse = pb::Core { category, handling, ..Default::default() };
+        let exact = pb::Core { owner, distribution, jurisdictions, purposes, ..coarse.clone() };
+        // With fewer fields, more callers learn of the gap.
+        for (core, objects, room) in [
+            (Some(exact), Some(pb::ObjectSection { objects }), LIST_ITEMS_MAX / 2),
+            (Some(coarse), None, LIST_ITEMS_MAX - 1),
+            (None, None, LIST_ITEMS_MAX),
+        ] {
+            let entry = pb::Alert { core, objects, ..Default::default() };
+            if self.entries.contains(&entry) {
+                return;
+            }
+            if self.entries.len() < room && entry.encoded_len() <= ENTRY_BYTES_MAX {
+                return self.entries.push(entry);
+            }
+        }
     }
 }
 
@@ -60,11 +81,17 @@ impl<'a> Record<'a> {
         Ok(())
     }
 
-    /// With `replace`, no other entry is missing. A complete `sync` is recorded in the same step.
-    pub async fn put_gap(&self, missing: &Missing, replace: bool, sync: Option<pb::SourceSync>) -> Result<(), Failure> {
-        let (source, categories) = (self.source.clone(), missing.categories.iter().cloned().collect());
+    /// With `replaces`, the size of the gap before, no other entry is missing.
+    /// A complete `sync` is recorded in the same step.
+    pub async fn put_gap(
+        &self,
+        missing: &Missing,
+        replaces: Option<u64>,
+        sync: Option<pb::SourceSync>,
+    ) -> Result<(), Failure> {
+        let (source, entries) = (self.source.clone(), missing.entries.clone());
         let request =
-            pb::PutSourceGapRequest { context: None, source, missing: missing.count, categories, replace, sync };
+            pb::PutSourceGapRequest { context: None, source, missing: missing.count, entries, replaces, sync };
         match self.app.client.put_source_gap(request).await {
             Err(error) if error.grpc == Code::Unimplemented => {}
             response => return Ok(response.map(drop)?),
@@ -75,7 +102,7 @@ impl<'a> Record<'a> {
                  then sync again");
             return Ok(());
         }
-        let rejected = if replace { missing.count } else { missing.count.max(self.rejected_before()) };
+        let rejected = if replaces.is_some() { missing.count } else { missing.count.max(self.rejected_before()) };
         self.put(Some(pb::SourceSync { rejected, ..sync.unwrap_or_default() }), None).await
     }
 

@@ -120,6 +120,22 @@ impl Record {
         self.origin.as_ref().map(|(_, source)| source)
     }
 
+    /// The readable fields of a rejected record, at least those that decide who may see it.
+    pub fn salvage(&self, options: &Options) -> Option<pb::Alert> {
+        let core = match &self.original {
+            Original::Row { cells, .. } => return Some(alerts::salvage(cells, options)),
+            Original::Text(text) => member(text.trim_ascii(), "core")?,
+        };
+        let parse = |keys: &[&str]| {
+            let fields = object(keys.iter().filter_map(|key| Some((key, member(core, key)?))));
+            let mut entries_left = limits::RECORD.entries_max;
+            json::from_str_within(&object([("core", fields)]), &mut entries_left).ok()
+        };
+        let mut keys = vec!["owner", "category", "handling", "distribution", "jurisdictions", "purposes"];
+        keys.retain(|key| parse(&[key]).is_some());
+        parse(&keys)
+    }
+
     /// True if the record was read as an alert in JSON, and not as a table's row.
     pub fn is_json_alert(&self) -> bool {
         matches!(self.original, Original::Text(_)) && (self.alert.is_some() || self.origin.is_some())

@@ -47,6 +47,12 @@ pub(super) fn alert(mut values: Values) -> Converted {
     values.finish(alert, (owner, source))
 }
 
+/// The alert as far as its values can be read, whatever their errors.
+pub(super) fn partial(mut values: Values) -> pb::Alert {
+    let owner = owner(&mut values);
+    build(&mut values, owner, pb::Source::default())
+}
+
 /// `None` if the value is the default one, so that empty sections are left out.
 fn unless_empty<T: Default + PartialEq>(value: T) -> Option<T> {
     (value != T::default()).then_some(value)

@@ -144,6 +144,15 @@ pub fn read_leniently<E: From<Error>>(
 
 /// Converts one row that is given as column names and values, such as a corrected [`Converted::cells`].
 pub fn convert(cells: &[(String, String)], options: &Options) -> Converted {
+    build::alert(values_of(cells, options))
+}
+
+/// The readable fields of a rejected row, from its [`Converted::cells`]. The result is not a valid alert.
+pub fn salvage(cells: &[(String, String)], options: &Options) -> pb::Alert {
+    build::partial(values_of(cells, &Options { renamed: Vec::new(), ignored: Vec::new(), ..options.clone() }))
+}
+
+fn values_of<'a>(cells: &[(String, String)], options: &'a Options) -> Values<'a> {
     let mut values = Values::new(options);
     for (name, text) in cells.iter().filter(|(name, text)| !options.ignores(name) && !text.trim().is_empty()) {
         match options.column(name) {
@@ -151,5 +160,5 @@ pub fn convert(cells: &[(String, String)], options: &Options) -> Converted {
             None => values.insert_unknown(name, text),
         }
     }
-    build::alert(values)
+    values
 }

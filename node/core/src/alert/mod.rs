@@ -44,4 +44,4 @@ pub use record::{Header, RecordError, Section, StoredAlert, retain_fields, secti
 pub use redact::{Redacted, redact, shown_action};
 pub use rules::RuleSet;
 pub use source::{SourceRecord, SourceSync};
-pub use visibility::{Agreement, EVERYWHERE, Sight, UNITED_KINGDOM, Viewer, may_stand_for};
+pub use visibility::{Agreement, EVERYWHERE, Sight, UNITED_KINGDOM, Viewer, may_stand_for, missing::MissingEntry};

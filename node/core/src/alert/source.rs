@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Caller, Label, Role, RuleSet, Viewer};
+use super::{Caller, Label, MissingEntry, Role, RuleSet, Viewer};
 use crate::pb;
 
 /// A complete sync, as the bureau reports it.
@@ -31,9 +31,12 @@ pub struct SourceRecord {
     pub synced_at_ms: u64,
     /// 0 = never stale.
     pub max_age_ms: u64,
-    /// The categories of the rejected entries, where `None` is any; empty = not reported. Stored after all records.
+    /// The rejected entries, where `None` may be anything; empty = not described. Stored after all records.
     #[serde(skip)]
-    pub missing: BTreeSet<Option<String>>,
+    pub missing: BTreeSet<Option<MissingEntry>>,
+    /// A sync that may have been a delta has closed the gap. Stored with `missing`.
+    #[serde(skip)]
+    pub is_unconfirmed: bool,
 }
 
 impl SourceRecord {

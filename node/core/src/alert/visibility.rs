@@ -1,5 +1,6 @@
 //! The single function that decides visibility. Search, get, list, history, feed and export all call it.
 
+pub(super) mod missing;
 mod narrowing;
 
 use std::collections::BTreeSet;
@@ -293,15 +294,6 @@ impl Viewer {
     pub fn awaits(&self, label: &Label, rules: &RuleSet) -> bool {
         rules.followed(&label.source).is_some()
             && self.hidden_sources.iter().any(|source| !source.has_ended() && self.misses(source, label))
-    }
-
-    /// True if the viewer could see some alert of this source and category. `None` is any category.
-    pub fn may_see_some(&self, source: &str, category: Option<&str>, rules: &RuleSet) -> bool {
-        let is_granted = |agreement: &Agreement| {
-            is_named(&agreement.sources, source) && category.is_none_or(|it| agreement.categories.contains(it))
-        };
-        category.is_none_or(|it| self.partitions().contains(&rules.partition(it)))
-            && self.agreement.as_ref().is_none_or(is_granted)
     }
 
     /// **The** visibility decision.

@@ -99,8 +99,8 @@ fn execute_without_rules(writer: &mut Writer<'_>, proposal: &Proposal) -> Option
         Command::PutSource { system, sync, max_age_ms } => {
             sources::put(writer, proposal.caller.as_ref(), system, *sync, *max_age_ms)
         }
-        Command::PutSourceGap { system, missing, categories, replace, sync } => {
-            sources::put_gap(writer, proposal.caller.as_ref(), system, *missing, categories, *replace, *sync)
+        Command::PutSourceGap { system, missing, entries, replaces, sync } => {
+            sources::put_gap(writer, proposal.caller.as_ref(), system, *missing, entries, *replaces, *sync)
         }
         Command::ForgetSource { system } => sources::forget(writer, proposal.caller.as_ref(), system),
         Command::ReportLoss { loss } => loss::report(writer, *loss),

@@ -175,8 +175,8 @@ pub enum Command {
     PutSourceGap {
         system: String,
         missing: u64,
-        categories: BTreeSet<Option<String>>,
-        replace: bool,
+        entries: BTreeSet<Option<crate::alert::MissingEntry>>,
+        replaces: Option<u64>,
         sync: Option<SourceSync>,
     },
     /// Handles these due items ahead of earlier ones. They are keys of column family `expiry`. Feature version 4.

@@ -47,6 +47,17 @@ impl Reading {
         self.gaps.iter().map(|it| it.gap.clone()).collect()
     }
 
+    /// The warning of a search while a gap may have been closed by a delta. The name of a list may be covert.
+    pub(crate) fn unconfirmed_lists(&self) -> Option<pb::Fault> {
+        let matters = |it: &SourceRecord| it.is_unconfirmed && self.viewer.lacks(&it.system, None, &self.rules);
+        let message = "a list may still lack rejected entries: its bureau must sync all of it with a current client";
+        self.rules
+            .sources()
+            .iter()
+            .any(matters)
+            .then(|| alert_core::alert::fault::warning("", "LIST_UNCONFIRMED", message))
+    }
+
     /// A stream names its gaps once, in its headers. So it must be opened again when they change.
     pub(crate) fn check_gaps_are(&self, announced: &[Gap]) -> ApiResult<()> {
         if self.gaps.len() == announced.len() && self.gaps.iter().zip(announced).all(|(now, was)| now.gap.is_same(was))
@@ -116,14 +127,15 @@ impl Api {
                 let reason = format!("its last complete sync was at {}", iso_text(record.synced_at_ms));
                 gaps.push(StateGap::new(Gap::LIST_STALE, source, &reason, Stale, as_of_ms));
             } else if record.sync.rejected > 0 {
-                let relies = self.relies_on(reading, record)?;
-                let may_see = |category: Option<&str>| reading.viewer.may_see_some(source, category, &reading.rules);
-                // An older release records no categories, so they may be any.
-                if relies
-                    || record.missing.iter().map(Option::as_deref).any(may_see)
-                    || record.missing.is_empty() && may_see(None)
+                let caller = reading.viewer.caller();
+                let lacks = |entry| reading.viewer.lacks(source, entry, &reading.rules);
+                // Other roles read totals over all alerts. An older release describes no entries, so they may be anything.
+                if caller.role == Role::Bureau && caller.authority == record.authority
+                    || !matches!(caller.role, Role::Bureau | Role::Search | Role::SearchOpen | Role::Partner)
+                    || record.missing.iter().map(Option::as_ref).any(lacks)
+                    || record.missing.is_empty() && lacks(None)
                 {
-                    let source = if relies || may_see_any { source } else { "a list" };
+                    let source = if may_see_any || self.relies_on(reading, record)? { source } else { "a list" };
                     let reason = "some of its entries could not be stored";
                     gaps.push(StateGap::new(Gap::ENTRIES_REJECTED, source, reason, Unavailable, as_of_ms));
                 }

@@ -130,7 +130,7 @@ operations! {
     PUT_RULES = "RuleService"/"Put", "put-rules", Kind::Write, POLICY;
     GET_RULES = "RuleService"/"Get", "get-rules", LINEARIZABLE, RULE_READERS;
     PUT_SOURCE = "SourceService"/"Put", "put-source", Kind::Write, BUREAU;
-    PUT_SOURCE_GAP = "SourceGapService"/"Put", "put-source-gap", Kind::Write, BUREAU;
+    PUT_SOURCE_GAP = "SourceGapService"/"Put", "put-source", Kind::Write, BUREAU;
     LIST_SOURCES = "SourceService"/"List", "list-sources", LINEARIZABLE, SOURCE_READERS;
     GET_EXCHANGE = "ExchangeService"/"Get", "get-exchange", LINEARIZABLE, SOURCE_READERS;
     PUT_EXCHANGE_RULES = "ExchangeService"/"PutRules", "put-exchange-rules", Kind::Write, POLICY;

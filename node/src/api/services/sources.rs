@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use alert_core::{
-    alert::{Role, SourceRecord, SourceSync, rules::lists, time::from_ms},
-    limits::CODE_BYTES_MAX,
+    alert::{MissingEntry, Role, SourceRecord, SourceSync, rules::lists, time::from_ms},
+    limits::{CODE_BYTES_MAX, LIST_ITEMS_MAX},
     pb::{self, source_gap_service_server::SourceGapService, source_service_server::SourceService},
     state::{SOURCE_GAPS_LEVEL, SOURCE_RECORDS_LEVEL, command::Command, read_command_level},
 };
@@ -60,7 +60,7 @@ impl Operate for pb::PutSourceGapRequest {
 }
 
 fn gap_command(request: &pb::PutSourceGapRequest, here: &Reading) -> ApiResult<Command> {
-    let pb::PutSourceGapRequest { missing, replace, .. } = *request;
+    let pb::PutSourceGapRequest { missing, replaces, .. } = *request;
     let sync = request.sync.map(from_proto).transpose()?;
     if sync.is_some_and(|sync| sync.rejected != missing) {
         return Err(ApiError::field("sync.rejected", "INVALID", "must equal missing"));
@@ -71,22 +71,23 @@ fn gap_command(request: &pb::PutSourceGapRequest, here: &Reading) -> ApiResult<C
     if request.source.eq_ignore_ascii_case(alert_proto::Gap::INITIAL_LOAD) {
         return Err(ApiError::field("source", "INVALID", "this name is reserved"));
     }
-    let known = |text: &String| here.rules.list(lists::CATEGORY)?.resolve(text).map(str::to_owned);
-    let categories = request
-        .categories
+    if request.entries.len() > LIST_ITEMS_MAX {
+        return Err(ApiError::field("entries", "TOO_MANY", format!("at most {LIST_ITEMS_MAX} are allowed")));
+    }
+    let entries = request
+        .entries
         .iter()
-        .map(known)
-        .chain(request.categories.is_empty().then_some(None))
+        .map(|alert| Some(MissingEntry::of(here.canonical(alert), &here.rules)))
+        .chain(request.entries.is_empty().then_some(None))
         .filter(|_| missing > 0)
         .collect();
     let system = system(&request.source, here)?;
     if read_command_level(&*here.handle.view)? >= SOURCE_GAPS_LEVEL {
-        return Ok(Command::PutSourceGap { system, missing, categories, replace, sync });
+        return Ok(Command::PutSourceGap { system, missing, entries, replaces, sync });
     }
-    let is_ours =
-        |it: &&SourceRecord| it.system.eq_ignore_ascii_case(&system) && it.authority == here.viewer.caller().authority;
-    let record = here.rules.sources().iter().find(is_ours);
+    let record = own_record(&system, here);
     let last = record.map_or(SourceSync { list_date_ms: None, entries: 0, rejected: 0 }, |it| it.sync);
+    let replace = replaces.is_some_and(|known| last.rejected <= known);
     let sync = match sync {
         Some(sync) => Some(SourceSync { rejected: if replace { missing } else { missing.max(last.rejected) }, ..sync }),
         None if last.rejected > 0 => None,
@@ -96,6 +97,11 @@ fn gap_command(request: &pb::PutSourceGapRequest, here: &Reading) -> ApiResult<C
         None => Some(SourceSync { rejected: missing, ..last }),
     };
     Ok(Command::PutSource { system, sync, max_age_ms: None })
+}
+
+fn own_record<'a>(system: &str, here: &'a Reading) -> Option<&'a SourceRecord> {
+    let authority = &here.viewer.caller().authority;
+    here.rules.sources().iter().find(|it| it.system.eq_ignore_ascii_case(system) && it.authority == *authority)
 }
 
 fn from_proto(pb::SourceSync { list_date, entries, rejected }: pb::SourceSync) -> ApiResult<SourceSync> {
@@ -119,12 +125,18 @@ fn command(request: &pb::PutSourceRequest, here: &Reading) -> ApiResult<Command>
     if request.forget {
         return Ok(Command::ForgetSource { system });
     }
-    let sync = request.sync.map(from_proto);
+    let mut sync = request.sync.map(from_proto).transpose()?;
+    // This may be a delta, and the record cannot yet be marked as unconfirmed.
+    if let (Some(sync), Some(record)) = (&mut sync, own_record(&system, here))
+        && read_command_level(&*here.handle.view)? < SOURCE_GAPS_LEVEL
+    {
+        sync.rejected = sync.rejected.max(record.sync.rejected);
+    }
     let max_age_ms = request.max_age.map(|age| {
         let ms = Duration::try_from(age).ok().and_then(|age| u64::try_from(age.as_nanos().div_ceil(1_000_000)).ok());
         ms.ok_or_else(|| ApiError::field("max_age", "OUT_OF_RANGE", "is negative or too long"))
     });
-    Ok(Command::PutSource { system, sync: sync.transpose()?, max_age_ms: max_age_ms.transpose()? })
+    Ok(Command::PutSource { system, sync, max_age_ms: max_age_ms.transpose()? })
 }
 
 impl Operate for pb::ListSourcesRequest {

@@ -150,13 +150,16 @@ async fn a_gap_is_recorded_at_every_feature_version() {
                 context: change(sequence),
                 source: "list".into(),
                 missing,
-                categories: Vec::new(),
-                replace,
+                entries: Vec::new(),
+                replaces: replace.then_some(3),
                 sync,
             };
             client.put(request).await.unwrap();
             let last = list(&world, nca()).await.sources[0].last_sync.unwrap();
             assert_eq!((last.entries, last.rejected), expected, "level {level}, request {sequence}");
         }
+        let sync = Some(pb::SourceSync::default());
+        put(&world, nca(), pb::PutSourceRequest { sync, ..synced(5, "LIST") }).await;
+        assert_eq!(list(&world, nca()).await.sources[0].last_sync.unwrap().rejected, 1, "level {level}");
     }
 }

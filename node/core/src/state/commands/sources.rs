@@ -3,14 +3,15 @@
 use std::collections::BTreeSet;
 
 use crate::{
-    alert::{Caller, SourceRecord, SourceSync},
+    alert::{Caller, MissingEntry, SourceRecord, SourceSync},
     codec,
-    limits::{SOURCE_MAX_AGE_DEFAULT_MS, SOURCE_RECORDS_MAX},
+    limits::{LIST_ITEMS_MAX, SOURCE_MAX_AGE_DEFAULT_MS, SOURCE_RECORDS_MAX},
     state::{
-        View, ViewError,
+        SOURCE_GAPS_LEVEL, View, ViewError,
         command::{Outcome, Rejection},
         context::Applied,
         family::{self, Family},
+        read_command_level,
         writer::Writer,
     },
 };
@@ -20,7 +21,9 @@ pub fn read_source_records(view: &dyn View) -> Result<Vec<SourceRecord>, ViewErr
     let Some(bytes) = view.get(Family::Rules, family::SOURCE_RECORDS)? else { return Ok(Vec::new()) };
     let (mut records, rest): (Vec<SourceRecord>, _) = codec::decode_prefix(&bytes)?;
     if !rest.is_empty() {
-        records.iter_mut().zip(codec::decode::<Vec<_>>(rest)?).for_each(|(record, missing)| record.missing = missing);
+        for (record, gap) in records.iter_mut().zip(codec::decode::<Vec<_>>(rest)?) {
+            (record.missing, record.is_unconfirmed) = gap;
+        }
     }
     Ok(records)
 }
@@ -33,13 +36,16 @@ pub(crate) fn put(
     max_age_ms: Option<u64>,
 ) -> Applied {
     let now_ms = writer.meta.time_ms;
+    let has_gaps = read_command_level(writer.view())? >= SOURCE_GAPS_LEVEL;
     change(writer, caller, system, sync.is_some(), |record| {
         if let Some(mut sync) = sync {
-            // This may be an older client's delta, so it closes no gap of `put_gap`. Its own rejections have any category.
+            // This may be an older client's delta, so it closes no gap of `put_gap`. Its own rejections may be anything.
             if !record.missing.is_empty() {
                 record.missing.extend((sync.rejected > 0).then_some(None));
                 sync.rejected = sync.rejected.max(record.sync.rejected);
             }
+            // Such a client has no other way to close a gap of its own.
+            record.is_unconfirmed |= has_gaps && sync.rejected < record.sync.rejected;
             (record.sync, record.synced_at_ms) = (sync, now_ms);
         }
         record.max_age_ms = max_age_ms.unwrap_or(record.max_age_ms);
@@ -51,19 +57,22 @@ pub(crate) fn put_gap(
     caller: Option<&Caller>,
     system: &str,
     missing: u64,
-    categories: &BTreeSet<Option<String>>,
-    replace: bool,
+    entries: &BTreeSet<Option<MissingEntry>>,
+    replaces: Option<u64>,
     completed: Option<SourceSync>,
 ) -> Applied {
     let now_ms = writer.meta.time_ms;
     change(writer, caller, system, true, |record| {
-        if replace {
-            (record.sync.rejected, record.missing) = Default::default();
-        } else if missing > 0 && record.sync.rejected > 0 && record.missing.is_empty() {
+        if replaces.is_some_and(|known| record.sync.rejected <= known) {
+            (record.sync.rejected, record.missing, record.is_unconfirmed) = Default::default();
+        } else if record.sync.rejected > 0 && record.missing.is_empty() {
             record.missing.insert(None);
         }
         record.sync.rejected = record.sync.rejected.max(missing);
-        record.missing.extend(categories.iter().cloned());
+        for entry in entries {
+            let fits = record.missing.len() < 2 * LIST_ITEMS_MAX || record.missing.contains(entry);
+            record.missing.insert(entry.clone().filter(|_| fits));
+        }
         if let Some(sync) = completed {
             (record.sync, record.synced_at_ms) = (SourceSync { rejected: record.sync.rejected, ..sync }, now_ms);
         }
@@ -91,6 +100,7 @@ fn change(
         synced_at_ms: 0,
         max_age_ms: SOURCE_MAX_AGE_DEFAULT_MS,
         missing: BTreeSet::new(),
+        is_unconfirmed: false,
     };
     let mut record =
         SourceRecord { system: system.into(), ..old.or_else(|| may_create.then(new)).ok_or(Rejection::NotFound)? };
@@ -117,8 +127,8 @@ fn store(writer: &mut Writer<'_>, records: &[SourceRecord], outcome: Outcome) ->
     writer.meta.revision += 1;
     writer.meta.rules_revision = writer.meta.revision;
     let mut value = codec::encode(&records);
-    if records.iter().any(|record| !record.missing.is_empty()) {
-        value.extend(codec::encode(&Vec::from_iter(records.iter().map(|record| &record.missing))));
+    if records.iter().any(|record| !record.missing.is_empty() || record.is_unconfirmed) {
+        value.extend(codec::encode(&Vec::from_iter(records.iter().map(|it| (&it.missing, it.is_unconfirmed)))));
     }
     writer.set(Family::Rules, family::SOURCE_RECORDS.to_vec(), (!records.is_empty()).then_some(value))?;
     Ok(writer.done_without_id(outcome))

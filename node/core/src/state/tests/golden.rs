@@ -94,8 +94,8 @@ fn commands() -> Vec<Command> {
         Command::PutSourceGap {
             system: text("LIST"),
             missing: 300,
-            categories: [None, Some(text("arrest"))].into(),
-            replace: true,
+            entries: [None, Some(super::sources::missing("arrest"))].into(),
+            replaces: Some(1),
             sync: Some(crate::alert::SourceSync { list_date_ms: None, entries: 2, rejected: 0 }),
         },
         Command::DueFirst { keys: vec![vec![7]] },

@@ -1,36 +1,49 @@
 //! Source records.
 
 use super::*;
-use crate::{alert::SourceSync, state::commands::sources::read_source_records};
+use crate::{
+    alert::{MissingEntry, RuleSet, SourceSync},
+    state::commands::sources::read_source_records,
+};
+
+pub(super) fn missing(category: &str) -> MissingEntry {
+    let core = pb::Core { category: Some(pb::Code::new("category", category)), ..Default::default() };
+    MissingEntry::of(pb::Alert { core: Some(core), ..Default::default() }, &RuleSet::defaults())
+}
 
 #[test]
-fn the_categories_of_a_gap_cover_every_missing_entry() {
+fn only_a_whole_list_ends_the_report_of_a_missing_entry() {
     let sync = |rejected| Some(SourceSync { list_date_ms: None, entries: 9, rejected });
     let plain = |sync| Command::PutSource { system: "LIST".into(), sync, max_age_ms: Some(DAY_MS) };
-    let gap = |category: Option<&str>, replace, sync| Command::PutSourceGap {
+    let gap = |category: Option<&str>, replaces, sync| Command::PutSourceGap {
         system: "LIST".into(),
         missing: category.is_some().into(),
-        categories: category.iter().map(|it| Some(it.to_string())).collect(),
-        replace,
+        entries: category.iter().map(|it| Some(missing(it))).collect(),
+        replaces,
         sync,
     };
     let (covert, mut store) = (Some("discreet-check"), Store::new());
-    for (command, rejected, categories, is_synced) in [
-        (gap(covert, true, sync(0)), 1, &[covert][..], true),
-        (plain(None), 1, &[covert], false),
-        (gap(None, false, sync(0)), 1, &[covert], true),
-        (plain(sync(0)), 1, &[covert], true),
-        (plain(sync(1)), 1, &[None, covert], true),
-        (gap(None, true, sync(0)), 0, &[], true),
-        (plain(sync(1)), 1, &[], true),
-        (plain(sync(0)), 0, &[], true),
-        (plain(sync(1)), 1, &[], true),
-        (gap(covert, false, None), 1, &[None, covert], false),
+    store.run(Command::Enable { level: 4 }).unwrap();
+    for (command, rejected, categories, is_synced, is_unconfirmed) in [
+        (gap(covert, Some(0), sync(0)), 1, &[covert][..], true, false),
+        (plain(None), 1, &[covert], false, false),
+        (gap(None, None, sync(0)), 1, &[covert], true, false),
+        (gap(None, Some(0), sync(0)), 1, &[covert], true, false),
+        (plain(sync(0)), 1, &[covert], true, false),
+        (plain(sync(1)), 1, &[None, covert], true, false),
+        (gap(None, Some(1), sync(0)), 0, &[], true, false),
+        (plain(sync(1)), 1, &[], true, false),
+        (plain(sync(0)), 0, &[], true, true),
+        (gap(None, None, sync(0)), 0, &[], true, true),
+        (gap(None, Some(0), sync(0)), 0, &[], true, false),
+        (plain(sync(1)), 1, &[], true, false),
+        (gap(covert, None, None), 1, &[None, covert], false, false),
     ] {
         store.now_ms += 1;
         store.run(command.clone()).unwrap();
         let record = read_source_records(&store.view).unwrap().remove(0);
-        assert_eq!(Vec::from_iter(record.missing.iter().map(Option::as_deref)), categories, "{command:?}");
+        assert_eq!(record.is_unconfirmed, is_unconfirmed, "{command:?}");
+        assert_eq!(record.missing, categories.iter().map(|it| it.map(missing)).collect(), "{command:?}");
         assert_eq!(
             (Some(record.sync), record.synced_at_ms == store.now_ms),
             (sync(rejected), is_synced),

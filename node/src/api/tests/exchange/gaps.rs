@@ -15,6 +15,14 @@ fn record(world: &World, bureau: Caller, system: &str, rejected: u64, max_age_ms
     world.run(bureau, Command::PutSource { system: system.into(), sync, max_age_ms: Some(max_age_ms) });
 }
 
+/// Replaces the list's gap.
+fn put_gap(world: &World, bureau: Caller, system: &str, entry: Option<pb::Alert>) {
+    use alert_core::alert::{MissingEntry, RuleSet};
+    let (missing, replaces) = (entry.is_some().into(), Some(u64::MAX));
+    let entries = entry.into_iter().map(|it| Some(MissingEntry::of(it, &RuleSet::defaults()))).collect();
+    world.run(bureau, Command::PutSourceGap { system: system.into(), missing, entries, replaces, sync: None });
+}
+
 /// Opens or closes a gap of a store whose list `system` is kept by `bureau`.
 fn set(world: &World, bureau: Caller, system: &str, gap: &str, is_open: bool) {
     match (gap, is_open) {
@@ -24,11 +32,7 @@ fn set(world: &World, bureau: Caller, system: &str, gap: &str, is_open: bool) {
         (Gap::NOT_LOADED, false) => record(world, bureau, Gap::INITIAL_LOAD, 0, 0),
         (Gap::LIST_STALE, _) => record(world, bureau, system, 0, is_open.into()),
         (Gap::ENTRIES_REJECTED, _) => {
-            let (categories, replace) = (Default::default(), true);
-            world.run(
-                bureau.clone(),
-                Command::PutSourceGap { system: system.into(), missing: 0, categories, replace, sync: None },
-            );
+            put_gap(world, bureau.clone(), system, None);
             record(world, bureau, system, is_open.into(), 0);
         }
         _ => unreachable!("{gap}"),
@@ -136,11 +140,7 @@ async fn a_gap_of_a_covert_list_reaches_only_the_feeds_that_may_see_the_list() {
     for (caller, sees) in [(nca(), true), (partner(), false), (caller(Role::SearchOpen, "met"), false)] {
         set(&world, nca(), "LIST", Gap::ENTRIES_REJECTED, false);
         let feed = watch_as(&world, caller.clone()).await.unwrap().into_inner();
-        let categories = [Some("discreet-check".into())].into();
-        world.run(
-            nca(),
-            Command::PutSourceGap { system: "LIST".into(), missing: 1, categories, replace: true, sync: None },
-        );
+        put_gap(&world, nca(), "LIST", Some(person(2, "discreet-check")));
         let errors = feed.take(4).filter_map(async |it| detail_of(&it.err()?));
         assert_eq!(errors.map(|it| it.retryable).collect::<Vec<_>>().await, sees.then_some(true).as_slice());
         assert_eq!(named(&watch_as(&world, caller).await.unwrap()).len(), usize::from(sees));
@@ -148,22 +148,44 @@ async fn a_gap_of_a_covert_list_reaches_only_the_feeds_that_may_see_the_list() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_missing_entry_of_a_covert_list_is_a_gap_for_those_who_may_see_its_category() {
+async fn a_gap_that_an_older_client_closes_leaves_a_warning() {
     let world = States::new().gb;
-    listed(&world, 1, "discreet-check");
+    world.run(nca(), Command::Enable { level: 4 });
+    let warnings = async || call(&world, nca(), by_passport(0)).await.unwrap().warnings;
+    record(&world, nca(), "LIST", 1, 0);
+    record(&world, nca(), "LIST", 0, 0);
+    assert_eq!(warnings().await[0].code, "LIST_UNCONFIRMED");
+    put_gap(&world, nca(), "LIST", None);
+    assert_eq!(warnings().await, []);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_missing_entry_is_a_gap_for_those_who_could_see_it() {
+    let world = States::new().gb;
     world.agree("fr-1");
-    for (category, replace, is_gap) in [
-        (Some("arrest"), true, true),
-        (Some("discreet-check"), false, true),
-        (Some("discreet-check"), true, false),
-        (None, true, true),
-    ] {
-        let categories = [category.map(str::to_owned)].into();
-        world.run(nca(), Command::PutSourceGap { system: "LIST".into(), missing: 1, categories, replace, sync: None });
-        for caller in [partner(), caller(Role::SearchOpen, "met")] {
-            let response = watch_as(&world, caller).await.unwrap();
-            assert_eq!(named(&response).len(), usize::from(is_gap), "{category:?}");
-            assert!(!format!("{:?}", named(&response)).contains("LIST"));
+    for (number, stored) in [(1, "discreet-check"), (2, "arrest")] {
+        listed(&world, number, stored);
+        for (category, handling, allowed, gaps) in [
+            ("arrest", None, None, [1, 1]),
+            ("discreet-check", None, None, [0, 0]),
+            ("misspelt", None, None, [1, 1]),
+            ("misspelt", Some("counter-terrorism"), None, [0, 0]),
+            ("arrest", Some("domestic-only"), None, [0, 1]),
+            ("arrest", Some("misspelt"), None, [1, 1]),
+            ("arrest", None, Some("DE"), [0, 1]),
+            ("arrest", None, Some("misspelt"), [1, 1]),
+        ] {
+            let mut entry = person(3, "arrest");
+            let (core, allow) = (core(&mut entry), Vec::from_iter(allowed.map(pb::Party::new)));
+            core.category = Some(pb::Code::new("category", category));
+            core.handling = Vec::from_iter(handling.map(|it| pb::Code::new("handling", it)));
+            core.distribution = Some(pb::Distribution { allow, ..Default::default() });
+            put_gap(&world, nca(), "LIST", Some(entry));
+            for (caller, expected) in [partner(), caller(Role::SearchOpen, "kent")].into_iter().zip(gaps) {
+                let found = Gap::from_metadata(watch_as(&world, caller).await.unwrap().metadata());
+                assert_eq!(found.len(), expected, "{category} {handling:?} {allowed:?}");
+                assert!(found.iter().all(|gap| (gap.source == "LIST") == (stored == "arrest")), "{found:?}");
+            }
         }
     }
     set(&world, nca(), "LIST", Gap::ENTRIES_REJECTED, false);
@@ -179,4 +201,17 @@ async fn a_progress_mark_does_not_vouch_for_writes_that_may_be_lost() {
     let first = watch_as(&world, nca()).await.unwrap().into_inner().message().await.unwrap().unwrap();
     let Some(pb::watch_response::Item::Progress(mark)) = first.item else { panic!("{first:?}") };
     assert_eq!(mark.as_of, Some(alert_core::alert::time::from_ms(LOSS.from_ms)));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_candidate_says_that_its_expiry_is_overdue() {
+    let (world, mut alert) = (States::new().gb, person(1, "arrest"));
+    core(&mut alert).requested_expiry = Some(alert_core::alert::time::from_ms(world::START_MS + 60_000));
+    world.create_alert(1, alert);
+    for (number, expected) in [(2, &[][..]), (3, &["the alert has expired and awaits removal"])] {
+        world.create(number, "arrest");
+        let found = call(&world, nca(), by_passport(1)).await.unwrap();
+        assert_eq!(found.sources[0].candidates[0].explanation.as_ref().unwrap().notes, expected);
+        sleep(Duration::from_secs(61)).await;
+    }
 }
