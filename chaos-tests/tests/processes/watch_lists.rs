@@ -333,8 +333,33 @@ async fn an_unreadable_entry_is_no_gap_for_those_who_may_not_see_it() {
         let row =
             format!("Reference,Category,Plate,Alert expiry,Handling\n1,object-seizure,QX55EEF,31/02/2090,{handling}\n");
         let core = json!({ "source": { "reference": "2" }, "purposes": 7, "handling": [{ "list": "handling", "value": handling }] });
-        let files = [desk.file("rows", &row), desk.file("records", &json!({ "core": core }).to_string())];
+        let files = [desk.file("rows", &row), desk.file("records", json!({ "core": core }).to_string())];
         sync(desk, source, &[&files[0], &files[1]], 5, json!({ "rejected": 2 }));
         assert_eq!(officer(desk, &["search", "number", "QX55EEF"]).code, code, "{source}");
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_unread_part_of_a_first_list_is_a_gap_for_all() {
+    let cluster = cluster().await;
+    let desk = &Desk::new(&cluster);
+    let rows = desk.file("rows", "Reference,Category,Handling,Plate\n1,object-seizure,counter-terrorism,QX22BBC\n");
+    sync(desk, "UK", &[&rows, &desk.file("empty", "[]")], 5, json!({ "added": 1 }));
+    assert_eq!(officer(desk, &["search", "number", "QX55EEF"]).code, 5);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn two_rows_on_one_line_remove_nothing_and_are_a_gap_for_all() {
+    let cluster = cluster().await;
+    let desk = &Desk::new(&cluster);
+    let rows = |end: &str| {
+        let rows = format!(
+            "Reference,Category,Handling,Plate\n0,object-seizure,,QX11AAB\n\
+             1,object-seizure,counter-terrorism,QX22BBC{end}2,object-seizure,,QX33CCD\n"
+        );
+        desk.file("rows", &rows)
+    };
+    sync(desk, "UK", &[&rows("\n")], 0, json!({ "added": 3 }));
+    sync(desk, "UK", &[&rows("")], 5, json!({ "unchanged": 1, "rejected": 1, "kept": 1 }));
+    assert_eq!(officer(desk, &["search", "number", "QX55EEF"]).code, 5);
 }

@@ -116,6 +116,8 @@ pub struct List {
     pub is_excerpt: bool,
     /// A stray quote may have swallowed entries.
     pub hides_rows: bool,
+    /// The files lack entries of which nothing is known.
+    pub is_truncated: bool,
 }
 
 pub fn temporary_file_failed(error: io::Error) -> Failure {
@@ -146,6 +148,7 @@ impl List {
             partial: None,
             is_excerpt: false,
             hides_rows: false,
+            is_truncated: false,
         };
         let mut builder = Builder { list, destination, report };
         let mut reader = Reader::new(destination.today);
@@ -163,6 +166,7 @@ impl List {
                 builder.import(input, &options, layout).map_err(failed)?;
                 if builder.report.entries == entries_before && files.len() > 1 {
                     builder.list.partial = Some(format!("{} is empty", path.display()));
+                    builder.list.is_truncated = true;
                 }
             }
         }
@@ -175,6 +179,7 @@ impl List {
         }
         (list.format, list.is_delta) = (summary.format, summary.format == Some(Format::FollowTheMoneyDelta));
         list.date = summary.date;
+        list.is_truncated |= summary.partial.is_some();
         list.partial = list.partial.or(summary.partial);
         if report.entries == 0 && list.format.is_none() {
             return Err(refused("the file has no entries; to end a source's alerts, use `cancel`"));
@@ -313,6 +318,9 @@ impl Builder<'_> {
             let errors: Vec<_> = record.faults.iter().filter(|fault| !fault.warning).map(present::fault).collect();
             let cause = if errors.is_empty() { "it has no source reference".to_owned() } else { errors.join("; ") };
             let alert = record.alert.take().or_else(|| record.salvage(options));
+            if alert.is_none() {
+                self.list.partial.get_or_insert_with(|| format!("{} may hold more than one entry", record.place));
+            }
             self.reject(reference, alert, &format!("{}: {cause}", record.place));
             return Ok(());
         };

@@ -52,6 +52,8 @@ pub struct Record<'a> {
     source: String,
     /// As it was before this sync.
     pub before: Option<pb::SourceRecord>,
+    /// The revision at which it was read, or last written by this sync.
+    revision: u64,
 }
 
 impl<'a> Record<'a> {
@@ -66,7 +68,8 @@ impl<'a> Record<'a> {
         };
         let is_ours = |it: &pb::SourceRecord| it.source.eq_ignore_ascii_case(source) && it.authority == *authority;
         let before = response.sources.into_iter().find(is_ours);
-        Ok(response.is_enabled.then(|| Self { app, source: source.clone(), before }))
+        let revision = response.answer.map_or(0, |it| it.revision);
+        Ok(response.is_enabled.then(|| Self { app, source: source.clone(), before, revision }))
     }
 
     pub async fn put(
@@ -81,20 +84,23 @@ impl<'a> Record<'a> {
         Ok(())
     }
 
-    /// With `replaces`, the size of the gap before, no other entry is missing.
-    /// A complete `sync` is recorded in the same step.
+    /// With `replace`, no other entry is missing. A complete `sync` is recorded in the same step.
     pub async fn put_gap(
-        &self,
+        &mut self,
         missing: &Missing,
-        replaces: Option<u64>,
+        replace: bool,
         sync: Option<pb::SourceSync>,
     ) -> Result<(), Failure> {
+        let replaces = replace.then_some(self.revision);
         let (source, entries) = (self.source.clone(), missing.entries.clone());
         let request =
             pb::PutSourceGapRequest { context: None, source, missing: missing.count, entries, replaces, sync };
         match self.app.client.put_source_gap(request).await {
             Err(error) if error.grpc == Code::Unimplemented => {}
-            response => return Ok(response.map(drop)?),
+            response => {
+                self.revision = response?.answer.map_or(0, |it| it.revision);
+                return Ok(());
+            }
         }
         // An older node can only record a sync, which would make an existing source fresh.
         if sync.is_none() && self.before.is_some() {
@@ -102,11 +108,11 @@ impl<'a> Record<'a> {
                  then sync again");
             return Ok(());
         }
-        let rejected = if replaces.is_some() { missing.count } else { missing.count.max(self.rejected_before()) };
+        let rejected = if replace { missing.count } else { missing.count.max(self.rejected_before()) };
         self.put(Some(pb::SourceSync { rejected, ..sync.unwrap_or_default() }), None).await
     }
 
-    pub fn rejected_before(&self) -> u64 {
+    fn rejected_before(&self) -> u64 {
         self.before.as_ref().and_then(|it| it.last_sync).map_or(0, |it| it.rejected)
     }
 }

@@ -122,18 +122,21 @@ impl Record {
 
     /// The readable fields of a rejected record, at least those that decide who may see it.
     pub fn salvage(&self, options: &Options) -> Option<pb::Alert> {
-        let core = match &self.original {
-            Original::Row { cells, .. } => return Some(alerts::salvage(cells, options)),
-            Original::Text(text) => member(text.trim_ascii(), "core")?,
+        let text = match &self.original {
+            Original::Row { cells, .. } => return alerts::salvage(cells, options),
+            Original::Text(text) => text.trim_ascii(),
         };
-        let parse = |keys: &[&str]| {
-            let fields = object(keys.iter().filter_map(|key| Some((key, member(core, key)?))));
+        let parse = |section: &str, value: &str| {
             let mut entries_left = limits::RECORD.entries_max;
-            json::from_str_within(&object([("core", fields)]), &mut entries_left).ok()
+            json::from_str_within::<pb::Alert>(&object([(section, value)]), &mut entries_left).ok()
         };
-        let mut keys = vec!["owner", "category", "handling", "distribution", "jurisdictions", "purposes"];
-        keys.retain(|key| parse(&[key]).is_some());
-        parse(&keys)
+        let core = member(text, "core")?;
+        let fields = ["owner", "category", "handling", "distribution", "jurisdictions", "purposes"]
+            .into_iter()
+            .filter_map(|key| Some((key, member(core, key)?)))
+            .filter(|field| parse("core", &object([*field])).is_some());
+        let objects = member(text, "objects").and_then(|value| parse("objects", value)?.objects);
+        Some(pb::Alert { objects, ..parse("core", &object(fields))? })
     }
 
     /// True if the record was read as an alert in JSON, and not as a table's row.

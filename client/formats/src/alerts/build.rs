@@ -49,8 +49,14 @@ pub(super) fn alert(mut values: Values) -> Converted {
 
 /// The alert as far as its values can be read, whatever their errors.
 pub(super) fn partial(mut values: Values) -> pb::Alert {
+    values.mark_unknowns(DOCUMENT_NUMBERS);
+    values.mark_unknowns(VEHICLE_NUMBERS);
+    values.faults.clear();
     let owner = owner(&mut values);
-    build(&mut values, owner, pb::Source::default())
+    let source = source(&mut values, &owner);
+    // After an error, the owner may be only a default.
+    let owner = if fault::blocks(&values.faults) { pb::Owner::default() } else { owner };
+    build(&mut values, owner, source)
 }
 
 /// `None` if the value is the default one, so that empty sections are left out.

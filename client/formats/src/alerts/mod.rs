@@ -148,8 +148,11 @@ pub fn convert(cells: &[(String, String)], options: &Options) -> Converted {
 }
 
 /// The readable fields of a rejected row, from its [`Converted::cells`]. The result is not a valid alert.
-pub fn salvage(cells: &[(String, String)], options: &Options) -> pb::Alert {
-    build::partial(values_of(cells, &Options { renamed: Vec::new(), ignored: Vec::new(), ..options.clone() }))
+///
+/// `None` if the row has surplus cells: its values may be in the wrong columns, or belong to several entries.
+pub fn salvage(cells: &[(String, String)], options: &Options) -> Option<pb::Alert> {
+    let options = Options { renamed: Vec::new(), ignored: Vec::new(), ..options.clone() };
+    cells.iter().all(|(name, _)| options.column(name).is_some()).then(|| build::partial(values_of(cells, &options)))
 }
 
 fn values_of<'a>(cells: &[(String, String)], options: &'a Options) -> Values<'a> {

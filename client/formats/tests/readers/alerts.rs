@@ -226,3 +226,20 @@ fn the_guide_names_every_column_and_each_name_has_one_meaning() {
         }
     }
 }
+
+#[test]
+fn a_salvaged_row_has_no_assumed_owner_or_object() {
+    use alert_formats::alerts::{Options, salvage};
+    let options = Options { owner: Some(("GB".into(), "nca".into())), ..Options::new(alert_base::time::civil_date(0)) };
+    for (country, owner) in [("DE", Some("DE")), ("unknown", None), ("", None)] {
+        let cells = [
+            ("Reference", "1"),
+            ("Source", "LIST"),
+            ("Surname", "Orlend"),
+            ("Registration", "none"),
+            ("Owner country", country),
+        ];
+        let alert = salvage(&cells.map(|(name, text)| (name.into(), text.into())), &options).unwrap();
+        assert_eq!((alert.core.unwrap().owner.unwrap().party, alert.objects), (owner.map(pb::Party::new), None));
+    }
+}

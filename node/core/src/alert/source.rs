@@ -37,6 +37,9 @@ pub struct SourceRecord {
     /// A sync that may have been a delta has closed the gap. Stored with `missing`.
     #[serde(skip)]
     pub is_unconfirmed: bool,
+    /// The revision that last added to the gap. Stored with `missing`.
+    #[serde(skip)]
+    pub gap_revision: u64,
 }
 
 impl SourceRecord {

@@ -47,15 +47,19 @@ impl Reading {
         self.gaps.iter().map(|it| it.gap.clone()).collect()
     }
 
+    fn keeps(&self, record: &SourceRecord) -> bool {
+        let caller = self.viewer.caller();
+        caller.role == Role::Bureau && caller.authority == record.authority
+    }
+
     /// The warning of a search while a gap may have been closed by a delta. The name of a list may be covert.
     pub(crate) fn unconfirmed_lists(&self) -> Option<pb::Fault> {
         let matters = |it: &SourceRecord| it.is_unconfirmed && self.viewer.lacks(&it.system, None, &self.rules);
-        let message = "a list may still lack rejected entries: its bureau must sync all of it with a current client";
-        self.rules
-            .sources()
-            .iter()
-            .any(matters)
-            .then(|| alert_core::alert::fault::warning("", "LIST_UNCONFIRMED", message))
+        let record = self.rules.sources().iter().filter(|it| matters(it)).max_by_key(|it| self.keeps(it))?;
+        let list = if self.keeps(record) { &record.system } else { "a list" };
+        let message =
+            format!("{list} may still lack rejected entries: its bureau must sync all of it with a current client");
+        Some(alert_core::alert::fault::warning("", alert_proto::Findings::LIST_UNCONFIRMED, message))
     }
 
     /// A stream names its gaps once, in its headers. So it must be opened again when they change.
@@ -121,21 +125,24 @@ impl Api {
         let mut gaps = Vec::new();
         for record in reading.rules.sources() {
             let (source, as_of_ms) = (&record.system, record.complete_at_ms());
-            // The name of a list may be covert.
-            let may_see_any = matches!(reading.viewer.caller().role, Role::Bureau | Role::Search);
+
             if record.is_stale(reading.now_ms) && self.relies_on(reading, record)? {
                 let reason = format!("its last complete sync was at {}", iso_text(record.synced_at_ms));
                 gaps.push(StateGap::new(Gap::LIST_STALE, source, &reason, Stale, as_of_ms));
             } else if record.sync.rejected > 0 {
-                let caller = reading.viewer.caller();
+                let role = reading.viewer.caller().role;
                 let lacks = |entry| reading.viewer.lacks(source, entry, &reading.rules);
                 // Other roles read totals over all alerts. An older release describes no entries, so they may be anything.
-                if caller.role == Role::Bureau && caller.authority == record.authority
-                    || !matches!(caller.role, Role::Bureau | Role::Search | Role::SearchOpen | Role::Partner)
+                if reading.keeps(record)
+                    || !matches!(role, Role::Bureau | Role::Search | Role::SearchOpen | Role::Partner)
                     || record.missing.iter().map(Option::as_ref).any(lacks)
                     || record.missing.is_empty() && lacks(None)
                 {
-                    let source = if may_see_any || self.relies_on(reading, record)? { source } else { "a list" };
+                    // The name of a list may be covert.
+                    let may_name = reading.keeps(record)
+                        || matches!(role, Role::Bureau | Role::Search)
+                            && record.missing.iter().flatten().map(Some).any(lacks);
+                    let source = if may_name || self.relies_on(reading, record)? { source } else { "a list" };
                     let reason = "some of its entries could not be stored";
                     gaps.push(StateGap::new(Gap::ENTRIES_REJECTED, source, reason, Unavailable, as_of_ms));
                 }

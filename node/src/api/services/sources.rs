@@ -77,7 +77,7 @@ fn gap_command(request: &pb::PutSourceGapRequest, here: &Reading) -> ApiResult<C
     let entries = request
         .entries
         .iter()
-        .map(|alert| Some(MissingEntry::of(here.canonical(alert), &here.rules)))
+        .map(|alert| alert.core.is_some().then(|| MissingEntry::of(here.canonical(alert), &here.rules)))
         .chain(request.entries.is_empty().then_some(None))
         .filter(|_| missing > 0)
         .collect();
@@ -87,7 +87,7 @@ fn gap_command(request: &pb::PutSourceGapRequest, here: &Reading) -> ApiResult<C
     }
     let record = own_record(&system, here);
     let last = record.map_or(SourceSync { list_date_ms: None, entries: 0, rejected: 0 }, |it| it.sync);
-    let replace = replaces.is_some_and(|known| last.rejected <= known);
+    let replace = replaces.is_some();
     let sync = match sync {
         Some(sync) => Some(SourceSync { rejected: if replace { missing } else { missing.max(last.rejected) }, ..sync }),
         None if last.rejected > 0 => None,

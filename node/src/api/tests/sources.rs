@@ -151,7 +151,7 @@ async fn a_gap_is_recorded_at_every_feature_version() {
                 source: "list".into(),
                 missing,
                 entries: Vec::new(),
-                replaces: replace.then_some(3),
+                replaces: replace.then_some(u64::MAX),
                 sync,
             };
             client.put(request).await.unwrap();

@@ -22,7 +22,7 @@ pub fn read_source_records(view: &dyn View) -> Result<Vec<SourceRecord>, ViewErr
     let (mut records, rest): (Vec<SourceRecord>, _) = codec::decode_prefix(&bytes)?;
     if !rest.is_empty() {
         for (record, gap) in records.iter_mut().zip(codec::decode::<Vec<_>>(rest)?) {
-            (record.missing, record.is_unconfirmed) = gap;
+            (record.missing, record.is_unconfirmed, record.gap_revision) = gap;
         }
     }
     Ok(records)
@@ -35,10 +35,14 @@ pub(crate) fn put(
     sync: Option<SourceSync>,
     max_age_ms: Option<u64>,
 ) -> Applied {
-    let now_ms = writer.meta.time_ms;
+    let (now_ms, revision) = (writer.meta.time_ms, writer.meta.revision + 1);
     let has_gaps = read_command_level(writer.view())? >= SOURCE_GAPS_LEVEL;
     change(writer, caller, system, sync.is_some(), |record| {
         if let Some(mut sync) = sync {
+            if has_gaps && sync.rejected > 0 {
+                record.gap_revision = revision;
+            }
+
             // This may be an older client's delta, so it closes no gap of `put_gap`. Its own rejections may be anything.
             if !record.missing.is_empty() {
                 record.missing.extend((sync.rejected > 0).then_some(None));
@@ -61,14 +65,17 @@ pub(crate) fn put_gap(
     replaces: Option<u64>,
     completed: Option<SourceSync>,
 ) -> Applied {
-    let now_ms = writer.meta.time_ms;
+    let (now_ms, revision) = (writer.meta.time_ms, writer.meta.revision + 1);
     change(writer, caller, system, true, |record| {
-        if replaces.is_some_and(|known| record.sync.rejected <= known) {
+        if replaces.is_some_and(|known| record.gap_revision <= known) {
             (record.sync.rejected, record.missing, record.is_unconfirmed) = Default::default();
         } else if record.sync.rejected > 0 && record.missing.is_empty() {
             record.missing.insert(None);
         }
         record.sync.rejected = record.sync.rejected.max(missing);
+        if missing > 0 {
+            record.gap_revision = revision;
+        }
         for entry in entries {
             let fits = record.missing.len() < 2 * LIST_ITEMS_MAX || record.missing.contains(entry);
             record.missing.insert(entry.clone().filter(|_| fits));
@@ -101,6 +108,7 @@ fn change(
         max_age_ms: SOURCE_MAX_AGE_DEFAULT_MS,
         missing: BTreeSet::new(),
         is_unconfirmed: false,
+        gap_revision: 0,
     };
     let mut record =
         SourceRecord { system: system.into(), ..old.or_else(|| may_create.then(new)).ok_or(Rejection::NotFound)? };
@@ -127,8 +135,10 @@ fn store(writer: &mut Writer<'_>, records: &[SourceRecord], outcome: Outcome) ->
     writer.meta.revision += 1;
     writer.meta.rules_revision = writer.meta.revision;
     let mut value = codec::encode(&records);
-    if records.iter().any(|record| !record.missing.is_empty() || record.is_unconfirmed) {
-        value.extend(codec::encode(&Vec::from_iter(records.iter().map(|it| (&it.missing, it.is_unconfirmed)))));
+    if records.iter().any(|record| !record.missing.is_empty() || record.is_unconfirmed || record.gap_revision > 0) {
+        value.extend(codec::encode(&Vec::from_iter(
+            records.iter().map(|it| (&it.missing, it.is_unconfirmed, it.gap_revision)),
+        )));
     }
     writer.set(Family::Rules, family::SOURCE_RECORDS.to_vec(), (!records.is_empty()).then_some(value))?;
     Ok(writer.done_without_id(outcome))

@@ -24,18 +24,20 @@ fn only_a_whole_list_ends_the_report_of_a_missing_entry() {
     };
     let (covert, mut store) = (Some("discreet-check"), Store::new());
     store.run(Command::Enable { level: 4 }).unwrap();
+    let (start, latest) = (store.meta().revision, Some(u64::MAX));
     for (command, rejected, categories, is_synced, is_unconfirmed) in [
-        (gap(covert, Some(0), sync(0)), 1, &[covert][..], true, false),
+        (gap(covert, Some(start), sync(0)), 1, &[covert][..], true, false),
         (plain(None), 1, &[covert], false, false),
         (gap(None, None, sync(0)), 1, &[covert], true, false),
-        (gap(None, Some(0), sync(0)), 1, &[covert], true, false),
+        (gap(None, Some(start), sync(0)), 1, &[covert], true, false),
         (plain(sync(0)), 1, &[covert], true, false),
         (plain(sync(1)), 1, &[None, covert], true, false),
-        (gap(None, Some(1), sync(0)), 0, &[], true, false),
+        (gap(None, Some(start + 1), sync(0)), 1, &[None, covert], true, false),
+        (gap(None, latest, sync(0)), 0, &[], true, false),
         (plain(sync(1)), 1, &[], true, false),
         (plain(sync(0)), 0, &[], true, true),
         (gap(None, None, sync(0)), 0, &[], true, true),
-        (gap(None, Some(0), sync(0)), 0, &[], true, false),
+        (gap(None, latest, sync(0)), 0, &[], true, false),
         (plain(sync(1)), 1, &[], true, false),
         (gap(covert, None, None), 1, &[None, covert], false, false),
     ] {
