@@ -175,7 +175,6 @@ pub async fn run(app: &App, arguments: Sync) -> Result<Exit, Failure> {
             }
             // Only a whole list can show that the earlier rejections are fixed.
             let replace = is_whole && list.partial.is_none() && (is_complete || is_first);
-
             if missing > 0 || is_complete {
                 record.put_gap(&report.missing, replace, sync).await?;
             }

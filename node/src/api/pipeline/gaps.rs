@@ -125,14 +125,13 @@ impl Api {
         let mut gaps = Vec::new();
         for record in reading.rules.sources() {
             let (source, as_of_ms) = (&record.system, record.complete_at_ms());
-
             if record.is_stale(reading.now_ms) && self.relies_on(reading, record)? {
                 let reason = format!("its last complete sync was at {}", iso_text(record.synced_at_ms));
                 gaps.push(StateGap::new(Gap::LIST_STALE, source, &reason, Stale, as_of_ms));
             } else if record.sync.rejected > 0 {
                 let role = reading.viewer.caller().role;
                 let lacks = |entry| reading.viewer.lacks(source, entry, &reading.rules);
-                // Other roles read totals over all alerts. An older release describes no entries, so they may be anything.
+                // Other roles read totals over all alerts. Entries without a description may be anything.
                 if reading.keeps(record)
                     || !matches!(role, Role::Bureau | Role::Search | Role::SearchOpen | Role::Partner)
                     || record.missing.iter().map(Option::as_ref).any(lacks)

@@ -42,8 +42,7 @@ pub(crate) fn put(
             if has_gaps && sync.rejected > 0 {
                 record.gap_revision = revision;
             }
-
-            // This may be an older client's delta, so it closes no gap of `put_gap`. Its own rejections may be anything.
+            // This may be an older client's delta, so it closes no gap of `put_gap`. Its rejections may be anything.
             if !record.missing.is_empty() {
                 record.missing.extend((sync.rejected > 0).then_some(None));
                 sync.rejected = sync.rejected.max(record.sync.rejected);
