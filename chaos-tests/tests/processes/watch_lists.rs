@@ -345,7 +345,7 @@ async fn the_unread_part_of_a_first_list_is_a_gap_for_all() {
     let desk = &Desk::new(&cluster);
     let rows = desk.file("rows", "Reference,Category,Handling,Plate\n1,object-seizure,counter-terrorism,QX22BBC\n");
     sync(desk, "UK", &[&rows, &desk.file("empty", "[]")], 5, json!({ "added": 1 }));
-    assert_eq!(officer(desk, &["search", "number", "QX55EEF"]).code, 5);
+    assert_eq!(officer(desk, &["search", "number", "QX55EEF"]).shows(&["because a list is"]).code, 5);
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -138,10 +138,8 @@ impl Api {
                     || record.missing.is_empty() && lacks(None)
                 {
                     // The name of a list may be covert.
-                    let may_name = reading.keeps(record)
-                        || matches!(role, Role::Bureau | Role::Search)
-                            && record.missing.iter().flatten().map(Some).any(lacks);
-                    let source = if may_name || self.relies_on(reading, record)? { source } else { "a list" };
+                    let source =
+                        if reading.keeps(record) || self.relies_on(reading, record)? { source } else { "a list" };
                     let reason = "some of its entries could not be stored";
                     gaps.push(StateGap::new(Gap::ENTRIES_REJECTED, source, reason, Unavailable, as_of_ms));
                 }

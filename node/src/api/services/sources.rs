@@ -77,7 +77,7 @@ fn gap_command(request: &pb::PutSourceGapRequest, here: &Reading) -> ApiResult<C
     let entries = request
         .entries
         .iter()
-        .map(|alert| alert.core.is_some().then(|| MissingEntry::of(here.canonical(alert), &here.rules)))
+        .map(|alert| Some(MissingEntry::of(here.canonical(alert), &here.rules)))
         .chain(request.entries.is_empty().then_some(None))
         .filter(|_| missing > 0)
         .collect();
