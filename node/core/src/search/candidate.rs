@@ -119,7 +119,7 @@ pub fn to_proto(found: &Found, scope: &CandidateScope<'_>) -> Result<pb::Candida
     // It is still shown, because another alert on the subject may be waiting behind it.
     let expires_ms = alert.lifecycle.as_ref().and_then(|it| crate::alert::time::field_ms(&it.expires_at));
     if expires_ms.is_some_and(|at_ms| at_ms <= scope.now_ms) {
-        explanation.notes.push("the alert has expired and awaits removal".into());
+        explanation.notes.push(explain::EXPIRED.into());
     }
     let identity_kind = Some(found.identity_kind.as_str()).filter(|kind| !kind.is_empty());
     let title = source_title.unwrap_or(&found.title);

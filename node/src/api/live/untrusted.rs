@@ -10,6 +10,7 @@ use alert_core::{
     },
     limits::LONG_TEXT_BYTES_MAX,
     pb,
+    search::explain::NOT_IN_FORCE,
 };
 use alert_proto::reflect::{Reflect, each_text};
 use prost::Message;
@@ -99,8 +100,10 @@ fn candidate(mut found: pb::Candidate, source: &pb::LiveSource, rules: &RuleSet)
     canonicalise(&mut found, rules);
     let asked = pb::ActionSection { action: found.action, texts: found.action_texts, local_effects: Vec::new() };
     let (asked, shown) = actions(asked, rules);
-    // The source's notes could imitate ours.
-    let mut notes = Vec::new();
+    // The source's other notes could imitate ours.
+    let explanation = found.explanation.unwrap_or_default();
+    let notes = NOT_IN_FORCE.iter().filter(|known| explanation.notes.iter().any(|note| note == *known));
+    let mut notes = Vec::from_iter(notes.map(|note| format!("the source says: {note}")));
     if shown.action != asked.action {
         let action = asked.action.filter(|action| is_known_action(&action.value, rules));
         let action = action.map_or("an unknown action".to_owned(), |action| format!("'{}'", action.value));
@@ -111,7 +114,7 @@ fn candidate(mut found: pb::Candidate, source: &pb::LiveSource, rules: &RuleSet)
         // A hit report needs a version.
         version: found.version.max(1),
         score: found.score.min(SCORE_MAX),
-        explanation: Some(pb::Explanation { notes, ..found.explanation.unwrap_or_default() }),
+        explanation: Some(pb::Explanation { notes, ..explanation }),
         action: shown.action,
         action_texts: shown.texts,
         owner: Some(foreign_owner(found.owner, source, rules.home())),

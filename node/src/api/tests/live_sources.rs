@@ -289,6 +289,18 @@ async fn a_candidate_cannot_claim_to_be_ours_or_to_have_effect_here() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_candidate_keeps_the_note_that_its_alert_is_not_in_force() {
+    let (world, source, _) = scripted();
+    for note in alert_core::search::explain::NOT_IN_FORCE {
+        let explanation = Some(pb::Explanation { notes: vec!["certified".into(), note.into()], ..Default::default() });
+        let told = pb::Candidate { explanation, ..candidate("A1", "arrest", "locate-and-report") };
+        source.respond(Ok(response(SourceStatus::Complete, vec![told])));
+        let notes = remote(&world).await.candidates.remove(0).explanation.unwrap().notes;
+        assert_eq!(notes, [format!("the source says: {note}")]);
+    }
+}
+
+#[tokio::test(start_paused = true)]
 async fn covert_candidates_leave_no_trace_for_an_open_desk() {
     let (world, source, _) = scripted();
     let open =
