@@ -178,7 +178,7 @@ impl Store {
         }
     }
 
-    /// Waits until compactions, merges and the warm-up have ended.
+    /// Waits until compactions, merges and the warm-up have ended. The scrub may still run.
     pub async fn settle(&self) -> anyhow::Result<()> {
         /// Longer than a node waits before it merges the name index.
         const QUIET: Duration = Duration::from_secs(12);
@@ -186,7 +186,7 @@ impl Store {
         wait_until("idle nodes", LIMIT, || async {
             let before_us = cpu::used_us(&pids);
             tokio::time::sleep(QUIET).await;
-            Ok((Duration::from_micros(cpu::used_us(&pids).saturating_sub(before_us)) < QUIET / 10).then_some(()))
+            Ok((Duration::from_micros(cpu::used_us(&pids).saturating_sub(before_us)) < QUIET / 5).then_some(()))
         })
         .await
     }
