@@ -17,8 +17,6 @@ pub struct Findings {
 impl Findings {
     /// The code of a warning that names a source or a sub-query that was not asked. Show it beside the verdict.
     pub const NOT_ASKED: &'static str = "NOT_ASKED";
-    /// The code of a warning: an older client has closed a list's gap, perhaps with a delta. Show it beside the verdict.
-    pub const LIST_UNCONFIRMED: &'static str = "LIST_UNCONFIRMED";
 
     /// The code of a warning: some of the persons left out are worth a second look.
     pub const SECOND_LOOK: &'static str = "SECOND_LOOK";

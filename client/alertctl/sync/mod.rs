@@ -91,7 +91,7 @@ pub async fn run(app: &App, arguments: Sync) -> Result<Exit, Failure> {
     let options = arguments.tables.options(&app.config);
     let (_, authority) = options.owner.clone().ok_or_else(|| Failure::usage("sync needs a bureau's certificate"))?;
     let destination = destination(app, &arguments.source, authority, options.today).await?;
-    let mut record = Record::read(app, &destination).await?;
+    let record = Record::read(app, &destination).await?;
     let mut report = Report::new(&destination.source, arguments.dry_run);
     let read = || List::read(&arguments.files, encoding, &destination, options, &layout, &mut report);
     let mut list = tokio::task::block_in_place(read)?;
@@ -106,8 +106,7 @@ pub async fn run(app: &App, arguments: Sync) -> Result<Exit, Failure> {
     }
 
     let mut plan = Plan::new(app, &destination, &mut list).await?;
-    let before = record.as_ref().and_then(|record| record.before.clone());
-    let before = before.as_ref();
+    let before = record.as_ref().and_then(|record| record.before.as_ref());
     let recorded_date = before.and_then(|record| record.last_sync?.list_date);
     if let Some(cause) = plan.older(&list, recorded_date).filter(|_| !arguments.allow_older) {
         return Err(refused(format!("{cause}: get the current list, or pass --allow-older")));
@@ -133,7 +132,7 @@ pub async fn run(app: &App, arguments: Sync) -> Result<Exit, Failure> {
     // Until a first sync is complete, its entries count as not stored.
     let is_whole = !list.is_delta && !list.is_excerpt;
     let is_first = before.is_none() && is_whole;
-    if let Some(record) = record.as_mut().filter(|_| is_first && !arguments.dry_run && !list.entries.is_empty()) {
+    if let Some(record) = record.as_ref().filter(|_| is_first && !arguments.dry_run && !list.entries.is_empty()) {
         let mut all = Missing::default();
         list.entries.iter().for_each(|entry| all.add(entry.slot.read(&list.file).ok()));
         record.put_gap(&all, true, None).await?;
@@ -159,7 +158,7 @@ pub async fn run(app: &App, arguments: Sync) -> Result<Exit, Failure> {
     if list.hides_rows || is_first && !is_complete && (list.entries.is_empty() || list.is_truncated) {
         report.missing.add(None);
     }
-    match &mut record {
+    match &record {
         _ if arguments.dry_run => {}
         None => say("warning: the sync is not recorded, so searches cannot tell its age: finish upgrading every node"),
         Some(record) => {

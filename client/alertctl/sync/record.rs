@@ -52,7 +52,7 @@ pub struct Record<'a> {
     source: String,
     /// As it was before this sync.
     pub before: Option<pb::SourceRecord>,
-    /// The revision at which it was read, or last written by this sync.
+    /// The revision at which it was read.
     revision: u64,
 }
 
@@ -85,22 +85,14 @@ impl<'a> Record<'a> {
     }
 
     /// With `replace`, no other entry is missing. A complete `sync` is recorded in the same step.
-    pub async fn put_gap(
-        &mut self,
-        missing: &Missing,
-        replace: bool,
-        sync: Option<pb::SourceSync>,
-    ) -> Result<(), Failure> {
+    pub async fn put_gap(&self, missing: &Missing, replace: bool, sync: Option<pb::SourceSync>) -> Result<(), Failure> {
         let replaces = replace.then_some(self.revision);
         let (source, entries) = (self.source.clone(), missing.entries.clone());
         let request =
             pb::PutSourceGapRequest { context: None, source, missing: missing.count, entries, replaces, sync };
         match self.app.client.put_source_gap(request).await {
             Err(error) if error.grpc == Code::Unimplemented => {}
-            response => {
-                self.revision = response?.answer.map_or(0, |it| it.revision);
-                return Ok(());
-            }
+            response => return Ok(response.map(drop)?),
         }
         // An older node can only record a sync, which would make an existing source fresh.
         if sync.is_none() && self.before.is_some() {

@@ -77,18 +77,17 @@ pub fn gaps(gaps: &[crate::Gap]) -> String {
 /// The start of each line of [`not_asked`].
 pub(crate) const NOT_ASKED: &str = "NOT ASKED: ";
 
-fn qualifies_verdict(warning: &pb::Fault) -> bool {
-    [Findings::NOT_ASKED, Findings::LIST_UNCONFIRMED].contains(&warning.code.as_str())
-}
-
 /// One line for each source or sub-query that a search left out. Show them beside the verdict.
 pub fn not_asked(warnings: &[pb::Fault]) -> impl Iterator<Item = String> {
-    warnings.iter().filter(|it| qualifies_verdict(it)).map(|it| format!("{NOT_ASKED}{}", one_line(&it.message)))
+    warnings
+        .iter()
+        .filter(|it| it.code == Findings::NOT_ASKED)
+        .map(|it| format!("{NOT_ASKED}{}", one_line(&it.message)))
 }
 
 /// One line for each warning of a search, except those of [`not_asked`].
 pub fn query_notes(warnings: &[pb::Fault]) -> impl Iterator<Item = String> {
-    warnings.iter().filter(|it| !qualifies_verdict(it)).map(fault)
+    warnings.iter().filter(|it| it.code != Findings::NOT_ASKED).map(fault)
 }
 
 /// The candidates of all sources, each with its source. Possible matches come last; otherwise the order is kept.

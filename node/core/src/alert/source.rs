@@ -34,9 +34,6 @@ pub struct SourceRecord {
     /// The rejected entries, where `None` may be anything; empty = not described. Stored after all records.
     #[serde(skip)]
     pub missing: BTreeSet<Option<MissingEntry>>,
-    /// A sync that may have been a delta has closed the gap. Stored with `missing`.
-    #[serde(skip)]
-    pub is_unconfirmed: bool,
     /// The revision that last added to the gap. Stored with `missing`.
     #[serde(skip)]
     pub gap_revision: u64,
@@ -51,6 +48,11 @@ impl SourceRecord {
     /// The time of the last complete sync. A source without one has rejected entries.
     pub fn complete_at_ms(&self) -> Option<u64> {
         Some(self.synced_at_ms).filter(|at_ms| *at_ms > 0)
+    }
+
+    /// The record of a sync that may be a delta, and therefore cannot show that earlier rejections are fixed.
+    pub fn keeping_gap(&self, sync: SourceSync) -> SourceSync {
+        SourceSync { rejected: sync.rejected.max(self.sync.rejected), ..sync }
     }
 
     /// True for the record with which a bureau declares the store loaded.

@@ -52,16 +52,6 @@ impl Reading {
         caller.role == Role::Bureau && caller.authority == record.authority
     }
 
-    /// The warning of a search while a gap may have been closed by a delta. The name of a list may be covert.
-    pub(crate) fn unconfirmed_lists(&self) -> Option<pb::Fault> {
-        let matters = |it: &SourceRecord| it.is_unconfirmed && self.viewer.lacks(&it.system, None, &self.rules);
-        let record = self.rules.sources().iter().filter(|it| matters(it)).max_by_key(|it| self.keeps(it))?;
-        let list = if self.keeps(record) { &record.system } else { "a list" };
-        let message =
-            format!("{list} may still lack rejected entries: its bureau must sync all of it with a current client");
-        Some(alert_core::alert::fault::warning("", alert_proto::Findings::LIST_UNCONFIRMED, message))
-    }
-
     /// A stream names its gaps once, in its headers. So it must be opened again when they change.
     pub(crate) fn check_gaps_are(&self, announced: &[Gap]) -> ApiResult<()> {
         if self.gaps.len() == announced.len() && self.gaps.iter().zip(announced).all(|(now, was)| now.gap.is_same(was))
@@ -140,7 +130,11 @@ impl Api {
                     // The name of a list may be covert.
                     let source =
                         if reading.keeps(record) || self.relies_on(reading, record)? { source } else { "a list" };
-                    let reason = "some of its entries could not be stored";
+                    let reason = if reading.keeps(record) && record.missing.is_empty() {
+                        "some of its entries could not be stored; sync the whole list with release 0.4.0 or later"
+                    } else {
+                        "some of its entries could not be stored"
+                    };
                     gaps.push(StateGap::new(Gap::ENTRIES_REJECTED, source, reason, Unavailable, as_of_ms));
                 }
             }

@@ -126,11 +126,11 @@ fn command(request: &pb::PutSourceRequest, here: &Reading) -> ApiResult<Command>
         return Ok(Command::ForgetSource { system });
     }
     let mut sync = request.sync.map(from_proto).transpose()?;
-    // This may be a delta, and the record cannot yet be marked as unconfirmed.
+    // The state machine does this itself once no node is older.
     if let (Some(sync), Some(record)) = (&mut sync, own_record(&system, here))
         && read_command_level(&*here.handle.view)? < SOURCE_GAPS_LEVEL
     {
-        sync.rejected = sync.rejected.max(record.sync.rejected);
+        *sync = record.keeping_gap(*sync);
     }
     let max_age_ms = request.max_age.map(|age| {
         let ms = Duration::try_from(age).ok().and_then(|age| u64::try_from(age.as_nanos().div_ceil(1_000_000)).ok());

@@ -22,7 +22,7 @@ pub fn read_source_records(view: &dyn View) -> Result<Vec<SourceRecord>, ViewErr
     let (mut records, rest): (Vec<SourceRecord>, _) = codec::decode_prefix(&bytes)?;
     if !rest.is_empty() {
         for (record, gap) in records.iter_mut().zip(codec::decode::<Vec<_>>(rest)?) {
-            (record.missing, record.is_unconfirmed, record.gap_revision) = gap;
+            (record.missing, record.gap_revision) = gap;
         }
     }
     Ok(records)
@@ -39,16 +39,16 @@ pub(crate) fn put(
     let has_gaps = read_command_level(writer.view())? >= SOURCE_GAPS_LEVEL;
     change(writer, caller, system, sync.is_some(), |record| {
         if let Some(mut sync) = sync {
-            if has_gaps && sync.rejected > 0 {
-                record.gap_revision = revision;
+            if has_gaps {
+                if sync.rejected > 0 {
+                    record.gap_revision = revision;
+                    // These rejections may be anything.
+                    if !record.missing.is_empty() {
+                        record.missing.insert(None);
+                    }
+                }
+                sync = record.keeping_gap(sync);
             }
-            // This may be an older client's delta, so it closes no gap of `put_gap`. Its rejections may be anything.
-            if !record.missing.is_empty() {
-                record.missing.extend((sync.rejected > 0).then_some(None));
-                sync.rejected = sync.rejected.max(record.sync.rejected);
-            }
-            // Such a client has no other way to close a gap of its own.
-            record.is_unconfirmed |= has_gaps && sync.rejected < record.sync.rejected;
             (record.sync, record.synced_at_ms) = (sync, now_ms);
         }
         record.max_age_ms = max_age_ms.unwrap_or(record.max_age_ms);
@@ -66,13 +66,16 @@ pub(crate) fn put_gap(
 ) -> Applied {
     let (now_ms, revision) = (writer.meta.time_ms, writer.meta.revision + 1);
     change(writer, caller, system, true, |record| {
+        // A first sync later replaces its own opening gap, with the revision from before that gap.
+        let is_new = record.complete_at_ms().is_none() && record.sync.rejected == 0;
+        let opens_first_sync = is_new && replaces.is_some() && completed.is_none();
         if replaces.is_some_and(|known| record.gap_revision <= known) {
-            (record.sync.rejected, record.missing, record.is_unconfirmed) = Default::default();
+            (record.sync.rejected, record.missing) = Default::default();
         } else if record.sync.rejected > 0 && record.missing.is_empty() {
             record.missing.insert(None);
         }
         record.sync.rejected = record.sync.rejected.max(missing);
-        if missing > 0 {
+        if missing > 0 && !opens_first_sync {
             record.gap_revision = revision;
         }
         for entry in entries {
@@ -106,7 +109,6 @@ fn change(
         synced_at_ms: 0,
         max_age_ms: SOURCE_MAX_AGE_DEFAULT_MS,
         missing: BTreeSet::new(),
-        is_unconfirmed: false,
         gap_revision: 0,
     };
     let mut record =
@@ -134,10 +136,8 @@ fn store(writer: &mut Writer<'_>, records: &[SourceRecord], outcome: Outcome) ->
     writer.meta.revision += 1;
     writer.meta.rules_revision = writer.meta.revision;
     let mut value = codec::encode(&records);
-    if records.iter().any(|record| !record.missing.is_empty() || record.is_unconfirmed || record.gap_revision > 0) {
-        value.extend(codec::encode(&Vec::from_iter(
-            records.iter().map(|it| (&it.missing, it.is_unconfirmed, it.gap_revision)),
-        )));
+    if records.iter().any(|record| !record.missing.is_empty() || record.gap_revision > 0) {
+        value.extend(codec::encode(&Vec::from_iter(records.iter().map(|it| (&it.missing, it.gap_revision)))));
     }
     writer.set(Family::Rules, family::SOURCE_RECORDS.to_vec(), (!records.is_empty()).then_some(value))?;
     Ok(writer.done_without_id(outcome))

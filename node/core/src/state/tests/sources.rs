@@ -25,31 +25,55 @@ fn only_a_whole_list_ends_the_report_of_a_missing_entry() {
     let (covert, mut store) = (Some("discreet-check"), Store::new());
     store.run(Command::Enable { level: 4 }).unwrap();
     let (start, latest) = (store.meta().revision, Some(u64::MAX));
-    for (command, rejected, categories, is_synced, is_unconfirmed) in [
-        (gap(covert, Some(start), sync(0)), 1, &[covert][..], true, false),
-        (plain(None), 1, &[covert], false, false),
-        (gap(None, None, sync(0)), 1, &[covert], true, false),
-        (gap(None, Some(start), sync(0)), 1, &[covert], true, false),
-        (plain(sync(0)), 1, &[covert], true, false),
-        (plain(sync(1)), 1, &[None, covert], true, false),
-        (gap(None, Some(start + 1), sync(0)), 1, &[None, covert], true, false),
-        (gap(None, latest, sync(0)), 0, &[], true, false),
-        (plain(sync(1)), 1, &[], true, false),
-        (plain(sync(0)), 0, &[], true, true),
-        (gap(None, None, sync(0)), 0, &[], true, true),
-        (gap(None, latest, sync(0)), 0, &[], true, false),
-        (plain(sync(1)), 1, &[], true, false),
-        (gap(covert, None, None), 1, &[None, covert], false, false),
+    for (command, rejected, categories, is_synced) in [
+        (gap(covert, Some(start), sync(0)), 1, &[covert][..], true),
+        (plain(None), 1, &[covert], false),
+        (gap(None, None, sync(0)), 1, &[covert], true),
+        (gap(None, Some(start), sync(0)), 1, &[covert], true),
+        (plain(sync(0)), 1, &[covert], true),
+        (plain(sync(1)), 1, &[None, covert], true),
+        (gap(None, Some(start + 1), sync(0)), 1, &[None, covert], true),
+        (gap(None, latest, sync(0)), 0, &[], true),
+        (plain(sync(1)), 1, &[], true),
+        (plain(sync(0)), 1, &[], true),
+        (gap(None, None, sync(0)), 1, &[None], true),
+        (gap(None, latest, sync(0)), 0, &[], true),
+        (plain(sync(1)), 1, &[], true),
+        (gap(covert, None, None), 1, &[None, covert], false),
     ] {
         store.now_ms += 1;
         store.run(command.clone()).unwrap();
         let record = read_source_records(&store.view).unwrap().remove(0);
-        assert_eq!(record.is_unconfirmed, is_unconfirmed, "{command:?}");
         assert_eq!(record.missing, categories.iter().map(|it| it.map(missing)).collect(), "{command:?}");
         assert_eq!(
             (Some(record.sync), record.synced_at_ms == store.now_ms),
             (sync(rejected), is_synced),
             "{command:?}"
         );
+    }
+}
+
+#[test]
+fn a_first_sync_closes_its_own_gap_but_not_that_of_an_overlapping_sync() {
+    let gap = |missing, replaces, sync| Command::PutSourceGap {
+        system: "LIST".into(),
+        missing,
+        entries: Default::default(),
+        replaces,
+        sync,
+    };
+    for other_at in [None, Some(0), Some(1)] {
+        let mut store = Store::new();
+        store.run(Command::Enable { level: 4 }).unwrap();
+        let (read_at, done) = (Some(store.meta().revision), SourceSync { list_date_ms: None, entries: 9, rejected: 0 });
+        let mut commands = vec![gap(9, read_at, None), gap(0, read_at, Some(done))];
+        if let Some(position) = other_at {
+            commands.insert(position, gap(1, None, None));
+        }
+        for command in commands {
+            store.run(command).unwrap();
+        }
+        let has_gap = read_source_records(&store.view).unwrap()[0].sync.rejected > 0;
+        assert_eq!(has_gap, other_at.is_some(), "{other_at:?}");
     }
 }
