@@ -28,7 +28,16 @@ pub(super) fn read(
         .iter()
         .filter(|sheet| !layout.skips_sheet(&sheet.name) && !layout.0.guidance_sheets.contains(&sheet.name))
         .for_each(|sheet| list.add_sheet_name(&sheet.name));
-    table.notes().iter().flat_map(|note| note.lines()).for_each(|line| list.add_text(line));
+    if let Some(notes) = table.notes() {
+        notes.all.iter().flat_map(|note| note.lines()).for_each(|line| list.add_text(line));
+        // Forms have logos, so a picture is no doubt.
+        if notes.has_pictures {
+            list.manifest.warnings.push("its pictures were NOT searched: check that they show no traveller".into());
+        }
+        if notes.has_embedded_files {
+            list.manifest.problems.push("an embedded file was not read: remove it, and screen it separately".into());
+        }
+    }
     table.read(
         |text| columns.by_header(text).is_some(),
         |row| {

@@ -149,11 +149,11 @@ impl Table {
         }
     }
 
-    /// The text of a workbook that is in no cell.
-    pub(crate) fn notes(&self) -> &[String] {
+    /// The content of a workbook that is in no cell.
+    pub(crate) fn notes(&self) -> Option<&workbook_notes::Notes> {
         match &self.0 {
-            Format::Delimited(_) => &[],
-            Format::Workbook(workbook) => &workbook.notes,
+            Format::Delimited(_) => None,
+            Format::Workbook(workbook) => Some(&workbook.notes),
         }
     }
 

@@ -9,7 +9,7 @@ use std::{
 use calamine::{DataRef, ExcelDateTime, Reader, SheetType, SheetVisible, Xlsx};
 use tempfile::SpooledTempFile;
 
-use super::{Cell, CellKind, Row, Sheet, workbook_size};
+use super::{Cell, CellKind, Row, Sheet, workbook_notes::Notes, workbook_size};
 use crate::{
     Error, Place,
     limits::{COLUMNS_MAX, ROW_BYTES_MAX, SHEETS_MAX},
@@ -26,7 +26,7 @@ pub(super) struct Workbook {
     xlsx: Xlsx<BufReader<SpooledTempFile>>,
     has_merged_cells: bool,
     needs_calculation: bool,
-    pub notes: Vec<String>,
+    pub notes: Notes,
 }
 
 pub(super) fn damaged(error: impl std::fmt::Display) -> Error {
@@ -43,7 +43,7 @@ impl Workbook {
         if xlsx.sheets_metadata().len() > SHEETS_MAX {
             return Err(Error::TooLarge(format!("the workbook has more than {SHEETS_MAX} sheets: split it")));
         }
-        Ok(Self { xlsx, has_merged_cells, needs_calculation, notes: notes.all })
+        Ok(Self { xlsx, has_merged_cells, needs_calculation, notes })
     }
 
     pub fn sheets(&self) -> Vec<Sheet> {

@@ -3,8 +3,11 @@
 use quick_xml::{escape::resolve_xml_entity, events::Event};
 
 #[derive(Default)]
-pub(super) struct Notes {
+pub(crate) struct Notes {
     pub all: Vec<String>,
+    /// Pictures and embedded files are not read.
+    pub has_pictures: bool,
+    pub has_embedded_files: bool,
     open: Option<String>,
 }
 
@@ -15,6 +18,11 @@ fn is_note(element: &str) -> bool {
 impl Notes {
     pub fn follow(&mut self, event: &Event<'_>) {
         match (event, &mut self.open) {
+            (Event::Start(tag) | Event::Empty(tag), None) if tag.local_name().as_ref() == "Relationship" => {
+                let Ok(Some(kind)) = tag.try_get_attribute("Type") else { return };
+                self.has_pictures |= kind.value.ends_with("/image");
+                self.has_embedded_files |= kind.value.ends_with("/package") || kind.value.ends_with("/oleObject");
+            }
             (Event::Start(tag), None) if is_note(tag.local_name().as_ref()) => self.open = Some(String::new()),
             (Event::Text(text), Some(note)) => note.push_str(text),
             (Event::CData(text), Some(note)) => note.push_str(text),

@@ -116,3 +116,16 @@ fn a_name_in_a_comment_a_text_box_or_a_footer_is_text_to_search() {
         assert_eq!(reader.into_lists()[0].text_outside_table(), expected);
     }
 }
+
+#[test]
+fn a_list_reports_the_pictures_and_embedded_files_that_are_not_read() {
+    for (kind, expected) in [("image", (1, 0)), ("package", (0, 1)), ("oleObject", (0, 1)), ("hyperlink", (0, 0))] {
+        let mut parts = workbook_parts(&[("Sheet1", sheet(&["Surname|Forenames", "Ash|Ann"]))]);
+        let xml = format!(r#"<Relationship Id="rId1" Type="relationships/{kind}" Target="part"/>"#);
+        parts.push(("xl/drawings/_rels/drawing1.xml.rels".into(), xml));
+        let mut reader = alert_formats::manifest::Reader::new(options().today);
+        reader.read("list", std::io::Cursor::new(zip(&parts)));
+        let manifest = reader.into_lists().remove(0).manifest;
+        assert_eq!((manifest.warnings.len(), manifest.problems.len()), expected, "{kind}");
+    }
+}
