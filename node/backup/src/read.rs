@@ -89,7 +89,7 @@ impl Store {
     ) -> Result<(), Error> {
         let pieces = self.pieces().await?;
         for file in index.files.iter().filter(|file| is_wanted(&file.name)) {
-            let mut output = create_private(&to.join(&file.name))?;
+            let mut output = Synced(create_private(&to.join(&file.name))?);
             self.read_file(index, file, &pieces, Some(identities), &mut output).await?;
         }
         Ok(())
@@ -140,6 +140,20 @@ impl Store {
             }
         }
         Err(Error::Corrupt(format!("{}: {problem}", file.name)))
+    }
+}
+
+/// Syncs each write. Gigabytes of dirty pages would stall the fsyncs of a node on the same disk.
+pub(crate) struct Synced(pub File);
+
+impl Write for Synced {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        let written = self.0.write(bytes)?;
+        self.flush().map(|()| written)
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        self.0.sync_data()
     }
 }
 

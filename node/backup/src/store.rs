@@ -120,6 +120,11 @@ impl Store {
         Self { cache: self.directory.is_none().then_some(directory), ..self }
     }
 
+    /// True if reads are kept in the directory of [`Store::with_cache`].
+    pub fn is_cached(&self) -> bool {
+        self.cache.is_some()
+    }
+
     /// Calls `notify` with a message when a request is slow, because retries can take minutes.
     #[must_use]
     pub fn with_notices(self, notify: fn(String)) -> Self {
@@ -171,7 +176,8 @@ impl Store {
             return Err(Error::Corrupt(format!("{name} is corrupt")));
         }
         if let Some((cache, file)) = cached {
-            fs::create_dir_all(cache).and_then(|()| fs::write(&file, &bytes)).map_err(Error::io(&file))?;
+            let write = |()| std::io::Write::write_all(&mut crate::read::Synced(fs::File::create(&file)?), &bytes);
+            fs::create_dir_all(cache).and_then(write).map_err(Error::io(&file))?;
         }
         Ok(Some(bytes))
     }

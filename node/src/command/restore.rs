@@ -45,6 +45,10 @@ impl Restore {
     /// # Errors
     /// One sentence.
     pub fn run(&self, config: &NodeConfig) -> Result<String, String> {
+        if self.drill {
+            // It may share the cores with a serving node.
+            crate::seam::lower_priority();
+        }
         guard::run(async {
             guard::check_user(config)?;
             let options = RestoreOptions {
@@ -73,7 +77,7 @@ impl Restore {
         );
         let nodes = backup::read_manifest(&*Host::real().files, &self.from)?.membership.membership.nodes;
         self.check_members(config, nodes.into_iter().map(|node| (node.id, node.raft_address)).collect()).await?;
-        restore(config, &options).await
+        restore(config, &options, false).await
     }
 
     async fn stored(&self, config: &NodeConfig, mut options: RestoreOptions) -> anyhow::Result<String> {
@@ -88,7 +92,7 @@ impl Restore {
             staging::stage(config, selection, &self.encrypted, has_erasures, self.erased_may_come_back).await?;
         (options.from, options.replay) = (staged.backup.clone(), staged.replay.clone());
         options.erasures.extend(staged.erasures.iter().cloned());
-        Ok(format!("backup {}: {}", staged.id, restore(config, &options).await?))
+        Ok(format!("backup {}: {}", staged.id, restore(config, &options, true).await?))
     }
 
     async fn check_members(&self, config: &NodeConfig, members: BTreeSet<(u64, String)>) -> anyhow::Result<()> {
@@ -109,9 +113,9 @@ impl Restore {
     }
 }
 
-async fn restore(config: &NodeConfig, options: &RestoreOptions) -> anyhow::Result<String> {
+async fn restore(config: &NodeConfig, options: &RestoreOptions, is_temporary: bool) -> anyhow::Result<String> {
     let engines = rocks_engines(config);
-    let restored = backup::restore(&Host::real(), &engines, options).await?;
+    let restored = backup::restore_as(&Host::real(), &engines, options, Default::default(), is_temporary).await?;
     let next = if options.is_drill {
         "and call it with 'alertctl --node'. It is a drill, and cannot become the real cluster".into()
     } else {

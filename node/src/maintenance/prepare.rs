@@ -10,7 +10,7 @@ use crate::{
     backend::{AdminBackend, AdminError, BoxFuture, Deadline, Store},
     cluster::Admin,
     net::Transport,
-    seam::{Host, Lane},
+    seam::Host,
     storage::{
         backup::{Export, Inspection},
         engine::Engines,
@@ -132,5 +132,5 @@ async fn blocking<T: Send + 'static, E: Display + Send + 'static>(
     host: &Host,
     work: impl FnOnce() -> Result<T, E> + Send + 'static,
 ) -> Result<T, String> {
-    host.run(Lane::Read, work).await.map_err(|error| error.to_string())
+    host.run_low_priority(work).await.map_err(|error| error.to_string())
 }

@@ -15,7 +15,7 @@ use tokio::signal::unix::{Signal, SignalKind, signal};
 use super::selection::{Selection, Signatures, Until};
 use crate::{
     seam::{FileSystem, Host, RealFiles},
-    storage::{backup::Replay, data_directory::check_free},
+    storage::{backup::Replay, data_directory::check_free, limits::DISK_RESERVE_BYTES},
 };
 
 /// The name of the temporary directory. It is fixed, so that the next restore removes what a killed one left.
@@ -134,6 +134,8 @@ async fn download(
     fs::DirBuilder::new().recursive(true).mode(0o700).create(&root).map_err(Error::io(&root))?;
     let id = from.index.id.clone();
     let mut staged = Staged { id, backup: root.join("backup"), erasures: Vec::new(), replay: Replay::default(), root };
+    let cached = from.store.is_cached().then_some(cache.as_path());
+    check_space(from.index.size_bytes(), &staged.root, cached, &config.storage.state_directory)?;
     let mut problems = from.catalogue.unreadable.clone();
     problems.extend(staged.add_erasure_lists(&from).await?);
     problems.extend(staged.add_log(&from).await?);
@@ -251,6 +253,22 @@ fn staging_directory(config: &NodeConfig, options: &Options) -> Result<PathBuf, 
     Ok(root)
 }
 
+/// Fails unless a backup of `size_bytes` fits in each directory. `work` and `state` share files on one file system.
+fn check_space(size_bytes: u64, work: &Path, cache: Option<&Path>, state: &Path) -> Result<(), Error> {
+    let held = |cache| RealFiles.list(cache).unwrap_or_default().iter().map(|file| file.size_bytes).sum();
+    let to_cache = cache.map_or(0, |cache| size_bytes.saturating_sub(held(cache)));
+    let state = state.ancestors().find(|path| path.exists()).unwrap_or(Path::new("."));
+    for (directory, bytes) in [(work, size_bytes + to_cache), (state, size_bytes)] {
+        let (needed, free) =
+            (bytes + DISK_RESERVE_BYTES, RealFiles.free_bytes(directory).map_err(Error::io(directory))?);
+        if free < needed {
+            let (directory, needed, free) = (directory.display(), needed >> 20, free >> 20);
+            return Err(Error::Io(format!("the restore needs {needed} MiB in {directory}, which has {free} MiB free")));
+        }
+    }
+    Ok(())
+}
+
 /// False if one is missing: a state directory is then created on the file system of its parent.
 fn on_different_devices(one: &Path, other: &Path) -> bool {
     let device = |path: &Path| fs::metadata(path).ok().map(|facts| facts.dev());
@@ -264,6 +282,16 @@ fn remove(directory: &Path) -> Result<(), Error> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_backup_needs_its_size_once_and_once_more_for_a_download() {
+        let directory = tempfile::tempdir().unwrap();
+        let (work, absent) = (directory.path(), directory.path().join("absent"));
+        let size_bytes = RealFiles.free_bytes(work).unwrap() / 10 * 7;
+        check_space(size_bytes, work, None, &absent).unwrap();
+        assert!(check_space(size_bytes, work, Some(&absent), &absent).unwrap_err().to_string().contains("MiB free"));
+        assert!(check_space(1, work, None, Path::new("/proc/absent")).is_err());
+    }
 
     #[test]
     fn a_mount_point_is_on_another_device_than_its_parent() {

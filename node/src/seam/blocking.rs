@@ -3,11 +3,14 @@
 use std::{
     collections::HashMap,
     panic::{AssertUnwindSafe, catch_unwind},
-    sync::{Mutex, mpsc},
+    sync::{LazyLock, Mutex, mpsc},
     thread,
 };
 
-use tokio::sync::oneshot;
+use tokio::{
+    runtime::{Builder, Handle, Runtime, RuntimeFlavor},
+    sync::oneshot,
+};
 
 /// Which queue a piece of blocking work goes through. Work of one lane runs in order, on one thread.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord)]
@@ -30,6 +33,11 @@ pub enum Lane {
 pub trait Blocking: Send + Sync + 'static {
     /// Queues `work` on its lane.
     fn submit(&self, lane: Lane, work: Box<dyn FnOnce() + Send>);
+
+    /// Like [`Lane::Read`], but with a smaller share of a busy core.
+    fn submit_low_priority(&self, work: Box<dyn FnOnce() + Send>) {
+        self.submit(Lane::Read, work);
+    }
 }
 
 /// Runs `work` on `lane` and gives back its result. A panic of the work is a panic of the caller.
@@ -38,12 +46,35 @@ pub async fn run<T: Send + 'static>(
     lane: Lane,
     work: impl FnOnce() -> T + Send + 'static,
 ) -> T {
+    result_of(work, |work| blocking.submit(lane, work)).await
+}
+
+pub(super) async fn result_of<T: Send + 'static>(
+    work: impl FnOnce() -> T + Send + 'static,
+    submit: impl FnOnce(Work),
+) -> T {
     let (sender, receiver) = oneshot::channel();
-    blocking.submit(lane, Box::new(move || drop(sender.send(work()))));
+    submit(Box::new(move || drop(sender.send(work()))));
     receiver.await.expect("blocking work ended without a result: it panicked")
 }
 
 type Work = Box<dyn FnOnce() + Send>;
+
+/// Gives this thread, and those that it starts, a third of a normal thread's weight. Only Linux has a priority for each
+/// thread.
+pub(crate) fn lower_priority() {
+    const NICE: i32 = 5;
+    use rustix::process::{getpid, getpriority_process, setpriority_process};
+    if cfg!(target_os = "linux") {
+        let _ = getpriority_process(Some(getpid())).and_then(|main| setpriority_process(None, main + NICE));
+    }
+}
+
+/// Used only for its blocking pool. A thread cannot raise its priority again, so it cannot return to the main pool.
+static LOW_PRIORITY: LazyLock<Runtime> = LazyLock::new(|| {
+    let runtime = Builder::new_current_thread().thread_name("alert-low").on_thread_start(lower_priority).build();
+    runtime.expect("a runtime without drivers needs no resources")
+});
 
 /// A thread for each ordered lane, made at first use; tokio's blocking pool for the rest.
 pub struct Threads {
@@ -64,6 +95,18 @@ impl Default for Threads {
 }
 
 impl Blocking for Threads {
+    fn submit_low_priority(&self, work: Work) {
+        let caller = Handle::current();
+        // Such a runtime may have a paused clock, which waits only for its own blocking pool.
+        if caller.runtime_flavor() == RuntimeFlavor::CurrentThread {
+            return self.submit(Lane::Read, work);
+        }
+        LOW_PRIORITY.spawn_blocking(move || {
+            let _runtime = caller.enter();
+            work();
+        });
+    }
+
     fn submit(&self, lane: Lane, work: Work) {
         if lane == Lane::Read {
             tokio::task::spawn_blocking(work);
@@ -87,4 +130,12 @@ impl Blocking for Threads {
         });
         queue.send(work).expect("a lane's thread lives as long as its queue");
     }
+}
+
+#[cfg(all(test, target_os = "linux"))]
+#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+async fn low_priority_work_leaves_other_reads_at_their_priority() {
+    let (host, nice) = (super::Host::real(), || rustix::process::getpriority_process(None).unwrap());
+    assert_eq!(host.run_low_priority(nice).await, (nice() + 5).min(19));
+    assert_eq!(host.run(Lane::Read, nice).await, nice());
 }

@@ -14,6 +14,8 @@ use std::sync::Arc;
 use alert_core::alert::AlertId;
 use data_encoding::HEXLOWER;
 
+#[cfg(feature = "rocksdb")]
+pub(crate) use blocking::lower_priority;
 pub use blocking::{Blocking, Lane, Threads, run};
 pub use clock::{Clock, SystemClock};
 pub use files::{AppendFile, DiskUsage, FileInfo, FileSystem, RealFiles};
@@ -32,6 +34,11 @@ pub struct Host {
 }
 
 impl Host {
+    /// See [`Blocking::submit_low_priority`].
+    pub(crate) async fn run_low_priority<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> T {
+        blocking::result_of(work, |work| self.blocking.submit_low_priority(work)).await
+    }
+
     /// This machine.
     pub fn real() -> Self {
         Self {

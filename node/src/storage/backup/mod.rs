@@ -38,8 +38,8 @@ pub use erasure_list::ErasureList;
 pub use error::BackupError;
 pub use export::{Export, ExportFile, Inspection};
 pub use replay::Replay;
-#[cfg(test)]
-pub(super) use restore::restore_as;
+#[cfg(any(test, feature = "rocksdb"))]
+pub(crate) use restore::restore_as;
 pub use restore::{RestoreOptions, Restored, read_manifest, restore};
 pub use salvage::salvage;
 pub(crate) use segment::applied_checksum;

@@ -87,15 +87,16 @@ pub async fn restore(
     engines: &Arc<dyn Engines>,
     options: &RestoreOptions,
 ) -> Result<Restored, BackupError> {
-    restore_as(host, engines, options, Release::default()).await
+    restore_as(host, engines, options, Release::default(), false).await
 }
 
-/// The same as `release` would. Tests use it to play a later release.
-pub(in crate::storage) async fn restore_as(
+/// The same as `release` would. `is_temporary` says that the backup is deleted next, so the node may take its files.
+pub(crate) async fn restore_as(
     host: &Host,
     engines: &Arc<dyn Engines>,
     options: &RestoreOptions,
     release: Release,
+    is_temporary: bool,
 ) -> Result<Restored, BackupError> {
     let files = &*host.files;
     let RestoreOptions { directories, from, .. } = options;
@@ -106,8 +107,8 @@ pub(in crate::storage) async fn restore_as(
     used_nodes(options, &backup, &newer)?;
     check_free(files, &options.audit_directory)?;
     let directory = DataDirectory::for_restore(host, directories, release.layout())?;
-    check_space(files, directory.state_root(), manifest.size_bytes())?;
-    begin_with(files, &**engines, &manifest, &from.join(STATE), directory.state_root(), release)?;
+    check_space(files, directory.state_root(), if is_temporary { 0 } else { manifest.size_bytes() })?;
+    begin_with(files, &**engines, &manifest, &from.join(STATE), is_temporary, directory.state_root(), release)?;
 
     let release = Release { renews_index: true, ..release };
     let (state, checkpoints) = CheckpointStore::open(host, engines, &directory, release)?;

@@ -103,6 +103,25 @@ async fn a_backup_becomes_a_cluster_of_its_own_without_what_was_erased_since() {
     .await;
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn only_a_temporary_backup_shares_its_files_with_the_restored_node() {
+    use std::os::unix::fs::MetadataExt;
+    for is_temporary in [false, true] {
+        on_every_engine(|bench| async move {
+            let (_old, backup) = (node(&bench).await, bench.path("backup"));
+            take_from(&bench, &backup).unwrap();
+            let options = options(&bench, &backup, &[]);
+            super::restore_as(&bench.host, &bench.engines, &options, Release::default(), is_temporary).await.unwrap();
+            let mut files = std::fs::read_dir(backup.join("state")).unwrap().map(|it| it.unwrap().metadata().unwrap());
+            assert_eq!(files.any(|file| file.nlink() > 1), is_temporary);
+            std::fs::remove_dir_all(backup).unwrap();
+            let new = Storage::open(&bench.host, &bench.engines, &new_node(&bench)).unwrap();
+            assert_eq!(new.state.read().unwrap().meta().alerts(), 10);
+        })
+        .await;
+    }
+}
+
 /// What a release had that this one no longer has, beside what both have.
 const GONE: u32 = NORMALISER_VERSION + 1;
 const OLDER_RELEASE: Release = Release::with(Normalisers::new(&[SHIPPED, DROPPED]));

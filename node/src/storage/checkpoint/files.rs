@@ -85,6 +85,24 @@ pub(in crate::storage) fn copy_checked(
     Ok(())
 }
 
+/// Like [`copy_checked`], but makes a hard link where the file system allows it.
+pub(super) fn link_checked(
+    files: &dyn FileSystem,
+    file: &ManifestFile,
+    from: &Path,
+    to: &Path,
+) -> Result<(), CheckpointError> {
+    let target = to.join(&file.name);
+    if files.hard_link(&from.join(&file.name), &target).is_err() {
+        check_space(files, to, file.size_bytes)?;
+        return copy_checked(files, file, from, to);
+    }
+    if checksum(files, &target)? != file.checksum {
+        return Err(CheckpointError::Damaged(file.name.clone()));
+    }
+    files.sync_file(&target).map_err(CheckpointError::io(&target))
+}
+
 /// A durable copy of one file, piece by piece. Gives the BLAKE3 of what was copied.
 pub(super) fn copy(files: &dyn FileSystem, from: &Path, to: &Path) -> Result<[u8; 32], CheckpointError> {
     let mut hasher = blake3::Hasher::new();

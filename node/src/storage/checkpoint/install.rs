@@ -125,17 +125,20 @@ pub(super) fn open_current(
 }
 
 /// Makes the first database of an empty state directory out of the files in `from`. Blocks.
+/// If `from` is temporary, its files are linked instead of copied.
 pub(in crate::storage) fn begin_with(
     files: &dyn FileSystem,
     engines: &dyn Engines,
     manifest: &Manifest,
     from: &Path,
+    is_temporary: bool,
     root: &Path,
     release: Release,
 ) -> Result<(), CheckpointError> {
     let path = database_path(root, 1);
     files.create_directories(&path).map_err(CheckpointError::io(&path))?;
-    manifest.files.iter().try_for_each(|file| files::copy_checked(files, file, from, &path))?;
+    let transfer = if is_temporary { files::link_checked } else { files::copy_checked };
+    manifest.files.iter().try_for_each(|file| transfer(files, file, from, &path))?;
     files.sync_directory(&path).map_err(CheckpointError::io(&path))?;
     let database = Database::open(engines, &path, Access::ReadOnly, release)?;
     check_all(&database, manifest)?;

@@ -134,7 +134,7 @@ async fn an_older_backup_is_migrated() {
             is_drill: false,
         };
         let release = later(Migration::REBUILD_INDEX);
-        backup::restore_as(&bench.host, &bench.engines, &options, release).await.unwrap();
+        backup::restore_as(&bench.host, &bench.engines, &options, release, false).await.unwrap();
         assert_migrated(
             &Storage::open_as(&bench.host, &bench.engines, &options.directories, release).unwrap(),
             &expected,

@@ -29,6 +29,8 @@ pub async fn searches(store: &Store, time: Duration) -> anyhow::Result<Figures> 
     ] {
         let queries = kind.queries(store.records.generator(), store.stored());
         let work = Searches::new(&store.target, queries, pb::ReadLevel::Bounded, CALLERS, None)?.work();
+        // A node in service has warm caches.
+        closed(&work, CALLERS, 0, Duration::ZERO, time).await;
         let (outcome, cpu_us) =
             measured_of(&store.target.pids(), closed(&work, CALLERS, 0, Duration::ZERO, time)).await;
         ensure!(outcome.failed == 0, "a search failed: {}", outcome.first_error.unwrap_or_default());
