@@ -1,9 +1,16 @@
 //! A listener that yields each connection with its peer's identity.
 
-use std::{collections::VecDeque, io, net::SocketAddr, sync::Arc, time::Duration};
+use std::{
+    collections::VecDeque,
+    io,
+    net::SocketAddr,
+    sync::{Arc, LazyLock},
+    time::Duration,
+};
 
 use tokio::{
     net::TcpListener,
+    runtime::{Builder, Handle, Runtime},
     sync::mpsc,
     task::{AbortHandle, JoinSet},
     time::{Instant, timeout_at},
@@ -16,10 +23,17 @@ use crate::seam::{Accepted, Listener};
 const HANDSHAKES_MAX: usize = 256;
 /// Time that each has in any case: callers who do their part need less, also when all come at once.
 const HANDSHAKE_TIME_MIN: Duration = Duration::from_millis(500);
+/// While handshakes finish at least this often, the others are waiting for a core and not for their peers.
+const PROGRESS_INTERVAL: Duration = Duration::from_millis(100);
 /// How often it is looked at whether certificates of open connections have run out.
 const HELD_LOOK: Duration = Duration::from_secs(60);
 /// Connections that are accepted and not yet taken.
 const BACKLOG: usize = 64;
+
+/// A TLS handshake computes for milliseconds. On the main runtime, a burst of connections would stall calls and consensus.
+static CALLER_HANDSHAKES: LazyLock<Runtime> = LazyLock::new(|| {
+    Builder::new_multi_thread().thread_name("alert-tls").enable_time().build().expect("a thread can be started")
+});
 
 /// A listener on a TCP port.
 pub struct TcpServer {
@@ -48,6 +62,8 @@ impl Listener for TcpServer {
 
 async fn accept_loop(listener: TcpListener, transport: Arc<Transport>, port: Port, accepted: mpsc::Sender<Accepted>) {
     let mut handshakes = Handshakes::default();
+    let is_apart = port != Port::Raft && transport.tls().is_some();
+    let runtime = if is_apart { CALLER_HANDSHAKES.handle().clone() } else { Handle::current() };
     let mut looks = tokio::time::interval(HELD_LOOK);
     while !accepted.is_closed() {
         let connection = tokio::select! {
@@ -71,7 +87,7 @@ async fn accept_loop(listener: TcpListener, transport: Arc<Transport>, port: Por
         };
         handshakes.make_room().await;
         let (transport, accepted) = (Arc::clone(&transport), accepted.clone());
-        handshakes.begin(remote, async move {
+        handshakes.begin(&runtime, remote, async move {
             match transport.accept(stream, port).await {
                 Ok(None) => {}
                 Ok(Some((stream, peer))) => {
@@ -101,22 +117,30 @@ struct Handshakes {
     tasks: JoinSet<()>,
     /// The oldest first.
     order: VecDeque<Handshake>,
+    finished_at: Option<Instant>,
 }
 
 impl Handshakes {
-    fn begin(&mut self, remote: SocketAddr, handshake: impl Future<Output = ()> + Send + 'static) {
-        let task = self.tasks.spawn(handshake);
+    fn begin(&mut self, runtime: &Handle, remote: SocketAddr, handshake: impl Future<Output = ()> + Send + 'static) {
+        let task = self.tasks.spawn_on(handshake, runtime);
         self.order.push_back(Handshake { remote, began: Instant::now(), task });
     }
 
     /// Comes back when there is a place for one more: when one ends by itself, or else ends the oldest.
     async fn make_room(&mut self) {
-        while self.tasks.try_join_next().is_some() {}
+        while let Some(ended) = self.tasks.try_join_next() {
+            self.finished_at = ended.ok().map(|()| Instant::now()).or(self.finished_at);
+        }
         self.order.retain(|handshake| !handshake.task.is_finished());
-        if self.order.len() >= HANDSHAKES_MAX
-            && let Some(oldest) = self.order.front()
-            && timeout_at(oldest.began + HANDSHAKE_TIME_MIN, self.tasks.join_next()).await.is_err()
-        {
+        if self.order.len() < HANDSHAKES_MAX {
+            return;
+        }
+        let due = self.order[0].began + HANDSHAKE_TIME_MIN;
+        let due = self.finished_at.map_or(due, |at| due.max(at + PROGRESS_INTERVAL));
+        let finished = async { while let Some(Err(_)) = self.tasks.join_next().await {} };
+        if timeout_at(due, finished).await.is_ok() {
+            self.finished_at = Some(Instant::now());
+        } else if let Some(oldest) = self.order.pop_front() {
             tracing::warn!(
                 remote = %oldest.remote,
                 "closed a connection with an unfinished handshake because others are waiting"

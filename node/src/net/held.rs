@@ -2,6 +2,7 @@
 //! another identity.
 
 use std::{
+    collections::HashMap,
     future::Future,
     io,
     pin::Pin,
@@ -47,7 +48,7 @@ impl HeldConnections {
             }
             all.push(Arc::downgrade(&held));
         }
-        let identity = held.identify(&anchors()).map_err(io::Error::other)?;
+        let identity = held.confirm(held.identify(&anchors())).map_err(io::Error::other)?;
         let revoked = Box::pin(held.revoked.clone().cancelled_owned());
         Ok((Box::new(Ridden::new(stream, Revocable { revoked, held })), identity))
     }
@@ -58,8 +59,11 @@ impl HeldConnections {
             let all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
             all.iter().filter_map(Weak::upgrade).collect()
         };
-        for held in all {
-            if let Err(reason) = held.identify(anchors) {
+        // A pool of connections shares its chain, whose verification takes milliseconds.
+        let mut verified = HashMap::new();
+        for held in &all {
+            let now = verified.entry(&held.chain).or_insert_with(|| held.identify(anchors));
+            if let Err(reason) = held.confirm(now.clone()) {
                 tracing::warn!(
                     remote = held.remote,
                     reason,
@@ -72,9 +76,13 @@ impl HeldConnections {
 }
 
 impl Held {
-    /// The peer's identity, which must be the same every time.
     fn identify(&self, anchors: &Anchors) -> Result<Identity, String> {
-        let now = identity::peer_identity(&self.chain, anchors).map_err(|error| error.to_string())?;
+        identity::peer_identity(&self.chain, anchors).map_err(|error| error.to_string())
+    }
+
+    /// The peer's identity must be the same every time.
+    fn confirm(&self, now: Result<Identity, String>) -> Result<Identity, String> {
+        let now = now?;
         let first = self.identity.get_or_init(|| now.clone());
         // The CA's file may have been renamed.
         if *first == (Identity { anchor: first.anchor.clone(), ..now.clone() }) {
