@@ -20,6 +20,7 @@ fn main() -> Result<(), Box<dyn Error>> {
         "feed",
         "hits",
         "agreements",
+        "quotas",
         "rules",
         "sources",
         "exchange",

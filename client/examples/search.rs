@@ -13,7 +13,7 @@
 
 use std::{env, path::Path};
 
-use alert_client::{AlertClient, ClientConfig, Config, pb, present};
+use alert_client::{AlertClient, ClientConfig, Config, pb, present, typed::Verdict};
 use anyhow::Context;
 
 #[tokio::main]
@@ -30,17 +30,17 @@ async fn main() -> anyhow::Result<()> {
     let client = AlertClient::builder().config(&ClientConfig::load(Path::new(&config))?).build()?;
     let person = pb::PersonQuery { names: words, birth_date, ..Default::default() };
     let query = pb::Query { person: Some(person), ..Default::default() };
-    let answer = client.search(pb::SearchRequest::new(query)).await?;
-    print!("{}", present::search(&answer));
+    let result = client.check(query).await?;
+    print!("{result}");
 
-    // "No hit" is only said when every source was searched to its end.
-    let verdict = present::Verdict::from(&answer);
-    if !verdict.is_complete() {
-        anyhow::bail!("not fully searched: {verdict}");
-    }
-    let Some(best) = answer.sources.iter().flat_map(|source| &source.candidates).next() else { return Ok(()) };
-    match client.get(pb::GetRequest::new(&best.alert_id)).await {
-        Ok(found) => print!("\n{}", present::record(&found.record.unwrap_or_default())),
+    anyhow::ensure!(
+        result.verdict() != Verdict::NotFullySearched,
+        "not fully searched: {}",
+        result.reasons().join("; ")
+    );
+    let Some(&best) = result.candidates().first() else { return Ok(()) };
+    match best.record().await {
+        Ok(record) => print!("\n{}", present::record(&record)),
         Err(error) if error.has_gaps() => println!("\nThe store may have lost this alert: ask its owner."),
         Err(error) if error.is_not_found() => println!("\nEnded since the search: take no action."),
         Err(error) if error.retryable => println!("\nNo node can confirm the current state ({error}): try again."),

@@ -65,7 +65,7 @@ struct Shared {
     session: Session,
     budgets: Budgets,
     certificates: Option<Arc<Certificates>>,
-    _watcher: Watcher,
+    watcher: Watcher,
     _reloader: Option<Reloader>,
 }
 
@@ -92,7 +92,7 @@ impl AlertClient {
             session: Session::default(),
             budgets: Budgets::default(),
             certificates,
-            _watcher: watcher,
+            watcher,
             _reloader: reloader,
         };
         Self { shared: Arc::new(shared), defaults: Arc::new(defaults), trace: None, gaps: None }
@@ -246,8 +246,14 @@ impl AlertClient {
         &self.shared.session
     }
 
+    /// Connections and health checks are tasks of the runtime that built the client.
+    fn check_runtime(&self) -> Result<(), Error> {
+        if self.shared.watcher.has_ended() { Err(Error::runtime_gone()) } else { Ok(()) }
+    }
+
     /// Waits for a node of the configured cluster. For streams; calls do so themselves.
     pub(crate) async fn find_cluster(&self, at_most: Duration) -> Result<(), Error> {
+        self.check_runtime()?;
         let only_node = self.defaults.only_node.as_deref();
         call::find_cluster(&self.shared.routing, &self.shared.budgets, only_node, at_most).await
     }
@@ -263,6 +269,7 @@ impl AlertClient {
     }
 
     async fn call_any(&self, mut request: Box<dyn AnyCall>) -> Result<AnyAnswer, Error> {
+        self.check_runtime()?;
         let shape = request.shape();
         let limit = self.defaults.deadline.unwrap_or(match shape.kind {
             _ if shape.is_large => limits::LARGE_DEADLINE,

@@ -116,19 +116,22 @@ impl Connector for TlsConnector {
         let rustls = RustlsConnector::from(self.tls.config());
         Box::pin(async move {
             let name = name.map_err(|error| io::Error::new(io::ErrorKind::InvalidInput, error))?;
-            let stream = resolve::connect(&address).await?;
-            stream.set_nodelay(true)?;
-            // Our side of the handshake is over before the node has looked at our certificate, and a refusal that crosses
-            // with a request is lost in a reset connection. So nothing is sent before the node has: it begins HTTP/2 with
-            // its settings once it has let us in.
-            let mut stream = BufReader::new(rustls.connect(name, stream).await?);
-            if stream.fill_buf().await?.is_empty() {
-                return Err(io::Error::new(
-                    io::ErrorKind::UnexpectedEof,
-                    "the node closed the connection after the TLS handshake",
-                ));
-            }
-            Ok(Box::new(stream) as Box<dyn Io>)
+            let (name, rustls) = (&name, &rustls);
+            resolve::connect_with(&address, |stream| async move {
+                stream.set_nodelay(true)?;
+                // Our side of the handshake is over before the node has looked at our certificate, and a refusal that crosses
+                // with a request is lost in a reset connection. So nothing is sent before the node has: it begins HTTP/2 with
+                // its settings once it has let us in.
+                let mut stream = BufReader::new(rustls.connect(name.clone(), stream).await?);
+                if stream.fill_buf().await?.is_empty() {
+                    return Err(io::Error::new(
+                        io::ErrorKind::UnexpectedEof,
+                        "the node closed the connection after the TLS handshake",
+                    ));
+                }
+                Ok(Box::new(stream) as Box<dyn Io>)
+            })
+            .await
         })
     }
 }

@@ -77,6 +77,10 @@ impl Error {
         Self::local(codes::CONFIGURATION, message).with(|error| error.grpc = Code::InvalidArgument)
     }
 
+    pub(crate) fn runtime_gone() -> Self {
+        Self::configuration("the Tokio runtime that built this client has shut down; build one client in each runtime")
+    }
+
     pub(crate) fn protocol(message: impl Into<String>) -> Self {
         Self::local(codes::PROTOCOL, message).with(|error| error.grpc = Code::Internal)
     }

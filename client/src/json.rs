@@ -41,6 +41,7 @@ json_messages!(
     Agreement,
     AgreementResponse,
     CopiesResponse,
+    ClusterQuotaResponse,
     ExchangeResponse,
     ExchangeRules,
     HitDeliveries,

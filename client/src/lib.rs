@@ -4,6 +4,8 @@
 //! retried write is applied once. It spreads reads over healthy nodes, fails over, tracks session tokens and returns
 //! typed errors.
 //!
+//! Start with [`typed`]: searches, hit reports and the feed.
+//!
 //! [`Admin`] administers the cluster. [`present`] formats responses for an officer, and `json` converts records to and
 //! from JSON. The messages in [`pb`] have short constructors, such as [`pb::Query::person`].
 //!
@@ -45,6 +47,7 @@ pub mod screening;
 mod service;
 mod session;
 mod stream;
+pub mod typed;
 
 pub use alert_cluster_config::{
     self as config, ClientConfig, Config, ConfigError,

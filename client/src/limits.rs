@@ -128,8 +128,8 @@ pub const KEEPALIVE_TIMEOUT: Duration = Duration::from_secs(20);
 pub const CONNECTIONS_PER_NODE_MAX: usize = 32;
 /// HTTP/2 flow-control window of one stream. A full import message or its response fits in it.
 pub const STREAM_WINDOW_BYTES: u32 = 1024 * 1024;
-/// HTTP/2 flow-control window of one connection.
-pub const CONNECTION_WINDOW_BYTES: u32 = 8 * 1024 * 1024;
+/// HTTP/2 flow-control window of one connection. It holds the windows of all streams, so that unread ones block no other.
+pub const CONNECTION_WINDOW_BYTES: u32 = 2047 * STREAM_WINDOW_BYTES;
 /// Maximum size of response headers, which carry the validation errors of a rejection.
 pub const HEADERS_BYTES_MAX: u32 = 64 * 1024;
 /// Maximum size of a response message. A full page of records fits in it.

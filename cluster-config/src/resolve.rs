@@ -10,6 +10,7 @@ use std::{
     time::Duration,
 };
 
+use futures::{StreamExt, stream::FuturesUnordered};
 use tokio::{net::TcpStream, sync::watch, time::timeout};
 
 /// How long a connection waits for the first addresses of a name. It is below the default connection timeouts, so that
@@ -18,13 +19,44 @@ const FIRST_LOOKUP_TIMEOUT: Duration = Duration::from_millis(800);
 /// How long a connection waits for fresh addresses before it uses the last good ones.
 const REFRESH_TIMEOUT: Duration = Duration::from_millis(200);
 
+/// The attempts on all addresses of a name start within this time, evenly spaced.
+const ATTEMPTS_WITHIN: Duration = Duration::from_millis(300);
+
 type Lookup = dyn Fn(&str) -> io::Result<Vec<SocketAddr>> + Send + Sync;
 
 static SYSTEM: LazyLock<Resolver> = LazyLock::new(|| Resolver::new(|address| Ok(address.to_socket_addrs()?.collect())));
 
 /// Opens a TCP connection to host:port.
 pub async fn connect(address: &str) -> io::Result<TcpStream> {
-    TcpStream::connect(&*SYSTEM.resolve(address).await?).await
+    connect_with(address, |stream| std::future::ready(Ok(stream))).await
+}
+
+/// Tries all addresses of host:port side by side, and returns the first connection that completes `handshake`.
+pub async fn connect_with<T, F>(address: &str, handshake: impl Fn(TcpStream) -> F) -> io::Result<T>
+where
+    F: Future<Output = io::Result<T>>,
+{
+    race(SYSTEM.resolve(address).await?, handshake).await
+}
+
+async fn race<T, F>(addresses: Vec<SocketAddr>, handshake: impl Fn(TcpStream) -> F) -> io::Result<T>
+where
+    F: Future<Output = io::Result<T>>,
+{
+    let (spacing, handshake) = (ATTEMPTS_WITHIN / addresses.len().max(1) as u32, &handshake);
+    let attempt = |address| async move { Ok(handshake(TcpStream::connect(address).await?).await) };
+    let (mut waiting, mut attempts, mut failure) = (addresses.into_iter(), FuturesUnordered::new(), None);
+    loop {
+        attempts.extend(waiting.next().map(attempt));
+        match timeout(spacing, attempts.next()).await {
+            Ok(Some(Ok(Ok(connection)))) => return Ok(connection),
+            // A rejected certificate explains more than a closed port.
+            Ok(Some(Ok(Err(error)))) => failure = Some(error),
+            Ok(Some(Err(error))) => failure = failure.or(Some(error)),
+            Ok(None) => return Err(failure.unwrap_or_else(|| io::ErrorKind::AddrNotAvailable.into())),
+            Err(_) => {}
+        }
+    }
 }
 
 /// What is known about one name.
@@ -96,6 +128,22 @@ mod tests {
     use super::*;
 
     const NAME: &str = "node1.example:7100";
+
+    #[tokio::test]
+    async fn neither_a_silent_nor_a_closed_address_hides_a_working_one() {
+        let listeners = [(); 3].map(|()| std::net::TcpListener::bind("127.0.0.1:0").unwrap());
+        let [silent, rejecting, working] = listeners.each_ref().map(|it| it.local_addr().unwrap());
+        let closed = SocketAddr::from(([127, 0, 0, 2], working.port()));
+        let handshake = |stream: TcpStream| async move {
+            match stream.peer_addr()? {
+                peer if peer == silent => std::future::pending().await,
+                peer if peer == rejecting => Err(io::Error::other("rejected")),
+                peer => Ok(peer),
+            }
+        };
+        assert_eq!(race(vec![silent, closed, rejecting, working], handshake).await.unwrap(), working);
+        assert_eq!(race(vec![closed, rejecting, closed], handshake).await.unwrap_err().to_string(), "rejected");
+    }
 
     #[tokio::test]
     async fn the_last_good_addresses_outlast_a_failing_or_hung_resolver() {

@@ -76,6 +76,12 @@ pub const FRAMES_MERGED_MAX: usize = 64;
 /// Most pairs of caller and agreement whose viewers are cached.
 pub const VIEWERS_CACHED_MAX: usize = 1024;
 
+/// The writes that all partners together may have in flight.
+pub(crate) const PARTNER_WRITES_MAX: usize = 512;
+/// A partner's write counts once more for each so many bytes.
+pub(crate) const PARTNER_WRITE_BYTES: usize = 32 * 1024;
+/// A batch search without a query for this long is idle.
+pub(crate) const BATCH_IDLE_TIMEOUT: Duration = Duration::from_secs(30);
 /// Callers and agreements whose calls are counted.
 pub const QUOTAS_KEPT_MAX: usize = 65_536;
 /// Shortest time that a refused caller is told to wait.

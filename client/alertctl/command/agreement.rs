@@ -51,6 +51,14 @@ enum Verb {
     Report(Report),
     /// List the partner's copies and their proofs of purge.
     Copies(copies::Copies),
+    /// Show or set the daily quota for the whole cluster. The quota in the agreement applies on each node.
+    Quota {
+        /// The agreement's id.
+        id: String,
+        /// Calls per day (UTC) on all nodes together; 0 removes the quota.
+        #[arg(long, value_name = "CALLS")]
+        per_day: Option<u64>,
+    },
     /// Suspend an agreement immediately.
     Suspend {
         /// The agreement's id.
@@ -84,10 +92,23 @@ pub async fn run(app: &App, agreement: Agreement) -> Result<Exit, Failure> {
     let client = &app.client;
     let with_status = matches!(agreement.verb, Verb::Get { status: true, .. });
     let mut held = pb::CopiesResponse::default();
+    let mut quota = pb::ClusterQuotaResponse::default();
     let answer = match agreement.verb {
         Verb::List => return list(app).await,
         Verb::Report(report) => return agreement_report::run(app, report).await,
         Verb::Copies(arguments) => return copies::run(app, arguments).await,
+        Verb::Quota { id: agreement_id, per_day } => {
+            let quota = match per_day {
+                Some(per_day) => {
+                    client
+                        .put_cluster_quota(pb::PutClusterQuotaRequest { context: None, agreement_id, per_day })
+                        .await?
+                }
+                None => client.cluster_quota(pb::GetClusterQuotaRequest { agreement_id, ..Default::default() }).await?,
+            };
+            app.output.message(&quota, cluster_quota)?;
+            return Ok(Exit::Ok);
+        }
         Verb::Put { file, expected_version } => {
             let agreement: pb::Agreement = input::message(&file, "agreement")?;
             let receives = agreement.received.is_some();
@@ -106,6 +127,8 @@ pub async fn run(app: &App, agreement: Agreement) -> Result<Exit, Failure> {
             if !app.output.is_json() {
                 let request = pb::ListCopiesRequest { agreement_id: id.clone(), ..Default::default() };
                 held = if_supported(client.copies(request).await)?;
+                let request = pb::GetClusterQuotaRequest { agreement_id: id.clone(), ..Default::default() };
+                quota = if_supported(client.cluster_quota(request).await)?;
             }
             client.agreement(pb::GetAgreementRequest { agreement_id: id, ..Default::default() }).await?
         }
@@ -132,10 +155,20 @@ pub async fn run(app: &App, agreement: Agreement) -> Result<Exit, Failure> {
     } else {
         app.output.message(&answer, one)?;
     }
+    if quota.per_day > 0 {
+        app.output.message(&quota, |quota| format!("\n{}", cluster_quota(quota)))?;
+    }
     if !held.copies.is_empty() {
         app.output.message(&held, |held| format!("\n{}", copies::text(held)))?;
     }
     Ok(Exit::Ok)
+}
+
+pub fn cluster_quota(quota: &pb::ClusterQuotaResponse) -> String {
+    match quota.per_day {
+        0 => "No quota for the whole cluster.".into(),
+        calls => format!("Quota for the whole cluster: {calls} calls a day, {} reserved today.", quota.reserved_today),
+    }
 }
 
 fn consequences(agreement: &pb::Agreement) -> String {

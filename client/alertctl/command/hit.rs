@@ -96,7 +96,7 @@ struct Report {
     /// Place of the hit, as free text.
     #[arg(long, default_value = "", hide_default_value = true)]
     place: String,
-    /// Time of the hit; default: now.
+    /// Time of the hit; default: now. A repeated report is stored once only if it has the same time.
     #[arg(long, value_parser = time)]
     time: Option<prost_types::Timestamp>,
     /// The action taken: a value of the code list "action".
@@ -148,7 +148,13 @@ pub async fn run(app: &App, hit: Hit) -> Result<Exit, Failure> {
     let answer = match hit.verb {
         Verb::List { alert, unanswered, overdue, limit } => return list(app, alert, unanswered, overdue, limit).await,
         Verb::Report(report) => {
-            client.report_hit(pb::ReportHitRequest { hit: Some(report.into_hit()?), ..Default::default() }).await?
+            let has_time = report.time.is_some() || report.report.is_some();
+            let hit = report.into_hit()?;
+            // Before the call, which may be interrupted.
+            if let Some(time) = hit.report.as_ref().and_then(|it| it.time).filter(|_| !has_time) {
+                crate::output::say(format!("To repeat this report without storing it twice, add --time {time}"));
+            }
+            client.report_hit(pb::ReportHitRequest { hit: Some(hit), ..Default::default() }).await?
         }
         Verb::Answer(message) => {
             let (text, hit_id) = (message.text()?, message.id);

@@ -56,13 +56,16 @@ pub fn search(response: &pb::SearchResponse) -> String {
 
 /// Formats one result of a batch search, headed by the caller's key.
 pub fn keyed(found: &BatchAnswer) -> String {
+    format!("[{}] {}", escaped(&found.answer).key, result(found))
+}
+
+pub(crate) fn result(found: &BatchAnswer) -> String {
     let BatchAnswer { answer, context } = found;
     let (answer, context) = (escaped(answer), context.as_deref().map(escaped));
-    let body = match &answer.error {
+    match &answer.error {
         Some(error) => format!("NOT SEARCHED because {}: {}\n", error.code, error.message),
         None => answers(&answer.sources, &answer.warnings, context.as_ref()),
-    };
-    format!("[{}] {body}", answer.key)
+    }
 }
 
 /// Formats the gaps of a read.

@@ -9,7 +9,8 @@ use crate::BatchAnswer;
 /// The overall result of a search.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Verdict {
-    /// Every source was searched completely, and there are no candidates.
+    /// Every source was searched completely, and there are no candidates. Persons may have been left out, so matching on
+    /// this variant is deprecated: use [`Verdict::is_clear`] or [`typed::Verdict`](crate::typed::Verdict).
     NoHit {
         /// The sources searched.
         sources: Vec<String>,

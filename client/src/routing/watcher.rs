@@ -33,6 +33,11 @@ impl Watcher {
     pub fn start(routing: Arc<Routing>) -> Self {
         Self(tokio::spawn(watch(routing)))
     }
+
+    /// The task never returns, so this means that its runtime has shut down.
+    pub fn has_ended(&self) -> bool {
+        self.0.is_finished()
+    }
 }
 
 impl Drop for Watcher {

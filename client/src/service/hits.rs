@@ -3,7 +3,7 @@
 use crate::call::calls;
 
 calls! {
-    /// Reports the outcome for a candidate.
+    /// Reports the outcome for a candidate. Services should use [`Candidate::report`](crate::typed::Candidate::report).
     write report_hit(ReportHitRequest) -> HitResponse;
     /// Records the owner's answer to a hit.
     write answer_hit(AnswerHitRequest) -> HitResponse;

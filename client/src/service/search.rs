@@ -4,6 +4,7 @@ use crate::call::calls;
 
 calls! {
     /// Returns ranked candidates. All attempts share one `search_id`, so the audit log shows one search.
+    /// Services should use [`check`](crate::AlertClient::check), whose result can report a hit.
     read search(SearchRequest) -> SearchResponse;
 }
 

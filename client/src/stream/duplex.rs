@@ -85,6 +85,7 @@ pub struct Answers<T> {
     receiver: mpsc::Receiver<Result<T, Error>>,
     /// `None` once it has ended.
     task: Option<JoinHandle<()>>,
+    writes: bool,
 }
 
 impl<T> Stream for Answers<T> {
@@ -98,8 +99,14 @@ impl<T> Stream for Answers<T> {
         if let Some(task) = &mut self.task {
             let ended = ready!(Pin::new(task).poll(context));
             self.task = None;
-            if let Err(Ok(panic)) = ended.map_err(JoinError::try_into_panic) {
-                resume_unwind(panic);
+            match ended.map_err(JoinError::try_into_panic) {
+                Ok(()) => {}
+                Err(Ok(panic)) => resume_unwind(panic),
+                Err(Err(_)) => {
+                    let mut error = Error::runtime_gone();
+                    error.maybe_applied = self.writes;
+                    return Poll::Ready(Some(Err(error)));
+                }
             }
         }
         Poll::Ready(None)
@@ -151,7 +158,7 @@ pub(crate) fn start<D: Duplex>(
         in_turn: None,
         message_bytes: D::MESSAGE_BYTES,
     };
-    Answers { receiver, task: Some(tokio::spawn(driver.run())) }
+    Answers { receiver, writes: D::TO_LEADER, task: Some(tokio::spawn(driver.run())) }
 }
 
 type Source<T> = Peekable<BoxStream<'static, T>>;

@@ -22,6 +22,9 @@ impl AlertClient {
     /// Streams the changes after `request.cursor`. If the connection is lost or silent for 10 s, the feed resumes after
     /// the last cursor on any node. A healthy node reports progress every 2 s.
     ///
+    /// It connects at its first poll, so **without a cursor it misses the changes until then**. That use is deprecated:
+    /// call [`feed`](Self::feed).
+    ///
     /// The stream ends after a `FeedRestart` (start again with an export) or a non-retryable error. It fails with
     /// `STALLED` if no message arrives within the client's deadline (default 60 s), but only after each node that
     /// accepts the feed has had its 10 s.

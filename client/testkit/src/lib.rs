@@ -5,10 +5,11 @@
 
 #![warn(missing_docs)]
 
+mod faults;
 mod node;
 pub mod samples;
 
-use std::net::SocketAddr;
+use std::{net::SocketAddr, time::Duration};
 
 use alert_client::{
     AlertClient, ClientConfig, ClientTlsSection,
@@ -16,6 +17,7 @@ use alert_client::{
     pb,
 };
 
+pub use self::faults::Fault;
 use self::node::RunningNode;
 
 /// An empty store on a free loopback port. Dropping it stops the node, which its clients see as an outage.
@@ -89,6 +91,39 @@ impl TestStore {
     /// Creates `alert` as the [`bureau`](TestStore::bureau), and returns its id. The next search finds it.
     pub async fn create(&self, alert: pb::Alert) -> String {
         self.bureau().create(pb::CreateRequest::new(alert)).await.expect("the store refused the alert").alert_id
+    }
+
+    /// Replaces any earlier fault. It lasts until [`heal`](TestStore::heal).
+    pub fn inject(&self, fault: Fault) {
+        self.0.fault.send_replace(Some(fault));
+    }
+
+    /// Ends the injected fault.
+    pub fn heal(&self) {
+        self.0.fault.send_replace(None);
+    }
+
+    /// Makes a source a watch list whose sync is overdue. That of the [`samples`] is "UK". It gets one stolen number
+    /// plate, and the searches of callers who may see that are not fully searched.
+    pub async fn make_stale(&self, source: &str) {
+        const MAX_AGE: Duration = Duration::from_millis(1);
+        let mut alert = samples::stolen_plate("GB", "ZZ70QQZ");
+        alert.core.get_or_insert_default().source.get_or_insert_default().system = source.into();
+        self.create(alert).await;
+        self.put_source(source, MAX_AGE).await;
+        // The test's own clock may be paused.
+        std::thread::sleep(3 * MAX_AGE);
+    }
+
+    /// Undoes [`make_stale`](TestStore::make_stale).
+    pub async fn make_fresh(&self, source: &str) {
+        self.put_source(source, Duration::ZERO).await;
+    }
+
+    async fn put_source(&self, source: &str, max_age: Duration) {
+        let (sync, max_age) = (Some(pb::SourceSync::default()), max_age.try_into().ok());
+        let request = pb::PutSourceRequest { source: source.into(), sync, max_age, ..Default::default() };
+        self.bureau().put_source(request).await.expect("the store refused the source");
     }
 }
 

@@ -11,7 +11,7 @@ use std::{
 
 use alert_node::{
     api::{ApiOptions, TokenSealer},
-    assembly::{Assembly, Blueprint, read_tables},
+    assembly::{Assembly, Blueprint, Extras, read_tables},
     audit::AuditOptions,
     backend::AdminBackend,
     net::{Port, TcpConnector, TcpServer, Transport},
@@ -19,7 +19,14 @@ use alert_node::{
     seam::Host,
     storage::{data_directory::DirectoryOptions, engine::memory::MemoryEngines, types::Node},
 };
-use tokio::{net::TcpListener, runtime, sync::oneshot, time::Instant};
+use tokio::{
+    net::TcpListener,
+    runtime,
+    sync::{oneshot, watch},
+    time::Instant,
+};
+
+use crate::faults::{Fault, FaultyStore};
 
 /// Services build their tests without optimisation, which needs larger stacks.
 const STACK_BYTES: usize = 32 << 20;
@@ -32,6 +39,7 @@ type Failure = Box<dyn Error + Send + Sync>;
 pub(crate) struct RunningNode {
     pub address: SocketAddr,
     pub cluster_id: String,
+    pub fault: watch::Sender<Option<Fault>>,
     running: Option<(oneshot::Sender<()>, JoinHandle<()>)>,
 }
 
@@ -47,9 +55,10 @@ impl RunningNode {
             .enable_all()
             .build()?;
         let ((started, address), (stop, stopped), id) = (mpsc::channel(), oneshot::channel(), cluster_id.clone());
+        let (fault, injected) = watch::channel(None);
         let thread = thread::Builder::new().name(NAME.into()).stack_size(STACK_BYTES).spawn(move || {
             runtime.block_on(async {
-                let (assembly, address) = match serve(directory.path(), id).await {
+                let (assembly, address) = match serve(directory.path(), id, injected).await {
                     Ok(serving) => serving,
                     Err(error) => return drop(started.send(Err(error))),
                 };
@@ -61,7 +70,7 @@ impl RunningNode {
                 let _ = assembly.storage.close().await;
             });
         })?;
-        Ok(Self { address: address.recv()??, cluster_id, running: Some((stop, thread)) })
+        Ok(Self { address: address.recv()??, cluster_id, fault, running: Some((stop, thread)) })
     }
 }
 
@@ -75,7 +84,11 @@ impl Drop for RunningNode {
     }
 }
 
-async fn serve(directory: &Path, cluster_id: String) -> Result<(Assembly, SocketAddr), Failure> {
+async fn serve(
+    directory: &Path,
+    cluster_id: String,
+    fault: watch::Receiver<Option<Fault>>,
+) -> Result<(Assembly, SocketAddr), Failure> {
     let (host, deadline) = (Host::real(), Instant::now() + START_TIMEOUT);
     let tables = tokio::spawn(read_tables(host.blocking.clone()));
     let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await?;
@@ -85,7 +98,7 @@ async fn serve(directory: &Path, cluster_id: String) -> Result<(Assembly, Socket
         Node { client_address: address.to_string(), name: NAME.into(), data_centre: NAME.into(), ..Node::default() };
     // A new node waits for calls from former peers before it bootstraps. This one never had any.
     let timings = Timings { connect: Duration::ZERO, ..Timings::for_election_timeout(Duration::from_secs(4)) };
-    let assembly = Assembly::open(Blueprint {
+    let blueprint = Blueprint {
         engines: Arc::new(MemoryEngines::new(host.files.clone())),
         directories: DirectoryOptions {
             log: directory.join("log"),
@@ -104,8 +117,11 @@ async fn serve(directory: &Path, cluster_id: String) -> Result<(Assembly, Socket
         connector: Arc::new(TcpConnector::new(transport.clone())),
         options: ApiOptions::default(),
         host,
-    })
-    .await?;
+    };
+    let mut extras = Extras::default();
+    extras.monitor.disk_reserve_mib = Some(0);
+    extras.wrap_store = Some(Box::new(|real| Arc::new(FaultyStore { real, fault })));
+    let assembly = Assembly::open_with(blueprint, extras).await?;
     let admin = &assembly.admin;
     admin.init(deadline).await?;
     admin.finalise_upgrade(deadline).await?;

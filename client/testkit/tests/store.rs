@@ -1,5 +1,8 @@
 //! Uses the kit as a service would.
 
+#[path = "store/gate.rs"]
+mod gate;
+
 use std::time::Duration;
 
 use alert_client::{AlertClient, StreamExt, blocking::BlockingClient, codes, pb, present::Verdict};

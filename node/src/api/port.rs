@@ -14,6 +14,7 @@ use hyper_util::{
     server::conn::auto::Builder,
 };
 use tokio::{
+    runtime::Handle,
     task::JoinSet,
     time::{Instant, sleep, sleep_until, timeout},
 };
@@ -21,7 +22,7 @@ use tonic::{body::Body, transport::server::Connected};
 use tower::{Service, ServiceExt};
 
 use super::{
-    admission::CallerKey,
+    admission::Account,
     pipeline::unary::Api,
     request::peer::{PeerStream, peer_stream},
 };
@@ -32,7 +33,7 @@ use crate::{
         SHUTDOWN_GRACE, STREAM_WINDOW_BYTES,
     },
     ops::metric,
-    seam::Listener,
+    seam::{Listener, low_priority_runtime},
 };
 
 /// A new connection is kept for a twentieth of the time that the node has sent callers away, within these bounds. At
@@ -62,8 +63,9 @@ pub(super) async fn serve<S: Routes + Clone + Send + Sync + 'static>(
     while let Some(stream) = api.stopping().run_until_cancelled(accept(api, &mut *listener)).await {
         while connections.try_join_next().is_some() {}
         let stream = stream?;
-        let service = service_for(&stream.connect_info().0.caller);
-        connections.spawn(serve_connection(api.clone(), protocol, service, stream));
+        let caller = &stream.connect_info().0.caller;
+        let runtime = if caller.role == Role::Partner { low_priority_runtime() } else { Handle::current() };
+        connections.spawn_on(serve_connection(api.clone(), protocol, service_for(caller), stream), &runtime);
     }
     drop(listener);
     // Dropping the set closes the connections that are left.
@@ -75,7 +77,7 @@ pub(super) async fn serve<S: Routes + Clone + Send + Sync + 'static>(
 async fn accept(api: &Api, listener: &mut dyn Listener) -> io::Result<PeerStream> {
     loop {
         let accepted = listener.accept().await?;
-        match api.connections().take(CallerKey::from(&accepted.peer.caller)) {
+        match api.connections().take(Account::from(&accepted.peer.caller)) {
             Ok(permit) => return Ok(peer_stream(accepted, permit)),
             // Closed at once: the caller goes to another node.
             Err(why) => {

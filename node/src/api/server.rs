@@ -8,12 +8,12 @@ use alert_core::pb::{
     cluster_service_server::ClusterServiceServer, exchange_service_server::ExchangeServiceServer,
     feed_service_server::FeedServiceServer, hit_service_server::HitServiceServer,
     maintenance_service_server::MaintenanceServiceServer, multiplex_service_server::MultiplexServiceServer,
-    recovery_service_server::RecoveryServiceServer, rule_service_server::RuleServiceServer,
-    search_service_server::SearchServiceServer, shutdown_service_server::ShutdownServiceServer,
-    source_gap_service_server::SourceGapServiceServer, source_service_server::SourceServiceServer,
-    statistics_service_server::StatisticsServiceServer, subject_access_service_server::SubjectAccessServiceServer,
-    topology_service_server::TopologyServiceServer, trust_service_server::TrustServiceServer,
-    upgrade_service_server::UpgradeServiceServer,
+    quota_service_server::QuotaServiceServer, recovery_service_server::RecoveryServiceServer,
+    rule_service_server::RuleServiceServer, search_service_server::SearchServiceServer,
+    shutdown_service_server::ShutdownServiceServer, source_gap_service_server::SourceGapServiceServer,
+    source_service_server::SourceServiceServer, statistics_service_server::StatisticsServiceServer,
+    subject_access_service_server::SubjectAccessServiceServer, topology_service_server::TopologyServiceServer,
+    trust_service_server::TrustServiceServer, upgrade_service_server::UpgradeServiceServer,
 };
 use tokio::sync::watch;
 use tonic::service::Routes;
@@ -45,12 +45,11 @@ macro_rules! services {
     };
 }
 
-/// The services that the client port and the HTTP port share.
-pub(super) fn services(api: &Api) -> Routes {
+fn services(api: &Api) -> Routes {
     services! { api:
         AlertServiceServer SearchServiceServer FeedServiceServer HitServiceServer AgreementServiceServer
         RuleServiceServer AuditServiceServer StatisticsServiceServer TopologyServiceServer ClusterServiceServer
-        SourceGapServiceServer
+        SourceGapServiceServer QuotaServiceServer
         SourceServiceServer MaintenanceServiceServer UpgradeServiceServer RecoveryServiceServer ExchangeServiceServer
         AuditQueryServiceServer SubjectAccessServiceServer TrustServiceServer ShutdownServiceServer
     }

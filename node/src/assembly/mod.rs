@@ -13,7 +13,7 @@ use tokio::time::timeout;
 use crate::{
     api::{self, Api, ApiOptions, ApiParts, Callers, TokenSealer},
     audit::{self, AuditLog, AuditOptions},
-    backend::AuditBackend,
+    backend::{AuditBackend, Store},
     cluster::{self, Admin},
     health::{Condition, Effect, Phase},
     jobs, monitor,
@@ -40,6 +40,8 @@ pub struct Blueprint {
     pub options: ApiOptions,
 }
 
+type WrapStore = Box<dyn FnOnce(Arc<dyn Store>) -> Arc<dyn Store> + Send>;
+
 /// The optional parts of a node.
 #[derive(Default)]
 #[non_exhaustive]
@@ -48,6 +50,8 @@ pub struct Extras {
     pub rejoin: Option<Rejoin>,
     #[cfg(feature = "backup")]
     pub backups: Option<crate::maintenance::Setup>,
+    /// Wraps the store that the services use. The test kit injects faults there.
+    pub wrap_store: Option<WrapStore>,
     /// Tests play other releases.
     pub(crate) release: Release,
 }
@@ -114,8 +118,9 @@ impl Assembly {
         jobs::start(&node, &audit);
         let awaits_load = extras.monitor.awaits_load;
         monitor::start(&admin, &audit, disks, extras.monitor).await;
+        let wrap_store = extras.wrap_store.unwrap_or_else(|| Box::new(|store| store));
         let parts = ApiParts {
-            store: Arc::new(node.clone()),
+            store: wrap_store(Arc::new(node.clone())),
             audit: Arc::clone(&audit) as _,
             audit_log: Arc::clone(&audit) as _,
             admin: Arc::new(admin.clone()),

@@ -24,9 +24,12 @@ impl SourceConnector for TlsSourceConnector {
                 Some(name) => ServerName::try_from(name).map_err(io::Error::other)?,
                 None => server_name(&address).map_err(io::Error::other)?,
             };
-            let stream = resolve::connect(&address).await?;
-            stream.set_nodelay(true)?;
-            Ok(Box::new(connector.connect(name, stream).await?) as Box<dyn Io>)
+            let (connector, name) = (&connector, &name);
+            resolve::connect_with(&address, |stream| async move {
+                stream.set_nodelay(true)?;
+                Ok(Box::new(connector.connect(name.clone(), stream).await?) as Box<dyn Io>)
+            })
+            .await
         })
     }
 }

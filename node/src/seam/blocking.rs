@@ -70,11 +70,19 @@ pub(crate) fn lower_priority() {
     }
 }
 
-/// Used only for its blocking pool. A thread cannot raise its priority again, so it cannot return to the main pool.
-static LOW_PRIORITY: LazyLock<Runtime> = LazyLock::new(|| {
-    let runtime = Builder::new_current_thread().thread_name("alert-low").on_thread_start(lower_priority).build();
-    runtime.expect("a runtime without drivers needs no resources")
-});
+/// A runtime whose tasks and blocking work have a lower priority, and so never queue ahead of the main runtime's.
+/// A single-threaded caller keeps its own runtime, which may have a simulated clock.
+pub(crate) fn low_priority_runtime() -> Handle {
+    /// The test kit is built without optimisation. Unused stack takes no memory.
+    const STACK_BYTES: usize = 32 << 20;
+    static RUNTIME: LazyLock<Runtime> = LazyLock::new(|| {
+        let mut builder = Builder::new_multi_thread();
+        builder.thread_name("alert-low").thread_stack_size(STACK_BYTES).on_thread_start(lower_priority);
+        builder.enable_all().build().expect("a thread can be started")
+    });
+    let current = Handle::current();
+    if current.runtime_flavor() == RuntimeFlavor::CurrentThread { current } else { RUNTIME.handle().clone() }
+}
 
 /// A thread for each ordered lane, made at first use; tokio's blocking pool for the rest.
 pub struct Threads {
@@ -96,15 +104,12 @@ impl Default for Threads {
 
 impl Blocking for Threads {
     fn submit_low_priority(&self, work: Work) {
-        let caller = Handle::current();
-        // Such a runtime may have a paused clock, which waits only for its own blocking pool.
-        if caller.runtime_flavor() == RuntimeFlavor::CurrentThread {
-            return self.submit(Lane::Read, work);
-        }
-        LOW_PRIORITY.spawn_blocking(move || {
-            let _runtime = caller.enter();
+        let lowered = || {
+            lower_priority();
             work();
-        });
+        };
+        // A pooled thread could not raise its priority again. The pool waits for this one at shutdown.
+        tokio::task::spawn_blocking(move || thread::spawn(lowered).join());
     }
 
     fn submit(&self, lane: Lane, work: Work) {
@@ -138,4 +143,6 @@ async fn low_priority_work_leaves_other_reads_at_their_priority() {
     let (host, nice) = (super::Host::real(), || rustix::process::getpriority_process(None).unwrap());
     assert_eq!(host.run_low_priority(nice).await, (nice() + 5).min(19));
     assert_eq!(host.run(Lane::Read, nice).await, nice());
+    let from_task = low_priority_runtime().spawn(async move { [nice(), host.run(Lane::Read, nice).await] });
+    assert_eq!(from_task.await.unwrap(), [(nice() + 5).min(19); 2]);
 }

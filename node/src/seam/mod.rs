@@ -14,6 +14,7 @@ use std::sync::Arc;
 use alert_core::alert::AlertId;
 use data_encoding::HEXLOWER;
 
+pub(crate) use blocking::low_priority_runtime;
 #[cfg(feature = "rocksdb")]
 pub(crate) use blocking::lower_priority;
 pub use blocking::{Blocking, Lane, Threads, run};
@@ -35,6 +36,7 @@ pub struct Host {
 
 impl Host {
     /// See [`Blocking::submit_low_priority`].
+    #[cfg(any(test, feature = "backup"))]
     pub(crate) async fn run_low_priority<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> T {
         blocking::result_of(work, |work| self.blocking.submit_low_priority(work)).await
     }

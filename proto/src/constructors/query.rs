@@ -42,6 +42,12 @@ impl Query {
     }
 }
 
+impl From<Query> for SearchRequest {
+    fn from(query: Query) -> Self {
+        Self::new(query)
+    }
+}
+
 impl SearchRequest {
     /// A search with the client's default context and read level.
     pub fn new(query: Query) -> Self {

@@ -43,7 +43,12 @@ pub async fn agreements(console: &Console<'_>) -> Page {
                     Ok(report) => late_hits(&report),
                     Err(error) => panel::failure("The partner's hits could not be counted", error),
                 };
-                agreement(listed, html! { (hits) (feed) })
+                let request = pb::GetClusterQuotaRequest { agreement_id: listed.id.clone(), ..Default::default() };
+                let quota = match crate::command::exchange::if_supported(client.cluster_quota(request).await) {
+                    Ok(quota) => html! { p { (crate::command::agreement::cluster_quota(&quota)) } },
+                    Err(error) => panel::failure("The quota for the whole cluster could not be fetched", error),
+                };
+                agreement(listed, html! { (quota) (hits) (feed) })
             });
             let cards: Vec<_> = cards.buffered(CALLS_IN_FLIGHT).collect().await;
             html! {
@@ -87,7 +92,7 @@ fn agreement(agreement: &pb::Agreement, progress: Markup) -> Markup {
                 ("Purposes", or(values(&agreement.purposes), "None")),
                 ("Legal regime", agreement.legal_regime.clone()),
                 ("Transfer basis", agreement.transfer_basis.clone()),
-                ("Quota", or(quota, "No limit")),
+                ("Quota on each node", or(quota, "No limit")),
                 ("Sharing timescale", duration(agreement.sharing_timescale)),
                 ("Valid from", time(&agreement.valid_from)),
                 ("Valid until", time(&agreement.valid_until)),

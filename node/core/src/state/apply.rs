@@ -109,6 +109,8 @@ fn execute_without_rules(writer: &mut Writer<'_>, proposal: &Proposal) -> Option
         Command::RevokeCertificate { serial, issuer, undo } => {
             super::revocations::revoke(writer, serial, issuer, *undo)
         }
+        Command::PutClusterQuota { agreement, per_day } => super::quota::put(writer, agreement, *per_day),
+        Command::ReserveQuota { agreement, calls } => super::quota::reserve(writer, agreement, *calls),
         _ => return None,
     })
 }
@@ -157,6 +159,8 @@ fn execute(step: &mut Context<'_, '_>, command: Command) -> Applied {
         | Command::AcceptLoss { .. }
         | Command::TrimOutbox { .. }
         | Command::RevokeCertificate { .. }
+        | Command::PutClusterQuota { .. }
+        | Command::ReserveQuota { .. }
         | Command::Enable { .. } => unreachable!("done by execute_without_rules"),
         Command::Create { id, alert, as_draft } => step.create(id, alert, as_draft),
         Command::Update { id, expected_version, alert } => step.update(id, expected_version, alert),

@@ -181,6 +181,10 @@ pub enum Command {
     },
     /// Handles these due items ahead of earlier ones. They are keys of column family `expiry`. Feature version 4.
     DueFirst { keys: Vec<Vec<u8>> },
+    /// Sets an agreement's daily quota for the whole cluster; 0 = no limit. Feature version 4.
+    PutClusterQuota { agreement: String, per_day: u64 },
+    /// Reserves at least `calls` of that quota, or all that is left. Feature version 4.
+    ReserveQuota { agreement: String, calls: u64 },
 }
 
 impl Command {

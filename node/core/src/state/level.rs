@@ -33,6 +33,10 @@ pub const SOURCE_GAPS_LEVEL: u32 = 4;
 pub(super) const SWEEP_BY_LABEL_LEVEL: u32 = 4;
 /// The feature version from which starts and restrictions overtake a backlog of expiries.
 pub(super) const DUE_FIRST_LEVEL: u32 = 4;
+/// The feature version that introduced quotas for the whole cluster.
+pub const CLUSTER_QUOTA_LEVEL: u32 = 4;
+/// The feature version from which an identical hit report is stored once.
+pub(super) const REPEATED_HITS_LEVEL: u32 = 4;
 
 impl Command {
     /// The feature version that introduced it.
@@ -51,6 +55,7 @@ impl Command {
             Self::TrimOutbox { .. } => OUTBOX_LEVEL,
             Self::PutSourceGap { .. } => SOURCE_GAPS_LEVEL,
             Self::DueFirst { .. } => DUE_FIRST_LEVEL,
+            Self::PutClusterQuota { .. } | Self::ReserveQuota { .. } => CLUSTER_QUOTA_LEVEL,
             _ => 0,
         })
     }

@@ -28,6 +28,7 @@ mod migration;
 mod origin;
 pub mod outbox;
 mod purposes;
+mod quota;
 mod requests;
 mod revocations;
 mod rules;
@@ -60,13 +61,14 @@ pub use feed::{
 pub use hash_check::{Divergence, HashMark, read_divergence, read_hash_mark};
 pub use indexing::{IndexBuild, IndexWork, index_families, index_work, normaliser_in_force};
 pub use level::{
-    AGREEMENT_DUTIES_LEVEL, COMMAND_LEVEL, EXCHANGE_LEVEL, OUTBOX_LEVEL, SOURCE_GAPS_LEVEL, SOURCE_RECORDS_LEVEL,
-    read_command_level,
+    AGREEMENT_DUTIES_LEVEL, CLUSTER_QUOTA_LEVEL, COMMAND_LEVEL, EXCHANGE_LEVEL, OUTBOX_LEVEL, SOURCE_GAPS_LEVEL,
+    SOURCE_RECORDS_LEVEL, read_command_level,
 };
 pub use loss::{Loss, has_changed_after, read_loss};
 pub use meta::Meta;
 pub use migration::{MIGRATIONS, Migration, MigrationStep, estimate_name_entries, read_layout};
 pub use origin::{Origin, read_reference};
+pub use quota::ClusterQuota;
 pub use requests::done_before;
 pub use revocations::{Revoked, read_revoked};
 pub use rules::{

@@ -1,11 +1,12 @@
 //! Connection slots of the client port. They are counted per authenticated caller, so no caller can take them all.
+//! Half of them are reserved for national callers.
 
-use std::{collections::HashMap, sync::Arc};
+use std::sync::Arc;
 
 use parking_lot::Mutex;
 use thiserror::Error;
 
-use super::CallerKey;
+use super::{Account, account::Ledger};
 use crate::limits::{CALLER_CONNECTIONS_MIN, CALLER_CONNECTIONS_PART};
 
 /// Why a connection is not taken.
@@ -27,23 +28,16 @@ impl NoPlace {
     }
 }
 
-#[derive(Default)]
-struct Taken {
-    all: usize,
-    /// Of each caller that has any.
-    by_caller: HashMap<CallerKey, usize>,
-}
-
 /// All places of the port.
 pub struct Places {
     most: usize,
-    taken: Arc<Mutex<Taken>>,
+    taken: Arc<Mutex<Ledger>>,
 }
 
 /// Keeps the place of one connection until it is dropped.
 pub struct Permit {
-    taken: Arc<Mutex<Taken>>,
-    caller: CallerKey,
+    taken: Arc<Mutex<Ledger>>,
+    caller: Account,
 }
 
 impl Places {
@@ -51,36 +45,31 @@ impl Places {
         Self { most, taken: Arc::default() }
     }
 
-    /// A place for one more connection of `caller`. While half of them are free nobody is kept out.
+    /// A place for one more connection of `caller`. While half of them are free, no national caller is kept out.
     ///
     /// # Errors
     /// All places are taken, or all that this caller may have.
-    pub fn take(&self, caller: CallerKey) -> Result<Permit, NoPlace> {
+    pub fn take(&self, caller: Account) -> Result<Permit, NoPlace> {
         let callers_most = (self.most / CALLER_CONNECTIONS_PART).max(CALLER_CONNECTIONS_MIN);
         let mut taken = self.taken.lock();
-        if taken.all >= self.most {
+        if taken.total() >= self.most {
             return Err(NoPlace::Port);
         }
-        let is_half_free = taken.all < self.most / 2;
-        if !is_half_free && taken.by_caller.get(&caller).is_some_and(|own| *own >= callers_most) {
+        let has_share = match caller {
+            Account::National(_) => taken.total() < self.most / 2 || taken.held(caller) < callers_most,
+            Account::Partner { .. } => taken.admits_partner(caller, self.most.div_ceil(2)),
+        };
+        if !has_share {
             return Err(NoPlace::Caller);
         }
-        taken.all += 1;
-        *taken.by_caller.entry(caller).or_default() += 1;
+        taken.add(caller, 1);
         Ok(Permit { taken: Arc::clone(&self.taken), caller })
     }
 }
 
 impl Drop for Permit {
     fn drop(&mut self) {
-        let mut taken = self.taken.lock();
-        taken.all -= 1;
-        if let Some(own) = taken.by_caller.get_mut(&self.caller) {
-            *own -= 1;
-            if *own == 0 {
-                taken.by_caller.remove(&self.caller);
-            }
-        }
+        self.taken.lock().add(self.caller, -1);
     }
 }
 
@@ -92,7 +81,7 @@ mod tests {
     #[test]
     fn nobody_is_kept_out_while_half_of_the_places_are_free_and_then_a_caller_has_a_quarter() {
         let places = Places::new(400);
-        let (greedy, other) = (CallerKey::from(&nca()), CallerKey::from(&partner()));
+        let (greedy, other) = (Account::from(&nca()), Account::from(&partner()));
         let mut held: Vec<_> = (0..200).map(|_| places.take(greedy).expect("half of them are free")).collect();
         assert_eq!(places.take(greedy).err(), Some(NoPlace::Caller));
         let others: Vec<_> = (0..100).map(|_| places.take(other).expect("a quarter")).collect();
@@ -103,15 +92,24 @@ mod tests {
         held.push(places.take(greedy).expect("the place that was given back"));
         drop((held, others));
         let taken = places.taken.lock();
-        assert!(taken.all == 0 && taken.by_caller.is_empty());
+        assert!(taken.total() == 0 && taken.national_callers() == 0);
+    }
+
+    #[test]
+    fn all_partners_together_leave_half_of_the_connections() {
+        let places = Places::new(400);
+        let partners =
+            Vec::from_iter((0..400).filter_map(|country| places.take(Account::Partner { country, agreement: 0 }).ok()));
+        let national = Vec::from_iter((0..400).filter_map(|caller| places.take(Account::National(caller)).ok()));
+        assert_eq!((partners.len(), national.len()), (200, 200));
     }
 
     #[test]
     fn a_small_port_still_takes_a_whole_client_and_no_more_than_its_limit() {
         let places = Places::new(CALLER_CONNECTIONS_MIN);
-        let caller = CallerKey::from(&nca());
+        let caller = Account::from(&nca());
         let held: Vec<_> = (0..CALLER_CONNECTIONS_MIN).map(|_| places.take(caller).expect("one client")).collect();
-        assert_eq!(places.take(CallerKey::from(&partner())).err(), Some(NoPlace::Port));
+        assert_eq!(places.take(Account::from(&partner())).err(), Some(NoPlace::Port));
         drop(held);
     }
 }

@@ -10,7 +10,7 @@ use std::{
 use parking_lot::Mutex;
 use tokio::{sync::oneshot, time::timeout_at};
 
-use super::{CallerKey, Class, overloaded};
+use super::{Account, Class, overloaded};
 use crate::{
     api::errors::{ApiError, ApiResult, ErrorCode},
     backend::Deadline,
@@ -26,11 +26,13 @@ const OFFER_TIME_MAX: Duration = Duration::from_millis(250);
 struct State {
     free: usize,
     waiting: usize,
-    queues: BTreeMap<CallerKey, VecDeque<oneshot::Sender<Offer>>>,
+    queues: BTreeMap<Account, VecDeque<oneshot::Sender<Offer>>>,
     /// Callers in the order of their turns; each that has a queue, once.
-    order: VecDeque<CallerKey>,
+    order: VecDeque<Account>,
     /// How long a piece of work takes, smoothed, in seconds.
     work_s: f64,
+    /// This queue's part of the gauge, which the queues of a class share.
+    shown: usize,
 }
 
 /// The turns of one class.
@@ -40,6 +42,7 @@ pub(in crate::api) struct Turns {
     threads: usize,
     waiting_max: usize,
     state: Arc<Mutex<State>>,
+    gauge: metrics::Gauge,
 }
 
 /// A thread's worth of work, until it is dropped.
@@ -50,15 +53,17 @@ pub(in crate::api) struct Turn {
 
 impl Turns {
     pub fn new(class: Class, threads: usize, waiting_max: usize) -> Self {
-        let state = State { free: threads, waiting: 0, queues: BTreeMap::new(), order: VecDeque::new(), work_s: 0.0 };
-        Self { class, threads, waiting_max, state: Arc::new(Mutex::new(state)) }
+        let state =
+            State { free: threads, waiting: 0, queues: BTreeMap::new(), order: VecDeque::new(), work_s: 0.0, shown: 0 };
+        let gauge = metrics::gauge!(metric::WORK_WAITING, "class" => class.name());
+        Self { class, threads, waiting_max, gauge, state: Arc::new(Mutex::new(state)) }
     }
 
     /// Waits for a turn.
     ///
     /// # Errors
     /// `OVERLOADED`, `DEADLINE_EXCEEDED`.
-    pub async fn wait(&self, caller: CallerKey, deadline: Deadline) -> ApiResult<Turn> {
+    pub async fn wait(&self, caller: Account, deadline: Deadline) -> ApiResult<Turn> {
         loop {
             if let Some(turn) = self.wait_once(caller, deadline).await? {
                 return Ok(turn);
@@ -66,7 +71,7 @@ impl Turns {
         }
     }
 
-    async fn wait_once(&self, caller: CallerKey, deadline: Deadline) -> ApiResult<Option<Turn>> {
+    async fn wait_once(&self, caller: Account, deadline: Deadline) -> ApiResult<Option<Turn>> {
         let receiver = {
             let mut state = self.state.lock();
             if state.free > 0 {
@@ -80,7 +85,7 @@ impl Turns {
             }
             let (sender, receiver) = oneshot::channel();
             state.push(caller, sender);
-            self.show(&state);
+            self.show(&mut state);
             receiver
         };
         match timeout_at(deadline, receiver).await {
@@ -106,11 +111,8 @@ impl Turns {
         Turn { turns: self.clone(), since: Deadline::now() }
     }
 
-    fn show(&self, state: &State) {
-        // Spare threads have no queue, and must not overwrite the gauge of their class.
-        if self.waiting_max > 0 {
-            metrics::gauge!(metric::WORK_WAITING, "class" => self.class.name()).set(state.waiting as f64);
-        }
+    fn show(&self, state: &mut State) {
+        self.gauge.increment(state.waiting as f64 - std::mem::replace(&mut state.shown, state.waiting) as f64);
     }
 
     fn give_back(&self, worked: Duration) {
@@ -121,7 +123,7 @@ impl Turns {
             if next.is_none() {
                 state.free += 1;
             }
-            self.show(&state);
+            self.show(&mut state);
             next
         };
         // One that has gone meanwhile gives its turn back by itself.
@@ -148,7 +150,7 @@ impl Drop for Turn {
 }
 
 impl State {
-    fn push(&mut self, caller: CallerKey, sender: oneshot::Sender<Offer>) {
+    fn push(&mut self, caller: Account, sender: oneshot::Sender<Offer>) {
         let queue = self.queues.entry(caller).or_default();
         if queue.is_empty() {
             self.order.push_back(caller);
@@ -176,7 +178,7 @@ impl State {
     }
 
     /// Drops one that waits, of the caller with the most, unless that is the newcomer.
-    fn make_room(&mut self, newcomer: CallerKey) -> bool {
+    fn make_room(&mut self, newcomer: Account) -> bool {
         self.forget_gone();
         let own = self.queues.get(&newcomer).map_or(0, VecDeque::len);
         let longest =
@@ -218,14 +220,14 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn the_next_turn_is_another_callers() {
         let turns = Turns::new(Class::Search, 1, 100);
-        let at_work = turns.wait(CallerKey(1), soon()).await.unwrap();
+        let at_work = turns.wait(Account::National(1), soon()).await.unwrap();
         let order = Arc::new(Mutex::new(Vec::new()));
         let mut waiting = Vec::new();
         // Three of one caller were there first, and one of another came last.
         for (caller, name) in [(1, "1a"), (1, "1b"), (1, "1c"), (2, "2a")] {
             let (turns, order) = (turns.clone(), order.clone());
             let mut turn = Box::pin(async move {
-                let turn = turns.wait(CallerKey(caller), soon()).await.unwrap();
+                let turn = turns.wait(Account::National(caller), soon()).await.unwrap();
                 order.lock().push(name);
                 tokio::task::yield_now().await;
                 drop(turn);
@@ -242,10 +244,10 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn work_whose_caller_has_gone_is_never_begun() {
         let turns = Turns::new(Class::Batch, 1, 100);
-        let at_work = turns.wait(CallerKey(1), soon()).await.unwrap();
-        let gone = async { turns.wait(CallerKey(1), soon()).await };
+        let at_work = turns.wait(Account::National(1), soon()).await.unwrap();
+        let gone = async { turns.wait(Account::National(1), soon()).await };
         assert!(tokio::time::timeout(Duration::from_millis(10), gone).await.is_err());
-        let late = turns.wait(CallerKey(2), Deadline::now() + Duration::from_millis(10)).await;
+        let late = turns.wait(Account::National(2), Deadline::now() + Duration::from_millis(10)).await;
         assert_eq!(late.err().unwrap().code, ErrorCode::DeadlineExceeded);
         drop(at_work);
         let state = turns.state.lock();
@@ -255,11 +257,11 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn a_waiter_that_is_not_polled_loses_its_turn_and_waits_again() {
         let turns = Turns::new(Class::Batch, 1, 100);
-        let at_work = turns.wait(CallerKey(1), soon()).await.unwrap();
-        let mut stalled = Box::pin(turns.wait(CallerKey(1), soon()));
+        let at_work = turns.wait(Account::National(1), soon()).await.unwrap();
+        let mut stalled = Box::pin(turns.wait(Account::National(1), soon()));
         assert!(stalled.as_mut().now_or_never().is_none());
         drop(at_work);
-        let other = turns.wait(CallerKey(2), soon()).await.unwrap();
+        let other = turns.wait(Account::National(2), soon()).await.unwrap();
         assert!(stalled.as_mut().now_or_never().is_none());
         drop(other);
         stalled.await.unwrap();
@@ -268,14 +270,14 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn when_too_much_waits_the_one_with_the_most_loses_its_latest() {
         let turns = Turns::new(Class::Search, 1, 3);
-        let at_work = turns.wait(CallerKey(1), soon()).await.unwrap();
-        let mut greedy: Vec<_> = (0..3).map(|_| Box::pin(turns.wait(CallerKey(1), soon()))).collect();
+        let at_work = turns.wait(Account::National(1), soon()).await.unwrap();
+        let mut greedy: Vec<_> = (0..3).map(|_| Box::pin(turns.wait(Account::National(1), soon()))).collect();
         for waiting in &mut greedy {
             assert!(waiting.as_mut().now_or_never().is_none());
         }
-        let refused = turns.wait(CallerKey(1), soon()).await.err().unwrap();
+        let refused = turns.wait(Account::National(1), soon()).await.err().unwrap();
         assert_eq!(refused.code, ErrorCode::Overloaded);
-        let mut modest = Box::pin(turns.wait(CallerKey(2), soon()));
+        let mut modest = Box::pin(turns.wait(Account::National(2), soon()));
         assert!(modest.as_mut().now_or_never().is_none());
         let displaced = greedy.pop().unwrap().await.err().unwrap();
         assert_eq!(displaced.code, ErrorCode::Overloaded);

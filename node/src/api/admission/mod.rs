@@ -1,14 +1,16 @@
 //! Admission control. The node rejects excess load at once and says when to retry: a rejection costs microseconds,
 //! while an unbounded queue slows every caller.
 //!
+//! * `account`: who pays for a resource, and how partners divide it
 //! * `share`: limits on in-flight requests per class; a caller below its fair share is still admitted
 //! * `fair_queue`: thread work, a few jobs at a time, round-robin by caller
 //! * `quota`: rate, burst and daily quotas per caller and per agreement
 //! * `request_memory`: the memory of gRPC requests that are being read or served
 //! * `connections`: connection slots of the client port; `multiplexed`: one multiplexed stream per connection
 //!
-//! All limits are local to this node: each node counts a partner's quota separately.
+//! These limits are local to this node. `pipeline::cluster_quota` has the quota of the whole cluster.
 
+mod account;
 pub(super) mod connections;
 mod fair_queue;
 mod multiplexed;
@@ -16,16 +18,15 @@ mod quota;
 pub(super) mod request_memory;
 mod share;
 
-use std::{
-    hash::{DefaultHasher, Hash, Hasher},
-    time::Duration,
-};
+use std::time::Duration;
 
 use alert_cluster_config::node::LimitsSection;
-use alert_core::{alert::Caller, pb};
+use alert_core::pb;
 
+pub use account::{Account, CallerKey};
 pub(super) use fair_queue::Turn;
 pub(super) use multiplexed::StreamSlot;
+pub(super) use quota::{DAY_MS, until_midnight};
 use share::Share;
 pub(super) use share::Ticket;
 
@@ -53,6 +54,8 @@ pub(super) enum Class {
     Feed,
     /// The bytes of large requests. It is no kind of work, so it is not in [`Class::ALL`].
     RequestBytes,
+    /// Partners' writes in flight. It needs no worker either.
+    PartnerWrite,
 }
 
 impl Class {
@@ -66,6 +69,7 @@ impl Class {
             Class::Batch => "batch",
             Class::Feed => "feed",
             Class::RequestBytes => "request-bytes",
+            Class::PartnerWrite => "partner-write",
         }
     }
 }
@@ -117,24 +121,19 @@ impl Default for AdmissionLimits {
     }
 }
 
-/// A caller, as far as fairness goes.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct CallerKey(u64);
-
-impl From<&Caller> for CallerKey {
-    fn from(caller: &Caller) -> Self {
-        let mut hasher = DefaultHasher::new();
-        caller.hash(&mut hasher);
-        Self(hasher.finish())
-    }
+/// The worker queues of national callers, or those of partners.
+struct Workers {
+    turns: [Turns; Class::ALL.len()],
+    /// The other half of the threads. Batches borrow those that no single read needs.
+    spare: Turns,
 }
 
 /// Decides what is let in.
 pub(super) struct Admission {
     shares: [Share; Class::ALL.len()],
-    turns: [Turns; Class::ALL.len()],
-    /// The other half of the threads. Batches borrow those that no single read needs.
-    spare: Turns,
+    national: Workers,
+    partners: Workers,
+    partner_writes: Share,
     caller_rate: Rate,
     callers: Quotas<CallerKey>,
     agreements: Quotas<String>,
@@ -150,6 +149,7 @@ impl Admission {
             Class::Batch => limits.batches_open_max,
             Class::Feed => limits.feeds_open_max,
             Class::RequestBytes => limits::REQUEST_BYTES_MAX,
+            Class::PartnerWrite => limits::PARTNER_WRITES_MAX,
         };
         for class in Class::ALL {
             metrics::gauge!(metric::LIMIT, "limit" => class.name()).set(most(class) as f64);
@@ -159,10 +159,15 @@ impl Admission {
             Class::Linearizable | Class::Search => limits.threads,
             _ => limits.threads.div_ceil(2),
         };
-        Self {
-            shares: Class::ALL.map(|class| Share::new(class, most(class))),
+        let workers = || Workers {
             turns: Class::ALL.map(|class| Turns::new(class, threads(class).max(1), limits.searches_waiting_max)),
             spare: Turns::new(Class::Batch, limits.threads / 2, 0),
+        };
+        Self {
+            shares: Class::ALL.map(|class| Share::new(class, most(class))),
+            national: workers(),
+            partners: workers(),
+            partner_writes: Share::new(Class::PartnerWrite, most(Class::PartnerWrite)),
             caller_rate: Rate { per_second: limits.caller_calls_per_s, burst: limits.caller_burst_calls, per_day: 0 },
             callers: Quotas::default(),
             agreements: Quotas::default(),
@@ -175,15 +180,21 @@ impl Admission {
     ///
     /// # Errors
     /// `OVERLOADED`: there are too many, and this caller has its share.
-    pub fn enter(&self, class: Class, caller: CallerKey) -> ApiResult<Ticket> {
+    pub fn enter(&self, class: Class, caller: Account) -> ApiResult<Ticket> {
         self.shares[class as usize].enter(caller)
+    }
+
+    /// Keeps partners from filling the proposal queue. A national caller needs no ticket.
+    pub fn enter_write(&self, caller: Account, bytes: usize) -> ApiResult<Option<Ticket>> {
+        let weight = 1 + bytes / limits::PARTNER_WRITE_BYTES;
+        caller.is_partner().then(|| self.partner_writes.enter_weighted(caller, weight)).transpose()
     }
 
     /// Reserves memory for a request before it is read. A small request needs no ticket, so searches go on.
     ///
     /// # Errors
     /// `OVERLOADED`: the memory for requests is in use, and this caller has its share.
-    pub fn reserve(&self, caller: CallerKey, bytes: usize) -> ApiResult<Option<Ticket>> {
+    pub fn reserve(&self, caller: Account, bytes: usize) -> ApiResult<Option<Ticket>> {
         // A larger message is refused for its size.
         let bytes = bytes.min(limits::MESSAGE_BYTES_MAX);
         (bytes > limits::SMALL_REQUEST_BYTES_MAX).then(|| self.request_bytes.enter_weighted(caller, bytes)).transpose()
@@ -205,14 +216,27 @@ impl Admission {
         self.shares[class as usize].under_way()
     }
 
+    /// True if national callers have reached the limit of a class.
+    pub fn is_full(&self, class: Class) -> bool {
+        self.shares[class as usize].is_full()
+    }
+
     /// Waits for the turn of one piece of work.
     ///
     /// # Errors
     /// `OVERLOADED`: too much waits, and most of it is this caller's. `DEADLINE_EXCEEDED`.
-    pub async fn turn(&self, class: Class, caller: CallerKey, deadline: Deadline) -> ApiResult<Turn> {
-        let turns = &self.turns[class as usize];
+    pub async fn turn(&self, class: Class, caller: Account, deadline: Deadline) -> ApiResult<Turn> {
+        let workers = if caller.is_partner() { &self.partners } else { &self.national };
+        let turns = &workers.turns[class as usize];
+        let reads = || {
+            if caller.is_partner() {
+                self.under_way(Class::Search)
+            } else {
+                self.shares[Class::Search as usize].national()
+            }
+        };
         if class == Class::Batch
-            && let Some(turn) = turns.take_unless(0).or_else(|| self.spare.take_unless(self.under_way(Class::Search)))
+            && let Some(turn) = turns.take_unless(0).or_else(|| workers.spare.take_unless(reads()))
         {
             return Ok(turn);
         }
@@ -255,7 +279,7 @@ pub(super) struct Now {
     pub wall_ms: u64,
 }
 
-fn exceeded(spent: Result<(), Duration>, whose: &'static str) -> ApiResult<()> {
+pub(super) fn exceeded(spent: Result<(), Duration>, whose: &'static str) -> ApiResult<()> {
     spent.map_err(|retry_after| {
         metrics::counter!(metric::QUOTA_REFUSALS, "quota" => whose).increment(1);
         let message = match whose {

@@ -7,7 +7,11 @@ use parking_lot::Mutex;
 use super::Now;
 use crate::limits::QUOTAS_KEPT_MAX;
 
-const DAY_MS: u64 = 24 * 60 * 60 * 1000;
+pub(in crate::api) const DAY_MS: u64 = 24 * 60 * 60 * 1000;
+
+pub(in crate::api) fn until_midnight(now: Now) -> Duration {
+    Duration::from_millis(DAY_MS - now.wall_ms % DAY_MS)
+}
 
 /// How much somebody may ask. 0 = no limit.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -61,7 +65,7 @@ impl<K: Hash + Eq + Clone> Quotas<K> {
             (spent.day, spent.today) = (now.wall_ms / DAY_MS, 0);
         }
         if rate.per_day != 0 && spent.today + u64::from(calls) > rate.per_day {
-            return Err(Duration::from_millis(DAY_MS - now.wall_ms % DAY_MS));
+            return Err(until_midnight(now));
         }
         if rate.per_second != 0 {
             // More at once than the bucket holds goes into debt: it is served, and the next waits the longer.

@@ -17,7 +17,7 @@ use parking_lot::Mutex;
 use tonic::{Status, body::Body};
 use tower::Service;
 
-use super::{CallerKey, Ticket};
+use super::{Account, Ticket};
 use crate::api::{
     pipeline::unary::Api,
     request::{deadline, peer::Peer},
@@ -40,7 +40,7 @@ impl<S: Service<Request<Body>, Response = Response<Body>, Future: Send + 'static
 
     fn call(&mut self, request: Request<Body>) -> Self::Future {
         let peer = request.extensions().get::<Peer>().expect("every connection of this port has a peer");
-        let (api, caller, held) = (self.0.clone(), CallerKey::from(&peer.0.caller), Arc::default());
+        let (api, caller, held) = (self.0.clone(), Account::from(&peer.0.caller), Arc::default());
         let (ticket, limit) = (Arc::clone(&held), deadline::timeout(request.headers()));
         let request = request.map(|body| Body::new(Metered { body, api, caller, framing: Framing::default(), ticket }));
         let response = self.1.call(request).inspect(move |_| drop(held));
@@ -54,7 +54,7 @@ impl<S: Service<Request<Body>, Response = Response<Body>, Future: Send + 'static
 struct Metered {
     body: Body,
     api: Api,
-    caller: CallerKey,
+    caller: Account,
     framing: Framing,
     ticket: Arc<Mutex<Option<Ticket>>>,
 }

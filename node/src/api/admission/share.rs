@@ -1,20 +1,18 @@
 //! Counts in-flight requests. Above the limit, only callers below their fair share are admitted, so the caller that
-//! causes the overload is the one rejected.
+//! causes the overload is the one rejected. Partners have a separate pool of the same size.
 
-use std::{collections::HashMap, sync::Arc, time::Duration};
+use std::{sync::Arc, time::Duration};
 
 use parking_lot::Mutex;
 
-use super::{CallerKey, Class, overloaded};
+use super::{Account, Class, account::Ledger, overloaded};
 use crate::{api::errors::ApiResult, backend::Deadline, ops::metric};
 
 struct Counts {
-    all: usize,
-    /// Calls under way of each caller that has any.
-    by_caller: HashMap<CallerKey, usize>,
+    ledger: Ledger,
     /// How long a call is under way, smoothed, in seconds.
     stay_s: f64,
-    /// Shows `all`. Kept here, so that a call does not look it up twice.
+    /// Shows the total. Kept here, so that a call does not look it up twice.
     gauge: metrics::Gauge,
 }
 
@@ -30,7 +28,7 @@ pub(in crate::api) struct Share {
 #[derive(Debug)]
 pub(in crate::api) struct Ticket {
     share: Share,
-    caller: CallerKey,
+    caller: Account,
     weight: usize,
     since: Deadline,
 }
@@ -47,39 +45,50 @@ impl Share {
             Class::RequestBytes => metrics::gauge!(metric::REQUEST_BYTES),
             _ => metrics::gauge!(metric::UNDER_WAY, "class" => class.name()),
         };
-        let counts = Counts { all: 0, by_caller: HashMap::new(), stay_s: 0.0, gauge };
+        let counts = Counts { ledger: Ledger::default(), stay_s: 0.0, gauge };
         Self { class, most, counts: Arc::new(Mutex::new(counts)) }
     }
 
     pub fn under_way(&self) -> usize {
-        self.counts.lock().all
+        self.counts.lock().ledger.total()
+    }
+
+    pub fn national(&self) -> usize {
+        self.counts.lock().ledger.national
+    }
+
+    pub fn is_full(&self) -> bool {
+        self.national() >= self.most
     }
 
     /// One more, until the ticket is dropped.
     ///
     /// # Errors
     /// `OVERLOADED`.
-    pub fn enter(&self, caller: CallerKey) -> ApiResult<Ticket> {
+    pub fn enter(&self, caller: Account) -> ApiResult<Ticket> {
         self.enter_weighted(caller, 1)
     }
 
     /// [`Share::enter`] for a request that counts as `weight`, which is at least 1.
-    pub fn enter_weighted(&self, caller: CallerKey, weight: usize) -> ApiResult<Ticket> {
+    pub fn enter_weighted(&self, caller: Account, weight: usize) -> ApiResult<Ticket> {
         let mut counts = self.counts.lock();
-        let own = counts.by_caller.get(&caller).copied().unwrap_or(0);
-        if counts.all >= self.most {
-            let callers = counts.by_caller.len() + usize::from(own == 0);
-            let fair = (self.most / callers.max(1)).max(1);
-            // Even so not without end: at most as many again.
-            if own >= fair || counts.all >= 2 * self.most {
-                let stay = Duration::from_secs_f64(counts.stay_s);
-                drop(counts);
-                return Err(overloaded(self.class, stay));
-            }
+        let ledger = &counts.ledger;
+        let has_share = if caller.is_partner() {
+            ledger.admits_partner(caller, self.most)
+        } else {
+            ledger.national < self.most
+                || ledger.national < 2 * self.most && {
+                    let own = ledger.held(caller);
+                    own < (self.most / (ledger.national_callers() + usize::from(own == 0))).max(1)
+                }
+        };
+        if !has_share {
+            let stay = Duration::from_secs_f64(counts.stay_s);
+            drop(counts);
+            return Err(overloaded(self.class, stay));
         }
-        counts.all += weight;
-        *counts.by_caller.entry(caller).or_default() += weight;
-        counts.gauge.set(counts.all as f64);
+        counts.ledger.add(caller, weight as isize);
+        counts.gauge.set(counts.ledger.total() as f64);
         Ok(Ticket { share: self.clone(), caller, weight, since: Deadline::now() })
     }
 }
@@ -88,15 +97,9 @@ impl Drop for Ticket {
     fn drop(&mut self) {
         let stayed = self.since.elapsed().as_secs_f64();
         let mut counts = self.share.counts.lock();
-        counts.all -= self.weight;
+        counts.ledger.add(self.caller, -(self.weight as isize));
         counts.stay_s += (stayed - counts.stay_s) / 16.0;
-        if let Some(own) = counts.by_caller.get_mut(&self.caller) {
-            *own -= self.weight;
-            if *own == 0 {
-                counts.by_caller.remove(&self.caller);
-            }
-        }
-        counts.gauge.set(counts.all as f64);
+        counts.gauge.set(counts.ledger.total() as f64);
     }
 }
 
@@ -107,7 +110,7 @@ mod tests {
     #[test]
     fn whoever_fills_the_node_is_refused_and_the_others_are_let_in() {
         let share = Share::new(Class::Search, 10);
-        let (greedy, modest) = (CallerKey(1), CallerKey(2));
+        let (greedy, modest) = (Account::National(1), Account::National(2));
         let held: Vec<_> = (0..10).map(|_| share.enter(greedy).unwrap()).collect();
         let refused = share.enter(greedy).unwrap_err();
         assert_eq!(refused.detail().code, "OVERLOADED");
@@ -118,14 +121,14 @@ mod tests {
         drop(held);
         share.enter(greedy).unwrap();
         drop(others);
-        assert_eq!(share.counts.lock().all, 0);
-        assert!(share.counts.lock().by_caller.is_empty());
+        assert_eq!(share.under_way(), 0);
+        assert_eq!(share.counts.lock().ledger.national_callers(), 0);
     }
 
     #[test]
     fn many_callers_with_one_call_each_do_not_pass_twice_the_limit() {
         let share = Share::new(Class::Feed, 4);
-        let held: Vec<_> = (0..100).filter_map(|caller| share.enter(CallerKey(caller)).ok()).collect();
+        let held: Vec<_> = (0..100).filter_map(|caller| share.enter(Account::National(caller)).ok()).collect();
         assert_eq!(held.len(), 8);
     }
 }

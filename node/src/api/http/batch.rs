@@ -4,21 +4,23 @@
 //! than the one-second bound. The HTTP status is therefore sent before the outcome is known. If the search fails later,
 //! a last part gives each remaining query that error. If the connection breaks, the body is not valid JSON.
 
-use std::collections::BTreeSet;
+use std::{collections::BTreeSet, sync::Arc};
 
 use alert_core::pb;
-use axum::{body::Body, response::Response};
 use bytes::Bytes;
-use futures::{StreamExt, stream};
+use futures::{StreamExt, TryStreamExt, stream};
+use http::Response;
+use http_body_util::StreamBody;
+use hyper::body::Frame;
 use prost::Message;
 use tokio::{
     sync::{mpsc, oneshot},
     time::timeout,
 };
 use tokio_util::task::AbortOnDropHandle;
-use tonic::Streaming;
+use tonic::body::Body;
 
-use super::{failure::Failure, transcode::Transcoder};
+use super::{failure::Failure, routes::Messages, transcode::Transcoder};
 use crate::{
     api::errors::ApiError,
     limits::{HTTP_PART_TIMEOUT, HTTP_TIME_PER_BYTE},
@@ -43,10 +45,10 @@ pub fn keys(request: Bytes) -> Result<BTreeSet<String>, Failure> {
 
 /// Waits for the first part, so that a batch that fails as a whole gets an error status.
 pub async fn respond(
-    transcoder: Transcoder,
+    transcoder: Arc<Transcoder>,
     keys: BTreeSet<String>,
-    responses: Streaming<Bytes>,
-) -> Result<Response, Failure> {
+    responses: Messages,
+) -> Result<Response<Body>, Failure> {
     let mut batch = Batch { transcoder, responses, unanswered: keys, failed: 0 };
     let first = [br#"{"parts":["#.as_slice(), &batch.next_part().await?].concat();
     let (demand, demands) = mpsc::channel(1);
@@ -61,12 +63,13 @@ pub async fn respond(
         Some((part.await.ok()?, demand))
     });
     let parts = stream::iter([first]).chain(rest);
-    Ok(Response::new(Body::from_stream(parts.map(Ok).chain(end))))
+    let frames = parts.map(Ok).chain(end).map_ok(|part| Frame::data(Bytes::from(part)));
+    Ok(Response::new(Body::new(StreamBody::new(frames))))
 }
 
 struct Batch {
-    transcoder: Transcoder,
-    responses: Streaming<Bytes>,
+    transcoder: Arc<Transcoder>,
+    responses: Messages,
     unanswered: BTreeSet<String>,
     /// The number of results with an error.
     failed: usize,
@@ -107,12 +110,12 @@ impl Batch {
             ..Default::default()
         };
         let part = pb::SearchBatchResponse { answers: self.unanswered.iter().map(failed).collect(), answer: None };
-        self.record(alert_proto::encode(&part).into()).await
+        self.record(alert_proto::encode(&part)).await
     }
 
     /// Converts a part to JSON. Only then do its queries count as answered.
-    async fn record(&mut self, part: Bytes) -> Result<Vec<u8>, Failure> {
-        let answers = pb::SearchBatchResponse::decode(part.clone()).map_err(ApiError::internal)?.answers;
+    async fn record(&mut self, part: Vec<u8>) -> Result<Vec<u8>, Failure> {
+        let answers = pb::SearchBatchResponse::decode(part.as_slice()).map_err(ApiError::internal)?.answers;
         let json = self.transcoder.encode(part).await?;
         for answer in answers {
             self.unanswered.remove(&answer.key);

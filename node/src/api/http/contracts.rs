@@ -10,7 +10,11 @@ use prost::Message;
 use prost_reflect::{DynamicMessage, Kind, MessageDescriptor, Value as Field};
 use serde_json::{Value, json};
 
-use super::{json, routes::ROUTES, verdict::Verdicts};
+use super::{
+    json,
+    routes::ROUTES,
+    writer::{Verdicts, Writer},
+};
 
 /// The releases with an HTTP API, and the setting that their clients need.
 const RELEASES: [(&str, Verdicts); 2] = [("0.2.0", Verdicts::Omitted), ("0.3.0", Verdicts::Included)];
@@ -71,6 +75,13 @@ fn samples(descriptor: &MessageDescriptor) -> Vec<DynamicMessage> {
         let values: Vec<_> = match field.kind() {
             Kind::Message(inner) => samples(&inner).into_iter().map(Field::Message).collect(),
             Kind::Enum(inner) => inner.values().map(|value| Field::EnumNumber(value.number())).collect(),
+            Kind::String => vec![Field::String("\"é\\\n,".into())],
+            Kind::Bytes => vec![Field::Bytes(vec![0xfb, 0xff].into())],
+            Kind::Bool => vec![Field::Bool(true)],
+            Kind::Int32 => vec![Field::I32(if field.name() == "nanos" { 1000 } else { -7 })],
+            Kind::Int64 => vec![Field::I64(1 << 31)],
+            Kind::Uint32 => vec![Field::U32(0), Field::U32(u32::MAX)],
+            Kind::Uint64 | Kind::Fixed64 => vec![Field::U64(u64::MAX)],
             scalar => vec![Field::default_value(&scalar)],
         };
         for value in values {
@@ -91,13 +102,19 @@ fn samples(descriptor: &MessageDescriptor) -> Vec<DynamicMessage> {
 }
 
 fn encoded_samples(descriptor: MessageDescriptor, verdicts: Verdicts) -> impl Iterator<Item = Value> {
+    let writer = Writer::new(descriptor.clone(), verdicts);
     samples(&descriptor).into_iter().map(move |message| {
         let sent = match descriptor.name() {
             "SearchResponse" => alert_proto::encode(&message.transcode_to::<pb::SearchResponse>().unwrap()),
             "SearchBatchResponse" => alert_proto::encode(&message.transcode_to::<pb::SearchBatchResponse>().unwrap()),
             _ => message.encode_to_vec(),
         };
-        serde_json::from_slice(&json::encode(descriptor.clone(), &sent, verdicts).unwrap()).unwrap()
+        let json = writer.encode(&sent).unwrap();
+        if verdicts == Verdicts::Included {
+            let reflected = Writer::Reflected(descriptor.clone()).encode(&sent).unwrap();
+            assert_eq!(str::from_utf8(&json), str::from_utf8(&reflected));
+        }
+        serde_json::from_slice(&json).unwrap()
     })
 }
 

@@ -1,17 +1,17 @@
 //! Error responses: an HTTP status, and `{"error": ErrorDetail}` as the body.
 
-use std::time::Duration;
+use std::{sync::LazyLock, time::Duration};
 
 use alert_core::pb;
-use axum::{
-    body::Body,
-    response::{IntoResponse, Response},
-};
-use http::{StatusCode, header};
+use http::{Response, StatusCode, header};
 use prost::Message;
-use tonic::{Code, Status};
+use tonic::{Code, Status, body::Body};
 
-use super::{json, verdict::Verdicts};
+use super::{
+    json,
+    transcode::response,
+    writer::{Verdicts, Writer},
+};
 use crate::{
     api::{
         errors::{ApiError, ErrorCode, detail_of, fault, grpc_name},
@@ -27,12 +27,8 @@ pub struct Failure {
     status: StatusCode,
     pub detail: Box<pb::ErrorDetail>,
     /// Absent if a service rejected the request, and so has already logged and counted it.
-    rejected: Option<Rejected>,
+    rejected: Option<ErrorCode>,
 }
-
-/// Marks the response to a request that the HTTP layer rejected.
-#[derive(Debug, Clone, Copy)]
-struct Rejected(ErrorCode);
 
 impl Failure {
     /// `REQUEST_INVALID` for the request as a whole, with a more specific status than 400 where HTTP has one.
@@ -61,9 +57,9 @@ impl Failure {
     }
 
     /// Logs and counts a rejection by the HTTP layer. It omits the URL and the message, which may quote the caller.
-    pub fn observe(response: &Response, peer: &Peer) {
-        if let Some(Rejected(code)) = response.extensions().get() {
-            let (code, status) = (code.row().name, response.status().as_u16());
+    fn observe(&self, peer: &Peer) {
+        if let Some(code) = self.rejected {
+            let (code, status) = (code.row().name, self.status.as_u16());
             metrics::counter!(metric::REFUSALS, "method" => "http", "code" => code).increment(1);
             tracing::info!(caller = %peer.0.caller, code, status, "refused an HTTP request");
         }
@@ -73,22 +69,25 @@ impl Failure {
 impl From<Box<ApiError>> for Failure {
     fn from(error: Box<ApiError>) -> Self {
         let status = http_status(error.code.row().grpc);
-        Self { status, detail: Box::new(error.detail()), rejected: Some(Rejected(error.code)) }
+        Self { status, detail: Box::new(error.detail()), rejected: Some(error.code) }
     }
 }
 
-impl IntoResponse for Failure {
-    fn into_response(self) -> Response {
-        let detail = json::encode(json::message("ErrorDetail"), &self.detail.encode_to_vec(), Verdicts::Omitted);
+impl Failure {
+    pub fn respond(self, peer: &Peer) -> Response<Body> {
+        static WRITER: LazyLock<Writer> =
+            LazyLock::new(|| Writer::new(json::message("ErrorDetail"), Verdicts::Omitted));
+        self.observe(peer);
+        let detail = WRITER.encode(&self.detail.encode_to_vec());
         let detail = detail.unwrap_or_else(|_| br#"{"code":"INTERNAL","maybeApplied":true}"#.into());
-        let mut response = Response::new(Body::from([br#"{"error":"#, detail.as_slice(), b"}\n"].concat()));
+        let mut response = response([br#"{"error":"#, detail.as_slice(), b"}\n"].concat());
         *response.status_mut() = self.status;
         if let Some(wait) = self.detail.retry_after.and_then(|wait| Duration::try_from(wait).ok()) {
             let seconds = wait.as_secs() + u64::from(wait.subsec_nanos() > 0);
             response.headers_mut().insert(header::RETRY_AFTER, seconds.into());
         }
-        if let Some(rejected) = self.rejected {
-            response.extensions_mut().insert(rejected);
+        if self.status == StatusCode::METHOD_NOT_ALLOWED {
+            response.headers_mut().insert(header::ALLOW, header::HeaderValue::from_static("POST"));
         }
         response
     }

@@ -1,10 +1,9 @@
-//! Converts between encoded protobuf messages and the protobuf JSON mapping.
+//! Reads requests in the protobuf JSON mapping.
 
 pub use alert_proto::json::CONTRACT;
 use alert_proto::json::{Values, transcode};
-use prost_reflect::{DynamicMessage, MessageDescriptor, SerializeOptions};
+use prost_reflect::MessageDescriptor;
 
-use super::verdict::{self, Verdicts};
 use crate::{
     api::errors::{ApiError, ApiResult},
     limits::JSON_ENTRIES_MAX,
@@ -25,15 +24,6 @@ pub fn decode(descriptor: MessageDescriptor, json: &[u8]) -> ApiResult<Vec<u8>> 
     })
 }
 
-/// Converts a response to JSON. Default values are written, so that an empty list of candidates is explicit.
-pub fn encode(descriptor: MessageDescriptor, protobuf: &[u8], verdicts: Verdicts) -> ApiResult<Vec<u8>> {
-    let message = DynamicMessage::decode(descriptor.clone(), protobuf).map_err(ApiError::internal)?;
-    let mut serializer = serde_json::Serializer::new(Vec::new());
-    let options = SerializeOptions::new().skip_default_fields(false);
-    message.serialize_with_options(&mut serializer, &options).map_err(ApiError::internal)?;
-    verdict::filter(descriptor.name(), serializer.into_inner(), verdicts)
-}
-
 #[cfg(test)]
 mod tests {
     use alert_core::pb;
@@ -41,12 +31,15 @@ mod tests {
     use prost_reflect::FieldDescriptor;
 
     use super::*;
-    use crate::api::tests::person;
+    use crate::api::{
+        http::writer::{Verdicts, Writer},
+        tests::person,
+    };
 
     #[test]
     fn a_record_can_be_sent_back_as_it_was_received() {
         let protobuf = person(1, "arrest").encode_to_vec();
-        let json = encode(message("Alert"), &protobuf, Verdicts::Included).unwrap();
+        let json = Writer::new(message("Alert"), Verdicts::Included).encode(&protobuf).unwrap();
         let returned = decode(message("Alert"), &json).unwrap();
         assert_eq!(pb::Alert::decode(returned.as_slice()).unwrap(), person(1, "arrest"));
     }

@@ -4,8 +4,8 @@
 //! * `server`: connections; `router`: the checks that all requests pass
 //! * `routes`: the table of paths, from which `openapi` generates `proto/openapi.json`
 //! * `transcode`: one call; `batch`: the streamed response of a batch search
-//! * `json`: the protobuf JSON mapping; `failure`: error responses
-//! * `verdict`: added to search results, except for chosen `callers`; `contracts`: tests against released clients
+//! * `json`: reads requests; `writer`: writes responses; `failure`: error responses
+//! * `callers`: those whose search results have no verdict; `contracts`: tests against released clients
 
 mod batch;
 mod callers;
@@ -19,7 +19,7 @@ mod router;
 mod routes;
 mod server;
 mod transcode;
-pub(super) mod verdict;
+pub(super) mod writer;
 
 pub use callers::Callers;
 pub use server::{serve, serve_with};

@@ -91,6 +91,9 @@ fn operation(route: &Route, schemas: &mut Schemas) -> Value {
     }
     let roles: Vec<_> = route.operation.roles.iter().map(|role| role.name()).collect();
     let mut description = format!("{} Roles: {}.", comment(&method.parent_file(), method.path()), roles.join(", "));
+    if method.is_server_streaming() && !route.is_batch() {
+        description += " Each request returns one message. Repeat it with that message's token or cursor.";
+    }
     if route.operation.needs_request_id() {
         description += " Requires `context.requestId`.";
     }
@@ -153,7 +156,7 @@ impl Schemas {
         }
         let is_required = |name: &&String| match message.name() {
             // A response has every default value. It lacks only unset messages, optional fields and an omitted verdict.
-            _ if has_verdict && super::verdict::FIELDS.contains(&name.as_str()) => false,
+            _ if has_verdict && super::writer::VERDICT_FIELDS.contains(&name.as_str()) => false,
             _ if self.has_all_requests => {
                 message.get_field_by_json_name(name).is_some_and(|it| !it.supports_presence())
             }

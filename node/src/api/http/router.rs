@@ -1,90 +1,78 @@
 //! Routes requests, and applies the checks and response headers that are common to all paths.
 
-use axum::{
-    Extension, Router,
-    body::{Body, HttpBody},
-    extract::{DefaultBodyLimit, Request, State},
-    middleware::{
-        Next, {self},
-    },
-    response::{IntoResponse, Response},
-    routing::post,
-};
-use bytes::Bytes;
-use http::{HeaderMap, HeaderValue, StatusCode, header};
-use http_body_util::BodyExt;
-use tokio::time::{Instant, timeout_at};
+use std::sync::{Arc, OnceLock};
 
-use super::{failure::Failure, routes::ROUTES, transcode::Transcoder, verdict::Verdicts};
+use http::{HeaderMap, HeaderValue, Method, Request, Response, StatusCode, header};
+use http_body_util::BodyExt;
+use hyper::body::Body as _;
+use tokio::time::{Instant, timeout_at};
+use tonic::body::Body;
+
+use super::{failure::Failure, routes::ROUTES, transcode::Transcoder, writer::Verdicts};
 use crate::{
     api::{
-        admission::{CallerKey, Ticket},
+        admission::{Account, Ticket},
         errors::{ApiError, ErrorCode},
         pipeline::unary::Api,
         request::peer::Peer,
-        server::services,
     },
     limits::{
         HTTP_BODY_BYTES_MAX, HTTP_BODY_TIMEOUT, HTTP_DRAINED_BYTES_MAX, HTTP_TIME_PER_BYTE, SMALL_REQUEST_BYTES_MAX,
     },
 };
 
-/// The whole API. Each request needs its [`Peer`] as an extension.
-pub fn router(api: &Api, verdicts: Verdicts) -> Router {
-    let services = services(api).prepare();
-    let mut router = Router::new();
-    for route in ROUTES {
-        let transcoder = Transcoder::new(api.clone(), services.clone(), route, verdicts);
-        let handler = move |Extension(peer): Extension<Peer>, headers: HeaderMap, body: Bytes| async move {
-            require_json(&headers)?;
-            transcoder.call(peer, &headers, body).await
-        };
-        router = router.route(route.path, post(handler));
+/// The whole API.
+pub struct Router {
+    api: Api,
+    verdicts: Verdicts,
+    /// One for each of [`ROUTES`], made at its first use.
+    transcoders: Vec<OnceLock<Arc<Transcoder>>>,
+}
+
+impl Router {
+    pub fn new(api: Api, verdicts: Verdicts) -> Arc<Self> {
+        Arc::new(Self { api, verdicts, transcoders: vec![OnceLock::new(); ROUTES.len()] })
     }
-    router
-        .method_not_allowed_fallback(async || {
-            Failure::request(StatusCode::METHOD_NOT_ALLOWED, "WRONG_METHOD", "use POST with a JSON body")
-        })
-        .fallback(async || {
+
+    pub async fn serve(self: Arc<Self>, mut request: Request<Body>) -> Response<Body> {
+        let peer = request.extensions_mut().remove::<Peer>().expect("every connection of this port has a peer");
+        let mut response = self.route(&peer, request).await.unwrap_or_else(|failure| failure.respond(&peer));
+        let headers = response.headers_mut();
+        headers.insert(header::CONTENT_TYPE, HeaderValue::from_static("application/json"));
+        headers.insert(header::CACHE_CONTROL, HeaderValue::from_static("no-store"));
+        headers.insert(header::X_CONTENT_TYPE_OPTIONS, HeaderValue::from_static("nosniff"));
+        response
+    }
+
+    /// The body is read before any rejection: closing an HTTP/1.1 connection with unread data resets it, and the caller
+    /// would not get the error.
+    async fn route(&self, peer: &Peer, request: Request<Body>) -> Result<Response<Body>, Failure> {
+        let (parts, body) = request.into_parts();
+        let (body, _ticket) = read_body(&self.api, peer, body).await?;
+        // A browser presents its client certificate for any page that sends a request.
+        if parts.headers.contains_key(header::ORIGIN) {
+            let message =
+                "requests from web pages are not allowed; call the API from a server, without an Origin header";
+            return Err(ApiError::new(ErrorCode::NotPermitted, message).into());
+        }
+        if parts.uri.query().is_some() {
+            let message = "query strings are not allowed, because URLs get logged; put all fields in the JSON body";
+            return Err(Failure::request(StatusCode::BAD_REQUEST, "QUERY_STRING", message));
+        }
+        let Some(index) = ROUTES.iter().position(|route| route.path == parts.uri.path()) else {
             let message = "there is no such path; proto/openapi.json lists the paths";
-            Failure::request(StatusCode::NOT_FOUND, "UNKNOWN_PATH", message)
-        })
-        // `read_body` has applied the limit.
-        .layer(DefaultBodyLimit::disable())
-        .layer(middleware::from_fn_with_state(api.clone(), guard))
-}
-
-async fn guard(State(api): State<Api>, Extension(peer): Extension<Peer>, request: Request, next: Next) -> Response {
-    let mut response = match admit(&api, &peer, request).await {
-        Ok((request, _ticket)) => next.run(request).await,
-        Err(failure) => failure.into_response(),
-    };
-    Failure::observe(&response, &peer);
-    let headers = response.headers_mut();
-    headers.insert(header::CONTENT_TYPE, HeaderValue::from_static("application/json"));
-    headers.insert(header::CACHE_CONTROL, HeaderValue::from_static("no-store"));
-    headers.insert(header::X_CONTENT_TYPE_OPTIONS, HeaderValue::from_static("nosniff"));
-    response
-}
-
-/// Returns the request with its body in memory. The body is read before any rejection: closing an HTTP/1.1 connection
-/// with unread data resets it, and the caller would not get the error.
-async fn admit(api: &Api, peer: &Peer, request: Request) -> Result<(Request, Option<Ticket>), Failure> {
-    let (parts, body) = request.into_parts();
-    let (body, ticket) = read_body(api, CallerKey::from(&peer.0.caller), body).await?;
-    // A browser presents its client certificate for any page that sends a request.
-    if parts.headers.contains_key(header::ORIGIN) {
-        let message = "requests from web pages are not allowed; call the API from a server, without an Origin header";
-        return Err(ApiError::new(ErrorCode::NotPermitted, message).into());
+            return Err(Failure::request(StatusCode::NOT_FOUND, "UNKNOWN_PATH", message));
+        };
+        if parts.method != Method::POST {
+            return Err(Failure::request(StatusCode::METHOD_NOT_ALLOWED, "WRONG_METHOD", "use POST with a JSON body"));
+        }
+        require_json(&parts.headers)?;
+        let new = || Arc::new(Transcoder::new(self.api.clone(), &ROUTES[index], self.verdicts));
+        self.transcoders[index].get_or_init(new).call(peer, &parts.headers, body).await
     }
-    if parts.uri.query().is_some() {
-        let message = "query strings are not allowed, because URLs get logged; put all fields in the JSON body";
-        return Err(Failure::request(StatusCode::BAD_REQUEST, "QUERY_STRING", message));
-    }
-    Ok((Request::from_parts(parts, Body::from(body)), ticket))
 }
 
-async fn read_body(api: &Api, caller: CallerKey, mut body: Body) -> Result<(Vec<u8>, Option<Ticket>), Failure> {
+async fn read_body(api: &Api, peer: &Peer, mut body: Body) -> Result<(Vec<u8>, Option<Ticket>), Failure> {
     let expected = body.size_hint().exact().map_or(HTTP_BODY_BYTES_MAX, |bytes| bytes as usize);
     let (mut kept, mut received, mut ticket) = (Vec::new(), 0, Ok(None));
     let mut deadline = Instant::now() + HTTP_BODY_TIMEOUT;
@@ -96,7 +84,7 @@ async fn read_body(api: &Api, caller: CallerKey, mut body: Body) -> Result<(Vec<
         received += data.len();
         deadline = (deadline + HTTP_TIME_PER_BYTE * data.len() as u32).min(Instant::now() + HTTP_BODY_TIMEOUT);
         if received > SMALL_REQUEST_BYTES_MAX && matches!(ticket, Ok(None)) {
-            ticket = api.admission().reserve(caller, expected);
+            ticket = api.admission().reserve(Account::from(&peer.0.caller), expected);
         }
         if received <= HTTP_BODY_BYTES_MAX && ticket.is_ok() {
             kept.extend_from_slice(&data);

@@ -1,52 +1,110 @@
 //! The table of HTTP paths. The router and the OpenAPI file are both built from it.
 
+use alert_core::pb::{
+    self, agreement_service_server::AgreementService, alert_service_server::AlertService,
+    cluster_service_server::ClusterService, exchange_service_server::ExchangeService, feed_service_server::FeedService,
+    hit_service_server::HitService, rule_service_server::RuleService, search_service_server::SearchService,
+    source_service_server::SourceService,
+};
+use bytes::Bytes;
+use futures::{StreamExt, TryStreamExt, future::ok, stream::once};
 use prost_reflect::MethodDescriptor;
+use tonic::{Request, Response, Status};
 
 use super::json::CONTRACT;
-use crate::api::request::operations::{self as op, Kind, Operation};
+use crate::{
+    api::{
+        pipeline::{stream::AnswerStream, unary::Api},
+        request::operations::{self as op, Kind, Operation},
+    },
+    backend::BoxFuture,
+};
+
+/// The encoded response messages of a call.
+pub type Messages = AnswerStream<Vec<u8>>;
+type Reply<'a> = BoxFuture<'a, Result<Response<Messages>, Status>>;
 
 /// A path that takes POST requests, and the gRPC method that serves it.
 pub struct Route {
     pub path: &'static str,
     pub operation: &'static Operation,
+    pub call: fn(&Api, Request<()>, Bytes) -> Reply<'_>,
 }
 
-const fn route(path: &'static str, operation: &'static Operation) -> Route {
-    Route { path, operation }
+macro_rules! route {
+    ($path:literal, $operation:ident, $method:expr) => {
+        route!($path, $operation, $method, unary)
+    };
+    ($path:literal, $operation:ident, $method:expr, $encode:ident) => {
+        Route {
+            path: $path,
+            operation: &op::$operation,
+            call: |api, request, message| {
+                Box::pin(async move {
+                    let call = alert_proto::decode(message).map(|message| $method(api, request.map(|()| message)))?;
+                    Ok(call.await?.map($encode))
+                })
+            },
+        }
+    };
 }
 
-/// Every route. All methods are unary, except the batch search.
+fn unary(message: impl prost::Message + 'static) -> Messages {
+    once(ok(alert_proto::encode(&message))).boxed()
+}
+
+fn streamed(messages: AnswerStream<impl prost::Message + 'static>) -> Messages {
+    messages.map_ok(|message| alert_proto::encode(&message)).boxed()
+}
+
+async fn batch(
+    api: &Api,
+    request: Request<pb::SearchBatchRequest>,
+) -> Result<Response<AnswerStream<pb::SearchBatchResponse>>, Status> {
+    api.batch_stream(request.map(|message| once(ok(message)))).await
+}
+
+/// Every route. An export and a watch return the first message of their stream, which says where to continue.
 pub static ROUTES: &[Route] = &[
-    route("/v1/search", &op::SEARCH),
-    route("/v1/search/batch", &op::SEARCH_BATCH),
-    route("/v1/alerts/get", &op::GET),
-    route("/v1/alerts/list", &op::LIST),
-    route("/v1/alerts/history", &op::HISTORY),
-    route("/v1/alerts/due-for-review", &op::DUE_FOR_REVIEW),
-    route("/v1/alerts/validate", &op::VALIDATE),
-    route("/v1/alerts/check-duplicates", &op::CHECK_DUPLICATES),
-    route("/v1/alerts/create", &op::CREATE),
-    route("/v1/alerts/update", &op::UPDATE),
-    route("/v1/alerts/submit", &op::SUBMIT),
-    route("/v1/alerts/approve", &op::APPROVE),
-    route("/v1/alerts/reject", &op::REJECT),
-    route("/v1/alerts/extend", &op::EXTEND),
-    route("/v1/alerts/restrict", &op::RESTRICT),
-    route("/v1/alerts/lift-restriction", &op::LIFT_RESTRICTION),
-    route("/v1/alerts/cancel", &op::CANCEL),
-    route("/v1/alerts/erase", &op::ERASE),
-    route("/v1/alerts/withdraw-consent", &op::WITHDRAW_CONSENT),
-    route("/v1/alerts/link", &op::LINK),
-    route("/v1/alerts/unlink", &op::UNLINK),
-    route("/v1/alerts/transfer-owner", &op::TRANSFER_OWNER),
-    route("/v1/hits/report", &op::REPORT_HIT),
-    route("/v1/hits/answer", &op::ANSWER_HIT),
-    route("/v1/hits/converse", &op::CONVERSE),
-    route("/v1/hits/get", &op::GET_HIT),
-    route("/v1/hits/list", &op::LIST_HITS),
-    route("/v1/rules/get", &op::GET_RULES),
-    route("/v1/sources/list", &op::LIST_SOURCES),
-    route("/v1/status", &op::CLUSTER_STATUS),
+    route!("/v1/search", SEARCH, SearchService::search),
+    route!("/v1/search/batch", SEARCH_BATCH, batch, streamed),
+    route!("/v1/alerts/get", GET, AlertService::get),
+    route!("/v1/alerts/list", LIST, AlertService::list),
+    route!("/v1/alerts/history", HISTORY, AlertService::history),
+    route!("/v1/alerts/due-for-review", DUE_FOR_REVIEW, AlertService::due_for_review),
+    route!("/v1/alerts/validate", VALIDATE, AlertService::validate),
+    route!("/v1/alerts/check-duplicates", CHECK_DUPLICATES, AlertService::check_duplicates),
+    route!("/v1/alerts/create", CREATE, AlertService::create),
+    route!("/v1/alerts/update", UPDATE, AlertService::update),
+    route!("/v1/alerts/submit", SUBMIT, AlertService::submit),
+    route!("/v1/alerts/approve", APPROVE, AlertService::approve),
+    route!("/v1/alerts/reject", REJECT, AlertService::reject),
+    route!("/v1/alerts/extend", EXTEND, AlertService::extend),
+    route!("/v1/alerts/restrict", RESTRICT, AlertService::restrict),
+    route!("/v1/alerts/lift-restriction", LIFT_RESTRICTION, AlertService::lift_restriction),
+    route!("/v1/alerts/cancel", CANCEL, AlertService::cancel),
+    route!("/v1/alerts/erase", ERASE, AlertService::erase),
+    route!("/v1/alerts/withdraw-consent", WITHDRAW_CONSENT, AlertService::withdraw_consent),
+    route!("/v1/alerts/link", LINK, AlertService::link),
+    route!("/v1/alerts/unlink", UNLINK, AlertService::unlink),
+    route!("/v1/alerts/transfer-owner", TRANSFER_OWNER, AlertService::transfer_owner),
+    route!("/v1/hits/report", REPORT_HIT, HitService::report),
+    route!("/v1/hits/answer", ANSWER_HIT, HitService::answer),
+    route!("/v1/hits/converse", CONVERSE, HitService::converse),
+    route!("/v1/hits/get", GET_HIT, HitService::get),
+    route!("/v1/hits/list", LIST_HITS, HitService::list),
+    route!("/v1/hits/changes", LIST_HIT_CHANGES, ExchangeService::list_hit_changes),
+    route!("/v1/alerts/export", EXPORT, AlertService::export, streamed),
+    route!("/v1/feed/watch", WATCH, FeedService::watch, streamed),
+    route!("/v1/feed/acknowledge", ACKNOWLEDGE, FeedService::acknowledge),
+    route!("/v1/copies/register", REGISTER_COPY, ExchangeService::register_copy),
+    route!("/v1/copies/terms", GET_TERMS, ExchangeService::get_terms),
+    route!("/v1/copies/erasures", LIST_ERASURES, ExchangeService::list_erasures),
+    route!("/v1/copies/purge-order", GET_PURGE_ORDER, AgreementService::get_purge_order),
+    route!("/v1/copies/confirm-purge", CONFIRM_COPY_PURGE, ExchangeService::confirm_copy_purge),
+    route!("/v1/rules/get", GET_RULES, RuleService::get),
+    route!("/v1/sources/list", LIST_SOURCES, SourceService::list),
+    route!("/v1/status", CLUSTER_STATUS, ClusterService::status),
 ];
 
 impl Route {
@@ -73,10 +131,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_the_batch_search_is_a_stream() {
+    fn only_the_batch_search_takes_a_stream() {
         for route in ROUTES {
             let method = route.method();
-            assert_eq!(method.is_client_streaming() || method.is_server_streaming(), route.is_batch());
+            assert_eq!(method.is_client_streaming(), route.is_batch());
         }
     }
 

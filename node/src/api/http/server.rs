@@ -2,11 +2,9 @@
 
 use std::io;
 
-use hyper::Request;
-use tonic::body::Body;
-use tower::ServiceExt;
+use futures::FutureExt;
 
-use super::{Callers, router::router, verdict::Verdicts};
+use super::{Callers, router::Router, writer::Verdicts};
 use crate::{
     api::{
         pipeline::unary::Api,
@@ -32,12 +30,11 @@ pub async fn serve_with(api: Api, listener: Box<dyn Listener>, omit_verdict: Cal
     if !callers.is_empty() {
         tracing::info!(callers, "HTTP search results omit the verdict for these callers");
     }
-    let [including, omitting] = [Verdicts::Included, Verdicts::Omitted].map(|verdicts| router(&api, verdicts));
+    let [including, omitting] =
+        [Verdicts::Included, Verdicts::Omitted].map(|verdicts| Router::new(api.clone(), verdicts));
     port::serve(&api, listener, Protocol::Http, |caller| {
-        let router = if omit_verdict.contains(caller) { &omitting } else { &including };
-        ServiceExt::<Request<Body>>::map_response(router.clone(), |response: axum::response::Response| {
-            response.map(Body::new)
-        })
+        let router = if omit_verdict.contains(caller) { &omitting } else { &including }.clone();
+        tower::service_fn(move |request| router.clone().serve(request).map(Ok))
     })
     .await
 }

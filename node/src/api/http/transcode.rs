@@ -1,29 +1,31 @@
-//! Serves one HTTP request as an in-process gRPC call.
+//! Serves one HTTP request by a direct call of its gRPC method.
 
-use std::time::Duration;
+use std::{sync::Arc, time::Duration};
 
 use alert_proto::{Gap, TraceContext};
-use axum::{body::Body, response::Response};
-use bytes::{Buf, BufMut, Bytes};
-use http::{HeaderMap, StatusCode, uri::PathAndQuery};
-use prost_reflect::MethodDescriptor;
-use tonic::{
-    Request, Status, Streaming,
-    client::Grpc,
-    codec::{Codec, DecodeBuf, Decoder, EncodeBuf, Encoder},
-    service::Routes,
-};
+use bytes::Bytes;
+use futures::TryStreamExt;
+use http::{HeaderMap, Response, StatusCode};
+use http_body_util::Full;
+use prost_reflect::MessageDescriptor;
+use tonic::{Request, Status, body::Body};
 
-use super::{batch, failure::Failure, json, routes::Route, verdict::Verdicts};
+use super::{
+    batch,
+    failure::Failure,
+    json,
+    routes::{Messages, Route},
+    writer::{Verdicts, Writer},
+};
 use crate::{
     api::{
-        admission::{CallerKey, Class},
+        admission::{Account, Class},
         errors::{ApiError, ApiResult},
         pipeline::unary::Api,
-        request::peer::Peer,
+        request::{deadline, peer::Peer},
     },
     backend::Deadline,
-    limits::{CALL_DEADLINE_DEFAULT, JSON_INLINE_BYTES_MAX},
+    limits::{CALL_DEADLINE_DEFAULT, JSON_INLINE_BYTES_MAX, MESSAGE_BYTES_MAX},
     seam::Lane,
 };
 
@@ -31,35 +33,52 @@ use crate::{
 pub const TIMEOUT_HEADER: &str = "alertstore-timeout-ms";
 
 /// The handler of one route.
-#[derive(Clone)]
 pub struct Transcoder {
     api: Api,
-    services: Routes,
     route: &'static Route,
-    method: MethodDescriptor,
-    verdicts: Verdicts,
+    input: MessageDescriptor,
+    writer: Writer,
+    /// The response is the first message of a stream.
+    is_page: bool,
+}
+
+pub fn response(json: Vec<u8>) -> Response<Body> {
+    Response::new(Body::new(Full::new(Bytes::from(json))))
 }
 
 impl Transcoder {
-    pub fn new(api: Api, services: Routes, route: &'static Route, verdicts: Verdicts) -> Self {
-        Self { api, services, route, method: route.method(), verdicts }
+    pub fn new(api: Api, route: &'static Route, verdicts: Verdicts) -> Self {
+        let method = route.method();
+        let is_page = method.is_server_streaming() && !route.is_batch();
+        Self { api, route, input: method.input(), writer: Writer::new(method.output(), verdicts), is_page }
     }
 
     /// Dropping the future cancels the call, as when a gRPC client disconnects.
-    pub async fn call(self, peer: Peer, headers: &HeaderMap, body: Bytes) -> Result<Response, Failure> {
-        let deadline = timeout(headers)?.map(|timeout| Deadline::now() + timeout);
-        let request = self.decode(&peer, body, deadline).await?;
-        let trace = headers.get(TraceContext::HEADER).and_then(|value| TraceContext::parse(value.to_str().ok()?));
-        if self.route.is_batch() {
-            let keys = batch::keys(request.clone())?;
-            let responses = self.start(peer, request, deadline, trace).await?;
-            return batch::respond(self, keys, responses.into_inner()).await;
+    pub async fn call(
+        self: &Arc<Self>,
+        peer: &Peer,
+        headers: &HeaderMap,
+        body: Vec<u8>,
+    ) -> Result<Response<Body>, Failure> {
+        let timeout = timeout(headers)?;
+        let deadline = match self.is_page {
+            true => Some(deadline::after(Deadline::now(), timeout, self.api.options().deadline_max)),
+            false => timeout.map(|timeout| Deadline::now() + timeout),
+        };
+        let message = self.decode(peer, body, deadline).await?;
+        if message.len() > MESSAGE_BYTES_MAX {
+            let message = format!("the encoded request must be at most {MESSAGE_BYTES_MAX} bytes");
+            return Err(Failure::of_service(&Status::out_of_range(message), false));
         }
-        let (metadata, mut responses, _) = self.start(peer, request, deadline, trace).await?.into_parts();
-        let response = self.next(&mut responses).await?;
-        let mut json = self.encode(response).await?;
+        let keys = self.route.is_batch().then(|| batch::keys(message.clone())).transpose()?;
+        let started = (self.route.call)(&self.api, request(peer, headers, deadline), message).await;
+        let (metadata, mut messages, _) = started.map_err(|status| self.failure(&status))?.into_parts();
+        if let Some(keys) = keys {
+            return Box::pin(batch::respond(self.clone(), keys, messages)).await;
+        }
+        let mut json = self.encode(self.next(&mut messages).await?).await?;
         json.push(b'\n');
-        let mut response = Response::new(Body::from(json));
+        let mut response = response(json);
         for gap in metadata.into_headers().get_all(Gap::HEADER) {
             response.headers_mut().append(Gap::HEADER, gap.clone());
         }
@@ -67,13 +86,14 @@ impl Transcoder {
     }
 
     /// A large body waits in the fair queue of batch work, which bounds the threads and memory used for decoding.
-    async fn decode(&self, peer: &Peer, body: Bytes, deadline: Option<Deadline>) -> ApiResult<Bytes> {
-        let input = self.method.input();
+    async fn decode(&self, peer: &Peer, body: Vec<u8>, deadline: Option<Deadline>) -> ApiResult<Bytes> {
+        let input = self.input.clone();
         if body.len() <= JSON_INLINE_BYTES_MAX {
             return json::decode(input, &body).map(Bytes::from);
         }
         let deadline = deadline.unwrap_or_else(|| Deadline::now() + CALL_DEADLINE_DEFAULT);
-        let turn = self.api.admission().turn(Class::Batch, CallerKey::from(&peer.0.caller), deadline).await?;
+        let account = Account::from(&peer.0.caller);
+        let turn = self.api.admission().turn(Class::Batch, account, deadline).await?;
         let decode = move || {
             let _turn = turn;
             json::decode(input, &body).map(Bytes::from)
@@ -81,40 +101,20 @@ impl Transcoder {
         self.api.host().run(Lane::Read, decode).await
     }
 
-    /// On the wire, a unary call is a stream of one message in each direction.
-    async fn start(
-        &self,
-        peer: Peer,
-        message: Bytes,
-        deadline: Option<Deadline>,
-        trace: Option<TraceContext>,
-    ) -> Result<tonic::Response<Streaming<Bytes>>, Failure> {
-        let mut request = Request::new(tokio_stream::once(message));
-        request.extensions_mut().insert(peer);
-        if let Some(trace) = trace {
-            trace.add_to_metadata(request.metadata_mut());
-        }
-        if let Some(deadline) = deadline {
-            request.set_timeout(deadline.saturating_duration_since(Deadline::now()));
-        }
-        let path = PathAndQuery::from_static(self.route.operation.method);
-        // `Routes` is always ready.
-        let response = Grpc::new(self.services.clone()).streaming(request, path, Encoded).await;
-        response.map_err(|status| self.failure(&status))
-    }
-
     /// The next response message. It is an error if there is none.
-    pub async fn next(&self, responses: &mut Streaming<Bytes>) -> Result<Bytes, Failure> {
-        let message = responses.message().await.map_err(|status| self.failure(&status))?;
+    pub async fn next(&self, messages: &mut Messages) -> Result<Vec<u8>, Failure> {
+        let message = messages.try_next().await.map_err(|status| self.failure(&status))?;
         message.ok_or_else(|| self.lost(ApiError::internal("a call ended without its response")))
     }
 
     /// Converts a response message to JSON.
-    pub async fn encode(&self, message: Bytes) -> Result<Vec<u8>, Failure> {
-        let (output, is_small) = (self.method.output(), message.len() <= JSON_INLINE_BYTES_MAX);
-        let verdicts = self.verdicts;
-        let encode = move || json::encode(output, &message, verdicts);
-        let json = if is_small { encode() } else { self.api.host().run(Lane::Read, encode).await };
+    pub async fn encode(self: &Arc<Self>, message: Vec<u8>) -> Result<Vec<u8>, Failure> {
+        let json = if message.len() <= JSON_INLINE_BYTES_MAX {
+            self.writer.encode(&message)
+        } else {
+            let this = self.clone();
+            self.api.host().run(Lane::Read, move || this.writer.encode(&message)).await
+        };
         json.map_err(|error| self.lost(error))
     }
 
@@ -140,39 +140,14 @@ fn timeout(headers: &HeaderMap) -> Result<Option<Duration>, Failure> {
     }
 }
 
-/// The codec for messages that are already encoded.
-struct Encoded;
-
-impl Codec for Encoded {
-    type Encode = Bytes;
-    type Decode = Bytes;
-    type Encoder = Self;
-    type Decoder = Self;
-
-    fn encoder(&mut self) -> Self {
-        Self
+fn request(peer: &Peer, headers: &HeaderMap, deadline: Option<Deadline>) -> Request<()> {
+    let mut request = Request::new(());
+    request.extensions_mut().insert(peer.clone());
+    if let Some(trace) = headers.get(TraceContext::HEADER).and_then(|value| TraceContext::parse(value.to_str().ok()?)) {
+        trace.add_to_metadata(request.metadata_mut());
     }
-
-    fn decoder(&mut self) -> Self {
-        Self
+    if let Some(deadline) = deadline {
+        request.set_timeout(deadline.saturating_duration_since(Deadline::now()));
     }
-}
-
-impl Encoder for Encoded {
-    type Item = Bytes;
-    type Error = Status;
-
-    fn encode(&mut self, message: Bytes, into: &mut EncodeBuf<'_>) -> Result<(), Status> {
-        into.put(message);
-        Ok(())
-    }
-}
-
-impl Decoder for Encoded {
-    type Item = Bytes;
-    type Error = Status;
-
-    fn decode(&mut self, from: &mut DecodeBuf<'_>) -> Result<Option<Bytes>, Status> {
-        Ok(Some(from.copy_to_bytes(from.remaining())))
-    }
+    request
 }

@@ -19,8 +19,8 @@ use crate::{
 macro_rules! dispatch {
     ($api:ident, $request:ident, $origin:ident: $($message:ident)*) => {
         match $request.method.as_str() {
-            $(method if method == <pb::$message as Operate>::OPERATION.method => {
-                match pb::$message::decode($request.message) {
+            $(method if method == <$message as Operate>::OPERATION.method => {
+                match $message::decode($request.message) {
                     Ok(message) => $api.unary_from(*$origin, Box::new(message)).await
                         .map(|reply| Bytes::from(reply.value.encode_to_vec())),
                     Err(_) => Err(ApiError::new(ErrorCode::RequestInvalid, "failed to decode the request").into()),
@@ -63,6 +63,9 @@ impl Api {
     }
 
     async fn dispatch(&self, request: pb::ForwardRequest, origin: Box<Origin>) -> Result<Bytes, Status> {
+        use pb::*;
+
+        use super::cluster_quota::ReserveQuota;
         dispatch! { self, request, origin:
             CreateRequest UpdateRequest SubmitRequest ApproveRequest RejectRequest ExtendRequest RestrictRequest
             LiftRestrictionRequest CancelRequest EraseRequest WithdrawConsentRequest LinkRequest UnlinkRequest
@@ -70,7 +73,7 @@ impl Api {
             ConfirmPurgeRequest PutExchangeRulesRequest RegisterCopyRequest ConfirmCopyPurgeRequest
             PutAgreementRequest SuspendAgreementRequest ResumeAgreementRequest EndAgreementRequest PutRulesRequest
             PutAttachmentRequest RetireAuditRequest PutSourceRequest PutSourceGapRequest
-            RevokeCertificateRequest
+            RevokeCertificateRequest PutClusterQuotaRequest ReserveQuota
         }
     }
 }

@@ -40,6 +40,7 @@ pub struct Reading {
     pub(super) sights: Arc<Sights>,
     /// Present for partners.
     pub agreement: Option<Arc<pb::Agreement>>,
+    pub(super) has_cluster_quota: bool,
     pub rules: Arc<RuleSet>,
     /// See [`Rights::gates`].
     pub gates: Arc<[Gate]>,
@@ -113,15 +114,20 @@ impl Api {
             Level::Bounded(bound) => Level::Bounded(bound.min(SERVED_STALENESS_MAX)),
             level => level,
         };
-        if let (Some(frame), Level::Linearizable | Level::Bounded(_)) = (&call.frame, level) {
+        let (handle, token) = if let (Some(frame), Level::Linearizable | Level::Bounded(_)) = (&call.frame, level) {
             let (handle, token) = self.wait_for_state(call, frame.read(self, level, call.deadline)).await?;
-            return Ok(Reading { token: Some(token), ..self.look(call, handle, level)? });
-        }
-        let mut handle = self.state(call, level).await?;
-        if matches!(level, Level::Session { .. }) && !self.is_young(&handle) {
-            handle = self.state(call, Level::Bounded(SERVED_STALENESS_MAX)).await?;
-        }
-        self.look(call, handle, level)
+            (handle, Some(token))
+        } else {
+            let mut handle = self.state(call, level).await?;
+            if matches!(level, Level::Session { .. }) && !self.is_young(&handle) {
+                handle = self.state(call, Level::Bounded(SERVED_STALENESS_MAX)).await?;
+            }
+            (handle, None)
+        };
+        let mut reading = self.look(call, handle, level)?;
+        reading.token = token;
+        self.charge(call, &mut reading).await?;
+        Ok(reading)
     }
 
     /// A state at `level`.
@@ -136,7 +142,7 @@ impl Api {
             Poll::Ready(read) => Ok(read?),
             Poll::Pending => {
                 let _stage = call.trace.stage("wait for state");
-                let _waits = self.admission().enter(Class::Linearizable, call.caller_key())?;
+                let _waits = self.admission().enter(Class::Linearizable, call.account())?;
                 Ok(read.await?)
             }
         }
@@ -216,15 +222,12 @@ impl Api {
                 "this node cannot confirm that its state is fresh enough to serve a partner; retry on another node";
             return Err(ApiError::new(ErrorCode::NoQuorum, message));
         }
-        let Rights { mut viewer, sights, agreement, gates } =
+        let Rights { mut viewer, sights, agreement, has_cluster_quota, gates } =
             self.caches().viewers.rights(call, self.store().cluster().epoch, &handle, &rules, purpose)?;
         if let Some(stored) = agreement.as_deref()
             && !call.operation.outlives_agreement()
         {
             terms::check_in_force(stored, viewer.agreement(), purpose, [meta.time_ms, now_ms])?;
-            if call.begin_count() {
-                self.admission().count_agreement(stored, call.counts_as, self.quota_time(call))?;
-            }
         }
         if call.operation.is_bulk() && !rules.allows_bulk_copy(call.caller()) {
             viewer = Arc::new(terms::without_bulk_right(call, &handle, &viewer, agreement.as_deref())?);
@@ -247,6 +250,7 @@ impl Api {
             sights,
             gates,
             agreement,
+            has_cluster_quota,
             rules,
             normaliser,
             now_ms,

@@ -5,7 +5,7 @@ use std::pin::Pin;
 
 use alert_proto::TraceContext;
 use futures::{Stream, StreamExt, TryStreamExt, stream};
-use tonic::{Request, Status, Streaming};
+use tonic::{Request, Status};
 use tracing::Instrument;
 
 use super::unary::Api;
@@ -62,7 +62,7 @@ impl Api {
             let call = Call::enter_traced(operation, peer, deadline::of_step(deadline), trace, &mut message)?;
             self.admission().count_caller(call.caller_key(), 1, self.now())?;
             let class = operation.stream_class();
-            let _ticket = class.map(|class| self.admission().enter(class, call.caller_key())).transpose()?;
+            let _ticket = class.map(|class| self.admission().enter(class, call.account())).transpose()?;
             Ok((StreamCall { call, deadline, _ticket }, message))
         })();
         entered.map_err(|error: Box<ApiError>| {
@@ -72,11 +72,11 @@ impl Api {
     }
 
     /// Lets in a call whose first message carries the context; gives back all of its messages, that one first.
-    pub(crate) async fn enter_streams<M: PublicRequest>(
+    pub(crate) async fn enter_streams<M: PublicRequest, S: Stream<Item = Result<M, Status>> + Send + Unpin>(
         &self,
         operation: &'static Operation,
-        request: Request<Streaming<M>>,
-    ) -> Result<(StreamCall, M, impl Stream<Item = Result<M, Status>> + Send + use<M>), Status> {
+        request: Request<S>,
+    ) -> Result<(StreamCall, M, impl Stream<Item = Result<M, Status>> + Send + use<M, S>), Status> {
         let (metadata, extensions, mut messages) = request.into_parts();
         // A role that does not open the call is refused before anything is read.
         let peer = peer_of(&Request::from_parts(metadata.clone(), extensions.clone(), ()))?;
@@ -84,7 +84,7 @@ impl Api {
             observe::refused(operation, &error);
             Status::from(error)
         })?;
-        let Some(first) = messages.message().await? else {
+        let Some(first) = messages.try_next().await? else {
             let message = "the first message of the stream must carry the context";
             return Err(ApiError::field("context", "REQUIRED", message).into());
         };

@@ -16,7 +16,7 @@ use tokio_util::sync::CancellationToken;
 use tonic::{Request, Response, Status};
 use tracing::{Instrument, Span};
 
-use super::{caches::Caches, frame::Frame};
+use super::{caches::Caches, cluster_quota::Reservations, frame::Frame};
 use crate::{
     api::{
         admission::{Admission, AdmissionLimits, Class, Now, Ticket, connections::Places},
@@ -26,7 +26,7 @@ use crate::{
             call::{Call, peer_of},
             context::PublicRequest,
             deadline, observe,
-            operations::{Kind, Operation},
+            operations::{Kind, Operation, RESERVE_QUOTA},
         },
         tokens::TokenSealer,
     },
@@ -103,6 +103,7 @@ struct Inner {
     maintenance: MaintenanceSlot,
     links_to_sources: Links,
     admission: Admission,
+    reservations: Reservations,
     connections: Places,
     stopping: CancellationToken,
     awaits_load: AtomicBool,
@@ -132,6 +133,7 @@ impl Api {
             connections: Places::new(parts.options.connections_max),
             parts,
             caches: Caches::default(),
+            reservations: Reservations::default(),
             maintenance: MaintenanceSlot::new(),
             links_to_sources: Links::default(),
             admission,
@@ -198,6 +200,10 @@ impl Api {
 
     pub(in crate::api) fn admission(&self) -> &Admission {
         &self.inner.admission
+    }
+
+    pub(super) fn reservations(&self) -> &Reservations {
+        &self.inner.reservations
     }
 
     /// The connection slots, which the client port and the HTTP port share.
@@ -269,7 +275,8 @@ impl Api {
             // Where the call came from its caller is counted; there too a read is let in or refused before any work.
             let let_in = match route {
                 Route::FromClient => self.let_in(&call),
-                Route::Forwarded => Ok(None),
+                Route::Forwarded if M::OPERATION.is_one_of(&[&RESERVE_QUOTA]) => Ok(None),
+                Route::Forwarded => self.admission().enter_write(call.account(), call.asked.len()),
             };
             let _ticket = match let_in {
                 Ok(ticket) => ticket,
@@ -303,8 +310,8 @@ impl Api {
     fn let_in(&self, call: &Call) -> ApiResult<Option<Ticket>> {
         self.admission().count_caller(call.caller_key(), 1, self.quota_time(call))?;
         match call.operation.kind {
-            Kind::Read(_) => self.admission().enter(Class::Search, call.caller_key()).map(Some),
-            Kind::Write | Kind::KeyedWrite => Ok(None),
+            Kind::Read(_) => self.admission().enter(Class::Search, call.account()).map(Some),
+            Kind::Write | Kind::KeyedWrite => self.admission().enter_write(call.account(), call.asked.len()),
         }
     }
 

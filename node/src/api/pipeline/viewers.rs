@@ -5,7 +5,7 @@ use std::{collections::BTreeMap, sync::Arc};
 use alert_core::{
     alert::{Agreement, Gate, Role, RuleSet, Viewer, party},
     pb,
-    state::{exchange::read_copies, read_agreement, read_agreements},
+    state::{ClusterQuota, exchange::read_copies, read_agreement, read_agreements},
 };
 use parking_lot::RwLock;
 
@@ -27,6 +27,7 @@ pub struct Rights {
     pub sights: Arc<Sights>,
     /// Present for partners.
     pub agreement: Option<Arc<pb::Agreement>>,
+    pub has_cluster_quota: bool,
     /// One for each live source, in the order of the rules. Empty for partners.
     pub gates: Arc<[Gate]>,
 }
@@ -86,8 +87,14 @@ impl Viewers {
         let agreements = if sources.is_empty() { Vec::new() } else { read_agreements(&*handle.view)? };
         let gates = sources.iter().map(|source| Gate::of(source, &agreements)).collect();
         let viewer = Arc::new(viewer.for_purpose(purpose));
-        let rights =
-            Rights { sights: Arc::new(Sights::new(viewer.clone())), viewer, gates, agreement: stored.map(Arc::new) };
+        let has_cluster_quota = call.is_partner() && ClusterQuota::read(&*handle.view, id, 0)?.per_day > 0;
+        let rights = Rights {
+            has_cluster_quota,
+            sights: Arc::new(Sights::new(viewer.clone())),
+            viewer,
+            gates,
+            agreement: stored.map(Arc::new),
+        };
         let mut cached = self.0.write();
         if cached.version != version || cached.count >= VIEWERS_CACHED_MAX {
             *cached = Cached { version, ..Cached::default() };

@@ -120,7 +120,7 @@ impl Api {
         class: Class,
         work: impl FnOnce(&Gone) -> ApiResult<T> + Send + 'static,
     ) -> ApiResult<T> {
-        let turn = self.admission().turn(class, call.caller_key(), call.deadline).await?;
+        let turn = self.admission().turn(class, call.account(), call.deadline).await?;
         self.in_turn(turn, work).await
     }
 
@@ -133,7 +133,7 @@ impl Api {
         reading: Reading,
         work: impl FnOnce(&Reading, &Gone) -> ApiResult<T> + Send + 'static,
     ) -> ApiResult<(Reading, T)> {
-        let turn = self.admission().turn(class, call.caller_key(), call.deadline).await?;
+        let turn = self.admission().turn(class, call.account(), call.deadline).await?;
         let reading = self.renewed(call, reading)?;
         self.in_turn(turn, move |gone| {
             let done = work(&reading, gone)?;

@@ -25,7 +25,7 @@ use super::{
 };
 use crate::{
     api::{
-        admission::{CallerKey, Now},
+        admission::{Account, CallerKey, Now},
         errors::{ApiError, ApiResult, ErrorCode},
         pipeline::frame::Frame,
     },
@@ -64,6 +64,7 @@ pub struct Call {
     gaps: Mutex<Vec<Gap>>,
     came: Deadline,
     caller_key: CallerKey,
+    account: Account,
     audited: AtomicBool,
     counted: AtomicBool,
 }
@@ -91,6 +92,7 @@ impl Call {
     ) -> Self {
         Self {
             operation,
+            account: Account::new(&peer.caller, &context.message.agreement_id),
             context,
             deadline,
             asked: message.encode_to_vec(),
@@ -149,7 +151,12 @@ impl Call {
         }
     }
 
-    /// Who calls, as far as fairness goes.
+    /// Who pays for the shared resources that it uses.
+    pub fn account(&self) -> Account {
+        self.account
+    }
+
+    /// Who calls, as a key for rate limits and caches.
     pub fn caller_key(&self) -> CallerKey {
         self.caller_key
     }

@@ -219,6 +219,8 @@ public_requests! {
     GetRulesRequest;
     PutSourceRequest;
     PutSourceGapRequest;
+    PutClusterQuotaRequest;
+    GetClusterQuotaRequest;
     ListSourcesRequest;
     WhoSawRequest;
     WhatDidAskRequest;

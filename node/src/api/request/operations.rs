@@ -127,6 +127,8 @@ operations! {
     AGREEMENT_USAGE = "AgreementService"/"Usage", "agreement-usage", BOUNDED, POLICY;
     GET_PURGE_ORDER = "AgreementService"/"GetPurgeOrder", "get-purge-order", LINEARIZABLE, PARTNER;
     CONFIRM_PURGE = "AgreementService"/"ConfirmPurge", "confirm-purge", Kind::Write, PARTNER;
+    PUT_CLUSTER_QUOTA = "QuotaService"/"Put", "put-cluster-quota", Kind::Write, POLICY;
+    GET_CLUSTER_QUOTA = "QuotaService"/"Get", "get-cluster-quota", LINEARIZABLE, POLICY;
     PUT_RULES = "RuleService"/"Put", "put-rules", Kind::Write, POLICY;
     GET_RULES = "RuleService"/"Get", "get-rules", LINEARIZABLE, RULE_READERS;
     PUT_SOURCE = "SourceService"/"Put", "put-source", Kind::Write, BUREAU;
@@ -172,6 +174,10 @@ operations! {
     MAY_STOP = "ShutdownService"/"MayStop", "may-stop", BOUNDED, OPERATOR;
     FINALISE_UPGRADE = "UpgradeService"/"FinaliseUpgrade", "finalise-upgrade", Kind::KeyedWrite, OPERATOR;
 }
+
+/// Only nodes send it, on behalf of a partner.
+pub static RESERVE_QUOTA: Operation =
+    Operation { method: "ReserveQuota", name: "reserve-quota", kind: Kind::KeyedWrite, roles: PARTNER };
 
 impl Operation {
     /// Refuses a caller whose role does not open this call.

@@ -1,8 +1,6 @@
 //! Search, the first of two steps: returns ranked candidates. The response gives the outcome for each source, so that
 //! "no hit" is never confused with "not fully searched".
 
-use std::sync::Arc;
-
 use alert_core::{
     alert::{
         fault::{TOO_LARGE, TOO_LONG, TOO_MANY},
@@ -26,11 +24,10 @@ use alert_core::{
     },
 };
 use alert_proto::Findings;
-use futures::{StreamExt, stream};
 use prost::Message as _;
-use tonic::{Request, Response, Streaming};
+use tonic::{Request, Streaming};
 
-use super::{Reply, search_batch::Message};
+use super::Reply;
 use crate::api::{
     admission::Class,
     errors::{ApiError, ApiResult, ErrorCode, fault},
@@ -61,26 +58,7 @@ impl SearchService for Api {
         &self,
         request: Request<Streaming<pb::SearchBatchRequest>>,
     ) -> Reply<Self::SearchBatchStream> {
-        let (call, first, messages) = self.enter_streams(&operations::SEARCH_BATCH, request).await?;
-        let options = (first.read, first.max_candidates);
-        let (call, api) = (Arc::new(call), self.clone());
-        let answers = messages
-            .map(move |message| {
-                let message =
-                    message.map(|message| Message::new(api.clone(), call.clone(), options.clone(), message.queries));
-                // A message that could not be read ends the stream.
-                let (message, broken) = match message {
-                    Ok(message) => (Some(message), None),
-                    Err(status) => (None, Some(Err(status))),
-                };
-                let answers = stream::try_unfold(message, |message| async {
-                    let Some(message) = message else { return Ok(None) };
-                    message.slice().await.map(Some)
-                });
-                stream::iter(broken).chain(answers).boxed()
-            })
-            .flatten_unordered(self.options().admission.batch_messages_in_flight());
-        Ok(Response::new(Box::pin(answers)))
+        self.batch_stream(request).await
     }
 }
 

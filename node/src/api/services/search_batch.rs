@@ -4,34 +4,47 @@
 //! message. The queries of a slice share its state, audit record, label decisions, cursors, records and key lookup
 //! order. Slices wait in their class's fair queue, so a passenger list delays neither an officer nor another list.
 
-use std::{collections::BTreeMap, sync::Arc};
+use std::{
+    collections::BTreeMap,
+    sync::Arc,
+    task::{Poll, ready},
+};
 
 use alert_core::{
+    alert::Role,
     limits::{BATCH_QUERIES_PER_MESSAGE_MAX, QUERY_BYTES_MAX, QUERY_TEXT_BYTES_MAX},
     pb,
     search::{Batch, SearchLimits},
 };
-use futures::future::{try_join, try_join_all};
+use futures::{
+    Stream, StreamExt, TryStreamExt,
+    future::{try_join, try_join_all},
+    stream,
+};
 use parking_lot::Mutex;
 use prost::Message as _;
-use tonic::Status;
+use tokio_util::sync::CancellationToken;
+use tonic::{Request, Response, Status};
 
 use super::search::{left_out_warning, parsed, source_answers};
 use crate::{
     api::{
         admission::Class,
-        errors::{ApiError, ApiResult},
+        errors::{ApiError, ApiResult, ErrorCode},
         live::{self, Lane},
         pipeline::{
             read::Reading,
-            stream::{StreamCall, over},
+            stream::{AnswerStream, StreamCall, over},
             unary::Api,
             worker::Gone,
         },
-        request::call::Call,
+        request::{
+            call::{Call, peer_of},
+            operations,
+        },
     },
     backend::Deadline,
-    limits::{ANSWER_BYTES_MAX, BATCH_SLICE_QUERIES, PAGE_SCAN_TIME_MAX, RETRY_AFTER_MIN},
+    limits::{ANSWER_BYTES_MAX, BATCH_IDLE_TIMEOUT, BATCH_SLICE_QUERIES, PAGE_SCAN_TIME_MAX, RETRY_AFTER_MIN},
 };
 
 /// One message of a batch on its way.
@@ -106,7 +119,8 @@ impl Message {
             let message = format!("must be at most {QUERY_TEXT_BYTES_MAX} bytes");
             return Err(ApiError::field("queries.key", "TOO_LONG", message));
         }
-        self.api.hold_back(call).await?;
+        // An empty message costs an audit record too.
+        self.api.hold_back(call, if in_all == 0 { 1 } else { call.counts_as }).await?;
         let reading = self.api.reading(call, self.read.as_ref()).await?;
         let (reading, slice) = match live::applies(call, &reading) {
             true => Box::pin(self.search_with_live_sources(call, reading, queries)).await?,
@@ -183,13 +197,85 @@ impl Message {
     }
 }
 
+/// Holds back a refusal for lack of quota or capacity until the messages in flight are answered, because those have been
+/// counted. It cancels `refused`, which must stop further messages.
+fn refusal_last<T: Send + 'static>(mut answers: AnswerStream<T>, refused: CancellationToken) -> AnswerStream<T> {
+    let mut refusal = None;
+    Box::pin(stream::poll_fn(move |context| {
+        loop {
+            match ready!(answers.poll_next_unpin(context)) {
+                Some(Err(status)) if status.code() == tonic::Code::ResourceExhausted => {
+                    refusal.get_or_insert(status);
+                    refused.cancel();
+                }
+                answer => return Poll::Ready(answer.or_else(|| refusal.take().map(Err))),
+            }
+        }
+    }))
+}
+
 impl Api {
+    pub(in crate::api) async fn batch_stream(
+        &self,
+        request: Request<impl Stream<Item = Result<pb::SearchBatchRequest, Status>> + Send + Unpin + 'static>,
+    ) -> super::Reply<AnswerStream<pb::SearchBatchResponse>> {
+        let is_partner = peer_of(&request)?.caller.role == Role::Partner;
+        let (call, first, messages) =
+            self.unless_idle(is_partner, self.enter_streams(&operations::SEARCH_BATCH, request)).await?;
+        let options = (first.read, first.max_candidates);
+        let (call, api) = (Arc::new(call), self.clone());
+        let refused = CancellationToken::new();
+        let answers = messages
+            .take_until(refused.clone().cancelled_owned())
+            .map(move |message| {
+                let message =
+                    message.map(|message| Message::new(api.clone(), call.clone(), options.clone(), message.queries));
+                // A message that could not be read ends the stream.
+                let (message, broken) = match message {
+                    Ok(message) => (Some(message), None),
+                    Err(status) => (None, Some(Err(status))),
+                };
+                let answers = stream::try_unfold(message, |message| async {
+                    let Some(message) = message else { return Ok(None) };
+                    message.slice().await.map(Some)
+                });
+                stream::iter(broken).chain(answers).boxed()
+            })
+            .flatten_unordered(self.options().admission.batch_messages_in_flight());
+        let answers = stream::try_unfold(
+            (self.clone(), refusal_last(answers.boxed(), refused)),
+            move |(api, mut answers)| async move {
+                Ok(api.unless_idle(is_partner, answers.try_next()).await?.map(|answer| (answer, (api, answers))))
+            },
+        );
+        Ok(Response::new(Box::pin(answers)))
+    }
+
+    /// Ends an idle batch. That of a national caller stays open while there are free slots.
+    async fn unless_idle<T>(
+        &self,
+        is_partner: bool,
+        next: impl Future<Output = Result<T, Status>>,
+    ) -> Result<T, Status> {
+        let mut next = std::pin::pin!(next);
+        loop {
+            // A message has its answer or its error well within this time.
+            if let Ok(result) = tokio::time::timeout(BATCH_IDLE_TIMEOUT, &mut next).await {
+                return result;
+            }
+            if is_partner || self.admission().is_full(Class::Batch) {
+                let message = format!("the batch was idle for {BATCH_IDLE_TIMEOUT:?}; open another one");
+                return Err(ApiError::new(ErrorCode::Overloaded, message).into());
+            }
+        }
+    }
+
     /// Counts the queries of a message as so many calls of their caller. One that has made too many waits: the stream
     /// behind it is held back.
-    async fn hold_back(&self, call: &Call) -> ApiResult<()> {
-        while let Err(wait) = self.admission().count_or_wait(call.caller_key(), call.counts_as, self.now()) {
+    async fn hold_back(&self, call: &Call, calls: u32) -> ApiResult<()> {
+        while let Err(wait) = self.admission().count_or_wait(call.caller_key(), calls, self.now()) {
             if Deadline::now() + wait >= call.deadline {
-                return self.admission().count_caller(call.caller_key(), call.counts_as, self.now());
+                return self.admission().count_caller(call.caller_key(), calls, self.now());
             }
             tokio::time::sleep(wait.max(RETRY_AFTER_MIN)).await;
         }

@@ -10,7 +10,7 @@ use super::{World, caller, change_under, context, hit, nca, partner, search, und
 use crate::{
     api::{
         AdmissionLimits, ApiOptions,
-        admission::{CallerKey, Class},
+        admission::{Account, Class},
         detail_of,
     },
     backend::Deadline,
@@ -234,7 +234,7 @@ async fn work_whose_caller_hangs_up_while_it_waits_for_its_turn_is_never_begun()
     let world = with(AdmissionLimits { threads: 1, ..AdmissionLimits::default() });
     world.create(1, "arrest");
     let soon = Deadline::now() + Duration::from_secs(60);
-    let met = CallerKey::from(&caller(Role::Search, "met"));
+    let met = Account::from(&caller(Role::Search, "met"));
     let at_work = world.api.admission().turn(Class::Search, met, soon).await.unwrap();
     let mut client = world.search(caller(Role::Search, "met")).await;
     let waiting = tokio::spawn({
@@ -281,7 +281,7 @@ async fn batches_borrow_idle_threads_and_keep_no_single_search_waiting() {
     let world = with(AdmissionLimits { threads: 4, ..AdmissionLimits::default() });
     world.create(1, "arrest");
     let (admission, soon) = (world.api.admission(), Deadline::now() + Duration::from_secs(60));
-    let border = CallerKey::from(&caller(Role::Search, "border-force"));
+    let border = Account::from(&caller(Role::Search, "border-force"));
     let mut at_work = Vec::new();
     let mut take_all = || {
         at_work.extend(std::iter::from_fn(|| {

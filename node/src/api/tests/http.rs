@@ -1,5 +1,7 @@
 //! The HTTP/JSON API over in-memory connections: the same results and rules as gRPC, and its own checks.
 
+mod copy;
+
 use std::{io, sync::atomic::Ordering, time::Duration};
 
 use alert_core::{
@@ -8,9 +10,9 @@ use alert_core::{
 };
 use bytes::Bytes;
 use http::{HeaderMap, Request, Response, request};
-use http_body_util::{BodyExt, Full};
+use http_body_util::{BodyExt, Full, StreamBody};
 use hyper::{
-    body::Incoming,
+    body::{Frame, Incoming},
     client::conn::{http1, http2},
 };
 use hyper_util::rt::{TokioExecutor, TokioIo};
@@ -32,7 +34,7 @@ use crate::{
     api::{
         ApiOptions,
         admission::Class,
-        http::{contracts::assert_valid, verdict::Verdicts},
+        http::{contracts::assert_valid, writer::Verdicts},
         serve_http_with,
     },
     limits::{
@@ -438,9 +440,11 @@ async fn unfinished_large_requests_use_up_only_their_callers_memory_on_both_port
     let mut unfinished = tokio::task::JoinSet::new();
     for _ in 0..REQUEST_BYTES_MAX / MESSAGE_BYTES_MAX {
         let prefix = [&[0][..], &(MESSAGE_BYTES_MAX as u32).to_be_bytes()].concat();
-        let parts =
-            futures::StreamExt::chain(futures::stream::iter([io::Result::Ok(prefix)]), futures::stream::pending());
-        let body = tonic::body::Body::new(axum::body::Body::from_stream(parts));
+        let parts = futures::StreamExt::chain(
+            futures::stream::iter([io::Result::Ok(Frame::data(Bytes::from(prefix)))]),
+            futures::stream::pending(),
+        );
+        let body = tonic::body::Body::new(StreamBody::new(parts));
         let request = Request::post("/alertstore.v1.SearchService/Search").body(body).unwrap();
         unfinished.spawn(tower::ServiceExt::oneshot(world.channel(nca()).await, request));
     }
@@ -462,7 +466,7 @@ async fn unfinished_large_requests_use_up_only_their_callers_memory_on_both_port
 #[tokio::test(start_paused = true)]
 async fn a_grpc_call_whose_message_never_arrives_ends_at_its_deadline() {
     let world = World::new();
-    let body = axum::body::Body::from_stream(futures::stream::pending::<io::Result<Vec<u8>>>());
+    let body = StreamBody::new(futures::stream::pending::<io::Result<Frame<Bytes>>>());
     let request = Request::post("http://node/alertstore.v1.SearchService/Search").header("grpc-timeout", "2S");
     // tonic's channel would enforce the timeout itself.
     let stream = hyper_util::rt::TokioIo::new(world.connection(nca()));

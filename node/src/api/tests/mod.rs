@@ -10,6 +10,7 @@ mod conditions;
 mod copies;
 mod costs;
 mod exchange;
+mod fairness;
 mod fake;
 mod forwarding;
 mod http;

@@ -99,6 +99,8 @@ fn commands() -> Vec<Command> {
             sync: Some(crate::alert::SourceSync { list_date_ms: None, entries: 2, rejected: 0 }),
         },
         Command::DueFirst { keys: vec![vec![7]] },
+        Command::PutClusterQuota { agreement: text("a"), per_day: 300 },
+        Command::ReserveQuota { agreement: text("a"), calls: 2 },
     ]
 }
 

@@ -1,6 +1,7 @@
 //! The agreement service. An agreement defines a partner's rights. The policy role administers agreements.
 
 pub(super) mod purge;
+mod quota;
 mod report;
 mod usage;
 

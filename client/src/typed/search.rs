@@ -1,0 +1,177 @@
+//! Search results.
+
+use std::{fmt, ops::Deref, time::SystemTime};
+
+use alert_proto::Findings;
+use futures::stream;
+
+use super::Outcome;
+use crate::{AlertClient, BatchAnswer, BatchOptions, Error, call::fill_context, pb, present};
+
+/// The result of a search in one word. Refer everything but [`Clear`](Self::Clear) to an officer.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+#[must_use]
+pub enum Verdict {
+    /// Everything was searched, nothing was found, and nobody was left out.
+    Clear,
+    /// Everything was searched, and there are candidates.
+    Candidates,
+    /// There is no candidate, but likely namesakes were left out. One of them may be the subject.
+    PersonsLeftOut,
+    /// A source or a part of the query was not searched. There may be candidates too.
+    NotFullySearched,
+}
+
+/// The result of one query. `Display` formats it for an officer.
+#[derive(Clone)]
+#[must_use = "read its verdict"]
+pub struct SearchResult {
+    client: AlertClient,
+    context: pb::CallContext,
+    found: BatchAnswer,
+    findings: Findings,
+    at: SystemTime,
+}
+
+impl AlertClient {
+    /// Searches for one [`Query`](pb::Query). Pass a [`SearchRequest`](pb::SearchRequest) for further options.
+    ///
+    /// # Errors
+    /// Nothing was searched: the query was rejected, or no node responded.
+    pub async fn check(&self, query: impl Into<pb::SearchRequest>) -> Result<SearchResult, Error> {
+        let mut request = query.into();
+        fill_context(&mut request.context, self.defaults(), self.routing().random());
+        let context = request.context.clone();
+        let pb::SearchResponse { answer, sources, warnings } = self.search(request).await?;
+        let found = pb::KeyedAnswer { sources, warnings, ..Default::default() };
+        Ok(SearchResult::new(self, context, BatchAnswer { answer: found, context: answer.map(Into::into) }))
+    }
+
+    /// Searches for many queries in one stream, and returns their results in the same order. A rejected query is
+    /// [`Verdict::NotFullySearched`].
+    ///
+    /// # Errors
+    /// As for [`search_batch`](Self::search_batch).
+    pub async fn check_all(&self, queries: impl IntoIterator<Item = pb::Query>) -> Result<Vec<SearchResult>, Error> {
+        let mut context = None;
+        fill_context(&mut context, self.defaults(), self.routing().random());
+        let keyed = |(index, query): (usize, _)| pb::KeyedQuery { key: index.to_string(), query: Some(query) };
+        let queries = Vec::from_iter(queries.into_iter().enumerate().map(keyed));
+        let options = BatchOptions { context: context.clone(), ..Default::default() };
+        let (mut answers, mut results) = (self.search_batch(options, stream::iter(queries)), Vec::new());
+        while let Some(found) = answers.next().await {
+            results.push(SearchResult::new(self, context.clone(), found?));
+        }
+        results.sort_by_cached_key(|result| result.found.answer.key.parse::<usize>().ok());
+        Ok(results)
+    }
+}
+
+impl SearchResult {
+    fn new(client: &AlertClient, context: Option<pb::CallContext>, found: BatchAnswer) -> Self {
+        let findings = Findings::of_batch(&found.answer, found.context.as_deref());
+        Self { client: client.clone(), context: context.unwrap_or_default(), found, findings, at: SystemTime::now() }
+    }
+
+    /// The search's id in the audit log. The results of one batch share it.
+    pub fn id(&self) -> &str {
+        &self.context.search_id
+    }
+
+    /// The verdict.
+    pub fn verdict(&self) -> Verdict {
+        match self.findings.verdict() {
+            "NO_HIT" => Verdict::Clear,
+            "CANDIDATES" => Verdict::Candidates,
+            "PERSONS_LEFT_OUT" => Verdict::PersonsLeftOut,
+            _ => Verdict::NotFullySearched,
+        }
+    }
+
+    /// Why the search was incomplete; empty if it was complete.
+    pub fn reasons(&self) -> &[String] {
+        &self.findings.reasons
+    }
+
+    /// The number of likely namesakes that were left out, whatever the verdict.
+    pub fn persons_left_out(&self) -> u64 {
+        self.findings.coincidences
+    }
+
+    /// The candidates of all sources, the strong ones first.
+    pub fn candidates(&self) -> Vec<Candidate<'_>> {
+        let all = present::strong_first(&self.found.answer.sources);
+        all.into_iter().map(|(_, found)| Candidate { result: self, found }).collect()
+    }
+
+    /// The node's messages, with the warnings and the result of each source.
+    pub fn raw(&self) -> &BatchAnswer {
+        &self.found
+    }
+}
+
+impl fmt::Display for SearchResult {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.write_str(&present::result(&self.found))
+    }
+}
+
+/// It has no personal data.
+impl fmt::Debug for SearchResult {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.debug_struct("SearchResult").field("id", &self.id()).field("verdict", &self.verdict()).finish()
+    }
+}
+
+/// An alert that may be about the subject. It has the fields and the [`grade`](pb::Candidate::grade) of its message.
+#[derive(Debug, Clone, Copy)]
+pub struct Candidate<'a> {
+    result: &'a SearchResult,
+    found: &'a pb::Candidate,
+}
+
+impl Deref for Candidate<'_> {
+    type Target = pb::Candidate;
+
+    fn deref(&self) -> &pb::Candidate {
+        self.found
+    }
+}
+
+impl Candidate<'_> {
+    /// Fetches the current record, to confirm the identity before acting.
+    ///
+    /// # Errors
+    /// `NOT_FOUND` without [gaps](Error::has_gaps) if the alert has ended since the search.
+    pub async fn record(self) -> Result<pb::AlertRecord, Error> {
+        let request = pb::GetRequest { context: self.context(), ..pb::GetRequest::new(&self.alert_id) };
+        let response = self.result.client.with_read_level(pb::ReadLevel::Linearizable).get(request).await?;
+        response.record.ok_or_else(|| Error::protocol("the response has no record"))
+    }
+
+    /// Reports the outcome to the alert's owner. After an error or a timeout, call it again with the same outcome: from
+    /// feature version 4, the hit is stored once.
+    ///
+    /// # Errors
+    /// The report was rejected, or no node responded.
+    pub async fn report(self, outcome: Outcome) -> Result<pb::Hit, Error> {
+        let SearchResult { client, found, at, .. } = self.result;
+        let hit = pb::Hit {
+            alert_id: self.alert_id.clone(),
+            version_seen: self.version,
+            search_id: self.result.id().into(),
+            receipt: found.context.as_ref().map(|it| it.receipt.clone()).unwrap_or_default(),
+            ..outcome.into_hit(*at)
+        };
+        let response =
+            client.report_hit(pb::ReportHitRequest { context: self.context(), hit: Some(hit.clone()) }).await?;
+        // The hit is stored even if the caller has just lost the right to read it.
+        Ok(response.hit.unwrap_or(hit))
+    }
+
+    /// The officer, purpose and case of the search.
+    fn context(self) -> Option<pb::CallContext> {
+        Some(pb::CallContext { search_id: String::new(), request_id: None, ..self.result.context.clone() })
+    }
+}
