@@ -223,6 +223,19 @@ impl Target {
             other => other.map(drop).context("putting the partner's agreement"),
         }
     }
+
+    /// Puts a further agreement, with large quotas for each node and for the cluster. Returns its id.
+    pub(crate) async fn agree_with_quotas(&self) -> anyhow::Result<String> {
+        let policy = self.client(roles::POLICY, 1)?.with_defaults(|it| it.purpose = "alert-management".into());
+        let id = format!("metered-{}", jiff::Timestamp::now().as_millisecond());
+        let quota = Some(pb::Quota { per_second: 100_000, ..Default::default() });
+        let agreement = Some(pb::Agreement { quota, ..agreement(id.clone()) });
+        policy.put_agreement(pb::PutAgreementRequest { agreement, ..Default::default() }).await?;
+        policy
+            .put_cluster_quota(pb::PutClusterQuotaRequest { context: None, agreement_id: id.clone(), per_day: 1 << 30 })
+            .await?;
+        Ok(id)
+    }
 }
 
 fn config_of(directory: &Path, name: &str) -> anyhow::Result<ClientConfig> {

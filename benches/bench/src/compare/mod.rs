@@ -194,6 +194,7 @@ async fn reads(
     let follower = target.addresses().iter().find(|address| **address != leader).unwrap_or(&leader).clone();
     let is_exact = |query: &pb::Query| query.vehicle.is_some() || !query.any_number.is_empty();
     let search = |level| Searches::for_strangers(target, records, level, connections, Some(&follower), is_exact);
+    let partner = search(pb::ReadLevel::Bounded)?.by_partner(target, &follower).await?;
     let unary = search(pb::ReadLevel::Bounded)?.unary(target, &follower)?;
     let mut contenders = vec![
         Contender::new("exact search, bounded", search(pb::ReadLevel::Bounded)?.work(), target.pids()),
@@ -205,6 +206,7 @@ async fn reads(
             target.pids(),
         ),
         Contender::new("empty call", floor::empty_calls(target, &follower, connections).await?, target.pids()),
+        Contender::new("exact search, partner", partner.work(), target.pids()),
     ];
     if let Some(etcd) = etcd {
         let member = (etcd.leader().await? + 1) % etcd.members();
@@ -221,7 +223,7 @@ async fn reads(
     let below = Floor { name: "bare RocksDB get, one thread", per_second: bare };
     let results = rounds.run(contenders).await?;
     report.table(results.table(&title, Some(4), below));
-    for (ours, peer) in [(0, 5), (1, 6), (2, 5), (3, 5)] {
+    for (ours, peer) in [(0, 6), (1, 7), (2, 6), (3, 6), (5, 6)] {
         headline.add(&results, ours, peer);
     }
     report.note(format!(

@@ -71,6 +71,14 @@ impl Searches {
         Ok(Self { clients: clients.collect::<anyhow::Result<_>>()?, ..self })
     }
 
+    /// The same searches by a partner. They are counted against quotas that they do not exhaust.
+    pub(crate) async fn by_partner(self, target: &Target, at: &str) -> anyhow::Result<Self> {
+        let id = target.agree_with_quotas().await?;
+        let clients = target.clients(&alert_harness::demo::partner_name(), self.clients.len())?;
+        let clients = clients.iter().map(|client| client.at_node(at).with_defaults(|it| it.agreement_id = id.clone()));
+        Ok(Self { clients: clients.collect(), ..self })
+    }
+
     /// The same searches at the node `at`, through its HTTP API and at the default read level.
     ///
     /// # Errors

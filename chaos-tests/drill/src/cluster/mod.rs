@@ -27,7 +27,7 @@ pub struct Clients {
     pub operator: AlertClient,
     /// At least one.
     pub sites: Vec<SiteClients>,
-    /// Only for the fault `overload`.
+    /// Only for the faults `overload` and `flood`.
     pub partner: Option<AlertClient>,
     /// The bureau's authority, which owns the drill alerts.
     pub authority: String,

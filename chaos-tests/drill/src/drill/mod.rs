@@ -43,6 +43,7 @@ impl<'a> Drill<'a> {
     /// Starts polling the nodes. `recording` holds the scenario and its description. `run` marks the drill alerts.
     pub fn new(recording: Recording, run: &str, clients: &'a Clients, topology: Topology, stop: Stop) -> Self {
         let clock = Clock::start();
+        let has_flood = recording.scenario.uses(|kind| kind == crate::scenario::Kind::Flood);
         let started_at = format!("{:.0}", jiff::Timestamp::now());
         let sites = clients.sites.iter().map(|site| site.name.clone()).collect();
         Self {
@@ -50,7 +51,7 @@ impl<'a> Drill<'a> {
             stop,
             clock,
             monitor: Monitor::start(&clients.operator, topology.members, clock),
-            results: Arc::new(Results::new(run, &clients.authority, clock)),
+            results: Arc::new(Results::new(run, &clients.authority, clock).with_screening(has_flood)),
             targeted: Arc::default(),
             recording: Recording { started_at, sites, ..recording },
         }

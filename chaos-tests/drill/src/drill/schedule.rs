@@ -70,12 +70,14 @@ impl Drill<'_> {
         self.clock.say(format!("INJECT {fault}: {}", names(&targets)));
         let started_us = self.clock.now_us();
         let mut flood = None;
-        let injected = match fault.searches_per_s {
-            Some(rate) => {
-                let partner = self.clients.partner.as_ref().context("there is no partner client");
-                partner.map(|partner| flood = Some(Flood::start(partner, rate)))
-            }
-            None => injector.inject(fault, &targets).await,
+        let injected = if fault.kind.is_partner_load() {
+            let start = |partner| {
+                fault.searches_per_s.map_or_else(|| Flood::saturate(partner), |rate| Flood::start(partner, rate))
+            };
+            flood = self.clients.partner.as_ref().map(start);
+            flood.as_ref().map(drop).context("there is no partner client")
+        } else {
+            injector.inject(fault, &targets).await
         };
         let failed = self.note(injected.with_context(|| format!("failed to inject '{fault}'"))).is_none();
         let injected_us = self.clock.now_us();
@@ -116,7 +118,7 @@ impl Drill<'_> {
         let injection = &mut self.recording.faults[active.index];
         injection.healing_us = self.clock.now_us();
         self.clock.say(format!("HEAL {}: {}", injection.fault, names(&injection.targets)));
-        if injection.fault.searches_per_s.is_some() {
+        if injection.fault.kind.is_partner_load() {
             injection.rejected = active.flood.map_or(0, Flood::stop);
             return;
         }

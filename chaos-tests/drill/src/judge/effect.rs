@@ -18,8 +18,19 @@ const STALL_MIN_US: u64 = 1_500_000;
 pub(super) fn confirm(recording: &Recording, outages: &[Outage], injection: &Injection) -> Result<String, String> {
     let during = During { recording, outages, injection };
     let (expected, shows): (&str, fn(&During<'_>, u64) -> bool) = match injection.fault.kind {
-        Kind::Overload if injection.rejected == 0 => return Err("no search of the partner was rejected".to_owned()),
+        Kind::Overload | Kind::Flood if injection.rejected == 0 => {
+            return Err("no search of the partner was rejected".to_owned());
+        }
         Kind::Overload => return Ok(format!("{} searches of the partner were rejected", injection.rejected)),
+        Kind::Flood => {
+            let (from, until) = (injection.started_us, injection.healing_us);
+            let [before, during] = [from.saturating_sub(until - from)..from, from..until]
+                .map(|span| super::service::search_p99_ms(recording, &span));
+            let rejected = injection.rejected;
+            return Ok(format!(
+                "{rejected} calls of the partner were rejected; the national p99 went from {before:.1} to {during:.1} ms"
+            ));
+        }
         Kind::StoreHang => return evidence(during.fails("tasks", None), "a node reported an overdue task"),
         Kind::CpuBusy => {
             let before = during.status_at(injection.started_us).filter(|status| !status.members.is_empty());

@@ -98,6 +98,12 @@ pub(super) fn worst_gap_ms(recording: &Recording, service: Service, span: &Range
     (0..recording.sites.len()).map(|site| gap_ms(calls_of(recording, service, site), span)).fold(0.0, f64::max)
 }
 
+/// Of all sites' searches that started within `span`.
+pub(super) fn search_p99_ms(recording: &Recording, span: &Range<u64>) -> f64 {
+    let calls = recording.calls.iter().filter(|call| call.service == Service::Search && span.contains(&call.called_us));
+    p99_with_failures_ms(&Vec::from_iter(calls), recording.scenario.load.deadline_ms).unwrap_or(f64::NAN)
+}
+
 fn calls_of(recording: &Recording, service: Service, site: usize) -> impl Iterator<Item = &CallRecord> {
     recording.calls.iter().filter(move |call| call.service == service && call.site == site)
 }

@@ -23,6 +23,7 @@ use parking_lot::Mutex;
 use tokio::task::JoinHandle;
 
 pub use flood::Flood;
+pub(crate) use flood::{PARTNER_RUNTIME, flood_persons};
 pub use registers::Registers;
 
 use self::probe::Probe;
@@ -50,6 +51,8 @@ pub struct Results {
     pub sightings: Mutex<Vec<Sighting>>,
     pub incomplete: Mutex<BTreeMap<String, u64>>,
     pub usage: Mutex<Vec<Usage>>,
+    /// One search in four is a batch, as in passenger screening.
+    screens: bool,
     clock: Clock,
 }
 
@@ -62,8 +65,13 @@ impl Results {
             sightings: Mutex::default(),
             incomplete: Mutex::default(),
             usage: Mutex::default(),
+            screens: false,
             clock,
         }
+    }
+
+    pub(crate) fn with_screening(self, screens: bool) -> Self {
+        Self { screens, ..self }
     }
 
     /// Records a call. Returns its result in the form that a [`Stream`] takes.
@@ -82,7 +90,14 @@ impl Results {
     }
 
     async fn search(&self, client: &AlertClient, number: u64) -> Result<(), Error> {
-        let response = client.search(alerts::search_request(number)).await?;
+        let request = alerts::search_request(number);
+        let response = if self.screens && number % 4 == 1 {
+            let found = client.check_all(request.query).await?[0].raw().clone();
+            let answer = found.context.as_deref().cloned();
+            alert_client::pb::SearchResponse { answer, sources: found.answer.sources, ..Default::default() }
+        } else {
+            client.search(request).await?
+        };
         let verdict = Verdict::from(&response);
         if !verdict.is_complete() {
             *self.incomplete.lock().entry(verdict.to_string()).or_default() += 1;

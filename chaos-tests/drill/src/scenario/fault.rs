@@ -36,6 +36,7 @@ pub enum Kind {
     DiskLow,
     StoreHang,
     CpuBusy,
+    Flood,
 }
 
 impl Kind {
@@ -46,7 +47,12 @@ impl Kind {
 
     /// False if the fault acts on no node in particular.
     pub fn has_target(self) -> bool {
-        !matches!(self, Self::Overload | Self::StoreHang | Self::CpuBusy)
+        !matches!(self, Self::Overload | Self::Flood | Self::StoreHang | Self::CpuBusy)
+    }
+
+    /// True if the drill itself causes the fault, with a partner's certificate.
+    pub(crate) fn is_partner_load(self) -> bool {
+        matches!(self, Self::Overload | Self::Flood)
     }
 
     /// True if the fault acts on links and not on the node itself.

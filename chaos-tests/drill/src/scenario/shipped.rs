@@ -30,6 +30,7 @@ pub const SHIPPED: &[(&str, &str)] = shipped![
     "node-replacement",
     "restore-from-backup",
     "partner-overload",
+    "partner-flood",
     "rolling-replacement",
     "balanced-cut-off",
     "balanced-restart",

@@ -101,7 +101,7 @@ impl ClusterFile {
             check_value(name, value)?;
         }
         for (kind, commands) in &self.faults {
-            ensure!(*kind != Kind::Overload, "faults.overload takes no commands: set clients.partner instead");
+            ensure!(!kind.is_partner_load(), "faults.{kind} takes no commands: set clients.partner instead");
             ensure!(kind.has_target(), "faults.{kind} works only on a local cluster");
             let of_kind = OF_KIND.iter().filter(|(of, _)| of == kind).map(|(_, name)| *name);
             let names: Vec<&str> = node.values.keys().map(String::as_str).chain(BUILT_IN).chain(of_kind).collect();
@@ -127,7 +127,7 @@ impl ClusterFile {
     pub fn missing(&self, kind: Kind) -> Option<String> {
         match self.faults.get(&kind) {
             _ if kind == Kind::FallBehind => Some("it imports active alerts, so it needs a local cluster".to_owned()),
-            None if kind == Kind::Overload => {
+            None if kind.is_partner_load() => {
                 self.clients.partner.is_none().then(|| "the cluster file has no clients.partner".to_owned())
             }
             None => Some(format!("the cluster file has no [faults.{kind}]")),

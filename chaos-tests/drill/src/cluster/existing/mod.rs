@@ -45,7 +45,11 @@ pub async fn connect(file: &ClusterFile) -> anyhow::Result<(Clients, Topology)> 
         anyhow::Ok(SiteClients { name, bureau: bureau?, search: search?, balanced: None })
     };
     let sites = topology.sites().into_iter().map(site).collect::<Result<_, _>>()?;
-    let partner = file.clients.partner.as_ref().map(|path| client_of(file, path, None)).transpose()?;
+    let partner = file.clients.partner.as_ref().map(|path| {
+        let _runtime = crate::load::PARTNER_RUNTIME.enter();
+        client_of(file, path, None)
+    });
+    let partner = partner.transpose()?;
     Ok((
         Clients { operator, sites, partner, authority: file.authority.clone(), is_local: false, nodes: Vec::new() },
         topology,

@@ -21,6 +21,7 @@ use futures::{TryStreamExt, stream};
 use self::{busy::BusyCores, network::Network};
 use super::{Clients, Injector, SiteClients, client};
 use crate::{
+    load::{PARTNER_RUNTIME, flood_persons},
     plan::Member,
     scenario::{Fault, Kind, Scenario},
 };
@@ -105,8 +106,13 @@ impl Local {
             local.balancer = Some(Balancer::start(&local.cluster).await?);
         }
         local.import("stored", shape.alerts).await?;
-        if scenario.uses(|kind| kind == Kind::Overload) {
+        let has_flood = scenario.uses(|kind| kind == Kind::Flood);
+        if has_flood {
+            local.import_alerts(flood_persons(AUTHORITY)).await?;
+        }
+        if scenario.uses(Kind::is_partner_load) {
             let quota = Some(pb::Quota { per_second: PARTNER_SEARCHES_PER_S, ..Default::default() });
+            let quota = quota.filter(|_| !has_flood);
             let agreement = Some(pb::Agreement { quota, ..partner_agreement(&local.cluster)? });
             let request = pb::PutAgreementRequest { agreement, ..Default::default() };
             local.client("policy", None)?.put_agreement(request).await.context("failed to put the agreement")?;
@@ -120,8 +126,11 @@ impl Local {
             return Ok(());
         }
         let run = run.to_owned();
-        let lines =
-            (1..=alerts.into()).map(move |line| pb::ImportLine { line, alert: Some(known::numbered(&run, line)) });
+        self.import_alerts((1..=alerts.into()).map(move |line| known::numbered(&run, line))).await
+    }
+
+    async fn import_alerts(&self, alerts: impl Iterator<Item = pb::Alert> + Send + 'static) -> anyhow::Result<()> {
+        let lines = alerts.zip(1..).map(|(alert, line)| pb::ImportLine { line, alert: Some(alert) });
         let mut results = self.client("bureau", None)?.import(stream::iter(lines));
         while let Some(result) = results.try_next().await.context("failed to import alerts")? {
             ensure!(!result.alert_id.is_empty(), "an imported alert was rejected: {:?}", result.faults);
@@ -166,13 +175,17 @@ impl Local {
                 balanced: balanced.transpose()?,
             })
         };
-        let has_overload = self.scenario.uses(|kind| kind == Kind::Overload);
+        let partner = || {
+            let _runtime = PARTNER_RUNTIME.enter();
+            self.client(&partner_name(), None)
+        };
+        let has_overload = self.scenario.uses(Kind::is_partner_load);
         Ok(Clients {
             is_local: true,
             nodes: self.cluster.nodes(),
             operator: self.client("operator", None)?,
             sites: self.scenario.cluster.sites.iter().map(site).collect::<Result<_, _>>()?,
-            partner: has_overload.then(|| self.client(&partner_name(), None)).transpose()?,
+            partner: has_overload.then(partner).transpose()?,
             authority: AUTHORITY.to_owned(),
         })
     }
@@ -256,7 +269,7 @@ impl Injector for Local {
                 Ok(BusyCores::start(fault.threads_per_core.unwrap_or_default()).map(|busy| self.busy = Some(busy))?)
             }
             Kind::Replace | Kind::Wipe | Kind::Restore => rebuild::destroy(&nodes),
-            Kind::Overload => unreachable!("the drill sends an overload itself"),
+            Kind::Overload | Kind::Flood => unreachable!("the drill sends an overload itself"),
         }
     }
 
