@@ -41,13 +41,14 @@ export TEST_SEED := $(shell bash -c '. .ci/env && echo $$TEST_SEED')
 FRESH_SEEDS ?= 30
 
 .PHONY: fuzz bench drill soak upgrade-test check dist package features light-client shellcheck web-lint test-deps semver-check
-.PHONY: image kubernetes-test package-test rules-test outsider-check outsider-test
+.PHONY: image kubernetes-test package-test rules-test outsider-check outsider-test python-lint partner-drill
 .PHONY: help speed quality quality-names demo test deps build fmt fmt-check clippy without-rocksdb deny sim sim-replay sim-test sim-fresh mutants
 
 help:
 	@echo "make demo          start three nodes, import $(PERSONS) persons and $(OBJECTS) objects, search, kill the leader"
 	@echo "make demo KEEP=1   the same, and leave the cluster running"
 	@echo "make drill         kill the leader of a local cluster under load, and write a report (SCENARIO=)"
+	@echo "make partner-drill run the Python example through HAProxy, with a leader kill and a rolling restart"
 	@echo "make soak          mix all faults for $(SOAK_S) s, and plot memory, threads and disk (SOAK_S=, FAULTS=)"
 	@echo "make check         formatting, clippy and unit tests; P=alert-core selects one crate"
 	@echo "make test          every test"
@@ -68,7 +69,7 @@ help:
 	@echo "make quality       recall and false positives, with FEBRL's data sets and baselines (QUALITY_PERSONS=)"
 	@echo "make quality-names the same for published names and spellings, in over forty languages"
 	@echo "make speed         the latency of each kind of search on RocksDB, also during writes (SPEED_SIZES=)"
-	@echo "make fmt clippy deny web-lint   the other checks of .ci/run"
+	@echo "make fmt clippy deny web-lint python-lint   the other checks of .ci/run"
 
 # The tests reuse most dependencies of this build.
 demo: deps
@@ -80,6 +81,10 @@ demo: deps
 drill: deps
 	$(CARGO) build --workspace --locked --bin alertd --bin alert-chaos
 	"$(CARGO_TARGET_DIR)/debug/alert-chaos" run "$(SCENARIO)"
+
+# `make test` includes it.
+partner-drill: build test-deps
+	NOT_RUN_FAILS=1 $(CARGO) test --workspace --locked --test processes python_partner
 
 # A release build, because development builds have another allocator.
 soak: test-deps
@@ -214,6 +219,7 @@ deps:
 
 test-deps:
 	@.ci/deps tests
+	@.ci/python install
 
 fmt:
 	$(CARGO) fmt --all
@@ -260,12 +266,16 @@ features:
 shellcheck:
 	@.ci/deps lint
 	shellcheck --external-sources .ci/cargo .ci/cargo-deny .ci/deps .ci/env .ci/run .ci/upgrade-test .ci/web-lint \
-		.ci/rules-test .ci/package-test .ci/kubernetes/* cluster-config/image/build-image \
+		.ci/python .ci/rules-test .ci/package-test .ci/kubernetes/* cluster-config/image/build-image \
 		.ci/fuzz .ci/outsider-test .ci/rustc .ci/test .ci/semver-check $(addprefix cluster-config/package/,build-deb postinst prerm postrm)
 
 web-lint:
 	@.ci/deps web
 	.ci/web-lint
+
+python-lint:
+	@.ci/deps lint
+	.ci/python lint
 
 # Licences, sources and bans of dependencies.
 deny:

@@ -39,6 +39,7 @@ mod overload;
 mod package;
 mod pki;
 mod power_loss;
+mod python_partner;
 mod refused_callers;
 mod refused_starts;
 mod rejoin;

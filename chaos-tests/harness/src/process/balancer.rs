@@ -15,9 +15,7 @@ use tokio::net::TcpStream;
 
 use super::{LocalCluster, spawn, wait_until};
 
-const DEFAULTS: &str = "global
-    maxconn 400
-defaults
+const DEFAULTS: &str = "defaults
     mode tcp
     balance roundrobin
     timeout connect 5s
@@ -50,9 +48,19 @@ impl Balancer {
 
     /// Balances over the present nodes.
     pub async fn start(cluster: &LocalCluster) -> anyhow::Result<Self> {
+        Self::with_defaults(cluster, DEFAULTS).await
+    }
+
+    /// The same with the settings of the shipped `haproxy.cfg`, which also retries failed connections.
+    pub async fn start_shipped(cluster: &LocalCluster) -> anyhow::Result<Self> {
+        let shipped = include_str!("../../../../cluster-config/deploy/haproxy.cfg");
+        Self::with_defaults(cluster, shipped.split_once("\nlisten ").context("it has no listener")?.0).await
+    }
+
+    async fn with_defaults(cluster: &LocalCluster, defaults: &str) -> anyhow::Result<Self> {
         // The last ports of the cluster's block are free.
         let [grpc, http] = [97, 98].map(|offset| SocketAddr::from(([127, 0, 0, 1], cluster.ports.first + offset)));
-        let mut text = DEFAULTS.to_owned();
+        let mut text = format!("global\n    maxconn 400\n{defaults}");
         for (name, front) in [("grpc", grpc), ("http", http)] {
             text += &format!("listen {name}\n    bind {front}\n");
             for node in cluster.nodes() {
