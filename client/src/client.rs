@@ -62,6 +62,7 @@ pub struct AlertClient {
 struct Shared {
     routing: Arc<Routing>,
     request_ids: RequestIds,
+    unsettled_reports: call::UnsettledReports,
     session: Session,
     budgets: Budgets,
     certificates: Option<Arc<Certificates>>,
@@ -89,6 +90,7 @@ impl AlertClient {
         let shared = Shared {
             routing,
             request_ids,
+            unsettled_reports: call::UnsettledReports::default(),
             session: Session::default(),
             budgets: Budgets::default(),
             certificates,
@@ -240,6 +242,10 @@ impl AlertClient {
 
     pub(crate) fn routing(&self) -> &Arc<Routing> {
         &self.shared.routing
+    }
+
+    pub(crate) fn unsettled_reports(&self) -> &call::UnsettledReports {
+        &self.shared.unsettled_reports
     }
 
     pub(crate) fn session(&self) -> &Session {

@@ -96,9 +96,12 @@ struct Report {
     /// Place of the hit, as free text.
     #[arg(long, default_value = "", hide_default_value = true)]
     place: String,
-    /// Time of the hit; default: now. A repeated report is stored once only if it has the same time.
+    /// Time of the hit; default: now.
     #[arg(long, value_parser = time)]
     time: Option<prost_types::Timestamp>,
+    /// Repeat an interrupted report within an hour, without storing it twice. The first attempt printed the value.
+    #[arg(long, value_name = "TIME")]
+    repeat: Option<prost_types::Timestamp>,
     /// The action taken: a value of the code list "action".
     #[arg(long)]
     action: Option<String>,
@@ -111,7 +114,7 @@ struct Report {
 }
 
 impl Report {
-    fn into_hit(self) -> Result<pb::Hit, Failure> {
+    fn into_hit(self, started: prost_types::Timestamp) -> Result<pb::Hit, Failure> {
         let report = match &self.report {
             Some(file) => Some(input::message(file, "hit report")?),
             None => {
@@ -126,8 +129,7 @@ impl Report {
                 };
                 // Not every outcome needs a report; one that is begun must say when.
                 let is_begun = said != pb::HitReport::default();
-                let now = || Some(std::time::SystemTime::now().into());
-                is_begun.then(|| pb::HitReport { time: said.time.or_else(now), ..said })
+                is_begun.then(|| pb::HitReport { time: said.time.or(Some(started)), ..said })
             }
         };
         Ok(pb::Hit {
@@ -148,13 +150,14 @@ pub async fn run(app: &App, hit: Hit) -> Result<Exit, Failure> {
     let answer = match hit.verb {
         Verb::List { alert, unanswered, overdue, limit } => return list(app, alert, unanswered, overdue, limit).await,
         Verb::Report(report) => {
-            let has_time = report.time.is_some() || report.report.is_some();
-            let hit = report.into_hit()?;
+            let started = report.repeat.unwrap_or_else(|| std::time::SystemTime::now().into());
+            let hit = report.into_hit(started)?;
             // Before the call, which may be interrupted.
-            if let Some(time) = hit.report.as_ref().and_then(|it| it.time).filter(|_| !has_time) {
-                crate::output::say(format!("To repeat this report without storing it twice, add --time {time}"));
-            }
-            client.report_hit(pb::ReportHitRequest { hit: Some(hit), ..Default::default() }).await?
+            say(format!("To repeat this report without storing it twice, add --repeat {started}"));
+            let key = blake3::hash(format!("hit {} {} {started}", hit.search_id, hit.alert_id).as_bytes());
+            let request_id = Some(pb::RequestId { session: key.as_bytes()[..16].to_vec(), sequence: 1 });
+            let context = Some(pb::CallContext { request_id, ..Default::default() });
+            client.report_hit(pb::ReportHitRequest { context, hit: Some(hit) }).await?
         }
         Verb::Answer(message) => {
             let (text, hit_id) = (message.text()?, message.id);
@@ -256,7 +259,7 @@ mod tests {
         let arguments = [&["alertctl", "hit", "report", "an-alert"][..], &needed, options].concat();
         let Command::Hit(hit) = Cli::try_parse_from(arguments).unwrap().command else { panic!("another command") };
         let Verb::Report(report) = hit.verb else { panic!("another verb") };
-        report.into_hit().unwrap().report
+        report.into_hit(std::time::SystemTime::now().into()).unwrap().report
     }
 
     #[test]

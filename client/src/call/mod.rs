@@ -4,6 +4,7 @@ mod attempt;
 mod budget;
 mod context;
 mod erased;
+mod reports;
 mod request_ids;
 mod run;
 mod unary;
@@ -18,6 +19,7 @@ pub use self::context::CallDefaults;
 pub(crate) use self::{
     context::{fill_context, fill_read, takes_old},
     erased::{AnyAnswer, AnyCall, answer_of},
+    reports::{FailedId, UnsettledReports},
     request_ids::RequestIds,
     run::{Budgets, Manner, backoff, find_cluster, run},
     unary::unary,
@@ -118,7 +120,7 @@ macro_rules! calls {
                 /// # Errors
                 /// [`Error`](crate::Error) if the call was rejected or no node responded before the deadline.
                 pub async fn $method(&self, request: alert_proto::v1::$request) -> Result<alert_proto::v1::$answer, $crate::Error> {
-                    self.call(request).await
+                    $crate::call::calls!(@send $kind self request).await
                 }
             )*
         }
@@ -154,6 +156,15 @@ macro_rules! calls {
                 }
             }
         )*
+    };
+    (@send report $client:ident $request:ident) => {
+        $client.report_once($request, $crate::call::FailedId::Caller)
+    };
+    (@send $kind:ident $client:ident $request:ident) => {
+        $client.call($request)
+    };
+    (@kind report) => {
+        $crate::call::calls!(@kind write);
     };
     (@kind read) => {
         const KIND: $crate::call::Kind = $crate::call::Kind::Read;

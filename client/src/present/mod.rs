@@ -56,7 +56,7 @@ pub fn search(response: &pb::SearchResponse) -> String {
 
 /// Formats one result of a batch search, headed by the caller's key.
 pub fn keyed(found: &BatchAnswer) -> String {
-    format!("[{}] {}", escaped(&found.answer).key, result(found))
+    format!("[{}] {}", one_line(&found.answer.key), result(found))
 }
 
 pub(crate) fn result(found: &BatchAnswer) -> String {

@@ -4,7 +4,8 @@ use crate::call::calls;
 
 calls! {
     /// Reports the outcome for a candidate. Services should use [`Candidate::report`](crate::typed::Candidate::report).
-    write report_hit(ReportHitRequest) -> HitResponse;
+    /// If the future is dropped and this client repeats the report, the hit is stored once.
+    report report_hit(ReportHitRequest) -> HitResponse;
     /// Records the owner's answer to a hit.
     write answer_hit(AnswerHitRequest) -> HitResponse;
     /// Adds a message to a hit, from the reporter or the owner.

@@ -6,7 +6,11 @@ use alert_proto::Findings;
 use futures::stream;
 
 use super::Outcome;
-use crate::{AlertClient, BatchAnswer, BatchOptions, Error, call::fill_context, pb, present};
+use crate::{
+    AlertClient, BatchAnswer, BatchOptions, Error,
+    call::{FailedId, fill_context},
+    pb, present,
+};
 
 /// The result of a search in one word. Refer everything but [`Clear`](Self::Clear) to an officer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -49,22 +53,49 @@ impl AlertClient {
     }
 
     /// Searches for many queries in one stream, and returns their results in the same order. A rejected query is
-    /// [`Verdict::NotFullySearched`].
+    /// [`Verdict::NotFullySearched`], and so is each query that was left when the stream failed.
     ///
     /// # Errors
-    /// As for [`search_batch`](Self::search_batch).
+    /// The [batch](Self::search_batch) failed before its first result.
     pub async fn check_all(&self, queries: impl IntoIterator<Item = pb::Query>) -> Result<Vec<SearchResult>, Error> {
         let mut context = None;
         fill_context(&mut context, self.defaults(), self.routing().random());
         let keyed = |(index, query): (usize, _)| pb::KeyedQuery { key: index.to_string(), query: Some(query) };
         let queries = Vec::from_iter(queries.into_iter().enumerate().map(keyed));
         let options = BatchOptions { context: context.clone(), ..Default::default() };
-        let (mut answers, mut results) = (self.search_batch(options, stream::iter(queries)), Vec::new());
+        let (mut results, mut failure) = (vec![None; queries.len()], Error::protocol("the batch ended early"));
+        let mut answers = self.search_batch(options, stream::iter(queries));
         while let Some(found) = answers.next().await {
-            results.push(SearchResult::new(self, context.clone(), found?));
+            match found {
+                Ok(found) => {
+                    let slot = found.answer.key.parse().ok().and_then(|index: usize| results.get_mut(index));
+                    *slot.ok_or_else(|| Error::protocol("a result has an unknown key"))? = Some(found);
+                }
+                Err(error) if results.iter().all(Option::is_none) => return Err(error),
+                Err(error) => {
+                    failure = error;
+                    break;
+                }
+            }
         }
-        results.sort_by_cached_key(|result| result.found.answer.key.parse::<usize>().ok());
-        Ok(results)
+        let result = |(index, found): (usize, Option<_>)| {
+            SearchResult::new(self, context.clone(), found.unwrap_or_else(|| not_searched(index, &failure)))
+        };
+        Ok(results.into_iter().enumerate().map(result).collect())
+    }
+}
+
+fn not_searched(index: usize, failure: &Error) -> BatchAnswer {
+    let error = pb::ErrorDetail {
+        code: failure.code.clone(),
+        message: failure.message.clone(),
+        retryable: failure.retryable,
+        retry_after: failure.retry_after.and_then(|after| after.try_into().ok()),
+        ..Default::default()
+    };
+    BatchAnswer {
+        answer: pb::KeyedAnswer { key: index.to_string(), error: Some(error), ..Default::default() },
+        context: None,
     }
 }
 
@@ -150,8 +181,8 @@ impl Candidate<'_> {
         response.record.ok_or_else(|| Error::protocol("the response has no record"))
     }
 
-    /// Reports the outcome to the alert's owner. After an error or a timeout, call it again with the same outcome: from
-    /// feature version 4, the hit is stored once.
+    /// Reports the outcome to the alert's owner. After an error or a timeout, call it again with the same outcome:
+    /// the hit is stored once.
     ///
     /// # Errors
     /// The report was rejected, or no node responded.
@@ -164,8 +195,8 @@ impl Candidate<'_> {
             receipt: found.context.as_ref().map(|it| it.receipt.clone()).unwrap_or_default(),
             ..outcome.into_hit(*at)
         };
-        let response =
-            client.report_hit(pb::ReportHitRequest { context: self.context(), hit: Some(hit.clone()) }).await?;
+        let request = pb::ReportHitRequest { context: self.context(), hit: Some(hit.clone()) };
+        let response = client.report_once(request, FailedId::Client).await?;
         // The hit is stored even if the caller has just lost the right to read it.
         Ok(response.hit.unwrap_or(hit))
     }

@@ -74,10 +74,49 @@ async fn a_dropped_and_repeated_report_is_stored_once() {
     for round in 0..20 {
         let result = clients[round % 2].check(Query::document(NUMBER)).await.unwrap();
         let report = || result.candidates()[0].report(Outcome::confirmed("Dover"));
-        let _ = timeout(Duration::from_micros(300 * round as u64), report()).await;
-        assert_eq!(report().await.unwrap().id, report().await.unwrap().id);
+        if timeout(Duration::from_micros(300 * round as u64), report()).await.is_err() {
+            report().await.unwrap();
+        }
     }
     assert_eq!(hits(&store).await, 20);
+}
+
+#[tokio::test]
+async fn identical_reports_on_several_passengers_are_one_hit_each_however_they_fail() {
+    let store = TestStore::start();
+    store.create(samples::stolen_passport("PT", NUMBER)).await;
+    let gate = store.searcher().with_deadline(DEADLINE);
+    let results = gate.check_all(vec![Query::document(NUMBER); 3]).await.unwrap();
+    let report = |index: usize| results[index].candidates()[0].report(Outcome::not_the_subject());
+    let raw = pb::ReportHitRequest { context: None, hit: Some(report(0).await.unwrap()) };
+
+    store.inject(Fault::UnknownOutcomeApplied);
+    assert!(report(1).await.unwrap_err().maybe_applied);
+    let request_id = gate.report_hit(raw.clone()).await.unwrap_err().request_id.clone();
+    tokio::select! {
+        result = gate.report_hit(raw.clone()) => panic!("{result:?}"),
+        () = async { while hits(&store).await < 4 {} } => {}
+    }
+    store.heal();
+
+    tokio::try_join!(report(2), report(1), gate.report_hit(raw.clone())).unwrap();
+    assert_eq!(hits(&store).await, 5);
+    gate.report_hit(raw.clone()).await.unwrap();
+    let context = Some(pb::CallContext { request_id, ..Default::default() });
+    gate.report_hit(pb::ReportHitRequest { context, ..raw }).await.unwrap();
+    assert_eq!(hits(&store).await, 6);
+}
+
+#[tokio::test]
+async fn a_list_that_exhausts_a_quota_keeps_its_results_and_clears_nobody_else() {
+    let store = TestStore::start();
+    store.create(samples::stolen_passport("PT", NUMBER)).await;
+    let quota = Some(pb::Quota { per_day: 600, ..Default::default() });
+    let partner = store.partner(pb::Agreement { quota, ..samples::agreement("FR") }).await.with_deadline(DEADLINE);
+    let results = partner.check_all(vec![Query::document(NUMBER); 1500]).await.unwrap();
+    let count = |verdict| results.iter().filter(|it| it.verdict() == verdict).count();
+    assert!((1..=600).contains(&count(Verdict::Candidates)));
+    assert_eq!(count(Verdict::Candidates) + count(Verdict::NotFullySearched), 1500);
 }
 
 #[tokio::test]

@@ -295,11 +295,6 @@ pub fn delivery(hit: AlertId) -> Vec<u8> {
     key(&[b"d", hit.as_bytes()])
 }
 
-/// [`Family::Hits`]: the hash of (country, authority, alert id, search id, receipt) -> the id of the latest hit.
-pub(super) fn latest_hit(parts: [&str; 5]) -> Vec<u8> {
-    key(&[b"r", &blake3::hash(&parts.map(text).concat()).as_bytes()[..16]])
-}
-
 /// [`Family::Rules`]: an agreement's [`ClusterQuota`](super::ClusterQuota).
 pub(super) fn cluster_quota(agreement: &str) -> Vec<u8> {
     key(&[b"quota/", &text(agreement)])

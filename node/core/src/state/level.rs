@@ -35,8 +35,6 @@ pub(super) const SWEEP_BY_LABEL_LEVEL: u32 = 4;
 pub(super) const DUE_FIRST_LEVEL: u32 = 4;
 /// The feature version that introduced quotas for the whole cluster.
 pub const CLUSTER_QUOTA_LEVEL: u32 = 4;
-/// The feature version from which an identical hit report is stored once.
-pub(super) const REPEATED_HITS_LEVEL: u32 = 4;
 
 impl Command {
     /// The feature version that introduced it.

@@ -235,7 +235,6 @@ async fn for_outbox(relay: Relay<'_>, alert: RemoteId<'_>, hit: pb::Hit) -> ApiR
         ..Delivery::default()
     };
     let hit = pb::Hit {
-        id: String::new(),
         alert_id: format!("{}:{}", delivery.source, alert.id),
         reported_by: Some(pb::Party::new(rules.home())),
         reporting_authority: Some(pb::Code::new(lists::AUTHORITY, &caller.authority)),

@@ -226,7 +226,7 @@ impl Operate for pb::ReportHitRequest {
             if api.find_hit(&reading, id)?.is_none() {
                 valid?;
             }
-            let command = Command::ReportHit { id, hit: pb::Hit { id: id.to_string(), ..hit }.encode_to_vec() };
+            let command = Command::ReportHit { id, hit: hit.encode_to_vec() };
             let done = api.propose_unkeyed(call, reading.handle.meta.rules_revision, command).await?;
             return api.read_back_hit(call, reading, &done).await;
         }

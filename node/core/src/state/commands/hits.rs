@@ -24,8 +24,7 @@ use crate::{
             Family, {self},
         },
         feed::Change,
-        level::REPEATED_HITS_LEVEL,
-        read_command_level, read_home, read_label,
+        read_home, read_label,
         view::{Overlay, read_ids, scan_prefix},
         writer::Writer,
     },
@@ -50,9 +49,7 @@ pub(crate) fn report(step: &mut Context<'_, '_>, id: AlertId, hit: &[u8]) -> App
     // What the alert has become since is no measure of the hit, nor always for the reporter to know.
     let seen = seen.to_alert()?;
     let done = insert(step, id, hit, is_urgent(&seen, step.rules), Some(&loaded.label))?;
-    if done.is_new_change() {
-        outbox::enqueue_if_followed(step, id, &seen)?;
-    }
+    outbox::enqueue_if_followed(step, id, &seen)?;
     Ok(done)
 }
 
@@ -62,18 +59,7 @@ pub fn hit_subject(alert_id: &str) -> AlertId {
     alert_id.parse().unwrap_or_else(|_| AlertId::from_bytes(hash()))
 }
 
-/// The key of the reporter's latest hit on this candidate.
-fn latest_key(hit: &pb::Hit) -> Vec<u8> {
-    let authority = hit.reporting_authority.as_ref().map_or("", |by| &by.value);
-    family::latest_hit([country_of(hit), authority, &hit.alert_id, &hit.search_id, &hit.receipt])
-}
-
-fn says_the_same(one: &pb::Hit, other: &pb::Hit) -> bool {
-    (one.version_seen, &one.outcome, &one.reason_not_possible, &one.report)
-        == (other.version_seen, &other.outcome, &other.reason_not_possible, &other.report)
-}
-
-/// Stores a new hit, unless it repeats the latest report. The alert of a live source has no `label`.
+/// Stores a new hit. The alert of a live source has no `label`.
 pub(crate) fn insert(
     step: &mut Context<'_, '_>,
     id: AlertId,
@@ -81,15 +67,6 @@ pub(crate) fn insert(
     is_urgent: bool,
     label: Option<&Label>,
 ) -> Applied {
-    // A relayed hit has an id, which it must keep.
-    let is_keyed = hit.id.is_empty() && read_command_level(step.writer.view())? >= REPEATED_HITS_LEVEL;
-    let key = is_keyed.then(|| latest_key(&hit));
-    if let Some(key) = &key
-        && let Some(first) = step.writer.get(Family::Hits, key)?.as_deref().and_then(AlertId::from_slice)
-        && read_stored_hit(step.writer.view(), first)?.is_some_and(|held| says_the_same(&held, &hit))
-    {
-        return Ok(step.done(first, 1, 0, Outcome::Unchanged));
-    }
     let alert = hit_subject(&hit.alert_id);
     let due_ms = step.now_ms() + step.rules.stored_hit_deadline_ms(is_urgent);
     hit.id = id.to_string();
@@ -99,9 +76,6 @@ pub(crate) fn insert(
     let country = country_of(&hit);
     if count_unanswered(step.writer.view(), alert, country)? >= limits::UNANSWERED_HITS_MAX {
         return Err(Rejection::LimitReached { what: "unanswered hits on one alert".into() }.into());
-    }
-    if let Some(key) = key {
-        step.writer.set(Family::Hits, key, Some(id.as_bytes().to_vec()))?;
     }
     step.writer.insert(Family::Hits, family::hit_of_alert(alert, id), country.into());
     set_unanswered(step.writer, id, &hit, label, true)?;
@@ -230,7 +204,6 @@ pub(crate) fn remove(writer: &mut Writer<'_>, id: AlertId, label: Option<&Label>
     set_unanswered(writer, id, &hit, label, false)?;
     catalogue::note_hit(writer.unhashed(), id, &hit, label, false)?;
     outbox::remove(writer, id)?;
-    writer.set(Family::Hits, latest_key(&hit), None)?;
     writer.set(Family::Hits, family::hit(id), None)?;
     writer.set(Family::Hits, family::hit_of_alert(hit_subject(&hit.alert_id), id), None)
 }

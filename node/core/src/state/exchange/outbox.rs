@@ -136,9 +136,6 @@ pub(super) fn report_remote(
     delivery: &Delivery,
 ) -> Applied {
     let done = hits::insert(step, id, pb::Hit::decode(hit).map_err(undecodable)?, is_urgent, None)?;
-    if !done.is_new_change() {
-        return Ok(done);
-    }
     delivery.store(step.writer, id, Some(HAS_WORK))?;
     let until_ms = add_months(step.now_ms(), step.rules.retention(category, &delivery.source).history_months.max(1));
     step.writer.insert(Family::Expiry, family::due(until_ms, Due::PurgeHit, id), Vec::new());

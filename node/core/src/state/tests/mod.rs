@@ -5,7 +5,6 @@ mod due;
 mod erasures;
 mod feed;
 mod golden;
-mod hits;
 mod imports;
 mod life;
 mod links;

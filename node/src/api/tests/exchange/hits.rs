@@ -106,8 +106,8 @@ async fn a_hit_waits_out_a_suspension_and_tells_an_open_desk_nothing_covert() {
 #[tokio::test(start_paused = true)]
 async fn the_deadline_of_an_urgent_hit_is_a_rule() {
     let states = States::new();
-    for (number, seconds) in [(1, 900), (2, 60)] {
-        let id = states.gb.create(number, "arrest");
+    let id = states.gb.create(1, "arrest");
+    for seconds in [900, 60] {
         let hit = report(&states, officer(), &id).await;
         assert_eq!(field_ms(&hit.answer_due_at), field_ms(&hit.reported_at).map(|at_ms| at_ms + seconds * 1000));
         change_rules(&states.gb, |it| it.urgent_hit_deadline = Duration::from_secs(60).try_into().ok()).await.unwrap();
