@@ -15,7 +15,11 @@ use tokio::signal::unix::{Signal, SignalKind, signal};
 use super::selection::{Selection, Signatures, Until};
 use crate::{
     seam::{FileSystem, Host, RealFiles},
-    storage::{backup::Replay, data_directory::check_free, limits::DISK_RESERVE_BYTES},
+    storage::{
+        backup::Replay,
+        data_directory::{check_free, clear_unfinished},
+        limits::DISK_RESERVE_BYTES,
+    },
 };
 
 /// The name of the temporary directory. It is fixed, so that the next restore removes what a killed one left.
@@ -257,6 +261,7 @@ fn staging_directory(config: &NodeConfig, options: &Options) -> Result<PathBuf, 
 fn check_space(size_bytes: u64, work: &Path, cache: Option<&Path>, state: &Path) -> Result<(), Error> {
     let held = |cache| RealFiles.list(cache).unwrap_or_default().iter().map(|file| file.size_bytes).sum();
     let to_cache = cache.map_or(0, |cache| size_bytes.saturating_sub(held(cache)));
+    clear_unfinished(&RealFiles, state).map_err(|error| Error::Invalid(error.to_string()))?;
     let state = state.ancestors().find(|path| path.exists()).unwrap_or(Path::new("."));
     for (directory, bytes) in [(work, size_bytes + to_cache), (state, size_bytes)] {
         let (needed, free) =
@@ -291,6 +296,16 @@ mod tests {
         check_space(size_bytes, work, None, &absent).unwrap();
         assert!(check_space(size_bytes, work, Some(&absent), &absent).unwrap_err().to_string().contains("MiB free"));
         assert!(check_space(1, work, None, Path::new("/proc/absent")).is_err());
+    }
+
+    #[test]
+    fn only_the_files_of_a_failed_restore_are_deleted_to_make_space() {
+        let directory = tempfile::tempdir().unwrap();
+        let (state, file) = (directory.path(), directory.path().join("1.sst"));
+        fs::write(&file, "data").unwrap();
+        assert!(check_space(1, state, None, state).is_err() && file.exists());
+        fs::write(state.join(crate::storage::data_directory::RESTORING), "").unwrap();
+        assert!(check_space(1, state, None, state).is_ok() && !file.exists());
     }
 
     #[test]

@@ -31,7 +31,7 @@ use crate::{
 pub(super) const IDENTITY: &str = "identity.json";
 /// Beside the Raft log. It is not tied to an identity, so it outlasts a rejoin.
 pub const CRL_VERSIONS: &str = "crl-versions.json";
-const RESTORING: &str = "RESTORING";
+pub(crate) const RESTORING: &str = "RESTORING";
 pub(super) const SUSPECT: &str = "SUSPECT";
 /// A file system's own, at its root.
 pub(super) const LOST_AND_FOUND: &str = "lost+found";
@@ -350,6 +350,12 @@ pub fn check_free(files: &dyn FileSystem, path: &Path) -> Result<(), DirectoryEr
     } else {
         Err(DirectoryError::NotEmpty(path.into()))
     }
+}
+
+/// Deletes the files of a failed restore, so that their space counts as free.
+pub(crate) fn clear_unfinished(files: &dyn FileSystem, path: &Path) -> Result<(), DirectoryError> {
+    check_free(files, path)?;
+    if files.exists(&path.join(RESTORING)) { clear_for_restore(files, path).map_err(unreadable(path)) } else { Ok(()) }
 }
 
 fn clear_for_restore(files: &dyn FileSystem, path: &Path) -> io::Result<()> {
