@@ -6,7 +6,7 @@
 use std::{convert::Infallible, future::pending, io, pin::pin, sync::OnceLock, time::Duration};
 
 use alert_core::alert::{Caller, Role};
-use futures::TryFutureExt;
+use futures::{FutureExt, TryFutureExt};
 use http::{HeaderValue, Request, Response, Version, header::CONNECTION};
 use hyper::{body::Incoming, service::service_fn};
 use hyper_util::{
@@ -33,7 +33,7 @@ use crate::{
         SHUTDOWN_GRACE, STREAM_WINDOW_BYTES,
     },
     ops::metric,
-    seam::{Listener, low_priority_runtime},
+    seam::{Listener, low_priority_runtime, requeued},
 };
 
 /// A new connection is kept for a twentieth of the time that the node has sent callers away, within these bounds. At
@@ -137,9 +137,14 @@ async fn serve_connection<S: Routes + Clone + Send + Sync + 'static>(
             sleep(STAY.0).await;
         }
     };
+    let serving = match protocol {
+        // Calls that finish together then share one TLS record and system call.
+        Protocol::Grpc => requeued(&mut connection).left_future(),
+        Protocol::Http => (&mut connection).right_future(),
+    };
     let result = tokio::select! {
         biased;
-        result = &mut connection => result,
+        result = serving => result,
         true = unused => return,
         _ = api.stopping().run_until_cancelled(sent_away) => {
             connection.as_mut().graceful_shutdown();

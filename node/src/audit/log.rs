@@ -409,6 +409,10 @@ struct Writer {
 impl Writer {
     async fn run(mut self, mut waiting: mpsc::UnboundedReceiver<Waiting>) {
         while let Some(first) = waiting.recv().await {
+            if matches!(&first.content, Content::Attempts(entries) if entries.len() == 1) {
+                // Unary calls that are runnable now can share this fsync.
+                crate::seam::requeue().await;
+            }
             let (mut records, mut callers, mut next) = (Vec::new(), Vec::new(), Some(first));
             while let Some(Waiting { content, reply, .. }) = next {
                 let from = records.len();

@@ -152,11 +152,40 @@ impl Handshakes {
 
 #[cfg(test)]
 mod tests {
-    use alert_cluster_config::plaintext;
+    use std::task::{Context, Wake};
+
+    use alert_cluster_config::{ClientConfig, Config, NodeConfig, dev_cluster::DevCluster, plaintext, tls::ClientTls};
     use tokio::{io::AsyncWriteExt, net::TcpStream, time::timeout};
 
     use super::*;
     use crate::net::transport::HANDSHAKE_TIMEOUT;
+
+    struct WokenOn(mpsc::UnboundedSender<Option<String>>);
+
+    impl Wake for WokenOn {
+        fn wake(self: Arc<Self>) {
+            let _ = self.0.send(std::thread::current().name().map(Into::into));
+        }
+    }
+
+    #[tokio::test]
+    async fn a_callers_tls_handshake_takes_no_thread_of_the_calls() {
+        let directory = tempfile::tempdir().unwrap();
+        let files = DevCluster::on_loopback(directory.path(), 1, &["london".into()], 7000).write().unwrap();
+        let transport = Transport::open(&NodeConfig::load(&files.nodes[0]).unwrap()).unwrap();
+        let listener = TcpListener::bind(("127.0.0.1", 0)).await.unwrap();
+        let stream = TcpStream::connect(listener.local_addr().unwrap()).await.unwrap();
+        let mut server = TcpServer::on(listener, Arc::new(transport), Port::Client);
+        let (sender, mut threads) = mpsc::unbounded_channel();
+        assert!(server.accepted.poll_recv(&mut Context::from_waker(&Arc::new(WokenOn(sender)).into())).is_pending());
+
+        let tls = ClientTls::open(&ClientConfig::load(files.client("bureau").unwrap()).unwrap().tls).unwrap();
+        let _open = tokio_rustls::TlsConnector::from(tls.config())
+            .connect("localhost".try_into().unwrap(), stream)
+            .await
+            .unwrap();
+        assert_eq!(threads.recv().await.flatten().as_deref(), Some("alert-tls"));
+    }
 
     #[tokio::test]
     async fn who_connects_and_says_nothing_keeps_nobody_out() {

@@ -8,6 +8,7 @@ mod clock;
 mod files;
 mod net;
 mod random;
+mod requeue;
 
 use std::sync::Arc;
 
@@ -24,6 +25,7 @@ pub use net::{
     Accepted, Connector, Io, Listener, PeerIdentity, PeerTarget, Ridden, Rider, SourceConnector, SourceTarget,
 };
 pub use random::{OsRandom, Random};
+pub(crate) use requeue::{requeue, requeued};
 
 /// The world a node runs in.
 #[derive(Clone)]

@@ -42,6 +42,10 @@ pub struct BuildsOptions {
 enum Workload {
     /// Exact searches on one node, by 256 callers.
     Exact,
+    /// The same in unary calls.
+    Unary,
+    /// The same over HTTP.
+    Http,
     /// Linearizable exact searches on one follower of three nodes, by 256 callers.
     Linearizable,
     /// Searches by name and date on one node, by 8 callers.
@@ -63,7 +67,7 @@ struct Side {
 impl Side {
     async fn start(build: Binaries, workload: Workload, directory: &Path) -> anyhow::Result<Self> {
         let (kind, nodes, clients) = match workload {
-            Workload::Exact => (Some(Kind::StrangersNumber), 1, 256),
+            Workload::Exact | Workload::Unary | Workload::Http => (Some(Kind::StrangersNumber), 1, 256),
             Workload::Linearizable => (Some(Kind::StrangersNumber), 3, 256),
             Workload::Name => (Some(Kind::StrangersNameAndDate), 1, 8),
             Workload::Write => (None, 3, 256),
@@ -79,7 +83,14 @@ impl Side {
         let leader = target.leader().await?;
         let follower = target.addresses().iter().find(|address| **address != leader).map(String::as_str);
         let work = match kind.map(|kind| kind.queries(records.generator(), STORED)) {
-            Some(queries) => Searches::new(&target, queries, level, CONNECTIONS, follower)?.work(),
+            Some(queries) => {
+                let searches = Searches::new(&target, queries, level, CONNECTIONS, follower)?;
+                match workload {
+                    Workload::Unary => searches.unary(&target, &leader)?.work(),
+                    Workload::Http => searches.over_http(&target, &leader)?,
+                    _ => searches.work(),
+                }
+            }
             None => Write::new(&target, &records, Subjects::Objects, CONNECTIONS)?.work(),
         };
         Ok(Self { target, work, clients, rates: Vec::new(), requests: 0, cpu_us: 0 })

@@ -9,10 +9,8 @@ mod methods;
 
 use std::{
     collections::{BTreeMap, VecDeque, btree_map::Entry},
-    future::poll_fn,
     mem,
     sync::Arc,
-    task::Poll,
     time::Duration,
 };
 
@@ -47,6 +45,7 @@ use crate::{
         RETRY_AFTER_MIN,
     },
     ops::metric,
+    seam::requeue,
 };
 
 #[tonic::async_trait]
@@ -258,17 +257,4 @@ impl CallStream {
     fn start(&mut self, arrived: Deadline, calls: Vec<Accepted>) {
         self.groups.spawn(group::run(Arc::clone(&self.caller), arrived, calls));
     }
-}
-
-/// Moves this task behind the tasks that are runnable now. Unlike `yield_now`, it does not wait for an I/O poll.
-async fn requeue() {
-    let mut is_requeued = false;
-    poll_fn(|context| {
-        if mem::replace(&mut is_requeued, true) {
-            return Poll::Ready(());
-        }
-        context.waker().wake_by_ref();
-        Poll::Pending
-    })
-    .await;
 }
