@@ -76,8 +76,8 @@ pub const FRAMES_MERGED_MAX: usize = 64;
 /// Most pairs of caller and agreement whose viewers are cached.
 pub const VIEWERS_CACHED_MAX: usize = 1024;
 
-/// The writes that all partners together may have in flight.
-pub(crate) const PARTNER_WRITES_MAX: usize = 512;
+/// The writes that one agreement may have in flight. All partners together get twice as many.
+pub(crate) const PARTNER_WRITES_MAX: usize = 256;
 /// A partner's write counts once more for each so many bytes.
 pub(crate) const PARTNER_WRITE_BYTES: usize = 32 * 1024;
 /// A batch search without a query for this long is idle.

@@ -106,6 +106,7 @@ impl Assembly {
             .await?
         };
         let audit = Arc::new(AuditLog::open_with(host.clone(), audit, &health).await?);
+        let writes_waiting_max = raft.proposals.queue_commands;
         let node = RaftNode::start(raft, host.clone(), storage.clone(), connector).await?;
         // First, because it keeps a fork from proposing anything.
         let forks = ForkWatch::start(&node);
@@ -128,7 +129,7 @@ impl Assembly {
             sealer,
             options,
         };
-        let api = Api::with_health(parts, health);
+        let api = Api::with_health(parts, health, writes_waiting_max);
         if awaits_load {
             api.await_load();
         }

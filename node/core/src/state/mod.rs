@@ -78,3 +78,6 @@ pub use rules::{
 pub use sharing::{count_late_copies, read_late_changes};
 pub use view::{Cursor, MemoryView, Overlay, View, ViewError, Write, scan_from, scan_prefix};
 pub use writer::{Caches, entry_hash, full_hash, read_label};
+
+/// The length of the UTC days that counters and quotas use.
+pub const DAY_MS: u64 = 86_400_000;

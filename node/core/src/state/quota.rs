@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::{
-    View, ViewError,
+    DAY_MS, View, ViewError,
     command::{Done, Outcome, Rejection},
     context::Applied,
     family::{self, Family},
@@ -12,7 +12,6 @@ use super::{
 };
 use crate::codec;
 
-const DAY_MS: u64 = 24 * 60 * 60 * 1000;
 const BLOCK_CALLS_MIN: u64 = 4;
 /// A block is this fraction of the calls reserved or left, whichever is less. So an unused block wastes little.
 const BLOCK_DIVISOR: u64 = 32;

@@ -50,6 +50,14 @@ impl Account {
         }
     }
 
+    /// The key of `caller`, whose account this is.
+    pub fn key_of(self, caller: &Caller) -> CallerKey {
+        match self {
+            Self::National(hash) => CallerKey(hash),
+            Self::Partner { .. } => CallerKey::from(caller),
+        }
+    }
+
     pub fn is_partner(self) -> bool {
         matches!(self, Self::Partner { .. })
     }
@@ -66,7 +74,7 @@ impl From<&Caller> for Account {
 #[derive(Default)]
 pub(super) struct Ledger {
     pub national: usize,
-    partners: usize,
+    pub partners: usize,
     callers: HashMap<u64, usize>,
     countries: HashMap<u64, usize>,
     agreements: HashMap<(u64, u64), usize>,

@@ -1,5 +1,5 @@
 //! Connection slots of the client port. They are counted per authenticated caller, so no caller can take them all.
-//! Half of them are reserved for national callers.
+//! A quarter of them is reserved for national callers.
 
 use std::sync::Arc;
 
@@ -45,7 +45,7 @@ impl Places {
         Self { most, taken: Arc::default() }
     }
 
-    /// A place for one more connection of `caller`. While half of them are free, no national caller is kept out.
+    /// A place for one more connection of `caller`. While half of them are free, nobody is kept out.
     ///
     /// # Errors
     /// All places are taken, or all that this caller may have.
@@ -55,10 +55,13 @@ impl Places {
         if taken.total() >= self.most {
             return Err(NoPlace::Port);
         }
-        let has_share = match caller {
-            Account::National(_) => taken.total() < self.most / 2 || taken.held(caller) < callers_most,
-            Account::Partner { .. } => taken.admits_partner(caller, self.most.div_ceil(2)),
-        };
+        let has_share = taken.total() < self.most / 2
+            || match caller {
+                Account::National(_) => taken.held(caller) < callers_most,
+                Account::Partner { .. } => {
+                    taken.admits_partner(caller, self.most - self.most / CALLER_CONNECTIONS_PART)
+                }
+            };
         if !has_share {
             return Err(NoPlace::Caller);
         }
@@ -81,7 +84,7 @@ mod tests {
     #[test]
     fn nobody_is_kept_out_while_half_of_the_places_are_free_and_then_a_caller_has_a_quarter() {
         let places = Places::new(400);
-        let (greedy, other) = (Account::from(&nca()), Account::from(&partner()));
+        let (greedy, other) = (Account::from(&nca()), Account::National(2));
         let mut held: Vec<_> = (0..200).map(|_| places.take(greedy).expect("half of them are free")).collect();
         assert_eq!(places.take(greedy).err(), Some(NoPlace::Caller));
         let others: Vec<_> = (0..100).map(|_| places.take(other).expect("a quarter")).collect();
@@ -96,12 +99,21 @@ mod tests {
     }
 
     #[test]
-    fn all_partners_together_leave_half_of_the_connections() {
+    fn all_partners_together_leave_a_quarter_of_the_connections() {
         let places = Places::new(400);
         let partners =
             Vec::from_iter((0..400).filter_map(|country| places.take(Account::Partner { country, agreement: 0 }).ok()));
         let national = Vec::from_iter((0..400).filter_map(|caller| places.take(Account::National(caller)).ok()));
-        assert_eq!((partners.len(), national.len()), (200, 200));
+        assert_eq!((partners.len(), national.len()), (300, 100));
+    }
+
+    #[test]
+    fn a_partner_alone_gets_half_of_the_connections_and_leaves_some_for_the_next() {
+        let places = Places::new(400);
+        let all_of = |country| {
+            Vec::from_iter(std::iter::from_fn(|| places.take(Account::Partner { country, agreement: 0 }).ok()))
+        };
+        assert_eq!([1, 2, 3].map(all_of).map(|held| held.len()), [200, 50, 25]);
     }
 
     #[test]

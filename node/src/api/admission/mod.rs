@@ -26,7 +26,7 @@ use alert_core::pb;
 pub use account::{Account, CallerKey};
 pub(super) use fair_queue::Turn;
 pub(super) use multiplexed::StreamSlot;
-pub(super) use quota::{DAY_MS, until_midnight};
+pub(super) use quota::until_midnight;
 use share::Share;
 pub(super) use share::Ticket;
 
@@ -142,14 +142,14 @@ pub(super) struct Admission {
 }
 
 impl Admission {
-    pub fn new(limits: AdmissionLimits) -> Self {
+    pub fn new(limits: AdmissionLimits, writes_waiting_max: usize) -> Self {
         let most = |class| match class {
             Class::Linearizable => limits.linearizable_waiting_max,
             Class::Search => limits.searches_waiting_max,
             Class::Batch => limits.batches_open_max,
             Class::Feed => limits.feeds_open_max,
             Class::RequestBytes => limits::REQUEST_BYTES_MAX,
-            Class::PartnerWrite => limits::PARTNER_WRITES_MAX,
+            Class::PartnerWrite => limits::PARTNER_WRITES_MAX.min(writes_waiting_max.div_ceil(4)),
         };
         for class in Class::ALL {
             metrics::gauge!(metric::LIMIT, "limit" => class.name()).set(most(class) as f64);
@@ -216,9 +216,9 @@ impl Admission {
         self.shares[class as usize].under_way()
     }
 
-    /// True if national callers have reached the limit of a class.
-    pub fn is_full(&self, class: Class) -> bool {
-        self.shares[class as usize].is_full()
+    /// True if partners, or else national callers, have together reached the limit of a class.
+    pub fn is_full(&self, class: Class, of_partners: bool) -> bool {
+        self.shares[class as usize].is_full(of_partners)
     }
 
     /// Waits for the turn of one piece of work.

@@ -2,12 +2,11 @@
 
 use std::{collections::HashMap, hash::Hash, time::Duration};
 
+use alert_core::state::DAY_MS;
 use parking_lot::Mutex;
 
 use super::Now;
 use crate::limits::QUOTAS_KEPT_MAX;
-
-pub(in crate::api) const DAY_MS: u64 = 24 * 60 * 60 * 1000;
 
 pub(in crate::api) fn until_midnight(now: Now) -> Duration {
     Duration::from_millis(DAY_MS - now.wall_ms % DAY_MS)

@@ -1,5 +1,6 @@
 //! Counts in-flight requests. Above the limit, only callers below their fair share are admitted, so the caller that
-//! causes the overload is the one rejected. Partners have a separate pool of the same size.
+//! causes the overload is the one rejected. Partners have a separate pool of twice the size,
+//! so one agreement alone gets as much as one national caller.
 
 use std::{sync::Arc, time::Duration};
 
@@ -57,8 +58,9 @@ impl Share {
         self.counts.lock().ledger.national
     }
 
-    pub fn is_full(&self) -> bool {
-        self.national() >= self.most
+    pub fn is_full(&self, of_partners: bool) -> bool {
+        let ledger = &self.counts.lock().ledger;
+        self.most <= if of_partners { ledger.partners } else { ledger.national }
     }
 
     /// One more, until the ticket is dropped.
@@ -74,7 +76,7 @@ impl Share {
         let mut counts = self.counts.lock();
         let ledger = &counts.ledger;
         let has_share = if caller.is_partner() {
-            ledger.admits_partner(caller, self.most)
+            ledger.admits_partner(caller, 2 * self.most)
         } else {
             ledger.national < self.most
                 || ledger.national < 2 * self.most && {

@@ -6,7 +6,7 @@ use std::{collections::BTreeMap, mem};
 use alert_core::{
     pb,
     state::{
-        ClusterQuota,
+        ClusterQuota, DAY_MS,
         command::{Command, Proposal},
     },
 };
@@ -19,7 +19,7 @@ use super::{
 };
 use crate::{
     api::{
-        admission::{DAY_MS, exceeded, until_midnight},
+        admission::{exceeded, until_midnight},
         errors::{ApiError, ApiResult, ErrorCode},
         request::{
             call::Call,

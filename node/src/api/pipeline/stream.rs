@@ -1,10 +1,13 @@
 //! Response streams. Messages are produced on demand, so a slow caller applies backpressure and a disconnect cancels
 //! the work.
 
-use std::pin::Pin;
+use std::{pin::Pin, sync::Arc, task::Waker};
 
 use alert_proto::TraceContext;
 use futures::{Stream, StreamExt, TryStreamExt, stream};
+use parking_lot::Mutex;
+use tokio::sync::Notify;
+use tokio_util::task::AbortOnDropHandle;
 use tonic::{Request, Status};
 use tracing::Instrument;
 
@@ -118,4 +121,34 @@ impl Api {
 /// The error of a stream whose deadline passed.
 pub fn over() -> Status {
     ApiError::plain(ErrorCode::DeadlineExceeded).into()
+}
+
+/// Drops `answers` and ends with the error of `idle`, which starts again after each message.
+///
+/// It needs a task, because a stream is not polled while its caller does not read.
+pub(in crate::api) fn until_idle<T: Send + 'static, F: Future<Output = Status> + Send>(
+    answers: AnswerStream<T>,
+    idle: impl Fn() -> F + Send + 'static,
+) -> AnswerStream<T> {
+    let shared = Arc::new((Mutex::new((answers, Waker::noop().clone())), Notify::new()));
+    let watched = shared.clone();
+    let watchdog = AbortOnDropHandle::new(tokio::spawn(async move {
+        let (state, sent) = &*watched;
+        let error = loop {
+            tokio::select! {
+                biased;
+                () = sent.notified() => {}
+                error = idle() => break error,
+            }
+        };
+        let (answers, reader) = &mut *state.lock();
+        *answers = Box::pin(stream::iter([Err(error)]));
+        reader.wake_by_ref();
+    }));
+    Box::pin(stream::poll_fn(move |context| {
+        let ((state, sent), _watchdog) = (&*shared, &watchdog);
+        let (answers, reader) = &mut *state.lock();
+        reader.clone_from(context.waker());
+        answers.poll_next_unpin(context).map(|answer| answer.inspect(|_| sent.notify_one()))
+    }))
 }

@@ -123,12 +123,12 @@ pub trait Operate: PublicRequest + Sync {
 impl Api {
     /// The services on top of `parts`.
     pub fn new(parts: ApiParts) -> Self {
-        Self::with_health(parts, Health::default())
+        Self::with_health(parts, Health::default(), usize::MAX)
     }
 
-    /// The services of a node with these conditions.
-    pub(crate) fn with_health(parts: ApiParts, health: Health) -> Self {
-        let admission = Admission::new(parts.options.admission);
+    /// The services of a node with these conditions, and with a proposal queue of this size.
+    pub(crate) fn with_health(parts: ApiParts, health: Health, writes_waiting_max: usize) -> Self {
+        let admission = Admission::new(parts.options.admission, writes_waiting_max);
         let inner = Inner {
             connections: Places::new(parts.options.connections_max),
             parts,

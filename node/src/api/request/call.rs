@@ -90,9 +90,10 @@ impl Call {
         deadline: Deadline,
         message: &M,
     ) -> Self {
+        let account = Account::new(&peer.caller, &context.message.agreement_id);
         Self {
             operation,
-            account: Account::new(&peer.caller, &context.message.agreement_id),
+            account,
             context,
             deadline,
             asked: message.encode_to_vec(),
@@ -104,7 +105,7 @@ impl Call {
             trace: Trace::default(),
             gaps: Mutex::default(),
             came: Deadline::now(),
-            caller_key: CallerKey::from(&peer.caller),
+            caller_key: account.key_of(&peer.caller),
             peer,
             audited: AtomicBool::new(false),
             fresh_until: OnceLock::new(),

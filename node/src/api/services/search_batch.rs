@@ -17,7 +17,7 @@ use alert_core::{
     search::{Batch, SearchLimits},
 };
 use futures::{
-    Stream, StreamExt, TryStreamExt,
+    Stream, StreamExt,
     future::{try_join, try_join_all},
     stream,
 };
@@ -34,7 +34,7 @@ use crate::{
         live::{self, Lane},
         pipeline::{
             read::Reading,
-            stream::{AnswerStream, StreamCall, over},
+            stream::{AnswerStream, StreamCall, over, until_idle},
             unary::Api,
             worker::Gone,
         },
@@ -220,8 +220,11 @@ impl Api {
         request: Request<impl Stream<Item = Result<pb::SearchBatchRequest, Status>> + Send + Unpin + 'static>,
     ) -> super::Reply<AnswerStream<pb::SearchBatchResponse>> {
         let is_partner = peer_of(&request)?.caller.role == Role::Partner;
-        let (call, first, messages) =
-            self.unless_idle(is_partner, self.enter_streams(&operations::SEARCH_BATCH, request)).await?;
+        let (call, first, messages) = tokio::select! {
+            biased;
+            entered = self.enter_streams(&operations::SEARCH_BATCH, request) => entered?,
+            idle = self.clone().idle(is_partner) => return Err(idle),
+        };
         let options = (first.read, first.max_candidates);
         let (call, api) = (Arc::new(call), self.clone());
         let refused = CancellationToken::new();
@@ -242,30 +245,18 @@ impl Api {
                 stream::iter(broken).chain(answers).boxed()
             })
             .flatten_unordered(self.options().admission.batch_messages_in_flight());
-        let answers = stream::try_unfold(
-            (self.clone(), refusal_last(answers.boxed(), refused)),
-            move |(api, mut answers)| async move {
-                Ok(api.unless_idle(is_partner, answers.try_next()).await?.map(|answer| (answer, (api, answers))))
-            },
-        );
-        Ok(Response::new(Box::pin(answers)))
+        let api = self.clone();
+        Ok(Response::new(until_idle(refusal_last(answers.boxed(), refused), move || api.clone().idle(is_partner))))
     }
 
-    /// Ends an idle batch. That of a national caller stays open while there are free slots.
-    async fn unless_idle<T>(
-        &self,
-        is_partner: bool,
-        next: impl Future<Output = Result<T, Status>>,
-    ) -> Result<T, Status> {
-        let mut next = std::pin::pin!(next);
+    /// Waits until an idle batch must give up its slot, and returns its error.
+    async fn idle(self, is_partner: bool) -> Status {
         loop {
             // A message has its answer or its error well within this time.
-            if let Ok(result) = tokio::time::timeout(BATCH_IDLE_TIMEOUT, &mut next).await {
-                return result;
-            }
-            if is_partner || self.admission().is_full(Class::Batch) {
+            tokio::time::sleep(BATCH_IDLE_TIMEOUT).await;
+            if self.admission().is_full(Class::Batch, is_partner) {
                 let message = format!("the batch was idle for {BATCH_IDLE_TIMEOUT:?}; open another one");
-                return Err(ApiError::new(ErrorCode::Overloaded, message).into());
+                return ApiError::new(ErrorCode::Overloaded, message).into();
             }
         }
     }

@@ -12,7 +12,7 @@ use super::{fake::FakeClock, world::START_MS, *};
 use crate::{
     api::{
         AdmissionLimits, ApiOptions,
-        admission::{Account, Class},
+        admission::{Account, Admission, Class},
     },
     backend::Deadline,
     limits::BATCH_IDLE_TIMEOUT,
@@ -20,7 +20,7 @@ use crate::{
 
 fn with_batches(batches_open_max: usize) -> World {
     let world = World::with(ApiOptions {
-        admission: AdmissionLimits { batches_open_max, ..Default::default() },
+        admission: AdmissionLimits { batches_open_max, caller_burst_calls: 100_000, ..Default::default() },
         ..Default::default()
     });
     ["fr-1", "fr-2"].into_iter().for_each(|id| world.agree(id));
@@ -47,16 +47,35 @@ async fn the_systems_under_an_agreement_share_one_account_and_their_idle_batches
     for system in 0..20 {
         held.extend(open_batch(&world, Caller { system: system.to_string(), ..partner() }, "fr-1", 1).await);
     }
-    assert_eq!(held.len(), 4);
+    assert_eq!(held.len(), 8);
     held.push(open_batch(&world, partner(), "fr-2", 1).await.unwrap());
     let national = join_all((0..8).map(|_| open_batch(&world, nca(), "", 1))).await;
     assert!(national.iter().all(Result::is_ok));
 
     tokio::time::sleep(3 * BATCH_IDLE_TIMEOUT).await;
-    for mut batch in held {
-        assert!(detail_of(&batch.message().await.unwrap_err()).unwrap().retryable);
-    }
-    assert!((1..8).contains(&world.api.admission().under_way(Class::Batch)), "national batches only make room");
+    let ended = held.iter_mut().filter_map(|batch| batch.message().now_or_never());
+    assert_eq!(Vec::from_iter(ended.map(|it| detail_of(&it.unwrap_err()).unwrap().retryable)), [true; 2]);
+    assert_eq!(world.api.admission().under_way(Class::Batch), 7 + 7, "idle batches only make room");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_batch_whose_caller_stops_reading_gives_up_its_slot() {
+    let world = with_batches(1);
+    let queries = vec![pb::KeyedQuery { key: "a".repeat(1000), query: None }; 100];
+    let messages = stream::repeat(pb::SearchBatchRequest { context: under("fr-1"), queries, ..Default::default() });
+    let unread = world.search(partner()).await.search_batch(messages).await.unwrap().into_inner();
+    assert!(open_batch(&world, partner(), "fr-1", 1).await.is_err());
+    tokio::time::sleep(3 * BATCH_IDLE_TIMEOUT).await;
+    open_batch(&world, partner(), "fr-1", 1).await.unwrap();
+    let last = unread.collect::<Vec<_>>().await.pop().unwrap().unwrap_err();
+    assert!(last.message().contains("idle"), "{last:?}");
+}
+
+#[test]
+fn partners_fill_at_most_half_of_a_small_proposal_queue() {
+    let admission = Admission::new(AdmissionLimits::default(), 64);
+    let enter = |country| admission.enter_write(Account::Partner { country, agreement: 0 }, 0).ok();
+    assert_eq!(Vec::from_iter((0..100).filter_map(enter)).len(), 32);
 }
 
 #[tokio::test]

@@ -9,13 +9,12 @@ use super::{
 use crate::{
     alert::{AlertId, LabelId},
     state::{
-        Overlay, View, ViewError,
+        DAY_MS, Overlay, View, ViewError,
         family::{Family, key},
         scan_prefix,
     },
 };
 
-const DAY_MS: u64 = 86_400_000;
 /// Ids start with their time, and those with this prefix span under five hours. A period that cuts a day reads only the
 /// index entries with the prefixes of that day's counters.
 const ID_PREFIX_BYTES: usize = 3;
