@@ -74,7 +74,7 @@ impl From<&Caller> for Account {
 #[derive(Default)]
 pub(super) struct Ledger {
     pub national: usize,
-    pub partners: usize,
+    partners: usize,
     callers: HashMap<u64, usize>,
     countries: HashMap<u64, usize>,
     agreements: HashMap<(u64, u64), usize>,
@@ -95,6 +95,15 @@ impl Ledger {
             Account::Partner { country, agreement } => self.agreements.get(&(country, agreement)),
         };
         held.copied().unwrap_or(0)
+    }
+
+    /// True if the pool of `account` has reached `limit`, and the account holds at least an equal part of that.
+    pub fn should_yield(&self, account: Account, limit: usize) -> bool {
+        let (total, accounts) = match account {
+            Account::National(_) => (self.national, self.callers.len()),
+            Account::Partner { .. } => (self.partners, self.agreements.len()),
+        };
+        total >= limit && self.held(account) * accounts >= limit
     }
 
     /// A dynamic threshold: a partner gets more only while it holds less than is free in the partners' `pool`.

@@ -216,9 +216,9 @@ impl Admission {
         self.shares[class as usize].under_way()
     }
 
-    /// True if partners, or else national callers, have together reached the limit of a class.
-    pub fn is_full(&self, class: Class, of_partners: bool) -> bool {
-        self.shares[class as usize].is_full(of_partners)
+    /// True if a class is at its limit, and `caller` has at least its fair share of it.
+    pub fn should_yield(&self, class: Class, caller: Account) -> bool {
+        self.shares[class as usize].should_yield(caller)
     }
 
     /// Waits for the turn of one piece of work.

@@ -58,9 +58,8 @@ impl Share {
         self.counts.lock().ledger.national
     }
 
-    pub fn is_full(&self, of_partners: bool) -> bool {
-        let ledger = &self.counts.lock().ledger;
-        self.most <= if of_partners { ledger.partners } else { ledger.national }
+    pub fn should_yield(&self, caller: Account) -> bool {
+        self.counts.lock().ledger.should_yield(caller, self.most)
     }
 
     /// One more, until the ticket is dropped.

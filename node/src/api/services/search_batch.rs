@@ -11,7 +11,6 @@ use std::{
 };
 
 use alert_core::{
-    alert::Role,
     limits::{BATCH_QUERIES_PER_MESSAGE_MAX, QUERY_BYTES_MAX, QUERY_TEXT_BYTES_MAX},
     pb,
     search::{Batch, SearchLimits},
@@ -29,7 +28,7 @@ use tonic::{Request, Response, Status};
 use super::search::{left_out_warning, parsed, source_answers};
 use crate::{
     api::{
-        admission::Class,
+        admission::{Account, Class},
         errors::{ApiError, ApiResult, ErrorCode},
         live::{self, Lane},
         pipeline::{
@@ -38,10 +37,7 @@ use crate::{
             unary::Api,
             worker::Gone,
         },
-        request::{
-            call::{Call, peer_of},
-            operations,
-        },
+        request::{call::Call, operations},
     },
     backend::Deadline,
     limits::{ANSWER_BYTES_MAX, BATCH_IDLE_TIMEOUT, BATCH_SLICE_QUERIES, PAGE_SCAN_TIME_MAX, RETRY_AFTER_MIN},
@@ -219,12 +215,8 @@ impl Api {
         &self,
         request: Request<impl Stream<Item = Result<pb::SearchBatchRequest, Status>> + Send + Unpin + 'static>,
     ) -> super::Reply<AnswerStream<pb::SearchBatchResponse>> {
-        let is_partner = peer_of(&request)?.caller.role == Role::Partner;
-        let (call, first, messages) = tokio::select! {
-            biased;
-            entered = self.enter_streams(&operations::SEARCH_BATCH, request) => entered?,
-            idle = self.clone().idle(is_partner) => return Err(idle),
-        };
+        let (call, first, messages) = self.enter_streams(&operations::SEARCH_BATCH, request).await?;
+        let account = call.call.account();
         let options = (first.read, first.max_candidates);
         let (call, api) = (Arc::new(call), self.clone());
         let refused = CancellationToken::new();
@@ -246,15 +238,15 @@ impl Api {
             })
             .flatten_unordered(self.options().admission.batch_messages_in_flight());
         let api = self.clone();
-        Ok(Response::new(until_idle(refusal_last(answers.boxed(), refused), move || api.clone().idle(is_partner))))
+        Ok(Response::new(until_idle(refusal_last(answers.boxed(), refused), move || api.clone().idle(account))))
     }
 
     /// Waits until an idle batch must give up its slot, and returns its error.
-    async fn idle(self, is_partner: bool) -> Status {
+    async fn idle(self, account: Account) -> Status {
         loop {
             // A message has its answer or its error well within this time.
             tokio::time::sleep(BATCH_IDLE_TIMEOUT).await;
-            if self.admission().is_full(Class::Batch, is_partner) {
+            if self.admission().should_yield(Class::Batch, account) {
                 let message = format!("the batch was idle for {BATCH_IDLE_TIMEOUT:?}; open another one");
                 return ApiError::new(ErrorCode::Overloaded, message).into();
             }

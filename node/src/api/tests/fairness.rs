@@ -44,15 +44,17 @@ async fn open_batch(
 #[tokio::test(start_paused = true)]
 async fn the_systems_under_an_agreement_share_one_account_and_their_idle_batches_expire() {
     let (world, mut held) = (with_batches(8), Vec::new());
+    let mut modest = open_batch(&world, partner(), "fr-2", 1).await.unwrap();
+    tokio::time::sleep(Duration::from_secs(3)).await;
     for system in 0..20 {
         held.extend(open_batch(&world, Caller { system: system.to_string(), ..partner() }, "fr-1", 1).await);
     }
     assert_eq!(held.len(), 8);
-    held.push(open_batch(&world, partner(), "fr-2", 1).await.unwrap());
     let national = join_all((0..8).map(|_| open_batch(&world, nca(), "", 1))).await;
     assert!(national.iter().all(Result::is_ok));
 
     tokio::time::sleep(3 * BATCH_IDLE_TIMEOUT).await;
+    assert!(modest.message().now_or_never().is_none(), "only the hoarder loses batches");
     let ended = held.iter_mut().filter_map(|batch| batch.message().now_or_never());
     assert_eq!(Vec::from_iter(ended.map(|it| detail_of(&it.unwrap_err()).unwrap().retryable)), [true; 2]);
     assert_eq!(world.api.admission().under_way(Class::Batch), 7 + 7, "idle batches only make room");
