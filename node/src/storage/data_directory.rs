@@ -353,6 +353,7 @@ pub fn check_free(files: &dyn FileSystem, path: &Path) -> Result<(), DirectoryEr
 }
 
 /// Deletes the files of a failed restore, so that their space counts as free.
+#[cfg(feature = "rocksdb")]
 pub(crate) fn clear_unfinished(files: &dyn FileSystem, path: &Path) -> Result<(), DirectoryError> {
     check_free(files, path)?;
     if files.exists(&path.join(RESTORING)) { clear_for_restore(files, path).map_err(unreadable(path)) } else { Ok(()) }
