@@ -19,7 +19,7 @@ pub use self::context::CallDefaults;
 pub(crate) use self::{
     context::{fill_context, fill_read, takes_old},
     erased::{AnyAnswer, AnyCall, answer_of},
-    reports::{FailedId, UnsettledReports},
+    reports::UnsettledReports,
     request_ids::RequestIds,
     run::{Budgets, Manner, backoff, find_cluster, run},
     unary::unary,
@@ -158,7 +158,7 @@ macro_rules! calls {
         )*
     };
     (@send report $client:ident $request:ident) => {
-        $client.report_once($request, $crate::call::FailedId::Caller)
+        $client.report_once($request, None)
     };
     (@send $kind:ident $client:ident $request:ident) => {
         $client.call($request)

@@ -6,11 +6,7 @@ use alert_proto::Findings;
 use futures::stream;
 
 use super::Outcome;
-use crate::{
-    AlertClient, BatchAnswer, BatchOptions, Error,
-    call::{FailedId, fill_context},
-    pb, present,
-};
+use crate::{AlertClient, BatchAnswer, BatchOptions, Error, call::fill_context, pb, present};
 
 /// The result of a search in one word. Refer everything but [`Clear`](Self::Clear) to an officer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -181,8 +177,8 @@ impl Candidate<'_> {
         response.record.ok_or_else(|| Error::protocol("the response has no record"))
     }
 
-    /// Reports the outcome to the alert's owner. After an error or a timeout, call it again with the same outcome:
-    /// the hit is stored once.
+    /// Reports the outcome to the alert's owner. After an error or a timeout, call it again with the same outcome
+    /// within 50 minutes: the hit is stored once, unless another outcome was reported in between.
     ///
     /// # Errors
     /// The report was rejected, or no node responded.
@@ -196,7 +192,7 @@ impl Candidate<'_> {
             ..outcome.into_hit(*at)
         };
         let request = pb::ReportHitRequest { context: self.context(), hit: Some(hit.clone()) };
-        let response = client.report_once(request, FailedId::Client).await?;
+        let response = client.report_once(request, Some(&found.answer.key)).await?;
         // The hit is stored even if the caller has just lost the right to read it.
         Ok(response.hit.unwrap_or(hit))
     }
