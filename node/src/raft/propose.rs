@@ -32,7 +32,12 @@ use tokio::{
 };
 use tokio_util::sync::CancellationToken;
 
-use super::{Consensus, leadership::ClusterView, options::ProposalBounds, write_latency::WriteLatency};
+use super::{
+    Consensus,
+    leadership::ClusterView,
+    options::ProposalBounds,
+    write_latency::{self, WriteLatency},
+};
 use crate::{
     backend::{Deadline, Leadership, ProposeError},
     storage::types::{EncodedBatch, TypeConfig},
@@ -52,6 +57,7 @@ const GIVEN_UP: u8 = 2;
 /// One command in the queue.
 struct Waiting {
     encoded: Vec<u8>,
+    allowance: Duration,
     /// Since when it waits.
     since: Instant,
     /// Who moves it out of `QUEUED` decides: the queue (taken) or its caller (given up).
@@ -118,7 +124,8 @@ impl Proposer {
         }
         let (sender, mut receiver) = oneshot::channel();
         let state = Arc::new(AtomicU8::new(QUEUED));
-        self.push(Waiting { encoded, since: Instant::now(), state: state.clone(), answer: sender })?;
+        let allowance = write_latency::allowance(&proposal.command, encoded.len());
+        self.push(Waiting { encoded, allowance, since: Instant::now(), state: state.clone(), answer: sender })?;
         if let Ok(answered) = timeout_at(deadline, &mut receiver).await {
             // The queue ended with the command in an entry that was handed over.
             return answered.unwrap_or(Err(ProposeError::MaybeApplied));
@@ -239,7 +246,7 @@ impl Proposer {
                     if commands.is_empty() {
                         break;
                     }
-                    self.latency.lock().proposed(commands.iter().map(|command| command.encoded.len()).sum());
+                    self.latency.lock().proposed(commands.iter().map(|command| command.allowance).sum());
                     let Some(outcome) = self.hand_over(&raft, commands).await else { return self.stop() };
                     under_way.push(outcome);
                     self.in_flight.send_replace(under_way.len());
@@ -345,7 +352,13 @@ mod tests {
         let mut push = || {
             let (answer, caller) = oneshot::channel();
             callers.push(caller);
-            let waiting = Waiting { encoded: vec![1], since: Instant::now(), state: Arc::default(), answer };
+            let waiting = Waiting {
+                encoded: vec![1],
+                allowance: Duration::ZERO,
+                since: Instant::now(),
+                state: Arc::default(),
+                answer,
+            };
             proposer.push(waiting).unwrap();
         };
         assert_eq!(proposer.due_at(0), None);
