@@ -48,11 +48,17 @@ struct Report {
 pub(crate) struct UnsettledReports(Mutex<VecDeque<Report>>);
 
 impl UnsettledReports {
+    /// After a different report, the earlier one is a correction and no repetition, so it must be stored again.
+    fn forget_others(&self, candidate: CandidateKey, content: u64) {
+        self.0.lock().retain(|it| it.content == content || !it.candidate.may_be(candidate));
+    }
+
     fn begin(&self, candidate: CandidateKey, content: u64, fresh: Session) -> InFlight<'_> {
         let (mut all, now) = (self.0.lock(), Instant::now());
-        // After a different outcome, the earlier one is a correction and no repetition, so it must be stored again.
-        all.retain(|it| now - it.first_sent < KEPT_FOR && (it.content == content || !it.candidate.may_be(candidate)));
-        if let Some(earlier) = all.iter_mut().find(|it| it.candidate == candidate && !it.is_in_flight) {
+        all.retain(|it| now - it.first_sent < KEPT_FOR);
+        if let Some(earlier) =
+            all.iter_mut().find(|it| (it.candidate, it.content) == (candidate, content) && !it.is_in_flight)
+        {
             earlier.is_in_flight = true;
             return InFlight { reports: self, session: earlier.session, is_repetition: true };
         }
@@ -97,13 +103,17 @@ impl AlertClient {
     ) -> Result<pb::HitResponse, Error> {
         super::fill_context(&mut request.context, self.defaults(), self.routing().random());
         let context = request.context.get_or_insert_default();
-        let (None, Some(hit)) = (&context.request_id, &request.hit) else {
+        let Some(hit) = &request.hit else {
             return self.call(request).await;
         };
         let candidate =
             CandidateKey { search_and_alert: hash((&hit.search_id, &hit.alert_id)), query: query_key.map(hash) };
-        let sender = pb::CallContext { search_id: String::new(), ..context.clone() };
+        let sender = pb::CallContext { search_id: String::new(), request_id: None, ..context.clone() };
         let content = hash((sender.encode_to_vec(), hit.encode_to_vec()));
+        self.unsettled_reports().forget_others(candidate, content);
+        if context.request_id.is_some() {
+            return self.call(request).await;
+        }
         let in_flight = self.unsettled_reports().begin(candidate, content, self.routing().random().bytes());
         context.request_id = Some(pb::RequestId { session: in_flight.session.to_vec(), sequence: 1 });
 

@@ -134,7 +134,9 @@ async fn a_report_that_is_never_repeated_hides_no_other_passenger_and_no_correct
         report(1, confirmed()).await.unwrap();
         assert_eq!(hits(&store).await, before + 3);
         if is_raw {
-            gate.report_hit(pb::ReportHitRequest { context: None, hit: Some(mistaken) }).await.unwrap();
+            let request_id = Some(pb::RequestId { session: vec![7; 16], sequence: 1 });
+            let context = Some(pb::CallContext { request_id, ..Default::default() });
+            gate.report_hit(pb::ReportHitRequest { context, hit: Some(mistaken) }).await.unwrap();
         } else {
             report(0, Outcome::not_the_subject()).await.unwrap();
         }
