@@ -45,6 +45,9 @@ impl Duty<RaftNode> for Due {
         node.commit("due state transitions", Command::Due).await?;
         let pause = (2 * began.elapsed().saturating_sub(UNLOADED_COMMAND)).min(PAUSE_MAX);
         let has_backlog = node.inspect("the next due time", next_due_ms).await?.is_some_and(|at_ms| at_ms <= now_ms);
+        if has_backlog {
+            node.proposer().note_backlog();
+        }
         Some(if has_backlog && !self.overtake(node).await? { pause } else { Duration::ZERO })
     }
 }

@@ -32,12 +32,7 @@ use tokio::{
 };
 use tokio_util::sync::CancellationToken;
 
-use super::{
-    Consensus,
-    leadership::ClusterView,
-    options::ProposalBounds,
-    write_latency::{self, WriteLatency},
-};
+use super::{Consensus, leadership::ClusterView, options::ProposalBounds, write_latency::WriteLatency};
 use crate::{
     backend::{Deadline, Leadership, ProposeError},
     storage::types::{EncodedBatch, TypeConfig},
@@ -57,7 +52,6 @@ const GIVEN_UP: u8 = 2;
 /// One command in the queue.
 struct Waiting {
     encoded: Vec<u8>,
-    allowance: Duration,
     /// Since when it waits.
     since: Instant,
     /// Who moves it out of `QUEUED` decides: the queue (taken) or its caller (given up).
@@ -124,8 +118,7 @@ impl Proposer {
         }
         let (sender, mut receiver) = oneshot::channel();
         let state = Arc::new(AtomicU8::new(QUEUED));
-        let allowance = write_latency::allowance(&proposal.command, encoded.len());
-        self.push(Waiting { encoded, allowance, since: Instant::now(), state: state.clone(), answer: sender })?;
+        self.push(Waiting { encoded, since: Instant::now(), state: state.clone(), answer: sender })?;
         if let Ok(answered) = timeout_at(deadline, &mut receiver).await {
             // The queue ended with the command in an entry that was handed over.
             return answered.unwrap_or(Err(ProposeError::MaybeApplied));
@@ -152,6 +145,11 @@ impl Proposer {
     /// The recent time from a proposal to its answer.
     pub(crate) fn latency(&self) -> Duration {
         self.latency.lock().current()
+    }
+
+    /// A backlog of expiries would slow any leader, so it counts less towards [`Self::latency`].
+    pub(crate) fn note_backlog(&self) {
+        self.latency.lock().note_backlog();
     }
 
     fn push(&self, waiting: Waiting) -> Result<(), ProposeError> {
@@ -246,7 +244,7 @@ impl Proposer {
                     if commands.is_empty() {
                         break;
                     }
-                    self.latency.lock().proposed(commands.iter().map(|command| command.allowance).sum());
+                    self.latency.lock().proposed(commands.iter().map(|command| command.encoded.len()).sum());
                     let Some(outcome) = self.hand_over(&raft, commands).await else { return self.stop() };
                     under_way.push(outcome);
                     self.in_flight.send_replace(under_way.len());
@@ -352,13 +350,7 @@ mod tests {
         let mut push = || {
             let (answer, caller) = oneshot::channel();
             callers.push(caller);
-            let waiting = Waiting {
-                encoded: vec![1],
-                allowance: Duration::ZERO,
-                since: Instant::now(),
-                state: Arc::default(),
-                answer,
-            };
+            let waiting = Waiting { encoded: vec![1], since: Instant::now(), state: Arc::default(), answer };
             proposer.push(waiting).unwrap();
         };
         assert_eq!(proposer.due_at(0), None);

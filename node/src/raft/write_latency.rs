@@ -2,46 +2,37 @@
 
 use std::{collections::VecDeque, time::Duration};
 
-use alert_core::state::command::Command;
 use tokio::time::Instant;
 
 /// Each byte in flight excuses this much. A leader that commits 250 kB a second is busy, and any other would be too.
 const ALLOWANCE_PER_BYTE: Duration = Duration::from_micros(4);
-/// These commands are short, but each may rewrite hundreds of alerts on every node.
-const TRANSITIONS_ALLOWANCE: Duration = Duration::from_secs(1);
 /// The last answer counts for this long, so that a light load is measured too.
 const ANSWER_COUNTS_FOR: Duration = Duration::from_secs(2);
-
-/// The time that a command of this encoded size may take on a healthy leader.
-pub(super) fn allowance(command: &Command, bytes: usize) -> Duration {
-    match command.bare() {
-        Command::Due | Command::DueFirst { .. } => TRANSITIONS_ALLOWANCE,
-        _ => ALLOWANCE_PER_BYTE * bytes as u32,
-    }
-}
-
-struct Entry {
-    proposed_at: Instant,
-    allowance: Duration,
-    /// The allowance of the entries that it waits for.
-    ahead: Duration,
-}
+/// In a backlog of expiries, each short command rewrites hundreds of alerts on every node.
+const BACKLOG_ALLOWANCE: Duration = Duration::from_secs(1);
+/// Longer than the time between two commands of a backlog.
+const BACKLOG_COUNTS_FOR: Duration = Duration::from_secs(3);
 
 #[derive(Default)]
 pub(super) struct WriteLatency {
-    /// Entries are answered in order.
-    in_flight: VecDeque<Entry>,
+    /// The start and size of each entry in flight. Entries are answered in order.
+    in_flight: VecDeque<(Instant, u32)>,
     last_answer: Option<(Instant, Duration)>,
+    backlog_seen: Option<Instant>,
 }
 
 impl WriteLatency {
-    pub fn proposed(&mut self, allowance: Duration) {
-        self.in_flight.push_back(Entry { proposed_at: Instant::now(), allowance, ahead: self.allowance() });
+    pub fn proposed(&mut self, bytes: usize) {
+        self.in_flight.push_back((Instant::now(), bytes as u32));
     }
 
     pub fn answered(&mut self) {
         self.last_answer = Some((Instant::now(), self.oldest()));
         self.in_flight.pop_front();
+    }
+
+    pub fn note_backlog(&mut self) {
+        self.backlog_seen = Some(Instant::now());
     }
 
     /// Zero while the node is idle.
@@ -50,14 +41,12 @@ impl WriteLatency {
         self.oldest().max(last.map_or(Duration::ZERO, |(_, latency)| latency))
     }
 
-    fn allowance(&self) -> Duration {
-        self.in_flight.iter().map(|entry| entry.allowance).sum()
-    }
-
     fn oldest(&self) -> Duration {
-        self.in_flight.front().map_or(Duration::ZERO, |entry| {
-            entry.proposed_at.elapsed().saturating_sub(self.allowance().max(entry.ahead + entry.allowance))
-        })
+        let mut allowance = ALLOWANCE_PER_BYTE * self.in_flight.iter().map(|(_, bytes)| bytes).sum();
+        if self.backlog_seen.is_some_and(|at| at.elapsed() < BACKLOG_COUNTS_FOR) {
+            allowance += BACKLOG_ALLOWANCE;
+        }
+        self.in_flight.front().map_or(Duration::ZERO, |(at, _)| at.elapsed().saturating_sub(allowance))
     }
 }
 
@@ -66,18 +55,18 @@ mod tests {
     use super::*;
 
     #[tokio::test(start_paused = true)]
-    async fn expiries_excuse_themselves_and_the_writes_behind_them_but_no_stall() {
+    async fn a_backlog_excuses_a_second_until_it_ends() {
         let mut latency = WriteLatency::default();
-        for (first, took_ms, counted_ms) in
-            [(Command::Due, 800, 0), (Command::Tick, 800, 800), (Command::Due, 3000, 2000)]
+        for (has_backlog, took_ms, counted_ms) in
+            [(false, 800, 800), (true, 800, 0), (true, 2500, 1500), (false, 800, 800)]
         {
-            latency.proposed(allowance(&first, 0));
-            latency.proposed(allowance(&Command::Tick, 0));
-            tokio::time::advance(Duration::from_millis(took_ms)).await;
-            for _ in 0..2 {
-                latency.answered();
-                assert_eq!(latency.current(), Duration::from_millis(counted_ms), "{first:?}");
+            if has_backlog {
+                latency.note_backlog();
             }
+            latency.proposed(0);
+            tokio::time::advance(Duration::from_millis(took_ms)).await;
+            latency.answered();
+            assert_eq!(latency.current(), Duration::from_millis(counted_ms));
         }
     }
 }
