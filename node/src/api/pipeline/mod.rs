@@ -10,6 +10,7 @@ mod gaps;
 pub(super) mod read;
 pub(super) mod redact;
 mod sights;
+mod slow_search;
 pub(super) mod stream;
 mod terms;
 pub(super) mod unary;

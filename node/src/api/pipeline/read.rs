@@ -289,15 +289,18 @@ impl Api {
     ) -> ApiResult<pb::AnswerContext> {
         // Counts and settings say nothing of an alert, and may take their time.
         let shows = call.is_partner() || !disclosed.is_empty();
+        // Boxed, so that the future of a number search stays small.
+        let newer = if shows { self.revalidated(call, reading, &disclosed)?.map(Box::new) } else { None };
+        let valid_in = newer.as_deref().unwrap_or(reading);
         if shows {
-            self.check_leaves(reading)?;
+            self.check_leaves(valid_in)?;
         }
         // What it took so far may tell; how long the audit log takes does not.
         self.keep_step(call).await;
         let receipt = self.audit(call, disclosed, reading.handle.meta.revision, tonic::Code::Ok).await?;
         if shows {
-            self.check_leaves(reading)?;
-            if let Some(proven_at) = reading.handle.proven_at.filter(|_| !reading.may_be_old) {
+            self.check_leaves(valid_in)?;
+            if let Some(proven_at) = valid_in.handle.proven_at.filter(|_| !reading.may_be_old) {
                 call.fresh_until.get_or_init(|| proven_at + SERVED_STALENESS_MAX);
             }
         }

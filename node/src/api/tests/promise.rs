@@ -31,6 +31,7 @@ use super::{
 use crate::{
     api::{Api, ApiOptions},
     raft::tests::world,
+    seam::Lane,
 };
 
 const PROMISE: Duration = Duration::from_secs(1);
@@ -460,4 +461,35 @@ async fn an_answer_that_grew_old_on_its_way_does_not_leave() {
     // The same, had the state been a while old before.
     *world.store.staleness.lock() = Some(Duration::from_millis(200));
     assert_eq!(refusal_code(foreign.get(get(under(AGREEMENT))).await), "BEHIND");
+}
+
+/// Searches whose work takes 1.5 s. Returns whether each shows the alert, or `None` if it failed.
+async fn slow_searches(cluster: &Cluster, begun: &Begun, meanwhile: impl Future) -> [Option<bool>; 2] {
+    let api = cluster.api(FOLLOWER);
+    cluster.world.hold(FOLLOWER, Lane::Read);
+    let (national, foreign, ()) =
+        tokio::join!(ask(&api, NationalSearchesForMany, begun), ask(&api, PartnerSearchesForMany, begun), async {
+            sleep(Duration::from_millis(100)).await;
+            meanwhile.await;
+            sleep(Duration::from_millis(1400)).await;
+            cluster.world.release(FOLLOWER, Lane::Read);
+        });
+    [national, foreign]
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_slow_search_succeeds_only_if_a_fresh_state_confirms_its_candidates() {
+    for ended in [Some(Ended::Alert), Some(Ended::Effect), Some(Ended::Agreement), None] {
+        let (cluster, id, begun) = stage(ApiOptions::default()).await;
+        assert_eq!(slow_searches(&cluster, &begun, cluster.create(3)).await, [Some(true); 2]);
+        let meanwhile = async {
+            match ended {
+                Some(ended) => {
+                    cluster.run(ended.command(id, cluster.world.host(LEADER).clock.wall_ms())).await;
+                }
+                None => [1, 2, LEARNER].into_iter().for_each(|other| cluster.world.pipes.cut(FOLLOWER, other)),
+            }
+        };
+        assert_eq!(slow_searches(&cluster, &begun, meanwhile).await, [None; 2], "{ended:?}");
+    }
 }
