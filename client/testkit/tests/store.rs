@@ -2,6 +2,8 @@
 
 #[path = "store/gate.rs"]
 mod gate;
+#[path = "store/reports.rs"]
+mod reports;
 
 use std::time::Duration;
 

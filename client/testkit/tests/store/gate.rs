@@ -7,10 +7,10 @@ use alert_client::{
     typed::{Event, Feed, Grade, Outcome, Query, Verdict},
 };
 use alert_testkit::{Fault, TestStore, samples};
-use tokio::{runtime::Runtime, time::timeout};
+use tokio::runtime::Runtime;
 
-const NUMBER: &str = "QB5100022";
-const DEADLINE: Duration = Duration::from_secs(2);
+pub const NUMBER: &str = "QB5100022";
+pub const DEADLINE: Duration = Duration::from_secs(2);
 
 async fn next_change(feed: &mut Feed) -> String {
     loop {
@@ -22,7 +22,7 @@ async fn next_change(feed: &mut Feed) -> String {
     }
 }
 
-async fn hits(store: &TestStore) -> usize {
+pub async fn hits(store: &TestStore) -> usize {
     store.bureau().hits(pb::ListHitsRequest::default()).await.unwrap().hits.len()
 }
 
@@ -64,86 +64,6 @@ async fn only_a_complete_search_that_left_nobody_out_is_clear() {
         assert_eq!(candidate.report(outcome).await.unwrap().search_id, results[0].id());
     }
     assert_eq!(hits(&store).await, 3);
-}
-
-#[tokio::test]
-async fn a_dropped_and_repeated_report_is_stored_once() {
-    let store = TestStore::start();
-    store.create(samples::stolen_passport("PT", NUMBER)).await;
-    let clients = [store.searcher(), store.partner(samples::agreement("FR")).await];
-    for round in 0..20 {
-        let result = clients[round % 2].check(Query::document(NUMBER)).await.unwrap();
-        let report = || result.candidates()[0].report(Outcome::confirmed("Dover"));
-        if timeout(Duration::from_micros(300 * round as u64), report()).await.is_err() {
-            report().await.unwrap();
-        }
-    }
-    assert_eq!(hits(&store).await, 20);
-}
-
-#[tokio::test]
-async fn identical_reports_on_several_passengers_are_one_hit_each_however_they_fail() {
-    let store = TestStore::start();
-    store.create(samples::stolen_passport("PT", NUMBER)).await;
-    let gate = store.searcher().with_deadline(DEADLINE);
-    let results = gate.check_all(vec![Query::document(NUMBER); 3]).await.unwrap();
-    let report = |index: usize| results[index].candidates()[0].report(Outcome::not_the_subject());
-    report(0).await.unwrap();
-    let other = gate.check(Query::document(NUMBER)).await.unwrap();
-    let hit = other.candidates()[0].report(Outcome::not_the_subject()).await.unwrap();
-    let raw = pb::ReportHitRequest { context: None, hit: Some(hit) };
-
-    store.inject(Fault::UnknownOutcomeApplied);
-    assert!(report(1).await.unwrap_err().maybe_applied);
-    let request_id = gate.report_hit(raw.clone()).await.unwrap_err().request_id.clone();
-    tokio::select! {
-        result = gate.report_hit(raw.clone()) => panic!("{result:?}"),
-        () = async { while hits(&store).await < 5 {} } => {}
-    }
-    store.heal();
-
-    tokio::try_join!(report(2), report(1), gate.report_hit(raw.clone())).unwrap();
-    assert_eq!(hits(&store).await, 6);
-    gate.report_hit(raw.clone()).await.unwrap();
-    let context = Some(pb::CallContext { request_id, ..Default::default() });
-    gate.report_hit(pb::ReportHitRequest { context, ..raw }).await.unwrap();
-    assert_eq!(hits(&store).await, 7);
-}
-
-#[tokio::test]
-async fn a_report_that_is_never_repeated_hides_no_other_passenger_and_no_correction() {
-    let store = TestStore::start();
-    store.create(samples::stolen_passport("PT", NUMBER)).await;
-    let gate = store.searcher();
-    for (is_in_flight, is_raw) in [(false, false), (true, false), (false, true)] {
-        let before = hits(&store).await;
-        let results = gate.check_all(vec![Query::document(NUMBER); 2]).await.unwrap();
-        let report = |index: usize, outcome| results[index].candidates()[0].report(outcome);
-        let confirmed = || Outcome::confirmed("Dover");
-        let mistaken = report(1, Outcome::not_the_subject()).await.unwrap();
-
-        store.inject(Fault::UnknownOutcomeApplied);
-        let mut first = Box::pin(report(0, confirmed()));
-        tokio::select! {
-            result = &mut first => panic!("{result:?}"),
-            () = async { while hits(&store).await < before + 2 {} } => {}
-        }
-        let first = is_in_flight.then_some(first);
-        store.heal();
-
-        report(1, confirmed()).await.unwrap();
-        assert_eq!(hits(&store).await, before + 3);
-        if is_raw {
-            let request_id = Some(pb::RequestId { session: vec![7; 16], sequence: 1 });
-            let context = Some(pb::CallContext { request_id, ..Default::default() });
-            gate.report_hit(pb::ReportHitRequest { context, hit: Some(mistaken) }).await.unwrap();
-        } else {
-            report(0, Outcome::not_the_subject()).await.unwrap();
-        }
-        drop(first);
-        report(0, confirmed()).await.unwrap();
-        assert_eq!(hits(&store).await, before + 5);
-    }
 }
 
 #[tokio::test]
