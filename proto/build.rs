@@ -24,6 +24,8 @@ fn main() -> Result<(), Box<dyn Error>> {
         "rules",
         "sources",
         "exchange",
+        "following",
+        "decisions",
         "audit",
         "subject_access",
         "statistics",

@@ -155,6 +155,8 @@ pub enum Command {
     Certify(command::certify::Certify),
     /// Withdraw a foreign alert's effect in this country.
     Withdraw(command::certify::Withdraw),
+    /// List the foreign alerts whose certificates or restrictions need a review.
+    Decisions(command::decisions::Decisions),
     /// End alerts, leaving a tombstone without personal data.
     Cancel(command::change::Cancel),
     /// Remove alerts and their history permanently.

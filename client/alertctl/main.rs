@@ -106,6 +106,7 @@ async fn run(cli: Cli) -> Result<Exit, Failure> {
             Some(Exit::Partial)
         }
 
+        Command::Decisions(command::decisions::Decisions { verb: None }) => Some(Exit::Partial),
         Command::Get(_) | Command::History(_) | Command::Hit(_) => Some(Exit::Ok),
         _ => None,
     };
@@ -151,6 +152,7 @@ async fn dispatch(app: App, command: Command) -> Result<Exit, Failure> {
         Command::Lift(arguments) => command::change::lift(&app, arguments).await,
         Command::Certify(arguments) => command::certify::certify(&app, arguments).await,
         Command::Withdraw(arguments) => command::certify::withdraw(&app, arguments).await,
+        Command::Decisions(arguments) => command::decisions::run(&app, arguments).await,
         Command::Cancel(arguments) => command::change::cancel(&app, arguments).await,
         Command::Erase(arguments) => command::change::erase(&app, arguments).await,
         Command::Status(arguments) => command::status::run(&app, arguments).await,

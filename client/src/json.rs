@@ -42,6 +42,7 @@ json_messages!(
     AgreementResponse,
     CopiesResponse,
     ClusterQuotaResponse,
+    DecisionReviews,
     ExchangeResponse,
     ExchangeRules,
     HitDeliveries,

@@ -213,6 +213,14 @@ tests:
         exp_samples: [{labels: "{}", value: 1}]
   - interval: 1m
     input_series:
+      - {series: 'alertstore_decisions_to_review{job="alertstore"}', values: 0+0x120 1+0x120}
+    alert_rule_test: [{alertname: AlertStoreDecisionsToReview, eval_time: 2h}]
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="AlertStoreDecisionsToReview",alertstate="firing"})
+        eval_time: 4h
+        exp_samples: [{labels: "{}", value: 1}]
+  - interval: 1m
+    input_series:
       - {series: 'alertstore_copies_late{job="alertstore"}', values: 0+0x120 1+0x120}
     alert_rule_test: [{alertname: AlertStoreSharingLate, eval_time: 2h}]
     promql_expr_test:

@@ -176,6 +176,12 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "Searches report {{ $value }} followed sources as incomplete. Run alertctl exchange."
+      - alert: AlertStoreDecisionsToReview
+        expr: min(alertstore_decisions_to_review{job="alertstore"}) > 0
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $value }} foreign alerts have a lapsed certificate or a restriction to review. Ask the gateway bureau to run alertctl decisions."
       - alert: AlertStoreSharingLate
         # The minimum, because a node that lags has not seen the latest acknowledgements.
         expr: min by (agreement) (alertstore_copies_late{job="alertstore"}) > 0

@@ -10,6 +10,7 @@ pub mod certify;
 pub mod change;
 pub mod cluster;
 pub mod copies;
+pub mod decisions;
 pub mod diag;
 pub mod exchange;
 pub mod export;

@@ -21,4 +21,8 @@ calls! {
     write confirm_copy_purge(ConfirmCopyPurgeRequest) -> CopiesResponse;
     /// Lists the copies under an agreement.
     read copies(ListCopiesRequest) -> CopiesResponse;
+    /// Returns a page of the foreign alerts whose certificates or restrictions need a review.
+    read decision_reviews(ListDecisionReviewsRequest) -> DecisionReviews;
+    /// Closes such a review, and leaves the alert as it is.
+    write close_decision_review(CloseDecisionReviewRequest) -> WriteResponse;
 }

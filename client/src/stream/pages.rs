@@ -122,6 +122,7 @@ paged! {
     due_for_review(DueForReviewRequest) -> ListResponse, per_node: false, items: records;
     history(HistoryRequest) -> HistoryResponse, per_node: false, items: entries;
     hits(ListHitsRequest) -> ListHitsResponse, per_node: false, items: hits;
+    decision_reviews(ListDecisionReviewsRequest) -> DecisionReviews, per_node: false, items: reviews;
     who_saw(WhoSawRequest) -> AuditRecords, per_node: true;
     subject_access(SubjectAccessRequest) -> SubjectAccessResponse, per_node: false;
     find_audit(FindAuditRequest) -> AuditRecords, per_node: true;

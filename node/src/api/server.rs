@@ -5,8 +5,9 @@ use std::io;
 use alert_core::pb::{
     agreement_service_server::AgreementServiceServer, alert_service_server::AlertServiceServer,
     audit_query_service_server::AuditQueryServiceServer, audit_service_server::AuditServiceServer,
-    cluster_service_server::ClusterServiceServer, exchange_service_server::ExchangeServiceServer,
-    feed_service_server::FeedServiceServer, hit_service_server::HitServiceServer,
+    cluster_service_server::ClusterServiceServer, decision_service_server::DecisionServiceServer,
+    exchange_service_server::ExchangeServiceServer, feed_service_server::FeedServiceServer,
+    follow_service_server::FollowServiceServer, hit_service_server::HitServiceServer,
     maintenance_service_server::MaintenanceServiceServer, multiplex_service_server::MultiplexServiceServer,
     quota_service_server::QuotaServiceServer, recovery_service_server::RecoveryServiceServer,
     rule_service_server::RuleServiceServer, search_service_server::SearchServiceServer,
@@ -49,7 +50,7 @@ fn services(api: &Api) -> Routes {
     services! { api:
         AlertServiceServer SearchServiceServer FeedServiceServer HitServiceServer AgreementServiceServer
         RuleServiceServer AuditServiceServer StatisticsServiceServer TopologyServiceServer ClusterServiceServer
-        SourceGapServiceServer QuotaServiceServer
+        SourceGapServiceServer QuotaServiceServer FollowServiceServer DecisionServiceServer
         SourceServiceServer MaintenanceServiceServer UpgradeServiceServer RecoveryServiceServer ExchangeServiceServer
         AuditQueryServiceServer SubjectAccessServiceServer TrustServiceServer ShutdownServiceServer
     }

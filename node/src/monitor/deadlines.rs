@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use alert_core::state::{
-    ViewError, count_late_copies, count_overdue_hits, exchange, purge_order, read_agreements, read_rules,
+    ViewError, count_late_copies, count_overdue_hits, exchange, purge_order, read_agreements, read_rules, scan_reviews,
 };
 use metrics::gauge;
 use tokio::time::Instant;
@@ -31,6 +31,12 @@ fn measure(handle: &ReadHandle, now_ms: u64) -> Result<(), ViewError> {
     gauge!(metric::HITS_OVERDUE).set(count_overdue_hits(view, &rules, now_ms)? as f64);
     gauge!(metric::HITS_UNDELIVERED).set(exchange::count_undelivered_hits(view)? as f64);
     gauge!(metric::FOLLOWED_INCOMPLETE).set(exchange::shortfalls(view, &rules, now_ms)?.len() as f64);
+    let mut reviews = 0;
+    scan_reviews(view, None, |_, _| {
+        reviews += 1;
+        Ok::<_, ViewError>(true)
+    })?;
+    gauge!(metric::DECISIONS_TO_REVIEW).set(reviews);
     for agreement in read_agreements(view)? {
         let labels = [("agreement", agreement.id.clone())];
         gauge!(metric::COPIES_LATE, &labels).set(count_late_copies(view, &rules, &agreement, now_ms)? as f64);

@@ -31,6 +31,7 @@ mod run;
 pub mod score;
 mod session;
 mod sharing;
+pub(crate) mod subject_keys;
 mod version;
 
 pub use alert_base::readings;

@@ -53,13 +53,13 @@ pub fn sharing_an_identifier(
     Ok(sharing.into_iter().collect())
 }
 
-fn is_about_an_object(alert: &pb::Alert) -> bool {
+pub(super) fn is_about_an_object(alert: &pb::Alert) -> bool {
     alert.core.as_ref().is_some_and(|core| core.subject_kind == pb::SubjectKind::Object as i32)
 }
 
 /// The numbers of the alert's own subject: a car attached to a person's alert is not that alert's subject, nor is the victim whose
 /// identity the person misuses.
-fn of_subject(alert: &pb::Alert, normaliser: Normaliser) -> Vec<Identifier> {
+pub(super) fn of_subject(alert: &pb::Alert, normaliser: Normaliser) -> Vec<Identifier> {
     if is_about_an_object(alert) {
         return identifier::of_sections(None, alert.objects.as_ref(), normaliser);
     }
@@ -70,7 +70,7 @@ fn of_subject(alert: &pb::Alert, normaliser: Normaliser) -> Vec<Identifier> {
 
 /// A plate goes from car to car, a registration and a payment account from hand to hand. Without a digit, or of one character alone, it is
 /// what forms write for a number that is not known.
-fn is_strong(identifier: &Identifier) -> bool {
+pub(super) fn is_strong(identifier: &Identifier) -> bool {
     let weak = matches!(
         identifier.kind,
         NumberKind::Plate | NumberKind::Registration | NumberKind::PaymentMeans | NumberKind::Other

@@ -65,6 +65,14 @@ impl Loaded {
         self.stored.header.version
     }
 
+    /// The last version with content, unless the history is purged.
+    pub fn last_content(&self, view: &dyn View, id: AlertId) -> Result<Option<pb::Alert>, ViewError> {
+        if !self.is_ended() {
+            return Ok(Some(self.alert.clone()));
+        }
+        Ok(read_version(view, id, self.version() - 1)?.map(|last| last.to_alert()).transpose()?)
+    }
+
     /// A tombstone is all that is left.
     pub fn is_ended(&self) -> bool {
         matches!(self.state(), pb::AlertState::Expired | pb::AlertState::Deleted)
@@ -194,6 +202,7 @@ pub(super) fn erase(writer: &mut Writer<'_>, rules: &RuleSet, id: AlertId, loade
 
 /// Removes every superseded version of an alert.
 pub(super) fn purge_history(writer: &mut Writer<'_>, rules: &RuleSet, id: AlertId) -> Result<(), ViewError> {
+    super::decisions::forget(writer, id)?;
     let mut keys = Vec::new();
     super::scan_prefix(writer.view(), Family::History, id.as_bytes(), |key, _| {
         keys.push((Family::History, key.to_vec(), None));

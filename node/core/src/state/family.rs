@@ -279,6 +279,21 @@ pub const MIRRORED: &[u8] = b"mirrored alerts/";
 /// In `Sources`, with a source and the partner's id: what outlasts the records of a followed alert.
 pub const LINEAGE: &[u8] = b"lineage of alerts/";
 
+/// In `Rules`, with a source: the terms that its owner has stated.
+pub(super) const OWNER_TERMS: &[u8] = b"owner terms/";
+
+/// In `Sources`, with a source, a subject key and an alert id: the subject of a blocked alert.
+pub(super) const BLOCKED_SUBJECTS: &[u8] = b"blocked subjects/";
+
+/// In `Sources`, with an alert id: its keys under [`BLOCKED_SUBJECTS`].
+pub(super) const BLOCKED_ALERTS: &[u8] = b"blocked alerts/";
+
+/// In `Sources`, with an alert id: its open review.
+pub(super) const REVIEWS: &[u8] = b"reviews of decisions/";
+
+/// In `Rules`: the alert at which the migration of decisions continues; absent = done.
+pub(super) const UNBOUND_DECISIONS: &[u8] = b"unbound decisions";
+
 /// [`Family::Hits`]: prefix of the hits whose exchange with a source is not finished. The source and the hit id follow.
 pub const OPEN_DELIVERIES: &[u8] = b"p";
 
@@ -292,8 +307,10 @@ pub fn of_source(prefix: &[u8], source: &str) -> Vec<u8> {
 
 /// [`Family::Hits`]: the delivery of a hit to the alert's owner.
 pub fn delivery(hit: AlertId) -> Vec<u8> {
-    key(&[b"d", hit.as_bytes()])
+    key(&[DELIVERIES, hit.as_bytes()])
 }
+
+pub(super) const DELIVERIES: &[u8] = b"d";
 
 /// [`Family::Rules`]: an agreement's [`ClusterQuota`](super::ClusterQuota).
 pub(super) fn cluster_quota(agreement: &str) -> Vec<u8> {

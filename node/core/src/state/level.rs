@@ -9,6 +9,7 @@ use super::{
     View, ViewError,
     command::{Command, Outcome},
     context::Applied,
+    exchange::ExchangeCommand,
     family::{Family, sys},
     writer::Writer,
 };
@@ -35,6 +36,8 @@ pub(super) const SWEEP_BY_LABEL_LEVEL: u32 = 4;
 pub(super) const DUE_FIRST_LEVEL: u32 = 4;
 /// The feature version that introduced quotas for the whole cluster.
 pub const CLUSTER_QUOTA_LEVEL: u32 = 4;
+/// The feature version from which a followed alert is its owner's record, and decisions are bound to a subject.
+pub const OWNERS_RECORD_LEVEL: u32 = 4;
 
 impl Command {
     /// The feature version that introduced it.
@@ -49,7 +52,10 @@ impl Command {
             Self::PutRules { rules, .. } if lists_live_sources(rules) => LIVE_SOURCES_LEVEL,
             Self::PutSource { .. } | Self::ForgetSource { .. } => SOURCE_RECORDS_LEVEL,
             Self::ReportLoss { .. } | Self::RevokeCertificate { .. } | Self::AcceptLoss { .. } => 3,
-            Self::Exchange(_) => EXCHANGE_LEVEL,
+            Self::Exchange(command) => match **command {
+                ExchangeCommand::NoteTerms { .. } | ExchangeCommand::CloseReview { .. } => OWNERS_RECORD_LEVEL,
+                _ => EXCHANGE_LEVEL,
+            },
             Self::TrimOutbox { .. } => OUTBOX_LEVEL,
             Self::PutSourceGap { .. } => SOURCE_GAPS_LEVEL,
             Self::DueFirst { .. } => DUE_FIRST_LEVEL,
@@ -77,6 +83,9 @@ pub(super) fn enable(writer: &mut Writer<'_>, level: u32) -> Applied {
     }
     if before < EXCHANGE_LEVEL && level >= EXCHANGE_LEVEL {
         super::purposes::begin_relabelling(writer)?;
+    }
+    if before < OWNERS_RECORD_LEVEL && level >= OWNERS_RECORD_LEVEL {
+        super::decisions::migration::begin(writer)?;
     }
     writer.set(Family::Sys, sys::COMMAND_LEVEL.to_vec(), Some(codec::encode(&level)))?;
     Ok(writer.done_without_id(Outcome::Changed))

@@ -13,6 +13,7 @@ pub mod catalogue;
 pub mod command;
 mod commands;
 mod context;
+mod decisions;
 mod due;
 mod erasures;
 pub mod exchange;
@@ -53,6 +54,7 @@ pub use commands::{
     sources::read_source_records,
     upsert::read_source,
 };
+pub use decisions::{Review, scan_reviews};
 pub use due::{next_due_ms, urgent_items};
 pub use erasures::{Erasure, erase_again, read_erasures, read_erasures_after, scan_erased_labels};
 pub use feed::{
@@ -61,8 +63,8 @@ pub use feed::{
 pub use hash_check::{Divergence, HashMark, read_divergence, read_hash_mark};
 pub use indexing::{IndexBuild, IndexWork, index_families, index_work, normaliser_in_force};
 pub use level::{
-    AGREEMENT_DUTIES_LEVEL, CLUSTER_QUOTA_LEVEL, COMMAND_LEVEL, EXCHANGE_LEVEL, OUTBOX_LEVEL, SOURCE_GAPS_LEVEL,
-    SOURCE_RECORDS_LEVEL, read_command_level,
+    AGREEMENT_DUTIES_LEVEL, CLUSTER_QUOTA_LEVEL, COMMAND_LEVEL, EXCHANGE_LEVEL, OUTBOX_LEVEL, OWNERS_RECORD_LEVEL,
+    SOURCE_GAPS_LEVEL, SOURCE_RECORDS_LEVEL, read_command_level,
 };
 pub use loss::{Loss, has_changed_after, read_loss};
 pub use meta::Meta;

@@ -7,7 +7,10 @@ use alert_core::{
     limits::PAGE_RECORDS_MAX,
     pb,
     state::{
-        exchange::{Delivery, ExchangeCommand, HitSync, read_delivery, read_hit_cursor, read_open_deliveries},
+        exchange::{
+            Delivery, ExchangeCommand, HitSync, read_delivered_hits, read_delivery, read_hit_cursor,
+            read_open_deliveries,
+        },
         read_hit,
     },
 };
@@ -103,7 +106,12 @@ impl Deliverer {
     async fn note_changes(&mut self, here: &Here, stored: Option<Vec<u8>>) -> Step {
         self.courier.check_agreement(here)?;
         let (cursor, mut stored_at) = self.cursor.clone().unwrap_or((stored.unwrap_or_default(), Deadline::now()));
-        let changes = self.courier.call(pb::ListHitChangesRequest { cursor, ..Default::default() }).await?;
+        let changes =
+            self.courier.call(pb::ListHitChangesRequest { cursor: cursor.clone(), ..Default::default() }).await?;
+        // A live source may have erased a finished hit without telling us.
+        if changes.is_reset && here.rules.followed(&self.courier.source.name).is_some() {
+            self.recheck_all(here, cursor).await?;
+        }
         if changes.is_reset || !changes.hit_ids.is_empty() || stored_at.elapsed() >= CURSOR_INTERVAL {
             // A hit that was delivered before the source's upgrade has another id there, so all are fetched.
             let is_ours = |id: &AlertId| read_delivery(&*here.view, *id).is_ok_and(|delivery| delivery.is_some());
@@ -115,6 +123,17 @@ impl Deliverer {
             stored_at = Deadline::now();
         }
         self.cursor = Some((changes.cursor, stored_at));
+        Ok(())
+    }
+
+    /// A restore at the source may have lost any hit. The old `cursor` stays, so that a new leader starts again.
+    async fn recheck_all(&self, here: &Here, cursor: Vec<u8>) -> Step {
+        let source = self.courier.source.name.clone();
+        let all = self.courier.work(here, move |here| read_delivered_hits(&*here.view, &source)).await?;
+        for hits in all.chunks(PAGE_RECORDS_MAX) {
+            let (source, cursor, hits) = (self.courier.source.name.clone(), cursor.clone(), hits.to_vec());
+            self.courier.propose(ExchangeCommand::NoteHitChanges { source, cursor, hits, has_others: false }).await?;
+        }
         Ok(())
     }
 

@@ -1,9 +1,9 @@
 //! Keeps a followed source equal to what the partner shares: export, cancel what the export lacked, then watch.
 
-use std::time::Duration;
+use std::{sync::Arc, time::Duration};
 
 use alert_core::{
-    alert::{AlertId, Passage, ReceivedSource, ReceivedState, party, time::field_ms},
+    alert::{AlertId, Passage, ReceivedState, time::field_ms},
     mutants::NamedMutant,
     pb::{
         feed_event::Change,
@@ -11,11 +11,13 @@ use alert_core::{
         {self},
     },
     state::{
+        OWNERS_RECORD_LEVEL,
         exchange::{
             ExchangeCommand, Following, Incoming, Phase, Progress, Right, outdated_mirrors, read_following,
-            read_mirrored_id, read_mirrored_records,
+            read_mirrored_id, read_mirrored_records, read_owner_terms,
         },
-        read_agreement,
+        family::Family,
+        read_command_level,
     },
 };
 use tokio::{sync::watch, time::sleep};
@@ -23,6 +25,7 @@ use tokio::{sync::watch, time::sleep};
 use super::{
     courier::{Courier, Here, Problem, Step, TIMEOUT},
     feed, incoming,
+    terms::{OTHER_LINEAGE, Terms},
 };
 use crate::{
     api::{
@@ -74,15 +77,13 @@ pub async fn run(courier: Courier) -> Round {
     None
 }
 
-/// The version of the partner's code lists, which say what is covert.
-fn code_lists(answer: &Option<pb::AnswerContext>) -> u64 {
-    answer.as_ref().and_then(|answer| answer.rules).map_or(0, |rules| rules.code_lists)
-}
-
-/// Changes with any rule, ours or the partner's, that may have rejected an alert.
-fn rules_version(here: &Here, terms: &pb::Terms) -> u64 {
-    let ours = here.rules.versions();
-    (ours.code_lists + ours.minimum_fields + ours.retention).wrapping_add(code_lists(&terms.answer))
+/// The record that gets the next content of a partner's alert, unless that is a new one.
+fn record_of(here: &Here, source: &str, remote: AlertId) -> Step<Option<AlertId>> {
+    if read_command_level(&*here.view)? < OWNERS_RECORD_LEVEL {
+        return Ok(read_mirrored_id(&*here.view, source, remote)?);
+    }
+    let Some(id) = read_mirrored_records(&*here.view, source, remote)?.pop() else { return Ok(None) };
+    Ok(here.view.get(Family::Alerts, id.as_bytes())?.map(|_| id))
 }
 
 impl Follower<'_> {
@@ -93,7 +94,14 @@ impl Follower<'_> {
             {
                 tracing::warn!(source = self.courier.source.name, %problem, "failed to follow a partner's feed");
                 // If this fails too, the source still goes stale by its age.
-                let _ = self.update(|progress| progress.problem = problem.to_string()).await;
+                let _ = self
+                    .update(|progress| {
+                        progress.problem = problem.to_string();
+                        if progress.problem == OTHER_LINEAGE {
+                            progress.as_of_ms = 0;
+                        }
+                    })
+                    .await;
             }
             sleep(self.pause).await;
             self.pause = (self.pause * 2).min(PAUSE_MAX);
@@ -117,19 +125,25 @@ impl Follower<'_> {
             _ if matches!(self.courier.passage(&here), Passage::Ended(_)) => return Ok(()),
             _ => {}
         }
-        let terms = self.terms(&here, received).await?;
+        let terms = Arc::new(Terms::ask(self.courier, &here, received).await?);
         let right = match self.state.progress.right {
-            _ if terms.is_purge_ordered => Right::Ended,
-            Right::Granted if terms.is_in_force => Right::Granted,
+            _ if terms.told.is_purge_ordered => Right::Ended,
+            Right::Granted if terms.told.is_in_force => Right::Granted,
             _ => Right::Suspended,
         };
         if right != self.state.progress.right {
             return self.update(|progress| progress.right = right).await;
         }
-        if terms.is_purge_ordered || !terms.is_in_force {
+        if terms.lacks_purpose && !terms.told.is_purge_ordered {
+            return Err(Problem::Here(
+                "the partner's agreement lacks the source's purpose in our exchange rules".into(),
+            ));
+        }
+        if terms.told.is_purge_ordered || !terms.told.is_in_force {
             return Ok(());
         }
         self.courier.check_agreement(&here)?;
+        self.note(&here, &terms).await?;
         match self.copy(&here, &terms).await {
             Err(Problem::Source(Failure::Refused("TOKEN_INVALID" | "TOKEN_EPOCH" | "TOKEN_FROM_FUTURE"))) => {
                 self.update(Progress::export_again).await
@@ -142,17 +156,20 @@ impl Follower<'_> {
         }
     }
 
-    /// Only the store of the agreement's partner may fill or purge the source.
-    async fn terms(&self, here: &Here, received: &ReceivedSource) -> Step<pb::Terms> {
-        let terms = self.courier.call(pb::GetTermsRequest::default()).await?;
-        let agreement = read_agreement(&*here.view, &received.agreement)?.unwrap_or_default();
-        let code = |party: &Option<pb::Party>| party.as_ref().and_then(|it| party::normalise(&it.code)).unwrap_or("?");
-        match (code(&terms.home), code(&agreement.partner)) {
-            (home, partner) if home == partner => Ok(terms),
-            (home, partner) => {
-                Err(Problem::Here(format!("it is a store of {home}, but {} is with {partner}", agreement.id)))
-            }
-        }
+    /// Stores the owner's terms if they are new.
+    async fn note(&mut self, here: &Here, terms: &Terms) -> Step {
+        let stored = read_owner_terms(&*here.view, &self.state.name)?;
+        let Some(terms) = terms.owner.clone().filter(|it| Some(it) != stored.as_ref()) else { return Ok(()) };
+        let (source, sequence) = (self.state.name.clone(), self.state.sequence);
+        self.courier.propose(ExchangeCommand::NoteTerms { source, sequence, terms }).await?;
+        self.reload().await
+    }
+
+    /// Reads the state after one command. If anything else has changed it meanwhile, the next command must fail.
+    async fn reload(&mut self) -> Step {
+        let stored = read_following(&*self.courier.here().await?.view, &self.state.name)?.unwrap_or_default();
+        self.state = Following { sequence: self.state.sequence + 1, ..stored };
+        Ok(())
     }
 
     fn copy_id(&self) -> String {
@@ -168,9 +185,10 @@ impl Follower<'_> {
         self.update(|progress| progress.owes_proof = false).await
     }
 
-    async fn copy(&mut self, here: &Here, terms: &pb::Terms) -> Step {
+    async fn copy(&mut self, here: &Here, terms: &Arc<Terms>) -> Step {
         if self.state.progress.phase == Phase::Export {
-            self.export(here, terms).await?;
+            // The agreement may have changed just before the export, so the terms are read again before the copy counts.
+            return self.export(here, terms).await;
         }
         if self.state.progress.phase == Phase::Prune {
             self.prune().await?;
@@ -179,17 +197,17 @@ impl Follower<'_> {
         if self.state.progress.phase == Phase::Watch { self.watch(terms).await } else { Ok(()) }
     }
 
-    async fn export(&mut self, here: &Here, terms: &pb::Terms) -> Step {
+    async fn export(&mut self, here: &Here, terms: &Arc<Terms>) -> Step {
         let mut token = self.state.progress.position.clone();
         if token.is_empty() {
             let request = pb::RegisterCopyRequest { copy_id: self.copy_id(), ..Default::default() };
             token = self.courier.call(request).await?.export_token;
-            self.state.progress.rules_version = rules_version(here, terms);
+            self.state.progress.rules_version = terms.rules_version(here);
         }
         let mut pages = feed::export(self.courier, here, token, self.silence_max).await?;
         while self.state.progress.phase == Phase::Export {
             let page = pages.next().await?;
-            if code_lists(&page.answer) > code_lists(&terms.answer) {
+            if !terms.cover(&page.answer, &self.courier.here().await?)? {
                 break;
             }
             let (phase, position) = match (page.resume_token.is_empty(), page.feed_cursor.is_empty()) {
@@ -216,7 +234,7 @@ impl Follower<'_> {
         Ok(())
     }
 
-    async fn watch(&mut self, terms: &pb::Terms) -> Step {
+    async fn watch(&mut self, terms: &Arc<Terms>) -> Step {
         let (courier, cursor) = (self.courier, self.state.progress.position.clone());
         let mut messages = feed::watch(courier, &courier.here().await?, cursor, self.silence_max).await?;
         if messages.has_gaps && self.state.progress.as_of_ms > 0 {
@@ -224,10 +242,10 @@ impl Follower<'_> {
         }
         loop {
             let (message, here) = (messages.next().await?, courier.here().await?);
-            if code_lists(&message.answer) > code_lists(&terms.answer) || !messages.is_current(courier, &here) {
+            if !terms.cover(&message.answer, &here)? || !messages.is_current(courier, &here) {
                 return Ok(());
             }
-            if self.state.rejected > 0 && self.state.progress.rules_version != rules_version(&here, terms) {
+            if self.state.rejected > 0 && self.state.progress.rules_version != terms.rules_version(&here) {
                 return self.update(Progress::export_again).await;
             }
             match message.item.ok_or(Failure::Malformed)? {
@@ -289,7 +307,7 @@ impl Follower<'_> {
     async fn receive(
         &mut self,
         records: Vec<(String, Option<pb::AlertRecord>)>,
-        terms: &pb::Terms,
+        terms: &Arc<Terms>,
         progress: Progress,
     ) -> Step {
         let (here, api) = (self.courier.here().await?, self.courier.api.clone());
@@ -343,10 +361,10 @@ impl Follower<'_> {
         let (courier, source) = (self.courier, self.state.name.clone());
         let (here, mut named) = (courier.here().await?, Vec::new());
         for (remote, change) in &changes {
-            let new = if let Incoming::Alert { new_id, .. } = change { Some(*new_id) } else { None };
             let ids = match change {
                 Incoming::Erased => read_mirrored_records(&*here.view, &source, *remote)?,
-                _ => Vec::from_iter(read_mirrored_id(&*here.view, &source, *remote)?.or(new)),
+                Incoming::Alert { new_id, .. } => vec![record_of(&here, &source, *remote)?.unwrap_or(*new_id)],
+                _ => Vec::from_iter(read_mirrored_id(&*here.view, &source, *remote)?),
             };
             named.extend(ids.into_iter().map(|id| changed(id, 0)));
         }
@@ -358,9 +376,6 @@ impl Follower<'_> {
         if let Some(cursor) = cursor {
             self.stored_cursor.send_replace(cursor);
         }
-        let stored = read_following(&*courier.here().await?.view, &self.state.name)?.unwrap_or_default();
-        // If anything else has changed the state meanwhile, the next command must fail.
-        self.state = Following { sequence: sequence + 1, ..stored };
-        Ok(())
+        self.reload().await
     }
 }

@@ -35,6 +35,10 @@ impl Exchange<'_> {
         let new = theirs.conversation.iter().filter(|it| !is_ours(it) && !self.hit.conversation.contains(it));
         sync.messages = new.map(Message::encode_to_vec).collect();
         let ours = Delivery::own_messages(self.hit, home);
+        // The owner's store may have been restored to before some of them.
+        if self.here.rules.followed(&delivery.source).is_some() {
+            delivery.sent = delivery.sent.min(theirs.conversation.iter().filter(is_ours).count());
+        }
         while let Some(next) = ours.get(delivery.sent) {
             let written = ours[..=delivery.sent].iter().filter(|it| it.text == next.text).count();
             if theirs.conversation.iter().filter(is_ours).filter(|it| it.text == next.text).count() < written {
@@ -71,7 +75,9 @@ impl Exchange<'_> {
                     return Ok(pb::Hit { id, ..Default::default() });
                 }
                 // The owner's store was restored from a backup without it.
-                Err(Problem::Source(Failure::NotFound)) if id == self.hit.id => {}
+                Err(Problem::Source(Failure::NotFound)) if id == self.hit.id => {
+                    (delivery.delivered, delivery.sent) = (None, 0)
+                }
                 response => return Ok(untrusted::hit(response?, source)?),
             }
         }

@@ -12,6 +12,7 @@ mod feed;
 mod follow;
 mod hit;
 mod incoming;
+mod terms;
 
 use std::time::Duration;
 

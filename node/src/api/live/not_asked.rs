@@ -35,6 +35,17 @@ pub fn by_query(reading: &Reading, query: &pb::Query) -> Option<pb::Fault> {
     if query.legs.is_empty() { None } else { of_legs(reading.rules.own_source(), query, &query.legs, Vec::new()) }
 }
 
+fn closed_to_purpose(source: &str) -> pb::Fault {
+    warning(format!("{source} was not asked: it is not open to this purpose"))
+}
+
+/// The warnings for followed sources that the call's purpose excludes. Partners get none of their alerts, and a
+/// gateway bureau all.
+pub fn by_purpose(reading: &Reading) -> impl Iterator<Item = pb::Fault> {
+    let purpose = reading.viewer.purpose().filter(|_| reading.agreement.is_none() && !reading.viewer.keeps_foreign());
+    purpose.into_iter().flat_map(|purpose| reading.rules.followed_closed_to(purpose)).map(closed_to_purpose)
+}
+
 /// One warning for each source that the caller may know of, and that did not get the whole query.
 pub fn sources(call: &Call, reading: &Reading, query: &pb::Query, named: &[String]) -> Vec<pb::Fault> {
     let unnamed = |source: &str| {
@@ -47,7 +58,7 @@ pub fn sources(call: &Call, reading: &Reading, query: &pb::Query, named: &[Strin
             return Some(warning(format!("{} was not asked: our agreement with it has ended", source.name)));
         }
         if !admits_purpose(call, reading, source) {
-            return Some(warning(format!("{} was not asked: it is not open to this purpose", source.name)));
+            return Some(closed_to_purpose(&source.name));
         }
         let legs = source.legs.iter().copied().filter(|leg| query.legs.is_empty() || query.legs.contains(leg));
         let legs = Vec::from_iter(legs);

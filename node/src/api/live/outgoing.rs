@@ -2,8 +2,8 @@
 
 use alert_core::pb::{
     self, alert_service_client::AlertServiceClient, exchange_service_client::ExchangeServiceClient,
-    feed_service_client::FeedServiceClient, hit_service_client::HitServiceClient,
-    search_service_client::SearchServiceClient,
+    feed_service_client::FeedServiceClient, follow_service_client::FollowServiceClient,
+    hit_service_client::HitServiceClient, search_service_client::SearchServiceClient,
 };
 use tonic::{Request, Response, Status, transport::Channel};
 
@@ -57,6 +57,7 @@ macro_rules! outgoing {
 outgoing! {
     AcknowledgeRequest -> AcknowledgeResponse = "live-acknowledge-feed", FeedServiceClient::acknowledge, |_, _| ();
     GetTermsRequest -> Terms = "live-get-terms", ExchangeServiceClient::get_terms, |_, _| ();
+    GetFollowTermsRequest -> FollowTerms = "live-get-terms", FollowServiceClient::get_terms, |_, _| ();
     ListErasuresRequest -> ErasedAlerts = "live-list-erasures", ExchangeServiceClient::list_erasures, |_, _| ();
     ListHitChangesRequest -> HitChanges = "live-list-hit-changes", ExchangeServiceClient::list_hit_changes, |_, _| ();
     RegisterCopyRequest -> CopiesResponse = "live-register-copy", ExchangeServiceClient::register_copy, |_, _| ();

@@ -138,6 +138,10 @@ fn alert_of(command: &Command) -> Option<AlertId> {
         | Command::Erase { id, .. }
         | Command::WithdrawConsent { id, .. }
         | Command::TransferOwner { id, .. } => Some(*id),
+        Command::Exchange(command) => match **command {
+            alert_core::state::exchange::ExchangeCommand::CloseReview { id, .. } => Some(id),
+            _ => None,
+        },
         _ => None,
     }
 }

@@ -73,7 +73,7 @@ impl Api {
             ConfirmPurgeRequest PutExchangeRulesRequest RegisterCopyRequest ConfirmCopyPurgeRequest
             PutAgreementRequest SuspendAgreementRequest ResumeAgreementRequest EndAgreementRequest PutRulesRequest
             PutAttachmentRequest RetireAuditRequest PutSourceRequest PutSourceGapRequest
-            RevokeCertificateRequest PutClusterQuotaRequest ReserveQuota
+            RevokeCertificateRequest PutClusterQuotaRequest CloseDecisionReviewRequest ReserveQuota
         }
     }
 }

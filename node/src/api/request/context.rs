@@ -253,6 +253,9 @@ public_requests! {
     GetExchangeRequest;
     PutExchangeRulesRequest;
     GetTermsRequest;
+    GetFollowTermsRequest;
+    ListDecisionReviewsRequest;
+    CloseDecisionReviewRequest;
     ListErasuresRequest;
     ListHitChangesRequest;
     ListRecentHitsRequest;

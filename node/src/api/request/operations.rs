@@ -104,6 +104,8 @@ operations! {
     LIST = "AlertService"/"List", "list", LINEARIZABLE, READERS;
     HISTORY = "AlertService"/"History", "history", LINEARIZABLE, DOMESTIC;
     DUE_FOR_REVIEW = "AlertService"/"DueForReview", "due-for-review", LINEARIZABLE, BUREAU;
+    LIST_DECISION_REVIEWS = "DecisionService"/"ListReviews", "list-decision-reviews", LINEARIZABLE, BUREAU;
+    CLOSE_DECISION_REVIEW = "DecisionService"/"CloseReview", "close-decision-review", Kind::Write, BUREAU;
     IMPORT = "AlertService"/"Import", "import", Kind::KeyedWrite, BUREAU;
     EXPORT = "AlertService"/"Export", "export", LINEARIZABLE, READERS;
     PUT_ATTACHMENT = "AlertService"/"PutAttachment", "put-attachment", Kind::Write, BUREAU;
@@ -138,6 +140,7 @@ operations! {
     PUT_EXCHANGE_RULES = "ExchangeService"/"PutRules", "put-exchange-rules", Kind::Write, POLICY;
     SCOPED_SEARCH = "ExchangeService"/"Search", "search", BOUNDED, PARTNER;
     GET_TERMS = "ExchangeService"/"GetTerms", "get-terms", LINEARIZABLE, PARTNER;
+    GET_FOLLOW_TERMS = "FollowService"/"GetTerms", "get-terms", LINEARIZABLE, PARTNER;
     LIST_ERASURES = "ExchangeService"/"ListErasures", "list-erasures", BOUNDED, PARTNER;
     LIST_HIT_CHANGES = "ExchangeService"/"ListHitChanges", "list-hit-changes", BOUNDED, READERS;
     LIST_RECENT_HITS = "ExchangeService"/"ListRecentHits", "list-recent-hits", LINEARIZABLE, READERS;
@@ -249,7 +252,7 @@ impl Operation {
 
     /// True for the calls that a partner may make while its agreement is not in force. They disclose no alert.
     pub fn outlives_agreement(&self) -> bool {
-        self.is_one_of(&[&GET_PURGE_ORDER, &CONFIRM_PURGE, &GET_TERMS, &CONFIRM_COPY_PURGE])
+        self.is_one_of(&[&GET_PURGE_ORDER, &CONFIRM_PURGE, &GET_TERMS, &GET_FOLLOW_TERMS, &CONFIRM_COPY_PURGE])
     }
 
     /// True when the call carries a request id.
@@ -349,6 +352,7 @@ mod tests {
                 "get-purge-order",
                 "confirm-purge",
                 "search",
+                "get-terms",
                 "get-terms",
                 "list-erasures",
                 "list-hit-changes",

@@ -1,7 +1,10 @@
 //! Hits: the reported outcome of a candidate. A hit is visible to the bureau that owns the alert and to the reporter.
 
 use alert_core::{
-    alert::{AlertId, Label, Sight, StoredAlert, canonicalise, party, validate::validate_hit},
+    alert::{
+        AlertId, Label, Sight, StoredAlert, canonicalise, party,
+        validate::{validate_hit, validate_relayed_hit},
+    },
     pb::{
         hit_service_server::HitService,
         {self},
@@ -205,12 +208,14 @@ impl Operate for pb::ReportHitRequest {
         let reading = api.reading_at(call, Level::Linearizable).await?;
         canonicalise(&mut hit, &reading.rules);
         let seen = api.check_seen(&reading, alert, hit.version_seen);
+        let is_relayed = call.is_partner() && call.context.message.relayed;
         let valid = seen.and_then(|()| {
-            let faults = validate_hit(&hit, &reading.rules, reading.now_ms);
+            let validate = if is_relayed { validate_relayed_hit } else { validate_hit };
+            let faults = validate(&hit, &reading.rules, reading.now_ms);
             ApiError::unless_valid(ErrorCode::RequestInvalid, "hit", faults)
         });
         let caller = call.caller();
-        let relayed_id = hit.id.parse().ok().filter(|_| call.is_partner() && call.context.message.relayed);
+        let relayed_id = hit.id.parse().ok().filter(|_| is_relayed);
         let receipt = api.receipt_from(call, "hit.receipt", &hit.receipt)?.0;
         let hit = pb::Hit {
             id: String::new(),

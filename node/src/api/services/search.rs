@@ -141,6 +141,7 @@ pub(crate) fn parsed(reading: &Reading, query: Option<&pb::Query>) -> ApiResult<
         .map_err(|faults| ApiError::faulty(ErrorCode::QueryInvalid, faults))?;
     parsed.read_codes(&reading.rules);
     parsed.warnings.extend(live::not_asked::by_query(reading, query));
+    parsed.warnings.extend(live::not_asked::by_purpose(reading));
     Ok(parsed)
 }
 

@@ -74,6 +74,7 @@ pub struct FakeStore {
     clock: Arc<FakeClock>,
     node: NodeAbout,
     pub cluster: Mutex<ClusterAbout>,
+    pub lineage: Mutex<Vec<u64>>,
     pub leadership: watch::Sender<Leadership>,
     pub applied: watch::Sender<Applied>,
     pub ready: watch::Sender<bool>,
@@ -118,6 +119,7 @@ impl FakeStore {
             next_proposals: Mutex::new(VecDeque::new()),
             overtaken_by: Mutex::new(None),
             lose_answers: Mutex::new(0),
+            lineage: Mutex::default(),
             hangs: Mutex::new(false),
             peer: Mutex::new(None),
             levels: Mutex::new(Vec::new()),
@@ -154,6 +156,12 @@ impl FakeStore {
                 (prost::Message::decode(&it.record[..]).unwrap(), it.changed.into_iter().map(|(id, _)| id).collect())
             })
             .collect()
+    }
+
+    /// Goes back to an earlier state, in a new epoch.
+    pub fn restore(&self, view: MemoryView) {
+        *self.replicated.state.lock() = (view, Caches::default());
+        self.cluster.lock().epoch += 1;
     }
 
     pub fn view(&self) -> MemoryView {
@@ -232,7 +240,16 @@ impl Store for FakeStore {
     }
 
     fn topology(&self) -> pb::Topology {
-        pb::Topology { cluster_id: self.cluster.lock().cluster_id.clone(), answered_by: 1, ..Default::default() }
+        pb::Topology {
+            cluster_id: self.cluster.lock().cluster_id.clone(),
+            answered_by: 1,
+            lineage: self.lineage.lock().clone(),
+            ..Default::default()
+        }
+    }
+
+    fn lineage(&self) -> u64 {
+        self.lineage.lock().first().copied().unwrap_or(0)
     }
 
     fn node(&self) -> NodeAbout {

@@ -43,6 +43,7 @@ pub(super) fn from_documents(documents: impl IntoIterator<Item = pb::Rules>) -> 
         exchange: pb::ExchangeRules::default(),
         connections: Vec::new(),
         followed_names: Vec::new(),
+        followed_purposes: Vec::new(),
         own_source: super::home::own_source_of(UNITED_KINGDOM),
         versions: RuleSetVersions {
             code_lists: parts.code_lists.0,

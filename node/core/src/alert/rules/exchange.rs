@@ -1,6 +1,6 @@
 //! The exchange rules: followed sources, the deadlines of hits, and the right to a bulk copy.
 
-use std::time::Duration;
+use std::{collections::BTreeSet, time::Duration};
 
 use super::RuleSet;
 use crate::{
@@ -12,6 +12,9 @@ use crate::{
 /// The default time for the answer to an urgent hit.
 pub const URGENT_HIT_ANSWER_MS: u64 = 15 * 60 * 1000;
 const MAX_AGE_DEFAULT_MS: u64 = 30_000;
+
+/// Followed sources, each with the purposes that its owner allows.
+pub(super) type Purposes = Vec<(String, BTreeSet<String>)>;
 
 fn ms(duration: Option<prost_types::Duration>) -> Option<u64> {
     Duration::try_from(duration?).ok()?.as_millis().try_into().ok()
@@ -28,6 +31,18 @@ impl RuleSet {
     pub fn with_exchange(self, exchange: pb::ExchangeRules, followed_names: Vec<String>) -> Self {
         let connections = self.live_sources().iter().cloned().chain(exchange.followed.iter().map(connection_of));
         Self { connections: connections.collect(), exchange, followed_names, ..self }
+    }
+
+    pub(crate) fn with_followed_purposes(self, followed_purposes: Purposes) -> Self {
+        Self { followed_purposes, ..self }
+    }
+
+    /// The followed sources whose owners do not allow this purpose.
+    pub fn followed_closed_to(&self, purpose: &str) -> impl Iterator<Item = &str> {
+        self.followed_purposes
+            .iter()
+            .filter(move |(_, allowed)| !allowed.contains(purpose))
+            .map(|(name, _)| name.as_str())
     }
 
     /// The exchange rules.

@@ -50,6 +50,7 @@ pub struct RuleSet {
     /// [`RuleSet::connections`].
     connections: Vec<pb::LiveSource>,
     followed_names: Vec<String>,
+    followed_purposes: exchange::Purposes,
     versions: RuleSetVersions,
     lists: ByName<CodeList>,
     sight_hash: [u8; 32],

@@ -34,6 +34,9 @@ pub(super) struct Checker<'a> {
     pub now_ms: u64,
     /// The record's source may fall short: what it lacks is a warning.
     pub is_lenient: bool,
+    /// For a message from a partner's store: the lists in which it may have values that we lack. It may have any
+    /// withdrawn value.
+    pub foreign_lists: Vec<&'static str>,
     path: String,
     faults: Vec<pb::Fault>,
     /// How many errors have asked for suggestions.
@@ -50,6 +53,7 @@ impl<'a> Checker<'a> {
             rules,
             now_ms,
             is_lenient: false,
+            foreign_lists: Vec::new(),
             path: String::new(),
             faults: Vec::new(),
             suggested: 0,
@@ -211,6 +215,8 @@ impl<'a> Checker<'a> {
         }
         match self.rules.code(list, &code.value) {
             CodeStatus::Known(_) => {}
+            CodeStatus::Withdrawn(_) if !self.foreign_lists.is_empty() => {}
+            _ if self.foreign_lists.contains(&list) => {}
             CodeStatus::Withdrawn(_) => {
                 let key = (list.to_owned(), code.value.clone());
                 let message = format!("this value of list \"{list}\" is withdrawn: new alerts cannot use it");

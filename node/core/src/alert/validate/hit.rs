@@ -20,8 +20,19 @@ use crate::{
 
 /// All faults of a hit as it is reported. Who reports it, when, and when the answer is due are the store's to say.
 pub fn validate_hit(hit: &pb::Hit, rules: &RuleSet, now_ms: u64) -> Vec<pb::Fault> {
+    faults(hit, Checker::new(rules, now_ms))
+}
+
+/// The same for a hit that a partner's store has accepted under its own code lists.
+pub fn validate_relayed_hit(hit: &pb::Hit, rules: &RuleSet, now_ms: u64) -> Vec<pb::Fault> {
     let mut check = Checker::new(rules, now_ms);
-    let walk = &mut check;
+    check.foreign_lists =
+        [super::DESCRIPTIVE_LISTS, super::COMPARED_LISTS, &[lists::ACTION, lists::HIT_OUTCOME]].concat();
+    faults(hit, check)
+}
+
+fn faults(hit: &pb::Hit, mut check: Checker<'_>) -> Vec<pb::Fault> {
+    let (rules, walk) = (check.rules, &mut check);
     let bytes = hit.encoded_len();
     if bytes > HIT_REPORT_BYTES_MAX {
         walk.fault(fault::TOO_LARGE, &format!("{bytes} bytes; at most {HIT_REPORT_BYTES_MAX} are allowed"));

@@ -35,7 +35,7 @@ pub use alert_base::{
 use checker::Checker;
 pub use checker::bad_character;
 pub use exchange::validate_exchange_rules;
-pub use hit::validate_hit;
+pub use hit::{validate_hit, validate_relayed_hit};
 pub use live_sources::{is_live_source_name, split_remote_id};
 pub use minimum::{minimum_field_paths, quality_flags};
 use parts::{mrz, number, place, place_fields};
@@ -62,6 +62,34 @@ pub fn validate_update(old: &pb::Alert, new: &pb::Alert, rules: &RuleSet, now_ms
     let mut check = Checker::new(rules, now_ms);
     check.kept_codes = before.withdrawn_codes;
     walk(&mut check, new);
+    check.finish()
+}
+
+/// Closed lists whose values only describe, so a followed alert may have one that we lack.
+pub const DESCRIPTIVE_LISTS: &[&str] = &[
+    "assertion",
+    "colour",
+    "decision-kind",
+    "firearm-kind",
+    "information-assessment",
+    "missing-person-case",
+    "object-status",
+    "payment-means",
+    "physical-mark",
+    "source-evaluation",
+    "subject-role",
+    "urgency",
+    "vehicle-type",
+    "warning-marker",
+];
+/// The same for lists whose values are only compared with those of a request.
+const COMPARED_LISTS: &[&str] = &["document-type", "number-kind", "purpose"];
+
+/// As [`validate`], but accepts withdrawn codes, and unknown ones that no rule depends on.
+pub fn validate_followed(alert: &pb::Alert, rules: &RuleSet, now_ms: u64) -> Vec<pb::Fault> {
+    let mut check = Checker::new(rules, now_ms);
+    check.foreign_lists = [DESCRIPTIVE_LISTS, COMPARED_LISTS].concat();
+    walk(&mut check, alert);
     check.finish()
 }
 

@@ -22,7 +22,7 @@ fn by_expiry(label: LabelId) -> Vec<u8> {
     key(&[b"e", &label.to_be_bytes()])
 }
 
-/// All that the catalogue has of an alert.
+/// What the lists by label have of an alert.
 #[derive(PartialEq, Eq)]
 pub(super) struct Listed {
     pub label: LabelId,
@@ -61,6 +61,7 @@ pub(in crate::state) fn note_alert(
     before: Option<&Loaded>,
     after: Option<&Loaded>,
 ) -> Result<(), ViewError> {
+    super::aliases::note(state, id, before, after);
     let (before, after) = (before.map(Listed::of), after.map(Listed::of));
     if before != after {
         before.iter().try_for_each(|it| it.write(state, id, false))?;

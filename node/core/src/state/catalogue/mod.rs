@@ -10,14 +10,17 @@
 //! | `d`, day, event, label, first bytes of the id | number of alerts created or ended |
 //! | `e`, label, time of expiry, alert id | |
 //! | `h`, party, authority, hit id | |
+//! | `r`, hash of the owner's reference or id, alert id | |
 //! | `t`, time, event, hit id | |
 
 mod alerts;
+mod aliases;
 mod counts;
 mod hits;
 mod merge;
 
 pub use alerts::{Selection, scan_alerts, scan_expiries};
+pub use aliases::read_aliased;
 pub use counts::{AlertEvent, count_alerts, count_events};
 pub use hits::{HitEvent, scan_hit_events};
 pub(super) use {

@@ -17,6 +17,8 @@ use crate::{
         alerts::{self, Draft, Loaded},
         command::{Outcome, Rejection},
         context::{Applied, Context, check_length, invalid, undecodable},
+        decisions,
+        exchange::record,
     },
 };
 
@@ -46,7 +48,7 @@ impl Context<'_, '_> {
     }
 
     /// Stores a version with one section changed by the store on the owner's behalf.
-    fn change_section(
+    pub fn change_section(
         &mut self,
         id: AlertId,
         loaded: Loaded,
@@ -144,6 +146,7 @@ impl Context<'_, '_> {
         assessment: String,
     ) -> Applied {
         let (loaded, _) = self.load_for(id, expected_version, Step::Extend)?;
+        record::check_change(self, Some(&loaded.alert), None)?;
         let mut lifecycle = loaded.alert.lifecycle.clone().unwrap_or_default();
         let parent_ends_ms = self.parent_ends_ms(id, &loaded.alert)?;
         let extension =
@@ -172,7 +175,9 @@ impl Context<'_, '_> {
         lifecycle.restrictions.push(restriction);
         let what = "restrictions of one alert";
         check_length(&lifecycle.restrictions, limits::RESTRICTIONS_MAX, limits::LIFE_BYTES_MAX, what)?;
-        self.change_and_settle(id, loaded, Some(lifecycle), "restrict")
+        let done = self.change_and_settle(id, loaded, Some(lifecycle), "restrict")?;
+        decisions::note_restrictions(self, id)?;
+        Ok(done)
     }
 
     pub fn lift(&mut self, id: AlertId, expected_version: u64, number: u32, by: String) -> Applied {
@@ -191,7 +196,9 @@ impl Context<'_, '_> {
             return Ok(self.done(id, loaded.version() + 1, pb::AlertState::Expired as i32, Outcome::Changed));
         }
         (restriction.lifted_at, restriction.lifted_by) = (Some(lifted_at), by);
-        self.change_and_settle(id, loaded, Some(lifecycle), "lift-restriction")
+        let done = self.change_and_settle(id, loaded, Some(lifecycle), "lift-restriction")?;
+        decisions::note_restrictions(self, id)?;
+        Ok(done)
     }
 
     /// Removes what a victim agreed to have kept, from this version and from those before it: an erasure of its own.

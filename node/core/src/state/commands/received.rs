@@ -18,7 +18,7 @@ use crate::{
         catalogue::{self, Selection},
         command::Rejection,
         context::{Applied, Context, invalid},
-        exchange::{Right, following, lineage, mirror},
+        exchange::{Right, following, lineage, mirror, record},
         family::{
             Family, {self},
         },
@@ -179,6 +179,7 @@ impl Context<'_, '_> {
     /// Checks new content, which replaces `before` if there is one. No write takes an alert away from its agreement.
     pub fn check_received(&self, before: Option<&pb::Alert>, after: &pb::Alert) -> Applied<()> {
         self.check_source_open(after)?;
+        record::check_change(self, before, Some(after))?;
         before.map_or(Ok(()), |before| mirror::check_change(self, before, Some(after)))?;
         let agreement = |alert| self.governing(alert).map(|source| &source.agreement);
         if let Some(id) = before.and_then(agreement).filter(|id| Some(*id) != agreement(after)) {
@@ -272,12 +273,9 @@ fn find<'a>(view: &dyn View, ended: &[&'a ReceivedSource], home: &str) -> Result
 fn erase(step: &mut Context<'_, '_>, id: AlertId, agreement: &str) -> Applied<()> {
     let Some(loaded) = alerts::load(step.writer, id)? else { return Ok(()) };
     // A tombstone has no reference, but the version before it has.
-    let last = match loaded.is_ended() {
-        true => alerts::read_version(step.writer.view(), id, loaded.version() - 1)?.map(|last| last.to_alert()),
-        false => Some(Ok(loaded.alert)),
-    };
+    let last = loaded.last_content(step.writer.view(), id)?;
     step.erase(id, &format!("end of agreement {agreement}"), "")?;
-    let Some(alert) = last.transpose()? else { return Ok(()) };
+    let Some(alert) = last else { return Ok(()) };
     lineage::keep_restrictions(step, id, &alert)?;
     step.forget_source(id, &alert)
 }

@@ -22,7 +22,7 @@ use crate::{
         command::Outcome,
         context::{Applied, Context},
         erasures::{Erasure, note_labels},
-        exchange::mirror,
+        exchange::{mirror, record},
         family::{Due, Family, Hanging, sys},
         level::{DUE_FIRST_LEVEL, read_command_level},
     },
@@ -31,6 +31,7 @@ use crate::{
 impl Context<'_, '_> {
     pub fn cancel(&mut self, id: AlertId, expected_version: u64, reason: &str, by: &str) -> Applied {
         let (loaded, _) = self.load_for(id, expected_version, Step::Cancel)?;
+        record::check_change(self, Some(&loaded.alert), None)?;
         mirror::check_change(self, &loaded.alert, None)?;
         let version = self.end(id, loaded, pb::AlertState::Deleted, reason, by, "cancel")?;
         Ok(self.done(id, version, pb::AlertState::Deleted as i32, Outcome::Changed))

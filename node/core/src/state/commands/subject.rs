@@ -10,7 +10,7 @@ use crate::{
     search::{
         Normaliser, {self},
     },
-    state::{Overlay, View, ViewError, family::Family, purposes::as_enforced},
+    state::{Overlay, View, ViewError, exchange::is_followed, family::Family, purposes::as_enforced},
 };
 
 /// How `alert` stands beside the other active alerts on its subject, and which these are: those of which the one of lower rank
@@ -26,7 +26,7 @@ pub(crate) fn standing_of(
 ) -> Result<(Standing, Vec<AlertId>), ViewError> {
     let mut sharing = search::sharing_an_identifier(view, normaliser, alert)?;
     sharing.retain(|other| *other != id);
-    if sharing.is_empty() {
+    if sharing.is_empty() || is_followed(view, rules, alert)? {
         return Ok((Standing::Fits { outranks: Vec::new() }, Vec::new()));
     }
     let label_of = |alert: &pb::Alert| as_enforced(view, Label::of(alert, pb::AlertState::Active, rules, now_ms));
@@ -45,7 +45,7 @@ pub(crate) fn standing_of(
         }
         let alert = stored.to_alert()?;
         let label = label_of(&alert)?;
-        if counts(&label) {
+        if counts(&label) && !is_followed(view, rules, &alert)? {
             others.push(other);
             categories.push(label.category);
         }

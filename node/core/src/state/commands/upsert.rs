@@ -23,6 +23,8 @@ use crate::{
         },
         command::{Outcome, Rejection},
         context::{Applied, Context, check_length, invalid, owner_of, undecodable},
+        decisions::Consequences,
+        exchange::is_followed,
         family::{
             Family, Hanging, {self},
         },
@@ -87,7 +89,7 @@ impl Context<'_, '_> {
             return Err(Rejection::OlderSource { current: entry.source_version }.into());
         }
         let content = keep_withdrawals(&loaded.alert, &mut alert, content, true)?;
-        self.replace(id, loaded, next, content, alert, "update")
+        self.replace(id, (&loaded, &loaded.alert), next, content, alert, "update")
     }
 
     pub fn import(&mut self, id: AlertId, content: Vec<u8>, line_hash: u64) -> Applied {
@@ -139,17 +141,13 @@ impl Context<'_, '_> {
         if !entry.live {
             self.check_rules()?;
             self.check_free(id)?;
-            let content = match held {
-                Some(ended) => self.keep_of_ended(entry.id, &ended, &mut alert, content)?,
-                None => content,
-            };
-            return self.insert(id, content, alert, false, Some(entry), 0);
+            return self.insert_after(held.map(|it| (entry.id, it)), id, content, alert, Some(entry));
         }
         let loaded = held.ok_or(Rejection::NotFound)?;
         let next = transition(loaded.state(), Step::Update)?;
         self.check_rules()?;
         let content = self.keep_additions(&loaded.alert, &mut alert, with_id(&content, entry.id)?)?;
-        self.replace(entry.id, loaded, next, content, alert, IMPORTED)
+        self.replace(entry.id, (&loaded, &loaded.alert), next, content, alert, IMPORTED)
     }
 
     /// Stores the content of a followed alert in the record `held`, or in a new one with the id `id` and the
@@ -158,43 +156,60 @@ impl Context<'_, '_> {
         &mut self,
         id: AlertId,
         held: Option<AlertId>,
-        mut content: Vec<u8>,
+        content: Vec<u8>,
         kept: Vec<pb::Restriction>,
     ) -> Applied {
         let mut alert = pb::Alert::decode(content.as_slice()).map_err(undecodable)?;
         let entry = self.source_entry(&alert)?;
+        let mut ended = None;
         if let Some(held) = held.or(entry.map(|entry| entry.id))
             && let Some(loaded) = alerts::load(self.writer, held)?
         {
             if !loaded.is_ended() {
                 let next = transition(loaded.state(), Step::Update)?;
                 let content = self.keep_additions(&loaded.alert, &mut alert, content)?;
-                return self.replace(held, loaded, next, content, alert, IMPORTED);
+                return self.replace(held, (&loaded, &loaded.alert), next, content, alert, IMPORTED);
             }
-            content = self.keep_of_ended(held, &loaded, &mut alert, content)?;
+            ended = Some((held, loaded));
         }
         self.check_free(id)?;
         alert.lifecycle.get_or_insert_default().restrictions.extend(kept);
-        self.insert(id, content, alert, false, entry, 0)
+        self.insert_after(ended, id, content, alert, entry)
     }
 
-    fn keep_additions(&self, before: &pb::Alert, alert: &mut pb::Alert, content: Vec<u8>) -> Applied<Vec<u8>> {
-        let lapse_at_ms = (read_command_level(self.writer.view())? >= EXCHANGE_LEVEL).then_some(self.now_ms());
+    pub fn keep_additions(&self, before: &pb::Alert, alert: &mut pb::Alert, content: Vec<u8>) -> Applied<Vec<u8>> {
+        // Later feature versions leave the lapse to `Consequences`.
+        let lapse_at_ms = (read_command_level(self.writer.view())? == EXCHANGE_LEVEL).then_some(self.now_ms());
         Ok(keep_additions(before, alert, content, self.rules.home(), lapse_at_ms)?)
     }
 
-    /// [`keep_additions`] of an alert that has ended and begins anew, as far as its history is still there. Its restrictions go with it
-    /// unless it was cancelled: they were about what was over then.
-    fn keep_of_ended(&self, id: AlertId, ended: &Loaded, alert: &mut pb::Alert, content: Vec<u8>) -> Applied<Vec<u8>> {
-        let last = alerts::read_version(self.writer.view(), id, ended.version() - 1)?;
-        let Some(last) = last else { return Ok(content) };
-        let last = last.to_alert()?;
-        let content = self.keep_additions(&last, alert, content)?;
-        if has_ended_by_itself(ended) {
-            let restrictions = last.lifecycle.unwrap_or_default().restrictions;
-            alert.lifecycle.get_or_insert_default().restrictions.extend(restrictions);
+    /// Inserts the successor of an ended alert, with that alert's additions if its history is still there. Its
+    /// restrictions carry over unless it was cancelled.
+    fn insert_after(
+        &mut self,
+        ended: Option<(AlertId, Loaded)>,
+        id: AlertId,
+        mut content: Vec<u8>,
+        mut alert: pb::Alert,
+        source: Option<SourceEntry>,
+    ) -> Applied {
+        let mut consequences = Consequences::default();
+        if let Some((ended_id, ended)) = ended
+            && let Some(last) = alerts::read_version(self.writer.view(), ended_id, ended.version() - 1)?
+        {
+            let mut last = last.to_alert()?;
+            last.lifecycle.take_if(|_| !has_ended_by_itself(&ended));
+            content = self.keep_additions(&last, &mut alert, content)?;
+            consequences = Consequences::apply(self, (ended_id, &last), (&mut alert, &mut content), true)?;
+            alert
+                .lifecycle
+                .get_or_insert_default()
+                .restrictions
+                .splice(..0, last.lifecycle.unwrap_or_default().restrictions);
         }
-        Ok(content)
+        let done = self.insert(id, content, alert, false, source, 0)?;
+        consequences.note(self.writer, id)?;
+        Ok(done)
     }
 
     /// An id names one record for ever, one that has ended too.
@@ -237,25 +252,27 @@ impl Context<'_, '_> {
         self.done_as_stored(id, Outcome::Created)
     }
 
-    /// New content for a record; its extensions, restrictions and review stay.
-    fn replace(
+    /// New content for a record; its extensions, restrictions and review stay. `before` is its last content.
+    pub fn replace(
         &mut self,
         id: AlertId,
-        loaded: Loaded,
+        (loaded, before): (&Loaded, &pb::Alert),
         next: Next,
-        content: Vec<u8>,
+        mut content: Vec<u8>,
         mut alert: pb::Alert,
         change: &'static str,
     ) -> Applied {
-        let lifecycle = keep_lifecycle(&loaded.alert, &alert, next, change, self.now_ms(), self.rules.home());
+        let consequences = Consequences::apply(self, (id, before), (&mut alert, &mut content), change == IMPORTED)?;
+        let lifecycle = keep_lifecycle(before, &alert, next, change, self.now_ms(), self.rules.home());
         alert.lifecycle = Some(lifecycle.clone());
         alert.lifecycle = Some(self.with_expiry(id, &alert, lifecycle)?);
         let (state, held) = match next {
             Next::Settle => self.settle(id, &alert)?,
             _ => (loaded.state(), Held::default()),
         };
-        self.move_source(id, &loaded.alert, &alert)?;
-        self.store_settled(&loaded, Draft { id, content, alert, state, change, by: self.caller.cloned() }, held)
+        self.move_source(id, before, &alert)?;
+        consequences.note(self.writer, id)?;
+        self.store_settled(loaded, Draft { id, content, alert, state, change, by: self.caller.cloned() }, held)
     }
 
     /// Stores a version in the place of `before`, and decides anew about whoever waits for it and when its children end.
@@ -275,7 +292,10 @@ impl Context<'_, '_> {
     pub fn with_expiry(&self, id: AlertId, alert: &pb::Alert, mut lifecycle: pb::Lifecycle) -> Applied<pb::Lifecycle> {
         let starts_ms = field_ms(&lifecycle.valid_from).unwrap_or(self.now_ms());
         let parent_ends_ms = self.parent_ends_ms(id, alert)?;
-        let (expires_at_ms, rule_version) = retention::expiry(alert, self.rules, starts_ms, parent_ends_ms);
+        let (expires_at_ms, rule_version) = match field_ms(&retention::requested_expiry(alert)) {
+            Some(owners_ms) if is_followed(self.writer.view(), self.rules, alert)? => (owners_ms, 0),
+            _ => retention::expiry(alert, self.rules, starts_ms, parent_ends_ms),
+        };
         if expires_at_ms <= self.now_ms() {
             return Err(invalid("core", ENDS_AT_ONCE));
         }
@@ -383,7 +403,9 @@ impl Context<'_, '_> {
         self.check_received(Some(before), after)?;
         if source_key(after) != source_key(before) {
             // One that has ended has it too: its next line would be taken for news of this one.
-            if self.source_entry(after)?.is_some_and(|entry| entry.live || entry.id != id) {
+            // A followed alert's reference has its owner's id, so that is an earlier record of the same alert.
+            let is_followed = is_followed(self.writer.view(), self.rules, after)?;
+            if self.source_entry(after)?.is_some_and(|entry| entry.live || entry.id != id && !is_followed) {
                 return Err(Rejection::DuplicateSource.into());
             }
             self.put_source(id, before, false)?;

@@ -107,7 +107,7 @@ impl Following {
         })
     }
 
-    fn store(mut self, writer: &mut Writer<'_>) -> Result<(), ViewError> {
+    pub(super) fn store(mut self, writer: &mut Writer<'_>) -> Result<(), ViewError> {
         self.sequence += 1;
         writer.set(Family::Rules, family::of_source(family::FOLLOWING, &self.name), Some(codec::encode(&self)))
     }
@@ -168,6 +168,15 @@ pub(in crate::state) fn note_erasure(writer: &mut Writer<'_>, source: &str) -> R
     state.store(writer)
 }
 
+/// The state, if it is the one that a command is based on.
+pub(super) fn fenced(view: &dyn View, source: &str, sequence: u64) -> Applied<Following> {
+    let state = read_following(view, source)?.ok_or(Rejection::NotFound)?;
+    if state.sequence != sequence {
+        return Err(Rejection::VersionConflict { current: state.sequence }.into());
+    }
+    Ok(state)
+}
+
 pub(super) fn receive(
     step: &mut Context<'_, '_>,
     source: &str,
@@ -175,10 +184,7 @@ pub(super) fn receive(
     changes: Vec<(AlertId, Incoming)>,
     progress: Option<Progress>,
 ) -> Applied<()> {
-    let mut state = read_following(step.writer.view(), source)?.ok_or(Rejection::NotFound)?;
-    if state.sequence != sequence {
-        return Err(Rejection::VersionConflict { current: state.sequence }.into());
-    }
+    let mut state = fenced(step.writer.view(), source, sequence)?;
     for (remote, change) in changes {
         mirror::apply(step, &mut state, remote, change)?;
     }

@@ -1,4 +1,5 @@
-//! What outlasts the records of a followed alert. It gets a new record each time that it returns to the feed.
+//! What outlasts the records of a followed alert. It gets a new record after an erasure and, before feature version 4,
+//! each time that it returns to the feed.
 
 use prost::Message;
 use serde::{Deserialize, Serialize};
@@ -40,6 +41,10 @@ impl Lineage {
 
     fn store(&self, step: &mut Context<'_, '_>, source: &str, remote: AlertId) -> Applied<()> {
         Ok(step.writer.set(Family::Sources, key(source, remote), Some(codec::encode(self)))?)
+    }
+
+    pub fn last_record(&self) -> Option<AlertId> {
+        self.records.last().copied()
     }
 
     pub fn restrictions(&self) -> Applied<Vec<pb::Restriction>> {

@@ -2,19 +2,20 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{Following, Phase, lineage::Lineage, read};
+use super::{Following, Phase, lineage::Lineage, read, record};
 use crate::{
     alert::{AlertId, RuleSet, StoredAlert},
     codec,
     limits::{SHORT_TEXT_BYTES_MAX, SWEEP_RECORDS_PER_COMMAND},
     pb,
     state::{
-        Origin, View, ViewError, alerts,
+        OWNERS_RECORD_LEVEL, Origin, View, ViewError, alerts,
         command::Rejection,
         context::{Applied, Context, answered, invalid},
         family::{
             Family, {self},
         },
+        read_command_level,
     },
 };
 
@@ -48,7 +49,7 @@ struct Mirror {
     generation: u64,
 }
 
-fn key(source: &str, remote: AlertId) -> Vec<u8> {
+pub(super) fn key(source: &str, remote: AlertId) -> Vec<u8> {
     family::key(&[&family::of_source(family::MIRRORED, source), remote.as_bytes()])
 }
 
@@ -59,18 +60,21 @@ pub fn reference_of(own: &str, remote: AlertId) -> String {
 }
 
 /// The alert's source, and the id in its [`reference_of`].
-pub(super) fn origin(alert: &pb::Alert) -> Option<(&pb::Source, AlertId)> {
+pub(in crate::state) fn origin(alert: &pb::Alert) -> Option<(&pb::Source, AlertId)> {
     let source = alert.core.as_ref()?.source.as_ref()?;
     Some((source, source.reference.rsplit(' ').next()?.parse().ok()?))
 }
 
 /// The same, if the alert is kept up to date by a partner's feed.
-pub(super) fn followed_origin<'a>(alert: &'a pb::Alert, rules: &RuleSet) -> Option<(&'a pb::Source, AlertId)> {
+pub(in crate::state) fn followed_origin<'a>(
+    alert: &'a pb::Alert,
+    rules: &RuleSet,
+) -> Option<(&'a pb::Source, AlertId)> {
     origin(alert)
         .filter(|(source, _)| rules.followed(&source.system).is_some() && Origin::of(alert).party != rules.home())
 }
 
-/// Refuses a caller's change that would make searches miss what the partner shares. No `after` is a cancellation.
+/// The weaker form of [`record::check_change`] that feature version 3 has.
 pub(in crate::state) fn check_change(
     step: &Context<'_, '_>,
     before: &pb::Alert,
@@ -119,6 +123,10 @@ pub fn outdated_mirrors(
     Ok((found, cursor.entry().and_then(|(key, _)| id_of(key))))
 }
 
+fn is_erased(step: &Context<'_, '_>, id: Option<AlertId>) -> Applied<bool> {
+    Ok(id.map(|id| step.writer.get(Family::Alerts, id.as_bytes())).transpose()? == Some(None))
+}
+
 pub(super) fn apply(
     step: &mut Context<'_, '_>,
     state: &mut Following,
@@ -136,6 +144,15 @@ pub(super) fn apply(
     if lineage.erased_in == Some(state.progress.generation) {
         return Ok(());
     }
+    let is_owners = read_command_level(step.writer.view())? >= OWNERS_RECORD_LEVEL;
+    let put = |step: &mut Context<'_, '_>, new_id, content| {
+        if !is_owners {
+            return step.put_mirrored(new_id, held.local, content, lineage.restrictions()?);
+        }
+        // The entry makes the alert a followed one.
+        step.writer.set(Family::Sources, key.clone(), Some(codec::encode(&held)))?;
+        record::put(step, new_id, &lineage, content)
+    };
     let after = match change {
         // The feed repeats what changed during the export.
         Incoming::Alert { version, .. } | Incoming::Rejected { version, .. }
@@ -151,8 +168,11 @@ pub(super) fn apply(
         Incoming::Rejected { version, reason } => Some(reject(version, reason)),
         Incoming::Alert { new_id, version, content } => Some(match blake3::hash(&content).as_bytes().first_chunk() {
             // An alert that was erased here stays so until its owner changes it.
-            hash if hash == held.hash.as_ref() => held,
-            hash => match answered(step.put_mirrored(new_id, held.local, content, lineage.restrictions()?))? {
+            _ if is_owners && version == held.version && held.hash.is_some() && is_erased(step, held.local)? => held,
+            hash if hash == held.hash.as_ref() && !(is_owners && record::has_diverged(step, held.local, &content)?) => {
+                held
+            }
+            hash => match answered(put(step, new_id, content))? {
                 Ok(done) => {
                     lineage.add(step, source, remote, done.id)?;
                     Mirror { local: Some(done.id), version, hash: hash.copied(), ..held }

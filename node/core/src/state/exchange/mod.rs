@@ -1,6 +1,7 @@
 //! The replicated state of the exchange with partners' stores. All of it needs feature version 3.
 //!
 //! * `following`: the position in each followed feed; `mirror`: the alerts that came from it; `lineage`: their past
+//! * `record`: keeps those alerts as their owner has them; `terms`: the owner's purposes and cluster
 //! * `outbox`: hits on their way to a foreign owner
 //! * `copies`: the copies that partners hold, and their proofs of purge
 
@@ -9,14 +10,21 @@ pub(super) mod following;
 pub(super) mod lineage;
 pub(super) mod mirror;
 pub(super) mod outbox;
+pub(super) mod record;
+mod terms;
 
 pub use copies::{NationalCopy, may_hold_copy, read_copies};
 pub use following::{Following, Phase, Progress, Right, read_following, shortfalls};
 pub use lineage::read_mirrored_records;
 pub use mirror::{Incoming, outdated_mirrors, read_mirrored_id, reference_of};
-pub use outbox::{Delivery, HitSync, count_undelivered_hits, read_delivery, read_hit_cursor, read_open_deliveries};
+pub use outbox::{
+    Delivery, HitSync, count_undelivered_hits, read_delivered_hits, read_delivery, read_hit_cursor,
+    read_open_deliveries,
+};
 use prost::Message;
+pub use record::is_followed;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
+pub use terms::{OwnerTerms, read_owner_terms};
 
 use super::{
     View, ViewError,
@@ -49,6 +57,10 @@ pub enum ExchangeCommand {
     RegisterCopy { agreement: String, holder: Caller, id: String, was_unnamed: bool },
     /// Stores the `pb::PurgeProof` of a copy.
     ProvePurge { agreement: String, holder: Caller, id: String, proof: Vec<u8> },
+    /// Stores what the owner of a followed source has stated. `sequence` is as in `Receive`.
+    NoteTerms { source: String, sequence: u64, terms: OwnerTerms },
+    /// Closes the review of our decisions about a foreign alert.
+    CloseReview { id: AlertId, expected_version: u64 },
 }
 
 impl From<ExchangeCommand> for super::command::Command {
@@ -63,6 +75,8 @@ pub(super) fn execute(step: &mut Context<'_, '_>, command: ExchangeCommand) -> A
         C::ReportRemoteHit { id, hit, is_urgent, category, delivery } => {
             return outbox::report_remote(step, id, &hit, is_urgent, &category, &delivery);
         }
+        C::CloseReview { id, expected_version } => return super::decisions::reviews::close(step, id, expected_version),
+        C::NoteTerms { source, sequence, terms } => terms::note(step.writer, &source, sequence, &terms),
         C::PutRules { rules } => put_rules(step, &rules),
         C::Receive { source, sequence, changes, progress } => {
             following::receive(step, &source, sequence, changes, progress)
@@ -83,7 +97,11 @@ pub(super) fn execute(step: &mut Context<'_, '_>, command: ExchangeCommand) -> A
 pub(super) fn complete(view: &dyn View, rules: RuleSet) -> Result<RuleSet, ViewError> {
     let bytes = view.get(Family::Rules, family::EXCHANGE_RULES)?.unwrap_or_default();
     let exchange = Message::decode(bytes.as_slice()).map_err(|error| ViewError(format!("exchange rules: {error}")))?;
-    Ok(rules.with_exchange(exchange, following::names(view)?))
+    let (names, mut purposes) = (following::names(view)?, Vec::new());
+    for name in &names {
+        purposes.extend(read_owner_terms(view, name)?.map(|terms| (name.clone(), terms.purposes)));
+    }
+    Ok(rules.with_exchange(exchange, names).with_followed_purposes(purposes))
 }
 
 fn put_rules(step: &mut Context<'_, '_>, rules: &[u8]) -> Applied<()> {
@@ -99,6 +117,7 @@ fn put_rules(step: &mut Context<'_, '_>, rules: &[u8]) -> Applied<()> {
     for source in document.followed.iter().chain(&step.rules.exchange().followed) {
         if rules.followed(&source.name).is_some() != step.rules.followed(&source.name).is_some() {
             following::restart(step.writer, &source.name)?;
+            terms::forget(step.writer, &source.name)?;
         }
     }
     for agreement in read_agreements(step.writer.view())? {

@@ -88,6 +88,19 @@ pub fn read_open_deliveries(view: &dyn View, source: &str) -> Result<Vec<(AlertI
     read_open(view, &family::of_source(family::OPEN_DELIVERIES, source))
 }
 
+/// The hits that the source has confirmed, whether or not their exchange is finished.
+pub fn read_delivered_hits(view: &dyn View, source: &str) -> Result<Vec<AlertId>, ViewError> {
+    let mut ids = Vec::new();
+    scan_prefix(view, Family::Hits, family::DELIVERIES, |key, value| {
+        let delivery: Delivery = codec::decode(value)?;
+        if delivery.delivered.is_some() && delivery.source.eq_ignore_ascii_case(source) {
+            ids.extend(key.last_chunk().copied().map(AlertId::from_bytes));
+        }
+        Ok(true)
+    })?;
+    Ok(ids)
+}
+
 fn read_open(view: &dyn View, prefix: &[u8]) -> Result<Vec<(AlertId, bool)>, ViewError> {
     let mut open = Vec::new();
     scan_prefix(view, Family::Hits, prefix, |key, value| {

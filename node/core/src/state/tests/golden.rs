@@ -152,6 +152,23 @@ fn exchange_commands() -> Vec<ExchangeCommand> {
     ]
 }
 
+/// The owner's terms, blocked subjects and reviews of feature version 4.
+fn write_decisions(lines: &mut String) {
+    let mut store = Store::following(4);
+    let close = ExchangeCommand::CloseReview { id: id(2), expected_version: 1 }.into();
+    for command in [store.note_purposes(&["border-control"]), close] {
+        writeln!(lines, "decisions command {}", shown(&codec::encode(&command))).unwrap();
+    }
+    store.receive(1, &super::followed::dutch(1, "arrest", "PY1000011"));
+    store.put_block(1);
+    store.receive(2, &super::followed::dutch(2, "arrest", "PY1000011"));
+    for (key, value) in store.view.entries(Family::Rules).chain(store.view.entries(Family::Sources)) {
+        if ["owner terms", "blocked", "reviews"].iter().any(|prefix| key.starts_with(prefix.as_bytes())) {
+            writeln!(lines, "decisions {} {}", HEXLOWER.encode(key), shown(value)).unwrap();
+        }
+    }
+}
+
 fn write_exchange(lines: &mut String) {
     let (before, mut store) = (lived().view, lived());
     store.run(Command::Enable { level: 3 }).unwrap();
@@ -295,6 +312,7 @@ fn golden() -> String {
     let records = store.view.entries(Family::Rules).find(|(key, _)| *key == crate::state::family::SOURCE_RECORDS);
     writeln!(lines, "source records {}", shown(records.unwrap().1)).unwrap();
     write_exchange(&mut lines);
+    write_decisions(&mut lines);
     lines
 }
 

@@ -1,9 +1,11 @@
 //! Scenario tests of the state machine over an in-memory state.
 
 mod catalogue;
+mod decisions;
 mod due;
 mod erasures;
 mod feed;
+mod followed;
 mod golden;
 mod imports;
 mod life;

@@ -7,10 +7,10 @@ use alert_core::{
         Sight, canonicalise, canonicalise_owner,
         fault::{TOO_LARGE, TOO_MANY, blocks, fault},
         party,
-        validate::{quality_flags, validate, validate_update},
+        validate::{quality_flags, validate, validate_followed, validate_update},
     },
     pb,
-    state::{Origin, command::Command},
+    state::{Origin, command::Command, exchange::is_followed},
 };
 use prost::Message;
 
@@ -46,6 +46,10 @@ pub(crate) fn prepare(alert: &pb::Alert, old: Option<&pb::Alert>, here: &Reading
             let mut faults = validate(alert, &here.rules, here.now_ms);
             faults.extend(foreign_owner(alert, here));
             faults
+        }
+        // The owner of a followed alert has other code lists.
+        Some(old) if here.rules.followed(&Origin::of(old).system).is_some() => {
+            validate_followed(alert, &here.rules, here.now_ms)
         }
         Some(old) => validate_update(old, alert, &here.rules, here.now_ms),
     };
@@ -176,7 +180,13 @@ impl Operate for pb::UpdateRequest {
         api.change(call, |here| {
             let old = api.find(here, id)?.filter(|seen| seen.sight == Sight::Owner);
             let old = old.map(|seen| seen.stored.to_alert()).transpose()?;
-            let (sent, mut alert) = (Origin::of(alert), canonical(Cow::Borrowed(alert), here));
+            let (as_sent, sent, mut alert) = (alert, Origin::of(alert), canonical(Cow::Borrowed(alert), here));
+            // Our code lists may have come to spell the owner's part differently.
+            if let (Cow::Owned(alert), Some(old)) = (&mut alert, &old)
+                && is_followed(&*here.handle.view, &here.rules, old)?
+            {
+                *alert = pb::Alert { action: alert.action.take(), internal: alert.internal.take(), ..as_sent.clone() };
+            }
             // An update that leaves the origin as it is must not move the record to another spelling of it.
             if let Cow::Owned(alert) = &mut alert
                 && old.as_ref().is_some_and(|old| Origin::of(old) == sent)

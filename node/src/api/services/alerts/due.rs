@@ -9,6 +9,7 @@ use alert_core::{
     pb,
     state::{
         catalogue::scan_expiries,
+        exchange::is_followed,
         family::{self, Due, parse_due},
     },
 };
@@ -82,6 +83,7 @@ impl Api {
             }
             if let Some(seen) = self.find(reading, id)?
                 && seen.sight == Sight::Owner
+                && !is_followed(&*reading.handle.view, &reading.rules, &seen.stored.to_alert()?)?
                 && (before_ms.is_some() || is_warned(reading, &seen)?)
             {
                 let record = self.record(reading, &seen)?;

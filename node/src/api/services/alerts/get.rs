@@ -45,7 +45,20 @@ async fn find(request: &pb::GetRequest, api: &Api, call: &Call) -> ApiResult<(Re
     let Some(reference) = request.reference.clone() else {
         let id = parse_id("alert_id", &request.alert_id)?;
         let reading = api.reading(call, request.read.as_ref()).await?;
-        let seen = api.find_or_refuse(&reading, id)?;
+        let seen = match api.find(&reading, id)? {
+            Some(seen) => seen,
+            None => match <[Seen; 1]>::try_from(api.find_followed(&reading, &id.to_string(), |_| true)?) {
+                Ok([seen]) => seen,
+                Err(all) if all.is_empty() => return Err(ApiError::not_found("alert")),
+                Err(_) => {
+                    return Err(ApiError::field(
+                        "alert_id",
+                        "INVALID",
+                        "several sources have this id; give it as a reference, with the source",
+                    ));
+                }
+            },
+        };
         return Ok((reading, seen));
     };
     if !request.alert_id.is_empty() {

@@ -6,6 +6,7 @@
 
 mod attachments;
 mod content;
+mod decisions;
 mod due;
 mod export;
 mod filter;

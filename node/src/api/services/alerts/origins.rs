@@ -5,7 +5,7 @@
 
 use alert_core::{
     pb,
-    state::{Origin, read_reference},
+    state::{Origin, catalogue::read_aliased, read_reference},
 };
 
 use crate::api::{
@@ -23,20 +23,42 @@ impl Api {
         let owner = wanted.owner.as_ref().map(|owner| known_party("reference.owner", &owner.code)).transpose()?;
         let fits = |wanted: &str, held: &str| wanted.is_empty() || wanted.eq_ignore_ascii_case(held);
         let mut found = Vec::new();
-        for origin in self.origins(reading)?.iter() {
-            if owner.is_none_or(|owner| owner.code == origin.party)
+        let is_wanted = |origin: &Origin| {
+            owner.is_none_or(|owner| owner.code == origin.party)
                 && fits(&wanted.authority, &origin.authority)
                 && fits(&wanted.system, &origin.system)
+        };
+        for origin in self.origins(reading)?.iter() {
+            if is_wanted(origin)
                 && let Some((id, true)) = read_reference(&*reading.handle.view, origin, &wanted.reference)?
             {
                 found.extend(self.find(reading, id)?);
             }
+        }
+        if found.is_empty() {
+            found = self.find_followed(reading, &wanted.reference, is_wanted)?;
         }
         if found.len() > 1 {
             let message = "several alerts have this reference; also give the source system, owner or authority";
             return Err(ApiError::field("reference", "INVALID", message));
         }
         found.pop().ok_or_else(|| ApiError::not_found("alert"))
+    }
+
+    /// The visible followed alerts that have this reference or id in their owner's store.
+    pub(super) fn find_followed(
+        &self,
+        reading: &Reading,
+        alias: &str,
+        is_wanted: impl Fn(&Origin) -> bool,
+    ) -> ApiResult<Vec<Seen>> {
+        let mut found = Vec::new();
+        for id in read_aliased(&*reading.handle.view, alias)? {
+            let Some(seen) = self.find(reading, id)? else { continue };
+            let origin = Origin::of(&seen.stored.to_alert()?);
+            found.extend((reading.rules.followed(&origin.system).is_some() && is_wanted(&origin)).then_some(seen));
+        }
+        Ok(found)
     }
 
     /// Gives `alert` the spelling of its origin under which the store already knows its reference. Otherwise a record

@@ -1,11 +1,10 @@
-//! The copies that partners hold: their terms, their registration and their proofs of purge.
+//! The copies that partners hold: their registration and their proofs of purge.
 
 use alert_core::{
-    alert::Partition,
     pb,
     state::{
         EXCHANGE_LEVEL, View,
-        exchange::{ExchangeCommand, may_hold_copy, read_copies},
+        exchange::{ExchangeCommand, read_copies},
         read_agreement, read_command_level,
     },
 };
@@ -33,26 +32,6 @@ use crate::{
 };
 
 const COPY_ID_BYTES_MAX: usize = 128;
-
-impl Operate for pb::GetTermsRequest {
-    const OPERATION: &'static Operation = &operations::GET_TERMS;
-    type Reply = pb::Terms;
-
-    async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
-        let reading = api.reading_at(call, Level::Linearizable).await?;
-        require_enabled(&reading)?;
-        let (agreement, rules) = (own_agreement(&reading)?, &reading.rules);
-        let is_in_force = reading.viewer.agreement().is_some_and(|terms| terms.in_force(reading.now_ms));
-        let categories = agreement.categories.iter().filter(|_| is_in_force).map(|code| code.value.clone());
-        Ok(pb::Terms {
-            home: Some(pb::Party::new(rules.home())),
-            is_in_force,
-            is_purge_ordered: !may_hold_copy(call.caller(), agreement, rules),
-            covert_categories: categories.filter(|category| rules.partition(category) == Partition::Covert).collect(),
-            answer: Some(api.disclose(call, &reading, Vec::new()).await?),
-        })
-    }
-}
 
 impl Operate for pb::RegisterCopyRequest {
     const OPERATION: &'static Operation = &operations::REGISTER_COPY;

@@ -5,6 +5,7 @@ mod erasures;
 mod hits;
 mod rules;
 mod search;
+mod terms;
 
 use alert_core::{
     pb::{

@@ -17,7 +17,12 @@ async fn followed() -> (States, String, String) {
     (states, there, here)
 }
 
-async fn update(world: &World, caller: Caller, id: &str, change: impl FnOnce(&mut pb::Alert)) -> Result<(), String> {
+pub async fn update(
+    world: &World,
+    caller: Caller,
+    id: &str,
+    change: impl FnOnce(&mut pb::Alert),
+) -> Result<(), String> {
     let record = call(world, caller.clone(), pb::GetRequest::new(id)).await?.record.unwrap();
     let (mut alert, expected_version) = (record.alert, record.info.unwrap().version);
     change(alert.as_mut().unwrap());
@@ -59,6 +64,15 @@ async fn a_certificate_lapses_when_the_owner_no_longer_asks_for_the_action() {
         until("the new version", async || states.search(1).await.1[0].version == version).await;
         assert_eq!(states.search(1).await.1[0].action, code("action", action));
     }
+    let reviews =
+        async |caller| call(&states.gb, caller, pb::ListDecisionReviewsRequest::default()).await.unwrap().reviews;
+    assert!(matches!(&reviews(nca()).await[..], [review] if review.has_lapsed_certificate));
+    assert_eq!(reviews(caller(Role::Bureau, "met")).await, []);
+    let close =
+        |expected_version| pb::CloseDecisionReviewRequest { context: None, alert_id: here.clone(), expected_version };
+    assert_eq!(call(&states.gb, nca(), close(3)).await.unwrap_err(), "VERSION_CONFLICT");
+    call(&states.gb, nca(), close(4)).await.unwrap();
+    assert_eq!(reviews(nca()).await, []);
 }
 
 #[tokio::test(start_paused = true)]
@@ -72,7 +86,7 @@ async fn the_owners_erasure_removes_every_record_here_and_tells_nothing_of_hidde
         update(&states.nl, dutch(Role::Bureau), &there, |it| core(it).distribution = deny(denied)).await.unwrap();
         states.until_verdict(1, verdict).await;
     }
-    assert_eq!(Meta::read(&states.gb.store.view()).unwrap().alerts(), 2);
+    assert_eq!(Meta::read(&states.gb.store.view()).unwrap().alerts(), 1);
     states.fail_over();
     for id in [&hidden, &there] {
         let (id, ground, by) = (id.parse().unwrap(), "unlawful".into(), "desk".into());
@@ -94,6 +108,7 @@ async fn our_block_outlasts_a_purge_of_the_source() {
     change_rules(&states.nl, |it| it.bulk_copies = None).await.unwrap();
     states.until_verdict(0, "NO_HIT").await;
     assert_eq!((Meta::read(&states.gb.store.view()).unwrap().alerts(), states.search(1).await.0), (1, "NO_HIT"));
+    assert_eq!(call(&states.gb, nca(), pb::ListDecisionReviewsRequest::default()).await.unwrap().reviews.len(), 1);
 }
 
 #[tokio::test(start_paused = true)]

@@ -34,7 +34,7 @@ async fn delivery(states: &States, hit: &pb::Hit) -> pb::HitDelivery {
 async fn a_hit_and_each_message_arrive_once_however_long_the_outage() {
     for (is_live, is_basic) in [(false, false), (true, false), (true, true)] {
         let mut states = States::new();
-        states.connect(is_basic);
+        states.connect(if is_basic { Release::V2 } else { Release::Current });
         let id_there = states.create(1, |_| ());
         if is_live {
             states.ask_live()
@@ -112,4 +112,52 @@ async fn the_deadline_of_an_urgent_hit_is_a_rule() {
         assert_eq!(field_ms(&hit.answer_due_at), field_ms(&hit.reported_at).map(|at_ms| at_ms + seconds * 1000));
         change_rules(&states.gb, |it| it.urgent_hit_deadline = Duration::from_secs(60).try_into().ok()).await.unwrap();
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn after_its_restore_the_owner_has_each_hit_and_message_or_they_are_undelivered() {
+    let states = States::new();
+    states.create(1, |_| ());
+    states.follow().await;
+    let there = async || list(&states.nl, dutch(Role::Bureau)).await;
+    let alert_id = states.search(1).await.1.remove(0).alert_id;
+    let kept = report(&states, officer(), &alert_id).await;
+    until("the first hit", async || there().await.len() == 1).await;
+    let backup = states.nl.store.view();
+
+    states.create(2, |_| ());
+    states.until_verdict(2, "CANDIDATES").await;
+    let orphan = report(&states, officer(), &states.search(2).await.1[0].alert_id).await;
+    let answered = report(&states, officer(), &alert_id).await;
+    call(&states.gb, officer(), pb::ConverseRequest { context: None, hit_id: kept.id, text: "held".into() })
+        .await
+        .unwrap();
+    until("all hits", async || there().await.len() == 3 && texts(&there().await) == ["held"]).await;
+    let answer = pb::AnswerHitRequest { context: None, hit_id: answered.id, text: "noted".into() };
+    call(&states.nl, dutch(Role::Bureau), answer).await.unwrap();
+    until("the answer", async || texts(&list(&states.gb, officer()).await).len() == 2).await;
+
+    states.nl.store.restore(backup);
+    until("the repair", async || there().await.len() == 2 && texts(&there().await) == ["held"]).await;
+    until("the report of the loss", async || delivery(&states, &orphan).await.delivered_at.is_none()).await;
+    assert_eq!(count_undelivered_hits(&states.gb.store.view()).unwrap(), 1);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_hit_with_a_code_that_the_owner_lacks_is_delivered() {
+    let states = States::new();
+    let there = states.create(1, |_| ());
+    states.follow().await;
+    super::terms::add_code(&states.gb, "action", "escort", "Escort to the station");
+    let report = Some(pb::HitReport {
+        action_taken: code("action", "escort"),
+        place: Some(pb::Place { text: "Dover".into(), ..Default::default() }),
+        time: Some(alert_core::alert::time::from_ms(world::START_MS)),
+        ..Default::default()
+    });
+    let request =
+        |id: &str| pb::ReportHitRequest { context: None, hit: Some(pb::Hit { report: report.clone(), ..hit(id) }) };
+    assert_eq!(call(&states.nl, dutch(Role::Search), request(&there)).await.unwrap_err(), "REQUEST_INVALID");
+    call(&states.gb, officer(), request(&states.search(1).await.1[0].alert_id)).await.unwrap();
+    until("the hit", async || list(&states.nl, dutch(Role::Bureau)).await.iter().any(|it| it.report == report)).await;
 }

@@ -6,6 +6,7 @@ mod following;
 mod gaps;
 mod hits;
 mod live;
+mod terms;
 
 use std::{
     io,
@@ -19,7 +20,8 @@ use std::{
 use alert_core::{
     alert::{Caller, Role},
     pb::{
-        self, alert_service_server::AlertServiceServer, hit_service_server::HitServiceServer,
+        self, alert_service_server::AlertServiceServer, exchange_service_server::ExchangeServiceServer,
+        feed_service_server::FeedServiceServer, hit_service_server::HitServiceServer,
         search_service_server::SearchServiceServer,
     },
     state::{command::Command, read_agreement, read_rules},
@@ -103,18 +105,26 @@ async fn change_rules(world: &World, change: impl FnOnce(&mut pb::ExchangeRules)
     call(world, policy, pb::PutExchangeRulesRequest { context: None, rules: Some(rules) }).await.map(drop)
 }
 
-/// The link to the Netherlands' node. `is_basic` leaves out the exchange service, as release 0.2.0 does.
+/// Decides which services the Netherlands' node has: those of 0.2.0, of 0.3.0, or all.
+#[derive(Clone, Copy, PartialEq)]
+enum Release {
+    V2,
+    V3,
+    Current,
+}
+
+/// The link to the Netherlands' node.
 struct Line {
     to: Arc<World>,
     is_up: watch::Receiver<bool>,
-    is_basic: bool,
+    release: Release,
 }
 
 impl SourceConnector for Line {
     fn connect(&self, _: SourceTarget) -> BoxFuture<'static, io::Result<Box<dyn Io>>> {
         let us = Caller { country: "GB".into(), ..caller(Role::Partner, "police") };
         let (mut is_up, api) = (self.is_up.clone(), &self.to.api);
-        let mut far = if self.is_basic {
+        let mut far = if self.release != Release::Current {
             let (client, server) = duplex(1 << 20);
             let peer = Peer(world::accepted(us, duplex(1).0).peer.into());
             let identify = tonic::service::InterceptorLayer::new(move |mut request: tonic::Request<()>| {
@@ -125,7 +135,9 @@ impl SourceConnector for Line {
                 .layer(identify)
                 .add_service(SearchServiceServer::new(api.clone()))
                 .add_service(AlertServiceServer::new(api.clone()))
-                .add_service(HitServiceServer::new(api.clone()));
+                .add_service(HitServiceServer::new(api.clone()))
+                .add_service(FeedServiceServer::new(api.clone()))
+                .add_optional_service((self.release == Release::V3).then(|| ExchangeServiceServer::new(api.clone())));
             tokio::spawn(
                 router.serve_with_incoming(stream::iter([Ok::<_, io::Error>(server)]).chain(stream::pending())),
             );
@@ -175,15 +187,15 @@ impl States {
         });
         let leader = gb.api.start_exchange();
         let states = Self { gb, nl, is_up: watch::Sender::new(true), leader };
-        states.connect(false);
+        states.connect(Release::Current);
         states
     }
 
-    fn connect(&self, is_basic: bool) {
+    fn connect(&self, release: Release) {
         self.gb.api.connect_live_sources(Arc::new(Line {
             to: self.nl.clone(),
             is_up: self.is_up.subscribe(),
-            is_basic,
+            release,
         }));
     }
 

@@ -1,0 +1,87 @@
+//! Hashes that say whether two records have one subject. Order, case and descriptive fields do not matter.
+//!
+//! They are stored, so they always use the first normaliser.
+
+use std::collections::BTreeSet;
+
+use prost::Message;
+use serde::Serialize;
+
+use super::{
+    normalise::number::NumberKind,
+    score::name::text,
+    sharing::{is_about_an_object, is_strong, of_subject},
+    version::SHIPPED,
+};
+use crate::{codec, pb};
+
+pub(crate) type SubjectKey = [u8; 16];
+
+pub(crate) struct SubjectKeys {
+    /// Changes with any name, date of birth or number.
+    pub whole: SubjectKey,
+    /// Each identifies the subject alone: a strong number, a name with a full date of birth, and `whole`.
+    pub identifying: BTreeSet<SubjectKey>,
+}
+
+fn hash(value: impl Serialize) -> SubjectKey {
+    *blake3::hash(&codec::encode(&value)).as_bytes().first_chunk().expect("a BLAKE3 hash has 32 bytes")
+}
+
+/// The sorted words of each name that the source gave.
+fn names(forms: &[pb::NameForm]) -> impl Iterator<Item = Vec<String>> {
+    forms.iter().filter(|form| form.origin() != pb::NameOrigin::Generated).filter_map(|form| {
+        let parts = form.parts.iter().filter(|part| part.kind.as_ref().is_none_or(|kind| kind.value != "title"));
+        let parts =
+            parts.map(|part| part.text.as_str()).chain(form.parts.is_empty().then_some(form.full_text.as_str()));
+        let mut words = Vec::from_iter(text(&SHIPPED[0].tokens(&Vec::from_iter(parts))).split(' ').map(str::to_owned));
+        words.sort_unstable();
+        // A placeholder has no words.
+        (words != [""]).then_some(words)
+    })
+}
+
+impl SubjectKeys {
+    pub fn of(alert: &pb::Alert) -> Self {
+        let (mut all, mut identifying) = (BTreeSet::new(), BTreeSet::new());
+        let mut add = |key, is_identifying: bool| {
+            all.insert(key);
+            identifying.extend(is_identifying.then_some(key));
+        };
+        for it in of_subject(alert, SHIPPED[0]) {
+            let issuer =
+                (it.country, &it.make, &it.currency, (it.kind == NumberKind::NationalNumber).then_some(&it.type_code));
+            add(hash(("number", it.kind as u8, issuer, &it.number, &it.range_to, &it.object_class)), is_strong(&it));
+        }
+        if let Some(section) = alert.identities.as_ref().filter(|_| !is_about_an_object(alert)) {
+            for identity in &section.identities {
+                let is_own = identity.kind.as_ref().is_none_or(|kind| kind.value != "misused");
+                for name in names(&identity.names).map(hash) {
+                    add(hash(("name", is_own, name)), false);
+                    for date in &identity.birth_dates {
+                        // Registers write these days for an unknown one.
+                        let is_full = date.year > Some(1901)
+                            && date.month.zip(date.day).is_some_and(|day| !matches!(day, (1 | 7, 1) | (12, 31)));
+                        add(
+                            hash(("born", is_own, name, date.year, date.month, date.day, date.year_to)),
+                            is_own && is_full,
+                        );
+                    }
+                }
+            }
+            let organisations = section.organisations.iter().flat_map(|it| names(&it.names));
+            organisations.for_each(|name| add(hash(("organisation", name)), false));
+        }
+        let is_nameless = all.is_empty();
+        let whole = if is_nameless {
+            hash((
+                alert.identities.as_ref().map(Message::encode_to_vec),
+                alert.objects.as_ref().map(Message::encode_to_vec),
+            ))
+        } else {
+            hash(all)
+        };
+        identifying.extend((!is_nameless).then_some(whole));
+        Self { whole, identifying }
+    }
+}

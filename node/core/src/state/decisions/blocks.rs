@@ -1,0 +1,106 @@
+//! An index of the subjects of blocked followed alerts. An entry lasts as long as its alert's history.
+
+use std::collections::BTreeSet;
+
+use crate::{
+    alert::{
+        AlertId,
+        lifecycle::is_over,
+        time::{field_ms, from_ms},
+    },
+    codec, pb,
+    search::subject_keys::SubjectKeys,
+    state::{
+        OWNERS_RECORD_LEVEL, Origin, ViewError, alerts,
+        context::{Applied, Context},
+        exchange::mirror::followed_origin,
+        family::{self, Family},
+        read_command_level, scan_prefix,
+        view::read_ids,
+        writer::Writer,
+    },
+};
+
+/// The block that holds longest, unless all are over.
+pub(super) fn of(alert: &pb::Alert, now_ms: u64) -> Option<&pb::Restriction> {
+    let all = alert.lifecycle.iter().flat_map(|it| &it.restrictions);
+    let blocks = all.filter(|it| it.kind() == pb::RestrictionKind::Blocked && !is_over(it, now_ms));
+    blocks.max_by_key(|it| field_ms(&it.until).unwrap_or(u64::MAX))
+}
+
+fn source_prefix(alert: &pb::Alert) -> Vec<u8> {
+    family::of_source(family::BLOCKED_SUBJECTS, &Origin::of(alert).system)
+}
+
+fn prefixes(alert: &pb::Alert) -> impl Iterator<Item = Vec<u8>> + use<> {
+    let source = source_prefix(alert);
+    SubjectKeys::of(alert).identifying.into_iter().map(move |subject| family::key(&[&source, &subject]))
+}
+
+fn own_key(id: AlertId) -> Vec<u8> {
+    family::key(&[family::BLOCKED_ALERTS, id.as_bytes()])
+}
+
+fn entries(writer: &Writer<'_>, id: AlertId) -> Result<Option<BTreeSet<Vec<u8>>>, ViewError> {
+    Ok(writer.get(Family::Sources, &own_key(id))?.map(|bytes| codec::decode(&bytes)).transpose()?)
+}
+
+/// Brings the alert's entries up to date. A subject is not added while its block awaits a review.
+pub(in crate::state) fn index(step: &mut Context<'_, '_>, id: AlertId, alert: &pb::Alert) -> Result<(), ViewError> {
+    if followed_origin(alert, step.rules).is_none() || read_command_level(step.writer.view())? < OWNERS_RECORD_LEVEL {
+        return Ok(());
+    }
+    if of(alert, step.now_ms()).is_none() {
+        return forget(step.writer, id);
+    }
+    let mut keys = entries(step.writer, id)?.unwrap_or_default();
+    if super::reviews::read(step.writer, id)?.is_none_or(|it| it.blocked_like.is_none() && !it.has_changed_subject) {
+        keys.extend(prefixes(alert).map(|prefix| family::key(&[&prefix, id.as_bytes()])));
+        step.writer.set(Family::Sources, own_key(id), Some(codec::encode(&keys)))?;
+        keys.into_iter().try_for_each(|key| step.writer.set(Family::Sources, key, Some(Vec::new())))?;
+    }
+    Ok(())
+}
+
+pub(super) fn forget(writer: &mut Writer<'_>, id: AlertId) -> Result<(), ViewError> {
+    let Some(keys) = entries(writer, id)? else { return Ok(()) };
+    keys.into_iter().chain([own_key(id)]).try_for_each(|key| writer.set(Family::Sources, key, None))
+}
+
+/// The block that `alert` gets for its subject, and the alert that it comes from. A subject that `before` already had is
+/// not caught: the bureau has lifted that block, or chose not to set it.
+pub(in crate::state) fn catch(
+    step: &Context<'_, '_>,
+    before: Option<&pb::Alert>,
+    alert: &pb::Alert,
+) -> Applied<Option<(AlertId, pb::Restriction)>> {
+    let (view, mut has_blocks) = (step.writer.view(), false);
+    scan_prefix(view, Family::Sources, &source_prefix(alert), |_, _| {
+        has_blocks = true;
+        Ok(false)
+    })?;
+    if !has_blocks || before.is_some_and(|before| of(before, step.now_ms()).is_some()) {
+        return Ok(None);
+    }
+    let blocked = |alert| -> Applied<BTreeSet<AlertId>> {
+        let lists = prefixes(alert).map(|prefix| read_ids(view, Family::Sources, &prefix));
+        Ok(lists.collect::<Result<Vec<_>, _>>()?.into_iter().flatten().collect())
+    };
+    for &id in blocked(alert)?.difference(&before.map(blocked).transpose()?.unwrap_or_default()) {
+        let Some(loaded) = alerts::load(step.writer, id)? else { continue };
+        let Some(last) = loaded.last_content(view, id)? else { continue };
+        if let Some(block) = of(&last, step.now_ms()).filter(|_| Origin::of(&last).party == Origin::of(alert).party) {
+            let earlier = before.iter().flat_map(|it| &it.lifecycle).flat_map(|it| &it.restrictions);
+            let block = pb::Restriction {
+                number: earlier.map(|it| it.number).max().unwrap_or(0) + 1,
+                requested_by: step.rules.own_source().into(),
+                // Once it is lifted, callers read this who may not know of the other alert.
+                decision: "held for review by the gateway bureau".into(),
+                from: Some(from_ms(field_ms(&block.from).unwrap_or(0).max(step.now_ms()))),
+                ..block.clone()
+            };
+            return Ok(Some((id, block)));
+        }
+    }
+    Ok(None)
+}
