@@ -2,14 +2,17 @@
 
 use alert_audit::Filter;
 use alert_core::{
-    alert::{Role, party, spelling, time::from_ms, validate::split_remote_id},
+    alert::{AlertId, Role, party, spelling, time::from_ms, validate::split_remote_id},
     audit::Chain,
     pb::{
         audit_query_service_server::AuditQueryService,
         audit_service_server::AuditService,
         {self},
     },
-    state::{command::Command, read_anchored_nodes, read_audit_anchors, read_retirement},
+    state::{
+        command::Command, exchange::read_mirrored_records, family::Family, read_anchored_nodes, read_audit_anchors,
+        read_retirement,
+    },
 };
 use prost::Message;
 use tonic::Request;
@@ -55,8 +58,11 @@ impl AuditQueryService for Api {
 }
 
 impl Api {
-    /// Refuses a SOURCE:ID for which the answer would wrongly be that nobody saw the alert.
+    /// Refuses an id for which the answer would wrongly be that nobody saw the alert.
     async fn check_source(&self, call: &Call, field: &str, alert_id: &str, must_be_live: bool) -> ApiResult<()> {
+        if let Ok(id) = alert_id.parse() {
+            return check_local(self, call, field, id).await;
+        }
         let Some((source, _)) = split_remote_id(alert_id) else { return Ok(()) };
         let here = self.reading_at(call, Level::Local).await?;
         if source.eq_ignore_ascii_case(here.rules.own_source()) {
@@ -102,6 +108,21 @@ impl Api {
             coverage,
         })
     }
+}
+
+/// The log has a followed alert under its ids here, so its owner's id would find nobody.
+async fn check_local(api: &Api, call: &Call, field: &str, id: AlertId) -> ApiResult<()> {
+    let here = api.reading_at(call, Level::Local).await?;
+    for source in here.rules.received() {
+        let ids = Vec::from_iter(
+            read_mirrored_records(&*here.handle.view, &source.system, id)?.iter().map(AlertId::to_string),
+        );
+        if !ids.is_empty() && here.handle.view.get(Family::Alerts, id.as_bytes())?.is_none() {
+            let message = format!("this is the owner's id; ask for the alert's ids here: {}", ids.join(", "));
+            return Err(ApiError::field(field, "INVALID", message));
+        }
+    }
+    Ok(())
 }
 
 impl Operate for pb::WhoSawRequest {
