@@ -1,6 +1,9 @@
 //! Decides when each hit in the outbox is exchanged with its source.
 
-use std::{collections::BTreeMap, time::Duration};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    time::Duration,
+};
 
 use alert_core::{
     alert::{AlertId, time::field_ms},
@@ -9,7 +12,7 @@ use alert_core::{
     state::{
         exchange::{
             Delivery, ExchangeCommand, HitSync, read_delivered_hits, read_delivery, read_hit_cursor,
-            read_open_deliveries,
+            read_open_deliveries, read_owner_terms,
         },
         read_hit,
     },
@@ -21,6 +24,7 @@ use super::{
     POLL,
     courier::{Courier, Here, Problem, Step},
     hit::Exchange,
+    terms::OTHER_LINEAGE,
 };
 use crate::{api::live::Failure, backend::Deadline, health::Round};
 
@@ -78,20 +82,19 @@ impl Deliverer {
         let (here, source) = (self.courier.here().await?, self.courier.source.name.clone());
         let stored = read_hit_cursor(&*here.view, &source)?;
         let open = self.courier.work(&here, move |here| read_open_deliveries(&*here.view, &source)).await?;
-        if Deadline::now() >= self.changes_due && (stored.is_some() || !open.is_empty()) {
-            self.lists_changes = match self.note_changes(&here, stored).await {
-                Err(problem) if is_outage(&problem) => Err(problem),
+        // No hit goes to a followed source before its cluster is recognised.
+        let lineage = read_owner_terms(&*here.view, &self.courier.source.name)?.unwrap_or_default().lineage;
+        let must_recognise = !lineage.is_empty() && self.lists_changes.is_ok() && open.iter().any(|it| self.is_due(it));
+        if must_recognise || Deadline::now() >= self.changes_due && (stored.is_some() || !open.is_empty()) {
+            self.lists_changes = match self.note_changes(&here, stored, &lineage).await {
+                Err(problem) if is_outage(&problem) || !lineage.is_empty() => Err(problem),
                 result => Ok(result.is_ok()),
             };
             let is_idle = open.is_empty() || self.lists_changes == Ok(false);
             self.changes_due = Deadline::now() + if is_idle { IDLE_CHANGES_INTERVAL } else { CHANGES_INTERVAL };
         }
         self.retries.retain(|id, _| open.binary_search_by_key(id, |(id, _)| *id).is_ok());
-        let is_due = |(id, has_work): &&(AlertId, bool)| match self.retries.get(id) {
-            Some((at, has_failed)) if *at > Deadline::now() => *has_work && !has_failed,
-            _ => *has_work || self.lists_changes == Ok(false),
-        };
-        let due: Vec<_> = open.iter().filter(is_due).map(|(id, _)| *id).collect();
+        let due: Vec<_> = open.iter().filter(|it| self.is_due(it)).map(|(id, _)| *id).collect();
         let attempts: Vec<_> = due.iter().map(|id| self.sync(*id)).collect();
         let results: Vec<_> = stream::iter(attempts).buffered(HITS_IN_FLIGHT_MAX).collect().await;
         for (id, result) in due.into_iter().zip(results) {
@@ -102,12 +105,22 @@ impl Deliverer {
         Ok(())
     }
 
+    fn is_due(&self, (id, has_work): &(AlertId, bool)) -> bool {
+        match self.retries.get(id) {
+            Some((at, has_failed)) if *at > Deadline::now() => *has_work && !has_failed,
+            _ => *has_work || self.lists_changes == Ok(false),
+        }
+    }
+
     /// Marks the hits that have changed at the source.
-    async fn note_changes(&mut self, here: &Here, stored: Option<Vec<u8>>) -> Step {
+    async fn note_changes(&mut self, here: &Here, stored: Option<Vec<u8>>, lineage: &BTreeSet<u64>) -> Step {
         self.courier.check_agreement(here)?;
         let (cursor, mut stored_at) = self.cursor.clone().unwrap_or((stored.unwrap_or_default(), Deadline::now()));
         let changes =
             self.courier.call(pb::ListHitChangesRequest { cursor: cursor.clone(), ..Default::default() }).await?;
+        if !lineage.is_empty() && changes.answer.as_ref().is_none_or(|answer| !lineage.contains(&answer.lineage)) {
+            return Err(Problem::Here(OTHER_LINEAGE.into()));
+        }
         // A live source may have erased a finished hit without telling us.
         if changes.is_reset && here.rules.followed(&self.courier.source.name).is_some() {
             self.recheck_all(here, cursor).await?;
@@ -157,7 +170,7 @@ impl Deliverer {
         sync.is_finished |= is_answered && (idle >= FOLLOW_UP || result.is_ok() && is_listed);
         if let Err(problem) = &result {
             sync.delivery.problem = problem.to_string();
-            if is_outage(problem) {
+            if is_outage(problem) || self.lists_changes.is_err() {
                 (pause, sync.is_finished) = (RETRY_MIN, false);
             }
             if sync.delivery.problem != before.problem {

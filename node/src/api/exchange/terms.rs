@@ -18,8 +18,8 @@ use crate::api::live::Failure;
 /// The most fingerprints that are stored of a lineage.
 const LINEAGE_MAX: usize = 256;
 
-pub const OTHER_LINEAGE: &str = "another cluster responds than the one whose alerts are stored; to replace them with \
-                                 its alerts, remove the source from the exchange rules and add it again";
+pub const OTHER_LINEAGE: &str = "another cluster responds at the source's address; to accept it and its alerts, the \
+                                 policy officer removes the source from the exchange rules and adds it again";
 
 pub struct Terms {
     pub told: pb::Terms,

@@ -12,9 +12,8 @@ use crate::{
     pb,
     search::subject_keys::SubjectKeys,
     state::{
-        ViewError, alerts,
+        ViewError,
         context::{Context, owner_of},
-        exchange::{mirror, read_mirrored_records},
     },
 };
 
@@ -46,22 +45,13 @@ fn ids(alert: &pb::Alert) -> Vec<CertificateId> {
 
 /// The certificates that a kept version has with another subject or request than `alert`.
 fn outdated(step: &Context<'_, '_>, id: AlertId, alert: &pb::Alert) -> Result<BTreeSet<CertificateId>, ViewError> {
-    let (view, mut records, mut found) = (step.writer.view(), BTreeSet::from([id]), BTreeSet::new());
-    if let Some((source, remote)) = mirror::origin(alert) {
-        records.extend(read_mirrored_records(view, &source.system, remote)?);
-    }
     let certified = |alert: &pb::Alert| (SubjectKeys::of(alert).whole, request(alert));
-    let current = certified(alert);
-    for id in records {
-        let Some(loaded) = alerts::load(step.writer, id)? else { continue };
-        alerts::scan_versions(view, id, loaded.stored, |stored| {
-            let version = stored.to_alert()?;
-            if !of(&version).is_empty() && certified(&version) != current {
-                found.extend(ids(&version));
-            }
-            Ok(())
-        })?;
-    }
+    let (current, mut found) = (certified(alert), BTreeSet::new());
+    super::scan_history(step, id, alert, |version| {
+        if !of(&version).is_empty() && certified(&version) != current {
+            found.extend(ids(&version));
+        }
+    })?;
     Ok(found)
 }
 

@@ -3,13 +3,16 @@
 
 use prost::Message;
 
-use super::{Consequences, blocks};
+use super::{Consequences, blocks, is_restricted, reviews, scan_history};
 use crate::{
     alert::{AlertId, sections},
     limits::{SWEEP_RECORDS_PER_COMMAND, SWEEP_REVISIONS_PER_COMMAND},
+    pb,
+    search::subject_keys::SubjectKeys,
     state::{
         View, ViewError, alerts,
         context::{Applied, Context},
+        exchange::{mirror, read_mirrored_records},
         family::{self, Family},
         scan_from,
         writer::Writer,
@@ -56,7 +59,28 @@ fn bind(step: &mut Context<'_, '_>, id: AlertId) -> Applied<()> {
     let loaded = alerts::load(step.writer, id)?.filter(|it| it.label.owner_party != step.rules.home());
     let Some(loaded) = loaded else { return Ok(()) };
     let Some(mut alert) = loaded.last_content(step.writer.view(), id)? else { return Ok(()) };
-    blocks::index(step, id, &alert)?;
+    // A later record has taken over the decisions, and may have no history of its own.
+    if let Some((source, remote)) = mirror::origin(&alert)
+        && let [earlier @ .., last] = &read_mirrored_records(step.writer.view(), &source.system, remote)?[..]
+        && loaded.is_ended()
+        && earlier.contains(&id)
+    {
+        return bind(step, *last);
+    }
+    if is_restricted(&alert, step.now_ms()) {
+        let mut decided = None;
+        scan_history(step, id, &alert, |version| {
+            if is_restricted(&version, step.now_ms()) {
+                decided.get_or_insert(version);
+            } else if version.lifecycle.is_none_or(|it| it.tombstone.is_none()) {
+                decided = None;
+            }
+        })?;
+        let decided = pb::Alert { lifecycle: alert.lifecycle.clone(), ..decided.unwrap_or_else(|| alert.clone()) };
+        blocks::index(step, id, &decided)?;
+        let has_changed = SubjectKeys::of(&decided).whole != SubjectKeys::of(&alert).whole;
+        reviews::change(step.writer, id, |review| review.has_changed_subject |= has_changed)?;
+    }
     // An ended alert's certificates are checked when it returns.
     if !loaded.is_ended() {
         Consequences::apply(step, (id, &loaded.alert), (&mut alert, &mut Vec::new()), false)?.note(step.writer, id)?;

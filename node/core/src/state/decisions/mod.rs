@@ -13,8 +13,9 @@ use prost::Message;
 pub use reviews::{Review, scan_reviews};
 
 use super::{
-    OWNERS_RECORD_LEVEL, ViewError,
+    OWNERS_RECORD_LEVEL, ViewError, alerts,
     context::{Applied, Context, owner_of},
+    exchange::{mirror, read_mirrored_records},
     read_command_level,
     writer::Writer,
 };
@@ -34,6 +35,23 @@ pub(super) struct Consequences {
 
 pub(super) fn is_restricted(alert: &pb::Alert, now_ms: u64) -> bool {
     alert.lifecycle.iter().flat_map(|it| &it.restrictions).any(|it| !is_over(it, now_ms))
+}
+
+/// Visits the kept versions of the record `id`, oldest first, after those of a followed alert's earlier records.
+fn scan_history(
+    step: &Context<'_, '_>,
+    id: AlertId,
+    alert: &pb::Alert,
+    mut visit: impl FnMut(pb::Alert),
+) -> Result<(), ViewError> {
+    let view = step.writer.view();
+    let records = mirror::origin(alert).map(|(source, remote)| read_mirrored_records(view, &source.system, remote));
+    for id in records.transpose()?.into_iter().flatten().take_while(|it| *it != id).chain([id]) {
+        if let Some(loaded) = alerts::load(step.writer, id)? {
+            alerts::scan_versions(view, id, loaded.stored, |stored| Ok(stored.to_alert().map(&mut visit)?))?;
+        }
+    }
+    Ok(())
 }
 
 impl Consequences {
@@ -73,7 +91,7 @@ impl Consequences {
 
 /// For an alert whose restrictions a caller has changed.
 pub(super) fn note_restrictions(step: &mut Context<'_, '_>, id: AlertId) -> Applied<()> {
-    let Some(loaded) = super::alerts::load(step.writer, id)? else { return Ok(()) };
+    let Some(loaded) = alerts::load(step.writer, id)? else { return Ok(()) };
     blocks::index(step, id, &loaded.alert)?;
     let (is_blocked, is_restricted) =
         (blocks::of(&loaded.alert, step.now_ms()).is_some(), is_restricted(&loaded.alert, step.now_ms()));

@@ -196,6 +196,11 @@ fn decisions_from_feature_version_3_are_bound_after_the_upgrade() {
     (2..=5).for_each(|number| store.receive(number, &alert(number)));
     (1..=4).for_each(|number| store.certify(number));
     store.put_block(5);
+    // It returns as record 57, with another subject under our block.
+    store.receive(7, &alert(7));
+    store.put_block(7);
+    store.receive_change(7, Incoming::Removed);
+    store.receive(7, &replaced(7));
     store.import_version(1, &replaced(1), 2);
     (2..=3).for_each(|number| store.receive(number, &replaced(number)));
     assert!((1..=4).all(|number| store.is_certified(number)));
@@ -214,5 +219,5 @@ fn decisions_from_feature_version_3_are_bound_after_the_upgrade() {
         );
     }
     store.receive(6, &dutch(6, "arrest", "PY1000015"));
-    assert!(store.is_blocked(6));
+    assert!(store.is_blocked(6) && store.review_of(57).unwrap().has_changed_subject);
 }

@@ -31,7 +31,7 @@ service! {
 
 fn require_enabled(reading: &Reading) -> ApiResult<()> {
     if read_command_level(&*reading.handle.view)? < OWNERS_RECORD_LEVEL {
-        return Err(ApiError::new(ErrorCode::Unimplemented, "this needs feature version 4: upgrade every node"));
+        return Err(ApiError::new(ErrorCode::Unimplemented, "this needs feature version 4: finish the upgrade"));
     }
     Ok(())
 }

@@ -9,7 +9,7 @@ use super::{super::hit, *};
 
 const DAY_MS: u64 = 24 * 3600 * 1000;
 
-async fn report(states: &States, caller: Caller, alert_id: &str) -> pb::Hit {
+pub async fn report(states: &States, caller: Caller, alert_id: &str) -> pb::Hit {
     call(&states.gb, caller, pb::ReportHitRequest { context: None, hit: Some(hit(alert_id)) })
         .await
         .unwrap()
@@ -17,7 +17,7 @@ async fn report(states: &States, caller: Caller, alert_id: &str) -> pb::Hit {
         .unwrap()
 }
 
-async fn list(world: &World, caller: Caller) -> Vec<pb::Hit> {
+pub async fn list(world: &World, caller: Caller) -> Vec<pb::Hit> {
     call(world, caller, pb::ListHitsRequest::default()).await.unwrap().hits
 }
 
@@ -25,7 +25,7 @@ fn texts(hits: &[pb::Hit]) -> Vec<&str> {
     hits.iter().flat_map(|hit| &hit.conversation).map(|message| &*message.text).collect()
 }
 
-async fn delivery(states: &States, hit: &pb::Hit) -> pb::HitDelivery {
+pub async fn delivery(states: &States, hit: &pb::Hit) -> pb::HitDelivery {
     let request = pb::GetHitDeliveriesRequest { hit_ids: vec![hit.id.clone()], ..Default::default() };
     call(&states.gb, nca(), request).await.unwrap().deliveries.remove(0)
 }

@@ -134,6 +134,11 @@ async fn an_unknown_marker_keeps_its_owners_label_and_the_owners_reference_finds
         );
         assert_eq!(call(&states.gb, caller(Role::SearchOpen, "met"), get).await.unwrap_err(), "NOT_FOUND");
     }
+    let who_saw = async |alert_id| {
+        call(&states.gb, caller(Role::Auditor, "ico"), pb::WhoSawRequest { alert_id, ..Default::default() }).await
+    };
+    assert_eq!(who_saw(there).await.unwrap_err(), "REQUEST_INVALID");
+    assert_eq!(who_saw(found.alert_id).await.unwrap_err(), "AUDIT_UNAVAILABLE", "this node has no log to read");
     let due = pb::DueForReviewRequest {
         before: Some(alert_core::alert::time::from_ms(2 * world::START_MS)),
         ..Default::default()
@@ -156,7 +161,11 @@ async fn another_cluster_at_the_owners_address_removes_nothing_until_the_source_
     states.cancel(&first);
     until("the refusal", async || states.state().await.problem.starts_with("another cluster")).await;
     assert!(matches!(states.search(1).await, ("NOT_FULLY_SEARCHED", found) if found.len() == 1));
+    let hit = hits::report(&states, officer(), &states.search(2).await.1[0].alert_id).await;
+    until("the held hit", async || hits::delivery(&states, &hit).await.problem.starts_with("another cluster")).await;
+    assert_eq!(hits::list(&states.nl, dutch(Role::Bureau)).await, []);
     change_rules(&states.gb, |rules| rules.followed.clear()).await.unwrap();
     states.follow().await;
     assert_eq!((states.search(1).await.0, states.search(2).await.0), ("NO_HIT", "CANDIDATES"));
+    until("the delivery", async || hits::delivery(&states, &hit).await.delivered_at.is_some()).await;
 }
