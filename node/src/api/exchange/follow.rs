@@ -187,7 +187,7 @@ impl Follower<'_> {
 
     async fn copy(&mut self, here: &Here, terms: &Arc<Terms>) -> Step {
         if self.state.progress.phase == Phase::Export {
-            // The agreement may have changed just before the export, so the terms are read again before the copy counts.
+            // The agreement may have changed just before the export, so the terms are read again after it.
             return self.export(here, terms).await;
         }
         if self.state.progress.phase == Phase::Prune {

@@ -67,8 +67,8 @@ pub(super) fn forget(writer: &mut Writer<'_>, id: AlertId) -> Result<(), ViewErr
     keys.into_iter().chain([own_key(id)]).try_for_each(|key| writer.set(Family::Sources, key, None))
 }
 
-/// The block that `alert` gets for its subject, and the alert that it comes from. A subject that `before` already had is
-/// not caught: the bureau has lifted that block, or chose not to set it.
+/// The block that `alert` gets for its subject, and the alert that it comes from. A subject that `before` already had
+/// is not caught: the bureau has lifted that block, or chose not to set it.
 pub(in crate::state) fn catch(
     step: &Context<'_, '_>,
     before: Option<&pb::Alert>,
