@@ -18,8 +18,8 @@ pub(super) fn by_id(label: LabelId) -> Vec<u8> {
     key(&[b"a", &label.to_be_bytes()])
 }
 
-fn by_expiry(label: LabelId) -> Vec<u8> {
-    key(&[b"e", &label.to_be_bytes()])
+fn by_expiry(label: LabelId, is_mirrored: bool) -> Vec<u8> {
+    key(&[if is_mirrored { b"f" } else { b"e" }, &label.to_be_bytes()])
 }
 
 /// What the lists by label have of an alert.
@@ -29,6 +29,7 @@ pub(super) struct Listed {
     pub created_ms: u64,
     pub ended_ms: Option<u64>,
     expires_ms: Option<u64>,
+    is_mirrored: bool,
 }
 
 impl Listed {
@@ -36,7 +37,13 @@ impl Listed {
         let header = &loaded.stored.header;
         // A tombstone does not change, so its last change was the end.
         let ended_ms = loaded.is_ended().then_some(header.changed_at_ms);
-        Self { label: header.label, created_ms: header.created_at_ms, ended_ms, expires_ms: ends_ms(&loaded.alert) }
+        Self {
+            label: header.label,
+            created_ms: header.created_at_ms,
+            ended_ms,
+            expires_ms: ends_ms(&loaded.alert),
+            is_mirrored: super::aliases::aliases(loaded).is_some(),
+        }
     }
 
     fn write(&self, state: &mut Overlay<'_>, id: AlertId, is_added: bool) -> Result<(), ViewError> {
@@ -46,7 +53,7 @@ impl Listed {
         if let Some(at_ms) = self.expires_ms {
             state.set(
                 Family::Catalogue,
-                key(&[&by_expiry(self.label), &at_ms.to_be_bytes(), id.as_bytes()]),
+                key(&[&by_expiry(self.label, self.is_mirrored), &at_ms.to_be_bytes(), id.as_bytes()]),
                 is_added.then(Vec::new),
             );
         }
@@ -96,7 +103,7 @@ impl Selection {
     /// The sorted ids, if the expiry selects few.
     fn expiring(&self, view: &dyn View) -> Result<Option<Vec<AlertId>>, ViewError> {
         let (Some(before_ms), mut ids) = (self.expires_before_ms, Vec::new()) else { return Ok(None) };
-        scan_expiries(view, &self.labels, None, |at_ms, id| {
+        scan_expiries(view, &self.labels, &self.labels, None, |at_ms, id| {
             ids.extend((at_ms < before_ms).then_some(id));
             Ok::<_, ViewError>(at_ms < before_ms && ids.len() < SORTED_EXPIRIES_MAX)
         })?;
@@ -151,15 +158,18 @@ pub fn scan_alerts<E: From<ViewError>>(
     Ok(())
 }
 
-/// Visits the alerts of these labels by expiry and id, after `after`, until `visit` returns false.
+/// Visits the alerts of these labels by expiry and id, after `after`, until `visit` returns false. Records that
+/// came from a partner's feed are visited only for the labels in `mirrored`.
 pub fn scan_expiries<E: From<ViewError>>(
     view: &dyn View,
     labels: &[LabelId],
+    mirrored: &[LabelId],
     after: Option<(u64, AlertId)>,
     mut visit: impl FnMut(u64, AlertId) -> Result<bool, E>,
 ) -> Result<(), E> {
     let after = after.map(|(at_ms, id)| key(&[&at_ms.to_be_bytes(), id.as_bytes()])).unwrap_or_default();
-    let mut listed = Merged::new(view, Family::Catalogue, labels.iter().copied().map(by_expiry), &after)?;
+    let lists = labels.iter().map(|it| by_expiry(*it, false)).chain(mirrored.iter().map(|it| by_expiry(*it, true)));
+    let mut listed = Merged::new(view, Family::Catalogue, lists, &after)?;
     while let Some((key, _)) = listed.next_entry()?
         && visit(u64::from_be_bytes(field(&key, 0)?), AlertId::from_bytes(field(&key, 8)?))?
     {}

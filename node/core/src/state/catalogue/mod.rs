@@ -8,7 +8,7 @@
 //! | `a`, label, alert id | time of creation; time of its expiry or end |
 //! | `c`, label | number of alerts |
 //! | `d`, day, event, label, first bytes of the id | number of alerts created or ended |
-//! | `e`, label, time of expiry, alert id | |
+//! | `e` (`f` for a record from a partner's feed), label, time of expiry, alert id | |
 //! | `h`, party, authority, hit id | |
 //! | `r`, hash of the owner's reference or id, alert id | |
 //! | `t`, time, event, hit id | |

@@ -71,13 +71,18 @@ impl Api {
         let (mut records, mut disclosed, mut room) = (Vec::new(), Vec::new(), Room::new(limit, gone));
         let labels =
             self.labels(reading).select(&reading.handle.meta, |it| reading.viewer.sight(it) == Sight::Owner)?;
+        // Only its owner can extend a followed alert, whose label has the purposes of the owner's agreement.
+        let mirrored = self.labels(reading).select(&reading.handle.meta, |it| {
+            reading.viewer.sight(it) == Sight::Owner
+                && (it.purposes.is_empty() || reading.rules.followed(&it.source).is_none())
+        })?;
         // A token of an earlier release may stand at another kind of due item.
         let after = after.map(parse_due).transpose()?.map(|(at_ms, due, id)| match due {
             Due::Expire => (at_ms, id),
             _ => (at_ms, AlertId::from_bytes([if due < Due::Expire { 0 } else { u8::MAX }; 16])),
         });
         let mut last = None;
-        scan_expiries(&*reading.handle.view, &labels, after, |at_ms, id| -> ApiResult<bool> {
+        scan_expiries(&*reading.handle.view, &labels, &mirrored, after, |at_ms, id| -> ApiResult<bool> {
             if at_ms >= latest_ms {
                 return Ok(false);
             }
