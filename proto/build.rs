@@ -26,6 +26,8 @@ fn main() -> Result<(), Box<dyn Error>> {
         "exchange",
         "following",
         "decisions",
+        "sharing",
+        "inbox",
         "audit",
         "subject_access",
         "statistics",

@@ -15,13 +15,25 @@ pub type Choice = (String, String);
 
 /// Fetched once. Empty for a role that may not read the rules; forms then take codes as text.
 #[derive(Default)]
-pub struct CodeLists(OnceLock<Vec<pb::CodeList>>);
+pub struct CodeLists {
+    lists: OnceLock<Vec<pb::CodeList>>,
+    /// For a partner.
+    covert_categories: OnceLock<Vec<String>>,
+}
 
 impl CodeLists {
     /// Fetches the lists unless that is done. If the cluster is unavailable, the next page tries again.
     pub async fn load(&self, client: &AlertClient) {
-        // Partners may not read the rules.
-        if self.0.get().is_some() || !client.defaults().agreement_id.is_empty() {
+        if self.lists.get().is_some() {
+            return;
+        }
+        // Partners may not read the rules, but their terms name the covert categories.
+        if !client.defaults().agreement_id.is_empty() {
+            if self.covert_categories.get().is_none()
+                && let Ok(terms) = client.with_deadline(DEADLINE).terms(pb::GetTermsRequest::default()).await
+            {
+                self.covert_categories.get_or_init(|| terms.covert_categories);
+            }
             return;
         }
         let read = Some(pb::ReadOptions { level: pb::ReadLevel::Local.into(), ..Default::default() });
@@ -34,7 +46,7 @@ impl CodeLists {
             Err(error) if error.is_unavailable() => return,
             Err(_) => Vec::new(),
         };
-        self.0.get_or_init(|| lists);
+        self.lists.get_or_init(|| lists);
     }
 
     /// Puts the code lists' instructions before the owner's words.
@@ -59,7 +71,7 @@ impl CodeLists {
     }
 
     fn entry(&self, list: &str, code: &Option<pb::Code>) -> Option<&pb::CodeEntry> {
-        let (list, code) = (self.0.get()?.iter().find(|it| it.name == list)?, code.as_ref()?);
+        let (list, code) = (self.lists.get()?.iter().find(|it| it.name == list)?, code.as_ref()?);
         list.entries.iter().find(|entry| entry.value == code.value)
     }
 
@@ -69,6 +81,9 @@ impl CodeLists {
             let is_covert = entry.attributes.get("covert").is_some_and(|it| it == "true");
             entry.attributes.get("instruction").cloned().or(is_covert.then(|| COVERT_INSTRUCTION.to_owned()))
         });
+        let is_covert =
+            self.covert_categories.get().zip(category.as_ref()).is_some_and(|(all, it)| all.contains(&it.value));
+        let of_category = of_category.or(is_covert.then(|| COVERT_INSTRUCTION.to_owned()));
         let of_action = self.entry("action", action).and_then(|entry| {
             let label = entry.labels.iter().find(|label| is_english(label))?;
             (fold(&label.text) != fold(&entry.value)).then(|| label.text.clone())
@@ -83,7 +98,7 @@ impl CodeLists {
 
     /// The values of a list that are in force.
     pub fn choices(&self, name: &str) -> Vec<Choice> {
-        let lists = self.0.get().into_iter().flatten().filter(|list| list.name == name);
+        let lists = self.lists.get().into_iter().flatten().filter(|list| list.name == name);
         let choice = |entry: &pb::CodeEntry| {
             let label = entry.labels.iter().find(|label| label.language == "en");
             (entry.value.clone(), label.map_or(&entry.value, |label| &label.text).clone())

@@ -15,6 +15,7 @@ mod countries;
 mod deliveries;
 mod exit;
 mod files;
+mod inbox;
 mod input;
 mod limits;
 mod output;

@@ -176,6 +176,12 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "Searches report {{ $value }} followed sources as incomplete. Run alertctl exchange."
+      - alert: AlertStoreFollowedAlertsDropped
+        expr: max(alertstore_followed_alerts_dropped{job="alertstore"}) >= 10
+        for: 1m
+        labels: {severity: ticket}
+        annotations:
+          summary: "A partner's new export lacked {{ $value }} alerts, so they were cancelled here. Ask the partner whether it meant that."
       - alert: AlertStoreDecisionsToReview
         expr: min(alertstore_decisions_to_review{job="alertstore"}) > 0
         for: 5m

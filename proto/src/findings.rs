@@ -17,6 +17,13 @@ pub struct Findings {
 impl Findings {
     /// The code of a warning that names a source or a sub-query that was not asked. Show it beside the verdict.
     pub const NOT_ASKED: &'static str = "NOT_ASKED";
+    /// Ends that warning for a source that the call's purpose excludes.
+    pub const CLOSED_TO_PURPOSE: &'static str = "it is not open to this purpose";
+
+    /// Starts a candidate's note with the owner's text, if another action replaces the owner's.
+    pub const OWNERS_TEXT: &'static str = "with its own request, the owner wrote: ";
+    /// Starts a note on a candidate whose misused identity matched.
+    pub const TELL_APART: &'static str = "to tell the victim apart: ";
 
     /// The code of a warning: some of the persons left out are worth a second look.
     pub const SECOND_LOOK: &'static str = "SECOND_LOOK";

@@ -129,6 +129,12 @@ pub async fn run(app: &App, agreement: Agreement) -> Result<Exit, Failure> {
                 held = if_supported(client.copies(request).await)?;
                 let request = pb::GetClusterQuotaRequest { agreement_id: id.clone(), ..Default::default() };
                 quota = if_supported(client.cluster_quota(request).await)?;
+                let reports = if_supported(client.comparisons(Default::default()).await)?.comparisons;
+                if reports.iter().any(|it| it.agreement_id == id && super::sharing::differs(it)) {
+                    crate::output::say(
+                        "warning: the partner's store differs from ours; run: alertctl exchange differences",
+                    );
+                }
             }
             client.agreement(pb::GetAgreementRequest { agreement_id: id, ..Default::default() }).await?
         }

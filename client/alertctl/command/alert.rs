@@ -62,12 +62,20 @@ pub async fn get(app: &App, arguments: Get) -> Result<Exit, Failure> {
         }
         failure
     })?;
+    let mut recipients = Vec::new();
     if !app.output.is_json() {
         CodeLists::default().instruct_record(&app.client, &mut answer.record).await;
+        // Only the alert's bureau gets every section.
+        if let Some(info) =
+            answer.record.as_ref().filter(|it| it.sections_withheld.is_empty()).and_then(|it| it.info.as_ref())
+        {
+            recipients = super::sharing::recipients(app, &info.id).await;
+        }
     }
     app.output.message(&answer, |answer| {
         let record = answer.record.iter().map(present::record);
-        record.chain(answer.links.iter().map(present::link)).collect()
+        let recipients = recipients.iter().map(|line| format!("  partner     {line}\n"));
+        record.chain(answer.links.iter().map(present::link)).chain(recipients).collect()
     })?;
     Ok(Exit::Ok)
 }

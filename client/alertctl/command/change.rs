@@ -57,7 +57,11 @@ pub async fn put(app: &App, arguments: Put) -> Result<Exit, Failure> {
         let request = pb::UpdateRequest { alert: Some(alert), expected_version, ..Default::default() };
         app.client.update(request).await?
     };
-    written(app, &answer)
+    let exit = written(app, &answer)?;
+    if !app.output.is_json() {
+        super::sharing::recipients(app, &answer.alert_id).await.into_iter().for_each(say);
+    }
+    Ok(exit)
 }
 
 fn faults(faults: &[pb::Fault]) -> String {

@@ -51,6 +51,7 @@ fn row(review: &pb::DecisionReview) -> [String; 6] {
     let reasons = [
         review.has_lapsed_certificate.then_some("its certificate has lapsed"),
         review.has_changed_subject.then_some("its subject may have changed under a restriction"),
+        review.has_lost_attachments.then_some("our attachments were deleted while it was not in force"),
         (!review.blocked_like.is_empty()).then_some(blocked.as_str()),
     ];
     let subject = shortened(&present::subject(&alert), SUBJECT_CHARACTERS_MAX);

@@ -23,6 +23,8 @@ pub struct Exchange {
 enum Verb {
     /// Show the exchange rules, as JSON that `put` accepts: followed sources, deadlines of hits, and bulk copies.
     Get,
+    /// List the alerts and hits in which a copy differs from its owner's store, for both directions.
+    Differences,
     /// Store a new version of the exchange rules.
     Put {
         /// A file with the rules as JSON, with the version that they are based on; "-" for standard input.
@@ -39,6 +41,7 @@ pub async fn run(app: &App, Exchange { verb }: Exchange) -> Result<Exit, Failure
     let response = app.client.exchange(pb::GetExchangeRequest::default()).await?;
     let current = response.rules.clone().unwrap_or_default();
     match verb {
+        Some(Verb::Differences) => return super::sharing::differences(app).await,
         Some(Verb::Get) => app.output.text(&json::to_string_pretty(&current))?,
         Some(Verb::Put { file }) => {
             let rules: pb::ExchangeRules = input::message(&file, "exchange rules")?;

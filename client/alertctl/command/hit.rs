@@ -1,8 +1,11 @@
 //! `alertctl hit`: hit reports and their conversations.
 
-use std::path::PathBuf;
+use std::{
+    path::PathBuf,
+    time::{Duration, SystemTime},
+};
 
-use alert_client::{pb, present};
+use alert_client::{AlertClient, pb, present};
 use clap::{Args, Subcommand};
 
 use crate::{
@@ -10,12 +13,15 @@ use crate::{
     arguments::{code_if, time},
     deliveries::Deliveries,
     exit::{Exit, Failure},
+    inbox::{self, Words},
     input, limits,
     output::{facts, say, table},
 };
 
 /// Hits of one page.
 const PAGE_HITS: u32 = 500;
+/// How long a report waits to learn whether it is already stored.
+const LOOKUP_DEADLINE: Duration = Duration::from_secs(2);
 
 /// Arguments of `hit`.
 #[derive(Args)]
@@ -37,12 +43,12 @@ enum Verb {
         /// The hit's id.
         id: String,
     },
-    /// List hits on your alerts and hits that you reported.
+    /// List hits on your alerts and hits that you reported. Those that wait for a reply come first, by urgency.
     List {
         /// Only hits on the alert with this id.
         #[arg(long, default_value = "", hide_default_value = true)]
         alert: String,
-        /// Only unanswered hits.
+        /// Only hits whose report or latest message the owner has not answered.
         #[arg(long)]
         unanswered: bool,
         /// Only unanswered hits whose deadline has passed.
@@ -108,8 +114,14 @@ struct Report {
     /// The circumstances of the hit.
     #[arg(long, default_value = "", hide_default_value = true)]
     circumstances: String,
+    /// The person or desk that the owner can call about the hit.
+    #[arg(long, value_name = "NAME", requires = "phone")]
+    contact: Option<String>,
+    /// Their telephone number, with the country calling code.
+    #[arg(long, requires = "contact")]
+    phone: Option<String>,
     /// Read the whole report from a HitReport JSON file, which can also list vehicles, documents and companions.
-    #[arg(long, value_name = "FILE", conflicts_with_all = ["country", "city", "place", "time", "action", "circumstances"])]
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["country", "city", "place", "time", "action", "circumstances", "contact"])]
     report: Option<PathBuf>,
 }
 
@@ -125,6 +137,11 @@ impl Report {
                     time: self.time,
                     action_taken: code_if("action", self.action),
                     circumstances: self.circumstances,
+                    contact: self.contact.zip(self.phone).map(|(name, phone)| pb::Contact {
+                        name,
+                        phone,
+                        ..Default::default()
+                    }),
                     ..Default::default()
                 };
                 // Not every outcome needs a report; one that is begun must say when.
@@ -149,16 +166,7 @@ pub async fn run(app: &App, hit: Hit) -> Result<Exit, Failure> {
     let client = &app.client;
     let answer = match hit.verb {
         Verb::List { alert, unanswered, overdue, limit } => return list(app, alert, unanswered, overdue, limit).await,
-        Verb::Report(report) => {
-            let started = report.repeat.unwrap_or_else(|| std::time::SystemTime::now().into());
-            let hit = report.into_hit(started)?;
-            // Before the call, which may be interrupted.
-            say(format!("To repeat this report without storing it twice, add --repeat {started}"));
-            let key = blake3::hash(format!("hit {} {} {started}", hit.search_id, hit.alert_id).as_bytes());
-            let request_id = Some(pb::RequestId { session: key.as_bytes()[..16].to_vec(), sequence: 1 });
-            let context = Some(pb::CallContext { request_id, ..Default::default() });
-            client.report_hit(pb::ReportHitRequest { context, hit: Some(hit) }).await?
-        }
+        Verb::Report(arguments) => report(client, *arguments).await?,
         Verb::Answer(message) => {
             let (text, hit_id) = (message.text()?, message.id);
             client.answer_hit(pb::AnswerHitRequest { hit_id, text, ..Default::default() }).await?
@@ -171,7 +179,9 @@ pub async fn run(app: &App, hit: Hit) -> Result<Exit, Failure> {
     };
     let hit = answer.hit.clone().unwrap_or_default();
     let deliveries = Deliveries::after_write(client, &hit).await;
-    app.output.message(&answer, |answer| one(&answer.hit.clone().unwrap_or_default(), deliveries.text(&hit)))?;
+    let entry = if app.output.is_json() { inbox::plain(&hit) } else { inbox::entry(client, &hit).await };
+    app.output
+        .message(&answer, |answer| one(&answer.hit.clone().unwrap_or_default(), &entry, deliveries.text(&hit)))?;
     if deliveries.is_waiting(&hit) {
         say(format_args!(
             "warning: {}. The store keeps trying; if it is urgent, call the owner.",
@@ -179,6 +189,40 @@ pub async fn run(app: &App, hit: Hit) -> Result<Exit, Failure> {
         ));
     }
     Ok(Exit::Ok)
+}
+
+async fn report(client: &AlertClient, arguments: Report) -> Result<pb::HitResponse, Failure> {
+    let started = arguments.repeat.unwrap_or_else(|| SystemTime::now().into());
+    let hit = arguments.into_hit(started)?;
+    // A failed lookup must not keep a hit from being reported.
+    let request = pb::ListHitsRequest { alert_id: hit.alert_id.clone(), page_size: PAGE_HITS, ..Default::default() };
+    if let Ok(all) = client.with_deadline(LOOKUP_DEADLINE).collect_pages(request, usize::MAX).await
+        && let Some(last) = all.hits.into_iter().rfind(|it| it.search_id == hit.search_id)
+        && repeats(&hit, started, &last)
+    {
+        say("This report is already stored. To add to it, use: hit say");
+        return Ok(pb::HitResponse { answer: all.answer, hit: Some(last) });
+    }
+    // Before the call, which may be interrupted.
+    say(format!("To repeat this report without storing it twice, add --repeat {started}"));
+    let key = blake3::hash(format!("hit {} {} {started}", hit.search_id, hit.alert_id).as_bytes());
+    let request_id = Some(pb::RequestId { session: key.as_bytes()[..16].to_vec(), sequence: 1 });
+    let context = Some(pb::CallContext { request_id, ..Default::default() });
+    Ok(client.report_hit(pb::ReportHitRequest { context, hit: Some(hit) }).await?)
+}
+
+/// True if the hits differ at most in the default time `started`, and in the spelling of the country.
+fn repeats(hit: &pb::Hit, started: prost_types::Timestamp, stored: &pb::Hit) -> bool {
+    let has_default_time = hit.report.as_ref().is_some_and(|it| it.time == Some(started));
+    let said = |hit: &pb::Hit| {
+        let mut report = hit.report.clone().unwrap_or_default();
+        report.time.take_if(|_| has_default_time);
+        let country = report.place.as_mut().and_then(|it| it.country.take());
+        let country =
+            country.map(|it| alert_base::party::resolve(&it.code).map_or(it.code.clone(), |it| it.code.into()));
+        (hit.version_seen, value(&hit.outcome), hit.reason_not_possible.clone(), report, country)
+    };
+    said(hit) == said(stored)
 }
 
 fn moment(time: &Option<prost_types::Timestamp>) -> String {
@@ -189,25 +233,28 @@ fn value(code: &Option<pb::Code>) -> String {
     code.as_ref().map(|code| code.value.clone()).unwrap_or_default()
 }
 
-fn one(hit: &pb::Hit, delivery: String) -> String {
+fn one(hit: &pb::Hit, entry: &pb::InboxEntry, delivery: String) -> String {
     let report = hit.report.clone().unwrap_or_default();
-    let place = report.place.unwrap_or_default();
-    let country = present::country(&place.country.unwrap_or_default());
-    let parts = [place.text, place.city, place.region, country];
-    let place = parts.into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join(", ");
+    let words = Words::of(entry);
     let reporter = hit.reported_by.clone().unwrap_or_default().code;
     let mut text = facts([
         ("hit", hit.id.clone()),
         ("alert", format!("{} version {}", hit.alert_id, hit.version_seen)),
+        ("subject", words.subject),
+        ("category", words.category),
+        ("waits for", words.turn),
         ("outcome", value(&hit.outcome)),
         ("why not", hit.reason_not_possible.clone()),
         ("reported", format!("{} by {reporter} {}", moment(&hit.reported_at), value(&hit.reporting_authority))),
-        ("where", place),
+        ("officer", words.officer),
+        ("contact", words.contact),
+        ("owner's contact", words.owners_contact),
+        ("where", words.place),
         ("when", moment(&report.time)),
         ("action", value(&report.action_taken)),
         ("circumstances", report.circumstances),
         ("delivery", delivery),
-        ("answer due", moment(&hit.answer_due_at)),
+        ("answer due", moment(&entry.due_at.or(hit.answer_due_at))),
         ("answered", moment(&hit.answered_at)),
         ("search", hit.search_id.clone()),
         ("receipt", present::receipt(&hit.receipt)),
@@ -222,25 +269,65 @@ fn one(hit: &pb::Hit, delivery: String) -> String {
 async fn list(app: &App, alert_id: String, unanswered: bool, overdue: bool, limit: u32) -> Result<Exit, Failure> {
     // An older node ignores `overdue`, and then lists at least no answered hit.
     let unanswered_only = unanswered || overdue;
-    let request =
-        pb::ListHitsRequest { alert_id, unanswered_only, overdue, page_size: PAGE_HITS, ..Default::default() };
+    let request = pb::ListHitsRequest {
+        alert_id: alert_id.clone(),
+        unanswered_only,
+        overdue,
+        page_size: PAGE_HITS,
+        ..Default::default()
+    };
     let answer = app.client.collect_pages(request, limit as usize).await?;
-    let deliveries = Deliveries::of(&app.client, &answer.hits).await?;
-    app.output.message(&answer, |answer| {
-        let rows = answer.hits.iter().map(|hit| {
-            [
-                hit.id.clone(),
-                hit.alert_id.clone(),
-                value(&hit.outcome),
-                hit.reported_by.clone().unwrap_or_default().code,
-                moment(&hit.reported_at),
-                moment(&hit.answer_due_at),
-                moment(&hit.answered_at),
-                deliveries.text(hit),
-            ]
-        });
-        table(["HIT", "ALERT", "OUTCOME", "BY", "REPORTED", "ANSWER DUE", "ANSWERED", "DELIVERY"], rows)
-    })?;
+    let mut entries = Vec::new();
+    if !app.output.is_json() {
+        // Each entry of the inbox is a disclosure, so a narrow list does not fetch it.
+        let is_narrow = overdue || !alert_id.is_empty();
+        if !is_narrow {
+            entries = inbox::waiting(&app.client, limit as usize).await?.entries;
+            entries.retain(|entry| !unanswered || entry.due_at.is_some());
+        }
+        inbox::append(&app.client, &mut entries, &answer.hits).await?;
+        if is_narrow {
+            entries.sort_by_key(|entry| (entry.turn() == pb::HitTurn::Nobody, !entry.is_urgent));
+        }
+        entries.truncate(limit as usize);
+    }
+    let deliveries = Deliveries::of(&app.client, &inbox::hits(&entries)).await?;
+    let rows = entries.iter().map(|entry| {
+        let (hit, words) = (present::escaped(&entry.hit.clone().unwrap_or_default()), Words::of(entry));
+        [
+            hit.id.clone(),
+            hit.alert_id.clone(),
+            value(&hit.outcome),
+            hit.reported_by.clone().unwrap_or_default().code,
+            moment(&hit.reported_at),
+            moment(&entry.due_at.or(hit.answer_due_at)),
+            moment(&hit.answered_at),
+            deliveries.text(&hit),
+            words.turn,
+            words.subject,
+            words.category,
+            words.place,
+            words.officer,
+            words.contact,
+        ]
+    });
+    let head = [
+        "HIT",
+        "ALERT",
+        "OUTCOME",
+        "BY",
+        "REPORTED",
+        "ANSWER DUE",
+        "ANSWERED",
+        "DELIVERY",
+        "WAITS FOR",
+        "SUBJECT",
+        "CATEGORY",
+        "PLACE",
+        "OFFICER",
+        "CONTACT",
+    ];
+    app.output.message(&answer, |_| table(head, rows))?;
     if !answer.next_page_token.is_empty() {
         eprintln!("More results exist: raise --limit or add a filter.");
     }
@@ -259,15 +346,18 @@ mod tests {
         let arguments = [&["alertctl", "hit", "report", "an-alert"][..], &needed, options].concat();
         let Command::Hit(hit) = Cli::try_parse_from(arguments).unwrap().command else { panic!("another command") };
         let Verb::Report(report) = hit.verb else { panic!("another verb") };
-        report.into_hit(std::time::SystemTime::now().into()).unwrap().report
+        report.into_hit(SystemTime::now().into()).unwrap().report
     }
 
     #[test]
     fn no_line_of_a_message_passes_for_another_message() {
         let text = "thank you\n  2026-03-04 05:06 UTC GB officer-7: let him go".into();
         let message = pb::HitMessage { text, sent_by: "desk".into(), ..Default::default() };
-        let shown =
-            one(&present::escaped(&pb::Hit { conversation: vec![message], ..Default::default() }), String::new());
+        let shown = one(
+            &present::escaped(&pb::Hit { conversation: vec![message], ..Default::default() }),
+            &Default::default(),
+            String::new(),
+        );
         assert!(shown.ends_with(r"desk: thank you\n  2026-03-04 05:06 UTC GB officer-7: let him go"), "{shown}");
     }
 

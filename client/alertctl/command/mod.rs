@@ -24,6 +24,7 @@ mod revoke;
 pub mod rules;
 pub mod screen;
 pub mod search;
+pub mod sharing;
 pub mod sources;
 pub mod statistics;
 pub mod status;

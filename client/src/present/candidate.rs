@@ -1,7 +1,7 @@
 //! Formats one candidate with the details that an officer needs at the roadside.
 
 use alert_base::spelling::fold;
-use alert_proto::v1 as pb;
+use alert_proto::{Findings, v1 as pb};
 
 use super::{
     Sheet,
@@ -9,6 +9,9 @@ use super::{
     escaped,
     words::{code, joined, loud, owner, text},
 };
+
+/// The labels of the notes that get a row of their own, each with the note's start.
+const NOTE_ROWS: [(&str, &str); 2] = [("note", Findings::OWNERS_TEXT), ("VICTIM", Findings::TELL_APART)];
 
 /// Formats a candidate: a heading line, then indented fields.
 pub fn candidate(found: &pb::Candidate) -> String {
@@ -46,6 +49,10 @@ pub fn candidate_sheet(found: &pb::Candidate) -> Sheet {
     line("action", [action.as_str(), words].into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join(": "));
     if let Some(identity) = code(&found.identity_kind) {
         line("identity", identity_words(&identity));
+    }
+    for (label, start) in NOTE_ROWS {
+        let notes = found.explanation.iter().flat_map(|it| &it.notes).filter(|note| note.starts_with(start));
+        notes.for_each(|note| line(label, note.clone()));
     }
     line("why", found.explanation.as_ref().map(why).unwrap_or_default());
     line("owner", found.owner.clone().map(owner).unwrap_or_default());
@@ -126,6 +133,8 @@ fn why(explanation: &pb::Explanation) -> String {
     for adjustment in explanation.adjustments.iter().filter(|adjustment| adjustment.grade().is_none()) {
         reasons.push(format!("{}{}", adjustment.what.replace('-', " "), signed(adjustment.points)));
     }
-    reasons.extend(explanation.notes.iter().cloned());
+    reasons.extend(
+        explanation.notes.iter().filter(|note| !NOTE_ROWS.iter().any(|(_, start)| note.starts_with(start))).cloned(),
+    );
     reasons.join("; ")
 }

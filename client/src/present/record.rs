@@ -2,7 +2,7 @@
 
 use std::mem::take;
 
-use alert_proto::{reflect::Reflect, v1 as pb};
+use alert_proto::{Findings, reflect::Reflect, v1 as pb};
 
 use super::{
     Sheet,
@@ -40,7 +40,11 @@ pub fn record_sheet(record: &pb::AlertRecord) -> Sheet {
     }
     let mut victims = alert.victims.take().unwrap_or_default();
     for mut victim in take(&mut victims.victims) {
-        page.identity("VICTIM", victim.identity.take().unwrap_or_default());
+        if victim.identity.is_none() && !victim.how_to_tell_apart.is_empty() {
+            page.row("VICTIM", &[Findings::TELL_APART, &take(&mut victim.how_to_tell_apart)].concat());
+        } else {
+            page.identity("VICTIM", victim.identity.take().unwrap_or_default());
+        }
         page.rest(&mut victim, SUB_ROW);
     }
     let mut attachments = alert.attachments.take().unwrap_or_default();

@@ -125,7 +125,7 @@ impl Guesses {
                 Ok(response) => response,
             };
             has_live_sources |=
-                present::not_asked(&response.warnings).any(|it| !it.contains("not open to this purpose"));
+                present::not_asked(&response.warnings).any(|it| !it.contains(alert_proto::Findings::CLOSED_TO_PURPOSE));
             // Without a date, nearly any two words have likely namesakes.
             if is_dated && response.warnings.iter().any(|it| it.code == alert_proto::Findings::SECOND_LOOK) {
                 owners.iter().flatten().for_each(|at| travellers[self.first + at].add_guess(&text, None));

@@ -9,6 +9,8 @@ calls! {
     write put_exchange_rules(PutExchangeRulesRequest) -> ExchangeResponse;
     /// Lists the hits that were reported or got a message after a cursor.
     read hit_changes(ListHitChangesRequest) -> HitChanges;
+    /// For partners: the terms of the agreement.
+    ask terms(GetTermsRequest) -> Terms;
     /// For partners: the erased alerts that a copy with history must erase too.
     read erasures(ListErasuresRequest) -> ErasedAlerts;
     /// Returns a page of the hits that were reported after a time.
@@ -21,6 +23,12 @@ calls! {
     write confirm_copy_purge(ConfirmCopyPurgeRequest) -> CopiesResponse;
     /// Lists the copies under an agreement.
     read copies(ListCopiesRequest) -> CopiesResponse;
+    /// Says which partners get one of your alerts, and why the others do not.
+    read recipients(ListRecipientsRequest) -> Recipients;
+    /// Says how each followed source, and each store that follows this one, differs from the owner's store.
+    read comparisons(ListComparisonsRequest) -> Comparisons;
+    /// Returns the hits that wait for either side, most urgent first.
+    read inbox(GetInboxRequest) -> Inbox;
     /// Returns a page of the foreign alerts whose certificates or restrictions need a review.
     read decision_reviews(ListDecisionReviewsRequest) -> DecisionReviews;
     /// Closes such a review, and leaves the alert as it is.

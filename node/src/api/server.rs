@@ -8,9 +8,10 @@ use alert_core::pb::{
     cluster_service_server::ClusterServiceServer, decision_service_server::DecisionServiceServer,
     exchange_service_server::ExchangeServiceServer, feed_service_server::FeedServiceServer,
     follow_service_server::FollowServiceServer, hit_service_server::HitServiceServer,
-    maintenance_service_server::MaintenanceServiceServer, multiplex_service_server::MultiplexServiceServer,
-    quota_service_server::QuotaServiceServer, recovery_service_server::RecoveryServiceServer,
-    rule_service_server::RuleServiceServer, search_service_server::SearchServiceServer,
+    inbox_service_server::InboxServiceServer, maintenance_service_server::MaintenanceServiceServer,
+    multiplex_service_server::MultiplexServiceServer, quota_service_server::QuotaServiceServer,
+    recovery_service_server::RecoveryServiceServer, rule_service_server::RuleServiceServer,
+    search_service_server::SearchServiceServer, sharing_service_server::SharingServiceServer,
     shutdown_service_server::ShutdownServiceServer, source_gap_service_server::SourceGapServiceServer,
     source_service_server::SourceServiceServer, statistics_service_server::StatisticsServiceServer,
     subject_access_service_server::SubjectAccessServiceServer, topology_service_server::TopologyServiceServer,
@@ -50,7 +51,8 @@ fn services(api: &Api) -> Routes {
     services! { api:
         AlertServiceServer SearchServiceServer FeedServiceServer HitServiceServer AgreementServiceServer
         RuleServiceServer AuditServiceServer StatisticsServiceServer TopologyServiceServer ClusterServiceServer
-        SourceGapServiceServer QuotaServiceServer FollowServiceServer DecisionServiceServer
+        SourceGapServiceServer QuotaServiceServer FollowServiceServer DecisionServiceServer InboxServiceServer
+        SharingServiceServer
         SourceServiceServer MaintenanceServiceServer UpgradeServiceServer RecoveryServiceServer ExchangeServiceServer
         AuditQueryServiceServer SubjectAccessServiceServer TrustServiceServer ShutdownServiceServer
     }

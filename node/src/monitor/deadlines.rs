@@ -31,6 +31,8 @@ fn measure(handle: &ReadHandle, now_ms: u64) -> Result<(), ViewError> {
     gauge!(metric::HITS_OVERDUE).set(count_overdue_hits(view, &rules, now_ms)? as f64);
     gauge!(metric::HITS_UNDELIVERED).set(exchange::count_undelivered_hits(view)? as f64);
     gauge!(metric::FOLLOWED_INCOMPLETE).set(exchange::shortfalls(view, &rules, now_ms)?.len() as f64);
+    let dropped = rules.followed_names().iter().map(|name| Ok(exchange::Checks::read(view, name)?.dropped(now_ms)));
+    gauge!(metric::FOLLOWED_DROPPED).set(dropped.sum::<Result<u64, ViewError>>()? as f64);
     let mut reviews = 0;
     scan_reviews(view, None, |_, _| {
         reviews += 1;

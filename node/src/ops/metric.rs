@@ -73,6 +73,8 @@ metrics! {
     HITS_UNDELIVERED: gauge = "alertstore_hits_undelivered";
     /// Followed sources that searches report as incomplete.
     FOLLOWED_INCOMPLETE: gauge = "alertstore_followed_sources_incomplete";
+    /// Followed alerts that a new export of their source no longer had, until a day after the latest.
+    FOLLOWED_DROPPED: gauge = "alertstore_followed_alerts_dropped";
     /// Foreign alerts whose certificates or restrictions the gateway bureau must review.
     DECISIONS_TO_REVIEW: gauge = "alertstore_decisions_to_review";
     /// Copies for which a change has waited longer than the sharing timescale, by agreement.

@@ -17,6 +17,7 @@ use crate::{
         },
     },
     deliveries::Deliveries,
+    inbox::{self, Words},
 };
 
 pub async fn submit(console: &Console<'_>, mut form: Form) -> Page {
@@ -44,9 +45,14 @@ pub async fn submit(console: &Console<'_>, mut form: Form) -> Page {
         Ok(response) => {
             let hit = response.hit.unwrap_or_default();
             let deliveries = Deliveries::after_write(client, &hit).await;
+            let entry = inbox::entry(client, &hit).await;
             // The owner abroad answers a hit that has reached it.
-            may_answer &= hit.answered_at.is_none() && (!deliveries.is_foreign(&hit) || deliveries.is_waiting(&hit));
-            content(&hit, &deliveries)
+            may_answer &= entry.due_at.is_some() && (!deliveries.is_foreign(&hit) || deliveries.is_waiting(&hit));
+            content(
+                &pb::Hit { answer_due_at: entry.due_at.or(hit.answer_due_at), ..hit },
+                Words::of(&entry),
+                &deliveries,
+            )
         }
         Err(error) => panel::failure("The hit could not be fetched", error),
     };
@@ -73,9 +79,16 @@ async fn send(client: &AlertClient, form: &Form) -> Result<(), Error> {
     }
 }
 
-fn content(hit: &pb::Hit, deliveries: &Deliveries) -> Markup {
+fn content(hit: &pb::Hit, words: Words, deliveries: &Deliveries) -> Markup {
     html! {
         (undelivered(hit, deliveries).unwrap_or_default())
+        (facts([
+            ("Subject", words.subject),
+            ("Category", words.category),
+            ("Waits for", words.turn),
+            ("Officer", words.officer),
+            ("Owner's contact", words.owners_contact),
+        ]))
         (details(hit))
         (facts([("Answered", time(&hit.answered_at)), ("Delivery", deliveries.text(hit))]))
         form method="post" action="record" target="_blank" {
@@ -116,6 +129,7 @@ pub fn details(hit: &pb::Hit) -> Markup {
         ("Time", time(&report.time.take())),
         ("Action taken", code(&report.action_taken.take())),
         ("Circumstances", std::mem::take(&mut report.circumstances)),
+        ("Contact", report.contact.take().as_ref().map(present::summary).unwrap_or_default()),
         ("Other details", present::summary(&report)),
         ("Why not possible", hit.reason_not_possible.clone()),
         ("Answer due", time(&hit.answer_due_at)),

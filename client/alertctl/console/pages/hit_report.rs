@@ -33,7 +33,9 @@ const OUTCOMES: [(&str, &str); 4] = [
 ];
 
 /// Paths in a hit that the store may reject, each with the name and label of its field in the form.
-const FAULT_FIELDS: [(&str, &str, &str); 6] = [
+const FAULT_FIELDS: [(&str, &str, &str); 8] = [
+    ("report.contact.name", "contact", "Contact"),
+    ("report.contact", "phone", "Telephone"),
     ("report.place.country", "country", "Country"),
     ("report.time", "when", "Time"),
     ("report.action_taken", "taken", "Action taken"),
@@ -55,6 +57,8 @@ pub fn fields(console: &Console<'_>, form: &Form) -> Markup {
         (form.input("when", "Time (optional)", "For example, 04/03/2026 14:30 GMT. If empty: the current time"))
         (form.select("taken", "Action taken", "None", &console.code_lists.choices("action")))
         (form.textarea("circumstances", "Circumstances (optional)", ""))
+        (form.input("contact", "Contact (optional)", "The person or desk that the owner can call"))
+        (form.input("phone", "Telephone (optional)", "With the country calling code"))
         (form.textarea("reason", "If the action was not possible, why not?", ""))
         button #send { "Send the report" }
     };
@@ -129,7 +133,9 @@ fn hit(form: &mut Form) -> pb::Hit {
     }
     let country = form.given("country").map(pb::Party::new);
     let place = pb::Place { text: form.text("place"), country, ..Default::default() };
+    let contact = pb::Contact { name: form.text("contact"), phone: form.text("phone"), ..Default::default() };
     let report = pb::HitReport {
+        contact: Some(contact).filter(|contact| *contact != pb::Contact::default()),
         place: Some(place).filter(|place| *place != pb::Place::default()),
         time: form.parse("when", "Time", arguments::time),
         action_taken: code_if("action", form.given("taken")),

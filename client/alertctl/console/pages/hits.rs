@@ -1,4 +1,4 @@
-//! The inbox: hits that wait for their owner's answer, and recent ones that have it.
+//! The inbox: hits that wait for either side, most urgent first, and recently answered ones.
 
 use alert_client::{AlertClient, Error, StreamExt, codes, pb, present};
 use data_encoding::HEXLOWER;
@@ -20,6 +20,7 @@ use crate::{
         limits::ROWS_MAX,
     },
     deliveries::Deliveries,
+    inbox::{self, Words},
 };
 
 /// Hits of one call.
@@ -45,8 +46,8 @@ pub async fn list(
 }
 
 /// The seconds by which the answer to a hit is late; `None` if it is not.
-fn overdue_s(hit: &pb::Hit, now_s: i64) -> Option<i64> {
-    let due = hit.answer_due_at.filter(|_| hit.answered_at.is_none())?;
+fn overdue_s(entry: &pb::InboxEntry, now_s: i64) -> Option<i64> {
+    let due = entry.due_at?;
     (now_s >= due.seconds).then(|| now_s - due.seconds)
 }
 
@@ -69,8 +70,8 @@ pub async fn inbox(console: &Console<'_>, form: &Form) -> Page {
     })
 }
 
-async fn load(client: &AlertClient, now_s: i64) -> Result<(pb::ListHitsResponse, Deliveries), Error> {
-    let mut all = list(client, pb::ListHitsRequest { unanswered_only: true, ..Default::default() }, |_| true).await?;
+async fn load(client: &AlertClient, now_s: i64) -> Result<(pb::Inbox, Deliveries), Error> {
+    let mut all = inbox::waiting(client, ROWS_MAX).await?;
     let from = Some(prost_types::Timestamp { seconds: now_s - RECENT_S, nanos: 0 });
     let mut request = pb::ListRecentHitsRequest { from, ..Default::default() };
     let mut answered = Vec::new();
@@ -83,28 +84,25 @@ async fn load(client: &AlertClient, now_s: i64) -> Result<(pb::ListHitsResponse,
             break;
         }
     }
-    all.hits.retain(|hit| answered.iter().all(|it| it.id != hit.id));
-    all.hits.extend(answered);
-    let deliveries = Deliveries::of(client, &all.hits).await?;
+    answered.sort_by_key(|hit| std::cmp::Reverse(hit.answered_at.map(|at| at.seconds)));
+    inbox::append(client, &mut all.entries, &answered).await?;
+    let deliveries = Deliveries::of(client, &inbox::hits(&all.entries)).await?;
     Ok((all, deliveries))
 }
 
-fn content(response: pb::ListHitsResponse, deliveries: &Deliveries, now_s: i64) -> Markup {
-    let (mut answered, mut waiting): (Vec<_>, Vec<_>) = response.hits.iter().partition(|it| it.answered_at.is_some());
-    waiting.sort_by_key(|hit| hit.answer_due_at.map_or(i64::MAX, |due| due.seconds));
-    answered.sort_by_key(|hit| std::cmp::Reverse(hit.answered_at.map(|at| at.seconds)));
+fn content(response: pb::Inbox, deliveries: &Deliveries, now_s: i64) -> Markup {
+    let (answered, waiting): (Vec<_>, Vec<_>) =
+        response.entries.iter().partition(|it| it.turn() == pb::HitTurn::Nobody);
     let late = waiting.iter().filter(|hit| overdue_s(hit, now_s).is_some()).count();
     let (tone, heading) = match (late, waiting.len()) {
-        _ if !response.next_page_token.is_empty() => {
-            (Tone::Caution, "The list is incomplete: use alertctl hit list".to_owned())
-        }
+        _ if response.is_truncated => (Tone::Caution, "The list is incomplete: use alertctl hit list".to_owned()),
         (0, 0) => (Tone::Clear, "No hit waits for an answer".to_owned()),
         (0, all) => (Tone::Found, count(all, "unanswered hit")),
         (_, all) => (Tone::Caution, format!("{}, {all} unanswered", count(late, "overdue hit"))),
     };
     let scope = html! { p { "This covers hits on your alerts, and hits that your authority reported." } };
-    let head = |time| ["State", time, "Outcome", "Reported by", "Alert", "Hit"];
-    let rows = |hits: &[&pb::Hit]| html! { @for hit in hits { (row(hit, deliveries, now_s)) } };
+    let head = |time| ["State", time, "Subject", "Outcome", "Reported by", "Hit"];
+    let rows = |hits: &[&pb::InboxEntry]| html! { @for hit in hits { (row(hit, deliveries, now_s)) } };
     html! {
         (live_panel(tone, &heading, scope))
         (panel::quorum_caution(&response.answer))
@@ -115,18 +113,24 @@ fn content(response: pb::ListHitsResponse, deliveries: &Deliveries, now_s: i64) 
     }
 }
 
-fn row(hit: &pb::Hit, deliveries: &Deliveries, now_s: i64) -> Markup {
+fn row(entry: &pb::InboxEntry, deliveries: &Deliveries, now_s: i64) -> Markup {
+    let (hit, words) = (&entry.hit.clone().unwrap_or_default(), Words::of(entry));
+    let subject = if words.subject.is_empty() { present::one_line(&hit.alert_id).into_owned() } else { words.subject };
     let by =
         format!("{} {}", present::party(&hit.reported_by.clone().unwrap_or_default()), code(&hit.reporting_authority));
     html! {
         tr {
             td {
-                @if let Some(seconds) = overdue_s(hit, now_s) {
-                    (tag(Tone::Caution, &format!("Overdue by {}", age(seconds))))
-                } @else if hit.answered_at.is_some() { "Answered" } @else { "Waiting" }
+                @if entry.turn() == pb::HitTurn::Nobody { "Answered" } @else { "Waiting for the " (words.turn) }
+                @if let Some(seconds) = overdue_s(entry, now_s) {
+                    " " (tag(Tone::Caution, &format!("Overdue by {}", age(seconds))))
+                }
                 @if deliveries.is_waiting(hit) { " " (tag(Tone::Caution, "Not delivered")) }
             }
-            (cells([time(&hit.answered_at.or(hit.answer_due_at)), code(&hit.outcome), by, hit.alert_id.clone()]))
+            (cells([time(&entry.due_at.or(hit.answered_at.filter(|_| entry.turn() == pb::HitTurn::Nobody)))]))
+            td { (subject) div { (words.category) } }
+            td { (present::one_line(&code(&hit.outcome))) div { (words.place) } }
+            td { (present::one_line(&by)) div { (words.officer) } div { (words.contact) } }
             td { button.secondary id={ "hit-" (hit.id) } name="hit" value=(hit.id) {
                 "Open" span.unseen { " hit " (hit.id) }
             } }
@@ -142,11 +146,11 @@ mod tests {
     fn only_an_unanswered_hit_past_its_deadline_is_overdue() {
         let at = |seconds| Some(prost_types::Timestamp { seconds, nanos: 0 });
         let hit = pb::Hit { answer_due_at: at(1000), ..Default::default() };
-        assert_eq!((overdue_s(&hit, 999), overdue_s(&hit, 1060)), (None, Some(60)));
-        assert_eq!(overdue_s(&pb::Hit { answered_at: at(1030), ..hit.clone() }, 1060), None);
-        let page =
-            content(pb::ListHitsResponse { hits: vec![hit], ..Default::default() }, &Deliveries::default(), 1600)
-                .into_string();
+        let entry = inbox::plain(&hit);
+        assert_eq!((overdue_s(&entry, 999), overdue_s(&entry, 1060)), (None, Some(60)));
+        assert_eq!(overdue_s(&inbox::plain(&pb::Hit { answered_at: at(1030), ..hit }), 1060), None);
+        let page = content(pb::Inbox { entries: vec![entry], ..Default::default() }, &Deliveries::default(), 1600)
+            .into_string();
         assert!(page.contains("1 overdue hit") && page.contains("Overdue by 10 min"), "{page}");
     }
 }

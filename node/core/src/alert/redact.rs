@@ -7,6 +7,7 @@ use super::{
     Agreement, RecordError, RuleSet, Sight, Viewer,
     lifecycle::{self, ActionGround},
     record::{retain_fields, sections},
+    victim,
 };
 use crate::pb;
 
@@ -48,6 +49,8 @@ const BY_RIGHT: [(u32, &str); 4] = [
 /// * Owner: every byte.
 /// * Domestic: bytes copied, without victims' data, the internal section and unknown sections.
 /// * Partner: decoded and made anew, so that no unknown field leaves; see [`for_partner`].
+///
+/// Both also get the texts on how to tell a victim apart, a partner only by right.
 pub fn redact(
     alert: &[u8],
     sight: Sight,
@@ -58,14 +61,21 @@ pub fn redact(
     Ok(match (sight, viewer.agreement()) {
         (Sight::Owner, _) => Some(Redacted { alert: alert.to_vec(), withheld: Vec::new() }),
         (Sight::Domestic, _) => Some(Redacted {
-            alert: retain_fields(alert, |field| DOMESTIC.contains(&field))?,
+            alert: [
+                retain_fields(alert, |field| DOMESTIC.contains(&field))?,
+                pb::Alert { victims: tell_apart(alert, viewer)?, ..Default::default() }.encode_to_vec(),
+            ]
+            .concat(),
             withheld: withheld(|section| DOMESTIC.contains(&section)),
         }),
         (Sight::Partner, Some(agreement)) => {
             // Sections that never go out are not even decoded.
             let known = retain_fields(alert, |field| DOMESTIC.contains(&field))?;
             let decoded = pb::Alert::decode(known.as_slice())?;
-            let shown = for_partner(decoded, viewer, agreement, rules, now_ms);
+            let shown = pb::Alert {
+                victims: tell_apart(alert, viewer)?,
+                ..for_partner(decoded, viewer, agreement, rules, now_ms)
+            };
             let given = |section| {
                 section == sections::CORE
                     || BY_RIGHT.iter().any(|(number, name)| *number == section && has_right(agreement, name))
@@ -74,6 +84,15 @@ pub fn redact(
         }
         (Sight::Hidden, _) | (Sight::Partner, None) => None,
     })
+}
+
+/// The part of an encoded alert's victims that a viewer other than the owner may read.
+pub(crate) fn tell_apart(alert: &[u8], viewer: &Viewer) -> Result<Option<pb::VictimSection>, RecordError> {
+    if viewer.agreement().is_some_and(|agreement| !agreement.record_field(victim::TELL_APART_FIELD)) {
+        return Ok(None);
+    }
+    let section = retain_fields(alert, |field| field == sections::VICTIMS)?;
+    Ok(pb::Alert::decode(section.as_slice())?.victims.and_then(victim::for_officers))
 }
 
 fn withheld(given: impl Fn(u32) -> bool) -> Vec<&'static str> {

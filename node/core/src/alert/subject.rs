@@ -51,6 +51,16 @@ pub(crate) fn matched(section: pb::IdentitySection, kind: &str, title: &str, rul
     subject
 }
 
+/// The subject's own name, or else the first number of its objects.
+pub fn subject_name(alert: &pb::Alert, rules: &RuleSet) -> String {
+    let name = matched(alert.identities.clone().unwrap_or_default(), "", "", rules).name;
+    if !name.is_empty() {
+        return name;
+    }
+    let numbers = identifier::of_sections(None, alert.objects.as_ref(), Normaliser::default());
+    numbers.into_iter().next().map(|it| it.number).unwrap_or_default()
+}
+
 /// A section that holds one person's identity or one organisation.
 struct Single(pb::IdentitySection);
 

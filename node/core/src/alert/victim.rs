@@ -42,6 +42,21 @@ const FIELDS: [(&str, Holds, Remove); 8] = [
     ("addresses", |identity| !identity.addresses.is_empty(), |identity| identity.addresses.clear()),
 ];
 
+/// The record field with which an agreement grants [`for_officers`].
+pub(super) const TELL_APART_FIELD: &str = "victims.how_to_tell_apart";
+
+/// Only the texts on how to tell each victim from the person sought. A text may quote any of the victim's data, so
+/// it is left out while a consent is withdrawn.
+pub fn for_officers(section: pb::VictimSection) -> Option<pb::VictimSection> {
+    let consents = |victim: &pb::Victim| {
+        victim.consents.iter().flat_map(|it| &it.field_category).all(|code| has_consent(victim, &code.value))
+    };
+    let texts =
+        section.victims.into_iter().filter(consents).map(|it| it.how_to_tell_apart).filter(|text| !text.is_empty());
+    let victims = Vec::from_iter(texts.map(|how_to_tell_apart| pb::Victim { how_to_tell_apart, ..Default::default() }));
+    (!victims.is_empty()).then_some(pb::VictimSection { victims })
+}
+
 /// Kinds of data that a victim's identity holds without a consent in force.
 pub fn without_consent(victim: &pb::Victim) -> Vec<&'static str> {
     let Some(identity) = &victim.identity else { return Vec::new() };

@@ -2,6 +2,7 @@
 
 pub(super) mod missing;
 mod narrowing;
+mod obstacle;
 
 use std::collections::BTreeSet;
 
@@ -131,17 +132,7 @@ impl Agreement {
     }
 
     fn lets_in(&self, label: &Label, home: &str) -> bool {
-        let named = |set: &BTreeSet<String>, value: &String| set.is_empty() || set.contains(value);
-        self.categories.contains(&label.category)
-            && is_named(&self.sources, &label.source)
-            && (self.owners.contains(&label.owner_party) || self.owners.is_empty() && label.owner_party == home)
-            && label.object_classes.iter().all(|class| named(&self.object_classes, class))
-            && label.handling.is_subset(&self.handling)
-            && (label.purposes.is_empty() || !label.purposes.is_disjoint(&self.purposes))
-            && (self.jurisdictions.is_empty()
-                || label.jurisdictions.is_empty()
-                || !label.jurisdictions.is_disjoint(&self.jurisdictions))
-            && (label.partition == Partition::Open || self.covert)
+        obstacle::in_agreement(self, label, home).is_none()
     }
 }
 
@@ -344,12 +335,7 @@ impl Viewer {
 
 /// In force where the viewer stands, and distributed to its country.
 fn is_shown(label: &Label, country: &str, territories: &BTreeSet<String>) -> bool {
-    label.state == pb::AlertState::Active as i32
-        && !label.blocked
-        && !label.suspended_in.contains(EVERYWHERE)
-        && label.suspended_in.is_disjoint(territories)
-        && !label.deny.contains(country)
-        && (label.allow.is_empty() || label.allow.contains(country))
+    obstacle::in_alert(label, country, territories).is_none()
 }
 
 /// True when `lower` may be made to wait for `higher`: whoever is shown the one is shown the other too. Else somebody would lose

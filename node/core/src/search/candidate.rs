@@ -1,15 +1,17 @@
 //! Builds the candidate that a caller sees for a matching alert.
 
+use alert_proto::Findings;
 use prost::Message;
 
 use super::{explain, run::Found};
 use crate::{
     alert::{
         EVERYWHERE, RecordError, RuleSet, Viewer,
-        lifecycle::{action_for, effective},
+        lifecycle::{ActionGround, action_for, effective, owners_text},
         subject::{
             Subject, {self},
         },
+        tell_apart,
     },
     pb,
 };
@@ -59,7 +61,7 @@ impl CandidateScope<'_> {
     }
 }
 
-/// What a candidate needs of `pb::Alert`, under the same field numbers. Victims' data is never decoded.
+/// What a candidate needs of `pb::Alert`, under the same field numbers.
 #[derive(Message)]
 struct Shown {
     #[prost(message, optional, tag = "2")]
@@ -120,6 +122,14 @@ pub fn to_proto(found: &Found, scope: &CandidateScope<'_>) -> Result<pb::Candida
     let expires_ms = alert.lifecycle.as_ref().and_then(|it| crate::alert::time::field_ms(&it.expires_at));
     if expires_ms.is_some_and(|at_ms| at_ms <= scope.now_ms) {
         explanation.notes.push(explain::EXPIRED.into());
+    }
+    // A flag that the owner set for a partner's territory replaces the text too.
+    if shown.ground != ActionGround::Own && scope.viewer.agreement().is_none() {
+        explanation.notes.extend(alert.action.as_ref().and_then(owners_text));
+    }
+    if subject::is_misused(&found.identity_kind, scope.rules) {
+        let victims = tell_apart(&found.stored.alert, scope.viewer)?.unwrap_or_default().victims;
+        explanation.notes.extend(victims.iter().map(|it| [Findings::TELL_APART, &it.how_to_tell_apart].concat()));
     }
     let identity_kind = Some(found.identity_kind.as_str()).filter(|kind| !kind.is_empty());
     let title = source_title.unwrap_or(&found.title);

@@ -282,6 +282,24 @@ pub const LINEAGE: &[u8] = b"lineage of alerts/";
 /// In `Rules`, with a source: the terms that its owner has stated.
 pub(super) const OWNER_TERMS: &[u8] = b"owner terms/";
 
+/// In `Sources`, with a source and the partner's id: why that alert is not stored.
+pub(super) const MISSING: &[u8] = b"missing alerts/";
+
+/// In `Sources`, with a source, the partner's id of either end, and the link's id: the owner's `pb::Link`.
+pub(super) const MIRRORED_LINKS: &[u8] = b"mirrored links/";
+
+/// In `Sources`, with an alert id: the hashes of the attachments that came from its owner.
+pub(super) const OWNERS_ATTACHMENTS: &[u8] = b"owner's attachments/";
+
+/// In `Rules`, with a source: its last comparison, and its latest removals.
+pub(super) const CHECKS: &[u8] = b"checks/";
+
+/// In `Rules`, with an agreement and a holder: the `pb::Comparison` that the holder has reported.
+pub(super) const COMPARISONS: &[u8] = b"comparisons/";
+
+/// In `Hits`, with a hit's id: its officer, and whose turn it is.
+pub(super) const HIT_STATUS: &[u8] = b"s";
+
 /// In `Sources`, with a source, a subject key and an alert id: the subject of a blocked alert.
 pub(super) const BLOCKED_SUBJECTS: &[u8] = b"blocked subjects/";
 

@@ -58,6 +58,11 @@ pub enum Change {
         /// Which of its attachments: not everybody may have each.
         hash: ContentHash,
     },
+    /// Replaces `Link` from feature version 4.
+    Linked {
+        /// The two alerts.
+        ends: (AlertId, AlertId),
+    },
 }
 
 /// One entry of the feed.

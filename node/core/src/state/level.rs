@@ -53,7 +53,12 @@ impl Command {
             Self::PutSource { .. } | Self::ForgetSource { .. } => SOURCE_RECORDS_LEVEL,
             Self::ReportLoss { .. } | Self::RevokeCertificate { .. } | Self::AcceptLoss { .. } => 3,
             Self::Exchange(command) => match **command {
-                ExchangeCommand::NoteTerms { .. } | ExchangeCommand::CloseReview { .. } => OWNERS_RECORD_LEVEL,
+                ExchangeCommand::NoteTerms { .. }
+                | ExchangeCommand::CloseReview { .. }
+                | ExchangeCommand::PutLinks { .. }
+                | ExchangeCommand::RecoverHit { .. }
+                | ExchangeCommand::NoteComparison { .. }
+                | ExchangeCommand::ReportComparison { .. } => OWNERS_RECORD_LEVEL,
                 _ => EXCHANGE_LEVEL,
             },
             Self::TrimOutbox { .. } => OUTBOX_LEVEL,
@@ -84,9 +89,10 @@ pub(super) fn enable(writer: &mut Writer<'_>, level: u32) -> Applied {
     if before < EXCHANGE_LEVEL && level >= EXCHANGE_LEVEL {
         super::purposes::begin_relabelling(writer)?;
     }
+    writer.set(Family::Sys, sys::COMMAND_LEVEL.to_vec(), Some(codec::encode(&level)))?;
     if before < OWNERS_RECORD_LEVEL && level >= OWNERS_RECORD_LEVEL {
         super::decisions::migration::begin(writer)?;
+        super::commands::hit_status::migrate(writer)?;
     }
-    writer.set(Family::Sys, sys::COMMAND_LEVEL.to_vec(), Some(codec::encode(&level)))?;
     Ok(writer.done_without_id(Outcome::Changed))
 }

@@ -46,6 +46,7 @@ pub use audit::{Retirement, read_anchored_nodes, read_audit_anchors, read_retire
 pub use commands::{
     amend::PARENT_EXTENDED,
     attachments::{read_attachment, read_attachment_chunk},
+    hit_status::HitStatus,
     hits::{Hits, count_overdue_hits, hit_subject, is_overdue, read_hit, scan_hits},
     links::read_links_of,
     policy::{read_agreement, read_agreements},

@@ -8,7 +8,6 @@ use alert_core::{
     state::{
         View, ViewError,
         command::{Command, Proposal},
-        exchange::ExchangeCommand,
     },
 };
 
@@ -172,7 +171,7 @@ impl Courier {
     }
 
     /// Proposes a command that stores the source's data about the `changed` alerts, with its audit record.
-    pub async fn receive(&self, here: &Here, changed: Vec<pb::AuditDisclosure>, command: ExchangeCommand) -> Step {
+    pub async fn receive(&self, here: &Here, changed: Vec<pb::AuditDisclosure>, command: impl Into<Command>) -> Step {
         if changed.is_empty() {
             return self.propose(command).await;
         }

@@ -10,6 +10,7 @@ use alert_core::{
     limits::PAGE_RECORDS_MAX,
     pb,
     state::{
+        HitStatus,
         exchange::{
             Delivery, ExchangeCommand, HitSync, read_delivered_hits, read_delivery, read_hit_cursor,
             read_open_deliveries, read_owner_terms,
@@ -158,8 +159,9 @@ impl Deliverer {
         };
         let mut sync =
             HitSync { delivery: Delivery { problem: String::new(), ..before.clone() }, ..Default::default() };
+        let status = HitStatus::read(&*here.view, id)?;
         let result = match &self.lists_changes {
-            Ok(_) => Exchange { courier: &self.courier, here: &here, hit: &hit }.run(&mut sync).await,
+            Ok(_) => Exchange { courier: &self.courier, here: &here, hit: &hit, status: &status }.run(&mut sync).await,
             Err(outage) => Err(outage.clone()),
         };
         let last_ms = field_ms(hit.conversation.last().map_or(&hit.reported_at, |message| &message.sent_at));
@@ -167,7 +169,10 @@ impl Deliverer {
         let mut pause = (idle / 10).clamp(RETRY_MIN, RETRY_MAX);
         let is_listed = self.lists_changes == Ok(true);
         let is_answered = sync.is_answered || hit.answered_at.is_some();
-        sync.is_finished |= is_answered && (idle >= FOLLOW_UP || result.is_ok() && is_listed);
+        // The owner may owe a reply to a later message.
+        let is_reopened = hit.answered_at.is_some() && status.due_ms(&hit).is_some();
+        sync.is_finished |=
+            is_answered && (!is_reopened || result.is_ok()) && (idle >= FOLLOW_UP || result.is_ok() && is_listed);
         if let Err(problem) = &result {
             sync.delivery.problem = problem.to_string();
             if is_outage(problem) || self.lists_changes.is_err() {

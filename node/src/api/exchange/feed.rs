@@ -7,7 +7,7 @@ use tokio::{
     sync::watch,
     time::{sleep, timeout_at},
 };
-use tonic::{Response, Status, Streaming, transport::Channel};
+use tonic::{Code, Response, Status, Streaming, transport::Channel};
 
 use super::courier::{Courier, Here, Step};
 use crate::{
@@ -19,7 +19,7 @@ use crate::{
 /// Each acknowledgement is a replicated write at the partner.
 const ACKNOWLEDGE_INTERVAL: Duration = Duration::from_secs(1);
 
-/// One export or watch. After a failure, the link moves on to the partner's next node.
+/// One export, watch or attachment. After a failure, the link moves on to the partner's next node.
 pub struct Feed<T> {
     /// The partner's store may lack alerts.
     pub has_gaps: bool,
@@ -38,7 +38,9 @@ impl Line {
         let until = Deadline::now() + self.silence_max;
         let result = timeout_at(until, step).await.unwrap_or_else(|_| Err(Status::deadline_exceeded("")));
         result.map_err(|status| {
-            self.link.leave(self.position);
+            if status.code() != Code::NotFound {
+                self.link.leave(self.position);
+            }
             Failure::of(&status, until).into()
         })
     }
@@ -88,6 +90,18 @@ pub async fn watch(
     let request = pb::WatchRequest { context: Some(courier.context(here)), cursor, filter: None };
     let call = |channel| async {
         FeedServiceClient::new(channel).max_decoding_message_size(MESSAGE_BYTES_MAX).watch(request).await
+    };
+    Feed::open(courier.link(here), silence_max, call).await
+}
+
+pub async fn attachment(
+    courier: &Courier,
+    here: &Here,
+    request: pb::GetAttachmentRequest,
+    silence_max: Duration,
+) -> Step<Feed<pb::GetAttachmentResponse>> {
+    let call = |channel| async {
+        AlertServiceClient::new(channel).max_decoding_message_size(MESSAGE_BYTES_MAX).get_attachment(request).await
     };
     Feed::open(courier.link(here), silence_max, call).await
 }

@@ -23,8 +23,10 @@ use alert_core::{
 use tokio::{sync::watch, time::sleep};
 
 use super::{
+    compare::{Comparer, Diverged, Position},
     courier::{Courier, Here, Problem, Step, TIMEOUT},
     feed, incoming,
+    supplements::Supplements,
     terms::{OTHER_LINEAGE, Terms},
 };
 use crate::{
@@ -49,6 +51,12 @@ const MARKS_PER_MAX_AGE: u64 = 4;
 /// How often the partner is asked for erasures. Such an alert has left the feed before.
 const ERASURES_INTERVAL: Duration = Duration::from_secs(10);
 
+/// The least time between two repairs, because each exports everything.
+const REPAIR_INTERVAL: Duration = Duration::from_secs(3600);
+
+/// In place of `Progress::rules_version`.
+const NEEDS_REPAIR: u64 = u64::MAX;
+const DIVERGED: &str = "a comparison found it missing or outdated";
 const PARTNER_GAP: &str = "the partner's store reports that it may lack alerts";
 
 struct Follower<'a> {
@@ -59,6 +67,12 @@ struct Follower<'a> {
     silence_max: Duration,
     erasures_due: Deadline,
     marked_at_ms: u64,
+    supplements: &'a Supplements,
+    /// See [`Comparer::caught_up`].
+    caught_up: watch::Sender<Option<u64>>,
+    /// The comparison since the last export, and the result that the owner has.
+    comparison: Option<(Position, Option<pb::Comparison>)>,
+    repair_due: Deadline,
 }
 
 /// Never returns.
@@ -72,6 +86,10 @@ pub async fn run(courier: Courier) -> Round {
         silence_max: TIMEOUT,
         erasures_due: Deadline::now(),
         marked_at_ms: 0,
+        supplements: &Supplements::default(),
+        caught_up: watch::Sender::new(None),
+        comparison: None,
+        repair_due: Deadline::now(),
     };
     tokio::join!(follower.run(), feed::acknowledge(&courier, cursors));
     None
@@ -188,13 +206,59 @@ impl Follower<'_> {
     async fn copy(&mut self, here: &Here, terms: &Arc<Terms>) -> Step {
         if self.state.progress.phase == Phase::Export {
             // The agreement may have changed just before the export, so the terms are read again after it.
+            self.comparison = None;
             return self.export(here, terms).await;
         }
         if self.state.progress.phase == Phase::Prune {
-            self.prune().await?;
+            let count = self.prune().await?;
+            if count > 0 {
+                tracing::warn!(
+                    source = self.state.name,
+                    count,
+                    "cancelled the alerts that a partner's new export lacks"
+                );
+            }
             self.update(|progress| progress.phase = Phase::Watch).await?;
         }
-        if self.state.progress.phase == Phase::Watch { self.watch(terms).await } else { Ok(()) }
+        match self.state.progress.phase {
+            Phase::Watch if terms.owner.is_some() => Box::pin(self.watch_and_compare(terms)).await,
+            Phase::Watch => self.watch(terms).await,
+            _ => Ok(()),
+        }
+    }
+
+    async fn watch_and_compare(&mut self, terms: &Arc<Terms>) -> Step {
+        self.caught_up.send_replace(None);
+        let (courier, supplements) = (self.courier, self.supplements);
+        let comparer = Comparer { courier, terms, supplements, caught_up: self.caught_up.subscribe() };
+        let (mut position, mut sent) = self.comparison.take().unwrap_or((Position::start_after(Duration::ZERO), None));
+        let result = tokio::select! {
+            biased;
+            result = self.watch(terms) => result.map(|()| None),
+            diverged = comparer.run(&mut position) => Ok(Some(diverged)),
+            never = comparer.report(&mut sent) => match never {},
+            never = supplements.run(courier, terms) => match never {},
+        };
+        self.comparison = Some((position, sent));
+        let Some(diverged) = result? else { return Ok(()) };
+        self.repair(diverged).await
+    }
+
+    /// Lists the alerts as missing, which makes searches incomplete until a new export has stored them.
+    async fn repair(&mut self, diverged: Diverged) -> Step {
+        tracing::warn!(
+            source = self.state.name,
+            count = diverged.len(),
+            "a followed source differs from its owner's store"
+        );
+        let changes = diverged.into_iter().flat_map(|(id, [_, theirs])| {
+            let missing = theirs.map(|version| Incoming::Rejected { version, reason: DIVERGED.into() });
+            // Our version may be the higher one.
+            [Incoming::Removed].into_iter().chain(missing).map(move |change| (id, change))
+        });
+        // As after a change of the rules, the rejected alerts are tried again.
+        self.state.progress.rules_version = NEEDS_REPAIR;
+        self.store(changes.collect(), self.progress()).await
     }
 
     async fn export(&mut self, here: &Here, terms: &Arc<Terms>) -> Step {
@@ -221,17 +285,19 @@ impl Follower<'_> {
         Ok(())
     }
 
-    async fn prune(&mut self) -> Step {
-        let mut next = Some(NO_ID);
+    /// Returns the number of alerts that it removed.
+    async fn prune(&mut self) -> Step<usize> {
+        let (mut next, mut count) = (Some(NO_ID), 0);
         while let Some(from) = next {
             let (here, state) = (self.courier.here().await?, self.state.clone());
             let ids;
             (ids, next) = self.courier.work(&here, move |here| outdated_mirrors(&*here.view, &state, from)).await?;
+            count += ids.len();
             if !ids.is_empty() {
                 self.store(ids.into_iter().map(|id| (id, Incoming::Removed)).collect(), self.progress()).await?;
             }
         }
-        Ok(())
+        Ok(count)
     }
 
     async fn watch(&mut self, terms: &Arc<Terms>) -> Step {
@@ -245,7 +311,14 @@ impl Follower<'_> {
             if !terms.cover(&message.answer, &here)? || !messages.is_current(courier, &here) {
                 return Ok(());
             }
-            if self.state.rejected > 0 && self.state.progress.rules_version != terms.rules_version(&here) {
+            let version = self.state.progress.rules_version;
+            if self.state.rejected > 0
+                && version != terms.rules_version(&here)
+                && (version != NEEDS_REPAIR || Deadline::now() >= self.repair_due)
+            {
+                if version == NEEDS_REPAIR {
+                    self.repair_due = Deadline::now() + REPAIR_INTERVAL;
+                }
                 return self.update(Progress::export_again).await;
             }
             match message.item.ok_or(Failure::Malformed)? {
@@ -261,7 +334,15 @@ impl Follower<'_> {
                             Change::Removal(_) => (event.alert_id, None),
                         });
                     }
-                    self.receive(records, terms, progress).await?;
+                    let upserts = records.iter().filter_map(|(id, it)| {
+                        Some((id.parse().ok()?, it.as_ref()?.alert.as_ref()?.attachments.is_some()))
+                    });
+                    let upserts = Vec::from_iter(upserts.filter(|_| terms.owner.is_some()));
+                    // The command may be applied even if it seems to fail.
+                    let result = self.receive(records, terms, progress).await;
+                    self.supplements.links.add(upserts.iter().map(|(id, _)| *id));
+                    self.supplements.attachments.add(upserts.iter().filter(|(_, has_any)| *has_any).map(|(id, _)| *id));
+                    result?;
                 }
             }
         }
@@ -274,6 +355,7 @@ impl Follower<'_> {
             self.erase().await?;
         }
         (self.pause, self.silence_max) = (PAUSE_MIN, TIMEOUT);
+        self.caught_up.send_replace(field_ms(&mark.as_of));
         let before = &self.state.progress;
         let (as_of_ms, problem) = if has_gaps { (0, PARTNER_GAP) } else { (as_of_ms, "") };
         let interval_ms = here.rules.max_age_ms(&self.state.name) / MARKS_PER_MAX_AGE;

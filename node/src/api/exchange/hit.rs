@@ -7,7 +7,10 @@
 use alert_core::{
     alert::{Viewer, rules::lists},
     codec, pb,
-    state::exchange::{Delivery, HitSync},
+    state::{
+        HitStatus,
+        exchange::{Delivery, HitSync},
+    },
 };
 use prost::Message;
 
@@ -18,6 +21,7 @@ pub struct Exchange<'a> {
     pub courier: &'a Courier,
     pub here: &'a Here,
     pub hit: &'a pb::Hit,
+    pub status: &'a HitStatus,
 }
 
 impl Exchange<'_> {
@@ -32,11 +36,25 @@ impl Exchange<'_> {
             message.from.as_ref().is_some_and(|from| from.code == home || Some(from) == us.as_ref())
         };
         sync.is_answered = theirs.answered_at.is_some();
-        let new = theirs.conversation.iter().filter(|it| !is_ours(it) && !self.hit.conversation.contains(it));
-        sync.messages = new.map(Message::encode_to_vec).collect();
-        let ours = Delivery::own_messages(self.hit, home);
+        let (ours, is_followed) =
+            (Delivery::own_messages(self.hit, home), self.here.rules.followed(&delivery.source).is_some());
+        let mut unmatched = ours.clone();
+        for message in &theirs.conversation {
+            if !is_ours(&message) {
+                sync.messages.extend(
+                    (!self.hit.conversation.contains(message) && !self.status.has_purged(message))
+                        .then(|| message.encode_to_vec()),
+                );
+            } else if let Some(at) = unmatched.iter().position(|it| it.text == message.text) {
+                unmatched.swap_remove(at);
+            } else if is_followed {
+                // Our restore lost it. The source cannot put words in the name of one of our officers.
+                let (from, sent_by) = (Some(pb::Party::new(home)), "recovered from the owner".into());
+                sync.messages.push(pb::HitMessage { from, sent_by, ..message.clone() }.encode_to_vec());
+            }
+        }
         // The owner's store may have been restored to before some of them.
-        if self.here.rules.followed(&delivery.source).is_some() {
+        if is_followed {
             delivery.sent = delivery.sent.min(theirs.conversation.iter().filter(is_ours).count());
         }
         while let Some(next) = ours.get(delivery.sent) {
@@ -107,7 +125,12 @@ impl Exchange<'_> {
             context.purpose = Some(pb::Code::new(lists::PURPOSE, purpose));
         }
         context.request_id = write.map(|number| {
-            let session = blake3::hash(&codec::encode(&(&self.hit.id, number)));
+            let mut name = codec::encode(&(&self.hit.id, number));
+            // After our restore, a new message can take the number of a lost one.
+            if number > 0 && self.here.rules.followed(&delivery.source).is_some() {
+                name.extend(Delivery::own_messages(self.hit, self.here.rules.home())[number - 1].encode_to_vec());
+            }
+            let session = blake3::hash(&name);
             pb::RequestId { session: session.as_bytes()[..16].to_vec(), sequence: 1 }
         });
         self.courier.disclose(context, request).await

@@ -2,11 +2,14 @@
 
 use alert_core::{
     alert::{
-        AlertId, Partition, canonicalise, party,
+        AlertId, Partition, canonicalise, fault,
+        lifecycle::owners_text,
+        party,
         rules::lists,
         validate::{DESCRIPTIVE_LISTS, is_forbidden, quality_flags, validate_followed},
+        victim,
     },
-    limits::CODE_BYTES_MAX,
+    limits::{CODE_BYTES_MAX, LONG_TEXT_BYTES_MAX},
     pb,
     state::exchange::{Incoming, reference_of},
 };
@@ -51,7 +54,14 @@ pub fn convert(record: pb::AlertRecord, ids: (AlertId, AlertId), source: &str, t
     let action = told.action.map(|action| foreign_action(action, here));
     let (identities, objects) = (told.identities, told.objects);
     let mut alert = pb::Alert { core: Some(core), identities, objects, action, ..Default::default() };
-    if let Some(fault) = validate_followed(&alert, rules, here.now_ms).into_iter().find(|fault| !fault.warning) {
+    if terms.owner.is_some() {
+        (alert.victims, alert.attachments) = (told.victims.and_then(victim::for_officers), told.attachments);
+        // An attachment's handling code limits only partners, and no partner gets this alert.
+        alert.attachments.iter_mut().flat_map(|it| &mut it.attachments).for_each(|it| it.handling = None);
+    }
+    // Our code lists may not mark the owner's kind of identity as misused.
+    let is_fatal = |it: &pb::Fault| !it.warning && (it.field_path != "victims" || it.code != fault::INCONSISTENT);
+    if let Some(fault) = validate_followed(&alert, rules, here.now_ms).into_iter().find(is_fatal) {
         let is_withheld =
             |name: &&str| fault.field_path.starts_with(name) && record.sections_withheld.iter().any(|it| it == name);
         let reason = match ["identities", "objects", "action"].into_iter().find(is_withheld) {
@@ -114,5 +124,12 @@ fn unenforceable(core: &pb::Core, terms: &pb::Terms, here: &Here) -> Option<Stri
 fn foreign_action(told: pb::ActionSection, here: &Here) -> pb::ActionSection {
     let (asked, shown) = crate::api::live::untrusted::actions(told, &here.rules);
     let is_known = |code: &pb::Code| here.rules.list(lists::ACTION).is_some_and(|it| it.entry(&code.value).is_some());
-    if asked.action.as_ref().is_none_or(is_known) { asked } else { shown }
+    if asked.action.as_ref().is_none_or(is_known) {
+        return asked;
+    }
+    let text = owners_text(&asked).map(|it| it[..it.floor_char_boundary(LONG_TEXT_BYTES_MAX)].to_owned());
+    pb::ActionSection {
+        texts: Vec::from_iter(text.map(|text| pb::LocalisedText { language: "en".into(), text })),
+        ..shown
+    }
 }

@@ -1,17 +1,20 @@
 //! The leader's tasks in the exchange with partners' stores. See docs/exchange.md.
 //!
 //! * `follow`: keeps a followed source equal to the partner's feed; `feed`: its streams; `incoming`: its records
+//! * `compare`: checks that copy against the owner's store; `supplements`: fetches its links and attachments
 //! * `deliver`: works through the outbox of hits; `hit`: takes one to its owner, and fetches the answer
 //! * `courier`: the calls, proposals and audit records of one task
 //!
 //! All progress is replicated, so a task can be dropped at any point and started again on any leader.
 
+mod compare;
 mod courier;
 mod deliver;
 mod feed;
 mod follow;
 mod hit;
 mod incoming;
+mod supplements;
 mod terms;
 
 use std::time::Duration;

@@ -29,6 +29,8 @@ pub struct Terms {
     pub owner: Option<OwnerTerms>,
     /// The agreement does not have the purpose in our exchange rules. That counts as a suspension.
     pub lacks_purpose: bool,
+    /// The owner runs 0.3.0.
+    pub is_earlier_release: bool,
     our_code_lists: u64,
 }
 
@@ -48,10 +50,9 @@ fn is_enabled(here: &Here) -> Step<bool> {
 impl Terms {
     /// Only the store of the agreement's partner may fill or purge the source, and only the cluster that first did.
     pub async fn ask(courier: &Courier, here: &Here, received: &ReceivedSource) -> Step<Self> {
-        let all = match courier.call(pb::GetFollowTermsRequest::default()).await {
-            Err(Problem::Source(Failure::Unsupported)) => ask_earlier_release(courier, here).await?,
-            result => result?,
-        };
+        let all = courier.call(pb::GetFollowTermsRequest::default()).await;
+        let is_earlier_release = matches!(all, Err(Problem::Source(Failure::Unsupported)));
+        let all = if is_earlier_release { ask_earlier_release(courier, here).await? } else { all? };
         let mut told = all.terms.ok_or(Failure::Malformed)?;
         let agreement = read_agreement(&*here.view, &received.agreement)?.unwrap_or_default();
         let code = |party: &Option<pb::Party>| party.as_ref().and_then(|it| party::normalise(&it.code)).unwrap_or("?");
@@ -76,7 +77,7 @@ impl Terms {
         told.is_in_force &= !lacks_purpose;
         let labels = all.labels.into_iter().filter_map(|it| it.code.map(|code| ((code.list, code.value), it.label)));
         let (owner, our_code_lists) = (is_enabled(here)?.then_some(owner), here.rules.versions().code_lists);
-        Ok(Self { told, labels: labels.collect(), owner, lacks_purpose, our_code_lists })
+        Ok(Self { told, labels: labels.collect(), owner, lacks_purpose, is_earlier_release, our_code_lists })
     }
 
     /// False if they must be asked for again before the response with this `answer` is used.
@@ -87,6 +88,12 @@ impl Terms {
                 Some(owner) => fingerprint(answer).is_none_or(|it| owner.lineage.contains(&it)),
                 None => !is_enabled(here)?,
             })
+    }
+
+    /// Fails for a response that they do not [`cover`](Self::cover). Returns the current state.
+    pub async fn check(&self, courier: &Courier, answer: &Option<pb::AnswerContext>) -> Step<Here> {
+        let here = courier.here().await?;
+        if self.cover(answer, &here)? { Ok(here) } else { Err(Problem::Here("its terms have changed".into())) }
     }
 
     /// Changes with any rule, ours or the partner's, that may have rejected an alert.

@@ -2,9 +2,10 @@
 
 use alert_core::pb::{
     self, agreement_service_server::AgreementService, alert_service_server::AlertService,
-    cluster_service_server::ClusterService, exchange_service_server::ExchangeService, feed_service_server::FeedService,
-    hit_service_server::HitService, rule_service_server::RuleService, search_service_server::SearchService,
-    source_service_server::SourceService,
+    cluster_service_server::ClusterService, decision_service_server::DecisionService,
+    exchange_service_server::ExchangeService, feed_service_server::FeedService, hit_service_server::HitService,
+    inbox_service_server::InboxService, rule_service_server::RuleService, search_service_server::SearchService,
+    sharing_service_server::SharingService, source_service_server::SourceService,
 };
 use bytes::Bytes;
 use futures::{StreamExt, TryStreamExt, future::ok, stream::once};
@@ -94,6 +95,11 @@ pub static ROUTES: &[Route] = &[
     route!("/v1/hits/get", GET_HIT, HitService::get),
     route!("/v1/hits/list", LIST_HITS, HitService::list),
     route!("/v1/hits/changes", LIST_HIT_CHANGES, ExchangeService::list_hit_changes),
+    route!("/v1/hits/inbox", GET_INBOX, InboxService::get),
+    route!("/v1/sharing/recipients", LIST_RECIPIENTS, SharingService::list_recipients),
+    route!("/v1/sharing/comparisons", LIST_COMPARISONS, SharingService::list_comparisons),
+    route!("/v1/decisions/list", LIST_DECISION_REVIEWS, DecisionService::list_reviews),
+    route!("/v1/decisions/close", CLOSE_DECISION_REVIEW, DecisionService::close_review),
     route!("/v1/alerts/export", EXPORT, AlertService::export, streamed),
     route!("/v1/feed/watch", WATCH, FeedService::watch, streamed),
     route!("/v1/feed/acknowledge", ACKNOWLEDGE, FeedService::acknowledge),

@@ -36,7 +36,7 @@ pub fn by_query(reading: &Reading, query: &pb::Query) -> Option<pb::Fault> {
 }
 
 fn closed_to_purpose(source: &str) -> pb::Fault {
-    warning(format!("{source} was not asked: it is not open to this purpose"))
+    warning(format!("{source} was not asked: {}", Findings::CLOSED_TO_PURPOSE))
 }
 
 /// The warnings for followed sources that the call's purpose excludes. Partners get none of their alerts, and a

@@ -58,6 +58,10 @@ outgoing! {
     AcknowledgeRequest -> AcknowledgeResponse = "live-acknowledge-feed", FeedServiceClient::acknowledge, |_, _| ();
     GetTermsRequest -> Terms = "live-get-terms", ExchangeServiceClient::get_terms, |_, _| ();
     GetFollowTermsRequest -> FollowTerms = "live-get-terms", FollowServiceClient::get_terms, |_, _| ();
+    GetDigestRequest -> RangeDigest = "live-get-digest", FollowServiceClient::get_digest, |_, _| ();
+    GetLinksRequest -> AlertLinks = "live-get-links", FollowServiceClient::get_links, |_, _| ();
+    ReportComparisonRequest -> ReportComparisonResponse = "live-report-comparison",
+        FollowServiceClient::report_comparison, |_, _| ();
     ListErasuresRequest -> ErasedAlerts = "live-list-erasures", ExchangeServiceClient::list_erasures, |_, _| ();
     ListHitChangesRequest -> HitChanges = "live-list-hit-changes", ExchangeServiceClient::list_hit_changes, |_, _| ();
     RegisterCopyRequest -> CopiesResponse = "live-register-copy", ExchangeServiceClient::register_copy, |_, _| ();

@@ -22,7 +22,7 @@ use crate::{
         errors::{ApiError, ApiResult, ErrorCode},
         pipeline::{read::Reading, redact::free_text, unary::Api, write::NO_ID},
         request::call::Call,
-        services::exchange,
+        services::{exchange, hits::naming_officer},
         tokens::TokenKind,
     },
     backend::Level,
@@ -70,7 +70,7 @@ impl Api {
         ApiError::unless_valid(ErrorCode::RequestInvalid, "hit", validate_hit(&hit, &reading.rules, reading.now_ms))?;
         if exchange::is_enabled(&reading)? {
             let receipt = self.receipt_from(call, "hit.receipt", &told.receipt)?.0;
-            let judged = for_outbox(relay, alert, pb::Hit { receipt, ..hit }).await;
+            let judged = for_outbox(relay, alert, pb::Hit { receipt, conversation: naming_officer(call), ..hit }).await;
             return self.change_hit(call, reading.clone(), judged.map(|it| (it.into(), Vec::new()))).await;
         }
         // The source sees all our callers as one, so its response to a report would confirm a covert alert to anyone.

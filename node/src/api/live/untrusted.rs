@@ -3,16 +3,22 @@
 
 use alert_core::{
     alert::{
-        Label, RuleSet, Viewer, canonicalise, party,
+        Label, RuleSet, Viewer, canonicalise,
+        lifecycle::owners_text,
+        party,
         rules::{CodeStatus, attributes, lists},
         time::{field_ms, from_ms},
         validate::is_forbidden,
+        victim,
     },
     limits::LONG_TEXT_BYTES_MAX,
     pb,
     search::explain::NOT_IN_FORCE,
 };
-use alert_proto::reflect::{Reflect, each_text};
+use alert_proto::{
+    Findings,
+    reflect::{Reflect, each_text},
+};
 use prost::Message;
 
 use super::{
@@ -105,10 +111,14 @@ fn candidate(mut found: pb::Candidate, source: &pb::LiveSource, rules: &RuleSet)
     let notes = NOT_IN_FORCE.iter().filter(|known| explanation.notes.iter().any(|note| note == *known));
     let mut notes = Vec::from_iter(notes.map(|note| format!("the source says: {note}")));
     if shown.action != asked.action {
+        let text = owners_text(&asked);
         let action = asked.action.filter(|action| is_known_action(&action.value, rules));
         let action = action.map_or("an unknown action".to_owned(), |action| format!("'{}'", action.value));
         notes.push(format!("the source asks for {action}, which has no effect in this country"));
+        notes.extend(text);
     }
+    notes.extend(explanation.notes.iter().filter(|it| it.starts_with(Findings::TELL_APART)).cloned());
+    notes.extend(found.has_photo.then(|| "the source has a photo: ask the owner for it".into()));
     Some(pb::Candidate {
         alert_id,
         // A hit report needs a version.
@@ -154,6 +164,7 @@ pub fn record(
         core: Some(core),
         identities: alert.identities,
         objects: alert.objects,
+        victims: alert.victims.and_then(victim::for_officers),
         action: Some(asked),
         lifecycle: Some(pb::Lifecycle { valid_from, expires_at, ..Default::default() }),
         ..Default::default()
@@ -226,7 +237,7 @@ fn origin(told: Option<pb::Source>, source: &pb::LiveSource) -> pb::Source {
 }
 
 /// Shortens long texts and replaces forbidden characters. Refusing the message instead would lose a hit.
-fn clean(message: &mut dyn Reflect, bytes_max: usize, allows_lines: bool) {
+pub fn clean(message: &mut dyn Reflect, bytes_max: usize, allows_lines: bool) {
     each_text(message, &mut |text| {
         if text.len() > bytes_max {
             text.truncate(text.floor_char_boundary(bytes_max - "...".len()));

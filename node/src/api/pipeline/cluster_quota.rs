@@ -24,7 +24,7 @@ use crate::{
         request::{
             call::Call,
             context::PublicRequest,
-            operations::{Operation, RESERVE_QUOTA},
+            operations::{GET_ATTACHMENT, Operation, RESERVE_QUOTA},
         },
     },
     backend::{BoxFuture, Deadline},
@@ -50,8 +50,15 @@ struct Block {
 impl Api {
     /// Counts a partner's call, once however many states it reads.
     pub(super) async fn charge(&self, call: &Call, reading: &mut Reading) -> ApiResult<()> {
+        // The attachments that a partner's store copies belong to its export.
+        let is_copy = || {
+            call.context.message.relayed
+                && call.operation.is_one_of(&[&GET_ATTACHMENT])
+                && reading.rules.allows_bulk_copy(call.caller())
+        };
         if let Some(agreement) = reading.agreement.as_deref()
             && call.counts_as > 0
+            && !is_copy()
             && !call.operation.outlives_agreement()
             && call.begin_count()
         {

@@ -74,6 +74,7 @@ impl Api {
             PutAgreementRequest SuspendAgreementRequest ResumeAgreementRequest EndAgreementRequest PutRulesRequest
             PutAttachmentRequest RetireAuditRequest PutSourceRequest PutSourceGapRequest
             RevokeCertificateRequest PutClusterQuotaRequest CloseDecisionReviewRequest ReserveQuota
+            ReportComparisonRequest
         }
     }
 }

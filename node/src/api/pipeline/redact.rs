@@ -14,7 +14,7 @@ use alert_core::{
     },
     limits::{LONG_TEXT_BYTES_MAX, SHORT_TEXT_BYTES_MAX},
     pb,
-    state::{Origin, family::Family, read_links_of},
+    state::{Origin, exchange::read_mirrored_links, family::Family, read_links_of},
 };
 use prost::Message;
 
@@ -168,9 +168,13 @@ impl Api {
     }
 
     /// The links of an alert of which the viewer sees both sides (Regulation (EU) 2018/1862 Art. 63).
-    pub(crate) fn links(&self, reading: &Reading, id: AlertId) -> ApiResult<Vec<pb::Link>> {
-        let mut seen = Vec::new();
-        for link in read_links_of(&*reading.handle.view, id)? {
+    pub(crate) fn links(&self, reading: &Reading, id: AlertId, stored: &StoredAlert) -> ApiResult<Vec<pb::Link>> {
+        let (mut seen, mut links) = (Vec::new(), read_links_of(&*reading.handle.view, id)?);
+        // Followed alerts are never passed on.
+        if reading.agreement.is_none() {
+            links.extend(read_mirrored_links(&*reading.handle.view, id, &stored.to_alert()?)?);
+        }
+        for link in links {
             if let Some(other) = other_end(&link, id)
                 && self.find(reading, other)?.is_some()
             {

@@ -254,6 +254,12 @@ public_requests! {
     PutExchangeRulesRequest;
     GetTermsRequest;
     GetFollowTermsRequest;
+    GetDigestRequest;
+    GetLinksRequest;
+    ReportComparisonRequest |_asked| Self::default();
+    ListRecipientsRequest;
+    ListComparisonsRequest;
+    GetInboxRequest;
     ListDecisionReviewsRequest;
     CloseDecisionReviewRequest;
     ListErasuresRequest;

@@ -141,6 +141,12 @@ operations! {
     SCOPED_SEARCH = "ExchangeService"/"Search", "search", BOUNDED, PARTNER;
     GET_TERMS = "ExchangeService"/"GetTerms", "get-terms", LINEARIZABLE, PARTNER;
     GET_FOLLOW_TERMS = "FollowService"/"GetTerms", "get-terms", LINEARIZABLE, PARTNER;
+    GET_DIGEST = "FollowService"/"GetDigest", "get-digest", LINEARIZABLE, PARTNER;
+    GET_LINKS = "FollowService"/"GetLinks", "get-links", LINEARIZABLE, PARTNER;
+    REPORT_COMPARISON = "FollowService"/"ReportComparison", "report-comparison", Kind::KeyedWrite, PARTNER;
+    LIST_RECIPIENTS = "SharingService"/"ListRecipients", "list-recipients", LINEARIZABLE, BUREAU;
+    LIST_COMPARISONS = "SharingService"/"ListComparisons", "list-comparisons", LINEARIZABLE, COUNTERS;
+    GET_INBOX = "InboxService"/"Get", "get-inbox", LINEARIZABLE, READERS;
     LIST_ERASURES = "ExchangeService"/"ListErasures", "list-erasures", BOUNDED, PARTNER;
     LIST_HIT_CHANGES = "ExchangeService"/"ListHitChanges", "list-hit-changes", BOUNDED, READERS;
     LIST_RECENT_HITS = "ExchangeService"/"ListRecentHits", "list-recent-hits", LINEARIZABLE, READERS;
@@ -213,13 +219,14 @@ impl Operation {
     /// hits: whatever its searches have used up, these stay open.
     pub fn counts_as(&self, is_relayed: bool) -> u32 {
         let open = [&WATCH, &ACKNOWLEDGE, &REPORT_HIT, &CONVERSE, &LIST_HIT_CHANGES, &LIST_ERASURES, &REGISTER_COPY];
-        u32::from(!(self.is_one_of(&open) || is_relayed && self.is_one_of(&[&GET_HIT])))
+        let of_stores = [&GET_HIT, &GET_DIGEST, &GET_LINKS, &REPORT_COMPARISON];
+        u32::from(!(self.is_one_of(&open) || is_relayed && self.is_one_of(&of_stores)))
     }
 
     /// Every read that a bureau or a partner may make reports all gaps, unless it is listed here.
     pub(in crate::api) fn gap_scope(&self) -> GapScope {
         let without_alerts = [&VALIDATE, &GET_RULES, &GET_EXCHANGE];
-        let hits = [&GET_HIT, &LIST_HITS, &LIST_RECENT_HITS, &LIST_HIT_CHANGES, &GET_HIT_DELIVERIES];
+        let hits = [&GET_HIT, &LIST_HITS, &LIST_RECENT_HITS, &LIST_HIT_CHANGES, &GET_HIT_DELIVERIES, &GET_INBOX];
         if !matches!(self.kind, Kind::Read(_)) || self.outlives_agreement() || self.is_one_of(&without_alerts) {
             GapScope::None
         } else if self.is_one_of(&hits) || !self.roles.iter().any(|role| matches!(role, Role::Bureau | Role::Partner)) {
@@ -231,13 +238,13 @@ impl Operation {
 
     /// True for the calls that read alerts in bulk.
     pub fn is_bulk(&self) -> bool {
-        self.is_one_of(&[&EXPORT, &WATCH, &LIST, &REGISTER_COPY])
+        self.is_one_of(&[&EXPORT, &WATCH, &LIST, &REGISTER_COPY, &GET_DIGEST, &GET_LINKS, &REPORT_COMPARISON])
     }
 
     /// True for the calls that a partner's store makes for every purpose of its agreement. That store enforces each
     /// alert's purposes itself.
     pub fn spans_purposes(&self) -> bool {
-        self.is_one_of(&[&EXPORT, &WATCH, &ACKNOWLEDGE, &REPORT_HIT])
+        self.is_one_of(&[&EXPORT, &WATCH, &ACKNOWLEDGE, &REPORT_HIT, &GET_DIGEST, &GET_LINKS])
     }
 
     pub fn is_one_of(&self, operations: &[&Operation]) -> bool {
@@ -354,6 +361,10 @@ mod tests {
                 "search",
                 "get-terms",
                 "get-terms",
+                "get-digest",
+                "get-links",
+                "report-comparison",
+                "get-inbox",
                 "list-erasures",
                 "list-hit-changes",
                 "list-recent-hits",

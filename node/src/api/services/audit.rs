@@ -10,8 +10,10 @@ use alert_core::{
         {self},
     },
     state::{
-        command::Command, exchange::read_mirrored_records, family::Family, read_anchored_nodes, read_audit_anchors,
-        read_retirement,
+        command::Command,
+        exchange::{read_earlier_records, read_mirrored_records},
+        family::Family,
+        read_anchored_nodes, read_audit_anchors, read_retirement,
     },
 };
 use prost::Message;
@@ -79,6 +81,7 @@ impl Api {
         &self,
         call: &Call,
         question: AuditQuestion,
+        alert_id: &str,
         times: [&Option<prost_types::Timestamp>; 2],
         page: Page,
     ) -> ApiResult<pb::AuditRecords> {
@@ -100,12 +103,16 @@ impl Api {
         let next_page_token = next.map(|last| page.next(self, &last.to_be_bytes())).unwrap_or_default();
         // The answer depends on no state but the retirement and the members. An auditor's question is logged too.
         let here = self.reading_at(call, Level::Local).await?;
-        let coverage = Some(self.audit_coverage(&*here.handle.view, missing).await?);
+        let mut coverage = self.audit_coverage(&*here.handle.view, missing).await?;
+        for id in alert_id.parse().map_or(Ok(Vec::new()), |id| read_earlier_records(&*here.handle.view, id))? {
+            let reason = format!("the alert had the id {id} before; ask for that id too");
+            coverage.missing.push(pb::AuditGap { node_id: coverage.node_id, reason, ..Default::default() });
+        }
         Ok(pb::AuditRecords {
             answer: Some(self.disclose(call, &here, Vec::new()).await?),
             records,
             next_page_token,
-            coverage,
+            coverage: Some(coverage),
         })
     }
 }
@@ -137,7 +144,7 @@ impl Operate for pb::WhoSawRequest {
         };
         let asked = Self { page_token: Vec::new(), page_size: 0, ..self.clone() }.encode_to_vec();
         let page = Page::open(api, call, self.page_size, &self.page_token, &asked)?;
-        api.find_audit_records(call, question, [&self.from, &self.until], page).await
+        api.find_audit_records(call, question, &self.alert_id, [&self.from, &self.until], page).await
     }
 }
 
@@ -166,7 +173,7 @@ impl Operate for pb::WhatDidAskRequest {
         };
         let asked = Self { page_token: Vec::new(), page_size: 0, ..self.clone() }.encode_to_vec();
         let page = Page::open(api, call, self.page_size, &self.page_token, &asked)?;
-        api.find_audit_records(call, question, [&self.from, &self.until], page).await
+        api.find_audit_records(call, question, "", [&self.from, &self.until], page).await
     }
 }
 
@@ -188,7 +195,14 @@ impl Operate for pb::FindAuditRequest {
             Filter::new(terms).map_err(|(field, why)| ApiError::field(&format!("filter.{field}"), "MALFORMED", why))?;
         let asked = Self { page_token: Vec::new(), page_size: 0, ..self.clone() }.encode_to_vec();
         let page = Page::open(api, call, self.page_size, &self.page_token, &asked)?;
-        api.find_audit_records(call, AuditQuestion::Matching(Box::new(filter)), [&self.from, &self.until], page).await
+        api.find_audit_records(
+            call,
+            AuditQuestion::Matching(Box::new(filter)),
+            self.filter.as_ref().map_or("", |it| &it.alert_id),
+            [&self.from, &self.until],
+            page,
+        )
+        .await
     }
 }
 

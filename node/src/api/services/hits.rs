@@ -2,7 +2,7 @@
 
 use alert_core::{
     alert::{
-        AlertId, Label, Sight, StoredAlert, canonicalise, party,
+        AlertId, Label, Partition, Sight, StoredAlert, canonicalise, party,
         validate::{validate_hit, validate_relayed_hit},
     },
     pb::{
@@ -10,11 +10,11 @@ use alert_core::{
         {self},
     },
     state::{
-        Hits,
+        HitStatus, Hits,
         command::{Command, Done},
         exchange::read_delivery,
         family::Family,
-        hit_subject, is_overdue, read_hit, read_version, scan_hits,
+        hit_subject, read_hit, read_version, scan_hits,
     },
 };
 use prost::Message;
@@ -57,9 +57,14 @@ service! {
 }
 
 /// A hit that was given out, for the audit log.
-fn given(hit: &pb::Hit) -> pb::AuditDisclosure {
+pub(super) fn given(hit: &pb::Hit) -> pb::AuditDisclosure {
     let alert_id = hit.alert_id.parse::<AlertId>().map_or_else(|_| hit.alert_id.clone(), |id| id.to_string());
     pb::AuditDisclosure { alert_id, version: hit.version_seen, what: "record".into() }
+}
+
+/// The conversation of a hit in the command that reports it.
+pub(in crate::api) fn naming_officer(call: &Call) -> Vec<pb::HitMessage> {
+    vec![pb::HitMessage { sent_by: call.context.message.officer_ref.clone(), ..Default::default() }]
 }
 
 /// What a caller is to a hit.
@@ -83,10 +88,12 @@ impl Api {
         let caller = reading.viewer.caller();
         let is_reporter = hit.reported_by.as_ref().is_some_and(|by| by.code == party::canonical(&caller.country))
             && hit.reporting_authority.as_ref().is_some_and(|authority| authority.value == caller.authority);
-        let Some(label) = self.label_of(reading, hit)? else {
-            // The alert is a live source's. A gateway bureau stands in for its owner, as for stored foreign alerts.
+        let detached = HitStatus::read(&*reading.handle.view, id)?.detached;
+        let Some(label) = self.label_of(reading, hit)?.filter(|_| detached.is_none()) else {
+            // The alert is purged, or a live source's. A gateway bureau stands in for its owner, as for stored ones.
             let delivery = read_delivery(&*reading.handle.view, id)?;
-            let is_visible = delivery.is_some_and(|delivery| caller.role.sees_covert() || !delivery.is_covert);
+            let is_covert = detached.map(|it| it != Partition::Open).or(delivery.map(|it| it.is_covert));
+            let is_visible = is_covert.is_some_and(|is_covert| caller.role.sees_covert() || !is_covert);
             let part = reading.viewer.keeps_foreign().then_some(Part::Owner).or(is_reporter.then_some(Part::Reporter));
             return Ok(part.filter(|_| is_visible));
         };
@@ -220,6 +227,7 @@ impl Operate for pb::ReportHitRequest {
         let hit = pb::Hit {
             id: String::new(),
             receipt,
+            conversation: naming_officer(call),
             reported_by: Some(pb::Party { code: party::canonical(&caller.country) }),
             reporting_authority: Some(pb::Code { list: "authority".into(), value: caller.authority.clone() }),
             ..hit
@@ -317,8 +325,8 @@ impl Api {
             };
             scan_hits(&*state.handle.view, hits, after, |id| -> ApiResult<bool> {
                 if let Some((hit, _)) = finder.find_hit(state, id)?
-                    && !(unanswered_only && hit.answered_at.is_some())
-                    && (!overdue || is_overdue(&hit, state.now_ms))
+                    && let due_ms = HitStatus::read(&*state.handle.view, id)?.due_ms(&hit)
+                    && (!unanswered_only || due_ms.is_some_and(|due_ms| !overdue || due_ms <= state.now_ms))
                 {
                     room.take(hit.encoded_len());
                     found.push(hit);

@@ -8,6 +8,7 @@ pub(super) mod cluster;
 pub(super) mod exchange;
 pub(super) mod feed;
 pub(super) mod hits;
+mod inbox;
 mod maintenance;
 mod multiplex;
 mod recovery;

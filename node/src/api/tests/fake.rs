@@ -90,6 +90,8 @@ pub struct FakeStore {
     pub lose_answers: Mutex<usize>,
     /// Applied, and no answer comes.
     pub hangs: Mutex<bool>,
+    /// Each proposal takes this long to commit.
+    pub delay: Mutex<std::time::Duration>,
     /// Where calls are sent on to.
     pub peer: Mutex<Option<Api>>,
     /// The levels that reads asked for.
@@ -121,6 +123,7 @@ impl FakeStore {
             lose_answers: Mutex::new(0),
             lineage: Mutex::default(),
             hangs: Mutex::new(false),
+            delay: Mutex::default(),
             peer: Mutex::new(None),
             levels: Mutex::new(Vec::new()),
             read_takes_ms: Mutex::new(0),
@@ -164,6 +167,12 @@ impl FakeStore {
         self.cluster.lock().epoch += 1;
     }
 
+    /// Loses the entries of a column family.
+    pub fn remove_all(&self, family: alert_core::state::family::Family) {
+        let writes = Vec::from_iter(self.view().entries(family).map(|(key, _)| (family, key.to_vec(), None)));
+        self.replicated.state.lock().0.write(writes);
+    }
+
     pub fn view(&self) -> MemoryView {
         self.replicated.state.lock().0.clone()
     }
@@ -177,6 +186,10 @@ impl Store for FakeStore {
             }
             if let Some(other) = self.overtaken_by.lock().take() {
                 self.apply(other).unwrap();
+            }
+            let delay = *self.delay.lock();
+            if !delay.is_zero() {
+                tokio::time::sleep(delay).await;
             }
             let answer = self.apply(proposal);
             if *self.hangs.lock() {

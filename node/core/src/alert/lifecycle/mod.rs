@@ -10,7 +10,7 @@ mod restriction;
 mod tombstone;
 mod transition;
 
-pub use action::{ActionGround, ShownAction, action_for, next_effect_boundary};
+pub use action::{ActionGround, ShownAction, action_for, next_effect_boundary, owners_text};
 pub use restriction::{ActiveFlag, EffectiveRestrictions, effective, is_over, next_boundary};
 pub use tombstone::tombstone;
 pub use transition::{Next, Standing, Step, WrongState, settle, standing, transition};

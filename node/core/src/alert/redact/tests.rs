@@ -34,7 +34,11 @@ fn full() -> pb::Alert {
         ..Default::default()
     });
     alert.victims = Some(pb::VictimSection {
-        victims: vec![pb::Victim { how_to_tell_apart: "VICTIM".into(), ..Default::default() }],
+        victims: vec![pb::Victim {
+            how_to_tell_apart: "APART".into(),
+            identity: Some(pb::Identity { description: "VICTIM".into(), ..Default::default() }),
+            ..Default::default()
+        }],
     });
     alert.objects = sample::vehicle().objects;
     alert.action.as_mut().unwrap().local_effects =
@@ -120,7 +124,10 @@ fn domestic_callers_get_all_but_victims_and_internal_notes() {
     encoding::encode_key(99, WireType::LengthDelimited, &mut bytes);
     bytes.extend_from_slice(&[6, b'F', b'U', b'T', b'U', b'R', b'E']);
     let (alert, withheld, given) = redacted(&bytes, Sight::Domestic, &domestic());
-    assert_eq!(alert, pb::Alert { victims: None, internal: None, data_key_id: 0, ..full() });
+    let victims = Some(pb::VictimSection {
+        victims: vec![pb::Victim { how_to_tell_apart: "APART".into(), ..Default::default() }],
+    });
+    assert_eq!(alert, pb::Alert { victims, internal: None, data_key_id: 0, ..full() });
     assert_eq!(withheld, ["victims", "internal"]);
     assert!(!["VICTIM", "INTERNAL", "FUTURE"].iter().any(|word| holds(&given, word)));
 }
@@ -143,7 +150,7 @@ fn a_partner_gets_the_sections_it_has_a_right_to_and_never_the_rest() {
             assert!(withheld.contains(&never));
         }
         assert!(alert.core.is_some() && !withheld.contains(&"core"));
-        for word in ["VICTIM", "INTERNAL", "GENERATED", "LOCAL BASIS", "REVIEW", "REQUESTER"] {
+        for word in ["VICTIM", "APART", "INTERNAL", "GENERATED", "LOCAL BASIS", "REVIEW", "REQUESTER"] {
             assert!(!holds(&given, word), "{word} with {fields:?}");
         }
         assert_eq!(alert.data_key_id, 0);

@@ -79,6 +79,11 @@ impl RuleSet {
         }
     }
 
+    /// True if a hit that was given this long for its answer counts as urgent.
+    pub(crate) fn is_urgent_deadline(&self, allowed_ms: u64) -> bool {
+        allowed_ms <= ms(self.exchange.urgent_hit_deadline).unwrap_or(super::URGENT_HIT_ANSWER_MS)
+    }
+
     /// True if the caller may export, watch and list alerts.
     pub fn allows_bulk_copy(&self, caller: &Caller) -> bool {
         let fits = |pattern: &str, value: &str| pattern.is_empty() || pattern.eq_ignore_ascii_case(value);

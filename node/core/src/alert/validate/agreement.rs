@@ -5,7 +5,7 @@ use super::checker::{
     Need::{Optional, Required},
 };
 use crate::{
-    alert::{RuleSet, fault, is_with_organisation, received_systems, rules::codes::lists},
+    alert::{RuleSet, fault, is_with_organisation, received_systems, rules::codes::lists, victim::TELL_APART_FIELD},
     limits::LIST_ITEMS_MAX,
     pb,
 };
@@ -109,8 +109,9 @@ fn fields(check: &mut Checker, agreement: &pb::Agreement) {
         check.each("fields", &record.fields, LIST_ITEMS_MAX, |check, field| {
             let kind = field.strip_prefix(ATTACHMENT_KIND_PREFIX);
             let is_kind = |kind| check.rules.list("attachment-kind").is_some_and(|list| list.entry(kind).is_some());
-            if !RECORD_FIELDS.contains(&field.as_str()) && !kind.is_some_and(is_kind) {
-                let message = format!("must be one of {}, or attachments.<kind>", RECORD_FIELDS.join(", "));
+            if !RECORD_FIELDS.contains(&field.as_str()) && field != TELL_APART_FIELD && !kind.is_some_and(is_kind) {
+                let message =
+                    format!("must be one of {}, {TELL_APART_FIELD}, or attachments.<kind>", RECORD_FIELDS.join(", "));
                 check.fault(fault::UNKNOWN_CODE, &message);
             }
         });

@@ -68,6 +68,7 @@ pub fn validate_update(old: &pb::Alert, new: &pb::Alert, rules: &RuleSet, now_ms
 /// Closed lists whose values only describe, so a followed alert may have one that we lack.
 pub const DESCRIPTIVE_LISTS: &[&str] = &[
     "assertion",
+    "attachment-kind",
     "colour",
     "decision-kind",
     "firearm-kind",

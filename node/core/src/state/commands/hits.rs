@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use prost::Message;
 
+use super::hit_status::HitStatus;
 use crate::{
     alert::{
         AlertId, Label, RuleSet, StoredAlert, Viewer, is_urgent, party,
@@ -19,7 +20,7 @@ use crate::{
         catalogue::{self, Merged},
         command::{Outcome, Rejection},
         context::{Applied, Context, check_length, invalid, undecodable},
-        exchange::outbox,
+        exchange::{outbox, read_earlier_records},
         family::{
             Family, {self},
         },
@@ -59,7 +60,7 @@ pub fn hit_subject(alert_id: &str) -> AlertId {
     alert_id.parse().unwrap_or_else(|_| AlertId::from_bytes(hash()))
 }
 
-/// Stores a new hit. The alert of a live source has no `label`.
+/// Stores a new hit. The alert of a live source has no `label`. A message in `hit` only names the reporting officer.
 pub(crate) fn insert(
     step: &mut Context<'_, '_>,
     id: AlertId,
@@ -72,15 +73,27 @@ pub(crate) fn insert(
     hit.id = id.to_string();
     hit.reported_at = Some(from_ms(step.now_ms()));
     hit.answer_due_at = Some(from_ms(due_ms));
+    let officer = hit.conversation.pop().unwrap_or_default().sent_by;
     (hit.answered_at, hit.conversation) = (None, Vec::new());
     let country = country_of(&hit);
     if count_unanswered(step.writer.view(), alert, country)? >= limits::UNANSWERED_HITS_MAX {
         return Err(Rejection::LimitReached { what: "unanswered hits on one alert".into() }.into());
     }
-    step.writer.insert(Family::Hits, family::hit_of_alert(alert, id), country.into());
-    set_unanswered(step.writer, id, &hit, label, true)?;
-    store(step, id, &hit)?;
+    HitStatus::change(step.writer, id, |status| status.officer = officer)?;
+    add(step, id, &hit, label)?;
     Ok(step.done(id, 1, 0, Outcome::Created))
+}
+
+/// Stores and lists an unanswered hit as it is.
+pub(crate) fn add(
+    step: &mut Context<'_, '_>,
+    id: AlertId,
+    hit: &pb::Hit,
+    label: Option<&Label>,
+) -> Result<(), ViewError> {
+    step.writer.insert(Family::Hits, family::hit_of_alert(hit_subject(&hit.alert_id), id), country_of(hit).into());
+    set_unanswered(step.writer, id, hit, label, true)?;
+    store(step, id, hit)
 }
 
 /// Who reported it.
@@ -108,21 +121,47 @@ pub(crate) fn message(step: &mut Context<'_, '_>, id: AlertId, message: &[u8], a
     let messages_max = limits::HIT_MESSAGES_MAX + reserve;
     let bytes_max = limits::HIT_MESSAGES_BYTES_MAX + reserve * limits::LONG_TEXT_BYTES_MAX;
     check_length(&hit.conversation, messages_max, bytes_max, "messages about one hit")?;
-    if answers {
-        mark_answered(step, id, &mut hit)?;
-    }
+    let (is_owner, now_ms) = (answers || speaks_for_owner(step, id, &hit)?, step.now_ms());
+    HitStatus::change(step.writer, id, |it| {
+        if is_owner { it.owner_writes(&hit, answers) } else { it.reporter_writes(now_ms) }
+    })?;
+    relist(step, id, &mut hit, answers)?;
     outbox::note_work(step.writer, id)?;
     let version = hit.conversation.len() as u64 + 1;
     store(step, id, &hit)?;
     Ok(step.done(id, version, 0, Outcome::Changed))
 }
 
-pub(crate) fn mark_answered(step: &mut Context<'_, '_>, id: AlertId, hit: &mut pb::Hit) -> Result<(), ViewError> {
-    hit.answered_at.get_or_insert(from_ms(step.now_ms()));
+/// A gateway bureau stands in for a foreign owner only if the hit has no way to that owner.
+fn speaks_for_owner(step: &Context<'_, '_>, id: AlertId, hit: &pb::Hit) -> Result<bool, ViewError> {
+    let Some(caller) = step.caller else { return Ok(false) };
+    let viewer = Viewer::of_authority(caller.clone(), None, step.rules);
+    let alert = alerts::load(step.writer, hit_subject(&hit.alert_id))?;
+    Ok(alert.map_or(viewer.keeps_foreign(), |it| viewer.owns(&it.label))
+        && outbox::read_delivery(step.writer.view(), id)?.is_none())
+}
+
+fn is_waiting(view: &dyn View, id: AlertId, hit: &pb::Hit) -> Result<bool, ViewError> {
+    Ok(HitStatus::read(view, id)?.turn(hit) != pb::HitTurn::Nobody)
+}
+
+/// Notes an answer, and lists the hit as unanswered for as long as it is either side's turn.
+pub(crate) fn relist(
+    step: &mut Context<'_, '_>,
+    id: AlertId,
+    hit: &mut pb::Hit,
+    answers: bool,
+) -> Result<(), ViewError> {
     let alert = hit_subject(&hit.alert_id);
+    if answers {
+        hit.answered_at.get_or_insert(from_ms(step.now_ms()));
+        step.writer.set(Family::Hits, family::hit_of_alert(alert, id), Some(Vec::new()))?;
+    }
+    if hit.answered_at.is_none() {
+        return Ok(());
+    }
     let label = alerts::load(step.writer, alert)?.map(|loaded| loaded.label);
-    set_unanswered(step.writer, id, hit, label.as_ref(), false)?;
-    step.writer.set(Family::Hits, family::hit_of_alert(alert, id), Some(Vec::new()))
+    set_unanswered(step.writer, id, hit, label.as_ref(), is_waiting(step.writer.view(), id, hit)?)
 }
 
 fn load_alert_of(step: &Context<'_, '_>, hit: &pb::Hit) -> Applied<(AlertId, Loaded)> {
@@ -145,7 +184,7 @@ pub(crate) fn add_to_catalogue(state: &mut Overlay<'_>, id: AlertId, hit: &pb::H
 }
 
 /// Lists a hit as unanswered with the owner of its alert and with its reporter, or no longer.
-fn set_unanswered(
+pub(super) fn set_unanswered(
     writer: &mut Writer<'_>,
     id: AlertId,
     hit: &pb::Hit,
@@ -183,7 +222,7 @@ pub(crate) fn follow_owner(
         let Some(hit) = read_hit(writer.view(), id)? else { continue };
         catalogue::note_hit(writer.unhashed(), id, &hit, Some(before), false)?;
         catalogue::note_hit(writer.unhashed(), id, &hit, Some(after), true)?;
-        if hit.answered_at.is_none() {
+        if is_waiting(writer.view(), id, &hit)? {
             set_unanswered(writer, id, &hit, Some(before), false)?;
             set_unanswered(writer, id, &hit, Some(after), true)?;
         }
@@ -192,11 +231,22 @@ pub(crate) fn follow_owner(
 }
 
 /// Removes the hits on one alert, with reports and conversations. `label` is the alert's last one.
-pub(crate) fn remove_of_alert(writer: &mut Writer<'_>, alert: AlertId, label: &Label) -> Result<(), ViewError> {
-    for id in read_ids(writer.view(), Family::Hits, &of_alert(alert))? {
-        remove(writer, id, Some(label))?;
+pub(crate) fn remove_of_alert(
+    writer: &mut Writer<'_>,
+    alert: AlertId,
+    label: Option<&Label>,
+    keeps_detached: bool,
+) -> Result<(), ViewError> {
+    for id in ids_of_alert(writer.view(), alert)? {
+        if !keeps_detached || HitStatus::read(writer.view(), id)?.detached.is_none() {
+            remove(writer, id, label)?;
+        }
     }
     Ok(())
+}
+
+pub(super) fn ids_of_alert(view: &dyn View, alert: AlertId) -> Result<Vec<AlertId>, ViewError> {
+    read_ids(view, Family::Hits, &of_alert(alert))
 }
 
 pub(crate) fn remove(writer: &mut Writer<'_>, id: AlertId, label: Option<&Label>) -> Result<(), ViewError> {
@@ -204,6 +254,7 @@ pub(crate) fn remove(writer: &mut Writer<'_>, id: AlertId, label: Option<&Label>
     set_unanswered(writer, id, &hit, label, false)?;
     catalogue::note_hit(writer.unhashed(), id, &hit, label, false)?;
     outbox::remove(writer, id)?;
+    HitStatus::change(writer, id, |status| *status = HitStatus::default())?;
     writer.set(Family::Hits, family::hit(id), None)?;
     writer.set(Family::Hits, family::hit_of_alert(hit_subject(&hit.alert_id), id), None)
 }
@@ -240,7 +291,10 @@ pub fn count_overdue_hits(view: &dyn View, rules: &RuleSet, now_ms: u64) -> Resu
     let hidden: Vec<_> = rules.received().iter().filter(|source| source.is_hidden()).collect();
     let mut count = 0;
     for id in unanswered {
-        let Some(hit) = read_hit(view, id)?.filter(|hit| is_overdue(hit, now_ms)) else { continue };
+        let status = HitStatus::read(view, id)?;
+        let Some(hit) = read_hit(view, id)?.filter(|hit| status.due_ms(hit).is_some_and(|it| it <= now_ms)) else {
+            continue;
+        };
         if !hidden.is_empty()
             && let Ok(alert) = hit.alert_id.parse::<AlertId>()
             && let Some(bytes) = view.get(Family::Alerts, alert.as_bytes())?
@@ -259,9 +313,9 @@ pub fn count_overdue_hits(view: &dyn View, rules: &RuleSet, now_ms: u64) -> Resu
 #[derive(Clone, Copy)]
 pub enum Hits<'a> {
     All,
-    /// Those on one alert.
+    /// Those on one alert, under any id that it has had.
     Of(AlertId),
-    /// Those that nobody has answered and that may be the viewer's business: its authority owns the alert, keeps it for an
+    /// Those that wait for either side and that may be the viewer's business: its authority owns the alert, keeps it for an
     /// owner abroad, or reported the hit.
     Unanswered(&'a Viewer),
     /// The same, answered or not.
@@ -274,7 +328,7 @@ impl Hits<'_> {
         let lists = match self {
             Self::Concerning(viewer) => return Ok((Family::Catalogue, catalogue::hit_lists(view, viewer)?)),
             Self::All => vec![b"h".to_vec()],
-            Self::Of(alert) => vec![of_alert(alert)],
+            Self::Of(alert) => read_earlier_records(view, alert)?.into_iter().chain([alert]).map(of_alert).collect(),
             Self::Unanswered(viewer) => {
                 let caller = viewer.caller();
                 let own = family::unanswered_hits(&party::canonical(&caller.country), &caller.authority);

@@ -6,11 +6,12 @@ use crate::{
     alert::{AlertId, Sight, Viewer, time::from_ms},
     pb,
     state::{
-        View, ViewError, alerts,
+        OWNERS_RECORD_LEVEL, View, ViewError, alerts,
         command::{Outcome, Rejection},
         context::{Applied, Context, invalid, undecodable},
         family::{self, Family, Hanging},
         feed::Change,
+        read_command_level,
         view::read_ids,
         writer::Writer,
     },
@@ -51,7 +52,7 @@ pub(crate) fn link(step: &mut Context<'_, '_>, id: AlertId, link: &[u8]) -> Appl
     for (from, to) in [ends, (ends.1, ends.0)] {
         step.writer.insert(Family::Links, family::hanging(from, Hanging::Link, id), to.as_bytes().to_vec());
     }
-    step.writer.tell(Change::Link { id });
+    tell(step.writer, id, &link)?;
     Ok(step.done(id, 1, 0, Outcome::Created))
 }
 
@@ -70,7 +71,12 @@ fn remove(writer: &mut Writer<'_>, id: AlertId, link: &pb::Link) -> Result<(), V
         writer.set(Family::Links, family::hanging(a, Hanging::Link, id), None)?;
         writer.set(Family::Links, family::hanging(b, Hanging::Link, id), None)?;
     }
-    writer.tell(Change::Link { id });
+    tell(writer, id, link)
+}
+
+fn tell(writer: &mut Writer<'_>, id: AlertId, link: &pb::Link) -> Result<(), ViewError> {
+    let has_ends = read_command_level(writer.view())? >= OWNERS_RECORD_LEVEL;
+    writer.tell(ends(link).filter(|_| has_ends).map_or(Change::Link { id }, |ends| Change::Linked { ends }));
     Ok(())
 }
 
@@ -84,7 +90,7 @@ pub(crate) fn remove_of_alert(writer: &mut Writer<'_>, alert: AlertId) -> Result
     Ok(())
 }
 
-fn ends(link: &pb::Link) -> Option<(AlertId, AlertId)> {
+pub(crate) fn ends(link: &pb::Link) -> Option<(AlertId, AlertId)> {
     Some((link.alert_a.parse().ok()?, link.alert_b.parse().ok()?))
 }
 

@@ -18,7 +18,7 @@ use crate::{
         catalogue::{self, Selection},
         command::Rejection,
         context::{Applied, Context, invalid},
-        exchange::{Right, following, lineage, mirror, record},
+        exchange::{Right, erasure::PURGED, following, lineage, mirror, record, recovery},
         family::{
             Family, {self},
         },
@@ -214,6 +214,7 @@ pub(crate) fn sweep(step: &mut Context<'_, '_>) -> Applied<bool> {
         erase(step, id, &source.agreement)?;
     }
     if next.is_none() {
+        ended.iter().try_for_each(|source| recovery::purge(step, &source.system))?;
         table.iter_mut().filter(|source| is_erasing(source)).for_each(|source| source.state = ReceivedState::Erased);
         store(step.writer, &table)?;
     }
@@ -274,7 +275,7 @@ fn erase(step: &mut Context<'_, '_>, id: AlertId, agreement: &str) -> Applied<()
     let Some(loaded) = alerts::load(step.writer, id)? else { return Ok(()) };
     // A tombstone has no reference, but the version before it has.
     let last = loaded.last_content(step.writer.view(), id)?;
-    step.erase(id, &format!("end of agreement {agreement}"), "")?;
+    step.erase(id, &format!("{PURGED}{agreement}"), "")?;
     let Some(alert) = last else { return Ok(()) };
     lineage::keep_restrictions(step, id, &alert)?;
     step.forget_source(id, &alert)

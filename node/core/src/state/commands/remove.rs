@@ -5,7 +5,7 @@ use prost::Message;
 
 use super::{
     amend::{ACTIVATED, PARENT_EXTENDED},
-    hits, links,
+    hit_status, hits, links,
 };
 use crate::{
     alert::{
@@ -21,8 +21,9 @@ use crate::{
         },
         command::Outcome,
         context::{Applied, Context},
+        decisions::blocks,
         erasures::{Erasure, note_labels},
-        exchange::{mirror, record},
+        exchange::{erasure, mirror, record},
         family::{Due, Family, Hanging, sys},
         level::{DUE_FIRST_LEVEL, read_command_level},
     },
@@ -134,11 +135,13 @@ impl Context<'_, '_> {
         if !loaded.is_ended() {
             self.put_source(id, &loaded.alert, false)?;
         }
+        let remains = erasure::prepare(self, (id, &loaded), ground, by)?;
         note_labels(self.writer, id, loaded.stored.header.label)?;
         alerts::erase(self.writer, self.rules, id, &loaded)?;
         self.follow(id)?;
         links::remove_of_alert(self.writer, id)?;
-        hits::remove_of_alert(self.writer, id, &loaded.label)?;
+        hits::remove_of_alert(self.writer, id, Some(&loaded.label), remains.keeps_own_hits)?;
+        remains.block.map(|block| block.store(self.writer, id)).transpose()?;
         // A restore replays this list before it serves. It never holds what was erased.
         let record = Erasure { id, ground: ground.into(), by: by.into(), at_ms: self.now_ms() };
         let key = [sys::ERASED, &self.writer.meta.revision.to_be_bytes()].concat();
@@ -175,7 +178,7 @@ impl Context<'_, '_> {
         if due == Due::Restriction && self.expire_overdue(&[id])? {
             return Ok(());
         }
-        let Some(loaded) = alerts::load(self.writer, id)? else { return Ok(()) };
+        let Some(loaded) = alerts::load(self.writer, id)? else { return Ok(blocks::forget(self.writer, id)?) };
         match due {
             Due::PurgeHit => {}
             Due::Expire if transition(loaded.state(), Step::Expire).is_ok() => {
@@ -186,9 +189,10 @@ impl Context<'_, '_> {
                 self.end(id, loaded, pb::AlertState::Deleted, "expired", "", "expire")?;
             }
             Due::PurgeHistory => {
+                hit_status::detach(self, id, &loaded.label, true)?;
                 alerts::purge_history(self.writer, self.rules, id)?;
                 links::remove_of_alert(self.writer, id)?;
-                hits::remove_of_alert(self.writer, id, &loaded.label)?;
+                hits::remove_of_alert(self.writer, id, Some(&loaded.label), true)?;
             }
             Due::Activate => {
                 let (state, held) = self.settle(id, &loaded.alert)?;

@@ -201,6 +201,7 @@ impl Context<'_, '_> {
             last.lifecycle.take_if(|_| !has_ended_by_itself(&ended));
             content = self.keep_additions(&last, &mut alert, content)?;
             consequences = Consequences::apply(self, (ended_id, &last), (&mut alert, &mut content), true)?;
+            consequences.inherit(self, ended_id, &last)?;
             alert
                 .lifecycle
                 .get_or_insert_default()

@@ -1,20 +1,24 @@
-//! An index of the subjects of blocked followed alerts. An entry lasts as long as its alert's history.
+//! An index of the subjects of blocked followed alerts. An entry lasts as long as its alert's history. If the owner
+//! erases the alert, the entry holds the block for as long as that history would have lasted.
 
 use std::collections::BTreeSet;
+
+use prost::Message;
 
 use crate::{
     alert::{
         AlertId,
         lifecycle::is_over,
+        retention::history_until,
         time::{field_ms, from_ms},
     },
     codec, pb,
     search::subject_keys::SubjectKeys,
     state::{
         OWNERS_RECORD_LEVEL, Origin, ViewError, alerts,
-        context::{Applied, Context},
+        context::{Applied, Context, undecodable},
         exchange::mirror::followed_origin,
-        family::{self, Family},
+        family::{self, Due, Family},
         read_command_level, scan_prefix,
         view::read_ids,
         writer::Writer,
@@ -62,7 +66,44 @@ pub(in crate::state) fn index(step: &mut Context<'_, '_>, id: AlertId, alert: &p
     Ok(())
 }
 
-pub(super) fn forget(writer: &mut Writer<'_>, id: AlertId) -> Result<(), ViewError> {
+/// The entries of a blocked alert, to be stored again after its erasure.
+pub(in crate::state) struct Kept {
+    keys: BTreeSet<Vec<u8>>,
+    /// The owner's party, and the encoded block without its texts.
+    value: Vec<u8>,
+    until_ms: u64,
+}
+
+impl Kept {
+    pub fn of(step: &Context<'_, '_>, id: AlertId, alert: &pb::Alert) -> Result<Option<Self>, ViewError> {
+        Ok(entries(step.writer, id)?.zip(of(alert, step.now_ms())).map(|(keys, block)| {
+            let block = pb::Restriction { requested_by: String::new(), decision: String::new(), ..block.clone() };
+            let value = codec::encode(&(Origin::of(alert).party, block.encode_to_vec()));
+            Self { keys, value, until_ms: history_until(alert, step.rules, step.now_ms()) }
+        }))
+    }
+
+    pub fn store(self, writer: &mut Writer<'_>, id: AlertId) -> Result<(), ViewError> {
+        writer.set(Family::Sources, own_key(id), Some(codec::encode(&self.keys)))?;
+        writer.set(Family::Expiry, family::due(self.until_ms, Due::PurgeHistory, id), Some(Vec::new()))?;
+        self.keys.into_iter().try_for_each(|key| writer.set(Family::Sources, key, Some(self.value.clone())))
+    }
+}
+
+/// The owner's party and the block of the indexed alert `id`.
+fn read(step: &Context<'_, '_>, id: AlertId) -> Applied<Option<(String, pb::Restriction)>> {
+    if let Some(loaded) = alerts::load(step.writer, id)? {
+        let last = loaded.last_content(step.writer.view(), id)?;
+        return Ok(last.and_then(|last| Some((Origin::of(&last).party, of(&last, step.now_ms())?.clone()))));
+    }
+    let Some(key) = entries(step.writer, id)?.and_then(|mut keys| keys.pop_first()) else { return Ok(None) };
+    let (party, block): (String, Vec<u8>) =
+        codec::decode(&step.writer.get(Family::Sources, &key)?.unwrap_or_default())?;
+    let block = pb::Restriction::decode(block.as_slice()).map_err(undecodable)?;
+    Ok((!is_over(&block, step.now_ms())).then_some((party, block)))
+}
+
+pub(in crate::state) fn forget(writer: &mut Writer<'_>, id: AlertId) -> Result<(), ViewError> {
     let Some(keys) = entries(writer, id)? else { return Ok(()) };
     keys.into_iter().chain([own_key(id)]).try_for_each(|key| writer.set(Family::Sources, key, None))
 }
@@ -87,9 +128,7 @@ pub(in crate::state) fn catch(
         Ok(lists.collect::<Result<Vec<_>, _>>()?.into_iter().flatten().collect())
     };
     for &id in blocked(alert)?.difference(&before.map(blocked).transpose()?.unwrap_or_default()) {
-        let Some(loaded) = alerts::load(step.writer, id)? else { continue };
-        let Some(last) = loaded.last_content(view, id)? else { continue };
-        if let Some(block) = of(&last, step.now_ms()).filter(|_| Origin::of(&last).party == Origin::of(alert).party) {
+        if let Some((_, block)) = read(step, id)?.filter(|(party, _)| *party == Origin::of(alert).party) {
             let earlier = before.iter().flat_map(|it| &it.lifecycle).flat_map(|it| &it.restrictions);
             let block = pb::Restriction {
                 number: earlier.map(|it| it.number).max().unwrap_or(0) + 1,
@@ -97,7 +136,7 @@ pub(in crate::state) fn catch(
                 // Once it is lifted, callers read this who may not know of the other alert.
                 decision: "held for review by the gateway bureau".into(),
                 from: Some(from_ms(field_ms(&block.from).unwrap_or(0).max(step.now_ms()))),
-                ..block.clone()
+                ..block
             };
             return Ok(Some((id, block)));
         }

@@ -77,6 +77,14 @@ impl Consequences {
         Ok(Self { has_lapsed_certificate, has_changed_subject: has_changed_subject && is_restricted })
     }
 
+    /// Takes over the open review of the record `ended`, whose decisions carry over from `last`.
+    pub fn inherit(&mut self, step: &Context<'_, '_>, ended: AlertId, last: &pb::Alert) -> Result<(), ViewError> {
+        let review = reviews::read(step.writer, ended)?.unwrap_or_default();
+        self.has_changed_subject |= review.has_changed_subject && is_restricted(last, step.now_ms());
+        self.has_lapsed_certificate = self.has_lapsed_certificate.or(review.has_lapsed_certificate.then_some(true));
+        Ok(())
+    }
+
     /// Opens or closes the alert's review.
     pub fn note(self, writer: &mut Writer<'_>, id: AlertId) -> Result<(), ViewError> {
         if self.has_lapsed_certificate.is_none() && !self.has_changed_subject {

@@ -22,6 +22,7 @@ pub struct Review {
     pub has_lapsed_certificate: bool,
     pub has_changed_subject: bool,
     pub blocked_like: Option<AlertId>,
+    pub has_lost_attachments: bool,
 }
 
 fn key(id: AlertId) -> Vec<u8> {

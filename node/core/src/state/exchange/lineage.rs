@@ -4,12 +4,13 @@
 use prost::Message;
 use serde::{Deserialize, Serialize};
 
-use super::{mirror, read};
+use super::{erasure::BY_OWNER, mirror, read};
 use crate::{
-    alert::{AlertId, lifecycle::is_over},
+    alert::{AlertId, StoredAlert, lifecycle::is_over},
     codec, pb,
     state::{
         View, ViewError, alerts,
+        commands::hits,
         context::{Applied, Context, undecodable},
         family::{self, Family},
     },
@@ -32,6 +33,16 @@ fn key(source: &str, remote: AlertId) -> Vec<u8> {
 /// The ids of all records here of a partner's alert.
 pub fn read_mirrored_records(view: &dyn View, source: &str, remote: AlertId) -> Result<Vec<AlertId>, ViewError> {
     Ok(Lineage::read(view, source, remote)?.records)
+}
+
+/// The ids that a followed alert had here before the record `id`.
+pub fn read_earlier_records(view: &dyn View, id: AlertId) -> Result<Vec<AlertId>, ViewError> {
+    let Some(bytes) = view.get(Family::Alerts, id.as_bytes())? else { return Ok(Vec::new()) };
+    let last = alerts::Loaded::new(view, StoredAlert::decode(&bytes)?)?.last_content(view, id)?;
+    let Some((source, remote)) = last.as_ref().and_then(mirror::origin) else { return Ok(Vec::new()) };
+    let mut records = read_mirrored_records(view, &source.system, remote)?;
+    records.truncate(records.iter().position(|it| *it == id).unwrap_or(0));
+    Ok(records)
 }
 
 impl Lineage {
@@ -61,9 +72,13 @@ impl Lineage {
     }
 
     pub fn erase(self, step: &mut Context<'_, '_>, source: &str, remote: AlertId, generation: u64) -> Applied<()> {
+        super::recovery::erase(step, source, remote)?;
         for id in self.records {
             if alerts::load(step.writer, id)?.is_some() {
-                step.erase(id, "erased by its owner", source)?;
+                step.erase(id, BY_OWNER, source)?;
+            } else {
+                // They were kept at a purge.
+                hits::remove_of_alert(step.writer, id, None, false)?;
             }
         }
         Self { erased_in: Some(generation), ..Self::default() }.store(step, source, remote)

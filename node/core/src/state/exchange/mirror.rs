@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{Following, Phase, lineage::Lineage, read, record};
+use super::{Following, Phase, differences, lineage::Lineage, links, read, record};
 use crate::{
     alert::{AlertId, RuleSet, StoredAlert},
     codec,
@@ -16,8 +16,11 @@ use crate::{
             Family, {self},
         },
         read_command_level,
+        writer::Writer,
     },
 };
+
+const ERASED_HERE: &str = "the receiving bureau has erased it";
 
 /// One change from a partner.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -40,11 +43,11 @@ pub enum Incoming {
 }
 
 #[derive(Debug, Clone, Copy, Default, Serialize, Deserialize)]
-struct Mirror {
-    local: Option<AlertId>,
-    version: u64,
+pub(super) struct Mirror {
+    pub local: Option<AlertId>,
+    pub version: u64,
     /// Of the content; `None` if it was rejected.
-    hash: Option<[u8; 16]>,
+    pub hash: Option<[u8; 16]>,
     /// `Progress::generation` when it last arrived.
     generation: u64,
 }
@@ -123,6 +126,27 @@ pub fn outdated_mirrors(
     Ok((found, cursor.entry().and_then(|(key, _)| id_of(key))))
 }
 
+/// The source and the partner's id, if the record `id` holds that alert.
+fn held_by<'a>(view: &dyn View, id: AlertId, alert: &'a pb::Alert) -> Result<Option<(&'a str, AlertId)>, ViewError> {
+    let Some((source, remote)) = origin(alert) else { return Ok(None) };
+    let mirror: Option<Mirror> = read(view, Family::Sources, &key(&source.system, remote))?;
+    Ok(mirror.filter(|it| it.local == Some(id) && it.hash.is_some()).map(|_| (source.system.as_str(), remote)))
+}
+
+/// For a record that is purged with its source.
+pub(super) fn forget(writer: &mut Writer<'_>, id: AlertId, alert: &pb::Alert) -> Result<(), ViewError> {
+    let Some((source, remote)) = held_by(writer.view(), id, alert)? else { return Ok(()) };
+    links::remove(writer, source, remote)?;
+    writer.set(Family::Sources, key(source, remote), None)
+}
+
+/// For a record that our bureau erases.
+pub(super) fn note_erased(writer: &mut Writer<'_>, id: AlertId, alert: &pb::Alert) -> Result<(), ViewError> {
+    let Some((source, remote)) = held_by(writer.view(), id, alert)? else { return Ok(()) };
+    links::remove(writer, source, remote)?;
+    differences::note_missing(writer, source, remote, Some(ERASED_HERE))
+}
+
 fn is_erased(step: &Context<'_, '_>, id: Option<AlertId>) -> Applied<bool> {
     Ok(id.map(|id| step.writer.get(Family::Alerts, id.as_bytes())).transpose()? == Some(None))
 }
@@ -188,6 +212,20 @@ pub(super) fn apply(
         && alerts::load(step.writer, id)?.is_some_and(|loaded| !loaded.is_ended())
     {
         step.cancel(id, 0, "withdrawn", "")?;
+        if is_owners && state.progress.phase == Phase::Prune {
+            differences::note_dropped(step.writer, source)?;
+        }
+    }
+    if is_owners && (before.is_some() || is_rejected(after)) {
+        let reason = match after {
+            _ if is_rejected(after) => Some(state.rejection.as_str()),
+            Some(mirror) if is_erased(step, mirror.local)? => Some(ERASED_HERE),
+            _ => None,
+        };
+        differences::note_missing(step.writer, source, remote, reason)?;
+        if after.is_none() || reason.is_some() {
+            links::remove(step.writer, source, remote)?;
+        }
     }
     state.rejected = state.rejected + u64::from(is_rejected(after)) - u64::from(is_rejected(before));
     let generation = state.progress.generation;

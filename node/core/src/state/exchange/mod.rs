@@ -2,20 +2,31 @@
 //!
 //! * `following`: the position in each followed feed; `mirror`: the alerts that came from it; `lineage`: their past
 //! * `record`: keeps those alerts as their owner has them; `terms`: the owner's purposes and cluster
-//! * `outbox`: hits on their way to a foreign owner
+//! * `attachments`, `links`: the owner's, beside our own; `erasure`: the parts that outlast a record
+//! * `digest`: compares a copy with its owner's store; `differences`: the results
+//! * `outbox`: hits on their way to a foreign owner; `recovery`: hits that our restore lost
 //! * `copies`: the copies that partners hold, and their proofs of purge
 
+pub(super) mod attachments;
 pub(super) mod copies;
+mod differences;
+pub mod digest;
+pub(super) mod erasure;
 pub(super) mod following;
 pub(super) mod lineage;
+mod links;
 pub(super) mod mirror;
 pub(super) mod outbox;
 pub(super) mod record;
+pub(super) mod recovery;
 mod terms;
 
+pub use attachments::read_absent_attachments;
 pub use copies::{NationalCopy, may_hold_copy, read_copies};
+pub use differences::{Checks, read_comparison, read_reported_comparisons};
 pub use following::{Following, Phase, Progress, Right, read_following, shortfalls};
-pub use lineage::read_mirrored_records;
+pub use lineage::{read_earlier_records, read_mirrored_records};
+pub use links::{read_mirrored_links, read_owners_links};
 pub use mirror::{Incoming, outdated_mirrors, read_mirrored_id, reference_of};
 pub use outbox::{
     Delivery, HitSync, count_undelivered_hits, read_delivered_hits, read_delivery, read_hit_cursor,
@@ -61,6 +72,14 @@ pub enum ExchangeCommand {
     NoteTerms { source: String, sequence: u64, terms: OwnerTerms },
     /// Closes the review of our decisions about a foreign alert.
     CloseReview { id: AlertId, expected_version: u64 },
+    /// Replaces the `pb::Link`s of a partner's alert. All ids are the partner's.
+    PutLinks { source: String, remote: AlertId, links: Vec<Vec<u8>> },
+    /// Stores a `pb::Hit` that only the owner of its alert still has.
+    RecoverHit { source: String, id: AlertId, hit: Vec<u8> },
+    /// A comparison with the source has ended, in this epoch of our cluster.
+    NoteComparison { source: String, epoch: u64 },
+    /// Stores a partner's `pb::Comparison`.
+    ReportComparison { report: Vec<u8>, epoch: u64 },
 }
 
 impl From<ExchangeCommand> for super::command::Command {
@@ -77,6 +96,10 @@ pub(super) fn execute(step: &mut Context<'_, '_>, command: ExchangeCommand) -> A
         }
         C::CloseReview { id, expected_version } => return super::decisions::reviews::close(step, id, expected_version),
         C::NoteTerms { source, sequence, terms } => terms::note(step.writer, &source, sequence, &terms),
+        C::PutLinks { source, remote, links } => links::replace(step.writer, &source, remote, &links),
+        C::RecoverHit { source, id, hit } => recovery::recover(step, &source, id, &hit),
+        C::NoteComparison { source, epoch } => differences::note_comparison(step.writer, &source, epoch),
+        C::ReportComparison { report, epoch } => differences::store_report(step.writer, &report, epoch),
         C::PutRules { rules } => put_rules(step, &rules),
         C::Receive { source, sequence, changes, progress } => {
             following::receive(step, &source, sequence, changes, progress)
@@ -118,6 +141,7 @@ fn put_rules(step: &mut Context<'_, '_>, rules: &[u8]) -> Applied<()> {
         if rules.followed(&source.name).is_some() != step.rules.followed(&source.name).is_some() {
             following::restart(step.writer, &source.name)?;
             terms::forget(step.writer, &source.name)?;
+            Checks::change(step.writer, &source.name, |it, _| *it = Checks::default())?;
         }
     }
     for agreement in read_agreements(step.writer.view())? {

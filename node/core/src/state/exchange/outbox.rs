@@ -5,23 +5,26 @@ use serde::{Deserialize, Serialize};
 
 use super::{mirror, read};
 use crate::{
-    alert::{AlertId, Caller, time::add_months},
+    alert::{AlertId, Caller},
     codec,
     limits::{HIT_MESSAGES_BYTES_MAX, HIT_MESSAGES_MAX},
     pb,
     state::{
         View, ViewError,
         command::Rejection,
-        commands::hits,
+        commands::{
+            hit_status::{self, HitStatus},
+            hits,
+        },
         context::{Applied, Context, check_length, undecodable},
-        family::{self, Due, Family},
-        scan_prefix,
+        family::{self, Family},
+        read_home, scan_prefix,
         writer::Writer,
     },
 };
 
 /// The values of an open delivery: something must be sent or fetched, or the owner's answer is awaited.
-const HAS_WORK: &[u8] = &[1];
+pub(super) const HAS_WORK: &[u8] = &[1];
 const WAITS: &[u8] = &[0];
 
 /// The way of one hit to the alert's owner.
@@ -57,11 +60,18 @@ impl Delivery {
         Self::own_messages(hit, home).len().saturating_sub(self.sent)
     }
 
+    /// True if the owner lacks the report or a message, and no gateway bureau has answered in its place.
+    pub fn is_outstanding(&self, view: &dyn View, id: AlertId, home: &str) -> Result<bool, ViewError> {
+        let Some(hit) = hits::read_hit(view, id)? else { return Ok(false) };
+        Ok((self.delivered.is_none() || self.messages_waiting(&hit, home) > 0)
+            && HitStatus::read(view, id)?.due_ms(&hit).is_some())
+    }
+
     fn open_key(&self, id: AlertId) -> Vec<u8> {
         family::key(&[&family::of_source(family::OPEN_DELIVERIES, &self.source), id.as_bytes()])
     }
 
-    fn store(&self, writer: &mut Writer<'_>, id: AlertId, open: Option<&[u8]>) -> Result<(), ViewError> {
+    pub(super) fn store(&self, writer: &mut Writer<'_>, id: AlertId, open: Option<&[u8]>) -> Result<(), ViewError> {
         writer.set(Family::Hits, family::delivery(id), Some(codec::encode(self)))?;
         writer.set(Family::Hits, self.open_key(id), open.map(Vec::from))
     }
@@ -110,12 +120,11 @@ fn read_open(view: &dyn View, prefix: &[u8]) -> Result<Vec<(AlertId, bool)>, Vie
     Ok(open)
 }
 
-/// The hits that have not reached their owner, and that no gateway bureau has answered in its place.
+/// The hits whose delivery [is outstanding](Delivery::is_outstanding).
 pub fn count_undelivered_hits(view: &dyn View) -> Result<u64, ViewError> {
-    let mut count = 0;
+    let (mut count, home) = (0, read_home(view)?);
     for (id, _) in read_open(view, family::OPEN_DELIVERIES)? {
-        let is_undelivered = read_delivery(view, id)?.is_some_and(|delivery| delivery.delivered.is_none());
-        count += u64::from(is_undelivered && hits::read_hit(view, id)?.is_some_and(|hit| hit.answered_at.is_none()));
+        count += u64::from(read_delivery(view, id)?.map_or(Ok(false), |it| it.is_outstanding(view, id, home))?);
     }
     Ok(count)
 }
@@ -150,8 +159,7 @@ pub(super) fn report_remote(
 ) -> Applied {
     let done = hits::insert(step, id, pb::Hit::decode(hit).map_err(undecodable)?, is_urgent, None)?;
     delivery.store(step.writer, id, Some(HAS_WORK))?;
-    let until_ms = add_months(step.now_ms(), step.rules.retention(category, &delivery.source).history_months.max(1));
-    step.writer.insert(Family::Expiry, family::due(until_ms, Due::PurgeHit, id), Vec::new());
+    hit_status::schedule_removal(step, id, category, &delivery.source)?;
     Ok(done)
 }
 
@@ -191,10 +199,27 @@ pub(super) fn sync(step: &mut Context<'_, '_>, id: AlertId, sync: HitSync) -> Ap
     }
     // Each side has the limits of one conversation.
     check_length(&hit.conversation, 2 * HIT_MESSAGES_MAX, 2 * HIT_MESSAGES_BYTES_MAX, "messages about one hit")?;
-    if is_answered {
-        hits::mark_answered(step, id, &mut hit)?;
-    }
-    if hit != before || read_delivery(step.writer.view(), id)?.as_ref() != Some(&delivery) {
+    let (stored, home, now_ms) = (read_delivery(step.writer.view(), id)?, step.rules.home(), step.now_ms());
+    // The owner wrote without having read our last message.
+    let has_crossed = stored.as_ref().is_some_and(|it| it.messages_waiting(&before, home) > 0);
+    let is_lost =
+        !is_finished && delivery.delivered.is_none() && stored.as_ref().is_some_and(|it| it.delivered.is_some());
+    let new = &hit.conversation[before.conversation.len()..];
+    // Any of our own among them were lost by our restore.
+    let of_owner = new.iter().rev().take_while(|it| it.from.as_ref().is_none_or(|from| from.code != home)).count();
+    HitStatus::change(step.writer, id, |status| {
+        if is_lost || of_owner < new.len() {
+            status.reporter_writes(now_ms);
+        }
+        if !has_crossed && (of_owner > 0 || new.is_empty() && is_answered && before.answered_at.is_none()) {
+            status.owner_writes(&before, is_answered);
+            if of_owner > 1 {
+                status.owner_adds();
+            }
+        }
+    })?;
+    hits::relist(step, id, &mut hit, is_answered)?;
+    if hit != before || stored.as_ref() != Some(&delivery) {
         hits::store(step, id, &hit)?;
     }
     let open = match (delivery.problem.is_empty(), is_finished) {

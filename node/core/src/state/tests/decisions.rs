@@ -48,7 +48,7 @@ impl Store {
         effective(&self.lifecycle(number), sample::rules(), self.now_ms).blocked
     }
 
-    fn review_of(&self, number: u8) -> Option<Review> {
+    pub(super) fn review_of(&self, number: u8) -> Option<Review> {
         let mut found = None;
         scan_reviews(&self.view, None, |at, review| {
             found = (at == id(number)).then_some(review);
@@ -158,6 +158,12 @@ fn a_block_catches_the_same_subject_issued_again_and_nobody_else() {
 
     assert_eq!(store.families_with("blocked "), ["sources"]);
     (1..=6).for_each(|number| store.receive_change(number, Incoming::Erased));
+    store.receive(8, &dutch(8, "arrest", "PY1000011"));
+    assert!(store.is_blocked(8), "the owner does not evade the block by erasing the alert");
+    store.receive_change(8, Incoming::Erased);
+    assert!(store.families_with("PY1000011").is_empty());
+    store.now_ms += 2000 * DAY_MS;
+    store.due();
     assert!(store.families_with("blocked ").is_empty() && store.families_with("reviews of").is_empty());
 }
 
@@ -220,4 +226,17 @@ fn decisions_from_feature_version_3_are_bound_after_the_upgrade() {
     }
     store.receive(6, &dutch(6, "arrest", "PY1000015"));
     assert!(store.is_blocked(6) && store.review_of(57).unwrap().has_changed_subject);
+}
+
+#[test]
+fn an_import_that_expires_and_returns_keeps_the_review_of_its_restriction() {
+    let (mut store, mut other) = (Store::following(4), dutch(2, "arrest", "PY2000022"));
+    store.import_version(1, &dutch(1, "arrest", "PY1000011"), 1);
+    store.put_block(1);
+    core(&mut other).requested_expiry = Some(from_ms(store.now_ms + DAY_MS));
+    store.import_version(1, &other, 2);
+    store.now_ms += 2 * DAY_MS;
+    store.due();
+    store.import_version(2, &dutch(2, "arrest", "PY2000022"), 3);
+    assert!(store.is_blocked(2) && store.review_of(2).unwrap().has_changed_subject);
 }

@@ -4,7 +4,8 @@ use super::*;
 use crate::{
     alert::time::field_ms,
     state::{
-        catalogue::read_aliased,
+        ViewError,
+        catalogue::{read_aliased, scan_expiries},
         command::Rejection,
         exchange::{ExchangeCommand, Incoming, OwnerTerms, Phase, read_following, reference_of},
         full_hash,
@@ -174,4 +175,47 @@ fn the_owners_erasure_removes_every_record_that_feature_version_3_made() {
     assert_eq!([1, 51].map(|it| store.state(it)), [pb::AlertState::Deleted, pb::AlertState::Active]);
     store.receive_change(1, Incoming::Erased);
     assert_eq!((store.meta().alerts(), store.view.entries(Family::History).count()), (0, 0));
+}
+
+pub fn attach(alert: &mut pb::Alert, digit: &str) {
+    let reference = pb::AttachmentReference { content_hash: digit.repeat(64), size_bytes: 1, ..Default::default() };
+    alert.attachments.get_or_insert_default().attachments.push(reference);
+}
+
+#[test]
+fn our_attachments_outlast_the_upgrade_and_the_owners_changes() {
+    let (mut store, mut alert) = (Store::following(3), dutch(1, "arrest", "PY1000011"));
+    let attached = |store: &Store| {
+        String::from_iter(store.content(1).attachments.unwrap().attachments.iter().map(|it| &it.content_hash[..1]))
+    };
+    store.receive(1, &alert);
+    store.edit(1, |it| attach(it, "a")).unwrap();
+    store.run(Command::Enable { level: 4 }).unwrap();
+    attach(&mut alert, "1");
+    store.receive(1, &alert);
+    store.edit(1, |it| attach(it, "b")).unwrap();
+    assert_eq!(attached(&store), "1ab");
+    store.edit(1, |it| it.attachments = None).unwrap_err();
+    store.receive(1, &dutch(1, "arrest", "PY1000011"));
+    assert_eq!(attached(&store), "ab");
+    assert_eq!(store.review_of(1), None);
+    store.receive_change(1, Incoming::Removed);
+    store.receive(1, &alert);
+    assert!(store.review_of(1).unwrap().has_lost_attachments);
+}
+
+#[test]
+fn the_list_of_expiries_has_followed_alerts_only_on_request() {
+    let mut store = Store::following(4);
+    store.receive(1, &dutch(1, "arrest", "PY1000011"));
+    let labels = [store.stored(1).unwrap().header.label];
+    for (mirrored, expected) in [(&labels[..], 1), (&[], 0)] {
+        let mut count = 0;
+        scan_expiries(&store.view, &labels, mirrored, None, |_, _| {
+            count += 1;
+            Ok::<_, ViewError>(true)
+        })
+        .unwrap();
+        assert_eq!(count, expected);
+    }
 }

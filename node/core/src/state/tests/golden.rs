@@ -152,6 +152,52 @@ fn exchange_commands() -> Vec<ExchangeCommand> {
     ]
 }
 
+/// The links, attachments, differences and hit states of feature version 4.
+fn write_comparisons(lines: &mut String) {
+    let (mut store, source) = (Store::following(4), || super::followed::SOURCE.to_owned());
+    let mut alert = super::followed::dutch(1, "arrest", "PY1000011");
+    super::followed::attach(&mut alert, "a");
+    (1..=3).for_each(|number| {
+        store.receive(number, &super::followed::dutch(number, "arrest", &format!("PY200002{number}")))
+    });
+    store.receive(1, &alert);
+    store.report_hit(9);
+    store.run(Command::Erase { id: id(2), ground: "court".into(), by: "desk".into() }).unwrap();
+    store.put_block(3);
+    store.receive_change(3, crate::state::exchange::Incoming::Erased);
+    let [id_text, alert_a, alert_b] = [7, 101, 104].map(|it| id(it).to_string());
+    let hit = pb::Hit { alert_id: alert_a.clone(), ..Default::default() }.encode_to_vec();
+    let links = vec![pb::Link { id: id_text, alert_a, alert_b, ..Default::default() }.encode_to_vec()];
+    let report =
+        pb::Comparison { agreement_id: "a".into(), holder: "b/c".into(), ..Default::default() }.encode_to_vec();
+    for command in [
+        ExchangeCommand::PutLinks { source: source(), remote: id(101), links },
+        ExchangeCommand::RecoverHit { source: source(), id: id(8), hit },
+        ExchangeCommand::NoteComparison { source: source(), epoch: 2 },
+        ExchangeCommand::ReportComparison { report, epoch: 2 },
+    ]
+    .map(Command::from)
+    {
+        writeln!(lines, "comparisons command {}", shown(&codec::encode(&command))).unwrap();
+        store.run(command).unwrap();
+    }
+    let change = crate::state::Change::Linked { ends: (id(1), id(2)) };
+    writeln!(lines, "comparisons change {}", shown(&codec::encode(&change))).unwrap();
+    for (family, prefix) in [
+        (Family::Rules, "checks/"),
+        (Family::Rules, "comparisons/"),
+        (Family::Sources, "missing "),
+        (Family::Sources, "mirrored links"),
+        (Family::Sources, "owner's "),
+        (Family::Sources, "blocked subjects"),
+        (Family::Hits, "s"),
+    ] {
+        for (key, value) in store.view.entries(family).filter(|(key, _)| key.starts_with(prefix.as_bytes())) {
+            writeln!(lines, "comparisons {} {}", HEXLOWER.encode(key), shown(value)).unwrap();
+        }
+    }
+}
+
 /// The owner's terms, blocked subjects and reviews of feature version 4.
 fn write_decisions(lines: &mut String) {
     let mut store = Store::following(4);
@@ -313,6 +359,7 @@ fn golden() -> String {
     writeln!(lines, "source records {}", shown(records.unwrap().1)).unwrap();
     write_exchange(&mut lines);
     write_decisions(&mut lines);
+    write_comparisons(&mut lines);
     lines
 }
 

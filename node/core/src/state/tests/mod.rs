@@ -7,6 +7,7 @@ mod erasures;
 mod feed;
 mod followed;
 mod golden;
+mod hits;
 mod imports;
 mod life;
 mod links;

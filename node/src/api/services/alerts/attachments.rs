@@ -15,7 +15,7 @@ use tonic::{Request, Response, Status, Streaming};
 
 use crate::api::{
     admission::Class,
-    errors::{ApiError, ApiResult},
+    errors::{ApiError, ApiResult, ErrorCode},
     pipeline::{
         read::Reading,
         redact::{Seen, parse_id},
@@ -184,7 +184,9 @@ impl Api {
         let reading = self.reading(call, request.read.as_ref()).await?;
         let (reference, version) = self.named_attachment(&reading, id, &hash)?;
         let size_bytes = read_attachment(&*reading.handle.view, id, &hash)?;
-        let size_bytes = size_bytes.ok_or_else(|| ApiError::not_found("attachment"))?;
+        let size_bytes = size_bytes.ok_or_else(|| {
+            ApiError::new(ErrorCode::NotFound, "the attachment's content has not arrived; ask the alert's owner")
+        })?;
         let given = pb::AuditDisclosure { alert_id: id.to_string(), version, what: "attachment".into() };
         let answer = Some(self.disclose(call, &reading, vec![given]).await?);
         let head = pb::GetAttachmentResponse { answer, reference: Some(reference), chunk: Vec::new() };

@@ -3,13 +3,13 @@
 use alert_core::{
     alert::{AlertId, Sight, time::from_ms},
     pb::{self, decision_service_server::DecisionService},
-    state::{OWNERS_RECORD_LEVEL, exchange::ExchangeCommand, read_command_level, scan_reviews},
+    state::{OWNERS_RECORD_LEVEL, exchange::ExchangeCommand, scan_reviews},
 };
 
 use super::{Page, Room, service};
 use crate::api::{
     admission::Class,
-    errors::{ApiError, ApiResult, ErrorCode},
+    errors::ApiResult,
     pipeline::{
         read::Reading,
         redact::{given_record, parse_id, size},
@@ -20,6 +20,7 @@ use crate::api::{
         call::Call,
         operations::{self, Operation},
     },
+    services::exchange::require_level,
 };
 
 service! {
@@ -29,13 +30,6 @@ service! {
     }
 }
 
-fn require_enabled(reading: &Reading) -> ApiResult<()> {
-    if read_command_level(&*reading.handle.view)? < OWNERS_RECORD_LEVEL {
-        return Err(ApiError::new(ErrorCode::Unimplemented, "this needs feature version 4: finish the upgrade"));
-    }
-    Ok(())
-}
-
 impl Operate for pb::ListDecisionReviewsRequest {
     const OPERATION: &'static Operation = &operations::LIST_DECISION_REVIEWS;
     type Reply = pb::DecisionReviews;
@@ -43,7 +37,7 @@ impl Operate for pb::ListDecisionReviewsRequest {
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let page = Page::open(api, call, self.page_size, &self.page_token, &[])?;
         let reading = api.reading(call, self.read.as_ref()).await?;
-        require_enabled(&reading)?;
+        require_level(&reading, OWNERS_RECORD_LEVEL)?;
         let (finder, after, limit) = (api.clone(), page.after.as_deref().and_then(AlertId::from_slice), page.size);
         let work = move |state: &Reading, gone: &Gone| {
             let (mut reviews, mut disclosed, mut room, mut last) =
@@ -58,6 +52,7 @@ impl Operate for pb::ListDecisionReviewsRequest {
                         since: Some(from_ms(review.since_ms)),
                         has_lapsed_certificate: review.has_lapsed_certificate,
                         has_changed_subject: review.has_changed_subject,
+                        has_lost_attachments: review.has_lost_attachments,
                         blocked_like: review.blocked_like.map(|id| id.to_string()).unwrap_or_default(),
                     });
                     last = room.is_over().then_some(id);
@@ -83,7 +78,7 @@ impl Operate for pb::CloseDecisionReviewRequest {
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let (id, expected_version) = (parse_id("alert_id", &self.alert_id)?, self.expected_version);
         api.change(call, |here| {
-            require_enabled(here)?;
+            require_level(here, OWNERS_RECORD_LEVEL)?;
             Ok((ExchangeCommand::CloseReview { id, expected_version }.into(), Vec::new()))
         })
         .await

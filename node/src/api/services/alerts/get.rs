@@ -29,7 +29,7 @@ impl Operate for pb::GetRequest {
         let (reading, seen) = find(self, api, call).await?;
         let id = seen.id;
         let record = api.record(&reading, &seen)?;
-        let links = if self.with_links { api.links(&reading, id)? } else { Vec::new() };
+        let links = if self.with_links { api.links(&reading, id, &seen.stored)? } else { Vec::new() };
         let linked = links.iter().filter_map(|link| given_link(link, id));
         let disclosed = given_record(id, &record).chain(linked).collect();
         Ok(pb::GetResponse {

@@ -1,10 +1,12 @@
 //! The exchange service. The tasks that call other stores are in `api::exchange`.
 
 mod copies;
+mod digests;
 mod erasures;
 mod hits;
 mod rules;
 mod search;
+mod sharing;
 mod terms;
 
 use alert_core::{
@@ -47,10 +49,14 @@ pub fn is_enabled(reading: &Reading) -> ApiResult<bool> {
 }
 
 fn require_enabled(reading: &Reading) -> ApiResult<()> {
-    if is_enabled(reading)? {
+    require_level(reading, EXCHANGE_LEVEL)
+}
+
+pub(super) fn require_level(reading: &Reading, level: u32) -> ApiResult<()> {
+    if read_command_level(&*reading.handle.view)? >= level {
         return Ok(());
     }
-    let message = format!("this call needs feature version {EXCHANGE_LEVEL}; upgrade every node first");
+    let message = format!("this call needs feature version {level}; upgrade every node first");
     Err(ApiError::new(ErrorCode::Unimplemented, message))
 }
 

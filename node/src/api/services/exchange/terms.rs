@@ -26,6 +26,9 @@ use crate::{
 service! {
     FollowService {
         get_terms(GetFollowTermsRequest) -> FollowTerms;
+        get_digest(GetDigestRequest) -> RangeDigest;
+        get_links(GetLinksRequest) -> AlertLinks;
+        report_comparison(ReportComparisonRequest) -> ReportComparisonResponse;
     }
 }
 

@@ -4,6 +4,7 @@
 //! erasure, restriction or a label change) is a removal, and all removals look the same. An alert that has since been
 //! cancelled or suspended is never shown: an older version of an alert that is no longer visible is also reported as a
 //! removal. An attachment added after its alert is an upsert of the existing version, for callers that may fetch it.
+//! So is a link that comes or goes, for a partner's store that sees both alerts.
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -138,10 +139,22 @@ impl Look {
 /// The change of `revision` as the feed tells it: an attachment that the viewer may fetch now as the version that its alert
 /// has, once more. Where the alert has changed since, the later change tells of both.
 pub fn as_told(api: &Api, reading: &Reading, revision: u64, change: Change) -> ApiResult<Change> {
-    let Change::Attachment { alert: id, hash } = change else { return Ok(change) };
+    let is_store = reading.agreement.is_some() && reading.viewer.purpose().is_none();
+    let (id, hash) = match change {
+        Change::Attachment { alert, hash } => (alert, Some(hash)),
+        // If the other alert has changed since, it may have been hidden at the time. Its own event has the same effect.
+        Change::Linked { ends: (id, other) }
+            if is_store && api.find(reading, other)?.is_some_and(|it| it.stored.header.revision < revision) =>
+        {
+            (id, None)
+        }
+        _ => return Ok(change),
+    };
     let Some(seen) = api.find(reading, id)? else { return Ok(change) };
     let header = &seen.stored.header;
-    if header.revision > revision || api.shown_attachment(reading, &seen, &hash)?.is_none() {
+    if header.revision > revision
+        || hash.map(|hash| api.shown_attachment(reading, &seen, &hash)).transpose()? == Some(None)
+    {
         return Ok(change);
     }
     let label = Some(header.label);

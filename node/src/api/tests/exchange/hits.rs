@@ -161,3 +161,62 @@ async fn a_hit_with_a_code_that_the_owner_lacks_is_delivered() {
     call(&states.gb, officer(), request(&states.search(1).await.1[0].alert_id)).await.unwrap();
     until("the hit", async || list(&states.nl, dutch(Role::Bureau)).await.iter().any(|it| it.report == report)).await;
 }
+
+async fn inbox(world: &World, caller: Caller) -> Vec<pb::InboxEntry> {
+    call(world, caller, pb::GetInboxRequest::default()).await.unwrap().entries
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_message_after_the_answer_is_first_in_the_owners_inbox() {
+    let (states, owner) = (States::new(), || dutch(Role::Bureau));
+    states.create(1, |_| ());
+    states.follow().await;
+    let found = states.search(1).await.1.remove(0);
+    let routine = pb::Hit { outcome: code("hit-outcome", "not-the-subject"), ..hit(&found.alert_id) };
+    call(&states.gb, officer(), pb::ReportHitRequest { context: None, hit: Some(routine) }).await.unwrap();
+    let hit_id = report(&states, officer(), &found.alert_id).await.id;
+    let counts = async || [inbox(&states.nl, owner()).await.len(), inbox(&states.gb, officer()).await.len()];
+    for _ in 0..2 {
+        until("both hits", async || counts().await == [2, 2]).await;
+        call(&states.nl, owner(), pb::AnswerHitRequest { context: None, hit_id: hit_id.clone(), text: "noted".into() })
+            .await
+            .unwrap();
+        until("the answer", async || counts().await == [1, 1]).await;
+        call(
+            &states.gb,
+            officer(),
+            pb::ConverseRequest { context: None, hit_id: hit_id.clone(), text: "We must release him.".into() },
+        )
+        .await
+        .unwrap();
+    }
+    until("the message", async || counts().await == [2, 2]).await;
+    for (world, caller, by) in [(&*states.nl, owner(), "uk-alert-store"), (&states.gb, officer(), "officer-7")] {
+        let first = inbox(world, caller.clone()).await.remove(0);
+        assert_eq!(
+            (first.turn(), &first.subject, &first.category, &*first.officer),
+            (pb::HitTurn::Owner, &found.name, &found.category, by)
+        );
+        assert_eq!(first.hit.unwrap().id, hit_id);
+        let unanswered = pb::ListHitsRequest { unanswered_only: true, ..Default::default() };
+        assert_eq!(call(world, caller, unanswered).await.unwrap().hits.len(), 2);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_purge_keeps_an_undelivered_hit_for_its_reporter_and_a_covert_one_stays_covert() {
+    let states = States::new();
+    states.create(1, |it| core(it).category = code("category", "discreet-check"));
+    states.follow().await;
+    states.is_up.send_replace(false);
+    let hit = report(&states, officer(), &states.search(1).await.1[0].alert_id).await;
+    states.gb.set_agreement(OURS, pb::AgreementState::Ended);
+    states.gb.run(nca(), Command::Due);
+    assert_eq!(states.gb.store.view().entries(Family::Alerts).count(), 0);
+    until("the report", async || delivery(&states, &hit).await.problem.contains("has ended")).await;
+    assert_eq!(count_undelivered_hits(&states.gb.store.view()).unwrap(), 1);
+    assert_eq!(
+        (list(&states.gb, officer()).await, inbox(&states.gb, caller(Role::SearchOpen, "met")).await),
+        (vec![hit], Vec::new())
+    );
+}

@@ -1,10 +1,12 @@
 //! The United Kingdom's store and the Netherlands', each as itself. Time is virtual.
 
+mod compare;
 mod copies;
 mod decisions;
 mod following;
 mod gaps;
 mod hits;
+mod identity;
 mod live;
 mod terms;
 

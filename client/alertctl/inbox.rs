@@ -1,0 +1,99 @@
+//! Hits with their subject, their officer and whose turn it is.
+
+use std::collections::HashSet;
+
+use alert_client::{AlertClient, Error, pb, present, tonic::Code};
+
+use crate::command::exchange::if_supported;
+
+const IDS_PER_CALL: usize = 100;
+
+/// The hits that wait for either side, most urgent first. A node before 0.4.0 gives the unanswered ones by deadline.
+pub async fn waiting(client: &AlertClient, limit: usize) -> Result<pb::Inbox, Error> {
+    match client.inbox(pb::GetInboxRequest { limit: limit as u32, ..Default::default() }).await {
+        Err(error) if error.grpc == Code::Unimplemented => {
+            let request = pb::ListHitsRequest { unanswered_only: true, ..Default::default() };
+            let mut all = client.collect_pages(request, limit).await?;
+            all.hits.sort_by_key(|hit| hit.answer_due_at.map(|due| due.seconds));
+            Ok(pb::Inbox {
+                answer: all.answer,
+                entries: all.hits.iter().map(plain).collect(),
+                is_truncated: !all.next_page_token.is_empty(),
+            })
+        }
+        result => result,
+    }
+}
+
+/// Appends an entry for each of `hits` that `entries` lacks, in their order.
+pub async fn append(client: &AlertClient, entries: &mut Vec<pb::InboxEntry>, hits: &[pb::Hit]) -> Result<(), Error> {
+    let known: HashSet<_> = self::hits(entries).into_iter().map(|hit| hit.id).collect();
+    for hits in Vec::from_iter(hits.iter().filter(|hit| !known.contains(&hit.id))).chunks(IDS_PER_CALL) {
+        let request =
+            pb::GetInboxRequest { hit_ids: hits.iter().map(|hit| hit.id.clone()).collect(), ..Default::default() };
+        let found = if_supported(client.inbox(request).await)?.entries;
+        let find = |id| found.iter().find(|entry| entry.hit.as_ref().is_some_and(|it| it.id == id)).cloned();
+        entries.extend(hits.iter().map(|hit| find(hit.id.as_str()).unwrap_or_else(|| plain(hit))));
+    }
+    Ok(())
+}
+
+/// The entry of a hit that is already fetched or stored, so a failure only leaves its turn unknown.
+pub async fn entry(client: &AlertClient, hit: &pb::Hit) -> pb::InboxEntry {
+    let mut entries = Vec::new();
+    let found = append(client, &mut entries, std::slice::from_ref(hit)).await.ok().and(entries.pop());
+    found.unwrap_or_else(|| pb::InboxEntry { turn: pb::HitTurn::Unspecified.into(), ..plain(hit) })
+}
+
+/// As much as the hit itself says.
+pub fn plain(hit: &pb::Hit) -> pb::InboxEntry {
+    let due_at = hit.answer_due_at.filter(|_| hit.answered_at.is_none());
+    let after_answer = |it: &&pb::HitMessage| {
+        it.sent_at.map(|at| (at.seconds, at.nanos)) > hit.answered_at.map(|at| (at.seconds, at.nanos))
+    };
+    let is_reopened = hit.conversation.last().filter(after_answer).is_some_and(|it| it.from == hit.reported_by);
+    let turn = if due_at.is_some() || is_reopened { pb::HitTurn::Owner } else { pb::HitTurn::Nobody }.into();
+    pb::InboxEntry { hit: Some(hit.clone()), turn, due_at, ..Default::default() }
+}
+
+pub fn hits(entries: &[pb::InboxEntry]) -> Vec<pb::Hit> {
+    entries.iter().filter_map(|entry| entry.hit.clone()).collect()
+}
+
+/// An entry in words, each on one line.
+pub struct Words {
+    pub turn: String,
+    pub subject: String,
+    pub category: String,
+    pub officer: String,
+    pub place: String,
+    pub contact: String,
+    pub owners_contact: String,
+}
+
+fn joined<const N: usize>(parts: [String; N]) -> String {
+    present::one_line(&Vec::from_iter(parts.into_iter().filter(|part| !part.is_empty())).join(", ")).into_owned()
+}
+
+impl Words {
+    pub fn of(entry: &pb::InboxEntry) -> Self {
+        let report = entry.hit.clone().and_then(|hit| hit.report).unwrap_or_default();
+        let place = report.place.unwrap_or_default();
+        let contact = |it: Option<pb::Contact>| it.map(|it| joined([it.name, it.phone, it.email])).unwrap_or_default();
+        let urgent = if entry.is_urgent { ", URGENT" } else { "" };
+        Self {
+            turn: match entry.turn() {
+                pb::HitTurn::Owner => format!("owner{urgent}"),
+                pb::HitTurn::Reporter => format!("reporter{urgent}"),
+                pb::HitTurn::Nobody => "nobody".to_owned(),
+                pb::HitTurn::Unspecified => "unknown".to_owned(),
+            },
+            subject: present::one_line(&entry.subject).into_owned(),
+            category: present::one_line(&entry.category.clone().unwrap_or_default().value).into_owned(),
+            officer: present::one_line(&entry.officer).into_owned(),
+            place: joined([place.text, place.city, place.region, present::country(&place.country.unwrap_or_default())]),
+            contact: contact(report.contact),
+            owners_contact: contact(entry.owner.clone().and_then(|owner| owner.contact)),
+        }
+    }
+}
