@@ -33,7 +33,7 @@ pub struct Partner {
     next_fault_us: u64,
 }
 
-fn french(role: Role) -> Caller {
+pub(super) fn french(role: Role) -> Caller {
     Caller { country: "FR".into(), authority: "national-bureau".into(), system: "desk".into(), role }
 }
 
@@ -50,24 +50,7 @@ impl Partner {
             (id, machine)
         });
         let addresses = Vec::from_iter(world.machines.keys().map(|id| address(*id, CLIENT_PORT)));
-        world.call(french(Role::Policy), &NODES, async move |api| {
-            while !api.exchange(Default::default()).await.is_ok_and(|exchange| exchange.is_enabled) {
-                tokio::time::sleep(SECOND / 5).await;
-            }
-            let (partner, received) =
-                (Some(pb::Party::new("GB")), Some(pb::ReceivedData { sources: vec![SOURCE.into()] }));
-            let agreement = Some(pb::Agreement { id: "gb-1".into(), partner, received, ..agreement(false) });
-            api.put_agreement(pb::PutAgreementRequest { agreement, ..Default::default() }).await?;
-            let mut rules = api.exchange(Default::default()).await?.rules;
-            rules.get_or_insert_default().followed = vec![pb::FollowedSource {
-                name: SOURCE.into(),
-                addresses,
-                agreement_id: AGREEMENT.into(),
-                purpose: "border-control".into(),
-                ..Default::default()
-            }];
-            api.put_exchange_rules(pb::PutExchangeRulesRequest { context: None, rules }).await
-        })?;
+        follow(world, &NODES, addresses)?;
         Ok(Self { machines: machines.into(), observer, next_fault_us: 0 })
     }
 
@@ -197,4 +180,26 @@ async fn found(api: AlertClient, alerts: Vec<u64>) -> Result<Vec<Vec<String>>, E
         Ok(sources.into_iter().flat_map(|source| source.candidates).map(|candidate| candidate.alert_id).collect())
     }))
     .await
+}
+
+/// Makes the French cluster of `nodes` follow the one at `addresses`.
+pub(super) fn follow(world: &mut World, nodes: &[u64], addresses: Vec<String>) -> Result<(), String> {
+    world.call(french(Role::Policy), nodes, async move |api| {
+        while !api.exchange(Default::default()).await.is_ok_and(|exchange| exchange.is_enabled) {
+            tokio::time::sleep(SECOND / 5).await;
+        }
+        let (partner, received) = (Some(pb::Party::new("GB")), Some(pb::ReceivedData { sources: vec![SOURCE.into()] }));
+        let agreement = Some(pb::Agreement { id: "gb-1".into(), partner, received, ..agreement(false) });
+        api.put_agreement(pb::PutAgreementRequest { agreement, ..Default::default() }).await?;
+        let mut rules = api.exchange(Default::default()).await?.rules;
+        rules.get_or_insert_default().followed = vec![pb::FollowedSource {
+            name: SOURCE.into(),
+            addresses,
+            agreement_id: AGREEMENT.into(),
+            purpose: "border-control".into(),
+            ..Default::default()
+        }];
+        api.put_exchange_rules(pb::PutExchangeRulesRequest { context: None, rules }).await
+    })?;
+    Ok(())
 }

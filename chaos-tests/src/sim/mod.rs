@@ -16,6 +16,7 @@ mod observer;
 pub mod panics;
 mod process;
 pub mod rejoin;
+mod restores;
 mod run;
 #[path = "../../../node/src/raft/tests/shaping.rs"]
 mod shaping;

@@ -142,14 +142,14 @@ async fn open(blueprint: Blueprint, rejoin: Option<Rejoin>, around: &Surrounding
     Assembly::open_with(blueprint, extras).await
 }
 
-async fn serve(assembly: &Assembly, name: &str, directory: &Directory) -> io::Result<()> {
+pub(super) async fn serve(assembly: &Assembly, name: &str, directory: &Directory) -> io::Result<()> {
     assembly.api.connect_live_sources(Arc::new(SimConnector { directory: directory.clone(), from: name.into() }));
     assembly.serve_peers(Box::new(SimListener::bind(directory.clone(), RAFT_PORT).await?));
     assembly.serve_callers(Box::new(SimListener::bind(directory.clone(), CLIENT_PORT).await?));
     Ok(())
 }
 
-fn blueprint(machine: &Arc<Machine>, around: &Surroundings) -> Blueprint {
+pub(super) fn blueprint(machine: &Arc<Machine>, around: &Surroundings) -> Blueprint {
     let host = machine.host();
     let id = machine.id;
     let node = Node {

@@ -121,6 +121,9 @@ fn whole(seed: u64, plan: Plan, world: &mut World) -> Run {
     {
         findings.violation("no part of the simulation fails", world.time.now_us(), broken);
     }
+    if plan.has_partner && is_well {
+        super::restores::check(seed, &plan, &mut findings);
+    }
     findings.merge(world.observer.findings());
     for (kind, times) in world.recorder.faults() {
         nemesis.tally.happened(kind, times);
