@@ -260,7 +260,8 @@ mod tests {
 
     #[test]
     fn two_stores_agree_after_each_was_restored() {
-        for seed in 0..2 {
+        // In seed 208, the owner loses a message that the follower has before a recovered one.
+        for seed in [0, 208] {
             let mut findings = Findings::default();
             check(seed, &Plan::of(seed), &mut findings);
             assert!(findings.violations.is_empty(), "seed {seed}: {:?}", findings.violations);

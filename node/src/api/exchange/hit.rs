@@ -53,9 +53,9 @@ impl Exchange<'_> {
                 sync.messages.push(pb::HitMessage { from, sent_by, ..message.clone() }.encode_to_vec());
             }
         }
-        // The owner's store may have been restored to before some of them.
+        // The owner's store may have been restored to before any of them: recovered messages are in another order here.
         if is_followed {
-            delivery.sent = delivery.sent.min(theirs.conversation.iter().filter(is_ours).count());
+            delivery.sent = 0;
         }
         while let Some(next) = ours.get(delivery.sent) {
             let written = ours[..=delivery.sent].iter().filter(|it| it.text == next.text).count();
