@@ -5,7 +5,7 @@
 //! nodes of other clusters get no calls and their responses are discarded. A cluster that most seeds have never
 //! named is used only while no seed names another.
 //!
-//! A later epoch replaces an earlier one only once that has no working quorum. It may be a restore made by mistake.
+//! A later epoch may be a restore made by mistake. It is followed once it serves and the earlier one has no quorum.
 
 use std::{
     collections::BTreeSet,

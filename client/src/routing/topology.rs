@@ -99,7 +99,9 @@ impl TopologyView {
                 && !from_leader
                 && self.leader_address.is_some()
                 && self.confirmed_at.is_some_and(|at| now.duration_since(at) < limits::TOPOLOGY_STALE);
-            if is_older || is_hearsay {
+            // There is no way back to an earlier epoch, and a restore that was made by mistake is fenced.
+            let is_unproven = answer.epoch > known.epoch && !answer.serves_no_reads_because.is_empty();
+            if is_older || is_hearsay || is_unproven {
                 return None;
             }
         }
@@ -205,6 +207,14 @@ mod tests {
         other.cluster_id = "other".into();
         assert!(known.with_answer(other, Instant::now()).is_none());
         assert!(TopologyView::default().with_answer(pb::Topology::default(), Instant::now()).is_none());
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_later_epoch_is_followed_only_once_it_serves() {
+        let (known, restored) = (view(answer(5, 2, 2, 3)), pb::Topology { epoch: 2, ..answer(1, 1, 1, 1) });
+        let fenced = pb::Topology { serves_no_reads_because: "not ready".into(), ..restored.clone() };
+        assert!(known.with_answer(fenced, Instant::now()).is_none());
+        assert!(known.with_answer(restored, Instant::now()).is_some());
     }
 
     #[tokio::test(start_paused = true)]
