@@ -7,6 +7,7 @@ use crate::{
     state::{
         Overlay, View, ViewError,
         alerts::{Loaded, ends_ms},
+        exchange::lineage,
         family::{Family, key},
     },
 };
@@ -33,23 +34,28 @@ pub(super) struct Listed {
 }
 
 impl Listed {
-    fn of(loaded: &Loaded) -> Self {
+    fn of(view: &dyn View, id: AlertId, loaded: &Loaded) -> Result<Self, ViewError> {
         let header = &loaded.stored.header;
         // A tombstone does not change, so its last change was the end.
         let ended_ms = loaded.is_ended().then_some(header.changed_at_ms);
-        Self {
+        Ok(Self {
             label: header.label,
             created_ms: header.created_at_ms,
             ended_ms,
             expires_ms: ends_ms(&loaded.alert),
-            is_mirrored: super::aliases::aliases(loaded).is_some(),
-        }
+            is_mirrored: lineage::came_from_feed(view, id, &loaded.alert)?,
+        })
     }
 
     fn write(&self, state: &mut Overlay<'_>, id: AlertId, is_added: bool) -> Result<(), ViewError> {
         let times =
             || [self.created_ms, self.ended_ms.or(self.expires_ms).unwrap_or(u64::MAX)].map(u64::to_be_bytes).concat();
         state.set(Family::Catalogue, key(&[&by_id(self.label), id.as_bytes()]), is_added.then(times));
+        self.write_expiry(state, id, is_added);
+        counts::add(state, id, self, if is_added { 1 } else { -1 })
+    }
+
+    fn write_expiry(&self, state: &mut Overlay<'_>, id: AlertId, is_added: bool) {
         if let Some(at_ms) = self.expires_ms {
             state.set(
                 Family::Catalogue,
@@ -57,7 +63,6 @@ impl Listed {
                 is_added.then(Vec::new),
             );
         }
-        counts::add(state, id, self, if is_added { 1 } else { -1 })
     }
 }
 
@@ -69,11 +74,20 @@ pub(in crate::state) fn note_alert(
     after: Option<&Loaded>,
 ) -> Result<(), ViewError> {
     super::aliases::note(state, id, before, after);
-    let (before, after) = (before.map(Listed::of), after.map(Listed::of));
+    let [before, after] = [before, after].map(|it| it.map(|it| Listed::of(state, id, it)).transpose());
+    let (before, after) = (before?, after?);
     if before != after {
         before.iter().try_for_each(|it| it.write(state, id, false))?;
         after.iter().try_for_each(|it| it.write(state, id, true))?;
     }
+    Ok(())
+}
+
+/// Moves the expiry of a record that has just joined a followed alert's lineage.
+pub(in crate::state) fn note_mirrored(state: &mut Overlay<'_>, id: AlertId, loaded: &Loaded) -> Result<(), ViewError> {
+    let listed = Listed::of(state, id, loaded)?;
+    Listed { is_mirrored: false, ..listed }.write_expiry(state, id, false);
+    listed.write_expiry(state, id, true);
     Ok(())
 }
 

@@ -16,7 +16,7 @@ fn prefix(alias: &str) -> Vec<u8> {
 }
 
 /// An entry depends on the record alone, so every record that looks like a followed one has aliases.
-pub(super) fn aliases(loaded: &Loaded) -> Option<Vec<&str>> {
+fn aliases(loaded: &Loaded) -> Option<Vec<&str>> {
     loaded.alert.core.as_ref()?.distribution.as_ref().filter(|it| it.no_onward)?;
     Some(mirror::origin(&loaded.alert)?.0.reference.rsplitn(2, ' ').collect())
 }

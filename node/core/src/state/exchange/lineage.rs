@@ -9,7 +9,7 @@ use crate::{
     alert::{AlertId, StoredAlert, lifecycle::is_over},
     codec, pb,
     state::{
-        View, ViewError, alerts,
+        View, ViewError, alerts, catalogue,
         commands::hits,
         context::{Applied, Context, undecodable},
         family::{self, Family},
@@ -33,6 +33,12 @@ fn key(source: &str, remote: AlertId) -> Vec<u8> {
 /// The ids of all records here of a partner's alert.
 pub fn read_mirrored_records(view: &dyn View, source: &str, remote: AlertId) -> Result<Vec<AlertId>, ViewError> {
     Ok(Lineage::read(view, source, remote)?.records)
+}
+
+/// False for a record that was only imported, whatever its source and reference say.
+pub(in crate::state) fn came_from_feed(view: &dyn View, id: AlertId, alert: &pb::Alert) -> Result<bool, ViewError> {
+    let Some((source, remote)) = mirror::origin(alert) else { return Ok(false) };
+    Ok(read_mirrored_records(view, &source.system, remote)?.contains(&id))
 }
 
 /// The ids that a followed alert had here before the record `id`.
@@ -68,7 +74,11 @@ impl Lineage {
             return Ok(());
         }
         self.records.push(id);
-        Self { records: self.records, ..Self::default() }.store(step, source, remote)
+        Self { records: self.records, ..Self::default() }.store(step, source, remote)?;
+        if let Some(loaded) = alerts::load(step.writer, id)? {
+            catalogue::note_mirrored(step.writer.unhashed(), id, &loaded)?;
+        }
+        Ok(())
     }
 
     pub fn erase(self, step: &mut Context<'_, '_>, source: &str, remote: AlertId, generation: u64) -> Applied<()> {

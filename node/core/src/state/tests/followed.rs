@@ -208,8 +208,15 @@ fn our_attachments_outlast_the_upgrade_and_the_owners_changes() {
 fn the_list_of_expiries_has_followed_alerts_only_on_request() {
     let mut store = Store::following(4);
     store.receive(1, &dutch(1, "arrest", "PY1000011"));
+    // Two imports that look followed. The feed takes over the last one.
+    for number in [2, 3] {
+        let mut alert = dutch(number, "arrest", &format!("PY{number}000011"));
+        core(&mut alert).requested_expiry = None;
+        store.run(Command::Create { id: id(number), alert: alert.encode_to_vec(), as_draft: false }).unwrap();
+    }
+    store.receive(3, &dutch(3, "arrest", "PY3000011"));
     let labels = [store.stored(1).unwrap().header.label];
-    for (mirrored, expected) in [(&labels[..], 1), (&[], 0)] {
+    for (mirrored, expected) in [(&labels[..], 3), (&[], 1)] {
         let mut count = 0;
         scan_expiries(&store.view, &labels, mirrored, None, |_, _| {
             count += 1;
