@@ -38,13 +38,11 @@ impl Exchange<'_> {
         sync.is_answered = theirs.answered_at.is_some();
         let (ours, is_followed) =
             (Delivery::own_messages(self.hit, home), self.here.rules.followed(&delivery.source).is_some());
+        let is_new = |it: &&pb::HitMessage| !self.hit.conversation.contains(it) && !self.status.has_purged(it);
         let mut unmatched = ours.clone();
         for message in &theirs.conversation {
             if !is_ours(&message) {
-                sync.messages.extend(
-                    (!self.hit.conversation.contains(message) && !self.status.has_purged(message))
-                        .then(|| message.encode_to_vec()),
-                );
+                sync.messages.extend(is_new(&message).then(|| message.encode_to_vec()));
             } else if let Some(at) = unmatched.iter().position(|it| it.text == message.text) {
                 unmatched.swap_remove(at);
             } else if is_followed {
@@ -61,7 +59,17 @@ impl Exchange<'_> {
             let written = ours[..=delivery.sent].iter().filter(|it| it.text == next.text).count();
             if theirs.conversation.iter().filter(is_ours).filter(|it| it.text == next.text).count() < written {
                 let request = pb::ConverseRequest { context: None, hit_id: theirs.id.clone(), text: next.text.clone() };
-                self.send(delivery, Some(delivery.sent + 1), request).await?;
+                let response = self.send(delivery, Some(delivery.sent + 1), request).await?;
+                // A message that the owner wrote since the fetch is no reply to ours, so it belongs to this exchange.
+                let now = untrusted::hit(response, &self.courier.source).unwrap_or_default();
+                let end = now.conversation.iter().rposition(|it| is_ours(&it)).unwrap_or(0);
+                for message in now.conversation[..end].iter().filter(|it| !is_ours(it) && is_new(it)) {
+                    sync.is_answered |= now.answered_at.is_some() && now.answered_at == message.sent_at;
+                    let bytes = message.encode_to_vec();
+                    if !sync.messages.contains(&bytes) {
+                        sync.messages.push(bytes);
+                    }
+                }
             }
             delivery.sent += 1;
         }

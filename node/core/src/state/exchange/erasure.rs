@@ -19,6 +19,10 @@ pub(in crate::state) const PURGED: &str = "end of agreement ";
 /// The ground of the owner's erasure, whose author is the source.
 pub(super) const BY_OWNER: &str = "erased by its owner";
 
+pub(super) fn is_purge(ground: &str, by: &str) -> bool {
+    by.is_empty() && ground.starts_with(PURGED)
+}
+
 #[derive(Default)]
 pub(in crate::state) struct Remains {
     pub keeps_own_hits: bool,
@@ -36,7 +40,7 @@ pub(in crate::state) fn prepare(
         return Ok(remains);
     }
     let last = loaded.last_content(step.writer.view(), id)?.unwrap_or_default();
-    if by.is_empty() && ground.starts_with(PURGED) {
+    if is_purge(ground, by) {
         remains.keeps_own_hits = true;
         hit_status::detach(step, id, &loaded.label, false)?;
         lineage::keep_restrictions(step, id, &last)?;

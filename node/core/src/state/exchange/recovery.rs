@@ -2,20 +2,21 @@
 
 use prost::Message;
 
-use super::{Delivery, outbox::HAS_WORK, read_delivered_hits, read_mirrored_records};
+use super::{Checks, Delivery, erasure::is_purge, outbox::HAS_WORK, read_delivered_hits, read_mirrored_records};
 use crate::{
     alert::{AlertId, time::field_ms},
-    pb,
+    codec, pb,
     state::{
-        DAY_MS, OWNERS_RECORD_LEVEL, ViewError, alerts,
+        DAY_MS, Erasure, OWNERS_RECORD_LEVEL, View, ViewError, alerts,
         commands::{hit_status, hits},
         context::{Applied, Context, invalid, undecodable},
-        read_command_level,
+        family::{Family, sys},
+        read_command_level, scan_prefix,
     },
 };
 
-/// No retention rule removes a younger hit.
-const KEPT_MS: u64 = 28 * DAY_MS;
+/// Covers the difference between the owner's clock and ours. No retention rule removes a hit this soon.
+const CLOCK_MARGIN_MS: u64 = DAY_MS;
 
 /// `hit` is a `pb::Hit` with the owner's id and version of the alert. Its messages arrive with the next exchange.
 pub(super) fn recover(step: &mut Context<'_, '_>, source: &str, id: AlertId, hit: &[u8]) -> Applied<()> {
@@ -24,9 +25,9 @@ pub(super) fn recover(step: &mut Context<'_, '_>, source: &str, id: AlertId, hit
     let records = read_mirrored_records(step.writer.view(), source, remote)?;
     let reported_ms = field_ms(&hit.reported_at).unwrap_or(0);
     let mut seen = None;
-    if let Some(&local) = records.last() {
-        // The hit was erased with its alert.
-        let Some(loaded) = alerts::load(step.writer, local)? else { return Ok(()) };
+    if let Some(&local) = records.last()
+        && let Some(loaded) = alerts::load(step.writer, local)?
+    {
         alerts::scan_versions(step.writer.view(), local, loaded.stored, |stored| {
             if stored.to_alert()?.core.and_then(|it| it.source).is_some_and(|it| it.source_version == hit.version_seen)
             {
@@ -35,8 +36,13 @@ pub(super) fn recover(step: &mut Context<'_, '_>, source: &str, id: AlertId, hit
             Ok(())
         })?;
     }
-    let may_be_retired = (seen.is_none() || records.len() > 1) && reported_ms + KEPT_MS < step.now_ms();
-    if may_be_retired || hits::read_hit(step.writer.view(), id)?.is_some() {
+    let view = step.writer.view();
+    // The restored state has every hit from before its last comparison, unless it removed that hit itself.
+    let compared_ms = Checks::read(view, source)?.compared.map_or(0, |(at_ms, _)| at_ms);
+    if reported_ms + CLOCK_MARGIN_MS < compared_ms
+        || hits::read_hit(view, id)?.is_some()
+        || seen.is_none() && was_erased(view, &records, reported_ms)?
+    {
         return Ok(());
     }
     let delivery = Delivery {
@@ -56,6 +62,21 @@ pub(super) fn recover(step: &mut Context<'_, '_>, source: &str, id: AlertId, hit
     }
     hits::add(step, id, &hit, None)?;
     Ok(delivery.store(step.writer, id, Some(HAS_WORK))?)
+}
+
+/// True if one of the records was erased with its hits, after a hit's report. A purge keeps the hits.
+fn was_erased(view: &dyn View, records: &[AlertId], reported_ms: u64) -> Result<bool, ViewError> {
+    let mut is_erased = false;
+    for &id in records {
+        if view.get(Family::Alerts, id.as_bytes())?.is_none() {
+            scan_prefix(view, Family::Sys, sys::ERASED, |_, value| {
+                let it: Erasure = codec::decode(value)?;
+                is_erased |= it.id == id && !is_purge(&it.ground, &it.by) && reported_ms < it.at_ms + CLOCK_MARGIN_MS;
+                Ok(it.id != id)
+            })?;
+        }
+    }
+    Ok(is_erased)
 }
 
 /// `Hit.alert_id` of a recovered hit on a version that we do not have.

@@ -150,3 +150,25 @@ fn a_message_after_the_answer_from_feature_version_3_waits_after_the_upgrade() {
         );
     }
 }
+
+#[test]
+fn a_lost_hit_is_recovered_at_any_age_unless_this_store_removed_it() {
+    for (ground, by, is_before_comparison, is_recovered) in [
+        ("end of agreement with-nl", "", false, true),
+        ("end of agreement with-nl", "", true, false),
+        ("court", "desk", false, false),
+    ] {
+        let mut store = Store::following(4);
+        store.receive(1, &dutch(1, "arrest", "PY1000011"));
+        store.now_ms += 40 * DAY_MS;
+        store.run(ExchangeCommand::NoteComparison { source: SOURCE.into(), epoch: 1 }.into()).unwrap();
+        let reported_at = Some(from_ms(if is_before_comparison { START_MS } else { store.now_ms }));
+        store.now_ms += 40 * DAY_MS;
+        let erasure = Erasure { id: id(1), ground: ground.into(), by: by.into(), at_ms: store.now_ms };
+        store.view.write(erase_again(&store.view, &mut Default::default(), &[erasure]).unwrap());
+
+        let hit = pb::Hit { alert_id: id(101).to_string(), reported_at, ..Default::default() }.encode_to_vec();
+        store.run(ExchangeCommand::RecoverHit { source: SOURCE.into(), id: id(9), hit }.into()).unwrap();
+        assert_eq!(read_hit(&store.view, id(9)).unwrap().is_some(), is_recovered, "{ground}");
+    }
+}

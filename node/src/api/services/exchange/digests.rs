@@ -28,6 +28,9 @@ use crate::api::{
     services::alerts::Room,
 };
 
+/// The small stores of the tests have several ranges too.
+const RANGE_ENTRIES: usize = if cfg!(test) { 2 } else { RANGE_ENTRIES_MAX };
+
 impl Operate for pb::GetDigestRequest {
     const OPERATION: &'static Operation = &operations::GET_DIGEST;
     type Reply = pb::RangeDigest;
@@ -63,7 +66,7 @@ impl Api {
         gone: &Gone,
     ) -> ApiResult<(Entries, Option<AlertId>)> {
         let (view, viewer) = (&*reading.handle.view, &reading.viewer);
-        let (mut entries, mut last, mut room) = (Entries::new(), None, Room::new(RANGE_ENTRIES_MAX, gone));
+        let (mut entries, mut last, mut room) = (Entries::new(), None, Room::new(RANGE_ENTRIES, gone));
         let mut take = |id, entry: Option<Entry>| -> ApiResult<bool> {
             if let Some(entry) = entry {
                 entries.insert(id, entry);

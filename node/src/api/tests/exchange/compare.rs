@@ -55,6 +55,20 @@ async fn changes_that_the_feed_never_carried_are_repaired() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_difference_beyond_the_first_range_is_found() {
+    let mut states = States::new();
+    let ids = (0..20).map(|number| (states.create(number, |_| ()), number));
+    let (last, number) = ids.max().unwrap();
+    states.follow().await;
+    compare_again(&mut states).await;
+    assert_eq!((count_calls(&states, "get-digest"), states.search(number).await.0), (0, "CANDIDATES"));
+    states.cancel(&last);
+    states.nl.store.remove_all(Family::Changes);
+    compare_again(&mut states).await;
+    assert_eq!(states.search(number).await.0, "NO_HIT");
+}
+
+#[tokio::test(start_paused = true)]
 async fn changes_in_flight_are_no_difference() {
     let mut states = States::new();
     states.follow().await;

@@ -220,3 +220,22 @@ async fn a_purge_keeps_an_undelivered_hit_for_its_reporter_and_a_covert_one_stay
         (vec![hit], Vec::new())
     );
 }
+
+#[tokio::test(start_paused = true)]
+async fn an_answer_between_our_fetch_and_our_message_leaves_the_turn_with_the_owner() {
+    let (states, owner) = (States::new(), || dutch(Role::Bureau));
+    states.create(1, |_| ());
+    states.follow().await;
+    let hit_id = report(&states, officer(), &states.search(1).await.1[0].alert_id).await.id;
+    until("the hit", async || !list(&states.nl, owner()).await.is_empty()).await;
+    *states.nl.store.delay.lock() = Duration::from_millis(800);
+    let answer = pb::AnswerHitRequest { context: None, hit_id: hit_id.clone(), text: "noted".into() };
+    let say = pb::ConverseRequest { context: None, hit_id, text: "held".into() };
+    tokio::try_join!(call(&states.nl, owner(), answer), call(&states.gb, officer(), say)).unwrap();
+    until("the answer", async || list(&states.gb, officer()).await[0].answered_at.is_some()).await;
+    sleep(Duration::from_secs(10)).await;
+    assert_eq!(texts(&list(&states.nl, owner()).await), ["noted", "held"]);
+    for (world, caller) in [(&*states.nl, owner()), (&states.gb, officer())] {
+        assert_eq!(inbox(world, caller).await.first().map(|it| it.turn()), Some(pb::HitTurn::Owner));
+    }
+}
