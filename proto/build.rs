@@ -26,6 +26,7 @@ fn main() -> Result<(), Box<dyn Error>> {
         "exchange",
         "following",
         "decisions",
+        "changes",
         "sharing",
         "inbox",
         "audit",

@@ -113,6 +113,8 @@ pub enum Command {
     Import(command::import::Import),
     /// Make one source equal to a published list: add, update, renew and cancel its alerts.
     Sync(sync::Sync),
+    /// Undo one import or sync, or list those that can be undone.
+    Undo(command::undo::Undo),
     /// Show how old the synchronised sources are.
     Sources(command::sources::Sources),
     /// Export the alerts visible to you, one JSON alert per line.

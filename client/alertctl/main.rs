@@ -19,6 +19,7 @@ mod inbox;
 mod input;
 mod limits;
 mod output;
+mod preview;
 mod sync;
 
 use std::{io::IsTerminal, process::ExitCode};
@@ -34,6 +35,7 @@ use crate::{
 };
 
 /// What every command gets.
+#[derive(Clone)]
 struct App {
     client: AlertClient,
     config: ClientConfig,
@@ -125,6 +127,7 @@ async fn dispatch(app: App, command: Command) -> Result<Exit, Failure> {
     match command {
         Command::Import(arguments) => command::import::run(&app, arguments).await,
         Command::Sync(arguments) => sync::run(&app, arguments).await,
+        Command::Undo(arguments) => command::undo::run(&app, arguments).await,
         Command::Sources(arguments) => command::sources::run(&app, arguments).await,
         Command::Screen(arguments) => command::screen::run(&app, arguments).await,
         Command::Console(arguments) => console::run(&app, arguments).await,

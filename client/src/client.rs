@@ -57,6 +57,7 @@ pub struct AlertClient {
     defaults: Arc<CallDefaults>,
     trace: Option<Arc<dyn Fn() -> Option<TraceContext> + Send + Sync>>,
     gaps: Option<Gaps>,
+    run: Option<uuid::Uuid>,
 }
 
 struct Shared {
@@ -97,7 +98,7 @@ impl AlertClient {
             watcher,
             _reloader: reloader,
         };
-        Self { shared: Arc::new(shared), defaults: Arc::new(defaults), trace: None, gaps: None }
+        Self { shared: Arc::new(shared), defaults: Arc::new(defaults), trace: None, gaps: None, run: None }
     }
 
     /// Returns a handle with other call defaults. It shares this client's connections.
@@ -122,6 +123,7 @@ impl AlertClient {
             defaults: Arc::new(defaults),
             trace: self.trace.clone(),
             gaps: self.gaps.clone(),
+            run: self.run,
         }
     }
 
@@ -167,8 +169,20 @@ impl AlertClient {
         }
     }
 
-    pub(crate) fn trace_context(&self) -> Option<TraceContext> {
-        self.trace.as_ref().and_then(|current| current())
+    /// Returns a handle whose imports, creations, updates, extensions and cancellations form one run, and the id by
+    /// which [`undo`](Self::undo) reverses them. The handle's calls are not multiplexed.
+    pub fn with_new_run(&self) -> (Self, String) {
+        let id = self.routing().random().search_id();
+        (Self { run: id.parse().ok(), ..self.clone() }, id)
+    }
+
+    /// Returns a handle that continues a run; `None` unless `id` is a UUID.
+    pub fn with_run(&self, id: &str) -> Option<Self> {
+        Some(Self { run: Some(id.parse().ok()?), ..self.clone() })
+    }
+
+    pub(crate) fn headers(&self) -> call::Headers {
+        call::Headers { trace: self.trace.as_ref().and_then(|current| current()), run: self.run }
     }
 
     /// The defaults for this handle's calls.
@@ -308,8 +322,8 @@ impl AlertClient {
 
         let takes_old = request.read_options().is_some_and(|read| call::takes_old(read.as_ref()));
         let manner = Manner {
-            trace: self.trace_context(),
-            needs_metadata: self.gaps.is_some(),
+            headers: self.headers(),
+            needs_metadata: self.gaps.is_some() || self.run.is_some(),
             only_node: self.defaults.only_node.as_deref(),
             takes_first_answer: takes_old || self.defaults.only_node.is_some(),
             limit: limit.saturating_sub(started.elapsed()),

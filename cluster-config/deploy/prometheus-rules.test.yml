@@ -213,6 +213,14 @@ tests:
         exp_samples: [{labels: "{}", value: 1}]
   - interval: 1m
     input_series:
+      - {series: 'alertstore_agreement_lapsing{job="alertstore",agreement="a"}', values: 0+0x120 1+0x120}
+    alert_rule_test: [{alertname: AlertStoreAgreementLapsing, eval_time: 2h}]
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="AlertStoreAgreementLapsing",alertstate="firing"})
+        eval_time: 4h
+        exp_samples: [{labels: "{}", value: 1}]
+  - interval: 1m
+    input_series:
       - {series: 'alertstore_followed_alerts_dropped{job="alertstore"}', values: 2+0x120 300+0x120}
     alert_rule_test: [{alertname: AlertStoreFollowedAlertsDropped, eval_time: 2h}]
     promql_expr_test:

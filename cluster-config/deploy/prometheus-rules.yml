@@ -195,6 +195,12 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "A partner's copy is behind the sharing timescale of {{ $labels.agreement }}. alertctl agreement get names the system."
+      - alert: AlertStoreAgreementLapsing
+        expr: min by (agreement) (alertstore_agreement_lapsing{job="alertstore"}) > 0
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "Agreement {{ $labels.agreement }} lapses within 30 days, or has lapsed. Have the policy officer renew or end it."
       - alert: AlertStorePurgeOverdue
         expr: min by (agreement) (alertstore_purge_overdue{job="alertstore"}) > 0
         for: 5m

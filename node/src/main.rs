@@ -62,8 +62,8 @@ enum Verb {
         #[arg(long)]
         erasures_only: bool,
     },
-    /// Create a new single-node cluster from a backup, after all nodes are lost. The node needs empty directories and a
-    /// new id.
+    /// Create a new single-node cluster from a backup, after all nodes are lost. The node needs empty directories. It
+    /// may have an old node's configuration.
     Restore(command::restore::Restore),
 }
 

@@ -146,6 +146,7 @@ impl Server {
 
         let transport = Arc::new(Transport::open(&config)?);
         let sealer = TokenSealer::new(transport.token_key(&config.node.cluster_id), Arc::clone(&host.random));
+        sealer.rotate(transport.token_key(&config.node.cluster_id), &transport.other_token_keys());
         let tables = tokio::spawn(read_tables(Arc::clone(&host.blocking)));
         let (files, directories) = (Arc::clone(&host.files), config.storage.clone());
         host.run(Lane::Snapshot, move || preflight::check_directories(&*files, &directories)).await?;
@@ -237,8 +238,12 @@ impl Server {
             Reload::Changed => {
                 tracing::info!("certificates reloaded: new connections use the new ones");
                 self.assembly.api.connect_live_sources(Arc::new(TlsSourceConnector(Arc::clone(&self.transport))));
-                if self.sealer.exchange(self.transport.token_key(&config.node.cluster_id)) {
-                    tracing::info!("the token key changed: tokens issued under the old key are now rejected");
+                let others = self.transport.other_token_keys();
+                if self.sealer.rotate(self.transport.token_key(&config.node.cluster_id), &others) {
+                    tracing::info!(
+                        keys = others.len() + 1,
+                        "the token key changed: only tokens of the listed keys are accepted"
+                    );
                 }
             }
             Reload::Unchanged => tracing::info!("certificates are unchanged"),

@@ -11,6 +11,7 @@ mod grade;
 #[cfg(feature = "json")]
 pub mod json;
 pub mod reflect;
+mod run;
 pub mod status;
 mod trace;
 mod verdict;

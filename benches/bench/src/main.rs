@@ -10,9 +10,9 @@ use alert_bench::{
         audit, counters, exchange, failover,
         grow::{self, GrowOptions},
         load::{self, Level, LoadOptions, Mix},
-        national,
+        national, reconcile,
         searches::{self, SearchesOptions},
-        slow,
+        slow, undo,
     },
     compare::{self, Against, CompareOptions, builds},
     floor,
@@ -130,6 +130,14 @@ enum Command {
     Slow,
     /// Measures the exchange between two states at a round trip of 100 ms.
     Exchange,
+    /// Counts the bytes that two stores exchange to compare equal alerts.
+    Reconcile {
+        /// The alerts in each store.
+        #[arg(long, default_value_t = 1_000_000, value_parser = clap::value_parser!(u64).range(1..))]
+        alerts: u64,
+    },
+    /// Imports 100,000 alerts and undoes that, beside searches.
+    Undo,
     /// Measures sealing and audit queries on a log, and on one a tenth as long.
     Audit {
         /// Millions of records in the long log. Each million needs 400 MB of disk.
@@ -193,6 +201,8 @@ async fn main() -> anyhow::Result<()> {
         Command::Audit { millions } => audit::run(millions * 1_000_000).await?,
         Command::Builds(options) => builds::run(&data, &options, time).await?,
         Command::Exchange => exchange::run().await?,
+        Command::Reconcile { alerts } => reconcile::run(alerts).await?,
+        Command::Undo => undo::run().await?,
         Command::Slow => slow::run(&data).await?,
         Command::Failover { rounds } => failover::run(&data, rounds).await?,
         Command::Grow { sizes, persons_per_hundred } => {

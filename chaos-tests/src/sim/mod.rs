@@ -15,6 +15,7 @@ pub mod net;
 mod observer;
 pub mod panics;
 mod process;
+mod reboot;
 pub mod rejoin;
 mod restores;
 mod run;

@@ -123,7 +123,11 @@ async fn run_rolled_back(assembly: &Assembly, machine: &Machine, around: &Surrou
 }
 
 /// Opens the node with everything that `alertd` runs, apart from TLS and the limits of a process.
-async fn open(blueprint: Blueprint, rejoin: Option<Rejoin>, around: &Surroundings) -> Result<Assembly, AssemblyError> {
+pub(super) async fn open(
+    blueprint: Blueprint,
+    rejoin: Option<Rejoin>,
+    around: &Surroundings,
+) -> Result<Assembly, AssemblyError> {
     let (mut config, raft) = (NodeConfig::sample(), &blueprint.raft);
     (config.node.cluster_id, config.node.id, config.node.name) =
         (raft.cluster_id.clone(), raft.node_id, raft.node.name.clone());

@@ -13,7 +13,7 @@ use std::{
 use alert_client::{AlertClient, Error, pb, present};
 use alert_core::alert::{Caller, Role};
 use alert_node::{
-    assembly::Assembly,
+    assembly::{Assembly, Blueprint},
     storage::{
         Stopped,
         backup::{self, RestoreOptions},
@@ -45,40 +45,51 @@ const TRIES: u32 = 60;
 
 /// What a node does before it next starts.
 #[derive(Debug, Clone, Copy, PartialEq)]
-enum Before {
+pub(super) enum Before {
     Nothing,
     Backup,
     Restore,
 }
 
+impl Before {
+    pub(super) async fn prepare(self, node: &mut Blueprint) -> turmoil::Result {
+        let path = |name: &str| PathBuf::from("/spare").join(name);
+        match self {
+            Before::Nothing => {}
+            Before::Backup => {
+                backup::salvage(&Stopped::open(&node.host, &node.engines, &node.directories)?, &path("copy")).await?;
+                let copy = DirectoryOptions { state: path("copy"), ..node.directories.clone() };
+                backup::take(&*node.host.files, &*node.engines, &copy, &path("backup"))?;
+            }
+            Before::Restore => {
+                (node.directories.log, node.directories.state) = (path("log"), path("state"));
+                (node.audit.directory, node.audit.history_file) = (path("audit"), path("history"));
+                node.raft.node_id += 100;
+                node.directories.node_id = node.raft.node_id;
+                let options = RestoreOptions {
+                    directories: node.directories.clone(),
+                    audit_directory: node.audit.directory.clone(),
+                    node: node.raft.node.clone(),
+                    from: path("backup"),
+                    erasures: Vec::new(),
+                    replay: Default::default(),
+                    is_drill: false,
+                };
+                backup::restore(&node.host, &node.engines, &options).await?;
+            }
+        }
+        Ok(())
+    }
+}
+
 async fn run_node(machine: Arc<Machine>, around: Surroundings, before: Before) -> turmoil::Result {
-    let (mut node, path) = (process::blueprint(&machine, &around), |name: &str| PathBuf::from("/spare").join(name));
+    let mut node = process::blueprint(&machine, &around);
     (node.raft.has_backup_store, node.raft.has_audit_store) = (false, false);
     node.raft.home = if machine.id == OWNER { "GB" } else { "FR" };
-    match before {
-        Before::Nothing => node.raft.cluster.initial_members = vec![address(machine.id, RAFT_PORT)],
-        Before::Backup => {
-            backup::salvage(&Stopped::open(&node.host, &node.engines, &node.directories)?, &path("copy")).await?;
-            let copy = DirectoryOptions { state: path("copy"), ..node.directories.clone() };
-            backup::take(&*node.host.files, &*node.engines, &copy, &path("backup"))?;
-        }
-        Before::Restore => {
-            (node.directories.log, node.directories.state) = (path("log"), path("state"));
-            (node.audit.directory, node.audit.history_file) = (path("audit"), path("history"));
-            node.raft.node_id += 100;
-            node.directories.node_id = node.raft.node_id;
-            let options = RestoreOptions {
-                directories: node.directories.clone(),
-                audit_directory: node.audit.directory.clone(),
-                node: node.raft.node.clone(),
-                from: path("backup"),
-                erasures: Vec::new(),
-                replay: Default::default(),
-                is_drill: false,
-            };
-            backup::restore(&node.host, &node.engines, &options).await?;
-        }
+    if before == Before::Nothing {
+        node.raft.cluster.initial_members = vec![address(machine.id, RAFT_PORT)];
     }
+    before.prepare(&mut node).await?;
     let assembly = Assembly::open(node).await?;
     process::serve(&assembly, &node_name(machine.id), &around.directory).await?;
     Err(assembly.failed().await.to_string().into())
@@ -98,7 +109,7 @@ struct Side {
     comparison: pb::Comparison,
 }
 
-async fn search(api: &AlertClient, number: u64) -> Result<Vec<pb::SourceAnswer>, Error> {
+pub(super) async fn search(api: &AlertClient, number: u64) -> Result<Vec<pb::SourceAnswer>, Error> {
     Ok(api.search(pb::SearchRequest::new(pb::Query::document(plain::passport(number)))).await?.sources)
 }
 

@@ -124,6 +124,9 @@ fn whole(seed: u64, plan: Plan, world: &mut World) -> Run {
     if plan.has_partner && is_well {
         super::restores::check(seed, &plan, &mut findings);
     }
+    if plan.mistake.is_some() && is_well {
+        super::reboot::check(seed, &plan, &mut findings);
+    }
     findings.merge(world.observer.findings());
     for (kind, times) in world.recorder.faults() {
         nemesis.tally.happened(kind, times);

@@ -55,6 +55,7 @@ mod subject_access;
 mod tool;
 mod traces;
 mod trust;
+mod undo;
 mod versions;
 mod visibility;
 mod watch_lists;

@@ -2,7 +2,10 @@
 
 use std::path::PathBuf;
 
-use alert_client::{pb, present};
+use alert_client::{
+    pb::{self, preview_policy_request::Change},
+    present,
+};
 use clap::{Args, Subcommand};
 
 use super::{
@@ -35,6 +38,9 @@ enum Verb {
         /// The version that the JSON is based on, or 0 for a new agreement; default: the version in the JSON.
         #[arg(long)]
         expected_version: Option<u64>,
+        /// Show the effect on the stored alerts; change nothing.
+        #[arg(long)]
+        dry_run: bool,
     },
     /// Show one agreement, and how promptly each of the partner's copies acknowledges changes.
     Get {
@@ -109,12 +115,15 @@ pub async fn run(app: &App, agreement: Agreement) -> Result<Exit, Failure> {
             app.output.message(&quota, cluster_quota)?;
             return Ok(Exit::Ok);
         }
-        Verb::Put { file, expected_version } => {
+        Verb::Put { file, expected_version, dry_run } => {
             let agreement: pb::Agreement = input::message(&file, "agreement")?;
             let receives = agreement.received.is_some();
             let expected_version = expected_version.unwrap_or(agreement.version);
             let request =
                 pb::PutAgreementRequest { agreement: Some(agreement), expected_version, ..Default::default() };
+            if let Some(exit) = app.guard_policy(Change::Agreement(request.clone()), dry_run, "").await? {
+                return Ok(exit);
+            }
             let answer = client.put_agreement(request).await?;
             if receives && answer.agreement.as_ref().is_some_and(|stored| stored.received.is_none()) {
                 let message = "a node of an older release stored the agreement without its received sources; upgrade \
@@ -147,7 +156,8 @@ pub async fn run(app: &App, agreement: Agreement) -> Result<Exit, Failure> {
         }
         Verb::End { id, statement, stated_by, contents_hash } => {
             let current = client.agreement(pb::GetAgreementRequest { agreement_id: id.clone(), ..Default::default() });
-            app.confirm(&consequences(&current.await?.agreement.unwrap_or_default()))?;
+            let consequences = consequences(&current.await?.agreement.unwrap_or_default());
+            app.guard_policy(Change::EndedAgreement(id.clone()), false, &consequences).await?;
             let purge_proof = statement.zip(stated_by).map(|(statement, stated_by)| {
                 let contents_hash = contents_hash.unwrap_or_default();
                 pb::PurgeProof { statement, stated_by, stated_at: None, contents_hash }
@@ -156,6 +166,7 @@ pub async fn run(app: &App, agreement: Agreement) -> Result<Exit, Failure> {
             client.end_agreement(request).await?
         }
     };
+    answer.agreement.iter().for_each(warn_of_lapse);
     if app.output.is_json() && !with_status {
         app.output.message(&answer.agreement.unwrap_or_default(), |_| String::new())?;
     } else {
@@ -168,6 +179,13 @@ pub async fn run(app: &App, agreement: Agreement) -> Result<Exit, Failure> {
         app.output.message(&held, |held| format!("\n{}", copies::text(held)))?;
     }
     Ok(Exit::Ok)
+}
+
+fn warn_of_lapse(agreement: &pb::Agreement) {
+    let now_ms = jiff::Timestamp::now().as_millisecond().unsigned_abs();
+    if let Some(warning) = alert_base::lapse::warning(agreement, now_ms) {
+        crate::output::say(format_args!("warning: {warning}"));
+    }
 }
 
 pub fn cluster_quota(quota: &pb::ClusterQuotaResponse) -> String {
@@ -265,6 +283,7 @@ fn end(answer: &pb::AgreementResponse, agreement: &pb::Agreement) -> String {
 
 async fn list(app: &App) -> Result<Exit, Failure> {
     let answer = app.client.agreements(pb::ListAgreementsRequest::default()).await?;
+    answer.agreements.iter().for_each(warn_of_lapse);
     app.output.message(&answer, |answer| {
         let rows = answer.agreements.iter().map(|agreement| {
             [

@@ -40,25 +40,23 @@ enum Verb {
     Replace(join::Replace),
     /// Promote a caught-up learner to voter; does nothing if it is a voter.
     Promote {
-        /// The learner's id.
-        id: u64,
+        /// The learner's name or id.
+        member: String,
     },
     /// Remove a node from the cluster.
     Remove {
-        /// The node's id.
-        id: u64,
+        /// The node's name or id.
+        member: String,
     },
     /// Transfer leadership.
     TransferLeader {
-        /// The id of the target voter; default: the fittest voter.
-        #[arg(default_value_t = 0, hide_default_value = true)]
-        to: u64,
+        /// The name or id of the target voter; default: the fittest voter.
+        to: Option<String>,
     },
     /// Say whether a quorum of ready voters remains without a node. Exits with 0 only if it does.
     MayStop {
-        /// The node's id.
-        #[arg(value_parser = clap::value_parser!(u64).range(1..))]
-        id: u64,
+        /// The node's name or id.
+        member: String,
     },
     /// Show the nodes of the cluster and their health.
     Status(status::Status),
@@ -83,7 +81,7 @@ pub async fn run(app: &App, cluster: Cluster) -> Result<Exit, Failure> {
         Verb::Status(arguments) => return status::run(app, arguments).await,
         Verb::Revoke(arguments) => return super::revoke::run(app, arguments).await,
         Verb::Revocations => return super::revoke::list(app).await,
-        Verb::MayStop { id } => return may_stop(app, id).await,
+        Verb::MayStop { member } => return may_stop(app, &member).await,
         Verb::Init => {
             if app.client.defaults().only_node.is_none() {
                 return Err(Failure::usage("specify the node to bootstrap the cluster on: --node host:port"));
@@ -96,8 +94,9 @@ pub async fn run(app: &App, cluster: Cluster) -> Result<Exit, Failure> {
         }
         Verb::Add(arguments) => join::add(app, arguments).await?,
         Verb::Replace(arguments) => join::replace(app, arguments).await?,
-        Verb::Promote { id } => {
+        Verb::Promote { member } => {
             let leader = leader_status(app).await?;
+            let id = membership::node_id(&leader, &member).map_err(Failure::usage)?;
             if membership::is_voter(&leader, id) {
                 say(format_args!("node {id} is already a voter; nothing changed"));
                 members(app, &pb::MembershipResponse { members: leader.members, answer: leader.answer })?;
@@ -106,13 +105,15 @@ pub async fn run(app: &App, cluster: Cluster) -> Result<Exit, Failure> {
             app.confirm(&membership::promotion(&leader, id).map_err(Failure::usage)?)?;
             members(app, &admin.promote(id).await?)?;
         }
-        Verb::Remove { id } => {
+        Verb::Remove { member } => {
             let leader = leader_status(app).await?;
+            let id = membership::node_id(&leader, &member).map_err(Failure::usage)?;
             app.confirm(&membership::removal(&leader, id).map_err(Failure::usage)?)?;
             members(app, &admin.remove(id).await?)?;
         }
         Verb::TransferLeader { to } => {
             let leader = leader_status(app).await?;
+            let to = to.map_or(Ok(0), |it| membership::node_id(&leader, &it)).map_err(Failure::usage)?;
             app.confirm(&membership::transfer(&leader, to).map_err(Failure::usage)?)?;
             let answer = admin.transfer_leader(to).await?;
             app.output.message(&answer, |answer| {
@@ -148,7 +149,12 @@ pub async fn run(app: &App, cluster: Cluster) -> Result<Exit, Failure> {
     Ok(Exit::Ok)
 }
 
-async fn may_stop(app: &App, id: u64) -> Result<Exit, Failure> {
+async fn may_stop(app: &App, node: &str) -> Result<Exit, Failure> {
+    let id = match node.parse() {
+        Ok(0) => return Err(Failure::usage("no node has the id 0")),
+        Ok(id) => id,
+        Err(_) => membership::node_id(&app.client.admin().status().await?, node).map_err(Failure::usage)?,
+    };
     let answer = app.client.admin().may_stop(id).await.map_err(|error| match error.grpc {
         Code::Unimplemented => Failure::failed("no node of release 0.4.0 or later gave an answer"),
         _ => error.into(),

@@ -2,7 +2,12 @@
 
 use std::path::PathBuf;
 
-use alert_client::{Error, json, pb, present, tonic::Code};
+use alert_client::{
+    Error, json,
+    pb::{self, preview_policy_request::Change},
+    present,
+    tonic::Code,
+};
 use clap::{Args, Subcommand};
 
 use crate::{
@@ -29,6 +34,9 @@ enum Verb {
     Put {
         /// A file with the rules as JSON, with the version that they are based on; "-" for standard input.
         file: PathBuf,
+        /// Show the effect on the stored alerts; change nothing.
+        #[arg(long)]
+        dry_run: bool,
     },
 }
 
@@ -43,13 +51,16 @@ pub async fn run(app: &App, Exchange { verb }: Exchange) -> Result<Exit, Failure
     match verb {
         Some(Verb::Differences) => return super::sharing::differences(app).await,
         Some(Verb::Get) => app.output.text(&json::to_string_pretty(&current))?,
-        Some(Verb::Put { file }) => {
+        Some(Verb::Put { file, dry_run }) => {
             let rules: pb::ExchangeRules = input::message(&file, "exchange rules")?;
-            let consequences = consequences(&current, &rules);
-            if rules.version == current.version && !consequences.is_empty() {
-                app.confirm(&consequences.join(" "))?;
-            }
+            let consequences =
+                if rules.version == current.version { consequences(&current, &rules).join(" ") } else { String::new() };
             let request = pb::PutExchangeRulesRequest { context: None, rules: Some(rules) };
+            if let Some(exit) = app.guard_policy(Change::ExchangeRules(request.clone()), dry_run, &consequences).await?
+            {
+                return Ok(exit);
+            }
+
             app.output.message(&app.client.put_exchange_rules(request).await?, overview)?;
         }
         None => {

@@ -43,8 +43,8 @@ pub struct Add {
 /// Arguments of `cluster replace`.
 #[derive(Args)]
 pub struct Replace {
-    /// The id of the member to remove.
-    old: u64,
+    /// The name or id of the member to remove.
+    old: String,
     /// The new node's Raft or client address (host:port). It becomes a voter if the old node is one.
     address: String,
 }
@@ -79,6 +79,7 @@ pub async fn add(app: &App, add: Add) -> Result<(), Failure> {
 
 pub async fn replace(app: &App, Replace { old, address }: Replace) -> Result<(), Failure> {
     let before = leader_status(app).await?;
+    let old = membership::node_id(&before, &old).map_err(Failure::usage)?;
     app.confirm(&membership::replacement(&before, old, &address).map_err(Failure::usage)?)?;
     let votes = membership::is_voter(&before, old);
     let raft_address = raft_address(app, address).await?;

@@ -13,6 +13,17 @@ fn voters(status: &pb::StatusResponse) -> Vec<&pb::MemberStatus> {
     status.members.iter().filter(|member| member.kind == "voter").collect()
 }
 
+/// The Raft id that an argument means. A number is an id, and anything else a member's name.
+pub fn node_id(status: &pb::StatusResponse, node: &str) -> Result<u64, String> {
+    let named = Vec::from_iter(status.members.iter().filter(|it| it.name == node).map(|it| it.node_id));
+    let members = || Vec::from_iter(status.members.iter().map(member_name)).join(", ");
+    match (node.parse(), &named[..]) {
+        (Ok(id), _) | (_, &[id]) => Ok(id),
+        (_, []) => Err(format!("no member is named '{node}'; the members are {}", members())),
+        _ => Err(format!("several members are named '{node}', so give an id; the members are {}", members())),
+    }
+}
+
 fn member_name(member: &pb::MemberStatus) -> String {
     if member.name.is_empty() {
         format!("node {}", member.node_id)

@@ -29,4 +29,5 @@ pub mod sources;
 pub mod statistics;
 pub mod status;
 pub mod subject_access;
+pub mod undo;
 pub mod watch;

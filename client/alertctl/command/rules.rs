@@ -2,7 +2,10 @@
 
 use std::path::PathBuf;
 
-use alert_client::{json, pb};
+use alert_client::{
+    json,
+    pb::{self, preview_policy_request::Change},
+};
 use clap::{Args, Subcommand, ValueEnum};
 
 use crate::{
@@ -34,6 +37,14 @@ enum Verb {
         /// index, give that version.
         #[arg(long)]
         expected_version: Option<u64>,
+        /// Show the effect on the stored alerts; change nothing.
+        #[arg(long)]
+        dry_run: bool,
+    },
+    /// Show or set how many alerts one import, sync, or change of terms or rules may affect.
+    Limit {
+        /// The new limit for all callers; 0 removes it.
+        alerts: Option<u64>,
     },
 }
 
@@ -74,10 +85,25 @@ pub async fn run(app: &App, rules: Rules) -> Result<Exit, Failure> {
             // Rules are documents: JSON is what a person reads, too.
             app.output.text(&json::to_string_pretty(&answer.rules.unwrap_or_default()))?;
         }
-        Verb::Put { file, expected_version } => {
+        Verb::Limit { alerts } => {
+            let limit = match alerts {
+                Some(alerts) => {
+                    app.client.put_change_limit(pb::PutChangeLimitRequest { context: None, alerts }).await?
+                }
+                None => app.client.change_limit(Default::default()).await?,
+            };
+            app.output.message(&limit, |it| match it.alerts {
+                0 => "no change limit".into(),
+                alerts => format!("the change limit is {alerts} alerts"),
+            })?;
+        }
+        Verb::Put { file, expected_version, dry_run } => {
             let rules: pb::Rules = input::message_within(&file, "rules", limits::RULES)?;
             let expected_version = expected_version.unwrap_or(rules.version);
             let request = pb::PutRulesRequest { rules: Some(rules), expected_version, ..Default::default() };
+            if let Some(exit) = app.guard_policy(Change::Rules(request.clone()), dry_run, "").await? {
+                return Ok(exit);
+            }
             let answer = app.client.put_rules(request).await?;
             let waits = answer.next.is_some();
             let version = answer.next.or(answer.rules).unwrap_or_default().version;

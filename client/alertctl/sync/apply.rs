@@ -17,6 +17,7 @@ use crate::{
     App,
     exit::Failure,
     limits::{SYNC_CALLS_IN_FLIGHT, SYNC_REPAIRS_MAX},
+    preview::{Total, is_full},
 };
 
 /// What is needed to make an entry's alert.
@@ -61,6 +62,9 @@ struct Writer<'a> {
     revive_expired: bool,
     /// The entries that were repaired, with their errors.
     repaired: Mutex<Vec<String>>,
+    /// In a dry run: the valid writes that are not previewed yet.
+    valid: Mutex<pb::PreviewAlertsRequest>,
+    total: Total,
 }
 
 /// The change and the alert's id, or the reason for the rejection.
@@ -74,8 +78,18 @@ pub async fn apply(
     revive_expired: bool,
     report: &mut Report,
 ) -> Result<(), Failure> {
-    let written =
-        Writer { app, destination, list, plan, revive_expired, repaired: Mutex::default() }.write_all(report).await?;
+    let written = Writer {
+        app,
+        destination,
+        list,
+        plan,
+        revive_expired,
+        repaired: Mutex::default(),
+        valid: Mutex::default(),
+        total: Total::default(),
+    }
+    .write_all(report)
+    .await?;
 
     // An import of a foreign alert has started a new period already.
     let due = plan.due.iter().map(|index| &plan.held[*index]);
@@ -91,22 +105,32 @@ pub async fn apply(
     each(due, extend, Change::Renewed, report).await?;
 
     let gone = plan.gone.iter().map(|index| &plan.held[*index]).filter(|held| !written.contains(&held.id));
-    let cancel = |held: &Held| {
-        let reason = Some(pb::Code::new("deletion-reason", "withdrawn"));
-        app.client.cancel(pb::CancelRequest { alert_id: held.id.clone(), reason, ..Default::default() })
-    };
-    each(gone, cancel, Change::Cancelled, report).await
+    each(gone, |held| app.client.cancel(cancellation(held)), Change::Cancelled, report).await
 }
 
-/// Has the store validate each entry, and counts the plan as done. It does not tell which additions would be revivals.
+fn cancellation(held: &Held) -> pb::CancelRequest {
+    let reason = Some(pb::Code::new("deletion-reason", "withdrawn"));
+    pb::CancelRequest { alert_id: held.id.clone(), reason, ..Default::default() }
+}
+
+/// Has the store validate and preview the plan, and counts it as done. Revivals count as additions.
 pub async fn predict(
     app: &App,
     destination: &Destination,
     list: &List,
     plan: &Plan,
     report: &mut Report,
-) -> Result<(), Failure> {
-    let writer = &Writer { app, destination, list, plan, revive_expired: false, repaired: Mutex::default() };
+) -> Result<Option<pb::Preview>, Failure> {
+    let writer = &Writer {
+        app,
+        destination,
+        list,
+        plan,
+        revive_expired: false,
+        repaired: Mutex::default(),
+        valid: Mutex::default(),
+        total: Total::default(),
+    };
     let calls = plan.writes.iter().map(|write| async move { (write, writer.write_one(*write, Call::Validate).await) });
     let mut results = stream::iter(calls).buffered(SYNC_CALLS_IN_FLIGHT);
     while let Some((write, written)) = results.next().await {
@@ -120,7 +144,12 @@ pub async fn predict(
     for (change, alerts) in [(Change::Renewed, &plan.due), (Change::Cancelled, &plan.gone)] {
         alerts.iter().for_each(|index| report.add(change, &plan.held[*index].key.reference));
     }
-    Ok(())
+    for index in &plan.gone {
+        writer.preview(|it| it.cancellations.push(cancellation(&plan.held[*index]))).await?;
+    }
+    let rest = std::mem::take(&mut *writer.valid.lock());
+    writer.total.ask(&app.client, rest).await?;
+    Ok(writer.total.take())
 }
 
 /// Separates the rejection of one alert from a failure that ends the run.
@@ -207,6 +236,16 @@ impl<'a> Writer<'a> {
         Ok(ids)
     }
 
+    async fn preview(&self, add: impl FnOnce(&mut pb::PreviewAlertsRequest)) -> Result<(), Error> {
+        let full = {
+            let mut request = self.valid.lock();
+            add(&mut request);
+            is_full(&request).then(|| std::mem::take(&mut *request))
+        };
+        let Some(request) = full else { return Ok(()) };
+        self.total.ask(&self.app.client, request).await.map(drop)
+    }
+
     fn report_repairs(&self, report: &mut Report) {
         self.repaired.lock().iter().for_each(|errors| report.warn("left-out", format_args!("{errors}")));
     }
@@ -237,6 +276,14 @@ impl<'a> Writer<'a> {
                     let response = rejection(self.app.client.validate(request).await)?;
                     let faults = response.map_or_else(|error| faults_of(&error), |response| response.faults);
                     if !alert_base::fault::blocks(&faults) {
+                        self.preview(|it| match write.held {
+                            Some(held) => {
+                                let alert = Some(pb::Alert { id: self.plan.held[held].id.clone(), ..alert });
+                                it.updates.push(pb::UpdateRequest { alert, ..Default::default() });
+                            }
+                            None => it.creations.push(pb::CreateRequest::new(alert)),
+                        })
+                        .await?;
                         return Ok(Ok((
                             if write.held.is_some() { Change::Updated } else { Change::Added },
                             String::new(),

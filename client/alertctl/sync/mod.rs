@@ -29,7 +29,7 @@ use self::{
 };
 use crate::{
     App, arguments,
-    command::{import::tables::Tables, sources},
+    command::{import::tables::Tables, sources, undo},
     exit::{Exit, Failure},
     output::say,
 };
@@ -87,6 +87,8 @@ fn refused(message: impl std::fmt::Display) -> Failure {
 }
 
 pub async fn run(app: &App, arguments: Sync) -> Result<Exit, Failure> {
+    let (client, run_id) = app.client.with_new_run();
+    let app = &App { client, ..app.clone() };
     let (encoding, layout) = (arguments.tables.encoding, arguments.tables.layout.clone().unwrap_or_default());
     let options = arguments.tables.options(&app.config);
     let (_, authority) = options.owner.clone().ok_or_else(|| Failure::usage("sync needs a bureau's certificate"))?;
@@ -129,6 +131,10 @@ pub async fn run(app: &App, arguments: Sync) -> Result<Exit, Failure> {
             std::mem::take(&mut plan.gone).into_iter().map(|held| plan.held[held].key.reference.clone()).collect();
     }
 
+    if !arguments.dry_run {
+        app.guard_run(async || apply::predict(app, &destination, &list, &plan, &mut Report::quiet()).await).await?;
+    }
+
     // Until a first sync is complete, its entries count as not stored.
     let is_whole = !list.is_delta && !list.is_excerpt;
     let is_first = before.is_none() && is_whole;
@@ -138,14 +144,14 @@ pub async fn run(app: &App, arguments: Sync) -> Result<Exit, Failure> {
         record.put_gap(&all, true, None).await?;
     }
     if arguments.dry_run {
-        apply::predict(app, &destination, &list, &plan, &mut report).await?;
+        crate::preview::show(apply::predict(app, &destination, &list, &plan, &mut report).await?);
     } else if let Err(failure) =
         apply::apply(app, &destination, &list, &plan, arguments.revive_expired, &mut report).await
     {
         let exit = if failure.exit == Exit::Unknown { Exit::Unavailable } else { failure.exit };
         return Err(Failure {
             exit,
-            message: format!("{failure}\nThe sync was interrupted. It is safe to run it again."),
+            message: format!("{failure}\nThe sync was interrupted. It is safe to run it again. Its run is {run_id}."),
         });
     }
     let entries = if list.is_delta { held + report.count(report::Change::Added) } else { report.entries };
@@ -190,6 +196,9 @@ pub async fn run(app: &App, arguments: Sync) -> Result<Exit, Failure> {
         }
     }
     report.print(app.output)?;
+    if !arguments.dry_run {
+        undo::advise(app, &run_id).await;
+    }
     Ok(if report.incomplete.is_some() || report.rejected > 0 { Exit::Partial } else { Exit::Ok })
 }
 

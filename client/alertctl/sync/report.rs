@@ -33,6 +33,7 @@ impl Change {
 #[derive(Default)]
 pub struct Report {
     source: String,
+    is_quiet: bool,
     is_dry_run: bool,
     format: String,
     list_date: Option<String>,
@@ -58,6 +59,11 @@ impl Report {
         Self { source: source.to_owned(), is_dry_run, ..Self::default() }
     }
 
+    /// One that prints no warning or rejection.
+    pub fn quiet() -> Self {
+        Self { is_quiet: true, ..Self::default() }
+    }
+
     pub fn add(&mut self, change: Change, reference: &str) {
         self.changes[change as usize].push(reference.to_owned());
     }
@@ -70,14 +76,14 @@ impl Report {
         let is_shown_kind = self.warnings.len() < SHOWN_KINDS_MAX;
         let count = self.warnings.entry(kind.to_owned()).or_default();
         *count += 1;
-        if *count <= SHOWN_PER_KIND_MAX && is_shown_kind {
+        if *count <= SHOWN_PER_KIND_MAX && is_shown_kind && !self.is_quiet {
             say(one_line(&format!("warning: {message}")));
         }
     }
 
     pub fn reject(&mut self, reference: &str, cause: &str) {
         self.rejected += 1;
-        if self.rejected <= SYNC_REJECTIONS_SHOWN_MAX {
+        if self.rejected <= SYNC_REJECTIONS_SHOWN_MAX && !self.is_quiet {
             say(one_line(&format!("{}: {cause}", format!("rejected {reference}").trim_end())));
         }
     }

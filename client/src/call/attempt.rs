@@ -2,13 +2,13 @@
 
 use std::{sync::Arc, time::Duration};
 
-use alert_proto::TraceContext;
 use futures::{FutureExt, future::BoxFuture};
 use metrics::counter;
 use tokio::time::{Instant, sleep_until, timeout_at};
 
 use super::{AnyAnswer, AnyCall, Kind, erased::Shape};
 use crate::{
+    call::Headers,
     codes,
     error::Error,
     limits, metric,
@@ -58,7 +58,7 @@ pub(super) struct Terms {
     pub expected: Option<Expected>,
     /// A multiplexed response has none.
     pub needs_metadata: bool,
-    pub trace: Option<TraceContext>,
+    pub headers: Headers,
 }
 
 /// Sends the request once. Ends when the node answers, when its time is over, when the node is given up for lost, and, for
@@ -76,7 +76,7 @@ pub(super) async fn attempt(
     let timed = matches!(shape.kind, Kind::Read) && !terms.is_bound;
     let under_way = node.begin().timed(terms.expected.filter(|_| timed));
     let connection = if shape.is_large { node.bulk_connection() } else { node.connection() };
-    let mut response = send(connection, request, terms.deadline, terms.trace, terms.needs_metadata).boxed();
+    let mut response = send(connection, request, terms.deadline, terms.headers, terms.needs_metadata).boxed();
     let time = terms.until.saturating_duration_since(began);
     let overdue = async {
         match shape.path {
@@ -143,10 +143,10 @@ async fn send(
     connection: Arc<Connection>,
     request: Arc<dyn AnyCall>,
     deadline: Instant,
-    trace: Option<TraceContext>,
+    headers: Headers,
     needs_metadata: bool,
 ) -> Result<AnyAnswer, Error> {
-    if !needs_metadata && let Some(call) = connection.submit(&*request, deadline, trace) {
+    if !needs_metadata && let Some(call) = connection.submit(&*request, deadline, headers.trace) {
         match call.await {
             Outcome::Response(bytes) => {
                 return request.decode_answer(bytes).map_err(|status| Error::from_status(&status));
@@ -157,7 +157,7 @@ async fn send(
     }
     let may_multiplex = !needs_metadata && request.shape().path.is_some();
     let time = deadline.saturating_duration_since(Instant::now());
-    let result = request.send_once(connection.channel(), time, trace).await;
+    let result = request.send_once(connection.channel(), time, headers).await;
     // Only a node sends details.
     let has_responded = result.as_ref().err().is_none_or(|status| !status.details().is_empty());
     if may_multiplex && has_responded {

@@ -2,12 +2,12 @@
 
 use std::{any::Any, sync::Arc, time::Duration};
 
-use alert_proto::{Gap, TraceContext, v1 as pb};
+use alert_proto::{Gap, v1 as pb};
 use bytes::Bytes;
 use futures::future::BoxFuture;
 use tonic::{Status, transport::Channel};
 
-use super::{Call, Kind, traced};
+use super::{Call, Headers, Kind};
 
 /// The [`Call::Answer`] of some call.
 pub(crate) struct AnyAnswer {
@@ -42,7 +42,7 @@ pub(crate) trait AnyCall: Send + Sync {
         self: Arc<Self>,
         channel: Channel,
         timeout: Duration,
-        trace: Option<TraceContext>,
+        headers: Headers,
     ) -> BoxFuture<'static, Result<AnyAnswer, Status>>;
 }
 
@@ -85,9 +85,9 @@ impl<C: Call> AnyCall for C {
         self: Arc<Self>,
         channel: Channel,
         timeout: Duration,
-        trace: Option<TraceContext>,
+        headers: Headers,
     ) -> BoxFuture<'static, Result<AnyAnswer, Status>> {
-        let mut request = traced(self, trace);
+        let mut request = headers.request(self);
         request.set_timeout(timeout);
         Box::pin(async move {
             let (metadata, answer, _) = C::send(channel, request).await?.into_parts();

@@ -25,13 +25,24 @@ pub(crate) use self::{
     unary::unary,
 };
 
-/// A gRPC request with the header `traceparent`.
-pub(crate) fn traced<M>(message: M, trace: Option<TraceContext>) -> Request<M> {
-    let mut request = Request::new(message);
-    if let Some(trace) = trace {
-        trace.add_to_metadata(request.metadata_mut());
+/// The headers that a handle sends with its calls.
+#[derive(Debug, Clone, Copy, Default)]
+pub(crate) struct Headers {
+    pub trace: Option<TraceContext>,
+    pub run: Option<uuid::Uuid>,
+}
+
+impl Headers {
+    pub fn request<M>(self, message: M) -> Request<M> {
+        let mut request = Request::new(message);
+        if let Some(trace) = self.trace {
+            trace.add_to_metadata(request.metadata_mut());
+        }
+        if let Some(run) = self.run {
+            request.metadata_mut().insert(pb::RunMetadata::HEADER, run.to_string().parse().expect("a UUID is ASCII"));
+        }
+        request
     }
-    request
 }
 
 /// Where a call may go and when it may be repeated.

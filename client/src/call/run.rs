@@ -9,7 +9,7 @@
 use std::{future::Future, ops::ControlFlow, pin::Pin, sync::Arc, time::Duration};
 
 use alert_base::mutants::Mutant;
-use alert_proto::{TraceContext, v1 as pb};
+use alert_proto::v1 as pb;
 use futures::{StreamExt, stream::FuturesUnordered};
 use metrics::counter;
 use tokio::time::{Instant, sleep_until};
@@ -22,6 +22,7 @@ use super::{
     erased::Shape,
 };
 use crate::{
+    call::Headers,
     codes,
     error::Error,
     limits, metric,
@@ -52,7 +53,7 @@ pub(crate) struct Manner<'a> {
     pub limit: Duration,
     pub may_hedge: bool,
     pub needs_metadata: bool,
-    pub trace: Option<TraceContext>,
+    pub headers: Headers,
 }
 
 /// Sends `request` until it is answered, refused for good, or out of time.
@@ -78,8 +79,14 @@ pub(crate) async fn find_cluster(
     if routing.has_found_cluster() {
         return Ok(());
     }
-    let manner =
-        Manner { only_node, takes_first_answer: true, limit, may_hedge: false, trace: None, needs_metadata: false };
+    let manner = Manner {
+        only_node,
+        takes_first_answer: true,
+        limit,
+        may_hedge: false,
+        headers: Headers::default(),
+        needs_metadata: false,
+    };
     let asked = Arc::new(pb::TopologyRequest {});
     let topology =
         answer_of::<pb::TopologyRequest>(Attempts::new(routing, budgets, manner).all(asked, &mut None).await?);
@@ -339,7 +346,7 @@ impl<'a> Attempts<'a> {
             deadline: self.deadline,
             is_bound,
             expected: self.expected,
-            trace: self.manner.trace,
+            headers: self.manner.headers,
             needs_metadata: self.manner.needs_metadata,
         };
         Box::pin(attempt(self.routing, node, request, cause, terms))

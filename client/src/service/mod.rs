@@ -3,6 +3,7 @@
 mod alerts;
 mod attachments;
 mod audit;
+mod changes;
 mod exchange;
 mod hits;
 mod maintenance;

@@ -2,13 +2,14 @@
 
 use std::{slice, sync::Arc, time::Duration};
 
-use alert_proto::{TraceContext, v1 as pb};
+use alert_proto::v1 as pb;
 use metrics::counter;
 use tokio::time::sleep;
 use tonic::Code;
 
 use crate::{
     AlertClient,
+    call::Headers,
     call::backoff,
     codes,
     error::Error,
@@ -21,7 +22,7 @@ use crate::{
 pub(super) struct Course {
     pub client: AlertClient,
     /// The span in which the stream was started.
-    pub trace: Option<TraceContext>,
+    pub headers: Headers,
     /// What was filled in for the session.
     demand: Demand,
     mark: Mark,
@@ -34,7 +35,7 @@ pub(super) struct Course {
 impl Course {
     pub fn new(client: AlertClient, demand: Demand) -> Self {
         let mark = client.session().mark();
-        Self { trace: client.trace_context(), client, demand, mark, tried: Vec::new(), failures: 0 }
+        Self { headers: client.headers(), client, demand, mark, tried: Vec::new(), failures: 0 }
     }
 
     /// The whole stream gives up when nothing moves for this long.

@@ -26,7 +26,7 @@ use tonic::{Request, Response, Status, Streaming, transport::Channel};
 use tracing::debug;
 
 use super::course::Course;
-use crate::{AlertClient, call::traced, codes, error::Error, limits, routing::Node, session::Demand};
+use crate::{AlertClient, codes, error::Error, limits, routing::Node, session::Demand};
 
 /// Messages on their way into a connection; what waits behind them is in the window.
 const MESSAGES_QUEUED: usize = 2;
@@ -348,7 +348,7 @@ impl<D: Duplex> Driver<D> {
         let mut sender = Some(sender);
         let connection = if D::TO_LEADER { node.bulk_connection() } else { node.connection() };
         let mut opening =
-            Box::pin(D::open(connection.channel(), traced(ReceiverStream::new(receiver), self.course.trace)));
+            Box::pin(D::open(connection.channel(), self.course.headers.request(ReceiverStream::new(receiver))));
         let mut answers: Option<Streaming<D::Response>> = None;
         let mut to_send: VecDeque<u64> = self.window.items.keys().copied().collect();
         let mut is_first = true;

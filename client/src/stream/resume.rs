@@ -11,7 +11,6 @@ use tracing::debug;
 use super::course::Course;
 use crate::{
     AlertClient,
-    call::traced,
     error::Error,
     routing::{
         Node,
@@ -146,7 +145,7 @@ impl<R: Resume> State<R> {
             None => {
                 self.course.client.find_cluster(self.course.stall()).await?;
                 let node = self.course.choose(false);
-                let request = traced(self.request.clone(), self.course.trace);
+                let request = self.course.headers.request(self.request.clone());
                 let (channel, patience) =
                     (CountingChannel(node.bulk_connection().channel(), self.received.clone()), node.timeout(patience));
                 let opened = match timeout(patience, R::open(channel, request)).await {

@@ -66,6 +66,10 @@ impl Store for FaultyStore {
         pb::Topology { no_quorum: no_quorum.into(), ..self.real.topology() }
     }
 
+    fn has_runs(&self) -> bool {
+        self.real.has_runs()
+    }
+
     fn has_outbox(&self) -> bool {
         self.real.has_outbox()
     }

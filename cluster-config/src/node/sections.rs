@@ -152,8 +152,8 @@ settings! {
         cluster_identities: Option<Vec<IdentityRule>> = None,
             example "[{ subject = [\"O=Home Office\"], authority = \"home-office\" }]";
         /// The key that authenticates and encrypts the tokens and cursors returned to clients: 64 hexadecimal digits,
-        /// the same on every node. Only the file's owner and group may have access to it. A new key takes effect on
-        /// reload, and tokens and cursors issued under the old key are then rejected.
+        /// the same on every node. Only the file's owner and group may have access to it. Further lines hold keys that are
+        /// only accepted, for a rotation. A change takes effect on reload.
         token_key: Option<PathBuf> = None, example "\"/etc/alertstore/tls/token.key\"";
         /// Serial numbers (hexadecimal) of certificates to reject, whichever CA issued them. Two CAs can use the same
         /// number, so prefer the list of the issuing CA.

@@ -76,12 +76,15 @@ impl Files {
             .map_err(|error| key.fault(format!("does not match {}: {error}", chain.path.display())))
     }
 
-    /// A secret of 32 bytes, written as 64 hexadecimal digits.
-    pub fn secret(&mut self, file: Named<'_>) -> Result<[u8; 32], TlsError> {
+    /// One or more secrets of 32 bytes, each written as 64 hexadecimal digits on a line of its own.
+    pub fn secrets(&mut self, file: Named<'_>) -> Result<Vec<[u8; 32]>, TlsError> {
         check_private(file)?;
-        let text = String::from_utf8_lossy(self.bytes(file)?).trim().to_owned();
-        let secret = HEXLOWER_PERMISSIVE.decode(text.as_bytes()).ok().and_then(|bytes| bytes.try_into().ok());
-        secret.ok_or_else(|| file.fault("does not hold 64 hexadecimal digits"))
+        let text = String::from_utf8_lossy(self.bytes(file)?).into_owned();
+        let parse = |line: &str| HEXLOWER_PERMISSIVE.decode(line.as_bytes()).ok()?.try_into().ok();
+        let secrets: Option<Vec<_>> = text.split_whitespace().map(parse).collect();
+        secrets
+            .filter(|it| !it.is_empty())
+            .ok_or_else(|| file.fault("does not hold 64 hexadecimal digits on each line"))
     }
 
     fn bytes(&mut self, file: Named<'_>) -> Result<&[u8], TlsError> {

@@ -53,6 +53,7 @@ pub struct NodeTlsSet {
     pub expires_s: i64,
     /// The cluster CA, then the client CAs.
     pub cas: Vec<CaStatus>,
+    other_token_keys: Vec<[u8; 32]>,
     key: Arc<CertifiedKey>,
     verifier: Arc<NodeVerifier>,
     files: Files,
@@ -154,6 +155,11 @@ impl NodeTls {
 }
 
 impl NodeTlsSet {
+    /// The later lines of the token key file. Tokens and signatures under these keys are accepted, but not made.
+    pub fn other_token_keys(&self) -> &[[u8; 32]] {
+        &self.other_token_keys
+    }
+
     /// A text that is equal on nodes that admit the same callers with the same identities.
     pub fn trust_summary(&self) -> String {
         Vec::from_iter(self.client_anchors.summary()).join("\n")
@@ -181,7 +187,8 @@ impl NodeTlsSet {
         };
         let mut cluster = Ca::read(&mut files, &source)?;
         cluster.check_issues_directly(file, &key.cert[0]);
-        let token_key = files.secret(Named::required(&section.token_key, "token_key")?)?;
+        let mut other_token_keys = files.secrets(Named::required(&section.token_key, "token_key")?)?;
+        let token_key = other_token_keys.remove(0);
 
         let mut clients = vec![cluster.anchor(Binding::operators())?];
         let mut cas = vec![cluster.status.clone()];
@@ -228,6 +235,7 @@ impl NodeTlsSet {
             client_anchors,
             raft_anchors,
             token_key,
+            other_token_keys,
             expires_s,
             cas,
             key,

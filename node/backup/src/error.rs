@@ -26,8 +26,8 @@ impl Error {
     /// The error for an object whose signature is missing or wrong.
     pub fn unverified(what: &str) -> Self {
         Self::Invalid(format!(
-            "{what} is not signed with this node's token key, so it may be forged: configure the cluster's token key, \
-             or pass '--signatures ignore' if that key is lost or was changed"
+            "{what} is not signed with this node's token key, so it may be forged: list the cluster's present and \
+             earlier keys in the file tls.token_key, one per line, or pass '--signatures ignore' if that key is lost"
         ))
     }
 

@@ -65,6 +65,7 @@ impl Recipients {
 }
 
 /// The secret keys that data is decrypted with.
+#[derive(Default)]
 pub struct Identities(Vec<Box<dyn age::Identity + Send + Sync>>);
 
 impl Identities {

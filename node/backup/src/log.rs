@@ -128,7 +128,8 @@ impl Store {
         let encrypted = self.get_intact(name).await?.ok_or_else(|| Error::Corrupt(format!("{name} is missing")))?;
         let mut content = identities.decrypt(name, &encrypted)?;
         let signature = content.split_off(content.len().saturating_sub(blake3::OUT_LEN));
-        if key.is_some_and(|key| key.sign(&stem(*epoch, *first_index, *last_index), &content) != signature[..]) {
+        let stem = stem(*epoch, *first_index, *last_index);
+        if key.is_some_and(|key| key.accepted().all(|key| key.sign(&stem, &content) != signature[..])) {
             return Err(Error::unverified(name));
         }
         Ok(content)

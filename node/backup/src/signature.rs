@@ -4,14 +4,30 @@ use serde::Serialize;
 
 use crate::{Index, Position};
 
-/// The key of a keyed BLAKE3 hash.
+/// The key of a keyed BLAKE3 hash, and other keys whose signatures are accepted.
 #[derive(Clone)]
-pub struct SigningKey([u8; 32]);
+pub struct SigningKey([u8; 32], Vec<SigningKey>);
 
 impl SigningKey {
     /// Derives it from the cluster's token key.
     pub fn derive(token_key: &[u8; 32]) -> Self {
-        Self(blake3::derive_key("alertstore backup signature 1", token_key))
+        Self(blake3::derive_key("alertstore backup signature 1", token_key), Vec::new())
+    }
+
+    /// Also accepts the signatures of these token keys.
+    #[must_use]
+    pub fn accepting(self, token_keys: &[[u8; 32]]) -> Self {
+        Self(self.0, token_keys.iter().map(Self::derive).collect())
+    }
+
+    /// Accepts only the signatures that it makes.
+    #[must_use]
+    pub fn current(self) -> Self {
+        self.accepting(&[])
+    }
+
+    pub(crate) fn accepted(&self) -> impl Iterator<Item = &Self> {
+        [self].into_iter().chain(&self.1)
     }
 
     /// `name` keeps one object from standing in for another.
@@ -36,9 +52,8 @@ pub trait Signed: Serialize + Clone {
 
     /// False if the record is unsigned, was changed, or was signed with another key.
     fn is_signed_by(&self, key: &SigningKey) -> bool {
-        let [given, right] =
-            [self.clone(), self.clone().signed(key)].map(|mut it| blake3::Hash::from_hex(it.signature()).ok());
-        given == right
+        let hash = |mut it: Self| blake3::Hash::from_hex(it.signature()).ok();
+        key.accepted().any(|key| hash(self.clone()) == hash(self.clone().signed(key)))
     }
 }
 

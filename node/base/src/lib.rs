@@ -16,6 +16,7 @@ pub mod attachment;
 pub mod audit;
 pub mod fault;
 pub mod fields;
+pub mod lapse;
 pub mod limits;
 pub mod mutants;
 pub mod party;

@@ -14,7 +14,7 @@ use ring::aead::{Aad, CHACHA20_POLY1305, LessSafeKey, Nonce, UnboundKey};
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 
 use super::errors::{ApiError, ApiResult, ErrorCode};
-use crate::{backend::ClusterAbout, seam::Random};
+use crate::{backend::ClusterAbout, ops::metric, seam::Random};
 
 /// Format byte of the tokens of this version.
 const FORMAT: u8 = 1;
@@ -47,7 +47,8 @@ pub enum TokenKind {
 /// Seals and opens tokens. Every node of a cluster holds the same key. Clones share it.
 #[derive(Clone)]
 pub struct TokenSealer {
-    key: Arc<ArcSwap<[u8; 32]>>,
+    /// The first one seals, and all open.
+    keys: Arc<ArcSwap<Vec<[u8; 32]>>>,
     random: Arc<dyn Random>,
 }
 
@@ -60,12 +61,18 @@ struct Body<T> {
 impl TokenSealer {
     /// A sealer with the cluster's token key.
     pub fn new(key: [u8; 32], random: Arc<dyn Random>) -> Self {
-        Self { key: Arc::new(ArcSwap::from_pointee(key)), random }
+        Self { keys: Arc::new(ArcSwap::from_pointee(vec![key])), random }
     }
 
     /// Takes `key` from now on: what another one sealed is refused. True when it is another one.
     pub fn exchange(&self, key: [u8; 32]) -> bool {
-        *self.key.swap(Arc::new(key)) != key
+        self.rotate(key, &[])
+    }
+
+    /// Seals with `key` from now on, and also opens the tokens of `others`. Returns true if that is a change.
+    pub fn rotate(&self, key: [u8; 32], others: &[[u8; 32]]) -> bool {
+        let keys = Arc::new([&[key], others].concat());
+        self.keys.swap(keys.clone()) != keys
     }
 
     /// A token for `position`.
@@ -73,7 +80,7 @@ impl TokenSealer {
         let mut nonce = [0; NONCE_BYTES];
         self.random.fill(&mut nonce);
         let mut body = codec::encode(&Body { epoch: cluster.epoch, position });
-        self.token_key(&nonce)
+        token_key(&self.keys.load()[0], &nonce)
             .seal_in_place_append_tag(zero_nonce(), associated(kind, cluster), &mut body)
             .expect("a token is far below the cipher's limit");
         let mut token = Vec::with_capacity(1 + NONCE_BYTES + body.len());
@@ -103,18 +110,23 @@ impl TokenSealer {
         }
         let rest = token.strip_prefix(&[FORMAT])?;
         let (nonce, sealed) = rest.split_first_chunk::<NONCE_BYTES>()?;
-        let mut body = sealed.to_vec();
-        let opened =
-            self.token_key(nonce).open_in_place(zero_nonce(), associated(kind, cluster), &mut body).ok()?.len();
-        body.truncate(opened);
-        Some(body)
+        self.keys.load().iter().enumerate().find_map(|(position, key)| {
+            let mut body = sealed.to_vec();
+            let opened =
+                token_key(key, nonce).open_in_place(zero_nonce(), associated(kind, cluster), &mut body).ok()?.len();
+            body.truncate(opened);
+            if position > 0 {
+                metrics::counter!(metric::OLD_TOKENS).increment(1);
+            }
+            Some(body)
+        })
     }
+}
 
-    fn token_key(&self, nonce: &[u8; NONCE_BYTES]) -> LessSafeKey {
-        let key = blake3::keyed_hash(&self.key.load(), nonce);
-        let key = UnboundKey::new(&CHACHA20_POLY1305, key.as_bytes()).expect("BLAKE3 gives the 32 bytes of a key");
-        LessSafeKey::new(key)
-    }
+fn token_key(key: &[u8; 32], nonce: &[u8; NONCE_BYTES]) -> LessSafeKey {
+    let key = blake3::keyed_hash(key, nonce);
+    let key = UnboundKey::new(&CHACHA20_POLY1305, key.as_bytes()).expect("BLAKE3 gives the 32 bytes of a key");
+    LessSafeKey::new(key)
 }
 
 /// Each token has a key of its own, so the cipher's nonce may be constant.

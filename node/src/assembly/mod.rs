@@ -18,7 +18,7 @@ use crate::{
     health::{Condition, Effect, Phase},
     jobs, monitor,
     raft::{RaftNode, RaftOptions, StartError},
-    recovery::{fork_guard::ForkWatch, loss, readmit::Readmission, rejoin::Rejoin},
+    recovery::{drill::Gate, fork_guard::ForkWatch, loss, outages::Outages, readmit::Readmission, rejoin::Rejoin},
     seam::{Blocking, Connector, Host, Lane, Listener, run},
     storage::{
         OpenError, Storage, data_directory::DirectoryOptions, engine::Engines, set_aside::Disks, state::Release,
@@ -107,12 +107,15 @@ impl Assembly {
         };
         let audit = Arc::new(AuditLog::open_with(host.clone(), audit, &health).await?);
         let writes_waiting_max = raft.proposals.queue_commands;
+        let gate = Gate::start(&storage.state, &health);
+        let connector = gate.peers(connector, raft.cluster.initial_members.clone());
         let node = RaftNode::start(raft, host.clone(), storage.clone(), connector).await?;
+        let outages = Outages::start(&node);
         // First, because it keeps a fork from proposing anything.
-        let forks = ForkWatch::start(&node);
+        let forks = ForkWatch::start(&node, outages.clone());
         let divergence = health.task("log divergence", Phase::Jobs).finishing(Phase::Jobs, STOP_STEP_TIMEOUT);
         divergence.spawn(loss::leave_when_diverged(node.clone()));
-        if let Some(rejoin) = extras.rejoin {
+        if let Some(rejoin) = extras.rejoin.filter(|_| !gate.is_closed()) {
             health.job("rejoin").repeat(&node, rejoin);
         }
         let admin = cluster::start(&node, options.local_without_quorum);
@@ -130,12 +133,14 @@ impl Assembly {
             options,
         };
         let api = Api::with_health(parts, health, writes_waiting_max);
+        api.set_gate(gate.clone());
         if awaits_load {
             api.await_load();
         }
         #[cfg(feature = "backup")]
         if let Some(setup) = extras.backups {
-            api.maintenance().get_or_init(|| crate::maintenance::Maintenance::start(&admin, &audit, setup));
+            api.maintenance()
+                .get_or_init(|| crate::maintenance::Maintenance::start(&admin, &audit, setup, gate, outages));
         }
         let readmission = Readmission { node: node.clone(), deciding: Default::default() };
         let peer_calls = Arc::new(peer_calls::PeerCalls {

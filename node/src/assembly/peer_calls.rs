@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use alert_core::pb;
 use tokio::time::Instant;
-use tonic::Request;
+use tonic::{Request, Response};
 
 use crate::{
     api::Api,
@@ -16,7 +16,7 @@ use crate::{
         service::PeerHandler,
         transport::{
             link::{Fitness, Offer},
-            visit::FORK_HEADER,
+            visit::{FORK_HEADER, SERVED_HEADER, STRAYS_HEADER},
             wire,
         },
     },
@@ -43,16 +43,20 @@ impl PeerHandler for PeerCalls {
         self.admin.init(Instant::now() + self.admin.node.options().timings.form_patience()).await
     }
 
-    async fn describe(&self, request: Request<pb::DescribeRequest>) -> pb::NodeReport {
-        let is_serving = match wire::header(request.metadata(), FORK_HEADER) {
-            Some(notice) => Some(self.forks.hear_of_fork(&notice).await),
+    async fn describe(&self, request: Request<pb::DescribeRequest>) -> Response<pb::NodeReport> {
+        let served_ms = wire::header(request.metadata(), SERVED_HEADER).flatten();
+        let verdict = match wire::header(request.metadata(), FORK_HEADER) {
+            Some(notice) => Some(self.forks.hear_of_fork(&notice, served_ms).await),
             None => None,
         };
         if request.into_inner().from_member {
             *self.admin.reporter.member_called_at.lock() = Some(Instant::now());
         }
         let report = self.admin.reporter.report().await;
-        pb::NodeReport { fit_to_lead: is_serving.unwrap_or(report.fit_to_lead), ..report }
+        let (fit_to_lead, has_strays) = verdict.unwrap_or((report.fit_to_lead, false));
+        let mut response = Response::new(pb::NodeReport { fit_to_lead, ..report });
+        wire::put_header(response.metadata_mut(), STRAYS_HEADER, &has_strays);
+        response
     }
 
     async fn enrol(&self, request: pb::EnrolRequest) -> Result<pb::NodeReport, String> {

@@ -173,6 +173,11 @@ pub trait Store: Send + Sync + 'static {
     /// True if the cluster feature version lets a command carry its audit record.
     fn has_outbox(&self) -> bool;
 
+    /// True once a command may be part of a run.
+    fn has_runs(&self) -> bool {
+        false
+    }
+
     /// A state that satisfies `level`.
     fn read(&self, level: Level, deadline: Deadline) -> BoxFuture<'_, Result<ReadHandle, ReadError>>;
 

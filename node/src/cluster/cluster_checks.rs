@@ -47,7 +47,11 @@ impl ClusterChecks {
     /// Tells the peers which TLS settings are in force here.
     #[cfg(feature = "rocksdb")]
     pub fn publish_trust(&self, tls: &alert_cluster_config::tls::NodeTlsSet) {
-        let (trust, token_key) = (fingerprint(tls.trust_summary().as_bytes()), fingerprint(&tls.token_key));
+        // Nodes with the same keys accept each other's tokens, whichever key is first.
+        let mut keys = [&[tls.token_key], tls.other_token_keys()].concat();
+        keys.sort_unstable();
+        keys.dedup();
+        let (trust, token_key) = (fingerprint(tls.trust_summary().as_bytes()), fingerprint(keys.as_flattened()));
         let (serial, issuer) =
             tls.issued().map_or((0, 0), |own| (fingerprint(own.serial.as_bytes()), fingerprint(&own.issuer)));
         let mut condition = self.published.lock();

@@ -31,6 +31,35 @@ impl Members {
     }
 }
 
+/// The failed checks, so that the operator can fix them all before the next attempt.
+#[derive(Default)]
+pub(super) struct Problems(pub Vec<String>);
+
+impl Problems {
+    pub fn note<T>(&mut self, result: Result<T, impl ToString>) -> Option<T> {
+        result
+            .map_err(|error| error.to_string())
+            .map_err(|text| {
+                if !self.0.contains(&text) {
+                    self.0.push(text)
+                }
+            })
+            .ok()
+    }
+
+    pub fn finish(self) -> anyhow::Result<()> {
+        match &self.0[..] {
+            [] => Ok(()),
+            [only] => anyhow::bail!("{only}"),
+            all => anyhow::bail!(
+                "{} problems; nothing changed\n- {}",
+                all.len(),
+                all.join("\n- ").replace("; nothing changed", "")
+            ),
+        }
+    }
+}
+
 /// Refuses a user whose files the node could not change later.
 #[allow(unsafe_code, reason = "the standard library cannot tell the user id")]
 pub(super) fn check_user(config: &NodeConfig) -> anyhow::Result<()> {

@@ -2,10 +2,11 @@
 
 use std::{
     io::{self, IsTerminal},
+    path::PathBuf,
     time::Duration,
 };
 
-use alert_backup::Store;
+use alert_backup::{Identities, Segment, Store};
 use alert_cluster_config::NodeConfig;
 use alert_core::alert::time::iso_text;
 use anyhow::{Error, anyhow};
@@ -15,12 +16,14 @@ use super::guard::{
 };
 use crate::{
     maintenance::s3_options,
+    net::Transport,
     seam::Host,
     server::{data_directories, raft_options, rocks_engines},
     storage::{
         Stopped, Storage,
-        backup::entry_checksum,
+        backup::{Choices, Dropped, LogSegment, entry_checksum},
         recover::{self, Survey},
+        state::StateStore,
     },
 };
 
@@ -32,9 +35,16 @@ const STORE_TIMEOUT: Duration = Duration::from_secs(10);
 pub struct Overrides {
     #[command(flatten)]
     members: Members,
-    /// Recover although the backup store has later writes than this node. They are lost, and so are later erasures.
+    /// Recover although the backup store has later writes than this node. They are lost, including their erasures
+    /// and withdrawals of access.
     #[arg(long)]
     ignore_store: bool,
+    /// A file with the backup store's age secret key. Later writes in the store are then dropped, but their erasures and
+    /// withdrawals of access stay in force. May be repeated.
+    #[arg(long, value_name = "FILE", conflicts_with = "ignore_store")]
+    identity: Vec<PathBuf>,
+    #[command(flatten)]
+    choices: Choices,
 }
 
 /// Says what may be lost, asks unless `confirmed`, and makes the node of `config` the only member of its cluster.
@@ -58,17 +68,35 @@ pub fn recover_with(config: &NodeConfig, confirmed: bool, overrides: &Overrides)
             let others = survey.membership.nodes().filter(|(id, _)| **id != config.node.id);
             let survivors = overrides.members.ask(config, others.map(|(_, node)| node.raft_address.clone())).await?;
             survivors.check_recovery(config.node.id, &survey).map_err(Error::msg)?;
-            if let Some(location) = config.backup.store.as_ref().filter(|_| !overrides.ignore_store) {
-                check_store(config, location, &stopped, &survey).await?;
-            }
         }
-        eprintln!("{}", consequences(config, &survey));
+        if let Some(location) =
+            config.backup.store.as_ref().filter(|_| !overrides.ignore_store && overrides.identity.is_empty())
+        {
+            check_store(config, location, &stopped, &survey).await?;
+        }
+        let later = match &overrides.identity[..] {
+            [] => None,
+            identity => Some(read_later_log(config, identity, &survey).await?),
+        };
+        let foreseen = later.as_ref().map(|it| it.against(&stopped.state()?, &overrides.choices)).transpose()?;
+        eprintln!(
+            "{}{}",
+            consequences(config, &survey),
+            foreseen.filter(|_| !confirmed).map(|it| it.report()).unwrap_or_default()
+        );
         if !confirmed {
             confirm().map_err(Error::msg)?;
         }
         drop(stopped);
         let storage = Storage::open(&host, &engines, &directories).map_err(unusable)?;
-        let recovered = recover::recover(&host, &storage, &survey, raft_options(config).node).await;
+        let mut dropped = Dropped::default();
+        let keep_withdrawals = |state: &StateStore| {
+            let Some(later) = later else { return Ok(()) };
+            dropped = later.against(state, &overrides.choices)?;
+            dropped.store(state)
+        };
+        let recovered =
+            recover::recover_and(&host, &storage, &survey, raft_options(config).node, keep_withdrawals).await;
         let alerts = storage.state.read()?.meta().alerts();
         let closed = storage.close().await;
         let (epoch, loss) =
@@ -76,10 +104,11 @@ pub fn recover_with(config: &NodeConfig, confirmed: bool, overrides: &Overrides)
         closed?;
         Ok(format!(
             "cluster '{}' recovered in epoch {epoch} with {alerts} alerts; start node '{}', then add new nodes with \
-             'alertctl cluster add'\n{}",
+             'alertctl cluster add'\n{}{}",
             config.node.cluster_id,
             config.node.name,
-            guard::loss_advice(loss)
+            guard::loss_advice(loss),
+            dropped.report()
         ))
     })
 }
@@ -101,11 +130,49 @@ async fn check_store(config: &NodeConfig, location: &str, node: &Stopped, survey
         anyhow::ensure!(
             !is_ahead,
             "{location} has log entries that this node lacks, up to {}: recover another node, restore instead \
-             (docs/backup.md#restore), or pass --ignore-store to lose them; nothing changed",
+             (docs/backup.md#restore), pass --identity to keep only their erasures and withdrawals of access, or pass \
+             --ignore-store to lose them; nothing changed",
             iso_text(position.written_ms)
         );
     }
     Ok(())
+}
+
+/// The store's entries that the survivor may lack.
+struct LaterLog {
+    /// For each epoch: the first index to read, and the segments.
+    epochs: Vec<(u64, Vec<LogSegment>)>,
+    is_complete: bool,
+}
+
+impl LaterLog {
+    fn against(&self, state: &StateStore, choices: &Choices) -> io::Result<Dropped> {
+        let mut dropped = Dropped::default();
+        dropped.is_complete = self.is_complete;
+        self.epochs
+            .iter()
+            .try_for_each(|(next, segments)| dropped.add(state, *next, segments.iter().cloned().map(Ok)))?;
+        dropped.choose(choices).map(|()| dropped)
+    }
+}
+
+async fn read_later_log(config: &NodeConfig, identity: &[PathBuf], survey: &Survey) -> anyhow::Result<LaterLog> {
+    let location =
+        config.backup.store.as_ref().ok_or_else(|| anyhow!("--identity needs backup.store in the configuration"))?;
+    let (store, identities) = (Store::open(location, &s3_options(&config.backup))?, Identities::read(identity)?);
+    let (key, positions) = (Transport::open(config)?.signing_key(&config.node.cluster_id), store.positions().await?);
+    let mut later = LaterLog { epochs: Vec::new(), is_complete: positions.contains_key(&survey.epoch) };
+    for (&epoch, position) in positions.range(survey.epoch..) {
+        let known =
+            if epoch == survey.epoch { survey.last_index - survey.unconfirmed_entries } else { position.base_index };
+        let (listed, mut segments) = (store.segments(epoch, known).await?, Vec::new());
+        later.is_complete &= Segment::reach(&listed, known) >= position.last_index;
+        for segment in &listed {
+            segments.push(alert_core::codec::decode(&store.read_segment(segment, &identities, Some(&key)).await?)?);
+        }
+        later.epochs.push((known + 1, segments));
+    }
+    Ok(later)
 }
 
 fn consequences(config: &NodeConfig, survey: &Survey) -> String {
@@ -119,7 +186,7 @@ fn consequences(config: &NodeConfig, survey: &Survey) -> String {
          \x20 This node's log ends at {own_end}, at {last_entry}.\n\
          \x20 Recover the survivor with the highest term and, among those, the highest index.\n\
          \x20 MAY BE LOST: writes acknowledged after {last_entry}. Alerts that were cancelled, restricted or erased\n\
-         \x20 after that time would be in force again.\n\
+         \x20 after that time would be in force again, unless --identity finds that in the backup store.\n\
          \x20 Log entries not known to be committed: {}. They are kept, even if their callers got an error.\n\
          \x20 All session tokens and feed cursors become invalid, so national copies must export again.",
         config.node.id,

@@ -2,18 +2,20 @@
 
 use std::{collections::BTreeSet, path::PathBuf};
 
-use alert_backup::SigningKey;
 use alert_cluster_config::NodeConfig;
 use alert_core::alert::time::iso_text;
-use anyhow::{anyhow, ensure};
+use anyhow::ensure;
 
-use super::guard::{self, Members};
+use super::guard::{self, Members, Problems};
 use crate::{
     maintenance::{selection::Selection, staging},
     net::Transport,
-    seam::Host,
+    seam::{Host, RealFiles},
     server::{audit_options, data_directories, raft_options, rocks_engines},
-    storage::backup::{self, BackupError, Replay, RestoreOptions},
+    storage::{
+        backup::{self, BackupError, Replay, RestoreOptions, derived_id},
+        data_directory::check_free,
+    },
 };
 
 const DRILL_ADVICE: &str = "To test a backup beside a running cluster, pass --drill.";
@@ -32,7 +34,9 @@ pub struct Restore {
     /// Restore without an erasure list. Data erased after the backup will be served again.
     #[arg(long, conflicts_with = "erasures")]
     pub(super) erased_may_come_back: bool,
-    /// Make a separate copy that may run beside the real cluster. It contacts no member and writes to no store.
+    #[command(flatten)]
+    pub(super) choices: backup::Choices,
+    /// Make a separate copy that may run beside the real cluster. It calls no member, partner or store.
     #[arg(long)]
     pub(super) drill: bool,
     #[command(flatten)]
@@ -50,8 +54,8 @@ impl Restore {
             crate::seam::lower_priority();
         }
         guard::run(async {
-            guard::check_user(config)?;
-            let options = RestoreOptions {
+            let (selection, members) = self.check(config).await?;
+            let mut options = RestoreOptions {
                 directories: data_directories(config),
                 audit_directory: audit_options(config).directory,
                 node: raft_options(config).node,
@@ -60,69 +64,92 @@ impl Restore {
                 replay: Replay::default(),
                 is_drill: self.drill,
             };
-            if self.encrypted.identity.is_empty() {
-                self.local(config, options).await
-            } else {
-                self.stored(config, options).await
+            if let Some((highest, _)) = members.last().filter(|_| members.iter().any(|(id, _)| *id == config.node.id)) {
+                options.directories.node_id = derived_id(config.node.id, *highest);
             }
+            let Some(selection) = selection else { return restore(config, options, false).await };
+            let has_erasures = !self.erasures.is_empty();
+            let staged =
+                staging::stage(config, selection, &self.encrypted, has_erasures, self.erased_may_come_back).await?;
+            (options.from, options.replay) =
+                (staged.backup.clone(), Replay { choices: self.choices.clone(), ..staged.replay.clone() });
+            options.erasures.extend(staged.erasures.iter().cloned());
+            Ok(format!("backup {}: {}", staged.id, restore(config, options, true).await?))
         })
     }
 
-    async fn local(&self, config: &NodeConfig, options: RestoreOptions) -> anyhow::Result<String> {
+    /// Reports everything that is wrong and can be found before the download. Returns the chosen backup of a store, and
+    /// the ids and Raft addresses of the members.
+    async fn check(&self, config: &NodeConfig) -> anyhow::Result<(Option<Selection>, BTreeSet<(u64, String)>)> {
+        let (mut problems, storage, mut selection) = (Problems::default(), &config.storage, None);
+        problems.note(guard::check_user(config));
+        for directory in [&storage.log_directory, &storage.state_directory, &storage.audit_directory] {
+            problems.note(check_free(&RealFiles, directory));
+        }
+        let members = if self.encrypted.identity.is_empty() {
+            problems.note(self.local_members(config))
+        } else {
+            problems.note(staging::staging_directory(config, &self.encrypted));
+            let key = problems.note(Transport::open(config)).map(|it| it.signing_key(&config.node.cluster_id));
+            let (location, mut found) = (self.from.to_string_lossy(), Vec::new());
+            selection = problems.note(Selection::survey(config, &location, &self.encrypted, key, &mut found).await);
+            problems.0.extend(found.iter().map(ToString::to_string));
+            match &selection {
+                Some(selection) => problems.note(selection.members().await),
+                None => None,
+            }
+        };
+        let (members, advise) = (members.unwrap_or_default(), |error: String| format!("{error}. {DRILL_ADVICE}"));
+        let (own, mut addresses) = (config.raft_address(), members.iter().map(|(_, address)| address.clone()));
+        if self.drill {
+            problems.0.extend(
+                addresses
+                    .any(|it| it == own)
+                    .then(|| format!("{own} is a member's address: give the drill addresses of its own")),
+            );
+        } else {
+            let running = problems.note(self.members.ask(config, addresses).await).map_or(Ok(()), |it| it.check_none());
+            if let (Some(()), Some(selection)) = (problems.note(running.map_err(advise)), &selection) {
+                problems.note(selection.check_silence().await.map_err(|error| advise(error.to_string())));
+            }
+        }
+        if let Some(selection) = selection.as_ref().filter(|_| self.erasures.is_empty() && !self.erased_may_come_back) {
+            problems.note(selection.check_erasures());
+        }
+        problems.finish().map(|()| (selection, members))
+    }
+
+    fn local_members(&self, config: &NodeConfig) -> anyhow::Result<BTreeSet<(u64, String)>> {
         let is_store = self.from.to_string_lossy().starts_with("s3://") || self.from.join("pieces").is_dir();
         ensure!(
             !is_store,
             "{} is a store of encrypted backups: pass the secret key with --identity",
             self.from.display()
         );
-        let nodes = backup::read_manifest(&*Host::real().files, &self.from)?.membership.membership.nodes;
-        self.check_members(config, nodes.into_iter().map(|node| (node.id, node.raft_address)).collect()).await?;
-        restore(config, &options, false).await
-    }
-
-    async fn stored(&self, config: &NodeConfig, mut options: RestoreOptions) -> anyhow::Result<String> {
-        let key = SigningKey::derive(&Transport::open(config)?.token_key(&config.node.cluster_id));
-        let selection = Selection::read(config, &self.from.to_string_lossy(), &self.encrypted, key).await?;
-        self.check_members(config, selection.members().await?).await?;
-        if !self.drill {
-            selection.check_silence().await.map_err(|error| anyhow!("{error}. {DRILL_ADVICE}"))?;
-        }
-        let has_erasures = !self.erasures.is_empty();
-        let staged =
-            staging::stage(config, selection, &self.encrypted, has_erasures, self.erased_may_come_back).await?;
-        (options.from, options.replay) = (staged.backup.clone(), staged.replay.clone());
-        options.erasures.extend(staged.erasures.iter().cloned());
-        Ok(format!("backup {}: {}", staged.id, restore(config, &options, true).await?))
-    }
-
-    async fn check_members(&self, config: &NodeConfig, members: BTreeSet<(u64, String)>) -> anyhow::Result<()> {
-        let (node_id, mut addresses) = (config.node.id, members.iter().map(|(_, address)| address.clone()));
-        if self.drill {
-            let own = config.raft_address();
-            ensure!(addresses.all(|it| it != own), "{own} is a member's address: give the drill addresses of its own");
-        } else {
-            self.members
-                .ask(config, addresses)
-                .await?
-                .check_none()
-                .map_err(|error| anyhow!("{error}. {DRILL_ADVICE}"))?;
-        }
-        let highest = members.last().map_or(0, |(id, _)| *id);
-        ensure!(members.iter().all(|(id, _)| *id != node_id), BackupError::UsedNode { node_id, highest });
-        Ok(())
+        let manifest = backup::read_manifest(&RealFiles, &self.from)?;
+        manifest.check_origin(&config.node.cluster_id, Default::default())?;
+        Ok(manifest.membership.membership.nodes.into_iter().map(|node| (node.id, node.raft_address)).collect())
     }
 }
 
-async fn restore(config: &NodeConfig, options: &RestoreOptions, is_temporary: bool) -> anyhow::Result<String> {
-    let engines = rocks_engines(config);
-    let restored = backup::restore_as(&Host::real(), &engines, options, Default::default(), is_temporary).await?;
+async fn restore(config: &NodeConfig, mut options: RestoreOptions, is_temporary: bool) -> anyhow::Result<String> {
+    let (host, engines) = (Host::real(), rocks_engines(config));
+    let (restored, report) = loop {
+        match backup::restore_as(&host, &engines, &options, Default::default(), is_temporary).await {
+            // Only the decrypted data names the members that were removed.
+            Err(BackupError::UsedNode { node_id, highest }) if derived_id(node_id, highest) > highest => {
+                options.directories.node_id = derived_id(node_id, highest);
+            }
+            result => break result?,
+        }
+    };
     let next = if options.is_drill {
         "and call it with 'alertctl --node'. It is a drill, and cannot become the real cluster".into()
     } else {
         format!("then add others with 'alertctl cluster add'\n{}", guard::loss_advice(restored.loss))
     };
     Ok(format!(
-        "cluster '{}' restored as of {}, in epoch {}: {} alerts, {} erased again, {} log entries replayed; start node '{}', {next}",
+        "cluster '{}' restored as of {}, in epoch {}: {} alerts, {} erased again, {} log entries replayed; start node '{}', {next}{report}",
         config.node.cluster_id,
         iso_text(restored.backup_ms),
         restored.epoch,

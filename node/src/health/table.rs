@@ -91,7 +91,7 @@ conditions! {
     Fork: "quorum", Unready, SendAway, RefuseCalls, AvoidLeading;
     /// The backup store may have a history that this node lacks.
     StoreUnchecked: "quorum", Unready, SendAway, RefuseCalls, AvoidLeading;
-    /// The backup store shows a loss, and searches do not warn of it yet.
+    /// The backup store shows that this cluster was replaced, or a loss of which searches do not warn yet.
     UnreportedLoss: "quorum", Unready, SendAway, RefuseCalls, AvoidLeading;
     /// The backup store proves a rollback.
     RolledBack: "quorum", Unready, SendAway, RefuseCalls, DoNotLead, DoNotVote;
@@ -119,6 +119,8 @@ conditions! {
     PossibleLoss: "loss";
     NotLoaded: "load";
     ForkConflict: "fork";
+    Drill: "drill", Warn;
+    AgreementLapses: "agreements", Warn;
     NextIndexUnreadable: "next index";
     TrustProblem: "trust";
     ReloadFailed: "reload";

@@ -108,7 +108,7 @@ impl Shipper {
             witness.guard_formation(self.destination.is_used().await?);
             return NEXT;
         }
-        if node.is_drill() {
+        if node.gate.is_closed() {
             health.clear(Condition::StoreUnchecked);
             return NEXT;
         }
@@ -132,7 +132,7 @@ impl Shipper {
             }
         }
         if let Some(position) = stored.as_ref().filter(|_| !self.has_checked_epochs)
-            && !witness.check_later_epochs(&store, position, &node.signing_key()).await?
+            && !witness.check_later_epochs(&store, position, &node.signing_key(), &node.outages).await?
         {
             return NEXT;
         }

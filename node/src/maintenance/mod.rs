@@ -47,8 +47,9 @@ use crate::{
     net::Transport,
     ops::{Health, metric},
     raft::RaftNode,
+    recovery::{drill::Gate, outages::Outages},
     seam::Host,
-    storage::{Storage, engine::Engines, fork::Fork},
+    storage::{Storage, engine::Engines},
 };
 
 /// How often the age metrics are updated and idle sessions are released.
@@ -91,6 +92,8 @@ pub struct Maintenance {
     host: Host,
     node: RaftNode,
     storage: Storage,
+    gate: Gate,
+    outages: Arc<Outages>,
     transport: Arc<Transport>,
     /// The backup store, as this node last saw it.
     position: watch::Sender<Option<Position>>,
@@ -108,7 +111,13 @@ pub struct Maintenance {
 
 impl Maintenance {
     /// Starts the configured jobs.
-    pub(crate) fn start(admin: &Admin, audit: &Arc<AuditLog>, setup: Setup) -> Arc<Self> {
+    pub(crate) fn start(
+        admin: &Admin,
+        audit: &Arc<AuditLog>,
+        setup: Setup,
+        gate: Gate,
+        outages: Arc<Outages>,
+    ) -> Arc<Self> {
         let preparer =
             setup.settings.recipients.clone().map(|keys| Arc::new(Preparer::new(&setup, admin.clone(), keys)));
         let (Setup { config, settings, transport, store, metrics, .. }, node) = (setup, &admin.node);
@@ -118,6 +127,8 @@ impl Maintenance {
             host: node.host().clone(),
             node: node.clone(),
             storage: node.storage().clone(),
+            gate,
+            outages,
             transport,
             position: watch::Sender::default(),
             base: watch::Sender::default(),
@@ -185,12 +196,8 @@ impl Maintenance {
         self.node.topology().lineage
     }
 
-    fn is_drill(&self) -> bool {
-        self.storage.state.read().is_ok_and(|view| matches!(Fork::read(&view), Ok(Some(fork)) if fork.is_drill))
-    }
-
     fn signing_key(&self) -> SigningKey {
-        SigningKey::derive(&self.transport.token_key(&self.config.node.cluster_id))
+        self.transport.signing_key(&self.config.node.cluster_id)
     }
 
     /// A restore would have every write that was acknowledged before this time.

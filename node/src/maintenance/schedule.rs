@@ -47,7 +47,7 @@ impl Duty<()> for Schedule {
     async fn round(&mut self, (): &()) -> Round {
         // A node that was removed or cut off must not keep storing an old state, which may hold erased data.
         let _ = self.node.health.watch_ready().wait_for(|is_ready| *is_ready).await;
-        if self.node.is_drill() {
+        if self.node.gate.is_closed() {
             return Some(VERIFY_INTERVAL);
         }
         self.step().await.inspect_err(|error| self.node.report_failure(Condition::BackupFailed, error)).ok()?;
@@ -81,7 +81,7 @@ impl Schedule {
         let (node, mut position) = (self.node.clone(), self.node.position.subscribe());
         if let Some((newest, index, due)) = self.verified.take()
             && Instant::now() < due
-            && newest.is_signed_by(&node.signing_key())
+            && newest.is_signed_by(&node.signing_key().current())
         {
             let is_cut = position.wait_for(|it| it.as_ref().is_some_and(|it| it.base_index > index));
             let _ = timeout_at(due.min(Instant::now() + VERIFY_INTERVAL), is_cut).await;
@@ -91,7 +91,7 @@ impl Schedule {
         let store = self.open().await?;
         // The shipped log should begin before the first backup.
         let _ = timeout(2 * log_shipping::INTERVAL, position.wait_for(Option::is_some)).await;
-        let (epoch, key) = (node.storage.state.epoch(), node.signing_key());
+        let (epoch, key) = (node.storage.state.epoch(), node.signing_key().current());
         let mut backups = store.catalogue().await?.backups;
         backups.retain(|index| index.epoch == epoch && index.is_signed_by(&key));
         // A backup from the future was taken while the clock was wrong, and must not suspend the schedule.

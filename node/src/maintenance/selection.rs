@@ -20,6 +20,9 @@ use crate::{
 /// A cluster that has not written for this long, by this machine's clock, is not waited for.
 const SILENT_AFTER: Duration = Duration::from_secs(600);
 
+pub(super) const MAY_COME_BACK: &str =
+    "alerts erased since would come back; pass --erased-may-come-back to accept that";
+
 /// Where the replay of the log ends.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Until {
@@ -68,24 +71,43 @@ pub struct Selection {
 impl Selection {
     /// Reads the store's indexes, and checks whose they are.
     pub async fn read(config: &NodeConfig, location: &str, options: &Options, key: SigningKey) -> Result<Self, Error> {
-        let identities = Identities::read(&options.identity)?;
+        let mut problems = Vec::new();
+        let this = Self::survey(config, location, options, Some(key), &mut problems).await?;
+        problems.into_iter().next().map_or(Ok(this), Err)
+    }
+
+    /// The same, but it goes on after a problem where it can. The result is then only fit for further checks.
+    pub(crate) async fn survey(
+        config: &NodeConfig,
+        location: &str,
+        options: &Options,
+        key: Option<SigningKey>,
+        problems: &mut Vec<Error>,
+    ) -> Result<Self, Error> {
+        let identities = Identities::read(&options.identity).map_err(|error| problems.push(error)).unwrap_or_default();
         let store = Store::open(location, &s3_options(&config.backup))?.with_notices(|it| eprintln!("alertd: {it}"));
         let (catalogue, positions, read_at) = (store.catalogue().await?, store.positions().await?, Instant::now());
-        let index = choose(&catalogue, &positions, options)?.clone();
+        let index = match (choose(&catalogue, &positions, options), catalogue.backups.last()) {
+            (Err(error), Some(newest)) => {
+                problems.push(error);
+                newest.clone()
+            }
+            (chosen, _) => chosen?.clone(),
+        };
         if index.cluster_id != config.node.cluster_id {
             let (found, wanted) = (&index.cluster_id, &config.node.cluster_id);
             let message = format!("{store} belongs to cluster '{found}', but the configuration says '{wanted}'");
-            return Err(Error::Invalid(message));
+            problems.push(Error::Invalid(message));
         }
         if options.backup.is_none()
             && let Ok(Some(owner)) = store.owner().await
         {
-            owner.check(&Owner::of(&index), &store)?;
+            problems.extend(owner.check(&Owner::of(&index), &store).err());
         }
         let until = options.until.or(options.backup.is_none().then_some(Until::End));
-        let (signatures, key) = (options.signatures, (options.signatures != Signatures::Ignore).then_some(key));
+        let (signatures, key) = (options.signatures, key.filter(|_| options.signatures != Signatures::Ignore));
         let this = Self { store, identities, key, signatures, catalogue, positions, read_at, index, until };
-        this.check_signature(&this.index)?;
+        problems.extend(this.check_signature(&this.index).err());
         if this.index.signature.is_empty() {
             eprintln!("alertd: warning: backup {} is not signed, so its origin is unverified", this.index.id);
         }
@@ -99,6 +121,15 @@ impl Selection {
             return Ok(());
         }
         Err(Error::unverified(&format!("backup {}", index.id)))
+    }
+
+    /// Fails if the store can tell of no erasure after the backup.
+    pub(crate) fn check_erasures(&self) -> Result<(), Error> {
+        let Index { id, epoch, state_ms, .. } = &self.index;
+        if self.position(*epoch).is_some() || self.catalogue.backups.iter().any(|it| it.state_ms > *state_ms) {
+            return Ok(());
+        }
+        Err(Error::Invalid(format!("no erasure list is newer than backup {id}: {MAY_COME_BACK}")))
     }
 
     /// The position of `epoch`, unless it may be forged.

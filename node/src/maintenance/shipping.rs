@@ -35,7 +35,7 @@ pub struct Archiver {
 impl Duty<()> for Archiver {
     async fn round(&mut self, (): &()) -> Round {
         let (node, begun_ms) = (self.node.clone(), self.node.host.clock.wall_ms());
-        if !node.is_drill() {
+        if !node.gate.is_closed() {
             self.rounds = (self.rounds + 1) % ROUNDS_PER_LISTING;
             self.writer.take_if(|_| self.rounds == 0);
             self.copy().await.inspect_err(|error| node.report_failure(Condition::ArchiveFailed, error)).ok()?;

@@ -12,14 +12,10 @@ use alert_cluster_config::NodeConfig;
 use futures::{StreamExt, stream};
 use tokio::signal::unix::{Signal, SignalKind, signal};
 
-use super::selection::{Selection, Signatures, Until};
+use super::selection::{MAY_COME_BACK, Selection, Signatures, Until};
 use crate::{
-    seam::{FileSystem, Host, RealFiles},
-    storage::{
-        backup::Replay,
-        data_directory::{check_free, clear_unfinished},
-        limits::DISK_RESERVE_BYTES,
-    },
+    seam::{FileSystem, RealFiles},
+    storage::{backup::Replay, data_directory::clear_unfinished, limits::DISK_RESERVE_BYTES},
 };
 
 /// The name of the temporary directory. It is fixed, so that the next restore removes what a killed one left.
@@ -37,7 +33,8 @@ pub struct Options {
     /// The id of the backup in the store; default: the newest. Without --until, no log is replayed after it.
     #[arg(long, value_name = "ID", requires = "identity")]
     pub backup: Option<String>,
-    /// Replay the log up to this time, such as 2026-08-04T09:30:00Z, or to its 'end'. Later erasures still apply.
+    /// Replay the log up to this time, such as 2026-08-04T09:30:00Z, or to its 'end'. Later erasures and
+    /// withdrawals of access still apply.
     #[arg(long, value_name = "TIME", requires = "identity")]
     pub until: Option<Until>,
     /// Which backups to trust.
@@ -131,6 +128,9 @@ async fn download(
     has_erasures: bool,
     erased_may_come_back: bool,
 ) -> Result<Staged, Error> {
+    if !has_erasures && !erased_may_come_back {
+        from.check_erasures()?;
+    }
     let root = staging_directory(config, options)?;
     let cache = root.with_file_name(CACHE);
     from.store = from.store.with_cache(cache.clone());
@@ -143,14 +143,8 @@ async fn download(
     let mut problems = from.catalogue.unreadable.clone();
     problems.extend(staged.add_erasure_lists(&from).await?);
     problems.extend(staged.add_log(&from).await?);
-    if !erased_may_come_back {
-        let advice = "alerts erased since would come back; pass --erased-may-come-back to accept that";
-        if let Some(problem) = problems.first() {
-            return Err(Error::Corrupt(format!("a newer erasure list cannot be read ({problem}): {advice}")));
-        }
-        if staged.erasures.is_empty() && !has_erasures && from.position(from.index.epoch).is_none() {
-            return Err(Error::Invalid(format!("no erasure list is newer than backup {}: {advice}", staged.id)));
-        }
+    if let Some(problem) = problems.first().filter(|_| !erased_may_come_back) {
+        return Err(Error::Corrupt(format!("a newer erasure list cannot be read ({problem}): {MAY_COME_BACK}")));
     }
     from.store.extract(&from.index, &from.identities, &staged.backup, |_| true).await.map_err(|error| match error {
         Error::Corrupt(problem) => {
@@ -196,6 +190,7 @@ impl Staged {
         let (intact, files) = self.decrypt(from, segments).await?;
         check(index.epoch, &intact, index.log_index, shipped);
         let reach = Segment::reach(&intact, index.log_index);
+        self.replay.is_complete = reach >= shipped && from.position(index.epoch).is_some();
         self.replay.complete_ms =
             if reach >= shipped && from.until.is_some() { complete_ms } else { index.complete_ms() };
         match from.until {
@@ -211,7 +206,8 @@ impl Staged {
         for other in from.positions.values().filter(|it| it.epoch != index.epoch && it.written_ms > index.taken_ms) {
             let (intact, files) = self.decrypt(from, from.store.segments(other.epoch, 0).await?).await?;
             check(other.epoch, &intact, other.base_index, other.last_index);
-            self.replay.later_segments.extend(files);
+            self.replay.is_complete &= Segment::reach(&intact, other.base_index) >= other.last_index;
+            self.replay.other_epochs.push(files);
         }
         let backups = from.catalogue.backups.iter().map(|index| index.epoch);
         self.replay.highest_epoch = backups.chain(from.positions.keys().copied()).fold(0, u64::max);
@@ -235,16 +231,15 @@ impl Staged {
     }
 }
 
-/// Checks the node's directories before a long download, and returns the path of the temporary one.
-fn staging_directory(config: &NodeConfig, options: &Options) -> Result<PathBuf, Error> {
-    let (storage, host) = (&config.storage, Host::real());
+/// The path of the temporary directory.
+pub(crate) fn staging_directory(config: &NodeConfig, options: &Options) -> Result<PathBuf, Error> {
+    let storage = &config.storage;
     let parent = options.work_directory.as_deref().or(storage.state_directory.parent());
     let root = parent.unwrap_or(Path::new(".")).join(STAGING);
     for directory in [&storage.log_directory, &storage.state_directory, &storage.audit_directory] {
         if root.starts_with(directory) || directory.starts_with(&root) {
             return Err(Error::Invalid(format!("--work-directory must be outside {}", directory.display())));
         }
-        check_free(&*host.files, directory).map_err(|error| Error::Invalid(error.to_string()))?;
     }
     let state = &storage.state_directory;
     if options.work_directory.is_none() && parent.is_some_and(|parent| on_different_devices(parent, state)) {

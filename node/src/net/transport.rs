@@ -67,6 +67,16 @@ impl Transport {
         }
     }
 
+    /// The other keys under which tokens and signatures are accepted.
+    pub fn other_token_keys(&self) -> Vec<[u8; 32]> {
+        self.tls().map(|tls| tls.current().other_token_keys().to_vec()).unwrap_or_default()
+    }
+
+    #[cfg(feature = "backup")]
+    pub(crate) fn signing_key(&self, cluster_id: &str) -> alert_backup::SigningKey {
+        alert_backup::SigningKey::derive(&self.token_key(cluster_id)).accepting(&self.other_token_keys())
+    }
+
     /// The certificates and CAs; `None` without TLS.
     pub fn tls(&self) -> Option<&NodeTls> {
         match self {

@@ -73,6 +73,10 @@ metrics! {
     HITS_UNDELIVERED: gauge = "alertstore_hits_undelivered";
     /// Followed sources that searches report as incomplete.
     FOLLOWED_INCOMPLETE: gauge = "alertstore_followed_sources_incomplete";
+    /// Tokens, cursors and receipts that were accepted under another token key than the first.
+    OLD_TOKENS: counter = "alertstore_old_tokens_total";
+    /// 1 from 30 days before an agreement's validity ends, until its renewal, its end or its purge deadline.
+    AGREEMENT_LAPSING: gauge = "alertstore_agreement_lapsing";
     /// Followed alerts that a new export of their source no longer had, until a day after the latest.
     FOLLOWED_DROPPED: gauge = "alertstore_followed_alerts_dropped";
     /// Foreign alerts whose certificates or restrictions the gateway bureau must review.

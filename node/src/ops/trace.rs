@@ -3,7 +3,10 @@
 //! Names and attributes are `&'static str`, so a span cannot hold anything from a request or a record. For the same
 //! reason these spans are separate from those of `tracing`, which carry log fields and events.
 
-use std::sync::{Arc, OnceLock};
+use std::sync::{
+    Arc, OnceLock,
+    atomic::{AtomicBool, Ordering::Relaxed},
+};
 
 use alert_proto::TraceContext;
 use opentelemetry::{
@@ -17,6 +20,12 @@ use parking_lot::Mutex;
 
 /// Set if this process exports spans.
 pub(super) static TRACER: OnceLock<BoxedTracer> = OnceLock::new();
+static IS_STOPPED: AtomicBool = AtomicBool::new(false);
+
+/// No span is recorded from now on.
+pub(crate) fn stop_export() {
+    IS_STOPPED.store(true, Relaxed);
+}
 
 /// A span, which ends when its last clone is dropped. Without an exporter it only passes the caller's context on.
 #[derive(Debug, Clone, Default)]
@@ -55,7 +64,9 @@ impl Trace {
     }
 
     fn start(name: &'static str, kind: SpanKind, parent: Option<TraceContext>) -> Self {
-        let Some(tracer) = TRACER.get() else { return Self { context: parent, span: None } };
+        let Some(tracer) = TRACER.get().filter(|_| !IS_STOPPED.load(Relaxed)) else {
+            return Self { context: parent, span: None };
+        };
         let parent = parent.map_or_else(Context::new, |parent| {
             Context::new().with_remote_span_context(SpanContext::new(
                 TraceId::from_bytes(parent.trace_id),

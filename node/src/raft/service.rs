@@ -48,7 +48,7 @@ pub(crate) trait PeerHandler: Send + Sync + 'static {
     /// A caller's request that another node forwards to the leader.
     async fn forwarded(&self, request: ForwardRequest) -> ForwardResponse;
     async fn form(&self) -> Result<InitResponse, AdminError>;
-    async fn describe(&self, request: Request<DescribeRequest>) -> NodeReport;
+    async fn describe(&self, request: Request<DescribeRequest>) -> Response<NodeReport>;
     async fn enrol(&self, request: EnrolRequest) -> Result<NodeReport, String>;
     async fn rejoin(&self, peer: PeerIdentity, request: PeerRejoin) -> anyhow::Result<PeerRejoinAnswer>;
     async fn record_loss(&self, evidence: PeerLoss) -> Result<(), AdminError>;
@@ -233,7 +233,7 @@ impl RaftService for RaftRpc {
 
     async fn describe(&self, request: Request<DescribeRequest>) -> Result<Response<NodeReport>, Status> {
         require_node(&request)?;
-        Ok(Response::new(self.handler.describe(request).await))
+        Ok(self.handler.describe(request).await)
     }
 
     async fn enrol(&self, request: Request<EnrolRequest>) -> Result<Response<NodeReport>, Status> {

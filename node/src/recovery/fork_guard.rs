@@ -1,11 +1,11 @@
 //! Decides who serves when a restored or recovered cluster runs beside members of the epoch before.
 //!
-//! The fork's leader keeps sending its former members a [`Notice`]. A former member keeps serving if it has changes
-//! after the fork point, or if its quorum was already working. Otherwise it is fenced, so that old nodes that come back
-//! cannot serve stale data. A fork that finds a former member serving reports a loss, and a fork of one node is fenced.
-//! An old quorum that came back after the fork was made reports a loss too, if the fork has changes of its own.
+//! The fork's leader keeps sending its former members a [`Notice`]. A former member that was out of service when the
+//! fork was made and when it began to serve is fenced. Any other keeps serving if it has changes after the fork point,
+//! or if its quorum was already working.
 //!
-//! No decision is stored and consensus goes on, so stopping the wrong side and restarting the other undoes it.
+//! A fork that finds a former member serving reports a loss, and a fork of one node is fenced.
+//! An old quorum that came back after the fork was made reports a loss too, if the fork has changes of its own.
 
 use std::{
     sync::{
@@ -19,9 +19,11 @@ use alert_core::{pb::PeerLoss, state::has_changed_after};
 use futures::future::join_all;
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
-use tokio::time::Instant;
 
-use super::loss::record_loss;
+use super::{
+    loss::record_loss,
+    outages::{OUTAGE_MIN, Outages},
+};
 use crate::{
     health::{Condition, Phase, Round},
     raft::{RaftNode, transport::visit},
@@ -30,8 +32,7 @@ use crate::{
 };
 
 const INTERVAL: Duration = Duration::from_secs(1);
-/// A quorum that has served for this long is not just old nodes that have come back.
-const ESTABLISHED_AFTER: Duration = Duration::from_secs(10);
+
 /// The status names the other side for this long after the last contact.
 const REMEMBERED_FOR: Duration = Duration::from_secs(15);
 const RUNBOOK: &str = "see docs/operating.md#separate-clusters";
@@ -55,35 +56,26 @@ pub struct Notice {
 pub struct ForkWatch {
     node: RaftNode,
     was_outranked: AtomicBool,
-    /// The start and the end of the current period of service.
-    served: Mutex<Option<(Instant, Instant)>>,
-    /// The revision of the last notice.
+    outages: Arc<Outages>,
+    has_reported_strays: AtomicBool,
+    /// The revision of the last notice, if later changes let this node serve.
     forked_at: Mutex<Option<u64>>,
 }
 
 impl ForkWatch {
-    pub fn start(node: &RaftNode) -> Arc<Self> {
+    pub fn start(node: &RaftNode, outages: Arc<Outages>) -> Arc<Self> {
         let (health, node) = (node.health(), node.clone());
         health.set(Condition::Fork, (node.storage().state.epoch() > 1).then_some(UNCHECKED));
-        let this =
-            Arc::new(Self { node, was_outranked: false.into(), served: Mutex::default(), forked_at: Mutex::default() });
+        let this = Arc::new(Self {
+            node,
+            was_outranked: false.into(),
+            outages,
+            has_reported_strays: false.into(),
+            forked_at: Mutex::default(),
+        });
         health.task("fork guard", Phase::Jobs).repeat(&this, Self::guard);
-        health.task("service period", Phase::Jobs).repeat(&this, Self::note_service);
+
         this
-    }
-
-    /// A short interruption, such as an election, does not end the period.
-    fn serving_since(&self) -> Option<Instant> {
-        self.served.lock().filter(|(_, until)| until.elapsed() < ESTABLISHED_AFTER).map(|(since, _)| since)
-    }
-
-    /// Apart from [`Self::guard`], which may wait long for a former member.
-    async fn note_service(self: Arc<Self>) -> Round {
-        if self.node.is_serving() {
-            let since = self.serving_since().unwrap_or_else(Instant::now);
-            *self.served.lock() = Some((since, Instant::now()));
-        }
-        Some(INTERVAL / 4)
     }
 
     fn note(&self, conflict: String) {
@@ -100,19 +92,22 @@ impl ForkWatch {
         self.node.storage().state.read().is_ok_and(|view| has_changed_after(&view, revision).unwrap_or(false))
     }
 
-    /// Acts on a notice, and returns true if this node keeps serving beside the fork.
-    pub async fn hear_of_fork(&self, notice: &Notice) -> bool {
+    /// Acts on the notice of a fork that began to serve `served_ms` ago. Returns whether this node keeps serving, and
+    /// whether it is fenced although it has taken writes since.
+    pub async fn hear_of_fork(&self, notice: &Notice, served_ms: Option<u64>) -> (bool, bool) {
         if notice.to_incarnation != self.node.options().node.incarnation
             || notice.parent_epoch != self.node.storage().state.epoch()
         {
-            return false;
+            return (false, false);
         }
         let age = Duration::from_millis(notice.age_ms);
-        let served_for = self.serving_since().map(|since| since.elapsed());
-        let is_established = served_for >= Some(age.min(ESTABLISHED_AFTER));
-        *self.forked_at.lock() = Some(notice.revision);
+        let served_for = self.outages.served_for();
+        let is_established = served_for >= Some(age.min(OUTAGE_MIN));
+        let was_out = |ago_ms| self.outages.was_out_at(self.node.host().clock.wall_ms().saturating_sub(ago_ms));
+        let was_out = served_ms.and_then(was_out).and_then(|_| was_out(notice.age_ms));
+        *self.forked_at.lock() = was_out.is_none().then_some(notice.revision);
         let reason = format!("it was a member before this cluster was recovered or restored; {RUNBOOK}");
-        let stays = notice.is_outranked || is_established || self.is_past_fork();
+        let stays = notice.is_outranked || is_established && was_out.is_none() || self.is_past_fork();
         self.node.health().set(Condition::Superseded, (!stays).then_some(&reason));
         self.note(format!("node {} runs a restored or recovered copy of this cluster; {RUNBOOK}", notice.from_node));
         if stays && notice.has_changes && served_for < Some(age) && self.node.is_serving() {
@@ -120,7 +115,7 @@ impl ForkWatch {
             let from_ms = self.node.host().clock.wall_ms().saturating_sub(notice.age_ms);
             let _ = record_loss(&self.node, PeerLoss { entry: None, from_ms }).await;
         }
-        self.node.is_serving()
+        (self.node.is_serving(), !stays && was_out == Some(true))
     }
 
     async fn guard(self: Arc<Self>) -> Round {
@@ -163,10 +158,19 @@ impl ForkWatch {
                 has_changes: self.has_changed_after(fork.revision),
                 is_outranked,
             };
-            let report =
-                visit::notify(self.node.peers().connector(), PeerTarget::any_at(&member.raft_address), &notice).await;
-            report
-                .is_ok_and(|it| it.incarnation == member.incarnation && it.epoch == fork.parent_epoch && it.fit_to_lead)
+            let served_ms = self
+                .outages
+                .served_from(fork.at_ms)
+                .map(|at_ms| self.node.host().clock.wall_ms().saturating_sub(at_ms));
+            let target = PeerTarget::any_at(&member.raft_address);
+            let (report, has_strays) =
+                visit::notify(self.node.peers().connector(), target, &notice, served_ms).await.ok()?;
+            if has_strays && !self.has_reported_strays.load(Relaxed) {
+                tracing::error!(node = member.id, "a former member took writes before it was fenced; {RUNBOOK}");
+                let reported = record_loss(&self.node, PeerLoss { entry: None, from_ms: fork.at_ms }).await;
+                self.has_reported_strays.store(reported.is_ok(), Relaxed);
+            }
+            (report.incarnation == member.incarnation && report.epoch == fork.parent_epoch && report.fit_to_lead)
                 .then_some(member.id)
         };
         let members = self.node.hello().members();

@@ -6,7 +6,7 @@ use alert_backup::{Position, Signed, SigningKey, Store};
 use alert_core::pb::PeerLoss;
 use tokio::time::timeout;
 
-use super::loss::report_loss;
+use super::{loss::report_loss, outages::Outages};
 use crate::{
     health::{Condition, Phase},
     raft::RaftNode,
@@ -51,18 +51,38 @@ impl Witness<'_> {
         Ok(if both.is_some_and(|(own, stored)| own != stored) { Comparison::Contradicts } else { Comparison::Agrees })
     }
 
-    /// Reports a loss if a later epoch began while this one was silent. Returns false if that must be tried again.
-    pub async fn check_later_epochs(&self, store: &Store, own: &Position, key: &SigningKey) -> anyhow::Result<bool> {
-        let mut later =
-            store.positions().await?.into_values().filter(|it| it.epoch > own.epoch && it.began_ms > own.written_ms);
+    /// Fences this node if a later epoch began while it was out of service. Reports a loss if it only failed to reach
+    /// the store. Returns false if the check must be repeated.
+    pub async fn check_later_epochs(
+        &self,
+        store: &Store,
+        own: &Position,
+        key: &SigningKey,
+        outages: &Outages,
+    ) -> anyhow::Result<bool> {
+        let positions = store.positions().await?;
+        // The operator has abandoned the later epoch, and with it that epoch's writes.
+        let mut has_loss =
+            self.0.health().is_raised(Condition::UnreportedLoss) && positions.keys().all(|it| *it <= own.epoch);
+        let mut later = positions.into_values().filter(|it| it.epoch > own.epoch && it.began_ms > own.written_ms);
         if let Some(later) = later.find(|it| it.is_signed_by(key)) {
-            let reason = "this cluster was restored or recovered elsewhere while it was down";
-            tracing::error!(epoch = later.epoch, "{reason}");
+            let reason = &format!(
+                "this cluster was restored or recovered elsewhere while it was down, as epoch {}; see \
+                 docs/operating.md#separate-clusters",
+                later.epoch
+            );
             // Not `StoreUnchecked`, which is cleared when a round is slow.
-            self.0.health().raise(Condition::UnreportedLoss, reason);
-            if !report_loss(self.0, PeerLoss { entry: None, from_ms: own.written_ms }).await {
+            if self.0.health().raise(Condition::UnreportedLoss, reason) {
+                tracing::error!(epoch = later.epoch, "{reason}");
+            }
+            if outages.was_out_at(later.began_ms).is_some() {
+                self.0.health().clear(Condition::StoreUnchecked);
                 return Ok(false);
             }
+            has_loss = true;
+        }
+        if has_loss && !report_loss(self.0, PeerLoss { entry: None, from_ms: own.written_ms }).await {
+            return Ok(false);
         }
         self.0.health().clear(Condition::UnreportedLoss);
         Ok(true)

@@ -132,6 +132,17 @@ pub async fn survey(node: &Stopped) -> io::Result<Survey> {
 /// # Errors
 /// The data cannot be read or written.
 pub async fn recover(host: &Host, storage: &Storage, survey: &Survey, node: Node) -> io::Result<(u64, Loss)> {
+    recover_and(host, storage, survey, node, |_| Ok(())).await
+}
+
+/// [`recover`] with a change of the state after its whole log.
+pub(crate) async fn recover_and(
+    host: &Host,
+    storage: &Storage,
+    survey: &Survey,
+    node: Node,
+    change: impl FnOnce(&StateStore) -> io::Result<()>,
+) -> io::Result<(u64, Loss)> {
     let (files, marker) = (&*host.files, marker(&storage.directory));
     replace_file(files, &marker, b"Run 'alertd recover' again.\n")?;
     apply_rest(&storage.state, &storage.log).await?;
@@ -155,6 +166,7 @@ pub async fn recover(host: &Host, storage: &Storage, survey: &Survey, node: Node
     let fork = earlier.filter(|_| former_members.is_empty());
     let fork = fork.unwrap_or(Fork { parent_epoch, log_index, revision, at_ms, former_members, is_drill });
     drop(view);
+    change(&storage.state)?;
     let mut writes = used_node_ids(&alone);
     writes.extend(fork.writes(epoch, loss));
     let raft = RaftMeta { last_applied: Some(last), membership: StoredMembership::new(Some(last), alone) };

@@ -33,7 +33,7 @@ impl Stopped {
         LogStore::open_for(Access::ReadOnly, &self.host, &*self.engines, &self.directory)
     }
 
-    pub(super) fn state(&self) -> io::Result<StateStore> {
+    pub(crate) fn state(&self) -> io::Result<StateStore> {
         let root = self.directory.state_root();
         let path = in_use(&*self.host.files, root)?;
         let path = path.ok_or_else(|| io::Error::other(format!("{} holds no state", root.display())))?;

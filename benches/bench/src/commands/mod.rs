@@ -7,5 +7,7 @@ pub mod failover;
 pub mod grow;
 pub mod load;
 pub mod national;
+pub mod reconcile;
 pub mod searches;
 pub mod slow;
+pub mod undo;

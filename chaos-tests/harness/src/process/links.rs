@@ -10,7 +10,10 @@ use std::{
     fs,
     net::SocketAddr,
     path::PathBuf,
-    sync::Arc,
+    sync::{
+        Arc,
+        atomic::{AtomicU64, Ordering},
+    },
     time::Duration,
 };
 
@@ -48,6 +51,7 @@ struct Faults {
     cut: BTreeSet<(u64, u64)>,
     late: BTreeMap<(u64, u64), Duration>,
     thin: BTreeMap<(u64, u64), Arc<Bandwidth>>,
+    bytes: Arc<AtomicU64>,
 }
 
 /// The capacity of one directed link. Its connections take turns.
@@ -202,6 +206,11 @@ impl Links {
         self.cut_both_ways(CLIENTS, node);
     }
 
+    /// The TCP payload of all links in both directions, since the last [`Self::heal`].
+    pub fn bytes_sent(&self) -> u64 {
+        self.faults.borrow().bytes.load(Ordering::Relaxed)
+    }
+
     /// All links carry again, without delay.
     pub fn heal(&self) {
         self.faults.send_replace(Faults::default());
@@ -289,6 +298,7 @@ async fn take(mut from: OwnedReadHalf, chunks: mpsc::Sender<Chunk>, link: (u64, 
         let thin = faults.borrow().thin.get(&link).cloned();
         let most = if thin.is_some() { PACKET_BYTES } else { CHUNK_BYTES };
         let count = from.read(&mut chunk[..most]).await.unwrap_or(0);
+        faults.borrow().bytes.fetch_add(count as u64, Ordering::Relaxed);
         if let Some(bandwidth) = thin {
             bandwidth.send(count).await;
         }

@@ -6,7 +6,10 @@ use alert_client::{json, pb};
 use alert_synth::plain;
 use anyhow::Context;
 
-use super::{fixture::Question, manager};
+use super::{
+    fixture::{Question, attach_photo},
+    manager,
+};
 use crate::{
     process::{LocalCluster, wait_until},
     states,
@@ -17,6 +20,9 @@ const LIMIT: Duration = Duration::from_secs(60);
 /// The numbers of the synthetic persons that each state seeks.
 const OURS: u64 = 101;
 const THEIRS: u64 = 102;
+const BLOCKED: u64 = 103;
+const ERASED: u64 = 104;
+const IN_RUN: u64 = 105;
 
 /// Makes `home` and `partner` follow each other, and then stops the partner. One hit is received, one is delivered, and
 /// one waits for delivery. Returns the questions about them.
@@ -38,28 +44,84 @@ pub(super) async fn fill(home: &LocalCluster, partner: &LocalCluster) -> anyhow:
         })
         .await?;
     }
+    let mut questions = Vec::new();
+    if manager(home, "bureau")?.inbox(Default::default()).await.is_ok() {
+        questions = fill_feature_version_4(home, partner, &delivered).await?;
+    }
     partner.kill_all()?;
     // A later test may be using the partner's port.
     states::change_rules(home, |rules| rules.followed[0].addresses = vec!["127.0.0.1:1".into()]).await?;
     let waiting = report_hit(home, THEIRS).await?;
 
-    let mut questions = vec![Question::Search(json::to_value(&search(THEIRS))), Question::Record(delivered.alert_id)];
+    questions.extend([Question::Search(json::to_value(&search(THEIRS))), Question::Record(delivered.alert_id)]);
     for id in [received.id, delivered.id, waiting.id] {
         questions.extend([Question::Hit(id.clone()), Question::Delivery(id)]);
     }
     Ok(questions)
 }
 
+/// Adds the owner's photo and link, a block that has caught a second alert, a missing alert, comparisons and a run.
+async fn fill_feature_version_4(
+    home: &LocalCluster,
+    partner: &LocalCluster,
+    hit: &pb::Hit,
+) -> anyhow::Result<Vec<Question>> {
+    let (bureau, owner, policy) = (manager(home, "bureau")?, manager(partner, "bureau")?, manager(partner, "policy")?);
+    let agreement_id = states::agreement_with(home.home());
+    let mut agreement =
+        policy.agreement(pb::GetAgreementRequest { agreement_id, ..Default::default() }).await?.agreement;
+    let terms = agreement.get_or_insert_default();
+    terms.record_fields.get_or_insert_default().fields.push("attachments".into());
+    policy.put_agreement(pb::PutAgreementRequest { expected_version: terms.version, agreement, context: None }).await?;
+    let issue = async |number, reference: &str| {
+        anyhow::Ok(create(&owner, states::owned_by(partner, plain::person(number, reference.into()))).await?.alert_id)
+    };
+    let (alert_a, alert_b) = (find(partner, THEIRS).await?.alert_id, issue(BLOCKED, "FIRST").await?);
+    let Question::Attachment { content_hash, .. } = attach_photo(&owner, &alert_a).await? else { unreachable!() };
+    let kind = Some(pb::Code::new("link-kind", "same-case"));
+    owner.link(pb::LinkRequest { alert_a, alert_b, kind, ..Default::default() }).await?;
+
+    let restriction = Some(pb::Restriction {
+        kind: pb::RestrictionKind::Blocked.into(),
+        requested_by: "court".into(),
+        decision: "order".into(),
+        ..Default::default()
+    });
+    let alert_id = find(home, BLOCKED).await?.alert_id;
+    bureau.restrict(pb::RestrictRequest { alert_id, restriction, ..Default::default() }).await?;
+    issue(BLOCKED, "AGAIN").await?;
+    issue(ERASED, "ERASED").await?;
+    let alert_id = find(home, ERASED).await?.alert_id;
+    bureau.erase(pb::EraseRequest { alert_id, ground: "court order".into(), ..Default::default() }).await?;
+
+    let photo = pb::GetAttachmentRequest { alert_id: hit.alert_id.clone(), content_hash, ..Default::default() };
+    wait_until("the photo, the link and the comparisons", LIMIT, || async {
+        let comparisons = bureau.comparisons(Default::default()).await?.comparisons;
+        let links = bureau.get(pb::GetRequest { with_links: true, ..pb::GetRequest::new(&hit.alert_id) }).await?.links;
+        let is_complete = comparisons.iter().filter(|it| it.compared_at.is_some()).count() == 2 && !links.is_empty();
+        Ok(bureau.get_attachment(photo.clone()).await.ok().filter(|_| is_complete))
+    })
+    .await?;
+    let photo = Question::Attachment { alert_id: photo.alert_id, content_hash: photo.content_hash };
+    // No question is about the run, because it expires with the feed.
+    create(&bureau.with_new_run().0, states::owned_by(home, plain::person(IN_RUN, "IN-RUN".into()))).await?;
+    Ok(vec![photo, Question::Turns, Question::MissingAlerts, Question::DecisionReviews])
+}
+
 fn search(number: u64) -> pb::SearchRequest {
     pb::SearchRequest::new(pb::Query::document(plain::passport(number)))
 }
 
-async fn report_hit(cluster: &LocalCluster, number: u64) -> anyhow::Result<pb::Hit> {
+async fn find(cluster: &LocalCluster, number: u64) -> anyhow::Result<pb::Candidate> {
     let officer = cluster.client("search")?;
-    let found = wait_until("a followed alert", LIMIT, || async {
+    wait_until("a followed alert", LIMIT, || async {
         Ok(officer.search(search(number)).await?.sources.into_iter().flat_map(|source| source.candidates).next())
     })
-    .await?;
+    .await
+}
+
+async fn report_hit(cluster: &LocalCluster, number: u64) -> anyhow::Result<pb::Hit> {
+    let (officer, found) = (cluster.client("search")?, find(cluster, number).await?);
     let hit = Some(pb::Hit {
         search_id: found.alert_id.clone(),
         alert_id: found.alert_id,

@@ -61,6 +61,10 @@ pub(super) enum Question {
     Copies(String),
     /// The answer is whether the hit has reached the alert's owner, and when.
     Delivery(String),
+
+    Turns,
+    MissingAlerts,
+    DecisionReviews,
 }
 
 impl Question {
@@ -130,6 +134,22 @@ impl Question {
                 let stored =
                     |it: pb::HitDelivery| serde_json::json!([it.source, it.delivered_at.map(|at| at.to_string())]);
                 answer.map(|answer| answer.deliveries.into_iter().map(stored).collect())
+            }
+            Self::Turns => bureau
+                .inbox(Default::default())
+                .await
+                .map(|answer| answer.entries.iter().map(|it| serde_json::json!([it.turn, it.officer])).collect()),
+            Self::MissingAlerts => bureau.comparisons(Default::default()).await.map(|answer| {
+                let alerts = |it: &pb::Comparison| {
+                    Value::from_iter(
+                        it.differences.iter().filter(|it| it.hit_id.is_empty()).map(|it| it.alert_id.clone()),
+                    )
+                };
+                answer.comparisons.iter().map(alerts).collect()
+            }),
+            Self::DecisionReviews => {
+                let answer = bureau.decision_reviews(Default::default()).await;
+                answer.map(|answer| json::to_value(&pb::DecisionReviews { answer: None, ..answer }))
             }
             Self::LiveSources => {
                 let request = pb::GetRulesRequest { kind: pb::RuleKind::LiveSources.into(), ..Default::default() };
@@ -311,7 +331,7 @@ async fn fill_feature_version_3(cluster: &LocalCluster) -> anyhow::Result<[Quest
 }
 
 /// Updates an alert with a photo, and uploads that.
-async fn attach_photo(bureau: &AlertClient, alert_id: &str) -> anyhow::Result<Question> {
+pub(super) async fn attach_photo(bureau: &AlertClient, alert_id: &str) -> anyhow::Result<Question> {
     let reference = pb::AttachmentReference {
         content_hash: hash_text(&hash_of(PHOTO)),
         size_bytes: PHOTO.len() as u64,

@@ -1,6 +1,7 @@
 //! Disasters, and the mistakes that operators make in them.
 
 mod forks;
+mod going_back;
 mod point_in_time;
 mod rollbacks;
 mod stores;
@@ -133,6 +134,12 @@ impl Site {
     fn restore(&self, node: &NodeProcess, arguments: &[&str]) -> Ran {
         let from = ["restore", "--from", self.section.store.as_ref().unwrap(), "--identity", &self.path("key")];
         alertd(node, &[&from, arguments].concat())
+    }
+
+    /// The position of the epoch after the first.
+    fn later_position(&self) -> PathBuf {
+        let mut files = fs::read_dir(self.path("store/positions")).unwrap().map(|it| it.unwrap().path());
+        files.find(|it| !it.ends_with("1.json") && it.extension().is_some_and(|it| it == "json")).unwrap()
     }
 
     /// Decrypts the audit archives into a new directory.

@@ -84,10 +84,15 @@ async fn a_drill_writes_nothing_and_a_second_history_must_be_chosen() {
     copy.start().unwrap();
     copy.wait_for_log("backup stored").await.unwrap();
     copy.kill().unwrap();
-    started(&real).await;
+    real.start().unwrap();
+    until_not_ready(&real, "restored or recovered elsewhere").await;
+    // The operator abandons the restore.
+    let (later, hidden) = (site.later_position(), site.path("hidden"));
+    fs::rename(&later, &hidden).unwrap();
     site.put(2).await;
     assert!(!site.verdict_at(&real, 5).await.is_complete(), "the other history may have taken writes");
     real.terminate(LIMIT).await.unwrap();
+    fs::rename(hidden, later).unwrap();
     assert_refused(site.restore(&last, &[]), "two histories");
     let id = site.operator(&["backup", "list", &site.path("store"), "-o", "json"]).json()["backups"][0]["id"].take();
     site.restore(&last, &["--backup", id.as_str().unwrap(), "--until", "end"]).shows(&["restored"]);

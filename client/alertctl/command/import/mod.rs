@@ -3,6 +3,7 @@
 //! A thread reads the file and sends the alerts to the cluster (`reader`). This task takes the records in the file's
 //! order, waits for the outcome of each, and reports it (`tally`, `rejects`).
 
+mod check;
 mod envelope;
 mod reader;
 pub mod record;
@@ -12,14 +13,17 @@ mod resume;
 pub mod tables;
 mod tally;
 
-use std::{collections::BTreeMap, path::PathBuf};
+use std::{
+    collections::BTreeMap,
+    path::{Path, PathBuf},
+    sync::Arc,
+};
 
-use alert_base::fault;
-use alert_client::{AlertClient, Error, codes, pb};
+use alert_client::{Error, codes, pb};
 use clap::Args;
 use futures::{StreamExt, stream::BoxStream};
 use indicatif::{ProgressBar, ProgressStyle};
-use tokio::sync::mpsc;
+
 use tokio_stream::wrappers::ReceiverStream;
 
 use self::{
@@ -30,8 +34,10 @@ use self::{
 };
 use crate::{
     App,
+    command::undo,
     exit::{Exit, Failure},
-    input, limits,
+    input,
+    preview::{self, Total},
 };
 
 /// Codes of rejections that depend on the caller or on the stored alerts. They do not show that the file is wrong.
@@ -57,7 +63,7 @@ pub struct Import {
     /// File for rejected records and their reasons; default: FILE.rejected.ndjson, or none with --check.
     #[arg(long, value_name = "FILE")]
     rejected: Option<PathBuf>,
-    /// Only validate the records, and print every error and warning; store nothing.
+    /// Print every error and warning, and what the import would change; store nothing.
     #[arg(long)]
     check: bool,
     /// Continue even if the first 100 records are all invalid.
@@ -95,11 +101,17 @@ pub async fn run(app: &App, arguments: Import) -> Result<Exit, Failure> {
         .await;
         settings.checkpoint = resume.as_ref().map(|it| it.found.clone()).unwrap_or_default();
     }
-    let (mut reading, alerts) = Reading::start(file, settings, progress.clone());
+    // A pipe cannot be read twice.
+    if !arguments.check && !input::is_stdin(&arguments.file) && arguments.file.is_file() {
+        app.guard_run(async || preview_file(app, &arguments.file, encoding, settings.clone()).await).await?;
+        progress.reset();
+    }
+    let (client, run_id) = resume.as_mut().map_or_else(|| app.client.with_new_run(), |it| it.run(&app.client));
+    let ((mut reading, alerts), total) = (Reading::start(file, settings, progress.clone()), Arc::<Total>::default());
     let stream = if arguments.check {
-        validate(&app.client, alerts)
+        check::outcomes(&app.client, alerts, total.clone())
     } else {
-        app.client.import(ReceiverStream::new(alerts)).boxed()
+        client.import(ReceiverStream::new(alerts)).boxed()
     };
     let outcomes = Outcomes { stream, early: BTreeMap::new() };
     let mut tally = Tally::new(arguments.check, progress.clone());
@@ -122,11 +134,39 @@ pub async fn run(app: &App, arguments: Import) -> Result<Exit, Failure> {
     if failure.is_none() || tally.records() > 0 || app.output.is_json() {
         tally.report(app.output, rejected_file.as_deref())?;
     }
+    if arguments.check && tally.has_accepted() {
+        preview::show(total.take());
+    } else if tally.has_accepted() && failure.as_ref().is_none_or(|it| it.exit != Exit::Unavailable) {
+        undo::advise(app, &run_id).await;
+    }
     match failure {
         Some(failure) => Err(failure),
         None if tally.has_rejected() => Ok(Exit::Partial),
         None => Ok(Exit::Ok),
     }
+}
+
+/// Reads the file once without reporting on its records, which the import then does.
+async fn preview_file(
+    app: &App,
+    path: &Path,
+    encoding: Option<alert_formats::Encoding>,
+    settings: reader::Settings,
+) -> Result<Option<pb::Preview>, Failure> {
+    let ((file, size), total) = (input::open_as(path, encoding)?, Arc::<Total>::default());
+    let progress = bar(size).with_message("preview");
+    let (mut reading, alerts) =
+        Reading::start(file, reader::Settings { stops_early: false, ..settings }, progress.clone());
+    let mut outcomes = Outcomes { stream: check::outcomes(&app.client, alerts, total.clone()), early: BTreeMap::new() };
+    while let Some(event) = reading.next().await {
+        if let reader::Event::Record(pending) = event
+            && let Some(number) = pending.sent_as
+        {
+            outcomes.take(number).await?;
+        }
+    }
+    progress.finish_and_clear();
+    Ok(total.take())
 }
 
 async fn follow(
@@ -203,27 +243,6 @@ impl Outcomes {
             self.early.insert(outcome.line, outcome);
         }
     }
-}
-
-/// The outcomes of `--check`. A valid alert counts as unchanged.
-fn validate(
-    client: &AlertClient,
-    alerts: mpsc::Receiver<pb::ImportLine>,
-) -> BoxStream<'static, Result<pb::ImportOutcome, Error>> {
-    let client = client.clone();
-    let call = move |line: pb::ImportLine| {
-        let client = client.clone();
-        async move {
-            let faults = client.validate(pb::ValidateRequest { alert: line.alert, ..Default::default() }).await?.faults;
-            let status = if fault::blocks(&faults) { pb::ImportStatus::Rejected } else { pb::ImportStatus::Unchanged };
-            Ok(pb::ImportOutcome { line: line.line, status: status.into(), faults, ..Default::default() })
-        }
-    };
-    // In a task of its own, so that a slow reader of the output cannot make a call miss its deadline.
-    let mut calls = ReceiverStream::new(alerts).map(call).buffer_unordered(limits::CHECK_CALLS_IN_FLIGHT);
-    let (sender, mut receiver) = mpsc::unbounded_channel();
-    tokio::spawn(async move { while calls.next().await.is_some_and(|outcome| sender.send(outcome).is_ok()) {} });
-    futures::stream::poll_fn(move |context| receiver.poll_recv(context)).boxed()
 }
 
 fn bar(size: u64) -> ProgressBar {

@@ -21,6 +21,7 @@ use super::{
 };
 use crate::limits::{IMPORT_IN_FLIGHT_BYTES, IMPORT_READ_AHEAD, REJECTED_AT_START_MAX};
 
+#[derive(Clone)]
 pub struct Settings {
     pub tables: alerts::Options,
     pub layout: alert_formats::Layout,

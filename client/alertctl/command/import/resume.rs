@@ -11,10 +11,10 @@ use std::{
     time::Duration,
 };
 
-use alert_client::pb;
+use alert_client::{AlertClient, pb};
 use serde::{Deserialize, Serialize};
 
-use crate::{App, input, output::say};
+use crate::{App, command::undo, input, output::say};
 
 /// A checkpoint is written after this many records.
 const INTERVAL_RECORDS: u64 = 5_000;
@@ -31,6 +31,8 @@ pub struct Checkpoint {
     input: String,
     /// The alert of the last stored record. If it is gone, others may be gone too.
     last_alert: String,
+    #[serde(default)]
+    run_id: String,
     /// All records up to this one, counted from 1, are stored, except the rejected ones.
     records: u64,
     rejected: BTreeSet<u64>,
@@ -74,7 +76,10 @@ impl Resume {
             let age = path.metadata().and_then(|it| it.modified()).ok().and_then(|at| at.elapsed().ok());
             if age.is_some_and(|age| age > AGE_MAX) {
                 say("The checkpoint is over a day old, so the import starts from the beginning.");
-            } else if stored.input == input && app.client.get(request).await.is_ok() {
+            } else if stored.input == input
+                && app.client.get(request).await.is_ok()
+                && undo::find(app, &stored.run_id).await.is_ok_and(|run| run.is_none_or(|it| it.undone == 0))
+            {
                 say(format_args!(
                     "Resuming after record {}. The earlier ones are not sent again, and count as unchanged.",
                     stored.records
@@ -86,6 +91,14 @@ impl Resume {
         }
         let next = Checkpoint { input, last_alert: found.last_alert.clone(), ..Checkpoint::default() };
         Some(Self { path, found, next, has_failed: false })
+    }
+
+    /// A resumed import continues its run, so that one undo reverses all of it.
+    pub fn run(&mut self, client: &AlertClient) -> (AlertClient, String) {
+        let earlier = client.with_run(&self.found.run_id).map(|it| (it, self.found.run_id.clone()));
+        let (client, id) = earlier.unwrap_or_else(|| client.with_new_run());
+        self.next.run_id.clone_from(&id);
+        (client, id)
     }
 
     /// Takes the outcome of each record, in order.

@@ -69,6 +69,10 @@ impl Tally {
         self.created + self.updated + self.unchanged + self.rejected
     }
 
+    pub fn has_accepted(&self) -> bool {
+        self.records() > self.rejected
+    }
+
     pub fn has_rejected(&self) -> bool {
         self.rejected > 0
     }

@@ -33,7 +33,7 @@ pub mod validate;
 pub mod victim;
 mod visibility;
 
-pub use alert_base::{attachment, fault, party, spelling, time};
+pub use alert_base::{attachment, fault, lapse, party, spelling, time};
 pub use caller::{Caller, Role};
 pub use canonical::{canonicalise, canonicalise_owner};
 pub use gate::{Gate, Passage};

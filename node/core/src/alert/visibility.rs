@@ -1,5 +1,6 @@
 //! The single function that decides visibility. Search, get, list, history, feed and export all call it.
 
+mod covering;
 pub(super) mod missing;
 mod narrowing;
 mod obstacle;

@@ -42,6 +42,21 @@ fn names(forms: &[pb::NameForm]) -> impl Iterator<Item = Vec<String>> {
 }
 
 impl SubjectKeys {
+    fn parts(&self) -> impl Iterator<Item = &SubjectKey> {
+        self.identifying.iter().filter(|it| **it != self.whole || self.identifying.len() == 1)
+    }
+
+    /// True if everything that identifies this subject also identifies `other`.
+    pub fn is_within(&self, other: &Self) -> bool {
+        self.whole == other.whole
+            || !self.identifying.is_empty() && self.parts().all(|it| other.identifying.contains(it))
+    }
+
+    /// True if both are identified, and by nothing in common.
+    pub fn contradicts(&self, other: &Self) -> bool {
+        self.identifying.len().min(other.identifying.len()) > 1 && self.identifying.is_disjoint(&other.identifying)
+    }
+
     pub fn of(alert: &pb::Alert) -> Self {
         let (mut all, mut identifying) = (BTreeSet::new(), BTreeSet::new());
         let mut add = |key, is_identifying: bool| {

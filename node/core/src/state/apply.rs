@@ -8,7 +8,7 @@ use super::{
     context::{Applied, Context, answered},
     due, feed, hash_check, level, loss,
     requests::{self, Seen},
-    rules,
+    rules, runs,
     writer::{Caches, Writer},
 };
 use crate::alert::lifecycle::Step;
@@ -58,26 +58,27 @@ fn apply_one(writer: &mut Writer<'_>, proposal: &Proposal) -> Result<Answer, Vie
             Seen::New(place) => Some((place, request)),
         },
     };
-    let rules = writer.rules();
-    let applied = match (execute_without_rules(writer, proposal), rules?) {
-        (Some(applied), _) => applied,
-        // Not kept under the request id: the same call succeeds a moment later.
-        (None, None) => return Ok(Err(Rejection::NotFounded)),
-        (None, Some(rules)) => {
-            let rules = &rules;
-            let rules_changed = proposal.rules_revision != writer.meta.rules_revision;
-            let mut step = Context { writer, rules, caller: proposal.caller.as_ref(), rules_changed };
-            execute(&mut step, proposal.command.bare().clone())
-        }
-    };
-    let answer = answered(applied)?;
-    // The leader proposes it once more under the same request id.
+    let answer = answered(match proposal.caller.as_ref().zip(proposal.command.run()) {
+        Some(run) => runs::record(writer, run, proposal.command.bare(), |writer| execute_proposal(writer, proposal)),
+        None => execute_proposal(writer, proposal),
+    })?;
+    // These two are proposed again under the same request id.
     if let Some((place, request)) = kept
-        && answer != Err(Rejection::RulesChanged)
+        && !matches!(answer, Err(Rejection::RulesChanged | Rejection::NotFounded))
     {
         requests::keep(writer, place, request, &answer)?;
     }
     Ok(answer)
+}
+
+fn execute_proposal(writer: &mut Writer<'_>, proposal: &Proposal) -> Applied {
+    let rules = writer.rules()?;
+    execute_without_rules(writer, proposal).unwrap_or_else(|| {
+        let rules = &rules.ok_or(Rejection::NotFounded)?;
+        let rules_changed = proposal.rules_revision != writer.meta.rules_revision;
+        let mut step = Context { writer, rules, caller: proposal.caller.as_ref(), rules_changed };
+        execute(&mut step, proposal.command.bare().clone())
+    })
 }
 
 /// What is done the same whatever the rules say; `None` for all else.
@@ -129,7 +130,9 @@ fn execute(step: &mut Context<'_, '_>, command: Command) -> Applied {
         Command::Exchange(command) => super::exchange::execute(step, *command),
         Command::Due => due::earliest(step),
         Command::DueFirst { keys } => due::first(step, keys),
-        Command::Audited { command, .. } => execute(step, *command),
+        Command::Audited { command, .. } | Command::InRun { command, .. } => execute(step, *command),
+        Command::Undo { run, id, by } => runs::undo::undo(step, run, id, &by),
+        Command::PutChangeLimit { alerts } => runs::put_limit(step, alerts),
         Command::PutAgreement { agreement, expected_version } => {
             policy::put_agreement(step, &agreement, expected_version)
         }

@@ -185,12 +185,31 @@ pub enum Command {
     PutClusterQuota { agreement: String, per_day: u64 },
     /// Reserves at least `calls` of that quota, or all that is left. Feature version 4.
     ReserveQuota { agreement: String, calls: u64 },
+    /// A command of one import or sync. It stands inside `Audited`. Feature version 4.
+    InRun { run: AlertId, command: Box<Command> },
+    /// Undoes what a run did to one alert. Feature version 4.
+    Undo { run: AlertId, id: AlertId, by: String },
+    /// See `pb::ChangeLimit`. Feature version 4.
+    PutChangeLimit { alerts: u64 },
 }
 
 impl Command {
-    /// The command without its audit record.
+    /// The command without its audit record and its run.
     pub fn bare(&self) -> &Self {
-        if let Self::Audited { command, .. } = self { command.bare() } else { self }
+        if let Self::Audited { command, .. } | Self::InRun { command, .. } = self { command.bare() } else { self }
+    }
+
+    pub(super) fn run(&self) -> Option<AlertId> {
+        match self {
+            Self::Audited { command, .. } => command.run(),
+            Self::InRun { run, .. } => Some(*run),
+            _ => None,
+        }
+    }
+
+    /// True if one call makes many such commands, which have one audit record.
+    pub fn shares_record(&self) -> bool {
+        matches!(self.bare(), Self::Import { .. } | Self::Undo { .. })
     }
 }
 

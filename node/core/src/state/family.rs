@@ -309,6 +309,18 @@ pub(super) const BLOCKED_ALERTS: &[u8] = b"blocked alerts/";
 /// In `Sources`, with an alert id: its open review.
 pub(super) const REVIEWS: &[u8] = b"reviews of decisions/";
 
+/// In `Sources`, with an authority and an id: a run. With a side and an inverted revision too: the end of that range.
+pub(super) const RUNS: &[u8] = b"runs of changes/";
+
+/// In `Sources`, with the inverted first revision of a run: its key.
+pub(super) const RUN_STARTS: &[u8] = b"runs by revision/";
+
+/// In `Sources`, with an alert id: what an undo needs beside its history.
+pub(super) const UNDO_NOTES: &[u8] = b"notes for an undo/";
+
+/// In `Rules`: the change limit; absent = none.
+pub(super) const CHANGE_LIMIT: &[u8] = b"change limit";
+
 /// In `Rules`: the alert at which the migration of decisions continues; absent = done.
 pub(super) const UNBOUND_DECISIONS: &[u8] = b"unbound decisions";
 

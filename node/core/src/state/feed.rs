@@ -94,6 +94,11 @@ impl<'a> FeedEntries<'a> {
     }
 }
 
+/// `None` if the revision has no entry, or no longer.
+pub(super) fn read_change(view: &dyn View, revision: u64) -> Result<Option<Change>, ViewError> {
+    Ok(super::exchange::read::<FeedEntry>(view, Family::Changes, &family::change(revision))?.map(|it| it.change))
+}
+
 fn revision_of(key: &[u8]) -> Result<u64, ViewError> {
     let key = key.try_into().map_err(|_| ViewError("a key in column family 'changes' is not a revision".into()))?;
     Ok(u64::from_be_bytes(key))
@@ -137,6 +142,7 @@ pub(super) fn compact(writer: &mut Writer<'_>, before_revision: u64) -> Applied 
     // Never beyond what has happened: a cursor of now is not overtaken by what is to come.
     let meta = &mut writer.meta;
     meta.feed_compacted_before = meta.feed_compacted_before.max(reached.min(meta.revision + 1));
+    super::runs::forget_compacted(writer)?;
     Ok(writer.done_without_id(Outcome::Changed))
 }
 

@@ -38,6 +38,10 @@ pub(super) const DUE_FIRST_LEVEL: u32 = 4;
 pub const CLUSTER_QUOTA_LEVEL: u32 = 4;
 /// The feature version from which a followed alert is its owner's record, and decisions are bound to a subject.
 pub const OWNERS_RECORD_LEVEL: u32 = 4;
+/// The feature version that introduced runs, their undo and the change limit.
+pub const RUNS_LEVEL: u32 = 4;
+/// The feature version from which a lapsed agreement can be renewed until its purge deadline.
+pub(super) const RENEWAL_LEVEL: u32 = 4;
 
 impl Command {
     /// The feature version that introduced it.
@@ -63,6 +67,7 @@ impl Command {
             },
             Self::TrimOutbox { .. } => OUTBOX_LEVEL,
             Self::PutSourceGap { .. } => SOURCE_GAPS_LEVEL,
+            Self::InRun { .. } | Self::Undo { .. } | Self::PutChangeLimit { .. } => RUNS_LEVEL,
             Self::DueFirst { .. } => DUE_FIRST_LEVEL,
             Self::PutClusterQuota { .. } | Self::ReserveQuota { .. } => CLUSTER_QUOTA_LEVEL,
             _ => 0,

@@ -28,15 +28,18 @@ mod meta;
 mod migration;
 mod origin;
 pub mod outbox;
+pub mod preview;
 mod purposes;
 mod quota;
 mod requests;
 mod revocations;
 mod rules;
+pub mod runs;
 mod sharing;
 #[cfg(test)]
 mod tests;
 mod view;
+pub mod withdrawals;
 mod writer;
 
 pub use alerts::read_version;
@@ -65,7 +68,7 @@ pub use hash_check::{Divergence, HashMark, read_divergence, read_hash_mark};
 pub use indexing::{IndexBuild, IndexWork, index_families, index_work, normaliser_in_force};
 pub use level::{
     AGREEMENT_DUTIES_LEVEL, CLUSTER_QUOTA_LEVEL, COMMAND_LEVEL, EXCHANGE_LEVEL, OUTBOX_LEVEL, OWNERS_RECORD_LEVEL,
-    SOURCE_GAPS_LEVEL, SOURCE_RECORDS_LEVEL, read_command_level,
+    RUNS_LEVEL, SOURCE_GAPS_LEVEL, SOURCE_RECORDS_LEVEL, read_command_level,
 };
 pub use loss::{Loss, has_changed_after, read_loss};
 pub use meta::Meta;

@@ -8,10 +8,11 @@ use std::{collections::BTreeMap, ops::Range};
 use serde::{Deserialize, Serialize};
 
 use super::{
-    Change, FeedEntry, View, ViewError,
+    Change, View, ViewError,
     command::{Command, Done, Outcome},
     context::Applied,
-    family::{self, Family, key, sys},
+    family::{Family, key, sys},
+    feed::read_change,
     read_hit,
     writer::Writer,
 };
@@ -55,11 +56,7 @@ impl Pending {
         let mut changed = Vec::from_iter(changed);
         // One command can change other alerts too, such as the children of a cancelled one.
         for revision in (revision + 1..=done.revision).filter(|_| done.revision > revision + 1) {
-            let entry = view
-                .get(Family::Changes, &family::change(revision))?
-                .map(|bytes| codec::decode::<FeedEntry>(&bytes))
-                .transpose()?;
-            if let Some(FeedEntry { change: Change::Alert { id, version, .. }, .. }) = entry
+            if let Some(Change::Alert { id, version, .. }) = read_change(view, revision)?
                 && id != done.id
                 && !changed.is_empty()
             {
@@ -67,8 +64,7 @@ impl Pending {
             }
         }
         let item = self.0.entry(*node_id).or_default();
-        // Only the lines of an import share a record.
-        let is_line = matches!(**command, Command::Import { .. });
+        let is_line = command.shares_record();
         match is_line.then(|| item.iter_mut().rfind(|earlier| earlier.record == *record)).flatten() {
             Some(earlier) => {
                 earlier.changed.extend(changed);

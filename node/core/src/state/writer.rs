@@ -47,11 +47,19 @@ pub(super) struct Writer<'a> {
     /// [`sys::DUE_FROM`].
     due_from: Vec<u8>,
     pub caches: &'a mut Caches,
+    /// The current command is part of a run that has reached the change limit.
+    pub is_at_limit: bool,
 }
 
 impl<'a> Writer<'a> {
     pub fn new(base: &'a dyn View, caches: &'a mut Caches) -> Result<Self, ViewError> {
-        Ok(Self { meta: Meta::read(base)?, due_from: read_due_from(base)?, overlay: Overlay::new(base), caches })
+        Ok(Self {
+            meta: Meta::read(base)?,
+            due_from: read_due_from(base)?,
+            overlay: Overlay::new(base),
+            caches,
+            is_at_limit: false,
+        })
     }
 
     /// The answer of a command that took effect, or had nothing to do.

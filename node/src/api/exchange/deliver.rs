@@ -71,10 +71,11 @@ pub async fn run(courier: Courier) -> Round {
 
 /// True for a failure that says nothing about the hit.
 pub fn is_outage(problem: &Problem) -> bool {
-    use Failure::{Refused, Throttled, TimedOut, Unreachable};
+    use Failure::{Drill, Refused, Throttled, TimedOut, Unreachable};
     matches!(
         problem,
-        Problem::Here(_) | Problem::Source(TimedOut | Unreachable | Throttled(_) | Refused("AGREEMENT_NOT_IN_FORCE"))
+        Problem::Here(_)
+            | Problem::Source(Drill | TimedOut | Unreachable | Throttled(_) | Refused("AGREEMENT_NOT_IN_FORCE"))
     )
 }
 

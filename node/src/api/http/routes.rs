@@ -2,10 +2,11 @@
 
 use alert_core::pb::{
     self, agreement_service_server::AgreementService, alert_service_server::AlertService,
-    cluster_service_server::ClusterService, decision_service_server::DecisionService,
-    exchange_service_server::ExchangeService, feed_service_server::FeedService, hit_service_server::HitService,
-    inbox_service_server::InboxService, rule_service_server::RuleService, search_service_server::SearchService,
-    sharing_service_server::SharingService, source_service_server::SourceService,
+    change_service_server::ChangeService, cluster_service_server::ClusterService,
+    decision_service_server::DecisionService, exchange_service_server::ExchangeService,
+    feed_service_server::FeedService, hit_service_server::HitService, inbox_service_server::InboxService,
+    rule_service_server::RuleService, search_service_server::SearchService, sharing_service_server::SharingService,
+    source_service_server::SourceService,
 };
 use bytes::Bytes;
 use futures::{StreamExt, TryStreamExt, future::ok, stream::once};
@@ -98,6 +99,10 @@ pub static ROUTES: &[Route] = &[
     route!("/v1/hits/inbox", GET_INBOX, InboxService::get),
     route!("/v1/sharing/recipients", LIST_RECIPIENTS, SharingService::list_recipients),
     route!("/v1/sharing/comparisons", LIST_COMPARISONS, SharingService::list_comparisons),
+    route!("/v1/changes/preview-alerts", PREVIEW_ALERTS, ChangeService::preview_alerts),
+    route!("/v1/changes/runs", LIST_RUNS, ChangeService::list_runs),
+    route!("/v1/changes/preview-undo", PREVIEW_UNDO, ChangeService::preview_undo),
+    route!("/v1/changes/undo", UNDO, ChangeService::undo),
     route!("/v1/decisions/list", LIST_DECISION_REVIEWS, DecisionService::list_reviews),
     route!("/v1/decisions/close", CLOSE_DECISION_REVIEW, DecisionService::close_review),
     route!("/v1/alerts/export", EXPORT, AlertService::export, streamed),

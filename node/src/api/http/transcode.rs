@@ -2,7 +2,7 @@
 
 use std::{sync::Arc, time::Duration};
 
-use alert_proto::{Gap, TraceContext};
+use alert_proto::{Gap, TraceContext, v1::RunMetadata};
 use bytes::Bytes;
 use futures::TryStreamExt;
 use http::{HeaderMap, Response, StatusCode};
@@ -145,6 +145,9 @@ fn request(peer: &Peer, headers: &HeaderMap, deadline: Option<Deadline>) -> Requ
     request.extensions_mut().insert(peer.clone());
     if let Some(trace) = headers.get(TraceContext::HEADER).and_then(|value| TraceContext::parse(value.to_str().ok()?)) {
         trace.add_to_metadata(request.metadata_mut());
+    }
+    if let Some(run) = headers.get(RunMetadata::HEADER).and_then(|value| value.as_bytes().try_into().ok()) {
+        request.metadata_mut().insert(RunMetadata::HEADER, run);
     }
     if let Some(deadline) = deadline {
         request.set_timeout(deadline.saturating_duration_since(Deadline::now()));

@@ -32,6 +32,7 @@ use crate::{
     api::errors::{ErrorCode, detail_of},
     backend::Deadline,
     limits::{ANSWER_MARGIN, KEEPALIVE_INTERVAL, KEEPALIVE_TIMEOUT, RETRY_AFTER_MIN},
+    recovery::drill::{CALLS_NOBODY, Gate},
     seam::{SourceConnector, SourceTarget},
 };
 
@@ -54,6 +55,8 @@ pub enum Failure {
     Throttled(Duration),
     /// Our agreement with the source is not known to be in force. Nothing was sent.
     NotInForce,
+    /// This cluster is a drill copy. Nothing was sent.
+    Drill,
 }
 
 impl Failure {
@@ -80,7 +83,7 @@ impl Failure {
     /// The label in metrics.
     pub fn outcome(self) -> &'static str {
         match self {
-            Self::Skipped => "skipped",
+            Self::Skipped | Self::Drill => "skipped",
             Self::Busy => "busy",
             Self::TimedOut => "timed-out",
             Self::Unreachable => "unreachable",
@@ -96,6 +99,7 @@ impl fmt::Display for Failure {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         formatter.write_str(match self {
             Self::Skipped => "it was skipped because recent calls to it failed",
+            Self::Drill => CALLS_NOBODY,
             Self::Busy => "too many calls to it are in flight",
             Self::TimedOut => "no response arrived before the deadline",
             Self::Unreachable => "it could not be reached",
@@ -124,12 +128,18 @@ pub struct Links(Mutex<Pool>);
 struct Pool {
     connector: Option<Arc<dyn SourceConnector>>,
     links: Vec<Arc<Link>>,
+    gate: Option<Gate>,
 }
 
 impl Links {
     /// Uses `connector` from now on. Open connections close when their calls have ended.
     pub fn connect_with(&self, connector: Arc<dyn SourceConnector>) {
-        *self.0.lock() = Pool { connector: Some(connector), links: Vec::new() };
+        let mut pool = self.0.lock();
+        (pool.connector, pool.links) = (Some(connector), Vec::new());
+    }
+
+    pub fn set_gate(&self, gate: Gate) {
+        self.0.lock().gate = Some(gate);
     }
 
     /// The link to `source`, which is one of `all`.
@@ -139,6 +149,9 @@ impl Links {
         if let Some(link) = pool.links.iter().find(|link| link.source.name == source.name) {
             return Arc::clone(link);
         }
+        if pool.gate.as_ref().is_some_and(Gate::is_closed) {
+            return Arc::new(Link { is_barred: true, ..Link::new(source, None) });
+        }
         let link = Arc::new(Link::new(source, pool.connector.as_ref()));
         pool.links.push(Arc::clone(&link));
         link
@@ -147,6 +160,8 @@ impl Links {
 
 pub struct Link {
     source: pb::LiveSource,
+    /// On a drill copy. Its channels then have no connector.
+    is_barred: bool,
     /// One for each address.
     channels: Vec<Channel>,
     /// The position of the channel in use. It moves on after a failure.
@@ -168,6 +183,7 @@ impl Link {
         };
         Self {
             source: source.clone(),
+            is_barred: false,
             channels: source.addresses.iter().map(channel_to).collect(),
             current: AtomicUsize::new(0),
             single_slots: Semaphore::new(CALLS_IN_FLIGHT_MAX),
@@ -201,6 +217,9 @@ impl Link {
 
     /// Tries each address, and the first one twice, because its connection may have been closed while it was idle.
     pub async fn call<M: Outgoing>(&self, message: &M, until: Deadline) -> Result<M::Answer, Failure> {
+        if self.is_barred {
+            return Err(Failure::Drill);
+        }
         let mut failure = Failure::Unreachable;
         for _ in 0..=self.channels.len() {
             let Some((position, channel)) = self.channel() else { break };

@@ -66,6 +66,11 @@ impl Api {
             let record = pb::AuditRecord { attempt: is_whole.into(), ..record }.encode_to_vec();
             Carried { receipt: is_whole.then(|| Receipt(change_receipt(at_ms, &record))), record }
         });
+        let run = call.run.or(matches!(command, Command::Import { .. }).then_some(call.context.search_id));
+        let command = match run.filter(|_| command.can_join_run() && self.store().has_runs()) {
+            Some(run) => Command::InRun { run, command: Box::new(command) },
+            None => command,
+        };
         Ok(Command::Audited { node_id: node.node_id, record: carried.record.clone(), command: Box::new(command) })
     }
 

@@ -47,7 +47,9 @@ impl Api {
                 let left = Duration::from_millis(u64::try_from(request.deadline_ms).unwrap_or(0));
                 let deadline = Deadline::now() + left.min(CALL_DEADLINE_MAX);
                 let trace = TraceContext::from_message(&request.message);
-                let origin = Origin { peer, deadline, trace, route: Route::Forwarded, frame: None, quota_time: None };
+                let run = pb::RunMetadata::decode(&*request.message).ok().and_then(|it| it.run_id.parse().ok());
+                let origin =
+                    Origin { peer, deadline, trace, run, route: Route::Forwarded, frame: None, quota_time: None };
                 self.dispatch(request, Box::new(origin)).await
             }
         };
@@ -74,7 +76,7 @@ impl Api {
             PutAgreementRequest SuspendAgreementRequest ResumeAgreementRequest EndAgreementRequest PutRulesRequest
             PutAttachmentRequest RetireAuditRequest PutSourceRequest PutSourceGapRequest
             RevokeCertificateRequest PutClusterQuotaRequest CloseDecisionReviewRequest ReserveQuota
-            ReportComparisonRequest
+            ReportComparisonRequest UndoRequest PutChangeLimitRequest
         }
     }
 }

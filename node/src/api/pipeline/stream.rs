@@ -17,7 +17,7 @@ use crate::{
         admission::Ticket,
         errors::{ApiError, ApiResult, ErrorCode},
         request::{
-            call::{Call, peer_of},
+            call::{Call, peer_of, run_of},
             context::PublicRequest,
             deadline, observe,
             operations::Operation,
@@ -59,10 +59,11 @@ impl Api {
     ) -> Result<(StreamCall, M), Status> {
         let entered = (|| {
             let deadline = deadline::of_stream(request.metadata());
-            let peer = peer_of(&request)?;
+            let (peer, run) = (peer_of(&request)?, run_of(&request)?);
             let trace = TraceContext::from_metadata(request.metadata());
             let mut message = request.into_inner();
-            let call = Call::enter_traced(operation, peer, deadline::of_step(deadline), trace, &mut message)?;
+            let mut call = Call::enter_traced(operation, peer, deadline::of_step(deadline), trace, &mut message)?;
+            call.run = run;
             self.admission().count_caller(call.caller_key(), 1, self.now())?;
             let class = operation.stream_class();
             let _ticket = class.map(|class| self.admission().enter(class, call.account())).transpose()?;

@@ -23,7 +23,7 @@ use crate::{
         errors::{ApiError, ApiResult, ErrorCode, grpc_name},
         live::Links,
         request::{
-            call::{Call, peer_of},
+            call::{Call, peer_of, run_of},
             context::PublicRequest,
             deadline, observe,
             operations::{Kind, Operation, RESERVE_QUOTA},
@@ -182,6 +182,10 @@ impl Api {
         self.inner.links_to_sources.connect_with(connector);
     }
 
+    pub(crate) fn set_gate(&self, gate: crate::recovery::drill::Gate) {
+        self.inner.links_to_sources.set_gate(gate);
+    }
+
     pub(in crate::api) fn links_to_sources(&self) -> &Links {
         &self.inner.links_to_sources
     }
@@ -239,10 +243,11 @@ impl Api {
     pub(crate) async fn unary<M: Operate>(&self, request: Request<M>) -> Result<Response<M::Reply>, Status> {
         let started = Deadline::now();
         let deadline = deadline::of_call(request.metadata(), self.options().deadline_max);
-        let result = match peer_of(&request) {
-            Ok(peer) => {
+        let result = match peer_of(&request).and_then(|peer| Ok((peer, run_of(&request)?))) {
+            Ok((peer, run)) => {
                 let trace = TraceContext::from_metadata(request.metadata());
-                let origin = Origin { peer, deadline, trace, route: Route::FromClient, frame: None, quota_time: None };
+                let origin =
+                    Origin { peer, deadline, trace, run, route: Route::FromClient, frame: None, quota_time: None };
                 self.unary_from(origin, Box::new(request.into_inner())).await
             }
             Err(error) => Err(error.into()),
@@ -258,10 +263,11 @@ impl Api {
         origin: Origin,
         mut message: Box<M>,
     ) -> Result<Expiring<M::Reply>, Status> {
-        let Origin { peer, deadline, trace, route, frame, quota_time } = origin;
+        let Origin { peer, deadline, trace, run, route, frame, quota_time } = origin;
         let call = match Call::enter_traced(M::OPERATION, peer, deadline, trace, &mut *message) {
             Ok(mut call) => {
                 call.frame = frame;
+                call.run = run;
                 call.quota_time = quota_time;
                 call
             }
@@ -442,6 +448,7 @@ pub(crate) struct Origin {
     pub peer: ForwardedCaller,
     pub deadline: Deadline,
     pub trace: Option<TraceContext>,
+    pub run: Option<alert_core::alert::AlertId>,
     pub route: Route,
     /// Set for a read on a multiplexed stream.
     pub frame: Option<Arc<Frame>>,

@@ -38,6 +38,11 @@ const HOLD_MIN: Duration = Duration::from_secs(1);
 /// A change as the rules here see it: the command, and what is to be said of it; or why it is refused.
 pub(crate) type Judged = ApiResult<(Command, Vec<pb::Fault>)>;
 
+/// A request that becomes one command, in the same way for its preview and for its write.
+pub(crate) trait Judge {
+    fn judge(&self, api: &Api, here: &Reading) -> Judged;
+}
+
 impl Api {
     /// Makes a change wherever the leader is: here, or there by sending the call on. While there is no leader the call
     /// is held. An attempt whose outcome is not known is repeated under the same request id, which has one effect.
@@ -71,6 +76,9 @@ impl Api {
                     let stage = call.trace.stage("forward");
                     if let Some(context) = stage.context() {
                         context.add_to_message(&mut bytes);
+                    }
+                    if let Some(run) = call.run {
+                        pb::RunMetadata { run_id: run.to_string() }.add_to_message(&mut bytes);
                     }
                     let peer = call.peer.clone();
                     let method = call.operation.method;
@@ -167,6 +175,23 @@ impl Api {
         let proposal =
             Proposal { caller: Some(call.caller().clone()), request: call.request_key(), rules_revision, command };
         self.propose_if_room(call, proposal).await
+    }
+
+    /// [`Self::propose_as`] for one of many commands of a call. It waits while the proposal queue is full.
+    pub(crate) async fn propose_patiently(
+        &self,
+        call: &Call,
+        rules_revision: u64,
+        command: impl Fn() -> Command,
+    ) -> ApiResult<Result<Done, Rejection>> {
+        loop {
+            match self.propose_as(call, rules_revision, command()).await {
+                Err(error) if error.code == ErrorCode::Overloaded => {
+                    tokio::time::sleep(error.retry_after.unwrap_or(Duration::from_millis(10))).await;
+                }
+                other => return other,
+            }
+        }
     }
 
     /// The state as this node has it, for its rules. Decides nothing that apply does not decide again.

@@ -9,7 +9,8 @@ use std::{
 };
 
 use alert_core::{
-    alert::{Caller, Role},
+    alert::{AlertId, Caller, Role},
+    pb::RunMetadata,
     state::command::RequestKey,
 };
 use alert_proto::{Gap, TraceContext};
@@ -34,6 +35,13 @@ use crate::{
     ops::trace::Trace,
 };
 
+/// The import or sync that a request says it is part of.
+pub fn run_of<M>(request: &Request<M>) -> ApiResult<Option<AlertId>> {
+    let malformed = || ApiError::field(RunMetadata::HEADER, "MALFORMED", "the header must be a hyphenated UUID");
+    let value = request.metadata().get(RunMetadata::HEADER);
+    value.map(|it| it.to_str().ok().and_then(|it| it.parse().ok()).ok_or_else(malformed)).transpose()
+}
+
 /// A call that was let in: its role opens the operation and its context is complete.
 #[derive(Debug)]
 pub struct Call {
@@ -53,6 +61,8 @@ pub struct Call {
     /// Set on a multiplexed stream: when the call's frame arrived.
     pub(in crate::api) quota_time: Option<Now>,
     pub trace: Trace,
+    /// From the header `alertstore-run`.
+    pub run: Option<AlertId>,
     /// Set for a search on behalf of a partner's officer.
     pub scope: OnceLock<Box<alert_core::pb::CallerScope>>,
     /// Set once alerts are disclosed: the time since boot after which the response must not leave the node.
@@ -103,6 +113,7 @@ impl Call {
             frame: None,
             quota_time: None,
             trace: Trace::default(),
+            run: None,
             gaps: Mutex::default(),
             came: Deadline::now(),
             caller_key: account.key_of(&peer.caller),
@@ -132,7 +143,7 @@ impl Call {
     /// One step of a stream: the same caller and context, another deadline and question.
     pub fn step<M: PublicRequest>(&self, deadline: Deadline, message: &M) -> Self {
         let step = Self::new(self.operation, self.peer.clone(), self.context.clone(), deadline, message);
-        Self { scope: self.scope.clone(), trace: self.trace.clone(), ..step }
+        Self { scope: self.scope.clone(), trace: self.trace.clone(), run: self.run, ..step }
     }
 
     /// The same step with another question.

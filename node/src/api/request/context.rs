@@ -260,6 +260,13 @@ public_requests! {
     ListRecipientsRequest;
     ListComparisonsRequest;
     GetInboxRequest;
+    PreviewAlertsRequest |_asked| Self::default();
+    PreviewPolicyRequest;
+    ListRunsRequest;
+    UndoRequest |asked| Self { run_id: asked.run_id.clone(), ..Self::default() };
+    PreviewUndoRequest;
+    GetChangeLimitRequest;
+    PutChangeLimitRequest;
     ListDecisionReviewsRequest;
     CloseDecisionReviewRequest;
     ListErasuresRequest;

@@ -146,6 +146,13 @@ operations! {
     REPORT_COMPARISON = "FollowService"/"ReportComparison", "report-comparison", Kind::KeyedWrite, PARTNER;
     LIST_RECIPIENTS = "SharingService"/"ListRecipients", "list-recipients", LINEARIZABLE, BUREAU;
     LIST_COMPARISONS = "SharingService"/"ListComparisons", "list-comparisons", LINEARIZABLE, COUNTERS;
+    PREVIEW_ALERTS = "ChangeService"/"PreviewAlerts", "preview-alerts", LINEARIZABLE, BUREAU;
+    PREVIEW_POLICY = "ChangeService"/"PreviewPolicy", "preview-policy", LINEARIZABLE, POLICY;
+    LIST_RUNS = "ChangeService"/"ListRuns", "list-runs", LINEARIZABLE, BUREAU;
+    UNDO = "ChangeService"/"Undo", "undo", Kind::KeyedWrite, BUREAU;
+    PREVIEW_UNDO = "ChangeService"/"PreviewUndo", "preview-undo", LINEARIZABLE, BUREAU;
+    GET_CHANGE_LIMIT = "ChangeService"/"GetLimit", "get-change-limit", LINEARIZABLE, COUNTERS;
+    PUT_CHANGE_LIMIT = "ChangeService"/"PutLimit", "put-change-limit", Kind::Write, POLICY;
     GET_INBOX = "InboxService"/"Get", "get-inbox", LINEARIZABLE, READERS;
     LIST_ERASURES = "ExchangeService"/"ListErasures", "list-erasures", BOUNDED, PARTNER;
     LIST_HIT_CHANGES = "ExchangeService"/"ListHitChanges", "list-hit-changes", BOUNDED, READERS;
@@ -225,7 +232,8 @@ impl Operation {
 
     /// Every read that a bureau or a partner may make reports all gaps, unless it is listed here.
     pub(in crate::api) fn gap_scope(&self) -> GapScope {
-        let without_alerts = [&VALIDATE, &GET_RULES, &GET_EXCHANGE];
+        let without_alerts =
+            [&VALIDATE, &GET_RULES, &GET_EXCHANGE, &GET_CHANGE_LIMIT, &LIST_RUNS, &PREVIEW_ALERTS, &PREVIEW_UNDO];
         let hits = [&GET_HIT, &LIST_HITS, &LIST_RECENT_HITS, &LIST_HIT_CHANGES, &GET_HIT_DELIVERIES, &GET_INBOX];
         if !matches!(self.kind, Kind::Read(_)) || self.outlives_agreement() || self.is_one_of(&without_alerts) {
             GapScope::None

@@ -4,6 +4,7 @@ pub(super) mod agreements;
 pub(super) mod alerts;
 pub(super) mod audit;
 mod audit_coverage;
+mod changes;
 pub(super) mod cluster;
 pub(super) mod exchange;
 pub(super) mod feed;

@@ -11,7 +11,11 @@ use prost::Message;
 use super::service;
 use crate::api::{
     errors::{ApiError, ApiResult, ErrorCode},
-    pipeline::unary::{Api, Operate},
+    pipeline::{
+        read::Reading,
+        unary::{Api, Operate},
+        write::{Judge, Judged},
+    },
     request::{
         call::Call,
         operations::{self, Operation},
@@ -45,28 +49,31 @@ fn waiting(view: &dyn View, kind: pb::RuleKind) -> ApiResult<Option<pb::Rules>> 
     })
 }
 
-impl Operate for pb::PutRulesRequest {
-    const OPERATION: &'static Operation = &operations::PUT_RULES;
-    type Reply = pb::RulesResponse;
-
-    async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
+impl Judge for pb::PutRulesRequest {
+    fn judge(&self, api: &Api, here: &Reading) -> Judged {
         let rules =
             self.rules.as_ref().ok_or_else(|| ApiError::field("rules", "REQUIRED", "the rules are required"))?;
-        let here = api.here(call).await?;
         if let Some(pb::rules::Rules::SearchProfile(profile)) = &rules.rules
             && let Err(unknown) = api.store().normalisers().require(profile.normaliser_version)
         {
             let path = "rules.search_profile.normaliser_version";
             return Err(ApiError::field(path, "OUT_OF_RANGE", unknown.to_string()));
         }
-        let judged = ApiError::unless_valid(ErrorCode::RecordInvalid, "rules", validate_rules(rules, &here.rules)).map(
-            |warnings| {
-                (Command::PutRules { rules: rules.encode_to_vec(), expected_version: self.expected_version }, warnings)
-            },
-        );
-        let (done, _) = api.propose_judged(call, &here, judged).await?;
-        let view = api.applied_here(call).await?;
-        let (rules, next) = (document(&*view, rule_kind(rules))?, waiting(&*view, rule_kind(rules))?);
+        let warnings = ApiError::unless_valid(ErrorCode::RecordInvalid, "rules", validate_rules(rules, &here.rules))?;
+        Ok((Command::PutRules { rules: rules.encode_to_vec(), expected_version: self.expected_version }, warnings))
+    }
+}
+
+impl Operate for pb::PutRulesRequest {
+    const OPERATION: &'static Operation = &operations::PUT_RULES;
+    type Reply = pb::RulesResponse;
+
+    async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
+        let here = api.here(call).await?;
+        let judged = self.judge(api, &here);
+        let done = api.propose_policy(call, here, judged).await?;
+        let (view, kind) = (api.applied_here(call).await?, self.rules.as_ref().map(rule_kind).unwrap_or_default());
+        let (rules, next) = (document(&*view, kind)?, waiting(&*view, kind)?);
         Ok(pb::RulesResponse { answer: Some(api.written(call, &done).await?), rules: Some(rules), next })
     }
 }

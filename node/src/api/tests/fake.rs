@@ -235,6 +235,10 @@ impl Store for FakeStore {
         })
     }
 
+    fn has_runs(&self) -> bool {
+        alert_core::state::read_command_level(&self.replicated.state.lock().0).unwrap() >= alert_core::state::RUNS_LEVEL
+    }
+
     fn has_outbox(&self) -> bool {
         alert_core::state::read_command_level(&self.replicated.state.lock().0).unwrap()
             >= alert_core::state::OUTBOX_LEVEL

@@ -32,6 +32,10 @@ impl Store for RaftNode {
         Box::pin(self.0.reads.read(level, deadline))
     }
 
+    fn has_runs(&self) -> bool {
+        self.0.proposer.takes(&Command::PutChangeLimit { alerts: 0 })
+    }
+
     fn has_outbox(&self) -> bool {
         self.0.proposer.takes(&Command::TrimOutbox { before: Default::default() })
     }

@@ -29,6 +29,7 @@ async fn old_members_that_come_back_serve_only_if_they_have_later_changes() {
         let mut world = with_one_write().await;
         world.recover(3).await;
         if is_ahead {
+            sleep(Duration::from_secs(1)).await;
             world.node(1).propose(creation(1), soon(5)).await.unwrap().unwrap();
             world.write(1, 7, 2).await.unwrap().unwrap();
         }

@@ -39,16 +39,27 @@ pub async fn announce(connector: &dyn Connector, target: PeerTarget) -> Result<(
 
 /// The header of `Describe` that carries the notice of a fork.
 pub(crate) const FORK_HEADER: &str = "alertstore-fork-bin";
+/// Beside it: how many milliseconds ago the fork began to serve.
+pub(crate) const SERVED_HEADER: &str = "alertstore-fork-served-bin";
+/// In the response: true if the node is fenced, but has taken writes since then.
+pub(crate) const STRAYS_HEADER: &str = "alertstore-fork-strays-bin";
 
 /// Like [`describe`], with the notice of a fork. In the report, `fit_to_lead` says whether the node keeps serving.
 pub(crate) async fn notify(
     connector: &dyn Connector,
     target: PeerTarget,
     notice: &impl serde::Serialize,
-) -> Result<NodeReport, VisitError> {
+    served_ms: Option<u64>,
+) -> Result<(NodeReport, bool), VisitError> {
     let mut request = Request::new(DescribeRequest::default());
     wire::put_header(request.metadata_mut(), FORK_HEADER, notice);
-    visit(connector, target, |mut client| async move { client.describe(request).await }).await
+    wire::put_header(request.metadata_mut(), SERVED_HEADER, &served_ms);
+    visit_as(connector, target, |channel, origin| async move {
+        let response = RaftServiceClient::with_origin(channel, origin).describe(request).await?;
+        let has_strays = wire::header(response.metadata(), STRAYS_HEADER).unwrap_or(false);
+        Ok(response.map(|report| (report, has_strays)))
+    })
+    .await
 }
 
 /// Tells an empty node whether to ask for promotion.

@@ -362,7 +362,7 @@ pub enum IndexReply {
 }
 
 /// Sends `value` in a binary header, which older releases ignore.
-pub(in crate::raft) fn put_header(headers: &mut MetadataMap, name: &'static str, value: &impl Serialize) {
+pub(crate) fn put_header(headers: &mut MetadataMap, name: &'static str, value: &impl Serialize) {
     headers.insert_bin(name, MetadataValue::from_bytes(&encode(value)));
 }
 

@@ -35,11 +35,13 @@ pub enum BackupError {
     #[error(
         "node {node_id} was a member of this cluster before, and ids are never reused: set node.id to {}, which \
          the certificate of node {} also covers",
- (highest / REJOIN_ID_STEP + 1).saturating_mul(REJOIN_ID_STEP).saturating_add(first_id(*node_id)), first_id(*node_id)
+        derived_id(*node_id, *highest), first_id(*node_id)
     )]
     UsedNode { node_id: NodeId, highest: NodeId },
     #[error("this node's state has diverged from the majority's: take the backup on another node")]
     Diverged,
+    #[error(transparent)]
+    LaterLog(io::Error),
     #[error("the backup was cancelled")]
     Aborted,
     #[error("{}: {error}", path.display())]
@@ -50,6 +52,11 @@ pub enum BackupError {
     Directory(#[from] DirectoryError),
     #[error(transparent)]
     Log(#[from] LogError),
+}
+
+/// An id above `highest` that the certificate of `node_id` covers.
+pub(crate) fn derived_id(node_id: NodeId, highest: NodeId) -> NodeId {
+    (highest / REJOIN_ID_STEP + 1).saturating_mul(REJOIN_ID_STEP).saturating_add(first_id(node_id))
 }
 
 impl BackupError {

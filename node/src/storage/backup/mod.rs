@@ -4,6 +4,7 @@
 //! * [`Export`]: reads a checkpoint of the running node in pieces, for an encrypted backup
 //! * [`restore()`]: creates the data directories of a cluster's first node from a backup
 //! * [`LogSegment`], [`Replay`]: log entries that are shipped after a backup, and applied by a restore
+//! * `dropped`: the erasures and withdrawals of access in the entries that are not applied
 //! * [`salvage()`]: a checkpoint with everything that a stopped node holds
 //! * `renew`: rebuilds the index of a backup from an older release
 //! * [`ErasureList`]: the erasures that a restore must apply again
@@ -22,6 +23,7 @@
 //! and in a later term. It also has a new epoch, because revisions continue from the backup and would otherwise be
 //! ambiguous.
 
+mod dropped;
 mod erasure_list;
 mod error;
 mod export;
@@ -34,8 +36,12 @@ mod take;
 #[cfg(test)]
 mod tests;
 
+pub use dropped::Choices;
+pub(crate) use dropped::Dropped;
 pub use erasure_list::ErasureList;
 pub use error::BackupError;
+#[cfg(feature = "rocksdb")]
+pub(crate) use error::derived_id;
 pub use export::{Export, ExportFile, Inspection};
 pub use replay::Replay;
 #[cfg(any(test, feature = "rocksdb"))]

@@ -2,18 +2,12 @@
 
 use std::path::{Path, PathBuf};
 
-use alert_core::{
-    codec,
-    state::{
-        Erasure,
-        command::{Batch, Command, Proposal},
-    },
-};
+use alert_core::{codec, state::Erasure};
 
 use super::{BackupError, LogSegment};
 use crate::{
     seam::FileSystem,
-    storage::{inspect::batch_of, log::entry::proposed_at_ms, recover::next_to_apply, state::StateStore, types::Entry},
+    storage::{log::entry::proposed_at_ms, recover::next_to_apply, state::StateStore, types::Entry},
 };
 
 /// The decrypted log after a backup.
@@ -21,8 +15,13 @@ use crate::{
 pub struct Replay {
     /// Files of the backup's epoch, by their first index. They may overlap. The replay ends at the first hole.
     pub segments: Vec<PathBuf>,
-    /// Files that are read only for their erasures.
+    /// Files of the backup's epoch that are read only for their erasures and withdrawals of access.
     pub later_segments: Vec<PathBuf>,
+    /// The same for each other epoch.
+    pub other_epochs: Vec<Vec<PathBuf>>,
+    /// True if the files hold every later entry that the store knows of.
+    pub is_complete: bool,
+    pub choices: super::Choices,
     /// The replay ends before the first entry after this time, in milliseconds since 1970.
     pub until_ms: Option<u64>,
     /// The replayed state has every write that was acknowledged before this time; 0 if unknown.
@@ -31,52 +30,38 @@ pub struct Replay {
     pub highest_epoch: u64,
 }
 
-/// The removals of personal data in the log, which a restore applies wherever the replay ends.
-#[derive(Default)]
-pub(super) struct Removals {
-    pub erasures: Vec<Erasure>,
-    /// Withdrawals of consent that were not replayed. Each keeps its caller, whose right is checked again.
-    pub withdrawals: Vec<Proposal>,
-}
-
 impl Replay {
-    pub(super) async fn run(&self, files: &dyn FileSystem, state: &StateStore) -> Result<Removals, BackupError> {
-        let mut removals = Removals::default();
-        for (number, path) in self.segments.iter().chain(&self.later_segments).enumerate() {
-            let bytes = files.read(path).map_err(BackupError::io(path))?;
-            let segment: LogSegment = codec::decode(&bytes).map_err(|error| invalid(path, error))?;
+    /// Returns the erasures of the segments that it applies whole, and the remaining segments.
+    pub(super) async fn run(
+        &self,
+        files: &dyn FileSystem,
+        state: &StateStore,
+    ) -> Result<(Vec<Erasure>, &[PathBuf]), BackupError> {
+        let mut erasures = Vec::new();
+        for (number, path) in self.segments.iter().enumerate() {
+            let (segment, next) = (read(files, path)?, next_to_apply(state));
             let mut entries = segment.entries().map_err(|error| invalid(path, error))?;
-            removals.erasures.extend(segment.erasures);
-            if number < self.segments.len() {
-                let next = next_to_apply(state);
-                entries.retain(|entry| entry.log_id.index >= next);
-                let is_due = |(index, entry): &(u64, &Entry)| {
-                    entry.log_id.index == *index && proposed_at_ms(entry) <= self.until_ms.or(Some(u64::MAX))
-                };
-                let count = (next..).zip(&entries).take_while(is_due).count();
-                state.apply(entries.drain(..count).collect()).await?;
-            }
-            for batch in entries.iter().filter_map(batch_of) {
-                let batch: Batch = codec::decode(batch).map_err(|error| invalid(path, error))?;
-                removals.withdrawals.extend(batch.proposals.into_iter().filter_map(withdrawal));
-            }
+            entries.retain(|entry| entry.log_id.index >= next);
+            let is_due = |(index, entry): &(u64, &Entry)| {
+                entry.log_id.index == *index && proposed_at_ms(entry) <= self.until_ms.or(Some(u64::MAX))
+            };
+            let count = (next..).zip(&entries).take_while(is_due).count();
+            state.apply(entries.drain(..count).collect()).await?;
             // The log's hash comparisons check the replay.
             if state.damage().is_some() {
                 return Err(invalid(path, "its entries do not give the state that the cluster had"));
             }
+            if !entries.is_empty() {
+                return Ok((erasures, &self.segments[number..]));
+            }
+            erasures.extend(segment.erasures);
         }
-        Ok(removals)
+        Ok((erasures, &[]))
     }
 }
 
-fn withdrawal(mut proposal: Proposal) -> Option<Proposal> {
-    let command = match &mut proposal.command {
-        Command::Audited { command, .. } => command,
-        bare => bare,
-    };
-    let Command::WithdrawConsent { expected_version, .. } = command else { return None };
-    *expected_version = 0;
-    Some(Proposal { request: None, ..proposal })
+pub(super) fn read(files: &dyn FileSystem, path: &Path) -> Result<LogSegment, BackupError> {
+    codec::decode(&files.read(path).map_err(BackupError::io(path))?).map_err(|error| invalid(path, error))
 }
 
 fn invalid(path: &Path, reason: impl ToString) -> BackupError {

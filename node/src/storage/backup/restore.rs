@@ -7,7 +7,7 @@
 //!   data directories that do not exist here.
 //! * *Old tokens and cursors* belong to another epoch. The epoch comes from the clock, so no two restores share one,
 //!   even from the same backup.
-//! * *Erasures* made after the backup are applied again before any node starts.
+//! * *Erasures and withdrawals of access* made after the backup are applied again before any node starts.
 //!
 //! If the backup is from an older release whose index this one cannot maintain, `renew` rebuilds the index.
 
@@ -18,18 +18,14 @@ use std::{
 };
 
 use alert_core::{
-    alert::AlertId,
     codec,
     state::{
-        Caches, Erasure, Loss, erase_again,
+        Loss,
         family::{Family, sys},
     },
 };
 
-use super::{
-    BackupError, ErasureList, MANIFEST, Replay, STATE,
-    renew::{self, renew_index},
-};
+use super::{BackupError, Dropped, ErasureList, MANIFEST, Replay, STATE, renew::renew_index};
 use crate::{
     seam::{FileSystem, Host},
     storage::{
@@ -44,9 +40,6 @@ use crate::{
         types::{Membership, Node, NodeId, StoredMembership, log_id},
     },
 };
-
-/// Erasures that are written in one batch.
-const ERASURES_AT_ONCE: usize = 256;
 
 /// What is restored, and where.
 #[derive(Debug, Clone)]
@@ -87,17 +80,18 @@ pub async fn restore(
     engines: &Arc<dyn Engines>,
     options: &RestoreOptions,
 ) -> Result<Restored, BackupError> {
-    restore_as(host, engines, options, Release::default(), false).await
+    restore_as(host, engines, options, Release::default(), false).await.map(|it| it.0)
 }
 
 /// The same as `release` would. `is_temporary` says that the backup is deleted next, so the node may take its files.
+/// Also returns the report on the later log.
 pub(crate) async fn restore_as(
     host: &Host,
     engines: &Arc<dyn Engines>,
     options: &RestoreOptions,
     release: Release,
     is_temporary: bool,
-) -> Result<Restored, BackupError> {
+) -> Result<(Restored, String), BackupError> {
     let files = &*host.files;
     let RestoreOptions { directories, from, .. } = options;
     let manifest = read_manifest(files, from)?;
@@ -112,7 +106,7 @@ pub(crate) async fn restore_as(
 
     let release = Release { renews_index: true, ..release };
     let (state, checkpoints) = CheckpointStore::open(host, engines, &directory, release)?;
-    let removals = options.replay.run(files, &state).await?;
+    let (erasures, rest) = options.replay.run(files, &state).await?;
     let backup = ErasureList::of(&directories.cluster_id, &state.database())?;
     let used = used_nodes(options, &backup, &newer)?;
     let (meta, parent, is_drill) = (state.read()?.meta().clone(), state.raft_meta(), options.is_drill);
@@ -141,16 +135,17 @@ pub(crate) async fn restore_as(
     writes.extend(used_node_ids(raft.membership.membership()));
     state.apply_batch(writes, raft.clone())?;
     renew_index(&state)?;
-    for withdrawal in removals.withdrawals {
-        // It is rejected if this state does not hold that consent.
-        renew::run(&state, withdrawal)?;
+    let (replay, mut dropped) = (&options.replay, Dropped::default());
+    dropped.is_complete = replay.is_complete;
+    dropped.erasures = newer.into_iter().flat_map(|list| list.erasures).chain(erasures).collect();
+    let own_epoch = [rest, &replay.later_segments].concat();
+    for (next, paths) in
+        [(fork.log_index + 1, &own_epoch)].into_iter().chain(replay.other_epochs.iter().map(|it| (0, it)))
+    {
+        let segments = paths.iter().map(|path| super::replay::read(files, path).map_err(std::io::Error::other));
+        dropped.add(&state, next, segments).map_err(BackupError::LaterLog)?;
     }
-    let later = newer.into_iter().flat_map(|list| list.erasures).chain(removals.erasures);
-    for erasures in missing(&backup, later).chunks(ERASURES_AT_ONCE) {
-        let mut caches = Caches::new(state.normalisers());
-        let writes = erase_again(&state.read()?, &mut caches, erasures).map_err(StateError::from)?;
-        state.apply_batch(writes, raft.clone())?;
-    }
+    dropped.choose(&replay.choices).and_then(|()| dropped.store(&state)).map_err(BackupError::LaterLog)?;
     let alerts = state.read()?.meta().alerts();
     // It makes all of this durable, and is what the next nodes join by.
     checkpoints.build().await?;
@@ -162,14 +157,8 @@ pub(crate) async fn restore_as(
     log.close().await?;
     directory.claim(files)?;
     let replayed_entries = fork.log_index - manifest.last_applied.map_or(0, |id| id.index);
-    Ok(Restored {
-        epoch,
-        backup_ms: backup.until_ms,
-        alerts,
-        erased_again: meta.alerts() - alerts,
-        replayed_entries,
-        loss,
-    })
+    let (backup_ms, erased_again) = (backup.until_ms, meta.alerts() - alerts);
+    Ok((Restored { epoch, backup_ms, alerts, erased_again, replayed_entries, loss }, dropped.report()))
 }
 
 /// The manifest of the backup in the directory `from`.
@@ -211,16 +200,6 @@ fn used_nodes(
         Some((highest, _)) if used.contains_key(&node_id) => Err(BackupError::UsedNode { node_id, highest: *highest }),
         _ => Ok(used),
     }
-}
-
-/// What was erased and is not in the backup's own list, oldest first.
-fn missing(backup: &ErasureList, later: impl Iterator<Item = Erasure>) -> Vec<Erasure> {
-    let known: BTreeSet<AlertId> = backup.erasures.iter().map(|erasure| erasure.id).collect();
-    let erasures = later.filter(|erasure| !known.contains(&erasure.id));
-    let by_id: BTreeMap<AlertId, Erasure> = erasures.map(|erasure| (erasure.id, erasure)).collect();
-    let mut missing: Vec<Erasure> = by_id.into_values().collect();
-    missing.sort_by_key(|erasure| erasure.at_ms);
-    missing
 }
 
 /// This node alone, from an entry on that no log holds: the one behind the backup's last, in a later term.

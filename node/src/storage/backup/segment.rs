@@ -19,7 +19,7 @@ use crate::storage::{
 const SEGMENT_BYTES: usize = 8 << 20;
 
 /// Consecutive committed entries; at least one.
-#[derive(Serialize, Deserialize)]
+#[derive(Clone, Serialize, Deserialize)]
 pub struct LogSegment {
     first_index: u64,
     /// In the format of [`entry`], without the chain of checksums.

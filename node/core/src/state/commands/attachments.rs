@@ -89,6 +89,11 @@ pub(crate) fn keep_referenced(
     Ok(())
 }
 
+/// True if the alert names an attachment that is not stored.
+pub(crate) fn lacks_content(view: &dyn View, id: AlertId, alert: &pb::Alert) -> Result<bool, ViewError> {
+    references(alert).keys().try_fold(false, |lacks, hash| Ok(lacks || read_attachment(view, id, hash)?.is_none()))
+}
+
 /// The size of an attachment in bytes, once all of it is there.
 pub fn read_attachment(view: &dyn View, alert: AlertId, hash: &ContentHash) -> Result<Option<u64>, ViewError> {
     let size_bytes = view.get(Family::Attachments, &family::attachment(alert, hash))?;

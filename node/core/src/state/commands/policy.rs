@@ -16,12 +16,14 @@ use crate::{
         family::{self, Family, sys},
         feed::Change,
         indexing::IndexBuild,
+        level::RENEWAL_LEVEL,
         read_command_level,
         rules::rule_kind,
         scan_prefix,
     },
 };
 
+const IS_PAST: &str = "is in the past; give a later time, or end the agreement";
 const NO_ID: AlertId = AlertId::from_bytes([0; 16]);
 
 /// An agreement has ended. It is in no state of an alert, so none is named.
@@ -52,6 +54,14 @@ pub(crate) fn put_agreement(step: &mut Context<'_, '_>, agreement: &[u8], expect
     (agreement.ended_at, agreement.purged_copies) = (None, Vec::new());
     if has_duties(step)? {
         complete_terms(&mut agreement, current.as_ref(), step.now_ms())?;
+        let has_passed = |at_ms: Option<u64>| at_ms.is_some_and(|at_ms| at_ms <= step.now_ms());
+        // Without its sources, a lapsed agreement would no longer hide their alerts.
+        if has_passed(current.as_ref().and_then(lapses_ms))
+            && has_passed(field_ms(&agreement.valid_until))
+            && read_command_level(step.writer.view())? >= RENEWAL_LEVEL
+        {
+            return Err(invalid("agreement.valid_until", IS_PAST));
+        }
         received::check_claims(step, &agreement, current.as_ref())?;
     } else {
         // An older release drops these fields when it decodes the command.
@@ -72,23 +82,30 @@ fn complete_terms(agreement: &mut pb::Agreement, current: Option<&pb::Agreement>
     agreement.purge_within = agreement.purge_within.or(current.and_then(|current| current.purge_within));
     if lapses_ms(agreement).is_some_and(|at_ms| at_ms <= now_ms) {
         // A mistyped date must not erase anything.
-        return Err(invalid("agreement.valid_until", "is in the past; give a later time, or end the agreement"));
+        return Err(invalid("agreement.valid_until", IS_PAST));
     }
     Ok(())
 }
 
-/// When an agreement ends by itself. One that receives no source only falls out of force, and can be renewed.
+/// When the received sources of an agreement are hidden. One without any only falls out of force, and never ends.
 fn lapses_ms(agreement: &pb::Agreement) -> Option<u64> {
     let ends = agreement.state() != pb::AgreementState::Ended && !received_systems(agreement).is_empty();
     field_ms(&agreement.valid_until).filter(|_| ends)
 }
 
-/// Ends the agreements whose validity has run out. Returns true if there were any.
+/// When an agreement ends by itself, unless it is renewed.
+fn ends_ms(agreement: &pb::Agreement, level: u32) -> Option<u64> {
+    let at_ms = lapses_ms(agreement)?;
+    if level < RENEWAL_LEVEL { Some(at_ms) } else { field_ms(&purge::order(agreement, Some(at_ms), 0).proof_due_at) }
+}
+
+/// Ends the agreements that can no longer be renewed. Returns true if there were any.
 pub(crate) fn end_lapsed(step: &mut Context<'_, '_>) -> Applied<bool> {
-    let mut has_ended = false;
+    let (mut has_ended, level) = (false, read_command_level(step.writer.view())?);
     for mut agreement in read_agreements(step.writer.view())? {
-        if lapses_ms(&agreement).is_some_and(|at_ms| at_ms <= step.now_ms()) {
-            (agreement.state, agreement.ended_at) = (pb::AgreementState::Ended as i32, agreement.valid_until);
+        if let Some(at_ms) = ends_ms(&agreement, level).filter(|at_ms| *at_ms <= step.now_ms()) {
+            let ended_at = if level < RENEWAL_LEVEL { agreement.valid_until } else { Some(from_ms(at_ms)) };
+            (agreement.state, agreement.ended_at) = (pb::AgreementState::Ended as i32, ended_at);
             let version = agreement.version;
             store_agreement(step, agreement, version)?;
             has_ended = true;
@@ -189,7 +206,7 @@ pub(crate) fn switch_normaliser(step: &mut Context<'_, '_>, version: u32) -> App
     Ok(step.done(NO_ID, next.version, 0, Outcome::Changed))
 }
 
-fn version_of(rules: &RuleSet, kind: pb::RuleKind) -> u64 {
+pub(crate) fn version_of(rules: &RuleSet, kind: pb::RuleKind) -> u64 {
     let versions = rules.versions();
     match kind {
         pb::RuleKind::CodeLists => versions.code_lists,
@@ -226,7 +243,9 @@ pub(crate) fn next_agreement_ms(view: &dyn View) -> Result<Option<u64>, ViewErro
         return Ok(Some(0));
     }
     let begin = agreements.iter().filter_map(|agreement| field_ms(&agreement.valid_from));
-    Ok(begin.filter(|begins_ms| *begins_ms > now_ms).chain(agreements.iter().filter_map(lapses_ms)).min())
+    let level = read_command_level(view)?;
+    let ends = agreements.iter().filter_map(|it| ends_ms(it, level));
+    Ok(begin.chain(agreements.iter().filter_map(lapses_ms)).filter(|at_ms| *at_ms > now_ms).chain(ends).min())
 }
 
 fn decode_agreement(bytes: &[u8]) -> Result<pb::Agreement, ViewError> {

@@ -26,6 +26,7 @@ use crate::{
         exchange::{erasure, mirror, record},
         family::{Due, Family, Hanging, sys},
         level::{DUE_FIRST_LEVEL, read_command_level},
+        runs::{notes::Notes, undo::has_victims},
     },
 };
 
@@ -34,12 +35,13 @@ impl Context<'_, '_> {
         let (loaded, _) = self.load_for(id, expected_version, Step::Cancel)?;
         record::check_change(self, Some(&loaded.alert), None)?;
         mirror::check_change(self, &loaded.alert, None)?;
+        self.check_change_limit()?;
         let version = self.end(id, loaded, pb::AlertState::Deleted, reason, by, "cancel")?;
         Ok(self.done(id, version, pb::AlertState::Deleted as i32, Outcome::Changed))
     }
 
     /// Puts a tombstone in the alert's place, ends what ends with it, and lets go what waited for it.
-    fn end(
+    pub fn end(
         &mut self,
         id: AlertId,
         loaded: Loaded,
@@ -73,6 +75,9 @@ impl Context<'_, '_> {
         let alert = pb::Alert { lifecycle: Some(lifecycle), ..grave };
         let draft = Draft { id, content, alert, state, change, by: self.caller.cloned() };
         let version = alerts::store(self.writer, self.rules, Some(&loaded), draft)?;
+        if has_victims(&loaded.alert) {
+            Notes::change(self.writer, id, |notes| notes.has_lost_victims = true)?;
+        }
         // A victim's data are gone with the alert, not with its history (Regulation (EU) 2018/1862 Art. 62(5)).
         alerts::forget_victims(self.writer, self.rules, id)?;
         Ok(version)

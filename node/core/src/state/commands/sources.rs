@@ -2,14 +2,16 @@
 
 use std::collections::BTreeSet;
 
+use serde::{Deserialize, Serialize};
+
 use crate::{
     alert::{Caller, MissingEntry, SourceRecord, SourceSync},
     codec,
     limits::{LIST_ITEMS_MAX, SOURCE_MAX_AGE_DEFAULT_MS, SOURCE_RECORDS_MAX},
     state::{
-        SOURCE_GAPS_LEVEL, View, ViewError,
+        Meta, SOURCE_GAPS_LEVEL, View, ViewError,
         command::{Outcome, Rejection},
-        context::Applied,
+        context::{Applied, Context},
         family::{self, Family},
         read_command_level,
         writer::Writer,
@@ -124,6 +126,64 @@ pub(crate) fn forget(writer: &mut Writer<'_>, caller: Option<&Caller>, system: &
     let mut records = read_source_records(writer.view())?;
     take(&mut records, system, authority).ok_or(Rejection::NotFound)?;
     store(writer, &records, Outcome::Changed)
+}
+
+/// A source record as it was before a sync.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(in crate::state) struct Earlier {
+    system: String,
+    /// `sync`, `synced_at_ms` and `missing`; `None` before the first sync.
+    fields: Option<(SourceSync, u64, BTreeSet<Option<MissingEntry>>)>,
+    /// The time and revision of the sync's last write to the record.
+    written: (u64, u64),
+}
+
+impl Earlier {
+    pub fn read(view: &dyn View, caller: &Caller, system: &str) -> Result<Self, ViewError> {
+        let record = take(&mut read_source_records(view)?, system, &caller.authority);
+        Ok(Self {
+            system: system.into(),
+            fields: record.map(|it| (it.sync, it.synced_at_ms, it.missing)),
+            written: (0, 0),
+        })
+    }
+
+    pub fn note_write(&mut self, meta: &Meta) {
+        self.written = (meta.time_ms, meta.revision);
+    }
+
+    /// A record that a later sync has written stays.
+    pub fn put_back(self, writer: &mut Writer<'_>, caller: &Caller) -> Applied<()> {
+        let Self { system, fields, written } = self;
+        let Some(now) = take(&mut read_source_records(writer.view())?, &system, &caller.authority) else {
+            return Ok(());
+        };
+        match fields {
+            _ if now.synced_at_ms > written.0 || now.gap_revision > written.1 => return Ok(()),
+            Some(fields) => {
+                change(writer, Some(caller), &system, false, |it| (it.sync, it.synced_at_ms, it.missing) = fields)
+            }
+            None => forget(writer, Some(caller), &system),
+        }
+        .map(drop)
+    }
+}
+
+/// For an undone change to an alert of `system`. A sync after `since_ms` has relied on that change, so the source may
+/// lack any entry until the next one.
+pub(in crate::state) fn doubt_later_sync(
+    step: &mut Context<'_, '_>,
+    caller: &Caller,
+    system: &str,
+    since_ms: u64,
+) -> Applied<()> {
+    let rules = step.writer.rules()?;
+    let mut records = rules.iter().flat_map(|it| it.sources());
+    let record = records.find(|it| it.system.eq_ignore_ascii_case(system) && it.authority == caller.authority);
+    if record.is_some_and(|it| it.synced_at_ms > since_ms && !it.missing.contains(&None)) {
+        put_gap(step.writer, Some(caller), system, 1, &[None].into(), None, None)?;
+    }
+    Ok(())
 }
 
 fn take(records: &mut Vec<SourceRecord>, system: &str, authority: &str) -> Option<SourceRecord> {

@@ -30,6 +30,7 @@ use crate::{
         },
         indexing::normaliser_in_force,
         read_command_level,
+        runs::notes::Notes,
         view::read_ids,
     },
 };
@@ -43,7 +44,7 @@ pub(in crate::state) struct SourceEntry {
     /// False once the alert is a tombstone.
     pub live: bool,
     /// Hash of the last line that a source without versions sent, as `Command::Import` has it; 0 = none.
-    line_hash: u64,
+    pub line_hash: u64,
 }
 
 impl SourceEntry {
@@ -60,10 +61,14 @@ impl SourceEntry {
 
 /// The alert that lives under owner, source system and reference of `alert`.
 pub fn read_source(view: &dyn View, alert: &pb::Alert) -> Result<Option<AlertId>, ViewError> {
-    let Some(key) = source_key(alert) else { return Ok(None) };
-    let bytes = view.get(Family::Sources, &key)?;
-    let entry: Option<SourceEntry> = bytes.map(|bytes| codec::decode(&bytes)).transpose()?;
-    Ok(entry.filter(|entry| entry.live).map(|entry| entry.id))
+    Ok(read_source_entry(view, alert)?.filter(|entry| entry.live).map(|entry| entry.id))
+}
+
+pub(in crate::state) fn read_source_entry(
+    view: &dyn View,
+    alert: &pb::Alert,
+) -> Result<Option<SourceEntry>, ViewError> {
+    source_key(alert).map_or(Ok(None), |key| crate::state::exchange::read(view, Family::Sources, &key))
 }
 
 impl Context<'_, '_> {
@@ -147,7 +152,11 @@ impl Context<'_, '_> {
         let next = transition(loaded.state(), Step::Update)?;
         self.check_rules()?;
         let content = self.keep_additions(&loaded.alert, &mut alert, with_id(&content, entry.id)?)?;
-        self.replace(entry.id, (&loaded, &loaded.alert), next, content, alert, IMPORTED)
+        let done = self.replace(entry.id, (&loaded, &loaded.alert), next, content, alert, IMPORTED)?;
+        if line_hash != 0 {
+            Notes::change(self.writer, entry.id, |notes| notes.add_line(loaded.version(), entry.line_hash))?;
+        }
+        Ok(done)
     }
 
     /// Stores the content of a followed alert in the record `held`, or in a new one with the id `id` and the
@@ -245,7 +254,10 @@ impl Context<'_, '_> {
         let (state, held) = if as_draft { (pb::AlertState::Draft, Held::default()) } else { self.settle(id, &alert)? };
         match source {
             None => self.insert_source(id, &alert, line_hash),
-            Some(_) => self.put_source(id, &alert, true)?,
+            Some(_) => {
+                self.put_source(id, &alert, true)?;
+                Notes::change(self.writer, id, |notes| notes.predecessor = source)?;
+            }
         }
         let draft = Draft { id, content, alert, state, change: "create", by: self.caller.cloned() };
         alerts::store(self.writer, self.rules, None, draft)?;
@@ -263,6 +275,7 @@ impl Context<'_, '_> {
         mut alert: pb::Alert,
         change: &'static str,
     ) -> Applied {
+        self.check_change_limit()?;
         let consequences = Consequences::apply(self, (id, before), (&mut alert, &mut content), change == IMPORTED)?;
         let lifecycle = keep_lifecycle(before, &alert, next, change, self.now_ms(), self.rules.home());
         alert.lifecycle = Some(lifecycle.clone());
@@ -383,8 +396,8 @@ impl Context<'_, '_> {
         Ok(read_ids(self.writer.view(), Family::Links, &family::hanging_prefix(id, how))?)
     }
 
-    fn source_entry(&self, alert: &pb::Alert) -> Applied<Option<SourceEntry>> {
-        source_key(alert).map_or(Ok(None), |key| self.read_entry(&key))
+    pub fn source_entry(&self, alert: &pb::Alert) -> Applied<Option<SourceEntry>> {
+        Ok(read_source_entry(self.writer.view(), alert)?)
     }
 
     fn read_entry(&self, key: &[u8]) -> Applied<Option<SourceEntry>> {
@@ -392,7 +405,7 @@ impl Context<'_, '_> {
     }
 
     /// Where nothing is known of the source yet.
-    fn insert_source(&mut self, id: AlertId, alert: &pb::Alert, line_hash: u64) {
+    pub fn insert_source(&mut self, id: AlertId, alert: &pb::Alert, line_hash: u64) {
         if let Some(key) = source_key(alert) {
             let entry = SourceEntry { id, source_version: source_version(alert), live: true, line_hash };
             self.writer.insert(Family::Sources, key, codec::encode(&entry));
@@ -416,10 +429,15 @@ impl Context<'_, '_> {
 
     /// Forgets that the alert `id` had the reference of `alert`, so that the source can deliver it again.
     pub fn forget_source(&mut self, id: AlertId, alert: &pb::Alert) -> Applied<()> {
+        self.release_source(id, alert, None)
+    }
+
+    /// If the alert `id` has the reference of `alert`, gives it to `other`.
+    pub fn release_source(&mut self, id: AlertId, alert: &pb::Alert, other: Option<SourceEntry>) -> Applied<()> {
         if let Some(key) = source_key(alert)
             && self.read_entry(&key)?.is_some_and(|entry| entry.id == id)
         {
-            self.writer.set(Family::Sources, key, None)?;
+            self.writer.set(Family::Sources, key, other.map(|it| codec::encode(&it)))?;
         }
         Ok(())
     }

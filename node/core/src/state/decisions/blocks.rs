@@ -58,7 +58,9 @@ pub(in crate::state) fn index(step: &mut Context<'_, '_>, id: AlertId, alert: &p
         return forget(step.writer, id);
     }
     let mut keys = entries(step.writer, id)?.unwrap_or_default();
-    if super::reviews::read(step.writer, id)?.is_none_or(|it| it.blocked_like.is_none() && !it.has_changed_subject) {
+    if super::reviews::read(step.writer.view(), id)?
+        .is_none_or(|it| it.blocked_like.is_none() && !it.has_changed_subject)
+    {
         keys.extend(prefixes(alert).map(|prefix| family::key(&[&prefix, id.as_bytes()])));
         step.writer.set(Family::Sources, own_key(id), Some(codec::encode(&keys)))?;
         keys.into_iter().try_for_each(|key| step.writer.set(Family::Sources, key, Some(Vec::new())))?;

@@ -79,7 +79,7 @@ impl Consequences {
 
     /// Takes over the open review of the record `ended`, whose decisions carry over from `last`.
     pub fn inherit(&mut self, step: &Context<'_, '_>, ended: AlertId, last: &pb::Alert) -> Result<(), ViewError> {
-        let review = reviews::read(step.writer, ended)?.unwrap_or_default();
+        let review = reviews::read(step.writer.view(), ended)?.unwrap_or_default();
         self.has_changed_subject |= review.has_changed_subject && is_restricted(last, step.now_ms());
         self.has_lapsed_certificate = self.has_lapsed_certificate.or(review.has_lapsed_certificate.then_some(true));
         Ok(())

@@ -29,8 +29,8 @@ fn key(id: AlertId) -> Vec<u8> {
     family::key(&[family::REVIEWS, id.as_bytes()])
 }
 
-pub(in crate::state) fn read(writer: &Writer<'_>, id: AlertId) -> Result<Option<Review>, ViewError> {
-    Ok(writer.get(Family::Sources, &key(id))?.map(|bytes| codec::decode(&bytes)).transpose()?)
+pub(in crate::state) fn read(view: &dyn View, id: AlertId) -> Result<Option<Review>, ViewError> {
+    Ok(view.get(Family::Sources, &key(id))?.map(|bytes| codec::decode(&bytes)).transpose()?)
 }
 
 /// A review is stored while it has a reason.
@@ -39,7 +39,7 @@ pub(in crate::state) fn change(
     id: AlertId,
     change: impl FnOnce(&mut Review),
 ) -> Result<(), ViewError> {
-    let before = read(writer, id)?;
+    let before = read(writer.view(), id)?;
     let mut review = before.unwrap_or(Review { since_ms: writer.meta.time_ms, ..Review::default() });
     change(&mut review);
     let after = Some(review).filter(|it| Review { since_ms: 0, ..*it } != Review::default());
@@ -48,7 +48,7 @@ pub(in crate::state) fn change(
 
 pub(in crate::state) fn close(step: &mut Context<'_, '_>, id: AlertId, expected_version: u64) -> Applied {
     let loaded = step.load_for(id, expected_version, Step::Update)?.0;
-    if read(step.writer, id)?.is_none() {
+    if read(step.writer.view(), id)?.is_none() {
         return Err(invalid("alert_id", "the alert has no open review"));
     }
     step.writer.set(Family::Sources, key(id), None)?;

@@ -127,7 +127,7 @@ pub(super) fn complete(view: &dyn View, rules: RuleSet) -> Result<RuleSet, ViewE
     Ok(rules.with_exchange(exchange, names).with_followed_purposes(purposes))
 }
 
-fn put_rules(step: &mut Context<'_, '_>, rules: &[u8]) -> Applied<()> {
+pub(super) fn put_rules(step: &mut Context<'_, '_>, rules: &[u8]) -> Applied<()> {
     let mut document = pb::ExchangeRules::decode(rules).map_err(undecodable)?;
     step.check_rules()?;
     let current = step.rules.exchange().version;
@@ -157,6 +157,6 @@ fn reload_rules(writer: &mut Writer<'_>) {
     writer.meta.rules_revision = writer.meta.revision;
 }
 
-fn read<T: DeserializeOwned>(view: &dyn View, family: Family, key: &[u8]) -> Result<Option<T>, ViewError> {
+pub(super) fn read<T: DeserializeOwned>(view: &dyn View, family: Family, key: &[u8]) -> Result<Option<T>, ViewError> {
     Ok(view.get(family, key)?.map(|bytes| codec::decode(&bytes)).transpose()?)
 }

@@ -101,6 +101,9 @@ fn commands() -> Vec<Command> {
         Command::DueFirst { keys: vec![vec![7]] },
         Command::PutClusterQuota { agreement: text("a"), per_day: 300 },
         Command::ReserveQuota { agreement: text("a"), calls: 2 },
+        Command::InRun { run: super::id(9), command: Box::new(Command::Tick) },
+        Command::Undo { run: super::id(9), id, by: text("desk") },
+        Command::PutChangeLimit { alerts: 300 },
     ]
 }
 
@@ -212,6 +215,16 @@ fn write_decisions(lines: &mut String) {
         if ["owner terms", "blocked", "reviews"].iter().any(|prefix| key.starts_with(prefix.as_bytes())) {
             writeln!(lines, "decisions {} {}", HEXLOWER.encode(key), shown(value)).unwrap();
         }
+    }
+}
+
+fn write_runs(lines: &mut String) {
+    let mut store = Store::following(4);
+    store.in_run(9, super::runs::sync()).unwrap();
+    [create(1), cancel(1)].into_iter().for_each(|it| drop(store.run(it)));
+    store.in_run(9, create_alert(2, &person(1, "arrest"))).unwrap();
+    for (key, value) in store.view.entries(Family::Sources).filter(|(key, _)| key.len() > 16) {
+        writeln!(lines, "runs {} {}", HEXLOWER.encode(key), shown(value)).unwrap();
     }
 }
 
@@ -360,6 +373,7 @@ fn golden() -> String {
     write_exchange(&mut lines);
     write_decisions(&mut lines);
     write_comparisons(&mut lines);
+    write_runs(&mut lines);
     lines
 }
 

@@ -12,10 +12,13 @@ mod imports;
 mod life;
 mod links;
 mod policy;
+mod preview;
 mod quota;
 mod random;
 mod requests;
+mod runs;
 mod sources;
+mod withdrawals;
 
 use prost::Message;
 

@@ -22,7 +22,7 @@ use crate::api::{
         read::Reading,
         redact::{free_text, short_text},
         unary::{Api, Operate},
-        write::Judged,
+        write::{Judge, Judged},
     },
     request::{
         call::Call,
@@ -54,9 +54,10 @@ impl Api {
         judge: impl FnOnce(&Reading) -> Judged,
     ) -> ApiResult<pb::AgreementResponse> {
         let here = self.here(call).await?;
-        let (done, _) = self.propose_judged(call, &here, judge(&here)).await?;
+        let (now_ms, judged) = (here.now_ms, judge(&here));
+        let done = self.propose_policy(call, here, judged).await?;
         let view = self.applied_here(call).await?;
-        let response = response(&*view, read_agreement(&*view, id)?, here.now_ms)?;
+        let response = response(&*view, read_agreement(&*view, id)?, now_ms)?;
         Ok(pb::AgreementResponse { answer: Some(self.written(call, &done).await?), ..response })
     }
 
@@ -115,26 +116,30 @@ fn required_id(id: &str) -> ApiResult<()> {
     }
 }
 
+impl Judge for pb::PutAgreementRequest {
+    fn judge(&self, _: &Api, here: &Reading) -> Judged {
+        let agreement = self
+            .agreement
+            .as_ref()
+            .ok_or_else(|| ApiError::field("agreement", "REQUIRED", "the agreement is required"))?;
+        let agreement = here.canonical(agreement);
+        let faults = validate_agreement(&agreement, &here.rules);
+        let warnings = ApiError::unless_valid(ErrorCode::RecordInvalid, "agreement", faults)?;
+        if agreement.received.is_some() || agreement.purge_within.is_some() {
+            require_duties(here, "the fields received and purge_within")?;
+        }
+        let (agreement, expected_version) = (agreement.encode_to_vec(), self.expected_version);
+        Ok((Command::PutAgreement { agreement, expected_version }, warnings))
+    }
+}
+
 impl Operate for pb::PutAgreementRequest {
     const OPERATION: &'static Operation = &operations::PUT_AGREEMENT;
     type Reply = pb::AgreementResponse;
 
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
-        let agreement = self
-            .agreement
-            .as_ref()
-            .ok_or_else(|| ApiError::field("agreement", "REQUIRED", "the agreement is required"))?;
-        api.change_agreement(call, &agreement.id, |here| {
-            let agreement = here.canonical(agreement);
-            let faults = validate_agreement(&agreement, &here.rules);
-            let warnings = ApiError::unless_valid(ErrorCode::RecordInvalid, "agreement", faults)?;
-            if agreement.received.is_some() || agreement.purge_within.is_some() {
-                require_duties(here, "the fields received and purge_within")?;
-            }
-            let (agreement, expected_version) = (agreement.encode_to_vec(), self.expected_version);
-            Ok((Command::PutAgreement { agreement, expected_version }, warnings))
-        })
-        .await
+        let id = self.agreement.as_ref().map_or("", |it| &it.id);
+        api.change_agreement(call, id, |here| self.judge(api, here)).await
     }
 }
 

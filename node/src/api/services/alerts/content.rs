@@ -22,6 +22,7 @@ use crate::{
             read::Reading,
             redact::parse_id,
             unary::{Api, Operate},
+            write::{Judge, Judged},
         },
         request::{
             call::Call,
@@ -141,6 +142,15 @@ impl Operate for pb::ValidateRequest {
     }
 }
 
+impl Judge for pb::CreateRequest {
+    fn judge(&self, api: &Api, here: &Reading) -> Judged {
+        let alert = required(&self.alert)?;
+        let alert = api.canonical_record(here, Cow::Borrowed(alert))?;
+        let Prepared { content, warnings } = prepare(&alert, None, here).map_err(refuse)?;
+        Ok((Command::Create { id: api.new_id(), alert: content, as_draft: self.as_draft }, warnings))
+    }
+}
+
 impl Operate for pb::CreateRequest {
     const OPERATION: &'static Operation = &operations::CREATE;
     type Reply = pb::WriteResponse;
@@ -154,12 +164,31 @@ impl Operate for pb::CreateRequest {
                 "must be empty: the store assigns the id of a new record",
             ));
         }
-        api.change(call, |here| {
-            let alert = api.canonical_record(here, Cow::Borrowed(alert))?;
-            let Prepared { content, warnings } = prepare(&alert, None, here).map_err(refuse)?;
-            Ok((Command::Create { id: api.new_id(), alert: content, as_draft: self.as_draft }, warnings))
-        })
-        .await
+        api.change(call, |here| self.judge(api, here)).await
+    }
+}
+
+impl Judge for pb::UpdateRequest {
+    fn judge(&self, api: &Api, here: &Reading) -> Judged {
+        let alert = required(&self.alert)?;
+        let id = parse_id("alert.id", &alert.id)?;
+        let old = api.find(here, id)?.filter(|seen| seen.sight == Sight::Owner);
+        let old = old.map(|seen| seen.stored.to_alert()).transpose()?;
+        let (as_sent, sent, mut alert) = (alert, Origin::of(alert), canonical(Cow::Borrowed(alert), here));
+        // Our code lists may have come to spell the owner's part differently.
+        if let (Cow::Owned(alert), Some(old)) = (&mut alert, &old)
+            && is_followed(&*here.handle.view, &here.rules, old)?
+        {
+            *alert = pb::Alert { action: alert.action.take(), internal: alert.internal.take(), ..as_sent.clone() };
+        }
+        // An update that leaves the origin as it is must not move the record to another spelling of it.
+        if let Cow::Owned(alert) = &mut alert
+            && old.as_ref().is_some_and(|old| Origin::of(old) == sent)
+        {
+            respell(alert, &sent);
+        }
+        let Prepared { content, warnings } = prepare(&alert, old.as_ref(), here).map_err(refuse)?;
+        Ok((Command::Update { id, expected_version: self.expected_version, alert: content }, warnings))
     }
 }
 
@@ -168,8 +197,7 @@ impl Operate for pb::UpdateRequest {
     type Reply = pb::WriteResponse;
 
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
-        let alert = required(&self.alert)?;
-        let id = parse_id("alert.id", &alert.id)?;
+        parse_id("alert.id", &required(&self.alert)?.id)?;
         if self.expected_version == 0 {
             return Err(ApiError::field(
                 "expected_version",
@@ -177,25 +205,6 @@ impl Operate for pb::UpdateRequest {
                 "the version that the update is based on is required",
             ));
         }
-        api.change(call, |here| {
-            let old = api.find(here, id)?.filter(|seen| seen.sight == Sight::Owner);
-            let old = old.map(|seen| seen.stored.to_alert()).transpose()?;
-            let (as_sent, sent, mut alert) = (alert, Origin::of(alert), canonical(Cow::Borrowed(alert), here));
-            // Our code lists may have come to spell the owner's part differently.
-            if let (Cow::Owned(alert), Some(old)) = (&mut alert, &old)
-                && is_followed(&*here.handle.view, &here.rules, old)?
-            {
-                *alert = pb::Alert { action: alert.action.take(), internal: alert.internal.take(), ..as_sent.clone() };
-            }
-            // An update that leaves the origin as it is must not move the record to another spelling of it.
-            if let Cow::Owned(alert) = &mut alert
-                && old.as_ref().is_some_and(|old| Origin::of(old) == sent)
-            {
-                respell(alert, &sent);
-            }
-            let Prepared { content, warnings } = prepare(&alert, old.as_ref(), here).map_err(refuse)?;
-            Ok((Command::Update { id, expected_version: self.expected_version, alert: content }, warnings))
-        })
-        .await
+        api.change(call, |here| self.judge(api, here)).await
     }
 }

@@ -1,7 +1,7 @@
 //! Import: a stream of lines, each with its own independent outcome. Lines are keyed by (owner, source, reference), so
 //! they are idempotent and need no request id.
 
-use std::{borrow::Cow, time::Duration};
+use std::borrow::Cow;
 
 use alert_core::{
     alert::{Sight, attachment, lifecycle::is_over, validate::validate_restriction},
@@ -23,7 +23,7 @@ use crate::{
             read::Reading,
             stream::{AnswerStream, over},
             unary::{Api, Change, Operate},
-            write::changed,
+            write::{Judge, Judged, changed},
         },
         request::{
             call::Call,
@@ -140,6 +140,16 @@ impl Checked {
     }
 }
 
+impl Judge for pb::ImportLine {
+    fn judge(&self, api: &Api, here: &Reading) -> Judged {
+        let Checked { content, line_hash, faults } = Checked::new(api, self.clone(), here)?;
+        match content {
+            Some(alert) => Ok((Command::Import { id: api.new_id(), alert, line_hash }, faults)),
+            None => Err(ApiError::faulty(ErrorCode::RecordInvalid, faults)),
+        }
+    }
+}
+
 /// The restrictions that a new alert brings along, encoded to follow its content: what is kept from somebody where it comes from is not
 /// shown here even for a moment. Those that are over stay behind. Also returns their validation warnings.
 fn restrictions(alert: &pb::Alert, here: &Reading) -> Result<(Vec<u8>, Vec<pb::Fault>), Vec<pb::Fault>> {
@@ -173,20 +183,11 @@ impl Api {
         mut checked: Checked,
         line: &pb::ImportLine,
     ) -> ApiResult<(pb::ImportOutcome, Option<Done>)> {
-        let rejected = |faults| pb::ImportOutcome {
-            line: line.line,
-            status: pb::ImportStatus::Rejected as i32,
-            faults,
-            ..Default::default()
-        };
         let answer = loop {
-            let Some(content) = &checked.content else { return Ok((rejected(checked.faults), None)) };
-            let command = Command::Import { id: self.new_id(), alert: content.clone(), line_hash: checked.line_hash };
-            match self.propose_as(call, rules_revision, command).await {
-                // Back-pressure: the queue is full, so this line waits.
-                Err(error) if error.code == ErrorCode::Overloaded => {
-                    tokio::time::sleep(error.retry_after.unwrap_or(Duration::from_millis(10))).await;
-                }
+            let Some(content) = &checked.content else { return Ok((rejected(line.line, checked.faults), None)) };
+            let command =
+                || Command::Import { id: self.new_id(), alert: content.clone(), line_hash: checked.line_hash };
+            match self.propose_patiently(call, rules_revision, command).await {
                 // New rules have overtaken the line: it is judged by them.
                 Ok(Err(Rejection::RulesChanged)) => {
                     let here = Box::pin(self.here(call)).await?;
@@ -196,32 +197,39 @@ impl Api {
                 other => break other?,
             }
         };
-        let mut faults = checked.faults;
-        Ok(match answer {
-            Ok(done) => {
-                let status = match done.outcome {
-                    Outcome::Created => pb::ImportStatus::Created,
-                    Outcome::Changed => pb::ImportStatus::Updated,
-                    Outcome::Unchanged => pb::ImportStatus::Unchanged,
-                };
-                let outcome = pb::ImportOutcome {
-                    line: line.line,
-                    status: status as i32,
-                    alert_id: done.id.to_string(),
-                    version: done.version,
-                    faults,
-                };
-                (outcome, Some(done))
+        let done = answer.as_ref().ok().cloned();
+        Ok((outcome_of(line.line, answer.map_err(Into::into), checked.faults), done))
+    }
+}
+
+fn rejected(line: u64, faults: Vec<pb::Fault>) -> pb::ImportOutcome {
+    pb::ImportOutcome { line, status: pb::ImportStatus::Rejected as i32, faults, ..Default::default() }
+}
+
+/// `faults` are the line's warnings.
+pub(crate) fn outcome_of(line: u64, answer: ApiResult<Done>, mut faults: Vec<pb::Fault>) -> pb::ImportOutcome {
+    match answer {
+        Ok(done) => {
+            let status = match done.outcome {
+                Outcome::Created => pb::ImportStatus::Created,
+                Outcome::Changed => pb::ImportStatus::Updated,
+                Outcome::Unchanged => pb::ImportStatus::Unchanged,
+            };
+            pb::ImportOutcome {
+                line,
+                status: status as i32,
+                alert_id: done.id.to_string(),
+                version: done.version,
+                faults,
             }
-            Err(rejection) => {
-                let error = Box::<ApiError>::from(rejection);
-                if error.faults.is_empty() {
-                    faults.push(fault("alert", error.code.row().name, error.message));
-                } else {
-                    faults.extend(error.faults);
-                }
-                (rejected(faults), None)
+        }
+        Err(error) => {
+            if error.faults.is_empty() {
+                faults.push(fault("alert", error.code.row().name, error.message));
+            } else {
+                faults.extend(error.faults);
             }
-        })
+            rejected(line, faults)
+        }
     }
 }

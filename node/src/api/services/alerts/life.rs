@@ -14,8 +14,10 @@ use prost::Message;
 use crate::api::{
     errors::{ApiError, ApiResult, ErrorCode},
     pipeline::{
+        read::Reading,
         redact::{free_text, known, parse_id, short_text, time_ms},
         unary::{Api, Operate},
+        write::Judged,
     },
     request::{
         call::Call,
@@ -103,18 +105,18 @@ impl Operate for pb::CancelRequest {
     type Reply = pb::WriteResponse;
 
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
-        let id = parse_id("alert_id", &self.alert_id)?;
-        let reason = self.reason.as_ref().map_or("", |reason| reason.value.as_str());
-        if reason.is_empty() {
-            return Err(ApiError::field("reason", "REQUIRED", "a code from the list 'deletion-reason' is required"));
-        }
-        let expected_version = self.expected_version;
-        api.change(call, |here| {
-            let reason = known("reason", lists::DELETION_REASON, reason, &here.rules)?.into();
-            Ok((Command::Cancel { id, expected_version, reason, by: officer(call) }, Vec::new()))
-        })
-        .await
+        api.change(call, |here| cancellation(self, here, officer(call))).await
     }
+}
+
+pub(crate) fn cancellation(request: &pb::CancelRequest, here: &Reading, by: String) -> Judged {
+    let id = parse_id("alert_id", &request.alert_id)?;
+    let reason = request.reason.as_ref().map_or("", |reason| reason.value.as_str());
+    if reason.is_empty() {
+        return Err(ApiError::field("reason", "REQUIRED", "a code from the list 'deletion-reason' is required"));
+    }
+    let reason = known("reason", lists::DELETION_REASON, reason, &here.rules)?.into();
+    Ok((Command::Cancel { id, expected_version: request.expected_version, reason, by }, Vec::new()))
 }
 
 impl Operate for pb::RestrictRequest {
@@ -166,7 +168,7 @@ impl Operate for pb::TransferOwnerRequest {
 }
 
 /// Who stands behind the call, as the context says.
-pub(super) fn officer(call: &Call) -> String {
+pub(crate) fn officer(call: &Call) -> String {
     call.context.message.officer_ref.clone()
 }
 

@@ -24,6 +24,8 @@ use tonic::{Request, Streaming};
 
 pub(crate) use content::prepare;
 pub(crate) use filter::Filter;
+pub(crate) use import::outcome_of;
+pub(crate) use life::{cancellation, officer};
 pub(crate) use page::{Page, Room};
 
 use super::{Reply, service};

@@ -115,7 +115,8 @@ impl Api {
         }
         let request = pb::RegisterCopyRequest { context: Some(call.context.message.clone()), ..Default::default() };
         let (peer, deadline, trace) = (call.peer.clone(), call.deadline, call.trace.context());
-        let origin = Origin { peer, deadline, trace, route: Route::FromClient, frame: None, quota_time: None };
+        let origin =
+            Origin { peer, deadline, run: None, trace, route: Route::FromClient, frame: None, quota_time: None };
         self.unary_from(origin, Box::new(request)).await.map(drop)
     }
 

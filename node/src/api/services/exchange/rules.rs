@@ -13,6 +13,7 @@ use crate::api::{
     pipeline::{
         read::Reading,
         unary::{Api, Operate},
+        write::{Judge, Judged},
     },
     request::{
         call::Call,
@@ -30,22 +31,28 @@ impl Operate for pb::GetExchangeRequest {
     }
 }
 
+impl Judge for pb::PutExchangeRulesRequest {
+    fn judge(&self, _: &Api, here: &Reading) -> Judged {
+        let rules =
+            self.rules.as_ref().ok_or_else(|| ApiError::field("rules", "REQUIRED", "the rules are required"))?;
+        require_enabled(here)?;
+        match validate_exchange_rules(rules, &here.rules) {
+            faults if faults.is_empty() => {
+                Ok((ExchangeCommand::PutRules { rules: rules.encode_to_vec() }.into(), faults))
+            }
+            faults => Err(ApiError::faulty(ErrorCode::RecordInvalid, faults)),
+        }
+    }
+}
+
 impl Operate for pb::PutExchangeRulesRequest {
     const OPERATION: &'static Operation = &operations::PUT_EXCHANGE_RULES;
     type Reply = pb::ExchangeResponse;
 
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
-        let rules =
-            self.rules.as_ref().ok_or_else(|| ApiError::field("rules", "REQUIRED", "the rules are required"))?;
         let here = api.here(call).await?;
-        require_enabled(&here)?;
-        let judged = match validate_exchange_rules(rules, &here.rules) {
-            faults if faults.is_empty() => {
-                Ok((ExchangeCommand::PutRules { rules: rules.encode_to_vec() }.into(), faults))
-            }
-            faults => Err(ApiError::faulty(ErrorCode::RecordInvalid, faults)),
-        };
-        let (done, _) = api.propose_judged(call, &here, judged).await?;
+        let judged = self.judge(api, &here);
+        let done = api.propose_policy(call, here, judged).await?;
         let answer = api.written(call, &done).await?;
         let after = api.here(call).await.map_err(|error| Box::new(ApiError { maybe_applied: true, ..*error }))?;
         response(&after, answer)

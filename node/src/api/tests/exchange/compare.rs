@@ -57,7 +57,7 @@ async fn changes_that_the_feed_never_carried_are_repaired() {
 #[tokio::test(start_paused = true)]
 async fn a_difference_beyond_the_first_range_is_found() {
     let mut states = States::new();
-    let ids = (0..20).map(|number| (states.create(number, |_| ()), number));
+    let ids = (1..20).map(|number| (states.create(number, |_| ()), number));
     let (last, number) = ids.max().unwrap();
     states.follow().await;
     compare_again(&mut states).await;

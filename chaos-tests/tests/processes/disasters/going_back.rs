@@ -1,0 +1,106 @@
+//! A restore that is made on purpose: withdrawals of access, rebooted machines, token keys and drills.
+
+use std::net::TcpListener;
+
+use alert_harness::states;
+
+use super::*;
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_restore_across_a_key_rotation_reopens_only_what_is_named_and_outlasts_a_reboot() {
+    let site = Site::new(3).start_with_store().await;
+    let (node, ids, desk) = (site.node(1), [site.put(1).await, site.put(2).await], Desk::new(&site.cluster));
+    states::agree(&site.cluster, "FR").await.unwrap();
+    let page = async |page_token| {
+        bureau(&site.cluster)
+            .with_deadline(LIMIT)
+            .list(pb::ListRequest { page_size: 1, page_token, ..Default::default() })
+            .await
+    };
+    let token = page(Vec::new()).await.unwrap().next_page_token;
+    site.shipped().await;
+    let before = now().to_string();
+    site.shipped().await;
+
+    let (file, new_key) = (node.config().unwrap().tls.token_key.unwrap(), "7".repeat(64));
+    let both = format!("{new_key}\n{}", fs::read_to_string(&file).unwrap());
+    fs::write(&file, &both).unwrap();
+    for node in site.cluster.nodes() {
+        node.wait_for_log("the token key changed").await.unwrap();
+    }
+    assert_eq!(page(token.clone()).await.unwrap().records.len(), 1);
+    fs::write(&file, &new_key).unwrap();
+    until("the retirement", async || page(token.clone()).await.is_err_and(|it| it.code == "TOKEN_INVALID")).await;
+
+    site.put(3).await;
+    futures::future::join_all(ids.iter().map(|id| site.cancel(id))).await;
+    desk.run("policy", &["agreement", "end", "agreement-fr", "--yes"]).shows(&["ended"]);
+    assert_eq!(site.operator(&["cluster", "revoke", "--serial", "abc123", "--yes"]).code, 0);
+    site.operator(&["cluster", "may-stop", "node2"]).shows(&["node 2"]);
+    site.shipped().await;
+    node.kill().unwrap();
+    let refused = site.restore(&node, &["--until", &before]);
+    assert!(
+        ["problems", "not empty", "may be forged", "stop every node"].iter().all(|it| refused.talk.contains(it)),
+        "{refused:?}"
+    );
+
+    site.cluster.kill_all().unwrap();
+    node.wipe().unwrap();
+    fs::write(&file, &both).unwrap();
+    assert_refused(site.restore(&node, &["--until", &before, "--reopen", "typo"]), "names no later withdrawal");
+    let restored = site.restore(&node, &["--until", &before, "--reopen", &ids[1]]);
+    assert!(
+        !restored.shows(&["agreements agreement-fr", "revocations abc123", "1 x create"]).data.contains("incomplete")
+    );
+    assert_eq!(site.found_after_start(&node).await, [2]);
+    let address = node.client_address().unwrap();
+    desk.run("policy", &["agreement", "list", "--node", &address]).shows(&["ended"]);
+    site.operator(&["cluster", "revocations", "--node", &address]).shows(&["abc123"]);
+
+    until("the new epoch", async || fs::read_dir(site.path("store/positions")).unwrap().count() == 2).await;
+    node.kill().unwrap();
+    [2, 3].into_iter().for_each(|id| site.node(id).start().unwrap());
+    for id in [2, 3] {
+        until_not_ready(&site.node(id), "restored or recovered elsewhere").await;
+    }
+    assert_eq!(site.found_after_start(&node).await, [2]);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_recovery_keeps_the_withdrawals_that_only_the_store_has() {
+    let site = Site::new(3).start_with_store().await;
+    let (survivor, cancelled, _) = (site.node(3), site.put(1).await, site.put(2).await);
+    site.cluster.wait_same_state().await.unwrap();
+    survivor.kill().unwrap();
+    site.cancel(&cancelled).await;
+    site.put(3).await;
+    site.shipped().await;
+    site.cluster.kill_all().unwrap();
+    assert_refused(alertd(&survivor, &["recover", "--yes"]), "pass --identity");
+    alertd(&survivor, &["recover", "--yes", "--identity", &site.path("key")]).shows(&[&cancelled, "x create"]);
+    assert_eq!(site.found_after_start(&survivor).await, [2]);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_drill_connects_to_no_source_or_listed_member_and_says_what_it_is() {
+    let site = Site::new(1).start_with_store().await;
+    let (copy, outside) = (site.new_node(), TcpListener::bind("127.0.0.1:0").unwrap());
+    let address = outside.local_addr().unwrap().to_string();
+    states::put_live_sources(&site.cluster, vec![states::live_source("NL-LIVE", "NL", vec![address.clone()])])
+        .await
+        .unwrap();
+    site.shipped().await;
+    let partner = states::netherlands().nodes(1).write().unwrap();
+    let tls = states::certificates(&site.cluster, &partner, "NL-LIVE").unwrap();
+    copy.configure(|it| {
+        (it.cluster.initial_members, it.tls.live_sources) = (vec![address, it.raft_address()], Some(vec![tls]))
+    })
+    .unwrap();
+    site.restore(&copy, &["--drill"]).shows(&["restored"]);
+    site.found_after_start(&copy).await;
+    site.operator(&["status", "--node", &copy.client_address().unwrap()]).shows(&["drill copy"]);
+    assert!(!site.verdict_at(&copy, 1).await.is_complete());
+    outside.set_nonblocking(true).unwrap();
+    assert!(outside.accept().is_err());
+}

@@ -1,0 +1,162 @@
+//! Adds up and shows the store's previews, and asks before a large effect.
+
+use std::io::{self, IsTerminal};
+
+use alert_client::{AlertClient, Error, pb, present::one_line, prost::Message};
+use parking_lot::Mutex;
+
+use crate::{
+    App,
+    command::exchange::if_supported,
+    exit::{Exit, Failure},
+    output::{facts, say},
+};
+
+/// A terminal asks if at least this many alerts are overwritten, cancelled, withdrawn or disclosed.
+const LARGE_ALERTS: u64 = 10;
+const SUBJECTS_SHOWN_MAX: usize = 100;
+const REQUEST_WRITES: usize = 128;
+const REQUEST_BYTES: usize = 512 * 1024;
+
+/// The sum of several previews; `None` before the first.
+#[derive(Default)]
+pub struct Total(Mutex<Option<pb::Preview>>);
+
+impl Total {
+    pub fn add(&self, more: Option<pb::Preview>) {
+        let (Some(more), mut sum) = (more, self.0.lock()) else { return };
+        let (sum, added) = (sum.get_or_insert_default(), more.counts.unwrap_or_default());
+        let counts = sum.counts.get_or_insert_default();
+        counts.created += added.created;
+        counts.overwritten += added.overwritten;
+        counts.cancelled += added.cancelled;
+        counts.changed_subjects += added.changed_subjects;
+        sum.withdrawn += more.withdrawn;
+        sum.disclosed += more.disclosed;
+        sum.subjects.extend(more.subjects);
+        sum.subjects.truncate(SUBJECTS_SHOWN_MAX);
+        for row in more.audiences {
+            match sum.audiences.iter_mut().find(|it| it.agreement_id == row.agreement_id) {
+                Some(it) => (it.loses, it.gains) = (it.loses + row.loses, it.gains + row.gains),
+                None => sum.audiences.push(row),
+            }
+        }
+    }
+
+    /// Previews writes, and returns their outcomes. A node before 0.4.0 gives none.
+    pub async fn ask(
+        &self,
+        client: &AlertClient,
+        request: pb::PreviewAlertsRequest,
+    ) -> Result<Vec<pb::ImportOutcome>, Error> {
+        let response = if_supported(client.preview_alerts(request).await)?;
+        self.add(response.preview);
+        Ok(response.outcomes)
+    }
+
+    pub fn take(&self) -> Option<pb::Preview> {
+        self.0.lock().take()
+    }
+}
+
+pub fn is_full(it: &pb::PreviewAlertsRequest) -> bool {
+    let count = it.lines.len() + it.creations.len() + it.updates.len() + it.cancellations.len();
+    count >= REQUEST_WRITES || count.is_multiple_of(4) && it.encoded_len() >= REQUEST_BYTES
+}
+
+pub fn text(preview: &pb::Preview) -> String {
+    let counts = preview.counts.unwrap_or_default();
+    let rows = [
+        ("would create", counts.created),
+        ("would overwrite", counts.overwritten),
+        ("would cancel", counts.cancelled),
+        ("would withdraw", preview.withdrawn),
+        ("would disclose", preview.disclosed),
+    ];
+    let mut lines = vec![facts(rows.map(|(what, count)| (what, count.to_string())))];
+    for pb::AudienceChange { agreement_id, loses, gains } in &preview.audiences {
+        let who = if agreement_id.is_empty() {
+            "national officers".into()
+        } else {
+            format!("agreement {}", one_line(agreement_id))
+        };
+        lines.push(format!("{who}: {loses} alerts lost, {gains} gained"));
+    }
+    for pb::ChangedSubject { alert_id, reference, before, after, .. } in &preview.subjects {
+        let change =
+            if before == after { "loses a name, date of birth or number".into() } else { format!("becomes {after}") };
+        lines.push(one_line(&format!("CHANGED SUBJECT {reference} ({alert_id}): {before} {change}")).into_owned());
+    }
+    let unnamed = counts.changed_subjects.saturating_sub(preview.subjects.len() as u64);
+    lines.extend((unnamed > 0).then(|| format!("{unnamed} more changed subjects are not shown")));
+    lines.extend(preview.omits_covert.then(|| "COVERT alerts may be affected too. They are not counted.".into()));
+    lines.join("\n")
+}
+
+/// For a dry run.
+pub fn show(preview: Option<pb::Preview>) {
+    say(preview
+        .as_ref()
+        .map_or("warning: there is no preview, because the node runs a release before 0.4.0".into(), text));
+}
+
+impl App {
+    fn is_attended(&self) -> bool {
+        !self.yes && io::stdin().is_terminal() && io::stderr().is_terminal()
+    }
+
+    fn ask_if_large(&self, preview: &pb::Preview) -> Result<(), Failure> {
+        let counts = preview.counts.unwrap_or_default();
+        let alerts = counts.cancelled + counts.overwritten.max(preview.withdrawn + preview.disclosed);
+        match (alerts >= LARGE_ALERTS || counts.changed_subjects > 0 || preview.omits_covert, self.is_attended()) {
+            (true, true) => return self.confirm(&text(preview)),
+            (true, false) => say(text(preview)),
+            (false, _) => {}
+        }
+        Ok(())
+    }
+
+    /// Previews an import or sync if somebody can be asked, or if it could stop halfway at the change limit.
+    pub async fn guard_run(
+        &self,
+        preview: impl AsyncFnOnce() -> Result<Option<pb::Preview>, Failure>,
+    ) -> Result<(), Failure> {
+        // The run itself reports a failure, and the store enforces the limit in any case.
+        let limit = self.client.change_limit(Default::default()).await.map_or(0, |it| it.alerts);
+        if limit == 0 && !self.is_attended() {
+            return Ok(());
+        }
+        let preview = preview().await?.unwrap_or_default();
+        let alerts = preview.counts.map_or(0, |it| it.overwritten + it.cancelled);
+        if (1..alerts).contains(&limit) {
+            say(text(&preview));
+            return Err(Failure::failed(format!(
+                "this would overwrite or cancel {alerts} alerts, but the change limit is {limit}; nothing changed"
+            )));
+        }
+        self.ask_if_large(&preview)
+    }
+
+    /// Returns an exit code after a dry run. `consequences` always need a confirmation.
+    pub async fn guard_policy(
+        &self,
+        change: pb::preview_policy_request::Change,
+        is_dry_run: bool,
+        consequences: &str,
+    ) -> Result<Option<Exit>, Failure> {
+        let response =
+            self.client.preview_policy(pb::PreviewPolicyRequest { change: Some(change), ..Default::default() }).await;
+        if is_dry_run {
+            self.output.message(&response?.preview.unwrap_or_default(), text)?;
+            say(format!("{consequences}\nDry run: nothing was changed.").trim_start());
+            return Ok(Some(Exit::Ok));
+        }
+        let preview =
+            if self.is_attended() { if_supported(response)?.preview } else { response.unwrap_or_default().preview };
+        if consequences.is_empty() {
+            return self.ask_if_large(&preview.unwrap_or_default()).map(|()| None);
+        }
+        preview.iter().for_each(|it| say(text(it)));
+        self.confirm(consequences).map(|()| None)
+    }
+}

@@ -1,0 +1,20 @@
+//! Previews of large changes, their limit, and the undo of imports and syncs.
+
+use crate::call::calls;
+
+calls! {
+    /// Says what writes to alerts would do, and stores nothing.
+    scan preview_alerts(PreviewAlertsRequest) -> AlertsPreview;
+    /// Says what new terms or rules would do, and stores nothing.
+    scan preview_policy(PreviewPolicyRequest) -> PolicyPreview;
+    /// Returns a page of your authority's imports and syncs, newest first.
+    read runs(ListRunsRequest) -> Runs;
+    /// Undoes an import or sync for one page of its alerts. Call it until `next_page_token` is empty.
+    write undo(UndoRequest) -> UndoResponse;
+    /// Says what `undo` would do for one page.
+    scan preview_undo(PreviewUndoRequest) -> UndoResponse;
+    /// Returns the limit on large changes.
+    read change_limit(GetChangeLimitRequest) -> ChangeLimit;
+    /// Sets that limit for all callers.
+    write put_change_limit(PutChangeLimitRequest) -> ChangeLimit;
+}

@@ -1,0 +1,132 @@
+//! Stores withdrawals in a restored state, through the handlers of the original commands.
+
+use prost::Message;
+
+use crate::{
+    alert::{
+        AlertId,
+        lifecycle::{self, transition},
+    },
+    pb,
+    state::{
+        Caches, View, ViewError, Write, alerts,
+        commands::policy::{put_rules, store_agreement, version_of},
+        context::{Applied, Context, Refusal, undecodable},
+        exchange, read_agreement, revocations, rule_kind,
+        writer::Writer,
+    },
+};
+
+/// The values of [`Withdrawal::kind`].
+pub const KINDS: [&str; 6] = ["rules", "updates", "restrictions", "cancellations", "agreements", "revocations"];
+
+#[derive(Debug)]
+pub(super) enum Step {
+    Rules(pb::Rules),
+    ExchangeRules(pb::ExchangeRules),
+    Content(AlertId, Vec<u8>),
+    Restrict(AlertId, Box<pb::Restriction>),
+    Cancel {
+        id: AlertId,
+        reason: String,
+        by: String,
+    },
+    /// Leaves the state as it is.
+    Terms(Box<pb::Agreement>),
+    /// Takes the state, and leaves the terms unless it ends the agreement.
+    Close(Box<pb::Agreement>),
+    SuspendSource,
+    /// With the issuer.
+    Revoke(Vec<u8>),
+}
+
+/// One change that has withdrawn access.
+#[derive(Debug)]
+pub struct Withdrawal {
+    /// An alert's or agreement's id, a source, a kind of rules or a serial number. It has no personal data.
+    pub name: String,
+    /// It also grants access or changes the subject, or the cancelled alert was issued again. Neither choice is safe.
+    pub is_mixed: bool,
+    pub(super) step: Step,
+    pub(super) at_ms: u64,
+}
+
+impl Withdrawal {
+    pub fn kind(&self) -> &'static str {
+        KINDS[match self.step {
+            Step::Rules(_) | Step::ExchangeRules(_) => 0,
+            Step::Content(..) => 1,
+            Step::Restrict(..) => 2,
+            Step::Cancel { .. } => 3,
+            Step::Terms(_) | Step::Close(_) | Step::SuspendSource => 4,
+            Step::Revoke(_) => 5,
+        }]
+    }
+
+    fn store(&self, step: &mut Context<'_, '_>) -> Applied<()> {
+        // Its parent's cancellation, or that of another epoch, may have come first.
+        if let Step::Content(id, _) | Step::Restrict(id, _) | Step::Cancel { id, .. } = self.step
+            && alerts::load(step.writer, id)?.is_none_or(|it| it.is_ended())
+        {
+            return Ok(());
+        }
+        match &self.step {
+            Step::Rules(rules) => {
+                put_rules(step, &rules.encode_to_vec(), version_of(step.rules, rule_kind(rules))).map(drop)
+            }
+            Step::ExchangeRules(rules) => {
+                let rules = pb::ExchangeRules { version: step.rules.exchange().version, ..rules.clone() };
+                exchange::put_rules(step, &rules.encode_to_vec())
+            }
+            Step::Content(id, content) => {
+                let (loaded, alert) = (step.load_owned(*id)?, pb::Alert::decode(&content[..]).map_err(undecodable)?);
+                if alerts::ends_ms(&alert) <= Some(step.now_ms()) {
+                    return step.cancel(*id, 0, "expired", "").map(drop);
+                }
+                let next = transition(loaded.state(), lifecycle::Step::Update)?;
+                step.replace(*id, (&loaded, &loaded.alert), next, content.clone(), alert, "update").map(drop)
+            }
+            Step::Restrict(id, restriction) => step.restrict(*id, 0, &restriction.encode_to_vec()).map(drop),
+            Step::Cancel { id, reason, by } => step.cancel(*id, 0, reason, by).map(drop),
+            Step::Terms(new) | Step::Close(new) => {
+                use pb::AgreementState::{Ended, Suspended};
+                let (current, new) = (read_agreement(step.writer.view(), &new.id)?, (**new).clone());
+                let (version, state) = current.as_ref().map_or((0, Suspended), |it| (it.version, it.state()));
+                let in_state = |it, state: pb::AgreementState| pb::Agreement { state: state.into(), ..it };
+                match self.step {
+                    _ if state == Ended => return Ok(()),
+                    Step::Terms(_) => store_agreement(step, in_state(new, state), version),
+                    _ if new.state() == Ended => {
+                        // An end erases the sources that the agreement had just before.
+                        store_agreement(step, in_state(new.clone(), Suspended), version)?;
+                        store_agreement(step, new, version + 1)
+                    }
+                    _ => store_agreement(step, in_state(current.unwrap_or(new), Suspended), version),
+                }
+                .map(drop)
+            }
+            Step::SuspendSource => Ok(exchange::following::suspend(step.writer, &self.name)?),
+            Step::Revoke(issuer) => revocations::revoke(step.writer, &self.name, issuer, false).map(drop),
+        }
+    }
+}
+
+/// The writes that put `withdrawals` into force. Fails if the state refuses one.
+pub fn keep(base: &dyn View, caches: &mut Caches, withdrawals: &[Withdrawal]) -> Result<Vec<Write>, ViewError> {
+    let mut writer = Writer::new(base, caches)?;
+    for it in withdrawals {
+        writer.meta.time_ms = writer.meta.time_ms.max(it.at_ms);
+        let rules = writer.rules()?.ok_or_else(|| ViewError("the state has no rules".into()))?;
+        match it.store(&mut Context { writer: &mut writer, rules: &rules, caller: None, rules_changed: false }) {
+            Ok(()) => {}
+            Err(Refusal::Broken(error)) => return Err(error),
+            Err(Refusal::Rejected(rejection)) => {
+                let name = &it.name;
+                return Err(ViewError(format!(
+                    "cannot keep the change of {name} ({rejection:?}): pass '--reopen {name}', and repeat it by hand"
+                )));
+            }
+        }
+    }
+    Ok(writer.finish().0)
+}
