@@ -95,12 +95,34 @@ pub fn text(preview: &pb::Preview) -> String {
 
 /// For a dry run.
 pub fn show(preview: Option<pb::Preview>) {
-    say(preview
-        .as_ref()
-        .map_or("warning: there is no preview, because the node runs a release before 0.4.0".into(), text));
+    say(preview.as_ref().map_or(
+        "warning: there is no preview: it needs a readable record, and a node of release 0.4.0 or later".into(),
+        text,
+    ));
 }
 
 impl App {
+    async fn change_limit(&self) -> u64 {
+        // The change itself reports a failure, and the store enforces the limit in any case.
+        self.client.change_limit(Default::default()).await.map_or(0, |it| it.alerts)
+    }
+
+    async fn warn_of_limit(&self, alerts: u64) {
+        let limit = self.change_limit().await;
+        if (1..alerts).contains(&limit) {
+            say(format_args!(
+                "warning: this would be REFUSED: it affects {alerts} alerts, but the change limit is {limit}"
+            ));
+        }
+    }
+
+    /// For the dry run of an import or sync.
+    pub async fn show_run(&self, preview: Option<pb::Preview>) {
+        let counts = preview.as_ref().and_then(|it| it.counts).unwrap_or_default();
+        show(preview);
+        self.warn_of_limit(counts.overwritten + counts.cancelled).await;
+    }
+
     fn is_attended(&self) -> bool {
         !self.yes && io::stdin().is_terminal() && io::stderr().is_terminal()
     }
@@ -121,12 +143,14 @@ impl App {
         &self,
         preview: impl AsyncFnOnce() -> Result<Option<pb::Preview>, Failure>,
     ) -> Result<(), Failure> {
-        // The run itself reports a failure, and the store enforces the limit in any case.
-        let limit = self.client.change_limit(Default::default()).await.map_or(0, |it| it.alerts);
+        let limit = self.change_limit().await;
         if limit == 0 && !self.is_attended() {
             return Ok(());
         }
-        let preview = preview().await?.unwrap_or_default();
+        let Some(preview) = preview().await? else {
+            show(None);
+            return Ok(());
+        };
         let alerts = preview.counts.map_or(0, |it| it.overwritten + it.cancelled);
         if (1..alerts).contains(&limit) {
             say(text(&preview));
@@ -147,7 +171,10 @@ impl App {
         let response =
             self.client.preview_policy(pb::PreviewPolicyRequest { change: Some(change), ..Default::default() }).await;
         if is_dry_run {
-            self.output.message(&response?.preview.unwrap_or_default(), text)?;
+            let preview = response?.preview.unwrap_or_default();
+            self.output.message(&preview, text)?;
+            self.warn_of_limit(preview.disclosed.max(preview.counts.unwrap_or_default().cancelled + preview.withdrawn))
+                .await;
             say(format!("{consequences}\nDry run: nothing was changed.").trim_start());
             return Ok(Some(Exit::Ok));
         }

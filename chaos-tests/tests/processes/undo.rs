@@ -51,6 +51,7 @@ async fn a_mistaken_import_or_sync_is_shown_limited_and_undone_through_a_followe
 
     let sync = ["sync", &list(&desk, &[(4, "Quillfeather")]), "--source", "UK", "--yes"];
     desk.run("policy", &["rules", "limit", "1"]);
+    says(bureau(&[&sync[..], &["--dry-run"]].concat()), 0, "would be REFUSED");
     says(bureau(&sync), 1, "the change limit is 1; nothing changed");
     let agreement = desk.file("terms.json", include_str!("../../../client/examples/agreement.json"));
     let preview = desk.run("policy", &["agreement", "put", &agreement, "--dry-run", "-o", "json"]);

@@ -144,7 +144,7 @@ pub async fn run(app: &App, arguments: Sync) -> Result<Exit, Failure> {
         record.put_gap(&all, true, None).await?;
     }
     if arguments.dry_run {
-        crate::preview::show(apply::predict(app, &destination, &list, &plan, &mut report).await?);
+        app.show_run(apply::predict(app, &destination, &list, &plan, &mut report).await?).await;
     } else if let Err(failure) =
         apply::apply(app, &destination, &list, &plan, arguments.revive_expired, &mut report).await
     {

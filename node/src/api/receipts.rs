@@ -38,7 +38,9 @@ impl Api {
             .ok()
             .and_then(|sealed| self.sealer().open::<String>(TokenKind::Receipt, &self.store().cluster(), &sealed).ok());
         let receipt = opened.map(|padded| Receipt(padded.trim_end().to_owned()));
-        receipt.ok_or_else(|| ApiError::field(field, "MALFORMED", "not a receipt issued by this store"))
+        receipt.ok_or_else(|| {
+            ApiError::field(field, "MALFORMED", "not a receipt issued by this store, or its token key was retired")
+        })
     }
 
     /// The same for a receipt that the caller says it was given: a partner's is sealed.

@@ -64,7 +64,8 @@ impl Outages {
         let record: Record =
             node.host().files.read(&file).ok().and_then(|it| serde_json::from_slice(&it).ok()).unwrap_or_default();
         let served_ms = record.served_ms;
-        let this = Arc::new(Self { node: node.clone(), file, record: record.into() });
+        // Saved at once, because the state's time may move on although the node does not serve.
+        let this = Arc::new(Self { node: node.clone(), file, record: Record { is_unsaved: true, ..record }.into() });
         this.begin(&mut this.record.lock().outages, served_ms);
         node.health().task("service period", Phase::Jobs).repeat(&this, Self::note_service);
         node.health().job("outage record").repeat(&this, Self::save);

@@ -37,7 +37,7 @@ use crate::{
     command::undo,
     exit::{Exit, Failure},
     input,
-    preview::{self, Total},
+    preview::Total,
 };
 
 /// Codes of rejections that depend on the caller or on the stored alerts. They do not show that the file is wrong.
@@ -135,7 +135,7 @@ pub async fn run(app: &App, arguments: Import) -> Result<Exit, Failure> {
         tally.report(app.output, rejected_file.as_deref())?;
     }
     if arguments.check && tally.has_accepted() {
-        preview::show(total.take());
+        app.show_run(total.take()).await;
     } else if tally.has_accepted() && failure.as_ref().is_none_or(|it| it.exit != Exit::Unavailable) {
         undo::advise(app, &run_id).await;
     }

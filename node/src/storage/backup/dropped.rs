@@ -42,7 +42,9 @@ pub struct Choices {
 }
 
 fn list<'a>(all: impl IntoIterator<Item = &'a Withdrawal>) -> String {
-    String::from_iter(BTreeSet::from_iter(all.into_iter().map(|it| format!("\n  {} {}", it.kind(), it.name))))
+    String::from_iter(BTreeSet::from_iter(
+        all.into_iter().map(|it| format!("\n  {} {} {}", it.kind(), it.name, it.detail).trim_end().to_owned()),
+    ))
 }
 
 #[derive(Default)]
@@ -156,16 +158,13 @@ impl Dropped {
     /// Lines for the operator, each after a line feed. They have no personal data.
     pub fn report(&self) -> String {
         let parts = [
-            (
-                "These later withdrawals of access stay in force (--reopen takes either word of a line):",
-                list(&self.kept),
-            ),
+            ("These later withdrawals of access stay in force (--reopen takes a kind or a name):", list(&self.kept)),
             ("These are REOPENED:", list(&self.reopened)),
             (
                 "CHECK these alerts. A later request could not be repeated, and may have withdrawn access:",
                 self.unclear.clone(),
             ),
-            ("Apart from the withdrawals that stay, these later requests are dropped:", self.commands.clone()),
+            ("All later requests, including any above. Their other effects are dropped:", self.commands.clone()),
         ];
         let mut text = String::from_iter(
             parts.iter().filter(|it| !it.1.is_empty()).map(|(title, lines)| format!("\n{title}{lines}")),

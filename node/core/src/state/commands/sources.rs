@@ -169,8 +169,7 @@ impl Earlier {
     }
 }
 
-/// For an undone change to an alert of `system`. A sync after `since_ms` has relied on that change, so the source may
-/// lack any entry until the next one.
+/// If the source was synchronised after `since_ms`, marks it as lacking any entry until the next sync.
 pub(in crate::state) fn doubt_later_sync(
     step: &mut Context<'_, '_>,
     caller: &Caller,

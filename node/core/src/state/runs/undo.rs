@@ -123,6 +123,7 @@ pub(in crate::state) fn undo(step: &mut Context<'_, '_>, run: AlertId, id: Alert
     if let Some(record) = run.record.take() {
         record.put_back(step.writer, caller)?;
     }
+    // A later sync has relied on what is undone here.
     sources::doubt_later_sync(step, caller, &source, run.started_ms)?;
     run.undone += 1;
     run.extend(step.writer, Side::Undone, revision)?;

@@ -134,3 +134,15 @@ fn the_second_of_two_writes_on_one_skipped_version_is_a_conflict() {
         |category| Command::Update { id: id(1), expected_version: 2, alert: person(1, category).encode_to_vec() };
     assert_eq!(store().drop_later(Some(bureau("nca")), vec![update("discreet-check"), update("arrest")]), ["updates"]);
 }
+
+#[test]
+fn another_name_on_the_same_passport_is_mixed_and_a_kept_removal_from_a_list_is_a_gap() {
+    let mut store = store();
+    [create_alert(2, &bearer(2, "arrest", "PY1000011")), super::runs::sync()]
+        .into_iter()
+        .for_each(|it| drop(store.run(it)));
+    let removal = Command::Cancel { id: id(1), expected_version: 0, reason: "withdrawn".into(), by: "desk".into() };
+    let later = vec![removal, update(2, &bearer(12, "discreet-check", "PY1000011"))];
+    assert_eq!(store.drop_later(Some(bureau("nca")), later), ["cancellations", "mixed"]);
+    assert_eq!(crate::state::read_source_records(&store.view).unwrap()[0].sync.rejected, 1);
+}

@@ -10,7 +10,7 @@ use crate::{
         lifecycle::is_over,
         received_systems,
         rules::{attributes, lists},
-        time::field_ms,
+        time::{field_ms, iso_text},
     },
     pb,
     search::subject_keys::SubjectKeys,
@@ -53,7 +53,18 @@ impl LaterLog<'_> {
         }
         let revoked = &read_revoked(latest)? - &read_revoked(base)?;
         steps.extend(revoked.into_iter().map(|(serial, issuer)| (serial, (false, Step::Revoke(issuer)))));
-        Ok(steps.into_iter().map(|(name, (is_mixed, step))| Withdrawal { name, is_mixed, step, at_ms }).collect())
+        let describe =
+            |(name, (is_mixed, step))| Ok(Withdrawal { detail: self.detail(&step)?, name, is_mixed, step, at_ms });
+        steps.into_iter().map(describe).collect()
+    }
+
+    fn detail(&self, step: &Step) -> Result<String, ViewError> {
+        let (Step::Content(id, _) | Step::Restrict(id, _) | Step::Cancel { id, .. }) = step else {
+            return Ok(String::new());
+        };
+        let header = StoredAlert::decode_header(&self.latest.get(Family::Alerts, id.as_bytes())?.unwrap_or_default())?;
+        let by = header.changed_by.map_or("the store".into(), |it| it.to_string());
+        Ok(format!("(last change: {} at {} by {by})", header.change, iso_text(header.changed_at_ms)))
     }
 
     fn of_alert(&self, id: AlertId, audiences: &Audiences, now_ms: u64) -> Result<Vec<(bool, Step)>, ViewError> {
@@ -100,13 +111,13 @@ fn of_agreement(old: Option<pb::Agreement>, new: &pb::Agreement, now_ms: u64) ->
 }
 
 fn has_other_subject(old: &Loaded, new: &Loaded) -> bool {
-    SubjectKeys::of(&old.alert).contradicts(&SubjectKeys::of(&new.alert))
+    !SubjectKeys::of(&old.alert).is_within(&SubjectKeys::of(&new.alert))
 }
 
 fn hides_more(old: &Loaded, new: &Loaded, audiences: &Audiences) -> Option<bool> {
     let has_more_limits = !new.label.covers(&old.label);
-    // The other differences then only describe that subject.
-    if has_other_subject(old, new) {
+    // The other differences then only describe an unrelated subject.
+    if SubjectKeys::of(&old.alert).contradicts(&SubjectKeys::of(&new.alert)) {
         return has_more_limits.then_some(true);
     }
     let mut reach = Reach::default();
@@ -131,7 +142,7 @@ fn hides_more(old: &Loaded, new: &Loaded, audiences: &Audiences) -> Option<bool>
         || ends_ms(&new.alert) < ends_ms(&old.alert)
         || effects.iter().any(|it| !has_ended(it) && !kept_effects.contains(it))
         || files.iter().any(is_file_withdrawn);
-    withdraws.then_some(reach.disclosed > 0 || !old.label.covers(&new.label))
+    withdraws.then_some(reach.disclosed > 0 || !old.label.covers(&new.label) || has_other_subject(old, new))
 }
 
 fn narrows(old: &pb::Rules, new: &pb::Rules) -> Option<bool> {

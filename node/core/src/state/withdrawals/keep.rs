@@ -4,13 +4,16 @@ use prost::Message;
 
 use crate::{
     alert::{
-        AlertId,
+        AlertId, Caller, Role,
         lifecycle::{self, transition},
     },
     pb,
     state::{
         Caches, View, ViewError, Write, alerts,
-        commands::policy::{put_rules, store_agreement, version_of},
+        commands::{
+            policy::{put_rules, store_agreement, version_of},
+            sources,
+        },
         context::{Applied, Context, Refusal, undecodable},
         exchange, read_agreement, revocations, rule_kind,
         writer::Writer,
@@ -45,6 +48,8 @@ pub(super) enum Step {
 pub struct Withdrawal {
     /// An alert's or agreement's id, a source, a kind of rules or a serial number. It has no personal data.
     pub name: String,
+    /// For an alert: its last change.
+    pub detail: String,
     /// It also grants access or changes the subject, or the cancelled alert was issued again. Neither choice is safe.
     pub is_mixed: bool,
     pub(super) step: Step,
@@ -87,7 +92,18 @@ impl Withdrawal {
                 step.replace(*id, (&loaded, &loaded.alert), next, content.clone(), alert, "update").map(drop)
             }
             Step::Restrict(id, restriction) => step.restrict(*id, 0, &restriction.encode_to_vec()).map(drop),
-            Step::Cancel { id, reason, by } => step.cancel(*id, 0, reason, by).map(drop),
+            Step::Cancel { id, reason, by } => {
+                let label = step.load_owned(*id)?.label;
+                // A sync gives this reason. Its other changes are dropped, so the source equals neither list.
+                for record in
+                    step.rules.sources().iter().filter(|it| reason == "withdrawn" && it.covers(&label, step.rules))
+                {
+                    let (country, authority) = (step.rules.home().into(), record.authority.clone());
+                    let keeper = Caller { country, authority, system: String::new(), role: Role::Bureau };
+                    sources::doubt_later_sync(step, &keeper, &record.system, 0)?;
+                }
+                step.cancel(*id, 0, reason, by).map(drop)
+            }
             Step::Terms(new) | Step::Close(new) => {
                 use pb::AgreementState::{Ended, Suspended};
                 let (current, new) = (read_agreement(step.writer.view(), &new.id)?, (**new).clone());
