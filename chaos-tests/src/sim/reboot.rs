@@ -102,7 +102,7 @@ mod tests {
 
     #[test]
     fn the_old_machines_are_fenced_with_and_without_a_backup_store() {
-        for seed in 0..std::env::var("RS").map_or(2, |it| it.parse().unwrap()) {
+        for seed in 0..2 {
             let mut findings = Findings::default();
             check(seed, &Plan::of(seed), &mut findings);
             assert!(findings.violations.is_empty(), "seed {seed}: {:?}", findings.violations);

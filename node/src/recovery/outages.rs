@@ -1,5 +1,5 @@
-//! The periods in which this node did not serve. They tell old machines that were rebooted after a restore from a quorum
-//! that served throughout.
+//! The periods in which this node did not serve. They tell old machines that were rebooted after a restore from a
+//! quorum that served throughout.
 
 use std::{path::PathBuf, sync::Arc, time::Duration};
 
