@@ -18,10 +18,11 @@ use crate::{
     health::{Condition, Effect, Phase},
     jobs, monitor,
     raft::{RaftNode, RaftOptions, StartError},
-    recovery::{drill::Gate, fork_guard::ForkWatch, loss, outages::Outages, readmit::Readmission, rejoin::Rejoin},
+    recovery::{fork_guard::ForkWatch, loss, outages::Outages, readmit::Readmission, rejoin::Rejoin},
     seam::{Blocking, Connector, Host, Lane, Listener, run},
     storage::{
-        OpenError, Storage, data_directory::DirectoryOptions, engine::Engines, set_aside::Disks, state::Release,
+        OpenError, Storage, data_directory::DirectoryOptions, drill::Gate, engine::Engines, set_aside::Disks,
+        state::Release,
     },
 };
 

@@ -47,9 +47,9 @@ use crate::{
     net::Transport,
     ops::{Health, metric},
     raft::RaftNode,
-    recovery::{drill::Gate, outages::Outages},
+    recovery::outages::Outages,
     seam::Host,
-    storage::{Storage, engine::Engines},
+    storage::{Storage, drill::Gate, engine::Engines},
 };
 
 /// How often the age metrics are updated and idle sessions are released.

@@ -16,6 +16,7 @@ pub mod backup;
 pub mod checkpoint;
 pub mod data_directory;
 mod disk_work;
+pub(crate) mod drill;
 pub mod engine;
 pub mod fork;
 pub mod inspect;

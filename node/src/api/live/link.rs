@@ -32,8 +32,8 @@ use crate::{
     api::errors::{ErrorCode, detail_of},
     backend::Deadline,
     limits::{ANSWER_MARGIN, KEEPALIVE_INTERVAL, KEEPALIVE_TIMEOUT, RETRY_AFTER_MIN},
-    recovery::drill::{CALLS_NOBODY, Gate},
     seam::{SourceConnector, SourceTarget},
+    storage::drill::{CALLS_NOBODY, Gate},
 };
 
 /// Why a source gave no usable response. It holds none of the source's own text.

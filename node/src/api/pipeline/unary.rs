@@ -182,7 +182,7 @@ impl Api {
         self.inner.links_to_sources.connect_with(connector);
     }
 
-    pub(crate) fn set_gate(&self, gate: crate::recovery::drill::Gate) {
+    pub(crate) fn set_gate(&self, gate: crate::storage::drill::Gate) {
         self.inner.links_to_sources.set_gate(gate);
     }
 

@@ -5,8 +5,9 @@
 
 use std::{io, sync::Arc, time::Duration};
 
+use futures::future::BoxFuture;
+
 use crate::{
-    backend::BoxFuture,
     health::{Condition, Health},
     ops::trace,
     seam::{Connector, Io, PeerTarget},
