@@ -4,9 +4,7 @@ use alert_core::{
     codec,
     state::{
         Loss, View, ViewError, Write,
-        exchange::Following,
-        family::{self, Family, sys},
-        scan_prefix,
+        family::{Family, sys},
     },
 };
 use serde::{Deserialize, Serialize};
@@ -37,25 +35,6 @@ impl Fork {
     pub(super) fn writes(&self, epoch: u64, loss: Loss) -> Vec<Write> {
         let put = |key: &[u8], value| (Family::Sys, key.to_vec(), Some(value));
         vec![put(sys::EPOCH, codec::encode(&epoch)), put(sys::FORK, codec::encode(self)), loss.write()]
-    }
-
-    /// The writes that make each followed source incomplete until its owner confirms it again, because later changes
-    /// from that owner may be lost. A drill asks no owner, so its sources only age.
-    pub(super) fn unconfirm_sources(&self, view: &dyn View) -> Result<Vec<Write>, ViewError> {
-        let mut writes = Vec::new();
-        if !self.is_drill {
-            scan_prefix(view, Family::Rules, family::FOLLOWING, |_, value| {
-                let mut state: Following = codec::decode(value)?;
-                state.progress.as_of_ms = 0;
-                writes.push((
-                    Family::Rules,
-                    family::of_source(family::FOLLOWING, &state.name),
-                    Some(codec::encode(&state)),
-                ));
-                Ok(true)
-            })?;
-        }
-        Ok(writes)
     }
 }
 

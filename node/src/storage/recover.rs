@@ -169,7 +169,6 @@ pub(crate) async fn recover_and(
     change(&storage.state)?;
     let mut writes = used_node_ids(&alone);
     writes.extend(fork.writes(epoch, loss));
-    writes.extend(fork.unconfirm_sources(&storage.state.read()?).map_err(io::Error::other)?);
     let raft = RaftMeta { last_applied: Some(last), membership: StoredMembership::new(Some(last), alone) };
     storage.state.apply_batch(writes, raft)?;
     // The checkpoint makes the state durable. The log is purged, so new nodes join by snapshot and get the epoch.

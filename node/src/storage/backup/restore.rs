@@ -129,7 +129,6 @@ pub(crate) async fn restore_as(
     let highest = newer.iter().map(|list| list.epoch).fold(backup.epoch.max(options.replay.highest_epoch), u64::max);
     let epoch = (highest + 1).max(host.clock.wall_ms() / 1000);
     let mut writes = fork.writes(epoch, loss);
-    writes.extend(fork.unconfirm_sources(&state.read()?).map_err(StateError::from)?);
     writes.extend(
         used.iter().map(|(id, data)| (Family::Sys, sys::used_node_id(*id), (!is_drill).then(|| codec::encode(data)))),
     );
