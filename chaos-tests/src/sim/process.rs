@@ -66,7 +66,6 @@ pub struct Surroundings {
 /// Runs a node until it fails by itself, or its machine crashes.
 pub async fn run(machine: Arc<Machine>, around: Surroundings) -> turmoil::Result {
     let name = node_name(machine.id);
-    around.directory.forget_shapes(&name);
     let mistake = *machine.mistake.lock();
     if let Some(mistake) = mistake {
         return run_fork(mistake, &machine, &around).await;
@@ -154,6 +153,7 @@ pub(super) async fn serve(assembly: &Assembly, name: &str, directory: &Directory
 }
 
 pub(super) fn blueprint(machine: &Arc<Machine>, around: &Surroundings) -> Blueprint {
+    around.directory.forget_shapes(&node_name(machine.id));
     let host = machine.host();
     let id = machine.id;
     let node = Node {

@@ -194,6 +194,10 @@ impl States {
         })
     }
 
+    fn cut_off_follower(&self, is_cut: bool) {
+        self.world.directory.cut(&node_name(FOLLOWER), &node_name(OWNER), is_cut);
+    }
+
     /// Until the owner accepts its loss, the follower must give no negative result.
     fn accept_losses(&mut self) -> Result<(), String> {
         for node in [FOLLOWER, OWNER] {
@@ -228,12 +232,15 @@ impl States {
         let mut restored_s = 0;
         for (index, node) in order.into_iter().enumerate() {
             next.set(if order[..index].contains(&node) { Before::Restore } else { Before::Backup });
+            // A follower that is restored last has only its backup to go by.
+            self.cut_off_follower(index == 3 && node == FOLLOWER);
             self.world.sim.bounce(node_name(node));
             restored_s = (START_MS / 1000 + self.world.time.now_us() / 1_000_000) as i64;
             self.wait_until_it_serves(node)?;
             self.work()?;
         }
         self.accept_losses()?;
+        self.cut_off_follower(false);
 
         let mut last = String::new();
         for _ in 0..TRIES {
@@ -272,7 +279,8 @@ mod tests {
     #[test]
     fn two_stores_agree_after_each_was_restored() {
         // In seed 208, the owner loses a message that the follower has before a recovered one.
-        for seed in [0, 208] {
+        // In seed 9027, the restored follower cannot reach the owner at first.
+        for seed in [0, 208, 9027] {
             let mut findings = Findings::default();
             check(seed, &Plan::of(seed), &mut findings);
             assert!(findings.violations.is_empty(), "seed {seed}: {:?}", findings.violations);

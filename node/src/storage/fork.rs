@@ -3,13 +3,17 @@
 use alert_core::{
     codec,
     state::{
-        Loss, View, ViewError, Write,
+        Caches, Loss, View, ViewError, Write,
+        exchange::unconfirm_sources,
         family::{Family, sys},
     },
 };
 use serde::{Deserialize, Serialize};
 
-use super::records::NodeRecord;
+use super::{
+    records::NodeRecord,
+    state::{StateError, StateStore},
+};
 
 /// The last state that two epochs have in common.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -29,6 +33,15 @@ impl Fork {
     /// `None` in the first epoch, and in one that an older release began.
     pub fn read(view: &dyn View) -> Result<Option<Self>, ViewError> {
         Ok(view.get(Family::Sys, sys::FORK)?.map(|bytes| codec::decode(&bytes)).transpose()?)
+    }
+
+    /// Makes followed sources incomplete until their owners confirm them. A drill asks no owner, so it is exempt.
+    pub(super) fn unconfirm_sources(&self, state: &StateStore) -> Result<(), StateError> {
+        if self.is_drill {
+            return Ok(());
+        }
+        let writes = unconfirm_sources(&state.read()?, &mut Caches::new(state.normalisers()))?;
+        state.apply_batch(writes, state.raft_meta()).map(drop)
     }
 
     /// The writes that begin `epoch`.

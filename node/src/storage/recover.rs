@@ -167,6 +167,7 @@ pub(crate) async fn recover_and(
     let fork = fork.unwrap_or(Fork { parent_epoch, log_index, revision, at_ms, former_members, is_drill });
     drop(view);
     change(&storage.state)?;
+    fork.unconfirm_sources(&storage.state)?;
     let mut writes = used_node_ids(&alone);
     writes.extend(fork.writes(epoch, loss));
     let raft = RaftMeta { last_applied: Some(last), membership: StoredMembership::new(Some(last), alone) };
@@ -188,8 +189,17 @@ fn own_epoch(least: u64, id: u64, members: &[u64]) -> u64 {
 
 #[cfg(test)]
 mod tests {
+    use alert_core::{
+        pb,
+        state::{
+            command::{Batch, Command, Proposal},
+            exchange::{ExchangeCommand, Progress, read_following},
+        },
+    };
+    use prost::Message;
+
     use super::*;
-    use crate::storage::testing::{create, on_every_engine, vote};
+    use crate::storage::testing::{batch, create, creation, on_every_engine, vote};
 
     #[test]
     fn two_survivors_never_choose_the_same_epoch() {
@@ -198,6 +208,20 @@ mod tests {
             assert!((one..one + 3).contains(&own_epoch(one, 5, &members)));
             assert_ne!(own_epoch(one, 5, &members), own_epoch(other, 9, &members));
         }
+    }
+
+    /// Makes NL a followed source that is up to date.
+    fn follow(term: u64, index: u64) -> Entry {
+        let followed = vec![pb::FollowedSource { name: "NL".into(), ..Default::default() }];
+        let progress = Some(Progress { as_of_ms: 1, generation: 7, ..Default::default() });
+        let commands = [
+            Command::Enable { level: 4 },
+            ExchangeCommand::PutRules { rules: pb::ExchangeRules { followed, ..Default::default() }.encode_to_vec() }
+                .into(),
+            ExchangeCommand::Receive { source: "NL".into(), sequence: 1, changes: Vec::new(), progress }.into(),
+        ];
+        let proposals = commands.map(|command| Proposal { command, ..creation(index) }).into();
+        batch(term, index, &Batch { proposed_at_ms: 0, proposals })
     }
 
     #[tokio::test(flavor = "multi_thread")]
@@ -216,12 +240,12 @@ mod tests {
             let three = Membership::new(vec![nodes.keys().copied().collect()], nodes).unwrap();
             let first = Entry { log_id: log_id(0, 0), payload: Payload::Membership(three) };
             let flushed = openraft::storage::IOFlushed::noop();
-            storage.log.clone().append([first, create(1, 1), create(2, 2)], flushed).await.unwrap();
+            storage.log.clone().append([first, create(1, 1), create(2, 2), follow(2, 3)], flushed).await.unwrap();
             storage.log.flush().await.unwrap();
 
             let found = stop_and_survey(storage).await.unwrap();
             let storage = bench.storage("node").unwrap();
-            assert_eq!((found.last_index, found.unconfirmed_entries, found.membership.nodes().count()), (2, 3, 3));
+            assert_eq!((found.last_index, found.unconfirmed_entries, found.membership.nodes().count()), (3, 4, 3));
             let (epoch, _) = recover(&host, &storage, &found, Node::default()).await.unwrap();
             assert!(!is_unfinished(&*host.files, &storage.directory));
             storage.close().await.unwrap();
@@ -229,6 +253,8 @@ mod tests {
 
             let storage = bench.storage("node").unwrap();
             assert_eq!((storage.state.epoch(), storage.state.read().unwrap().meta().alerts()), (epoch, 2));
+            let progress = read_following(&storage.state.read().unwrap(), "NL").unwrap().unwrap().progress;
+            assert_eq!((progress.generation, progress.as_of_ms), (7, 0), "the owner must confirm the copy again");
             assert_eq!(stop_and_survey(storage).await.unwrap().membership.nodes().count(), 1);
         })
         .await;

@@ -146,6 +146,7 @@ pub(crate) async fn restore_as(
         dropped.add(&state, next, segments).map_err(BackupError::LaterLog)?;
     }
     dropped.choose(&replay.choices).and_then(|()| dropped.store(&state)).map_err(BackupError::LaterLog)?;
+    fork.unconfirm_sources(&state)?;
     let alerts = state.read()?.meta().alerts();
     // It makes all of this durable, and is what the next nodes join by.
     checkpoints.build().await?;

@@ -7,7 +7,7 @@ use crate::{
     alert::{Agreement, AlertId, ReceivedState, RuleSet, time::iso_text},
     codec, pb,
     state::{
-        View, ViewError,
+        Caches, View, ViewError, Write,
         command::Rejection,
         commands::received,
         context::{Applied, Context},
@@ -158,6 +158,18 @@ pub(super) fn restart(writer: &mut Writer<'_>, source: &str) -> Result<(), ViewE
     state.progress.export_again();
     state.progress.as_of_ms = 0;
     state.store(writer)
+}
+
+/// The writes that make every followed source incomplete until its owner confirms the copy again. They are for a
+/// restore or recovery, which may have lost changes that the owner has sent.
+pub fn unconfirm_sources(base: &dyn View, caches: &mut Caches) -> Result<Vec<Write>, ViewError> {
+    let mut writer = Writer::new(base, caches)?;
+    for name in names(base)? {
+        let Some(mut state) = read_following(base, &name)? else { continue };
+        state.progress.as_of_ms = 0;
+        state.store(&mut writer)?;
+    }
+    Ok(writer.finish().0)
 }
 
 /// Hides the source's alerts until the follower has caught up.

@@ -24,7 +24,7 @@ mod terms;
 pub use attachments::read_absent_attachments;
 pub use copies::{NationalCopy, may_hold_copy, read_copies};
 pub use differences::{Checks, read_comparison, read_reported_comparisons};
-pub use following::{Following, Phase, Progress, Right, read_following, shortfalls};
+pub use following::{Following, Phase, Progress, Right, read_following, shortfalls, unconfirm_sources};
 pub use lineage::{read_earlier_records, read_mirrored_records};
 pub use links::{read_mirrored_links, read_owners_links};
 pub use mirror::{Incoming, outdated_mirrors, read_mirrored_id, reference_of};

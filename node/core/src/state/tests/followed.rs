@@ -7,7 +7,9 @@ use crate::{
         ViewError,
         catalogue::{read_aliased, scan_expiries},
         command::Rejection,
-        exchange::{ExchangeCommand, Incoming, OwnerTerms, Phase, read_following, reference_of},
+        exchange::{
+            ExchangeCommand, Incoming, OwnerTerms, Phase, read_following, reference_of, shortfalls, unconfirm_sources,
+        },
         full_hash,
     },
 };
@@ -225,4 +227,18 @@ fn the_list_of_expiries_has_followed_alerts_only_on_request() {
         .unwrap();
         assert_eq!(count, expected);
     }
+}
+
+#[test]
+fn a_restored_copy_is_incomplete_until_its_owner_confirms_it() {
+    let (mut store, alert) = (Store::following(4), dutch(1, "arrest", "PY1000011"));
+    let rules = crate::state::read_rules(&store.view).unwrap().unwrap();
+    let gaps = |store: &Store| shortfalls(&store.view, &rules, store.now_ms).unwrap().len();
+    store.receive(1, &alert);
+    assert_eq!(gaps(&store), 0);
+    store.view.write(unconfirm_sources(&store.view, &mut Default::default()).unwrap());
+    assert_eq!((gaps(&store), store.state(1)), (1, pb::AlertState::Active));
+    assert_eq!(full_hash(&store.view).unwrap(), store.meta().state_hash);
+    store.receive(1, &alert);
+    assert_eq!(gaps(&store), 0);
 }
