@@ -2,13 +2,16 @@
 
 use std::io::{self, IsTerminal};
 
+use alert_base::{fault, limits::RECORD_BYTES_MAX};
 use alert_client::{AlertClient, Error, pb, present::one_line, prost::Message};
+use futures::{StreamExt, TryStreamExt, stream};
 use parking_lot::Mutex;
 
 use crate::{
     App,
     command::exchange::if_supported,
     exit::{Exit, Failure},
+    limits::CHECK_CALLS_IN_FLIGHT,
     output::{facts, say},
 };
 
@@ -54,14 +57,51 @@ impl Total {
         Ok(response.outcomes)
     }
 
+    /// Previews import lines, and returns their outcomes in any order. It falls back to [`validate`].
+    pub async fn import(
+        &self,
+        client: &AlertClient,
+        mut lines: Vec<pb::ImportLine>,
+    ) -> Result<Vec<pb::ImportOutcome>, Error> {
+        // Several oversized records would exceed the limit of one message.
+        let mut singles = Vec::from_iter(
+            lines.extract_if(.., |it| it.alert.as_ref().is_some_and(|it| it.encoded_len() > RECORD_BYTES_MAX)),
+        );
+        let mut found =
+            self.ask(client, pb::PreviewAlertsRequest { lines: lines.clone(), ..Default::default() }).await?;
+        if found.is_empty() {
+            singles.append(&mut lines);
+        }
+        found.extend(validate(client, singles).await?);
+        Ok(found)
+    }
+
     pub fn take(&self) -> Option<pb::Preview> {
         self.0.lock().take()
     }
 }
 
-pub fn is_full(it: &pb::PreviewAlertsRequest) -> bool {
-    let count = it.lines.len() + it.creations.len() + it.updates.len() + it.cancellations.len();
-    count >= REQUEST_WRITES || count.is_multiple_of(4) && it.encoded_len() >= REQUEST_BYTES
+/// Validates each line as a new alert. The outcome of a valid one has no status.
+pub async fn validate(client: &AlertClient, lines: Vec<pb::ImportLine>) -> Result<Vec<pb::ImportOutcome>, Error> {
+    let one = |pb::ImportLine { line, alert }| async move {
+        let faults = client.validate(pb::ValidateRequest { alert, ..Default::default() }).await?.faults;
+        let status = if fault::blocks(&faults) { pb::ImportStatus::Rejected } else { pb::ImportStatus::Unspecified };
+        Ok(pb::ImportOutcome { line, status: status.into(), faults, ..Default::default() })
+    };
+    stream::iter(lines).map(one).buffer_unordered(CHECK_CALLS_IN_FLIGHT).try_collect().await
+}
+
+/// Takes the writes for one request.
+pub fn batch<T: Message>(mut writes: impl Iterator<Item = T>) -> Vec<T> {
+    let (mut batch, mut bytes) = (Vec::new(), 0);
+    while batch.len() < REQUEST_WRITES
+        && bytes < REQUEST_BYTES
+        && let Some(write) = writes.next()
+    {
+        bytes += write.encoded_len();
+        batch.push(write);
+    }
+    batch
 }
 
 pub fn text(preview: &pb::Preview) -> String {

@@ -36,9 +36,12 @@ fn officer(desk: &Desk, arguments: &[&str]) -> Ran {
     desk.run("search", &[arguments, &["--purpose", "border-control", "--read-level", "linearizable"]].concat())
 }
 
-/// Asserts the exit code, and every count that is not zero.
+/// Asserts the exit code, and every count that is not zero. A dry run must predict both.
 #[track_caller]
 fn sync(desk: &Desk, source: &str, arguments: &[&str], code: i32, counts: Value) {
+    if !arguments.contains(&"--dry-run") {
+        sync(desk, source, &[arguments, &["--dry-run"]].concat(), code, counts.clone());
+    }
     let ran = bureau(desk, &[&["sync", "--source", source], arguments].concat());
     let names = ["added", "revived", "updated", "renewed", "cancelled", "kept", "unchanged", "rejected"];
     let mut report = ran.json().as_object().unwrap().clone();
@@ -171,13 +174,13 @@ async fn an_expired_alert_is_revived_only_on_request() {
         alert.core.as_mut().unwrap().requested_expiry = expiry.map(Into::into);
         desk.file("alerts", json::to_string(&alert))
     };
-    let adds = |arguments: &[&str]| {
-        (bureau(desk, &[&["sync", "--source", "A"], arguments].concat()).json()["added"] == 1).then_some(())
+    let counts_one = |change: &str, arguments: &[&str]| {
+        (bureau(desk, &[&["sync", "--source", "A"], arguments].concat()).json()[change] == 1).then_some(())
     };
-    let is_added = async || Ok(adds(&[&file(Some(SystemTime::now() + Duration::from_secs(3)))]));
+    let is_added = async || Ok(counts_one("added", &[&file(Some(SystemTime::now() + Duration::from_secs(3)))]));
     wait_until("a short-lived alert is added", LIMIT, is_added).await.unwrap();
     let lasting = file(None);
-    wait_until("it has expired", LIMIT, async || Ok(adds(&[&lasting, "--dry-run"]))).await.unwrap();
+    wait_until("it has expired", LIMIT, async || Ok(counts_one("rejected", &[&lasting, "--dry-run"]))).await.unwrap();
     sync(desk, "A", &[&lasting], 5, json!({ "rejected": 1 }));
     assert_eq!(found(desk, &plain::passport(1)), Value::Null);
     sync(desk, "A", &[&lasting, "--revive-expired"], 0, json!({ "revived": 1 }));

@@ -301,7 +301,11 @@ async fn list(app: &App) -> Result<Exit, Failure> {
 }
 
 fn state(agreement: &pb::Agreement) -> String {
-    agreement.state().as_str_name().trim_start_matches("AGREEMENT_STATE_").to_lowercase()
+    let has_lapsed = agreement.valid_until.is_some_and(|until| until.seconds <= jiff::Timestamp::now().as_second());
+    match agreement.state() {
+        pb::AgreementState::Active if has_lapsed => "lapsed".into(),
+        state => state.as_str_name().trim_start_matches("AGREEMENT_STATE_").to_lowercase(),
+    }
 }
 
 fn values(codes: &[pb::Code]) -> String {

@@ -51,7 +51,10 @@ pub async fn run(app: &App, Status { strict }: Status) -> Result<Exit, Failure> 
             say(format_args!("node {} ({}): {error}", node.node_id, node.name));
         }
     }
-    if !separate.is_empty() {
+    if let Some(other) = separate.first() {
+        if !statuses.iter().flatten().any(|it| it.ready) {
+            say(format_args!("No node above is ready. For the other cluster, run: alertctl status --node {other}"));
+        }
         return Err(Failure::failed(format!(
             "the nodes belong to separate clusters: {} is not part of the one above; see \
              docs/operating.md#separate-clusters",

@@ -14,6 +14,7 @@ mod plan;
 mod record;
 mod repair;
 mod report;
+mod target;
 
 use std::path::PathBuf;
 
@@ -26,12 +27,14 @@ use self::{
     plan::Plan,
     record::{Missing, Record},
     report::Report,
+    target::Target,
 };
 use crate::{
     App, arguments,
     command::{import::tables::Tables, sources, undo},
     exit::{Exit, Failure},
     output::say,
+    preview::Total,
 };
 
 /// Clocks and time zones differ, so a list may be dated up to a day ahead.
@@ -131,8 +134,14 @@ pub async fn run(app: &App, arguments: Sync) -> Result<Exit, Failure> {
             std::mem::take(&mut plan.gone).into_iter().map(|held| plan.held[held].key.reference.clone()).collect();
     }
 
+    let is_idle = plan.writes.is_empty() && plan.gone.is_empty();
+    let apply = async |preview: Option<&Total>, report: &mut Report| {
+        let target = Target { client: &app.client, preview };
+        apply::apply(target, &destination, &list, &plan, arguments.revive_expired, report).await?;
+        Ok::<_, Failure>(preview.and_then(Total::take).or_else(|| is_idle.then(Default::default)))
+    };
     if !arguments.dry_run {
-        app.guard_run(async || apply::predict(app, &destination, &list, &plan, &mut Report::quiet()).await).await?;
+        app.guard_run(async || apply(Some(&Total::default()), &mut Report::quiet()).await).await?;
     }
 
     // Until a first sync is complete, its entries count as not stored.
@@ -144,10 +153,8 @@ pub async fn run(app: &App, arguments: Sync) -> Result<Exit, Failure> {
         record.put_gap(&all, true, None).await?;
     }
     if arguments.dry_run {
-        app.show_run(apply::predict(app, &destination, &list, &plan, &mut report).await?).await;
-    } else if let Err(failure) =
-        apply::apply(app, &destination, &list, &plan, arguments.revive_expired, &mut report).await
-    {
+        app.show_run(apply(Some(&Total::default()), &mut report).await?).await;
+    } else if let Err(failure) = apply(None, &mut report).await {
         let exit = if failure.exit == Exit::Unknown { Exit::Unavailable } else { failure.exit };
         return Err(Failure {
             exit,

@@ -1,21 +1,17 @@
 //! Sends the alerts of a file to the store's preview instead of its import.
 
-use std::sync::Arc;
+use std::{iter, sync::Arc};
 
-use alert_base::{fault, limits::RECORD_BYTES_MAX};
-use alert_client::{AlertClient, Error, pb, prost::Message};
+use alert_client::{AlertClient, Error, pb};
 use futures::{
     StreamExt, TryStreamExt,
     stream::{self, BoxStream},
 };
 use tokio::sync::mpsc;
 
-use crate::{
-    limits::CHECK_CALLS_IN_FLIGHT,
-    preview::{Total, is_full},
-};
+use crate::preview::{Total, batch, validate};
 
-/// An alert that would be accepted counts as unchanged.
+/// A valid alert counts as unchanged. A conflict with the stored alerts is only a warning.
 pub fn outcomes(
     client: &AlertClient,
     mut alerts: mpsc::Receiver<pb::ImportLine>,
@@ -25,13 +21,8 @@ pub fn outcomes(
     // In a task of its own, so that a slow reader of the output cannot make a call miss its deadline.
     tokio::spawn(async move {
         while let Some(first) = alerts.recv().await {
-            let mut request = pb::PreviewAlertsRequest { lines: vec![first], ..Default::default() };
-            while !is_full(&request)
-                && let Ok(line) = alerts.try_recv()
-            {
-                request.lines.push(line);
-            }
-            if sender.send(check(&client, request, &total).await).is_err() {
+            let lines = batch(iter::once(first).chain(iter::from_fn(|| alerts.try_recv().ok())));
+            if sender.send(check(&client, lines, &total).await).is_err() {
                 return;
             }
         }
@@ -44,26 +35,20 @@ pub fn outcomes(
 
 async fn check(
     client: &AlertClient,
-    mut request: pb::PreviewAlertsRequest,
+    mut lines: Vec<pb::ImportLine>,
     total: &Total,
 ) -> Result<Vec<pb::ImportOutcome>, Error> {
-    // Several oversized records would exceed the limit of one message.
-    let mut singles = Vec::from_iter(
-        request.lines.extract_if(.., |it| it.alert.as_ref().is_some_and(|it| it.encoded_len() > RECORD_BYTES_MAX)),
-    );
-    let mut found =
-        Vec::from_iter(total.ask(client, request.clone()).await?.into_iter().map(|it| (it.line, it.faults)));
-    if found.is_empty() {
-        singles.append(&mut request.lines);
-    }
-    let validate = |pb::ImportLine { line, alert }| async move {
-        Ok::<_, Error>((line, client.validate(pb::ValidateRequest { alert, ..Default::default() }).await?.faults))
+    let mut outcomes = total.import(client, lines.clone()).await?;
+    let is_rejected = |all: &[pb::ImportOutcome], line| {
+        all.iter().any(|it| it.line == line && it.status() == pb::ImportStatus::Rejected)
     };
-    found.extend(
-        stream::iter(singles).map(validate).buffer_unordered(CHECK_CALLS_IN_FLIGHT).try_collect::<Vec<_>>().await?,
-    );
-    Ok(Vec::from_iter(found.into_iter().map(|(line, faults)| {
-        let status = if fault::blocks(&faults) { pb::ImportStatus::Rejected } else { pb::ImportStatus::Unchanged };
-        pb::ImportOutcome { line, status: status.into(), faults, ..Default::default() }
-    })))
+    lines.retain(|it| is_rejected(&outcomes, it.line));
+    let validated = validate(client, lines).await?;
+    for outcome in outcomes.iter_mut().filter(|it| !is_rejected(&validated, it.line)) {
+        outcome.set_status(pb::ImportStatus::Unchanged);
+        for fault in outcome.faults.iter_mut().filter(|it| !it.warning) {
+            (fault.warning, fault.message) = (true, format!("an import would REJECT this record: {}", fault.message));
+        }
+    }
+    Ok(outcomes)
 }

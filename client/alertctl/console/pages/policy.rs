@@ -69,7 +69,7 @@ fn agreement(agreement: &pb::Agreement, progress: Markup) -> Markup {
         pb::AgreementState::Ended => (Tone::Found, "Ended"),
         pb::AgreementState::Unspecified => (Tone::Caution, "State not known"),
         _ if agreement.valid_from.is_some_and(|from| now_s < from.seconds) => (Tone::Found, "Not yet in force"),
-        _ if agreement.valid_until.is_some_and(|until| now_s >= until.seconds) => (Tone::Caution, "Expired"),
+        _ if agreement.valid_until.is_some_and(|until| now_s >= until.seconds) => (Tone::Caution, "Lapsed"),
         pb::AgreementState::Active => (Tone::Clear, "In force"),
     };
     let values = |codes: &[pb::Code]| Vec::from_iter(codes.iter().map(|code| code.value.replace('-', " "))).join(", ");

@@ -47,14 +47,17 @@ impl Api {
         let found = self.preview(state, judged.iter().flat_map(|it| &it.1).map(|it| it.0.clone()).collect())?;
         let (mut answers, mut outcomes) = (found.answers.into_iter(), Vec::new());
         for (line, judged) in judged {
-            let outcome = match judged {
+            let mut outcome = match judged {
                 Ok((_, warnings)) => {
                     outcome_of(line, answers.next().expect("each command has one").map_err(Into::into), warnings)
                 }
                 Err(error) if error.faults.is_empty() => return Err(error),
                 Err(error) => outcome_of(line, Err(error), Vec::new()),
             };
-            outcomes.push(pb::ImportOutcome { alert_id: String::new(), ..outcome });
+            if outcome.status() == pb::ImportStatus::Created {
+                outcome.alert_id.clear();
+            }
+            outcomes.push(outcome);
         }
         Ok(pb::AlertsPreview { answer: None, preview: Some(found.effect), outcomes })
     }

@@ -1,0 +1,131 @@
+//! Where a sync sends its writes: to the store, or to the store's preview.
+
+use std::iter;
+
+use alert_client::{AlertClient, Error, codes, pb};
+use futures::{
+    StreamExt, TryStreamExt,
+    stream::{self, BoxStream},
+};
+
+use crate::{
+    exit::Failure,
+    limits::SYNC_CALLS_IN_FLIGHT,
+    preview::{Total, batch, validate},
+};
+
+/// The alert's id, or the reasons for its rejection. A preview may lack the id.
+pub type Outcome = Result<String, Vec<pb::Fault>>;
+
+#[derive(Clone, Copy)]
+pub struct Target<'a> {
+    pub client: &'a AlertClient,
+    /// Set in a dry run.
+    pub preview: Option<&'a Total>,
+}
+
+/// Separates the rejection of one alert from a failure that ends the run.
+fn rejection<T>(result: Result<T, Error>) -> Result<Result<T, Vec<pb::Fault>>, Failure> {
+    match result {
+        Err(error) if error.retryable || error.maybe_applied || error.is_unavailable() => Err(error.into()),
+        Err(error) if error.faults.is_empty() => {
+            Ok(Err(vec![alert_base::fault::fault("", &error.code, &error.message)]))
+        }
+        result => Ok(result.map_err(|error| error.faults.clone())),
+    }
+}
+
+fn written(result: Result<pb::WriteResponse, Error>) -> Result<Outcome, Failure> {
+    rejection(result.map(|it| it.alert_id))
+}
+
+fn previewed(outcome: pb::ImportOutcome) -> Outcome {
+    if outcome.status() == pb::ImportStatus::Rejected { Err(outcome.faults) } else { Ok(outcome.alert_id) }
+}
+
+/// True if the alert has ended meanwhile.
+pub fn has_ended(faults: &[pb::Fault]) -> bool {
+    faults.iter().any(|it| [codes::NOT_FOUND, codes::WRONG_STATE].contains(&it.code.as_str()))
+}
+
+impl<'a> Target<'a> {
+    pub fn import(
+        self,
+        mut lines: impl Iterator<Item = pb::ImportLine> + Send + 'static,
+    ) -> BoxStream<'a, Result<pb::ImportOutcome, Error>> {
+        let Some(total) = self.preview else { return self.client.import(stream::iter(lines)).boxed() };
+        stream::iter(iter::from_fn(move || Some(batch(&mut lines)).filter(|it| !it.is_empty())))
+            .then(move |lines| total.import(self.client, lines))
+            .map_ok(|all| stream::iter(all).map(Ok))
+            .try_flatten()
+            .boxed()
+    }
+
+    /// A node before 0.4.0 can only validate the alert.
+    async fn preview_one(
+        self,
+        total: &Total,
+        request: pb::PreviewAlertsRequest,
+        alert: &pb::Alert,
+    ) -> Result<Outcome, Failure> {
+        let mut outcomes = total.ask(self.client, request).await?;
+        if outcomes.is_empty() {
+            outcomes = validate(self.client, vec![pb::ImportLine { line: 0, alert: Some(alert.clone()) }]).await?;
+        }
+        Ok(previewed(outcomes.remove(0)))
+    }
+
+    pub async fn create(self, alert: &pb::Alert) -> Result<Outcome, Failure> {
+        let request = pb::CreateRequest::new(alert.clone());
+        let Some(total) = self.preview else { return written(self.client.create(request).await) };
+        self.preview_one(total, pb::PreviewAlertsRequest { creations: vec![request], ..Default::default() }, alert)
+            .await
+    }
+
+    /// Reads the alert again, because an update replaces its local effects, and one may have been certified meanwhile.
+    pub async fn update(self, id: &str, listed: &pb::Alert) -> Result<Outcome, Failure> {
+        let record = match rejection(self.client.get(pb::GetRequest::new(id)).await)? {
+            Ok(response) => response.record.unwrap_or_default(),
+            Err(faults) => return Ok(Err(faults)),
+        };
+        let mut alert = pb::Alert { id: id.into(), ..listed.clone() };
+        let effects = &mut alert.action.get_or_insert_default().local_effects;
+        if effects.is_empty() {
+            *effects = record.alert.and_then(|alert| alert.action).unwrap_or_default().local_effects;
+        }
+        let expected_version = record.info.unwrap_or_default().version;
+        let request = pb::UpdateRequest { alert: Some(alert), expected_version, context: None };
+        let Some(total) = self.preview else { return written(self.client.update(request).await) };
+        self.preview_one(total, pb::PreviewAlertsRequest { updates: vec![request], ..Default::default() }, listed).await
+    }
+
+    /// Returns the outcomes in order. The store has no preview of an extension.
+    pub async fn extend(self, requests: impl Iterator<Item = pb::ExtendRequest>) -> Result<Vec<Outcome>, Failure> {
+        if self.preview.is_some() {
+            return Ok(requests.map(|it| Ok(it.alert_id)).collect());
+        }
+        each(requests.map(|it| self.client.extend(it))).await
+    }
+
+    /// Returns the outcomes in order.
+    pub async fn cancel(self, mut requests: impl Iterator<Item = pb::CancelRequest>) -> Result<Vec<Outcome>, Failure> {
+        let Some(total) = self.preview else { return each(requests.map(|it| self.client.cancel(it))).await };
+        let mut outcomes = Vec::new();
+        while let cancellations = batch(&mut requests)
+            && !cancellations.is_empty()
+        {
+            let count = outcomes.len() + cancellations.len();
+            let request = pb::PreviewAlertsRequest { cancellations, ..Default::default() };
+            outcomes.extend(total.ask(self.client, request).await?.into_iter().map(previewed));
+            // A node before 0.4.0 gives none.
+            outcomes.resize(count, Ok(String::new()));
+        }
+        Ok(outcomes)
+    }
+}
+
+async fn each(
+    calls: impl Iterator<Item: Future<Output = Result<pb::WriteResponse, Error>>>,
+) -> Result<Vec<Outcome>, Failure> {
+    stream::iter(calls).buffered(SYNC_CALLS_IN_FLIGHT).map(written).try_collect().await
+}
