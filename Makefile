@@ -50,6 +50,7 @@ help:
 	@echo "make drill         kill the leader of a local cluster under load, and write a report (SCENARIO=)"
 	@echo "make partner-drill run the Python example through HAProxy, with a leader kill and a rolling restart"
 	@echo "make soak          mix all faults for $(SOAK_S) s, and plot memory, threads and disk (SOAK_S=, FAULTS=)"
+	@echo "make year          run 400 days on stepped clocks and small audit disks, lose disks, and check the audit answers"
 	@echo "make check         formatting, clippy and unit tests; P=alert-core selects one crate"
 	@echo "make test          every test"
 	@echo "make upgrade-test  upgrade a cluster from each release under load (RELEASE=)"
@@ -85,6 +86,11 @@ drill: deps
 # `make test` includes it.
 partner-drill: build test-deps
 	NOT_RUN_FAILS=1 $(CARGO) test --workspace --locked --test processes python_partner
+
+# About ten minutes, as root.
+.PHONY: year
+year: build test-deps
+	$(CARGO) test --workspace --locked --test processes disasters::year -- --ignored --nocapture
 
 # A release build, because development builds have another allocator.
 soak: test-deps

@@ -150,3 +150,8 @@ pub const AUDIT_FIND_TIME_MAX: Duration = Duration::from_secs(2);
 pub const AUDIT_ATTEMPTS_WITHIN: Duration = Duration::from_secs(600);
 /// Largest record, in encoded bytes, that is copied for canonicalisation before its size limits are checked.
 pub const RECORD_BYTES_COPIED_UNCHECKED_MAX: usize = 16 * 1024;
+
+/// The free space below which a disk is nearly full. The default is a tenth of the file system, and at most 2 GiB.
+pub(crate) fn reserve_bytes(configured_mib: Option<u64>, size_bytes: u64) -> u64 {
+    configured_mib.map_or((size_bytes / 10).min(2048 << 20), |mib| mib << 20)
+}

@@ -109,6 +109,8 @@ pub struct Server {
     transport: Arc<Transport>,
     sealer: TokenSealer,
     options: StartOptions,
+    /// Keeps `alertctl audit close` away, where the file system has locks.
+    _audit_lock: Option<std::fs::File>,
 }
 
 impl Server {
@@ -150,6 +152,8 @@ impl Server {
         let tables = tokio::spawn(read_tables(Arc::clone(&host.blocking)));
         let (files, directories) = (Arc::clone(&host.files), config.storage.clone());
         host.run(Lane::Snapshot, move || preflight::check_directories(&*files, &directories)).await?;
+        let _audit_lock =
+            std::fs::File::open(&config.storage.audit_directory).ok().filter(|it| it.try_lock_shared().is_ok());
         let blueprint = Blueprint {
             engines: rocks_engines(&config),
             directories: data_directories(&config),
@@ -195,7 +199,7 @@ impl Server {
             }
             (assembly, _) => assembly?,
         };
-        publish_trust(&assembly, &transport)?;
+        publish_trust(&assembly, &transport, &config)?;
         assembly.api.connect_live_sources(Arc::new(TlsSourceConnector(Arc::clone(&transport))));
 
         let raft_port = bind(config.listen.raft, &transport, Port::Raft).await?;
@@ -219,7 +223,7 @@ impl Server {
             assembly.serve_http(Box::new(port), options.http_omit_verdict.clone().unwrap_or_default());
         }
         assembly.serve_callers(Box::new(client_port));
-        Ok(Self { assembly, transport, sealer, options: options.clone() })
+        Ok(Self { assembly, transport, sealer, options: options.clone(), _audit_lock })
     }
 
     /// Comes back when something has broken that only a restart, or an operator, can mend: what it was.
@@ -248,7 +252,7 @@ impl Server {
             }
             Reload::Unchanged => tracing::info!("certificates are unchanged"),
         }
-        publish_trust(&self.assembly, &self.transport)
+        publish_trust(&self.assembly, &self.transport, config)
     }
 
     /// Prepares a planned stop. The node serves until the quorum can spare it and load balancers have noticed.
@@ -281,9 +285,12 @@ async fn bind(address: SocketAddr, transport: &Arc<Transport>, port: Port) -> Re
     Ok(bound.map_err(|error| Obstacle::Listen { field, address, error })?)
 }
 
-fn publish_trust(assembly: &Assembly, transport: &Transport) -> Result<(), TlsError> {
+fn publish_trust(assembly: &Assembly, transport: &Transport, config: &NodeConfig) -> Result<(), TlsError> {
     let Some(tls) = transport.tls() else { return Ok(()) };
     assembly.admin.checks.publish_trust(&tls.current());
+    if let Err(error) = monitor::trust::record_change(assembly.node.host(), config, tls) {
+        tracing::error!(%error, "failed to record a change of trust in the audit log; reload to try again");
+    }
     remember_crls(tls, assembly.storage.directory.log_root())
 }
 

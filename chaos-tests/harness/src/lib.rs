@@ -9,6 +9,7 @@
 pub mod audit_log;
 pub mod demo;
 pub mod process;
+pub mod s3_server;
 pub mod stand_ins;
 pub mod states;
 pub mod traffic;

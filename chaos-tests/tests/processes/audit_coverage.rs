@@ -142,6 +142,7 @@ async fn a_period_without_the_audit_mount_is_missing() {
     let verified = desk.run("auditor", &["audit", "verify"]);
     assert!([1, 5].contains(&verified.code) && verified.talk.contains("another audit directory"), "{verified:?}");
     assert!(!audit(&desk, &["who-saw", &van], 5, "another audit directory").data.contains(&unmounted));
+    audit(&desk, &["close", text(&mount_point), "--by", "tester"], 0, "");
     audit(&desk, &["who-saw", &van, "--archive", text(&mount_point)], 0, "covered").shows(&[&before, &unmounted]);
 }
 
@@ -152,10 +153,13 @@ async fn the_log_of_a_removed_node_is_missing_without_its_archive() {
     let receipt = see_van(&cluster, &node).await;
     audit(&desk, &["who-saw", &van], 0, "covered: node3").shows(&[&receipt]);
     audit(&desk, &["who-saw", &format!("UK-alert-store:{van}")], 1, "is this store");
+    audit(&desk, &["who-saw", alert_harness::audit_log::ALERT], 3, "the store has no alert");
+    audit(&desk, &["who-saw", &van, "--until", "2020-01-01"], 0, "covered");
     audit(&desk, &["who-saw", &format!("elsewhere:{van}")], 1, "not a live source");
     for malformed in ["x", ":", "ABROAD:", "ABROAD: 17", " ABROAD:17"] {
         audit(&desk, &["who-saw", malformed], 1, "must be a hyphenated UUID, or SOURCE:ID");
     }
+    audit(&desk, &["close", text(&node.directories().unwrap()[2]), "--by", "tester"], 2, "a node is writing");
     node.pause().unwrap();
     audit(&desk, &["who-saw", &van], 5, "within 5");
     node.resume().unwrap();
@@ -167,6 +171,8 @@ async fn the_log_of_a_removed_node_is_missing_without_its_archive() {
     assert!(!audit(&desk, &["who-saw", &van], 5, "MISSING: node 3").data.contains(&receipt));
     audit(&desk, &["verify"], 5, "removed from the cluster");
     let archive = node.config().unwrap().storage.audit_directory;
+    audit(&desk, &["who-saw", &van, "--archive", text(&archive)], 5, "without a closing record");
+    audit(&desk, &["close", text(&archive), "--by", "tester"], 0, "");
     audit(&desk, &["who-saw", &van, "--archive", text(&archive)], 0, "node3 (archive)").shows(&[&receipt]);
     for (id, code, message) in [
         (format!("uk-alert-store:{van}").as_str(), 2, "is a stored alert"),

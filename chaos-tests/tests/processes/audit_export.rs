@@ -5,6 +5,7 @@ use std::{fs, process::Command};
 use alert_harness::{
     audit_log::{self, ALERT},
     process::not_run,
+    s3_server::{BUCKET, S3Server},
     traffic::create,
 };
 use alert_proto::v1 as pb;
@@ -13,7 +14,6 @@ use serde_json::Value;
 
 use crate::{
     desk::{Desk, Form, Ran},
-    s3_server::{BUCKET, S3Server},
     stage::{LIMIT, bureau, ours, searcher, three},
 };
 
@@ -60,8 +60,10 @@ async fn an_incremental_export_has_the_rows_of_who_saw_and_refuses_a_damaged_arc
     assert!(added(&["--to", "export"]) > 0 && added(&["--to", "export"]) == 0 && first > 8000);
     assert_eq!(duckdb(&desk, "SELECT count(*) AS n FROM 'export/records/*/*.parquet'")[0]["n"], all);
 
-    let sql =
-        include_str!("../../../docs/audit-export.md").split("```").find_map(|block| block.strip_prefix("sql")).unwrap();
+    let sql = include_str!("../../../docs/audit-export.md")
+        .split("```")
+        .filter_map(|block| block.strip_prefix("sql"))
+        .collect::<String>();
     let rows = |rows: &Value, fields: [&str; 4]| {
         let mut rows = Vec::from_iter(
             rows.as_array().unwrap().iter().map(|row| fields.map(|field| row.pointer(field).unwrap().to_string())),

@@ -106,7 +106,8 @@ async fn a_backup_brings_the_store_back_without_what_was_erased_since() {
     assert_eq!(writes.stop().await.unwrap().failed, Vec::<String>::new());
     assert_eq!(third.ops("/readyz").await.unwrap().status, 503);
     wait_until("the old node to be refused under its old id", LIMIT, || async {
-        let refused = admin.at(new.client_address()?).add_learner(cluster.as_learner(&third)?).await.unwrap_err();
+        let Ok(leader) = cluster.node(cluster.status(4).await?.leader_id) else { return Ok(None) };
+        let refused = admin.at(leader.client_address()?).add_learner(cluster.as_learner(&third)?).await.unwrap_err();
         Ok(refused.to_string().contains("was used before; ids are never reused").then_some(()))
     })
     .await

@@ -9,6 +9,7 @@ use std::{
 use alert_cluster_config::node::BackupSection;
 use alert_harness::{
     process::{LocalCluster, NodeProcess, not_run, wait_until},
+    s3_server::{BUCKET, S3Server},
     traffic,
 };
 use alert_proto::v1 as pb;
@@ -17,7 +18,6 @@ use serde_json::Value;
 
 use crate::{
     desk::{Desk, Form, Ran},
-    s3_server::{BUCKET, S3Server},
     stage::{LIMIT, bureau, form_when_serving},
 };
 

@@ -45,7 +45,6 @@ mod refused_starts;
 mod rejoin;
 mod request_ids;
 mod resuming;
-mod s3_server;
 mod sick_disk;
 mod simulation;
 mod stage;

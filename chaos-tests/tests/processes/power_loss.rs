@@ -153,7 +153,7 @@ async fn a_node_whose_disk_fails_stops_by_itself_and_the_others_go_on() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_node_that_cannot_write_its_audit_log_stops_and_the_others_go_on() {
+async fn a_node_with_a_full_audit_disk_leaves_service_and_the_others_go_on() {
     if let Some(reason) = LoopDisk::missing() {
         return not_run("a full audit disk", &reason);
     }
@@ -179,15 +179,12 @@ async fn a_node_that_cannot_write_its_audit_log_stops_and_the_others_go_on() {
     while file.write_all(&[1; 4096]).is_ok() {}
     while file.write_all(&[1]).is_ok() {}
     let node = cluster.node(1).unwrap();
-    let ended = node.wait_ended(LIMIT).await.unwrap();
-    let said = node.log_tail(1);
-    assert_eq!(ended.code(), Some(1), "{said}");
-    assert!(said.starts_with("alertd: the audit log cannot be written: ") && said.contains("No space left"), "{said}");
+    node.wait_for_log("the audit disk is full").await.unwrap();
+    assert_eq!(node.ops("/readyz").await.unwrap().status, 503);
     writes.more(SOME, LIMIT).await.unwrap();
 
     drop(file);
     std::fs::remove_file(ballast).unwrap();
-    node.start().unwrap();
     node.wait_ready().await.unwrap();
     writes.more(SOME, LIMIT).await.unwrap();
     let writes = writes.stop().await.unwrap();

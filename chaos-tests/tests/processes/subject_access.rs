@@ -67,6 +67,9 @@ async fn the_report_has_cancelled_alerts_and_searches_and_nothing_of_covert_aler
     identity.documents[0].number = "L898902C3".into();
     put(stranger, "stranger").await;
     put(alias, "alias").await;
+    let (outcome, search_id) = (Some(pb::Code::new("hit-outcome", "not-the-subject")), cancelled.clone());
+    let hit = Some(pb::Hit { alert_id: cancelled.clone(), version_seen: 1, search_id, outcome, ..Default::default() });
+    client.report_hit(pb::ReportHitRequest { context: None, hit }).await.unwrap();
     desk.done("bureau", Form::Table, &["cancel", &cancelled, "--reason", "withdrawn", "--yes"]);
 
     let words = [
@@ -88,6 +91,7 @@ async fn the_report_has_cancelled_alerts_and_searches_and_nothing_of_covert_aler
     desk.refused("subject-access", &words, 2, "exists");
 
     let [report, restricted] = files(&desk, "out");
+    assert_eq!([&report, &restricted].map(|it| it.to_string().contains("not-the-subject")), [false, true]);
     assert_eq!(column(&report["alerts"], "id"), [json!(cancelled)], "{restricted:#}");
     assert_eq!(
         (&report["alerts"][0]["state"], &report["coverage"]["complete"]),

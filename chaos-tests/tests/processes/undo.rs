@@ -49,14 +49,13 @@ async fn a_mistaken_import_or_sync_is_shown_limited_and_undone_through_a_followe
     assert_eq!(names(), [true, false, true, false]);
     desk.run("auditor", &["audit", "asked", "--authority", "nca"]).shows(&["  undo "]);
 
-    let versioned = |version| {
-        let mut alert = alert_synth::plain::person(1, "V1".to_owned());
-        alert.core.as_mut().unwrap().source.as_mut().unwrap().source_version = version;
-        alert_client::json::to_string(&alert) + "\n"
-    };
-    let run = run_of(bureau(&["import", &desk.file("newer", versioned(2))]));
-    says(bureau(&["import", "--check", &desk.file("older", versioned(1))]), 0, "an import would REJECT");
-    assert_eq!(bureau(&["undo", &run, "--yes"]).code, 0);
+    let erased = desk.file("erased", alert_client::json::to_string(&alert_synth::plain::person(1, "V1".to_owned())));
+    bureau(&["import", &erased]);
+    let found =
+        bureau(&["search", "number", &alert_synth::plain::passport(1), "--read-level", "linearizable", "-o", "json"])
+            .json();
+    crate::encrypted_backup::erase(&cluster, found["sources"][0]["candidates"][0]["alertId"].as_str().unwrap()).await;
+    says(bureau(&["import", "--check", &erased]), 0, "an import would REJECT");
 
     let sync = ["sync", &list(&desk, &[(4, "Quillfeather")]), "--source", "UK", "--yes"];
     desk.run("policy", &["rules", "limit", "1"]);

@@ -1,12 +1,18 @@
 //! `alertctl agreement report`: joins the replicated counts with those in every node's audit log.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 
-use alert_base::time::field_ms;
-use alert_client::{StreamExt, Timestamp, pb};
+use alert_audit::{Filter, count_request};
+use alert_base::{audit::merge_attempts, time::field_ms};
+use alert_client::{Pages, StreamExt, Timestamp, pb};
 use clap::Args;
 
-use super::audit::{coverage::Coverage, nodes};
+use super::audit::{
+    copy::Archives,
+    coverage::Coverage,
+    nodes,
+    scan::{Scan, Scans, Wanted},
+};
 use crate::{
     App,
     arguments::time,
@@ -16,6 +22,10 @@ use crate::{
 
 /// The attempts of one request are at most this far apart, in milliseconds.
 const ATTEMPTS_WITHIN_MS: u64 = 10 * 60 * 1000;
+
+const LOOKUPS_PER_CALL: usize = 1000;
+/// Records from an archive that are counted together.
+const PAGE_RECORDS: usize = 4096;
 
 /// Arguments of `agreement report`.
 #[derive(Args)]
@@ -28,6 +38,8 @@ pub struct Report {
     /// Count before this time; default: until now.
     #[arg(long, value_parser = time)]
     until: Option<Timestamp>,
+    #[command(flatten)]
+    archives: Archives,
 }
 
 /// Sums over requests. A request that reached several nodes counts once.
@@ -57,6 +69,33 @@ impl Usage {
     }
 }
 
+enum Log {
+    Node(String, Pages<pb::AgreementUsage>),
+    Archive(Box<Scan>),
+}
+
+/// Counts the next records of an archive, as a node counts its own; `None` at the end.
+async fn archived_page(app: &App, scan: &mut Scan, has_covert: bool) -> Result<Option<pb::AgreementUsage>, Failure> {
+    let (mut records, mut open) = (Vec::new(), HashSet::new());
+    while records.len() < PAGE_RECORDS
+        && let Some(more) = scan.next_block()?
+    {
+        records.extend(more);
+    }
+    let records = merge_attempts(records);
+    let disclosed = HashSet::<_>::from_iter(records.iter().filter(|_| has_covert).flat_map(|it| it.disclosed.clone()));
+    for alerts in Vec::from_iter(disclosed).chunks(LOOKUPS_PER_CALL) {
+        let found = app
+            .client
+            .recognise_alerts(pb::RecogniseAlertsRequest { alerts: alerts.into(), ..Default::default() })
+            .await?;
+        open.extend(alerts.iter().zip(found.known).filter(|(_, is_open)| *is_open).map(|(it, _)| it.clone()));
+    }
+    let count = |record| count_request(record, |it| Ok(!has_covert || open.contains(it))).transpose();
+    let requests = records.iter().filter_map(count).collect::<Result<_, Failure>>()?;
+    Ok(records.last().map(|last| pb::AgreementUsage { requests, reached: last.at, ..Default::default() }))
+}
+
 /// Reads all logs side by side in time, so that memory does not grow with the time range.
 async fn usage(app: &App, arguments: &Report, coverage: &mut Coverage) -> Result<Usage, Failure> {
     let mut usage = Usage::default();
@@ -65,23 +104,46 @@ async fn usage(app: &App, arguments: &Report, coverage: &mut Coverage) -> Result
     let mut logs = Vec::new();
     for (address, responded) in nodes::probe(app, &[]).await? {
         match responded {
-            Ok(()) => logs.push((0, app.client.at_node(&address).pages(request.clone()), address)),
+            Ok(()) => {
+                logs.push((None, Log::Node(address.clone(), app.client.at_node(&address).pages(request.clone()))))
+            }
             Err(error) => coverage.add_unreachable(&address, &Failure::from(error).message),
         }
     }
+    let (copies, mut agreement) = (arguments.archives.open(Some(app)).await?, pb::Agreement::default());
+    if !copies.is_empty() {
+        let all = app.client.agreements(Default::default()).await?.agreements;
+        agreement = all
+            .into_iter()
+            .find(|it| it.id == arguments.id)
+            .ok_or_else(|| Failure::failed("the agreement is not listed"))?;
+    }
+    let caller = Some(pb::AuditCaller { country: agreement.partner, role: "partner".into(), ..Default::default() });
+    let filter = Filter::new(pb::AuditFilter { agreement_id: agreement.id, caller, ..Default::default() });
+    let mut scans = Scans::new(&copies, Wanted::new(filter.expect("it has no id, number or name"), coverage));
     loop {
-        logs.sort_by(|a, b| (b.0, &b.2).cmp(&(a.0, &a.2)));
-        let Some((reached_ms, mut pages, address)) = logs.pop() else { return Ok(usage) };
-        usage.forget(reached_ms);
-        match pages.next().await {
-            Some(Ok(page)) => {
-                let reached_ms = field_ms(&page.reached).unwrap_or(reached_ms);
-                page.requests.iter().for_each(|request| usage.add(request, reached_ms));
-                coverage.add_node(app, page.coverage);
-                logs.push((reached_ms, pages, address));
-            }
-            Some(Err(error)) => coverage.add_unreachable(&address, &Failure::from(error).message),
-            None => {}
+        if logs.iter().all(|(reached_ms, _)| reached_ms.is_some()) {
+            logs.extend(scans.due(coverage).into_iter().map(|scan| (Some(scan.from_ms), Log::Archive(Box::new(scan)))));
+        }
+        logs.sort_by_key(|(reached_ms, _)| std::cmp::Reverse(*reached_ms));
+        let Some((reached_ms, mut log)) = logs.pop() else { return Ok(usage) };
+        usage.forget(reached_ms.unwrap_or(0));
+        let page = match &mut log {
+            Log::Archive(scan) => archived_page(app, scan, agreement.covert).await?,
+            Log::Node(address, pages) => match pages.next().await.transpose() {
+                Ok(page) => page.inspect(|page| coverage.add_node(app, page.coverage.clone())),
+                Err(error) => {
+                    coverage.add_unreachable(address, &Failure::from(error).message);
+                    None
+                }
+            },
+        };
+        if let Some(page) = page {
+            let reached_ms = field_ms(&page.reached).or(reached_ms).unwrap_or(0);
+            page.requests.iter().for_each(|request| usage.add(request, reached_ms));
+            logs.push((Some(reached_ms), log));
+        } else if let Log::Archive(scan) = log {
+            scan.finish(coverage);
         }
     }
 }
@@ -130,9 +192,7 @@ pub async fn run(app: &App, arguments: Report) -> Result<Exit, Failure> {
         if report.actions.is_empty() { counts } else { format!("{counts}\n\n{actions}") }
     })?;
 
-    let gaps = coverage.gaps();
-    gaps.iter().for_each(|gap| say(format_args!("MISSING: {}", alert_client::present::one_line(&gap.reason))));
-    if gaps.is_empty() {
+    if coverage.report(app.output) == Exit::Ok {
         return Ok(Exit::Ok);
     }
     say("Some audit records could not be read, so searches, disclosures and refusals are lower bounds.");

@@ -87,7 +87,12 @@ pub fn notes(statuses: &[&pb::StatusResponse]) -> Vec<String> {
             if nodes.len() == statuses.len() { String::new() } else { format!(" on node {}", nodes.join(", ")) };
         format!("warning: {name}{place}: {risk}")
     });
-    tolerance.map(|check| check.detail.clone()).into_iter().chain(warnings).collect()
+    let space = statuses.iter().flat_map(|it| &it.checks).filter(|it| it.name == "audit space");
+    // The texts differ only in their number, so this is the node with the fewest days.
+    let space = space
+        .min_by_key(|it| (it.warning().is_none(), it.detail.len(), &it.detail))
+        .filter(|it| it.warning().is_none());
+    tolerance.into_iter().chain(space).map(|check| check.detail.clone()).chain(warnings).collect()
 }
 
 fn overview(

@@ -11,7 +11,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use alert_audit::{Subject, name_words};
+use alert_audit::{Subject, Word};
 use alert_base::{
     audit::Question,
     time::{field_ms, iso_text},
@@ -22,7 +22,11 @@ use clap::Args;
 use futures::StreamExt;
 use serde_json::{Value, json};
 
-use super::audit::{coverage::Coverage, query::Query};
+use super::audit::{
+    copy::{Archives, LogCopy},
+    coverage::Coverage,
+    query::Query,
+};
 use crate::{
     App,
     exit::{Exit, Failure},
@@ -53,12 +57,12 @@ pub struct SubjectAccess {
     /// The directory for report.json and restricted.json.
     #[arg(long, value_name = "DIRECTORY")]
     to: PathBuf,
-    /// Also read this copy of a node's audit directory; may be repeated.
-    #[arg(long, value_name = "DIRECTORY")]
-    archive: Vec<PathBuf>,
+
     /// Also list likely namesakes in restricted.json.
     #[arg(long)]
     with_coincidences: bool,
+    #[command(flatten)]
+    archives: Archives,
 }
 
 /// The lists of one file.
@@ -72,6 +76,7 @@ struct Part {
 struct Inquiry<'a> {
     app: &'a App,
     asked: &'a SubjectAccess,
+    copies: Vec<LogCopy>,
     report: Part,
     restricted: Part,
     coverage: Coverage,
@@ -94,6 +99,7 @@ pub async fn run(app: &App, asked: SubjectAccess) -> Result<Exit, Failure> {
     let mut inquiry = Inquiry {
         app,
         asked: &asked,
+        copies: asked.archives.open(Some(app)).await?,
         report: Part::default(),
         restricted: Part::default(),
         coverage: Coverage::default(),
@@ -103,7 +109,8 @@ pub async fn run(app: &App, asked: SubjectAccess) -> Result<Exit, Failure> {
         *alerts.entry(inquiry.add_alert(held)).or_default() |= held.restricted_because.is_empty();
     }
     for (alert_id, is_open) in alerts {
-        inquiry.add_accesses(alert_id, is_open).await?;
+        inquiry.add_accesses(alert_id.clone(), is_open).await?;
+        inquiry.add_hits(alert_id).await?;
     }
     inquiry.add_searches().await?;
 
@@ -183,11 +190,11 @@ impl SubjectAccess {
         Ok(all)
     }
 
-    /// Each name as given, and as an MRZ spells it (ICAO 9303).
+    /// Each name as given, and as an MRZ spells it (ICAO 9303). Nodes of release 0.3.0 need both.
     fn spellings(&self) -> impl Iterator<Item = String> {
         let expand = |name: String, (letter, spelt)| name.replace::<char>(letter, spelt);
         let in_mrz = move |name: &String| {
-            [('ä', "ae"), ('å', "aa"), ('ö', "oe"), ('ø', "oe"), ('ü', "ue")]
+            [('ä', "ae"), ('å', "aa"), ('ö', "oe"), ('ø', "oe"), ('ü', "ue"), ('ß', "ss")]
                 .into_iter()
                 .fold(name.to_lowercase(), expand)
         };
@@ -197,7 +204,7 @@ impl SubjectAccess {
     /// Each pair of words of each name, and its last word alone, because a search may leave out the others.
     fn word_sets(&self) -> BTreeSet<Vec<String>> {
         let mut sets = BTreeSet::new();
-        for words in self.spellings().map(|name| name_words(&name)) {
+        for words in self.spellings().map(|name| Word::split(&name)) {
             for (place, first) in words.iter().enumerate() {
                 sets.extend(words[place + 1..].iter().map(|second| vec![first.clone(), second.clone()]));
             }
@@ -210,12 +217,8 @@ impl SubjectAccess {
 impl Inquiry<'_> {
     async fn find(&mut self, filter: pb::AuditFilter, mut visit: impl FnMut(pb::AuditRecord)) -> Result<(), Failure> {
         let request = pb::FindAuditRequest { filter: Some(filter), ..Default::default() };
-        let query = Query {
-            request,
-            archives: self.asked.archive.clone(),
-            skipped: self.coverage.unreachable.clone(),
-            receipt: None,
-        };
+        let query =
+            Query { request, archives: self.copies.clone(), skipped: self.coverage.unreachable.clone(), receipt: None };
         self.coverage.merge(
             query
                 .run(Some(self.app), |record| {
@@ -254,6 +257,21 @@ impl Inquiry<'_> {
         alert_id
     }
 
+    /// Hit reports name other persons, so they are restricted. A node before 0.4.0 lists none.
+    async fn add_hits(&mut self, alert_id: String) -> Result<(), Failure> {
+        let request = pb::SubjectHitsRequest { alert_id: alert_id.clone(), ..Default::default() };
+        let (mut pages, mut hits) = (self.app.client.pages(request), Vec::new());
+        while let Some(page) = pages.next().await {
+            hits.extend(
+                to_value(&super::exchange::if_supported(page)?)["hits"].as_array().into_iter().flatten().cloned(),
+            );
+        }
+        if let Some(alert) = self.restricted.alerts.iter_mut().find(|it| it["id"] == alert_id && !hits.is_empty()) {
+            alert["hits"] = hits.into();
+        }
+        Ok(())
+    }
+
     async fn add_accesses(&mut self, alert_id: String, is_open: bool) -> Result<(), Failure> {
         let mut accesses = Vec::new();
         self.find(pb::AuditFilter { alert_id: alert_id.clone(), ..Default::default() }, |record| {
@@ -281,20 +299,19 @@ impl Inquiry<'_> {
                 .await?;
         }
         let born = self.asked.born.and_then(|date| Some([date.year?, date.month?, date.day?])).unwrap_or_default();
-        let split = |name: String| [name_words(&name), name_words(&name.replace(['\'', '\u{2019}'], " "))].concat();
-        let own_words = BTreeSet::from_iter(self.asked.spellings().flat_map(split));
+        let own_words = Vec::from_iter(self.asked.name.iter().flat_map(|name| Word::with_parts(name)));
         for words in self.asked.word_sets() {
             let (filter, wanted) = (
                 pb::AuditFilter { name: words.join(" "), ..Default::default() },
-                Subject { words, ..Subject::default() },
+                Subject { spellings: Word::all(&words.join(" ")), ..Subject::default() },
             );
             self.find(filter, |record| {
                 for query in
                     Subject::asked_in(&record).iter().filter(|it| it.contains(&wanted) && it.may_be_born_on(born))
                 {
                     // A twin shares the date and some of the names.
-                    let is_own = query.words.iter().all(|word| own_words.contains(word));
-                    if is_own || query.born.is_some() || wanted.words.len() > 1 {
+                    let is_own = query.spellings.iter().all(|word| word.is_among(&own_words));
+                    if is_own || query.born.is_some() || words.len() > 1 {
                         add(&record, is_own && query.born.is_some() && query.words.len() > 1);
                     }
                 }

@@ -12,10 +12,14 @@ calls! {
     ask find_audit(FindAuditRequest) -> AuditRecords;
     /// Finds the alerts on one person in a part of the store; see [`AlertClient::pages`](crate::AlertClient::pages).
     read subject_access(SubjectAccessRequest) -> SubjectAccessResponse;
+    /// Lists the hits on an alert that a subject access request has found.
+    read subject_hits(SubjectHitsRequest) -> ListHitsResponse;
     /// Verifies the hash chain of one node's log.
     ask verify_audit(VerifyAuditRequest) -> VerifyAuditResponse;
     /// Returns the replicated anchors (chain heads) of the nodes' logs, for verifying log files offline.
     read audit_anchors(AuditAnchorsRequest) -> AuditAnchorsResponse;
+    /// Says which of the alerts that audit records name the store knows.
+    read recognise_alerts(RecogniseAlertsRequest) -> RecognisedAlerts;
     /// Lets every node delete audit files with only older records. Needs the role "policy".
     write retire_audit(RetireAuditRequest) -> RetireAuditResponse;
 }

@@ -122,6 +122,7 @@ paged! {
     due_for_review(DueForReviewRequest) -> ListResponse, per_node: false, items: records;
     history(HistoryRequest) -> HistoryResponse, per_node: false, items: entries;
     hits(ListHitsRequest) -> ListHitsResponse, per_node: false, items: hits;
+    subject_hits(SubjectHitsRequest) -> ListHitsResponse, per_node: false;
     runs(ListRunsRequest) -> Runs, per_node: false, items: runs;
     decision_reviews(ListDecisionReviewsRequest) -> DecisionReviews, per_node: false, items: reviews;
     who_saw(WhoSawRequest) -> AuditRecords, per_node: true;

@@ -58,6 +58,7 @@ impl Directory {
             }
         };
         let names: BTreeSet<_> = entries.iter().map(|(path, _)| path.as_os_str()).collect();
+        self.sizes.lock().unwrap_or_else(PoisonError::into_inner).retain(|path, _| names.contains(path.as_os_str()));
         let mut files = Vec::new();
         for (path, size_bytes) in &entries {
             let mut file = LogFile { path: path.with_extension(PLAIN), size_bytes: *size_bytes, is_indexed: false };
@@ -124,7 +125,7 @@ impl Directory {
         let encode =
             |index: Index| index.encode().ok_or_else(|| damaged(&file.path, "its hash chain has too many breaks"));
         if if_present(reader::extend(disk, file, &mut index, End::Whole))?.is_none() {
-            return disk.replace(&file.index_path(), &encode(reader::rebuild(disk, &path)?)?);
+            return disk.replace(&file.index_path(), &encode(reader::rebuild(disk, &path, false)?)?);
         }
         // A sealed file is replaced only by one that has all its records.
         if if_present(file.sealed_prefix(disk))? == Some(None) {
@@ -177,6 +178,11 @@ impl LogFile {
         self.path.with_extension("index")
     }
 
+    /// True if it is sealed, and has an index of the current version.
+    pub fn has_current_index(&self, disk: &dyn Disk) -> bool {
+        self.is_indexed && disk.read_at(&self.index_path(), 0, index::MAGIC.len()).is_ok_and(|it| it == index::MAGIC)
+    }
+
     /// A range of its plain form; shorter only at its end.
     pub fn read(&self, disk: &dyn Disk, range: Range<u64>) -> io::Result<Vec<u8>> {
         let plain = if_present(disk.read_at(&self.path, range.start, range.end.saturating_sub(range.start) as usize))?;
@@ -201,10 +207,12 @@ impl LogFile {
     pub fn verify_sealed(&self, disk: &dyn Disk, name: &str, verifier: &mut Verifier) -> io::Result<()> {
         let mut verify = || {
             verifier.file(name, &sealed::read(disk, &self.sealed_path(), 0..u64::MAX)?, End::Whole);
-            if reader::find_stored(disk, self, &[]).is_ok() {
+            if reader::find_stored(disk, self, &Default::default()).is_ok() {
                 let stored = disk.read_at(&self.index_path(), 0, index::PREFIX_BYTES)?;
                 // The checksum in the prefix covers the whole index.
-                if !reader::rebuild(disk, &self.sealed_path())?.encode().is_some_and(|right| right.starts_with(&stored))
+                if !reader::rebuild(disk, &self.sealed_path(), stored.starts_with(index::MAGIC_2))?
+                    .encode()
+                    .is_some_and(|right| right.starts_with(&stored))
                 {
                     return Err(damaged(
                         &self.index_path(),

@@ -15,7 +15,7 @@ use alert_core::{
 
 use crate::{
     Block,
-    terms::{Field, Subject, key, name_words, sources},
+    terms::{Field, Subject, Word, key, sources},
 };
 
 /// The outcome of an intent is sought for this long. An intent alone says that the write may have happened.
@@ -40,7 +40,7 @@ impl Filter {
             return Err(("source", "must be the name of a live source"));
         }
         for (field, text) in [("number", &terms.number), ("name", &terms.name)] {
-            if !text.is_empty() && fold(text).is_empty() {
+            if !text.is_empty() && (fold(text).is_empty() || field == "name" && Word::all(text).is_empty()) {
                 return Err((field, "must have a letter or a digit"));
             }
         }
@@ -50,7 +50,7 @@ impl Filter {
             country.code = code;
         }
         let numbers = Vec::from_iter((!terms.number.is_empty()).then(|| fold(&terms.number)));
-        let subject = Some(Subject { numbers, words: name_words(&terms.name), born: None })
+        let subject = Some(Subject { numbers, spellings: Word::all(&terms.name), ..Subject::default() })
             .filter(|it| *it != Subject::default());
         Ok(Self { terms, subject })
     }
@@ -74,8 +74,12 @@ impl Filter {
             && self.subject.as_ref().is_none_or(|wanted| Subject::asked_in(record).iter().any(|it| it.contains(wanted)))
     }
 
-    /// Keys that every matching record has.
-    pub(crate) fn keys(&self) -> Vec<u32> {
+    pub(crate) fn has_name(&self) -> bool {
+        !self.terms.name.is_empty()
+    }
+
+    /// Every matching record has one key of each list.
+    pub(crate) fn keys(&self) -> Vec<Vec<u32>> {
         let it = &self.terms;
         let terms = [
             (Field::Authority, it.caller.as_ref().map_or("", |caller| &caller.authority)),
@@ -87,7 +91,7 @@ impl Filter {
         ];
         terms
             .into_iter()
-            .filter_map(|(field, text)| key(field, text))
+            .filter_map(|(field, text)| Some(vec![key(field, text)?]))
             .chain(self.subject.iter().flat_map(Subject::keys))
             .collect()
     }

@@ -1,7 +1,7 @@
 //! The index of one file: its blocks with their times, and for each hashed term the blocks that have it.
 //!
 //! ```text
-//! "ALRTIDX2" | header bytes: u32 | checksum of the header | header | buckets
+//! "ALRTIDX3" | header bytes: u32 | checksum of the header | header | buckets
 //! ```
 //!
 //! A term's high bits choose a bucket, whose entries are the low 16 bits and a block's number. The header has each
@@ -17,12 +17,14 @@ use alert_core::{
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    Disk, damaged,
+    Disk, Filter, damaged,
     disk::read_exact,
     terms::{KEY_BITS, add_keys},
 };
 
-const MAGIC: &[u8; 8] = b"ALRTIDX2";
+pub const MAGIC: &[u8; 8] = b"ALRTIDX3";
+/// It differs only in the terms of names.
+pub const MAGIC_2: &[u8; 8] = b"ALRTIDX2";
 pub const PREFIX_BYTES: usize = 20;
 const BYTES_MAX: usize = 64 << 20;
 /// A block takes records until it has this many bytes of the log.
@@ -67,6 +69,8 @@ impl Contents {
 #[derive(Default)]
 pub struct Index {
     pub contents: Contents,
+    /// Set only to verify a stored index.
+    pub is_version_2: bool,
     /// Each term with its block, in the order of the log.
     postings: Vec<(u32, u32)>,
 }
@@ -108,16 +112,16 @@ impl Index {
             (block.place.end, block.last_sequence, block.last_ms) = (end + frame.length as u64, record.sequence, at_ms);
             let called_ms = called_at_ms(record);
             (block.min_ms, block.max_ms) = (block.min_ms.min(called_ms), block.max_ms.max(called_ms));
-            add_keys(record, &mut keys);
+            add_keys(record, self.is_version_2, &mut keys);
             self.postings.extend(keys.drain(..).map(|key| (key, number as u32)));
             (contents.head, bytes) = (frame.hash, &bytes[frame.length..]);
         }
         Ok(())
     }
 
-    /// For each block, whether it may have all of the keys.
-    pub fn find(&self, keys: &[u32]) -> Vec<bool> {
-        let blocks = |key: &u32| self.postings.iter().filter(|it| it.0 == *key).map(|it| it.1).collect();
+    /// For each block, whether it may have one key of each list.
+    pub fn find(&self, keys: &[Vec<u32>]) -> Vec<bool> {
+        let blocks = |any: &Vec<u32>| self.postings.iter().filter(|it| any.contains(&it.0)).map(|it| it.1).collect();
         self.contents.intersect(&Vec::from_iter(keys.iter().map(blocks)))
     }
 
@@ -131,14 +135,15 @@ impl Index {
         }
         let table: Buckets = buckets.iter().map(|bucket| (bucket.len() as u32, checksum(bucket))).collect();
         let header = codec::encode(&(self.contents, table));
+        let magic = if self.is_version_2 { MAGIC_2 } else { MAGIC };
         Some(
-            [&MAGIC[..], &(header.len() as u32).to_le_bytes(), &checksum(&header), &header, &buckets.concat()].concat(),
+            [&magic[..], &(header.len() as u32).to_le_bytes(), &checksum(&header), &header, &buckets.concat()].concat(),
         )
     }
 }
 
 /// [`Index::find`] in an index file, of which it reads the header and one bucket for each key.
-pub fn find_stored(disk: &dyn Disk, path: &Path, keys: &[u32]) -> io::Result<(Contents, Vec<bool>)> {
+pub fn find_stored(disk: &dyn Disk, path: &Path, filter: &Filter) -> io::Result<(Contents, Vec<bool>)> {
     let read = |offset: usize, length: u32, sum: &[u8]| {
         let bytes = read_exact(disk, path, offset as u64, BYTES_MAX.min(length as usize))?;
         if checksum(&bytes) == sum { Ok(bytes) } else { Err(damaged(path, "a checksum does not match")) }
@@ -146,18 +151,24 @@ pub fn find_stored(disk: &dyn Disk, path: &Path, keys: &[u32]) -> io::Result<(Co
     let prefix = read_exact(disk, path, 0, PREFIX_BYTES)?;
     let (length, sum) = prefix
         .strip_prefix(MAGIC)
+        .or(prefix.strip_prefix(MAGIC_2).filter(|_| !filter.has_name()))
         .and_then(|rest| rest.split_first_chunk())
-        .ok_or_else(|| damaged(path, "unknown format"))?;
+        .ok_or_else(|| damaged(path, "it has another version"))?;
     let header = read(PREFIX_BYTES, u32::from_le_bytes(*length), sum)?;
     let (contents, buckets): (Contents, Buckets) = codec::decode(&header).map_err(|error| damaged(path, error))?;
-    let mut lists = Vec::new();
-    for key in keys {
+    let blocks_with = |key: &u32| {
         let number = *key as usize >> 16;
         let (length, sum) = buckets.get(number).ok_or_else(|| damaged(path, "a bucket is missing"))?;
         let before: usize = buckets[..number].iter().map(|(length, _)| *length as usize).sum();
         let bucket = read(PREFIX_BYTES + header.len() + before, *length, sum)?;
         let entries = bucket.as_chunks().0.iter().map(|entry| u32::from_le_bytes(*entry));
-        lists.push(entries.filter(|entry| entry >> 16 == key & 0xffff).map(|entry| entry & 0xffff).collect());
+        Ok(entries.filter(|entry| entry >> 16 == key & 0xffff).map(|entry| entry & 0xffff).collect())
+    };
+    let mut lists = Vec::new();
+    for any in filter.keys() {
+        let mut list = any.iter().map(blocks_with).collect::<io::Result<Vec<Vec<u32>>>>()?.concat();
+        list.sort_unstable();
+        lists.push(list);
     }
     let found = contents.intersect(&lists);
     Ok((contents, found))

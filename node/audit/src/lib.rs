@@ -3,6 +3,7 @@
 //! A sealed file expands to exactly the bytes of its log file, so the hash chain stays the evidence. An index only
 //! says which blocks a query can skip. Every function that takes a [`Disk`] blocks.
 
+mod closing;
 mod directory;
 mod disk;
 mod filter;
@@ -10,15 +11,18 @@ mod index;
 mod reader;
 mod sealed;
 mod terms;
+mod usage;
 
 use std::{fmt::Display, io, path::Path};
 
+pub use closing::{CLOSE, close};
 pub use directory::{Directory, LogFile};
 pub use disk::{Disk, RealDisk};
 pub use filter::{Filter, Selector};
 pub use index::Block;
 pub use reader::{FileReader, Indexes};
-pub use terms::{Subject, name_words};
+pub use terms::{Subject, Word, name_words};
+pub use usage::count_request;
 
 /// An error of the kind `InvalidData`.
 fn damaged(path: &Path, what: impl Display) -> io::Error {

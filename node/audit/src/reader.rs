@@ -58,8 +58,9 @@ pub(crate) fn extend(disk: &dyn Disk, file: &LogFile, index: &mut Index, end: En
 }
 
 /// Builds the index of a sealed file.
-pub(crate) fn rebuild(disk: &dyn Disk, path: &Path) -> io::Result<Index> {
+pub(crate) fn rebuild(disk: &dyn Disk, path: &Path, is_version_2: bool) -> io::Result<Index> {
     let (places, mut index) = (sealed::places(disk, path, u64::MAX)?, Index::default());
+    index.is_version_2 = is_version_2;
     for [stored, _] in &places {
         index.add(&sealed::read_block(disk, path, stored)?).map_err(|error| damaged(path, error))?;
     }
@@ -71,8 +72,8 @@ pub(crate) fn rebuild(disk: &dyn Disk, path: &Path) -> io::Result<Index> {
 }
 
 /// An index belongs to the sealed file that ends where it says, with the hash that it says.
-pub(crate) fn find_stored(disk: &dyn Disk, file: &LogFile, keys: &[u32]) -> io::Result<(Contents, Vec<bool>)> {
-    let (contents, found) = index::find_stored(disk, &file.index_path(), keys)?;
+pub(crate) fn find_stored(disk: &dyn Disk, file: &LogFile, filter: &Filter) -> io::Result<(Contents, Vec<bool>)> {
+    let (contents, found) = index::find_stored(disk, &file.index_path(), filter)?;
     let last = disk.read_at(&file.sealed_path(), contents.end().saturating_sub(HASH_BYTES as u64), HASH_BYTES + 1)?;
     if last == contents.head {
         Ok((contents, found))
@@ -93,9 +94,9 @@ impl Indexes {
         let is_sealed = if_present(extend(disk, &file, &mut index, end))?.is_none();
         let find = |index: &Index| (index.contents.clone(), index.find(&keys));
         let (contents, has_terms) = if is_sealed {
-            find_stored(disk, &file, &keys).or_else(|error| {
+            find_stored(disk, &file, filter).or_else(|error| {
                 index_error = Some(error);
-                rebuild(disk, &file.sealed_path()).map(|index| find(&index))
+                rebuild(disk, &file.sealed_path(), false).map(|index| find(&index))
             })?
         } else {
             let (found, mut kept) = (find(&index), self.kept());
@@ -118,6 +119,19 @@ impl FileReader {
     /// The hash that its first record follows, and that of its last record.
     pub fn links(&self) -> (&[u8], [u8; 32]) {
         (&self.contents.previous, self.contents.head)
+    }
+
+    /// Reads a sealed block without expanding it, for a disk that keeps what it has fetched.
+    pub fn prefetch(&self, disk: &dyn Disk, block: &Block) -> io::Result<()> {
+        if self.is_sealed {
+            disk.read_at(&self.file.sealed_path(), block.place.start, (block.place.end - block.place.start) as usize)?;
+        }
+        Ok(())
+    }
+
+    /// Its last record.
+    pub fn last_record(&mut self, disk: &dyn Disk) -> io::Result<Option<pb::AuditRecord>> {
+        self.contents.blocks.last().cloned().map_or(Ok(None), |block| Ok(self.records(disk, &block)?.pop()))
     }
 
     /// The records of one of its blocks, with their receipts and the times of their calls.

@@ -1,11 +1,14 @@
 //! What a record can be found by. The index and the filter use the same functions, so they agree.
 //!
-//! A change to any term needs a new version in the index's magic bytes.
+//! A change to any term needs a new version in the index's magic bytes. So does a change to the romanisation of names.
 
 use alert_core::{
     alert::spelling::{fold, words},
     pb,
-    search::mrz,
+    search::{
+        mrz,
+        normalise::{name::Token, text},
+    },
 };
 use prost::Message;
 
@@ -41,11 +44,53 @@ pub fn name_words(name: &str) -> Vec<String> {
     words(&name.replace(APOSTROPHES, ""))
 }
 
+/// The spellings that searches take for one word: "Müller" is also "MUELLER".
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Word(Vec<String>);
+
+impl Word {
+    /// The words of a name as text, with their diacritics.
+    pub fn split(name: &str) -> Vec<String> {
+        if name.is_ascii() { name_words(name) } else { text::words(&name.replace(APOSTROPHES, "").replace('.', "")) }
+    }
+
+    /// The words of a name.
+    pub fn all(name: &str) -> Vec<Self> {
+        if name.is_ascii() {
+            return name_words(name).into_iter().map(|word| Self(vec![word])).collect();
+        }
+        let read = |word: &String| {
+            let token = Token::new(word);
+            let mut spellings = Vec::from([word.as_str(), &token.base, token.expanded()].map(fold));
+            spellings.retain(|it| !it.is_empty());
+            spellings.dedup();
+            Self(spellings)
+        };
+        Self::split(name).iter().map(read).filter(|it| !it.0.is_empty()).collect()
+    }
+
+    /// The same, and the parts of a word with an apostrophe: "O'Hara" is also found as "O Hara".
+    pub fn with_parts(name: &str) -> Vec<Self> {
+        let mut words = Self::all(name);
+        if name.contains(APOSTROPHES) {
+            words.extend(Self::all(&name.replace(APOSTROPHES, " ")));
+        }
+        words
+    }
+
+    /// True if it shares a spelling with one of `words`.
+    pub fn is_among(&self, words: &[Self]) -> bool {
+        words.iter().any(|other| other.0.iter().any(|it| self.0.contains(it)))
+    }
+}
+
 /// The folded numbers and name words of one query.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Subject {
     pub numbers: Vec<String>,
+    /// As they were typed. Version 2 of the index has these.
     pub words: Vec<String>,
+    pub spellings: Vec<Word>,
     /// A full date of birth: the year, the month and the day. An MRZ's year has two digits. It is not a term.
     pub born: Option<[u32; 3]>,
 }
@@ -80,6 +125,7 @@ impl Subject {
             born,
             numbers: numbers.iter().filter(|number| !number.is_empty()).map(|number| fold(number)).collect(),
             words: names.iter().flat_map(|name| name_words(name).into_iter().chain(split(name))).collect(),
+            spellings: names.iter().flat_map(|name| Word::with_parts(name)).collect(),
         }
     }
 
@@ -102,12 +148,14 @@ impl Subject {
     }
 
     pub fn contains(&self, other: &Self) -> bool {
-        other.numbers.iter().all(|it| self.numbers.contains(it)) && other.words.iter().all(|it| self.words.contains(it))
+        other.numbers.iter().all(|it| self.numbers.contains(it))
+            && other.spellings.iter().all(|it| it.is_among(&self.spellings))
     }
 
-    pub fn keys(&self) -> impl Iterator<Item = u32> {
-        let numbers = self.numbers.iter().filter_map(|number| key(Field::Number, number));
-        numbers.chain(self.words.iter().filter_map(|word| key(Field::Name, word)))
+    /// For each term, the keys of its spellings.
+    pub(crate) fn keys(&self) -> impl Iterator<Item = Vec<u32>> {
+        let numbers = self.numbers.iter().map(|number| Vec::from_iter(key(Field::Number, number)));
+        numbers.chain(self.spellings.iter().map(|word| word.0.iter().filter_map(|it| key(Field::Name, it)).collect()))
     }
 }
 
@@ -116,7 +164,7 @@ pub fn sources(record: &pb::AuditRecord) -> impl Iterator<Item = &str> {
     record.disclosed.iter().filter_map(|it| Some(it.alert_id.split_once(':')?.0))
 }
 
-pub fn add_keys(record: &pb::AuditRecord, keys: &mut Vec<u32>) {
+pub fn add_keys(record: &pb::AuditRecord, is_version_2: bool, keys: &mut Vec<u32>) {
     keys.extend(record.disclosed.iter().filter_map(|it| key(Field::Alert, &it.alert_id)));
     keys.extend(sources(record).filter_map(|source| key(Field::Source, source)));
     keys.extend(record.caller.as_ref().and_then(|it| key(Field::Authority, &it.authority)));
@@ -125,5 +173,10 @@ pub fn add_keys(record: &pb::AuditRecord, keys: &mut Vec<u32>) {
             [(Field::Officer, &it.officer_ref), (Field::Case, &it.case_ref), (Field::Agreement, &it.agreement_id)];
         keys.extend(terms.into_iter().filter_map(|(field, text)| key(field, text)));
     }
-    keys.extend(Subject::asked_in(record).iter().flat_map(Subject::keys));
+    for mut subject in Subject::asked_in(record) {
+        if is_version_2 {
+            subject.spellings = vec![Word(subject.words.clone())];
+        }
+        keys.extend(subject.keys().flatten());
+    }
 }

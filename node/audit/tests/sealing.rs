@@ -129,9 +129,13 @@ fn an_index_of_version_1_hides_no_source() {
 }
 
 #[test]
-fn the_files_of_format_2_are_still_read() {
-    let fixture = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/format-2");
-    if std::env::var_os("WRITE_AUDIT_FIXTURE").is_some() {
+fn the_files_of_formats_2_and_3_are_still_read() {
+    ["tests/format-2", "tests/format-3"].into_iter().for_each(check_fixture);
+}
+
+fn check_fixture(name: &str) {
+    let fixture = Path::new(env!("CARGO_MANIFEST_DIR")).join(name);
+    if std::env::var_os("WRITE_AUDIT_FIXTURE").is_some() && !fixture.exists() {
         fs::create_dir(&fixture).unwrap();
         fs::write(fixture.join(file_name(1)), frames().concat()).unwrap();
         seal(&RealDisk, &only_file(&fixture)).unwrap();
@@ -260,4 +264,38 @@ fn a_file_may_grow_between_queries_and_be_sealed_during_one() {
         reader.blocks().iter().flat_map(|(block, _)| reader.records(&RealDisk, block).unwrap()).count() as u64,
         RECORDS
     );
+}
+
+#[test]
+fn a_name_is_found_in_the_spellings_that_searches_accept() {
+    for pair in [
+        ["Änne Weißbröck", "AENNE WEISSBROECK"],
+        ["Änne Weißbröck", "anne weissbrock"],
+        ["Søren Łakomy", "SOEREN LAKOMY"],
+        ["Иван Петров", "Ivan Petrov"],
+    ] {
+        for [logged, asked] in [pair, [pair[1], pair[0]]] {
+            let (request, mut bytes) = (pb::SearchRequest::new(pb::Query::person(logged)), Vec::new());
+            let mut record =
+                pb::AuditRecord { operation: "search".into(), asked: request.encode_to_vec(), ..Default::default() };
+            Chain::new("c", "n").append(&mut record, &mut bytes);
+            let (_directory, file) = plain(&bytes);
+            seal(&RealDisk, &file).unwrap();
+            let found = |name: &str| find(&Indexes::default(), &file, &filter(|it| it.name = name.into())).unwrap().0;
+            assert_eq!((found(asked), found("Änne Petrov")), (vec![1], vec![]), "{logged} as {asked}");
+        }
+    }
+}
+
+#[test]
+fn a_torn_log_is_closed_once_and_stays_one_chain() {
+    let frames = frames();
+    let (directory, _) = plain(&[&frames[0], &frames[1], &frames[2][..9]].concat());
+    let mut verifier = Verifier::new("c", "n");
+    assert_eq!([5, 6].map(|at_ms| alert_audit::close(&RealDisk, directory.path(), "x", at_ms).unwrap()), [3, 3]);
+    for file in Directory::new(directory.path()).list_archive(&RealDisk).unwrap() {
+        verifier.file("file", &fs::read(file.path).unwrap(), End::Whole);
+    }
+    let report = verifier.finish();
+    assert_eq!((report.records, report.last_ms, report.faults.len()), (3, 5, 0));
 }

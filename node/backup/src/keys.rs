@@ -3,7 +3,7 @@
 use std::{
     collections::BTreeMap,
     fs::File,
-    io::{BufReader, Read, Write},
+    io::{BufReader, Read, Seek, SeekFrom, Write},
     path::PathBuf,
     str::FromStr,
     sync::Arc,
@@ -80,6 +80,20 @@ impl Identities {
             all.extend(keys.ok_or_else(|| invalid("expected unencrypted age secret keys (AGE-SECRET-KEY-...)"))?);
         }
         Ok(Self(all))
+    }
+
+    /// Decrypts and authenticates only the chunks with these plaintext bytes.
+    pub(crate) fn decrypt_at(
+        &self,
+        encrypted: impl Read + Seek,
+        offset: u64,
+        length: usize,
+    ) -> Result<Vec<u8>, DecryptError> {
+        let keys = self.0.iter().map(|key| &**key as &dyn age::Identity);
+        let (mut reader, mut plaintext) = (age::Decryptor::new(encrypted)?.decrypt(keys)?, vec![0; length]);
+        reader.seek(SeekFrom::Start(offset))?;
+        reader.read_exact(&mut plaintext)?;
+        Ok(plaintext)
     }
 
     /// Decrypts and authenticates the content of the object `name`.

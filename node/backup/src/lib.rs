@@ -1,14 +1,6 @@
 //! Encrypted backups and audit archives in a directory or an S3 bucket. `alertd` and `alertctl` share this crate.
 //!
-//! | Object | Content |
-//! |---|---|
-//! | `owner.json` | the [`Owner`]: the only cluster that may write backups here |
-//! | `positions/EPOCH.json` | the [`Position`] that the shipped log has reached |
-//! | `log/EPOCH/LAST-FIRST-HASH.age` | a [`Segment`] of the Raft log |
-//! | `backups/ID.json` | the [`Index`] of a complete backup; written last |
-//! | `pending/ID.json` | the index of a backup in progress; it protects its pieces from retention |
-//! | `pieces/FILE-N-HASH.age` | piece `N` of a file; `HASH` is the checksum of the ciphertext |
-//! | `audit/LOG/NAME/START-END.age` | a byte range of a file in an audit directory |
+//! docs/backup.md lists the objects.
 //!
 //! Every `.age` object is a complete age file. A file's id derives from its content and the recipients, so backups
 //! share unchanged files, and an interrupted backup resumes. Writing, retention and checksums need no secret key.
@@ -22,6 +14,7 @@ mod log;
 mod owner;
 mod plan;
 mod read;
+mod register;
 mod repair;
 mod retention;
 mod s3;
@@ -29,9 +22,10 @@ mod signature;
 mod store;
 #[cfg(test)]
 mod tests;
+mod versions;
 mod write;
 
-pub use audit::{AuditHead, AuditWriter, FetchedLog};
+pub use audit::{ArchivedLog, AuditHead, AuditReader, AuditWriter, Span};
 pub use error::Error;
 pub use index::{ERASURES, Index, IndexFile};
 pub use keys::{Identities, Recipients, generate_identity};
@@ -39,6 +33,7 @@ pub use log::{Position, Segment};
 pub use owner::Owner;
 pub use plan::Plan;
 pub use read::Catalogue;
+pub use register::Register;
 pub use retention::Pruned;
 pub use s3::S3Options;
 pub use signature::{Signed, SigningKey};

@@ -1,15 +1,18 @@
 //! The shipped Raft log. It holds only committed entries, so segments from different nodes agree where they overlap.
 
-use std::{collections::BTreeMap, ops::RangeInclusive};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    ops::RangeInclusive,
+};
 
 use serde::{Deserialize, Serialize};
 
-use crate::{Error, Identities, Recipients, SigningKey, Store, store::checksum};
+use crate::{Error, Identities, Recipients, Register, SigningKey, Store, store::checksum};
 
 pub(crate) const LOG: &str = "log";
 const POSITIONS: &str = "positions";
 
-/// How far the log of one epoch is stored. A running cluster rewrites it every few seconds.
+/// How far the log of one epoch is stored. A running cluster writes it every few seconds.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Position {
     pub epoch: u64,
@@ -31,6 +34,13 @@ pub struct Position {
     pub members: BTreeMap<u64, String>,
     /// See [`crate::Signed`].
     pub signature: String,
+}
+
+impl Position {
+    /// Where that of `epoch` is stored. Write it after the segments that it covers.
+    pub fn register(epoch: u64) -> Register {
+        Register::new(POSITIONS, &epoch.to_string())
+    }
 }
 
 /// One stored run of entries.
@@ -71,24 +81,20 @@ impl Segment {
 impl Store {
     /// `None` if the epoch has shipped no log.
     pub async fn position(&self, epoch: u64) -> Result<Option<Position>, Error> {
-        self.get_json(&format!("{POSITIONS}/{epoch}.json")).await
+        Position::register(epoch).read(self).await
     }
 
     /// The position of each epoch. One that is corrupt counts as absent.
     pub async fn positions(&self) -> Result<BTreeMap<u64, Position>, Error> {
         let mut positions = BTreeMap::new();
-        for name in self.list(POSITIONS).await? {
-            match self.get_json::<Position>(&name).await {
+        let epoch_of = |name: &String| name.split(['/', '_', '.']).nth(1)?.parse().ok();
+        for epoch in BTreeSet::from_iter(self.list(POSITIONS).await?.iter().filter_map(epoch_of)) {
+            match self.position(epoch).await {
                 Err(Error::Corrupt(_)) => {}
                 found => positions.extend(found?.map(|position| (position.epoch, position))),
             }
         }
         Ok(positions)
-    }
-
-    /// Write it after the segments that it covers.
-    pub async fn put_position(&self, position: &Position) -> Result<(), Error> {
-        self.put_json(&format!("{POSITIONS}/{}.json", position.epoch), position).await
     }
 
     /// Signs, encrypts and stores the entries with these `indexes`.

@@ -6,6 +6,7 @@ use crate::{Error, Index, Store, store::BACKUPS};
 
 const OWNER: &str = "owner.json";
 const MARKER: &str = "marker";
+const MARKER_PREFIX: &str = "alert store ";
 
 /// Identifies a cluster across restores and recoveries.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -40,14 +41,21 @@ fn foreign(store: &Store, cluster_id: &str) -> Error {
 }
 
 impl Store {
-    /// True if [`Store::mark`] was called on this store.
-    pub async fn is_marked(&self) -> Result<bool, Error> {
-        Ok(self.get(MARKER).await?.is_some())
+    /// The id in the marker; `None` without a marker. That of an operator or of release 0.3.0 has an empty id.
+    pub async fn marker(&self) -> Result<Option<String>, Error> {
+        let id =
+            |bytes: Vec<u8>| String::from_utf8_lossy(&bytes).strip_prefix(MARKER_PREFIX).unwrap_or("").trim().into();
+        Ok(self.get(MARKER).await?.map(id))
     }
 
-    /// Writes the object by which nodes tell a store from its bare mount point. Only nodes write it.
-    pub async fn mark(&self) -> Result<(), Error> {
-        self.put(MARKER, b"The nodes of an alert store write here.\n".into()).await
+    /// Writes the object by which nodes tell a directory store from a bare mount point, and from another store.
+    pub async fn mark(&self, id: &str) -> Result<(), Error> {
+        let text = format!("{MARKER_PREFIX}{id}\n");
+        match self.objects.put_opts(&MARKER.into(), text.clone().into(), object_store::PutMode::Create.into()).await {
+            Ok(_) | Err(object_store::Error::AlreadyExists { .. }) => Ok(()),
+            // An exclusive creation needs hard links.
+            Err(_) => self.put(MARKER, text.into()).await,
+        }
     }
 
     /// `None` for a new store, and for one that only release 0.2.0 has written to.

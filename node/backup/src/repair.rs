@@ -1,6 +1,10 @@
 //! Verification without a secret key, as a node runs it on a schedule.
 
-use crate::{Error, Index, Segment, Store, limits::VERIFIED_PIECES_MAX};
+use crate::{
+    Error, Index, Segment, Store,
+    limits::VERIFIED_PIECES_MAX,
+    store::{BACKUPS, index_name},
+};
 
 impl Store {
     /// Checks a bounded number of a backup's pieces, in a circle that starts after `cursor`. Deletes the corrupt ones,
@@ -22,6 +26,16 @@ impl Store {
         }
         self.delete(corrupt.clone()).await?;
         Ok(corrupt)
+    }
+
+    /// False if the store has lost the index of this backup or one of its pieces. It reads only names.
+    pub async fn holds(&self, index: &Index) -> Result<bool, Error> {
+        let pieces = self.pieces().await?;
+        let is_whole = index
+            .files
+            .iter()
+            .all(|file| (0..file.pieces()).all(|piece| pieces.contains_key(&(file.id.clone(), piece))));
+        Ok(is_whole && self.list(BACKUPS).await?.contains(&index_name(BACKUPS, &index.id)))
     }
 
     /// Reads the log of `epoch` after `index`, and returns the index up to which it is intact.

@@ -21,7 +21,7 @@ pub(crate) const PIECES: &str = "pieces";
 /// The place where backups or audit archives are stored. Cheap to clone.
 #[derive(Clone)]
 pub struct Store {
-    objects: Arc<dyn ObjectStore>,
+    pub(crate) objects: Arc<dyn ObjectStore>,
     location: String,
     /// The root, if the store is a directory.
     pub(crate) directory: Option<PathBuf>,
@@ -103,6 +103,11 @@ impl Store {
         }
     }
 
+    /// True if the store is a directory, which may be a bare mount point.
+    pub fn is_directory(&self) -> bool {
+        self.directory.is_some()
+    }
+
     /// Runs CPU-bound work off the async runtime.
     pub(crate) async fn compute<T: Send + 'static>(
         &self,
@@ -142,7 +147,7 @@ impl Store {
         request.await
     }
 
-    fn failed(&self, action: &str, name: &str, error: &object_store::Error) -> Error {
+    pub(crate) fn failed(&self, action: &str, name: &str, error: &object_store::Error) -> Error {
         Error::Unavailable(format!("failed to {action} {name} in {self}: {error}"))
     }
 

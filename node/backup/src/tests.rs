@@ -207,7 +207,71 @@ async fn another_cluster_and_names_that_leave_the_directory_are_refused() {
     }
 }
 
+async fn audit_reader(store: &Store, keys: Identities) -> AuditReader {
+    AuditReader::new(store.clone(), keys.into(), store.audit_logs().await.unwrap().remove(0))
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_sealed_audit_file_is_read_in_parts_and_replaces_its_ranges_only_while_it_is_intact() {
+    let Fixture { store, recipients, identities, directory: _directory } = Fixture::new();
+    let (plain, mut writer) = (alert_base::audit::file_name(1), AuditWriter::resume(&store, "1-log").await.unwrap());
+    let ranges = async || store.list(&format!("audit/1-log/{plain}")).await.unwrap().len();
+    for _ in 0..40 {
+        writer.append(&store, &recipients, &plain, vec![7]).await.unwrap();
+    }
+    assert_eq!(writer.fragmented(&plain), Some(0..40));
+    writer.put_verified(&store, &recipients, &plain, 0, &[7; 40]).await.unwrap();
+
+    let (sealed, mut content) = (plain.replace(".log", ".sealed"), vec![0; 9 << 20]);
+    blake3::Hasher::new().finalize_xof().fill(&mut content);
+    let span = Span { last_sequence: 9, min_ms: 2, max_ms: 3, size_bytes: 40 };
+    for is_intact in [false, true] {
+        writer.put_closed(&store, &recipients, &[(sealed.clone(), content.clone())], span).await.unwrap();
+        if !is_intact {
+            store.put(&store.list(&format!("audit/1-log/{sealed}")).await.unwrap()[1], vec![0]).await.unwrap();
+        }
+        writer.delete_superseded(&store).await.unwrap();
+        assert_eq!(
+            (writer.is_intact(&store, &sealed, span).await.unwrap(), ranges().await),
+            (is_intact, usize::from(!is_intact))
+        );
+    }
+
+    // Damage in the middle shows which reads fetch the whole object.
+    let first = store.list(&format!("audit/1-log/{sealed}")).await.unwrap().remove(0);
+    let mut encrypted = store.get(&first).await.unwrap().unwrap();
+    encrypted[4 << 20] ^= 1;
+    store.put(&first, encrypted).await.unwrap();
+    let mut reader = audit_reader(&store, identities).await;
+    assert_eq!((reader.log().span(&plain), reader.log().files()), (Some(span), vec![plain.clone()]));
+    tokio::task::block_in_place(|| {
+        for start in [0, 1 << 16, (8 << 20) - 9, (9 << 20) - 5] {
+            assert!(
+                reader.read_at(&sealed, start as u64, 70_000).unwrap()
+                    == content[start..content.len().min(start + 70_000)]
+            );
+        }
+        assert!(matches!(reader.read_at(&sealed, 3 << 20, 2 << 20), Err(Error::Corrupt(_))));
+    });
+}
+
 #[tokio::test]
+async fn a_position_continues_that_of_an_earlier_release_in_few_objects() {
+    let (fixture, mut writers) = (Fixture::new(), [Position::register(1), Position::register(1)]);
+    let (store, at) = (&fixture.store, |last_index| Position { epoch: 1, last_index, ..Position::default() });
+    Position::register(11).write_in_place(store, &Position { epoch: 11, ..at(0) }).await.unwrap();
+    writers[0].write_in_place(store, &at(0)).await.unwrap();
+    assert_eq!(store.list("positions").await.unwrap(), ["positions/1.json", "positions/11.json"]);
+    for index in 0..96 {
+        let writer = &mut writers[index as usize / 40 % 2];
+        assert_eq!(writer.read(store).await.unwrap(), Some(at(index)));
+        writer.write(store, &at(index + 1)).await.unwrap();
+    }
+    assert_eq!(Vec::from_iter(store.positions().await.unwrap().values().map(|it| it.last_index)), [96, 0]);
+    assert_eq!(store.list("positions").await.unwrap().len(), 11);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn an_audit_archive_joins_overlapping_segments_and_reports_gaps() {
     let fixture = Fixture::new();
     let (store, to) = (&fixture.store, &fixture.recipients);
@@ -219,12 +283,12 @@ async fn an_audit_archive_joins_overlapping_segments_and_reports_gaps() {
     }
     fs::remove_file(fixture.path("store/audit/1-log/b/000000000001-000000000002.age")).unwrap();
     let resumed = AuditWriter::resume(store, "1-log").await.unwrap();
-    assert_eq!([resumed.stored_bytes("a"), resumed.stored_bytes("b")], [5, 1]);
+    assert_eq!([resumed.log().stored_bytes("a"), resumed.log().stored_bytes("b")], [5, 1]);
 
-    assert!(store.fetch_audit(&fixture.identities, Some(2), &fixture.path("out")).await.unwrap().is_empty());
-    let logs = store.fetch_audit(&fixture.identities, Some(1), &fixture.path("out")).await.unwrap();
-    assert_eq!(fs::read(fixture.path("out/1-log/a")).unwrap(), b"abcde");
-    assert!(matches!(&logs[0].problems[..], [gap] if gap.ends_with("bytes 1 to 2 are missing")), "{logs:?}");
+    let reader = audit_reader(store, fixture.identities).await;
+    let read = |file, start: &str| tokio::task::block_in_place(|| reader.read_plain(file, start.into()).unwrap());
+    assert_eq!([read("a", "").0, read("a", "ABCD").0], [b"abcde", b"ABCDe"]);
+    assert_eq!(read("b", "").1, ["1-log/b: bytes 1 to 2 are missing"]);
 }
 
 #[tokio::test]

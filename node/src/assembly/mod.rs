@@ -207,10 +207,14 @@ impl Assembly {
         // Calls in flight may still need the other nodes, so consensus stops after them.
         health.stop_tasks(Phase::Calls).await;
         health.stop_tasks(Phase::Jobs).await;
+        let was_removed = self.node.was_removed();
         stop_step("consensus", self.node.stop()).await;
         if let Ok(view) = self.storage.state.read() {
             // Records that are not copied now stay in the outbox.
             stop_step("the copy of the audit outbox", self.audit.copy_outbox(Arc::new(view))).await;
+        }
+        if was_removed {
+            stop_step("the closing record", self.audit.close(self.node.options().home)).await;
         }
         health.stop_tasks(Phase::Shipping).await;
         stop_step("the audit log", self.audit.flush()).await;

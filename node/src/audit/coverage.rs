@@ -1,6 +1,6 @@
 //! Which records a log lacks, and the deletion of retired files.
 
-use std::{io, ops::Range, path::Path};
+use std::{io, ops::Range};
 
 use alert_audit::{Filter, LogFile};
 use alert_core::{
@@ -19,7 +19,7 @@ pub(super) fn deleted(
     until_ms: Option<u64>,
 ) -> Option<pb::AuditGap> {
     (!sequences.is_empty()).then(|| pb::AuditGap {
-        reason: format!("the files with records {} to {} were deleted or moved", sequences.start, sequences.end - 1),
+        reason: format!("the files with records {} to {} were deleted or moved to an archive", sequences.start, sequences.end - 1),
         from: after_ms.map(from_ms),
         until: until_ms.map(from_ms),
         log_id: log_id.to_owned(),
@@ -37,6 +37,11 @@ impl Starts {
     pub fn of(files: &dyn FileSystem, beginnings: &Beginnings, listed: &[LogFile]) -> io::Result<Self> {
         let sequences = listed.iter().map(|file| file.first_sequence().unwrap_or(0));
         Ok(Self(sequences.zip(beginnings.of(files, listed)?).collect()))
+    }
+
+    /// The first time of each file.
+    pub fn times_ms(&self) -> impl Iterator<Item = Option<u64>> {
+        self.0.iter().map(|(_, at_ms)| *at_ms)
     }
 
     /// The time of the oldest record.
@@ -64,7 +69,7 @@ impl Starts {
 pub(super) fn retire(
     files: &dyn FileSystem,
     sealing: &Sealing,
-    directory: &Path,
+
     listed: &[LogFile],
     starts: &Starts,
     before_ms: u64,
@@ -82,9 +87,7 @@ pub(super) fn retire(
         if !is_old {
             break;
         }
-        let _changing = sealing.changing.lock();
-        file.remove(&SeamDisk(files))?;
-        files.sync_directory(directory)?;
+        sealing.remove(files, file)?;
         tracing::info!(file = %file.path.display(), "deleted a retired audit file");
     }
     Ok(())

@@ -16,7 +16,7 @@ use alert_core::{
 use parking_lot::Mutex;
 use thiserror::Error;
 
-use super::SeamDisk;
+use super::{AuditOptions, SeamDisk};
 use crate::seam::FileSystem;
 
 /// Why the log cannot be opened.
@@ -48,7 +48,8 @@ pub struct Tail {
 
 /// Finds the end of the log. A torn end, which no answer ever waited for, is cut; damage before it is refused, and so is
 /// another name of the node.
-pub fn open(files: &dyn FileSystem, directory: &Path, cluster: &str, node: &str) -> Result<Tail, OpenError> {
+pub fn open(files: &dyn FileSystem, directory: &Path, options: &AuditOptions) -> Result<Tail, OpenError> {
+    let (cluster, node) = (&*options.cluster_id, &*options.node_name);
     let io_error = |error| OpenError::Io { path: directory.into(), error };
     files.create_directories(directory).map_err(io_error)?;
     let Some(listed) = Directory::new(directory).list(&SeamDisk(files)).map_err(io_error)?.pop() else {
@@ -70,7 +71,11 @@ pub fn open(files: &dyn FileSystem, directory: &Path, cluster: &str, node: &str)
                 found = frame.record.node;
             }
             Err(what) if is_torn(&bytes[offset..], &what) => {
-                keep_aside(files, &last, offset, &bytes[offset..]).map_err(io_error)?;
+                // The audit disk may be full.
+                let elsewhere = options.history_file.with_file_name(last.file_name().unwrap_or_default());
+                keep_aside(files, &last, offset, &bytes[offset..])
+                    .or_else(|_| keep_aside(files, &elsewhere, offset, &bytes[offset..]))
+                    .map_err(io_error)?;
                 break;
             }
             Err(what) => return Err(OpenError::Damaged { file: last, offset, what }),
@@ -80,13 +85,19 @@ pub fn open(files: &dyn FileSystem, directory: &Path, cluster: &str, node: &str)
         // Nothing in the last file: the head is in the file before it.
         files.remove_file(&last).map_err(io_error)?;
         files.sync_directory(directory).map_err(io_error)?;
-        return open(files, directory, cluster, node);
+        return open(files, directory, options);
     }
     if found != node {
         return Err(OpenError::Renamed { file: last, found, wanted: node.into() });
     }
     // What was read may be in memory alone: after a failed fsync the kernel takes its pages for written.
-    SeamDisk(files).replace(&last, &bytes[..offset]).map_err(io_error)?;
+    let synced = match SeamDisk(files).replace(&last, &bytes[..offset]) {
+        Err(error) if error.kind() == io::ErrorKind::StorageFull => {
+            files.truncate(&last, offset as u64).and_then(|()| files.sync_file(&last))
+        }
+        replaced => replaced,
+    };
+    synced.map_err(io_error)?;
     Ok(Tail { chain, file: Some(last) })
 }
 
@@ -138,6 +149,10 @@ pub fn holding(listed: &[LogFile], sequence: u64) -> usize {
 pub struct Beginnings(Mutex<BTreeMap<PathBuf, u64>>);
 
 impl Beginnings {
+    pub fn forget(&self, file: &LogFile) {
+        self.0.lock().remove(&file.path);
+    }
+
     /// Of each of `listed`, in milliseconds since 1970; `None` where its first record cannot be read.
     pub fn of(&self, files: &dyn FileSystem, listed: &[LogFile]) -> io::Result<Vec<Option<u64>>> {
         let mut known = self.0.lock();
@@ -157,7 +172,9 @@ fn first_ms(files: &dyn FileSystem, file: &LogFile) -> io::Result<Option<u64>> {
     // Longer ones are few.
     const MOST_RECORDS: usize = 16 * 1024;
     let read = |length: usize| match file.read(&SeamDisk(files), 0..length as u64) {
-        Err(error) if error.kind() == io::ErrorKind::InvalidData => Ok(Err(FrameError::Malformed)),
+        Err(error) if matches!(error.kind(), io::ErrorKind::InvalidData | io::ErrorKind::NotFound) => {
+            Ok(Err(FrameError::Malformed))
+        }
         bytes => bytes.map(|bytes| read_frame(&bytes)),
     };
     let mut frame = read(MOST_RECORDS)?;

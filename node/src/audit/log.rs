@@ -1,22 +1,13 @@
-//! The audit log writer: a queue, and one task that writes and syncs the queued records.
+//! The audit log of one node: the queue of its writer, and the queries of all the logs that it holds.
 
-use std::{
-    collections::{HashMap, VecDeque},
-    io,
-    path::PathBuf,
-    sync::Arc,
-};
+use std::{io, path::PathBuf, sync::Arc};
 
 use alert_audit::LogFile;
 use alert_core::{
-    alert::{
-        AlertId,
-        time::{field_ms, from_ms},
-    },
+    alert::time::from_ms,
     audit::{
         Anchor, Chain, Verifier, {self},
     },
-    mutants::Mutant,
     pb,
     state::View,
 };
@@ -26,25 +17,27 @@ use super::{
     SeamDisk,
     copies::Copies,
     coverage::{self, Starts},
-    files::{self, Beginnings, OpenError},
+    files::{self, OpenError},
     find::{Finder, Page},
+    held::{self, Held},
     history::History,
     sealing::{Sealer, Sealing},
+    writer::{Attempts, Open, Writer},
 };
 use crate::{
     backend::{
-        AuditBackend, AuditEntry, AuditError, AuditPage, AuditQuestion, AuditSink, AuditVerdict, BoxFuture, Receipt,
-        record_of,
+        AuditBackend, AuditEntry, AuditError, AuditPage, AuditQuestion, AuditSink, AuditVerdict, BoxFuture, ClosedLog,
+        Receipt, record_of,
     },
     health::{Condition, Duty, Health, Phase},
     limits,
-    ops::metric::{AUDIT_SEQUENCE, AUDIT_SYNC_DURATION, AUDIT_SYNC_SECONDS, AUDIT_SYNCS},
-    seam::{AppendFile, Host, Lane},
+    ops::metric::AUDIT_SEQUENCE,
+    seam::{Host, Lane},
     storage::DiskWork,
 };
 
-/// Enough for the frame of most searches.
-const FRAME_BYTES_USUAL: usize = 512;
+/// A query's cursor has the position of a log above these bits, and a sequence in them.
+const SEQUENCE_BITS: u32 = 48;
 
 /// Where and whose.
 #[derive(Debug, Clone)]
@@ -63,9 +56,9 @@ pub(super) enum Content {
 }
 
 /// Records that were handed over together. They share one write and one fsync.
-struct Waiting {
-    content: Content,
-    reply: oneshot::Sender<Result<Vec<Receipt>, AuditError>>,
+pub(super) struct Waiting {
+    pub content: Content,
+    pub reply: oneshot::Sender<Result<Vec<Receipt>, AuditError>>,
     /// One permit for each record, until the writer takes them.
     _room: OwnedSemaphorePermit,
 }
@@ -79,7 +72,8 @@ pub struct AuditLog {
     pub(super) options: AuditOptions,
     pub(super) copies: Copies,
     head: watch::Receiver<(u64, [u8; 32])>,
-    beginnings: Arc<Beginnings>,
+    /// The logs of this node's former ids, oldest first.
+    former: Vec<Held>,
     sealing: Arc<Sealing>,
     history: Arc<History>,
     work: DiskWork,
@@ -93,10 +87,10 @@ impl AuditLog {
 
     /// [`Self::open`] for a node, which exits if the log cannot be written.
     pub(crate) async fn open_with(host: Host, options: AuditOptions, health: &Health) -> Result<Self, OpenError> {
-        let files = Arc::clone(&host.files);
-        let (directory, cluster, node) =
-            (options.directory.clone(), options.cluster_id.clone(), options.node_name.clone());
-        let tail = host.run(Lane::Audit, move || files::open(&*files, &directory, &cluster, &node)).await?;
+        let (own, given) = (host.clone(), options.clone());
+        let open =
+            move || files::open(&*own.files, &given.directory, &given).map(|it| (it, held::former(&own, &given)));
+        let (tail, former) = host.run(Lane::Audit, open).await?;
         let history = {
             let (own, options, has_records) = (host.clone(), options.clone(), tail.file.is_some());
             host.run(Lane::Audit, move || {
@@ -118,31 +112,23 @@ impl AuditLog {
             work: work.clone(),
             host: host.clone(),
             options: options.clone(),
-            tail: Some(Open { chain: tail.chain, path: tail.file, file: None }),
+            tail: Some(Open { chain: tail.chain, path: tail.file, file: None, file_bytes: 0 }),
             attempts: Attempts::default(),
             head: head_sender,
             failed: None,
             health: health.clone(),
         };
         health.task("audit writer", Phase::Exit).spawn(writer.run(waiting));
-        Ok(Self {
-            queue,
-            room,
-            host,
-            options,
-            head,
-            beginnings: Arc::default(),
-            copies: Copies::default(),
-            sealing,
-            history,
-            work,
-        })
+        Ok(Self { queue, room, host, options, head, former, copies: Copies::default(), sealing, history, work })
     }
 
-    /// The job that seals closed files.
-    pub(crate) fn sealer(&self) -> impl Duty<Host> + use<> {
+    /// For each log, the job that seals its closed files.
+    pub(crate) fn sealers(&self) -> Vec<impl Duty<Host> + use<>> {
         let retry_at = tokio::time::Instant::now();
-        Sealer { sealing: self.sealing.clone(), queue: Vec::new(), failed: Default::default(), retry_at }
+        self.held()
+            .into_iter()
+            .map(|it| Sealer { sealing: it.sealing, queue: Vec::new(), failed: Default::default(), retry_at })
+            .collect()
     }
 
     /// What this log has for its disk to do.
@@ -195,12 +181,69 @@ impl AuditLog {
         }
     }
 
+    /// Every log that this node holds. The one that it writes to is last.
+    pub(crate) fn held(&self) -> Vec<Held> {
+        let current =
+            Held { former: None, log_id: self.history.log_id(), closed_at: None, sealing: self.sealing.clone() };
+        self.former.iter().cloned().chain([current]).collect()
+    }
+
+    /// The files of one log, with no half-written record.
+    pub(crate) async fn files(&self, log: &Held) -> io::Result<Vec<LogFile>> {
+        if log.former.is_none() {
+            return Ok(self.written().await?.1);
+        }
+        let (files, log) = (self.host.files.clone(), log.clone());
+        self.host.run(Lane::Read, move || log.list_former(&*files)).await
+    }
+
     /// The files, and where each starts.
-    async fn listing(&self) -> io::Result<(Vec<LogFile>, Starts)> {
-        let (_, listed) = self.written().await?;
-        let (host, beginnings) = (self.host.clone(), Arc::clone(&self.beginnings));
-        let read = move || Starts::of(&*host.files, &beginnings, &listed).map(|starts| (listed, starts));
+    pub(super) async fn listing(&self, log: &Held) -> io::Result<(Vec<LogFile>, Starts)> {
+        let (listed, host, sealing) = (self.files(log).await?, self.host.clone(), log.sealing.clone());
+        let read = move || Starts::of(&*host.files, &sealing.beginnings, &listed).map(|starts| (listed, starts));
         self.host.run(Lane::Read, read).await
+    }
+
+    /// Reads one page from one log.
+    async fn find_in(&self, log: &Held, question: AuditQuestion, page: Page) -> io::Result<AuditPage> {
+        let until = self.host.clock.boot() + limits::AUDIT_FIND_TIME_MAX;
+        let (written, starts) = self.listing(log).await?;
+        // The oldest clients of the other calls ignore gaps, so they get an error.
+        let (mut missing, reports_damage) =
+            (Vec::new(), log.former.is_some() || matches!(question, AuditQuestion::Matching(_)));
+        let mut finder = Finder::new(question, page);
+        let sealing = log.sealing.clone();
+        let begin = move || {
+            let chosen = finder.choose(&sealing, written);
+            (finder, chosen.into_iter())
+        };
+        let head = if log.former.is_some() { log.closed_at.unwrap_or(0) } else { self.head.borrow().0 };
+        let mut left;
+        (finder, left) = self.host.run(Lane::Read, begin).await;
+        // One file at a time in memory, and none any more once the caller has gone.
+        while !finder.is_done()
+            && let Some(file) = left.next()
+        {
+            if self.host.clock.boot() >= until {
+                finder.close();
+            }
+            let (host, sealing) = (self.host.clone(), log.sealing.clone());
+            let first = file.first_sequence().unwrap_or(0);
+            let read = move || (finder.read(&*host.files, &sealing, &file), finder);
+            let last;
+            (last, finder) = self.host.run(Lane::Read, read).await;
+            let log_id = log.log_id.clone();
+            match last {
+                Ok(Some(last)) if !finder.is_done() => {
+                    missing.extend(starts.gap_after(&log_id, last.last_sequence, Some(last.last_ms)))
+                }
+                Ok(_) => {}
+                Err(error) if reports_damage => missing.push(starts.unreadable(log_id, first, head.max(first), &error)),
+                Err(error) => return Err(error),
+            }
+        }
+        let is_end = left.next().is_none();
+        Ok(self.host.run(Lane::Read, move || AuditPage { missing, ..finder.finish(is_end) }).await)
     }
 
     /// Sequence and hash of the last durable record: what is anchored through Raft.
@@ -238,14 +281,27 @@ impl AuditBackend for AuditLog {
         Box::pin(self.copy_from(view))
     }
 
+    fn closed_logs(&self) -> Vec<ClosedLog> {
+        let closed = self.former.iter().filter_map(|log| log.former.clone().zip(log.closed_at));
+        closed.map(|(it, sequence)| ClosedLog { node_id: it.node_id, incarnation: it.incarnation, sequence }).collect()
+    }
+
     fn coverage(&self) -> BoxFuture<'_, Result<pb::AuditCoverage, AuditError>> {
         Box::pin(async move {
-            let (_, starts) = self.listing().await.map_err(unreadable)?;
-            let mut missing = self.history.gaps();
-            missing.extend(starts.gap_after(&self.history.log_id(), 0, None));
+            let (mut missing, mut first_ms) = (self.history.gaps(), None);
+            for log in self.held() {
+                match self.listing(&log).await {
+                    Ok((_, starts)) => {
+                        missing.extend(starts.gap_after(&log.log_id, 0, None).map(|gap| log.own(gap)));
+                        first_ms = first_ms.or(starts.first_ms());
+                    }
+                    Err(error) if log.former.is_some() => missing.push(log.unreadable(&error)),
+                    Err(error) => return Err(unreadable(error)),
+                }
+            }
             Ok(pb::AuditCoverage {
                 node: self.options.node_name.clone(),
-                from: starts.first_ms().map(from_ms),
+                from: first_ms.map(from_ms),
                 until: Some(from_ms(self.host.clock.wall_ms())),
                 missing,
                 ..Default::default()
@@ -255,11 +311,24 @@ impl AuditBackend for AuditLog {
 
     fn retire(&self, before_ms: u64) -> BoxFuture<'_, Result<(), AuditError>> {
         Box::pin(async move {
-            let (listed, starts) = self.listing().await.map_err(unreadable)?;
-            let (host, directory) = (self.host.clone(), self.options.directory.clone());
-            let sealing = self.sealing.clone();
-            let retire = move || coverage::retire(&*host.files, &sealing, &directory, &listed, &starts, before_ms);
-            self.host.run(Lane::Read, retire).await.map_err(|error| AuditError::Unwritable(error.to_string()))
+            for log in self.held().into_iter().rev() {
+                let (listed, starts) = match self.listing(&log).await {
+                    Err(_) if log.former.is_some() => continue,
+                    listing => listing.map_err(unreadable)?,
+                };
+                let (files, is_former) = (self.host.files.clone(), log.former.is_some());
+                match self
+                    .host
+                    .run(Lane::Read, move || coverage::retire(&*files, &log.sealing, &listed, &starts, before_ms))
+                    .await
+                {
+                    Err(error) if is_former => {
+                        tracing::warn!(%error, "failed to retire the files of a former audit log")
+                    }
+                    retired => retired.map_err(|error| AuditError::Unwritable(error.to_string()))?,
+                }
+            }
+            Ok(())
         })
     }
 
@@ -317,208 +386,26 @@ impl AuditBackend for AuditLog {
         limit: usize,
     ) -> BoxFuture<'_, Result<AuditPage, AuditError>> {
         Box::pin(async move {
-            let until = self.host.clock.boot() + limits::AUDIT_FIND_TIME_MAX;
-            let (written, starts) = self.listing().await.map_err(unreadable)?;
-            // The oldest clients of the other calls ignore gaps, so they get an error.
-            let (mut missing, reports_damage) = (Vec::new(), matches!(question, AuditQuestion::Matching(_)));
-            let mut finder = Finder::new(question, Page { from_ms, until_ms, after, limit });
-            let sealing = self.sealing.clone();
-            let begin = move || {
-                let chosen = finder.choose(&sealing, written);
-                (finder, chosen.into_iter())
-            };
-            let mut left;
-            (finder, left) = self.host.run(Lane::Read, begin).await;
-            // One file at a time in memory, and none any more once the caller has gone.
-            while !finder.is_done()
-                && let Some(file) = left.next()
-            {
-                if self.host.clock.boot() >= until {
-                    finder.close();
-                }
-                let (host, sealing) = (self.host.clone(), self.sealing.clone());
-                let first = file.first_sequence().unwrap_or(0);
-                let read = move || (finder.read(&*host.files, &sealing, &file), finder);
-                let last;
-                (last, finder) = self.host.run(Lane::Read, read).await;
-                let log_id = self.history.log_id();
-                match last {
-                    Ok(Some(last)) if !finder.is_done() => {
-                        missing.extend(starts.gap_after(&log_id, last.last_sequence, Some(last.last_ms)))
+            let (logs, mut missing) = (self.held(), Vec::new());
+            let (first, mut after) = ((after >> SEQUENCE_BITS) as usize, after % (1 << SEQUENCE_BITS));
+            for (number, log) in (0..).zip(&logs).skip(first) {
+                let page = match self.find_in(log, question.clone(), Page { from_ms, until_ms, after, limit }).await {
+                    Err(error) if log.former.is_some() => {
+                        AuditPage { missing: vec![log.unreadable(&error)], ..Default::default() }
                     }
-                    Ok(_) => {}
-                    Err(error) if reports_damage => {
-                        missing.push(starts.unreadable(log_id, first, self.head.borrow().0, &error))
-                    }
-                    Err(error) => return Err(unreadable(error)),
+                    page => page.map_err(unreadable)?,
+                };
+                missing.extend(page.missing.into_iter().map(|gap| log.own(gap)));
+                let next = match page.next {
+                    Some(sequence) => Some(number << SEQUENCE_BITS | sequence),
+                    None => log.former.is_some().then_some((number + 1) << SEQUENCE_BITS),
+                };
+                if !page.records.is_empty() || page.next.is_some() || next.is_none() {
+                    return Ok(AuditPage { records: page.records, missing, next });
                 }
+                after = 0;
             }
-            let is_end = left.next().is_none();
-            Ok(self.host.run(Lane::Read, move || AuditPage { missing, ..finder.finish(is_end) }).await)
+            Err(AuditError::Unreadable("the node no longer holds the log of this page token".into()))
         })
     }
-}
-
-/// How often each recent question was attempted on this node.
-#[derive(Default)]
-struct Attempts {
-    /// Never iterated, so its random order cannot affect a simulation.
-    counts: HashMap<AlertId, u32>,
-    order: VecDeque<AlertId>,
-}
-
-impl Attempts {
-    fn next(&mut self, search_id: AlertId) -> u32 {
-        let count = self.counts.entry(search_id).or_default();
-        *count += 1;
-        let count = *count;
-        if count == 1 {
-            self.order.push_back(search_id);
-            if self.order.len() > limits::AUDIT_RECENT_QUESTIONS
-                && let Some(oldest) = self.order.pop_front()
-            {
-                self.counts.remove(&oldest);
-            }
-        }
-        count
-    }
-}
-
-/// The end of the log, while it is being written to.
-struct Open {
-    chain: Chain,
-    path: Option<PathBuf>,
-    file: Option<Box<dyn AppendFile>>,
-}
-
-struct Writer {
-    sealing: Arc<Sealing>,
-    history: Arc<History>,
-    work: DiskWork,
-    host: Host,
-    options: AuditOptions,
-    /// Away while a write is under way.
-    tail: Option<Open>,
-    attempts: Attempts,
-    head: watch::Sender<(u64, [u8; 32])>,
-    /// After a failed write or sync nothing more is taken: what is on disk is not known.
-    failed: Option<AuditError>,
-    health: Health,
-}
-
-impl Writer {
-    async fn run(mut self, mut waiting: mpsc::UnboundedReceiver<Waiting>) {
-        while let Some(first) = waiting.recv().await {
-            if matches!(&first.content, Content::Attempts(entries) if entries.len() == 1) {
-                // Unary calls that are runnable now can share this fsync.
-                crate::seam::requeue().await;
-            }
-            let (mut records, mut callers, mut next) = (Vec::new(), Vec::new(), Some(first));
-            while let Some(Waiting { content, reply, .. }) = next {
-                let from = records.len();
-                self.add_records(content, &mut records);
-                callers.push((reply, from..records.len()));
-                next = if records.len() < limits::AUDIT_GROUP_RECORDS_MAX { waiting.try_recv().ok() } else { None };
-            }
-            match self.write(records).await {
-                Ok(mut receipts) => {
-                    for (caller, own) in callers {
-                        let own = receipts[own].iter_mut().map(|receipt| Receipt(std::mem::take(&mut receipt.0)));
-                        // A caller that has gone needs no receipt; its record stands.
-                        let _ = caller.send(Ok(own.collect()));
-                    }
-                }
-                Err(error) => {
-                    if self.failed.replace(error.clone()).is_none() {
-                        tracing::error!(%error, "the audit log cannot be written: this node has stopped serving requests");
-                        self.health.raise(Condition::AuditUnwritable, error.to_string());
-                    }
-                    for (caller, _) in callers {
-                        let _ = caller.send(Err(error.clone()));
-                    }
-                }
-            }
-        }
-    }
-
-    async fn write(&mut self, mut records: Vec<pb::AuditRecord>) -> Result<Vec<Receipt>, AuditError> {
-        if let Some(failed) = self.failed.clone() {
-            return Err(failed);
-        }
-        if records.is_empty() {
-            return Ok(Vec::new());
-        }
-        let mut tail = self.tail.take().expect("one write at a time, and each gives the tail back");
-        let (host, directory, head) = (self.host.clone(), self.options.directory.clone(), self.head.clone());
-        let (history, sealing) = (Arc::clone(&self.history), self.sealing.clone());
-        let write = move || {
-            let mut bytes = Vec::with_capacity(records.len() * FRAME_BYTES_USUAL);
-            let mut receipts = Vec::with_capacity(records.len());
-            let first = tail.chain.next_sequence;
-            for record in &mut records {
-                tail.chain.append(record, &mut bytes);
-                receipts.push(Receipt::new(&record.node, record.sequence, &tail.chain.head));
-            }
-            let first_ms = records.first().and_then(|record| field_ms(&record.at));
-            let begun = if first == 1 { history.begin_log(first_ms.unwrap_or(0)) } else { Ok(()) };
-            let result = begun.and_then(|()| append(&host, &directory, &mut tail, first, &bytes));
-            sealing.note_last_file(&tail.path);
-            if result.is_ok() {
-                // In this lane, so that the head matches the size that `written` measures.
-                head.send_replace((tail.chain.next_sequence - 1, tail.chain.head));
-            }
-            (tail, result.map(|()| receipts))
-        };
-        self.work.begin();
-        let (tail, result) = self.host.run(Lane::Audit, write).await;
-        self.work.end();
-
-        self.tail = Some(tail);
-        let receipts = result.map_err(|error| AuditError::Unwritable(error.to_string()))?;
-        metrics::gauge!(AUDIT_SEQUENCE).set(self.head.borrow().0 as f64);
-        Ok(receipts)
-    }
-
-    fn add_records(&mut self, content: Content, records: &mut Vec<pb::AuditRecord>) {
-        let name = &self.options.node_name;
-        match content {
-            Content::Attempts(entries) => records.extend(entries.into_iter().map(|entry| pb::AuditRecord {
-                attempt: self.attempts.next(entry.search_id),
-                ..record_of(entry, name)
-            })),
-            Content::Records(ready) => records.extend(ready),
-        }
-    }
-}
-
-/// Appends and syncs; opens the next file when the present one is full.
-fn append(
-    host: &Host,
-    directory: &std::path::Path,
-    tail: &mut Open,
-    first_sequence: u64,
-    bytes: &[u8],
-) -> io::Result<()> {
-    if tail.file.as_ref().is_some_and(|file| file.size_bytes() >= limits::AUDIT_FILE_BYTES) {
-        (tail.file, tail.path) = (None, None);
-    }
-    if tail.file.is_none() {
-        let is_new = tail.path.is_none();
-        let path = tail.path.get_or_insert_with(|| directory.join(audit::file_name(first_sequence)));
-        tail.file = Some(host.files.open_append(path)?);
-        if is_new {
-            host.files.sync_directory(directory)?;
-        }
-    }
-    let file = tail.file.as_mut().expect("opened above");
-    file.append(bytes)?;
-    let began = host.clock.boot();
-    if !Mutant::AuditNotSynced.is_planted() {
-        file.sync()?;
-    }
-    let took_s = host.clock.boot().saturating_sub(began).as_secs_f64();
-    metrics::histogram!(AUDIT_SYNC_SECONDS).record(took_s);
-    metrics::histogram!(AUDIT_SYNC_DURATION).record(took_s);
-    metrics::counter!(AUDIT_SYNCS).increment(1);
-    Ok(())
 }

@@ -6,14 +6,21 @@
 mod copies;
 mod coverage;
 mod disk;
+mod events;
 mod files;
 mod find;
+mod held;
 mod history;
 mod log;
+pub(crate) mod own;
 mod sealing;
+pub(crate) mod space;
 #[cfg(test)]
 mod tests;
+mod writer;
 
 pub use disk::SeamDisk;
 pub use files::OpenError;
+#[cfg(feature = "backup")]
+pub(crate) use held::Held;
 pub use log::{AuditLog, AuditOptions};

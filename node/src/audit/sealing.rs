@@ -16,7 +16,7 @@ use tokio::{
     time::{Instant, timeout_at},
 };
 
-use super::SeamDisk;
+use super::{SeamDisk, files::Beginnings};
 use crate::{
     health::{Duty, Round},
     seam::{FileSystem, Host, Lane},
@@ -36,8 +36,9 @@ pub struct Span {
 
 /// What the writer, the queries and the sealing task of one log share.
 pub struct Sealing {
-    path: PathBuf,
+    pub path: PathBuf,
     pub directory: Directory,
+    pub(super) beginnings: Beginnings,
     indexes: Indexes,
     /// The file that the writer appends to. It changes only on the writer's lane.
     pub last_file: Mutex<Option<PathBuf>>,
@@ -46,7 +47,7 @@ pub struct Sealing {
     /// A file was closed, or has lost its index.
     work: Notify,
     /// Held while a file is sealed or retired, so that sealing never brings a retired file back.
-    pub changing: Mutex<()>,
+    changing: Mutex<()>,
 }
 
 impl Sealing {
@@ -56,6 +57,7 @@ impl Sealing {
             path: path.into(),
             directory: Directory::new(path),
             indexes: Indexes::default(),
+            beginnings: Beginnings::default(),
             spans: Mutex::default(),
             work: Notify::new(),
             changing: Mutex::new(()),
@@ -96,6 +98,15 @@ impl Sealing {
         self.spans.lock().get(&file.path).copied().filter(|span| span.size_bytes == file.size_bytes)
     }
 
+    /// Deletes a closed file. Blocks.
+    pub fn remove(&self, files: &dyn FileSystem, file: &LogFile) -> io::Result<()> {
+        let _changing = self.changing.lock();
+        file.remove(&SeamDisk(files))?;
+        self.spans.lock().remove(&file.path);
+        self.beginnings.forget(file);
+        files.sync_directory(&self.path)
+    }
+
     fn seal(&self, files: &dyn FileSystem, file: &LogFile) -> io::Result<()> {
         let _changing = self.changing.lock();
         if files.free_bytes(&self.path)? < 2 * file.size_bytes {
@@ -129,13 +140,18 @@ impl Duty<Host> for Sealer {
         if timeout_at(self.retry_at, sealing.work.notified()).await.is_err() {
             (self.failed, self.retry_at) = (BTreeSet::new(), Instant::now() + RETRY_INTERVAL);
         }
-        let listed = host.run(Lane::Read, move || sealing.directory.list(&SeamDisk(&*files))).await;
+        let list = move || {
+            let mut closed = Directory::closed(sealing.directory.list(&SeamDisk(&*files))?);
+            closed.retain(|file| !file.has_current_index(&SeamDisk(&*files)));
+            io::Result::Ok(closed)
+        };
+        let listed = host.run(Lane::Read, list).await;
         let listed = listed.inspect_err(|error| {
             tracing::warn!(%error, "failed to list the audit files to seal");
             self.sealing.work.notify_one();
         });
-        self.queue = Directory::closed(listed.ok()?);
-        self.queue.retain(|file| !file.is_indexed && !self.failed.contains(&file.path));
+        self.queue = listed.ok()?;
+        self.queue.retain(|file| !self.failed.contains(&file.path));
         Some(Duration::ZERO)
     }
 }

@@ -360,6 +360,16 @@ pub struct AuditVerdict {
     pub next: Option<u64>,
 }
 
+/// A log of one of this node's former ids, which ends with a closing record.
+#[derive(Debug, Clone)]
+#[non_exhaustive]
+pub struct ClosedLog {
+    pub node_id: u64,
+    pub incarnation: String,
+    /// Of the closing record.
+    pub sequence: u64,
+}
+
 /// Reads the audit log of this node.
 pub trait AuditBackend: Send + Sync + 'static {
     /// Returns when every record in the outbox of `view` is durable in this log.
@@ -367,6 +377,11 @@ pub trait AuditBackend: Send + Sync + 'static {
 
     /// The period that the log covers, and its gaps as far as they show without reading the files.
     fn coverage(&self) -> BoxFuture<'_, Result<pb::AuditCoverage, AuditError>>;
+
+    /// The complete logs that [`Self::find`] reads beside the current one.
+    fn closed_logs(&self) -> Vec<ClosedLog> {
+        Vec::new()
+    }
 
     /// Deletes the oldest files whose records are all from before `before_ms`.
     fn retire(&self, before_ms: u64) -> BoxFuture<'_, Result<(), AuditError>>;

@@ -29,8 +29,7 @@ pub fn back_up(config: &NodeConfig, to: &Path, erasures_only: bool) -> Result<St
     let take = if erasures_only { backup::take_erasures } else { backup::take };
     let take =
         |node: &DirectoryOptions| take(&*host.files, &*engines, node, to).map(|it| summary(it, to, erasures_only));
-    guard::run(async {
-        anyhow::ensure!(!to.exists(), BackupError::Exists(to.into()));
+    let copy = async {
         if matches!(engines.lock(&node.log.join("log")), Err(EngineError::InUse(_))) {
             eprintln!("alertd: the node is running, so writes after its last snapshot are not included");
             return Ok(take(&node)?);
@@ -45,6 +44,14 @@ pub fn back_up(config: &NodeConfig, to: &Path, erasures_only: bool) -> Result<St
         match salvaged? {
             (said, None) => Ok(said?),
             (said, Some(problem)) => anyhow::bail!("{}; later writes may be missing from it: {problem}", said?),
+        }
+    };
+    guard::run(async {
+        anyhow::ensure!(!to.exists(), BackupError::Exists(to.into()));
+        if erasures_only {
+            copy.await
+        } else {
+            super::record::recorded(config, "plaintext-backup", format!("to {}", to.display()), copy).await
         }
     })
 }

@@ -5,6 +5,7 @@ pub mod backup;
 #[cfg(feature = "rocksdb")]
 pub mod guard;
 pub mod init;
+mod record;
 #[cfg(feature = "rocksdb")]
 pub mod recover;
 #[cfg(feature = "rocksdb")]

@@ -95,8 +95,11 @@ pub fn recover_with(config: &NodeConfig, confirmed: bool, overrides: &Overrides)
             dropped = later.against(state, &overrides.choices)?;
             dropped.store(state)
         };
-        let recovered =
-            recover::recover_and(&host, &storage, &survey, raft_options(config).node, keep_withdrawals).await;
+        let recover = async {
+            Ok(recover::recover_and(&host, &storage, &survey, raft_options(config).node, keep_withdrawals).await?)
+        };
+        let detail = format!("from log index {} of epoch {}", survey.last_index, survey.epoch);
+        let recovered = super::record::recorded(config, "recover", detail, recover).await;
         let alerts = storage.state.read()?.meta().alerts();
         let closed = storage.close().await;
         let (epoch, loss) =

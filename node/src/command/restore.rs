@@ -6,7 +6,10 @@ use alert_cluster_config::NodeConfig;
 use alert_core::alert::time::iso_text;
 use anyhow::ensure;
 
-use super::guard::{self, Members, Problems};
+use super::{
+    guard::{self, Members, Problems},
+    record::recorded,
+};
 use crate::{
     maintenance::{selection::Selection, staging},
     net::Transport,
@@ -67,15 +70,27 @@ impl Restore {
             if let Some((highest, _)) = members.last().filter(|_| members.iter().any(|(id, _)| *id == config.node.id)) {
                 options.directories.node_id = derived_id(config.node.id, *highest);
             }
-            let Some(selection) = selection else { return restore(config, options, false).await };
+            let Some(selection) = selection else { return self.recorded(config, options, "").await };
             let has_erasures = !self.erasures.is_empty();
             let staged =
                 staging::stage(config, selection, &self.encrypted, has_erasures, self.erased_may_come_back).await?;
             (options.from, options.replay) =
                 (staged.backup.clone(), Replay { choices: self.choices.clone(), ..staged.replay.clone() });
             options.erasures.extend(staged.erasures.iter().cloned());
-            Ok(format!("backup {}: {}", staged.id, restore(config, options, true).await?))
+            Ok(format!("backup {}: {}", staged.id, self.recorded(config, options, &staged.id).await?))
         })
+    }
+
+    /// `id` is that of a backup in a store, or empty.
+    async fn recorded(&self, config: &NodeConfig, options: RestoreOptions, id: &str) -> anyhow::Result<String> {
+        let operation = if self.drill { "restore-drill" } else { "restore" };
+        recorded(
+            config,
+            operation,
+            format!("from {} {id}", self.from.display()),
+            restore(config, options, !id.is_empty()),
+        )
+        .await
     }
 
     /// Reports everything that is wrong and can be found before the download. Returns the chosen backup of a store, and
@@ -83,9 +98,10 @@ impl Restore {
     async fn check(&self, config: &NodeConfig) -> anyhow::Result<(Option<Selection>, BTreeSet<(u64, String)>)> {
         let (mut problems, storage, mut selection) = (Problems::default(), &config.storage, None);
         problems.note(guard::check_user(config));
-        for directory in [&storage.log_directory, &storage.state_directory, &storage.audit_directory] {
+        for directory in [&storage.log_directory, &storage.state_directory] {
             problems.note(check_free(&RealFiles, directory));
         }
+        problems.note(crate::server::disks(config).check_audit_for_restore(&RealFiles, self.drill));
         let members = if self.encrypted.identity.is_empty() {
             problems.note(self.local_members(config))
         } else {

@@ -71,6 +71,8 @@ conditions! {
     /// The node was told to stop, and waits until the quorum can spare it.
     StopDelayed: "stop";
     AuditUnwritable: "audit", Unready, SendAway, DoNotLead, Exit;
+    /// The node keeps running, because freeing space needs it.
+    AuditFull: "audit", Unready, SendAway, DoNotLead;
     ConsensusStopped: "consensus", Unready, SendAway, DoNotLead, Exit;
     /// A peer has shown that this disk or its own was rolled back. The node records that, and then stops consensus.
     LogDiverged: "consensus", Unready, SendAway, DoNotLead, DoNotVote;
@@ -137,6 +139,9 @@ conditions! {
     RetentionFailed: "backup retention";
     ShippingFailed: "log shipping";
     ArchiveFailed: "audit archive";
+    ArchiveIncomplete: "audit archive", Warn;
+    VersionsKept: "backup retention", Warn;
+    AuditFills: "audit space", Warn;
     MemberUnreachable: "node N";
     ClockSkew: "clock of node N";
 }

@@ -1,20 +1,27 @@
-//! A configured store. The node remembers having used it, so that an empty mount point never passes for a new store.
+//! A configured store. The node and the cluster remember a directory store, so that an empty mount point never
+//! passes for a new one.
 
 use std::{path::PathBuf, time::Duration};
 
 use alert_backup::{Owner, S3Options, Store};
-use anyhow::ensure;
+use alert_core::state::{command::Command, read_store_id};
+use anyhow::bail;
 use parking_lot::Mutex;
 use tokio::time::Instant;
 
 use super::{Maintenance, s3_options};
 use crate::{
+    health::Effect,
+    recovery::witness::Witness,
     seam::{Host, Lane},
     storage::data_directory::replace_file,
 };
 
 /// After this time the credentials are read again.
 const REOPEN_AFTER: Duration = Duration::from_secs(10);
+
+/// The owner of a bucket is read again after this time.
+const OWNED_FOR: Duration = Duration::from_secs(120);
 
 pub struct Destination {
     pub location: String,
@@ -26,6 +33,7 @@ pub struct Destination {
     memory: PathBuf,
     opened: Mutex<Option<(Instant, Store)>>,
     claiming: tokio::sync::Mutex<()>,
+    owned_at: Mutex<Option<Instant>>,
 }
 
 impl Destination {
@@ -38,12 +46,14 @@ impl Destination {
             given,
             memory: node.config.storage.log_directory.join(format!("used-{key}")),
             opened: Mutex::default(),
+            owned_at: Mutex::default(),
             claiming: tokio::sync::Mutex::default(),
         }
     }
 
-    /// Returns the store, and whether this node has used it. It needs a blocking thread, because a mount may stall.
-    async fn open(&self) -> anyhow::Result<(Store, bool)> {
+    /// Opens the store. Founding a directory store waits for a quorum, and gives `None` until there is one. It needs a
+    /// blocking thread, because a mount may stall.
+    pub async fn open(&self, node: &Maintenance) -> anyhow::Result<Option<Store>> {
         let (files, memory, location, options) =
             (self.host.files.clone(), self.memory.clone(), self.location.clone(), self.options.clone());
         let recent = self.opened.lock().clone().filter(|(at, _)| at.elapsed() < REOPEN_AFTER);
@@ -55,19 +65,45 @@ impl Destination {
         };
         let (opened, was_used) = self.host.run(Lane::Read, open).await;
         let store = self.opened.lock().insert(opened?).1.clone();
-        ensure!(
-            !was_used || store.is_marked().await?,
-            "{store} no longer has its marker: mount it again, or delete {} if it was emptied on purpose",
-            self.memory.display()
-        );
-        Ok((store, was_used))
+        Ok((!store.is_directory() || self.check_mount(node, &store, was_used).await?).then_some(store))
     }
 
-    async fn remember(&self, store: &Store) -> anyhow::Result<()> {
-        let _claiming = self.claiming.lock().await;
-        store.mark().await?;
-        let (files, memory, location) = (self.host.files.clone(), self.memory.clone(), self.location.clone());
-        Ok(self.host.run(Lane::Read, move || replace_file(&*files, &memory, location.as_bytes())).await?)
+    /// Fails unless the directory is the cluster's store. Returns false if that cannot be decided yet.
+    async fn check_mount(&self, node: &Maintenance, store: &Store, was_used: bool) -> anyhow::Result<bool> {
+        let known_id = || anyhow::Ok(read_store_id(&node.storage.state.read()?, &self.location)?);
+        let mut marker = store.marker().await?;
+        if marker.is_none() && !was_used {
+            let Some(index) = node.read_index().await else { return Ok(false) };
+            if !Witness(&node.node).reaches(index).await {
+                return Ok(false);
+            }
+            if known_id()?.is_none() {
+                store.mark(&self.host.random_hex(16)).await?;
+            }
+            marker = store.marker().await?;
+        }
+        let known = known_id()?;
+        let Some(id) = marker.filter(|id| id.is_empty() || known.as_ref().is_none_or(|it| it == id)) else {
+            bail!(
+                "{store} lacks the marker of this cluster's store: mount it, or make {store}/marker an empty file if it is \
+         new or separate on purpose"
+            );
+        };
+        if !was_used {
+            let _claiming = self.claiming.lock().await;
+            let (files, memory, location) = (self.host.files.clone(), self.memory.clone(), self.location.clone());
+            self.host.run(Lane::Read, move || replace_file(&*files, &memory, location.as_bytes())).await?;
+        }
+        let command = Command::NoteStore { location: self.location.clone(), id };
+        if known.is_none()
+            && node.node.view().leads()
+            && !node.health.has(Effect::Unready)
+            && node.node.proposer().takes(&command)
+        {
+            // The next round repeats it after a failure.
+            node.node.commit("the identity of a store", command).await;
+        }
+        Ok(true)
     }
 
     /// True if a cluster has written backups here. A missing directory has none.
@@ -83,7 +119,10 @@ impl Destination {
     /// Opens the backup store, if it belongs to the node's cluster or can be adopted. Adoption waits for a quorum, and
     /// gives `None` until there is one.
     pub async fn for_backups(&self, node: &Maintenance) -> anyhow::Result<Option<Store>> {
-        let (store, was_used) = self.open().await?;
+        let Some(store) = self.open(node).await? else { return Ok(None) };
+        if !store.is_directory() && self.owned_at.lock().is_some_and(|at| at.elapsed() < OWNED_FOR) {
+            return Ok(Some(store));
+        }
         let cluster = Owner { cluster_id: node.config.node.cluster_id.clone(), lineage: node.lineage() };
         if let Some(owner) = store.owner().await? {
             owner.check(&cluster, &store)?;
@@ -91,18 +130,7 @@ impl Destination {
             let Some(index) = node.read_index().await else { return Ok(None) };
             store.claim(&cluster, (node.storage.state.epoch(), index)).await?;
         }
-        if !was_used && !cluster.lineage.is_empty() {
-            self.remember(&store).await?;
-        }
+        *self.owned_at.lock() = (!cluster.lineage.is_empty()).then(Instant::now);
         Ok(Some(store))
-    }
-
-    /// Opens the audit store, which clusters may share.
-    pub async fn for_audit(&self) -> anyhow::Result<Store> {
-        let (store, was_used) = self.open().await?;
-        if !was_used {
-            self.remember(&store).await?;
-        }
-        Ok(store)
     }
 }

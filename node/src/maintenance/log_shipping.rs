@@ -5,8 +5,11 @@
 
 use std::{collections::VecDeque, ops::ControlFlow, sync::Arc, time::Duration};
 
-use alert_backup::{Error, Position, Recipients, Signed, Store};
-use alert_core::mutants::NamedMutant;
+use alert_backup::{Error, Position, Recipients, Register, Signed, Store};
+use alert_core::{
+    mutants::NamedMutant,
+    state::{RUNS_LEVEL, read_command_level},
+};
 use anyhow::{Context, anyhow};
 use tokio::time::{Instant, timeout};
 
@@ -19,9 +22,13 @@ use crate::{
 
 /// The time between two rounds.
 pub const INTERVAL: Duration = Duration::from_millis(1500);
-/// The same until the node serves.
+/// Without new entries, the position is written this often. A restore can then tell that the cluster is running.
+pub const HEARTBEAT: Duration = Duration::from_millis(4500);
+/// Without new entries, the position is read this often.
+const IDLE_READ_INTERVAL: Duration = Duration::from_secs(30);
+/// The time between two rounds until the node serves.
 const STARTING_INTERVAL: Duration = Duration::from_millis(250);
-/// A node takes over when the store lacks what it had applied this many rounds ago, or has not changed since.
+/// A node takes over when the store lacks what it had applied this many rounds ago.
 const TAKEOVER_ROUNDS: usize = 2;
 /// A node that has purged the next entry leaves the others this many rounds to ship it.
 const HOLE_ROUNDS: u32 = 4;
@@ -35,8 +42,17 @@ pub struct Shipper {
     destination: Arc<Destination>,
     is_rolled_back: bool,
     recipients: Recipients,
-    /// The applied index and the store's `written_ms` in the last rounds.
-    seen: VecDeque<(u64, u64)>,
+    /// The applied index in the last rounds.
+    seen: VecDeque<u64>,
+    /// By its epoch.
+    register: (u64, Register),
+    /// The position after the last complete round.
+    known: Option<Position>,
+    read_at: Instant,
+    /// The last `written_ms` that was read or written, and when it was new.
+    beat: (u64, Instant),
+    /// A write of the position has failed. Until one succeeds, more segments would only be uploaded again.
+    owes_position: bool,
     rounds_at_hole: u32,
     /// False at the start and after a failure, when another epoch may have begun unseen.
     has_checked_epochs: bool,
@@ -94,6 +110,11 @@ impl Shipper {
             is_rolled_back,
             recipients,
             seen: VecDeque::new(),
+            register: (0, Position::register(0)),
+            known: None,
+            read_at: Instant::now(),
+            beat: (0, Instant::now()),
+            owes_position: false,
             rounds_at_hole: 0,
             has_checked_epochs: false,
         }
@@ -113,10 +134,19 @@ impl Shipper {
             return NEXT;
         }
         let Some(store) = self.destination.for_backups(node).await? else { return NEXT };
-        let mut stored = match store.position(node.storage.state.epoch()).await {
-            Err(Error::Corrupt(_)) => None,
-            stored => stored?,
-        };
+        let epoch = node.storage.state.epoch();
+        if self.register.0 != epoch {
+            (self.register, self.known) = ((epoch, Position::register(epoch)), None);
+        }
+        let mut stored = self.known.take().filter(|it| !is_last && self.is_idle(it));
+        let is_read = stored.is_none();
+        if is_read {
+            self.read_at = Instant::now();
+            stored = match self.register.1.read(&store).await {
+                Err(Error::Corrupt(_)) => None,
+                stored => stored?,
+            };
+        }
         let asked_ms = node.host.clock.wall_ms();
         let confirmed = node.read_index().await;
         if let Some(position) = &stored {
@@ -150,11 +180,15 @@ impl Shipper {
             (None, Some(_)) => self.first_position(&store).await?,
             (None, None) => return NEXT,
         };
-        if self.is_on_duty(&position) || is_last {
+        if self.is_on_duty(&position, is_read) || is_last {
             let is_current = if let Some(index) = confirmed { witness.reaches(index).await } else { false };
             self.ship(&store, &mut position, is_current.then_some(asked_ms)).await?;
         }
         node.node.keep_log_after(position.last_index);
+        self.known = Some(position.clone());
+        if confirmed.is_some_and(|index| index <= position.last_index) {
+            position.complete_ms = asked_ms;
+        }
         node.position.send_replace(Some(position));
         NEXT
     }
@@ -168,25 +202,46 @@ impl Shipper {
         Ok(Position { epoch, began_ms, node_id, base_index: last_index, last_index, ..Position::default() })
     }
 
-    fn is_on_duty(&mut self, position: &Position) -> bool {
-        self.seen.push_back((self.node.applied_index(), position.written_ms));
+    /// True if reading the position again could change nothing: it has every entry, and its writer was alive.
+    fn is_idle(&self, position: &Position) -> bool {
+        let is_own = position.node_id == self.node.config.node.id;
+        let applied = if is_own { self.node.applied_index() } else { self.seen.back().copied().unwrap_or(0) };
+        let age = Duration::from_millis(self.node.host.clock.wall_ms().saturating_sub(position.written_ms));
+        self.has_checked_epochs
+            && (is_own || self.node.node.peers().reachable(position.node_id))
+            && applied <= position.last_index
+            && self.read_at.elapsed() < IDLE_READ_INTERVAL
+            && age < self.read_at.elapsed() + HEARTBEAT + INTERVAL
+    }
+
+    fn is_on_duty(&mut self, position: &Position, is_read: bool) -> bool {
+        self.seen.push_back(self.node.applied_index());
         let earlier = if self.seen.len() > TAKEOVER_ROUNDS { self.seen.pop_front() } else { None };
+        if self.beat.0 != position.written_ms {
+            self.beat = (position.written_ms, Instant::now());
+        }
+        let silence_max = if self.node.node.peers().reachable(position.node_id) { HEARTBEAT } else { Duration::ZERO };
         position.node_id == self.node.config.node.id
-            || earlier
-                .is_some_and(|(applied, written_ms)| position.last_index < applied || position.written_ms == written_ms)
+            || earlier.is_some_and(|applied| position.last_index < applied)
+            || is_read && self.beat.1.elapsed() > silence_max + INTERVAL / 2
     }
 
     /// Ships what this node has applied. That includes every write acknowledged before `complete_ms`.
     async fn ship(&mut self, store: &Store, position: &mut Position, complete_ms: Option<u64>) -> anyhow::Result<()> {
         let (node, view) = (&self.node, self.node.storage.state.read()?);
         let applied = view.position().applied_index().context("the state is empty")?;
-        if complete_ms.is_none() && position.last_index >= applied || node.health.has(Effect::RefuseCalls) {
+        let is_recent = position.written_ms > 0
+            && self.beat.1.elapsed() < HEARTBEAT - INTERVAL / 2
+            && !node.health.stopping(Phase::Shipping).is_cancelled();
+        if (complete_ms.is_none() || is_recent) && position.last_index >= applied
+            || node.health.has(Effect::RefuseCalls)
+        {
             return Ok(());
         }
         let membership = node.storage.state.raft_meta().membership;
         position.members = membership.nodes().map(|(id, member)| (*id, member.raft_address.clone())).collect();
         loop {
-            if position.last_index < applied {
+            if position.last_index < applied && !self.owes_position {
                 match LogSegment::read(&node.storage.log, &view, position.last_index, position.revision).await? {
                     Some(segment) => {
                         let keys = (self.recipients.clone(), node.signing_key());
@@ -209,7 +264,14 @@ impl Shipper {
             position.complete_ms = complete_ms.filter(|_| is_done).unwrap_or(position.complete_ms);
             position.last_checksum = applied_checksum(&node.storage.log, &view, position.last_index).await?;
             (position.node_id, position.written_ms) = (node.config.node.id, node.host.clock.wall_ms());
-            store.put_position(&position.clone().signed(&node.signing_key())).await?;
+            let (register, signed) = (&mut self.register.1, position.clone().signed(&node.signing_key()));
+            self.owes_position = true;
+            if read_command_level(&view)? < RUNS_LEVEL {
+                register.write_in_place(store, &signed).await?;
+            } else {
+                register.write(store, &signed).await?;
+            }
+            (self.owes_position, self.beat) = (false, (position.written_ms, Instant::now()));
             if is_done {
                 return Ok(());
             }

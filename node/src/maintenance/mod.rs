@@ -3,7 +3,7 @@
 //! * `settings`: the parsed section `[backup]`
 //! * `prepare`: builds and verifies a snapshot, and encrypts its pieces
 //! * `sessions`: the backups that `alertctl` reads; `schedule`: those that the node stores itself
-//! * `shipping`: copies the audit log to a store; `log_shipping`: the same for the Raft log
+//! * `shipping`, `upload`: copy the audit log to a store; `log_shipping`: the same for the Raft log
 //! * `destination`: opens a configured store
 //! * [`selection`], [`staging`]: choose and decrypt a backup and its log for a restore
 //! * `diagnostics`: the node's part of `alertctl diag`
@@ -22,6 +22,7 @@ mod settings;
 mod shipping;
 #[cfg(feature = "rocksdb")]
 pub mod staging;
+mod upload;
 
 use std::{sync::Arc, time::Duration};
 

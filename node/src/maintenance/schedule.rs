@@ -3,17 +3,14 @@
 
 use std::{sync::Arc, time::Duration};
 
-use alert_backup::{Index, Signed, Store};
-use alert_core::{
-    alert::{Caller, Role, UNITED_KINGDOM},
-    pb,
-};
+use alert_backup::{Index, Segment, Signed, Store, limits::ERASURE_DELAY_MS};
+use alert_core::alert::time::iso_text;
 use anyhow::{Context, anyhow};
 use tokio::time::{Instant, timeout, timeout_at};
 
 use super::{Maintenance, destination::Destination, failures, log_shipping, prepare::Preparer, sessions::LIFETIME_MAX};
 use crate::{
-    audit::AuditLog,
+    audit::{AuditLog, own},
     backend::{AuditEntry, AuditSink},
     health::{Condition, Duty, Round},
 };
@@ -22,6 +19,9 @@ use crate::{
 pub const RETRY_AFTER: (Duration, Duration) = (Duration::from_secs(5), Duration::from_secs(300));
 /// The time between two verifications of new log segments.
 const VERIFY_INTERVAL: Duration = Duration::from_secs(30);
+
+/// The time between two checks that no expiry rule has deleted a part of the newest backup or its log.
+const PRESENCE_INTERVAL: Duration = Duration::from_secs(300);
 
 /// What a restore would start from.
 #[derive(Clone, Copy)]
@@ -39,6 +39,7 @@ pub struct Schedule {
     destination: Arc<Destination>,
     /// The last piece that was verified.
     cursor: String,
+    present_at: Instant,
     /// Between backups: the newest one, the end of the verified log, and when the next one is due.
     verified: Option<(Index, u64, Instant)>,
 }
@@ -64,7 +65,7 @@ impl Schedule {
     ) -> Self {
         ["backup", "retention", "verify"].into_iter().for_each(|job| failures(job).increment(0));
         node.health.raise(Condition::NoBackupYet, "this node has not stored or found a backup yet");
-        Self { node, preparer, audit, destination, cursor: String::new(), verified: None }
+        Self { node, preparer, audit, destination, cursor: String::new(), present_at: Instant::now(), verified: None }
     }
 
     fn report_stored(&self) {
@@ -85,6 +86,15 @@ impl Schedule {
         {
             let is_cut = position.wait_for(|it| it.as_ref().is_some_and(|it| it.base_index > index));
             let _ = timeout_at(due.min(Instant::now() + VERIFY_INTERVAL), is_cut).await;
+            if self.present_at.elapsed() >= PRESENCE_INTERVAL {
+                let store = self.open().await?;
+                let segments = store.segments(newest.epoch, newest.log_index).await?;
+                if !store.holds(&newest).await? || Segment::reach(&segments, newest.log_index) < index {
+                    report_loss(&newest);
+                    return Ok(());
+                }
+                self.present_at = Instant::now();
+            }
             self.verified = self.verify_log(&newest, index).await?.map(|index| (newest, index, due));
             return Ok(());
         }
@@ -105,6 +115,12 @@ impl Schedule {
             node.base.send_replace(None);
             return self.take().await;
         };
+        if !store.holds(&newest).await? {
+            report_loss(&newest);
+            node.base.send_replace(None);
+            return self.take().await;
+        }
+        self.present_at = Instant::now();
         let intact = self.verify_log(&newest, newest.log_index).await?;
         if intact.is_none() {
             failures("verify").increment(1);
@@ -152,35 +168,30 @@ impl Schedule {
             }
             Err(error) => self.node.report_failure(Condition::RetentionFailed, &error.into()),
         }
+        if !store.is_directory() {
+            let warning = match store.keeps_deleted_since(index.taken_ms).await {
+                Ok(since_ms) => since_ms.filter(|it| it + ERASURE_DELAY_MS < index.taken_ms).map(|it| {
+                    format!(
+                        "{store} still has objects deleted at {}, so it keeps erased data; expire old versions",
+                        iso_text(it)
+                    )
+                }),
+                Err(error) => Some(format!("the store may keep erased data in old versions: {error}")),
+            };
+            self.node.health.set(Condition::VersionsKept, warning);
+        }
         Ok(())
     }
 }
 
+fn report_loss(backup: &Index) {
+    failures("verify").increment(1);
+    tracing::error!(id = backup.id, "the store has lost objects of the newest backup; check its expiry rules");
+}
+
 fn audit_entry(node: &Maintenance, index: &Index, location: &str) -> AuditEntry {
-    let at_ms = node.host.clock.wall_ms();
-    let search_id = node.host.id_at(at_ms);
-    let (authority, system) = (index.cluster_id.clone(), node.config.node.name.clone());
-    AuditEntry {
-        search_id,
-        at_ms,
-        caller: Caller {
-            country: node.config.tls.home_country().unwrap_or(UNITED_KINGDOM).into(),
-            authority,
-            system,
-            role: Role::Node,
-        },
-        certificate_serial: String::new(),
-        context: pb::CallContext {
-            search_id: search_id.to_string(),
-            officer_ref: "schedule".into(),
-            justification: format!("backup {} to {location}", index.id),
-            ..Default::default()
-        },
-        operation: "scheduled-backup",
-        asked: Vec::new(),
-        disclosed: Vec::new(),
-        revision: index.revision,
-        outcome: tonic::Code::Ok,
-        may_have_changed: false,
-    }
+    let mut entry =
+        own::entry(&node.host, &node.config, "scheduled-backup", format!("backup {} to {location}", index.id));
+    (entry.context.officer_ref, entry.revision) = ("schedule".into(), index.revision);
+    entry
 }

@@ -1,24 +1,29 @@
-//! Copies the durable part of the audit log to a store, so that it outlives the node.
+//! Copies every audit log that a node holds to a store. The local disk is then a cache: when it runs short of space, the
+//! oldest files are verified in the store and deleted.
 
-use std::{io, path::Path, sync::Arc};
+use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
-use alert_audit::LogFile;
-use alert_backup::{AuditWriter, Recipients, Store, limits::PIECE_BYTES};
-use alert_core::{audit::LOG_ID_FILE, state::read_retirement};
-use anyhow::{anyhow, ensure};
+use alert_backup::{AuditWriter, Recipients};
+use alert_core::state::read_retirement;
+use anyhow::{Context, anyhow};
+use tokio::time::Instant;
 
-use super::{Maintenance, destination::Destination, failures};
+use super::{Maintenance, destination::Destination, failures, upload::Upload};
 use crate::{
-    audit::{AuditLog, SeamDisk},
+    audit::{AuditLog, space::file_bytes},
     backend::AuditBackend,
-    health::{Condition, Duty, Round},
-    seam::Lane,
+    health::{Condition, Duty, Phase, Round},
+    limits::reserve_bytes,
 };
 
-/// The files that identify an audit directory.
-const IDENTITY_FILES: [&str; 2] = [LOG_ID_FILE, "identity.json"];
 /// After this many rounds the archive is listed again, so that its holes are filled.
 const ROUNDS_PER_LISTING: u32 = 360;
+/// The pause while there is more to do at once.
+const SHORT_PAUSE: Duration = Duration::from_secs(1);
+/// New records wait at most this long for the upload of older sealed files.
+const BACKLOG_TIME_MAX: Duration = Duration::from_secs(20);
+/// After each failed upload of a whole file, twice as many rounds pass before the next, up to this.
+const SKIPPED_ROUNDS_MAX: u32 = 64;
 
 /// It also deletes retired files, once they are archived.
 pub struct Archiver {
@@ -26,129 +31,127 @@ pub struct Archiver {
     audit: Arc<AuditLog>,
     destination: Destination,
     recipients: Recipients,
-    /// `None` after a failure: the next round then asks the store what it has.
-    writer: Option<AuditWriter>,
+    /// By log id. After a failure the next round asks the store what it has.
+    writers: BTreeMap<String, AuditWriter>,
+    /// By log id: the last error in storing a whole file, the rounds to skip, and how many of them are left.
+    backoffs: BTreeMap<String, (String, u32, u32)>,
     retired_ms: u64,
     rounds: u32,
 }
 
 impl Duty<()> for Archiver {
     async fn round(&mut self, (): &()) -> Round {
-        let (node, begun_ms) = (self.node.clone(), self.node.host.clock.wall_ms());
-        if !node.gate.is_closed() {
-            self.rounds = (self.rounds + 1) % ROUNDS_PER_LISTING;
-            self.writer.take_if(|_| self.rounds == 0);
-            self.copy().await.inspect_err(|error| node.report_failure(Condition::ArchiveFailed, error)).ok()?;
-            node.report_success(Condition::ArchiveFailed);
-            node.shipped_ms.send_replace(Some(begun_ms));
+        let node = self.node.clone();
+        if node.gate.is_closed() {
+            return Some(node.config.backup.audit_interval());
         }
-        Some(node.config.backup.audit_interval())
+        let is_done =
+            self.copy().await.inspect_err(|error| node.report_failure(Condition::ArchiveFailed, error)).ok()?;
+        Some(if is_done { node.config.backup.audit_interval() } else { SHORT_PAUSE })
     }
-}
-
-fn name_of(file: &LogFile) -> String {
-    file.path.file_name().unwrap_or_default().to_string_lossy().into_owned()
 }
 
 impl Archiver {
     pub fn new(node: Arc<Maintenance>, audit: Arc<AuditLog>, destination: Destination, recipients: Recipients) -> Self {
         failures("audit").increment(0);
-        Self { node, audit, destination, recipients, writer: None, retired_ms: 0, rounds: 0 }
+        let (writers, backoffs) = Default::default();
+        Self { node, audit, destination, recipients, writers, backoffs, retired_ms: 0, rounds: 0 }
     }
 
-    async fn copy(&mut self) -> anyhow::Result<()> {
-        let retirement = read_retirement(&self.node.storage.state.read()?)?;
-        let retire_ms = retirement.map(|it| it.before_ms).filter(|before_ms| *before_ms > self.retired_ms);
-        let known = self.writer.take().filter(|_| retire_ms.is_none());
-        let (_, written) = self.audit.written().await?;
-        if written.is_empty() {
-            return Ok(());
+    /// Returns false if there is more to do.
+    async fn copy(&mut self) -> anyhow::Result<bool> {
+        let (node, to) = (self.node.clone(), self.recipients.clone());
+        let (begun_ms, retirement) = (node.host.clock.wall_ms(), read_retirement(&node.storage.state.read()?)?);
+        let retired_ms = retirement.map_or(0, |it| it.before_ms);
+        let mut writers = std::mem::take(&mut self.writers);
+        self.rounds = (self.rounds + 1) % ROUNDS_PER_LISTING;
+        if self.rounds == 0 || retired_ms > self.retired_ms {
+            writers.clear();
         }
-        let store = self.destination.for_audit().await?;
-        let log_id =
-            read(&self.node, &self.node.config.storage.audit_directory.join(LOG_ID_FILE), 0, PIECE_BYTES).await?;
-        let log = format!("{}-{}", self.node.config.node.id, String::from_utf8_lossy(&log_id).trim());
-        let mut writer = match known.filter(|writer| writer.log().starts_with(&log)) {
-            Some(writer) => {
-                ensure!(writer.is_current(&store).await?, "{store} has lost the last upload; it will be repeated");
-                writer
+        let Some(store) = self.destination.open(&node).await? else { return Ok(false) };
+        let (mut uploads, mut result) = (Vec::new(), Ok(()));
+        // The current log goes first, and the failure of one log does not stop the others.
+        for log in self.audit.held().into_iter().rev().filter(|it| !it.log_id.is_empty()).collect::<Vec<_>>() {
+            let files = match self.audit.files(&log).await {
+                Err(error) if log.former.is_some() && error.kind() == std::io::ErrorKind::NotFound => continue,
+                Err(error) => {
+                    result = result.and(Err(error.into()));
+                    continue;
+                }
+                Ok(files) => files,
+            };
+            if !files.is_empty() {
+                let known = writers.remove(&log.log_id);
+                result = result
+                    .and(Upload::new_records(&node, &store, &to, log, files, known).await.map(|it| uploads.push(it)));
             }
-            None => self.resume(&store, &log, &written).await?,
-        };
-        self.upload(&store, &mut writer, &written).await?;
-        // A mount may have dropped meanwhile.
-        self.destination.for_audit().await?;
-        if let Some(before_ms) = retire_ms {
-            self.audit.retire(before_ms).await?;
-            self.retired_ms = before_ms;
         }
-        self.writer = Some(writer);
-        Ok(())
-    }
-
-    /// Finds the archive that this log continues. A log that was rolled back gets a new one, so both stay readable.
-    async fn resume(&self, store: &Store, log: &str, written: &[LogFile]) -> anyhow::Result<AuditWriter> {
-        let (mut writer, mut branch) = (AuditWriter::resume(store, log).await?, 1);
-        while !self.continues(&writer, written).await? {
-            branch += 1;
-            writer = AuditWriter::resume(store, &format!("{log}-{branch}")).await?;
-        }
-        if branch > 1 && writer.head().is_none() {
-            failures("audit").increment(1);
-            tracing::error!(
-                archive = writer.log(),
-                "the audit log lacks records of its archive: starting a new archive"
-            );
-        }
-        Ok(writer)
-    }
-
-    async fn continues(&self, writer: &AuditWriter, written: &[LogFile]) -> anyhow::Result<bool> {
-        let Some(head) = writer.head() else {
-            return Ok(written.iter().all(|file| writer.stored_bytes(&name_of(file)) <= file.size_bytes));
-        };
-        Ok(match written.iter().find(|file| name_of(file) == head.file) {
-            Some(file) if file.size_bytes < head.end => false,
-            Some(file) => {
-                head.matches(&read(&self.node, &file.path, head.start, head.end.saturating_sub(head.start)).await?)
+        let (mut is_done, mut lost, began) = (true, None, Instant::now());
+        while let Some(mut upload) = uploads.pop() {
+            match self.store_files_or_back_off(&mut upload, began).await {
+                Ok(has_all) => is_done &= has_all,
+                Err(error) => result = result.and(Err(error)),
             }
-            None => head.file < name_of(&written[0]),
+            lost = lost.or(upload.lost(retired_ms));
+            self.writers.insert(upload.log.log_id, upload.writer);
+        }
+        node.health.set(Condition::ArchiveIncomplete, lost);
+        result?;
+        self.check_mount().await.inspect_err(|_| self.writers.clear())?;
+        node.report_success(Condition::ArchiveFailed);
+        if is_done {
+            if retired_ms > self.retired_ms {
+                self.audit.retire(retired_ms).await?;
+                self.retired_ms = retired_ms;
+            }
+            node.shipped_ms.send_replace(Some(begun_ms));
+        }
+        Ok(is_done)
+    }
+
+    /// A mount may drop during an upload.
+    async fn check_mount(&self) -> anyhow::Result<()> {
+        self.destination.open(&self.node).await?.map(drop).context("the store has lost its marker")
+    }
+
+    async fn store_files_or_back_off(&mut self, upload: &mut Upload<'_>, began: Instant) -> anyhow::Result<bool> {
+        if let Some((error, _, left @ 1..)) = self.backoffs.get_mut(&upload.log.log_id) {
+            *left -= 1;
+            return Err(anyhow!(error.clone()));
+        }
+        let rounds = self.backoffs.remove(&upload.log.log_id).map_or(1, |(_, it, _)| SKIPPED_ROUNDS_MAX.min(2 * it));
+        self.store_files(upload, began).await.inspect_err(|error| {
+            if error.is::<alert_backup::Error>() {
+                self.backoffs.insert(upload.log.log_id.clone(), (format!("{error:#}"), rounds, rounds - 1));
+            }
         })
     }
 
-    async fn upload(&self, store: &Store, writer: &mut AuditWriter, written: &[LogFile]) -> anyhow::Result<()> {
-        for name in IDENTITY_FILES {
-            if writer.stored_bytes(name) == 0 {
-                let bytes =
-                    read(&self.node, &self.node.config.storage.audit_directory.join(name), 0, PIECE_BYTES).await?;
-                writer.append(store, &self.recipients, name, bytes).await?;
+    /// Frees space, and then stores sealed files. A damaged file does not stop the others.
+    async fn store_files(&self, upload: &mut Upload<'_>, began: Instant) -> anyhow::Result<bool> {
+        let (mut result, mut lacks_space) = (Ok(true), !self.node.health.stopping(Phase::Shipping).is_cancelled());
+        for file in upload.closed_files() {
+            if began.elapsed() > BACKLOG_TIME_MAX && result.is_ok() && !upload.has_sealed(&file) {
+                return Ok(false);
+            }
+            lacks_space = lacks_space && self.lacks_space().await?;
+            match upload.store_closed(&file, lacks_space).await {
+                Ok(()) if lacks_space => {
+                    self.check_mount().await?;
+                    upload.evict(file).await?;
+                }
+                Ok(()) => {}
+                Err(error) if error.is::<alert_backup::Error>() => return Err(error),
+                Err(error) => result = Err(error),
             }
         }
-        for file in written {
-            let name = name_of(file);
-            while let start = writer.stored_bytes(&name)
-                && start < file.size_bytes
-            {
-                let bytes = read(&self.node, &file.path, start, PIECE_BYTES.min(file.size_bytes - start)).await?;
-                // After a failed write the file may end in a torn record, which the next start removes.
-                ensure!(!self.node.health.is_raised(Condition::AuditUnwritable), "the audit log is not writable");
-                writer.append(store, &self.recipients, &name, bytes).await?;
-            }
-        }
-        let cut = written.iter().find(|file| writer.stored_bytes(&name_of(file)) > file.size_bytes).map(name_of);
-        cut.map_or(Ok(()), |name| {
-            Err(anyhow!("{name} is shorter than its copy in {store}: the audit log has lost records"))
-        })
+        upload.merge_ranges().await.and(result)
     }
-}
 
-/// Reads at least one byte, and at most `length`.
-async fn read(node: &Maintenance, path: &Path, offset: u64, length: u64) -> anyhow::Result<Vec<u8>> {
-    // The file may have been sealed since it was listed.
-    let (files, file) = (Arc::clone(&node.host.files), LogFile { path: path.into(), size_bytes: 0, is_indexed: false });
-    let read = move || match file.read(&SeamDisk(&*files), offset..offset + length)? {
-        bytes if bytes.is_empty() => Err(io::Error::from(io::ErrorKind::UnexpectedEof)),
-        bytes => Ok(bytes),
-    };
-    node.host.run(Lane::Read, read).await.map_err(|error| anyhow!("{}: {error}", path.display()))
+    /// Leaves room to seal a file, and to outlast a short failure of the store.
+    async fn lacks_space(&self) -> anyhow::Result<bool> {
+        let usage = self.audit.disk_usage().await?;
+        let reserve = reserve_bytes(self.node.config.storage.disk_reserve_mib, usage.size_bytes);
+        Ok(usage.free_bytes < 2 * reserve + 4 * file_bytes(usage.size_bytes))
+    }
 }

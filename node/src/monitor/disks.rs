@@ -6,6 +6,7 @@ use metrics::gauge;
 
 use crate::{
     health::{Condition, Duty, Round},
+    limits::reserve_bytes,
     ops::metric,
     raft::RaftNode,
     seam::{DiskUsage, Lane},
@@ -14,8 +15,7 @@ use crate::{
 
 const INTERVAL: Duration = Duration::from_millis(500);
 const MIB: u64 = 1 << 20;
-/// The default reserve is a tenth of the file system, and at most this.
-const DEFAULT_RESERVE_BYTES_MAX: u64 = 2048 * MIB;
+
 /// A file system with fewer free inodes is nearly full too.
 const RESERVE_INODES: u64 = 256;
 
@@ -63,10 +63,6 @@ impl Duty<RaftNode> for DiskSpace {
         node.health().check(Condition::DiskLow, self.shortages.iter().flatten().next().cloned(), "above the reserve");
         is_complete.then_some(INTERVAL)
     }
-}
-
-fn reserve_bytes(configured_mib: Option<u64>, size_bytes: u64) -> u64 {
-    configured_mib.map_or((size_bytes / 10).min(DEFAULT_RESERVE_BYTES_MAX), |mib| mib * MIB)
 }
 
 /// The figures of a nearly full file system. It needs a tenth more to recover, so that the result does not flap.

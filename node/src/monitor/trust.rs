@@ -17,10 +17,11 @@ use alert_core::state::read_revoked;
 use tokio::{task::spawn_blocking, time::sleep};
 
 use crate::{
+    audit::own,
     cluster::Admin,
     health::{Duty, Round},
     net::Transport,
-    seam::{Lane, RealFiles},
+    seam::{Host, Lane, RealFiles},
     storage::data_directory::{CRL_VERSIONS, replace_file},
 };
 
@@ -93,6 +94,33 @@ pub fn remember_crls(tls: &NodeTls, log_directory: &Path) -> Result<(), TlsError
     };
     replace_file(&RealFiles, &path, &serde_json::to_vec_pretty(&newest).expect("it has only strings"))
         .map_err(|error| TlsError::Unfit(format!("{}: {error}", path.display())))
+}
+
+/// Leaves an audit record if the trust settings differ from the last recorded ones, also across a restart. Blocks.
+pub fn record_change(host: &Host, config: &NodeConfig, tls: &NodeTls) -> std::io::Result<()> {
+    let (tls, path) = (tls.current(), config.storage.log_directory.join("recorded-trust"));
+    let fingerprint = |bytes: &[u8]| {
+        format!("{:.16}", blake3::Hash::from(blake3::derive_key("alertstore trust record", bytes)).to_hex())
+    };
+    let keys = Vec::from_iter([&tls.token_key].into_iter().chain(tls.other_token_keys()).map(|key| fingerprint(key)));
+    let now = format!(
+        "callers' CAs and rules {}, cluster CA {}, token keys {}, own certificate {}",
+        fingerprint(tls.trust_summary().as_bytes()),
+        fingerprint(&config.tls.cluster_ca.as_ref().map(fs::read).transpose()?.unwrap_or_default()),
+        keys.join(" "),
+        tls.issued().map(|it| it.serial).unwrap_or_default()
+    );
+    match fs::read_to_string(&path) {
+        Ok(before) if before == now => return Ok(()),
+        Ok(before) => own::leave(
+            &RealFiles,
+            &config.storage.audit_directory,
+            own::entry(host, config, "change-trust", format!("now {now}; before {before}")),
+            "Ok",
+        )?,
+        Err(_) => {}
+    }
+    replace_file(&RealFiles, &path, now.as_bytes())
 }
 
 /// Puts the replicated revocations into force.

@@ -28,7 +28,7 @@ use crate::{
     },
 };
 
-pub(super) const IDENTITY: &str = "identity.json";
+pub(crate) const IDENTITY: &str = "identity.json";
 /// Beside the Raft log. It is not tied to an identity, so it outlasts a rejoin.
 pub const CRL_VERSIONS: &str = "crl-versions.json";
 pub(crate) const RESTORING: &str = "RESTORING";

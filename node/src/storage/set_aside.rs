@@ -12,14 +12,18 @@ use alert_cluster_config::identity::{certifies, first_id};
 use alert_core::{mutants::NamedMutant, state::family::LAYOUT_VERSION};
 
 use super::data_directory::{
-    CRL_VERSIONS, DataDirectory, DirectoryError, DirectoryOptions, IDENTITY, LOST_AND_FOUND, SUSPECT, make_directory,
-    read_identity, replace_file, suspect_reason, write_identity,
+    CRL_VERSIONS, DataDirectory, DirectoryError, DirectoryOptions, IDENTITY, LOST_AND_FOUND, SUSPECT, check_free,
+    make_directory, read_identity, replace_file, suspect_reason, write_identity,
 };
 use crate::seam::{FileSystem, Host};
 
-const FOLDER: &str = "set-aside";
+pub(crate) const FOLDER: &str = "set-aside";
+/// In the audit directory: records that are not yet in the log.
+pub(crate) const PENDING: &str = "pending-records";
+/// Beside an audit log that was set aside: its disk was rolled back, so it may lack its end.
+pub(crate) const OPEN_ENDED: &str = "open-ended";
 /// The entries that are never moved.
-pub(super) const STAYING: [&str; 3] = [FOLDER, LOST_AND_FOUND, CRL_VERSIONS];
+pub(super) const STAYING: [&str; 4] = [FOLDER, PENDING, LOST_AND_FOUND, CRL_VERSIONS];
 /// Erased data may be in a running node's files for 65 hours, and must be gone after 72.
 pub const KEPT_MS: u64 = 6 * 3600 * 1000;
 /// The mark of a node that has nothing worth keeping.
@@ -79,6 +83,9 @@ impl Disks {
         let (files, name) = (&*host.files, host.clock.wall_ms().to_string());
         let former = read_identity(files, &self.data.log, LAYOUT_VERSION).ok().flatten();
         self.condemn(files, reason)?;
+        if ["rolled back", "another disk"].iter().any(|it| reason.contains(it)) {
+            replace_file(files, &self.audit.join(OPEN_ENDED), b"")?;
+        }
         for directory in [&self.audit, &self.data.state, &self.data.log] {
             let folder = directory.join(FOLDER).join(&name);
             move_all(files, directory, &folder)?;
@@ -94,6 +101,27 @@ impl Disks {
         DataDirectory::open(host, &DirectoryOptions { node_id, ..self.data.clone() })
             .map(drop)
             .map_err(io::Error::other)
+    }
+
+    /// Fails unless a restore may use the audit directory. Returns true if it has this node's former log. A drill never
+    /// takes that, because its node may be running.
+    pub(crate) fn check_audit_for_restore(
+        &self,
+        files: &dyn FileSystem,
+        is_drill: bool,
+    ) -> Result<bool, DirectoryError> {
+        if files.list(&self.audit).is_ok_and(|all| all.iter().all(|it| STAYING.contains(&it.name()))) {
+            return Ok(false);
+        }
+        if !is_drill && files.exists(&self.audit.join(IDENTITY)) && self.are_own(files) {
+            return Ok(true);
+        }
+        check_free(files, &self.audit).map(|()| false)
+    }
+
+    /// Sets only the audit log aside.
+    pub(crate) fn set_audit_aside(&self, host: &Host) -> io::Result<()> {
+        move_all(&*host.files, &self.audit, &self.audit.join(FOLDER).join(host.clock.wall_ms().to_string()))
     }
 
     /// Deletes the logs and states that were set aside [`KEPT_MS`] ago. Audit logs stay. Returns the time

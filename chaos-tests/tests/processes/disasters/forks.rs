@@ -120,7 +120,7 @@ async fn an_old_node_that_cannot_report_a_later_epoch_does_not_serve() {
 
     old.start().unwrap();
     until_not_ready(&old, "restored or recovered elsewhere").await;
-    fs::remove_file(site.later_position()).unwrap();
+    site.later_positions().iter().for_each(|it| fs::remove_file(it).unwrap());
     old.wait_for_log("failed to tell the cluster").await.unwrap();
     until_not_ready(&old, "restored or recovered elsewhere").await;
     site.operator(&["cluster", "finalise-upgrade", "--yes", "--node", &old.client_address().unwrap()])

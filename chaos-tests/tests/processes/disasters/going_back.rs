@@ -58,7 +58,7 @@ async fn a_restore_across_a_key_rotation_reopens_only_what_is_named_and_outlasts
     desk.run("policy", &["agreement", "list", "--node", &address]).shows(&["ended"]);
     site.operator(&["cluster", "revocations", "--node", &address]).shows(&["abc123"]);
 
-    until("the new epoch", async || fs::read_dir(site.path("store/positions")).unwrap().count() == 2).await;
+    until("the new epoch", async || !site.later_positions().is_empty()).await;
     node.kill().unwrap();
     [2, 3].into_iter().for_each(|id| site.node(id).start().unwrap());
     for id in [2, 3] {

@@ -1,11 +1,13 @@
 //! Disasters, and the mistakes that operators make in them.
 
+mod archives;
 mod forks;
 mod going_back;
 mod point_in_time;
 mod rollbacks;
 mod stores;
 mod unsteady_s3;
+mod year;
 
 use std::{fs, path::PathBuf, process::Command, sync::Arc, time::Duration};
 
@@ -136,10 +138,11 @@ impl Site {
         alertd(node, &[&from, arguments].concat())
     }
 
-    /// The position of the epoch after the first.
-    fn later_position(&self) -> PathBuf {
-        let mut files = fs::read_dir(self.path("store/positions")).unwrap().map(|it| it.unwrap().path());
-        files.find(|it| !it.ends_with("1.json") && it.extension().is_some_and(|it| it == "json")).unwrap()
+    /// The files with the positions of the epochs after the first.
+    fn later_positions(&self) -> Vec<PathBuf> {
+        let mut files = alert_harness::audit_log::files(self.path("store/positions").as_ref(), "json").unwrap();
+        files.retain(|it| it.file_name().unwrap().to_str().unwrap().split(['_', '.']).next() != Some("1"));
+        files
     }
 
     /// Decrypts the audit archives into a new directory.

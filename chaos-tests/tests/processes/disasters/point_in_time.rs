@@ -75,7 +75,7 @@ async fn a_drill_writes_nothing_and_a_second_history_must_be_chosen() {
     assert!(by_hand.talk.contains("another cluster"), "{by_hand:?}");
     copy.terminate(LIMIT).await.unwrap();
     let count = |name| fs::read_dir(site.path(name)).unwrap().count();
-    assert_eq!((count("store/backups"), count("store/positions"), site.fetch_audit().1.len()), (1, 1, 1));
+    assert_eq!((count("store/backups"), site.later_positions().len(), site.fetch_audit().1.len()), (1, 0, 1));
 
     // Without --drill, while the real cluster is down.
     copy.wipe().unwrap();
@@ -87,12 +87,12 @@ async fn a_drill_writes_nothing_and_a_second_history_must_be_chosen() {
     real.start().unwrap();
     until_not_ready(&real, "restored or recovered elsewhere").await;
     // The operator abandons the restore.
-    let (later, hidden) = (site.later_position(), site.path("hidden"));
-    fs::rename(&later, &hidden).unwrap();
+    let later = Vec::from_iter(site.later_positions().into_iter().map(|it| (fs::read(&it).unwrap(), it)));
+    later.iter().for_each(|(_, path)| fs::remove_file(path).unwrap());
     site.put(2).await;
     assert!(!site.verdict_at(&real, 5).await.is_complete(), "the other history may have taken writes");
     real.terminate(LIMIT).await.unwrap();
-    fs::rename(hidden, later).unwrap();
+    later.iter().for_each(|(content, path)| fs::write(path, content).unwrap());
     assert_refused(site.restore(&last, &[]), "two histories");
     let id = site.operator(&["backup", "list", &site.path("store"), "-o", "json"]).json()["backups"][0]["id"].take();
     site.restore(&last, &["--backup", id.as_str().unwrap(), "--until", "end"]).shows(&["restored"]);

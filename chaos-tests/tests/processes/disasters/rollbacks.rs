@@ -50,7 +50,8 @@ async fn a_write_that_only_a_diverged_node_holds_is_reported_and_can_be_salvaged
 
     let (backup, before, copy) = (site.path("salvaged"), listing(&holder), site.new_node());
     alertd(&holder, &["backup", "--to", &backup]).shows(&[" 2 alerts"]);
-    assert_eq!(listing(&holder), before);
+    // Only the audit directory changes, which is listed last: it gets the command's record.
+    assert_eq!(listing(&holder).split("/audit ").next(), before.split("/audit ").next());
     alertd(&copy, &["restore", "--drill", "--from", &backup, "--erased-may-come-back"]).shows(&["restored"]);
     assert_eq!(site.found_after_start(&copy).await, [1, 2]);
     // Without the state, the snapshot and the log have it all.

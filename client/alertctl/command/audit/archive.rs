@@ -1,203 +1,125 @@
-//! Copies of audit directories.
+//! The records that a copy of a log was found to hold, and those that it lacks.
 
-use std::{
-    io,
-    path::{Path, PathBuf},
-    vec,
-};
-
-use alert_audit::{Block, Directory, FileReader, Indexes, LogFile, RealDisk, Selector};
-use alert_base::{
-    audit::{End, LOG_ID_FILE},
-    time::from_ms,
-};
+use alert_base::time::from_ms;
 use alert_client::pb;
 
-use crate::{
-    exit::{Exit, Failure},
-    input, limits,
-    output::{Output, say},
-};
+use super::copy::LogCopy;
 
-/// What one directory holds.
 pub struct Archive {
-    /// 0 if the copy lacks `identity.json`.
-    pub node_id: u64,
-    node: String,
-    /// Empty if the copy lacks the file.
-    pub log_id: String,
-    runs: Vec<Run>,
+    /// Without its files.
+    pub copy: LogCopy,
+    pub node: String,
+    /// False if only some of its files were needed.
+    pub is_whole: bool,
+    /// It ends with a closing record.
+    pub is_closed: bool,
+    pub runs: Vec<Run>,
 }
 
 /// Records with an unbroken hash chain.
-struct Run {
-    first_sequence: u64,
-    first_ms: u64,
-    last_sequence: u64,
-    last_ms: u64,
-}
-
-/// One pass of a query over an archive.
-pub struct Scan {
-    /// Complete once the scan has ended.
-    pub archive: Archive,
-    selector: Selector,
-    files: vec::IntoIter<LogFile>,
-    open: Option<(FileReader, vec::IntoIter<(Block, bool)>)>,
-}
-
-impl Scan {
-    pub fn new(directory: &Path, selector: Selector) -> Result<Self, Failure> {
-        let text = |name: &str| {
-            let bytes = input::bytes(&directory.join(name), limits::SETTINGS_BYTES_MAX);
-            String::from_utf8(bytes.unwrap_or_default()).unwrap_or_default()
-        };
-        let identity: serde_json::Value = serde_json::from_str(&text("identity.json")).unwrap_or_default();
-        let archive = Archive {
-            node_id: identity["node_id"].as_u64().unwrap_or(0),
-            node: String::new(),
-            log_id: text(LOG_ID_FILE).trim().to_owned(),
-            runs: Vec::new(),
-        };
-        let files = list(directory)?;
-        if files.is_empty() && archive.node_id == 0 {
-            return Err(no_files(directory));
-        }
-        Ok(Self { archive, selector, files: files.into_iter(), open: None })
-    }
-
-    /// The selected records of the next block that is read; `None` at the end.
-    pub fn next_block(&mut self) -> Result<Option<Vec<pb::AuditRecord>>, Failure> {
-        let failed = |error: io::Error| Failure::failed(error.to_string());
-        loop {
-            let (node, selector) = (&mut self.archive.node, &mut self.selector);
-            if let Some((reader, blocks)) = &mut self.open
-                && let Some((block, _)) =
-                    blocks.find(|(block, has_terms)| node.is_empty() || selector.needs(block, *has_terms))
-            {
-                let mut records = reader.records(&RealDisk, &block).map_err(failed)?;
-                records.first().into_iter().for_each(|first| node.clone_from(&first.node));
-                records.retain(|record| selector.takes(record, true));
-                return Ok(Some(records));
-            }
-            let Some(file) = self.files.next() else { return Ok(None) };
-            self.open(file).map_err(failed)?;
-        }
-    }
-
-    fn open(&mut self, file: LogFile) -> io::Result<()> {
-        // The copy may have been taken during a write.
-        let end = if self.files.len() == 0 { End::MayBeCut } else { End::Whole };
-        let reader = Indexes::default().open(&RealDisk, file, self.selector.filter(), end)?;
-        if let Some(error) = &reader.index_error {
-            say(format_args!("warning: {error}; the whole file was read instead. `audit seal` rebuilds the index"));
-        }
-        let mut blocks = reader.blocks();
-        let Some((first, _)) = blocks.first_mut() else { return Ok(()) };
-        first.follows = self.open.as_ref().is_some_and(|(before, _)| before.links().1 == reader.links().0);
-        for &(Block { follows, first_sequence, first_ms, last_sequence, last_ms, .. }, _) in &blocks {
-            match self.archive.runs.last_mut().filter(|run| follows && run.last_sequence + 1 == first_sequence) {
-                Some(run) => (run.last_sequence, run.last_ms) = (last_sequence, last_ms),
-                None => self.archive.runs.push(Run { first_sequence, first_ms, last_sequence, last_ms }),
-            }
-        }
-        self.open = Some((reader, blocks.into_iter()));
-        Ok(())
-    }
+pub struct Run {
+    /// False if its hash shows that it does not continue the record before it.
+    pub may_follow: bool,
+    pub first_sequence: u64,
+    pub first_ms: u64,
+    pub last_sequence: u64,
+    pub last_ms: u64,
 }
 
 impl Archive {
-    /// True if it has the records of `gap`, as far as they are from `needed_ms` or later.
-    pub fn fills(&self, gap: &pb::AuditGap, needed_ms: u64) -> bool {
-        let is_same_log = match (self.log_id.as_str(), gap.log_id.as_str()) {
-            // A whole log of another directory is known by its id alone.
-            ("", id) if !id.is_empty() && gap.first_sequence == 0 => false,
-            ("", _) | (_, "") => self.node_id != 0 && self.node_id == gap.node_id,
-            (own, wanted) => own == wanted,
-        };
-        let begins = |run: &Run| run.first_sequence <= gap.first_sequence.max(1) || run.first_ms <= needed_ms;
-        let has_all = |run: &Run| begins(run) && run.last_sequence >= gap.last_sequence;
-        is_same_log
-            && match gap.first_sequence {
-                // The gap lasts to the end of its log, which may be empty.
-                0 => self.runs.last().map_or(gap.last_sequence == 0 && gap.log_id.is_empty(), has_all),
-                _ => self.runs.iter().any(has_all),
+    /// Adds the next run.
+    pub fn push(&mut self, next: Run) {
+        match self.runs.last_mut().filter(|run| next.may_follow && run.last_sequence + 1 == next.first_sequence) {
+            Some(run) => (run.last_sequence, run.last_ms) = (next.last_sequence, next.last_ms),
+            None => self.runs.push(next),
+        }
+    }
+
+    /// Adds runs from other files of the same copy.
+    pub fn insert(&mut self, mut runs: Vec<Run>) {
+        if !runs.is_empty() {
+            runs.append(&mut self.runs);
+            runs.sort_by_key(|run| run.first_sequence);
+            runs.into_iter().for_each(|run| self.push(run));
+        }
+    }
+
+    pub fn last_sequence(&self) -> u64 {
+        self.runs.last().map_or(0, |run| run.last_sequence)
+    }
+
+    /// True if `gap` is in the log that this is a copy of.
+    pub fn is_of(&self, gap: &pb::AuditGap) -> bool {
+        !self.copy.is_abandoned
+            && match (self.copy.log_id.as_str(), gap.log_id.as_str()) {
+                // A whole log of another directory is known by its id alone.
+                ("", id) if !id.is_empty() && gap.first_sequence == 0 => false,
+                ("", _) | (_, "") => self.copy.node_id != 0 && self.copy.node_id == gap.node_id,
+                (own, wanted) => own == wanted,
             }
+    }
+
+    /// True if it has the numbered records of `gap`, as far as they are from `needed_ms` or later.
+    pub fn fills(&self, gap: &pb::AuditGap, needed_ms: u64) -> bool {
+        let begins = |run: &Run| run.first_sequence <= gap.first_sequence || run.first_ms <= needed_ms;
+        (1..=gap.last_sequence).contains(&gap.first_sequence)
+            && self.is_of(gap)
+            && self.runs.iter().any(|run| begins(run) && run.last_sequence >= gap.last_sequence)
+    }
+
+    /// True if its own gaps can stand for `gap`, which is a whole log. A copy that ends before the log's last anchor may
+    /// be of another log, unless it is from the store, which lags.
+    pub fn accounts_for(&self, gap: &pb::AuditGap) -> bool {
+        let may_lag = !self.is_closed && (self.copy.is_fetched || self.copy.reader.is_some());
+        let reaches = |run: &Run| {
+            (may_lag || run.last_sequence >= gap.last_sequence)
+                && alert_base::time::field_ms(&gap.from) <= Some(run.last_ms)
+        };
+        self.is_whole
+            && self.is_of(gap)
+            && self.runs.last().map_or(!may_lag && gap.last_sequence == 0 && gap.log_id.is_empty(), reaches)
+    }
+
+    fn gap(&self, reason: String, before: Option<&Run>) -> pb::AuditGap {
+        let first_sequence = before.map_or(1, |before| before.last_sequence + 1);
+        pb::AuditGap {
+            node_id: self.copy.node_id,
+            reason,
+            from: before.map(|before| from_ms(before.last_ms)),
+            until: None,
+            // No other archive has the records of an abandoned one.
+            log_id: if self.copy.is_abandoned { &self.copy.name } else { &self.copy.log_id }.clone(),
+            first_sequence,
+            last_sequence: first_sequence,
+        }
     }
 
     /// The records that its node may have written after the copy was taken.
-    pub fn gap_at_end(&self) -> Option<pb::AuditGap> {
-        self.runs.last().map(|run| pb::AuditGap {
-            node_id: self.node_id,
-            reason: "the archive ends before --until".into(),
-            from: Some(from_ms(run.last_ms)),
-            until: None,
-            log_id: self.log_id.clone(),
-            first_sequence: run.last_sequence + 1,
-            last_sequence: run.last_sequence + 1,
-        })
+    pub fn open_end(&self) -> Option<pb::AuditGap> {
+        let reason = "the archive ends without a closing record, so later records may be lost";
+        (!self.is_closed && (self.copy.reader.is_some() || !self.runs.is_empty()))
+            .then(|| self.gap(reason.into(), self.runs.last()))
     }
 
-    /// Its period, and the records that it lacks up to its end.
-    pub fn coverage(&self) -> pb::AuditCoverage {
+    /// The records that it lacks up to its end.
+    pub fn holes(&self) -> impl Iterator<Item = pb::AuditGap> {
         let before = [None].into_iter().chain(self.runs.iter().map(Some));
-        let gaps = before.zip(&self.runs).filter(|(before, run)| before.is_some() || run.first_sequence > 1);
-        let gap = |(before, run): (Option<&Run>, &Run)| pb::AuditGap {
-            node_id: self.node_id,
-            reason: format!("the archive's hash chain is broken before record {}", run.first_sequence),
-            from: before.map(|before| from_ms(before.last_ms)),
-            until: Some(from_ms(run.first_ms)),
-            log_id: self.log_id.clone(),
-            first_sequence: before.map_or(1, |before| before.last_sequence + 1),
-            last_sequence: run.first_sequence.saturating_sub(1),
-        };
+        before.zip(&self.runs).filter(|(before, run)| before.is_some() || run.first_sequence > 1).map(
+            |(before, run)| pb::AuditGap {
+                until: Some(from_ms(run.first_ms)),
+                last_sequence: run.first_sequence.saturating_sub(1),
+                ..self.gap(format!("the archive's hash chain is broken before record {}", run.first_sequence), before)
+            },
+        )
+    }
+
+    pub fn period(&self) -> pb::AuditCoverage {
         pb::AuditCoverage {
-            node_id: self.node_id,
+            node_id: self.copy.node_id,
             node: format!("{} (archive)", self.node),
             from: self.runs.first().map(|run| from_ms(run.first_ms)),
-            until: self.runs.last().map(|run| from_ms(run.last_ms)),
-            missing: gaps.map(gap).collect(),
+            until: self.runs.last().map(|run| from_ms(run.last_ms.max(run.first_ms))),
             ..Default::default()
         }
     }
-}
-
-pub fn list(directory: &Path) -> Result<Vec<LogFile>, Failure> {
-    Directory::new(directory)
-        .list_archive(&RealDisk)
-        .map_err(|error| Failure::usage(format!("{}: {error}", directory.display())))
-}
-
-fn no_files(directory: &Path) -> Failure {
-    Failure::usage(format!("{} has no audit log files", directory.display()))
-}
-
-/// The plain or sealed log files in `directory`, oldest first.
-pub fn log_files(directory: &Path) -> Result<Vec<PathBuf>, Failure> {
-    Ok(list(directory)?
-        .into_iter()
-        .map(|file| if file.path.exists() { file.path } else { file.sealed_path() })
-        .collect())
-}
-
-/// `audit seal`. A file that fails does not stop the others.
-pub fn seal(directory: &Path, output: Output) -> Result<Exit, Failure> {
-    let (files, mut sealed, mut failed) = (list(directory)?, 0, 0);
-    if files.is_empty() {
-        return Err(no_files(directory));
-    }
-    let sealed_last = files.last().filter(|last| !last.path.exists()).cloned();
-    for file in Directory::closed(files).into_iter().chain(sealed_last) {
-        match Directory::new(directory).seal(&RealDisk, &file) {
-            Ok(()) => sealed += 1,
-            Err(error) => {
-                say(format_args!("{} was not sealed: {error}", file.path.display()));
-                failed += 1;
-            }
-        }
-    }
-    output.value(&serde_json::json!({ "sealed": sealed, "failed": failed }), || {
-        format!("files sealed and indexed: {sealed}")
-    })?;
-    Ok(if failed == 0 { Exit::Ok } else { Exit::Failed })
 }

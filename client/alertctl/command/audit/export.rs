@@ -3,9 +3,9 @@
 //! Each log has a checkpoint at the destination, which is written after the data. A data file is named after its first
 //! record, so a repeated run replaces the files of an interrupted one.
 
-use std::{collections::BTreeMap, fs::DirBuilder, os::unix::fs::DirBuilderExt, path::Path};
+use std::{collections::BTreeMap, fs::DirBuilder, os::unix::fs::DirBuilderExt};
 
-use alert_audit::{Filter, LogFile, RealDisk, Selector};
+use alert_audit::LogFile;
 use alert_backup::Store;
 use alert_base::{
     audit::{Anchor, Chain, End, Report, Verifier, called_at_ms, read_frame},
@@ -14,7 +14,11 @@ use alert_base::{
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
-use super::{Export, archive, columns, verify::read_anchors};
+use super::{
+    Export, columns,
+    copy::{LogCopy, Source},
+    verify::read_anchors,
+};
 use crate::{
     exit::{Exit, Failure},
     output::{Output, say, table},
@@ -38,14 +42,10 @@ fn failed(error: impl ToString) -> Failure {
     Failure::failed(error.to_string())
 }
 
-fn read(file: &LogFile) -> Result<Vec<u8>, Failure> {
-    file.read(&RealDisk, 0..file.size_bytes).map_err(failed)
-}
-
 impl Export {
     /// An archive that fails does not stop the others.
     pub async fn run(&self, output: Output) -> Result<Exit, Failure> {
-        Store::check(&self.to, &self.s3.options())?;
+        Store::check(&self.to, &self.stored.s3.options())?;
         if !self.to.starts_with("s3://") {
             DirBuilder::new()
                 .recursive(true)
@@ -53,10 +53,13 @@ impl Export {
                 .create(&self.to)
                 .map_err(|error| failed(format!("{}: {error}", self.to)))?;
         }
-        let store = Store::open(&self.to, &self.s3.options())?.with_notices(say);
+        let store = Store::open(&self.to, &self.stored.s3.options())?.with_notices(say);
         let (mut logs, mut failure, mut exit) = (Vec::new(), None, Exit::Ok);
-        for directory in &self.archives {
-            match self.export(&store, directory).await {
+        let stored = self.stored.open(None).await?.into_iter().map(|copy| (copy.name.clone(), Ok(copy)));
+        for (name, copy) in
+            self.archives.iter().map(|it| (it.display().to_string(), LogCopy::in_directory(it))).chain(stored)
+        {
+            match async { self.export(&store, &copy?).await }.await {
                 Ok((log, at, added)) => {
                     let is_complete = at.first_sequence == 1 || field_ms(&self.from) >= Some(at.first_ms);
                     if !is_complete {
@@ -69,7 +72,7 @@ impl Export {
                     logs.push(json!({ "log": log, "added": added, "from": iso_text(at.first_ms), "until": iso_text(at.last_ms), "complete": is_complete }));
                 }
                 Err(error) => {
-                    say(format_args!("{} was not exported: {}", directory.display(), error.message));
+                    say(format_args!("{name} was not exported: {}", error.message));
                     failure = Some(error.exit);
                 }
             }
@@ -82,13 +85,13 @@ impl Export {
     }
 
     /// Returns the log's name, its new checkpoint, and the number of records added.
-    async fn export(&self, store: &Store, directory: &Path) -> Result<(String, Checkpoint, u64), Failure> {
-        let identity = archive::Scan::new(directory, Selector::new(Filter::default(), 0..0))?.archive;
-        if identity.node_id == 0 {
+    async fn export(&self, store: &Store, copy: &LogCopy) -> Result<(String, Checkpoint, u64), Failure> {
+        if copy.node_id == 0 {
             return Err(Failure::usage("it has no valid identity.json; copy the whole audit directory"));
         }
-        let log =
-            format!("{}-{}", identity.node_id, identity.log_id.replace(|it: char| !it.is_ascii_alphanumeric(), ""));
+        let log = format!("{}-{}", copy.node_id, copy.log_id.replace(|it: char| !it.is_ascii_alphanumeric(), ""));
+        // In a store, a log that was rolled back continues under another name.
+        let log = if copy.reader.is_some() { copy.name.clone() } else { log };
         let name = format!("checkpoints/{log}.json");
         let stored = store.get(&name).await?.map(|bytes| serde_json::from_slice(&bytes)).transpose();
         if matches!(stored, Ok(None)) {
@@ -101,25 +104,24 @@ impl Export {
         }
         let mut at: Checkpoint =
             stored.map_err(|error| failed(format!("{name} in {store} is corrupt: {error}")))?.unwrap_or_default();
-        let anchors = self.anchors.as_ref().map(|file| read_anchors(file, Some(identity.node_id))).transpose()?;
+        let anchors = self.anchors.as_ref().map(|file| read_anchors(file, Some(copy.node_id))).transpose()?;
         if anchors.as_ref().is_some_and(Vec::is_empty) {
-            return Err(Failure::usage(format!("--anchors has no anchor of node {}", identity.node_id)));
+            return Err(Failure::usage(format!("--anchors has no anchor of node {}", copy.node_id)));
         }
 
-        let mut files = archive::list(directory)?;
-        files.retain(|file| file.size_bytes > 0);
+        let mut files = copy.files.clone();
         files.drain(..files.partition_point(|file| file.first_sequence() <= Some(at.last_sequence)).saturating_sub(1));
-        let (report, hashes) = verify(&files, &at, anchors.unwrap_or_default())?;
+        let (report, hashes) = verify(copy, &files, &at, anchors.unwrap_or_default())?;
         if at.first_sequence == 0 {
             (at.first_sequence, at.first_ms) = report.first.ok_or_else(|| Failure::usage("it has no records"))?;
         }
-        let mut added = 0;
-        for (file, hash) in files.iter().zip(hashes) {
-            let bytes = read(file)?;
+        let (mut added, mut is_closed) = (0, false);
+        for ((file, hash), bytes) in files.iter().zip(hashes).zip(copy.read_ahead(files.clone(), Source::read)) {
+            let bytes = bytes?;
             if blake3::hash(&bytes) != hash {
                 return Err(failed(format!("{} changed during the export", file.path.display())));
             }
-            for (day, (first, offsets)) in by_day(&bytes, &mut at) {
+            for (day, (first, offsets)) in by_day(&bytes, &mut at, &mut is_closed) {
                 let decode = |offsets: &[usize]| {
                     offsets.iter().map(|at| read_frame(&bytes[*at..]).expect("it was read before")).collect()
                 };
@@ -131,12 +133,20 @@ impl Export {
             }
             store.put(&name, serde_json::to_vec(&at).map_err(failed)?).await?;
         }
+        if !is_closed {
+            say(format_args!("open-ended: {log} has no closing record, so its node may have later records"));
+        }
         Ok((log, at, added))
     }
 }
 
 /// Checks that the files are intact and continue the exported records. Also returns the hash of each file.
-fn verify(files: &[LogFile], at: &Checkpoint, anchors: Vec<Anchor>) -> Result<(Report, Vec<blake3::Hash>), Failure> {
+fn verify(
+    copy: &LogCopy,
+    files: &[LogFile],
+    at: &Checkpoint,
+    anchors: Vec<Anchor>,
+) -> Result<(Report, Vec<blake3::Hash>), Failure> {
     let verifier = match at.last_sequence {
         0 => Verifier::unnamed(),
         sequence if files.first().and_then(LogFile::first_sequence) > Some(sequence) => {
@@ -145,8 +155,8 @@ fn verify(files: &[LogFile], at: &Checkpoint, anchors: Vec<Anchor>) -> Result<(R
         sequence => Verifier::unnamed().against([Anchor { sequence, head: at.head, at_ms: at.last_ms }]),
     };
     let (mut verifier, mut hashes) = (verifier.against(anchors), Vec::new());
-    for file in files {
-        let bytes = read(file)?;
+    for (file, bytes) in files.iter().zip(copy.read_ahead(files.to_vec(), Source::read)) {
+        let bytes = bytes?;
         if read_frame(&bytes).is_ok_and(|frame| Some(frame.record.sequence) != file.first_sequence()) {
             return Err(failed(format!("{} was renamed", file.path.display())));
         }
@@ -175,7 +185,7 @@ fn verify(files: &[LogFile], at: &Checkpoint, anchors: Vec<Anchor>) -> Result<(R
 }
 
 /// For each day, the first sequence and the offsets of the records after the checkpoint. Advances the checkpoint.
-fn by_day(bytes: &[u8], at: &mut Checkpoint) -> BTreeMap<u64, (u64, Vec<usize>)> {
+fn by_day(bytes: &[u8], at: &mut Checkpoint, is_closed: &mut bool) -> BTreeMap<u64, (u64, Vec<usize>)> {
     let (mut days, mut offset) = (BTreeMap::new(), 0);
     while let Ok(frame) = read_frame(&bytes[offset..]) {
         let sequence = frame.record.sequence;
@@ -183,6 +193,7 @@ fn by_day(bytes: &[u8], at: &mut Checkpoint) -> BTreeMap<u64, (u64, Vec<usize>)>
             days.entry(called_at_ms(&frame.record) / DAY_MS).or_insert((sequence, Vec::new())).1.push(offset);
             (at.last_sequence, at.last_ms, at.head) = (sequence, field_ms(&frame.record.at).unwrap_or(0), frame.hash);
         }
+        *is_closed = frame.record.operation == alert_audit::CLOSE;
         offset += frame.length;
     }
     days

@@ -3,24 +3,27 @@
 mod archive;
 #[cfg(feature = "parquet")]
 mod columns;
+pub mod copy;
 pub mod coverage;
+mod directory;
 #[cfg(feature = "parquet")]
 mod export;
 pub mod nodes;
 mod print;
 pub mod query;
+pub mod scan;
 mod source;
 mod verify;
 
 use std::path::PathBuf;
 
-use alert_audit::{Filter, Selector};
 use alert_base::{party, time::field_ms};
 use alert_client::{pb, present};
 use clap::{Args, Subcommand, builder::NonEmptyStringValueParser};
 use data_encoding::HEXLOWER;
 
 use self::{
+    copy::{Archives, Stored},
     coverage::Coverage,
     print::Printer,
     query::Query,
@@ -45,7 +48,7 @@ enum Verb {
     /// Find any altered, missing or reordered record.
     Verify {
         /// One node's log files or audit directory; default: verify on the running nodes (all, or --node).
-        #[arg(conflicts_with = "archive")]
+        #[arg(conflicts_with = "copies")]
         paths: Vec<PathBuf>,
         /// The cluster that the files belong to; enables checking the first record's chain link.
         #[arg(long, requires = "name")]
@@ -86,6 +89,8 @@ enum Verb {
         /// The full receipt.
         #[arg(value_parser = crate::arguments::receipt)]
         receipt: String,
+        #[command(flatten)]
+        archives: Archives,
     },
     /// List the requests of a caller, an officer or a case, or the searches for a number or a name.
     Asked {
@@ -96,6 +101,14 @@ enum Verb {
     },
     /// Verify archives, and export their new records as Parquet files, partitioned by day.
     Export(Export),
+    /// State that a log is complete, by adding its closing record.
+    Close {
+        /// The audit directory of a node that has stopped for good, or a copy made after that.
+        directory: PathBuf,
+        /// The person who vouches for it.
+        #[arg(long, value_name = "OFFICER", value_parser = NonEmptyStringValueParser::new())]
+        by: String,
+    },
     /// Compress and index the closed files of an archive in place, and rebuild its indexes.
     Seal {
         /// A copy of a node's audit directory. A node seals its own files.
@@ -106,7 +119,7 @@ enum Verb {
 #[derive(Args)]
 struct Export {
     /// Copies of the nodes' audit directories.
-    #[arg(required = true)]
+    #[arg(required_unless_present = "store")]
     archives: Vec<PathBuf>,
     /// A directory, or s3://BUCKET/PREFIX. The files are not encrypted.
     #[arg(long, value_name = "LOCATION")]
@@ -118,7 +131,7 @@ struct Export {
     #[arg(long, value_parser = time)]
     from: Option<prost_types::Timestamp>,
     #[command(flatten)]
-    s3: super::backup::S3,
+    stored: Stored,
 }
 
 #[cfg(not(feature = "parquet"))]
@@ -152,7 +165,7 @@ struct Terms {
     /// A number that was searched for. Only letters and digits count.
     #[arg(long, value_parser = NonEmptyStringValueParser::new())]
     number: Option<String>,
-    /// Words of a name that was searched for, in any order. Other spellings are not found.
+    /// Words of a name that was searched for, in any order. Misspellings are not found.
     #[arg(long, value_parser = NonEmptyStringValueParser::new())]
     name: Option<String>,
 }
@@ -166,12 +179,11 @@ struct Scope {
     /// End of the time range.
     #[arg(long, value_parser = time)]
     until: Option<prost_types::Timestamp>,
-    /// Also read this copy of a node's audit directory; may be repeated.
-    #[arg(long, value_name = "DIRECTORY")]
-    archive: Vec<PathBuf>,
     /// Read only the archives, and contact no node.
-    #[arg(long, requires = "archive")]
+    #[arg(long, requires = "copies")]
     offline: bool,
+    #[command(flatten)]
+    archives: Archives,
 }
 
 impl Terms {
@@ -200,7 +212,7 @@ async fn find(app: Option<&App>, output: Output, filter: pb::AuditFilter, scope:
     let request =
         pb::FindAuditRequest { filter: Some(filter), from: scope.from, until: scope.until, ..Default::default() };
     let (query, mut printer) =
-        (Query { request, archives: scope.archive.clone(), ..Query::default() }, Printer::new(output));
+        (Query { request, archives: scope.archives.open(app).await?, ..Query::default() }, Printer::new(output));
     let (coverage, country) = (query.run(app, |record| printer.push(record)).await?, country.unwrap_or_default().code);
     if printer.is_empty() && !country.is_empty() && party::resolve(&country).is_none() {
         return Err(Failure::failed(format!("UNKNOWN_CODE: --country {}", party::unknown(&country))));
@@ -216,17 +228,6 @@ async fn find(app: Option<&App>, output: Output, filter: pb::AuditFilter, scope:
 /// An empty id must not select every record.
 fn of_alert(id: &str) -> pb::AuditFilter {
     pb::AuditFilter { alert_id: if id.is_empty() { "-".into() } else { canonical(id) }, ..Default::default() }
-}
-
-/// Reads every record of the archives, so that a damaged one fills no gap.
-fn read_archives(scope: &Scope) -> Result<Coverage, Failure> {
-    let mut coverage = Coverage::between(&scope.from, &scope.until);
-    for directory in &scope.archive {
-        let mut scan = archive::Scan::new(directory, Selector::new(Filter::default(), 0..u64::MAX))?;
-        while scan.next_block()?.is_some() {}
-        coverage.add_archive(scan.archive, false);
-    }
-    Ok(coverage)
 }
 
 /// An alert id as audit records spell it.
@@ -251,23 +252,35 @@ pub async fn offline(audit: &Audit, output: &Output) -> Option<Result<Exit, Fail
         Verb::WhoSaw { id, scope } if scope.offline => Some(find(None, *output, of_alert(id), scope).await),
         Verb::Asked { terms, scope } if scope.offline => Some(find(None, *output, terms.filter(), scope).await),
         Verb::Export(export) => Some(export.run(*output).await),
-        Verb::Seal { directory } => Some(archive::seal(directory, *output)),
+        Verb::Seal { directory } => Some(directory::seal(directory, *output)),
+        Verb::Close { directory, by } => Some(directory::close(directory, by, *output)),
         _ => None,
     }
 }
 
 pub async fn run(app: &App, audit: Audit) -> Result<Exit, Failure> {
     match &audit.verb {
-        Verb::Verify { scope, .. } => verify_nodes(app, read_archives(scope)?).await,
+        Verb::Verify { scope, .. } => {
+            verify_nodes(app, &scope.archives.open(Some(app)).await?, Coverage::between(&scope.from, &scope.until))
+                .await
+        }
         Verb::Anchors { node_id } => anchors(app, *node_id).await,
         Verb::Retire { before } => retire(app, *before).await,
         Verb::WhoSaw { id, scope } => find(Some(app), app.output, of_alert(id), scope).await,
         Verb::Asked { terms, scope } => find(Some(app), app.output, terms.filter(), scope).await,
         Verb::Export(export) => export.run(app.output).await,
-        Verb::Seal { directory } => archive::seal(directory, app.output),
-        Verb::Receipt { receipt } => {
+        Verb::Seal { directory } => directory::seal(directory, app.output),
+        Verb::Close { directory, by } => directory::close(directory, by, app.output),
+        Verb::Receipt { receipt, archives } => {
+            let mut archives = archives.open(Some(app)).await?;
+            if !archives.is_empty() && scan::Wanted::of_receipt(receipt).is_none() {
+                say(
+                    "warning: only nodes can look up a partner's receipt; in archives, use `audit asked` with its time",
+                );
+                archives.clear();
+            }
             let (query, mut printer) =
-                (Query { receipt: Some(receipt.clone()), ..Query::default() }, Printer::new(app.output));
+                (Query { receipt: Some(receipt.clone()), archives, ..Query::default() }, Printer::new(app.output));
             let coverage = query.run(Some(app), |record| printer.push(record)).await?;
             match (printer.is_empty(), coverage.gaps().is_empty()) {
                 (true, true) => Err(Failure { exit: Exit::NotFound, message: "no record has this receipt".to_owned() }),

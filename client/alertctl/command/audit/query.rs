@@ -1,8 +1,8 @@
 //! One query of the nodes' logs and of archives. They are read side by side in time, so memory stays bounded.
 
-use std::{collections::HashSet, path::PathBuf};
+use std::collections::HashSet;
 
-use alert_audit::{Filter, Selector};
+use alert_audit::Filter;
 use alert_base::{
     audit::{Question, merge_attempts},
     time::field_ms,
@@ -10,7 +10,13 @@ use alert_base::{
 use alert_client::{AlertClient, Pages, StreamExt, pb};
 use prost::Message;
 
-use super::{archive::Scan, coverage::Coverage, nodes, source};
+use super::{
+    copy::LogCopy,
+    coverage::Coverage,
+    nodes,
+    scan::{Scan, Scans, Wanted},
+    source,
+};
 use crate::{App, exit::Failure};
 
 const PAGE_RECORDS: u32 = 1000;
@@ -22,7 +28,7 @@ pub struct Query {
     pub request: pb::FindAuditRequest,
     /// In place of the filter.
     pub receipt: Option<String>,
-    pub archives: Vec<PathBuf>,
+    pub archives: Vec<LogCopy>,
     /// Nodes that an earlier query has already reported as missing.
     pub skipped: Vec<String>,
 }
@@ -104,22 +110,32 @@ impl Query {
         if let Some(app) = app {
             for (address, responded) in nodes::probe(app, &self.skipped).await? {
                 match responded {
-                    Ok(()) => logs.push((0, self.at_node(&app.client, address, self.receipt.is_some()))),
+                    Ok(()) => logs.push((None, self.at_node(&app.client, address, self.receipt.is_some()))),
                     Err(error) => unheard.push((address, Failure::from(error))),
                 }
             }
         }
         let node_count = logs.len() + unheard.len();
-        for directory in &self.archives {
-            let selector =
-                Selector::new(filter.clone(), field_ms(from).unwrap_or(0)..field_ms(until).unwrap_or(u64::MAX));
-            logs.push((0, Log::Archive(Box::new(Scan::new(directory, selector)?))));
-        }
+        let wanted = self
+            .receipt
+            .as_deref()
+            .and_then(Wanted::of_receipt)
+            .unwrap_or_else(|| Wanted::new(filter.clone(), &coverage));
+        let mut scans = Scans::new(&self.archives, wanted);
+        coverage.is_offline = app.is_none();
         // A rejected write no longer names the alert that its intent named, and older nodes know fewer terms.
         let mut pass_on =
             |records| merge_attempts(records).into_iter().filter(|it| filter.matches(it)).try_for_each(&mut visit);
         let mut pending = Pending::default();
-        while let Some(oldest) = (0..logs.len()).min_by_key(|place| logs[*place].0) {
+        loop {
+            if logs.iter().all(|(reached_ms, _)| reached_ms.is_some())
+                && (node_count == 0 || unheard.len() < node_count)
+            {
+                logs.extend(
+                    scans.due(&coverage).into_iter().map(|scan| (Some(scan.from_ms), Log::Archive(Box::new(scan)))),
+                );
+            }
+            let Some(oldest) = (0..logs.len()).min_by_key(|place| logs[*place].0) else { break };
             let (reached_ms, log) = &mut logs[oldest];
             let records = match (&mut *log, app) {
                 (Log::Archive(scan), _) => scan.next_block()?,
@@ -141,10 +157,10 @@ impl Query {
                 },
             };
             if let Some(records) = records {
-                *reached_ms = records.last().map_or(*reached_ms, time_of);
+                *reached_ms = Some(records.last().map_or(reached_ms.unwrap_or(0), time_of));
                 pass_on(pending.add(records))?;
             } else if let (_, Log::Archive(scan)) = logs.remove(oldest) {
-                coverage.add_archive(scan.archive, app.is_none());
+                scan.finish(&mut coverage);
             }
         }
         if unheard.len() == node_count

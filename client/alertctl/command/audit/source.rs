@@ -1,18 +1,55 @@
-//! Checks an empty answer for SOURCE:ID, so that a mistyped source never means "nobody saw it".
+//! Checks an empty answer for an alert, so that a mistyped id or source never means "nobody saw it".
 
 use alert_base::time::from_ms;
 use alert_client::{StreamExt, pb};
 use tonic::Code;
 
 use super::{nodes, query::Query};
-use crate::{App, exit::Failure, output::say};
+use crate::{
+    App,
+    command::exchange::if_supported,
+    exit::{Exit, Failure},
+    output::say,
+};
 
-/// Fails unless SOURCE is a live source now, or the logs show that it was one.
+/// Fails unless the store or a log knows the alert.
+async fn check_id(evidence: Query, app: Option<&App>, alert_id: &str) -> Result<(), Failure> {
+    if let Some(app) = app {
+        let alerts = vec![pb::AuditDisclosure { alert_id: alert_id.into(), ..Default::default() }];
+        let request = pb::RecogniseAlertsRequest { context: evidence.request.context.clone(), read: None, alerts };
+        match if_supported(app.client.recognise_alerts(request).await)?.known[..] {
+            [true] => return Ok(()),
+            [false]
+                if has_record(
+                    evidence,
+                    Some(app),
+                    pb::AuditFilter { alert_id: alert_id.into(), ..Default::default() },
+                )
+                .await? =>
+            {
+                return Ok(());
+            }
+            [false] => {
+                return Err(Failure {
+                    exit: Exit::NotFound,
+                    message: format!("the store has no alert {alert_id}, and no audit record that was read names it"),
+                });
+            }
+            _ => {}
+        }
+    }
+    say("No record has this id. Without a node of 0.4.0 or later, it cannot be checked.");
+    Ok(())
+}
+
+/// For SOURCE:ID, fails unless SOURCE is a live source now, or the logs show that it was one.
 pub async fn check(query: &Query, app: Option<&App>) -> Result<(), Failure> {
-    let remote = query.request.filter.as_ref().and_then(|filter| filter.alert_id.split_once(':'));
-    let Some((source, id)) = remote else { return Ok(()) };
+    let Some(alert_id) = query.request.filter.as_ref().map(|it| &it.alert_id).filter(|it| !it.is_empty()) else {
+        return Ok(());
+    };
     let (mut evidence, mut refusal) = (query.clone(), None);
     (evidence.request.from, evidence.request.until) = (None, None);
+    let Some((source, id)) = alert_id.split_once(':') else { return check_id(evidence, app, alert_id).await };
     if let Some(app) = app {
         for (address, _) in nodes::probe(app, &query.skipped).await? {
             match confirm(app, &address, &query.request).await {

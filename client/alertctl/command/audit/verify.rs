@@ -10,7 +10,13 @@ use alert_base::{
 use alert_client::{AlertClient, json, pb, present};
 use data_encoding::HEXLOWER;
 
-use super::{archive::log_files, coverage::Coverage, nodes};
+use super::{
+    copy::LogCopy,
+    coverage::Coverage,
+    directory::log_files,
+    nodes,
+    scan::{Scan, Scans, Wanted},
+};
 use crate::{
     App,
     exit::{Exit, Failure},
@@ -51,8 +57,33 @@ async fn verify_node(client: &AlertClient) -> Result<pb::VerifyAuditResponse, al
     Ok(checked)
 }
 
+/// Anchors name no log, so they are compared only if the store shows that their node had just one.
+async fn verify_archive(app: &App, scan: &mut Scan) -> Result<(), Failure> {
+    let (copy, mut anchors) = (scan.copy().clone(), Vec::new());
+    if copy.reader.is_some() && !copy.has_siblings && !copy.is_abandoned {
+        anchors = app
+            .client
+            .audit_anchors(pb::AuditAnchorsRequest { node_id: copy.node_id, ..Default::default() })
+            .await?
+            .anchors;
+    }
+    let heads = std::collections::BTreeMap::from_iter(anchors.into_iter().map(|it| (it.sequence + 1, it.head_hash)));
+    while let Some(records) = scan.next_block()? {
+        if let Some(next) =
+            records.iter().find(|it| heads.get(&it.sequence).is_some_and(|head| *head != it.previous_hash))
+        {
+            return Err(Failure::failed(format!(
+                "archive {} is DAMAGED: record {} differs from its anchor",
+                copy.name,
+                next.sequence - 1
+            )));
+        }
+    }
+    Ok(())
+}
+
 /// Asks each node (or the one given with `--node`) to check its own log.
-pub async fn verify_nodes(app: &App, mut coverage: Coverage) -> Result<Exit, Failure> {
+pub async fn verify_nodes(app: &App, copies: &[LogCopy], mut coverage: Coverage) -> Result<Exit, Failure> {
     let mut answers = Vec::new();
     for (address, responded) in nodes::probe(app, &[]).await? {
         let answer = match responded {
@@ -69,6 +100,11 @@ pub async fn verify_nodes(app: &App, mut coverage: Coverage) -> Result<Exit, Fai
         && let Some((_, Err(error))) = answers.pop()
     {
         return Err(error.into());
+    }
+    // Every record is read, so that a damaged archive fills no gap.
+    for mut scan in Scans::new(copies, Wanted::new(Default::default(), &coverage)).due(&coverage) {
+        verify_archive(app, &mut scan).await?;
+        scan.finish(&mut coverage);
     }
     let is_damaged = answers.iter().any(|(_, answer)| answer.as_ref().is_ok_and(|answer| !answer.intact));
     let gaps = coverage.gaps();

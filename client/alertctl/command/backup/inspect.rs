@@ -99,35 +99,6 @@ pub async fn verify(
     Ok(if intact { Exit::Ok } else { Exit::Failed })
 }
 
-pub async fn fetch_audit(
-    output: Output,
-    location: &str,
-    s3: &S3Options,
-    identity_files: &[PathBuf],
-    node_id: Option<u64>,
-    to: &Path,
-) -> Result<Exit, Failure> {
-    let identities = Identities::read(identity_files)?;
-    if to.read_dir().is_ok_and(|mut entries| entries.next().is_some()) {
-        return Err(Failure::usage(format!("{} is not empty: choose a new directory", to.display())));
-    }
-    let logs = Store::open(location, s3)?.with_notices(say).fetch_audit(&identities, node_id, to).await?;
-    if logs.is_empty() {
-        return Err(Failure { exit: Exit::NotFound, message: format!("{location} holds no matching audit log") });
-    }
-    let values = logs.iter().map(
-        |log| json!({ "directory": log.directory.display().to_string(), "bytes": log.bytes, "problems": log.problems }),
-    );
-    output.value(&json!({ "logs": values.collect::<Vec<_>>() }), || {
-        table(
-            ["DIRECTORY", "BYTES"],
-            logs.iter().map(|log| [log.directory.display().to_string(), log.bytes.to_string()]),
-        )
-    })?;
-    logs.iter().flat_map(|log| &log.problems).for_each(say);
-    Ok(if logs.iter().all(|log| log.problems.is_empty()) { Exit::Ok } else { Exit::Partial })
-}
-
 pub fn keygen(output: Output, path: &Path) -> Result<Exit, Failure> {
     let (identity, recipient) = alert_backup::generate_identity();
     let file = files::private().create_new(true).open(path);

@@ -1,5 +1,6 @@
 //! `alertctl backup`: takes, lists and verifies encrypted backups, and fetches archived audit logs.
 
+mod fetch;
 mod inspect;
 mod take;
 
@@ -46,19 +47,7 @@ enum Verb {
         identity: Vec<PathBuf>,
     },
     /// Decrypt the audit logs that nodes have copied to a store, for 'audit verify' and '--archive'.
-    FetchAudit {
-        /// A directory or s3://BUCKET/PREFIX.
-        store: String,
-        /// A file with an age secret key. May be repeated.
-        #[arg(long, value_name = "FILE", required = true)]
-        identity: Vec<PathBuf>,
-        /// A new or empty directory. It gets one subdirectory per log.
-        #[arg(long, value_name = "DIRECTORY")]
-        to: PathBuf,
-        /// Only the logs of this node; default: all.
-        #[arg(long)]
-        node_id: Option<u64>,
-    },
+    FetchAudit(fetch::Fetch),
     /// Generate an age key pair: write the secret key to a file, and print the recipient.
     Keygen {
         /// The file for the secret key. It must not exist.
@@ -110,9 +99,7 @@ pub async fn offline(backup: &Backup, output: Output) -> Option<Result<Exit, Fai
         Verb::Verify { store, backup, identity } => {
             inspect::verify(output, store, &s3, backup.as_deref(), identity).await
         }
-        Verb::FetchAudit { store, identity, to, node_id } => {
-            inspect::fetch_audit(output, store, &s3, identity, *node_id, to).await
-        }
+        Verb::FetchAudit(fetch) => fetch.run(output, &s3).await,
         Verb::Keygen { file } => inspect::keygen(output, file),
     })
 }

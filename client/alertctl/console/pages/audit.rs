@@ -123,7 +123,7 @@ pub async fn submit(kind: Kind, console: &Console<'_>, mut form: Form) -> Page {
         Err(failure) => return kind.page(console, &form, panel::failure(FAILED, failure)),
     };
     let alert_id = query.request.filter.unwrap_or_default().alert_id;
-    let mut gaps = Vec::from_iter(coverage.gaps().into_iter().map(gap));
+    let mut gaps = Vec::from_iter(coverage.gaps().iter().map(gap));
     if coverage.has_silent_node {
         gaps.push("nodes of release 0.1.0 do not report missing records".to_owned());
     }

@@ -96,6 +96,7 @@ fn execute_without_rules(writer: &mut Writer<'_>, proposal: &Proposal) -> Option
         Command::MarkHash => hash_check::mark(writer),
         Command::ConfirmHash { mark } => hash_check::confirm(writer, *mark),
         Command::SetTime { to_ms } => set_time(writer, *to_ms),
+        Command::NoteStore { location, id } => super::stores::note(writer, location, id),
         Command::RetireAudit { before_ms } => audit::retire(writer, proposal.caller.as_ref(), *before_ms),
         Command::PutSource { system, sync, max_age_ms } => {
             sources::put(writer, proposal.caller.as_ref(), system, *sync, *max_age_ms)
@@ -155,6 +156,7 @@ fn execute(step: &mut Context<'_, '_>, command: Command) -> Applied {
         | Command::ConfirmHash { .. }
         | Command::SetTime { .. }
         | Command::RetireAudit { .. }
+        | Command::NoteStore { .. }
         | Command::PutSource { .. }
         | Command::PutSourceGap { .. }
         | Command::ForgetSource { .. }

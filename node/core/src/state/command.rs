@@ -191,6 +191,8 @@ pub enum Command {
     Undo { run: AlertId, id: AlertId, by: String },
     /// See `pb::ChangeLimit`. Feature version 4.
     PutChangeLimit { alerts: u64 },
+    /// Gives the directory store at `location` an id, unless it has one. Feature version 4.
+    NoteStore { location: String, id: String },
 }
 
 impl Command {

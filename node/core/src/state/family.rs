@@ -320,6 +320,8 @@ pub(super) const UNDO_NOTES: &[u8] = b"notes for an undo/";
 
 /// In `Rules`: the change limit; absent = none.
 pub(super) const CHANGE_LIMIT: &[u8] = b"change limit";
+/// In [`Family::Rules`], before the location of a directory store: its id.
+pub(super) const STORE_ID: &[u8] = b"backup store/";
 
 /// In `Rules`: the alert at which the migration of decisions continues; absent = done.
 pub(super) const UNBOUND_DECISIONS: &[u8] = b"unbound decisions";

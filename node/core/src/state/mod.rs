@@ -36,6 +36,7 @@ mod revocations;
 mod rules;
 pub mod runs;
 mod sharing;
+mod stores;
 #[cfg(test)]
 mod tests;
 mod view;
@@ -82,6 +83,7 @@ pub use rules::{
     read_rules, rule_kind,
 };
 pub use sharing::{count_late_copies, read_late_changes};
+pub use stores::read_store_id;
 pub use view::{Cursor, MemoryView, Overlay, View, ViewError, Write, scan_from, scan_prefix};
 pub use writer::{Caches, entry_hash, full_hash, read_label};
 

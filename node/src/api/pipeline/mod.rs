@@ -9,6 +9,7 @@ pub(super) mod frame;
 mod gaps;
 pub(super) mod read;
 pub(super) mod redact;
+mod refusals;
 mod sights;
 mod slow_search;
 pub(super) mod stream;

@@ -19,7 +19,7 @@ use crate::{
         request::{
             call::{Call, peer_of, run_of},
             context::PublicRequest,
-            deadline, observe,
+            deadline,
             operations::Operation,
         },
     },
@@ -57,22 +57,20 @@ impl Api {
         operation: &'static Operation,
         request: Request<M>,
     ) -> Result<(StreamCall, M), Status> {
-        let entered = (|| {
-            let deadline = deadline::of_stream(request.metadata());
-            let (peer, run) = (peer_of(&request)?, run_of(&request)?);
-            let trace = TraceContext::from_metadata(request.metadata());
-            let mut message = request.into_inner();
-            let mut call = Call::enter_traced(operation, peer, deadline::of_step(deadline), trace, &mut message)?;
-            call.run = run;
-            self.admission().count_caller(call.caller_key(), 1, self.now())?;
-            let class = operation.stream_class();
-            let _ticket = class.map(|class| self.admission().enter(class, call.account())).transpose()?;
-            Ok((StreamCall { call, deadline, _ticket }, message))
-        })();
-        entered.map_err(|error: Box<ApiError>| {
-            observe::refused(operation, &error);
-            error.into()
-        })
+        let deadline = deadline::of_stream(request.metadata());
+        let (peer, run) = (peer_of(&request)?, run_of(&request)?);
+        let trace = TraceContext::from_metadata(request.metadata());
+        let mut message = request.into_inner();
+        let mut call = Call::enter_traced(self, operation, peer, deadline::of_step(deadline), trace, &mut message)?;
+        call.run = run;
+        let admitted = self.admission().count_caller(call.caller_key(), 1, self.now()).and_then(|()| {
+            operation.stream_class().map(|class| self.admission().enter(class, call.account())).transpose()
+        });
+        let _ticket = admitted.inspect_err(|error| {
+            message.set_context(call.context.message.clone());
+            self.refuse_entry(operation, &call.peer, &mut message, error);
+        })?;
+        Ok((StreamCall { call, deadline, _ticket }, message))
     }
 
     /// Lets in a call whose first message carries the context; gives back all of its messages, that one first.
@@ -84,10 +82,9 @@ impl Api {
         let (metadata, extensions, mut messages) = request.into_parts();
         // A role that does not open the call is refused before anything is read.
         let peer = peer_of(&Request::from_parts(metadata.clone(), extensions.clone(), ()))?;
-        operation.permit(&peer.caller).map_err(|error| {
-            observe::refused(operation, &error);
-            Status::from(error)
-        })?;
+        operation
+            .permit(&peer.caller)
+            .inspect_err(|error| self.refuse_entry(operation, &peer, &mut M::default(), error))?;
         let Some(first) = messages.try_next().await? else {
             let message = "the first message of the stream must carry the context";
             return Err(ApiError::field("context", "REQUIRED", message).into());

@@ -16,7 +16,7 @@ use tokio_util::sync::CancellationToken;
 use tonic::{Request, Response, Status};
 use tracing::{Instrument, Span};
 
-use super::{caches::Caches, cluster_quota::Reservations, frame::Frame};
+use super::{caches::Caches, cluster_quota::Reservations, frame::Frame, refusals::Refusals};
 use crate::{
     api::{
         admission::{Admission, AdmissionLimits, Class, Now, Ticket, connections::Places},
@@ -104,6 +104,7 @@ struct Inner {
     links_to_sources: Links,
     admission: Admission,
     reservations: Reservations,
+    refusals: Refusals,
     connections: Places,
     stopping: CancellationToken,
     awaits_load: AtomicBool,
@@ -134,6 +135,7 @@ impl Api {
             parts,
             caches: Caches::default(),
             reservations: Reservations::default(),
+            refusals: Refusals::default(),
             maintenance: MaintenanceSlot::new(),
             links_to_sources: Links::default(),
             admission,
@@ -206,6 +208,10 @@ impl Api {
         &self.inner.admission
     }
 
+    pub(super) fn refusals(&self) -> &Refusals {
+        &self.inner.refusals
+    }
+
     pub(super) fn reservations(&self) -> &Reservations {
         &self.inner.reservations
     }
@@ -264,18 +270,8 @@ impl Api {
         mut message: Box<M>,
     ) -> Result<Expiring<M::Reply>, Status> {
         let Origin { peer, deadline, trace, run, route, frame, quota_time } = origin;
-        let call = match Call::enter_traced(M::OPERATION, peer, deadline, trace, &mut *message) {
-            Ok(mut call) => {
-                call.frame = frame;
-                call.run = run;
-                call.quota_time = quota_time;
-                call
-            }
-            Err(error) => {
-                observe::refused(M::OPERATION, &error);
-                return Err(error.into());
-            }
-        };
+        let mut call = Call::enter_traced(self, M::OPERATION, peer, deadline, trace, &mut *message)?;
+        (call.frame, call.run, call.quota_time) = (frame, run, quota_time);
         let span = if call.defers_span() { Span::none() } else { call.span() };
         async {
             // Where the call came from its caller is counted; there too a read is let in or refused before any work.
@@ -336,8 +332,8 @@ impl Api {
         caller.role == Role::Partner || self.options().national_answers_in_steps
     }
 
-    /// The last step of a call that failed here: the attempt goes into the audit log. Not so a call that was turned away
-    /// because there are too many: it was not looked at, and a record for each would be work without a bound.
+    /// The last step of a call that failed here: the attempt goes into the audit log. For calls that
+    /// were refused because there are too many, the number of records is bounded.
     pub(crate) async fn refuse(&self, call: &Call, error: Box<ApiError>) -> Box<ApiError> {
         let span = if call.defers_span() { call.span() } else { Span::none() };
         Box::pin(self.log_refusal(call, error)).instrument(span).await
@@ -349,7 +345,10 @@ impl Api {
         }
         observe::refused(call.operation, &error);
         call.trace.fail(error.code.row().name);
-        if !matches!(error.code, ErrorCode::AuditUnavailable | ErrorCode::Overloaded | ErrorCode::QuotaExceeded) {
+        if matches!(error.code, ErrorCode::Overloaded | ErrorCode::QuotaExceeded) {
+            let asked = || call.asked_for_audit.as_ref().unwrap_or(&call.asked).clone();
+            self.note_refusal(call.operation, &call.peer, &call.context.message, asked, &error);
+        } else if error.code != ErrorCode::AuditUnavailable {
             self.keep_step(call).await;
             // A refusal gives nothing out: it waits for its record while its caller waits, and no longer.
             let until = call.deadline.max(Deadline::now() + ANSWER_MARGIN / 2);

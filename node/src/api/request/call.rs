@@ -87,10 +87,27 @@ impl Call {
         deadline: Deadline,
         message: &mut M,
     ) -> ApiResult<Self> {
-        operation.permit(&peer.caller)?;
-        let context = Context::check(operation, &peer.caller, message.take_context())?;
+        let context = Self::check(operation, &peer.caller, message)?;
+        Ok(Self::admitted(operation, peer, context, deadline, message))
+    }
+
+    /// A refused message keeps its context.
+    fn check<M: PublicRequest>(operation: &Operation, caller: &Caller, message: &mut M) -> ApiResult<Context> {
+        operation.permit(caller)?;
+        let mut context = message.take_context();
+        Context::check(operation, caller, &mut context)
+            .inspect_err(|_| message.set_context(context.unwrap_or_default()))
+    }
+
+    fn admitted<M: PublicRequest>(
+        operation: &'static Operation,
+        peer: ForwardedCaller,
+        context: Context,
+        deadline: Deadline,
+        message: &M,
+    ) -> Self {
         let counts_as = operation.counts_as(context.message.relayed);
-        Ok(Self { counts_as, ..Self::new(operation, peer, context, deadline, message) })
+        Self { counts_as, ..Self::new(operation, peer, context, deadline, message) }
     }
 
     fn new<M: PublicRequest>(
@@ -126,8 +143,9 @@ impl Call {
         }
     }
 
-    /// [`Call::enter`] within a new span, whose parent is the caller's.
+    /// [`Call::enter`] within a new span, whose parent is the caller's. It records a refusal.
     pub fn enter_traced<M: PublicRequest>(
+        api: &crate::api::Api,
         operation: &'static Operation,
         peer: ForwardedCaller,
         deadline: Deadline,
@@ -135,9 +153,11 @@ impl Call {
         message: &mut M,
     ) -> ApiResult<Self> {
         let trace = Trace::call(operation.method, peer.caller.role.name(), parent);
-        let call =
-            Self::enter(operation, peer, deadline, message).inspect_err(|error| trace.fail(error.code.row().name))?;
-        Ok(Self { trace, ..call })
+        let context = Self::check(operation, &peer.caller, message).inspect_err(|error| {
+            trace.fail(error.code.row().name);
+            api.refuse_entry(operation, &peer, message, error);
+        })?;
+        Ok(Self { trace, ..Self::admitted(operation, peer, context, deadline, message) })
     }
 
     /// One step of a stream: the same caller and context, another deadline and question.

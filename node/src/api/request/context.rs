@@ -29,9 +29,9 @@ pub struct Context {
 }
 
 impl Context {
-    /// Checks `context` for `caller` and `operation`.
-    pub fn check(operation: &Operation, caller: &Caller, context: Option<pb::CallContext>) -> ApiResult<Self> {
-        let Some(mut message) = context else {
+    /// Checks `context` for `caller` and `operation`, and takes it if it is valid.
+    pub fn check(operation: &Operation, caller: &Caller, context: &mut Option<pb::CallContext>) -> ApiResult<Self> {
+        let Some(message) = context else {
             let missing = fault(
                 "context",
                 "REQUIRED",
@@ -107,7 +107,7 @@ impl Context {
         match (search_id, faults.is_empty()) {
             (Ok(search_id), true) => {
                 let request = request.and_then(|(session, sequence)| Some((session.ok()?, sequence)));
-                Ok(Self { search_id, request, message })
+                Ok(Self { search_id, request, message: std::mem::take(message) })
             }
             _ => Err(ApiError::faulty(ErrorCode::ContextInvalid, faults)),
         }
@@ -228,6 +228,8 @@ public_requests! {
     SubjectAccessRequest;
     VerifyAuditRequest;
     AuditAnchorsRequest;
+    RecogniseAlertsRequest;
+    SubjectHitsRequest;
     RetireAuditRequest;
     StatisticsRequest;
     BeginBackupRequest;
@@ -331,14 +333,14 @@ mod tests {
 
     #[test]
     fn a_missing_context_is_refused() {
-        assert_eq!(paths(Context::check(&operations::SEARCH, &caller(Role::Search), None)), ["context"]);
+        assert_eq!(paths(Context::check(&operations::SEARCH, &caller(Role::Search), &mut None)), ["context"]);
     }
 
     #[test]
     fn all_faults_of_a_context_come_at_once() {
-        let empty = Some(pb::CallContext::default());
+        let mut empty = Some(pb::CallContext::default());
         assert_eq!(
-            paths(Context::check(&operations::REPORT_HIT, &caller(Role::Partner), empty)),
+            paths(Context::check(&operations::REPORT_HIT, &caller(Role::Partner), &mut empty)),
             [
                 "context.search_id",
                 "context.officer_ref",
@@ -354,11 +356,11 @@ mod tests {
         let mut context = complete();
         context.request_id = Some(pb::RequestId { session: vec![1; 15], sequence: 0 });
         assert_eq!(
-            paths(Context::check(&operations::CREATE, &caller(Role::Bureau), Some(context.clone()))),
+            paths(Context::check(&operations::CREATE, &caller(Role::Bureau), &mut Some(context.clone()))),
             ["context.request_id.session", "context.request_id.sequence"]
         );
         context.request_id = Some(pb::RequestId { session: vec![1; 16], sequence: 1 });
-        let checked = Context::check(&operations::CREATE, &caller(Role::Bureau), Some(context)).unwrap();
+        let checked = Context::check(&operations::CREATE, &caller(Role::Bureau), &mut Some(context)).unwrap();
         assert_eq!(checked.request, Some(([1; 16], 1)));
     }
 
@@ -368,11 +370,12 @@ mod tests {
         context.justification = "stopped at gate 4,\r\nno papers".into();
         context.officer_ref = "PC 1\u{1b}[2J".into();
         context.case_ref = "7\n8".into();
-        let kept = Context::check(&operations::SEARCH, &caller(Role::Search), Some(context.clone())).unwrap().message;
+        let kept =
+            Context::check(&operations::SEARCH, &caller(Role::Search), &mut Some(context.clone())).unwrap().message;
         assert_eq!((kept.officer_ref.as_str(), kept.case_ref.as_str()), ("PC 1 [2J", "7 8"));
         assert_eq!(kept.justification, context.justification);
         context.officer_ref = "\u{1b}".into();
-        let refused = Context::check(&operations::SEARCH, &caller(Role::Search), Some(context));
+        let refused = Context::check(&operations::SEARCH, &caller(Role::Search), &mut Some(context));
         assert_eq!(paths(refused), ["context.officer_ref"], "nobody is named");
     }
 
@@ -412,6 +415,6 @@ mod tests {
 
     #[test]
     fn a_read_needs_no_request_id() {
-        assert!(Context::check(&operations::SEARCH, &caller(Role::Search), Some(complete())).is_ok());
+        assert!(Context::check(&operations::SEARCH, &caller(Role::Search), &mut Some(complete())).is_ok());
     }
 }

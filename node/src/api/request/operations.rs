@@ -58,6 +58,7 @@ const PARTNER: &[Role] = &[Role::Partner];
 const PURGERS: &[Role] = &[Role::Partner, Role::Policy];
 const SUBJECT_ACCESS: &[Role] = &[Role::SubjectAccess];
 const AUDIT_READERS: &[Role] = &[Role::Auditor, Role::SubjectAccess];
+const LOG_READERS: &[Role] = &[Role::Auditor, Role::SubjectAccess, Role::Policy];
 const AUDITOR: &[Role] = &[Role::Auditor];
 const RULE_READERS: &[Role] = &[Role::Policy, Role::Bureau, Role::Search, Role::SearchOpen];
 const SOURCE_READERS: &[Role] = &[Role::Policy, Role::Operator, Role::Bureau, Role::Search, Role::SearchOpen];
@@ -166,6 +167,8 @@ operations! {
     FIND_AUDIT = "AuditQueryService"/"Find", "find-audit", LINEARIZABLE, AUDIT_READERS;
     FIND_SUBJECT = "SubjectAccessService"/"Find", "subject-access", LINEARIZABLE, SUBJECT_ACCESS;
     VERIFY_AUDIT = "AuditService"/"Verify", "verify-audit", LINEARIZABLE, AUDITOR;
+    RECOGNISE_ALERTS = "AuditLookupService"/"Recognise", "recognise-alerts", LINEARIZABLE, LOG_READERS;
+    SUBJECT_HITS = "AuditLookupService"/"SubjectHits", "list-subject-hits", LINEARIZABLE, SUBJECT_ACCESS;
     AUDIT_ANCHORS = "AuditService"/"Anchors", "audit-anchors", LINEARIZABLE, AUDITOR;
     RETIRE_AUDIT = "AuditService"/"Retire", "retire-audit", Kind::Write, POLICY;
     STATISTICS = "StatisticsService"/"Report", "statistics", LINEARIZABLE, COUNTERS;

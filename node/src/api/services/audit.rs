@@ -5,6 +5,7 @@ use alert_core::{
     alert::{AlertId, Role, party, spelling, time::from_ms, validate::split_remote_id},
     audit::Chain,
     pb::{
+        audit_lookup_service_server::AuditLookupService,
         audit_query_service_server::AuditQueryService,
         audit_service_server::AuditService,
         {self},
@@ -49,6 +50,13 @@ service! {
         verify(VerifyAuditRequest) -> VerifyAuditResponse;
         retire(RetireAuditRequest) -> RetireAuditResponse;
         anchors(AuditAnchorsRequest) -> AuditAnchorsResponse;
+    }
+}
+
+service! {
+    AuditLookupService {
+        recognise(RecogniseAlertsRequest) -> RecognisedAlerts;
+        subject_hits(SubjectHitsRequest) -> ListHitsResponse;
     }
 }
 
@@ -103,7 +111,7 @@ impl Api {
         let next_page_token = next.map(|last| page.next(self, &last.to_be_bytes())).unwrap_or_default();
         // The answer depends on no state but the retirement and the members. An auditor's question is logged too.
         let here = self.reading_at(call, Level::Local).await?;
-        let mut coverage = self.audit_coverage(&*here.handle.view, missing).await?;
+        let mut coverage = self.audit_coverage(&*here.handle.view, missing, true).await?;
         for id in alert_id.parse().map_or(Ok(Vec::new()), |id| read_earlier_records(&*here.handle.view, id))? {
             let reason = format!("the alert had the id {id} before; ask for that id too");
             coverage.missing.push(pb::AuditGap { node_id: coverage.node_id, reason, ..Default::default() });
@@ -240,7 +248,7 @@ impl Operate for pb::VerifyAuditRequest {
         let unconfirmed = api.copy_committed(call).await?;
         let verdict = api.audit_log().verify(begun(self)?, anchors).await?;
         Ok(pb::VerifyAuditResponse {
-            coverage: Some(api.audit_coverage(&*here.handle.view, Vec::from_iter(unconfirmed)).await?),
+            coverage: Some(api.audit_coverage(&*here.handle.view, Vec::from_iter(unconfirmed), false).await?),
             answer: Some(api.disclose(call, &here, Vec::new()).await?),
             intact: verdict.intact,
             records: verdict.records,

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use alert_cluster_config::identity::first_id;
 use alert_core::{
     alert::time::{field_ms, from_ms},
     audit::Anchor,
@@ -44,10 +45,12 @@ impl Api {
     }
 
     /// `found` are the gaps that reading the files has shown.
+    /// `reads_former`: the logs of this node's former ids were read too.
     pub(super) async fn audit_coverage(
         &self,
         view: &(dyn View + Send + Sync),
         found: Vec<pb::AuditGap>,
+        reads_former: bool,
     ) -> ApiResult<pb::AuditCoverage> {
         let mut coverage = self.audit_log().coverage().await?;
         let node_id = self.store().node().node_id;
@@ -58,8 +61,8 @@ impl Api {
         anchors.retain(|anchor| anchor.at_ms <= now_ms);
         add_anchored(&mut coverage.missing, &anchors);
         coverage.missing.extend(found);
-        coverage.missing.iter_mut().for_each(|gap| gap.node_id = node_id);
-        coverage.removed_nodes = self.removed_nodes(view)?;
+        coverage.missing.iter_mut().filter(|gap| gap.node_id == 0).for_each(|gap| gap.node_id = node_id);
+        coverage.removed_nodes = self.removed_nodes(view, reads_former)?;
         if let Some(retirement) = read_retirement(view)? {
             coverage.retired_before = Some(from_ms(retirement.before_ms));
             let is_needed = |gap: &pb::AuditGap| field_ms(&gap.until).is_none_or(|until| until > retirement.before_ms);
@@ -70,19 +73,30 @@ impl Api {
         Ok(coverage)
     }
 
-    fn removed_nodes(&self, view: &dyn View) -> ApiResult<Vec<pb::AuditGap>> {
+    fn removed_nodes(&self, view: &dyn View, reads_former: bool) -> ApiResult<Vec<pb::AuditGap>> {
+        let (own_id, closed) = (self.store().node().node_id, self.audit_log().closed_logs());
         let topology = self.store().topology();
         // After a restore the epoch is its time in seconds. The old nodes may have served until then.
         let restored_ms = topology.epoch.saturating_mul(1000);
         let mut removed = Vec::new();
-        for node_id in read_used_node_ids(view)?.into_keys() {
-            if topology.nodes.iter().all(|member| member.node_id != node_id) {
+        for (node_id, incarnation) in read_used_node_ids(view)? {
+            // During a rejoin, the former id is still a member at this node's address.
+            let is_former = node_id < own_id && first_id(node_id) == first_id(own_id);
+            if is_former || topology.nodes.iter().all(|member| member.node_id != node_id) {
                 let anchors = read_audit_anchors(view, node_id)?;
+                let last_sequence = anchors.iter().map(|anchor| anchor.sequence).max().unwrap_or(0);
+                let is_held = closed
+                    .iter()
+                    .any(|it| (it.node_id, &it.incarnation) == (node_id, &incarnation) && it.sequence > last_sequence);
+                // Anchors that go back show that the node had another log too.
+                if reads_former && is_held && anchors.is_sorted_by_key(|it| it.sequence) {
+                    continue;
+                }
                 removed.push(pb::AuditGap {
                     node_id,
                     reason: "the node was removed from the cluster".into(),
                     until: anchors.last().map(|anchor| from_ms(restored_ms.max(anchor.at_ms + UNANCHORED_MS))),
-                    last_sequence: anchors.iter().map(|anchor| anchor.sequence).max().unwrap_or(0),
+                    last_sequence,
                     ..Default::default()
                 });
             }
@@ -94,7 +108,7 @@ impl Api {
 /// Adds what the node's own anchors prove: how long its other logs were, and that a log lost its end.
 fn add_anchored(gaps: &mut Vec<pb::AuditGap>, anchors: &[Anchor]) {
     let mut switches_ms = Vec::new();
-    for other_log in gaps.iter_mut().filter(|gap| gap.first_sequence == 0) {
+    for other_log in gaps.iter_mut().filter(|gap| gap.first_sequence == 0 && gap.node_id == 0) {
         let (from, until) = (field_ms(&other_log.from).unwrap_or(0), field_ms(&other_log.until).unwrap_or(u64::MAX));
         let within =
             anchors.iter().filter(|anchor| (from + SKEW_MS..until.saturating_sub(SKEW_MS)).contains(&anchor.at_ms));

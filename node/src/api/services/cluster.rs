@@ -21,7 +21,7 @@ use crate::{
         request::{
             call::{Call, peer_of},
             context::PublicRequest,
-            deadline, observe,
+            deadline,
             operations::{
                 Kind, Operation, {self},
             },
@@ -98,8 +98,7 @@ impl Api {
         let peer = peer_of(&request)?;
         let trace = TraceContext::from_metadata(request.metadata());
         let mut asked = request.into_inner();
-        let call = Call::enter_traced(operation, peer, deadline, trace, &mut asked)
-            .inspect_err(|error| observe::refused(operation, error))?;
+        let call = Call::enter_traced(self, operation, peer, deadline, trace, &mut asked)?;
         // The cluster goes on with it whether or not the operator waits for the answer.
         let change = Change::begin(self, &call);
         let done = deadline::within(deadline, async {

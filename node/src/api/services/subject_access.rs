@@ -1,20 +1,26 @@
 //! Finds every alert on one person, for a subject access request.
 
 use alert_core::{
+    alert::AlertId,
     pb::{self, subject_access_service_server::SubjectAccessService},
     search::held,
+    state::{Hits, read_hit, scan_hits},
 };
 use prost::Message;
 use tonic::Request;
 
-use super::{Reply, alerts::Page, search::parsed};
+use super::{
+    Reply,
+    alerts::{Page, Room},
+    search::parsed,
+};
 use crate::{
     api::{
         admission::Class,
         errors::{ApiError, ApiResult},
         pipeline::{
             read::Reading,
-            redact::{given, info},
+            redact::{given, info, parse_id},
             unary::{Api, Operate},
             worker::Gone,
         },
@@ -69,6 +75,31 @@ impl Operate for pb::SubjectAccessRequest {
         }
         found.incomplete.extend(reading.state_gaps().into_iter().map(|gap| gap.reason));
         Ok(pb::SubjectAccessResponse { answer: Some(api.disclose(call, &reading, disclosed).await?), ..found })
+    }
+}
+
+impl Operate for pb::SubjectHitsRequest {
+    const OPERATION: &'static Operation = &operations::SUBJECT_HITS;
+    type Reply = pb::ListHitsResponse;
+
+    async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
+        let alert = parse_id("alert_id", &self.alert_id)?;
+        let page = Page::open(api, call, 0, &self.page_token, alert.as_bytes())?;
+        let (after, size) = (page.after.as_deref().and_then(AlertId::from_slice), page.size);
+        let work = move |state: &Reading, gone: &Gone| {
+            let (mut hits, mut last, mut room) = (Vec::new(), None, Room::new(size, gone));
+            scan_hits(&*state.handle.view, Hits::Of(alert), after, |id| -> ApiResult<bool> {
+                hits.extend(read_hit(&*state.handle.view, id)?.inspect(|hit| room.take(hit.encoded_len())));
+                last = room.is_over().then_some(id);
+                Ok(last.is_none())
+            })?;
+            Ok((hits, last))
+        };
+        let (reading, (hits, last)) =
+            api.work_on(call, Class::Batch, api.reading(call, self.read.as_ref()).await?, work).await?;
+        let disclosed = hits.iter().map(|hit| given(alert, hit.version_seen)).collect();
+        let next_page_token = last.map(|last| page.next(api, last.as_bytes())).unwrap_or_default();
+        Ok(pb::ListHitsResponse { answer: Some(api.disclose(call, &reading, disclosed).await?), hits, next_page_token })
     }
 }
 

@@ -42,7 +42,8 @@ async fn a_caller_has_so_many_calls_a_second_and_another_one_its_own() {
     // After the time that it was told.
     world.clock.0.fetch_add(500, std::sync::atomic::Ordering::Relaxed);
     one.search(search(context())).await.unwrap();
-    assert_eq!(world.audit.entries.lock().len(), 5, "who is turned away was not looked at, and is not logged");
+    let outcomes = world.audit.outcomes(6).await;
+assert_eq!(outcomes, [Code::Ok, Code::Ok, Code::Ok, Code::ResourceExhausted, Code::Ok, Code::Ok]);
 }
 
 #[tokio::test]

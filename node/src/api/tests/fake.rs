@@ -335,6 +335,14 @@ impl AuditSink for FakeAudit {
     }
 }
 
+impl FakeAudit {
+/// Waits for at least `count` entries, because an early refusal does not wait for its own.
+pub async fn outcomes(&self, count: usize) -> Vec<tonic::Code> {
+ while self.entries.lock().len() < count { tokio::task::yield_now().await; }
+ self.entries.lock().iter().map(|it| it.outcome).collect()
+}
+}
+
 impl AuditBackend for FakeAudit {
     fn copy_outbox(&self, _: Arc<dyn alert_core::state::View + Send + Sync>) -> BoxFuture<'_, Result<(), AuditError>> {
         Box::pin(async { Ok(()) })

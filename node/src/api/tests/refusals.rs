@@ -34,7 +34,7 @@ async fn a_call_without_a_context_is_refused_with_all_its_faults() {
     let detail = detail_of(&alerts.create(empty).await.unwrap_err()).unwrap();
     let paths: Vec<_> = detail.faults.iter().map(|fault| fault.field_path.as_str()).collect();
     assert_eq!(paths, ["context.search_id", "context.officer_ref", "context.purpose", "context.request_id"]);
-    assert!(world.audit.entries.lock().is_empty(), "without a search id there is nothing to log under");
+    assert_eq!(world.audit.outcomes(2).await, [Code::InvalidArgument; 2]);
 }
 
 #[tokio::test]
@@ -69,9 +69,8 @@ async fn no_call_at_all_is_answered_without_a_context() {
         let refused = send_nothing(world.channel(caller).await, operation.method).await;
         let detail = detail_of(&refused).unwrap_or_else(|| panic!("{}: {refused:?}", operation.name));
         let expected = (Code::InvalidArgument, "CONTEXT_INVALID");
-        assert_eq!((refused.code(), detail.code.as_str()), expected, "{}: {refused:?}", operation.name);
-    }
-    assert!(world.audit.entries.lock().is_empty());
+        assert_eq!((refused.code(), detail.code.as_str()), expected, "{}: {refused:?}", operation.name); }
+assert!(world.audit.outcomes(1).await.iter().all(|it| *it == Code::InvalidArgument));
 }
 
 #[tokio::test]

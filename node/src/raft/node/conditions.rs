@@ -62,6 +62,16 @@ impl RaftNode {
         health.report_members(Condition::ClockSkew, self.0.clocks.skews_ms().into_iter().map(skew).collect());
     }
 
+    /// True if this node's log or a member says that it was removed.
+    pub(crate) fn was_removed(&self) -> bool {
+        let refusal = crate::raft::transport::handshake::HelloError::Removed { node_id: self.id() }.to_string();
+        let used =
+            self.storage().state.read().ok().and_then(|view| crate::storage::node_ids::read_used_node_ids(&view).ok());
+        used.is_some_and(|it| it.get(&self.id()) == Some(&self.options().node.incarnation))
+            && (self.view().membership().membership().get_node(&self.id()).is_none()
+                || self.0.pump.last_failure().contains(&refusal) || self.other_members().into_iter().any(|id| self.peers().last_fault(id).contains(&refusal)))
+    }
+
     /// The period whose writes may be lost, until an operator accepts that.
     pub fn possible_loss(&self) -> Option<String> {
         let loss = read_loss(&self.storage().state.read().ok()?).ok()??;

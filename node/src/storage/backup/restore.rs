@@ -30,12 +30,13 @@ use crate::{
     seam::{FileSystem, Host},
     storage::{
         checkpoint::{CheckpointError, CheckpointStore, Manifest, begin_with, check_space},
-        data_directory::{DataDirectory, DirectoryOptions, check_free},
+        data_directory::{DataDirectory, DirectoryOptions},
         engine::Engines,
         fork::Fork,
         log::LogStore,
         node_ids::used_node_ids,
         records::{MembershipRecord, RaftMeta},
+        set_aside::Disks,
         state::{Release, StateError},
         types::{Membership, Node, NodeId, StoredMembership, log_id},
     },
@@ -99,7 +100,8 @@ pub(crate) async fn restore_as(
     let backup = ErasureList::read(files, from, &directories.cluster_id)?;
     let newer = read_newer(files, options, &backup)?;
     used_nodes(options, &backup, &newer)?;
-    check_free(files, &options.audit_directory)?;
+    let disks = Disks { data: directories.clone(), audit: options.audit_directory.clone() };
+    let has_audit_log = disks.check_audit_for_restore(files, options.is_drill)?;
     let directory = DataDirectory::for_restore(host, directories, release.layout())?;
     check_space(files, directory.state_root(), if is_temporary { 0 } else { manifest.size_bytes() })?;
     begin_with(files, &**engines, &manifest, &from.join(STATE), is_temporary, directory.state_root(), release)?;
@@ -156,6 +158,9 @@ pub(crate) async fn restore_as(
     let mut log = LogStore::open(host, &**engines, &directory)?;
     log.begin_behind(last, directories.node_id).await.map_err(BackupError::io(&directory.log_database()))?;
     log.close().await?;
+    if has_audit_log {
+        disks.set_audit_aside(host).map_err(BackupError::io(&disks.audit))?;
+    }
     directory.claim(files)?;
     let replayed_entries = fork.log_index - manifest.last_applied.map_or(0, |id| id.index);
     let (backup_ms, erased_again) = (backup.until_ms, meta.alerts() - alerts);

@@ -104,6 +104,7 @@ fn commands() -> Vec<Command> {
         Command::InRun { run: super::id(9), command: Box::new(Command::Tick) },
         Command::Undo { run: super::id(9), id, by: text("desk") },
         Command::PutChangeLimit { alerts: 300 },
+        Command::NoteStore { location: text("/s"), id: text("a") },
     ]
 }
 

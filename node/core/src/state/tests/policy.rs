@@ -244,3 +244,13 @@ fn the_level_of_commands_rises_and_never_falls() {
         assert_eq!(read_command_level(&store.view).unwrap(), in_use);
     }
 }
+
+#[test]
+fn a_store_keeps_its_first_id() {
+    let mut store = Store::following(4);
+    for (location, id) in [("/a", "1"), ("/a/", "2"), ("/b", "3")] {
+        store.run(Command::NoteStore { location: location.into(), id: id.into() }).unwrap();
+    }
+    let ids = ["/a", "/b/", "/c"].map(|it| crate::state::read_store_id(&store.view, it).unwrap());
+    assert_eq!(ids, [Some("1".into()), Some("3".into()), None]);
+}

@@ -47,6 +47,7 @@ impl Command {
             Self::PutSource { .. } | Self::PutSourceGap { .. } | Self::ForgetSource { .. } => Keeps("record source"),
             Self::PutClusterQuota { .. } => Keeps("set quota"),
             Self::SetTime { .. } => Keeps("set time"),
+            Self::NoteStore { .. } => Keeps("note backup store"),
             Self::RetireAudit { .. } => Keeps("retire audit records"),
             Self::Due
             | Self::DueFirst { .. }

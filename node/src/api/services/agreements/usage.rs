@@ -1,9 +1,9 @@
 //! A partner's searches and disclosures, counted from this node's audit log. The policy role gets counts only.
 
 use alert_core::{
-    alert::{Partition, time::field_ms},
+    alert::{AlertId, Partition, Role, time::field_ms},
     pb,
-    state::read_version,
+    state::{family::Family, read_version},
 };
 use prost::Message;
 
@@ -11,7 +11,7 @@ use super::named_agreement;
 use crate::{
     api::{
         admission::Class,
-        errors::ApiResult,
+        errors::{ApiError, ApiResult},
         pipeline::{
             read::Reading,
             unary::{Api, Operate},
@@ -30,6 +30,8 @@ use crate::{
     },
     backend::{AuditPage, AuditQuestion, Level},
 };
+
+const RECOGNISED_MAX: usize = 1000;
 
 impl Operate for pb::AgreementUsageRequest {
     const OPERATION: &'static Operation = &operations::AGREEMENT_USAGE;
@@ -54,7 +56,9 @@ impl Operate for pb::AgreementUsageRequest {
             let work = move |gone: &Gone| {
                 let mut room = Room::new(usize::MAX, gone);
                 for record in left.by_ref() {
-                    requests.extend(counter.count_request(&state, &record, agreement.covert)?);
+                    // An erased alert may have been covert.
+                    let was_open = |it: &_| counter.was_open(&state, it).map(|it| it.unwrap_or(!agreement.covert));
+                    requests.extend(alert_audit::count_request(&record, was_open)?);
                     // Each disclosure costs a look-up.
                     if (0..=record.disclosed.len()).any(|_| room.is_over()) {
                         break;
@@ -64,7 +68,7 @@ impl Operate for pb::AgreementUsageRequest {
             };
             (left, requests) = api.work(call, Class::Batch, work).await?;
         }
-        let coverage = Some(api.audit_coverage(&*here.handle.view, missing).await?);
+        let coverage = Some(api.audit_coverage(&*here.handle.view, missing, true).await?);
         let next_page_token = next.map(|last| page.next(api, &last.to_be_bytes())).unwrap_or_default();
         let answer = Some(api.disclose(call, &here, Vec::new()).await?);
         Ok(pb::AgreementUsage { answer, requests, reached, next_page_token, coverage })
@@ -72,44 +76,6 @@ impl Operate for pb::AgreementUsageRequest {
 }
 
 impl Api {
-    /// `None` for a request with nothing to count. `has_covert`: the agreement covers covert alerts.
-    fn count_request(
-        &self,
-        reading: &Reading,
-        record: &pb::AuditRecord,
-        has_covert: bool,
-    ) -> ApiResult<Option<pb::RequestCount>> {
-        let mut count = pb::RequestCount { is_refused: record.outcome == "PermissionDenied", ..Default::default() };
-        if record.outcome == "Ok" {
-            if record.operation == operations::SEARCH.name {
-                count.searches = 1;
-            } else if record.operation == operations::SEARCH_BATCH.name {
-                let batch = pb::SearchBatchRequest::decode(record.asked.as_slice()).unwrap_or_default();
-                count.searches = batch.queries.len() as u32;
-            }
-        }
-        // These calls return the partner's own reports, and name the alert only for auditors.
-        let hits = [
-            &operations::REPORT_HIT,
-            &operations::CONVERSE,
-            &operations::GET_HIT,
-            &operations::LIST_HITS,
-            &operations::LIST_RECENT_HITS,
-        ];
-        if hits.iter().all(|operation| operation.name != record.operation) {
-            for disclosure in &record.disclosed {
-                let counter = match disclosure.what.as_str() {
-                    "candidate" => &mut count.candidates,
-                    "record" | "attachment" => &mut count.records,
-                    _ => continue,
-                };
-                // An erased alert may have been covert.
-                *counter += u32::from(self.was_open(reading, disclosure)?.unwrap_or(!has_covert));
-            }
-        }
-        Ok((count != pb::RequestCount::default()).then(|| pb::RequestCount { key: key(record), ..count }))
-    }
-
     /// Whether the disclosed version was of an open category; `None` if it is no longer stored.
     fn was_open(&self, reading: &Reading, disclosure: &pb::AuditDisclosure) -> ApiResult<Option<bool>> {
         let Ok(id) = disclosure.alert_id.parse() else { return Ok(None) };
@@ -118,18 +84,30 @@ impl Api {
     }
 }
 
-/// The same for all attempts of a request that had the same outcome.
-fn key(record: &pb::AuditRecord) -> u64 {
-    let request = pb::AuditRecord {
-        search_id: record.search_id.clone(),
-        caller: record.caller.clone(),
-        context: record.context.clone(),
-        operation: record.operation.clone(),
-        asked: record.asked.clone(),
-        asked_hash: record.asked_hash.clone(),
-        outcome: record.outcome.clone(),
-        ..Default::default()
-    };
-    let hash = blake3::hash(&request.encode_to_vec());
-    u64::from_le_bytes(*hash.as_bytes().first_chunk().expect("a BLAKE3 hash is longer than 8 bytes"))
+impl Operate for pb::RecogniseAlertsRequest {
+    const OPERATION: &'static Operation = &operations::RECOGNISE_ALERTS;
+    type Reply = pb::RecognisedAlerts;
+
+    async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
+        if self.alerts.len() > RECOGNISED_MAX {
+            return Err(ApiError::field(
+                "alerts",
+                "TOO_MANY",
+                format!("a request may hold at most {RECOGNISED_MAX} alerts"),
+            ));
+        }
+        let (reading, worker, alerts) =
+            (api.reading(call, self.read.as_ref()).await?, api.clone(), self.alerts.clone());
+        let work = move |state: &Reading, _: &Gone| {
+            let is_known = |it: &pb::AuditDisclosure| match it.alert_id.parse::<AlertId>() {
+                Ok(id) if state.viewer.caller().role != Role::Policy => {
+                    Ok(state.handle.view.get(Family::Alerts, id.as_bytes())?.is_some())
+                }
+                _ => Ok(worker.was_open(state, it)? == Some(true)),
+            };
+            alerts.iter().map(is_known).collect()
+        };
+        let (reading, known) = api.work_on(call, Class::Batch, reading, work).await?;
+        Ok(pb::RecognisedAlerts { answer: Some(api.disclose(call, &reading, Vec::new()).await?), known })
+    }
 }

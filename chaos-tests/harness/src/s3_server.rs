@@ -6,17 +6,19 @@ use std::{
     net::{TcpListener, TcpStream},
     path::PathBuf,
     process::{Child, Command, Stdio},
+    time::Duration,
 };
 
-use alert_harness::process::{spawn, wait_until};
 use tempfile::TempDir;
 
-use crate::stage::LIMIT;
+use crate::process::{spawn, wait_until};
+
+const LIMIT: Duration = Duration::from_secs(60);
 
 /// The only bucket.
 pub const BUCKET: &str = "backups";
 
-const IDENTITIES: &str = r#"{"identities": [{"name": "test", "actions": ["Read", "Write", "List"],
+const IDENTITIES: &str = r#"{"identities": [{"name": "test", "actions": ["Read", "Write", "List", "Admin"],
     "credentials": [{"accessKey": "test-id", "secretKey": "test-secret"}]}]}"#;
 const PORTS: [&str; 8] = [
     "s3.port",
@@ -50,7 +52,7 @@ impl S3Server {
         command
             .args(["server", "-ip=127.0.0.1", "-ip.bind=127.0.0.1", "-master.telemetry=false", "-dir=.", "-s3"])
             .args(["-s3.config=s3.json", "-s3.port.iceberg=0", "-s3.localSocket=s3.sock", "-filer.localSocket=f.sock"])
-            .args(["-master.volumeSizeLimitMB=16", "-volume.max=32", "-volume.minFreeSpace=0"])
+            .args(["-master.volumeSizeLimitMB=16", "-volume.max=256", "-volume.minFreeSpace=0"])
             .args(PORTS.iter().zip(ports).map(|(flag, port)| format!("-{flag}={port}")))
             .current_dir(directory.path())
             .env("TMPDIR", directory.path())
@@ -69,6 +71,27 @@ impl S3Server {
         });
         started.await.unwrap_or_else(|error| panic!("{error}: {}", fs::read_to_string(log).unwrap()));
         Some(server)
+    }
+
+    /// Makes the bucket keep deleted objects.
+    pub fn enable_versioning(&self) {
+        let body = "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>";
+        let curl = Command::new("curl")
+            .args([
+                "-fsS",
+                "--noproxy",
+                "*",
+                "-X",
+                "PUT",
+                "--aws-sigv4",
+                "aws:amz:us-east-1:s3",
+                "-u",
+                "test-id:test-secret",
+            ])
+            .args(["-H", "x-amz-content-sha256: UNSIGNED-PAYLOAD", "-H", "content-type: application/xml", "-d", body])
+            .arg(format!("{}/{BUCKET}?versioning=", self.endpoint))
+            .status();
+        assert!(curl.unwrap().success());
     }
 }
 

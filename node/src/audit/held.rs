@@ -1,0 +1,79 @@
+//! The logs that a node holds: the one that it writes to, and those that a rejoin or a restore has set aside.
+
+use std::{io, path::Path, sync::Arc};
+
+use alert_audit::LogFile;
+use alert_core::{alert::time::from_ms, audit::LOG_ID_FILE, pb};
+
+use super::{AuditOptions, SeamDisk, files, sealing::Sealing};
+use crate::{
+    seam::{FileSystem, Host},
+    storage::{
+        data_directory::{IDENTITY, Identity},
+        set_aside::{FOLDER, OPEN_ENDED},
+    },
+};
+
+/// One log.
+#[derive(Clone)]
+pub struct Held {
+    /// Whose it was; `None` for the current log.
+    pub former: Option<Identity>,
+    pub log_id: String,
+    /// The sequence of its closing record. A damaged log has none.
+    pub closed_at: Option<u64>,
+    pub sealing: Arc<Sealing>,
+}
+
+/// Finds the logs that were set aside, and closes them. Queries report one that cannot be read as missing. Blocks.
+pub(super) fn former(host: &Host, options: &AuditOptions) -> Vec<Held> {
+    let files = &*host.files;
+    let open = |path: &Path| {
+        let identity = serde_json::from_slice(&files.read(&path.join(IDENTITY)).ok()?).ok()?;
+        let log_id = String::from_utf8(files.read(&path.join(LOG_ID_FILE)).ok()?).ok()?.trim().to_owned();
+        let tail = files::open(files, path, options).map_err(io::Error::other);
+        if tail.as_ref().is_ok_and(|it| it.file.is_none()) {
+            return None;
+        }
+        let closed =
+            if files.exists(&path.join(OPEN_ENDED)) { Err(io::Error::other("its disk was rolled back")) } else { tail };
+        let closed = closed
+            .and_then(|_| alert_audit::close(&SeamDisk(files), path, "set aside", host.clock.wall_ms()))
+            .inspect_err(|error| tracing::warn!(path = %path.display(), %error, "failed to close a former audit log"));
+        Some(Held {
+            former: Some(identity),
+            log_id,
+            closed_at: closed.ok(),
+            sealing: Arc::new(Sealing::new(path, None)),
+        })
+    };
+    files.list(&options.directory.join(FOLDER)).unwrap_or_default().iter().filter_map(|it| open(&it.path)).collect()
+}
+
+impl Held {
+    /// Blocks.
+    pub(super) fn list_former(&self, files: &dyn FileSystem) -> io::Result<Vec<LogFile>> {
+        let mut listed = self.sealing.directory.list(&SeamDisk(files))?;
+        listed.retain(|file| file.size_bytes > 0);
+        let last = listed.last().ok_or(io::ErrorKind::NotFound)?;
+        if self.closed_at.is_some() {
+            self.sealing.open(&SeamDisk(files), last, &Default::default())?;
+            if self.sealing.span(last).map(|it| it.last_sequence) != self.closed_at {
+                return Err(io::Error::other("its closing record is gone"));
+            }
+        }
+        Ok(listed)
+    }
+
+    /// Names this log's former id in a gap, which ends when the log was set aside at the latest.
+    pub(super) fn own(&self, gap: pb::AuditGap) -> pb::AuditGap {
+        let Some(former) = &self.former else { return gap };
+        let ended = self.sealing.path.file_name().and_then(|it| it.to_str()?.parse().ok()).map(from_ms);
+        pb::AuditGap { node_id: former.node_id, until: gap.until.or(ended), ..gap }
+    }
+
+    pub(super) fn unreadable(&self, error: &io::Error) -> pb::AuditGap {
+        let reason = format!("the log that was set aside cannot be read: {error}");
+        self.own(pb::AuditGap { reason, log_id: self.log_id.clone(), ..Default::default() })
+    }
+}
