@@ -19,7 +19,11 @@ pub(super) fn deleted(
     until_ms: Option<u64>,
 ) -> Option<pb::AuditGap> {
     (!sequences.is_empty()).then(|| pb::AuditGap {
-        reason: format!("the files with records {} to {} were deleted or moved to an archive", sequences.start, sequences.end - 1),
+        reason: format!(
+            "the files with records {} to {} were deleted or moved to an archive",
+            sequences.start,
+            sequences.end - 1
+        ),
         from: after_ms.map(from_ms),
         until: until_ms.map(from_ms),
         log_id: log_id.to_owned(),

@@ -34,7 +34,6 @@ use crate::{
 /// Enough for the frame of most searches.
 const FRAME_BYTES_USUAL: usize = 512;
 
-
 /// How often each recent question was attempted on this node.
 #[derive(Default)]
 pub struct Attempts {
@@ -193,8 +192,8 @@ impl Writer {
     }
 }
 
-/// Appends and syncs; opens the next file when the present one is full. After an error of the kind `StorageFull`, the log
-/// is as it was before.
+/// Appends and syncs; opens the next file when the present one is full. After an error of the kind `StorageFull`,
+/// the log is as it was before.
 fn append(host: &Host, directory: &Path, tail: &mut Open, first_sequence: u64, bytes: &[u8]) -> io::Result<()> {
     while tail.file.as_ref().is_none_or(|file| file.size_bytes() >= tail.file_bytes) {
         let unfinished = tail.path.clone().filter(|_| tail.file.is_none());

@@ -21,7 +21,7 @@ pub async fn recorded<T>(
 ) -> anyhow::Result<T> {
     let (host, directory) = (Host::real(), &config.storage.audit_directory);
     let name = ["SUDO_USER", "USER"].into_iter().find_map(|name| std::env::var(name).ok()).unwrap_or_default();
-let user = format!("{} {name}", fs::metadata("/proc/self").map_or("unknown".into(), |it| it.uid().to_string()));
+    let user = format!("{} {name}", fs::metadata("/proc/self").map_or("unknown".into(), |it| it.uid().to_string()));
     let entry = own::entry(&host, config, operation, format!("{}, by the user {user}", detail.trim_end()));
     let leave = |outcome| {
         if let Err(error) =

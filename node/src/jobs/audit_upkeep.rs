@@ -3,7 +3,10 @@
 use std::{io, sync::Arc, time::Duration};
 
 use crate::{
-    audit::{AuditLog, space::{FULL, file_bytes}},
+    audit::{
+        AuditLog,
+        space::{FULL, file_bytes},
+    },
     health::{Condition, Duty, Round},
     raft::RaftNode,
 };
@@ -30,8 +33,10 @@ impl Duty<RaftNode> for Upkeep {
 impl Upkeep {
     async fn step(&self, node: &RaftNode) -> io::Result<()> {
         let (health, options) = (node.health(), node.options());
-        if self.rounds == 0 && self.log.disk_usage().await?.free_bytes == 0 { health.raise(Condition::AuditFull, FULL); }
-if health.is_raised(Condition::AuditFull) {
+        if self.rounds == 0 && self.log.disk_usage().await?.free_bytes == 0 {
+            health.raise(Condition::AuditFull, FULL);
+        }
+        if health.is_raised(Condition::AuditFull) {
             let usage = self.log.disk_usage().await?;
             if usage.free_bytes < file_bytes(usage.size_bytes) / 4 || usage.free_inodes == Some(0) {
                 return Ok(());

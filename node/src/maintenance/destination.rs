@@ -85,8 +85,8 @@ impl Destination {
         let known = known_id()?;
         let Some(id) = marker.filter(|id| id.is_empty() || known.as_ref().is_none_or(|it| it == id)) else {
             bail!(
-                "{store} lacks the marker of this cluster's store: mount it, or make {store}/marker an empty file if it is \
-         new or separate on purpose"
+                "{store} lacks the marker of this cluster's store: mount it, or make {store}/marker an empty file if \
+                 it is new or separate on purpose"
             );
         };
         if !was_used {

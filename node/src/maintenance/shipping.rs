@@ -1,5 +1,5 @@
-//! Copies every audit log that a node holds to a store. The local disk is then a cache: when it runs short of space, the
-//! oldest files are verified in the store and deleted.
+//! Copies every audit log that a node holds to a store. The local disk is then a cache: when it runs short of space,
+//! the oldest files are verified in the store and deleted.
 
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 

@@ -186,9 +186,13 @@ impl<'a> Upload<'a> {
         let is_needed = match self.writer.log().span(&name) {
             Some(span) if is_leaving => {
                 let stored = if has_sealed { name_of(&file.sealed_path()) } else { name.clone() };
-                let is_damaged = span.size_bytes != file.size_bytes || !self.writer.is_intact(self.store, &stored, span).await?;
-if is_damaged { failures("audit").increment(1); tracing::error!(file = name, "the archived copy of an audit file is damaged: uploading it again"); }
-is_damaged
+                let is_damaged =
+                    span.size_bytes != file.size_bytes || !self.writer.is_intact(self.store, &stored, span).await?;
+                if is_damaged {
+                    failures("audit").increment(1);
+                    tracing::error!(file = name, "the archived copy of an audit file is damaged: uploading it again");
+                }
+                is_damaged
             }
             None if is_leaving => true,
             _ if has_sealed || !file.is_indexed => false,

@@ -24,14 +24,20 @@ pub async fn run() -> anyhow::Result<Report> {
     let alerts = Records::new(1).mixed(0..ALERTS / 10, 0..ALERTS / 10 * 9);
     let lines = Vec::from_iter((1..).zip(alerts).map(|(line, alert)| pb::ImportLine { line, alert: Some(alert) }));
     let import = async {
-        let count = |sum, it: pb::ImportOutcome| ready(Ok(sum + u64::from(it.status() == pb::ImportStatus::Created)));
+        // A line or page that is sent again after a change of leader finds its work done.
+        let is_stored = |status| matches!(status, pb::ImportStatus::Created | pb::ImportStatus::Unchanged);
+        let count = |sum, it: pb::ImportOutcome| ready(Ok(sum + u64::from(is_stored(it.status()))));
         Ok(bureau.import(stream::iter(lines)).try_fold(0, count).await?)
     };
     let undo = async {
         let (mut request, mut sum) = (pb::UndoRequest { run_id, ..Default::default() }, 0);
         loop {
             let page = bureau.undo(request.clone()).await?;
-            sum += page.outcomes.iter().filter(|it| it.status() == pb::UndoStatus::Cancelled).count() as u64;
+            sum += page
+                .outcomes
+                .iter()
+                .filter(|it| matches!(it.status(), pb::UndoStatus::Cancelled | pb::UndoStatus::AlreadyUndone))
+                .count() as u64;
             request.page_token = page.next_page_token;
             if request.page_token.is_empty() {
                 return Ok(sum);

@@ -61,7 +61,7 @@ async fn with_long_log() -> (Site, LoopDisk, BTreeSet<String>) {
     let site = site.start().await;
     site.put(1).await;
     site.node(1).terminate(LIMIT).await.unwrap();
-    audit_log::append(&site.node(1), 20_000, 1 << 20).unwrap();
+    audit_log::append(&site.node(1), 40_000, 1 << 20).unwrap();
     started(&site.node(1)).await;
     site.node(1).wait_ready().await.unwrap();
     audit_log::until_sealed(&disk.path().join("audit"), LIMIT).await.unwrap();
@@ -93,7 +93,7 @@ async fn a_full_node_starts_moves_its_files_to_the_archive_and_loses_no_record()
         site.with_archive("subject-access", &["subject-access", "--number", &audit_log::document(7), "--to", "out"]);
     assert_eq!(asked.shows(&["\"searches\": 1"]).code, 0);
     let exported = site.with_archive("auditor", &["audit", "export", "--to", "out"]);
-    assert!(exported.code == 0 && exported.json()["logs"][0]["added"].as_u64() > Some(20_000), "{exported:?}");
+    assert!(exported.code == 0 && exported.json()["logs"][0]["added"].as_u64() > Some(40_000), "{exported:?}");
 
     let fetch = [
         "backup",

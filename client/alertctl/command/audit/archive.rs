@@ -67,8 +67,8 @@ impl Archive {
             && self.runs.iter().any(|run| begins(run) && run.last_sequence >= gap.last_sequence)
     }
 
-    /// True if its own gaps can stand for `gap`, which is a whole log. A copy that ends before the log's last anchor may
-    /// be of another log, unless it is from the store, which lags.
+    /// True if its own gaps can stand for `gap`, which is a whole log. A copy that ends before the log's last anchor
+    /// may be of another log, unless it is from the store, which lags.
     pub fn accounts_for(&self, gap: &pb::AuditGap) -> bool {
         let may_lag = !self.is_closed && (self.copy.is_fetched || self.copy.reader.is_some());
         let reaches = |run: &Run| {

@@ -66,7 +66,7 @@ impl Coverage {
         }
     }
 
-    /// True if a node has answered for this id. A node that has rejoined leaves out a former id whose whole log it has read.
+    /// True if a node has answered for this id. A rejoined node leaves out a former id whose whole log it has read.
     fn is_served(&self, id: u64) -> bool {
         let is_current = |node: u64| !self.gaps.iter().any(|gap| gap.node_id == node && gap.log_id == "unconfirmed");
         let is_removed = self.removed.iter().any(|gap| gap.node_id == id);

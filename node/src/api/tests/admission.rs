@@ -43,7 +43,7 @@ async fn a_caller_has_so_many_calls_a_second_and_another_one_its_own() {
     world.clock.0.fetch_add(500, std::sync::atomic::Ordering::Relaxed);
     one.search(search(context())).await.unwrap();
     let outcomes = world.audit.outcomes(6).await;
-assert_eq!(outcomes, [Code::Ok, Code::Ok, Code::Ok, Code::ResourceExhausted, Code::Ok, Code::Ok]);
+    assert_eq!(outcomes, [Code::Ok, Code::Ok, Code::Ok, Code::ResourceExhausted, Code::Ok, Code::Ok]);
 }
 
 #[tokio::test]

@@ -336,11 +336,13 @@ impl AuditSink for FakeAudit {
 }
 
 impl FakeAudit {
-/// Waits for at least `count` entries, because an early refusal does not wait for its own.
-pub async fn outcomes(&self, count: usize) -> Vec<tonic::Code> {
- while self.entries.lock().len() < count { tokio::task::yield_now().await; }
- self.entries.lock().iter().map(|it| it.outcome).collect()
-}
+    /// Waits for at least `count` entries, because an early refusal does not wait for its own.
+    pub async fn outcomes(&self, count: usize) -> Vec<tonic::Code> {
+        while self.entries.lock().len() < count {
+            tokio::task::yield_now().await;
+        }
+        self.entries.lock().iter().map(|it| it.outcome).collect()
+    }
 }
 
 impl AuditBackend for FakeAudit {

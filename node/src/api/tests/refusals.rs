@@ -69,8 +69,9 @@ async fn no_call_at_all_is_answered_without_a_context() {
         let refused = send_nothing(world.channel(caller).await, operation.method).await;
         let detail = detail_of(&refused).unwrap_or_else(|| panic!("{}: {refused:?}", operation.name));
         let expected = (Code::InvalidArgument, "CONTEXT_INVALID");
-        assert_eq!((refused.code(), detail.code.as_str()), expected, "{}: {refused:?}", operation.name); }
-assert!(world.audit.outcomes(1).await.iter().all(|it| *it == Code::InvalidArgument));
+        assert_eq!((refused.code(), detail.code.as_str()), expected, "{}: {refused:?}", operation.name);
+    }
+    assert!(world.audit.outcomes(1).await.iter().all(|it| *it == Code::InvalidArgument));
 }
 
 #[tokio::test]

@@ -215,8 +215,8 @@ async fn a_full_queue_says_when_to_come_back() {
     let detail = detail_of(&status).unwrap();
     assert_eq!((status.code(), detail.code.as_str()), (Code::ResourceExhausted, "OVERLOADED"));
     assert_eq!(detail.retry_after.unwrap().nanos, 250_000_000);
-assert_eq!(world.audit.outcomes(1).await, [Code::ResourceExhausted]);
-assert!( world.audit.intents.lock().is_empty());
+    assert_eq!(world.audit.outcomes(1).await, [Code::ResourceExhausted]);
+    assert!(world.audit.intents.lock().is_empty());
 }
 
 #[tokio::test]

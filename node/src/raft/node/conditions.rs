@@ -69,7 +69,8 @@ impl RaftNode {
             self.storage().state.read().ok().and_then(|view| crate::storage::node_ids::read_used_node_ids(&view).ok());
         used.is_some_and(|it| it.get(&self.id()) == Some(&self.options().node.incarnation))
             && (self.view().membership().membership().get_node(&self.id()).is_none()
-                || self.0.pump.last_failure().contains(&refusal) || self.other_members().into_iter().any(|id| self.peers().last_fault(id).contains(&refusal)))
+                || self.0.pump.last_failure().contains(&refusal)
+                || self.other_members().into_iter().any(|id| self.peers().last_fault(id).contains(&refusal)))
     }
 
     /// The period whose writes may be lost, until an operator accepts that.
