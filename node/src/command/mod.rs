@@ -5,6 +5,7 @@ pub mod backup;
 #[cfg(feature = "rocksdb")]
 pub mod guard;
 pub mod init;
+#[cfg(feature = "rocksdb")]
 mod record;
 #[cfg(feature = "rocksdb")]
 pub mod recover;
