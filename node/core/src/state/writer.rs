@@ -93,10 +93,16 @@ impl<'a> Writer<'a> {
 
     /// Puts (`Some`) or deletes (`None`) a key.
     pub fn set(&mut self, family: Family, key: Vec<u8>, value: Option<Vec<u8>>) -> Result<(), ViewError> {
+        let old = if is_hashed(family, &key) { self.overlay.get(family, &key)? } else { None };
+        self.replace(family, key, old, value);
+        Ok(())
+    }
+
+    /// [`Self::set`] for a key whose value `old` was just read.
+    pub fn replace(&mut self, family: Family, key: Vec<u8>, old: Option<Vec<u8>>, value: Option<Vec<u8>>) {
         if is_hashed(family, &key) {
-            let old = self.overlay.get(family, &key)?;
             if old == value {
-                return Ok(());
+                return;
             }
             if let Some(old) = old {
                 self.meta.state_hash = self.meta.state_hash.wrapping_sub(entry_hash(family, &key, &old));
@@ -106,7 +112,6 @@ impl<'a> Writer<'a> {
             }
         }
         self.put(family, key, value);
-        Ok(())
     }
 
     /// Puts a key that is known to be absent: saves the look-up.

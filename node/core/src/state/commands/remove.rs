@@ -56,7 +56,7 @@ impl Context<'_, '_> {
     }
 
     /// Puts a tombstone in the alert's place.
-    fn bury(
+    pub fn bury(
         &mut self,
         id: AlertId,
         loaded: Loaded,
@@ -79,7 +79,10 @@ impl Context<'_, '_> {
             Notes::change(self.writer, id, |notes| notes.has_lost_victims = true)?;
         }
         // A victim's data are gone with the alert, not with its history (Regulation (EU) 2018/1862 Art. 62(5)).
-        alerts::forget_victims(self.writer, self.rules, id)?;
+        let never_had_any = loaded.version() == 1 && loaded.alert.victims.is_none();
+        if !never_had_any {
+            alerts::forget_victims(self.writer, self.rules, id)?;
+        }
         Ok(version)
     }
 

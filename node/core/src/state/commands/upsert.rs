@@ -444,9 +444,11 @@ impl Context<'_, '_> {
 
     pub fn put_source(&mut self, id: AlertId, alert: &pb::Alert, live: bool) -> Applied<()> {
         if let Some(key) = source_key(alert) {
-            let line_hash = self.read_entry(&key)?.map_or(0, |entry| entry.line_hash);
+            let old = self.writer.get(Family::Sources, &key)?;
+            let before = old.as_deref().map(codec::decode::<SourceEntry>).transpose()?;
+            let line_hash = before.map_or(0, |entry| entry.line_hash);
             let entry = SourceEntry { id, source_version: source_version(alert), live, line_hash };
-            self.writer.set(Family::Sources, key, Some(codec::encode(&entry)))?;
+            self.writer.replace(Family::Sources, key, old, Some(codec::encode(&entry)));
         }
         Ok(())
     }

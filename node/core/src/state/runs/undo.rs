@@ -138,7 +138,8 @@ fn remove(step: &mut Context<'_, '_>, id: AlertId, loaded: Loaded, by: &str) -> 
     }
     if !loaded.is_ended() {
         record::check_change(step, Some(&loaded.alert), None)?;
-        step.end(id, loaded, pb::AlertState::Deleted, "error", by, UNDO)?;
+        step.bury(id, loaded, pb::AlertState::Deleted, "error", by, UNDO)?;
+        step.release_waiting(id)?;
     }
     let predecessor = Notes::read(step.writer.view(), id)?.predecessor;
     step.release_source(id, &last, predecessor)

@@ -33,7 +33,8 @@ use crate::api::{
     },
 };
 
-const PAGE_ALERTS: usize = 500;
+/// The nodes idle between two pages.
+const PAGE_ALERTS: usize = 1000;
 
 /// Pages go back in time.
 fn before(page: &Page) -> u64 {
