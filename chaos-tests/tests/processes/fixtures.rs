@@ -150,6 +150,8 @@ async fn the_encrypted_backup_and_the_audit_archive_of_every_release_open_whole(
         }
         let who_saw = ["audit", "who-saw", &expected.disclosed, "--offline", "--archive", &archive, "-o", "json"];
         let found = desk.run("auditor", &who_saw).shows(&[&expected.receipt]).json();
+        let from_store = [&who_saw[..4], &["--store", &store, "--identity", &identity, "-o", "json"]].concat();
+        assert_eq!(desk.run("auditor", &from_store).json()["records"], found["records"]);
         let creates: Vec<_> =
             found["records"].as_array().unwrap().iter().filter(|record| record["operation"] == "create").collect();
         assert!(matches!(creates[..], [record] if record["outcome"] == "Ok"), "intent and outcome merge: {found}");

@@ -8,7 +8,7 @@ use alert_core::{
     pb,
 };
 
-use crate::{Directory, Disk, Filter, Indexes, damaged};
+use crate::{Directory, Disk, Filter, Indexes, Members, damaged};
 
 /// The operation of a closing record.
 pub const CLOSE: &str = "close-log";
@@ -47,7 +47,11 @@ pub fn close(disk: &dyn Disk, directory: &Path, by: &str, at_ms: u64) -> io::Res
             ..Default::default()
         }),
         node: last.node,
-        context: Some(pb::CallContext { officer_ref: by.into(), ..Default::default() }),
+        context: Some(pb::CallContext {
+            officer_ref: by.into(),
+            justification: Members::read(disk, directory)?.summary(at_ms),
+            ..Default::default()
+        }),
         operation: CLOSE.into(),
         attempt: 1,
         outcome: "Ok".into(),

@@ -11,6 +11,7 @@ use crate::{
     audit::AuditLog,
     backend::{AdminBackend, AdminError},
     cluster::Admin,
+    cluster::store_id,
     jobs::{audit_anchor, reindex},
     raft::{
         service::PeerHandler,
@@ -36,6 +37,9 @@ pub struct PeerCalls {
 #[tonic::async_trait]
 impl PeerHandler for PeerCalls {
     async fn forwarded(&self, request: pb::ForwardRequest) -> pb::ForwardResponse {
+        if request.method == store_id::METHOD {
+            return store_id::forwarded(&self.readmission.node, &request.message).await;
+        }
         self.api.handle_forwarded(request).await
     }
 

@@ -2,7 +2,7 @@
 
 use std::{io, path::Path, sync::Arc};
 
-use alert_audit::LogFile;
+use alert_audit::{LogFile, Members};
 use alert_core::{alert::time::from_ms, audit::LOG_ID_FILE, pb};
 
 use super::{AuditOptions, SeamDisk, files, sealing::Sealing};
@@ -22,6 +22,7 @@ pub struct Held {
     pub log_id: String,
     /// The sequence of its closing record. A damaged log has none.
     pub closed_at: Option<u64>,
+    pub members: Members,
     pub sealing: Arc<Sealing>,
 }
 
@@ -40,10 +41,12 @@ pub(super) fn former(host: &Host, options: &AuditOptions) -> Vec<Held> {
         let closed = closed
             .and_then(|_| alert_audit::close(&SeamDisk(files), path, "set aside", host.clock.wall_ms()))
             .inspect_err(|error| tracing::warn!(path = %path.display(), %error, "failed to close a former audit log"));
+        let members = Members::read(&SeamDisk(files), path);
         Some(Held {
             former: Some(identity),
             log_id,
-            closed_at: closed.ok(),
+            closed_at: closed.ok().filter(|_| members.is_ok()),
+            members: members.unwrap_or_default(),
             sealing: Arc::new(Sealing::new(path, None)),
         })
     };

@@ -183,8 +183,13 @@ impl AuditLog {
 
     /// Every log that this node holds. The one that it writes to is last.
     pub(crate) fn held(&self) -> Vec<Held> {
-        let current =
-            Held { former: None, log_id: self.history.log_id(), closed_at: None, sealing: self.sealing.clone() };
+        let current = Held {
+            former: None,
+            log_id: self.history.log_id(),
+            closed_at: None,
+            members: Default::default(),
+            sealing: self.sealing.clone(),
+        };
         self.former.iter().cloned().chain([current]).collect()
     }
 
@@ -282,8 +287,11 @@ impl AuditBackend for AuditLog {
     }
 
     fn closed_logs(&self) -> Vec<ClosedLog> {
-        let closed = self.former.iter().filter_map(|log| log.former.clone().zip(log.closed_at));
-        closed.map(|(it, sequence)| ClosedLog { node_id: it.node_id, incarnation: it.incarnation, sequence }).collect()
+        let closed = |log: &Held| {
+            let (it, sequence) = log.former.clone().zip(log.closed_at)?;
+            Some(ClosedLog { node_id: it.node_id, incarnation: it.incarnation, sequence, members: log.members.clone() })
+        };
+        self.former.iter().filter_map(closed).collect()
     }
 
     fn coverage(&self) -> BoxFuture<'_, Result<pb::AuditCoverage, AuditError>> {

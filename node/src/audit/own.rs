@@ -3,8 +3,9 @@
 //! A command such as `alertd restore` cannot append to the log, because the node may be running. It leaves its record
 //! in a folder of the audit directory, and the node moves it to the log.
 
-use std::{io, path::Path};
+use std::{collections::BTreeMap, io, path::Path};
 
+use alert_audit::Members;
 use alert_cluster_config::NodeConfig;
 use alert_core::{
     alert::{Caller, Role, UNITED_KINGDOM},
@@ -12,7 +13,7 @@ use alert_core::{
 };
 use prost::Message;
 
-use super::{AuditLog, log::Content};
+use super::{AuditLog, SeamDisk, log::Content};
 use crate::{
     backend::{AuditEntry, AuditSink, record_of},
     seam::{FileSystem, Host, Lane},
@@ -95,7 +96,18 @@ impl AuditLog {
     /// Writes the closing record of a node that has left its cluster for good.
     pub(crate) async fn close(&self, country: &str) {
         let caller = [country, &self.options.cluster_id, &self.options.node_name];
-        // A failure raises a condition, and the log stays open-ended.
-        let _ = self.record(entry_as(&self.host, caller, alert_audit::CLOSE, "the node was removed".into())).await;
+        let (files, directory) = (self.host.files.clone(), self.options.directory.clone());
+        // After a failure, the log stays open-ended.
+        if let Ok(members) = self.host.run(Lane::Read, move || Members::read(&SeamDisk(&*files), &directory)).await {
+            let summary = members.summary(self.host.clock.wall_ms());
+            let _ = self.record(entry_as(&self.host, caller, alert_audit::CLOSE, summary)).await;
+        }
+    }
+
+    /// Stores the ids and incarnations of the current members beside the log.
+    pub(crate) async fn note_members(&self, current: BTreeMap<u64, String>) -> io::Result<()> {
+        let (files, directory, now_ms) =
+            (self.host.files.clone(), self.options.directory.clone(), self.host.clock.wall_ms());
+        self.host.run(Lane::Read, move || Members::update(&SeamDisk(&*files), &directory, current, now_ms)).await
     }
 }

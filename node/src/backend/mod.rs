@@ -368,6 +368,7 @@ pub struct ClosedLog {
     pub incarnation: String,
     /// Of the closing record.
     pub sequence: u64,
+    pub members: alert_audit::Members,
 }
 
 /// Reads the audit log of this node.

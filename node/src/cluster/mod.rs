@@ -15,6 +15,7 @@ mod member_upkeep;
 pub(crate) mod placement;
 mod ranking;
 pub(crate) mod report;
+pub(crate) mod store_id;
 mod upgrade;
 
 use std::sync::Arc;

@@ -93,6 +93,7 @@ pub fn recover_with(config: &NodeConfig, confirmed: bool, overrides: &Overrides)
         let keep_withdrawals = |state: &StateStore| {
             let Some(later) = later else { return Ok(()) };
             dropped = later.against(state, &overrides.choices)?;
+            dropped.left_behind.store(state, host.clock.wall_ms())?;
             dropped.store(state)
         };
         let recover = async {

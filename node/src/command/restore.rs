@@ -1,6 +1,10 @@
 //! `alertd restore`: a new cluster from a backup, after the loss of all nodes. docs/backup.md has the procedure.
 
-use std::{collections::BTreeSet, path::PathBuf};
+use std::{
+    collections::BTreeSet,
+    fs::{File, TryLockError},
+    path::PathBuf,
+};
 
 use alert_cluster_config::NodeConfig;
 use alert_core::alert::time::iso_text;
@@ -57,7 +61,8 @@ impl Restore {
             crate::seam::lower_priority();
         }
         guard::run(async {
-            let (selection, members) = self.check(config).await?;
+            let audit_lock = File::open(&config.storage.audit_directory).ok();
+            let (selection, members) = self.check(config, audit_lock.as_ref()).await?;
             let mut options = RestoreOptions {
                 directories: data_directories(config),
                 audit_directory: audit_options(config).directory,
@@ -95,13 +100,20 @@ impl Restore {
 
     /// Reports everything that is wrong and can be found before the download. Returns the chosen backup of a store, and
     /// the ids and Raft addresses of the members.
-    async fn check(&self, config: &NodeConfig) -> anyhow::Result<(Option<Selection>, BTreeSet<(u64, String)>)> {
+    async fn check(
+        &self,
+        config: &NodeConfig,
+        audit_lock: Option<&File>,
+    ) -> anyhow::Result<(Option<Selection>, BTreeSet<(u64, String)>)> {
         let (mut problems, storage, mut selection) = (Problems::default(), &config.storage, None);
         problems.note(guard::check_user(config));
         for directory in [&storage.log_directory, &storage.state_directory] {
             problems.note(check_free(&RealFiles, directory));
         }
         problems.note(crate::server::disks(config).check_audit_for_restore(&RealFiles, self.drill));
+        if let Some(Err(TryLockError::WouldBlock)) = audit_lock.map(File::try_lock) {
+            problems.0.push(format!("another process is using {}: stop it first", storage.audit_directory.display()));
+        }
         let members = if self.encrypted.identity.is_empty() {
             problems.note(self.local_members(config))
         } else {

@@ -1,6 +1,6 @@
 //! Watches the space for the audit log, and logs the records that commands have left for it.
 
-use std::{io, sync::Arc, time::Duration};
+use std::{collections::BTreeMap, io, sync::Arc, time::Duration};
 
 use crate::{
     audit::{
@@ -19,19 +19,23 @@ const SHOWN_DAYS_MAX: u64 = 3650;
 pub struct Upkeep {
     pub log: Arc<AuditLog>,
     pub rounds: u32,
+    /// The members that were last stored beside the log.
+    pub members: BTreeMap<u64, String>,
 }
 
 impl Duty<RaftNode> for Upkeep {
     async fn round(&mut self, node: &RaftNode) -> Round {
-        let done =
-            self.step(node).await.inspect_err(|error| tracing::error!(%error, "failed to read the audit directory"));
+        let done = self
+            .step(node)
+            .await
+            .inspect_err(|error| tracing::error!(%error, "failed to maintain the audit directory"));
         self.rounds = (self.rounds + 1) % ROUNDS_PER_FORECAST;
         done.ok().map(|()| INTERVAL)
     }
 }
 
 impl Upkeep {
-    async fn step(&self, node: &RaftNode) -> io::Result<()> {
+    async fn step(&mut self, node: &RaftNode) -> io::Result<()> {
         let (health, options) = (node.health(), node.options());
         if self.rounds == 0 && self.log.disk_usage().await?.free_bytes == 0 {
             health.raise(Condition::AuditFull, FULL);
@@ -51,6 +55,13 @@ impl Upkeep {
             let detail = format!("the audit disk has room for {days} days, and there is no archive");
             health.report(Condition::AuditFills, left < WARNING_DAYS && !is_bounded, detail);
         }
-        self.log.take_pending().await
+        self.log.take_pending().await?;
+        let members =
+            BTreeMap::from_iter(node.view().membership().nodes().map(|(id, it)| (*id, it.incarnation.clone())));
+        if members != self.members && self.log.head().borrow().0 > 0 {
+            self.log.note_members(members.clone()).await?;
+            self.members = members;
+        }
+        Ok(())
     }
 }

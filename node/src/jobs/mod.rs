@@ -40,7 +40,9 @@ pub(crate) fn start(node: &RaftNode, audit: &Arc<AuditLog>) {
     health.job("audit outbox copy").repeat(node, audit_outbox::CopyOutbox { log: audit.clone(), copied: None });
     let anchors = health.job("audit anchor").retry_after(Duration::from_secs(1), crate::limits::AUDIT_ANCHOR_INTERVAL);
     anchors.repeat(node, audit_anchor::Anchors { head: audit.head(), anchored: 0 });
-    health.job("audit upkeep").repeat(node, audit_upkeep::Upkeep { log: audit.clone(), rounds: 0 });
+    health
+        .job("audit upkeep")
+        .repeat(node, audit_upkeep::Upkeep { log: audit.clone(), rounds: 0, members: Default::default() });
     for sealer in audit.sealers() {
         health.job("audit sealing").overdue_after(2 * LONG_ROUND).repeat(node.host(), sealer);
     }

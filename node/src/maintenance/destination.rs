@@ -4,13 +4,14 @@
 use std::{path::PathBuf, time::Duration};
 
 use alert_backup::{Owner, S3Options, Store};
-use alert_core::state::{command::Command, read_store_id};
+use alert_core::state::read_store_id;
 use anyhow::bail;
 use parking_lot::Mutex;
 use tokio::time::Instant;
 
 use super::{Maintenance, s3_options};
 use crate::{
+    cluster::store_id,
     health::Effect,
     recovery::witness::Witness,
     seam::{Host, Lane},
@@ -94,14 +95,9 @@ impl Destination {
             let (files, memory, location) = (self.host.files.clone(), self.memory.clone(), self.location.clone());
             self.host.run(Lane::Read, move || replace_file(&*files, &memory, location.as_bytes())).await?;
         }
-        let command = Command::NoteStore { location: self.location.clone(), id };
-        if known.is_none()
-            && node.node.view().leads()
-            && !node.health.has(Effect::Unready)
-            && node.node.proposer().takes(&command)
-        {
+        if known.is_none() && !node.health.has(Effect::Unready) {
             // The next round repeats it after a failure.
-            node.node.commit("the identity of a store", command).await;
+            store_id::note(&node.node, self.location.clone(), id).await;
         }
         Ok(true)
     }

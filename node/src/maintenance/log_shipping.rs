@@ -231,6 +231,7 @@ impl Shipper {
         let (node, view) = (&self.node, self.node.storage.state.read()?);
         let applied = view.position().applied_index().context("the state is empty")?;
         let is_recent = position.written_ms > 0
+            && position.node_id == node.config.node.id
             && self.beat.1.elapsed() < HEARTBEAT - INTERVAL / 2
             && !node.health.stopping(Phase::Shipping).is_cancelled();
         if (complete_ms.is_none() || is_recent) && position.last_index >= applied

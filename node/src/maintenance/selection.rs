@@ -150,7 +150,8 @@ impl Selection {
     pub async fn check_silence(&self) -> Result<(), Error> {
         let silent_ms = SystemClock.wall_ms().saturating_sub(SILENT_AFTER.as_millis() as u64);
         if self.positions.values().any(|position| position.written_ms > silent_ms) {
-            sleep_until(self.read_at + log_shipping::HEARTBEAT + 2 * log_shipping::INTERVAL).await;
+            // Long enough for another node to take over from a shipper that dies meanwhile.
+            sleep_until(self.read_at + log_shipping::HEARTBEAT + 3 * log_shipping::INTERVAL).await;
         }
         match self.store.positions().await?.into_values().find(|now| self.positions.get(&now.epoch) != Some(now)) {
             Some(Position { node_id, .. }) => Err(Error::Invalid(format!(

@@ -103,16 +103,16 @@ impl<'a> Upload<'a> {
 
     /// Finds the archive that this log continues. A log that was rolled back gets a new one, so both stay readable.
     async fn find_branch(&mut self, name: &str) -> anyhow::Result<()> {
-        let mut branch = 1;
         loop {
             // Once the file of an abandoned head has left the disk, only the next branch shows that it was abandoned.
-            let next = AuditWriter::resume(self.store, &format!("{name}-{}", branch + 1)).await?;
+            let mut next = AuditWriter::resume(self.store, &self.writer.log().next_name()).await?;
             if next.head().is_none() && self.continues().await? {
                 break;
             }
-            (self.writer, branch) = (next, branch + 1);
+            next.inherit(self.writer.log(), &name_of(&self.files[0].path));
+            self.writer = next;
         }
-        if branch > 1 && self.writer.head().is_none() {
+        if self.writer.log().name != name && self.writer.head().is_none() {
             failures("audit").increment(1);
             tracing::error!(
                 archive = self.writer.log().name,

@@ -13,7 +13,7 @@ use crate::{
     health::{Condition, Duty, Effect, Health, Round},
     raft::RaftNode,
     seam::{Connector, Host, Lane},
-    storage::set_aside::{Disks, NO_DATA},
+    storage::set_aside::{Disks, NO_DATA, SUPERSEDED},
 };
 
 const INTERVAL: Duration = Duration::from_millis(500);
@@ -88,9 +88,7 @@ impl Duty<RaftNode> for Rejoin {
         let disk =
             pb::PeerRejoin { node_id, incarnation, is_empty, is_damaged: damage.is_some(), ..Default::default() };
         if self.ask(disk).await.is_some() {
-            let reason = damage.unwrap_or_else(|| {
-                if is_empty { NO_DATA } else { "the node has since rejoined with another disk" }.into()
-            });
+            let reason = damage.unwrap_or_else(|| if is_empty { NO_DATA } else { SUPERSEDED }.into());
             match self.on_disk(move |disks, host| disks.condemn(&*host.files, &reason)).await {
                 Ok(()) => self.health.raise(Condition::RejoinAgreed, "it must rejoin"),
                 Err(error) => self

@@ -21,6 +21,7 @@ pub mod engine;
 pub mod fork;
 pub mod inspect;
 pub mod layout;
+pub(crate) mod left_behind;
 pub mod limits;
 pub mod log;
 pub mod node_ids;

@@ -29,6 +29,9 @@ pub const KEPT_MS: u64 = 6 * 3600 * 1000;
 /// The mark of a node that has nothing worth keeping.
 pub const NO_DATA: &str = "it is empty, and its id was used before";
 
+/// The mark of a disk from before the node's last rejoin.
+pub(crate) const SUPERSEDED: &str = "the node has since rejoined with another disk";
+
 /// The three directories of a node.
 #[derive(Debug, Clone)]
 pub struct Disks {
@@ -83,7 +86,7 @@ impl Disks {
         let (files, name) = (&*host.files, host.clock.wall_ms().to_string());
         let former = read_identity(files, &self.data.log, LAYOUT_VERSION).ok().flatten();
         self.condemn(files, reason)?;
-        if ["rolled back", "another disk"].iter().any(|it| reason.contains(it)) {
+        if is_rollback(reason) {
             replace_file(files, &self.audit.join(OPEN_ENDED), b"")?;
         }
         for directory in [&self.audit, &self.data.state, &self.data.log] {
@@ -155,4 +158,28 @@ fn move_all(files: &dyn FileSystem, from: &Path, to: &Path) -> io::Result<()> {
         files.sync_directory(from)?;
     }
     Ok(())
+}
+
+/// The mark holds only text, also that of earlier releases.
+fn is_rollback(reason: &str) -> bool {
+    reason.contains("rolled back") || reason == SUPERSEDED
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::raft::transport::handshake::HelloError;
+
+    #[test]
+    fn only_a_rollback_leaves_the_audit_log_open_ended() {
+        let rollback = HelloError::PutBack { node_id: 1, holds: 2, held: 3 }.to_string();
+        for (reason, is_open) in [(&*rollback, true), (SUPERSEDED, true), ("fsync failed", false)] {
+            let (root, host) = (tempfile::tempdir().unwrap(), Host::real());
+            let [log, state, audit] = ["log", "state", "audit"].map(|it| root.path().join(it));
+            [&log, &state, &audit].iter().for_each(|it| std::fs::create_dir(it).unwrap());
+            let disks = Disks { data: DirectoryOptions { log, state, cluster_id: "test".into(), node_id: 1 }, audit };
+            disks.renew(&host, reason, 1_000_001).unwrap();
+            assert_eq!(host.files.list(&disks.audit.join(FOLDER)).unwrap()[0].path.join(OPEN_ENDED).exists(), is_open);
+        }
+    }
 }

@@ -210,12 +210,11 @@ pub async fn write(release: &Release, file: &Path) -> anyhow::Result<()> {
     for (name, directory) in DIRECTORIES.iter().zip(node.directories()?) {
         succeed(Command::new("cp").arg("-a").arg(directory).arg(place.path().join(name)).output()?)?;
     }
-    // Only the copy gets a file that is large enough to be sealed. In the encrypted archive, it would not compress.
+
     audit_log::append(&node, SEALED_SEARCHES, SEALED_FILE_BYTES)?;
-    for file in audit_log::files(&node.config()?.storage.audit_directory, "log")?.iter().skip(1) {
-        succeed(Command::new("mv").arg(file).arg(path("audit")).output()?)?;
-    }
-    alertctl("auditor", &["audit", "seal", &path("audit")]).await?;
+    let audit = node.config()?.storage.audit_directory;
+    alertctl("auditor", &["audit", "seal", &audit.to_string_lossy()]).await?;
+    succeed(Command::new("cp").arg("-aT").arg(&audit).arg(path("audit")).output()?)?;
     let recipient = alertctl("operator", &["backup", "keygen", &path("identity")]).await?;
     let (recipients, store) = ([recipient.trim()], path("store"));
     let backup = format!(

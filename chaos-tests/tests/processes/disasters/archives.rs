@@ -28,6 +28,21 @@ impl Site {
         client.with_read_level(pb::ReadLevel::Linearizable).search(request).await.unwrap().answer.unwrap().receipt
     }
 
+    async fn add_replica(&self, has_store: bool) -> Arc<NodeProcess> {
+        let node = self.new_node();
+        if has_store {
+            self.give_store(&node);
+        }
+        started(&node).await;
+        let added = self.operator(&["cluster", "add", &node.config().unwrap().raft_address(), "--read-replica"]);
+        assert_eq!(added.code, 0, "{added:?}");
+        node.wait_ready().await.unwrap();
+        if has_store {
+            node.wait_for_log("backup stored").await.unwrap();
+        }
+        node
+    }
+
     pub(super) fn give_audit_disk(&self, id: u64, mib: u64) -> LoopDisk {
         let disk = LoopDisk::create(mib).unwrap();
         self.node(id).configure(|it| it.storage.audit_directory = disk.path().join("audit")).unwrap();
@@ -111,6 +126,20 @@ async fn a_full_node_starts_moves_its_files_to_the_archive_and_loses_no_record()
     assert_eq!(site.audit(&["verify", all["directory"].as_str().unwrap()]).code, 0);
     assert_eq!(site.audit(&["close", all["directory"].as_str().unwrap(), "--by", "tester"]).code, 2);
 
+    // After a rollback, the evicted files still count, and the doubt ends when the new archive begins.
+    node.terminate(LIMIT).await.unwrap();
+    let open = audit_log::files(&disk.path().join("audit"), "log").unwrap().pop().unwrap();
+    fs::File::options().write(true).open(&open).unwrap().set_len(open.metadata().unwrap().len() - 1).unwrap();
+    started(&node).await;
+    node.wait_for_log("starting a new archive").await.unwrap();
+    until("a bounded gap", async || {
+        let answer = site.with_archive("auditor", &["audit", "who-saw", ALERT]);
+        let missing = answer.json()["missing"].take();
+        let is_late = |it: &serde_json::Value| it["until"].is_string() && it["firstSequence"] != "1";
+        answer.code == 5 && receipts(&answer, 5) == seen && missing.as_array().unwrap().iter().all(is_late)
+    })
+    .await;
+
     // An expiry rule takes one file.
     let sealed = files_below(&site.path("store/audit")).into_iter().find(|it| it.to_str().unwrap().contains(".sealed"));
     fs::remove_file(sealed.unwrap()).unwrap();
@@ -180,8 +209,9 @@ async fn a_kept_log_is_complete_after_a_rejoin_and_a_lost_one_is_open_ended() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_machine_without_its_mount_founds_no_second_store() {
-    let site = Site::new(1).start_with_store().await;
-    let node = site.node(1);
+    let site = Site::new(1).start().await;
+    // The leader has no store.
+    let node = site.add_replica(true).await;
     site.shipped().await;
     site.shipped().await;
     node.terminate(LIMIT).await.unwrap();
@@ -192,7 +222,7 @@ async fn a_machine_without_its_mount_founds_no_second_store() {
     fs::rename(site.path("store"), site.path("away")).unwrap();
     started(&node).await;
     until_failure(&node, "audit").await;
-    assert_eq!(site.operator(&["status"]).shows(&["lacks the marker of this cluster's store"]).code, 5);
+    assert_eq!(site.operator(&["status", "--strict"]).shows(&["lacks the marker of this cluster's store"]).code, 5);
     assert_eq!(fs::read_dir(site.path("store")).unwrap().count(), 0);
     fs::write(site.path("store/marker"), "").unwrap();
     node.wait_for_log("backup stored").await.unwrap();
@@ -239,4 +269,54 @@ async fn refusals_and_administration_are_on_record_across_a_restore() {
             },
         ));
     assert!(counts.len() < FLOOD / 4 && counts.iter().sum::<usize>() == FLOOD, "{counts:?}");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_node_that_joined_after_the_restored_state_is_reported_as_missing() {
+    let site = Site::new(1).start_with_store().await;
+    let (first, id, plain) = (site.node(1), site.put(1).await, site.path("plain"));
+    first.terminate(LIMIT).await.unwrap();
+    assert_eq!(alertd(&first, &["backup", "--to", &plain]).code, 0);
+    let before = now().to_string();
+    started(&first).await;
+    first.wait_ready().await.unwrap();
+    let (late, receipt) = (site.add_replica(false).await, site.see(2).await);
+    site.shipped().await;
+    let [first_log, late_log] = [&first, &late].map(|it| it.directories().unwrap()[2].display().to_string());
+    until("the list", async || fs::read_to_string(format!("{first_log}/members")).unwrap().lines().count() == 2).await;
+    [&first, &late].iter().for_each(|it| it.kill().unwrap());
+    for log in [&first_log, &late_log] {
+        assert_eq!(site.audit(&["close", log, "--by", "tester"]).code, 0);
+    }
+    let from_plain = ["restore", "--from", &plain, "--erased-may-come-back"];
+    let check = async |node: &NodeProcess, archives: &[&str]| {
+        assert_eq!(site.found_after_start(node).await, [1]);
+        let ask = [&["who-saw", &id], archives].concat();
+        let missing = site.audit(&ask).json()["missing"].take();
+        assert!(
+            missing.as_array().unwrap().iter().any(|it| it["nodeId"] == "2" && it["until"].is_string()),
+            "{missing}"
+        );
+        let answer = site.audit(&[&ask[..], &["--archive", &late_log]].concat());
+        node.kill().unwrap();
+        answer
+    };
+
+    // Only the later Raft log names it.
+    let node = site.new_node();
+    site.restore(&node, &["--until", &before]).shows(&["restored"]);
+    assert!(receipts(&check(&node, &[]).await, 5).contains(&receipt));
+    // Only the closing record of an archive does.
+    let node = site.new_node();
+    alertd(&node, &from_plain).shows(&["restored"]);
+    assert!(receipts(&check(&node, &["--archive", &first_log]).await, 0).contains(&receipt));
+    // Only the kept audit directory does.
+    first.directories().unwrap()[..2].iter().for_each(|path| fs::remove_dir_all(path).unwrap());
+    first.configure(|it| it.backup = Default::default()).unwrap();
+    let lock = fs::File::open(&first_log).unwrap();
+    lock.lock_shared().unwrap();
+    assert_refused(alertd(&first, &from_plain), "another process is using");
+    drop(lock);
+    alertd(&first, &from_plain).shows(&["restored"]);
+    assert!(receipts(&check(&first, &[]).await, 0).contains(&receipt));
 }

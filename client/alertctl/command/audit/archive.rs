@@ -13,6 +13,8 @@ pub struct Archive {
     pub is_whole: bool,
     /// It ends with a closing record.
     pub is_closed: bool,
+    /// From that record: the ids of the members, each with the time up to which it was one.
+    pub members: Vec<(u64, u64)>,
     pub runs: Vec<Run>,
 }
 

@@ -68,6 +68,8 @@ pub struct LogCopy {
     pub is_fetched: bool,
     /// The node's disk was rolled back, and its log went on in another archive.
     pub is_abandoned: bool,
+    /// When that archive was begun.
+    pub abandoned_ms: Option<u64>,
     /// The store has another log of this node id.
     pub has_siblings: bool,
     /// Oldest first.
@@ -125,14 +127,13 @@ impl LogCopy {
     ) -> Result<Vec<Self>, Failure> {
         let (keys, store) = (Arc::new(Identities::read(keys)?), Store::open(location, s3)?.with_notices(say));
         let (logs, mut copies) = (store.audit_logs().await?, Vec::new());
-        let names = Vec::from_iter(logs.iter().map(|log| log.name.clone()));
-        for log in logs {
+        for log in &logs {
             let mut words = log.name.split('-');
             let Some((Ok(id), log_id)) = words.next().map(str::parse).zip(words.next()) else { continue };
             if node_id.is_some_and(|wanted| wanted != id) {
                 continue;
             }
-            let branch = words.next().and_then(|it| it.parse::<u32>().ok()).unwrap_or(1);
+            let next = logs.iter().find(|it| it.name == log.next_name());
             let file = |name: String| LogFile {
                 size_bytes: log.size_bytes(&name),
                 is_indexed: log.is_sealed(&name),
@@ -142,12 +143,13 @@ impl LogCopy {
                 name: log.name.clone(),
                 node_id: id,
                 log_id: log_id.into(),
-                is_abandoned: names.contains(&format!("{id}-{log_id}-{}", u64::from(branch) + 1)),
-                has_siblings: names.iter().any(|it| it.starts_with(&format!("{id}-")) && !it.contains(log_id)),
+                is_abandoned: next.is_some(),
+                abandoned_ms: if let Some(next) = next { store.audit_log_begun_ms(next).await } else { None },
+                has_siblings: logs.iter().any(|it| it.name.starts_with(&format!("{id}-")) && !it.name.contains(log_id)),
                 files: log.files().into_iter().map(file).collect(),
                 ..Self::default()
             };
-            let reader = AuditReader::new(store.clone(), keys.clone(), log);
+            let reader = AuditReader::new(store.clone(), keys.clone(), log.clone());
             copies.push(tokio::task::spawn_blocking(move || {
                 let identity: serde_json::Value =
                     serde_json::from_slice(&reader.read_plain(IDENTITY, Vec::new())?.0).unwrap_or_default();

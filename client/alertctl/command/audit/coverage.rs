@@ -61,6 +61,7 @@ impl Coverage {
                 known.is_whole |= archive.is_whole;
                 known.is_closed |= archive.is_closed;
                 known.insert(archive.runs);
+                known.members.extend(archive.members);
             }
             None => self.archives.push(archive),
         }
@@ -155,16 +156,37 @@ impl Coverage {
             absent.is_some()
                 || (is_stored || self.until_ms < u64::MAX) && field_ms(&end.from).unwrap_or(0) >= self.retired_ms()
         });
-        let until = absent.map_or(next_ms.map(from_ms), |gap| gap.until);
+        let until = absent.map_or(copy.abandoned_ms.or(next_ms).map(from_ms), |gap| gap.until);
         let end =
             end.map(|end| pb::AuditGap { until: until.filter(|_| field_ms(&until) >= field_ms(&end.from)), ..end });
         archive.holes().filter(|hole| field_ms(&hole.until) > Some(self.retired_ms())).chain(end).collect()
     }
 
+    /// The logs that a closing record names, but no node or archive accounts for.
+    fn forgotten_logs(&self) -> impl Iterator<Item = pb::AuditGap> {
+        let is_known = |id: u64| {
+            self.nodes.iter().any(|it| it.node_id >= id && first_id(it.node_id) == first_id(id))
+                || self.removed.iter().any(|gap| gap.node_id == id)
+                || self.archives.iter().any(|it| it.copy.node_id == id)
+        };
+        let archives =
+            self.archives.iter().filter(|it| !self.is_of_one_node && (!self.is_offline || it.copy.reader.is_some()));
+        let mut named = Vec::from_iter(archives.flat_map(|it| it.members.clone()));
+        named.retain(|(id, until_ms)| !is_known(*id) && *until_ms > self.retired_ms());
+        named.sort();
+        named.into_iter().rev().map(|(node_id, until_ms)| pb::AuditGap {
+            node_id,
+            reason: "another log names it as a member, but its own log was not read".into(),
+            until: Some(from_ms(until_ms)),
+            ..Default::default()
+        })
+    }
+
     /// The gaps that overlap the time range and that no archive fills.
     pub fn gaps(&self) -> Vec<pb::AuditGap> {
         let absent = self.absent_logs().filter(|gap| !self.archives.iter().any(|archive| archive.accounts_for(gap)));
-        let reported = self.gaps.iter().filter(|gap| !is_whole_log(gap)).chain(absent).cloned();
+        let reported =
+            self.gaps.iter().filter(|gap| !is_whole_log(gap)).chain(absent).cloned().chain(self.forgotten_logs());
         let (mut gaps, needed_ms) = (self.earlier.clone(), self.from_ms.max(self.retired_ms()));
         for gap in reported.chain(self.archives.iter().flat_map(|archive| self.gaps_of(archive))) {
             if field_ms(&gap.from).unwrap_or(0).max(self.retired_ms()) < self.until_ms
@@ -206,7 +228,7 @@ impl Coverage {
             ));
         }
         if self.is_offline {
-            say("No node was asked, so a log that these archives lack is not reported.");
+            say("No node was asked, so a log that these archives lack may not be reported.");
         }
         if self.has_silent_node {
             say("warning: nodes of release 0.1.0 do not report missing records; upgrade them");

@@ -2,7 +2,7 @@
 
 use std::{ops::Range, vec};
 
-use alert_audit::{Block, CLOSE, Disk, FileReader, Filter, Indexes, LogFile, Selector};
+use alert_audit::{Block, CLOSE, Disk, FileReader, Filter, Indexes, LogFile, Members, Selector};
 use alert_base::audit::{End, change_receipt_ms};
 use alert_client::pb;
 
@@ -172,6 +172,7 @@ impl Scan {
                 node: format!("node {}", copy.node_id),
                 is_whole,
                 is_closed: false,
+                members: Vec::new(),
                 runs: Vec::new(),
             },
             skipped,
@@ -215,6 +216,8 @@ impl Scan {
         }
         if let Some(last) = next.last.take() {
             (self.archive.node, self.archive.is_closed) = (last.node, self.archive.is_whole && last.operation == CLOSE);
+            let summary = last.context.filter(|_| self.archive.is_closed).unwrap_or_default().justification;
+            self.archive.members = Members::parse_summary(&summary);
         }
         self.open = Some(next);
     }

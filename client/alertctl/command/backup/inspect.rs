@@ -43,7 +43,11 @@ pub async fn list(output: Output, location: &str, s3: &S3Options) -> Result<Exit
         let plan = store.plan(newest, positions.get(&newest.epoch)).await?;
         problems.extend((plan.reach < plan.shipped).then(|| hole(plan.reach)));
         let lost_ms = (jiff::Timestamp::now().as_millisecond() as u64).saturating_sub(plan.complete_ms);
-        restorable = Some((iso_text(plan.complete_ms), lost_ms.div_ceil(1000)));
+        if store.holds(newest).await? {
+            restorable = Some((iso_text(plan.complete_ms), lost_ms.div_ceil(1000)));
+        } else {
+            problems.push(format!("backup {} lacks pieces; check the store's expiry rules", newest.id));
+        }
     }
     let row = |index: &Index| {
         let note = if index.without_quorum { "without quorum" } else { "" };

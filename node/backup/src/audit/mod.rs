@@ -8,6 +8,7 @@ mod write;
 
 use std::{collections::BTreeMap, ops::Range};
 
+use alert_base::audit::LOG_ID_FILE;
 pub use read::AuditReader;
 pub use write::{AuditHead, AuditWriter};
 
@@ -34,6 +35,8 @@ pub struct ArchivedLog {
     /// By file name. Ranges may overlap: an upload that seemed to fail may have been stored.
     ranges: BTreeMap<String, Vec<Range<u64>>>,
     spans: BTreeMap<String, Span>,
+    /// For a file from before a rollback: the name of the archive that holds it.
+    inherited: BTreeMap<String, String>,
 }
 
 fn sealed_name(plain: &str) -> String {
@@ -54,12 +57,36 @@ impl ArchivedLog {
         Some(())
     }
 
+    fn folder(&self, file: &str) -> &str {
+        self.inherited.get(file).unwrap_or(&self.name)
+    }
+
+    /// The name of the archive that continues this log after a rollback.
+    pub fn next_name(&self) -> String {
+        let mut words = self.name.split('-');
+        let (node, log) = (words.next().unwrap_or(""), words.next().unwrap_or(""));
+        format!("{node}-{log}-{}", words.next().and_then(|it| it.parse().ok()).unwrap_or(1u32).saturating_add(1))
+    }
+
+    /// Adds the closed files of `earlier` that precede both its own and `first`. They were evicted before the rollback.
+    fn inherit(&mut self, earlier: &Self, first: Option<&str>) {
+        let first = self.files().into_iter().chain(first.map(String::from)).min();
+        for plain in earlier.files().into_iter().filter(|it| Some(it) < first.as_ref() && earlier.span(it).is_some()) {
+            for name in [sealed_name(&plain), plain.replace(".log", ".index"), plain] {
+                self.ranges.remove(&name);
+                self.ranges.extend(earlier.ranges.get(&name).map(|it| (name.clone(), it.clone())));
+                self.spans.extend(earlier.spans.get(&name).map(|it| (name.clone(), *it)));
+                self.inherited.insert(name.clone(), earlier.folder(&name).into());
+            }
+        }
+    }
+
     fn object(&self, file: &str, range: &Range<u64>) -> String {
-        format!("{AUDIT}/{}/{file}/{:012}-{:012}.age", self.name, range.start, range.end)
+        format!("{AUDIT}/{}/{file}/{:012}-{:012}.age", self.folder(file), range.start, range.end)
     }
 
     fn manifest(&self, file: &str, Span { last_sequence, min_ms, max_ms, size_bytes }: Span) -> String {
-        format!("{AUDIT}/{}/{file}/{last_sequence}-{min_ms}-{max_ms}-{size_bytes}.json", self.name)
+        format!("{AUDIT}/{}/{file}/{last_sequence}-{min_ms}-{max_ms}-{size_bytes}.json", self.folder(file))
     }
 
     /// The ranges of `file` in order, without those that lie within another.
@@ -106,7 +133,23 @@ impl ArchivedLog {
 impl Store {
     /// Lists every archived log.
     pub async fn audit_logs(&self) -> Result<Vec<ArchivedLog>, Error> {
-        self.audit_logs_in(AUDIT).await
+        let mut logs = self.audit_logs_in(AUDIT).await?;
+        logs.sort_by_key(|it| it.name.len());
+        for place in 1..logs.len() {
+            let (before, rest) = logs.split_at_mut(place);
+            if let Some(earlier) = before.iter().find(|it| it.next_name() == rest[0].name) {
+                rest[0].inherit(earlier, None);
+            }
+        }
+        Ok(logs)
+    }
+
+    /// When an archive was begun, by the store's clock in milliseconds.
+    pub async fn audit_log_begun_ms(&self, log: &ArchivedLog) -> Option<u64> {
+        let object = log.object(LOG_ID_FILE, log.cover(LOG_ID_FILE).first()?);
+        let found = self.objects.get_opts(&object.into(), Default::default()).await.ok()?;
+        // Stores round down to seconds.
+        (found.meta.last_modified.timestamp_millis() + 1000).try_into().ok()
     }
 
     async fn audit_logs_in(&self, folder: &str) -> Result<Vec<ArchivedLog>, Error> {

@@ -78,6 +78,11 @@ impl AuditWriter {
         Ok(self.stored_head(store).await? == self.head)
     }
 
+    /// Continues the archive `earlier` after a rollback. `first` is the oldest file on the node's disk.
+    pub fn inherit(&mut self, earlier: &ArchivedLog, first: &str) {
+        self.log.inherit(earlier, Some(first));
+    }
+
     /// What is stored.
     pub fn log(&self) -> &ArchivedLog {
         &self.log

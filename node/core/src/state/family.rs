@@ -107,6 +107,8 @@ pub mod sys {
     /// Prefix: id of a node that is or was a member (8 bytes, big-endian) -> incarnation of its data directory. Written
     /// by the node with each membership; never removed, so that no id is used twice.
     pub const USED_NODE_ID: &[u8] = b"n/";
+    /// What restores and recoveries knew of members beyond the restored state. Not in the state hash.
+    pub const LEFT_BEHIND: &[u8] = b"behind";
 
     /// The time before which audit records are retired.
     pub const AUDIT_RETIRED: &[u8] = b"retired";

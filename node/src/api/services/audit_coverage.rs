@@ -15,7 +15,7 @@ use crate::{
     api::{errors::ApiResult, pipeline::unary::Api},
     backend::{Deadline, Level},
     limits::CALL_DEADLINE_MAX,
-    storage::node_ids::read_used_node_ids,
+    storage::{left_behind::read_log_ends, node_ids::read_used_node_ids},
 };
 
 /// A removed node is assumed to have written no record later than this after its last anchor, in milliseconds.
@@ -78,13 +78,31 @@ impl Api {
         let topology = self.store().topology();
         // After a restore the epoch is its time in seconds. The old nodes may have served until then.
         let restored_ms = topology.epoch.saturating_mul(1000);
-        let mut removed = Vec::new();
-        for (node_id, incarnation) in read_used_node_ids(view)? {
+        let (mut removed, mut used, mut ends) = (Vec::new(), read_used_node_ids(view)?, read_log_ends(view)?);
+        for (node_id, incarnation, until_ms) in closed.iter().flat_map(|it| it.members.until(restored_ms)) {
+            match used.get(&node_id) {
+                None => {
+                    used.insert(node_id, incarnation.into());
+                    ends.entry(node_id).or_default().until_ms = until_ms;
+                }
+                Some(known) if known == incarnation || closed.iter().any(|it| it.incarnation == incarnation) => {}
+                // It names no node, because the answer of the id's present holder must not fill it.
+                Some(_) => removed.push(pb::AuditGap {
+                    reason: format!("another node had the id {node_id} before a restore, and its log may be absent"),
+                    until: Some(from_ms(until_ms)),
+                    ..Default::default()
+                }),
+            }
+        }
+        for (node_id, incarnation) in used {
             // During a rejoin, the former id is still a member at this node's address.
             let is_former = node_id < own_id && first_id(node_id) == first_id(own_id);
             if is_former || topology.nodes.iter().all(|member| member.node_id != node_id) {
                 let anchors = read_audit_anchors(view, node_id)?;
-                let last_sequence = anchors.iter().map(|anchor| anchor.sequence).max().unwrap_or(0);
+                let end = ends.get(&node_id);
+                let last_sequence =
+                    anchors.iter().map(|it| it.sequence).chain(end.map(|it| it.sequence)).max().unwrap_or(0);
+                let anchored_ms = anchors.last().map(|anchor| restored_ms.max(anchor.at_ms + UNANCHORED_MS));
                 let is_held = closed
                     .iter()
                     .any(|it| (it.node_id, &it.incarnation) == (node_id, &incarnation) && it.sequence > last_sequence);
@@ -95,7 +113,7 @@ impl Api {
                 removed.push(pb::AuditGap {
                     node_id,
                     reason: "the node was removed from the cluster".into(),
-                    until: anchors.last().map(|anchor| from_ms(restored_ms.max(anchor.at_ms + UNANCHORED_MS))),
+                    until: anchored_ms.max(end.map(|it| it.until_ms)).map(from_ms),
                     last_sequence,
                     ..Default::default()
                 });

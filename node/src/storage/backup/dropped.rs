@@ -12,14 +12,14 @@ use alert_core::{
     codec,
     state::{
         Caches, Erasure,
-        command::Proposal,
+        command::{Batch, Command, Proposal},
         erase_again, read_erasures,
         withdrawals::{KINDS, LaterLog, Withdrawal, keep},
     },
 };
 
 use super::{LogSegment, renew};
-use crate::storage::{inspect::batch_of, state::StateStore};
+use crate::storage::{inspect::batch_of, left_behind::LeftBehind, state::StateStore, types::Payload};
 
 /// Erasures or withdrawals that are written in one batch.
 const CHANGES_AT_ONCE: usize = 256;
@@ -52,6 +52,7 @@ pub(crate) struct Dropped {
     pub erasures: Vec<Erasure>,
     /// False if a part of the later log is missing.
     pub is_complete: bool,
+    pub left_behind: LeftBehind,
     consents: Vec<Proposal>,
     kept: Vec<Withdrawal>,
     reopened: Vec<Withdrawal>,
@@ -77,8 +78,19 @@ impl Dropped {
             self.is_complete &= next == 0 || *segment.indexes().start() <= next;
             next = next.max(segment.indexes().end() + 1);
             self.erasures.extend(segment.erasures);
+            for entry in &entries {
+                if let Payload::Membership(it) = &entry.payload {
+                    self.left_behind.members.extend(it.nodes().map(|(id, node)| (*id, node.incarnation.clone())));
+                }
+            }
             for batch in entries.iter().filter_map(batch_of) {
-                log.add(codec::decode(batch).map_err(io::Error::other)?).map_err(io::Error::other)?;
+                let batch: Batch = codec::decode(batch).map_err(io::Error::other)?;
+                for proposal in &batch.proposals {
+                    if let Command::AnchorAudit { node_id, sequence, .. } = proposal.command {
+                        self.left_behind.anchors.push((node_id, sequence));
+                    }
+                }
+                log.add(batch).map_err(io::Error::other)?;
             }
         }
         self.kept.extend(log.withdrawals().map_err(io::Error::other)?);

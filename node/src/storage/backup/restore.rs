@@ -17,6 +17,7 @@ use std::{
     sync::Arc,
 };
 
+use alert_audit::Members;
 use alert_core::{
     codec,
     state::{
@@ -27,6 +28,7 @@ use alert_core::{
 
 use super::{BackupError, Dropped, ErasureList, MANIFEST, Replay, STATE, renew::renew_index};
 use crate::{
+    audit::SeamDisk,
     seam::{FileSystem, Host},
     storage::{
         checkpoint::{CheckpointError, CheckpointStore, Manifest, begin_with, check_space},
@@ -99,9 +101,11 @@ pub(crate) async fn restore_as(
     manifest.check_origin(&directories.cluster_id, release)?;
     let backup = ErasureList::read(files, from, &directories.cluster_id)?;
     let newer = read_newer(files, options, &backup)?;
-    used_nodes(options, &backup, &newer)?;
     let disks = Disks { data: directories.clone(), audit: options.audit_directory.clone() };
     let has_audit_log = disks.check_audit_for_restore(files, options.is_drill)?;
+    // If this list is damaged, the node leaves that log open-ended.
+    let seen = Members::read(&SeamDisk(files), &disks.audit).unwrap_or_default();
+    used_nodes(options, &backup, &newer, &seen)?;
     let directory = DataDirectory::for_restore(host, directories, release.layout())?;
     check_space(files, directory.state_root(), if is_temporary { 0 } else { manifest.size_bytes() })?;
     begin_with(files, &**engines, &manifest, &from.join(STATE), is_temporary, directory.state_root(), release)?;
@@ -110,7 +114,7 @@ pub(crate) async fn restore_as(
     let (state, checkpoints) = CheckpointStore::open(host, engines, &directory, release)?;
     let (erasures, rest) = options.replay.run(files, &state).await?;
     let backup = ErasureList::of(&directories.cluster_id, &state.database())?;
-    let used = used_nodes(options, &backup, &newer)?;
+    let used = used_nodes(options, &backup, &newer, &seen)?;
     let (meta, parent, is_drill) = (state.read()?.meta().clone(), state.raft_meta(), options.is_drill);
     let fork = Fork {
         parent_epoch: backup.epoch,
@@ -148,6 +152,14 @@ pub(crate) async fn restore_as(
         dropped.add(&state, next, segments).map_err(BackupError::LaterLog)?;
     }
     dropped.choose(&replay.choices).and_then(|()| dropped.store(&state)).map_err(BackupError::LaterLog)?;
+    if !is_drill {
+        let was_member = |id: &NodeId| fork.former_members.iter().any(|it| it.id == *id);
+        dropped
+            .left_behind
+            .members
+            .extend(used.into_iter().filter(|(id, _)| was_member(id) || !backup.used_nodes.contains_key(id)));
+        dropped.left_behind.store(&state, fork.at_ms).map_err(BackupError::LaterLog)?;
+    }
     fork.unconfirm_sources(&state)?;
     let alerts = state.read()?.meta().alerts();
     // It makes all of this durable, and is what the next nodes join by.
@@ -198,10 +210,12 @@ fn used_nodes(
     options: &RestoreOptions,
     backup: &ErasureList,
     newer: &[ErasureList],
+    seen: &Members,
 ) -> Result<BTreeMap<NodeId, String>, BackupError> {
     let node_id = options.directories.node_id;
     let lists = [backup].into_iter().chain(newer);
-    let used: BTreeMap<NodeId, String> = lists.flat_map(|list| list.used_nodes.clone()).collect();
+    let seen = seen.until(0).map(|(id, data, _)| (id, data.to_owned()));
+    let used = BTreeMap::from_iter(seen.chain(lists.flat_map(|list| list.used_nodes.clone())));
     match used.last_key_value() {
         Some((highest, _)) if used.contains_key(&node_id) => Err(BackupError::UsedNode { node_id, highest: *highest }),
         _ => Ok(used),
