@@ -5,6 +5,8 @@ image:
   repository: ""
   # Default: the chart's appVersion.
   tag: ""
+  # sha256:..., which replaces the tag.
+  digest: ""
   pullPolicy: IfNotPresent
   pullSecrets: []
 
@@ -32,6 +34,8 @@ tls:
     country: GB
     organisation: home-office
     duration: 2160h
+    # Names that every certificate gets, such as that of a load balancer.
+    extraDnsNames: []
 
 # The sections of node.toml. The trust secret is at /etc/trust, and the backup secret at /etc/backup.
 config:
@@ -66,6 +70,29 @@ monitoring:
   enabled: false
   labels: {}
 
+# A Service named RELEASE in front of the ready pods.
+clientService:
+  enabled: false
+  annotations: {}
+  spec: {type: ClusterIP}
+
+# Limits incoming connections. Each list holds NetworkPolicy peers.
+networkPolicy:
+  enabled: false
+  clients: []
+  monitoring: []
+
+# Stops all pods, and keeps their volumes.
+stopped: false
+# A Job that runs alertd with these arguments on one node's volumes. The secret is at /etc/repair.
+repair: {args: [], node: 1, secret: ""}
+
+serviceAccount: {create: false, name: "", annotations: {}}
+# Set the ids to null if the platform assigns them.
+podSecurityContext: {runAsUser: 65532, runAsGroup: 65532, fsGroup: 65532, fsGroupChangePolicy: OnRootMismatch}
+podAnnotations: {}
+podLabels: {}
+affinity: {}
 env: []
 nodeSelector: {}
 tolerations: []

@@ -61,3 +61,8 @@ tls: {cluster_ca: /etc/trust/cluster-ca.pem, token_key: /etc/trust/token.key}
   {{- true }}
 {{- end }}
 {{- end }}
+
+{{/* The port of the HTTP/JSON API; empty if that is off. */}}
+{{- define "alertstore.httpPort" -}}
+{{ dig "listen" "http" "" .Values.config | splitList ":" | last }}
+{{- end }}

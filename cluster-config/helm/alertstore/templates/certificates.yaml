@@ -18,7 +18,14 @@ spec:
     organizations: [{{ quote $settings.organisation }}]
     organizationalUnits: [node]
   uris: ["alertstore:node:{{ . }}"]
-  dnsNames: [{{ $set.name }}-{{ . }}.{{ include "alertstore.domain" $ }}]
+  dnsNames:
+    - {{ $set.name }}-{{ . }}.{{ include "alertstore.domain" $ }}
+    {{- if ($.Values.clientService).enabled }}
+    - {{ $.Release.Name }}.{{ $.Release.Namespace }}.svc.{{ $.Values.clusterDomain }}
+    {{- end }}
+    {{- range $settings.extraDnsNames }}
+    - {{ quote . }}
+    {{- end }}
   usages: [digital signature, server auth, client auth]
   privateKey: {algorithm: ECDSA, size: 256, encoding: PKCS8, rotationPolicy: Always}
 {{- end }}

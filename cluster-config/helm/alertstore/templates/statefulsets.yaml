@@ -18,7 +18,7 @@ metadata:
   labels: {{- $labels | nindent 4 }}
 spec:
   serviceName: {{ $.Release.Name }}-nodes
-  replicas: {{ len $set.ids }}
+  replicas: {{ $.Values.stopped | empty | ternary (len $set.ids) 0 }}
   ordinals: {start: {{ first $set.ids }}}
   # The cluster forms only when all voters run.
   podManagementPolicy: Parallel
@@ -33,25 +33,14 @@ spec:
     matchLabels: {{- $labels | nindent 6 }}
   template:
     metadata:
-      labels: {{- $labels | nindent 8 }}
+      labels: {{ merge (fromYaml $labels) ($.Values.podLabels | default dict) | toJson }}
       annotations:
+        {{- with $.Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
         # A node reloads the section tls by itself. The others need a restart.
         checksum/config: {{ list (omit $.Values.config "tls") $.Values.voters | toJson | sha256sum | quote }}
     spec:
-      automountServiceAccountToken: false
-      enableServiceLinks: false
+      {{- include "alertstore.pod" $ | nindent 6 }}
       terminationGracePeriodSeconds: {{ $.Values.stopTimeoutSeconds | default 3600 | int }}
-      imagePullSecrets: {{ toJson $.Values.image.pullSecrets }}
-      nodeSelector: {{ toJson $.Values.nodeSelector }}
-      tolerations: {{ toJson $.Values.tolerations }}
-      priorityClassName: {{ quote $.Values.priorityClassName }}
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
-        fsGroup: 65532
-        fsGroupChangePolicy: OnRootMismatch
-        seccompProfile: {type: RuntimeDefault}
       topologySpreadConstraints:
         {{- if gt (int $.Values.zones.minimum) 1 }}
         - topologyKey: topology.kubernetes.io/zone
@@ -68,10 +57,8 @@ spec:
             matchLabels: {{- $labels | nindent 14 }}
       containers:
         - name: alertd
-          image: {{ $.Values.image.repository }}:{{ $.Values.image.tag | default $.Chart.AppVersion }}
-          imagePullPolicy: {{ $.Values.image.pullPolicy }}
+          {{- include "alertstore.container" $ | nindent 10 }}
           env:
-            - {name: ALERTD_CONFIG, value: /etc/alertstore/node.toml}
             - {name: ALERTD_REJOIN, value: {{ quote $.Values.rejoin }}}
             - {name: ALERTD_WAIT_TO_STOP, value: "true"}
             - name: ALERTD__NODE__NAME
@@ -80,13 +67,7 @@ spec:
               valueFrom: {fieldRef: {fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']"}}
             - name: ALERTD__NODE__DATA_CENTRE
               valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
-            - {name: ALERTD__ADVERTISE__CLIENT, value: "$(ALERTD__NODE__NAME).{{ include "alertstore.domain" $ }}:7100"}
-            - {name: ALERTD__ADVERTISE__RAFT, value: "$(ALERTD__NODE__NAME).{{ include "alertstore.domain" $ }}:7101"}
-            - {name: ALERTD__TLS__CERTIFICATE, value: "/etc/identity/$(ALERTD__NODE__NAME).crt"}
-            - {name: ALERTD__TLS__KEY, value: "/etc/identity/$(ALERTD__NODE__NAME).key"}
-            {{- range $.Values.env }}
-            - {{ toJson . }}
-            {{- end }}
+            {{- include "alertstore.env" $ | nindent 12 }}
           ports:
             - {name: client, containerPort: 7100}
             - {name: raft, containerPort: 7101}
@@ -101,26 +82,10 @@ spec:
             httpGet: {path: /readyz, port: ops}
             periodSeconds: 2
             timeoutSeconds: 2
-          resources: {{ toJson $.Values.resources }}
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities: {drop: [ALL]}
-          terminationMessagePolicy: FallbackToLogsOnError
           volumeMounts:
-            - {name: data, mountPath: /var/lib/alertstore/data}
-            - {name: audit, mountPath: /var/lib/alertstore/audit}
-            - {name: config, mountPath: /etc/alertstore, readOnly: true}
-            - {name: identity, mountPath: /etc/identity, readOnly: true}
-            - {name: trust, mountPath: /etc/trust, readOnly: true}
-            {{- if $.Values.backupSecret }}
-            - {name: backup, mountPath: /etc/backup, readOnly: true}
-            {{- end }}
+            {{- include "alertstore.mounts" $ | nindent 12 }}
       volumes:
-        - name: config
-          configMap: {name: {{ $.Release.Name }}}
-        - name: trust
-          secret: {secretName: {{ $.Values.tls.trustSecret | default (printf "%s-trust" $.Release.Name) }}, defaultMode: 0440}
+        {{- include "alertstore.volumes" $ | nindent 8 }}
         # The pods of a StatefulSet cannot mount different secrets.
         - name: identity
           projected:
@@ -135,18 +100,10 @@ spec:
                     - {key: tls.crt, path: {{ $set.name }}-{{ . }}.crt}
                     - {key: tls.key, path: {{ $set.name }}-{{ . }}.key}
               {{- end }}
-        {{- with $.Values.backupSecret }}
-        - name: backup
-          secret: {secretName: {{ . }}, defaultMode: 0440}
-        {{- end }}
   volumeClaimTemplates:
     {{- range $name, $volume := $.Values.volumes }}
     - metadata: {name: {{ $name }}}
       spec:
-        accessModes: [ReadWriteOnce]
-        resources: {requests: {storage: {{ $volume.size }}}}
-        {{- with $volume.storageClass }}
-        storageClassName: {{ . }}
-        {{- end }}
+        {{- include "alertstore.claim" $volume | nindent 8 }}
     {{- end }}
 {{- end }}
