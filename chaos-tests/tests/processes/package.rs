@@ -97,6 +97,10 @@ async fn the_installed_package_notifies_systemd_forms_a_cluster_and_answers_a_se
         echo "${COMPREPLY[*]}""#;
     let completions = share.join("bash-completion/completions/alertctl");
     assert_eq!(run(Command::new("bash").args(["-c", complete]).arg(completions)), "diag\n");
+    let sbom = std::fs::read(root.join("usr/share/doc/alertstore/sbom.cdx.json")).unwrap();
+    let components = serde_json::from_slice::<serde_json::Value>(&sbom).unwrap()["components"].take();
+    let has = |name| components.as_array().unwrap().iter().any(|it| it["name"] == name);
+    assert_eq!(["openraft", "RocksDB", "parquet", "proptest"].map(has), [true, true, true, false]);
     for file in ["zsh/vendor-completions/_alertd", "fish/vendor_completions.d/alertd.fish", "doc/alertstore/backup.md"]
     {
         assert!(share.join(file).is_file(), "{file}");
