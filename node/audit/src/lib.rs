@@ -21,7 +21,7 @@ pub use directory::{Directory, LogFile};
 pub use disk::{Disk, RealDisk};
 pub use filter::{Filter, Selector};
 pub use index::Block;
-pub use members::Members;
+pub use members::{Members, fingerprint};
 pub use reader::{FileReader, Indexes};
 pub use terms::{Subject, Word, name_words};
 pub use usage::count_request;

@@ -17,10 +17,7 @@ impl Members {
     /// Empty for the log of an earlier release.
     pub fn read(disk: &dyn Disk, directory: &Path) -> io::Result<Self> {
         let bytes = if_present(disk.read_at(&directory.join(FILE), 0, FILE_BYTES_MAX))?.unwrap_or_default();
-        let parse = |line: &str| {
-            let mut words = line.split(' ');
-            Some((words.next()?.parse().ok()?, (words.next()?.into(), words.next()?.parse().ok()?)))
-        };
+
         let all: Option<_> = String::from_utf8_lossy(&bytes).lines().map(parse).collect();
         all.map(Self).ok_or_else(|| damaged(&directory.join(FILE), "a line is not ID INCARNATION TIME"))
     }
@@ -42,14 +39,26 @@ impl Members {
 
     /// The justification of a closing record.
     pub fn summary(&self, end_ms: u64) -> String {
-        self.until(end_ms).fold(SUMMARY_PREFIX.into(), |text, (id, _, until_ms)| format!("{text} {id}@{until_ms}"))
+        self.until(end_ms)
+            .fold(SUMMARY_PREFIX.into(), |text, (id, data, until_ms)| format!("{text} {id}/{data}/{until_ms}"))
     }
 
-    /// The ids and times of a [summary](Self::summary).
-    pub fn parse_summary(text: &str) -> Vec<(u64, u64)> {
-        let words = text.strip_prefix(SUMMARY_PREFIX).unwrap_or("").split(' ').filter_map(|it| it.split_once('@'));
-        words.filter_map(|(id, until_ms)| id.parse().ok().zip(until_ms.parse().ok())).collect()
+    /// Reads a [summary](Self::summary).
+    pub fn from_summary(text: &str) -> Self {
+        Self(text.strip_prefix(SUMMARY_PREFIX).unwrap_or("").split(' ').filter_map(parse).collect())
     }
+}
+
+fn parse(member: &str) -> Option<(u64, (String, u64))> {
+    let mut words = member.split([' ', '/']);
+    Some((words.next()?.parse().ok()?, (words.next()?.into(), words.next()?.parse().ok()?)))
+}
+
+/// Stands for an incarnation in a cluster's lineage.
+/// Never 0, which means "not known". The top bit is set, so that the encoded length is constant.
+pub fn fingerprint(incarnation: &str) -> u64 {
+    let hash = blake3::hash(incarnation.as_bytes());
+    u64::from_le_bytes(*hash.as_bytes().first_chunk().expect("a hash has 32 bytes")) | (1 << 63)
 }
 
 #[cfg(test)]
@@ -65,7 +74,9 @@ mod tests {
             Members::update(&RealDisk, directory.path(), ids.map(|id| (id, "a".into())).into(), now_ms).unwrap();
         }
         assert_eq!(std::fs::read_to_string(&file).unwrap(), "1 a 0\n2 a 20\n3 a 0\n");
-        assert_eq!(Members::parse_summary(&read().unwrap().summary(40)), [(1, 40), (2, 20), (3, 40)]);
+        let summary = read().unwrap().summary(40);
+        assert_eq!(summary, "members: 1/a/40 2/a/20 3/a/40");
+        assert_eq!(Members::from_summary(&summary).summary(0), summary);
         std::fs::write(&file, "1 a 0\n2 a").unwrap();
         assert!(read().is_err());
     }

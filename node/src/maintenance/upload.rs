@@ -109,7 +109,7 @@ impl<'a> Upload<'a> {
             if next.head().is_none() && self.continues().await? {
                 break;
             }
-            next.inherit(self.writer.log(), &name_of(&self.files[0].path));
+            next.inherit(self.store, self.writer.log(), &name_of(&self.files[0].path)).await?;
             self.writer = next;
         }
         if self.writer.log().name != name && self.writer.head().is_none() {

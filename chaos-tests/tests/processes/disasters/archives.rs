@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use alert_cluster_config::Config;
 use alert_harness::{
     audit_log::{self, ALERT, SIGHTINGS},
     process::{LoopDisk, not_run},
@@ -291,6 +292,9 @@ async fn a_node_that_joined_after_the_restored_state_is_reported_as_missing() {
     let from_plain = ["restore", "--from", &plain, "--erased-may-come-back"];
     let check = async |node: &NodeProcess, archives: &[&str]| {
         assert_eq!(site.found_after_start(node).await, [1]);
+        let mut auditor = site.cluster.client_config("auditor").unwrap();
+        auditor.cluster.seeds = vec![node.client_address().unwrap()];
+        fs::write(site.cluster.client_config_path("auditor").unwrap(), auditor.to_toml()).unwrap();
         let ask = [&["who-saw", &id], archives].concat();
         let missing = site.audit(&ask).json()["missing"].take();
         assert!(

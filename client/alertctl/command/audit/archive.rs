@@ -13,8 +13,8 @@ pub struct Archive {
     pub is_whole: bool,
     /// It ends with a closing record.
     pub is_closed: bool,
-    /// From that record: the ids of the members, each with the time up to which it was one.
-    pub members: Vec<(u64, u64)>,
+    /// From that record.
+    pub members: alert_audit::Members,
     pub runs: Vec<Run>,
 }
 
@@ -54,6 +54,8 @@ impl Archive {
     pub fn is_of(&self, gap: &pb::AuditGap) -> bool {
         !self.copy.is_abandoned
             && match (self.copy.log_id.as_str(), gap.log_id.as_str()) {
+                // A node whose id was used again is known by its incarnation.
+                (_, id) if !id.is_empty() && id == self.copy.incarnation => true,
                 // A whole log of another directory is known by its id alone.
                 ("", id) if !id.is_empty() && gap.first_sequence == 0 => false,
                 ("", _) | (_, "") => self.copy.node_id != 0 && self.copy.node_id == gap.node_id,

@@ -63,6 +63,9 @@ pub struct LogCopy {
     /// Empty if the copy lacks the file. The same holds for the cluster.
     pub log_id: String,
     cluster_id: String,
+    pub incarnation: String,
+    /// Of the cluster that is asked; empty if it is unknown.
+    pub lineage: Vec<u64>,
     /// Set for a copy in a store.
     pub reader: Option<AuditReader>,
     pub is_fetched: bool,
@@ -79,7 +82,17 @@ pub struct LogCopy {
 impl Archives {
     pub async fn open(&self, app: Option<&App>) -> Result<Vec<LogCopy>, Failure> {
         let stored = self.stored.open(app).await?;
-        self.archive.iter().map(|it| LogCopy::in_directory(it)).chain(stored.into_iter().map(Ok)).collect()
+        let mut copies: Vec<_> = self
+            .archive
+            .iter()
+            .map(|it| LogCopy::in_directory(it))
+            .chain(stored.into_iter().map(Ok))
+            .collect::<Result<_, _>>()?;
+        if let Some(app) = app.filter(|_| !copies.is_empty()) {
+            let lineage = app.client.admin().topology().await?.lineage;
+            copies.iter_mut().for_each(|it| it.lineage.clone_from(&lineage));
+        }
+        Ok(copies)
     }
 }
 
@@ -115,7 +128,15 @@ impl LogCopy {
         }
         files.retain(|file| file.size_bytes > 0);
         let (name, log_id) = (path.display().to_string(), String::from_utf8_lossy(&read(LOG_ID_FILE)).trim().into());
-        Ok(Self { name, node_id, log_id, is_fetched: path.join(FETCHED).exists(), files, ..Self::default() })
+        Ok(Self {
+            name,
+            node_id,
+            log_id,
+            incarnation: identity["incarnation"].as_str().unwrap_or("").into(),
+            is_fetched: path.join(FETCHED).exists(),
+            files,
+            ..Self::default()
+        })
     }
 
     /// Every log in a store, or those of one node. There is at least one.
@@ -155,6 +176,7 @@ impl LogCopy {
                     serde_json::from_slice(&reader.read_plain(IDENTITY, Vec::new())?.0).unwrap_or_default();
                 Ok(Self {
                     cluster_id: identity["cluster_id"].as_str().unwrap_or("").into(),
+                    incarnation: identity["incarnation"].as_str().unwrap_or("").into(),
                     reader: Some(reader),
                     ..copy
                 })

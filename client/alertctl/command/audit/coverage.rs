@@ -13,6 +13,9 @@ use crate::{
     output::{Output, say},
 };
 
+/// A lineage of this length may lack former members.
+const LINEAGE_CUT_AT: usize = 32;
+
 /// Collected while the nodes and archives are read.
 #[derive(Default)]
 pub struct Coverage {
@@ -61,7 +64,9 @@ impl Coverage {
                 known.is_whole |= archive.is_whole;
                 known.is_closed |= archive.is_closed;
                 known.insert(archive.runs);
-                known.members.extend(archive.members);
+                if archive.is_closed {
+                    known.members = archive.members;
+                }
             }
             None => self.archives.push(archive),
         }
@@ -164,15 +169,22 @@ impl Coverage {
 
     /// The logs that a closing record names, but no node or archive accounts for.
     fn forgotten_logs(&self) -> impl Iterator<Item = pb::AuditGap> {
-        let is_known = |id: u64| {
-            self.nodes.iter().any(|it| it.node_id >= id && first_id(it.node_id) == first_id(id))
-                || self.removed.iter().any(|gap| gap.node_id == id)
-                || self.archives.iter().any(|it| it.copy.node_id == id)
+        let is_known = |id: u64, incarnation: &str, lineage: &[u64]| {
+            // A restore may have forgotten the id, and another node may have it now.
+            let is_in_cluster = if (1..LINEAGE_CUT_AT).contains(&lineage.len()) {
+                lineage.contains(&alert_audit::fingerprint(incarnation))
+            } else {
+                self.nodes.iter().any(|it| it.node_id >= id && first_id(it.node_id) == first_id(id))
+                    || self.removed.iter().any(|gap| gap.node_id == id)
+            };
+            is_in_cluster || self.archives.iter().any(|it| it.copy.incarnation == incarnation)
         };
         let archives =
             self.archives.iter().filter(|it| !self.is_of_one_node && (!self.is_offline || it.copy.reader.is_some()));
-        let mut named = Vec::from_iter(archives.flat_map(|it| it.members.clone()));
-        named.retain(|(id, until_ms)| !is_known(*id) && *until_ms > self.retired_ms());
+        let unknown =
+            archives.flat_map(|it| it.members.until(0).filter(|(id, data, _)| !is_known(*id, data, &it.copy.lineage)));
+        let mut named =
+            Vec::from_iter(unknown.map(|(id, _, until_ms)| (id, until_ms)).filter(|it| it.1 > self.retired_ms()));
         named.sort();
         named.into_iter().rev().map(|(node_id, until_ms)| pb::AuditGap {
             node_id,

@@ -172,7 +172,7 @@ impl Scan {
                 node: format!("node {}", copy.node_id),
                 is_whole,
                 is_closed: false,
-                members: Vec::new(),
+                members: Members::default(),
                 runs: Vec::new(),
             },
             skipped,
@@ -217,7 +217,7 @@ impl Scan {
         if let Some(last) = next.last.take() {
             (self.archive.node, self.archive.is_closed) = (last.node, self.archive.is_whole && last.operation == CLOSE);
             let summary = last.context.filter(|_| self.archive.is_closed).unwrap_or_default().justification;
-            self.archive.members = Members::parse_summary(&summary);
+            self.archive.members = Members::from_summary(&summary);
         }
         self.open = Some(next);
     }

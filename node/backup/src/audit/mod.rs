@@ -15,6 +15,8 @@ pub use write::{AuditHead, AuditWriter};
 use crate::{Error, Store, index::is_plain};
 
 const AUDIT: &str = "audit";
+/// An empty object that marks [`ArchivedLog::first`].
+const FIRST: &str = "first";
 
 /// The records of a closed file. It is in the manifest's name, so a listing is enough to choose files.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -37,6 +39,8 @@ pub struct ArchivedLog {
     spans: BTreeMap<String, Span>,
     /// For a file from before a rollback: the name of the archive that holds it.
     inherited: BTreeMap<String, String>,
+    /// After a rollback: the oldest file that the disk still had.
+    first: Option<String>,
 }
 
 fn sealed_name(plain: &str) -> String {
@@ -46,6 +50,9 @@ fn sealed_name(plain: &str) -> String {
 impl ArchivedLog {
     /// Ignores unknown names.
     fn add(&mut self, file: &str, object: &str) -> Option<()> {
+        if object == FIRST {
+            self.first.get_or_insert(file.into());
+        }
         let (numbers, extension) = object.split_once('.').filter(|_| is_plain(file))?;
         match (&numbers.split('-').map(|it| it.parse().ok()).collect::<Option<Vec<u64>>>()?[..], extension) {
             (&[start, end], "age") if start < end => self.ranges.entry(file.into()).or_default().push(start..end),
@@ -68,9 +75,9 @@ impl ArchivedLog {
         format!("{node}-{log}-{}", words.next().and_then(|it| it.parse().ok()).unwrap_or(1u32).saturating_add(1))
     }
 
-    /// Adds the closed files of `earlier` that precede both its own and `first`. They were evicted before the rollback.
-    fn inherit(&mut self, earlier: &Self, first: Option<&str>) {
-        let first = self.files().into_iter().chain(first.map(String::from)).min();
+    /// Adds the closed files of `earlier` that were evicted before the rollback.
+    fn inherit(&mut self, earlier: &Self) {
+        let first = self.first.clone();
         for plain in earlier.files().into_iter().filter(|it| Some(it) < first.as_ref() && earlier.span(it).is_some()) {
             for name in [sealed_name(&plain), plain.replace(".log", ".index"), plain] {
                 self.ranges.remove(&name);
@@ -138,7 +145,7 @@ impl Store {
         for place in 1..logs.len() {
             let (before, rest) = logs.split_at_mut(place);
             if let Some(earlier) = before.iter().find(|it| it.next_name() == rest[0].name) {
-                rest[0].inherit(earlier, None);
+                rest[0].inherit(earlier);
             }
         }
         Ok(logs)

@@ -79,8 +79,13 @@ impl AuditWriter {
     }
 
     /// Continues the archive `earlier` after a rollback. `first` is the oldest file on the node's disk.
-    pub fn inherit(&mut self, earlier: &ArchivedLog, first: &str) {
-        self.log.inherit(earlier, Some(first));
+    pub async fn inherit(&mut self, store: &Store, earlier: &ArchivedLog, first: &str) -> Result<(), Error> {
+        if self.head.is_none() && self.log.first.is_none() {
+            store.put(&format!("{AUDIT}/{}/{first}/{}", self.log.name, super::FIRST), Vec::new()).await?;
+            self.log.first = Some(first.into());
+        }
+        self.log.inherit(earlier);
+        Ok(())
     }
 
     /// What is stored.

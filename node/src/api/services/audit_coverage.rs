@@ -89,7 +89,8 @@ impl Api {
                 // It names no node, because the answer of the id's present holder must not fill it.
                 Some(_) => removed.push(pb::AuditGap {
                     reason: format!("another node had the id {node_id} before a restore, and its log may be absent"),
-                    until: Some(from_ms(until_ms)),
+                    until: Some(from_ms(until_ms + UNANCHORED_MS)),
+                    log_id: incarnation.into(),
                     ..Default::default()
                 }),
             }
@@ -113,7 +114,7 @@ impl Api {
                 removed.push(pb::AuditGap {
                     node_id,
                     reason: "the node was removed from the cluster".into(),
-                    until: anchored_ms.max(end.map(|it| it.until_ms)).map(from_ms),
+                    until: anchored_ms.max(end.map(|it| it.until_ms + UNANCHORED_MS)).map(from_ms),
                     last_sequence,
                     ..Default::default()
                 });

@@ -6,6 +6,7 @@
 
 use std::sync::Arc;
 
+use alert_audit::fingerprint;
 use arc_swap::ArcSwap;
 
 use super::Inner;
@@ -40,10 +41,4 @@ impl Inner {
         }
         lineage
     }
-}
-
-/// Never 0, which means "not known". The top bit is set, so that the encoded length is constant.
-fn fingerprint(incarnation: &str) -> u64 {
-    let hash = blake3::hash(incarnation.as_bytes());
-    u64::from_le_bytes(*hash.as_bytes().first_chunk().expect("a hash has 32 bytes")) | (1 << 63)
 }
