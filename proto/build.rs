@@ -37,6 +37,7 @@ fn main() -> Result<(), Box<dyn Error>> {
         "upgrade",
         "recovery",
         "shutdown",
+        "access",
         "trust",
         "raft",
         "link",

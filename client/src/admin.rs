@@ -82,6 +82,14 @@ impl Admin {
         self.ask_member(member, pb::GetVersionsRequest::default(), |versions| versions.node_id).await
     }
 
+    /// Returns a member's shared settings, and its recent callers if asked.
+    ///
+    /// # Errors
+    /// As [`Admin::versions_of`]. Releases before 0.4.0 return UNIMPLEMENTED.
+    pub async fn access_of(&self, member: &pb::TopologyNode, with_callers: bool) -> Result<pb::AccessReport, Error> {
+        self.ask_member(member, pb::AccessReportRequest { context: None, with_callers }, |it| it.node_id).await
+    }
+
     async fn ask_member<C: Call>(
         &self,
         member: &pb::TopologyNode,
@@ -283,6 +291,7 @@ admin_calls! {
     Admin "admin_trigger_snapshot" TriggerSnapshotRequest with context;
     AdminRead "admin_versions" GetVersionsRequest with context;
     AdminRead "admin_may_stop" MayStopRequest with context;
+    AdminRead "admin_access" AccessReportRequest with context;
     Admin "admin_finalise_upgrade" FinaliseUpgradeRequest with context;
     Admin "admin_accept_loss" AcceptLossRequest with context;
     AdminRead "admin_get" TopologyRequest;

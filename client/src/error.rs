@@ -290,7 +290,8 @@ fn certificate_trouble(status: &Status) -> Option<String> {
         "CertificateRevoked" => "it was revoked",
         "CertificateRequired" | "NoCertificate" => "no certificate was presented",
         "AccessDenied" | "CertificateUnknown" => {
-            "it was revoked, or its CA may not certify this role, country or name on this port"
+            "it was revoked, or its CA may not certify this role, country or name on this port; an operator sees \
+             the reason in 'alertctl cluster callers'"
         }
         "BadCertificate" | "UnsupportedCertificate" => "it is not valid for this port",
         "DecryptError" => "its signature does not match its issuing CA",

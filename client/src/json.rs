@@ -98,6 +98,7 @@ json_messages!(
     FinaliseUpgradeResponse,
     AcceptLossResponse,
     MayStopResponse,
+    AccessReport,
     RevokedCertificates,
 );
 

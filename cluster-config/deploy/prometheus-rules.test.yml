@@ -421,3 +421,12 @@ tests:
       - expr: count(ALERTS{alertname="AlertStoreNoVoterToSpare",alertstate="firing"})
         eval_time: 4h
         exp_samples: [{labels: "{}", value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'alertstore_check{job="alertstore",check="callers refused"}', values: 0+0x120 1+0x120}
+      - {series: 'alertstore_check{job="alertstore",check="callers expiring"}', values: 0+0x120 1+0x120}
+    alert_rule_test: [{alertname: AlertStoreCallerCertificates, eval_time: 2h}]
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="AlertStoreCallerCertificates",alertstate="firing"})
+        eval_time: 4h
+        exp_samples: [{labels: "{}", value: 2}]

@@ -310,6 +310,12 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.instance }} and another node differ in their {{ $labels.check }}. 'alertctl status' names it."
+      - alert: AlertStoreCallerCertificates
+        expr: max by (check) (alertstore_check{job="alertstore",check=~"callers (refused|expiring)"}) == 1
+        for: 2m
+        labels: {severity: ticket}
+        annotations:
+          summary: "A node reports {{ $labels.check }}. 'alertctl cluster callers' names the certificates."
       - alert: AlertStoreCheckFailing
         # Every check of /readyz, also those without a rule of their own.
         expr: max by (check) (alertstore_check{job="alertstore"}) == 2

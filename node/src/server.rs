@@ -109,6 +109,8 @@ pub struct Server {
     transport: Arc<Transport>,
     sealer: TokenSealer,
     options: StartOptions,
+    /// As at the start.
+    config: NodeConfig,
     /// Keeps `alertctl audit close` away, where the file system has locks.
     _audit_lock: Option<std::fs::File>,
 }
@@ -223,7 +225,7 @@ impl Server {
             assembly.serve_http(Box::new(port), options.http_omit_verdict.clone().unwrap_or_default());
         }
         assembly.serve_callers(Box::new(client_port));
-        Ok(Self { assembly, transport, sealer, options: options.clone(), _audit_lock })
+        Ok(Self { assembly, transport, sealer, options: options.clone(), config, _audit_lock })
     }
 
     /// Comes back when something has broken that only a restart, or an operator, can mend: what it was.
@@ -236,8 +238,14 @@ impl Server {
         self.assembly.node.health()
     }
 
-    /// Reads certificates, CAs, CRLs, deny lists, identity rules and the token key again. An error changes nothing.
+    /// Reads certificates, CAs, CRLs, deny lists, identity rules and the token key again. An error changes nothing,
+    /// unless it is only in the files of partners.
     pub fn reload(&self, config: &NodeConfig) -> Result<(), TlsError> {
+        let waiting = Vec::from_iter(self.config.awaiting_restart(config)).join(", ");
+        self.health().set(
+            Condition::AwaitsRestart,
+            (!waiting.is_empty()).then(|| format!("these changes need a restart: {waiting}")),
+        );
         match self.transport.reload(config)? {
             Reload::Changed => {
                 tracing::info!("certificates reloaded: new connections use the new ones");
@@ -252,7 +260,8 @@ impl Server {
             }
             Reload::Unchanged => tracing::info!("certificates are unchanged"),
         }
-        publish_trust(&self.assembly, &self.transport, config)
+        publish_trust(&self.assembly, &self.transport, config)?;
+        self.transport.check_partners()
     }
 
     /// Prepares a planned stop. The node serves until the quorum can spare it and load balancers have noticed.
@@ -287,11 +296,13 @@ async fn bind(address: SocketAddr, transport: &Arc<Transport>, port: Port) -> Re
 
 fn publish_trust(assembly: &Assembly, transport: &Transport, config: &NodeConfig) -> Result<(), TlsError> {
     let Some(tls) = transport.tls() else { return Ok(()) };
+    // First, because it may drop a partner's CA.
+    let remembered = remember_crls(tls, assembly.storage.directory.log_root());
     assembly.admin.checks.publish_trust(&tls.current());
     if let Err(error) = monitor::trust::record_change(assembly.node.host(), config, tls) {
         tracing::error!(%error, "failed to record a change of trust in the audit log; reload to try again");
     }
-    remember_crls(tls, assembly.storage.directory.log_root())
+    remembered
 }
 
 pub(crate) fn disks(config: &NodeConfig) -> Disks {

@@ -35,6 +35,7 @@ mod lost_disk;
 mod lost_quorum;
 mod membership;
 mod national_copy;
+mod ordinary_certificates;
 mod overload;
 mod package;
 mod pki;

@@ -129,7 +129,7 @@ async fn a_client_ca_has_its_own_identity_rules_crl_and_deny_list() {
     search(&gate5).await.unwrap();
 
     // An overdue CRL is reported and stops nobody else. A changed rule applies to open connections.
-    fs::write(&crl_file, police.crl(&[4], SystemTime::now() - DAY).unwrap()).unwrap();
+    fs::write(&crl_file, police.crl(&[4, 99], SystemTime::now() - DAY).unwrap()).unwrap();
     node.configure(|config| config.tls.client_cas[2].identities.as_mut().unwrap()[0].role = Some("search".into()))
         .unwrap();
     node.reload().unwrap();

@@ -60,6 +60,8 @@ enum Verb {
     },
     /// Show the nodes of the cluster and their health.
     Status(status::Status),
+    /// List the certificates that callers have presented lately, with their expiry and refusals.
+    Callers,
     /// Revoke a certificate on every node, and close its connections.
     Revoke(super::revoke::Revoke),
     /// List the certificates that `revoke` has revoked.
@@ -80,6 +82,7 @@ pub async fn run(app: &App, cluster: Cluster) -> Result<Exit, Failure> {
     match cluster.verb {
         Verb::Status(arguments) => return status::run(app, arguments).await,
         Verb::Revoke(arguments) => return super::revoke::run(app, arguments).await,
+        Verb::Callers => return super::callers::run(app).await,
         Verb::Revocations => return super::revoke::list(app).await,
         Verb::MayStop { member } => return may_stop(app, &member).await,
         Verb::Init => {

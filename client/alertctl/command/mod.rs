@@ -6,6 +6,7 @@ pub mod alert;
 pub mod attachment;
 pub mod audit;
 pub mod backup;
+mod callers;
 pub mod certify;
 pub mod change;
 pub mod cluster;

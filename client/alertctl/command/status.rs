@@ -1,5 +1,7 @@
 //! `alertctl status`.
 
+use std::collections::BTreeMap;
+
 use alert_client::{Error, json, pb, present};
 use futures::future::join_all;
 
@@ -36,8 +38,9 @@ pub async fn run(app: &App, Status { strict }: Status) -> Result<Exit, Failure> 
     let admin = app.client.with_deadline(app.client.defaults().deadline.unwrap_or(STATUS_PATIENCE)).admin();
     let asked = topology.nodes.iter().map(|node| admin.status_of(node));
     let versions = topology.nodes.iter().map(async |node| admin.versions_of(node).await.ok());
-    let (statuses, versions, separate) =
-        futures::join!(join_all(asked), join_all(versions), admin.separate_nodes(&topology));
+    let reports = topology.nodes.iter().map(|node| admin.access_of(node, false));
+    let (statuses, versions, separate, reports) =
+        futures::join!(join_all(asked), join_all(versions), admin.separate_nodes(&topology), join_all(reports));
     let value = serde_json::json!({
         "topology": json::to_value(&topology),
         "nodes": statuses.iter().zip(&topology.nodes).zip(&versions).map(|((status, node), versions)| match status {
@@ -51,6 +54,17 @@ pub async fn run(app: &App, Status { strict }: Status) -> Result<Exit, Failure> 
             say(format_args!("node {} ({}): {error}", node.node_id, node.name));
         }
     }
+    let mut differences = differing_settings(&topology, &reports);
+    for ((node, report), _) in topology.nodes.iter().zip(&reports).zip(&statuses).filter(|(_, it)| it.is_ok()) {
+        match report {
+            Err(error) if error.grpc == tonic::Code::Unimplemented => {
+                say(format_args!("{} runs an older release, so its settings were not compared", node.name))
+            }
+            Err(error) => differences.push(format!("not compared with {}: {error}", node.name)),
+            Ok(_) => {}
+        }
+    }
+    differences.iter().for_each(|it| say(format_args!("warning: settings: {}", present::one_line(it))));
     if let Some(other) = separate.first() {
         if !statuses.iter().flatten().any(|it| it.ready) {
             say(format_args!("No node above is ready. For the other cluster, run: alertctl status --node {other}"));
@@ -62,7 +76,21 @@ pub async fn run(app: &App, Status { strict }: Status) -> Result<Exit, Failure> 
         )));
     }
     let are_well = statuses.iter().all(|status| status.as_ref().is_ok_and(|status| is_well(status, strict)));
-    Ok(if are_well { Exit::Ok } else { Exit::Partial })
+    Ok(if are_well && (!strict || differences.is_empty()) { Exit::Ok } else { Exit::Partial })
+}
+
+fn differing_settings(topology: &pb::Topology, reports: &[Result<pb::AccessReport, Error>]) -> Vec<String> {
+    let mut all = BTreeMap::<_, BTreeMap<_, Vec<&str>>>::new();
+    for (node, report) in topology.nodes.iter().zip(reports) {
+        for it in report.iter().flat_map(|it| &it.settings) {
+            all.entry(&it.name).or_default().entry(&it.value).or_default().push(&node.name);
+        }
+    }
+    let lines = all.into_iter().filter(|(_, values)| values.len() > 1).map(|(name, values)| {
+        let values = Vec::from_iter(values.iter().map(|(value, nodes)| format!("{value} on {}", nodes.join(", "))));
+        format!("{name} differs: {}", values.join("; "))
+    });
+    lines.collect()
 }
 
 /// A node may serve and all the same have something that only a person mends: a damaged snapshot, a wrong clock.
@@ -74,7 +102,7 @@ fn is_well(status: &pb::StatusResponse, strict: bool) -> bool {
 pub fn notes(statuses: &[&pb::StatusResponse]) -> Vec<String> {
     let best = statuses.iter().max_by_key(|status| (status.ready, status.term, status.role == "leader"));
     let tolerance = best.and_then(|status| status.checks.iter().find(|check| check.name == "tolerance"));
-    let mut warnings = std::collections::BTreeMap::<_, Vec<_>>::new();
+    let mut warnings = BTreeMap::<_, Vec<_>>::new();
     for status in statuses {
         for warning in
             status.checks.iter().filter(|it| it.name != "tolerance").filter_map(|it| Some((&it.name, it.warning()?)))

@@ -11,7 +11,9 @@ use rustls::{
 };
 use rustls_pki_types::{CertificateDer, UnixTime};
 
-use super::{Identity, IdentityError, IdentityRule, Revocations, Subject, roles, subject};
+use super::{
+    Identity, IdentityError, IdentityRule, RecentCallers, Revocations, Subject, crl_order, mapping, roles, subject,
+};
 
 /// What an anchor may assert.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -64,6 +66,10 @@ pub struct Anchor {
     keys: BTreeSet<Vec<u8>>,
     revocations: Revocations,
     rules: Vec<IdentityRule>,
+    /// It admits only certificates to which a rule gives a role.
+    pub(crate) needs_rule: bool,
+    /// For a subject without a country.
+    pub(crate) country: Option<String>,
 }
 
 impl Anchor {
@@ -82,7 +88,16 @@ impl Anchor {
         let verifier = WebPkiClientVerifier::builder_with_provider(Arc::new(roots), crate::tls::provider())
             .build()
             .map_err(|error| format!("the CA '{name}' has no usable certificate: {error}"))?;
-        Ok(Self { name, binding, verifier, keys, revocations: Revocations::default(), rules: Vec::new() })
+        Ok(Self {
+            name,
+            binding,
+            verifier,
+            keys,
+            revocations: Revocations::default(),
+            rules: Vec::new(),
+            needs_rule: false,
+            country: None,
+        })
     }
 
     /// Refuses these certificates of the CA.
@@ -97,6 +112,11 @@ impl Anchor {
         Self { rules, ..self }
     }
 
+    /// Fails if one of the `known` CRLs is of this CA, and it now has an earlier one or none.
+    pub(crate) fn check_crls(&self, known: &super::CrlVersions) -> Result<(), String> {
+        crl_order::check(&self.revocations.versions, known, &self.keys)
+    }
+
     /// Its name in logs and in [`Identity::anchor`].
     pub fn name(&self) -> &str {
         &self.name
@@ -109,6 +129,8 @@ pub struct Anchors {
     anchors: Vec<Anchor>,
     denied: BTreeSet<String>,
     shared: super::DenyList,
+    /// Gets the result of each identification.
+    pub(crate) callers: Option<Arc<RecentCallers>>,
 }
 
 impl Anchors {
@@ -121,7 +143,9 @@ impl Anchors {
         let mut owners: BTreeMap<&[u8], &str> = BTreeMap::new();
         for anchor in &anchors {
             for key in &anchor.keys {
-                if let Some(other) = owners.insert(key, &anchor.name) {
+                if let Some(other) = owners.insert(key, &anchor.name)
+                    && !(anchor.needs_rule && other == anchors[0].name)
+                {
                     return Err(format!("the CAs '{other}' and '{}' have the same key", anchor.name));
                 }
             }
@@ -130,7 +154,7 @@ impl Anchors {
             .into_iter()
             .map(|serial| subject::normal_serial(serial).ok_or_else(|| format!("'{serial}' is not a serial number")))
             .collect::<Result<_, _>>()?;
-        Ok(Self { anchors, denied, shared: super::DenyList::default() })
+        Ok(Self { anchors, denied, shared: super::DenyList::default(), callers: None })
     }
 
     pub(crate) fn with_deny_list(self, shared: super::DenyList) -> Self {
@@ -152,32 +176,38 @@ impl Anchors {
         lines
     }
 
-    /// True if the CA that signed the CRL of `scope` is still trusted, but now has no CRL.
-    pub(crate) fn has_lost_crl(&self, scope: &str) -> bool {
-        self.anchors.iter().any(|anchor| {
-            let mut keys = anchor.keys.iter().map(|key| data_encoding::HEXLOWER.encode(key));
-            keys.any(|key| scope.contains(&key) && anchor.revocations.versions.keys().all(|now| !now.contains(&key)))
-        })
-    }
-
     pub(crate) fn crl_versions(&self) -> super::CrlVersions {
         self.anchors.iter().flat_map(|anchor| anchor.revocations.versions.clone()).collect()
     }
 
     /// Who presented `chain` (its own certificate first) at `now`.
     pub fn identify(&self, chain: &[CertificateDer<'_>], now: UnixTime) -> Result<Identity, IdentityError> {
+        let result = self.decide(chain, now);
+        self.callers.iter().for_each(|callers| callers.note(chain, &result, now));
+        result
+    }
+
+    fn decide(&self, chain: &[CertificateDer<'_>], now: UnixTime) -> Result<Identity, IdentityError> {
         let (certificate, intermediates) = chain.split_first().ok_or(IdentityError::NoCertificate)?;
-        let serial = subject::serial_number(certificate)?;
-        let anchor = self.voucher(certificate, intermediates, now, &serial)?;
+        let (serial, mut left) = (subject::serial_number(certificate)?, self.anchors.iter());
+        let (parsed, mut anchor) =
+            (subject::parse(certificate)?, Self::voucher(&mut left, certificate, intermediates, now, &serial)?);
         // After the anchor, so that a stranger learns nothing of the list. An intermediate on it takes all that it
         // issued with it: without it in the chain, the chain would not have held.
         self.check_denied_anywhere(chain)?;
         anchor.revocations.check(chain)?;
-        let Subject { country, authority, system, role, node_id, serial } = {
-            let subject = Subject::mapped(certificate, &anchor.rules)?;
-            anchor.binding.check(&anchor.name, &subject)?;
-            subject
-        };
+        let needs_rule = anchor.needs_rule;
+        while needs_rule && mapping::apply(&anchor.rules, &parsed).is_ok_and(|it| it.role.is_none()) {
+            let unnamed = |_| IdentityError::Subject {
+                serial: serial.clone(),
+                what: "no identity rule that gives it a role".into(),
+            };
+            anchor = Self::voucher(&mut left, certificate, intermediates, now, &serial).map_err(unnamed)?;
+            anchor.revocations.check(chain)?;
+        }
+        let subject = Subject::mapped_in(certificate, &anchor.rules, anchor.country.as_deref())?;
+        anchor.binding.check(&anchor.name, &subject)?;
+        let Subject { country, authority, system, role, node_id, serial } = subject;
         Ok(Identity { country, authority, system, role, node_id, serial, anchor: anchor.name.clone() })
     }
 
@@ -200,15 +230,15 @@ impl Anchors {
 
     /// The anchor that the chain leads to. The most telling failure is kept: "expired" under one anchor says more than
     /// "unknown" under the others.
-    fn voucher(
-        &self,
+    fn voucher<'a>(
+        anchors: impl Iterator<Item = &'a Anchor>,
         certificate: &CertificateDer<'_>,
         intermediates: &[CertificateDer<'_>],
         now: UnixTime,
         serial: &str,
-    ) -> Result<&Anchor, IdentityError> {
+    ) -> Result<&'a Anchor, IdentityError> {
         let mut failure = IdentityError::UntrustedIssuer { serial: serial.to_owned() };
-        for anchor in &self.anchors {
+        for anchor in anchors {
             match anchor.verifier.verify_client_cert(certificate, intermediates, now) {
                 Ok(_) => return Ok(anchor),
                 // A bad signature: an authority of the same name with another key.

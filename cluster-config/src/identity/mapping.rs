@@ -4,12 +4,16 @@ use serde::{Deserialize, Serialize};
 use x509_parser::{
     certificate::X509Certificate,
     objects::{oid_registry, oid2abbrev},
+    oid_registry::OID_DOMAIN_COMPONENT,
 };
 
-use super::{is_country, is_name, subject::uris};
+use super::{
+    is_country, is_name, roles,
+    subject::{hosts, uris},
+};
 
-/// Subject attributes that a rule can match.
-const ATTRIBUTES: [&str; 7] = ["C", "ST", "L", "O", "OU", "CN", "DC"];
+/// Subject attributes that a rule can match. DNS is a host among the subject alternative names.
+const ATTRIBUTES: [&str; 8] = ["C", "ST", "L", "O", "OU", "CN", "DC", "DNS"];
 /// Attributes that a subject may repeat. Any other attribute is ambiguous when repeated, and then matches nothing.
 const REPEATABLE: [&str; 2] = ["OU", "DC"];
 
@@ -28,7 +32,7 @@ pub struct IdentityRule {
     pub authority: Option<String>,
     /// The holder's system. If unset: the text that `*` matched, or else CN.
     pub system: Option<String>,
-    /// The holder's role. If unset: OU.
+    /// The holder's role, or `node:ID`. If unset: OU.
     pub role: Option<String>,
 }
 
@@ -39,6 +43,7 @@ pub(super) struct Mapped {
     pub authority: Option<String>,
     pub system: Option<String>,
     pub role: Option<String>,
+    pub node_id: Option<u64>,
 }
 
 /// Applies the first rule that matches. The error completes the sentence "the certificate has ...".
@@ -60,13 +65,39 @@ pub(super) fn apply(rules: &[IdentityRule], certificate: &X509Certificate<'_>) -
             }
         }
         let IdentityRule { country, authority, role, .. } = rule.clone();
-        return Ok(Mapped { country, authority, system, role });
+        let node_id = rule.node_id();
+        let role = node_id.map(|_| roles::NODE.to_owned()).or(role);
+        let system = system.or_else(|| role.as_ref().and(common_name(certificate)).map(system_name));
+        return Ok(Mapped { country, authority, system, role, node_id });
     }
     Ok(Mapped::default())
 }
 
+/// The only CN, or the last one of a directory name such as DC=example, CN=Users, CN=tmarrack.
+fn common_name<'a>(certificate: &'a X509Certificate<'_>) -> Option<&'a str> {
+    let subject = certificate.subject();
+    let is_directory = *subject.iter_attributes().next()?.attr_type() == OID_DOMAIN_COMPONENT;
+    subject.iter_common_name().last().filter(|_| is_directory || subject.iter_common_name().count() == 1)?.as_str().ok()
+}
+
+/// Spaces become underscores. A name that loses more than that gets a checksum (FNV-1a), so that it stays distinct.
+fn system_name(common_name: &str) -> String {
+    let name = common_name.replace(' ', "_");
+    if is_name(&name) || name.is_empty() {
+        return name;
+    }
+    let sum =
+        name.bytes().fold(0xcbf2_9ce4_8422_2325, |sum: u64, it| (sum ^ u64::from(it)).wrapping_mul(0x100_0000_01b3));
+    format!("{:.47}.{sum:016x}", name.replace(|it: char| !it.is_ascii_alphanumeric(), "_"))
+}
+
 fn has_attribute(certificate: &X509Certificate<'_>, wanted: &str) -> bool {
     let Some((name, value)) = wanted.split_once('=') else { return false };
+    match name {
+        "DNS" => return hosts(certificate).any(|host| host.eq_ignore_ascii_case(value)),
+        "CN" => return common_name(certificate) == Some(value),
+        _ => {}
+    }
     let found: Vec<_> = certificate
         .subject()
         .iter_attributes()
@@ -77,11 +108,22 @@ fn has_attribute(certificate: &X509Certificate<'_>, wanted: &str) -> bool {
 }
 
 impl IdentityRule {
+    /// The id in the role `node:ID`.
+    pub(crate) fn node_id(&self) -> Option<u64> {
+        self.role.as_ref()?.strip_prefix("node:")?.parse().ok().filter(|id| *id > 0)
+    }
+
     /// The validation errors of this rule alone, each with its key. The caller checks the role against the CA.
     pub(crate) fn faults(&self) -> Vec<(&'static str, String)> {
         let mut faults = Vec::new();
         if self.subject.is_empty() && self.uri.is_none() {
             faults.push(("subject", "the rule would match every certificate; set subject, uri or both".to_owned()));
+        }
+        let names_one =
+            self.subject.iter().any(|it| (it.starts_with("DNS=") || it.starts_with("CN=")) && !it.contains('*'))
+                || self.uri.as_ref().is_some_and(|it| !it.ends_with('*'));
+        if self.node_id().is_some() && !names_one {
+            faults.push(("subject", "a node's rule must name one machine; add DNS=HOST".to_owned()));
         }
         for wanted in &self.subject {
             if !wanted.split_once('=').is_some_and(|(name, value)| ATTRIBUTES.contains(&name) && !value.is_empty()) {

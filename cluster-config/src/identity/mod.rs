@@ -3,7 +3,7 @@
 //! A certificate's subject names one country (C), authority (O), system (CN) and role (OU). The subject alone is not
 //! trusted. Each trust [`Anchor`] is limited to the identities that it may assert, so a partner's CA cannot certify a
 //! node or another country. A node's certificate also carries its id, as the subject alternative name
-//! `alertstore:node:ID`.
+//! `alertstore:node:ID`, unless a rule binds its name to a node.
 //!
 //! * [`roles`]: the role names
 //! * `subject`: parses a certificate's subject
@@ -12,6 +12,8 @@
 //! * `anchor`: finds the issuing CA and checks that it may assert that identity
 
 mod anchor;
+mod callers;
+mod crl_order;
 mod deny_list;
 mod error;
 mod mapping;
@@ -20,14 +22,16 @@ pub mod roles;
 mod subject;
 
 pub use anchor::{Anchor, Anchors, Binding};
+pub use callers::{RecentCaller, RecentCallers};
+pub(crate) use crl_order::keep_later_crls;
 pub use deny_list::{DenyList, Issued};
 pub use error::IdentityError;
 pub use mapping::IdentityRule;
 pub(crate) use revocation::split_denied;
 pub use revocation::{CrlVersions, Revocations};
 use rustls_pki_types::{CertificateDer, UnixTime};
-pub(crate) use subject::parse as parse_certificate;
 pub use subject::{Subject, is_country, is_name, normal_serial};
+pub(crate) use subject::{is_ordinary_server, parse as parse_certificate};
 
 /// What a node's number looks like among its certificate's names: this and the number.
 pub const NODE_URI_PREFIX: &str = "alertstore:node:";

@@ -8,21 +8,25 @@ use std::collections::{BTreeMap, BTreeSet};
 use rustls_pki_types::{CertificateDer, CertificateRevocationListDer};
 use x509_parser::{
     certificate::X509Certificate,
+    error::X509Error,
+    objects::{oid_registry, oid2sn},
     oid_registry::OID_X509_EXT_DELTA_CRL_INDICATOR,
     prelude::{FromDer, ParsedExtension},
     revocation_list::CertificateRevocationList,
 };
 
 use super::{
-    IdentityError, normal_serial,
+    IdentityError,
+    crl_order::{keep_later_crls, version_of},
+    normal_serial,
     subject::{parse, serial_of, serial_text},
 };
 
 /// Serial numbers by the DER name of their issuer.
 type ByIssuer = BTreeMap<Vec<u8>, BTreeSet<String>>;
 
-/// The version of each CRL, by its issuer's name, then `#`, the issuer's key and the CRL's scope. Versions compare as
-/// text: the CRL number, or else the time of issue.
+/// The version of each CRL, by its issuer's name, then `#`, the issuer's key and the CRL's scope. A version holds
+/// the CRL number and the time of issue.
 pub type CrlVersions = BTreeMap<String, String>;
 
 /// The certificates that a CA has issued and that are no longer accepted.
@@ -53,8 +57,7 @@ impl Revocations {
         let signers = signers(roots, intermediates);
         for crl in parse_crls(crls)? {
             let signer = check_crl(&crl, &signers)?;
-            let newest = self.versions.entry(scope_of(&crl, &signer.1)).or_default();
-            *newest = version_of(&crl).max(newest.clone());
+            keep_later_crls(&mut self.versions, [(scope_of(&crl, &signer.1), version_of(&crl))]);
             if is_complete(&crl) {
                 self.covered.insert(signer);
             }
@@ -89,6 +92,16 @@ impl Revocations {
             self.denied.entry(root.subject().as_raw().to_vec()).or_default().insert(serial.clone());
         }
         Ok(())
+    }
+
+    /// Adds those of another entry for the same CA.
+    pub(crate) fn include(&mut self, other: &Self) {
+        for (own, more) in [(&mut self.revoked, &other.revoked), (&mut self.denied, &other.denied)] {
+            more.iter().for_each(|(issuer, serials)| own.entry(issuer.clone()).or_default().extend(serials.clone()));
+        }
+        self.denied_holders.extend(other.denied_holders.clone());
+        self.revoked_roots.extend(other.revoked_roots.clone());
+        keep_later_crls(&mut self.versions, other.versions.clone());
     }
 
     pub(super) fn summary(&self) -> String {
@@ -156,13 +169,6 @@ fn scope_of(crl: &CertificateRevocationList<'_>, key: &[u8]) -> String {
     format!("{}#{}", crl.issuer(), data_encoding::HEXLOWER.encode(&[key, scope.map_or(&[], |it| it.value)].concat()))
 }
 
-fn version_of(crl: &CertificateRevocationList<'_>) -> String {
-    crl.crl_number().map_or_else(
-        || format!("issued {:020}", crl.last_update().timestamp()),
-        |number| format!("number {number:050}"),
-    )
-}
-
 /// Splits an entry of a CA's deny list into its serial number and its optional issuer.
 pub(crate) fn split_denied(entry: &str) -> Option<(String, Option<&str>)> {
     let (serial, issuer) = entry.split_once('@').map_or((entry, None), |(serial, issuer)| (serial, Some(issuer)));
@@ -219,6 +225,13 @@ fn check_crl(
              this file"
         ));
     }
+    if named.iter().all(|it| crl.verify_signature(it.public_key()) == Err(X509Error::SignatureUnsupportedAlgorithm)) {
+        let oid = &crl.signature_algorithm.algorithm;
+        let name = oid2sn(oid, oid_registry()).map_or_else(|_| oid.to_string(), Into::into);
+        return Err(format!(
+            "holds a CRL signed with {name}, which is not supported for this key; have it signed with SHA-256 or SHA-384"
+        ));
+    }
     let Some(signer) = named.into_iter().find(|signer| crl.verify_signature(signer.public_key()).is_ok()) else {
         return Err(format!("holds a CRL whose signature cannot be verified with the key of '{issuer}'"));
     };
@@ -229,5 +242,11 @@ fn check_crl(
             return Err(format!("holds a delta or indirect CRL from '{issuer}'; use that CA's own complete CRL"));
         }
     }
-    Ok(name_and_key(signer))
+    let mut extensions = crl.extensions().iter().chain(crl.iter_revoked_certificates().flat_map(|it| it.extensions()));
+    match extensions
+        .find(|it| it.critical && (it.parsed_extension().unsupported() || it.parsed_extension().error().is_some()))
+    {
+        Some(it) => Err(format!("holds a CRL with the unknown critical extension {}, so it must not be used", it.oid)),
+        None => Ok(name_and_key(signer)),
+    }
 }

@@ -2,7 +2,7 @@
 //! pick a different one.
 
 use data_encoding::HEXLOWER;
-use rustls_pki_types::CertificateDer;
+use rustls_pki_types::{CertificateDer, ServerName};
 use x509_parser::{
     certificate::X509Certificate,
     extensions::GeneralName,
@@ -42,12 +42,25 @@ impl Subject {
 
     /// Reads a certificate through its CA's identity rules. The subject supplies the parts that no rule sets.
     pub fn mapped(certificate: &CertificateDer<'_>, rules: &[IdentityRule]) -> Result<Self, IdentityError> {
+        Self::mapped_in(certificate, rules, None)
+    }
+
+    /// `country` is for a subject without one, if a rule gives it a role.
+    pub(super) fn mapped_in(
+        certificate: &CertificateDer<'_>,
+        rules: &[IdentityRule],
+        country: Option<&str>,
+    ) -> Result<Self, IdentityError> {
         let parsed = parse(certificate)?;
         let serial = serial_of(&parsed);
         let wrong = |what: &str| IdentityError::Subject { serial: serial.clone(), what: what.to_owned() };
         let mapped = mapping::apply(rules, &parsed).map_err(wrong)?;
         let name = parsed.subject();
-        let country = mapped.country.map_or_else(|| one(name.iter_country(), "country (C)", &serial), Ok)?;
+        let default = country.filter(|_| mapped.role.is_some() && name.iter_country().next().is_none());
+        let country = mapped
+            .country
+            .or(default.map(Into::into))
+            .map_or_else(|| one(name.iter_country(), "country (C)", &serial), Ok)?;
         let authority =
             mapped.authority.map_or_else(|| one(name.iter_organization(), "organisation (O)", &serial), Ok)?;
         let system = mapped.system.map_or_else(|| one(name.iter_common_name(), "common name (CN)", &serial), Ok)?;
@@ -64,7 +77,7 @@ impl Subject {
         if !is_name(&system) {
             return Err(wrong("a common name (CN) that is not 1 to 64 letters, digits, dots, hyphens and underscores"));
         }
-        let node_id = node_number(&parsed, &role, &serial)?;
+        let node_id = if mapped.node_id.is_some() { mapped.node_id } else { node_number(&parsed, &role, &serial)? };
         Ok(Self { country, authority, system, role, node_id, serial })
     }
 }
@@ -75,6 +88,16 @@ pub(super) fn node_id(certificate: &CertificateDer<'_>) -> Result<u64, IdentityE
     let serial = serial_of(&parsed);
     let role = role_of(&parsed, &serial)?;
     node_number(&parsed, &role, &serial)?.ok_or(IdentityError::NotANode { role })
+}
+
+/// True for a certificate that claims no role, and names `server` without a wildcard.
+pub(crate) fn is_ordinary_server(certificate: &CertificateDer<'_>, server: &ServerName<'_>) -> bool {
+    parse(certificate).is_ok_and(|parsed| {
+        let mut units = parsed.subject().iter_organizational_unit().filter_map(|it| it.as_str().ok());
+        !units.any(|it| roles::KNOWN.contains(&it))
+            && (matches!(server, ServerName::IpAddress(_))
+                || hosts(&parsed).any(|it| it.eq_ignore_ascii_case(server.to_str().trim_end_matches('.'))))
+    })
 }
 
 fn role_of(certificate: &X509Certificate<'_>, serial: &str) -> Result<String, IdentityError> {
@@ -132,13 +155,23 @@ pub(super) fn serial_text(raw: &[u8]) -> String {
     normal_serial(&HEXLOWER.encode(raw)).unwrap_or_else(|| "0".to_owned())
 }
 
-/// The URIs among the subject alternative names.
-pub(super) fn uris<'a>(certificate: &'a X509Certificate<'a>) -> impl Iterator<Item = &'a str> {
+fn alternative_names<'a>(certificate: &'a X509Certificate<'a>) -> impl Iterator<Item = &'a GeneralName<'a>> {
     let names = certificate.extensions().iter().filter_map(|extension| match extension.parsed_extension() {
         ParsedExtension::SubjectAlternativeName(names) => Some(&names.general_names),
         _ => None,
     });
-    names.flatten().filter_map(|name| match name {
+    names.flatten()
+}
+
+/// The host names among the subject alternative names.
+pub(super) fn hosts<'a>(certificate: &'a X509Certificate<'a>) -> impl Iterator<Item = &'a str> {
+    alternative_names(certificate)
+        .filter_map(|name| if let GeneralName::DNSName(host) = name { Some(*host) } else { None })
+}
+
+/// The URIs among the subject alternative names.
+pub(super) fn uris<'a>(certificate: &'a X509Certificate<'a>) -> impl Iterator<Item = &'a str> {
+    alternative_names(certificate).filter_map(|name| match name {
         GeneralName::URI(uri) => Some(*uri),
         _ => None,
     })

@@ -15,8 +15,10 @@ struct Allowed<'a> {
 
 pub(super) fn check(tls: &TlsSection, faults: &mut Vec<Fault>) {
     deny_list("tls.cluster_deny_serials", tls.cluster_deny_serials.as_deref(), faults);
-    // No rule grants the role node: clients have no rules, and must read it from the certificate.
-    let allowed = Allowed { countries: None, authorities: None, roles: &[roles::OPERATOR.to_owned()] };
+    let nodes =
+        tls.cluster_identities.iter().flatten().filter_map(IdentityRule::node_id).map(|id| format!("node:{id}"));
+    let roles = Vec::from_iter([roles::OPERATOR.to_owned()].into_iter().chain(nodes));
+    let allowed = Allowed { countries: None, authorities: None, roles: &roles };
     rules("tls.cluster_identities", tls.cluster_identities.as_deref(), &allowed, faults);
     for (index, ca) in tls.client_cas.iter().enumerate() {
         deny_list(&format!("tls.client_cas[{index}].deny_serials"), ca.deny_serials.as_deref(), faults);

@@ -6,6 +6,7 @@
 
 mod backup;
 mod ca_validate;
+mod compare;
 mod environment;
 mod live_source;
 mod raft_times;
@@ -81,10 +82,21 @@ impl NodeConfig {
     }
 }
 
+impl ClientCa {
+    pub(crate) fn is_national(&self) -> bool {
+        self.roles.iter().any(|role| role != roles::PARTNER)
+    }
+}
+
 impl TlsSection {
+    /// True if rules say which certificates are nodes. The cluster CA may then issue to others too.
+    pub(crate) fn names_nodes(&self) -> bool {
+        self.cluster_identities.iter().flatten().any(|rule| rule.node_id().is_some())
+    }
+
     /// The one country whose client CAs grant national roles; `None` if there is no such CA.
     pub fn home_country(&self) -> Option<&str> {
-        let national = self.client_cas.iter().filter(|ca| ca.roles.iter().any(|role| role != roles::PARTNER));
+        let national = self.client_cas.iter().filter(|ca| ca.is_national());
         // In an invalid file that names several, the errors are about the others.
         national.flat_map(|ca| &ca.countries).map(String::as_str).min_by_key(|country| *country != roles::HOME_COUNTRY)
     }

@@ -147,8 +147,8 @@ settings! {
         cluster_crl: Option<PathBuf> = None, example "\"/etc/alertstore/tls/cluster-ca.crl\"";
         /// Serial numbers (hexadecimal) of the cluster CA's certificates to reject.
         cluster_deny_serials: Option<Vec<String>> = None, example "[\"0a:1f\"]";
-        /// Identity rules for the cluster CA, like `identities` of a client CA. A node's certificate always needs the
-        /// OU node.
+        /// Identity rules for the cluster CA, like `identities` of a client CA. The role node:ID binds a certificate to
+        /// a node. The CA then admits only certificates to which a rule gives a role.
         cluster_identities: Option<Vec<IdentityRule>> = None,
             example "[{ subject = [\"O=Home Office\"], authority = \"home-office\" }]";
         /// The key that authenticates and encrypts the tokens and cursors returned to clients: 64 hexadecimal digits,

@@ -186,8 +186,9 @@ fn tls(config: &NodeConfig, faults: &mut Vec<Fault>) {
     let mut paths = BTreeSet::new();
     for (index, authority) in tls.client_cas.iter().enumerate() {
         let path = format!("tls.client_cas[{index}]");
-        if tls.cluster_ca.as_ref() == Some(&authority.path) {
-            let message = "is the cluster CA, which is for nodes and operators only";
+        if tls.cluster_ca.as_ref() == Some(&authority.path) && !(tls.names_nodes() && authority.is_national()) {
+            let message = "is the cluster CA, which is for nodes and operators only; national callers can share it \
+                           if tls.cluster_identities has a rule for each node";
             faults.push(Fault::at(format!("{path}.path"), message));
         }
         if !paths.insert(&authority.path) {

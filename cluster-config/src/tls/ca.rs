@@ -33,11 +33,13 @@ pub(super) struct CaSource<'a> {
 }
 
 /// A loaded CA.
+#[derive(Debug, Clone)]
 pub(super) struct Ca {
     pub certificates: Vec<CertificateDer<'static>>,
     pub status: CaStatus,
-    revocations: Revocations,
+    pub revocations: Revocations,
     rules: Vec<IdentityRule>,
+    keys: Vec<Vec<u8>>,
 }
 
 impl Ca {
@@ -55,6 +57,7 @@ impl Ca {
             revocations.deny(entry, &certificates).map_err(|reason| file.fault(reason))?;
         }
         let parsed = certificates.iter().filter_map(|der| parse_certificate(der).ok());
+        let keys = parsed.clone().map(|it| it.public_key().raw.to_vec()).collect();
         let uses_crls = crl.is_some() || !appended.is_empty();
         let status = CaStatus {
             name: name.to_owned(),
@@ -63,7 +66,11 @@ impl Ca {
             without_crl: if uses_crls { revocations.without_crl(&certificates) } else { Vec::new() },
             sibling_warning: chain_warning(file, &certificates),
         };
-        Ok(Self { certificates, status, revocations, rules: rules.to_vec() })
+        Ok(Self { certificates, status, revocations, rules: rules.to_vec(), keys })
+    }
+
+    pub fn shares_key_with(&self, other: &Self) -> bool {
+        self.keys.iter().any(|key| other.keys.contains(key))
     }
 
     /// The trust anchor for one port.

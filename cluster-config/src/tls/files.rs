@@ -1,4 +1,4 @@
-//! Certificates and keys in PEM files.
+//! Certificates and keys in PEM or DER files.
 
 use std::{
     fmt, fs,
@@ -10,7 +10,8 @@ use data_encoding::HEXLOWER_PERMISSIVE;
 use rustls::sign::CertifiedKey;
 use rustls_pki_types::{CertificateDer, CertificateRevocationListDer, PrivateKeyDer, pem::PemObject};
 
-use super::{TlsError, provider};
+use super::{TlsError, forms::conversion, provider};
+use crate::identity::parse_certificate;
 
 /// File mode bits that let strangers read, write or run.
 const OTHERS: u32 = 0o007;
@@ -41,10 +42,14 @@ impl Files {
 
     /// A file with at least one certificate, and any number of CRLs.
     pub fn ca(&mut self, file: Named<'_>) -> Result<Contents, TlsError> {
-        let contents = sections(self.bytes(file)?)
-            .map_err(|error| file.fault(format!("is not a PEM certificate file: {error}")))?;
+        let bytes = self.bytes(file)?;
+        if parse_certificate(&bytes.into()).is_ok() {
+            return Ok((vec![bytes.to_vec().into()], Vec::new()));
+        }
+        let contents =
+            sections(bytes).map_err(|error| file.fault(format!("is not a PEM certificate file: {error}")))?;
         if contents.0.is_empty() {
-            return Err(file.fault("holds no certificate"));
+            return Err(file.fault(conversion(bytes).unwrap_or("holds no certificate")));
         }
         Ok(contents)
     }
@@ -68,10 +73,19 @@ impl Files {
 
     /// A certificate chain with its private key.
     pub fn certified_key(&mut self, chain: Named<'_>, key: Named<'_>) -> Result<CertifiedKey, TlsError> {
-        let certificates = self.certificates(chain)?;
+        let mut certificates = self.certificates(chain)?;
+        // Some bundles start with the root.
+        certificates.sort_by_key(|it| parse_certificate(it).is_ok_and(|it| it.is_ca() || it.issuer() == it.subject()));
         check_private(key)?;
-        let private = PrivateKeyDer::from_pem_slice(self.bytes(key)?)
-            .map_err(|error| key.fault(format!("is not a PEM private key file: {error}")))?;
+        let bytes = self.bytes(key)?;
+        let unusable = |reason: String| key.fault(conversion(bytes).map_or(reason, Into::into));
+        let private = PrivateKeyDer::from_pem_slice(bytes)
+            .or_else(|error| PrivateKeyDer::try_from(bytes.to_vec()).map_err(|_| error))
+            .map_err(|error| unusable(format!("is not a PEM private key file: {error}")))?;
+        provider()
+            .key_provider
+            .load_private_key(private.clone_key())
+            .map_err(|_| unusable("is not an RSA (2048 to 4096 bits), P-256, P-384 or Ed25519 key".into()))?;
         CertifiedKey::from_der(certificates, private, &provider())
             .map_err(|error| key.fault(format!("does not match {}: {error}", chain.path.display())))
     }
@@ -92,6 +106,8 @@ impl Files {
             Some(content) => content.to_vec(),
             None => fs::read(file.path).map_err(|error| file.fault(format!("cannot be read: {error}")))?,
         };
+        // Joined files may have a byte order mark each.
+        let bytes = String::from_utf8(bytes).map_or_else(|it| it.into_bytes(), |it| it.replace('\u{feff}', "").into());
         self.read.push((file.path.to_owned(), bytes));
         Ok(self.read.last().map(|(_, bytes)| bytes.as_slice()).unwrap_or_default())
     }
@@ -109,7 +125,8 @@ fn check_private(key: Named<'_>) -> Result<(), TlsError> {
     let facts = fs::metadata(key.path).map_err(|error| key.fault(format!("cannot be read: {error}")))?;
     let mode = facts.permissions().mode();
     if mode & OTHERS != 0 {
-        return Err(key.fault(format!("is accessible to all users (mode {:04o}); run chmod 600", mode & 0o7777)));
+        let remedy = "run chmod 600, or mount a secret with defaultMode 0440 and fsGroup";
+        return Err(key.fault(format!("is accessible to all users (mode {:04o}); {remedy}", mode & 0o7777)));
     }
     Ok(())
 }

@@ -1,6 +1,6 @@
 //! TLS for a node's calls to live sources. Each source has its own client identity and its own CA.
 
-use std::{collections::BTreeMap, sync::Arc};
+use std::sync::Arc;
 
 use rustls::{ClientConfig, RootCertStore, client::WebPkiServerVerifier};
 
@@ -12,15 +12,7 @@ use super::{
 };
 use crate::{identity::check_node, node::LiveSourceTls};
 
-/// The connectors by source name in lower case.
-pub(super) fn connectors(
-    files: &mut Files,
-    sources: &[LiveSourceTls],
-) -> Result<BTreeMap<String, Arc<ClientConfig>>, TlsError> {
-    sources.iter().map(|source| Ok((source.name.to_ascii_lowercase(), Arc::new(connector(files, source)?)))).collect()
-}
-
-fn connector(files: &mut Files, source: &LiveSourceTls) -> Result<ClientConfig, TlsError> {
+pub(super) fn connector(files: &mut Files, source: &LiveSourceTls) -> Result<ClientConfig, TlsError> {
     let [certificate, key, ca] = source.files().map(|(field, path)| Named::given(path, field));
     let identity = files.certified_key(certificate, key)?;
     if check_node(&identity.cert, None).is_ok() {

@@ -13,8 +13,10 @@
 mod ca;
 mod client;
 mod files;
+mod forms;
 mod live_source;
 mod node;
+mod trust;
 mod verifier;
 
 use std::{path::PathBuf, sync::Arc};

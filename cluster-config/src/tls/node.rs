@@ -19,11 +19,12 @@ use super::{
     ca::{Ca, CaSource, CaStatus},
     files::{Files, Named},
     live_source, provider, server_name,
+    trust::ClientCas,
     verifier::{ClientVerifier, NodeVerifier},
 };
 use crate::{
-    identity::{self, Anchors, Binding, CrlVersions, DenyList},
-    node::{NodeConfig, TlsSection},
+    identity::{self, Anchors, CrlVersions, DenyList, RecentCallers},
+    node::{LiveSourceTls, NodeConfig, TlsSection},
 };
 
 /// Name of the cluster's own authority among the anchors.
@@ -43,7 +44,7 @@ pub struct NodeTlsSet {
     /// Who may come to it: nodes.
     pub raft_anchors: Arc<Anchors>,
     /// For connections to other nodes. Verifies that the other end is a node of the name asked for; that it is the
-    /// node meant is for [`crate::identity::check_node`] after the handshake.
+    /// node meant is for [`crate::identity::peer_identity`] after the handshake.
     pub connector: Arc<ClientConfig>,
     /// For connections to live sources, by source name in lower case.
     pub live_sources: BTreeMap<String, Arc<ClientConfig>>,
@@ -57,6 +58,9 @@ pub struct NodeTlsSet {
     key: Arc<CertifiedKey>,
     verifier: Arc<NodeVerifier>,
     files: Files,
+    client_cas: ClientCas,
+    faults: Vec<String>,
+    source_entries: Vec<LiveSourceTls>,
 }
 
 /// A node's TLS, which can be read again while it runs.
@@ -76,6 +80,7 @@ struct Own {
     /// host:port at which clients reach it, and other nodes.
     addresses: [String; 2],
     deny_list: DenyList,
+    callers: Arc<RecentCallers>,
 }
 
 impl NodeTls {
@@ -86,8 +91,9 @@ impl NodeTls {
             node_id: config.node.id,
             addresses: [config.client_address(), config.raft_address()],
             deny_list: DenyList::default(),
+            callers: Arc::default(),
         };
-        let set = NodeTlsSet::read(&config.tls, &own)?;
+        let set = NodeTlsSet::read(&config.tls, &own, &CrlVersions::new(), None)?;
         Ok(Self {
             newest_crls: Mutex::new(set.client_anchors.crl_versions()),
             own,
@@ -101,25 +107,30 @@ impl NodeTls {
         &self.own.deny_list
     }
 
-    /// Fails if a CRL in force is older than one of `earlier`. Returns the newest versions known.
-    pub fn require_crls(&self, earlier: CrlVersions) -> Result<CrlVersions, TlsError> {
-        self.advance_crls(&self.current(), earlier)
+    /// The certificates that were presented at the client port and the HTTP port.
+    pub fn callers(&self) -> &RecentCallers {
+        &self.own.callers
     }
 
-    fn advance_crls(&self, set: &NodeTlsSet, mut known: CrlVersions) -> Result<CrlVersions, TlsError> {
+    /// Fails if a CRL in force is older than one of `earlier`; a partner with such a CRL is refused instead. Returns
+    /// the newest versions known.
+    pub fn require_crls(&self, earlier: CrlVersions) -> Result<CrlVersions, TlsError> {
+        let section = self.section.lock().unwrap_or_else(PoisonError::into_inner);
+        self.advance_crls(&self.current(), earlier.clone()).or_else(|_| {
+            let set = NodeTlsSet::read(&section, &self.own, &earlier, None)?;
+            let newest = self.advance_crls(&set, earlier)?;
+            *self.current.write().unwrap_or_else(PoisonError::into_inner) = Arc::new(set);
+            Ok(newest)
+        })
+    }
+
+    fn advance_crls(&self, set: &NodeTlsSet, known: CrlVersions) -> Result<CrlVersions, TlsError> {
         let mut newest = self.newest_crls.lock().unwrap_or_else(PoisonError::into_inner);
-        let loaded = set.client_anchors.crl_versions();
-        if let Some((scope, _)) = known.iter().chain(&*newest).find(|(scope, version)| {
-            loaded.get(*scope).map_or_else(|| set.client_anchors.has_lost_crl(scope), |now| now < *version)
-        }) {
-            let issuer = scope.rsplit_once('#').map_or("", |(issuer, _)| issuer);
-            return Err(TlsError::Unfit(format!(
-                "the CRL from '{issuer}' is older than one that was in force, or is missing; install the current one"
-            )));
+        for anchor in set.client_anchors.list() {
+            anchor.check_crls(&known).and(anchor.check_crls(&newest)).map_err(TlsError::Unfit)?;
         }
-        known.extend(newest.clone().into_iter().chain(loaded));
-        newest.clone_from(&known);
-        Ok(known)
+        identity::keep_later_crls(&mut newest, known.into_iter().chain(set.client_anchors.crl_versions()));
+        Ok(newest.clone())
     }
 
     /// What a new connection uses.
@@ -143,7 +154,8 @@ impl NodeTls {
     pub fn reload_with(&self, section: &TlsSection) -> Result<Reload, TlsError> {
         // Held to the end: two reloads at a time must not leave the older one's files in use.
         let mut known = self.section.lock().unwrap_or_else(PoisonError::into_inner);
-        let set = NodeTlsSet::read(section, &self.own)?;
+        let crls = self.newest_crls.lock().unwrap_or_else(PoisonError::into_inner).clone();
+        let set = NodeTlsSet::read(section, &self.own, &crls, Some(&self.current()))?;
         if set.files == self.current().files && *section == *known {
             return Ok(Reload::Unchanged);
         }
@@ -170,7 +182,12 @@ impl NodeTlsSet {
         Some(identity::Issued::read(self.key.cert.first()?).ok()?.0)
     }
 
-    fn read(section: &TlsSection, own: &Own) -> Result<Self, TlsError> {
+    /// One sentence for each partner and live source whose files are not in force.
+    pub fn faults(&self) -> &[String] {
+        &self.faults
+    }
+
+    fn read(section: &TlsSection, own: &Own, crls: &CrlVersions, before: Option<&Self>) -> Result<Self, TlsError> {
         let mut files = Files::default();
         let key = files.certified_key(
             Named::required(&section.certificate, "certificate")?,
@@ -190,33 +207,36 @@ impl NodeTlsSet {
         let mut other_token_keys = files.secrets(Named::required(&section.token_key, "token_key")?)?;
         let token_key = other_token_keys.remove(0);
 
-        let mut clients = vec![cluster.anchor(Binding::operators())?];
-        let mut cas = vec![cluster.status.clone()];
-        for authority in &section.client_cas {
-            let binding = Binding {
-                roles: authority.roles.iter().cloned().collect(),
-                countries: Some(authority.countries.iter().cloned().collect()),
-                authorities: authority.authorities.as_ref().map(|names| names.iter().cloned().collect()),
-            };
-            let name = authority.path.file_stem().unwrap_or(authority.path.as_os_str()).to_string_lossy();
-            let source = CaSource {
-                name: &name,
-                file: Named::given(&authority.path, "client_cas"),
-                crl: authority.crl.as_deref().map(|path| Named::given(path, "client_cas.crl")),
-                deny_serials: authority.deny_serials.as_deref().unwrap_or_default(),
-                rules: authority.identities.as_deref().unwrap_or_default(),
-            };
-            let ca = Ca::read(&mut files, &source)?;
-            clients.push(ca.anchor(binding)?);
-            cas.push(ca.status);
+        let client_cas = ClientCas::read(&mut files, section, &cluster, crls, before.map(|it| &it.client_cas))?;
+        let cas = [&cluster]
+            .into_iter()
+            .chain(client_cas.loaded.iter().map(|it| &it.1))
+            .map(|it| it.status.clone())
+            .collect();
+        let (clients, nodes) = client_cas.anchors(section, cluster.clone())?;
+        let (mut faults, mut live_sources) = (client_cas.faults.clone(), BTreeMap::new());
+        let source_entries = section.live_sources.clone().unwrap_or_default();
+        for entry in &source_entries {
+            let name = entry.name.to_ascii_lowercase();
+            match live_source::connector(&mut files, entry) {
+                Ok(connector) => live_sources.extend([(name, Arc::new(connector))]),
+                Err(error) => {
+                    let kept =
+                        before.filter(|it| it.source_entries.contains(entry)).and_then(|it| it.live_sources.get(&name));
+                    let effect = if kept.is_some() { "keeps its earlier files" } else { "is unreachable" };
+                    faults.push(format!("the live source '{name}' {effect}: {error}"));
+                    live_sources.extend(kept.map(|it| (name, it.clone())));
+                }
+            }
         }
         let port = |anchors| {
             Anchors::new(anchors, section.deny_serials.iter().map(String::as_str))
-                .map(|anchors| Arc::new(anchors.with_deny_list(own.deny_list.clone())))
+                .map(|anchors| anchors.with_deny_list(own.deny_list.clone()))
                 .map_err(TlsError::Unfit)
         };
-        let client_anchors = port(clients)?;
-        let raft_anchors = port(vec![cluster.anchor(Binding::nodes())?])?;
+        let mut client_anchors = port(clients)?;
+        client_anchors.callers = Some(own.callers.clone());
+        let (client_anchors, raft_anchors) = (Arc::new(client_anchors), Arc::new(port(vec![nodes])?));
         let verifier =
             Arc::new(NodeVerifier::new(&cluster.certificates, raft_anchors.clone()).map_err(TlsError::Unfit)?);
         check_own(&key, &raft_anchors, &verifier, own)?;
@@ -231,7 +251,10 @@ impl NodeTlsSet {
             http_port: Arc::new(http_port),
             raft_port: Arc::new(server_config(key.clone(), raft_anchors.clone())?),
             connector: Arc::new(connector_config(key.clone(), verifier.clone())?),
-            live_sources: live_source::connectors(&mut files, section.live_sources.as_deref().unwrap_or_default())?,
+            live_sources,
+            source_entries,
+            client_cas,
+            faults,
             client_anchors,
             raft_anchors,
             token_key,
@@ -250,7 +273,14 @@ impl NodeTlsSet {
 fn check_own(key: &CertifiedKey, nodes: &Anchors, verifier: &NodeVerifier, own: &Own) -> Result<(), TlsError> {
     let unfit = |reason: String| TlsError::Unfit(format!("this node's own certificate is unusable: {reason}"));
     let now = UnixTime::now();
-    let identity = nodes.identify(&key.cert, now).map_err(|error| unfit(error.to_string()))?;
+    let identity = nodes.identify(&key.cert, now).map_err(|error| match error {
+        identity::IdentityError::Subject { .. } => unfit(format!(
+            "{error}. An ordinary certificate needs a rule in tls.cluster_identities: \
+             {{ subject = [\"DNS=HOST\"], authority = \"NAME\", role = \"node:{}\" }}",
+            identity::first_id(own.node_id)
+        )),
+        error => unfit(error.to_string()),
+    })?;
     if let Some(found) = identity.node_id.filter(|found| !identity::certifies(*found, own.node_id)) {
         return Err(unfit(format!("it is for node {found}, but node.id is {}", own.node_id)));
     }

@@ -14,7 +14,7 @@ use rustls::{
 use rustls_pki_types::{CertificateDer, ServerName, UnixTime};
 
 use super::provider;
-use crate::identity::{Anchors, IdentityError, check_node};
+use crate::identity::{Anchors, IdentityError, check_node, is_ordinary_server};
 
 /// Accepts exactly those clients that the anchors of a port identify.
 #[derive(Debug)]
@@ -107,7 +107,13 @@ impl ServerCertVerifier for NodeVerifier {
         let verified = self.inner.verify_server_cert(end_entity, intermediates, server_name, ocsp_response, now)?;
         let chain: Vec<_> = std::iter::once(end_entity).chain(intermediates).cloned().collect();
         self.nodes.check_denied(&chain).map_err(refusal)?;
-        check_node(&chain, None).map_err(refusal)?;
+        if self.nodes.list().iter().any(|it| it.needs_rule) {
+            self.nodes.identify(&chain, now).map_err(refusal)?;
+        }
+        // A client has no rules, so it trusts the host name. A node also identifies its peer after the handshake.
+        if !is_ordinary_server(end_entity, server_name) {
+            check_node(&chain, None).map_err(refusal)?;
+        }
         Ok(verified)
     }
 

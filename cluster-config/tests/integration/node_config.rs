@@ -282,7 +282,8 @@ fn an_authority_of_clients_is_bound_to_one_kind_of_caller() {
     );
     assert_eq!(
         fault("ca/partner-fr.pem", "ca/cluster.pem"),
-        "line 25: tls.client_cas[1].path: is the cluster CA, which is for nodes and operators only"
+        "line 25: tls.client_cas[1].path: is the cluster CA, which is for nodes and operators only; national callers can \
+         share it if tls.cluster_identities has a rule for each node"
     );
     assert_eq!(
         fault(partner, &format!("{partner}\nauthorities = [\"a/b\"]")),

@@ -415,7 +415,69 @@ fn a_key_that_everybody_can_read_is_refused() {
     let key = world.config.tls.key.clone().unwrap();
     std::fs::set_permissions(&key, std::fs::Permissions::from_mode(0o644)).unwrap();
     let error = NodeTls::open(&world.config).unwrap_err().to_string();
-    assert!(error.ends_with("is accessible to all users (mode 0644); run chmod 600"), "{error}");
+    assert!(error.contains("is accessible to all users (mode 0644); run chmod 600, or mount a secret"), "{error}");
+}
+
+#[test]
+fn a_partners_bad_or_older_crl_affects_only_that_partner() {
+    let mut world = World::new();
+    let (ca, file) = (world.authority("partner-fr"), world.directory.path().join("fr.crl"));
+    let write = |serials: &[u64]| std::fs::write(&file, ca.crl(serials, SystemTime::now() + days(1)).unwrap()).unwrap();
+    let partner =
+        |serial| ca.issue(&Holder { serial: Some(serial), ..Holder::client("partner", "FR", "dgpn", "desk") });
+    let national = world.authority("uk-clients").issue(&Holder::client("search", "GB", "nca", "desk"));
+    let chains = [partner(7), partner(8), national].map(|it| [it.unwrap().certificate()]);
+    let state = |tls: &NodeTls| {
+        (
+            chains.each_ref().map(|it| peer_identity(it, &tls.current().client_anchors).is_ok()),
+            tls.current().faults().len(),
+        )
+    };
+    world.config.tls.client_cas[1].crl = Some(file.clone());
+    write(&[7]);
+    let running = NodeTls::open(&world.config).unwrap();
+    let known = running.require_crls(Default::default()).unwrap();
+    for is_html in [true, false] {
+        if is_html {
+            std::fs::write(&file, "<html>").unwrap()
+        } else {
+            write(&[])
+        }
+        running.reload().unwrap();
+        assert_eq!(state(&running), ([false, true, true], 1));
+        let restarted = NodeTls::open(&world.config).unwrap();
+        assert_eq!(restarted.require_crls(known.clone()).unwrap(), known);
+        assert_eq!(state(&restarted), ([false, false, true], 1));
+        write(&[7]);
+        restarted.reload().unwrap();
+        assert_eq!(state(&restarted), ([false, true, true], 0));
+    }
+    // The earlier files must not undo a new denial.
+    write(&[]);
+    world.config.tls.client_cas[1].deny_serials = Some(vec!["8".into()]);
+    running.reload_with(&world.config.tls).unwrap();
+    assert_eq!(state(&running), ([false, false, true], 1));
+}
+
+#[test]
+fn a_renewal_ends_a_callers_warning_and_strangers_displace_no_caller() {
+    let world = World::new();
+    let (tls, ca, stranger) =
+        (NodeTls::open(&world.config).unwrap(), world.authority("uk-clients"), DevCa::new("other").unwrap());
+    let present = |ca: &DevCa, name, count| {
+        let holder =
+            Holder { not_after: SystemTime::now() + days(count), ..Holder::client("search", "GB", "nca", name) };
+        peer_identity(&[ca.issue(&holder).unwrap().certificate()], &tls.current().client_anchors).is_ok()
+    };
+    let counts = |later_s| {
+        let all = tls.callers().list(SystemTime::UNIX_EPOCH.elapsed().unwrap().as_secs() as i64 + later_s);
+        [all.len(), all.iter().filter(|it| it.is_expiring).count(), all.iter().filter(|it| it.is_locked_out).count()]
+    };
+    assert!(present(&ca, "desk", 2));
+    assert_eq!(counts(0), [1, 1, 0]);
+    assert!(present(&ca, "desk", 90));
+    assert!((0..300).all(|_| !present(&stranger, "other", 2)));
+    assert_eq!([0, 3600, 8 * 86_400].map(counts), [[258, 0, 256], [258, 0, 0], [0; 3]]);
 }
 
 #[test]
@@ -423,9 +485,18 @@ fn two_anchors_with_one_key_are_refused() {
     let mut world = World::new();
     let copy = world.directory.path().join("ca/copy.pem");
     std::fs::copy(world.directory.path().join("ca/partner-fr.pem"), &copy).unwrap();
+    let running = NodeTls::open(&world.config).unwrap();
     world.config.tls.client_cas[2].path = copy;
+    running.reload_with(&world.config.tls).unwrap();
+    let names = |tls: &NodeTls| Vec::from_iter(tls.current().cas.iter().map(|it| it.name.clone()));
+    assert_eq!(names(&running), ["cluster", "uk-clients", "partner-fr"]);
+    assert!(
+        running.current().faults()[0].ends_with("admits nobody: the CAs 'partner-fr' and 'copy' have the same key")
+    );
+    assert_eq!(names(&NodeTls::open(&world.config).unwrap()), ["cluster", "uk-clients"]);
+    std::fs::copy(world.config.tls.cluster_ca.as_ref().unwrap(), &world.config.tls.client_cas[0].path).unwrap();
     let error = NodeTls::open(&world.config).unwrap_err();
-    assert_eq!(error.to_string(), "the CAs 'partner-fr' and 'copy' have the same key");
+    assert_eq!(error.to_string(), "the CAs 'cluster' and 'uk-clients' have the same key");
 }
 
 /// A subject with each of the parts, possibly several times: (C, O, OU, CN), where an empty one is left out.

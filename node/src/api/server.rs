@@ -3,20 +3,21 @@
 use std::io;
 
 use alert_core::pb::{
-    agreement_service_server::AgreementServiceServer, alert_service_server::AlertServiceServer,
-    audit_lookup_service_server::AuditLookupServiceServer, audit_query_service_server::AuditQueryServiceServer,
-    audit_service_server::AuditServiceServer, change_service_server::ChangeServiceServer,
-    cluster_service_server::ClusterServiceServer, decision_service_server::DecisionServiceServer,
-    exchange_service_server::ExchangeServiceServer, feed_service_server::FeedServiceServer,
-    follow_service_server::FollowServiceServer, hit_service_server::HitServiceServer,
-    inbox_service_server::InboxServiceServer, maintenance_service_server::MaintenanceServiceServer,
-    multiplex_service_server::MultiplexServiceServer, quota_service_server::QuotaServiceServer,
-    recovery_service_server::RecoveryServiceServer, rule_service_server::RuleServiceServer,
-    search_service_server::SearchServiceServer, sharing_service_server::SharingServiceServer,
-    shutdown_service_server::ShutdownServiceServer, source_gap_service_server::SourceGapServiceServer,
-    source_service_server::SourceServiceServer, statistics_service_server::StatisticsServiceServer,
-    subject_access_service_server::SubjectAccessServiceServer, topology_service_server::TopologyServiceServer,
-    trust_service_server::TrustServiceServer, upgrade_service_server::UpgradeServiceServer,
+    access_service_server::AccessServiceServer, agreement_service_server::AgreementServiceServer,
+    alert_service_server::AlertServiceServer, audit_lookup_service_server::AuditLookupServiceServer,
+    audit_query_service_server::AuditQueryServiceServer, audit_service_server::AuditServiceServer,
+    change_service_server::ChangeServiceServer, cluster_service_server::ClusterServiceServer,
+    decision_service_server::DecisionServiceServer, exchange_service_server::ExchangeServiceServer,
+    feed_service_server::FeedServiceServer, follow_service_server::FollowServiceServer,
+    hit_service_server::HitServiceServer, inbox_service_server::InboxServiceServer,
+    maintenance_service_server::MaintenanceServiceServer, multiplex_service_server::MultiplexServiceServer,
+    quota_service_server::QuotaServiceServer, recovery_service_server::RecoveryServiceServer,
+    rule_service_server::RuleServiceServer, search_service_server::SearchServiceServer,
+    sharing_service_server::SharingServiceServer, shutdown_service_server::ShutdownServiceServer,
+    source_gap_service_server::SourceGapServiceServer, source_service_server::SourceServiceServer,
+    statistics_service_server::StatisticsServiceServer, subject_access_service_server::SubjectAccessServiceServer,
+    topology_service_server::TopologyServiceServer, trust_service_server::TrustServiceServer,
+    upgrade_service_server::UpgradeServiceServer,
 };
 use tokio::sync::watch;
 use tonic::service::Routes;
@@ -56,7 +57,7 @@ fn services(api: &Api) -> Routes {
         SourceGapServiceServer QuotaServiceServer FollowServiceServer DecisionServiceServer InboxServiceServer
         SharingServiceServer
         SourceServiceServer MaintenanceServiceServer UpgradeServiceServer RecoveryServiceServer ExchangeServiceServer
-        AuditLookupServiceServer
+        AuditLookupServiceServer AccessServiceServer
         AuditQueryServiceServer SubjectAccessServiceServer TrustServiceServer ShutdownServiceServer
     }
 }

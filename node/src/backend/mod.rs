@@ -505,6 +505,9 @@ pub trait MaintenanceBackend: Send + Sync + 'static {
     -> BoxFuture<'a, Result<Vec<u8>, AdminError>>;
     fn end_backup(&self, session: &str, stored: bool) -> Result<(), AdminError>;
     fn diagnostics(&self) -> pb::DiagnosticsResponse;
+    fn access_report(&self, _with_callers: bool) -> Result<pb::AccessReport, AdminError> {
+        Err(AdminError::Refused("this node lists no callers and no settings".into()))
+    }
 }
 
 /// The message that carries a call to the leader.

@@ -58,6 +58,7 @@ pub fn check(config: &NodeConfig) -> Result<(), String> {
         .map(|tls| check_crls(tls, &config.storage.log_directory))
         .transpose()
         .map_err(|error| error.to_string())?;
+    transport.check_partners().map_err(|error| error.to_string())?;
     let trust = transport.tls().map(|tls| trust_warnings(&tls.current().cas, SystemClock.wall_ms()));
     ops::resources::raise_open_files_max();
     for warning in trust.into_iter().flatten().chain(preflight::limit_warnings(config)).chain(backup.warnings) {
@@ -82,7 +83,13 @@ pub fn run_with(config: NodeConfig, path: &Path, options: &StartOptions) -> Resu
     for warning in preflight::limit_warnings(&config) {
         tracing::warn!("{warning}");
     }
-    let endpoint = options.otlp_endpoint.as_ref().filter(|url| url.is_set());
+    let is_enabled = !env::var("OTEL_SDK_DISABLED").is_ok_and(|it| it.eq_ignore_ascii_case("true"));
+    let endpoint = options.otlp_endpoint.as_ref().filter(|url| is_enabled && url.is_set());
+    for name in ["OTEL_EXPORTER_OTLP_ENDPOINT", "OTEL_EXPORTER_OTLP_TRACES_ENDPOINT"] {
+        if is_enabled && env::var_os(name).is_some() {
+            tracing::warn!("{name} is ignored: spans go only to ALERTD_OTLP_ENDPOINT");
+        }
+    }
     let _exporter = endpoint.map(|url| Exporter::start(url, &config.node)).transpose()?;
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build();
     let runtime = runtime.map_err(|error| format!("failed to start the async runtime: {error}"))?;

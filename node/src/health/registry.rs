@@ -26,8 +26,8 @@ pub struct Health(pub(super) Arc<Shared>);
 pub(super) struct Shared {
     findings: Mutex<Findings>,
     /// One bit for each raised condition.
-    raised: AtomicU64,
-    changes: watch::Sender<u64>,
+    raised: [AtomicU64; 2],
+    changes: watch::Sender<u128>,
     is_ready: watch::Sender<bool>,
     sends_away_since: watch::Sender<Option<Instant>>,
     polled_at: Mutex<Option<Instant>>,
@@ -105,12 +105,12 @@ impl Health {
 
     /// True while a condition with this effect is raised.
     pub fn has(&self, effect: Effect) -> bool {
-        self.0.raised.load(Ordering::Acquire) & effect.mask() != 0
+        self.raised() & effect.mask() != 0
     }
 
     /// True while this condition is raised.
     pub fn is_raised(&self, condition: Condition) -> bool {
-        self.0.raised.load(Ordering::Acquire) & condition.bit() != 0
+        self.raised() & condition.bit() != 0
     }
 
     /// The reason of a raised condition.
@@ -157,7 +157,7 @@ impl Health {
     /// The readiness, with all checks. A node is not ready before its first check.
     pub fn ready(&self) -> (bool, Vec<Check>) {
         let all = self.0.findings.lock();
-        (*self.0.is_ready.borrow(), checks(&all, u64::MAX))
+        (*self.0.is_ready.borrow(), checks(&all, u128::MAX))
     }
 
     /// The readiness, as it changes.
@@ -171,8 +171,13 @@ impl Health {
         async move { since.subscribe().wait_for(Option::is_some).await.ok().and_then(|since| *since).expect("it is set") }
     }
 
-    fn first(&self, mask: u64) -> Option<(Condition, String)> {
-        if self.0.raised.load(Ordering::Acquire) & mask == 0 {
+    fn raised(&self) -> u128 {
+        let [low, high] = self.0.raised.each_ref().map(|it| u128::from(it.load(Ordering::Acquire)));
+        high << u64::BITS | low
+    }
+
+    fn first(&self, mask: u128) -> Option<(Condition, String)> {
+        if self.raised() & mask == 0 {
             return None;
         }
         let all = self.0.findings.lock();
@@ -188,8 +193,10 @@ impl Health {
     fn change<T>(&self, change: impl FnOnce(&mut Findings) -> T) -> T {
         let mut all = self.0.findings.lock();
         let result = change(&mut all);
-        let raised = all.iter().filter(|(_, it)| it.is_raised).fold(0, |bits, (key, _)| bits | key.0.bit());
-        if self.0.raised.swap(raised, Ordering::AcqRel) != raised {
+        let raised = all.iter().filter(|(_, it)| it.is_raised).fold(0u128, |bits, (key, _)| bits | key.0.bit());
+        if self.raised() != raised {
+            self.0.raised[0].store(raised as u64, Ordering::Release);
+            self.0.raised[1].store((raised >> u64::BITS) as u64, Ordering::Release);
             self.0.changes.send_replace(raised);
             let now = self.has(Effect::SendAway).then(Instant::now);
             if self.0.sends_away_since.borrow().is_some() != now.is_some() {
@@ -203,7 +210,7 @@ impl Health {
 }
 
 /// Conditions with the same check share it. It has the worst result, with the reason of each failure.
-fn checks(all: &Findings, mask: u64) -> Vec<Check> {
+fn checks(all: &Findings, mask: u128) -> Vec<Check> {
     let mut checks: Vec<Check> = Vec::new();
     for ((condition, member), finding) in all.iter().filter(|(key, _)| key.0.bit() & mask != 0) {
         let name = condition.check().replace('N', &member.to_string());

@@ -57,7 +57,7 @@ macro_rules! conditions {
         }
 
         /// For each effect, the bits of the conditions that have it.
-        const MASKS: [u64; Effect::Exit as usize + 1] = {
+        const MASKS: [u128; Effect::Exit as usize + 1] = {
             let mut masks = [0; _];
             $($(masks[Effect::$effect as usize] |= Condition::$name.bit();)*)*
             masks
@@ -144,18 +144,28 @@ conditions! {
     AuditFills: "audit space", Warn;
     MemberUnreachable: "node N";
     ClockSkew: "clock of node N";
+    CallersRefused: "callers refused", Warn;
+    CallersExpiring: "callers expiring", Warn;
+    AwaitsRestart: "restart", Warn;
 }
 
-const _: () = assert!(Condition::ALL.len() <= u64::BITS as usize, "the raised conditions fit one atomic word");
+const _: () = {
+    assert!(Condition::ALL.len() <= u128::BITS as usize, "the raised conditions fit two atomic words");
+    let mut effect = Effect::Warn as usize + 1;
+    while effect < MASKS.len() {
+        assert!(MASKS[effect] >> u64::BITS == 0, "the conditions with an effect share the first word");
+        effect += 1;
+    }
+};
 
 impl Condition {
-    pub(super) const fn bit(self) -> u64 {
+    pub(super) const fn bit(self) -> u128 {
         1 << self as u32
     }
 }
 
 impl Effect {
-    pub(super) const fn mask(self) -> u64 {
+    pub(super) const fn mask(self) -> u128 {
         MASKS[self as usize]
     }
 }

@@ -10,6 +10,7 @@
 //!
 //! A failure here is logged and counted. Only proof of a rollback keeps the node from serving.
 
+mod access;
 mod destination;
 mod diagnostics;
 mod log_shipping;
@@ -270,6 +271,10 @@ impl MaintenanceBackend for Maintenance {
             self.remote_ms.send_replace(Some(backup?.index.taken_ms));
         }
         Ok(())
+    }
+
+    fn access_report(&self, with_callers: bool) -> Result<pb::AccessReport, AdminError> {
+        Ok(access::report(self, with_callers))
     }
 
     fn diagnostics(&self) -> pb::DiagnosticsResponse {

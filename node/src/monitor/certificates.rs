@@ -34,7 +34,8 @@ impl Duty<RaftNode> for Certificates {
             check_own(tls, node.health());
             let set = tls.current();
             export(&set.cas, &mut self.gauges);
-            let warnings = trust_warnings(&set.cas, node.host().clock.wall_ms());
+            check_callers(tls, node);
+            let warnings = [set.faults(), &trust_warnings(&set.cas, node.host().clock.wall_ms())].concat();
             for warning in warnings.iter().filter(|warning| !self.warned.contains(*warning)) {
                 tracing::warn!("{warning}");
             }
@@ -56,6 +57,20 @@ fn check_own(tls: &NodeTls, health: &Health) {
     let detail = format!("{error}; renew it and reload, or correct the clock");
     if health.raise(Condition::CertificateInvalid, &detail) {
         tracing::error!("{detail}");
+    }
+}
+
+/// Subjects may name persons, so the checks only count.
+fn check_callers(tls: &NodeTls, node: &RaftNode) {
+    let all = tls.callers().list((node.host().clock.wall_ms() / 1000) as i64);
+    for (condition, count, what) in [
+        (Condition::CallersRefused, all.iter().filter(|it| it.is_locked_out).count(), "refused lately"),
+        (Condition::CallersExpiring, all.iter().filter(|it| it.is_expiring).count(), "that expire within 14 days"),
+    ] {
+        node.health().set(
+            condition,
+            (count > 0).then(|| format!("certificates {what}: {count}; see 'alertctl cluster callers'")),
+        );
     }
 }
 

@@ -64,6 +64,8 @@ async fn accept_loop(listener: TcpListener, transport: Arc<Transport>, port: Por
     let mut handshakes = Handshakes::default();
     let is_apart = port != Port::Raft && transport.tls().is_some();
     let runtime = if is_apart { CALLER_HANDSHAKES.handle().clone() } else { Handle::current() };
+    let failures =
+        metrics::counter!(crate::ops::metric::HANDSHAKE_FAILURES, "port" => format!("{port:?}").to_lowercase());
     let mut looks = tokio::time::interval(HELD_LOOK);
     while !accepted.is_closed() {
         let connection = tokio::select! {
@@ -86,7 +88,7 @@ async fn accept_loop(listener: TcpListener, transport: Arc<Transport>, port: Por
             }
         };
         handshakes.make_room().await;
-        let (transport, accepted) = (Arc::clone(&transport), accepted.clone());
+        let (transport, accepted, failures) = (Arc::clone(&transport), accepted.clone(), failures.clone());
         handshakes.begin(&runtime, remote, async move {
             match transport.accept(stream, port).await {
                 Ok(None) => {}
@@ -96,6 +98,7 @@ async fn accept_loop(listener: TcpListener, transport: Arc<Transport>, port: Por
                     let _ = accepted.send(Accepted { stream, peer, remote_address }).await;
                 }
                 Err(error) => {
+                    failures.increment(1);
                     let reason = alert_cluster_config::tls::explain(&error);
                     tracing::warn!(%remote, ?port, reason, "connection refused");
                 }

@@ -99,6 +99,12 @@ impl Transport {
         }
     }
 
+    /// Fails if the files of a partner or live source are not in force.
+    pub fn check_partners(&self) -> Result<(), TlsError> {
+        let faults = self.tls().map(|tls| tls.current().faults().join("; ")).unwrap_or_default();
+        if faults.is_empty() { Ok(()) } else { Err(TlsError::Unfit(format!("only partners are affected: {faults}"))) }
+    }
+
     /// Refuses these certificates from now on, and closes their connections.
     pub fn deny(&self, revoked: alert_core::state::Revoked) {
         if let Some(tls) = self.tls() {
@@ -175,11 +181,14 @@ impl Transport {
                     let name = server_name(&target.address).map_err(io::Error::other)?;
                     let connector = TlsConnector::from(Arc::clone(&tls.current().connector));
                     let stream = connector.connect(name, stream).await?;
-                    let chain = stream.get_ref().1.peer_certificates().unwrap_or_default();
-                    identity::check_node(chain, Some(target.node_id).filter(|id| *id != 0))
-                        .map_err(io::Error::other)?;
-                    let chain = owned(chain);
-                    Ok(nodes.hold(chain, target.address.clone(), Box::new(stream), || anchors(tls, Port::Raft))?.0)
+                    let chain = owned(stream.get_ref().1.peer_certificates().unwrap_or_default());
+                    let (stream, peer) =
+                        nodes.hold(chain, target.address.clone(), Box::new(stream), || anchors(tls, Port::Raft))?;
+                    let (expected, found) = (target.node_id, peer.node_id.unwrap_or(0));
+                    if expected != 0 && !identity::certifies(found, expected) {
+                        return Err(io::Error::other(identity::IdentityError::OtherNode { expected, found }));
+                    }
+                    Ok(stream)
                 }
             }
         };

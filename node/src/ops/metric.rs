@@ -31,6 +31,8 @@ metrics! {
     CALL_DURATION: histogram = "alertstore_call_duration_seconds";
     /// Public calls rejected, by method and error code (see docs/errors.md).
     REFUSALS: counter = "alertstore_refusals_total";
+    /// Connections whose TLS handshake failed, by port.
+    HANDSHAKE_FAILURES: counter = "alertstore_handshake_failures_total";
     /// Calls received on multiplexed streams.
     MULTIPLEXED_CALLS: counter = "alertstore_multiplexed_calls_total";
     /// Frames received on multiplexed streams.

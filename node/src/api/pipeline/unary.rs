@@ -151,7 +151,7 @@ impl Api {
         self.inner.awaits_load.store(true, Ordering::Relaxed);
     }
 
-    pub(super) fn awaits_load(&self) -> bool {
+    pub(in crate::api) fn awaits_load(&self) -> bool {
         self.inner.awaits_load.load(Ordering::Relaxed)
     }
 

@@ -250,6 +250,7 @@ public_requests! {
     FinaliseUpgradeRequest;
     AcceptLossRequest;
     MayStopRequest;
+    AccessReportRequest;
     RevokeCertificateRequest;
     ListRevocationsRequest;
     GetExchangeRequest;

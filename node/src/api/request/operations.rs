@@ -191,6 +191,7 @@ operations! {
     LIST_REVOCATIONS = "TrustService"/"List", "list-revocations", BOUNDED, OPERATOR;
     GET_VERSIONS = "UpgradeService"/"GetVersions", "get-versions", BOUNDED, OPERATOR;
     MAY_STOP = "ShutdownService"/"MayStop", "may-stop", BOUNDED, OPERATOR;
+    ACCESS_REPORT = "AccessService"/"Report", "access-report", BOUNDED, OPERATOR;
     FINALISE_UPGRADE = "UpgradeService"/"FinaliseUpgrade", "finalise-upgrade", Kind::KeyedWrite, OPERATOR;
 }
 

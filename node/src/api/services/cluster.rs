@@ -77,7 +77,7 @@ macro_rules! admin_answers {
 admin_answers! {
     InitResponse StatusResponse JoinResponse MembershipResponse TransferLeaderResponse TriggerSnapshotResponse
     SetTimeResponse Versions FinaliseUpgradeResponse AcceptLossResponse RevokedCertificates MayStopResponse
-    BeginBackupResponse AwaitBackupResponse ReadBackupResponse EndBackupResponse DiagnosticsResponse
+    BeginBackupResponse AwaitBackupResponse ReadBackupResponse EndBackupResponse DiagnosticsResponse AccessReport
 }
 
 impl Api {

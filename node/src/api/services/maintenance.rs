@@ -1,6 +1,6 @@
 //! Encrypted backups and diagnostics, for operators. Neither exposes alerts.
 
-use alert_core::pb::{self, maintenance_service_server::MaintenanceService};
+use alert_core::pb::{self, access_service_server::AccessService, maintenance_service_server::MaintenanceService};
 use tonic::Request;
 
 use super::Reply;
@@ -53,6 +53,20 @@ impl MaintenanceService for Api {
     async fn diagnostics(&self, request: Request<pb::DiagnosticsRequest>) -> Reply<pb::DiagnosticsResponse> {
         self.administer(&operations::DIAGNOSTICS, request, |_, _, _| async {
             Ok(self.maintenance_backend()?.diagnostics())
+        })
+        .await
+    }
+}
+
+#[tonic::async_trait]
+impl AccessService for Api {
+    async fn report(&self, request: Request<pb::AccessReportRequest>) -> Reply<pb::AccessReport> {
+        self.administer(&operations::ACCESS_REPORT, request, |_, asked, _| async move {
+            let mut report = self.maintenance_backend()?.access_report(asked.with_callers)?;
+            report
+                .settings
+                .push(pb::SharedSetting { name: "--await-load".into(), value: self.awaits_load().to_string() });
+            Ok(report)
         })
         .await
     }

@@ -1,0 +1,117 @@
+//! The certificates that callers have presented lately, and which of them need an operator's attention.
+
+use std::{
+    collections::BTreeMap,
+    sync::{Mutex, PoisonError},
+};
+
+use rustls_pki_types::{CertificateDer, UnixTime};
+
+use super::{Identity, IdentityError, expires_s, subject};
+
+const DAY_S: i64 = 24 * 3600;
+const KEPT_S: i64 = 7 * DAY_S;
+const EXPIRY_WARNING_S: i64 = 14 * DAY_S;
+const REFUSAL_WARNING_S: i64 = 15 * 60;
+/// Certificates that were never admitted have a limit of their own, so strangers displace no caller.
+const ADMITTED_MAX: usize = 2048;
+const STRANGERS_MAX: usize = 256;
+const TEXT_BYTES_MAX: usize = 256;
+
+/// One certificate. Times are in seconds since 1970, and 0 means never.
+#[derive(Debug, Clone, Default)]
+#[non_exhaustive]
+pub struct RecentCaller {
+    /// Anyone can choose the subject and the issuer of a refused certificate.
+    pub subject: String,
+    /// The issuer's name.
+    pub issuer: String,
+    /// Hexadecimal.
+    pub serial: String,
+    /// As it was last admitted.
+    pub identity: Option<Identity>,
+    /// The earliest expiry in its chain.
+    pub expires_s: i64,
+    /// When it was last admitted. An open connection is checked every minute.
+    pub admitted_s: i64,
+    /// When it was last refused.
+    pub refused_s: i64,
+    /// How often it was refused.
+    pub refusals: u64,
+    /// The reason of the last refusal.
+    pub reason: String,
+    /// It was just refused, but not revoked, and its subject has not been admitted since.
+    pub is_locked_out: bool,
+    /// It expires soon, and its subject has not moved to a later certificate.
+    pub is_expiring: bool,
+    lifetime_s: i64,
+}
+
+/// The start of the signature, and the subject, issuer and serial number.
+type Key = (Vec<u8>, [String; 3]);
+
+/// One node's list. It is in memory only.
+#[derive(Debug, Default)]
+pub struct RecentCallers(Mutex<BTreeMap<Key, RecentCaller>>);
+
+impl RecentCallers {
+    pub(super) fn note(&self, chain: &[CertificateDer<'_>], result: &Result<Identity, IdentityError>, now: UnixTime) {
+        let Some(Ok(parsed)) = chain.first().map(subject::parse) else { return };
+        let short = |text: String| text[..text.floor_char_boundary(TEXT_BYTES_MAX)].replace(char::is_control, " ");
+        let names = [parsed.subject().to_string(), parsed.issuer().to_string(), subject::serial_of(&parsed)].map(short);
+        let key = (parsed.signature_value.data.iter().copied().take(32).collect(), names.clone());
+        let mut all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut it = all.remove(&key).unwrap_or_default();
+        [it.subject, it.issuer, it.serial] = names;
+        if result.is_ok() || it.identity.is_none() {
+            it.expires_s = expires_s(chain).unwrap_or(0);
+            it.lifetime_s = parsed.validity().not_after.timestamp() - parsed.validity().not_before.timestamp();
+        }
+        let is_new = if result.is_ok() { it.identity.is_none() } else { it.identity.is_none() && it.refusals == 0 };
+        it.is_locked_out = !matches!(result, Ok(_) | Err(IdentityError::Revoked { .. } | IdentityError::Denied { .. }));
+        match result {
+            Ok(identity) => (it.identity, it.admitted_s) = (Some(identity.clone()), now.as_secs() as i64),
+            Err(error) => {
+                (it.reason, it.refused_s, it.refusals) =
+                    (short(error.to_string()), now.as_secs() as i64, it.refusals + 1)
+            }
+        }
+        let alike = || all.iter().filter(|(_, other)| other.identity.is_some() == result.is_ok());
+        if is_new
+            && alike().count() >= if result.is_ok() { ADMITTED_MAX } else { STRANGERS_MAX }
+            && let Some(oldest) =
+                alike().min_by_key(|(_, it)| it.admitted_s.max(it.refused_s)).map(|(key, _)| key.clone())
+        {
+            all.remove(&oldest);
+        }
+        all.insert(key, it);
+    }
+
+    /// Those of the last week.
+    pub fn list(&self, now_s: i64) -> Vec<RecentCaller> {
+        let mut all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        all.retain(|_, it| it.admitted_s.max(it.refused_s) + KEPT_S > now_s);
+        let mut newest = BTreeMap::new();
+        for it in all.values().filter(|it| it.identity.is_some()) {
+            let known = newest.entry(&it.subject).or_insert((0, 0));
+            *known = (it.admitted_s.max(known.0), it.expires_s.max(known.1));
+        }
+        let judge = |it: &RecentCaller| {
+            // An empty subject says nothing of the holder.
+            let (admitted_s, expires_s) =
+                newest.get(&it.subject).copied().filter(|_| !it.subject.is_empty()).unwrap_or((0, 0));
+            RecentCaller {
+                is_locked_out: it.is_locked_out
+                    && it.refused_s + REFUSAL_WARNING_S > now_s
+                    && admitted_s <= it.refused_s,
+                // A certificate for less than a day is renewed automatically.
+                is_expiring: it.lifetime_s >= DAY_S
+                    && it.admitted_s > it.refused_s
+                    && expires_s <= it.expires_s
+                    && (now_s..now_s + EXPIRY_WARNING_S).contains(&it.expires_s),
+                ..it.clone()
+            }
+        };
+        all.values().map(judge).collect()
+    }
+}
