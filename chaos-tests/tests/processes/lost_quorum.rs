@@ -84,8 +84,12 @@ async fn one_survivor_is_recovered_into_a_cluster_that_refuses_the_old_members()
     old.start().unwrap();
     old.wait_for_log("node 2 runs a restored or recovered copy").await.unwrap();
     let local = client.at_node(old.client_address().unwrap()).with_deadline(Duration::from_secs(2));
-    let error = local.get(pb::GetRequest::new(&written[0].alert_id)).await.unwrap_err();
-    assert!(error.message.contains("was a member before this cluster was recovered"), "{error}");
+    // The last attempt of a call may reach its deadline before the reason arrives.
+    let says_why = || async {
+        let error = local.get(pb::GetRequest::new(&written[0].alert_id)).await.unwrap_err();
+        Ok(error.message.contains("was a member before this cluster was recovered").then_some(()))
+    };
+    wait_until("the reason of the refusal", LIMIT, says_why).await.unwrap();
     old.kill().unwrap();
 
     let new = cluster.write_node().unwrap();

@@ -409,7 +409,7 @@ fn every_key_of_a_node_is_read_where_the_node_is_put_together() {
         let owners: &[&str] = match section.path {
             "backup" => &["backup", "section"],
             "tls" => &["tls", "section"],
-            "tls.client_cas" => &["authority"],
+            "tls.client_cas" => &["entry"],
             path => &[path],
         };
         for field in section.fields {

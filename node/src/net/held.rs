@@ -64,12 +64,12 @@ impl HeldConnections {
         for held in &all {
             let now = verified.entry(&held.chain).or_insert_with(|| held.identify(anchors));
             if let Err(reason) = held.confirm(now.clone()) {
+                held.revoked.cancel();
                 tracing::warn!(
                     remote = held.remote,
                     reason,
                     "closed a connection whose certificate is no longer valid"
                 );
-                held.revoked.cancel();
             }
         }
     }
