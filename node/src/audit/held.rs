@@ -9,10 +9,14 @@ use super::{AuditOptions, SeamDisk, files, sealing::Sealing};
 use crate::{
     seam::{FileSystem, Host},
     storage::{
-        data_directory::{IDENTITY, Identity},
+        data_directory::{IDENTITY, Identity, replace_file},
         set_aside::{FOLDER, OPEN_ENDED},
     },
 };
+
+/// Beside a log whose archive has records that it lacks: the time by which they were lost.
+/// Also the `log_id` of that gap.
+pub(crate) const ROLLED_BACK: &str = "rolled-back";
 
 /// One log.
 #[derive(Clone)]
@@ -54,6 +58,23 @@ pub(super) fn former(host: &Host, options: &AuditOptions) -> Vec<Held> {
 }
 
 impl Held {
+    /// Makes every answer about the time before `until_ms` incomplete. Blocks.
+    #[cfg_attr(not(feature = "backup"), allow(dead_code))]
+    pub(crate) fn note_rollback(&self, files: &dyn FileSystem, until_ms: u64) -> io::Result<()> {
+        replace_file(files, &self.sealing.path.join(ROLLED_BACK), until_ms.to_string().as_bytes())
+    }
+
+    /// Blocks.
+    pub(super) fn rollback(&self, files: &dyn FileSystem) -> Option<pb::AuditGap> {
+        let path = Some(self.sealing.path.join(ROLLED_BACK)).filter(|it| files.exists(it))?;
+        Some(self.own(pb::AuditGap {
+            reason: "its audit disk was rolled back, and lacks records that its archive has".into(),
+            until: String::from_utf8_lossy(&files.read(&path).unwrap_or_default()).parse().ok().map(from_ms),
+            log_id: ROLLED_BACK.into(),
+            ..Default::default()
+        }))
+    }
+
     /// Blocks.
     pub(super) fn list_former(&self, files: &dyn FileSystem) -> io::Result<Vec<LogFile>> {
         let mut listed = self.sealing.directory.list(&SeamDisk(files))?;

@@ -298,6 +298,8 @@ impl AuditBackend for AuditLog {
         Box::pin(async move {
             let (mut missing, mut first_ms) = (self.history.gaps(), None);
             for log in self.held() {
+                let (files, own) = (self.host.files.clone(), log.clone());
+                missing.extend(self.host.run(Lane::Read, move || own.rollback(&*files)).await);
                 match self.listing(&log).await {
                     Ok((_, starts)) => {
                         missing.extend(starts.gap_after(&log.log_id, 0, None).map(|gap| log.own(gap)));

@@ -23,4 +23,5 @@ pub use disk::SeamDisk;
 pub use files::OpenError;
 #[cfg(feature = "backup")]
 pub(crate) use held::Held;
+pub(crate) use held::ROLLED_BACK;
 pub use log::{AuditLog, AuditOptions};

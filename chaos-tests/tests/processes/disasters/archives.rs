@@ -133,6 +133,7 @@ async fn a_full_node_starts_moves_its_files_to_the_archive_and_loses_no_record()
     fs::File::options().write(true).open(&open).unwrap().set_len(open.metadata().unwrap().len() - 1).unwrap();
     started(&node).await;
     node.wait_for_log("starting a new archive").await.unwrap();
+    site.audit(&["who-saw", ALERT]).shows(&["its audit disk was rolled back"]);
     until("a bounded gap", async || {
         let answer = site.with_archive("auditor", &["audit", "who-saw", ALERT]);
         let missing = answer.json()["missing"].take();

@@ -52,6 +52,9 @@ pub fn seal(directory: &Path, output: Output) -> Result<Exit, Failure> {
 
 /// `audit close`.
 pub fn close(directory: &Path, by: &str, output: Output) -> Result<Exit, Failure> {
+    if ["rolled-back", "open-ended"].iter().any(|it| directory.join(it).exists()) {
+        return Err(Failure::usage("this log's disk was rolled back, so it may lack records"));
+    }
     if directory.join(FETCHED).exists() {
         return Err(Failure::usage(
             "this copy is from a store, and may lack the last records; close the node's own directory",

@@ -13,6 +13,7 @@ use alert_core::{
 use crate::{
     api::request::call::Call,
     api::{errors::ApiResult, pipeline::unary::Api},
+    audit::ROLLED_BACK,
     backend::{Deadline, Level},
     limits::CALL_DEADLINE_MAX,
     storage::{left_behind::read_log_ends, node_ids::read_used_node_ids},
@@ -127,7 +128,9 @@ impl Api {
 /// Adds what the node's own anchors prove: how long its other logs were, and that a log lost its end.
 fn add_anchored(gaps: &mut Vec<pb::AuditGap>, anchors: &[Anchor]) {
     let mut switches_ms = Vec::new();
-    for other_log in gaps.iter_mut().filter(|gap| gap.first_sequence == 0 && gap.node_id == 0) {
+    for other_log in
+        gaps.iter_mut().filter(|gap| gap.first_sequence == 0 && gap.node_id == 0 && gap.log_id != ROLLED_BACK)
+    {
         let (from, until) = (field_ms(&other_log.from).unwrap_or(0), field_ms(&other_log.until).unwrap_or(u64::MAX));
         let within =
             anchors.iter().filter(|anchor| (from + SKEW_MS..until.saturating_sub(SKEW_MS)).contains(&anchor.at_ms));
