@@ -8,7 +8,8 @@
 //! * [`api`]: gRPC services; [`raft`]: consensus; [`audit`]: the audit log
 //! * [`backend`]: the traits that `api` calls
 //! * [`storage`]: the engine, the Raft log, the state, checkpoints and backups
-//! * [`net`]: TLS connections; [`ops`]: logs, metrics and the ops port
+//! * [`net`]: TLS connections
+//! * [`ops`]: logs, metrics and the ops port
 //! * [`health`]: conditions and their effects, and the supervisor of tasks
 //! * [`seam`]: time, files, threads and connections behind traits; [`limits`]: constants
 

@@ -14,7 +14,8 @@ const LAYERS: &[&[&str]] = &[
     &["cluster", "jobs"],
     &["api", "raft", "audit"],
     &["backend", "storage"],
-    &["net", "ops"],
+    &["net"],
+    &["ops"],
     &["health"],
     &["seam", "limits"],
 ];

@@ -10,13 +10,9 @@ use crate::{
     seam::{FileSystem, Host},
     storage::{
         data_directory::{IDENTITY, Identity, replace_file},
-        set_aside::{FOLDER, OPEN_ENDED},
+        set_aside::{FOLDER, OPEN_ENDED, ROLLED_BACK},
     },
 };
-
-/// Beside a log whose archive has records that it lacks: the time by which they were lost.
-/// Also the `log_id` of that gap.
-pub(crate) const ROLLED_BACK: &str = "rolled-back";
 
 /// One log.
 #[derive(Clone)]

@@ -5,7 +5,6 @@
 
 mod copies;
 mod coverage;
-mod disk;
 mod events;
 mod files;
 mod find;
@@ -19,9 +18,8 @@ pub(crate) mod space;
 mod tests;
 mod writer;
 
-pub use disk::SeamDisk;
+pub use crate::storage::audit_disk::SeamDisk;
 pub use files::OpenError;
 #[cfg(feature = "backup")]
 pub(crate) use held::Held;
-pub(crate) use held::ROLLED_BACK;
 pub use log::{AuditLog, AuditOptions};

@@ -17,7 +17,10 @@ use tokio::{
 };
 
 use super::{Port, Transport};
-use crate::seam::{Accepted, Listener};
+use crate::{
+    ops::metric,
+    seam::{Accepted, Listener},
+};
 
 /// Handshakes under way at a time.
 const HANDSHAKES_MAX: usize = 256;
@@ -64,8 +67,7 @@ async fn accept_loop(listener: TcpListener, transport: Arc<Transport>, port: Por
     let mut handshakes = Handshakes::default();
     let is_apart = port != Port::Raft && transport.tls().is_some();
     let runtime = if is_apart { CALLER_HANDSHAKES.handle().clone() } else { Handle::current() };
-    let failures =
-        metrics::counter!(crate::ops::metric::HANDSHAKE_FAILURES, "port" => format!("{port:?}").to_lowercase());
+    let failures = metrics::counter!(metric::HANDSHAKE_FAILURES, "port" => format!("{port:?}").to_lowercase());
     let mut looks = tokio::time::interval(HELD_LOOK);
     while !accepted.is_closed() {
         let connection = tokio::select! {

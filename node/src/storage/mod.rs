@@ -12,6 +12,7 @@
 //! * `types`: the consensus types; `node_ids`: the ids of past and present members
 //! * [`inspect`]: read-only inspection of a store, for tests and tools
 
+pub(crate) mod audit_disk;
 pub mod backup;
 pub mod checkpoint;
 pub mod data_directory;

@@ -22,6 +22,9 @@ pub(crate) const FOLDER: &str = "set-aside";
 pub(crate) const PENDING: &str = "pending-records";
 /// Beside an audit log that was set aside: its disk was rolled back, so it may lack its end.
 pub(crate) const OPEN_ENDED: &str = "open-ended";
+/// Beside a log whose archive has records that it lacks: the time by which they were lost.
+/// Also the `log_id` of that gap.
+pub(crate) const ROLLED_BACK: &str = "rolled-back";
 /// The entries that are never moved.
 pub(super) const STAYING: [&str; 4] = [FOLDER, PENDING, LOST_AND_FOUND, CRL_VERSIONS];
 /// Erased data may be in a running node's files for 65 hours, and must be gone after 72.

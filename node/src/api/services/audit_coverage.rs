@@ -13,10 +13,9 @@ use alert_core::{
 use crate::{
     api::request::call::Call,
     api::{errors::ApiResult, pipeline::unary::Api},
-    audit::ROLLED_BACK,
     backend::{Deadline, Level},
     limits::CALL_DEADLINE_MAX,
-    storage::{left_behind::read_log_ends, node_ids::read_used_node_ids},
+    storage::{left_behind::read_log_ends, node_ids::read_used_node_ids, set_aside::ROLLED_BACK},
 };
 
 /// A removed node is assumed to have written no record later than this after its last anchor, in milliseconds.

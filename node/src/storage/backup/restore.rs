@@ -28,9 +28,9 @@ use alert_core::{
 
 use super::{BackupError, Dropped, ErasureList, MANIFEST, Replay, STATE, renew::renew_index};
 use crate::{
-    audit::SeamDisk,
     seam::{FileSystem, Host},
     storage::{
+        audit_disk::SeamDisk,
         checkpoint::{CheckpointError, CheckpointStore, Manifest, begin_with, check_space},
         data_directory::{DataDirectory, DirectoryOptions},
         engine::Engines,
