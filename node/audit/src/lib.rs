@@ -10,6 +10,7 @@ mod filter;
 mod index;
 mod members;
 mod reader;
+mod rollback;
 mod sealed;
 mod terms;
 mod usage;
@@ -23,6 +24,7 @@ pub use filter::{Filter, Selector};
 pub use index::Block;
 pub use members::{Members, fingerprint};
 pub use reader::{FileReader, Indexes};
+pub use rollback::{NOT_COMPARED, OPEN_ENDED, ROLLED_BACK, rollback_gap};
 pub use terms::{Subject, Word, name_words};
 pub use usage::count_request;
 

@@ -1,8 +1,8 @@
 //! The logs that a node holds: the one that it writes to, and those that a rejoin or a restore has set aside.
 
-use std::{io, path::Path, sync::Arc};
+use std::{io, path::Path, sync::Arc, time::Duration};
 
-use alert_audit::{LogFile, Members};
+use alert_audit::{LogFile, Members, NOT_COMPARED, OPEN_ENDED, ROLLED_BACK, rollback_gap};
 use alert_core::{alert::time::from_ms, audit::LOG_ID_FILE, pb};
 
 use super::{AuditOptions, SeamDisk, files, sealing::Sealing};
@@ -10,9 +10,37 @@ use crate::{
     seam::{FileSystem, Host},
     storage::{
         data_directory::{IDENTITY, Identity, replace_file},
-        set_aside::{FOLDER, OPEN_ENDED, ROLLED_BACK},
+        set_aside::FOLDER,
     },
 };
+
+/// How long a query waits for the first comparison with the archive.
+const COMPARISON_TIMEOUT: Duration = Duration::from_secs(3);
+
+/// Only its archive can show that a log was rolled back while the node was stopped.
+#[derive(Clone, Copy, PartialEq, Eq)]
+#[cfg_attr(not(feature = "backup"), allow(dead_code))]
+pub(super) enum Comparison {
+    /// There is no archive, or the result is on disk.
+    Settled,
+    Pending {
+        since_ms: u64,
+    },
+    /// It was rolled back, but the mark is not on disk.
+    Unmarked {
+        until_ms: u64,
+    },
+}
+
+/// Waits briefly until no comparison is pending.
+pub(super) async fn await_comparisons(logs: &[Held]) {
+    let all = async {
+        for log in logs {
+            let _ = log.sealing.comparison.subscribe().wait_for(|it| !matches!(it, Comparison::Pending { .. })).await;
+        }
+    };
+    let _ = tokio::time::timeout(COMPARISON_TIMEOUT, all).await;
+}
 
 /// One log.
 #[derive(Clone)]
@@ -53,21 +81,44 @@ pub(super) fn former(host: &Host, options: &AuditOptions) -> Vec<Held> {
     files.list(&options.directory.join(FOLDER)).unwrap_or_default().iter().filter_map(|it| open(&it.path)).collect()
 }
 
+#[cfg_attr(not(feature = "backup"), allow(dead_code))]
 impl Held {
-    /// Makes every answer about the time before `until_ms` incomplete. Blocks.
-    #[cfg_attr(not(feature = "backup"), allow(dead_code))]
-    pub(crate) fn note_rollback(&self, files: &dyn FileSystem, until_ms: u64) -> io::Result<()> {
-        replace_file(files, &self.sealing.path.join(ROLLED_BACK), until_ms.to_string().as_bytes())
+    /// Makes every answer about the time before `now_ms` incomplete, until the log is compared with its archive.
+    pub(crate) fn require_comparison(&self, now_ms: u64) {
+        self.sealing.comparison.send_replace(Comparison::Pending { since_ms: now_ms });
     }
 
-    /// Blocks.
+    pub(crate) fn settle_comparison(&self) {
+        self.sealing.comparison.send_replace(Comparison::Settled);
+    }
+
+    /// Makes every answer about the time before `until_ms` incomplete, even if it fails. Blocks.
+    pub(crate) fn note_rollback(&self, files: &dyn FileSystem, until_ms: u64) -> io::Result<()> {
+        self.sealing.comparison.send_replace(Comparison::Unmarked { until_ms });
+        replace_file(files, &self.sealing.path.join(ROLLED_BACK), until_ms.to_string().as_bytes())?;
+        self.settle_comparison();
+        Ok(())
+    }
+
+    pub(super) fn is_settled(&self) -> bool {
+        *self.sealing.comparison.borrow() == Comparison::Settled
+    }
+
+    /// The records that a rollback has removed, or may have. Blocks.
     pub(super) fn rollback(&self, files: &dyn FileSystem) -> Option<pb::AuditGap> {
-        let path = Some(self.sealing.path.join(ROLLED_BACK)).filter(|it| files.exists(it))?;
-        Some(self.own(pb::AuditGap {
-            reason: "its audit disk was rolled back, and lacks records that its archive has".into(),
-            until: String::from_utf8_lossy(&files.read(&path).unwrap_or_default()).parse().ok().map(from_ms),
-            log_id: ROLLED_BACK.into(),
-            ..Default::default()
+        let comparison = *self.sealing.comparison.borrow();
+        Some(self.own(match comparison {
+            Comparison::Settled => {
+                let path = Some(self.sealing.path.join(ROLLED_BACK)).filter(|it| files.exists(it))?;
+                rollback_gap(&files.read(&path).unwrap_or_default())
+            }
+            Comparison::Unmarked { until_ms } => rollback_gap(until_ms.to_string().as_bytes()),
+            Comparison::Pending { since_ms } => pb::AuditGap {
+                reason: "the node has not compared its log with its archive since it started; see `status`".into(),
+                until: self.former.is_none().then(|| from_ms(since_ms)),
+                log_id: NOT_COMPARED.into(),
+                ..Default::default()
+            },
         }))
     }
 

@@ -95,6 +95,9 @@ impl AuditLog {
 
     /// Writes the closing record of a node that has left its cluster for good.
     pub(crate) async fn close(&self, country: &str) {
+        if self.held().last().is_some_and(|it| !it.is_settled()) {
+            return;
+        }
         let caller = [country, &self.options.cluster_id, &self.options.node_name];
         let (files, directory) = (self.host.files.clone(), self.options.directory.clone());
         // After a failure, the log stays open-ended.

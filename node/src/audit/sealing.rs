@@ -12,11 +12,11 @@ use alert_audit::{Directory, Disk, FileReader, Filter, Indexes, LogFile};
 use alert_core::audit::End;
 use parking_lot::Mutex;
 use tokio::{
-    sync::Notify,
+    sync::{Notify, watch},
     time::{Instant, timeout_at},
 };
 
-use super::{SeamDisk, files::Beginnings};
+use super::{SeamDisk, files::Beginnings, held::Comparison};
 use crate::{
     health::{Duty, Round},
     seam::{FileSystem, Host, Lane},
@@ -39,6 +39,7 @@ pub struct Sealing {
     pub path: PathBuf,
     pub directory: Directory,
     pub(super) beginnings: Beginnings,
+    pub(super) comparison: watch::Sender<Comparison>,
     indexes: Indexes,
     /// The file that the writer appends to. It changes only on the writer's lane.
     pub last_file: Mutex<Option<PathBuf>>,
@@ -58,6 +59,7 @@ impl Sealing {
             directory: Directory::new(path),
             indexes: Indexes::default(),
             beginnings: Beginnings::default(),
+            comparison: watch::Sender::new(Comparison::Settled),
             spans: Mutex::default(),
             work: Notify::new(),
             changing: Mutex::new(()),

@@ -54,6 +54,9 @@ impl Duty<()> for Archiver {
 impl Archiver {
     pub fn new(node: Arc<Maintenance>, audit: Arc<AuditLog>, destination: Destination, recipients: Recipients) -> Self {
         failures("audit").increment(0);
+        for log in audit.held().iter().filter(|it| !it.log_id.is_empty() && !node.gate.is_closed()) {
+            log.require_comparison(node.host.clock.wall_ms());
+        }
         let (writers, backoffs) = Default::default();
         Self { node, audit, destination, recipients, writers, backoffs, retired_ms: 0, rounds: 0 }
     }
@@ -73,7 +76,11 @@ impl Archiver {
         // The current log goes first, and the failure of one log does not stop the others.
         for log in self.audit.held().into_iter().rev().filter(|it| !it.log_id.is_empty()).collect::<Vec<_>>() {
             let files = match self.audit.files(&log).await {
-                Err(error) if log.former.is_some() && error.kind() == std::io::ErrorKind::NotFound => continue,
+                Err(error) if log.former.is_some() && error.kind() == std::io::ErrorKind::NotFound => {
+                    // Queries report the whole log as missing.
+                    log.settle_comparison();
+                    continue;
+                }
                 Err(error) => {
                     result = result.and(Err(error.into()));
                     continue;

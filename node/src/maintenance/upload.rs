@@ -113,6 +113,7 @@ impl<'a> Upload<'a> {
             self.writer = next;
         }
         if self.writer.log().name == name {
+            self.log.settle_comparison();
             return Ok(());
         }
         let until_ms = self.store.audit_log_begun_ms(self.writer.log()).await.unwrap_or(self.node.host.clock.wall_ms());

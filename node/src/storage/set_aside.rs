@@ -8,6 +8,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
+use alert_audit::OPEN_ENDED;
 use alert_cluster_config::identity::{certifies, first_id};
 use alert_core::{mutants::NamedMutant, state::family::LAYOUT_VERSION};
 
@@ -20,11 +21,6 @@ use crate::seam::{FileSystem, Host};
 pub(crate) const FOLDER: &str = "set-aside";
 /// In the audit directory: records that are not yet in the log.
 pub(crate) const PENDING: &str = "pending-records";
-/// Beside an audit log that was set aside: its disk was rolled back, so it may lack its end.
-pub(crate) const OPEN_ENDED: &str = "open-ended";
-/// Beside a log whose archive has records that it lacks: the time by which they were lost.
-/// Also the `log_id` of that gap.
-pub(crate) const ROLLED_BACK: &str = "rolled-back";
 /// The entries that are never moved.
 pub(super) const STAYING: [&str; 4] = [FOLDER, PENDING, LOST_AND_FOUND, CRL_VERSIONS];
 /// Erased data may be in a running node's files for 65 hours, and must be gone after 72.

@@ -210,6 +210,40 @@ async fn a_kept_log_is_complete_after_a_rejoin_and_a_lost_one_is_open_ended() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_rolled_back_log_is_incomplete_during_an_outage_of_its_archive_and_in_every_copy() {
+    let site = Site::new(1).start_with_store().await;
+    let (node, id) = (site.node(1), site.put(1).await);
+    let audit = node.directories().unwrap()[2].display().to_string();
+    node.terminate(LIMIT).await.unwrap();
+    assert!(std::process::Command::new("cp").args(["-a", &audit, &site.path("earlier")]).status().unwrap().success());
+    started(&node).await;
+    node.wait_ready().await.unwrap();
+    let lost = site.see(1).await;
+    assert!(receipts(&site.audit(&["who-saw", &id]), 0).contains(&lost));
+    node.terminate(LIMIT).await.unwrap();
+    fs::remove_dir_all(&audit).unwrap();
+    fs::rename(site.path("earlier"), &audit).unwrap();
+
+    fs::rename(site.path("store/marker"), site.path("marker")).unwrap();
+    node.configure(|it| it.backup.store = None).unwrap();
+    started(&node).await;
+    node.wait_ready().await.unwrap();
+    assert!(!receipts(&site.audit(&["who-saw", &id]).shows(&["has not compared"]), 5).contains(&lost));
+    fs::rename(site.path("marker"), site.path("store/marker")).unwrap();
+    until("the comparison", async || site.audit(&["who-saw", &id]).data.contains("was rolled back")).await;
+    node.terminate(LIMIT).await.unwrap();
+    assert!(receipts(&site.with_archive("auditor", &["audit", "who-saw", &id, "--offline"]), 5).contains(&lost));
+
+    let fetch =
+        ["backup", "fetch-audit", &site.path("store"), "--identity", &site.path("key"), "--to", &site.path("out")];
+    assert_eq!(site.operator(&fetch).code, 0);
+    let later = fs::read_dir(site.path("out")).unwrap().map(|it| it.unwrap().path()).max().unwrap();
+    for copy in [&audit, later.to_str().unwrap()] {
+        assert_eq!(site.audit(&["who-saw", &id, "--offline", "--archive", copy]).shows(&["was rolled back"]).code, 5);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_machine_without_its_mount_founds_no_second_store() {
     let site = Site::new(1).start().await;
     // The leader has no store.

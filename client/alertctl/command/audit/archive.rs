@@ -74,7 +74,7 @@ impl Archive {
     /// True if its own gaps can stand for `gap`, which is a whole log. A copy that ends before the log's last anchor
     /// may be of another log, unless it is from the store, which lags.
     pub fn accounts_for(&self, gap: &pb::AuditGap) -> bool {
-        if gap.log_id == "rolled-back" {
+        if gap.log_id == alert_audit::ROLLED_BACK {
             return self.is_whole && self.copy.is_abandoned && self.copy.node_id == gap.node_id;
         }
         let may_lag = !self.is_closed && (self.copy.is_fetched || self.copy.reader.is_some());

@@ -8,7 +8,7 @@ use std::{
     thread::{self, JoinHandle},
 };
 
-use alert_audit::{Disk, LogFile, RealDisk};
+use alert_audit::{Disk, LogFile, ROLLED_BACK, RealDisk};
 use alert_backup::{AuditReader, Identities, S3Options, Span, Store};
 use alert_base::audit::LOG_ID_FILE;
 use parking_lot::Mutex;
@@ -73,6 +73,8 @@ pub struct LogCopy {
     pub is_abandoned: bool,
     /// When that archive was begun.
     pub abandoned_ms: Option<u64>,
+    /// The content of a directory's [`ROLLED_BACK`] file.
+    pub rollback: Option<Vec<u8>>,
     /// The store has another log of this node id.
     pub has_siblings: bool,
     /// Oldest first.
@@ -134,6 +136,7 @@ impl LogCopy {
             log_id,
             incarnation: identity["incarnation"].as_str().unwrap_or("").into(),
             is_fetched: path.join(FETCHED).exists(),
+            rollback: path.join(ROLLED_BACK).exists().then(|| read(ROLLED_BACK)),
             files,
             ..Self::default()
         })

@@ -13,8 +13,8 @@ use crate::{
     output::{Output, say},
 };
 
-/// A lineage of this length may lack former members.
-const LINEAGE_CUT_AT: usize = 32;
+/// A former member is assumed to have written no record later than this after it left.
+const LINGERING_MS: u64 = 60 * 60 * 1000;
 
 /// Collected while the nodes and archives are read.
 #[derive(Default)]
@@ -59,6 +59,9 @@ impl Coverage {
     }
 
     pub(super) fn add_archive(&mut self, archive: Archive) {
+        if let Some(mark) = &archive.copy.rollback {
+            add_gap(&mut self.gaps, pb::AuditGap { node_id: archive.copy.node_id, ..alert_audit::rollback_gap(mark) });
+        }
         match self.archives.iter_mut().find(|it| it.copy.reader.is_some() && it.copy.name == archive.copy.name) {
             Some(known) => {
                 known.is_whole |= archive.is_whole;
@@ -169,22 +172,18 @@ impl Coverage {
 
     /// The logs that a closing record names, but no node or archive accounts for.
     fn forgotten_logs(&self) -> impl Iterator<Item = pb::AuditGap> {
-        let is_known = |id: u64, incarnation: &str, lineage: &[u64]| {
-            // A restore may have forgotten the id, and another node may have it now.
-            let is_in_cluster = if (1..LINEAGE_CUT_AT).contains(&lineage.len()) {
-                lineage.contains(&alert_audit::fingerprint(incarnation))
-            } else {
-                self.nodes.iter().any(|it| it.node_id >= id && first_id(it.node_id) == first_id(id))
-                    || self.removed.iter().any(|gap| gap.node_id == id)
-            };
-            is_in_cluster || self.archives.iter().any(|it| it.copy.incarnation == incarnation)
+        // A restore may have forgotten the id, and another node may have it now.
+        let is_known = |incarnation: &str, lineage: &[u64]| {
+            lineage.contains(&alert_audit::fingerprint(incarnation))
+                || self.archives.iter().any(|it| it.copy.incarnation == incarnation)
         };
         let archives =
             self.archives.iter().filter(|it| !self.is_of_one_node && (!self.is_offline || it.copy.reader.is_some()));
         let unknown =
-            archives.flat_map(|it| it.members.until(0).filter(|(id, data, _)| !is_known(*id, data, &it.copy.lineage)));
-        let mut named =
-            Vec::from_iter(unknown.map(|(id, _, until_ms)| (id, until_ms)).filter(|it| it.1 > self.retired_ms()));
+            archives.flat_map(|it| it.members.until(0).filter(|(_, data, _)| !is_known(data, &it.copy.lineage)));
+        let mut named = Vec::from_iter(
+            unknown.map(|(id, _, until_ms)| (id, until_ms + LINGERING_MS)).filter(|it| it.1 > self.retired_ms()),
+        );
         named.sort();
         named.into_iter().rev().map(|(node_id, until_ms)| pb::AuditGap {
             node_id,

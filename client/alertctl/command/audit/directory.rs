@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use alert_audit::{Directory, LogFile, RealDisk};
+use alert_audit::{Directory, LogFile, OPEN_ENDED, ROLLED_BACK, RealDisk};
 
 use super::copy::{FETCHED, failure};
 use crate::{
@@ -52,7 +52,7 @@ pub fn seal(directory: &Path, output: Output) -> Result<Exit, Failure> {
 
 /// `audit close`.
 pub fn close(directory: &Path, by: &str, output: Output) -> Result<Exit, Failure> {
-    if ["rolled-back", "open-ended"].iter().any(|it| directory.join(it).exists()) {
+    if [ROLLED_BACK, OPEN_ENDED].iter().any(|it| directory.join(it).exists()) {
         return Err(Failure::usage("this log's disk was rolled back, so it may lack records"));
     }
     if directory.join(FETCHED).exists() {

@@ -49,9 +49,19 @@ impl Fetch {
             return Err(Failure::usage(format!("{} is not empty: choose a new directory", self.to.display())));
         }
         let mut logs = Vec::new();
-        for copy in LogCopy::in_store(&self.store, s3, &self.identity, self.node_id).await? {
+        let copies = LogCopy::in_store(&self.store, s3, &self.identity, self.node_id).await?;
+        for copy in &copies {
             let directory = self.to.join(&copy.name);
-            let (bytes, problems) = self.fetch(&copy, &directory)?;
+            let (bytes, problems) = self.fetch(copy, &directory)?;
+            // Alone, the directory of a later archive must not pass as the whole log.
+            let abandoned =
+                copies.iter().filter(|it| it.is_abandoned && !copy.is_abandoned && it.log_id == copy.log_id);
+            if let Some(until_ms) = abandoned.map(|it| it.abandoned_ms).max_by_key(|it| it.unwrap_or(u64::MAX)) {
+                let mark = until_ms.map(|it| it.to_string()).unwrap_or_default();
+                RealDisk
+                    .replace(&directory.join(alert_audit::ROLLED_BACK), mark.as_bytes())
+                    .map_err(|error| Failure::failed(format!("{}: {error}", directory.display())))?;
+            }
             logs.push((directory.display().to_string(), bytes, problems));
         }
         let values = logs.iter().map(

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use alert_audit::{NOT_COMPARED, ROLLED_BACK};
 use alert_cluster_config::identity::first_id;
 use alert_core::{
     alert::time::{field_ms, from_ms},
@@ -15,7 +16,7 @@ use crate::{
     api::{errors::ApiResult, pipeline::unary::Api},
     backend::{Deadline, Level},
     limits::CALL_DEADLINE_MAX,
-    storage::{left_behind::read_log_ends, node_ids::read_used_node_ids, set_aside::ROLLED_BACK},
+    storage::{left_behind::read_log_ends, node_ids::read_used_node_ids},
 };
 
 /// A removed node is assumed to have written no record later than this after its last anchor, in milliseconds.
@@ -127,9 +128,8 @@ impl Api {
 /// Adds what the node's own anchors prove: how long its other logs were, and that a log lost its end.
 fn add_anchored(gaps: &mut Vec<pb::AuditGap>, anchors: &[Anchor]) {
     let mut switches_ms = Vec::new();
-    for other_log in
-        gaps.iter_mut().filter(|gap| gap.first_sequence == 0 && gap.node_id == 0 && gap.log_id != ROLLED_BACK)
-    {
+    let is_rollback = |gap: &pb::AuditGap| [ROLLED_BACK, NOT_COMPARED].contains(&&*gap.log_id);
+    for other_log in gaps.iter_mut().filter(|gap| gap.first_sequence == 0 && gap.node_id == 0 && !is_rollback(gap)) {
         let (from, until) = (field_ms(&other_log.from).unwrap_or(0), field_ms(&other_log.until).unwrap_or(u64::MAX));
         let within =
             anchors.iter().filter(|anchor| (from + SKEW_MS..until.saturating_sub(SKEW_MS)).contains(&anchor.at_ms));
