@@ -1,6 +1,6 @@
 # Alert rules for Prometheus. The job that scrapes the ops ports must be called "alertstore". The rules assume one
-# cluster per Prometheus; otherwise add a cluster label to each aggregation. docs/monitoring.md has the response to each
-# alert, under its name.
+# cluster per Prometheus; otherwise add a cluster label to each aggregation. Each `runbook` is a path in the repository.
+# The package installs those pages in /usr/share/doc/alertstore.
 groups:
   - name: alertstore
     rules:
@@ -11,12 +11,14 @@ groups:
         labels: {severity: page}
         annotations:
           summary: There is no leader, so writes fail and no read can be confirmed as fresh.
+          runbook: docs/monitoring.md#cluster-alerts
       - alert: AlertStoreNodeDown
         expr: up{job="alertstore"} == 0
         for: 1m
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.instance }} does not respond on its ops port."
+          runbook: docs/monitoring.md#cluster-alerts
       - alert: AlertStoreMemberUnreachable
         # A pending pod has no address, so it is no target that could be down.
         expr: max by (check) (alertstore_check{job="alertstore",check=~"node .+"}) == 2
@@ -24,6 +26,7 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "A member cannot reach {{ $labels.check }}."
+          runbook: docs/monitoring.md#cluster-alerts
       - alert: AlertStoreNoVoterToSpare
         # A cluster of one or two voters never has one. A removed or cut-off node cannot tell.
         expr: >-
@@ -33,67 +36,79 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "The loss of one more voter stops the cluster. 'alertctl status' names those that are not ready."
+          runbook: docs/monitoring.md#cluster-alerts
       - alert: AlertStoreNodeNotReady
         expr: alertstore_ready{job="alertstore"} == 0
         for: 2m
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.instance }} is running but not ready. Its /readyz gives the reason."
+          runbook: docs/monitoring.md#cluster-alerts
       - alert: AlertStoreRestarting
         expr: changes(alertstore_start_time_seconds{job="alertstore"}[30m]) > 3
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.instance }} has started {{ $value }} times in 30 minutes."
+          runbook: docs/monitoring.md#cluster-alerts
       - alert: AlertStoreStateDamaged
         expr: alertstore_state_damaged{job="alertstore"} == 1
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.instance }} has stopped serving: its state is corrupt or has diverged. Replace the node."
+          runbook: docs/monitoring.md#alertstorestatedamaged
       - alert: AlertStoreHashesDisagree
         expr: alertstore_state_hash_disagreement{job="alertstore"} == 1
         labels: {severity: page}
         annotations:
           summary: The voters' state hashes differ and none has a majority, so no node was stopped.
+          runbook: docs/monitoring.md#alertstorehashesdisagree
       - alert: AlertStoreTimeWrong
         expr: alertstore_replicated_time_wrong{job="alertstore"} == 1
         for: 1m
         labels: {severity: page}
         annotations:
           summary: "The replicated time and the clock of {{ $labels.instance }} disagree. Its /readyz gives both."
+          runbook: docs/monitoring.md#alertstoretimewrong
       - alert: AlertStoreStateOld
         expr: alertstore_state_age_seconds{job="alertstore"} > 2
         for: 1m
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.instance }} cannot confirm that its state is fresh: it rejects partner requests and most other reads."
+          runbook: docs/monitoring.md#cluster-alerts
       - alert: AlertStoreMemberBehind
         expr: alertstore_member_lag_entries{job="alertstore"} > 10000
         for: 5m
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.member }} is {{ $value }} log entries behind and is not catching up."
+          runbook: docs/monitoring.md#cluster-alerts
       - alert: AlertStoreDiskFull
         expr: alertstore_disk_free_bytes{job="alertstore"} < 5e9
         for: 5m
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.instance }} has {{ $value | humanize1024 }}B free for its {{ $labels.directory }} directory. The node stops when the disk is full."
+          runbook: docs/monitoring.md#a-nearly-full-disk
       - alert: AlertStoreDiskLow
         expr: alertstore_disk_low{job="alertstore"} == 1
         labels: {severity: page}
         annotations:
           summary: "The {{ $labels.directory }} directory of {{ $labels.instance }} is below its reserve of free space. The node stops when the disk is full."
+          runbook: docs/monitoring.md#a-nearly-full-disk
       - alert: AlertStoreNewAlertsRefused
         expr: alertstore_new_alerts_refused{job="alertstore"} == 1
         labels: {severity: page}
         annotations:
           summary: "The cluster refuses new alerts, imports and attachments because a disk is nearly full."
+          runbook: docs/monitoring.md#a-nearly-full-disk
       - alert: AlertStoreInodesLow
         expr: alertstore_disk_free_inodes{job="alertstore"} < 10000
         for: 15m
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.instance }} has {{ $value }} free inodes for its {{ $labels.directory }} directory."
+          runbook: docs/monitoring.md#a-nearly-full-disk
       - alert: AlertStoreDiskFilling
         # The state is rewritten daily, and the latest snapshot retains the old files meanwhile.
         expr: |
@@ -103,24 +118,28 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.instance }} will run out of space for its {{ $labels.directory }} directory within three days, or has less free space than the size of its state."
+          runbook: docs/monitoring.md#a-nearly-full-disk
       - alert: AlertStoreDiskStandsStill
         expr: max_over_time(alertstore_disk_wait_seconds{job="alertstore"}[1m]) > 2
         for: 0m
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.instance }} has waited {{ $value | humanizeDuration }} for the disk of its {{ $labels.log }} log: the disk has stalled. A leader transfers leadership, and requests that need this disk wait."
+          runbook: docs/monitoring.md#resource-alerts
       - alert: AlertStoreSlowLogDisk
         expr: alertstore_log_sync_seconds{job="alertstore",quantile="0.99"} > 0.05
         for: 5m
         labels: {severity: ticket}
         annotations:
           summary: "An fsync of the Raft log takes {{ $value | humanizeDuration }} on {{ $labels.instance }}: every write waits for this fsync on a majority of the voters."
+          runbook: docs/monitoring.md#resource-alerts
       - alert: AlertStoreSlowAuditDisk
         expr: alertstore_audit_sync_seconds{job="alertstore",quantile="0.99"} > 0.05
         for: 5m
         labels: {severity: ticket}
         annotations:
           summary: "An fsync of the audit log takes {{ $value | humanizeDuration }} on {{ $labels.instance }}: every response waits for one."
+          runbook: docs/monitoring.md#resource-alerts
       - alert: AlertStoreBackupOld
         # Suits hourly and daily backups, on any node.
         expr: min(alertstore_backup_age_seconds{job="alertstore"}) > 26 * 3600
@@ -128,66 +147,77 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "No backup was stored for more than a day. Older backups are not deleted meanwhile, so erased data stays in them."
+          runbook: docs/monitoring.md#backup-alerts
       - alert: AlertStorePossibleLoss
         expr: max(alertstore_possible_loss{job="alertstore"}) == 1
         for: 0m
         labels: {severity: page}
         annotations:
           summary: "The store may have lost writes, so no search is complete. 'alertctl status' names the period."
+          runbook: docs/monitoring.md#backup-alerts
       - alert: AlertStoreLogShippingBehind
         expr: min(alertstore_restore_loss_seconds{job="alertstore"}) > 60
         for: 10m
         labels: {severity: ticket}
         annotations:
           summary: "A restore would lose more than a minute of writes."
+          runbook: docs/monitoring.md#backup-alerts
       - alert: AlertStoreBackupFailing
         expr: increase(alertstore_backup_failures_total{job="alertstore"}[2h]) > 1
         for: 0m
         labels: {severity: ticket}
         annotations:
           summary: "The task '{{ $labels.task }}' fails repeatedly on {{ $labels.instance }}; the node's log has the cause."
+          runbook: docs/monitoring.md#backup-alerts
       - alert: AlertStoreAuditArchiveBehind
         expr: alertstore_audit_archive_age_seconds{job="alertstore"} > 900
         for: 5m
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.instance }} has not copied its audit log for 15 minutes: newer records would be lost with its disk."
+          runbook: docs/monitoring.md#backup-alerts
       - alert: AlertStoreCompactionBehind
         expr: alertstore_compaction_pending_bytes{job="alertstore"} > 20e9
         for: 15m
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.instance }} writes faster than it compacts: searches slow down, and erased data stays on disk longer."
+          runbook: docs/monitoring.md#resource-alerts
       - alert: AlertStoreHitsOverdue
         expr: max(alertstore_hits_overdue{job="alertstore"}) > 0
         for: 1m
         labels: {severity: ticket}
         annotations:
           summary: "{{ $value }} hits are past their deadline for an answer. Ask the bureaux to run alertctl hit list --overdue."
+          runbook: docs/monitoring.md#alerts-for-bureaux-and-partners
       - alert: AlertStoreHitsUndelivered
         expr: min(alertstore_hits_undelivered{job="alertstore"}) > 0
         for: 5m
         labels: {severity: page}
         annotations:
           summary: "{{ $value }} hits have not reached their owner abroad. Ask the gateway bureau to run alertctl hit list --unanswered."
+          runbook: docs/monitoring.md#alerts-for-bureaux-and-partners
       - alert: AlertStoreFollowedSourceIncomplete
         expr: min(alertstore_followed_sources_incomplete{job="alertstore"}) > 0
         for: 5m
         labels: {severity: page}
         annotations:
           summary: "Searches report {{ $value }} followed sources as incomplete. Run alertctl exchange."
+          runbook: docs/monitoring.md#alerts-for-bureaux-and-partners
       - alert: AlertStoreFollowedAlertsDropped
         expr: max(alertstore_followed_alerts_dropped{job="alertstore"}) >= 10
         for: 1m
         labels: {severity: ticket}
         annotations:
           summary: "A partner's new export lacked {{ $value }} alerts, so they were cancelled here. Ask the partner whether it meant that."
+          runbook: docs/monitoring.md#alerts-for-bureaux-and-partners
       - alert: AlertStoreDecisionsToReview
         expr: min(alertstore_decisions_to_review{job="alertstore"}) > 0
         for: 5m
         labels: {severity: ticket}
         annotations:
           summary: "{{ $value }} foreign alerts have a lapsed certificate or a restriction to review. Ask the gateway bureau to run alertctl decisions."
+          runbook: docs/monitoring.md#alerts-for-bureaux-and-partners
       - alert: AlertStoreSharingLate
         # The minimum, because a node that lags has not seen the latest acknowledgements.
         expr: min by (agreement) (alertstore_copies_late{job="alertstore"}) > 0
@@ -195,18 +225,21 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "A partner's copy is behind the sharing timescale of {{ $labels.agreement }}. alertctl agreement get names the system."
+          runbook: docs/monitoring.md#alerts-for-bureaux-and-partners
       - alert: AlertStoreAgreementLapsing
         expr: min by (agreement) (alertstore_agreement_lapsing{job="alertstore"}) > 0
         for: 5m
         labels: {severity: ticket}
         annotations:
           summary: "Agreement {{ $labels.agreement }} lapses within 30 days, or has lapsed. Have the policy officer renew or end it."
+          runbook: docs/monitoring.md#alerts-for-bureaux-and-partners
       - alert: AlertStorePurgeOverdue
         expr: min by (agreement) (alertstore_purge_overdue{job="alertstore"}) > 0
         for: 5m
         labels: {severity: ticket}
         annotations:
           summary: "Agreement {{ $labels.agreement }} has ended, and the partner's proof of purge is overdue."
+          runbook: docs/monitoring.md#alerts-for-bureaux-and-partners
       - alert: AlertStoreSourceStale
         expr: |
           time() - max by (source, authority) (alertstore_source_synced_seconds{job="alertstore"})
@@ -215,6 +248,7 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "The last complete sync of {{ $labels.source }} was {{ $value | humanizeDuration }} ago, so searches report 'not fully searched'. Ask {{ $labels.authority }} to run alertctl sync."
+          runbook: docs/monitoring.md#alerts-for-bureaux-and-partners
       - alert: AlertStoreLiveSourceFailing
         expr: |
           sum by (instance, source) (rate(alertstore_live_source_calls_total{job="alertstore",outcome!~"ok|not-found"}[5m]))
@@ -223,12 +257,14 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "Calls from {{ $labels.instance }} to live source {{ $labels.source }} fail, so searches report 'not fully searched'."
+          runbook: docs/monitoring.md#alerts-for-bureaux-and-partners
       - alert: AlertStoreOverloaded
         expr: rate(alertstore_overloads_total{job="alertstore"}[5m]) > 0
         for: 5m
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.instance }} is overloaded and rejects requests ({{ $labels.class }})."
+          runbook: docs/monitoring.md#resource-alerts
       - alert: AlertStoreInternalErrors
         # The first error creates the series, which has no rate yet.
         expr: |
@@ -238,29 +274,34 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.instance }} returns INTERNAL for {{ $labels.method }}. This is a bug; the node's log has the details."
+          runbook: docs/monitoring.md#cluster-alerts
       - alert: AlertStoreOpenFiles
         expr: alertstore_open_files{job="alertstore"} / alertstore_open_files_max{job="alertstore"} > 0.8
         for: 5m
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptors."
+          runbook: docs/monitoring.md#resource-alerts
       - alert: AlertStoreMemory
         expr: alertstore_memory_bytes{job="alertstore"} / alertstore_memory_max_bytes{job="alertstore"} > 0.9
         for: 5m
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of the memory that it can get."
+          runbook: docs/monitoring.md#resource-alerts
       - alert: AlertStoreLogLinesDropped
         expr: increase(alertstore_stderr_dropped_lines_total{job="alertstore"}[10m]) > 0
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.instance }} drops log lines because its standard error is blocked or broken."
+          runbook: docs/monitoring.md#resource-alerts
       - alert: AlertStoreMixedVersions
         expr: count(count by (version, commit) (alertstore_build_info{job="alertstore"})) > 1
         for: 1d
         labels: {severity: ticket}
         annotations:
           summary: "The nodes have run different versions for a day."
+          runbook: docs/monitoring.md#cluster-alerts
       - alert: AlertStoreUpgradeNotFinalised
         expr: >-
           max(alertstore_feature_version{job="alertstore"})
@@ -269,53 +310,62 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "The feature version has been held for a week. Run 'alertctl cluster finalise-upgrade'."
+          runbook: docs/monitoring.md#cluster-alerts
       - alert: AlertStoreCertificateExpires
         expr: alertstore_certificate_expires_seconds{job="alertstore"} - time() < 14 * 86400
         for: 1h
         labels: {severity: ticket}
         annotations:
           summary: "The certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}. After that the node cannot take part in the cluster."
+          runbook: docs/monitoring.md#certificate-alerts
       - alert: AlertStoreCertificateExpiresSoon
         expr: alertstore_certificate_expires_seconds{job="alertstore"} - time() < 86400
         for: 5m
         labels: {severity: page}
         annotations:
           summary: "The certificate of {{ $labels.instance }} expires within a day, or has expired."
+          runbook: docs/monitoring.md#certificate-alerts
       - alert: AlertStoreCaExpires
         expr: alertstore_ca_expires_seconds{job="alertstore"} - time() < 60 * 86400
         for: 1h
         labels: {severity: ticket}
         annotations:
           summary: "A certificate of the CA {{ $labels.ca }} on {{ $labels.instance }} expires in {{ $value | humanizeDuration }}."
+          runbook: docs/monitoring.md#certificate-alerts
       - alert: AlertStoreCrlOverdue
         expr: alertstore_crl_next_update_seconds{job="alertstore"} < time()
         for: 15m
         labels: {severity: ticket}
         annotations:
           summary: "The CRL of the CA {{ $labels.ca }} on {{ $labels.instance }} is overdue, so newer revocations are not in force."
+          runbook: docs/monitoring.md#certificate-alerts
       - alert: AlertStoreCaTrustsSiblings
         expr: alertstore_ca_trusts_siblings{job="alertstore"} == 1
         labels: {severity: ticket}
         annotations:
           summary: "The file of the CA {{ $labels.ca }} on {{ $labels.instance }} also trusts other CAs under the same root. Its /readyz gives the remedy."
+          runbook: docs/monitoring.md#certificate-alerts
       - alert: AlertStoreReloadFailed
         expr: alertstore_reload_failed{job="alertstore"} == 1
         for: 5m
         labels: {severity: page}
         annotations:
           summary: "The last reload of {{ $labels.instance }} failed, so new certificates and revocations are not in force."
+          runbook: docs/monitoring.md#certificate-alerts
       - alert: AlertStoreTrustDiffers
         expr: alertstore_check{job="alertstore",check=~"trust settings|token key"} == 2
         for: 5m
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.instance }} and another node differ in their {{ $labels.check }}. 'alertctl status' names it."
+          runbook: docs/monitoring.md#certificate-alerts
       - alert: AlertStoreCallerCertificates
         expr: max by (check) (alertstore_check{job="alertstore",check=~"callers (refused|expiring)"}) == 1
         for: 2m
         labels: {severity: ticket}
         annotations:
           summary: "A node reports {{ $labels.check }}. 'alertctl cluster callers' names the certificates."
+          runbook: docs/monitoring.md#certificate-alerts
       - alert: AlertStoreCheckFailing
         # Every check of /readyz, also those without a rule of their own.
         expr: max by (check) (alertstore_check{job="alertstore"}) == 2
@@ -323,9 +373,11 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "The check '{{ $labels.check }}' fails. 'alertctl status' gives the node and the reason."
+          runbook: docs/monitoring.md#cluster-alerts
       - alert: AlertStoreCheckWarning
         expr: max by (check) (alertstore_check{job="alertstore"}) == 1
         for: 1h
         labels: {severity: ticket}
         annotations:
           summary: "The check '{{ $labels.check }}' warns of a risk. 'alertctl status' names it."
+          runbook: docs/monitoring.md#cluster-alerts
