@@ -42,6 +42,15 @@ pub struct Global {
     /// The officer or system that makes the call, as named in your own directory.
     #[arg(long, global = true, env = "ALERTCTL_OFFICER", help_heading = "Call context")]
     pub officer: Option<String>,
+    /// A file with the officer's OpenID Connect token. It is read again for each call.
+    #[arg(
+        long,
+        global = true,
+        env = "ALERTCTL_OFFICER_TOKEN_FILE",
+        value_name = "FILE",
+        help_heading = "Call context"
+    )]
+    pub officer_token: Option<PathBuf>,
     /// The purpose of the call: a value of the code list "purpose".
     #[arg(long, global = true, env = "ALERTCTL_PURPOSE", help_heading = "Call context")]
     pub purpose: Option<String>,

@@ -178,7 +178,15 @@ fn connect(global: &Global) -> Result<(AlertClient, ClientConfig), Failure> {
     };
     let config = input::config(path)?;
     let trace = std::env::var("TRACEPARENT").ok().and_then(|text| TraceContext::parse(&text));
-    let client = AlertClient::builder().config(&config).build()?.with_trace_context(move || trace);
+    let mut client = AlertClient::builder().config(&config).build()?.with_trace_context(move || trace);
+    if let Some(path) = global.officer_token.clone() {
+        let is_file = path.is_file();
+        let read =
+            move || input::bytes(&path, limits::SETTINGS_BYTES_MAX).map(|it| String::from_utf8_lossy(&it).into_owned());
+        // The error omits the argument, which may be the token itself.
+        let first = read().map_err(|_| Failure::usage("--officer-token must name a readable file"))?;
+        client = client.with_officer_token(move || if is_file { read().unwrap_or_default() } else { first.clone() });
+    }
     let client = client.with_defaults(|defaults| {
         let set = |field: &mut String, given: &Option<String>| {
             if let Some(given) = given {

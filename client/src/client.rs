@@ -58,6 +58,7 @@ pub struct AlertClient {
     trace: Option<Arc<dyn Fn() -> Option<TraceContext> + Send + Sync>>,
     gaps: Option<Gaps>,
     run: Option<uuid::Uuid>,
+    officer_token: Option<call::OfficerToken>,
 }
 
 struct Shared {
@@ -98,7 +99,14 @@ impl AlertClient {
             watcher,
             _reloader: reloader,
         };
-        Self { shared: Arc::new(shared), defaults: Arc::new(defaults), trace: None, gaps: None, run: None }
+        Self {
+            shared: Arc::new(shared),
+            defaults: Arc::new(defaults),
+            trace: None,
+            gaps: None,
+            run: None,
+            officer_token: None,
+        }
     }
 
     /// Returns a handle with other call defaults. It shares this client's connections.
@@ -124,6 +132,7 @@ impl AlertClient {
             trace: self.trace.clone(),
             gaps: self.gaps.clone(),
             run: self.run,
+            officer_token: self.officer_token.clone(),
         }
     }
 
@@ -151,6 +160,13 @@ impl AlertClient {
     #[must_use]
     pub fn with_trace_context(&self, current: impl Fn() -> Option<TraceContext> + Send + Sync + 'static) -> Self {
         Self { trace: Some(Arc::new(current)), ..self.clone() }
+    }
+
+    /// Returns a handle that sends an officer's OpenID Connect token. `current` is called for each attempt and
+    /// whenever a stream resumes, so it can return a renewed token. The handle's calls are not multiplexed.
+    #[must_use]
+    pub fn with_officer_token(&self, current: impl Fn() -> String + Send + Sync + 'static) -> Self {
+        Self { officer_token: Some(Arc::new(current)), ..self.clone() }
     }
 
     /// Returns a handle, and the collector of its reads' gaps. While a get, list, export or feed has a gap, a missing
@@ -182,7 +198,11 @@ impl AlertClient {
     }
 
     pub(crate) fn headers(&self) -> call::Headers {
-        call::Headers { trace: self.trace.as_ref().and_then(|current| current()), run: self.run }
+        call::Headers {
+            trace: self.trace.as_ref().and_then(|current| current()),
+            run: self.run,
+            officer_token: self.officer_token.clone(),
+        }
     }
 
     /// The defaults for this handle's calls.
@@ -323,7 +343,7 @@ impl AlertClient {
         let takes_old = request.read_options().is_some_and(|read| call::takes_old(read.as_ref()));
         let manner = Manner {
             headers: self.headers(),
-            needs_metadata: self.gaps.is_some() || self.run.is_some(),
+            needs_metadata: self.gaps.is_some() || self.run.is_some() || self.officer_token.is_some(),
             only_node: self.defaults.only_node.as_deref(),
             takes_first_answer: takes_old || self.defaults.only_node.is_some(),
             limit: limit.saturating_sub(started.elapsed()),

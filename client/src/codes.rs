@@ -13,6 +13,10 @@ macro_rules! codes {
 codes! {
     /// The connection has no client certificate that the node trusts.
     UNAUTHENTICATED,
+    /// The call needs a verified officer, and has no valid token.
+    OFFICER_UNVERIFIED,
+    /// The node lacks the token's key, and cannot reach its provider.
+    OFFICER_UNVERIFIABLE,
     /// The call context is missing or incomplete; `faults` lists every invalid field.
     CONTEXT_INVALID,
     /// A request field is missing or invalid; `faults` lists every invalid field.

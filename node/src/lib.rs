@@ -5,6 +5,7 @@
 //! * `maintenance`: encrypted backups, the audit archive and diagnostics; [`monitor`]: detectors and metrics
 //! * [`recovery`]: guards against lost disks, restores and rollbacks
 //! * [`cluster`]: members, leader placement and administration; `jobs`: background jobs on the state
+//! * `officers`: the officer policy, and OpenID Connect tokens
 //! * [`api`]: gRPC services; [`raft`]: consensus; [`audit`]: the audit log
 //! * [`backend`]: the traits that `api` calls
 //! * [`storage`]: the engine, the Raft log, the state, checkpoints and backups
@@ -26,6 +27,8 @@ pub mod limits;
 pub mod maintenance;
 pub mod monitor;
 pub mod net;
+#[cfg(feature = "rocksdb")]
+mod officers;
 pub mod ops;
 pub mod preflight;
 pub mod raft;

@@ -7,7 +7,7 @@ use alert_node::{
     command,
     ops::{finish_logging, signals},
 };
-use clap::{CommandFactory, Parser, Subcommand, error::ErrorKind};
+use clap::{CommandFactory, FromArgMatches, Parser, Subcommand, error::ErrorKind};
 
 /// A search makes hundreds of small pieces of memory and frees them on another thread: jemalloc is a tenth faster at that.
 /// RocksDB keeps the C library's, for jemalloc in its place hangs where that library's clock is a wrapped one.
@@ -29,7 +29,7 @@ struct Arguments {
     #[command(subcommand)]
     verb: Option<Verb>,
     /// The node's configuration (TOML). `alert-config sample node` prints a sample. A variable
-    /// ALERTD__SECTION__KEY overrides a setting.
+    /// ALERTD__SECTION__KEY overrides a setting. Beside NAME.toml, a file NAME.options may list options.
     #[arg(long, global = true, env = "ALERTD_CONFIG")]
     config: Option<PathBuf>,
     /// Validate the configuration, report any errors, and exit.
@@ -78,12 +78,25 @@ fn pin_mmap_threshold() {
     }
 }
 
+/// The command line overrides the options file, which overrides the variables.
+fn parse() -> Arguments {
+    let (given, mut command) = (Arguments::parse(), Arguments::command().args_override_self(true));
+    let Some(config) = &given.config else { return given };
+    let stored = command::options_file::read(config).unwrap_or_else(|it| command.error(ErrorKind::Io, it).exit());
+    let mut words = Vec::from_iter(std::env::args_os());
+    words.splice(1..1, stored.into_iter().map(Into::into));
+    command.try_get_matches_from(words).and_then(|it| Arguments::from_arg_matches(&it)).unwrap_or_else(|error| {
+        eprintln!("alertd: the options file beside {} is invalid", config.display());
+        error.exit()
+    })
+}
+
 fn main() {
     signals::block();
     pin_mmap_threshold();
     alert_cluster_config::record_commit!();
     alert_cluster_config::manual::write_if_asked::<Arguments>("alertd");
-    let arguments = Arguments::parse();
+    let arguments = parse();
     if arguments.verb.is_none() && !arguments.check {
         signals::prepare_node();
     } else {
@@ -97,8 +110,10 @@ fn main() {
             .error(ErrorKind::MissingRequiredArgument, "the argument '--config <CONFIG>' is missing")
             .exit()
     };
-    let ended = match (command::serve::load(&path), arguments.verb) {
-        (Err(error), _) => Err(error.to_string()),
+    let config =
+        arguments.options.check_mounts().and_then(|()| command::serve::load(&path).map_err(|it| it.to_string()));
+    let ended = match (config, arguments.verb) {
+        (Err(error), _) => Err(error),
         (Ok(config), _) if arguments.check => {
             let checked = command::serve::check_with(&config, &arguments.options);
             checked.map(|()| Some(format!("{}: the configuration is valid", path.display())))

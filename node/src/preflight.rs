@@ -43,6 +43,18 @@ pub fn check_directories(files: &dyn FileSystem, storage: &StorageSection) -> Re
     Ok(())
 }
 
+/// Compares devices, because systemd's sandbox makes a mount point of every writable directory.
+#[cfg(feature = "rocksdb")]
+pub(crate) fn check_mount(path: &std::path::Path) -> Result<(), String> {
+    use std::os::unix::fs::MetadataExt;
+    let problem = match path.metadata().and_then(|it| Ok(it.dev() != path.join("..").metadata()?.dev())) {
+        Ok(true) => return Ok(()),
+        Ok(false) => "no file system is mounted there".to_owned(),
+        Err(error) => error.to_string(),
+    };
+    Err(format!("{} (--require-mounts): {problem}; mount the node's disk, or a new one if it is lost", path.display()))
+}
+
 /// The operating system's limits that this configuration can reach, each with its remedy. They are warnings, because a
 /// small store may never reach them.
 pub fn limit_warnings(config: &NodeConfig) -> Vec<String> {

@@ -1,6 +1,6 @@
 //! Builds a complete node from its configuration: storage, consensus, services and ports.
 
-use std::{net::SocketAddr, sync::Arc, time::Duration};
+use std::{net::SocketAddr, path::PathBuf, sync::Arc, time::Duration};
 
 use alert_cluster_config::{
     NodeConfig,
@@ -19,6 +19,7 @@ use crate::{
     maintenance,
     monitor::{self, home, trust::remember_crls},
     net::{Port, TcpConnector, TcpServer, TlsSourceConnector, Transport},
+    officers::Policy,
     ops::{OpsServer, otlp},
     preflight::{self, Obstacle},
     raft::RaftOptions,
@@ -56,6 +57,8 @@ pub enum ServerError {
     Home(String),
     #[error("--rejoin needs cluster.initial_members, to find the cluster")]
     NoSeeds,
+    #[error("{0}")]
+    Option(String),
     /// With `--rejoin`, the caller can have the node renew its identity.
     #[error("{damage}")]
     Damaged { damage: String, rejoin: Box<Rejoin> },
@@ -94,12 +97,39 @@ pub struct StartOptions {
     /// Give no negative result until a bureau runs 'alertctl sources loaded'. Set it on every node.
     #[arg(long, env = "ALERTD_AWAIT_LOAD", value_parser = clap::builder::BoolishValueParser::new())]
     pub await_load: bool,
+    /// Verify officers by certificate or OpenID Connect token, as this file says. Set it on every node.
+    #[arg(long, env = "ALERTD_OFFICER_POLICY", value_name = "FILE")]
+    pub officer_policy: Option<PathBuf>,
+    /// After 'alertctl cluster remove', only 'cluster add' brings a machine back, also with --rejoin. Set it on every
+    /// node.
+    #[arg(long, env = "ALERTD_BAR_REMOVED", value_parser = clap::builder::BoolishValueParser::new())]
+    pub bar_removed: bool,
+    /// Do not start unless a file system is mounted at each of these directories, separated by commas.
+    #[arg(long, env = "ALERTD_REQUIRE_MOUNTS", value_name = "DIRECTORIES", value_delimiter = ',')]
+    pub require_mounts: Vec<PathBuf>,
 }
 
 impl StartOptions {
     /// Fails if the options do not fit the configuration.
     pub fn check(&self, config: &NodeConfig) -> Result<(), ServerError> {
+        self.check_mounts().and_then(|()| self.policy()).map_err(ServerError::Option)?;
         if self.rejoin && config.cluster.initial_members.is_empty() { Err(ServerError::NoSeeds) } else { Ok(()) }
+    }
+
+    /// Fails if a required mount is missing.
+    pub fn check_mounts(&self) -> Result<(), String> {
+        self.require_mounts.iter().try_for_each(|it| preflight::check_mount(it))
+    }
+
+    fn policy(&self) -> Result<Option<Policy>, String> {
+        self.officer_policy.as_deref().map(Policy::read).transpose()
+    }
+
+    /// The options that should be equal on all nodes. `policy` is a fingerprint.
+    fn shared(&self, policy: Option<&str>) -> Vec<(String, String)> {
+        let flags = [("--rejoin", self.rejoin), ("--bar-removed", self.bar_removed), ("--await-load", self.await_load)];
+        let policy = ("--officer-policy".into(), policy.unwrap_or("unset").into());
+        flags.into_iter().map(|(name, is_set)| (name.into(), is_set.to_string())).chain([policy]).collect()
     }
 }
 
@@ -111,6 +141,8 @@ pub struct Server {
     options: StartOptions,
     /// As at the start.
     config: NodeConfig,
+    /// The fingerprint of the officer policy in force.
+    policy: Option<String>,
     /// Keeps `alertctl audit close` away, where the file system has locks.
     _audit_lock: Option<std::fs::File>,
 }
@@ -130,6 +162,8 @@ impl Server {
         let host = Host::real();
         let health = Health::default();
         options.check(&config)?;
+        let officers = options.policy().map_err(ServerError::Option)?.map(Arc::new);
+        let policy = officers.as_ref().map(|it| it.fingerprint.clone());
         let home = home::configured(&config, options.home_country.as_deref()).map_err(ServerError::Home)?;
         let settings = maintenance::Settings::read(&config.backup).map_err(ServerError::Backup)?;
         for warning in &settings.warnings {
@@ -182,12 +216,14 @@ impl Server {
                 awaits_load: options.await_load,
             },
             rejoin: rejoin.clone(),
+            bars_removed: options.bar_removed,
             backups: Some(maintenance::Setup {
                 config: config.clone(),
                 settings,
                 transport: transport.clone(),
                 engines: Arc::new(RocksEngines::new(verifying)),
                 store: None,
+                shared_options: options.shared(policy.as_deref()),
                 metrics: Box::new(move || rendered.render()),
             }),
             ..Default::default()
@@ -201,7 +237,11 @@ impl Server {
             }
             (assembly, _) => assembly?,
         };
-        publish_trust(&assembly, &transport, &config)?;
+        publish_trust(&assembly, &transport, &config, policy.as_deref())?;
+        if let Some(officers) = officers {
+            officers.start(assembly.node.host(), &health, &config.storage.log_directory).await;
+            assembly.api.officer_policy().get_or_init(|| officers);
+        }
         assembly.api.connect_live_sources(Arc::new(TlsSourceConnector(Arc::clone(&transport))));
 
         let raft_port = bind(config.listen.raft, &transport, Port::Raft).await?;
@@ -225,7 +265,7 @@ impl Server {
             assembly.serve_http(Box::new(port), options.http_omit_verdict.clone().unwrap_or_default());
         }
         assembly.serve_callers(Box::new(client_port));
-        Ok(Self { assembly, transport, sealer, options: options.clone(), config, _audit_lock })
+        Ok(Self { assembly, transport, sealer, options: options.clone(), config, policy, _audit_lock })
     }
 
     /// Comes back when something has broken that only a restart, or an operator, can mend: what it was.
@@ -241,7 +281,11 @@ impl Server {
     /// Reads certificates, CAs, CRLs, deny lists, identity rules and the token key again. An error changes nothing,
     /// unless it is only in the files of partners.
     pub fn reload(&self, config: &NodeConfig) -> Result<(), TlsError> {
-        let waiting = Vec::from_iter(self.config.awaiting_restart(config)).join(", ");
+        let policy = match self.options.policy() {
+            Ok(read) => (read.map(|it| it.fingerprint) != self.policy).then(|| "--officer-policy".into()),
+            Err(_) => Some("--officer-policy (invalid; run alertd --check first)".into()),
+        };
+        let waiting = Vec::from_iter(self.config.awaiting_restart(config).into_iter().chain(policy)).join(", ");
         self.health().set(
             Condition::AwaitsRestart,
             (!waiting.is_empty()).then(|| format!("these changes need a restart: {waiting}")),
@@ -260,7 +304,7 @@ impl Server {
             }
             Reload::Unchanged => tracing::info!("certificates are unchanged"),
         }
-        publish_trust(&self.assembly, &self.transport, config)?;
+        publish_trust(&self.assembly, &self.transport, config, self.policy.as_deref())?;
         self.transport.check_partners()
     }
 
@@ -294,12 +338,17 @@ async fn bind(address: SocketAddr, transport: &Arc<Transport>, port: Port) -> Re
     Ok(bound.map_err(|error| Obstacle::Listen { field, address, error })?)
 }
 
-fn publish_trust(assembly: &Assembly, transport: &Transport, config: &NodeConfig) -> Result<(), TlsError> {
+fn publish_trust(
+    assembly: &Assembly,
+    transport: &Transport,
+    config: &NodeConfig,
+    policy: Option<&str>,
+) -> Result<(), TlsError> {
     let Some(tls) = transport.tls() else { return Ok(()) };
     // First, because it may drop a partner's CA.
     let remembered = remember_crls(tls, assembly.storage.directory.log_root());
     assembly.admin.checks.publish_trust(&tls.current());
-    if let Err(error) = monitor::trust::record_change(assembly.node.host(), config, tls) {
+    if let Err(error) = monitor::trust::record_change(assembly.node.host(), config, tls, policy) {
         tracing::error!(%error, "failed to record a change of trust in the audit log; reload to try again");
     }
     remembered

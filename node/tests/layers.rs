@@ -11,7 +11,7 @@ const LAYERS: &[&[&str]] = &[
     &["assembly", "preflight"],
     &["maintenance", "monitor"],
     &["recovery"],
-    &["cluster", "jobs"],
+    &["cluster", "jobs", "officers"],
     &["api", "raft", "audit"],
     &["backend", "storage"],
     &["net"],

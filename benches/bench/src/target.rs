@@ -48,7 +48,7 @@ impl Target {
     /// # Errors
     /// A node does not start.
     pub async fn start_build(build: Binaries, nodes: u64, directory: Option<&Path>) -> anyhow::Result<Self> {
-        // Half of the memory for all nodes' caches, as docs/operating.md has it for one on a machine of its own.
+        // Half of the memory for all nodes' caches, as docs/sizing.md has it for one on a machine of its own.
         let cache = Machine::look().memory_mib / 2 / nodes.max(1);
         let settings = move |config: &mut NodeConfig| {
             // As a node is configured by default, and not with the little memory of a development cluster.

@@ -18,6 +18,7 @@ fn start(cluster: &LocalCluster, node: &NodeProcess) {
     let seeds = cluster.nodes()[..3].iter().map(|node| node.config().unwrap().raft_address()).collect();
     node.configure(|config| config.cluster.initial_members = seeds).unwrap();
     node.set_environment("ALERTD_REJOIN", "true");
+    node.set_environment("ALERTD_BAR_REMOVED", "true");
     node.start().unwrap();
 }
 
@@ -38,7 +39,7 @@ async fn formed() -> LocalCluster {
     cluster.nodes().iter().for_each(|node| start(&cluster, node));
     until_members(&cluster, "voter 1, voter 2, voter 3").await;
     for node in cluster.nodes() {
-        crate::health::until_metric(&node, "alertstore_feature_version", |version| version >= 3.0).await;
+        crate::health::until_metric(&node, "alertstore_feature_version", |version| version >= 4.0).await;
     }
     cluster
 }
@@ -132,4 +133,34 @@ async fn a_node_rejoins_with_only_its_audit_log_and_with_corrupt_files() {
     }
     second.start().unwrap();
     until_members(&cluster, "voter 1, voter 1000002, voter 2000003").await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_removed_machine_waits_for_an_operator_and_a_missing_mount_is_no_lost_disk() {
+    let cluster = formed().await;
+    let (desk, node) = (Desk::new(&cluster), cluster.node(3).unwrap());
+    node.terminate(LIMIT).await.unwrap();
+    assert_eq!(desk.run("operator", &["cluster", "remove", "3", "--yes"]).code, 0);
+    node.wipe().unwrap();
+    node.start().unwrap();
+    until_readyz(&node, 503, "an operator has removed this node").await;
+    assert_eq!(cluster.status(1).await.unwrap().members.len(), 2);
+    assert_eq!(desk.run("operator", &["cluster", "add", &node.config().unwrap().raft_address()]).code, 0);
+    until_members(&cluster, "voter 1, voter 2, voter 1000003").await;
+
+    node.kill().unwrap();
+    node.wipe().unwrap();
+    let options = cluster.directory().join("node3.options");
+    fs::write(&options, format!("--require-mounts=/proc,{}", desk.path("").display())).unwrap();
+    assert!(
+        String::from_utf8_lossy(&node.run_verb(&["recover"]).unwrap().stderr).contains("no file system is mounted")
+    );
+    node.start().unwrap();
+    assert_eq!(node.wait_ended(LIMIT).await.unwrap().code(), Some(1));
+    assert!(node.directories().unwrap().iter().all(|it| !it.join("identity.json").exists()));
+    fs::write(&options, "--require-mounts=/proc").unwrap();
+    node.start().unwrap();
+    until_members(&cluster, "voter 1, voter 2, voter 2000003").await;
+    fs::remove_file(options).unwrap();
+    until_readyz(&node, 200, "options file needs a restart").await;
 }

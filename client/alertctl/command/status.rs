@@ -87,7 +87,11 @@ fn differing_settings(topology: &pb::Topology, reports: &[Result<pb::AccessRepor
         }
     }
     let lines = all.into_iter().filter(|(_, values)| values.len() > 1).map(|(name, values)| {
-        let values = Vec::from_iter(values.iter().map(|(value, nodes)| format!("{value} on {}", nodes.join(", "))));
+        // A post-quantum recipient has about 2,000 characters.
+        let short =
+            |value: &str| Vec::from_iter(value.split(' ').map(|word| crate::output::shortened(word, 32))).join(" ");
+        let values =
+            Vec::from_iter(values.iter().map(|(value, nodes)| format!("{} on {}", short(value), nodes.join(", "))));
         format!("{name} differs: {}", values.join("; "))
     });
     lines.collect()

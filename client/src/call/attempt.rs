@@ -76,7 +76,7 @@ pub(super) async fn attempt(
     let timed = matches!(shape.kind, Kind::Read) && !terms.is_bound;
     let under_way = node.begin().timed(terms.expected.filter(|_| timed));
     let connection = if shape.is_large { node.bulk_connection() } else { node.connection() };
-    let mut response = send(connection, request, terms.deadline, terms.headers, terms.needs_metadata).boxed();
+    let mut response = send(connection, request, terms.deadline, terms.headers.clone(), terms.needs_metadata).boxed();
     let time = terms.until.saturating_duration_since(began);
     let overdue = async {
         match shape.path {

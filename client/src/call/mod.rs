@@ -13,7 +13,7 @@ use std::{future::Future, sync::Arc};
 
 use alert_proto::{TraceContext, Unary, v1 as pb};
 use bytes::Bytes;
-use tonic::{Request, Response, Status, transport::Channel};
+use tonic::{Request, Response, Status, metadata::AsciiMetadataValue, transport::Channel};
 
 pub use self::context::CallDefaults;
 pub(crate) use self::{
@@ -25,16 +25,27 @@ pub(crate) use self::{
     unary::unary,
 };
 
+/// Returns the current token of an officer.
+pub(crate) type OfficerToken = Arc<dyn Fn() -> String + Send + Sync>;
+
 /// The headers that a handle sends with its calls.
-#[derive(Debug, Clone, Copy, Default)]
+#[derive(Clone, Default)]
 pub(crate) struct Headers {
+    pub officer_token: Option<OfficerToken>,
     pub trace: Option<TraceContext>,
     pub run: Option<uuid::Uuid>,
 }
 
 impl Headers {
-    pub fn request<M>(self, message: M) -> Request<M> {
+    pub fn request<M>(&self, message: M) -> Request<M> {
         let mut request = Request::new(message);
+        if let Some(token) = &self.officer_token {
+            // The node refuses and records a malformed token.
+            let header = format!("Bearer {}", token().trim()).parse();
+            let mut header = header.unwrap_or(AsciiMetadataValue::from_static("Bearer malformed"));
+            header.set_sensitive(true);
+            request.metadata_mut().insert("authorization", header);
+        }
         if let Some(trace) = self.trace {
             trace.add_to_metadata(request.metadata_mut());
         }

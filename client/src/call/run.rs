@@ -346,7 +346,7 @@ impl<'a> Attempts<'a> {
             deadline: self.deadline,
             is_bound,
             expected: self.expected,
-            headers: self.manner.headers,
+            headers: self.manner.headers.clone(),
             needs_metadata: self.manner.needs_metadata,
         };
         Box::pin(attempt(self.routing, node, request, cause, terms))

@@ -7,15 +7,19 @@ pub const OPEN_ENDED: &str = "open-ended";
 /// The archive has records that the log lacks. The file holds the time by which they were lost, in milliseconds.
 /// Also the `log_id` of that gap.
 pub const ROLLED_BACK: &str = "rolled-back";
-/// The `log_id` of the gap of a log that its node has yet to compare with the archive.
+/// The same for a log that its node has not compared with the archive since it started.
 pub const NOT_COMPARED: &str = "not-compared";
 
-/// The gap for the content of a [`ROLLED_BACK`] file. With unreadable content, it has no end.
-pub fn rollback_gap(mark: &[u8]) -> pb::AuditGap {
+/// The gap for the mark [`ROLLED_BACK`] or [`NOT_COMPARED`]. With unreadable content, it has no end.
+pub fn rollback_gap(name: &str, content: &[u8]) -> pb::AuditGap {
+    let reason = match name {
+        NOT_COMPARED => "the node has not compared its log with its archive since it started",
+        _ => "its audit disk was rolled back, and lacks records that its archive has",
+    };
     pb::AuditGap {
-        reason: "its audit disk was rolled back, and lacks records that its archive has".into(),
-        until: String::from_utf8_lossy(mark).parse().ok().map(from_ms),
-        log_id: ROLLED_BACK.into(),
+        reason: reason.into(),
+        until: String::from_utf8_lossy(content).parse().ok().map(from_ms),
+        log_id: name.into(),
         ..Default::default()
     }
 }

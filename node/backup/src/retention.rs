@@ -100,7 +100,7 @@ impl Store {
         if let Some(id) = ahead {
             return Err(Error::Invalid(format!(
                 "the expired backup {id} is kept, because it has a later state than the new backup {}: if this \
-                 cluster was formed empty after a loss, stop it and restore (docs/backup.md)",
+                 cluster was formed empty after a loss, stop it and restore (docs/recovery.md)",
                 newest.id
             )));
         }

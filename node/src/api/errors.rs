@@ -70,6 +70,12 @@ codes! {
     Unauthenticated = "UNAUTHENTICATED", Unauthenticated, final_, never,
         "The connection has no client certificate that the node trusts.",
         "Connect with a certificate issued by a CA that is configured for clients.";
+    OfficerUnverified = "OFFICER_UNVERIFIED", Unauthenticated, final_, never,
+        "The call needs a verified officer, and has no valid token.",
+        "Send a current token (docs/officers.md).";
+    OfficerUnverifiable = "OFFICER_UNVERIFIABLE", Unavailable, retry, never,
+        "The node lacks the token's key, and cannot reach its provider.",
+        "Retry on another node.";
     ContextInvalid = "CONTEXT_INVALID", InvalidArgument, final_, never,
         "The call context is missing or incomplete; `faults` lists every invalid field.",
         "Fill in the listed fields and retry.";

@@ -27,6 +27,8 @@ pub use admission::AdmissionLimits;
 pub use errors::{ApiError, CodeRow, ErrorCode, detail_of};
 pub use http::{Callers, serve as serve_http, serve_with as serve_http_with};
 pub use pipeline::unary::{Api, ApiOptions, ApiParts};
+#[cfg(feature = "rocksdb")]
+pub(crate) use request::officer::{OfficerPolicy, Verified};
 pub use request::peer::Peer;
 pub use server::serve;
 pub use tokens::{TokenKind, TokenSealer};

@@ -49,6 +49,8 @@ type WrapStore = Box<dyn FnOnce(Arc<dyn Store>) -> Arc<dyn Store> + Send>;
 pub struct Extras {
     pub monitor: monitor::Settings,
     pub rejoin: Option<Rejoin>,
+    /// A member that an operator removes cannot rejoin by itself.
+    pub bars_removed: bool,
     #[cfg(feature = "backup")]
     pub backups: Option<crate::maintenance::Setup>,
     /// Wraps the store that the services use. The test kit injects faults there.
@@ -119,7 +121,7 @@ impl Assembly {
         if let Some(rejoin) = extras.rejoin.filter(|_| !gate.is_closed()) {
             health.job("rejoin").repeat(&node, rejoin);
         }
-        let admin = cluster::start(&node, options.local_without_quorum);
+        let admin = cluster::start(&node, options.local_without_quorum, extras.bars_removed);
         jobs::start(&node, &audit);
         let awaits_load = extras.monitor.awaits_load;
         monitor::start(&admin, &audit, disks, extras.monitor).await;

@@ -16,6 +16,8 @@ use crate::{
 
 /// How long a query waits for the first comparison with the archive.
 const COMPARISON_TIMEOUT: Duration = Duration::from_secs(3);
+/// Later than this after the start, the archive is taken to be unreachable, and no query waits.
+const COMPARISON_DUE_MS: u64 = 10_000;
 
 /// Only its archive can show that a log was rolled back while the node was stopped.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -33,10 +35,12 @@ pub(super) enum Comparison {
 }
 
 /// Waits briefly until no comparison is pending.
-pub(super) async fn await_comparisons(logs: &[Held]) {
+pub(super) async fn await_comparisons(logs: &[Held], now_ms: u64) {
+    let is_due =
+        |it: &Comparison| matches!(it, Comparison::Pending { since_ms } if now_ms < since_ms + COMPARISON_DUE_MS);
     let all = async {
         for log in logs {
-            let _ = log.sealing.comparison.subscribe().wait_for(|it| !matches!(it, Comparison::Pending { .. })).await;
+            let _ = log.sealing.comparison.subscribe().wait_for(|it| !is_due(it)).await;
         }
     };
     let _ = tokio::time::timeout(COMPARISON_TIMEOUT, all).await;
@@ -88,7 +92,20 @@ impl Held {
         self.sealing.comparison.send_replace(Comparison::Pending { since_ms: now_ms });
     }
 
-    pub(crate) fn settle_comparison(&self) {
+    /// Tells the readers of a copy of the directory that the comparison is pending. Blocks.
+    pub(crate) fn mark_pending(&self, files: &dyn FileSystem) {
+        let (comparison, path) = (*self.sealing.comparison.borrow(), self.sealing.path.join(NOT_COMPARED));
+        if let Comparison::Pending { since_ms } = comparison
+            && let Err(error) = replace_file(files, &path, since_ms.to_string().as_bytes())
+        {
+            tracing::warn!(%error, "failed to mark an audit log as not compared");
+        }
+    }
+
+    /// Blocks.
+    pub(crate) fn settle_comparison(&self, files: &dyn FileSystem) {
+        // It may be absent. If it stays, a copy counts as incomplete.
+        let _ = files.remove_file(&self.sealing.path.join(NOT_COMPARED));
         self.sealing.comparison.send_replace(Comparison::Settled);
     }
 
@@ -96,11 +113,11 @@ impl Held {
     pub(crate) fn note_rollback(&self, files: &dyn FileSystem, until_ms: u64) -> io::Result<()> {
         self.sealing.comparison.send_replace(Comparison::Unmarked { until_ms });
         replace_file(files, &self.sealing.path.join(ROLLED_BACK), until_ms.to_string().as_bytes())?;
-        self.settle_comparison();
+        self.settle_comparison(files);
         Ok(())
     }
 
-    pub(super) fn is_settled(&self) -> bool {
+    pub(crate) fn is_settled(&self) -> bool {
         *self.sealing.comparison.borrow() == Comparison::Settled
     }
 
@@ -110,15 +127,10 @@ impl Held {
         Some(self.own(match comparison {
             Comparison::Settled => {
                 let path = Some(self.sealing.path.join(ROLLED_BACK)).filter(|it| files.exists(it))?;
-                rollback_gap(&files.read(&path).unwrap_or_default())
+                rollback_gap(ROLLED_BACK, &files.read(&path).unwrap_or_default())
             }
-            Comparison::Unmarked { until_ms } => rollback_gap(until_ms.to_string().as_bytes()),
-            Comparison::Pending { since_ms } => pb::AuditGap {
-                reason: "the node has not compared its log with its archive since it started; see `status`".into(),
-                until: self.former.is_none().then(|| from_ms(since_ms)),
-                log_id: NOT_COMPARED.into(),
-                ..Default::default()
-            },
+            Comparison::Unmarked { until_ms } => rollback_gap(ROLLED_BACK, until_ms.to_string().as_bytes()),
+            Comparison::Pending { since_ms } => rollback_gap(NOT_COMPARED, since_ms.to_string().as_bytes()),
         }))
     }
 

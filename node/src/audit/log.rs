@@ -296,7 +296,7 @@ impl AuditBackend for AuditLog {
 
     fn coverage(&self) -> BoxFuture<'_, Result<pb::AuditCoverage, AuditError>> {
         Box::pin(async move {
-            held::await_comparisons(&self.held()).await;
+            held::await_comparisons(&self.held(), self.host.clock.wall_ms()).await;
             let (mut missing, mut first_ms) = (self.history.gaps(), None);
             for log in self.held() {
                 let (files, own) = (self.host.files.clone(), log.clone());

@@ -56,6 +56,7 @@ fn entry_as(
         disclosed: Vec::new(),
         revision: 0,
         outcome: tonic::Code::Ok,
+        officer_verified_by: String::new(),
         may_have_changed: false,
     }
 }
@@ -96,6 +97,7 @@ impl AuditLog {
     /// Writes the closing record of a node that has left its cluster for good.
     pub(crate) async fn close(&self, country: &str) {
         if self.held().last().is_some_and(|it| !it.is_settled()) {
+            tracing::warn!("the audit log stays open-ended, because it was not compared with its archive");
             return;
         }
         let caller = [country, &self.options.cluster_id, &self.options.node_name];

@@ -57,6 +57,7 @@ fn entry(number: u8) -> AuditEntry {
         }],
         revision: 7,
         outcome: tonic::Code::Ok,
+        officer_verified_by: String::new(),
         may_have_changed: false,
     }
 }

@@ -254,6 +254,8 @@ pub struct AuditEntry {
     pub caller: Caller,
     pub certificate_serial: String,
     pub context: pb::CallContext,
+    /// See `pb::AuditRecord`.
+    pub officer_verified_by: String,
     /// "search", "get", "create"...
     pub operation: &'static str,
     /// The request's protobuf bytes without its context, and without the record's content where the call is a change

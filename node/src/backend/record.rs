@@ -20,6 +20,7 @@ pub fn record_of(entry: AuditEntry, node: &str) -> pb::AuditRecord {
             certificate_serial: entry.certificate_serial,
         }),
         context: Some(entry.context),
+        officer_verified_by: entry.officer_verified_by,
         operation: entry.operation.into(),
         asked: entry.asked,
         disclosed: entry.disclosed,

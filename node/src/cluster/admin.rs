@@ -38,6 +38,7 @@ pub struct Admin {
     pub(crate) reporter: Arc<Reporter>,
     pub(crate) checks: Arc<ClusterChecks>,
     pub(crate) placement: Arc<Placement>,
+    pub(super) bars_removed: bool,
 }
 
 fn failed(error: impl std::fmt::Display) -> AdminError {
@@ -268,6 +269,19 @@ impl Admin {
         within(deadline, change).await?;
         Ok(pb::MembershipResponse { members: self.members(), answer: None })
     }
+
+    /// Keeps a machine from rejoining. It has no effect while the node is a member.
+    async fn bar(&self, node_id: u64, deadline: Deadline) -> Result<(), AdminError> {
+        if !self.bars_removed {
+            return Ok(());
+        }
+        let command = Command::BarRejoin { node_id };
+        if !self.node.proposer().takes(&command) {
+            return Err(AdminError::Refused("--bar-removed needs feature version 4; finish the upgrade first".into()));
+        }
+        let answer = self.node.proposer().propose(store_proposal(command), deadline).await;
+        answer.map(drop).map_err(|error| AdminError::Failed(format!("failed to bar node {node_id}: {error}")))
+    }
 }
 
 impl AdminBackend for Admin {
@@ -285,6 +299,10 @@ impl AdminBackend for Admin {
     fn join(&self, node: pb::JoinRequest, deadline: Deadline) -> BoxFuture<'_, Result<pb::JoinResponse, AdminError>> {
         Box::pin(async move {
             let node_id = within(deadline, join::join(&self.node, &node, deadline)).await?;
+            // Meanwhile, the new member holds the name or address of the one that it has replaced.
+            if node.replaces != 0 && self.node.view().node(node.replaces).is_none() {
+                self.bar(node.replaces, deadline).await?;
+            }
             Ok(pb::JoinResponse { node_id, members: self.members(), answer: None })
         })
     }
@@ -302,7 +320,12 @@ impl AdminBackend for Admin {
     }
 
     fn remove(&self, node_id: u64, deadline: Deadline) -> BoxFuture<'_, Result<pb::MembershipResponse, AdminError>> {
-        Box::pin(self.members_after(deadline, self.node.changes().remove(node_id, deadline)))
+        Box::pin(self.members_after(deadline, async move {
+            let changes = self.node.changes();
+            let (turn, removal) = (changes.turn().await?, changes.removal(node_id, deadline).await?);
+            self.bar(node_id, deadline).await?;
+            changes.change(turn, removal, false, deadline).await
+        }))
     }
 
     fn transfer_leader(

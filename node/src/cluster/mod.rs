@@ -24,7 +24,7 @@ pub use self::admin::Admin;
 use crate::{health::Phase, raft::RaftNode};
 
 /// `serves_without_quorum`: the policy lets a cut-off node answer some callers.
-pub(crate) fn start(node: &RaftNode, serves_without_quorum: bool) -> Admin {
+pub(crate) fn start(node: &RaftNode, serves_without_quorum: bool, bars_removed: bool) -> Admin {
     let (health, placement) = (node.health(), Arc::new(placement::Placement::new(node.clone())));
     let reporter = Arc::new(report::Reporter::new(node.clone(), placement.clone()));
     health.task("discovery", Phase::Jobs).spawn(discovery::run(node.clone(), reporter.clone()));
@@ -32,5 +32,5 @@ pub(crate) fn start(node: &RaftNode, serves_without_quorum: bool) -> Admin {
     health.job("member upkeep").while_leading().repeat(node, member_upkeep::MemberUpkeep::default());
     health.job("feature version").while_leading().repeat(node, feature_gate::enable);
     let checks = Arc::new(cluster_checks::ClusterChecks::new(node.clone(), serves_without_quorum));
-    Admin { node: node.clone(), reporter, checks, placement }
+    Admin { node: node.clone(), reporter, checks, placement, bars_removed }
 }

@@ -6,6 +6,8 @@ pub mod backup;
 pub mod guard;
 pub mod init;
 #[cfg(feature = "rocksdb")]
+pub mod options_file;
+#[cfg(feature = "rocksdb")]
 mod record;
 #[cfg(feature = "rocksdb")]
 pub mod recover;

@@ -1,4 +1,4 @@
-//! `alertd recover`: makes a working cluster from one stopped survivor. docs/operating.md has the procedure.
+//! `alertd recover`: makes a working cluster from one stopped survivor. docs/recovery.md has the procedure.
 
 use std::{
     io::{self, IsTerminal},

@@ -1,4 +1,4 @@
-//! `alertd restore`: a new cluster from a backup, after the loss of all nodes. docs/backup.md has the procedure.
+//! `alertd restore`: a new cluster from a backup, after the loss of all nodes. docs/recovery.md has the procedure.
 
 use std::{
     collections::BTreeSet,

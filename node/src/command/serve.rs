@@ -6,6 +6,7 @@ use alert_cluster_config::{ConfigError, NodeConfig, node::Environment};
 use futures::future::select;
 use tokio::signal::unix::{Signal, SignalKind, signal};
 
+use super::options_file;
 use crate::{
     health::Condition,
     monitor::trust::{WatchedFiles, check_crls},
@@ -105,7 +106,8 @@ async fn serve(config: NodeConfig, path: &Path, options: &StartOptions) -> Resul
     let mut terminate_start = listen(SignalKind::terminate())?;
     ops::signals::hand_over();
     let metrics = ops::install_recorder()?;
-    let (mut files, disks, mut has_failed) = (WatchedFiles::of(path, &config), disks(&config), false);
+    let (mut files, disks, mut has_failed) = (watched(path, &config, options), disks(&config), false);
+    let stored_options = options_file::read(path);
     let abandoned = async {
         terminate_start.recv().await;
         tokio::time::sleep(START_GRACE).await
@@ -134,7 +136,11 @@ async fn serve(config: NodeConfig, path: &Path, options: &StartOptions) -> Resul
                 () = files.changed() => {}
                 () = tokio::time::sleep(RELOAD_RETRY), if has_failed => {}
             }
-            has_failed = !reload(&server, path, &mut files);
+            has_failed = !reload(&server, path, options, &mut files);
+            let is_changed = options_file::read(path) != stored_options;
+            server
+                .health()
+                .set(Condition::OptionsChanged, is_changed.then_some("the changed options file needs a restart"));
         }
     };
     let mut is_told_to_stop = false;
@@ -170,10 +176,14 @@ fn restart() -> String {
     format!("failed to restart: {}", Command::new(arguments.next().unwrap_or_default()).args(arguments).exec())
 }
 
+fn watched(path: &Path, config: &NodeConfig, options: &StartOptions) -> WatchedFiles {
+    WatchedFiles::of(path, config).and(&options.officer_policy).and(&Some(options_file::beside(path)))
+}
+
 /// Returns false if it failed.
-fn reload(server: &Server, path: &Path, files: &mut WatchedFiles) -> bool {
+fn reload(server: &Server, path: &Path, options: &StartOptions, files: &mut WatchedFiles) -> bool {
     let reloaded = load(path).map_err(|error| ("configuration", error.to_string())).and_then(|config| {
-        *files = WatchedFiles::of(path, &config);
+        *files = watched(path, &config, options);
         server.reload(&config).map_err(|error| ("certificates", error.to_string()))
     });
     metrics::gauge!(metric::RELOAD_FAILED).set(f64::from(u8::from(reloaded.is_err())));

@@ -147,6 +147,9 @@ conditions! {
     CallersRefused: "callers refused", Warn;
     CallersExpiring: "callers expiring", Warn;
     AwaitsRestart: "restart", Warn;
+    OptionsChanged: "restart", Warn;
+    ProviderKeysOld: "sign-in", Warn;
+    ProviderKeysMissing: "sign-in";
 }
 
 const _: () = {

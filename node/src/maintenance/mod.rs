@@ -76,6 +76,8 @@ pub struct Setup {
     pub engines: Arc<dyn Engines>,
     /// Replaces the configured stores.
     pub store: Option<alert_backup::Store>,
+    /// The command-line options that should be equal on all nodes, with their values.
+    pub shared_options: Vec<(String, String)>,
     /// Renders the text of `/metrics`.
     pub metrics: Box<dyn Fn() -> String + Send + Sync>,
 }
@@ -84,13 +86,22 @@ impl Setup {
     /// Fails as [`Settings::read`] does.
     pub fn new(config: NodeConfig, transport: Arc<Transport>, engines: Arc<dyn Engines>) -> Result<Self, String> {
         let settings = Settings::read(&config.backup)?;
-        Ok(Self { config, settings, transport, engines, store: None, metrics: Box::new(String::new) })
+        Ok(Self {
+            config,
+            settings,
+            transport,
+            engines,
+            store: None,
+            shared_options: Vec::new(),
+            metrics: Box::new(String::new),
+        })
     }
 }
 
 /// The background jobs and the backup sessions of one node.
 pub struct Maintenance {
     config: NodeConfig,
+    shared_options: Vec<(String, String)>,
     host: Host,
     node: RaftNode,
     storage: Storage,
@@ -122,7 +133,7 @@ impl Maintenance {
     ) -> Arc<Self> {
         let preparer =
             setup.settings.recipients.clone().map(|keys| Arc::new(Preparer::new(&setup, admin.clone(), keys)));
-        let (Setup { config, settings, transport, store, metrics, .. }, node) = (setup, &admin.node);
+        let (Setup { config, shared_options, settings, transport, store, metrics, .. }, node) = (setup, &admin.node);
         let health = node.health();
         let this = Arc::new(Self {
             config,
@@ -135,6 +146,7 @@ impl Maintenance {
             position: watch::Sender::default(),
             base: watch::Sender::default(),
             health: health.clone(),
+            shared_options,
             metrics,
             preparer,
             sessions: Sessions::default(),

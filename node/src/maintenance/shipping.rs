@@ -14,6 +14,7 @@ use crate::{
     backend::AuditBackend,
     health::{Condition, Duty, Phase, Round},
     limits::reserve_bytes,
+    seam::Lane,
 };
 
 /// After this many rounds the archive is listed again, so that its holes are filled.
@@ -71,6 +72,10 @@ impl Archiver {
         if self.rounds == 0 || retired_ms > self.retired_ms {
             writers.clear();
         }
+        for log in self.audit.held().into_iter().filter(|it| !it.is_settled()).collect::<Vec<_>>() {
+            let files = node.host.files.clone();
+            node.host.run(Lane::Read, move || log.mark_pending(&*files)).await;
+        }
         let Some(store) = self.destination.open(&node).await? else { return Ok(false) };
         let (mut uploads, mut result) = (Vec::new(), Ok(()));
         // The current log goes first, and the failure of one log does not stop the others.
@@ -78,7 +83,8 @@ impl Archiver {
             let files = match self.audit.files(&log).await {
                 Err(error) if log.former.is_some() && error.kind() == std::io::ErrorKind::NotFound => {
                     // Queries report the whole log as missing.
-                    log.settle_comparison();
+                    let files = node.host.files.clone();
+                    node.host.run(Lane::Read, move || log.settle_comparison(&*files)).await;
                     continue;
                 }
                 Err(error) => {

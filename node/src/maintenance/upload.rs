@@ -112,12 +112,12 @@ impl<'a> Upload<'a> {
             next.inherit(self.store, self.writer.log(), &name_of(&self.files[0].path)).await?;
             self.writer = next;
         }
+        let (log, files) = (self.log.clone(), self.node.host.files.clone());
         if self.writer.log().name == name {
-            self.log.settle_comparison();
+            self.node.host.run(Lane::Read, move || log.settle_comparison(&*files)).await;
             return Ok(());
         }
         let until_ms = self.store.audit_log_begun_ms(self.writer.log()).await.unwrap_or(self.node.host.clock.wall_ms());
-        let log = self.log.clone();
         // A full disk must not stop the archive that frees it. The next listing tries again.
         if let Err(error) = self.on_disk(&self.files[0], move |disk, _| log.note_rollback(disk.0, until_ms)).await {
             tracing::error!(error = format!("{error:#}"), "failed to mark an audit log as rolled back");

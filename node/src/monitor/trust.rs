@@ -54,6 +54,14 @@ impl WatchedFiles {
         Self { read: stamps(&paths), paths }
     }
 
+    /// Also watches `path`.
+    #[cfg(feature = "rocksdb")]
+    pub(crate) fn and(mut self, path: &Option<PathBuf>) -> Self {
+        self.read.extend(stamps(path.as_slice()));
+        self.paths.extend(path.clone());
+        self
+    }
+
     /// Returns when a file has changed, and all have then stayed the same for a moment.
     pub async fn changed(&mut self) {
         let mut before = self.read.clone();
@@ -97,18 +105,24 @@ pub fn remember_crls(tls: &NodeTls, log_directory: &Path) -> Result<(), TlsError
 }
 
 /// Leaves an audit record if the trust settings differ from the last recorded ones, also across a restart. Blocks.
-pub fn record_change(host: &Host, config: &NodeConfig, tls: &NodeTls) -> std::io::Result<()> {
+pub fn record_change(
+    host: &Host,
+    config: &NodeConfig,
+    tls: &NodeTls,
+    officer_policy: Option<&str>,
+) -> std::io::Result<()> {
     let (tls, path) = (tls.current(), config.storage.log_directory.join("recorded-trust"));
     let fingerprint = |bytes: &[u8]| {
         format!("{:.16}", blake3::Hash::from(blake3::derive_key("alertstore trust record", bytes)).to_hex())
     };
     let keys = Vec::from_iter([&tls.token_key].into_iter().chain(tls.other_token_keys()).map(|key| fingerprint(key)));
     let now = format!(
-        "callers' CAs and rules {}, cluster CA {}, token keys {}, own certificate {}",
+        "callers' CAs and rules {}, cluster CA {}, token keys {}, own certificate {}{}",
         fingerprint(tls.trust_summary().as_bytes()),
         fingerprint(&config.tls.cluster_ca.as_ref().map(fs::read).transpose()?.unwrap_or_default()),
         keys.join(" "),
-        tls.issued().map(|it| it.serial).unwrap_or_default()
+        tls.issued().map(|it| it.serial).unwrap_or_default(),
+        officer_policy.map(|it| format!(", officer policy {it}")).unwrap_or_default()
     );
     match fs::read_to_string(&path) {
         Ok(before) if before == now => return Ok(()),

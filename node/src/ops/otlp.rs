@@ -59,15 +59,20 @@ impl Endpoint {
     }
 }
 
+/// Call it before an HTTP client is built.
+pub(crate) fn install_tls_provider() {
+    // reqwest uses the process's default provider. An error means that it is already installed.
+    #[allow(deprecated, reason = "ring has no post-quantum key exchange; see docs/limits.md")]
+    let _ = tokio_rustls::rustls::crypto::ring::default_provider().install_default();
+}
+
 /// Sends the queued spans when it is dropped.
 pub struct Exporter(SdkTracerProvider);
 
 impl Exporter {
     /// Starts the export for this process. Call it outside the async runtime.
     pub fn start(endpoint: &Endpoint, node: &NodeSection) -> Result<Self, String> {
-        // reqwest uses the process's default provider. An error means that it is already installed.
-        #[allow(deprecated, reason = "ring has no post-quantum key exchange; see docs/limits.md")]
-        let _ = tokio_rustls::rustls::crypto::ring::default_provider().install_default();
+        install_tls_provider();
         let client = endpoint.client(env::var_os(CA_VARIABLE))?;
         let exporter = SpanExporter::builder().with_http().with_http_client(client).with_endpoint(&endpoint.0).build();
         let exporter = exporter.map_err(|error| format!("failed to start the OTLP exporter: {error}"))?;

@@ -93,6 +93,15 @@ impl MembershipChanges {
     }
 
     pub(crate) async fn remove_in_turn(&self, turn: Turn, id: NodeId, deadline: Deadline) -> Result<(), AdminError> {
+        self.change(turn, self.removal(id, deadline).await?, false, deadline).await
+    }
+
+    /// The change that removes a member. Fails if the cluster cannot spare it.
+    pub(crate) async fn removal(
+        &self,
+        id: NodeId,
+        deadline: Deadline,
+    ) -> Result<ChangeMembers<NodeId, Node>, AdminError> {
         let membership = self.cluster.membership();
         if membership.get_node(&id).is_none() {
             return Err(AdminError::UnknownNode(id));
@@ -102,7 +111,7 @@ impl MembershipChanges {
         }
         let voters: BTreeSet<NodeId> = membership.voter_ids().collect();
         if !voters.contains(&id) {
-            return self.change(turn, ChangeMembers::RemoveNodes(BTreeSet::from([id])), false, deadline).await;
+            return Ok(ChangeMembers::RemoveNodes(BTreeSet::from([id])));
         }
         let left: Vec<NodeId> = voters.into_iter().filter(|voter| *voter != id).collect();
         let up = self.count_keeping_up(&left, deadline).await;
@@ -112,7 +121,7 @@ impl MembershipChanges {
                 left.len()
             )));
         }
-        self.change(turn, ChangeMembers::RemoveVoters(BTreeSet::from([id])), false, deadline).await
+        Ok(ChangeMembers::RemoveVoters(BTreeSet::from([id])))
     }
 
     /// Makes a change of the leader's own, if the membership is still the one at `seen` and no other change is running.

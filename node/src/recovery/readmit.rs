@@ -9,7 +9,7 @@ use alert_cluster_config::identity::{REJOIN_ID_STEP, certifies};
 use alert_core::{
     audit::PROPOSED,
     pb,
-    state::{command::Command, read_command_level},
+    state::{command::Command, read_barred, read_command_level},
 };
 use anyhow::{bail, ensure};
 use futures::{StreamExt, stream::FuturesUnordered};
@@ -100,7 +100,13 @@ impl Readmission {
         self.check_can_spare(replaces)?;
 
         let last_used = read_used_node_ids(&*state.view)?.into_keys().filter(|id| certifies(certified, *id)).max();
-        if !asked.is_empty || !certifies(certified, asked.node_id) || last_used >= Some(asked.node_id) {
+        let needs_id = !asked.is_empty || !certifies(certified, asked.node_id) || last_used >= Some(asked.node_id);
+        let barred = read_barred(&*state.view)?.into_iter().rfind(|id| certifies(certified, *id));
+        // An empty machine still gets an unused id, under which an operator can add it.
+        if former.is_none() && barred.is_some() && barred >= last_used && !(asked.is_empty && needs_id) {
+            bail!("an operator has removed this node; to bring it back, empty it and run 'alertctl cluster add'");
+        }
+        if needs_id {
             return Ok(pb::PeerRejoinAnswer {
                 new_id: last_used.map_or(certified, |id| id + REJOIN_ID_STEP),
                 ..Default::default()
@@ -139,6 +145,7 @@ impl Readmission {
             disclosed: Vec::new(),
             revision: 0,
             outcome: tonic::Code::Ok,
+            officer_verified_by: String::new(),
             may_have_changed: true,
         };
         let record = pb::AuditRecord { outcome: outcome.into(), ..record_of(entry, &self.node.options().node.name) }

@@ -31,6 +31,8 @@ use crate::{
 pub(crate) const IDENTITY: &str = "identity.json";
 /// Beside the Raft log. It is not tied to an identity, so it outlasts a rejoin.
 pub const CRL_VERSIONS: &str = "crl-versions.json";
+/// Beside the Raft log: the public keys of the officers' sign-in providers. It outlasts a rejoin too.
+pub(crate) const PROVIDER_KEYS: &str = "provider-keys.json";
 pub(crate) const RESTORING: &str = "RESTORING";
 pub(super) const SUSPECT: &str = "SUSPECT";
 /// A file system's own, at its root.

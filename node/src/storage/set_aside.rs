@@ -13,8 +13,8 @@ use alert_cluster_config::identity::{certifies, first_id};
 use alert_core::{mutants::NamedMutant, state::family::LAYOUT_VERSION};
 
 use super::data_directory::{
-    CRL_VERSIONS, DataDirectory, DirectoryError, DirectoryOptions, IDENTITY, LOST_AND_FOUND, SUSPECT, check_free,
-    make_directory, read_identity, replace_file, suspect_reason, write_identity,
+    CRL_VERSIONS, DataDirectory, DirectoryError, DirectoryOptions, IDENTITY, LOST_AND_FOUND, PROVIDER_KEYS, SUSPECT,
+    check_free, make_directory, read_identity, replace_file, suspect_reason, write_identity,
 };
 use crate::seam::{FileSystem, Host};
 
@@ -22,7 +22,7 @@ pub(crate) const FOLDER: &str = "set-aside";
 /// In the audit directory: records that are not yet in the log.
 pub(crate) const PENDING: &str = "pending-records";
 /// The entries that are never moved.
-pub(super) const STAYING: [&str; 4] = [FOLDER, PENDING, LOST_AND_FOUND, CRL_VERSIONS];
+pub(super) const STAYING: [&str; 5] = [FOLDER, PENDING, LOST_AND_FOUND, CRL_VERSIONS, PROVIDER_KEYS];
 /// Erased data may be in a running node's files for 65 hours, and must be gone after 72.
 pub const KEPT_MS: u64 = 6 * 3600 * 1000;
 /// The mark of a node that has nothing worth keeping.

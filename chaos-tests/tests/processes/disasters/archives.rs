@@ -229,6 +229,7 @@ async fn a_rolled_back_log_is_incomplete_during_an_outage_of_its_archive_and_in_
     started(&node).await;
     node.wait_ready().await.unwrap();
     assert!(!receipts(&site.audit(&["who-saw", &id]).shows(&["has not compared"]), 5).contains(&lost));
+    assert_eq!(site.audit(&["who-saw", &id, "--offline", "--archive", &audit]).shows(&["has not compared"]).code, 5);
     fs::rename(site.path("marker"), site.path("store/marker")).unwrap();
     until("the comparison", async || site.audit(&["who-saw", &id]).data.contains("was rolled back")).await;
     node.terminate(LIMIT).await.unwrap();

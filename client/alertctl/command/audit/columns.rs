@@ -73,6 +73,7 @@ const COLUMNS: &[(&str, Column)] = &[
     ("alert_ids", Texts(|it| it.record.disclosed.iter().map(|it| it.alert_id.clone()).collect())),
     ("alert_versions", Integers(|it| it.record.disclosed.iter().map(|it| it.version).collect())),
     ("disclosed_as", Texts(|it| it.record.disclosed.iter().map(|it| it.what.clone()).collect())),
+    ("officer_verified_by", Text(|it| it.record.officer_verified_by.clone())),
 ];
 
 /// The values of a list column, with their definition and repetition levels.

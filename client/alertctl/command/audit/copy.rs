@@ -8,9 +8,10 @@ use std::{
     thread::{self, JoinHandle},
 };
 
-use alert_audit::{Disk, LogFile, ROLLED_BACK, RealDisk};
+use alert_audit::{Disk, LogFile, NOT_COMPARED, ROLLED_BACK, RealDisk, rollback_gap};
 use alert_backup::{AuditReader, Identities, S3Options, Span, Store};
 use alert_base::audit::LOG_ID_FILE;
+use alert_client::pb;
 use parking_lot::Mutex;
 
 use super::directory;
@@ -73,8 +74,8 @@ pub struct LogCopy {
     pub is_abandoned: bool,
     /// When that archive was begun.
     pub abandoned_ms: Option<u64>,
-    /// The content of a directory's [`ROLLED_BACK`] file.
-    pub rollback: Option<Vec<u8>>,
+    /// What the marks in a directory say that it lacks, or may lack.
+    pub marked: Vec<pb::AuditGap>,
     /// The store has another log of this node id.
     pub has_siblings: bool,
     /// Oldest first.
@@ -130,13 +131,14 @@ impl LogCopy {
         }
         files.retain(|file| file.size_bytes > 0);
         let (name, log_id) = (path.display().to_string(), String::from_utf8_lossy(&read(LOG_ID_FILE)).trim().into());
+        let marks = [ROLLED_BACK, NOT_COMPARED].into_iter().filter(|it| path.join(it).exists());
         Ok(Self {
             name,
             node_id,
             log_id,
             incarnation: identity["incarnation"].as_str().unwrap_or("").into(),
             is_fetched: path.join(FETCHED).exists(),
-            rollback: path.join(ROLLED_BACK).exists().then(|| read(ROLLED_BACK)),
+            marked: marks.map(|it| pb::AuditGap { node_id, ..rollback_gap(it, &read(it)) }).collect(),
             files,
             ..Self::default()
         })

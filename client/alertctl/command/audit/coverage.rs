@@ -59,9 +59,7 @@ impl Coverage {
     }
 
     pub(super) fn add_archive(&mut self, archive: Archive) {
-        if let Some(mark) = &archive.copy.rollback {
-            add_gap(&mut self.gaps, pb::AuditGap { node_id: archive.copy.node_id, ..alert_audit::rollback_gap(mark) });
-        }
+        archive.copy.marked.iter().for_each(|gap| add_gap(&mut self.gaps, gap.clone()));
         match self.archives.iter_mut().find(|it| it.copy.reader.is_some() && it.copy.name == archive.copy.name) {
             Some(known) => {
                 known.is_whole |= archive.is_whole;

@@ -133,8 +133,8 @@ impl Export {
             }
             store.put(&name, serde_json::to_vec(&at).map_err(failed)?).await?;
         }
-        if copy.rollback.is_some() {
-            say(format_args!("warning: {log} was rolled back, and lacks records; export its archive with --store"));
+        for gap in &copy.marked {
+            say(format_args!("warning: {log}: {}; export the archive with --store", gap.reason));
         }
         if !is_closed {
             say(format_args!("open-ended: {log} has no closing record, so its node may have later records"));

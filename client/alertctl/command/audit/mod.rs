@@ -9,7 +9,7 @@ mod directory;
 #[cfg(feature = "parquet")]
 mod export;
 pub mod nodes;
-mod print;
+pub mod print;
 pub mod query;
 pub mod scan;
 mod source;

@@ -72,6 +72,16 @@ fn to_value(record: &pb::AuditRecord) -> Value {
     value
 }
 
+/// A claimed name cannot imitate the mark, because such a name gets a mark too.
+pub fn officer(record: &pb::AuditRecord) -> String {
+    let name = record.context.as_ref().map_or("", |it| &it.officer_ref);
+    match &*record.officer_verified_by {
+        "" if name.is_ascii() && !name.contains('(') => name.into(),
+        "" => format!("{name} (claimed)"),
+        _ => format!("{name} (verified)"),
+    }
+}
+
 fn to_table(records: &[pb::AuditRecord]) -> String {
     let rows = records.iter().map(|record| {
         let caller = record.caller.clone().unwrap_or_default();
@@ -80,7 +90,7 @@ fn to_table(records: &[pb::AuditRecord]) -> String {
             field_ms(&record.at).map(iso_text).unwrap_or_default(),
             record.receipt.clone(),
             format!("{}/{}/{}", caller.country.unwrap_or_default().code, caller.authority, caller.system),
-            context.officer_ref,
+            officer(record),
             [context.purpose.unwrap_or_default().value, context.justification].join(" ").trim_end().to_owned(),
             record.operation.clone(),
             record.outcome.clone(),

@@ -190,7 +190,7 @@ fn row(record: &pb::AuditRecord, alert_id: &str) -> [String; 7] {
     [
         at.map(|at| at.strftime("%Y-%m-%d %H:%M:%S UTC").to_string()).unwrap_or_default(),
         format!("{} {} {}", caller.country.unwrap_or_default().code, caller.authority, caller.system),
-        context.officer_ref,
+        crate::command::audit::print::officer(record),
         Vec::from_iter(reason.into_iter().filter(|part| !part.is_empty())).join("; "),
         shortened(&operation.join(" "), CELL_CHARACTERS_MAX),
         shortened(&Vec::from_iter(disclosed).join("; "), CELL_CHARACTERS_MAX),

@@ -39,7 +39,11 @@ impl Question {
             search_id: record.search_id.clone(),
             operation: record.operation.clone(),
             caller: record.caller.as_ref().map(Message::encode_to_vec).unwrap_or_default(),
-            context: *blake3::hash(&context).as_bytes(),
+            context: *blake3::Hasher::new()
+                .update(&context)
+                .update(record.officer_verified_by.as_bytes())
+                .finalize()
+                .as_bytes(),
             asked: match record.asked_hash.as_slice() {
                 [] => blake3::hash(&record.asked).as_bytes().to_vec(),
                 kept => kept.to_vec(),

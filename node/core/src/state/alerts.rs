@@ -204,6 +204,7 @@ pub(super) fn erase(writer: &mut Writer<'_>, rules: &RuleSet, id: AlertId, loade
 pub(super) fn purge_history(writer: &mut Writer<'_>, rules: &RuleSet, id: AlertId) -> Result<(), ViewError> {
     super::decisions::forget(writer, id)?;
     super::runs::notes::Notes::change(writer, id, |notes| *notes = Default::default())?;
+    super::submitters::note(writer, id, None)?;
     super::exchange::attachments::forget(writer, id)?;
     let mut keys = Vec::new();
     super::scan_prefix(writer.view(), Family::History, id.as_bytes(), |key, _| {

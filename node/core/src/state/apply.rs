@@ -96,6 +96,7 @@ fn execute_without_rules(writer: &mut Writer<'_>, proposal: &Proposal) -> Option
         Command::MarkHash => hash_check::mark(writer),
         Command::ConfirmHash { mark } => hash_check::confirm(writer, *mark),
         Command::SetTime { to_ms } => set_time(writer, *to_ms),
+        Command::BarRejoin { node_id } => super::revocations::bar(writer, *node_id),
         Command::NoteStore { location, id } => super::stores::note(writer, location, id),
         Command::RetireAudit { before_ms } => audit::retire(writer, proposal.caller.as_ref(), *before_ms),
         Command::PutSource { system, sync, max_age_ms } => {
@@ -157,6 +158,7 @@ fn execute(step: &mut Context<'_, '_>, command: Command) -> Applied {
         | Command::SetTime { .. }
         | Command::RetireAudit { .. }
         | Command::NoteStore { .. }
+        | Command::BarRejoin { .. }
         | Command::PutSource { .. }
         | Command::PutSourceGap { .. }
         | Command::ForgetSource { .. }
@@ -170,11 +172,17 @@ fn execute(step: &mut Context<'_, '_>, command: Command) -> Applied {
         Command::Create { id, alert, as_draft } => step.create(id, alert, as_draft),
         Command::Update { id, expected_version, alert } => step.update(id, expected_version, alert),
         Command::Import { id, alert, line_hash } => step.import(id, alert, line_hash),
-        Command::Submit { id, expected_version, by, note } => step.submit(id, expected_version, by, note),
+        Command::Submit { id, expected_version, by, note } => step.submit(id, expected_version, by, note, None),
+        Command::VerifiedReview { id, expected_version, by, note, verified_by, approves } => match approves {
+            false => step.submit(id, expected_version, by, note, Some(verified_by)),
+            true => step.review(Step::Approve, id, expected_version, by, note, Some(verified_by)),
+        },
         Command::Approve { id, expected_version, by, note } => {
-            step.review(Step::Approve, id, expected_version, by, note)
+            step.review(Step::Approve, id, expected_version, by, note, None)
         }
-        Command::Reject { id, expected_version, by, note } => step.review(Step::Reject, id, expected_version, by, note),
+        Command::Reject { id, expected_version, by, note } => {
+            step.review(Step::Reject, id, expected_version, by, note, None)
+        }
         Command::Extend { id, expected_version, until_ms, reviewed_by, assessment } => {
             step.extend(id, expected_version, until_ms, reviewed_by, assessment)
         }

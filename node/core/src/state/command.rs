@@ -193,6 +193,10 @@ pub enum Command {
     PutChangeLimit { alerts: u64 },
     /// Gives the directory store at `location` an id, unless it has one. Feature version 4.
     NoteStore { location: String, id: String },
+    /// `Submit` or `Approve` by a verified officer. Feature version 4.
+    VerifiedReview { id: AlertId, expected_version: u64, by: String, note: String, verified_by: String, approves: bool },
+    /// Records that only an operator may add this member's machine again. Feature version 4.
+    BarRejoin { node_id: u64 },
 }
 
 impl Command {

@@ -324,6 +324,10 @@ pub(super) const UNDO_NOTES: &[u8] = b"notes for an undo/";
 pub(super) const CHANGE_LIMIT: &[u8] = b"change limit";
 /// In [`Family::Rules`], before the location of a directory store: its id.
 pub(super) const STORE_ID: &[u8] = b"backup store/";
+/// In `Rules`, with the id of an alert under review: how its submitter was verified.
+pub(super) const SUBMITTERS: &[u8] = b"verified submitters/";
+/// In `Rules`: the Raft ids of the removed members that must not rejoin, as one value.
+pub(super) const BARRED: &[u8] = b"barred members";
 
 /// In `Rules`: the alert at which the migration of decisions continues; absent = done.
 pub(super) const UNBOUND_DECISIONS: &[u8] = b"unbound decisions";

@@ -68,6 +68,7 @@ impl Command {
             Self::TrimOutbox { .. } => OUTBOX_LEVEL,
             Self::PutSourceGap { .. } => SOURCE_GAPS_LEVEL,
             Self::InRun { .. } | Self::Undo { .. } | Self::PutChangeLimit { .. } | Self::NoteStore { .. } => RUNS_LEVEL,
+            Self::VerifiedReview { .. } | Self::BarRejoin { .. } => 4,
             Self::DueFirst { .. } => DUE_FIRST_LEVEL,
             Self::PutClusterQuota { .. } | Self::ReserveQuota { .. } => CLUSTER_QUOTA_LEVEL,
             _ => 0,

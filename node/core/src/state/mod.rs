@@ -37,6 +37,7 @@ mod rules;
 pub mod runs;
 mod sharing;
 mod stores;
+mod submitters;
 #[cfg(test)]
 mod tests;
 mod view;
@@ -77,7 +78,7 @@ pub use migration::{MIGRATIONS, Migration, MigrationStep, estimate_name_entries,
 pub use origin::{Origin, read_reference};
 pub use quota::ClusterQuota;
 pub use requests::done_before;
-pub use revocations::{Revoked, read_revoked};
+pub use revocations::{Revoked, read_barred, read_revoked};
 pub use rules::{
     RULE_KINDS, RuleCache, founding, founding_for, is_founded, read_home, read_next_profile, read_rule_document,
     read_rules, rule_kind,

@@ -1,4 +1,4 @@
-//! The certificates that every node must refuse.
+//! The certificates that every node must refuse, and the machines that must not rejoin.
 
 use std::collections::BTreeSet;
 
@@ -6,7 +6,7 @@ use super::{
     View, ViewError,
     command::{Outcome, Rejection},
     context::Applied,
-    family::{Family, REVOKED},
+    family::{BARRED, Family, REVOKED},
     writer::Writer,
 };
 use crate::codec;
@@ -37,6 +37,21 @@ pub(super) fn revoke(writer: &mut Writer<'_>, serial: &str, issuer: &[u8], undo:
         return Err(Rejection::LimitReached { what: "revoked certificates".into() }.into());
     }
     writer.set(Family::Rules, REVOKED.to_vec(), Some(codec::encode(&revoked)))?;
+    writer.meta.revision += 1;
+    Ok(writer.done_without_id(Outcome::Changed))
+}
+
+/// The Raft ids of the members that an operator has removed for good.
+pub fn read_barred(view: &dyn View) -> Result<BTreeSet<u64>, ViewError> {
+    Ok(view.get(Family::Rules, BARRED)?.map(|bytes| codec::decode(&bytes)).transpose()?.unwrap_or_default())
+}
+
+pub(super) fn bar(writer: &mut Writer<'_>, node_id: u64) -> Applied {
+    let mut barred = read_barred(writer.view())?;
+    if !barred.insert(node_id) {
+        return Ok(writer.done_without_id(Outcome::Unchanged));
+    }
+    writer.set(Family::Rules, BARRED.to_vec(), Some(codec::encode(&barred)))?;
     writer.meta.revision += 1;
     Ok(writer.done_without_id(Outcome::Changed))
 }

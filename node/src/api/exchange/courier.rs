@@ -166,6 +166,7 @@ impl Courier {
             disclosed,
             revision: here.revision,
             outcome: tonic::Code::Ok,
+            officer_verified_by: String::new(),
             may_have_changed: false,
         }
     }

@@ -14,7 +14,7 @@ impl Callers {
         self.0.iter().map(|pattern| pattern.join("/"))
     }
 
-    pub(super) fn contains(&self, caller: &Caller) -> bool {
+    pub(crate) fn contains(&self, caller: &Caller) -> bool {
         let identity = [&party::canonical(&caller.country), &caller.authority, &caller.system];
         let matches = |(part, value): (&String, &String)| part == "*" || part.eq_ignore_ascii_case(value);
         self.0.iter().any(|pattern| pattern.iter().zip(identity).all(matches))

@@ -22,7 +22,7 @@ use crate::{
         admission::{Account, Class},
         errors::{ApiError, ApiResult},
         pipeline::unary::Api,
-        request::{deadline, peer::Peer},
+        request::{deadline, officer::Officer, peer::Peer},
     },
     backend::Deadline,
     limits::{CALL_DEADLINE_DEFAULT, JSON_INLINE_BYTES_MAX, MESSAGE_BYTES_MAX},
@@ -146,8 +146,10 @@ fn request(peer: &Peer, headers: &HeaderMap, deadline: Option<Deadline>) -> Requ
     if let Some(trace) = headers.get(TraceContext::HEADER).and_then(|value| TraceContext::parse(value.to_str().ok()?)) {
         trace.add_to_metadata(request.metadata_mut());
     }
-    if let Some(run) = headers.get(RunMetadata::HEADER).and_then(|value| value.as_bytes().try_into().ok()) {
-        request.metadata_mut().insert(RunMetadata::HEADER, run);
+    for name in [RunMetadata::HEADER, Officer::HEADER] {
+        if let Some(value) = headers.get(name).and_then(|value| value.as_bytes().try_into().ok()) {
+            request.metadata_mut().insert(name, value);
+        }
     }
     if let Some(deadline) = deadline {
         request.set_timeout(deadline.saturating_duration_since(Deadline::now()));

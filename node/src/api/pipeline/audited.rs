@@ -135,6 +135,7 @@ fn alert_of(command: &Command) -> Option<AlertId> {
         | Command::Update { id, .. }
         | Command::Submit { id, .. }
         | Command::Approve { id, .. }
+        | Command::VerifiedReview { id, .. }
         | Command::Reject { id, .. }
         | Command::Extend { id, .. }
         | Command::Restrict { id, .. }

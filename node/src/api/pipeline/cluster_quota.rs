@@ -106,12 +106,15 @@ impl Api {
 
     /// It has a task of its own, so that a cancelled call does not lose the block.
     fn refill(&self, call: &Call, id: &str, day: u64, calls: u64) -> Refill {
-        let (api, id, peer) = (self.clone(), id.to_owned(), call.peer.clone());
+        let (api, id, peer, officer) = (self.clone(), id.to_owned(), call.peer.clone(), call.officer.clone());
         let mut request = ReserveQuota { context: Some(call.context.message.clone()), calls };
         let task = tokio::spawn(async move {
             let granted = match Call::enter(&RESERVE_QUOTA, peer, Deadline::now() + CALL_DEADLINE_DEFAULT, &mut request)
             {
-                Ok(call) => api.through_leader(&call, &request).await.ok(),
+                Ok(mut call) => {
+                    call.officer = officer;
+                    api.through_leader(&call, &request).await.ok()
+                }
                 Err(_) => None,
             };
             if let Some(block) = api.reservations().0.lock().get_mut(&id) {

@@ -48,8 +48,8 @@ impl Api {
                 let deadline = Deadline::now() + left.min(CALL_DEADLINE_MAX);
                 let trace = TraceContext::from_message(&request.message);
                 let run = pb::RunMetadata::decode(&*request.message).ok().and_then(|it| it.run_id.parse().ok());
-                let origin =
-                    Origin { peer, deadline, trace, run, route: Route::Forwarded, frame: None, quota_time: None };
+                let officer = Message::decode(&*request.message).unwrap_or_default();
+                let origin = Origin { trace, run, officer, route: Route::Forwarded, ..Origin::new(peer, deadline) };
                 self.dispatch(request, Box::new(origin)).await
             }
         };

@@ -392,6 +392,7 @@ impl Api {
             disclosed,
             revision,
             outcome,
+            officer_verified_by: self.verified_by(&call.officer),
             may_have_changed: call.operation.may_have_changed(),
         }
     }

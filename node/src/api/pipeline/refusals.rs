@@ -11,7 +11,7 @@ use super::unary::Api;
 use crate::{
     api::{
         errors::ApiError,
-        request::{context::PublicRequest, observe, operations::Operation},
+        request::{context::PublicRequest, observe, officer::Officer, operations::Operation},
     },
     backend::{AuditEntry, ForwardedCaller},
 };
@@ -52,6 +52,7 @@ impl Api {
         &self,
         operation: &'static Operation,
         peer: &ForwardedCaller,
+        officer: &Officer,
         message: &mut M,
         error: &ApiError,
     ) {
@@ -60,6 +61,7 @@ impl Api {
         self.note_refusal(
             operation,
             peer,
+            officer,
             &context,
             || message.for_audit().unwrap_or_else(|| message.encode_to_vec()),
             error,
@@ -71,6 +73,7 @@ impl Api {
         &self,
         operation: &'static Operation,
         peer: &ForwardedCaller,
+        officer: &Officer,
         context: &pb::CallContext,
         asked: impl FnOnce() -> Vec<u8>,
         error: &ApiError,
@@ -86,6 +89,7 @@ impl Api {
             disclosed: Vec::new(),
             revision: 0,
             outcome: error.code.row().grpc,
+            officer_verified_by: if context.officer_ref.is_empty() { String::new() } else { self.verified_by(officer) },
             may_have_changed: false,
         };
         let (mut window, key) = (self.refusals().0.lock(), Some((peer.caller.to_string(), error.code.row().name)));

@@ -20,6 +20,7 @@ use crate::{
             call::{Call, peer_of, run_of},
             context::PublicRequest,
             deadline,
+            officer::Officer,
             operations::Operation,
         },
     },
@@ -52,23 +53,25 @@ impl StreamCall {
 
 impl Api {
     /// Lets in a call that is answered by a stream. Takes the context out of `message`.
-    pub(crate) fn enter_stream<M: PublicRequest>(
+    pub(crate) async fn enter_stream<M: PublicRequest>(
         &self,
         operation: &'static Operation,
         request: Request<M>,
     ) -> Result<(StreamCall, M), Status> {
         let deadline = deadline::of_stream(request.metadata());
-        let (peer, run) = (peer_of(&request)?, run_of(&request)?);
+        let (peer, officer, run) = (peer_of(&request)?, Officer::of(&request), run_of(&request)?);
         let trace = TraceContext::from_metadata(request.metadata());
         let mut message = request.into_inner();
-        let mut call = Call::enter_traced(self, operation, peer, deadline::of_step(deadline), trace, &mut message)?;
+        let mut call =
+            Call::enter_traced(self, operation, peer, officer, deadline::of_step(deadline), trace, &mut message)
+                .await?;
         call.run = run;
         let admitted = self.admission().count_caller(call.caller_key(), 1, self.now()).and_then(|()| {
             operation.stream_class().map(|class| self.admission().enter(class, call.account())).transpose()
         });
         let _ticket = admitted.inspect_err(|error| {
             message.set_context(call.context.message.clone());
-            self.refuse_entry(operation, &call.peer, &mut message, error);
+            self.refuse_entry(operation, &call.peer, &call.officer, &mut message, error);
         })?;
         Ok((StreamCall { call, deadline, _ticket }, message))
     }
@@ -84,12 +87,12 @@ impl Api {
         let peer = peer_of(&Request::from_parts(metadata.clone(), extensions.clone(), ()))?;
         operation
             .permit(&peer.caller)
-            .inspect_err(|error| self.refuse_entry(operation, &peer, &mut M::default(), error))?;
+            .inspect_err(|error| self.refuse_entry(operation, &peer, &Officer::default(), &mut M::default(), error))?;
         let Some(first) = messages.try_next().await? else {
             let message = "the first message of the stream must carry the context";
             return Err(ApiError::field("context", "REQUIRED", message).into());
         };
-        let (call, first) = self.enter_stream(operation, Request::from_parts(metadata, extensions, first))?;
+        let (call, first) = self.enter_stream(operation, Request::from_parts(metadata, extensions, first)).await?;
         let rest = messages.map_ok(|mut message: M| {
             // The first message's context counts for all.
             message.take_context();

@@ -2,7 +2,7 @@
 
 use std::{
     sync::{
-        Arc,
+        Arc, OnceLock,
         atomic::{AtomicBool, Ordering},
     },
     time::Duration,
@@ -26,6 +26,7 @@ use crate::{
             call::{Call, peer_of, run_of},
             context::PublicRequest,
             deadline, observe,
+            officer::{Officer, OfficerPolicy},
             operations::{Kind, Operation, RESERVE_QUOTA},
         },
         tokens::TokenSealer,
@@ -95,12 +96,13 @@ pub struct Api {
 }
 
 /// It stays empty in the test kit.
-type MaintenanceSlot = std::sync::OnceLock<Arc<dyn crate::backend::MaintenanceBackend>>;
+type MaintenanceSlot = OnceLock<Arc<dyn crate::backend::MaintenanceBackend>>;
 
 struct Inner {
     parts: ApiParts,
     caches: Caches,
     maintenance: MaintenanceSlot,
+    officer_policy: OnceLock<Arc<dyn OfficerPolicy>>,
     links_to_sources: Links,
     admission: Admission,
     reservations: Reservations,
@@ -137,6 +139,7 @@ impl Api {
             reservations: Reservations::default(),
             refusals: Refusals::default(),
             maintenance: MaintenanceSlot::new(),
+            officer_policy: OnceLock::new(),
             links_to_sources: Links::default(),
             admission,
             stopping: health.stopping(Phase::Calls),
@@ -177,6 +180,10 @@ impl Api {
 
     pub(crate) fn maintenance(&self) -> &MaintenanceSlot {
         &self.inner.maintenance
+    }
+
+    pub(crate) fn officer_policy(&self) -> &OnceLock<Arc<dyn OfficerPolicy>> {
+        &self.inner.officer_policy
     }
 
     /// Calls live sources through `connector` from now on. Until the first call, they are all unreachable.
@@ -252,8 +259,7 @@ impl Api {
         let result = match peer_of(&request).and_then(|peer| Ok((peer, run_of(&request)?))) {
             Ok((peer, run)) => {
                 let trace = TraceContext::from_metadata(request.metadata());
-                let origin =
-                    Origin { peer, deadline, trace, run, route: Route::FromClient, frame: None, quota_time: None };
+                let origin = Origin { trace, run, officer: Officer::of(&request), ..Origin::new(peer, deadline) };
                 self.unary_from(origin, Box::new(request.into_inner())).await
             }
             Err(error) => Err(error.into()),
@@ -269,8 +275,8 @@ impl Api {
         origin: Origin,
         mut message: Box<M>,
     ) -> Result<Expiring<M::Reply>, Status> {
-        let Origin { peer, deadline, trace, run, route, frame, quota_time } = origin;
-        let mut call = Call::enter_traced(self, M::OPERATION, peer, deadline, trace, &mut *message)?;
+        let Origin { peer, officer, deadline, trace, run, route, frame, quota_time } = origin;
+        let mut call = Call::enter_traced(self, M::OPERATION, peer, officer, deadline, trace, &mut *message).await?;
         (call.frame, call.run, call.quota_time) = (frame, run, quota_time);
         let span = if call.defers_span() { Span::none() } else { call.span() };
         async {
@@ -347,7 +353,7 @@ impl Api {
         call.trace.fail(error.code.row().name);
         if matches!(error.code, ErrorCode::Overloaded | ErrorCode::QuotaExceeded) {
             let asked = || call.asked_for_audit.as_ref().unwrap_or(&call.asked).clone();
-            self.note_refusal(call.operation, &call.peer, &call.context.message, asked, &error);
+            self.note_refusal(call.operation, &call.peer, &call.officer, &call.context.message, asked, &error);
         } else if error.code != ErrorCode::AuditUnavailable {
             self.keep_step(call).await;
             // A refusal gives nothing out: it waits for its record while its caller waits, and no longer.
@@ -445,6 +451,7 @@ impl<T> Expiring<T> {
 /// All that is known of a call before its message is read.
 pub(crate) struct Origin {
     pub peer: ForwardedCaller,
+    pub officer: Officer,
     pub deadline: Deadline,
     pub trace: Option<TraceContext>,
     pub run: Option<alert_core::alert::AlertId>,
@@ -453,6 +460,14 @@ pub(crate) struct Origin {
     pub frame: Option<Arc<Frame>>,
     /// Set on a multiplexed stream: when the call's frame arrived.
     pub(in crate::api) quota_time: Option<Now>,
+}
+
+impl Origin {
+    /// A client's call without headers.
+    pub fn new(peer: ForwardedCaller, deadline: Deadline) -> Self {
+        let (officer, trace, run, frame, quota_time) = Default::default();
+        Self { peer, officer, deadline, trace, run, route: Route::FromClient, frame, quota_time }
+    }
 }
 
 /// How a call came to this node.

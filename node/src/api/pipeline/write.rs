@@ -318,5 +318,7 @@ async fn until_leader_changes(leadership: &mut tokio::sync::watch::Receiver<Lead
 fn with_context<M: Operate>(call: &Call, message: &M) -> Bytes {
     let mut message = message.clone();
     message.set_context(call.context.message.clone());
-    message.encode_to_vec().into()
+    let mut bytes = message.encode_to_vec();
+    bytes.extend(call.officer.encode_to_vec());
+    bytes.into()
 }

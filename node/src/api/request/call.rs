@@ -10,7 +10,7 @@ use std::{
 
 use alert_core::{
     alert::{AlertId, Caller, Role},
-    pb::RunMetadata,
+    pb::{CallContext, RunMetadata},
     state::command::RequestKey,
 };
 use alert_proto::{Gap, TraceContext};
@@ -21,6 +21,7 @@ use tracing::Span;
 
 use super::{
     context::{Context, PublicRequest},
+    officer::Officer,
     operations::{Operation, SEARCH},
     peer::Peer,
 };
@@ -47,6 +48,7 @@ pub fn run_of<M>(request: &Request<M>) -> ApiResult<Option<AlertId>> {
 pub struct Call {
     pub operation: &'static Operation,
     pub peer: ForwardedCaller,
+    pub officer: Officer,
     pub context: Context,
     pub deadline: Deadline,
     /// The request without its context, encoded.
@@ -131,6 +133,7 @@ impl Call {
             quota_time: None,
             trace: Trace::default(),
             run: None,
+            officer: Officer::default(),
             gaps: Mutex::default(),
             came: Deadline::now(),
             caller_key: account.key_of(&peer.caller),
@@ -143,27 +146,42 @@ impl Call {
         }
     }
 
-    /// [`Call::enter`] within a new span, whose parent is the caller's. It records a refusal.
-    pub fn enter_traced<M: PublicRequest>(
+    /// [`Call::enter`] within a new span, whose parent is the caller's. It verifies the officer, and records a refusal.
+    pub async fn enter_traced<M: PublicRequest>(
         api: &crate::api::Api,
         operation: &'static Operation,
         peer: ForwardedCaller,
+        mut officer: Officer,
         deadline: Deadline,
         parent: Option<TraceContext>,
         message: &mut M,
     ) -> ApiResult<Self> {
         let trace = Trace::call(operation.method, peer.caller.role.name(), parent);
-        let context = Self::check(operation, &peer.caller, message).inspect_err(|error| {
+        let checked = api.verify_officer(operation, &peer.caller, &mut officer).await.and_then(|name| {
+            if let Some(officer_ref) = name
+                && let Some(context) = message.take_context()
+            {
+                message.set_context(CallContext { officer_ref, ..context });
+            }
+            Self::check(operation, &peer.caller, message)
+        });
+        let context = checked.inspect_err(|error| {
             trace.fail(error.code.row().name);
-            api.refuse_entry(operation, &peer, message, error);
+            api.refuse_entry(operation, &peer, &officer, message, error);
         })?;
-        Ok(Self { trace, ..Self::admitted(operation, peer, context, deadline, message) })
+        Ok(Self { trace, officer, ..Self::admitted(operation, peer, context, deadline, message) })
     }
 
     /// One step of a stream: the same caller and context, another deadline and question.
     pub fn step<M: PublicRequest>(&self, deadline: Deadline, message: &M) -> Self {
         let step = Self::new(self.operation, self.peer.clone(), self.context.clone(), deadline, message);
-        Self { scope: self.scope.clone(), trace: self.trace.clone(), run: self.run, ..step }
+        Self {
+            scope: self.scope.clone(),
+            trace: self.trace.clone(),
+            run: self.run,
+            officer: self.officer.clone(),
+            ..step
+        }
     }
 
     /// The same step with another question.

@@ -4,5 +4,6 @@ pub(super) mod call;
 pub(super) mod context;
 pub(super) mod deadline;
 pub(super) mod observe;
+pub(super) mod officer;
 pub(super) mod operations;
 pub(super) mod peer;

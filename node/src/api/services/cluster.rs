@@ -22,6 +22,7 @@ use crate::{
             call::{Call, peer_of},
             context::PublicRequest,
             deadline,
+            officer::Officer,
             operations::{
                 Kind, Operation, {self},
             },
@@ -97,8 +98,8 @@ impl Api {
         let deadline = deadline::of_call(request.metadata(), CALL_DEADLINE_MAX);
         let peer = peer_of(&request)?;
         let trace = TraceContext::from_metadata(request.metadata());
-        let mut asked = request.into_inner();
-        let call = Call::enter_traced(self, operation, peer, deadline, trace, &mut asked)?;
+        let (officer, mut asked) = (Officer::of(&request), request.into_inner());
+        let call = Call::enter_traced(self, operation, peer, officer, deadline, trace, &mut asked).await?;
         // The cluster goes on with it whether or not the operator waits for the answer.
         let change = Change::begin(self, &call);
         let done = deadline::within(deadline, async {

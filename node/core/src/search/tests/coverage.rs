@@ -134,7 +134,7 @@ fn the_index_finds_what_a_scan_with_the_scorer_finds() {
             }
         }
     }
-    // Nearly all misses are other persons whose names sound alike by chance. docs/limits.md has the rates.
+    // Nearly all misses are other persons whose names sound alike by chance. docs/search-quality.md has the rates.
     println!("seed {SEED}: {} of {accepted} missed, {own_missed} of them the person sought", missed.len());
     assert!(
         accepted > 1_000 && missed.len() * 50 <= accepted && own_missed * 400 <= accepted,

@@ -19,6 +19,7 @@ use crate::{
         context::{Applied, Context, check_length, invalid, undecodable},
         decisions,
         exchange::record,
+        submitters,
     },
 };
 
@@ -107,8 +108,16 @@ impl Context<'_, '_> {
         Ok((state, Held::default()))
     }
 
-    pub fn submit(&mut self, id: AlertId, expected_version: u64, by: String, note: String) -> Applied {
+    pub fn submit(
+        &mut self,
+        id: AlertId,
+        expected_version: u64,
+        by: String,
+        note: String,
+        verified_by: Option<String>,
+    ) -> Applied {
         let (loaded, _) = self.load_for(id, expected_version, Step::Submit)?;
+        submitters::note(self.writer, id, verified_by)?;
         let submitted_at = Some(from_ms(self.now_ms()));
         let review = pb::Review { submitted_by: by, submitted_at, note, ..Default::default() };
         let lifecycle = pb::Lifecycle { review: Some(review), ..loaded.alert.lifecycle.clone().unwrap_or_default() };
@@ -116,15 +125,31 @@ impl Context<'_, '_> {
     }
 
     /// Approval or rejection, by another officer than the one who submitted.
-    pub fn review(&mut self, step: Step, id: AlertId, expected_version: u64, by: String, note: String) -> Applied {
+    pub fn review(
+        &mut self,
+        step: Step,
+        id: AlertId,
+        expected_version: u64,
+        by: String,
+        note: String,
+        verified_by: Option<String>,
+    ) -> Applied {
         let (loaded, next) = self.load_for(id, expected_version, step)?;
         let mut lifecycle = loaded.alert.lifecycle.clone().unwrap_or_default();
         let review = lifecycle.review.get_or_insert_default();
-        if step == Step::Approve && review.submitted_by == by {
+        // One person may have different names in a certificate and at a provider.
+        if step == Step::Approve && submitters::verified_by(self.writer.view(), id, review)? != verified_by {
+            let message = "both officers must be verified in the same way; reject the alert, and submit it again";
+            return Err(invalid("context.officer_ref", message));
+        }
+        let is_same =
+            review.submitted_by == by || verified_by.is_some() && review.submitted_by.eq_ignore_ascii_case(&by);
+        if step == Step::Approve && is_same {
             return Err(invalid("context.officer_ref", "whoever submitted an alert does not approve it"));
         }
         (review.reviewed_by, review.reviewed_at, review.note) = (by, Some(from_ms(self.now_ms())), note);
         if next != Next::Settle {
+            submitters::note(self.writer, id, None)?;
             return self.change_life(id, loaded, Some(lifecycle), pb::AlertState::Draft, "reject");
         }
         // Time spent in review is no time in force.
@@ -133,6 +158,7 @@ impl Context<'_, '_> {
         let lifecycle = Some(self.with_expiry(id, &loaded.alert, lifecycle)?);
         let alert = pb::Alert { lifecycle, ..loaded.alert.clone() };
         let (state, held) = self.settle(id, &alert)?;
+        submitters::note(self.writer, id, None)?;
         let (content, by) = (loaded.stored.alert.clone(), self.caller.cloned());
         self.store_settled(&loaded, Draft { id, content, alert, state, change: "approve", by }, held)
     }

@@ -105,6 +105,15 @@ fn commands() -> Vec<Command> {
         Command::Undo { run: super::id(9), id, by: text("desk") },
         Command::PutChangeLimit { alerts: 300 },
         Command::NoteStore { location: text("/s"), id: text("a") },
+        Command::VerifiedReview {
+            id,
+            expected_version: version,
+            by: by(),
+            note: note(),
+            verified_by: text("v"),
+            approves: true,
+        },
+        Command::BarRejoin { node_id: 3 },
     ]
 }
 

@@ -253,6 +253,35 @@ fn a_review_needs_a_second_pair_of_eyes() {
     assert_eq!(store.run(approve("ben")).unwrap().state, pb::AlertState::Active as i32);
 }
 
+#[test]
+fn a_verified_review_needs_two_persons_of_one_directory() {
+    let mut store = Store::new();
+    store.run(Command::Enable { level: 4 }).unwrap();
+    let step = |expected_version, approves, by: &str, verified_by: &str| {
+        let (id, by, note) = (id(1), by.into(), String::new());
+        match (verified_by, approves) {
+            ("", false) => Command::Submit { id, expected_version, by, note },
+            ("", true) => Command::Approve { id, expected_version, by, note },
+            _ => Command::VerifiedReview { id, expected_version, by, note, verified_by: verified_by.into(), approves },
+        }
+    };
+    let entries = |store: &Store| store.view.entries(Family::Rules).count();
+    let before = entries(&store);
+    store.run(create_draft(1, &person(1, "arrest"))).unwrap();
+    store.run(step(1, false, "a", "")).unwrap();
+    assert!(matches!(store.run(step(2, true, "b", "issuer")), Err(Rejection::Invalid { .. })));
+    store.run(Command::Reject { id: id(1), expected_version: 2, by: "b".into(), note: String::new() }).unwrap();
+    store.run(step(3, false, "a", "issuer")).unwrap();
+    for (by, verified_by) in [("a", "issuer"), ("A", "issuer"), ("b", "certificate"), ("b", "")] {
+        assert!(
+            matches!(store.run(step(4, true, by, verified_by)), Err(Rejection::Invalid { .. })),
+            "{by} {verified_by}"
+        );
+    }
+    assert_eq!(store.run(step(4, true, "b", "issuer")).unwrap().state, pb::AlertState::Active as i32);
+    assert_eq!(entries(&store), before);
+}
+
 /// Alerts that are created so are on one subject.
 fn bear(number: u8, category: &str) -> Command {
     create_alert(number, &bearer(number, category, "ZX9812345"))

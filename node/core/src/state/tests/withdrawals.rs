@@ -71,6 +71,13 @@ fn every_kind_of_withdrawal_stays_and_the_mistake_goes() {
 }
 
 #[test]
+fn a_removed_member_stays_barred() {
+    let mut store = store();
+    assert_eq!(store.drop_later(None, vec![Command::BarRejoin { node_id: 3 }]), ["revocations"]);
+    assert_eq!(crate::state::read_barred(&store.view).unwrap(), [3].into());
+}
+
+#[test]
 fn a_rejected_or_reversed_withdrawal_and_a_grant_leave_nothing() {
     let mut store = store();
     let stale = Command::Cancel { id: id(1), expected_version: 1, reason: "error".into(), by: "desk".into() };

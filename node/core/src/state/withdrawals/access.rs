@@ -37,9 +37,12 @@ impl Command {
             Self::PutRules { .. } => MayWithdraw("change rules"),
             Self::PutChangeLimit { .. } => MayWithdraw("set change limit"),
             Self::RevokeCertificate { .. } => MayWithdraw("change revocations"),
+            Self::BarRejoin { .. } => MayWithdraw("remove member"),
             Self::Enable { .. } => MayWithdraw("enable feature version"),
             Self::Create { .. } => MayWithdraw("create"),
-            Self::Submit { .. } | Self::Approve { .. } | Self::Reject { .. } => Keeps("review draft"),
+            Self::Submit { .. } | Self::Approve { .. } | Self::Reject { .. } | Self::VerifiedReview { .. } => {
+                Keeps("review draft")
+            }
             Self::Link { .. } | Self::Unlink { .. } => Keeps("link or unlink"),
             Self::SealAttachment { .. } => Keeps("put attachment"),
             Self::ReportHit { .. } => Keeps("report hit"),

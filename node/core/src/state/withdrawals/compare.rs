@@ -21,7 +21,8 @@ use crate::{
         exchange::{Right, following::right},
         family::Family,
         preview::{Audiences, Reach},
-        read_agreement, read_agreements, read_revoked, read_rule_document, read_rules, read_source, read_version,
+        read_agreement, read_agreements, read_barred, read_revoked, read_rule_document, read_rules, read_source,
+        read_version,
     },
 };
 
@@ -53,6 +54,8 @@ impl LaterLog<'_> {
         }
         let revoked = &read_revoked(latest)? - &read_revoked(base)?;
         steps.extend(revoked.into_iter().map(|(serial, issuer)| (serial, (false, Step::Revoke(issuer)))));
+        let barred = &read_barred(latest)? - &read_barred(base)?;
+        steps.extend(barred.into_iter().map(|id| (format!("node {id}"), (false, Step::Bar(id)))));
         let describe =
             |(name, (is_mixed, step))| Ok(Withdrawal { detail: self.detail(&step)?, name, is_mixed, step, at_ms });
         steps.into_iter().map(describe).collect()

@@ -41,6 +41,8 @@ pub(super) enum Step {
     SuspendSource,
     /// With the issuer.
     Revoke(Vec<u8>),
+    /// With the Raft id of a removed member.
+    Bar(u64),
 }
 
 /// One change that has withdrawn access.
@@ -64,7 +66,7 @@ impl Withdrawal {
             Step::Restrict(..) => 2,
             Step::Cancel { .. } => 3,
             Step::Terms(_) | Step::Close(_) | Step::SuspendSource => 4,
-            Step::Revoke(_) => 5,
+            Step::Revoke(_) | Step::Bar(_) => 5,
         }]
     }
 
@@ -122,6 +124,7 @@ impl Withdrawal {
                 .map(drop)
             }
             Step::SuspendSource => Ok(exchange::following::suspend(step.writer, &self.name)?),
+            Step::Bar(node_id) => revocations::bar(step.writer, *node_id).map(drop),
             Step::Revoke(issuer) => revocations::revoke(step.writer, &self.name, issuer, false).map(drop),
         }
     }

@@ -162,7 +162,7 @@ impl Api {
         &self,
         request: Request<pb::GetAttachmentRequest>,
     ) -> Reply<AnswerStream<pb::GetAttachmentResponse>> {
-        let (stream, request) = self.enter_stream(&operations::GET_ATTACHMENT, request)?;
+        let (stream, request) = self.enter_stream(&operations::GET_ATTACHMENT, request).await?;
         let (head, opened) = self.step(&stream.call, self.open_attachment(&stream.call, &request)).await?;
         let Opened { id, hash, size_bytes } = opened;
         let (chunks, hasher) = (chunks(size_bytes), blake3::Hasher::new());

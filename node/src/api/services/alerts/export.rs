@@ -61,7 +61,7 @@ impl Api {
         &self,
         request: Request<pb::ExportRequest>,
     ) -> Reply<AnswerStream<pb::ExportResponse>> {
-        let (stream, request) = self.enter_stream(&operations::EXPORT, request)?;
+        let (stream, request) = self.enter_stream(&operations::EXPORT, request).await?;
         let begin = || -> ApiResult<(Filter, Position)> {
             let filter = Filter::new(request.filter.as_ref())?;
             let position = match request.resume_token.as_slice() {

@@ -2,7 +2,7 @@
 
 use alert_core::{
     alert::{
-        canonicalise_owner,
+        AlertId, canonicalise_owner,
         rules::lists,
         validate::{validate_owner, validate_restriction},
     },
@@ -43,18 +43,8 @@ macro_rules! life {
 }
 
 life! {
-    SubmitRequest = SUBMIT, |this, call, id| Command::Submit {
-        id,
-        expected_version: this.expected_version,
-        by: officer(call),
-        note: free_text("note", &this.note)?,
-    };
-    ApproveRequest = APPROVE, |this, call, id| Command::Approve {
-        id,
-        expected_version: this.expected_version,
-        by: officer(call),
-        note: free_text("note", &this.note)?,
-    };
+    SubmitRequest = SUBMIT, |this, call, id| review(call, id, this.expected_version, &this.note, false)?;
+    ApproveRequest = APPROVE, |this, call, id| review(call, id, this.expected_version, &this.note, true)?;
     RejectRequest = REJECT, |this, call, id| Command::Reject {
         id,
         expected_version: this.expected_version,
@@ -82,6 +72,18 @@ life! {
         ground: ground(this)?,
         by: officer(call),
     };
+}
+
+/// A submission or an approval.
+fn review(call: &Call, id: AlertId, expected_version: u64, note: &str, approves: bool) -> ApiResult<Command> {
+    let (by, note, verified_by) = (officer(call), free_text("note", note)?, call.officer.verified_by.clone());
+    Ok(match approves {
+        _ if call.officer.is_verified() => {
+            Command::VerifiedReview { id, expected_version, by, note, verified_by, approves }
+        }
+        true => Command::Approve { id, expected_version, by, note },
+        false => Command::Submit { id, expected_version, by, note },
+    })
 }
 
 impl Operate for pb::WithdrawConsentRequest {

@@ -16,8 +16,8 @@ use crate::{
         errors::{ApiError, ApiResult},
         pipeline::{
             read::Reading,
+            unary::Origin,
             unary::{Api, Operate},
-            unary::{Origin, Route},
         },
         request::{
             call::Call,
@@ -115,8 +115,7 @@ impl Api {
         }
         let request = pb::RegisterCopyRequest { context: Some(call.context.message.clone()), ..Default::default() };
         let (peer, deadline, trace) = (call.peer.clone(), call.deadline, call.trace.context());
-        let origin =
-            Origin { peer, deadline, run: None, trace, route: Route::FromClient, frame: None, quota_time: None };
+        let origin = Origin { trace, officer: call.officer.clone(), ..Origin::new(peer, deadline) };
         self.unary_from(origin, Box::new(request)).await.map(drop)
     }
 

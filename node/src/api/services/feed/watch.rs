@@ -33,7 +33,7 @@ impl FeedService for Api {
     type WatchStream = AnswerStream<pb::WatchResponse>;
 
     async fn watch(&self, request: Request<pb::WatchRequest>) -> Reply<Self::WatchStream> {
-        let (stream, request) = self.enter_stream(&operations::WATCH, request)?;
+        let (stream, request) = self.enter_stream(&operations::WATCH, request).await?;
         let (filter, position) = self.step(&stream.call, self.begin_watch(&stream.call, &request)).await?;
         let gaps = Vec::from_iter(stream.call.gaps().into_iter().filter(|gap| gap.code != Gap::NO_QUORUM));
         let mut watching = Watching {

@@ -30,7 +30,7 @@ use crate::{
         errors::ApiError,
         pipeline::{
             frame::Frame,
-            unary::{Api, Expiring, Origin, Route},
+            unary::{Api, Expiring, Origin},
         },
         request::{call::next_step, observe, operations::Kind},
     },
@@ -111,8 +111,7 @@ async fn answer(
     let Accepted { id, method, deadline, quota_time, request, cancellation } = call;
     let padded = frame.clone().filter(|_| caller.is_padded());
     let (peer, trace) = (caller.peer.clone(), TraceContext::from_message(&request));
-    let origin =
-        Origin { peer, deadline, run: None, trace, route: Route::FromClient, frame, quota_time: Some(quota_time) };
+    let origin = Origin { trace, frame, quota_time: Some(quota_time), ..Origin::new(peer, deadline) };
     // A panic fails one call, as it would fail one unary call.
     let work = AssertUnwindSafe((method.answer)(&caller.api, origin, request)).catch_unwind();
     let mut work = pin!(Abortable::new(work, cancellation));

@@ -43,7 +43,7 @@ use super::{World, caller, code, context, fake::FakeClock, live_sources, nca, pe
 use crate::{
     api::{
         detail_of,
-        pipeline::unary::{Operate, Origin, Route},
+        pipeline::unary::{Operate, Origin},
         request::peer::Peer,
     },
     backend::{BoxFuture, Deadline, ForwardedCaller},
@@ -75,8 +75,7 @@ pub(super) async fn call<M: Operate>(world: &World, caller: Caller, mut message:
     message.set_context(pb::CallContext { request_id, ..context });
     let peer = ForwardedCaller { caller, certificate_serial: String::new() };
     let deadline = Deadline::now() + Duration::from_secs(10);
-    let origin =
-        Origin { peer, deadline, run: None, trace: None, route: Route::FromClient, frame: None, quota_time: None };
+    let origin = Origin::new(peer, deadline);
     let result = world.api.unary_from(origin, Box::new(message)).await;
     result.map(|reply| reply.value).map_err(|status: Status| detail_of(&status).unwrap().code)
 }
