@@ -30,7 +30,7 @@ FAULTS ?= kill stop pause isolate partition-outbound partition-inbound slow disk
 SEEDS ?= 1000
 FIRST ?= 1
 MUTANT_SEEDS ?= 200
-# `make quality QUALITY_PERSONS=2000000` measures recall among that many persons (about 2.5 GB of memory per million).
+# `make quality QUALITY_PERSONS=2000000` measures recall among that many persons (see docs/search-quality.md).
 QUALITY_PERSONS ?= 100000
 QUALITY_QUERIES ?= 500
 # `make speed SPEED_SIZES=100000,2000000+10000000` measures each kind of search among that many persons + objects.
@@ -273,6 +273,7 @@ shellcheck:
 	@.ci/deps lint
 	shellcheck --external-sources .ci/cargo .ci/cargo-deny .ci/deps .ci/env .ci/run .ci/upgrade-test .ci/web-lint \
 		.ci/python .ci/rules-test .ci/package-test .ci/kubernetes/* cluster-config/image/build-image \
+		cluster-config/src/sites/install \
 		.ci/fuzz .ci/outsider-test .ci/rustc .ci/test .ci/semver-check $(addprefix cluster-config/package/,build-deb sbom postinst prerm postrm)
 
 web-lint:

@@ -292,11 +292,11 @@ pub(crate) fn write_token_key(path: &Path) -> Result<(), DevCaError> {
     write_private(path, format!("{digits}\n").as_bytes())
 }
 
-fn write_private(path: &Path, bytes: &[u8]) -> Result<(), DevCaError> {
+pub(crate) fn write_private(path: &Path, bytes: &[u8]) -> Result<(), DevCaError> {
     write(path, bytes, 0o600)
 }
 
-fn write(path: &Path, bytes: &[u8], mode: u32) -> Result<(), DevCaError> {
+pub(crate) fn write(path: &Path, bytes: &[u8], mode: u32) -> Result<(), DevCaError> {
     let all = || {
         let mut file = fs::OpenOptions::new().write(true).create(true).truncate(true).mode(mode).open(path)?;
         // A file that was there before keeps its mode otherwise, and it must be right before the bytes are in it.

@@ -6,6 +6,7 @@
 //! * [`tls`]: mutual TLS 1.3, built on [`identity`]
 //! * [`build_info`]: the version and commit of the running program
 //! * [`resolve`]: name resolution for connections to nodes
+//! * `sites` (feature `cli`): the files of a production cluster, from a short description
 //! * `dev_ca` and `dev_cluster` (feature `dev`): certificates and configuration for development, tests and the demo
 //!
 //! The crate knows nothing about alerts. A role is only a name here ([`identity::roles`]); the node defines its rights.
@@ -30,6 +31,8 @@ pub mod plaintext;
 pub mod resolve;
 pub mod sample;
 mod settings;
+#[cfg(feature = "cli")]
+pub mod sites;
 pub mod tls;
 
 pub use address::host_and_port;

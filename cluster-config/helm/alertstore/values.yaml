@@ -93,6 +93,8 @@ podSecurityContext: {runAsUser: 65532, runAsGroup: 65532, fsGroup: 65532, fsGrou
 podAnnotations: {}
 podLabels: {}
 affinity: {}
+# Plain variables by name. Unlike the list `env`, they merge across values files.
+variables: {}
 env: []
 nodeSelector: {}
 tolerations: []

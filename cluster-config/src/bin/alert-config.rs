@@ -6,15 +6,15 @@
 use std::{path::PathBuf, process::ExitCode};
 
 use alert_cluster_config::{
-    ClientConfig, Config, ConfigError, NodeConfig, build_info,
+    ClientConfig, Config, NodeConfig, build_info,
     dev_ca::{DevCa, Holder},
     dev_cluster::DevCluster,
     identity::roles,
-    sample,
+    sample, sites,
 };
 use clap::{Parser, Subcommand, ValueEnum};
 
-/// Prints sample configuration, validates configuration files, and creates development certificates and clusters.
+/// Prints and validates configuration, and generates the files of production and development clusters.
 #[derive(Parser)]
 #[command(version = build_info::version_and_commit())]
 struct Arguments {
@@ -28,6 +28,15 @@ enum Verb {
     Sample { kind: Kind },
     /// Validates a configuration file and reports every error.
     Check { kind: Kind, file: PathBuf },
+    /// Turns a description of the sites into keys, signing requests and configuration. Run it again once the requests
+    /// are signed, and after each change. 'alert-config sample sites' prints a description.
+    Generate {
+        /// The description (TOML).
+        file: PathBuf,
+        /// Directory to write to. Existing keys and certificates are kept.
+        #[arg(long)]
+        out: PathBuf,
+    },
     /// Issues one development certificate (NAME.pem and NAME.key). Creates the CA if it does not exist.
     DevCerts {
         /// Directory to write to.
@@ -91,6 +100,7 @@ enum Verb {
 enum Kind {
     Node,
     Client,
+    Sites,
 }
 
 fn main() -> ExitCode {
@@ -109,6 +119,8 @@ fn run(verb: Verb) -> Result<(), Box<dyn std::error::Error>> {
     match verb {
         Verb::Sample { kind: Kind::Node } => print!("{}", sample::of::<NodeConfig>()),
         Verb::Sample { kind: Kind::Client } => print!("{}", sample::of::<ClientConfig>()),
+        Verb::Sample { kind: Kind::Sites } => print!("{}", sites::SAMPLE),
+        Verb::Generate { file, out } => eprintln!("{}", sites::generate(&file, &out)?),
         Verb::Check { kind, file } => {
             check(kind, &file)?;
             eprintln!("{}: the configuration is valid", file.display());
@@ -158,9 +170,10 @@ fn wrong_holder(role: &str, country: &str, home: &str, node_id: Option<u64>, hos
     }
 }
 
-fn check(kind: Kind, file: &std::path::Path) -> Result<(), ConfigError> {
+fn check(kind: Kind, file: &std::path::Path) -> Result<(), Box<dyn std::error::Error>> {
     match kind {
-        Kind::Node => NodeConfig::load(file).map(drop),
-        Kind::Client => ClientConfig::load(file).map(drop),
+        Kind::Node => Ok(NodeConfig::load(file).map(drop)?),
+        Kind::Client => Ok(ClientConfig::load(file).map(drop)?),
+        Kind::Sites => sites::check(file),
     }
 }

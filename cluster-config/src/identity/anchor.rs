@@ -68,6 +68,8 @@ pub struct Anchor {
     rules: Vec<IdentityRule>,
     /// It admits only certificates to which a rule gives a role.
     pub(crate) needs_rule: bool,
+    /// It admits no certificate of a subordinate CA.
+    pub(crate) is_direct: bool,
     /// For a subject without a country.
     pub(crate) country: Option<String>,
 }
@@ -96,6 +98,7 @@ impl Anchor {
             revocations: Revocations::default(),
             rules: Vec::new(),
             needs_rule: false,
+            is_direct: false,
             country: None,
         })
     }
@@ -239,6 +242,7 @@ impl Anchors {
     ) -> Result<&'a Anchor, IdentityError> {
         let mut failure = IdentityError::UntrustedIssuer { serial: serial.to_owned() };
         for anchor in anchors {
+            let intermediates = if anchor.is_direct { &[] } else { intermediates };
             match anchor.verifier.verify_client_cert(certificate, intermediates, now) {
                 Ok(_) => return Ok(anchor),
                 // A bad signature: an authority of the same name with another key.

@@ -116,3 +116,13 @@ pub(crate) fn provider() -> Arc<CryptoProvider> {
 fn the_preferred_key_exchange_is_x25519() {
     assert_eq!(provider().kx_groups[0].name(), rustls::NamedGroup::X25519);
 }
+
+/// Reads a certificate with its intermediates. Fails unless `key` is its private key.
+#[cfg(feature = "cli")]
+pub(crate) fn read_chain(
+    certificate: &std::path::Path,
+    key: &std::path::Path,
+) -> Result<Vec<rustls_pki_types::CertificateDer<'static>>, TlsError> {
+    use files::{Files, Named};
+    Ok(Files::default().certified_key(Named::given(certificate, "certificate"), Named::given(key, "key"))?.cert)
+}

@@ -90,8 +90,13 @@ impl ClientCas {
     /// both entries need a rule for every holder, and each has the other's revocations.
     pub fn anchors(&self, section: &TlsSection, mut cluster: Ca) -> Result<(Vec<Anchor>, Anchor), TlsError> {
         let mut clients = Vec::new();
+        let dropped = section.client_cas.iter().filter(|entry| self.loaded.iter().all(|it| it.0 != **entry));
+        let unchecked = Vec::from_iter(dropped.flat_map(|it| &it.countries));
         for (entry, ca) in &self.loaded {
             let mut anchor = anchor(entry, ca)?;
+            // A dropped CA may be subordinate to this one, and its revocations are unknown.
+            anchor.is_direct = entry.countries.iter().any(|it| unchecked.contains(&it));
+            anchor.needs_rule = section.names_nodes() && entry.identities.iter().flatten().any(|it| it.role.is_some());
             if section.names_nodes() && entry.is_national() && ca.shares_key_with(&cluster) {
                 cluster.revocations.include(&ca.revocations);
                 anchor = anchor.with_revocations(cluster.revocations.clone());

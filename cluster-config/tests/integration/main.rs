@@ -2,4 +2,5 @@
 
 mod node_config;
 mod pki;
+mod sites;
 mod trust;

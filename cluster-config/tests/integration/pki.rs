@@ -156,6 +156,20 @@ fn a_revoked_intermediate_takes_its_certificates_with_it() {
 }
 
 #[test]
+fn a_root_does_not_admit_the_holders_of_a_partner_ca_whose_crl_is_unreadable() {
+    let root = DevCa::root("Root").unwrap();
+    let (issuing, node) = (root.intermediate("Issuing", 7).unwrap(), Node::trusting(&[&DevCa::new("CA").unwrap()]));
+    for (name, text) in [("root", root.certificate_pem()), ("issuing", issuing.certificate_pem()), ("crl", "<html>")] {
+        fs::write(node.0.path().join(name), text).unwrap();
+    }
+    let entry = "[[tls.client_cas]]\ncountries = ['NL']\nroles = ['partner']";
+    let tls = node.open(&format!("{entry}\npath = 'issuing'\ncrl = 'crl'\n{entry}\npath = 'root'")).unwrap();
+    let holder = Holder::client("partner", "NL", "police", "desk");
+    assert_eq!(identify(&tls, &root, &holder, &[]), "NL/police/desk/partner");
+    assert!(identify(&tls, &issuing, &holder, &[&issuing]).contains("trust"));
+}
+
+#[test]
 fn a_key_rollover_certificate_can_be_revoked() {
     let root = DevCa::root("Root").unwrap();
     let (revoked, good) = (root.intermediate("Root", 7).unwrap(), root.intermediate("Root", 8).unwrap());

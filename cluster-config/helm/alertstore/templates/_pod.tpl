@@ -42,6 +42,9 @@ terminationMessagePolicy: FallbackToLogsOnError
 - {name: ALERTD__ADVERTISE__RAFT, value: "$(ALERTD__NODE__NAME).{{ include "alertstore.domain" $ }}:7101"}
 - {name: ALERTD__TLS__CERTIFICATE, value: "/etc/identity/$(ALERTD__NODE__NAME).crt"}
 - {name: ALERTD__TLS__KEY, value: "/etc/identity/$(ALERTD__NODE__NAME).key"}
+{{- range $name, $value := $.Values.variables }}
+- {name: {{ $name }}, value: {{ quote $value }}}
+{{- end }}
 {{- range $.Values.env }}
 - {{ toJson . }}
 {{- end }}

@@ -1,0 +1,139 @@
+//! Generates the files of a production cluster from a short description of its sites.
+//!
+//! * `description`: the input; `plan`: the configuration that follows from it
+//! * `requests`: keys and signing requests; `package`, `chart`: the files that only one target needs
+
+mod chart;
+mod description;
+mod package;
+mod plan;
+mod requests;
+
+use std::{fs, path::Path};
+
+use self::{
+    description::Target,
+    plan::{Plan, TOKEN_KEY},
+    requests::Credentials,
+};
+use crate::{
+    Config, NodeConfig,
+    dev_ca::{private_directory, write_private, write_token_key},
+    identity::peer_identity,
+    tls::{NodeTls, read_chain},
+};
+
+type Result<T> = std::result::Result<T, Box<dyn std::error::Error>>;
+
+/// A description with every key explained.
+pub const SAMPLE: &str = include_str!("../../examples/sites.toml");
+const NOTICE: &str = "# Written by `alert-config generate`, which overwrites it. Change the description instead.\n";
+/// Everything else in the output directory is never deleted.
+const DERIVED: [&str; 3] = ["nodes", "callers", "chart"];
+
+/// Validates a description, and reads the files that it names.
+pub fn check(description: &Path) -> Result<()> {
+    Plan::read(description).map(drop)
+}
+
+/// Writes a signing request for each missing certificate. Once none is missing, it checks them as a node would, and
+/// writes all configuration. Returns the operator's next step.
+pub fn generate(description: &Path, out: &Path) -> Result<String> {
+    let mut plan = Plan::read(description)?;
+    claim(out, &plan.sites.cluster_id)?;
+    plan.files.insert(TOKEN_KEY.into(), read(&out.join("keys").join(TOKEN_KEY))?);
+    let unsigned = requests::write(&plan, out)?;
+    if !unsigned.is_empty() {
+        return Ok(format!(
+            "Have your CA sign these requests in {0}/requests: {1}.\n\
+             Save each certificate as {0}/signed/NAME.pem, and run this command again.",
+            out.display(),
+            unsigned.join(", ")
+        ));
+    }
+    // A wrong certificate must not leave a directory that looks ready to install.
+    let staging = out.join("staging");
+    remove(&staging)?;
+    let written = write_all(&plan, out, &staging).and_then(|next| {
+        for name in DERIVED {
+            remove(&out.join(name))?;
+            if staging.join(name).exists() {
+                fs::rename(staging.join(name), out.join(name))?;
+            }
+        }
+        Ok(next)
+    });
+    remove(&staging).and(written)
+}
+
+/// Only a new directory gets a token key, because that key also signs the backups.
+fn claim(out: &Path, cluster_id: &str) -> Result<()> {
+    let mark = out.join("cluster-id");
+    if !out.read_dir().is_ok_and(|mut entries| entries.next().is_some()) {
+        private_directory(&out.join("keys"))?;
+        write_token_key(&out.join("keys").join(TOKEN_KEY))?;
+        return write(&mark, cluster_id);
+    }
+    if fs::read_to_string(mark).is_ok_and(|it| it == cluster_id) {
+        return Ok(());
+    }
+    Err(format!("{} is not empty, and was not generated for {cluster_id}; choose another --out", out.display()).into())
+}
+
+fn write_all(plan: &Plan, out: &Path, staging: &Path) -> Result<String> {
+    let mut nodes = Vec::new();
+    for node in &plan.nodes {
+        let (directory, credentials) = (staging.join("nodes").join(&node.name), Credentials::of(out, &node.name));
+        plan.files.iter().try_for_each(|(name, bytes)| write(&directory.join("tls").join(name), bytes))?;
+        credentials.copy_to(&directory.join("tls/node"))?;
+        write(&directory.join("node.toml"), format!("{NOTICE}{}", toml::to_string(&plan.node_config(node)?)?))?;
+        let mut config = NodeConfig::load(&directory.join("node.toml"))?;
+        (config.tls.certificate, config.tls.key) = (Some(credentials.certificate), Some(credentials.key));
+        if let Some(host) = &plan.sites.load_balancer {
+            config.advertise.client = Some(plan.address(host, 0));
+        }
+        let explain = |error: &dyn std::fmt::Display| {
+            format!("{}: {}", node.name, plan.with_source_names(error.to_string(), &directory.join("tls")))
+        };
+        let tls = NodeTls::open(&config).map_err(|error| explain(&error))?.current();
+        tls.faults().iter().try_for_each(|fault| Err(explain(fault)))?;
+        nodes.push(tls);
+    }
+    for caller in &plan.sites.callers {
+        let (directory, credentials) = (staging.join("callers").join(&caller.name), Credentials::of(out, &caller.name));
+        write(&directory.join("client.toml"), format!("{NOTICE}{}", plan.client_config(caller).to_toml()))?;
+        write(&directory.join(plan::CLUSTER_CA), &plan.files[plan::CLUSTER_CA])?;
+        if caller.subject.is_none() {
+            credentials.copy_to(&directory.join("client"))?;
+
+            let (chain, file) =
+                (read_chain(&credentials.certificate, &credentials.key)?, credentials.certificate.display());
+            let found = peer_identity(&chain, &nodes[0].client_anchors).map_err(|error| format!("{file}: {error}"))?;
+            if (&found.system, &found.role) != (&caller.name, &caller.role) {
+                return Err(
+                    format!("{file}: it identifies {} ({}); keep the request's CN", found.system, found.role).into()
+                );
+            }
+        }
+    }
+    match &plan.target {
+        Target::Package(package) => package::write(plan, package, out, staging),
+        Target::Chart(chart) => chart::write(plan, chart, out, staging),
+    }
+}
+
+fn read(path: &Path) -> Result<Vec<u8>> {
+    Ok(fs::read(path).map_err(|error| format!("{}: {error}", path.display()))?)
+}
+
+fn write(path: &Path, content: impl AsRef<[u8]>) -> Result<()> {
+    path.parent().into_iter().try_for_each(private_directory)?;
+    Ok(write_private(path, content.as_ref())?)
+}
+
+fn remove(directory: &Path) -> Result<()> {
+    if directory.exists() {
+        fs::remove_dir_all(directory).map_err(|error| format!("{}: {error}", directory.display()))?;
+    }
+    Ok(())
+}

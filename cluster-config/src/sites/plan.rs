@@ -1,0 +1,356 @@
+//! Checks a description, and derives the configuration of its nodes and callers. It writes nothing.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    net::IpAddr,
+    path::{Path, PathBuf},
+};
+
+use toml::{Table, Value, toml};
+
+use super::{
+    Result,
+    description::{CLIENT_PORT, Caller, Node, Sites, Target},
+    read,
+};
+use crate::{
+    ClientConfig, Config, NodeConfig,
+    client::{CallerSection, ClientTlsSection, ClusterSection},
+    identity::{IdentityRule, REJOIN_ID_STEP, is_name, roles},
+    node::ClientCa,
+};
+
+pub const CLUSTER_CA: &str = "cluster-ca.pem";
+pub const TOKEN_KEY: &str = "token.key";
+const OFFICER_POLICY: &str = "officers.toml";
+
+pub struct Plan {
+    pub sites: Sites,
+    pub target: Target,
+    pub nodes: Vec<Node>,
+    /// The part of node.toml that all nodes share. Its files are `tls/NAME`.
+    pub shared: Table,
+    /// The content of those files, by name.
+    pub files: BTreeMap<String, Vec<u8>>,
+    sources: BTreeMap<String, PathBuf>,
+    /// That of the description.
+    directory: PathBuf,
+}
+
+fn require(holds: bool, message: impl Into<String>) -> Result<()> {
+    if holds { Ok(()) } else { Err(message.into().into()) }
+}
+
+fn require_distinct(what: &str, mut values: impl Iterator<Item = String>) -> Result<()> {
+    let mut seen = BTreeSet::new();
+    values.try_for_each(|it| require(seen.insert(it.to_lowercase()), format!("the {what} {it} is used twice")))
+}
+
+/// Adds generated keys to the operator's own.
+fn merge(into: &mut Table, generated: Table) -> Result<()> {
+    for (name, keys) in generated {
+        let section = into.entry(&name).or_insert(Table::new().into()).as_table_mut();
+        let section = section.ok_or(format!("settings.{name} must be a table"))?;
+        for (key, value) in keys.try_into::<Table>()? {
+            let message = format!("settings.{name}.{key} follows from the description; remove it");
+            require(section.insert(key, value).is_none(), message)?;
+        }
+    }
+    Ok(())
+}
+
+impl Plan {
+    pub fn read(path: &Path) -> Result<Self> {
+        let (text, directory) = (read(path)?, std::path::absolute(path)?.with_file_name(""));
+        Self::parse(&text, directory).map_err(|error| format!("{}: {error}", path.display()).into())
+    }
+
+    fn parse(text: &[u8], directory: PathBuf) -> Result<Self> {
+        let mut sites: Sites = toml::from_slice(text)?;
+        let target = match (sites.package.take(), sites.chart.take()) {
+            (Some(package), None) => Target::Package(package),
+            (None, Some(chart)) => Target::Chart(chart),
+            _ => return Err("it needs either [package] or [chart]".into()),
+        };
+        for caller in &mut sites.callers {
+            for (own, default) in [(&mut caller.authority, &sites.authority), (&mut caller.country, &sites.country)] {
+                if own.is_empty() {
+                    own.clone_from(default);
+                }
+            }
+        }
+        let (nodes, (shared, files, sources)) = (target.nodes(), Default::default());
+        let mut plan = Self { sites, target, nodes, shared, files, sources, directory };
+        plan.check()?;
+        plan.add_settings()?;
+        plan.add_trust()?;
+        plan.add_officer_policy()?;
+        for node in &plan.nodes {
+            NodeConfig::parse(&toml::to_string(&plan.node_config(node)?)?, "").map_err(|error| {
+                let faults = error.faults().iter().map(|it| format!("\n  {}: {}", it.path, it.message));
+                format!("the configuration of {} would be invalid:{}", node.name, String::from_iter(faults))
+            })?;
+        }
+        Ok(plan)
+    }
+
+    fn check(&self) -> Result<()> {
+        let (nodes, callers) = (self.nodes.iter(), self.sites.callers.iter());
+        require(nodes.clone().filter(|it| !it.read_replica).count() >= 3, "it needs at least three voters")?;
+        require(nodes.clone().all(|it| it.id < REJOIN_ID_STEP), format!("node ids must be below {REJOIN_ID_STEP}"))?;
+        require_distinct("node id", nodes.clone().map(|it| it.id.to_string()))?;
+        let hosts = nodes.clone().map(|it| it.host.clone()).chain(self.sites.load_balancer.clone());
+        for host in hosts.clone() {
+            let is_host = host.parse::<IpAddr>().is_ok() || host.split('.').all(is_name);
+            require(is_host, format!("'{host}' is not a host name or an IP address"))?;
+        }
+        require_distinct("host", hosts)?;
+        let names = nodes.map(|it| &*it.name).chain(callers.clone().map(|it| &*it.name));
+        require_distinct("name", names.chain(["token"]).map(String::from))?;
+        require(callers.clone().any(|it| it.role == roles::OPERATOR), "callers: none has the role operator")?;
+        for caller in callers {
+            let require = |holds, message: &str| require(holds, format!("the caller '{}' {message}", caller.name));
+            let (is_partner, has_own_ca) =
+                (caller.role == roles::PARTNER, caller.ca.iter().any(|it| *it != self.sites.ca));
+            require(
+                is_name(&caller.name) && !caller.name.contains('.'),
+                "needs a name of letters, digits and hyphens",
+            )?;
+            require(
+                is_partner == (caller.country != self.sites.country),
+                "needs the role partner and another country, or neither",
+            )?;
+            require(!is_partner || has_own_ca, "is a partner, and needs its own ca")?;
+            require(caller.role != roles::OPERATOR || !has_own_ca, "is an operator, and must use the cluster's ca")?;
+            require(has_own_ca || caller.crl.is_none(), "uses the cluster's ca; set crl beside that")?;
+        }
+        Ok(())
+    }
+
+    /// Gives every node a copy of a file, and returns its path there.
+    fn carry(&mut self, source: &Path, name: &str) -> Result<String> {
+        let source = self.directory.join(source);
+        self.files.insert(name.into(), read(&source)?);
+        self.sources.insert(name.into(), source);
+        Ok(format!("tls/{name}"))
+    }
+
+    fn carry_value(&mut self, path: Option<&mut Value>, name: &str) -> Result<()> {
+        if let Some(Value::String(path)) = path {
+            *path = self.carry(Path::new(path), name)?;
+        }
+        Ok(())
+    }
+
+    /// Makes a message name the operator's files instead of their copies.
+    pub fn with_source_names(&self, message: String, copies: &Path) -> String {
+        let copies = std::path::absolute(copies).unwrap_or_default();
+        self.sources.iter().fold(message, |message, (name, source)| {
+            message.replace(&*copies.join(name).to_string_lossy(), &source.to_string_lossy())
+        })
+    }
+
+    fn add_settings(&mut self) -> Result<()> {
+        let mut settings = self.sites.settings.clone();
+        let backup = settings.get_mut("backup").and_then(Value::as_table_mut).filter(|it| it.contains_key("store"));
+        let backup = backup.ok_or("settings.backup.store is required")?;
+        let store = backup["store"].clone();
+        backup.entry("audit_store").or_insert(store);
+        for key in ["store", "audit_store"] {
+            let store = backup[key].as_str().unwrap_or_default();
+            let is_shared =
+                store.starts_with("s3://") || store.starts_with('/') && matches!(self.target, Target::Package(_));
+            require(is_shared, format!("settings.backup.{key} must be in S3 or, for the package, an absolute path"))?;
+        }
+        self.carry_value(backup.get_mut("s3_credentials_file"), "s3-credentials")?;
+        self.carry_value(backup.get_mut("s3_ca_file"), "s3-ca.pem")?;
+        let sources = settings.get_mut("tls").and_then(|it| it.get_mut("live_sources")?.as_array_mut());
+        for (source, number) in sources.into_iter().flatten().zip(1..) {
+            for key in ["certificate", "key", "ca"] {
+                self.carry_value(source.get_mut(key), &format!("source-{number}-{key}.pem"))?;
+            }
+        }
+        self.shared = settings;
+        Ok(())
+    }
+
+    fn add_trust(&mut self) -> Result<()> {
+        let ca = self.sites.ca.clone();
+        let (cluster_ca, token_key) = (self.carry(&ca, CLUSTER_CA)?, format!("tls/{TOKEN_KEY}"));
+        let cluster_crl = self.sites.crl.clone().map(|it| self.carry(&it, "cluster-ca.crl")).transpose()?;
+        let rule = |subject, country: &str, authority: &str, system, role| {
+            let (country, authority) = (Some(country.into()), Some(authority.into()));
+            IdentityRule { subject, country, authority, system, role: Some(role), uri: None }
+        };
+        let mut cluster_rules = Vec::from_iter(self.nodes.iter().map(|it| {
+            let subject = format!("{}={}", if it.host.parse::<IpAddr>().is_ok() { "CN" } else { "DNS" }, it.host);
+            rule(
+                vec![subject],
+                &self.sites.country,
+                &self.sites.authority,
+                Some(it.name.clone()),
+                format!("node:{}", it.id),
+            )
+        }));
+        let (mut entries, mut callers) = (BTreeMap::new(), self.sites.callers.clone());
+        // The rule of one certificate precedes those of groups.
+        callers.sort_by_key(|it| it.subject.is_some());
+        for it in callers {
+            let subject = it.subject.clone().unwrap_or(vec![format!("CN={}", self.common_name(&it))]);
+            let rule = rule(
+                subject,
+                &it.country,
+                &it.authority,
+                it.subject.is_none().then(|| it.name.clone()),
+                it.role.clone(),
+            );
+            if it.role == roles::OPERATOR {
+                cluster_rules.push(rule);
+                continue;
+            }
+            let source = it.ca.unwrap_or(ca.clone());
+            if !entries.contains_key(&source) {
+                let (path, crl) = match source == ca {
+                    true => (cluster_ca.clone(), cluster_crl.clone()),
+                    false => (self.carry(&source, &format!("ca-of-{}.pem", it.name))?, None),
+                };
+                let (countries, roles, authorities, deny_serials, identities) = Default::default();
+                let (path, crl) = (path.into(), crl.map(PathBuf::from));
+                entries.insert(
+                    source.clone(),
+                    ClientCa { path, crl, countries, roles, authorities, deny_serials, identities },
+                );
+            }
+            let entry = entries.get_mut(&source).expect("it was inserted");
+            if let Some(crl) = it.crl {
+                require(entry.crl.is_none(), format!("name the crl of {} for one caller only", source.display()))?;
+                entry.crl = Some(self.carry(&crl, &format!("ca-of-{}.crl", it.name))?.into());
+            }
+            let authorities = entry.authorities.get_or_insert_default();
+            for (list, value) in
+                [(&mut entry.countries, it.country), (&mut entry.roles, it.role), (authorities, it.authority)]
+            {
+                if !list.contains(&value) {
+                    list.push(value);
+                }
+            }
+            entry.identities.get_or_insert_default().push(rule);
+        }
+        let (rules, entries) = (Value::try_from(cluster_rules)?, Value::try_from(Vec::from_iter(entries.values()))?);
+        let mut tls = toml! {
+            cluster_ca = cluster_ca
+            token_key = token_key
+            cluster_identities = rules
+            client_cas = entries
+        };
+        tls.extend(cluster_crl.map(|it| ("cluster_crl".into(), it.into())));
+        let cluster_id = &*self.sites.cluster_id;
+        merge(
+            &mut self.shared,
+            toml! {
+                node = { cluster_id = cluster_id }
+                tls = tls
+            },
+        )
+    }
+
+    fn add_officer_policy(&mut self) -> Result<()> {
+        let Some(path) = self.sites.officer_policy.as_ref().map(|it| self.directory.join(it)) else { return Ok(()) };
+        let mut policy: Table =
+            toml::from_slice(&read(&path)?).map_err(|error| format!("{}: {error}", path.display()))?;
+        for ((_, provider), number) in
+            policy.get_mut("providers").and_then(Value::as_table_mut).into_iter().flatten().zip(1..)
+        {
+            if let Some(Value::String(ca)) = provider.get_mut("ca") {
+                let name = format!("provider-{number}-ca.pem");
+                self.carry(&path.with_file_name("").join(&*ca), &name)?;
+                *ca = name;
+            }
+        }
+        self.files.insert(OFFICER_POLICY.into(), toml::to_string(&policy)?.into());
+        Ok(())
+    }
+
+    /// It has the cluster's id, because the CA may also issue for other purposes.
+    pub fn common_name(&self, caller: &Caller) -> String {
+        format!("{}.{}", caller.name, self.sites.cluster_id)
+    }
+
+    /// The address of the port that is `offset` above the client port.
+    pub fn address(&self, host: &str, offset: u32) -> String {
+        let port = u32::from(if let Target::Package(it) = &self.target { it.port } else { CLIENT_PORT }) + offset;
+        if host.contains(':') { format!("[{host}]:{port}") } else { format!("{host}:{port}") }
+    }
+
+    /// The options of `alertd` for both targets. The shared files are in `directory`.
+    pub fn options(&self, directory: &str) -> Vec<(&'static str, Option<String>)> {
+        let mut all =
+            vec![("await-load", None), ("bar-removed", None), ("home-country", Some(self.sites.country.clone()))];
+        if self.sites.officer_policy.is_some() {
+            all.push(("officer-policy", Some(format!("{directory}/{OFFICER_POLICY}"))));
+        }
+        all
+    }
+
+    pub fn node_config(&self, node: &Node) -> Result<Table> {
+        let interface = match node.host.parse::<IpAddr>() {
+            Ok(ip) if ip.is_loopback() => &node.host,
+            Ok(IpAddr::V6(_)) => "::",
+            _ => "0.0.0.0",
+        };
+        let [client, raft, ops, http] = [0, 1, 2, 5].map(|offset| self.address(interface, offset));
+        let [for_clients, for_nodes] = [0, 1].map(|offset| self.address(&node.host, offset));
+        let voters =
+            Vec::from_iter(self.nodes.iter().filter(|it| !it.read_replica).map(|it| self.address(&it.host, 1)));
+        let (id, name, site, mut config) = (node.id as i64, &*node.name, &*node.site, self.shared.clone());
+        merge(
+            &mut config,
+            toml! {
+                node = { id = id, name = name, data_centre = site }
+                listen = { client = client, raft = raft, ops = ops, http = http }
+                advertise = { client = for_clients, raft = for_nodes }
+                cluster = { initial_members = voters }
+                tls = { certificate = "tls/node.pem", key = "tls/node.key" }
+            },
+        )?;
+        if let Target::Package(package) = &self.target {
+            let [log, state, audit] = package.data_directories(node)?;
+            merge(
+                &mut config,
+                toml! { storage = { log_directory = log, state_directory = state, audit_directory = audit } },
+            )?;
+        }
+        Ok(config)
+    }
+
+    pub fn client_config(&self, caller: &Caller) -> ClientConfig {
+        // The other roles ask each node for its status or its audit log.
+        let is_balanced = [roles::BUREAU, roles::SEARCH, roles::SEARCH_OPEN, roles::PARTNER].contains(&&*caller.role);
+        let hosts = self
+            .sites
+            .load_balancer
+            .as_ref()
+            .filter(|_| is_balanced)
+            .map_or(self.nodes.iter().map(|it| &it.host).collect(), |it| vec![it]);
+        let purpose = match &*caller.role {
+            roles::OPERATOR => "cluster-operation",
+            roles::SEARCH | roles::SEARCH_OPEN | roles::PARTNER => "border-control",
+            _ => "alert-management",
+        };
+        let [certificate, key, cluster_ca] = ["client.pem", "client.key", CLUSTER_CA].map(|it| Some(it.into()));
+        ClientConfig {
+            cluster: ClusterSection {
+                seeds: hosts.into_iter().map(|host| self.address(host, 0)).collect(),
+                data_centre: None,
+                cluster_id: Some(self.sites.cluster_id.clone()),
+            },
+            caller: CallerSection {
+                officer: Some(caller.name.clone()),
+                purpose: Some(purpose.into()),
+                agreement_id: (caller.role == roles::PARTNER)
+                    .then(|| format!("agreement-{}", caller.country.to_lowercase())),
+            },
+            tls: ClientTlsSection { certificate, key, cluster_ca, ..Default::default() },
+        }
+    }
+}
