@@ -129,5 +129,9 @@ impl TestStore {
 
 /// The guide's code runs.
 #[cfg(doctest)]
-#[doc = include_str!("../../../docs/testing-a-service.md")]
+#[doc = include_str!("../../../docs/first-hour-service.md")]
 struct Guide;
+
+#[cfg(doctest)]
+#[doc = include_str!("../../../README.md")]
+struct Readme;
