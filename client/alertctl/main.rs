@@ -37,6 +37,7 @@ use crate::{
 /// What every command gets.
 #[derive(Clone)]
 struct App {
+    has_officer_token: bool,
     client: AlertClient,
     config: ClientConfig,
     output: Output,
@@ -114,7 +115,11 @@ async fn run(cli: Cli) -> Result<Exit, Failure> {
         _ => None,
     };
     let (client, gaps) = if exit_with_gaps.is_some() { client.with_gaps() } else { (client, Gaps::default()) };
-    let exit = dispatch(App { client, config, output, yes: cli.global.yes }, cli.command).await?;
+    let exit = dispatch(
+        App { client, config, output, yes: cli.global.yes, has_officer_token: cli.global.officer_token.is_some() },
+        cli.command,
+    )
+    .await?;
     let gaps = gaps.take();
     if gaps.is_empty() {
         return Ok(exit);
@@ -181,8 +186,10 @@ fn connect(global: &Global) -> Result<(AlertClient, ClientConfig), Failure> {
     let mut client = AlertClient::builder().config(&config).build()?.with_trace_context(move || trace);
     if let Some(path) = global.officer_token.clone() {
         let is_file = path.is_file();
-        let read =
-            move || input::bytes(&path, limits::SETTINGS_BYTES_MAX).map(|it| String::from_utf8_lossy(&it).into_owned());
+        let read = move || {
+            input::bytes(&path, limits::SETTINGS_BYTES_MAX)
+                .map(|it| String::from_utf8_lossy(&it).replace('\u{feff}', ""))
+        };
         // The error omits the argument, which may be the token itself.
         let first = read().map_err(|_| Failure::usage("--officer-token must name a readable file"))?;
         client = client.with_officer_token(move || if is_file { read().unwrap_or_default() } else { first.clone() });

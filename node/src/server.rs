@@ -125,6 +125,10 @@ impl StartOptions {
         self.officer_policy.as_deref().map(Policy::read).transpose()
     }
 
+    pub(crate) fn policy_warning(&self, config: &NodeConfig) -> Option<String> {
+        self.policy().ok()??.unmatched(&config.tls)
+    }
+
     /// The options that should be equal on all nodes. `policy` is a fingerprint.
     fn shared(&self, policy: Option<&str>) -> Vec<(String, String)> {
         let flags = [("--rejoin", self.rejoin), ("--bar-removed", self.bar_removed), ("--await-load", self.await_load)];
@@ -163,6 +167,7 @@ impl Server {
         let health = Health::default();
         options.check(&config)?;
         let officers = options.policy().map_err(ServerError::Option)?.map(Arc::new);
+        health.set(Condition::PolicyUnmatched, options.policy_warning(&config));
         let policy = officers.as_ref().map(|it| it.fingerprint.clone());
         let home = home::configured(&config, options.home_country.as_deref()).map_err(ServerError::Home)?;
         let settings = maintenance::Settings::read(&config.backup).map_err(ServerError::Backup)?;
@@ -239,7 +244,7 @@ impl Server {
         };
         publish_trust(&assembly, &transport, &config, policy.as_deref())?;
         if let Some(officers) = officers {
-            officers.start(assembly.node.host(), &health, &config.storage.log_directory).await;
+            officers.start(&assembly.node).await;
             assembly.api.officer_policy().get_or_init(|| officers);
         }
         assembly.api.connect_live_sources(Arc::new(TlsSourceConnector(Arc::clone(&transport))));
@@ -281,6 +286,7 @@ impl Server {
     /// Reads certificates, CAs, CRLs, deny lists, identity rules and the token key again. An error changes nothing,
     /// unless it is only in the files of partners.
     pub fn reload(&self, config: &NodeConfig) -> Result<(), TlsError> {
+        self.health().set(Condition::PolicyUnmatched, self.options.policy_warning(config));
         let policy = match self.options.policy() {
             Ok(read) => (read.map(|it| it.fingerprint) != self.policy).then(|| "--officer-policy".into()),
             Err(_) => Some("--officer-policy (invalid; run alertd --check first)".into()),

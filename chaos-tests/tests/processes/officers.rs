@@ -86,7 +86,8 @@ async fn one_certificate_is_one_officer() {
     assert_eq!(reviews(&desk, &id), ["officer-1 certificate", "officer-2 certificate"]);
     desk.run("auditor", &["audit", "who-saw", &id]).shows(&["a (verified) (claimed)", "officer-2 (verified)"]);
 
-    desk.file("officers.toml", "rules = []");
+    desk.file("officers.toml", "rules = [{ callers = 'GG/*/*', roles = ['bureau'], officer = 'certificate' }]");
+    until_readyz(&cluster.node(1).unwrap(), 200, "GG/*/*, which no client CA may certify").await;
     until_readyz(&cluster.node(1).unwrap(), 200, "need a restart: --officer-policy").await;
 }
 
@@ -145,9 +146,14 @@ async fn a_token_names_the_officer_through_an_outage_and_a_rotation() {
     }
     assert!(desk.run("bureau", &["export"]).talk.contains("is missing"));
 
-    // Node 1 restarts during the outage, and then forwards the writes.
+    // All restart during the outage. Node 1 has lost its keys, and forwards the writes.
     drop(provider);
-    node.terminate(crate::stage::LIMIT).await.unwrap();
+    for node in cluster.nodes() {
+        node.terminate(crate::stage::LIMIT).await.unwrap();
+    }
+    std::fs::remove_file(node.directories().unwrap()[0].join("provider-keys.json")).unwrap();
+    cluster.nodes()[1..].iter().for_each(|it| it.start().unwrap());
+    cluster.node(2).unwrap().wait_ready().await.unwrap();
     node.start().unwrap();
     until_readyz(&node, 200, "[WARNING] sign-in").await;
     let options = ["--officer-token", &desk.file("token", &first), "--node", &node.client_address().unwrap()];

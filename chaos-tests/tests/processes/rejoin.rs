@@ -163,4 +163,11 @@ async fn a_removed_machine_waits_for_an_operator_and_a_missing_mount_is_no_lost_
     until_members(&cluster, "voter 1, voter 2, voter 2000003").await;
     fs::remove_file(options).unwrap();
     until_readyz(&node, 200, "options file needs a restart").await;
+
+    let new = cluster.write_node().unwrap();
+    start(&cluster, &new);
+    until_members(&cluster, "voter 1, voter 2, learner 4, voter 2000003").await;
+    let replaced =
+        desk.run("operator", &["cluster", "replace", "node3", &new.config().unwrap().raft_address(), "--yes"]);
+    assert!(replaced.talk.contains("node 4 has replaced node 2000003"), "{replaced:?}");
 }

@@ -83,8 +83,13 @@ pub async fn replace(app: &App, Replace { old, address }: Replace) -> Result<(),
     app.confirm(&membership::replacement(&before, old, &address).map_err(Failure::usage)?)?;
     let votes = membership::is_voter(&before, old);
     let raft_address = raft_address(app, address).await?;
+    // With --rejoin, the new node may have joined by itself.
+    let learner = before.members.iter().find(|it| it.raft_address == raft_address).map(|it| it.node_id);
     let node = pb::JoinRequest { raft_address, read_replica: !votes, replaces: old, ..Default::default() };
-    let joined = app.client.admin().join(node).await?;
+    let joined = match learner.filter(|id| *id != old && !membership::is_voter(&before, *id)) {
+        Some(node_id) => pb::JoinResponse { node_id, members: before.members, answer: None },
+        None => app.client.admin().join(node).await?,
+    };
     let new = joined.node_id;
     let old_is_member = joined.members.iter().any(|member| member.node_id == old);
     let unfinished = |error: Error| {

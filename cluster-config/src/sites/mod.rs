@@ -40,13 +40,13 @@ pub fn check(description: &Path) -> Result<()> {
 /// writes all configuration. Returns the operator's next step.
 pub fn generate(description: &Path, out: &Path) -> Result<String> {
     let mut plan = Plan::read(description)?;
-    claim(out, &plan.sites.cluster_id)?;
+    claim(out, &format!("{} in {}", plan.sites.cluster_id, plan.sites.country))?;
     plan.files.insert(TOKEN_KEY.into(), read(&out.join("keys").join(TOKEN_KEY))?);
     let unsigned = requests::write(&plan, out)?;
     if !unsigned.is_empty() {
         return Ok(format!(
             "Have your CA sign these requests in {0}/requests: {1}.\n\
-             Save each certificate as {0}/signed/NAME.pem, and run this command again.",
+             Save each certificate as {0}/signed/NAME.pem, and run this command again to write the configuration.",
             out.display(),
             unsigned.join(", ")
         ));
@@ -54,7 +54,11 @@ pub fn generate(description: &Path, out: &Path) -> Result<String> {
     // A wrong certificate must not leave a directory that looks ready to install.
     let staging = out.join("staging");
     remove(&staging)?;
-    let written = write_all(&plan, out, &staging).and_then(|next| {
+    let explain = |error| {
+        let remedy = "To replace a certificate, delete it in signed/, and its key in keys/ if it is revoked.";
+        format!("{error}\nNo configuration was written. {remedy}").into()
+    };
+    let written = write_all(&plan, out, &staging).map_err(explain).and_then(|next| {
         for name in DERIVED {
             remove(&out.join(name))?;
             if staging.join(name).exists() {
@@ -67,17 +71,17 @@ pub fn generate(description: &Path, out: &Path) -> Result<String> {
 }
 
 /// Only a new directory gets a token key, because that key also signs the backups.
-fn claim(out: &Path, cluster_id: &str) -> Result<()> {
-    let mark = out.join("cluster-id");
+fn claim(out: &Path, cluster: &str) -> Result<()> {
+    let mark = out.join("cluster");
     if !out.read_dir().is_ok_and(|mut entries| entries.next().is_some()) {
         private_directory(&out.join("keys"))?;
         write_token_key(&out.join("keys").join(TOKEN_KEY))?;
-        return write(&mark, cluster_id);
+        return write(&mark, cluster);
     }
-    if fs::read_to_string(mark).is_ok_and(|it| it == cluster_id) {
+    if fs::read_to_string(mark).is_ok_and(|it| it == cluster) {
         return Ok(());
     }
-    Err(format!("{} is not empty, and was not generated for {cluster_id}; choose another --out", out.display()).into())
+    Err(format!("{} is not empty, and was not generated for {cluster}; choose another --out", out.display()).into())
 }
 
 fn write_all(plan: &Plan, out: &Path, staging: &Path) -> Result<String> {

@@ -105,6 +105,7 @@ impl Plan {
             require(is_host, format!("'{host}' is not a host name or an IP address"))?;
         }
         require_distinct("host", hosts)?;
+        require(self.sites.country != "UK", "country: the code of the United Kingdom is GB")?;
         let names = nodes.map(|it| &*it.name).chain(callers.clone().map(|it| &*it.name));
         require_distinct("name", names.chain(["token"]).map(String::from))?;
         require(callers.clone().any(|it| it.role == roles::OPERATOR), "callers: none has the role operator")?;

@@ -100,7 +100,9 @@ fn only_fitting_certificates_give_files_and_no_key_is_replaced() {
         !workspace.path("out/nodes/node4").exists() && !workspace.read("out/nodes/node1/node.toml").contains("node:4")
     );
 
-    assert!(workspace.generate("uk-alerts", "other").unwrap_err().contains("choose another --out"));
+    for (from, to) in [("uk-alerts", "other"), ("GB", "IE")] {
+        assert!(workspace.generate(from, to).unwrap_err().contains("choose another --out"));
+    }
     fs::remove_file(workspace.path("out/keys/token.key")).unwrap();
     assert!(workspace.generate("", "").unwrap_err().contains("token.key"));
 }

@@ -40,6 +40,11 @@ impl PeerHandler for PeerCalls {
         if request.method == store_id::METHOD {
             return store_id::forwarded(&self.readmission.node, &request.message).await;
         }
+        #[cfg(feature = "rocksdb")]
+        if request.method == crate::officers::stored::METHOD {
+            let message = crate::officers::stored::read(&self.admin.node).await.into();
+            return pb::ForwardResponse { message, ..Default::default() };
+        }
         self.api.handle_forwarded(request).await
     }
 

@@ -401,7 +401,10 @@ async fn every_field_of_a_record_comes_back_from_the_disk() {
     let context: pb::CallContext = filler.fill("CallContext");
     let log = open(directory.path()).await.unwrap();
     log.record(entry(2)).await.unwrap();
-    let receipt = log.record(AuditEntry { context: context.clone(), ..entry(1) }).await.unwrap();
+    let receipt = log
+        .record(AuditEntry { context: context.clone(), officer_verified_by: "certificate".into(), ..entry(1) })
+        .await
+        .unwrap();
     drop(log);
     let log = open(directory.path()).await.unwrap();
     let found = log.find(behind(receipt), 0, u64::MAX, 0, 10).await.unwrap().records;

@@ -25,5 +25,10 @@ pub fn read(config: &Path) -> Result<Vec<String>, String> {
         None if line.starts_with("--") => Ok(line.into()),
         None => Err(format!("{}: '{line}' is not --NAME or --NAME=VALUE", path.display())),
     };
-    text.lines().map(str::trim).filter(|it| !it.is_empty() && !it.starts_with('#')).map(option).collect()
+    text.trim_start_matches('\u{feff}')
+        .lines()
+        .map(str::trim)
+        .filter(|it| !it.is_empty() && !it.starts_with('#'))
+        .map(option)
+        .collect()
 }

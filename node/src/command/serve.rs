@@ -208,5 +208,6 @@ fn listen(kind: SignalKind) -> Result<Signal, String> {
 pub fn check_with(config: &NodeConfig, options: &StartOptions) -> Result<(), String> {
     crate::monitor::home::configured(config, options.home_country.as_deref())?;
     options.check(config).map_err(|error| error.to_string())?;
+    options.policy_warning(config).iter().for_each(|warning| eprintln!("alertd: warning: {warning}"));
     check(config)
 }

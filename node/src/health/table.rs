@@ -150,6 +150,7 @@ conditions! {
     OptionsChanged: "restart", Warn;
     ProviderKeysOld: "sign-in", Warn;
     ProviderKeysMissing: "sign-in";
+    PolicyUnmatched: "officer policy", Warn;
 }
 
 const _: () = {

@@ -1,12 +1,13 @@
 //! Verifies the officer of a call by a personal certificate or an OpenID Connect token; see docs/officers.md.
 //!
-//! * `policy`: the file; `provider`: one provider and its keys; `refresh`: keeps those keys current and on disk
+//! * `policy`: the file; `provider`: one provider and its keys; `refresh`: keeps them current; `stored`: their copies
 //! * `token`: validates a token; `signatures`: `ring` as the cryptography of `jsonwebtoken`
 
 mod policy;
 mod provider;
 mod refresh;
 mod signatures;
+pub(crate) mod stored;
 mod token;
 
 pub(crate) use policy::Policy;

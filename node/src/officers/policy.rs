@@ -2,7 +2,8 @@
 
 use std::{collections::BTreeMap, fs, path::Path, sync::Arc};
 
-use alert_core::alert::{Caller, Role};
+use alert_cluster_config::node::{ClientCa, TlsSection};
+use alert_core::alert::{Caller, Role, party};
 use anyhow::{Context, Error, ensure};
 use serde::Deserialize;
 
@@ -50,6 +51,21 @@ impl Policy {
     pub fn read(path: &Path) -> Result<Self, String> {
         let read = || Self::parse(&fs::read_to_string(path)?, path.parent().unwrap_or(path));
         read().map_err(|error| format!("--officer-policy {}: {error:#}", path.display()))
+    }
+
+    /// Names a pattern that no client CA can certify. If it is misspelt, its callers are not verified.
+    pub fn unmatched(&self, tls: &TlsSection) -> Option<String> {
+        let certifies = |ca: &ClientCa, pattern: &str| {
+            let fits = |part, value: &str| {
+                pattern.split('/').nth(part).is_some_and(|it| it == "*" || it.eq_ignore_ascii_case(value))
+            };
+            ca.countries.iter().any(|it| fits(0, &party::canonical(it)))
+                && ca.authorities.as_ref().is_none_or(|all| all.iter().any(|it| fits(1, it)))
+        };
+        let rules = self.rules.iter().filter(|it| !tls.plaintext && !it.roles.contains(&Role::Operator));
+        let pattern =
+            rules.flat_map(|it| it.callers.patterns()).find(|it| !tls.client_cas.iter().any(|ca| certifies(ca, it)))?;
+        Some(format!("the officer policy names {pattern}, which no client CA may certify; check its spelling"))
     }
 
     fn parse(text: &str, directory: &Path) -> anyhow::Result<Self> {

@@ -1,13 +1,7 @@
-//! Keeps the providers' keys current. A copy on disk lets a node restart during a provider's outage.
+//! Keeps the providers' keys current. During an outage, they come from this node's disk or from another member.
 
-use std::{
-    collections::BTreeMap,
-    path::{Path, PathBuf},
-    sync::Arc,
-    time::Duration,
-};
+use std::{sync::Arc, time::Duration};
 
-use serde_json::Value;
 use tokio::{
     sync::Mutex,
     time::{Instant, timeout},
@@ -16,12 +10,12 @@ use tokio::{
 use super::{
     Policy,
     provider::{Fetch, Provider},
+    stored::{self, KeySet, KeySets},
     token::Keys,
 };
 use crate::{
-    health::{Condition, Health, Round},
-    seam::{Host, Lane},
-    storage::data_directory::{PROVIDER_KEYS, replace_file},
+    health::{Condition, Round},
+    raft::RaftNode,
 };
 
 /// A key that its provider has withdrawn is accepted for this long.
@@ -32,27 +26,23 @@ const PAUSE_MIN: Duration = Duration::from_millis(500);
 
 struct Refresher {
     policy: Arc<Policy>,
-    host: Host,
-    health: Health,
-    file: PathBuf,
-    /// The JWK sets in that file, by issuer.
-    stored: Mutex<BTreeMap<String, Value>>,
+    node: RaftNode,
+    /// The sets in force, and whether they are on disk.
+    sets: Mutex<(KeySets, bool)>,
 }
 
 impl Policy {
-    /// Loads the keys that are stored in `directory`, and starts a job for each provider.
-    pub async fn start(self: &Arc<Self>, host: &Host, health: &Health, directory: &Path) {
-        let (files, file) = (host.files.clone(), directory.join(PROVIDER_KEYS));
-        let (bytes, file) = host.run(Lane::Read, move || (files.read(&file).unwrap_or_default(), file)).await;
-        let stored = Mutex::new(serde_json::from_slice(&bytes).unwrap_or_default());
+    /// Loads the stored keys, and starts a job for each provider.
+    pub async fn start(self: &Arc<Self>, node: &RaftNode) {
+        let sets: KeySets = serde_json::from_slice(&stored::read(node).await).unwrap_or_default();
         let refresher =
-            Arc::new(Refresher { policy: self.clone(), host: host.clone(), health: health.clone(), file, stored });
+            Arc::new(Refresher { policy: self.clone(), node: node.clone(), sets: Mutex::new((sets.clone(), true)) });
         for provider in self.providers.values().cloned() {
-            if let Some(set) = refresher.stored.lock().await.get(&provider.settings.issuer) {
-                provider.keys.store(Keys::of(set).into());
+            if let Some(set) = sets.get(&provider.settings.issuer) {
+                provider.keys.store(Keys::of(&set.jwks).into());
             }
             provider.wanted.notify_one();
-            let job = health.job("sign-in keys").overdue_after(5 * INTERVAL);
+            let job = node.health().job("sign-in keys").overdue_after(5 * INTERVAL);
             job.repeat(&refresher, move |it: Arc<Refresher>| it.round(provider.clone()));
         }
         refresher.report();
@@ -71,17 +61,25 @@ impl Refresher {
     }
 
     async fn update(&self, provider: &Provider) -> anyhow::Result<()> {
-        let set = provider.fetch().await?;
-        provider.keys.store(Keys::of(&set).into());
-        let mut stored = self.stored.lock().await;
-        let mut next = stored.clone();
-        next.insert(provider.settings.issuer.clone(), set);
-        if next != *stored {
-            let (files, file, bytes) = (self.host.files.clone(), self.file.clone(), serde_json::to_vec(&next)?);
-            self.host.run(Lane::Read, move || replace_file(&*files, &file, &bytes)).await?;
-            *stored = next;
+        let issuer = &provider.settings.issuer;
+        let (found, result) = match provider.fetch().await {
+            Ok(jwks) => (Some(KeySet { seen_ms: self.node.host().clock.wall_ms(), jwks }), Ok(())),
+            Err(error) => (stored::of_members(&self.node, issuer).await, Err(error)),
+        };
+        let (sets, is_stored) = &mut *self.sets.lock().await;
+        let is_newer = |new: &KeySet| {
+            sets.get(issuer).is_none_or(|old| old.jwks != new.jwks && (result.is_ok() || old.seen_ms < new.seen_ms))
+        };
+        if let Some(set) = found.filter(is_newer) {
+            provider.keys.store(Keys::of(&set.jwks).into());
+            sets.insert(issuer.clone(), set);
+            *is_stored = false;
         }
-        Ok(())
+        if !*is_stored {
+            stored::write(&self.node, sets).await?;
+            *is_stored = true;
+        }
+        result
     }
 
     fn report(&self) {
@@ -96,7 +94,7 @@ impl Refresher {
             }
         }
         for (condition, problems) in [(Condition::ProviderKeysOld, old), (Condition::ProviderKeysMissing, missing)] {
-            self.health.set(condition, (!problems.is_empty()).then(|| problems.join("; ")));
+            self.node.health().set(condition, (!problems.is_empty()).then(|| problems.join("; ")));
         }
     }
 }

@@ -10,7 +10,7 @@ use alert_core::alert::{Caller, party};
 pub struct Callers(Vec<[String; 3]>);
 
 impl Callers {
-    pub(super) fn patterns(&self) -> impl Iterator<Item = String> {
+    pub(crate) fn patterns(&self) -> impl Iterator<Item = String> {
         self.0.iter().map(|pattern| pattern.join("/"))
     }
 
