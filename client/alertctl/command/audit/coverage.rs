@@ -265,8 +265,26 @@ fn is_whole_log(gap: &pb::AuditGap) -> bool {
 }
 
 fn add_gap(gaps: &mut Vec<pb::AuditGap>, gap: pb::AuditGap) {
-    // The end of a gap that is still open moves from page to page.
-    if !gaps.iter().any(|known| *known == pb::AuditGap { until: known.until, ..gap.clone() }) {
+    // The end of a gap that is still open moves from page to page. Marks with different ends are different events.
+    let is_marked = [alert_audit::ROLLED_BACK, alert_audit::NOT_COMPARED].contains(&&*gap.log_id);
+    let is_same = |known: &pb::AuditGap| *known == pb::AuditGap { until: known.until, ..gap.clone() };
+    if !gaps.iter().any(|known| is_same(known) && (!is_marked || known.until == gap.until)) {
         gaps.push(gap);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_mark_of_an_earlier_copy_hides_no_later_one() {
+        for name in [alert_audit::ROLLED_BACK, alert_audit::NOT_COMPARED] {
+            let mut coverage = Coverage::between(&Some(from_ms(2000)), &None);
+            for mark in [b"1000", b"3000", b"3000"] {
+                add_gap(&mut coverage.gaps, alert_audit::rollback_gap(name, mark));
+            }
+            assert_eq!(coverage.gaps(), [alert_audit::rollback_gap(name, b"3000")]);
+        }
     }
 }
