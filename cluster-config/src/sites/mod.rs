@@ -28,8 +28,6 @@ type Result<T> = std::result::Result<T, Box<dyn std::error::Error>>;
 /// A description with every key explained.
 pub const SAMPLE: &str = include_str!("../../examples/sites.toml");
 const NOTICE: &str = "# Written by `alert-config generate`, which overwrites it. Change the description instead.\n";
-/// Everything else in the output directory is never deleted.
-const DERIVED: [&str; 3] = ["nodes", "callers", "chart"];
 
 /// Validates a description, and reads the files that it names.
 pub fn check(description: &Path) -> Result<()> {
@@ -59,12 +57,9 @@ pub fn generate(description: &Path, out: &Path) -> Result<String> {
         format!("{error}\nNo configuration was written. {remedy}").into()
     };
     let written = write_all(&plan, out, &staging).map_err(explain).and_then(|next| {
-        for name in DERIVED {
-            remove(&out.join(name))?;
-            if staging.join(name).exists() {
-                fs::rename(staging.join(name), out.join(name))?;
-            }
-        }
+        // A removed node must not stay ready to install. Elsewhere, users add files, such as a caller's own key.
+        remove(&out.join("nodes"))?;
+        move_into(&staging, out)?;
         Ok(next)
     });
     remove(&staging).and(written)
@@ -133,6 +128,18 @@ fn read(path: &Path) -> Result<Vec<u8>> {
 fn write(path: &Path, content: impl AsRef<[u8]>) -> Result<()> {
     path.parent().into_iter().try_for_each(private_directory)?;
     Ok(write_private(path, content.as_ref())?)
+}
+
+/// Keeps the files that only `to` has.
+fn move_into(from: &Path, to: &Path) -> Result<()> {
+    if !to.is_dir() {
+        return Ok(fs::rename(from, to).map_err(|error| format!("{}: {error}", to.display()))?);
+    }
+    for entry in from.read_dir()? {
+        let name = entry?.file_name();
+        move_into(&from.join(&name), &to.join(&name))?;
+    }
+    Ok(())
 }
 
 fn remove(directory: &Path) -> Result<()> {

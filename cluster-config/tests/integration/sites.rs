@@ -95,7 +95,10 @@ fn only_fitting_certificates_give_files_and_no_key_is_replaced() {
         peer_identity(&[issued.unwrap().certificate()], &tls.client_anchors).is_ok()
     };
     assert_eq!(["gate", "other"].map(admits), [true, false]);
+    fs::write(workspace.path("out/callers/france/client.key"), "its own").unwrap();
     workspace.generate("{ id = 4", "#").unwrap();
+    assert_eq!(workspace.read("out/callers/france/client.key"), "its own");
+    assert!(!workspace.read("out/callers/france/client.toml").contains("alerts4"));
     assert!(
         !workspace.path("out/nodes/node4").exists() && !workspace.read("out/nodes/node1/node.toml").contains("node:4")
     );
