@@ -269,19 +269,6 @@ impl Admin {
         within(deadline, change).await?;
         Ok(pb::MembershipResponse { members: self.members(), answer: None })
     }
-
-    /// Keeps a machine from rejoining. It has no effect while the node is a member.
-    async fn bar(&self, node_id: u64, deadline: Deadline) -> Result<(), AdminError> {
-        if !self.bars_removed {
-            return Ok(());
-        }
-        let command = Command::BarRejoin { node_id };
-        if !self.node.proposer().takes(&command) {
-            return Err(AdminError::Refused("--bar-removed needs feature version 4; finish the upgrade first".into()));
-        }
-        let answer = self.node.proposer().propose(store_proposal(command), deadline).await;
-        answer.map(drop).map_err(|error| AdminError::Failed(format!("failed to bar node {node_id}: {error}")))
-    }
 }
 
 impl AdminBackend for Admin {
@@ -298,11 +285,7 @@ impl AdminBackend for Admin {
 
     fn join(&self, node: pb::JoinRequest, deadline: Deadline) -> BoxFuture<'_, Result<pb::JoinResponse, AdminError>> {
         Box::pin(async move {
-            let node_id = within(deadline, join::join(&self.node, &node, deadline)).await?;
-            // Meanwhile, the new member holds the name or address of the one that it has replaced.
-            if node.replaces != 0 && self.node.view().node(node.replaces).is_none() {
-                self.bar(node.replaces, deadline).await?;
-            }
+            let node_id = within(deadline, join::join(&self.node, &node, self.bars_removed, deadline)).await?;
             Ok(pb::JoinResponse { node_id, members: self.members(), answer: None })
         })
     }
@@ -321,10 +304,7 @@ impl AdminBackend for Admin {
 
     fn remove(&self, node_id: u64, deadline: Deadline) -> BoxFuture<'_, Result<pb::MembershipResponse, AdminError>> {
         Box::pin(self.members_after(deadline, async move {
-            let changes = self.node.changes();
-            let (turn, removal) = (changes.turn().await?, changes.removal(node_id, deadline).await?);
-            self.bar(node_id, deadline).await?;
-            changes.change(turn, removal, false, deadline).await
+            join::remove(&self.node, self.node.changes().turn().await?, node_id, self.bars_removed, deadline).await
         }))
     }
 

@@ -1,14 +1,16 @@
-//! Adds a node to the membership. The node itself says who it is, and the operator's values must agree with that.
+//! Adds and removes members. A new node itself says who it is, and the operator's values must agree with that.
 
 use std::collections::BTreeMap;
 
-use alert_core::pb;
+use alert_core::{pb, state::command::Command};
 use openraft::ChangeMembers;
 
 use crate::{
     backend::{AdminError, Deadline, Level, Store},
     raft::{
         RaftNode,
+        membership::Turn,
+        propose::store_proposal,
         transport::visit::{describe, enrol},
     },
     seam::PeerTarget,
@@ -23,10 +25,16 @@ fn refused(error: impl std::fmt::Display) -> AdminError {
 }
 
 /// Adds the empty node at an address, and returns its id. It is promoted later, unless it is a read replica.
+/// `bars` applies to the member that it replaces, as in [`remove`].
 ///
 /// # Errors
 /// Why it was not added.
-pub async fn join(node: &RaftNode, request: &pb::JoinRequest, deadline: Deadline) -> Result<NodeId, AdminError> {
+pub async fn join(
+    node: &RaftNode,
+    request: &pb::JoinRequest,
+    bars: bool,
+    deadline: Deadline,
+) -> Result<NodeId, AdminError> {
     node.changes().check_leads()?;
     alert_cluster_config::host_and_port(&request.raft_address).map_err(AdminError::Invalid)?;
     let target = PeerTarget::any_at(&request.raft_address);
@@ -35,7 +43,7 @@ pub async fn join(node: &RaftNode, request: &pb::JoinRequest, deadline: Deadline
         let (address, given) = (&request.raft_address, request.node_id);
         return Err(refused(format!("the node at {address} has id {id}, not {given}")));
     }
-    add(node, &pb::JoinRequest { node_id: id, ..request.clone() }, deadline).await?;
+    add(node, &pb::JoinRequest { node_id: id, ..request.clone() }, bars, deadline).await?;
     Ok(id)
 }
 
@@ -54,10 +62,32 @@ pub async fn add_learner(
         return Err(AdminError::Invalid("node id, name, raft address and client address are required".into()));
     }
     let learner = pb::JoinRequest { read_replica: true, ..Default::default() };
-    add(node, &pb::JoinRequest { node_id, name, raft_address, client_address, data_centre, ..learner }, deadline).await
+    add(node, &pb::JoinRequest { node_id, name, raft_address, client_address, data_centre, ..learner }, false, deadline)
+        .await
 }
 
-async fn add(node: &RaftNode, request: &pb::JoinRequest, deadline: Deadline) -> Result<(), AdminError> {
+/// Removes a member. With `bars`, its machine cannot rejoin by itself.
+pub async fn remove(
+    node: &RaftNode,
+    turn: Turn,
+    node_id: NodeId,
+    bars: bool,
+    deadline: Deadline,
+) -> Result<(), AdminError> {
+    let removal = node.changes().removal(node_id, deadline).await?;
+    // The bar goes first, because it has no effect on a member.
+    if bars {
+        let command = Command::BarRejoin { node_id };
+        if !node.proposer().takes(&command) {
+            return Err(refused("--bar-removed needs feature version 4; finish the upgrade first"));
+        }
+        let answer = node.proposer().propose(store_proposal(command), deadline).await;
+        answer.map(drop).map_err(|error| AdminError::Failed(format!("failed to bar node {node_id}: {error}")))?;
+    }
+    node.changes().change(turn, removal, false, deadline).await
+}
+
+async fn add(node: &RaftNode, request: &pb::JoinRequest, bars: bool, deadline: Deadline) -> Result<(), AdminError> {
     let mut turn = node.changes().turn().await?;
     let id = request.node_id;
     if request.replaces != 0 && node.view().node(request.replaces).is_none() {
@@ -74,7 +104,7 @@ async fn add(node: &RaftNode, request: &pb::JoinRequest, deadline: Deadline) -> 
         )));
     }
     if !clashes.is_empty() {
-        node.changes().remove_in_turn(turn, request.replaces, deadline).await?;
+        remove(node, turn, request.replaces, bars, deadline).await?;
         turn = node.changes().turn().await?;
     }
     node.changes().change(turn, ChangeMembers::AddNodes(BTreeMap::from([(id, entry)])), true, deadline).await
@@ -89,7 +119,9 @@ async fn admit(node: &RaftNode, request: &pb::JoinRequest, deadline: Deadline) -
     let read = node.read(Level::Linearizable, deadline).await?;
     let used = read_used_node_ids(&*read.view).map_err(|error| AdminError::Failed(error.to_string()))?;
     if used.contains_key(&id) {
-        return Err(refused(format!("node id {id} was used before; ids are never reused, so choose a new one")));
+        return Err(refused(format!(
+            "node id {id} was used before; ids are never reused, so choose a new one, or empty a node that rejoins"
+        )));
     }
     let hello = node.peers().interview(id, address).await.map_err(refused)?;
     if !hello.pristine {

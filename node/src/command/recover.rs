@@ -108,7 +108,7 @@ pub fn recover_with(config: &NodeConfig, confirmed: bool, overrides: &Overrides)
         closed?;
         Ok(format!(
             "cluster '{}' recovered in epoch {epoch} with {alerts} alerts; start node '{}', then add new nodes with \
-             'alertctl cluster add'\n{}{}",
+             'alertctl cluster add', unless they rejoin\n{}{}",
             config.node.cluster_id,
             config.node.name,
             guard::loss_advice(loss),

@@ -174,7 +174,10 @@ async fn restore(config: &NodeConfig, mut options: RestoreOptions, is_temporary:
     let next = if options.is_drill {
         "and call it with 'alertctl --node'. It is a drill, and cannot become the real cluster".into()
     } else {
-        format!("then add others with 'alertctl cluster add'\n{}", guard::loss_advice(restored.loss))
+        format!(
+            "then add others with 'alertctl cluster add', unless they rejoin\n{}",
+            guard::loss_advice(restored.loss)
+        )
     };
     Ok(format!(
         "cluster '{}' restored as of {}, in epoch {}: {} alerts, {} erased again, {} log entries replayed; start node '{}', {next}{report}",

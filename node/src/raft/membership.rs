@@ -89,11 +89,7 @@ impl MembershipChanges {
     /// # Errors
     /// Why it was not removed.
     pub async fn remove(&self, id: NodeId, deadline: Deadline) -> Result<(), AdminError> {
-        self.remove_in_turn(self.turn().await?, id, deadline).await
-    }
-
-    pub(crate) async fn remove_in_turn(&self, turn: Turn, id: NodeId, deadline: Deadline) -> Result<(), AdminError> {
-        self.change(turn, self.removal(id, deadline).await?, false, deadline).await
+        self.change(self.turn().await?, self.removal(id, deadline).await?, false, deadline).await
     }
 
     /// The change that removes a member. Fails if the cluster cannot spare it.

@@ -102,9 +102,12 @@ impl Readmission {
         let last_used = read_used_node_ids(&*state.view)?.into_keys().filter(|id| certifies(certified, *id)).max();
         let needs_id = !asked.is_empty || !certifies(certified, asked.node_id) || last_used >= Some(asked.node_id);
         let barred = read_barred(&*state.view)?.into_iter().rfind(|id| certifies(certified, *id));
+        let is_seed = self.node.options().cluster.initial_members.contains(&asked.raft_address);
         // An empty machine still gets an unused id, under which an operator can add it.
         if former.is_none() && barred.is_some() && barred >= last_used && !(asked.is_empty && needs_id) {
-            bail!("an operator has removed this node; to bring it back, empty it and run 'alertctl cluster add'");
+            let command =
+                format!("alertctl cluster add {}{}", asked.raft_address, if is_seed { "" } else { " --read-replica" });
+            bail!("an operator has removed this node; to bring it back, empty it and run '{command}'");
         }
         if needs_id {
             return Ok(pb::PeerRejoinAnswer {
@@ -112,14 +115,12 @@ impl Readmission {
                 ..Default::default()
             });
         }
-        let votes = membership.voter_ids().any(|id| id == replaces)
-            || self.awaits_promotion(replaces)
-            || self.node.options().cluster.initial_members.contains(&asked.raft_address);
+        let votes = membership.voter_ids().any(|id| id == replaces) || self.awaits_promotion(replaces) || is_seed;
         let pb::PeerRejoin { node_id, name, raft_address, .. } = asked;
         let request =
             pb::JoinRequest { node_id, name, raft_address, replaces, read_replica: !votes, ..Default::default() };
         self.audit_join(peer.clone(), &request, PROPOSED, deadline).await?;
-        join(&self.node, &request, deadline).await?;
+        join(&self.node, &request, false, deadline).await?;
         self.audit_join(peer, &request, "Ok", deadline).await?;
         tracing::warn!(node_id, replaces, "added a node that asked to join");
         Ok(pb::PeerRejoinAnswer::default())

@@ -75,6 +75,7 @@ fn a_removed_member_stays_barred() {
     let mut store = store();
     assert_eq!(store.drop_later(None, vec![Command::BarRejoin { node_id: 3 }]), ["revocations"]);
     assert_eq!(crate::state::read_barred(&store.view).unwrap(), [3].into());
+    assert_eq!(store.view.get(Family::Rules, b"barred members").unwrap().unwrap(), [1, 1, 3], "the stored form");
 }
 
 #[test]
