@@ -237,6 +237,11 @@ impl Error {
         self.grpc == Code::ResourceExhausted && self.code != codes::QUOTA_EXCEEDED && self.code != codes::DISK_FULL
     }
 
+    /// True if the node would refuse other callers' reads too.
+    pub(crate) fn stops_all_reads(&self) -> bool {
+        self.retryable && self.grpc == Code::Unavailable && self.code != codes::OFFICER_UNVERIFIABLE
+    }
+
     /// True where another node may well answer what this one could not.
     pub(crate) fn is_fault_of_the_node(&self) -> bool {
         matches!(self.grpc, Code::Internal | Code::DataLoss) || self.code == codes::CERTIFICATE

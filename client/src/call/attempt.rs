@@ -205,7 +205,7 @@ fn note_standing(routing: &Routing, node: &Arc<Node>, error: Option<&Error>, kin
         return;
     }
     let says_go = error.code == codes::STOPPING || error.code == codes::NODE_NOT_READY;
-    let cannot_serve = kind == Kind::Read && error.retryable && error.grpc == tonic::Code::Unavailable;
+    let cannot_serve = kind == Kind::Read && error.stops_all_reads();
     if says_go || cannot_serve {
         node.fall(Trouble::NotServing, pause);
         routing.refresh_soon();

@@ -5,7 +5,6 @@ use std::{slice, sync::Arc, time::Duration};
 use alert_proto::v1 as pb;
 use metrics::counter;
 use tokio::time::sleep;
-use tonic::Code;
 
 use crate::{
     AlertClient,
@@ -104,7 +103,7 @@ impl Course {
             node.fall(Trouble::Unreachable, Duration::ZERO);
         } else if error.is_overload() {
             node.rest(pause);
-        } else if reads && error.retryable && error.grpc == Code::Unavailable {
+        } else if reads && error.stops_all_reads() {
             node.fall(Trouble::NotServing, pause);
         }
         error.node = Some(node.address().to_owned());

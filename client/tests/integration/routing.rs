@@ -578,3 +578,22 @@ async fn every_read_that_sat_out_a_time_without_a_quorum_is_answered() {
     let calls = cluster.state().calls.len();
     assert!(calls <= 500 * 25, "the pauses grow: {calls} calls");
 }
+
+#[tokio::test(start_paused = true)]
+async fn one_unverifiable_token_takes_no_node_from_other_callers() {
+    let cluster = FakeCluster::in_memory(3);
+    let (client, get) = practised(&cluster, Duration::from_millis(5)).await;
+    let detail = pb::ErrorDetail { code: "OFFICER_UNVERIFIABLE".into(), retryable: true, ..Default::default() };
+    for id in 1..=3 {
+        cluster.behave(id, |node| node.errors = [refusal(Code::Unavailable, detail.clone())].into());
+    }
+    let watching = async {
+        while (1..=3).all(|id| trouble(&client, &format!("n{id}:1")).is_none()) {
+            sleep(Duration::from_millis(1)).await;
+        }
+    };
+    tokio::select! {
+        answer = client.get(get) => drop(answer.unwrap()),
+        () = watching => panic!("a node was marked as not serving"),
+    }
+}
