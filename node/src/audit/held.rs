@@ -96,7 +96,9 @@ impl Held {
     pub(crate) fn mark_pending(&self, files: &dyn FileSystem) {
         let (comparison, path) = (*self.sealing.comparison.borrow(), self.sealing.path.join(NOT_COMPARED));
         if let Comparison::Pending { since_ms } = comparison
-            && let Err(error) = replace_file(files, &path, since_ms.to_string().as_bytes())
+            && let mark = since_ms.to_string().into_bytes()
+            && !files.read(&path).is_ok_and(|it| it == mark)
+            && let Err(error) = replace_file(files, &path, &mark)
         {
             tracing::warn!(%error, "failed to mark an audit log as not compared");
         }
