@@ -3,6 +3,7 @@
 //! * [`NodeConfig`] and [`ClientConfig`]: typed configuration; [`ConfigError`] reports every error with its line
 //! * [`sample`]: the sample files, made from the same field table as the types
 //! * [`identity`]: the identity in a certificate, and which certificate authority (CA) may assert it
+//! * [`officer_policy`]: how the officers of each caller are verified
 //! * [`tls`]: mutual TLS 1.3, built on [`identity`]
 //! * [`build_info`]: the version and commit of the running program
 //! * [`resolve`]: name resolution for connections to nodes
@@ -27,6 +28,7 @@ mod locate;
 #[cfg(feature = "manual")]
 pub mod manual;
 pub mod node;
+pub mod officer_policy;
 pub mod plaintext;
 pub mod resolve;
 pub mod sample;

@@ -112,8 +112,13 @@ pub struct StartOptions {
 impl StartOptions {
     /// Fails if the options do not fit the configuration.
     pub fn check(&self, config: &NodeConfig) -> Result<(), ServerError> {
-        self.check_mounts().and_then(|()| self.policy()).map_err(ServerError::Option)?;
-        if self.rejoin && config.cluster.initial_members.is_empty() { Err(ServerError::NoSeeds) } else { Ok(()) }
+        self.checked_policy(config).map(drop)
+    }
+
+    /// [`Self::check`], which also returns the officer policy.
+    pub(crate) fn checked_policy(&self, config: &NodeConfig) -> Result<Option<Policy>, ServerError> {
+        let policy = self.check_mounts().and_then(|()| self.policy()).map_err(ServerError::Option)?;
+        if self.rejoin && config.cluster.initial_members.is_empty() { Err(ServerError::NoSeeds) } else { Ok(policy) }
     }
 
     /// Fails if a required mount is missing.
@@ -123,10 +128,6 @@ impl StartOptions {
 
     fn policy(&self) -> Result<Option<Policy>, String> {
         self.officer_policy.as_deref().map(Policy::read).transpose()
-    }
-
-    pub(crate) fn policy_warning(&self, config: &NodeConfig) -> Option<String> {
-        self.policy().ok()??.unmatched(&config.tls)
     }
 
     /// The options that should be equal on all nodes. `policy` is a fingerprint.
@@ -165,9 +166,8 @@ impl Server {
     ) -> Result<Self, ServerError> {
         let host = Host::real();
         let health = Health::default();
-        options.check(&config)?;
-        let officers = options.policy().map_err(ServerError::Option)?.map(Arc::new);
-        health.set(Condition::PolicyUnmatched, options.policy_warning(&config));
+        let officers = options.checked_policy(&config)?.map(Arc::new);
+        health.set(Condition::PolicyUnmatched, officers.as_ref().and_then(|it| it.unmatched(&config.tls)));
         let policy = officers.as_ref().map(|it| it.fingerprint.clone());
         let home = home::configured(&config, options.home_country.as_deref()).map_err(ServerError::Home)?;
         let settings = maintenance::Settings::read(&config.backup).map_err(ServerError::Backup)?;
@@ -286,8 +286,9 @@ impl Server {
     /// Reads certificates, CAs, CRLs, deny lists, identity rules and the token key again. An error changes nothing,
     /// unless it is only in the files of partners.
     pub fn reload(&self, config: &NodeConfig) -> Result<(), TlsError> {
-        self.health().set(Condition::PolicyUnmatched, self.options.policy_warning(config));
-        let policy = match self.options.policy() {
+        let read = self.options.policy();
+        self.health().set(Condition::PolicyUnmatched, read.iter().flatten().find_map(|it| it.unmatched(&config.tls)));
+        let policy = match read {
             Ok(read) => (read.map(|it| it.fingerprint) != self.policy).then(|| "--officer-policy".into()),
             Err(_) => Some("--officer-policy (invalid; run alertd --check first)".into()),
         };

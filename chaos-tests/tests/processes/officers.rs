@@ -9,7 +9,7 @@ use std::{
 
 use alert_client::{codes, pb, typed::Query};
 use alert_cluster_config::dev_ca::{DevCa, Holder};
-use alert_harness::process::{LocalCluster, not_run};
+use alert_harness::process::{LocalCluster, NodeProcess, not_run};
 use serde_json::json;
 
 use crate::{
@@ -27,6 +27,21 @@ impl Provider {
         let mut command = Command::new(prefix.join("bin/node"));
         command.args(["tests/sign-in/provider.mjs", &port.to_string()]).stdin(Stdio::piped()).stdout(Stdio::piped());
         Some(Self(command.spawn().unwrap()))
+    }
+
+    /// Also returns its port, and a policy that uses it.
+    fn beside(node: &NodeProcess) -> Option<(Self, u16, String)> {
+        // The harness has reserved it.
+        let port = node.config().unwrap().listen.client.port() + 9;
+        let Some(provider) = Self::start(port) else {
+            not_run("officers' tokens", "it needs oidc-provider");
+            return None;
+        };
+        let policy = format!(
+            "providers.staff = {{ issuer = 'http://127.0.0.1:{port}', audiences = ['alertstore', 'desk'] }}
+             rules = [{{ callers = 'GB/*/*', roles = ['bureau', 'search'], officer = 'staff' }}]"
+        );
+        Some((provider, port, policy))
     }
 
     fn token(&mut self, officer: &str, kind: &str) -> String {
@@ -73,8 +88,10 @@ async fn one_certificate_is_one_officer() {
             .write(&cluster.directory().join("tls"), "bureau")
             .unwrap()
     };
-    let put = ["put", "--draft", "alert.json", "--officer", "a (verified)"];
+    let put = ["put", "--draft", "alert.json", "--officer", "Zoë (PC 1)"];
     let id = desk.done("bureau", Form::Json, &put).value(Form::Json, "/alertId", "");
+    let table = || Vec::from_iter(desk.run("auditor", &["audit", "who-saw", &id]).data.split_whitespace()).join(" ");
+    assert!(table().contains("OFFICER WHY"), "{}", table());
     let step = |step, claimed| desk.run("bureau", &[step, &id, "--officer", claimed]);
     assert!(step("submit", "a").talk.contains("does not verify this caller"));
     hand_to("officer-1");
@@ -84,7 +101,9 @@ async fn one_certificate_is_one_officer() {
     hand_to("officer-2");
     assert_eq!(step("approve", "a").code, 0);
     assert_eq!(reviews(&desk, &id), ["officer-1 certificate", "officer-2 certificate"]);
-    desk.run("auditor", &["audit", "who-saw", &id]).shows(&["a (verified) (claimed)", "officer-2 (verified)"]);
+    for shown in ["OFFICER VERIFIED BY WHY", "Zoë (PC 1) nobody", "officer-2 certificate"] {
+        assert!(table().contains(shown), "{}", table());
+    }
 
     desk.file("officers.toml", "rules = [{ callers = 'GG/*/*', roles = ['bureau'], officer = 'certificate' }]");
     until_readyz(&cluster.node(1).unwrap(), 200, "GG/*/*, which no client CA may certify").await;
@@ -95,17 +114,8 @@ async fn one_certificate_is_one_officer() {
 async fn a_token_names_the_officer_through_an_outage_and_a_rotation() {
     let cluster = three().http().write().unwrap();
     let (desk, node) = (Desk::new(&cluster), cluster.node(1).unwrap());
-    // The harness has reserved it.
-    let port = node.config().unwrap().listen.client.port() + 9;
-    let Some(mut provider) = Provider::start(port) else {
-        return not_run("officers' tokens", "it needs oidc-provider");
-    };
+    let Some((mut provider, port, policy)) = Provider::beside(&node) else { return };
     let [first, second] = ["officer-1", "officer-2"].map(|it| provider.token(it, "RS256"));
-    let issuer = format!("http://127.0.0.1:{port}");
-    let policy = format!(
-        "providers.staff = {{ issuer = '{issuer}', audiences = ['alertstore', 'desk'] }}
-         rules = [{{ callers = 'GB/*/*', roles = ['bureau', 'search'], officer = 'staff' }}]"
-    );
     start(&desk, &policy).await;
     let client = cluster.client("search").unwrap().at_node(node.client_address().unwrap());
     let search = async |token: &str| {
@@ -163,7 +173,7 @@ async fn a_token_names_the_officer_through_an_outage_and_a_rotation() {
     assert!(run(&["approve", &id, "--officer", "officer-2"]).talk.contains("cannot approve it"));
     assert!(post(&second, "/v1/alerts/approve", json!({"alertId": id, "expectedVersion": 2})).contains("ACTIVE"));
     run(&["export"]).shows(&["MP/2026/00417"]);
-    assert_eq!(reviews(&desk, &id), [1, 2].map(|it| format!("officer-{it} {issuer}")));
+    assert_eq!(reviews(&desk, &id), [1, 2].map(|it| format!("officer-{it} http://127.0.0.1:{port}")));
     assert!(post(&[one[0], two[1], one[2]].join("."), "/v1/search", query()).ends_with("503"));
 
     let mut rotated = Provider::start(port).unwrap();
@@ -171,4 +181,23 @@ async fn a_token_names_the_officer_through_an_outage_and_a_rotation() {
     assert_eq!(search(&first).await.unwrap_err().code, codes::OFFICER_UNVERIFIED);
     let found = Command::new("grep").args(["-rqFe", one[2]]).arg(cluster.directory()).status().unwrap();
     assert_eq!(found.code(), Some(1), "no node stores or logs a token");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn another_claim_does_not_make_a_second_person() {
+    let cluster = LocalCluster::builder().nodes(1).write().unwrap();
+    let (desk, node) = (Desk::new(&cluster), cluster.node(1).unwrap());
+    let Some((mut provider, _, policy)) = Provider::beside(&node) else { return };
+    let token = desk.file("token", provider.token("officer-1", "RS256"));
+    start(&desk, &policy).await;
+    let run = |arguments: &[&str]| desk.run("bureau", &[arguments, &["--officer-token", &token]].concat());
+    let id = run(&["put", "--draft", "alert.json", "-o", "json"]).value(Form::Json, "/alertId", "");
+    assert_eq!(run(&["submit", &id]).code, 0);
+
+    node.terminate(crate::stage::LIMIT).await.unwrap();
+    desk.file("officers.toml", policy.replace("audiences", "claim = 'jti', audiences"));
+    node.start().unwrap();
+    node.wait_ready().await.unwrap();
+    let approved = run(&["approve", &id]);
+    assert!(approved.talk.contains("verified in the same way"), "{approved:?}");
 }

@@ -30,7 +30,7 @@ pub use mapping::IdentityRule;
 pub(crate) use revocation::split_denied;
 pub use revocation::{CrlVersions, Revocations};
 use rustls_pki_types::{CertificateDer, UnixTime};
-pub use subject::{Subject, is_country, is_name, normal_serial};
+pub use subject::{Subject, caller_patterns, is_country, is_name, normal_serial};
 pub(crate) use subject::{is_ordinary_server, parse as parse_certificate};
 
 /// What a node's number looks like among its certificate's names: this and the number.

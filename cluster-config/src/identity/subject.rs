@@ -114,6 +114,20 @@ pub fn is_country(text: &str) -> bool {
     (1..=COUNTRY_LETTERS_MAX).contains(&text.len()) && text.bytes().all(|letter| letter.is_ascii_uppercase())
 }
 
+/// Splits a comma-separated list of `COUNTRY/AUTHORITY/SYSTEM`. A part is `*`, or one that a certificate can have.
+pub fn caller_patterns(list: &str) -> Result<Vec<[&str; 3]>, String> {
+    let is_valid = |&[country, authority, system]: &[&str; 3]| {
+        (country == "*" || is_country(&country.to_ascii_uppercase()))
+            && [authority, system].iter().all(|name| *name == "*" || is_name(name))
+    };
+    let patterns = list.split(',').map(str::trim).filter(|text| !text.is_empty()).map(|text| {
+        Vec::from_iter(text.split('/')).try_into().ok().filter(is_valid).ok_or_else(|| {
+            format!("'{text}' is not COUNTRY/AUTHORITY/SYSTEM; write it like GB/border-force/gate-1 or FR/*/*")
+        })
+    });
+    patterns.collect()
+}
+
 /// 1 to 64 letters, digits, dots, hyphens and underscores: what may stand in a log line without quotes.
 pub fn is_name(text: &str) -> bool {
     (1..=NAME_LETTERS_MAX).contains(&text.len())

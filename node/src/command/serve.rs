@@ -207,7 +207,9 @@ fn listen(kind: SignalKind) -> Result<Signal, String> {
 /// [`check`], for a node that would start with these options.
 pub fn check_with(config: &NodeConfig, options: &StartOptions) -> Result<(), String> {
     crate::monitor::home::configured(config, options.home_country.as_deref())?;
-    options.check(config).map_err(|error| error.to_string())?;
-    options.policy_warning(config).iter().for_each(|warning| eprintln!("alertd: warning: {warning}"));
+    let policy = options.checked_policy(config).map_err(|error| error.to_string())?;
+    if let Some(warning) = policy.and_then(|it| it.unmatched(&config.tls)) {
+        eprintln!("alertd: warning: {warning}");
+    }
     check(config)
 }

@@ -1,6 +1,6 @@
 //! Verifies the officer of a call by a personal certificate or an OpenID Connect token; see docs/officers.md.
 //!
-//! * `policy`: the file; `provider`: one provider and its keys; `refresh`: keeps them current; `stored`: their copies
+//! * `policy`: the rules; `provider`: one provider and its keys; `refresh`: keeps them current; `stored`: their copies
 //! * `token`: validates a token; `signatures`: `ring` as the cryptography of `jsonwebtoken`
 
 mod policy;

@@ -1,36 +1,19 @@
-//! The file of `alertd --officer-policy`.
+//! The officer policy in force.
 
 use std::{collections::BTreeMap, fs, path::Path, sync::Arc};
 
-use alert_cluster_config::node::{ClientCa, TlsSection};
+use alert_cluster_config::{
+    node::{ClientCa, TlsSection},
+    officer_policy::{CERTIFICATE, CLAIMED, PolicyFile, PolicyRule},
+};
 use alert_core::alert::{Caller, Role, party};
-use anyhow::{Context, Error, ensure};
-use serde::Deserialize;
+use anyhow::{Context, Error};
 
-use super::provider::{self, Provider};
+use super::provider::Provider;
 use crate::{
     api::{ApiError, Callers, OfficerPolicy, Verified},
     backend::BoxFuture,
 };
-
-const CERTIFICATE: &str = "certificate";
-const CLAIMED: &str = "claimed";
-
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
-struct File {
-    #[serde(default)]
-    providers: BTreeMap<String, provider::Settings>,
-    rules: Vec<WrittenRule>,
-}
-
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
-struct WrittenRule {
-    callers: String,
-    roles: Vec<String>,
-    officer: String,
-}
 
 struct Rule {
     callers: Callers,
@@ -69,24 +52,16 @@ impl Policy {
     }
 
     fn parse(text: &str, directory: &Path) -> anyhow::Result<Self> {
-        let (file, mut providers) = (toml::from_str::<File>(text)?, BTreeMap::<_, Arc<Provider>>::new());
+        let (file, mut providers) = (PolicyFile::parse(text).map_err(Error::msg)?, BTreeMap::new());
         for (name, settings) in file.providers {
-            ensure!(![CERTIFICATE, CLAIMED].contains(&&*name), "a provider cannot have the name '{name}'");
-            // With two claims, one person would have two names.
-            let is_new = providers.values().all(|it| it.settings.issuer != settings.issuer);
-            ensure!(is_new, "two providers have the issuer {}; list both audiences in one", settings.issuer);
             let provider = Provider::new(settings, directory).with_context(|| format!("providers.{name}"))?;
             providers.insert(name, Arc::new(provider));
         }
-        let rule = |WrittenRule { callers, roles, officer }| {
-            ensure!(callers.contains('/') && !roles.is_empty(), "it matches nobody; name its callers and roles");
-            let is_known = [CERTIFICATE, CLAIMED].contains(&&*officer) || providers.contains_key(&officer);
-            ensure!(is_known, "officer is '{officer}', but must be {CERTIFICATE}, {CLAIMED} or a provider's name");
-            let roles = roles.iter().map(|it| it.parse()).collect::<Result<_, String>>().map_err(Error::msg)?;
-            Ok(Rule { callers: callers.parse().map_err(Error::msg)?, roles, officer })
+        let rule = |PolicyRule { callers, roles, officer, .. }| {
+            let roles = roles.iter().map(|it| it.parse()).collect::<Result<_, String>>()?;
+            Ok(Rule { callers: callers.parse()?, roles, officer })
         };
-        let rules = file.rules.into_iter().zip(1..).map(|(it, number)| rule(it).context(format!("rule {number}")));
-        let rules = rules.collect::<Result<_, _>>()?;
+        let rules = file.rules.into_iter().map(rule).collect::<Result<_, String>>().map_err(Error::msg)?;
         let fingerprint = format!("{:.16}", blake3::hash(text.parse::<toml::Table>()?.to_string().as_bytes()).to_hex());
         Ok(Self { rules, providers, fingerprint })
     }

@@ -1,16 +1,11 @@
 //! One OpenID Connect provider. A call waits for it only if no known key has signed the token.
 
-use std::{
-    fs,
-    net::IpAddr,
-    path::{Path, PathBuf},
-    time::Duration,
-};
+use std::{path::Path, time::Duration};
 
+use alert_cluster_config::officer_policy::{ProviderSettings, is_secure_url};
 use anyhow::{Context, ensure};
 use arc_swap::ArcSwap;
-use reqwest::{Certificate, Client, Url, redirect};
-use serde::Deserialize;
+use reqwest::{Client, Url, redirect};
 use serde_json::Value;
 use tokio::{
     sync::{Notify, watch},
@@ -18,23 +13,17 @@ use tokio::{
 };
 
 use super::token::{Keys, Refusal};
-use crate::api::{ApiError, ErrorCode, Verified};
+use crate::{
+    api::{ApiError, ErrorCode, Verified},
+    ops::https,
+};
 
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long a call waits for a new key.
 const KEY_TIMEOUT: Duration = Duration::from_secs(2);
+/// Calls wait for a key before admission control counts them.
+const WAITING_CALLS_MAX: usize = 64;
 const DOCUMENT_BYTES_MAX: usize = 1 << 20;
-
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct Settings {
-    pub issuer: String,
-    pub audiences: Vec<String>,
-    /// The claim that names the officer; by default `sub`.
-    pub claim: Option<String>,
-    /// The CAs of the provider's server; by default the system's.
-    ca: Option<PathBuf>,
-}
 
 /// The last attempt to fetch the keys.
 pub struct Fetch {
@@ -43,7 +32,7 @@ pub struct Fetch {
 }
 
 pub struct Provider {
-    pub settings: Settings,
+    pub settings: ProviderSettings,
     client: Client,
     pub keys: ArcSwap<Keys>,
     /// A token has an unknown key.
@@ -52,25 +41,21 @@ pub struct Provider {
 }
 
 fn secure_url(text: &str) -> anyhow::Result<Url> {
-    let is_loopback = |host: &str| host.trim_matches(['[', ']']).parse().is_ok_and(|it: IpAddr| it.is_loopback());
-    let is_secure =
-        |it: &Url| it.scheme() == "https" || it.scheme() == "http" && it.host_str().is_some_and(is_loopback);
-    Url::parse(text).ok().filter(is_secure).with_context(|| format!("{text:?} is not an https URL"))
+    Url::parse(text)
+        .ok()
+        .filter(|it| is_secure_url(it.as_str()))
+        .with_context(|| format!("{text:?} is not an https URL"))
 }
 
 impl Provider {
     /// A relative `ca` starts at `directory`.
-    pub fn new(settings: Settings, directory: &Path) -> anyhow::Result<Self> {
-        ensure!(!settings.audiences.is_empty(), "audiences is empty; name the audience of the tokens");
-        crate::ops::otlp::install_tls_provider();
+    pub fn new(settings: ProviderSettings, directory: &Path) -> anyhow::Result<Self> {
+        https::install_tls_provider();
         let mut builder = Client::builder().timeout(REQUEST_TIMEOUT).redirect(redirect::Policy::none());
         if secure_url(&settings.issuer)?.scheme() == "http" {
             builder = builder.tls_certs_only([]).no_proxy();
         } else if let Some(path) = settings.ca.as_ref().map(|it| directory.join(it)) {
-            let pem = fs::read(&path).with_context(|| path.display().to_string())?;
-            let cas = Certificate::from_pem_bundle(&pem).ok().filter(|it| !it.is_empty());
-            builder =
-                builder.tls_certs_only(cas.with_context(|| format!("{} holds no PEM certificate", path.display()))?);
+            builder = builder.tls_certs_only(https::read_cas(&path).map_err(anyhow::Error::msg)?);
         }
         let client = builder.build().context("failed to set up TLS; set ca, or install the system's CAs")?;
         Ok(Self {
@@ -106,6 +91,9 @@ impl Provider {
     async fn refresh(&self) -> bool {
         let (asked, mut fetched) = (Instant::now(), self.fetched.subscribe());
         self.wanted.notify_one();
+        if self.fetched.receiver_count() > WAITING_CALLS_MAX {
+            return false;
+        }
         let next = timeout(KEY_TIMEOUT, fetched.wait_for(|it| it.as_ref().is_some_and(|it| it.began >= asked))).await;
         matches!(next, Ok(Ok(fetch)) if fetch.iter().all(|it| it.error.is_none()))
     }
@@ -118,9 +106,28 @@ impl Provider {
             result = validate();
         }
         match result {
-            Ok(name) => Ok(Verified { name, by: self.settings.issuer.clone() }),
+            Ok(name) => Ok(Verified { name, by: self.settings.namespace() }),
             Err(Refusal::UnknownKey) if !is_current => Err(ApiError::plain(ErrorCode::OfficerUnverifiable)),
             Err(refusal) => Err(ApiError::new(ErrorCode::OfficerUnverified, format!("the officer's token {refusal}"))),
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use futures::{FutureExt, future::join_all};
+
+    use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn only_a_bounded_number_of_calls_wait_for_a_key() {
+        let settings = toml::from_str("issuer = 'http://127.0.0.1:1'\naudiences = ['a']").unwrap();
+        let provider = Provider::new(settings, Path::new("")).unwrap();
+        let mut waiting = Vec::from_iter((0..WAITING_CALLS_MAX).map(|_| Box::pin(provider.refresh())));
+        assert!(waiting.iter_mut().all(|it| it.now_or_never().is_none()));
+        assert_eq!(provider.refresh().now_or_never(), Some(false));
+        provider.fetched.send_replace(Some(Fetch { began: Instant::now(), error: None }));
+        assert_eq!(join_all(waiting).await, [true; WAITING_CALLS_MAX]);
+        assert!(provider.refresh().await);
     }
 }

@@ -67,13 +67,13 @@ impl Refresher {
             Err(error) => (stored::of_members(&self.node, issuer).await, Err(error)),
         };
         let (sets, is_stored) = &mut *self.sets.lock().await;
-        let is_newer = |new: &KeySet| {
-            sets.get(issuer).is_none_or(|old| old.jwks != new.jwks && (result.is_ok() || old.seen_ms < new.seen_ms))
-        };
-        if let Some(set) = found.filter(is_newer) {
-            provider.keys.store(Keys::of(&set.jwks).into());
+        let old = sets.get(issuer);
+        if let Some(set) = found.filter(|new| result.is_ok() || old.is_none_or(|old| old.seen_ms < new.seen_ms)) {
+            if old.is_none_or(|old| old.jwks != set.jwks) {
+                provider.keys.store(Keys::of(&set.jwks).into());
+                *is_stored = false;
+            }
             sets.insert(issuer.clone(), set);
-            *is_stored = false;
         }
         if !*is_stored {
             stored::write(&self.node, sets).await?;

@@ -20,7 +20,7 @@ const PEER_TIMEOUT: Duration = Duration::from_secs(1);
 
 #[derive(Clone, Serialize, Deserialize)]
 pub struct KeySet {
-    /// When a node first fetched it.
+    /// A time at which the provider had exactly these keys.
     pub seen_ms: u64,
     pub jwks: Value,
 }

@@ -1,10 +1,11 @@
 //! Validates a JSON Web Token with a provider's keys. No error repeats a part of the token.
 
+use alert_cluster_config::officer_policy::ProviderSettings;
 use alert_core::alert::validate::bad_character;
 use jsonwebtoken::{AlgorithmFamily, DecodingKey, Validation, dangerous, errors::ErrorKind};
 use serde_json::Value;
 
-use super::{provider::Settings, signatures};
+use super::signatures;
 
 /// The clocks of a node and a provider may differ by this much.
 const LEEWAY_S: u64 = 30;
@@ -57,18 +58,18 @@ impl Keys {
     }
 
     /// Returns the officer's name.
-    pub fn validate(&self, provider: &Settings, token: &str) -> Result<String, Refusal> {
+    pub fn validate(&self, provider: &ProviderSettings, token: &str) -> Result<String, Refusal> {
         let claims = self.claims(provider, token)?;
         // RFC 9068 marks a token of the client credentials grant in this way.
         if claims["sub"] == claims["client_id"] {
             return Err(Refusal::Client);
         }
-        let claim = provider.claim.as_deref().unwrap_or("sub");
+        let claim = provider.claim();
         let is_name = |it: &&str| (1..=NAME_BYTES_MAX).contains(&it.len()) && bad_character(it, false).is_none();
         claims[claim].as_str().map(str::trim).filter(is_name).map(str::to_owned).ok_or(Refusal::Claim(claim.into()))
     }
 
-    fn claims(&self, provider: &Settings, token: &str) -> Result<Value, Refusal> {
+    fn claims(&self, provider: &ProviderSettings, token: &str) -> Result<Value, Refusal> {
         if token.is_empty() {
             return Err(Refusal::Missing);
         }

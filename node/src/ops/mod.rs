@@ -1,6 +1,8 @@
 //! Observability: logs, metrics, liveness and readiness. None of them contains personal data.
 //! Also the process's signals and resource limits.
 
+#[cfg(feature = "rocksdb")]
+pub(crate) mod https;
 mod logging;
 pub mod metric;
 #[cfg(feature = "rocksdb")]

@@ -1,15 +1,18 @@
 //! Exports spans by OTLP over HTTP. The exporter has its own thread and a bounded queue, so a slow or absent collector
 //! loses spans and never delays a call.
 
-use std::{env, ffi::OsString, fs, str::FromStr, time::Duration};
+use std::{env, ffi::OsString, str::FromStr, time::Duration};
 
 use alert_cluster_config::{build_info, node::NodeSection};
 use opentelemetry::{KeyValue, global::BoxedTracer, trace::TracerProvider};
 use opentelemetry_otlp::{SpanExporter, WithExportConfig, WithHttpConfig};
 use opentelemetry_sdk::{Resource, trace::SdkTracerProvider};
-use reqwest::{Certificate, Url, blocking::Client};
+use reqwest::{Url, blocking::Client};
 
-use super::trace::TRACER;
+use super::{
+    https::{install_tls_provider, read_cas},
+    trace::TRACER,
+};
 
 /// How long a stopping node waits for the collector.
 const FLUSH_TIMEOUT: Duration = Duration::from_secs(2);
@@ -46,10 +49,8 @@ impl Endpoint {
         if self.0.starts_with("http:") {
             builder = builder.tls_certs_only([]);
         } else if let Some(path) = ca_file.filter(|path| !path.is_empty()) {
-            let name = format!("{CA_VARIABLE}: {}", path.display());
-            let pem = fs::read(&path).map_err(|error| format!("{name}: {error}"))?;
-            let cas = Certificate::from_pem_bundle(&pem).ok().filter(|cas| !cas.is_empty());
-            builder = builder.tls_certs_only(cas.ok_or_else(|| format!("{name} holds no PEM certificate"))?);
+            let cas = read_cas(path.as_ref()).map_err(|error| format!("{CA_VARIABLE}: {error}"))?;
+            builder = builder.tls_certs_only(cas);
         }
         builder.build().map_err(|error| {
             format!(
@@ -57,13 +58,6 @@ impl Endpoint {
             )
         })
     }
-}
-
-/// Call it before an HTTP client is built.
-pub(crate) fn install_tls_provider() {
-    // reqwest uses the process's default provider. An error means that it is already installed.
-    #[allow(deprecated, reason = "ring has no post-quantum key exchange; see docs/limits.md")]
-    let _ = tokio_rustls::rustls::crypto::ring::default_provider().install_default();
 }
 
 /// Sends the queued spans when it is dropped.

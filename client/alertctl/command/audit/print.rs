@@ -72,16 +72,6 @@ fn to_value(record: &pb::AuditRecord) -> Value {
     value
 }
 
-/// A claimed name cannot imitate the mark, because such a name gets a mark too.
-pub fn officer(record: &pb::AuditRecord) -> String {
-    let name = record.context.as_ref().map_or("", |it| &it.officer_ref);
-    match &*record.officer_verified_by {
-        "" if name.is_ascii() && !name.contains('(') => name.into(),
-        "" => format!("{name} (claimed)"),
-        _ => format!("{name} (verified)"),
-    }
-}
-
 fn to_table(records: &[pb::AuditRecord]) -> String {
     let rows = records.iter().map(|record| {
         let caller = record.caller.clone().unwrap_or_default();
@@ -90,7 +80,7 @@ fn to_table(records: &[pb::AuditRecord]) -> String {
             field_ms(&record.at).map(iso_text).unwrap_or_default(),
             record.receipt.clone(),
             format!("{}/{}/{}", caller.country.unwrap_or_default().code, caller.authority, caller.system),
-            officer(record),
+            context.officer_ref,
             [context.purpose.unwrap_or_default().value, context.justification].join(" ").trim_end().to_owned(),
             record.operation.clone(),
             record.outcome.clone(),
@@ -103,5 +93,19 @@ fn to_table(records: &[pb::AuditRecord]) -> String {
     });
     let head =
         ["WHEN", "RECEIPT", "CALLER", "OFFICER", "WHY", "OPERATION", "OUTCOME", "DISCLOSED", "ATTEMPTS", "ASKED"];
-    table(head, rows)
+    if records.iter().all(|it| it.officer_verified_by.is_empty()) {
+        return table(head, rows);
+    }
+    let rows = rows.zip(records).map(|(row, record)| after_officer(row, verified_by(record)));
+    table(after_officer(head, "VERIFIED BY"), rows)
+}
+
+/// It needs a column of its own, because a claimed name could imitate a mark.
+pub fn verified_by(record: &pb::AuditRecord) -> String {
+    if record.officer_verified_by.is_empty() { "nobody" } else { &record.officer_verified_by }.into()
+}
+
+fn after_officer<T>(row: [T; 10], cell: T) -> [T; 11] {
+    let [when, receipt, caller, officer, why, operation, outcome, disclosed, attempts, asked] = row;
+    [when, receipt, caller, officer, cell, why, operation, outcome, disclosed, attempts, asked]
 }

@@ -135,8 +135,9 @@ pub async fn submit(kind: Kind, console: &Console<'_>, mut form: Form) -> Page {
         (_, None) => format!("{}: {} to {}", node.node, time(&node.from), time(&node.until)),
         _ => format!("{}: to {}; retired before {}", node.node, time(&node.until), time(&node.retired_before)),
     });
-    let rows = html! { @for record in &records { tr { (cells(row(record, &alert_id))) } } };
-    let head = ["When", "Caller", "Officer", "Reason", "Operation", "Disclosed", "Receipt"];
+    let mut head = vec!["When", "Caller", "Officer", "Reason", "Operation", "Disclosed", "Receipt"];
+    head.extend(records.iter().any(|it| !it.officer_verified_by.is_empty()).then_some("Officer verified by"));
+    let rows = html! { @for record in &records { tr { (cells(&row(record, &alert_id)[..head.len()])) } } };
     let (tone, headline) = match kind {
         Kind::WhoSaw => (Tone::Found, format!("{} found", count(total, "disclosure"))),
         Kind::Requests => (Tone::Found, format!("{} found", count(total, "request"))),
@@ -171,7 +172,7 @@ fn gap(gap: &pb::AuditGap) -> String {
     }
 }
 
-fn row(record: &pb::AuditRecord, alert_id: &str) -> [String; 7] {
+fn row(record: &pb::AuditRecord, alert_id: &str) -> [String; 8] {
     let (caller, context) = (record.caller.clone().unwrap_or_default(), record.context.clone().unwrap_or_default());
     let at = record.at.and_then(|at| Timestamp::from_second(at.seconds).ok());
     let disclosed =
@@ -190,10 +191,11 @@ fn row(record: &pb::AuditRecord, alert_id: &str) -> [String; 7] {
     [
         at.map(|at| at.strftime("%Y-%m-%d %H:%M:%S UTC").to_string()).unwrap_or_default(),
         format!("{} {} {}", caller.country.unwrap_or_default().code, caller.authority, caller.system),
-        crate::command::audit::print::officer(record),
+        context.officer_ref,
         Vec::from_iter(reason.into_iter().filter(|part| !part.is_empty())).join("; "),
         shortened(&operation.join(" "), CELL_CHARACTERS_MAX),
         shortened(&Vec::from_iter(disclosed).join("; "), CELL_CHARACTERS_MAX),
         record.receipt.clone(),
+        crate::command::audit::print::verified_by(record),
     ]
 }

@@ -2,7 +2,7 @@
 
 use std::str::FromStr;
 
-use alert_cluster_config::identity::{is_country, is_name};
+use alert_cluster_config::identity::caller_patterns;
 use alert_core::alert::{Caller, party};
 
 /// A list of `COUNTRY/AUTHORITY/SYSTEM`, separated by commas. A part that is `*` matches any value.
@@ -25,21 +25,10 @@ impl FromStr for Callers {
     type Err = String;
 
     fn from_str(list: &str) -> Result<Self, String> {
-        let pattern = |text: &str| {
-            parse_pattern(text).ok_or_else(|| {
-                format!("'{text}' is not COUNTRY/AUTHORITY/SYSTEM; write it like GB/border-force/gate-1 or FR/*/*")
-            })
-        };
-        list.split(',').map(str::trim).filter(|text| !text.is_empty()).map(pattern).collect::<Result<_, _>>().map(Self)
+        let owned =
+            |[country, authority, system]: [&str; 3]| [party::canonical(country), authority.into(), system.into()];
+        Ok(Self(caller_patterns(list)?.into_iter().map(owned).collect()))
     }
-}
-
-/// Accepts only parts that a certificate can have.
-fn parse_pattern(text: &str) -> Option<[String; 3]> {
-    let [country, authority, system] = Vec::from_iter(text.split('/')).try_into().ok()?;
-    let is_valid = (country == "*" || is_country(&country.to_ascii_uppercase()))
-        && [authority, system].iter().all(|name| *name == "*" || is_name(name));
-    is_valid.then(|| [party::canonical(country), authority.into(), system.into()])
 }
 
 #[cfg(test)]

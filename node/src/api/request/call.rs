@@ -157,7 +157,7 @@ impl Call {
         message: &mut M,
     ) -> ApiResult<Self> {
         let trace = Trace::call(operation.method, peer.caller.role.name(), parent);
-        let checked = api.verify_officer(operation, &peer.caller, &mut officer).await.and_then(|name| {
+        let checked = api.verify_officer(operation, &peer.caller, &mut officer, deadline).await.and_then(|name| {
             if let Some(officer_ref) = name
                 && let Some(context) = message.take_context()
             {

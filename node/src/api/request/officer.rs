@@ -11,7 +11,7 @@ use crate::{
         Api,
         errors::{ApiError, ApiResult, ErrorCode},
     },
-    backend::BoxFuture,
+    backend::{BoxFuture, Deadline, Level},
 };
 
 /// Decides how each caller's officers are verified.
@@ -26,7 +26,7 @@ pub(crate) trait OfficerPolicy: Send + Sync {
 #[cfg_attr(not(feature = "rocksdb"), allow(dead_code))]
 pub(crate) struct Verified {
     pub name: String,
-    /// "certificate", or the issuer of a token.
+    /// "certificate", or the issuer of a token and its claim.
     pub by: String,
 }
 
@@ -70,6 +70,7 @@ impl Api {
         operation: &Operation,
         caller: &Caller,
         officer: &mut Officer,
+        deadline: Deadline,
     ) -> ApiResult<Option<String>> {
         let Some(policy) = self.officer_policy().get().filter(|_| !officer.is_verified()) else { return Ok(None) };
         let verified = policy.verify(caller, &officer.token).await?;
@@ -79,7 +80,12 @@ impl Api {
             };
             if verified.is_none() {
                 return refuse("the officer policy does not verify this caller");
-            } else if !self.store().has_runs() {
+            }
+            if !self.store().has_runs() {
+                // This node may only be behind, as during a rejoin.
+                self.store().read(Level::Linearizable, deadline).await?;
+            }
+            if !self.store().has_runs() {
                 return refuse("the upgrade to feature version 4 is not finished");
             }
         }

@@ -323,6 +323,35 @@ async fn whoever_submits_an_alert_does_not_approve_it() {
 }
 
 #[tokio::test]
+async fn only_a_current_node_refuses_a_verified_review_for_its_feature_version() {
+    use crate::api::{
+        errors::ApiResult,
+        request::officer::{OfficerPolicy, Verified},
+    };
+    struct Everybody;
+    impl OfficerPolicy for Everybody {
+        fn verify<'a>(
+            &'a self,
+            _: &'a super::Caller,
+            _: &'a str,
+        ) -> crate::backend::BoxFuture<'a, ApiResult<Option<Verified>>> {
+            Box::pin(async { Ok(Some(Verified { name: "officer-1".into(), by: "certificate".into() })) })
+        }
+
+        fn guards_reviews(&self) -> bool {
+            true
+        }
+    }
+    let world = World::new();
+    world.api.officer_policy().get_or_init(|| std::sync::Arc::new(Everybody));
+    let mut alerts = world.alerts(nca()).await;
+    let submit = pb::SubmitRequest { context: change(1), alert_id: world.create(1, "arrest"), ..Default::default() };
+    assert_eq!(refusal_code(alerts.submit(submit.clone()).await), "OFFICER_UNVERIFIED");
+    *world.store.no_quorum.lock() = true;
+    assert_eq!(alerts.submit(submit).await.unwrap_err().code(), tonic::Code::Unavailable);
+}
+
+#[tokio::test]
 async fn what_is_written_about_the_life_of_an_alert_has_its_limits() {
     let world = World::new();
     let alert_id = world.create(1, "arrest");

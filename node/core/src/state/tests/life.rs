@@ -272,6 +272,9 @@ fn a_verified_review_needs_two_persons_of_one_directory() {
     assert!(matches!(store.run(step(2, true, "b", "issuer")), Err(Rejection::Invalid { .. })));
     store.run(Command::Reject { id: id(1), expected_version: 2, by: "b".into(), note: String::new() }).unwrap();
     store.run(step(3, false, "a", "issuer")).unwrap();
+    let stored = store.view.get(Family::Rules, &[&b"verified submitters/"[..], id(1).as_bytes()].concat()).unwrap();
+    let time_ms = crate::state::Meta::read(&store.view).unwrap().time_ms;
+    assert_eq!(stored.unwrap(), [&[1, 253][..], &time_ms.to_le_bytes(), b"\x06issuer"].concat(), "the stored form");
     for (by, verified_by) in [("a", "issuer"), ("A", "issuer"), ("b", "certificate"), ("b", "")] {
         assert!(
             matches!(store.run(step(4, true, by, verified_by)), Err(Rejection::Invalid { .. })),

@@ -16,8 +16,7 @@ use crate::{
         errors::{ApiError, ApiResult},
         pipeline::{
             read::Reading,
-            unary::Origin,
-            unary::{Api, Operate},
+            unary::{Api, Operate, Origin},
         },
         request::{
             call::Call,
