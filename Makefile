@@ -273,7 +273,7 @@ shellcheck:
 	@.ci/deps lint
 	shellcheck --external-sources .ci/cargo .ci/cargo-deny .ci/deps .ci/env .ci/run .ci/upgrade-test .ci/web-lint \
 		.ci/python .ci/rules-test .ci/package-test .ci/kubernetes/* cluster-config/image/build-image \
-		cluster-config/src/sites/install \
+		.ci/install-test cluster-config/src/sites/install \
 		.ci/fuzz .ci/outsider-test .ci/rustc .ci/test .ci/semver-check $(addprefix cluster-config/package/,build-deb sbom postinst prerm postrm)
 
 web-lint:

@@ -1,11 +1,21 @@
 //! The values and secrets of the Helm chart, in JSON, which Helm and kubectl read as YAML.
 
-use std::{collections::BTreeMap, path::Path};
+use std::{
+    collections::BTreeMap,
+    hash::{BuildHasher, BuildHasherDefault, DefaultHasher},
+    path::Path,
+};
 
 use data_encoding::BASE64;
 use serde_json::{Value, json};
 
-use super::{Result, description::Chart, plan::Plan, read, requests::Credentials};
+use super::{
+    Result,
+    description::Chart,
+    plan::{OFFICER_POLICY, Plan},
+    read,
+    requests::Credentials,
+};
 
 /// Where the chart mounts the secret with the shared files.
 const TRUST: &str = "/etc/trust";
@@ -18,11 +28,15 @@ pub fn write(plan: &Plan, chart: &Chart, out: &Path, staging: &Path) -> Result<S
     let variables = plan.options(TRUST).into_iter().map(|(name, value)| {
         (format!("ALERTD_{}", name.to_uppercase().replace('-', "_")), value.unwrap_or("true".into()))
     });
+    // A node reads these files only when it starts.
+    let policy = plan.files.iter().filter(|(name, _)| *name == OFFICER_POLICY || name.starts_with("provider-"));
+    let checksum = BuildHasherDefault::<DefaultHasher>::new().hash_one(Vec::from_iter(policy));
     let values = json!({
         "voters": voters,
         "readReplicas": read_replicas,
         "clusterDomain": cluster_domain,
         "rejoin": true,
+        "podAnnotations": { "checksum/officer-policy": format!("{checksum:#x}") },
         "clientService": { "enabled": plan.sites.load_balancer.is_some() },
         // A map, because Helm replaces a list such as `env` with that of a later file.
         "variables": BTreeMap::from_iter(variables),
@@ -45,8 +59,8 @@ pub fn write(plan: &Plan, chart: &Chart, out: &Path, staging: &Path) -> Result<S
     super::remove(&staging.join("nodes"))?;
     Ok(format!(
         "Install or update the cluster:\n  kubectl apply --server-side --filename {0}/chart/secrets.json\n  \
-         helm upgrade --install {release} CHART --namespace {namespace} --values {0}/chart/values.json \
-         --set image.repository=IMAGE",
+         helm upgrade --install {release} CHART --namespace {namespace} --values {0}/chart/values.json,values.yaml\n\
+         Your values.yaml names the image and the storage classes; see docs/kubernetes.md.",
         out.display()
     ))
 }

@@ -88,6 +88,12 @@ pub enum Target {
 }
 
 impl Target {
+    /// The host name of the chart's client Service.
+    pub fn service(&self) -> Option<String> {
+        let Self::Chart(it) = self else { return None };
+        Some(format!("{}.{}.svc.{}", it.release, it.namespace, it.cluster_domain))
+    }
+
     pub fn nodes(&self) -> Vec<Node> {
         match self {
             Self::Package(it) => {

@@ -1,9 +1,10 @@
 //! Generates the files of a production cluster from a short description of its sites.
 //!
-//! * `description`: the input; `plan`: the configuration that follows from it
+//! * `description`: the input; `checks`: its validation; `plan`: the configuration that follows from it
 //! * `requests`: keys and signing requests; `package`, `chart`: the files that only one target needs
 
 mod chart;
+mod checks;
 mod description;
 mod package;
 mod plan;
@@ -59,6 +60,7 @@ pub fn generate(description: &Path, out: &Path) -> Result<String> {
     let written = write_all(&plan, out, &staging).map_err(explain).and_then(|next| {
         // A removed node must not stay ready to install. Elsewhere, users add files, such as a caller's own key.
         remove(&out.join("nodes"))?;
+        requests::mark_removed(&plan, out)?;
         move_into(&staging, out)?;
         Ok(next)
     });
@@ -119,6 +121,10 @@ fn write_all(plan: &Plan, out: &Path, staging: &Path) -> Result<String> {
         Target::Package(package) => package::write(plan, package, out, staging),
         Target::Chart(chart) => chart::write(plan, chart, out, staging),
     }
+}
+
+fn require(holds: bool, message: impl Into<String>) -> Result<()> {
+    if holds { Ok(()) } else { Err(message.into().into()) }
 }
 
 fn read(path: &Path) -> Result<Vec<u8>> {

@@ -1,7 +1,7 @@
-//! Checks a description, and derives the configuration of its nodes and callers. It writes nothing.
+//! Derives the configuration of the nodes and callers from a description. It writes nothing.
 
 use std::{
-    collections::{BTreeMap, BTreeSet},
+    collections::BTreeMap,
     net::IpAddr,
     path::{Path, PathBuf},
 };
@@ -11,18 +11,19 @@ use toml::{Table, Value, toml};
 use super::{
     Result,
     description::{CLIENT_PORT, Caller, Node, Sites, Target},
-    read,
+    read, require,
 };
 use crate::{
     ClientConfig, Config, NodeConfig,
     client::{CallerSection, ClientTlsSection, ClusterSection},
-    identity::{IdentityRule, REJOIN_ID_STEP, is_name, roles},
+    identity::{IdentityRule, roles},
     node::ClientCa,
+    officer_policy::PolicyFile,
 };
 
 pub const CLUSTER_CA: &str = "cluster-ca.pem";
 pub const TOKEN_KEY: &str = "token.key";
-const OFFICER_POLICY: &str = "officers.toml";
+pub const OFFICER_POLICY: &str = "officers.toml";
 
 pub struct Plan {
     pub sites: Sites,
@@ -35,15 +36,6 @@ pub struct Plan {
     sources: BTreeMap<String, PathBuf>,
     /// That of the description.
     directory: PathBuf,
-}
-
-fn require(holds: bool, message: impl Into<String>) -> Result<()> {
-    if holds { Ok(()) } else { Err(message.into().into()) }
-}
-
-fn require_distinct(what: &str, mut values: impl Iterator<Item = String>) -> Result<()> {
-    let mut seen = BTreeSet::new();
-    values.try_for_each(|it| require(seen.insert(it.to_lowercase()), format!("the {what} {it} is used twice")))
 }
 
 /// Adds generated keys to the operator's own.
@@ -94,44 +86,14 @@ impl Plan {
         Ok(plan)
     }
 
-    fn check(&self) -> Result<()> {
-        let (nodes, callers) = (self.nodes.iter(), self.sites.callers.iter());
-        require(nodes.clone().filter(|it| !it.read_replica).count() >= 3, "it needs at least three voters")?;
-        require(nodes.clone().all(|it| it.id < REJOIN_ID_STEP), format!("node ids must be below {REJOIN_ID_STEP}"))?;
-        require_distinct("node id", nodes.clone().map(|it| it.id.to_string()))?;
-        let hosts = nodes.clone().map(|it| it.host.clone()).chain(self.sites.load_balancer.clone());
-        for host in hosts.clone() {
-            let is_host = host.parse::<IpAddr>().is_ok() || host.split('.').all(is_name);
-            require(is_host, format!("'{host}' is not a host name or an IP address"))?;
-        }
-        require_distinct("host", hosts)?;
-        require(self.sites.country != "UK", "country: the code of the United Kingdom is GB")?;
-        let names = nodes.map(|it| &*it.name).chain(callers.clone().map(|it| &*it.name));
-        require_distinct("name", names.chain(["token"]).map(String::from))?;
-        require(callers.clone().any(|it| it.role == roles::OPERATOR), "callers: none has the role operator")?;
-        for caller in callers {
-            let require = |holds, message: &str| require(holds, format!("the caller '{}' {message}", caller.name));
-            let (is_partner, has_own_ca) =
-                (caller.role == roles::PARTNER, caller.ca.iter().any(|it| *it != self.sites.ca));
-            require(
-                is_name(&caller.name) && !caller.name.contains('.'),
-                "needs a name of letters, digits and hyphens",
-            )?;
-            require(
-                is_partner == (caller.country != self.sites.country),
-                "needs the role partner and another country, or neither",
-            )?;
-            require(!is_partner || has_own_ca, "is a partner, and needs its own ca")?;
-            require(caller.role != roles::OPERATOR || !has_own_ca, "is an operator, and must use the cluster's ca")?;
-            require(has_own_ca || caller.crl.is_none(), "uses the cluster's ca; set crl beside that")?;
-        }
-        Ok(())
-    }
-
     /// Gives every node a copy of a file, and returns its path there.
     fn carry(&mut self, source: &Path, name: &str) -> Result<String> {
         let source = self.directory.join(source);
-        self.files.insert(name.into(), read(&source)?);
+        let content = read(&source)?;
+        // Only a live source's files may hold a key. The cluster's CA file even goes to partners.
+        let leaks = !name.starts_with("source-") && String::from_utf8_lossy(&content).contains("PRIVATE KEY");
+        require(!leaks, format!("{} holds a private key; use a copy without it", source.display()))?;
+        self.files.insert(name.into(), content);
         self.sources.insert(name.into(), source);
         Ok(format!("tls/{name}"))
     }
@@ -257,8 +219,9 @@ impl Plan {
 
     fn add_officer_policy(&mut self) -> Result<()> {
         let Some(path) = self.sites.officer_policy.as_ref().map(|it| self.directory.join(it)) else { return Ok(()) };
-        let mut policy: Table =
-            toml::from_slice(&read(&path)?).map_err(|error| format!("{}: {error}", path.display()))?;
+        let text = String::from_utf8_lossy(&read(&path)?).into_owned();
+        PolicyFile::parse(&text).map_err(|error| format!("{}: {error}", path.display()))?;
+        let mut policy: Table = text.parse()?;
         for ((_, provider), number) in
             policy.get_mut("providers").and_then(Value::as_table_mut).into_iter().flatten().zip(1..)
         {

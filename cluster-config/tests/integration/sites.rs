@@ -48,7 +48,19 @@ impl Workspace {
 #[test]
 fn a_wrong_description_is_explained_before_anything_is_written() {
     let workspace = Workspace::new();
+    fs::write(workspace.path("both.pem"), workspace.read("issuing-ca.pem") + &workspace.read("issuing-ca.key"))
+        .unwrap();
+    fs::write(
+        workspace.path("officers.toml"),
+        "rules = [{ callers = 'GB/*/*', roles = ['bureau'], officer = 'staff' }]",
+    )
+    .unwrap();
     for (from, to, expected) in [
+        ("issuing-ca.pem", "both.pem", "holds a private key"),
+        ("# officer_policy", "officer_policy", "rule 1: officer is 'staff'"),
+        ("role = \"bureau\"", "role = 'bureau', subject = ['OU=Control Room']", "also matches 'control-room'"),
+        ("Room\"] },", "Room\", 'CN=a'] }, { name = 'b', role = 'operator', subject = ['CN=a'] },", "narrow it"),
+        ("OU=Control Room", "C=GB", "also matches generated certificates"),
         ("id = 2", "id = 1", "node id 1 is used twice"),
         ("alerts2", "ALERTS1", "is used twice"),
         ("alerts2.example", "alerts2.example:7100", "not a host name"),
@@ -103,9 +115,43 @@ fn only_fitting_certificates_give_files_and_no_key_is_replaced() {
         !workspace.path("out/nodes/node4").exists() && !workspace.read("out/nodes/node1/node.toml").contains("node:4")
     );
 
+    assert!(workspace.generate("", "").unwrap_err().contains("node4 was removed"));
+    fs::remove_file(workspace.path("out/signed/node4.removed")).unwrap();
+    workspace.generate("", "").unwrap();
+    assert!(workspace.generate(", subject = [\"CN=gate\"]", "").unwrap_err().contains("france/client.key"));
+
     for (from, to) in [("uk-alerts", "other"), ("GB", "IE")] {
         assert!(workspace.generate(from, to).unwrap_err().contains("choose another --out"));
     }
     fs::remove_file(workspace.path("out/keys/token.key")).unwrap();
     assert!(workspace.generate("", "").unwrap_err().contains("token.key"));
+}
+
+#[test]
+fn the_chart_gets_the_name_of_its_service_and_restarts_its_pods_for_another_policy() {
+    let workspace = Workspace::new();
+    let generate = |voters, officer| {
+        let policy = format!("rules = [{{ callers = 'GB/*/*', roles = ['bureau'], officer = '{officer}' }}]");
+        fs::write(workspace.path("officers.toml"), policy).unwrap();
+        let text = format!(
+            "cluster_id = 'uk'\ncountry = 'GB'\nauthority = 'nca'\nca = 'issuing-ca.pem'\nchart.voters = {voters}
+             officer_policy = 'officers.toml'
+             callers = [{{ name = 'a', role = 'operator' }}, {{ name = 'b', role = 'bureau' }}]
+             [settings.backup]\nstore = 's3://a/b'\nrecipients = ['age1a']
+             s3_endpoint = 'https://s3.example'\ns3_credentials_file = 's3-credentials'"
+        );
+        fs::write(workspace.path("sites.toml"), text).unwrap();
+        sites::generate(&workspace.path("sites.toml"), &workspace.path("out")).map_err(|error| error.to_string())
+    };
+    assert!(generate(4, "claimed").unwrap_err().contains("3, 5 or 7"));
+    generate(3, "claimed").unwrap();
+    let request = CertificateSigningRequestParams::from_pem(&workspace.read("out/requests/store-2.csr")).unwrap();
+    let service = rcgen::SanType::DnsName("store.alerts.svc.cluster.local".try_into().unwrap());
+    assert!(request.params.subject_alt_names.contains(&service));
+    ["store-1", "store-2", "store-3", "a", "b"].into_iter().for_each(|name| workspace.sign(name, "issuing-ca"));
+    let [first, same, changed] = ["claimed", "claimed", "certificate"].map(|officer| {
+        generate(3, officer).unwrap();
+        workspace.read("out/chart/values.json")
+    });
+    assert!(first == same && first != changed);
 }

@@ -1,0 +1,82 @@
+//! Finds the mistakes in a description that the validation of each node's configuration would miss.
+
+use std::{collections::BTreeSet, net::IpAddr};
+
+use super::{
+    Result,
+    description::{Caller, Sites, Target},
+    plan::Plan,
+    require,
+};
+use crate::identity::{REJOIN_ID_STEP, is_name, roles};
+
+fn require_distinct(what: &str, mut values: impl Iterator<Item = String>) -> Result<()> {
+    let mut seen = BTreeSet::new();
+    values.try_for_each(|it| require(seen.insert(it.to_lowercase()), format!("the {what} {it} is used twice")))
+}
+
+impl Plan {
+    pub fn check(&self) -> Result<()> {
+        let (nodes, callers) = (self.nodes.iter(), self.sites.callers.iter());
+        require(nodes.clone().filter(|it| !it.read_replica).count() >= 3, "it needs at least three voters")?;
+        if let Target::Chart(it) = &self.target {
+            require(
+                [3, 5, 7].contains(&it.voters) && it.read_replicas <= 50,
+                "the chart takes 3, 5 or 7 voters, and at most 50 read replicas",
+            )?;
+        }
+        require(nodes.clone().all(|it| it.id < REJOIN_ID_STEP), format!("node ids must be below {REJOIN_ID_STEP}"))?;
+        require_distinct("node id", nodes.clone().map(|it| it.id.to_string()))?;
+        let hosts = nodes.clone().map(|it| it.host.clone()).chain(self.sites.load_balancer.clone());
+        for host in hosts.clone() {
+            let is_host = host.parse::<IpAddr>().is_ok() || host.split('.').all(is_name);
+            require(is_host, format!("'{host}' is not a host name or an IP address"))?;
+        }
+        require_distinct("host", hosts)?;
+        require(self.sites.country != "UK", "country: the code of the United Kingdom is GB")?;
+        let names = nodes.map(|it| &*it.name).chain(callers.clone().map(|it| &*it.name));
+        require_distinct("name", names.chain(["token"]).map(String::from))?;
+        require(callers.clone().any(|it| it.role == roles::OPERATOR), "callers: none has the role operator")?;
+        for caller in callers {
+            let require = |holds, message: &str| require(holds, format!("the caller '{}' {message}", caller.name));
+            let (is_partner, has_own_ca) =
+                (caller.role == roles::PARTNER, caller.ca.iter().any(|it| *it != self.sites.ca));
+            require(
+                is_name(&caller.name) && !caller.name.contains('.'),
+                "needs a name of letters, digits and hyphens",
+            )?;
+            require(
+                is_partner == (caller.country != self.sites.country),
+                "needs the role partner and another country, or neither",
+            )?;
+            require(!is_partner || has_own_ca, "is a partner, and needs its own ca")?;
+            require(caller.role != roles::OPERATOR || !has_own_ca, "is an operator, and must use the cluster's ca")?;
+            require(has_own_ca || caller.crl.is_none(), "uses the cluster's ca; set crl beside that")?;
+        }
+        check_groups(&self.sites)
+    }
+}
+
+/// A caller's `subject` must not capture the certificates of other holders.
+fn check_groups(sites: &Sites) -> Result<()> {
+    let ca = |it: &Caller| it.ca.as_ref().unwrap_or(&sites.ca).clone();
+    let mut groups = Vec::from_iter(sites.callers.iter().filter_map(|it| Some((it, it.subject.as_ref()?))));
+    // The order in which a node tries their rules.
+    groups.sort_by_key(|it| it.0.role != roles::OPERATOR);
+    let generated =
+        sites.callers.iter().filter(|it| it.subject.is_none()).map(|it| (ca(it), &it.country, &it.authority));
+    let generated = Vec::from_iter(generated.chain([(sites.ca.clone(), &sites.country, &sites.authority)]));
+    for (place, (group, subject)) in groups.iter().enumerate() {
+        let (name, matches) = (&group.name, |attributes: &[String]| subject.iter().all(|it| attributes.contains(it)));
+        for (other, attributes) in groups[place + 1..].iter().filter(|it| ca(it.0) == ca(group)) {
+            let remedy = if group.role == roles::OPERATOR { "narrow it" } else { "list the narrower one first" };
+            require(!matches(attributes), format!("the subject of '{name}' also matches '{}'; {remedy}", other.name))?;
+        }
+        // A removed holder would get the group's rights.
+        for (_, country, authority) in generated.iter().filter(|it| it.0 == ca(group)) {
+            let message = format!("the subject of '{name}' also matches generated certificates; add an OU or a CN");
+            require(!matches(&[format!("C={country}"), format!("O={authority}")]), message)?;
+        }
+    }
+    Ok(())
+}
