@@ -84,8 +84,15 @@ networkPolicy:
 
 # Stops all pods, and keeps their volumes.
 stopped: false
-# A Job that runs alertd with these arguments on one node's volumes. The secret is at /etc/repair.
-repair: {args: [], node: 1, secret: ""}
+# With args, a Job runs the command on one node's volumes.
+repair:
+  command: alertd
+  args: []
+  node: 1
+  # Mounted at /etc/repair.
+  secret: ""
+  # NAME: CLAIM, mounted at /var/lib/alertstore/NAME instead of the node's volumes. The cluster may then keep running.
+  claims: {}
 
 serviceAccount: {create: false, name: "", annotations: {}}
 # Set the ids to null if the platform assigns them.

@@ -51,8 +51,6 @@ terminationMessagePolicy: FallbackToLogsOnError
 {{- end }}
 
 {{- define "alertstore.mounts" -}}
-- {name: data, mountPath: /var/lib/alertstore/data}
-- {name: audit, mountPath: /var/lib/alertstore/audit}
 - {name: config, mountPath: /etc/alertstore, readOnly: true}
 - {name: identity, mountPath: /etc/identity, readOnly: true}
 - {name: trust, mountPath: /etc/trust, readOnly: true}

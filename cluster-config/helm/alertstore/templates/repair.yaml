@@ -1,13 +1,30 @@
+{{- if or .Values.stopped (.Values.repair).args }}
+# The invalid name makes a rollback to this revision fail before it changes anything.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: >-
+    That revision stops or repairs the cluster.
+    To unlock the release, roll back to the deployed one with --no-hooks
+  annotations: {helm.sh/hook: pre-rollback}
+{{- end }}
 {{- with (.Values.repair).args }}
-{{- if not $.Values.stopped }}{{ fail "repair needs stopped=true" }}{{ end }}
+{{- $claims := $.Values.repair.claims | default dict | deepCopy }}
+{{- if not (or $claims $.Values.stopped) }}
+  {{- fail "repair needs stopped=true or repair.claims; to end a repair, upgrade without --reuse-values" }}
+{{- end }}
 {{- $id := $.Values.repair.node | default 1 | int }}
 {{- $pod := "" }}
 {{- range include "alertstore.sets" $ | fromYaml }}
   {{- if has (float64 $id) .ids }}{{ $pod = printf "%s-%d" .name $id }}{{ end }}
 {{- end }}
 {{- $pod = required "repair.node is not the id of a pod" $pod }}
-{{- range $name, $volume := $.Values.volumes }}
-{{- if not (lookup "v1" "PersistentVolumeClaim" $.Release.Namespace (print $name "-" $pod)) }}
+{{- range $name, $volume := empty $claims | ternary $.Values.volumes dict }}
+{{- $_ := set $claims $name (print $name "-" $pod) }}
+{{- $found := lookup "v1" "PersistentVolumeClaim" $.Release.Namespace (get $claims $name) }}
+{{- if dig "metadata" "deletionTimestamp" "" $found }}
+  {{- fail (print $found.metadata.name " is still being deleted; upgrade with only stopped=true, and wait until it is gone") }}
+{{- else if not $found }}
 ---
 apiVersion: v1
 kind: PersistentVolumeClaim
@@ -38,20 +55,24 @@ spec:
       containers:
         - name: alertd
           {{- include "alertstore.container" $ | nindent 10 }}
+          command: [{{ $.Values.repair.command | default "alertd" | quote }}]
           args: {{ toStrings . | toJson }}
           env:
             - {name: ALERTD__NODE__NAME, value: {{ $pod }}}
             - {name: ALERTD__NODE__ID, value: {{ quote $id }}}
             {{- include "alertstore.env" $ | nindent 12 }}
           volumeMounts:
+            {{- range $name, $_ := $claims }}
+            - {name: {{ $name }}, mountPath: /var/lib/alertstore/{{ $name }}}
+            {{- end }}
             {{- include "alertstore.mounts" $ | nindent 12 }}
             {{- if $.Values.repair.secret }}
             - {name: repair, mountPath: /etc/repair, readOnly: true}
             {{- end }}
       volumes:
         {{- include "alertstore.volumes" $ | nindent 8 }}
-        {{- range $name, $_ := $.Values.volumes }}
-        - {name: {{ $name }}, persistentVolumeClaim: {claimName: {{ $name }}-{{ $pod }}}}
+        {{- range $name, $claim := $claims }}
+        - {name: {{ $name }}, persistentVolumeClaim: {claimName: {{ $claim }}}}
         {{- end }}
         - name: identity
           projected:

@@ -22,9 +22,11 @@ metadata:
 spec:
   {{- with .Values.clientService.spec }}{{ toYaml . | nindent 2 }}{{ end }}
   selector: {{- include "alertstore.labels" . | nindent 4 }}
+  {{- if not (.Values.clientService.spec).ports }}
   ports:
     - {name: client, port: 7100}
     {{- with include "alertstore.httpPort" . }}
     - {name: https, port: {{ . }}}
     {{- end }}
+  {{- end }}
 {{- end }}

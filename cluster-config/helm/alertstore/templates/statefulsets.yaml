@@ -83,6 +83,8 @@ spec:
             periodSeconds: 2
             timeoutSeconds: 2
           volumeMounts:
+            - {name: data, mountPath: /var/lib/alertstore/data}
+            - {name: audit, mountPath: /var/lib/alertstore/audit}
             {{- include "alertstore.mounts" $ | nindent 12 }}
       volumes:
         {{- include "alertstore.volumes" $ | nindent 8 }}
