@@ -23,7 +23,7 @@ metadata:
 {{- $_ := set $claims $name (print $name "-" $pod) }}
 {{- $found := lookup "v1" "PersistentVolumeClaim" $.Release.Namespace (get $claims $name) }}
 {{- if dig "metadata" "deletionTimestamp" "" $found }}
-  {{- fail (print $found.metadata.name " is still being deleted; upgrade with only stopped=true, and wait until it is gone") }}
+  {{- fail (print $found.metadata.name " is still being deleted; upgrade with only stopped=true, and wait") }}
 {{- else if not $found }}
 ---
 apiVersion: v1
