@@ -57,25 +57,18 @@ impl Plan {
     }
 }
 
-/// A caller's `subject` must not capture the certificates of other holders.
+/// A caller's `subject` must not capture the certificates of a narrower one.
 fn check_groups(sites: &Sites) -> Result<()> {
     let ca = |it: &Caller| it.ca.as_ref().unwrap_or(&sites.ca).clone();
     let mut groups = Vec::from_iter(sites.callers.iter().filter_map(|it| Some((it, it.subject.as_ref()?))));
     // The order in which a node tries their rules.
     groups.sort_by_key(|it| it.0.role != roles::OPERATOR);
-    let generated =
-        sites.callers.iter().filter(|it| it.subject.is_none()).map(|it| (ca(it), &it.country, &it.authority));
-    let generated = Vec::from_iter(generated.chain([(sites.ca.clone(), &sites.country, &sites.authority)]));
+
     for (place, (group, subject)) in groups.iter().enumerate() {
         let (name, matches) = (&group.name, |attributes: &[String]| subject.iter().all(|it| attributes.contains(it)));
         for (other, attributes) in groups[place + 1..].iter().filter(|it| ca(it.0) == ca(group)) {
             let remedy = if group.role == roles::OPERATOR { "narrow it" } else { "list the narrower one first" };
             require(!matches(attributes), format!("the subject of '{name}' also matches '{}'; {remedy}", other.name))?;
-        }
-        // A removed holder would get the group's rights.
-        for (_, country, authority) in generated.iter().filter(|it| it.0 == ca(group)) {
-            let message = format!("the subject of '{name}' also matches generated certificates; add an OU or a CN");
-            require(!matches(&[format!("C={country}"), format!("O={authority}")]), message)?;
         }
     }
     Ok(())

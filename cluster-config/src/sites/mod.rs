@@ -1,27 +1,29 @@
 //! Generates the files of a production cluster from a short description of its sites.
 //!
 //! * `description`: the input; `checks`: its validation; `plan`: the configuration that follows from it
-//! * `requests`: keys and signing requests; `package`, `chart`: the files that only one target needs
+//! * `requests`: keys and signing requests; `issued`: the record of their certificates
+//! * `package`, `chart`: the files that only one target needs
 
 mod chart;
 mod checks;
 mod description;
+mod issued;
 mod package;
 mod plan;
 mod requests;
 
-use std::{fs, path::Path};
+use std::{fs, path::Path, sync::Arc};
 
 use self::{
     description::Target,
+    issued::IssuedCertificates,
     plan::{Plan, TOKEN_KEY},
     requests::Credentials,
 };
 use crate::{
     Config, NodeConfig,
     dev_ca::{private_directory, write_private, write_token_key},
-    identity::peer_identity,
-    tls::{NodeTls, read_chain},
+    tls::{NodeTls, NodeTlsSet},
 };
 
 type Result<T> = std::result::Result<T, Box<dyn std::error::Error>>;
@@ -41,7 +43,8 @@ pub fn generate(description: &Path, out: &Path) -> Result<String> {
     let mut plan = Plan::read(description)?;
     claim(out, &format!("{} in {}", plan.sites.cluster_id, plan.sites.country))?;
     plan.files.insert(TOKEN_KEY.into(), read(&out.join("keys").join(TOKEN_KEY))?);
-    let unsigned = requests::write(&plan, out)?;
+    let mut issued = IssuedCertificates::read(out)?;
+    let unsigned = requests::write(&plan, out, &issued)?;
     if !unsigned.is_empty() {
         return Ok(format!(
             "Have your CA sign these requests in {0}/requests: {1}.\n\
@@ -57,10 +60,11 @@ pub fn generate(description: &Path, out: &Path) -> Result<String> {
         let remedy = "To replace a certificate, delete it in signed/, and its key in keys/ if it is revoked.";
         format!("{error}\nNo configuration was written. {remedy}").into()
     };
-    let written = write_all(&plan, out, &staging).map_err(explain).and_then(|next| {
+    let written = write_all(&plan, out, &staging, &mut issued).map_err(explain).and_then(|next| {
+        // The record comes first, so that an interruption leaves no usable certificate out of it.
+        move_into(&staging.join(issued::DIRECTORY), &out.join(issued::DIRECTORY))?;
         // A removed node must not stay ready to install. Elsewhere, users add files, such as a caller's own key.
         remove(&out.join("nodes"))?;
-        requests::mark_removed(&plan, out)?;
         move_into(&staging, out)?;
         Ok(next)
     });
@@ -72,6 +76,7 @@ fn claim(out: &Path, cluster: &str) -> Result<()> {
     let mark = out.join("cluster");
     if !out.read_dir().is_ok_and(|mut entries| entries.next().is_some()) {
         private_directory(&out.join("keys"))?;
+        private_directory(&out.join(issued::DIRECTORY))?;
         write_token_key(&out.join("keys").join(TOKEN_KEY))?;
         return write(&mark, cluster);
     }
@@ -81,7 +86,8 @@ fn claim(out: &Path, cluster: &str) -> Result<()> {
     Err(format!("{} is not empty, and was not generated for {cluster}; choose another --out", out.display()).into())
 }
 
-fn write_all(plan: &Plan, out: &Path, staging: &Path) -> Result<String> {
+/// Returns the trust settings that they share.
+fn write_nodes(plan: &Plan, out: &Path, staging: &Path) -> Result<Arc<NodeTlsSet>> {
     let mut nodes = Vec::new();
     for node in &plan.nodes {
         let (directory, credentials) = (staging.join("nodes").join(&node.name), Credentials::of(out, &node.name));
@@ -100,21 +106,24 @@ fn write_all(plan: &Plan, out: &Path, staging: &Path) -> Result<String> {
         tls.faults().iter().try_for_each(|fault| Err(explain(fault)))?;
         nodes.push(tls);
     }
+    Ok(nodes.swap_remove(0))
+}
+
+fn write_all(plan: &Plan, out: &Path, staging: &Path, issued: &mut IssuedCertificates) -> Result<String> {
+    let tls = write_nodes(plan, out, staging)?;
+    for holder in requests::holders(plan) {
+        let credentials = Credentials::of(out, holder.name);
+        let added = issued.add(holder.name, &holder.identity, credentials.chain()?, &tls);
+        added.map_err(|error| format!("{}: {error}", credentials.certificate.display()))?;
+    }
+    issued.update(&tls)?;
+    issued.write(&staging.join(issued::DIRECTORY))?;
     for caller in &plan.sites.callers {
         let (directory, credentials) = (staging.join("callers").join(&caller.name), Credentials::of(out, &caller.name));
         write(&directory.join("client.toml"), format!("{NOTICE}{}", plan.client_config(caller).to_toml()))?;
         write(&directory.join(plan::CLUSTER_CA), &plan.files[plan::CLUSTER_CA])?;
         if caller.subject.is_none() {
             credentials.copy_to(&directory.join("client"))?;
-
-            let (chain, file) =
-                (read_chain(&credentials.certificate, &credentials.key)?, credentials.certificate.display());
-            let found = peer_identity(&chain, &nodes[0].client_anchors).map_err(|error| format!("{file}: {error}"))?;
-            if (&found.system, &found.role) != (&caller.name, &caller.role) {
-                return Err(
-                    format!("{file}: it identifies {} ({}); keep the request's CN", found.system, found.role).into()
-                );
-            }
         }
     }
     match &plan.target {

@@ -2,16 +2,20 @@
 
 use std::path::{Path, PathBuf};
 
-use rcgen::{CertificateParams, DistinguishedName, DnType, ExtendedKeyUsagePurpose, KeyPair, KeyUsagePurpose};
+use rcgen::{
+    CertificateParams, DistinguishedName, DnType, ExtendedKeyUsagePurpose, KeyPair, KeyUsagePurpose, PublicKeyData,
+};
 
-use super::{Result, plan::Plan, read, require};
-use crate::dev_ca::private_directory;
+use super::{
+    Result,
+    issued::{Chain, IssuedCertificates, identity},
+    plan::Plan,
+    read, require,
+};
+use crate::{dev_ca::private_directory, identity::roles, tls::read_chain};
 
 /// RFC 5280's limit.
 const COMMON_NAME_BYTES_MAX: usize = 64;
-
-/// The extension of the file that marks a removed holder's certificate.
-const REMOVED: &str = "removed";
 
 /// The files of one node or caller in the output directory.
 pub struct Credentials {
@@ -24,6 +28,10 @@ impl Credentials {
         Self { key: out.join(format!("keys/{name}.key")), certificate: out.join(format!("signed/{name}.pem")) }
     }
 
+    pub fn chain(&self) -> Result<Chain> {
+        Ok(read_chain(&self.certificate, &self.key)?)
+    }
+
     /// Writes `STEM.pem` and `STEM.key`.
     pub fn copy_to(&self, stem: &Path) -> Result<()> {
         super::write(&stem.with_extension("pem"), read(&self.certificate)?)?;
@@ -31,60 +39,64 @@ impl Credentials {
     }
 }
 
-/// Writes the request of each holder without a certificate, and returns their names.
-pub fn write<'a>(plan: &'a Plan, out: &Path) -> Result<Vec<&'a str>> {
-    private_directory(&out.join("signed"))?;
-    let (sites, mut unsigned) = (&plan.sites, Vec::new());
+/// A node or caller whose key is generated.
+pub struct Holder<'a> {
+    pub name: &'a str,
+    pub identity: String,
+    subject: [String; 3],
+    hosts: Vec<String>,
+}
+
+pub fn holders(plan: &Plan) -> Vec<Holder<'_>> {
+    let sites = &plan.sites;
     let service = plan.target.service().filter(|it| Some(it) != sites.load_balancer.as_ref());
     let nodes = plan.nodes.iter().map(|it| {
         let common_name = if it.host.len() <= COMMON_NAME_BYTES_MAX { &it.host } else { &it.name };
-        let hosts = Vec::from_iter([&it.host].into_iter().chain(&sites.load_balancer).chain(&service).cloned());
-        (&it.name, [&sites.country, &sites.authority, common_name].map(String::clone), hosts)
-    });
-    let callers = sites.callers.iter().filter(|it| it.subject.is_none());
-    let callers =
-        callers.map(|it| (&it.name, [it.country.clone(), it.authority.clone(), plan.common_name(it)], Vec::new()));
-    for (name, subject, hosts) in nodes.chain(callers) {
-        let Credentials { key, certificate } = Credentials::of(out, name);
-        let mark = certificate.with_extension(REMOVED);
-        if mark.exists() {
-            let remedy = "For a new holder, choose another name. For the same holder, delete";
-            return Err(format!(
-                "{name} was removed, and its old certificate would work again. {remedy} {}",
-                mark.display()
-            )
-            .into());
+        Holder {
+            name: &it.name,
+            identity: identity(&sites.country, &sites.authority, &it.name, roles::NODE),
+            subject: [&sites.country, &sites.authority, common_name].map(String::clone),
+            hosts: [&it.host].into_iter().chain(&sites.load_balancer).chain(&service).cloned().collect(),
         }
+    });
+    let callers = sites.callers.iter().filter(|it| it.subject.is_none()).map(|it| Holder {
+        name: &it.name,
+        identity: identity(&it.country, &it.authority, &it.name, &it.role),
+        subject: [it.country.clone(), it.authority.clone(), plan.common_name(it)],
+        hosts: Vec::new(),
+    });
+    nodes.chain(callers).collect()
+}
+
+/// Writes the request of each holder without a certificate, and returns their names.
+pub fn write<'a>(plan: &'a Plan, out: &Path, issued: &IssuedCertificates) -> Result<Vec<&'a str>> {
+    private_directory(&out.join("signed"))?;
+    let mut unsigned = Vec::new();
+    for Holder { name, identity, subject, hosts } in holders(plan) {
+        let Credentials { key, certificate } = Credentials::of(out, name);
+        check_replaceable(&out.join(format!("callers/{name}/client.key")), &key, issued)?;
         if certificate.exists() {
             continue;
         }
-        let (csr, own_key) = (out.join(format!("requests/{name}.csr")), out.join(format!("callers/{name}/client.key")));
-        require(
-            csr.exists() || !own_key.exists(),
-            format!("a new key would replace {}; move it away", own_key.display()),
-        )?;
         if !key.exists() {
             super::write(&key, KeyPair::generate()?.serialize_pem())?;
         }
         let pair = KeyPair::from_pem(&String::from_utf8_lossy(&read(&key)?));
         let pair = pair.map_err(|error| format!("{}: {error}; it must be PKCS#8 in PEM form", key.display()))?;
-        super::write(&csr, request(subject, hosts, &pair)?)?;
-        unsigned.push(&**name);
+        issued.check_key(name, &identity, &pair.subject_public_key_info())?;
+        super::write(&out.join(format!("requests/{name}.csr")), request(subject, hosts, &pair)?)?;
+        unsigned.push(name);
     }
     Ok(unsigned)
 }
 
-/// Rules match a name, so a later holder of that name would share its rights with the removed one.
-pub fn mark_removed(plan: &Plan, out: &Path) -> Result<()> {
-    let names = plan.nodes.iter().map(|it| &it.name).chain(plan.sites.callers.iter().map(|it| &it.name));
-    let used = Vec::from_iter(names.map(|name| Credentials::of(out, name).certificate));
-    for entry in out.join("signed").read_dir()? {
-        let path = entry?.path();
-        if path.extension().is_some_and(|it| it == "pem") && !used.contains(&path) {
-            super::write(&path.with_extension(REMOVED), "")?;
-        }
+/// A caller that once had a `subject` may have put its own key in its directory.
+fn check_replaceable(old_key: &Path, new_key: &Path, issued: &IssuedCertificates) -> Result<()> {
+    if !old_key.exists() || Some(read(old_key)?) == read(new_key).ok() {
+        return Ok(());
     }
-    Ok(())
+    let is_generated = read_chain(&old_key.with_extension("pem"), old_key).is_ok_and(|it| issued.contains(&it));
+    require(is_generated, format!("a generated key would replace {}; move it away", old_key.display()))
 }
 
 /// `subject` is C, O and CN.

@@ -5,11 +5,15 @@ use std::{fs, path::PathBuf};
 use alert_cluster_config::{
     Config, NodeConfig,
     dev_ca::{DevCa, Holder},
-    identity::peer_identity,
+    identity::{Issued, peer_identity},
     sites,
     tls::NodeTls,
 };
 use rcgen::{CertificateSigningRequestParams, Issuer, KeyPair};
+use rustls_pki_types::{CertificateDer, pem::PemObject};
+
+const HOLDERS: &str = "node1, node2, node3, node4, operator, policy, auditor, bureau";
+const BUREAU: &str = r#"{ name = "bureau", role = "bureau", authority = "nca" },"#;
 
 struct Workspace(tempfile::TempDir);
 
@@ -19,6 +23,33 @@ impl Workspace {
         ["issuing-ca", "fr"].into_iter().for_each(|name| drop(DevCa::open_or_create(this.0.path(), name).unwrap()));
         fs::write(this.path("s3-credentials"), "secret").unwrap();
         this
+    }
+
+    /// The sample, generated.
+    fn in_service() -> Self {
+        let this = Self::new();
+        this.generate("", "").unwrap();
+        HOLDERS.split(", ").for_each(|name| this.sign(name, "issuing-ca"));
+        this.generate("", "").unwrap();
+        this
+    }
+
+    fn delete(&self, name: &str) {
+        fs::remove_file(self.path("out").join(name)).unwrap();
+    }
+
+    /// Edits the record that `error` names.
+    fn confirm(&self, error: &str, identity: &str) {
+        assert!(error.contains(&format!("first line to 'Admitted as {identity}'")), "{error}");
+        let file = error.split(' ').find(|it| it.contains("/issued/")).unwrap();
+        fs::write(file, format!("Admitted as {identity}\r\n{}", self.read(file).split_once('\n').unwrap().1)).unwrap();
+    }
+
+    /// The role that the generated nodes give a certificate.
+    fn role_of(&self, pem: &str) -> Option<String> {
+        let config = NodeConfig::load(&self.path("out/nodes/node1/node.toml")).unwrap();
+        let chain = [CertificateDer::from_pem_slice(pem.as_bytes()).unwrap()];
+        peer_identity(&chain, &NodeTls::open(&config).unwrap().current().client_anchors).ok().map(|it| it.role)
     }
 
     fn path(&self, name: &str) -> PathBuf {
@@ -60,7 +91,6 @@ fn a_wrong_description_is_explained_before_anything_is_written() {
         ("# officer_policy", "officer_policy", "rule 1: officer is 'staff'"),
         ("role = \"bureau\"", "role = 'bureau', subject = ['OU=Control Room']", "also matches 'control-room'"),
         ("Room\"] },", "Room\", 'CN=a'] }, { name = 'b', role = 'operator', subject = ['CN=a'] },", "narrow it"),
-        ("OU=Control Room", "C=GB", "also matches generated certificates"),
         ("id = 2", "id = 1", "node id 1 is used twice"),
         ("alerts2", "ALERTS1", "is used twice"),
         ("alerts2.example", "alerts2.example:7100", "not a host name"),
@@ -83,10 +113,9 @@ fn a_wrong_description_is_explained_before_anything_is_written() {
 #[test]
 fn only_fitting_certificates_give_files_and_no_key_is_replaced() {
     let workspace = Workspace::new();
-    let names = "node1, node2, node3, node4, operator, policy, auditor, bureau";
-    assert!(workspace.generate("", "").unwrap().contains(names));
+    assert!(workspace.generate("", "").unwrap().contains(HOLDERS));
     let keys = ["token", "node1"].map(|it| workspace.read(&format!("out/keys/{it}.key")));
-    names.split(", ").for_each(|name| workspace.sign(name, "issuing-ca"));
+    HOLDERS.split(", ").for_each(|name| workspace.sign(name, "issuing-ca"));
     for name in ["node2", "bureau"] {
         workspace.sign(name, "fr");
         assert!(workspace.generate("", "").unwrap_err().contains(name));
@@ -115,8 +144,7 @@ fn only_fitting_certificates_give_files_and_no_key_is_replaced() {
         !workspace.path("out/nodes/node4").exists() && !workspace.read("out/nodes/node1/node.toml").contains("node:4")
     );
 
-    assert!(workspace.generate("", "").unwrap_err().contains("node4 was removed"));
-    fs::remove_file(workspace.path("out/signed/node4.removed")).unwrap();
+    workspace.confirm(&workspace.generate("", "").unwrap_err(), "GB/home-office/node4 (node)");
     workspace.generate("", "").unwrap();
     assert!(workspace.generate(", subject = [\"CN=gate\"]", "").unwrap_err().contains("france/client.key"));
 
@@ -154,4 +182,80 @@ fn the_chart_gets_the_name_of_its_service_and_restarts_its_pods_for_another_poli
         workspace.read("out/chart/values.json")
     });
     assert!(first == same && first != changed);
+}
+
+#[test]
+fn no_description_gives_an_issued_certificate_another_identity() {
+    let workspace = Workspace::in_service();
+    let before = workspace.read("out/nodes/node1/node.toml");
+    for (to, identity) in [
+        ("{ name = 'bureau', role = 'operator', authority = 'nca' },", "GB/nca/bureau (operator)"),
+        ("{ name = 'bureau', role = 'bureau', authority = 'met' },", "GB/met/bureau (bureau)"),
+        ("{ name = 'all', role = 'search', subject = ['O=nca'] },", "GB/home-office/bureau.uk-alerts (search)"),
+        ("{ name = 'all', role = 'search', subject = ['C=GB'] },", "GB/home-office/bureau.uk-alerts (search)"),
+    ] {
+        let error = workspace.generate(BUREAU, to).unwrap_err();
+        assert!(error.contains(&format!("as GB/nca/bureau (bureau), and would become {identity}")), "{error}");
+        assert_eq!(workspace.read("out/nodes/node1/node.toml"), before);
+    }
+    let operators = format!("{BUREAU} {{ name = 'all', role = 'operator', subject = ['O=nca'] }},");
+    assert!(workspace.generate(BUREAU, &operators).unwrap_err().contains("narrow any operator's subject"));
+
+    let demote = || workspace.generate("role = \"bureau\"", "role = 'search'");
+    workspace.confirm(&demote().unwrap_err(), "GB/nca/bureau (search)");
+    demote().unwrap();
+    assert_eq!(workspace.role_of(&workspace.read("out/signed/bureau.pem")).unwrap(), "search");
+}
+
+#[test]
+fn a_reused_name_needs_a_new_key_and_the_denial_of_every_earlier_certificate() {
+    let workspace = Workspace::in_service();
+    let certificate = || workspace.read("out/signed/bureau.pem");
+    let reissue = || {
+        workspace.delete("keys/bureau.key");
+        workspace.generate("", "").unwrap();
+        workspace.sign("bureau", "issuing-ca");
+        workspace.generate("", "")
+    };
+    let first = certificate();
+    workspace.delete("signed/bureau.pem");
+    reissue().unwrap();
+    let old = [first, certificate()];
+    assert!(old.iter().all(|it| workspace.role_of(it).is_some()), "a renewal locks nobody out");
+
+    workspace.delete("signed/bureau.pem");
+    workspace.generate(BUREAU, "").unwrap();
+    assert!(workspace.generate("", "").unwrap_err().contains("delete keys/bureau.key"));
+    let error = reissue().unwrap_err();
+    let serials = old.each_ref().map(|it| Issued::read(it.as_bytes()).unwrap().0.serial);
+    assert!(
+        serials.iter().all(|it| error.contains(&format!("{it:?} to settings.tls.cluster_deny_serials"))),
+        "{error}"
+    );
+    let deny =
+        |serials| workspace.generate("# [chart]", &format!("[settings.tls]\ncluster_deny_serials = {serials:?}"));
+    assert!(deny(&serials[..1]).unwrap_err().contains(&serials[1]));
+    deny(&serials).unwrap();
+    assert!(old.iter().all(|it| workspace.role_of(it).is_none()) && workspace.role_of(&certificate()).is_some());
+    assert!(workspace.generate("", "").unwrap_err().contains("last admitted as nobody"));
+}
+
+#[test]
+fn a_callers_own_key_and_a_damaged_record_stop_the_generator() {
+    let workspace = Workspace::in_service();
+    let own = KeyPair::generate().unwrap().serialize_pem();
+    workspace.generate(BUREAU, "{ name = 'bureau', role = 'bureau', subject = ['CN=own'] },").unwrap();
+    fs::write(workspace.path("out/callers/bureau/client.key"), &own).unwrap();
+    assert!(workspace.generate("", "").unwrap_err().contains("bureau/client.key"));
+    assert_eq!(workspace.read("out/callers/bureau/client.key"), own);
+
+    let record = workspace.path("out/issued").read_dir().unwrap().next().unwrap().unwrap().path();
+    let text = fs::read_to_string(&record).unwrap();
+    Issued::read(text.as_bytes()).expect("it can be revoked");
+    for damaged in ["", &text[1..], &text[..20], &text[..200]] {
+        fs::write(&record, damaged).unwrap();
+        assert!(workspace.generate(BUREAU, "").unwrap_err().contains("restore this record"), "{damaged}");
+    }
+    fs::remove_dir_all(workspace.path("out/issued")).unwrap();
+    assert!(workspace.generate(BUREAU, "").unwrap_err().contains("restore this record"));
 }
