@@ -52,6 +52,16 @@ impl Plan {
             require(!is_partner || has_own_ca, "is a partner, and needs its own ca")?;
             require(caller.role != roles::OPERATOR || !has_own_ca, "is an operator, and must use the cluster's ca")?;
             require(has_own_ca || caller.crl.is_none(), "uses the cluster's ca; set crl beside that")?;
+            let remedy = "uses the cluster's ca; set settings.tls.cluster_deny_serials instead of deny_serials";
+            require(has_own_ca || caller.deny_serials.is_none(), remedy)?;
+            // Otherwise the removal of one caller would undo the revocations of all.
+            for other in self.sites.callers.iter().filter(|it| has_own_ca && it.ca == caller.ca) {
+                let is_same = (&other.crl, &other.deny_serials) == (&caller.crl, &caller.deny_serials);
+                require(
+                    is_same,
+                    &format!("shares its ca with '{}'; give both the same crl and deny_serials", other.name),
+                )?;
+            }
         }
         check_groups(&self.sites)
     }
@@ -63,7 +73,6 @@ fn check_groups(sites: &Sites) -> Result<()> {
     let mut groups = Vec::from_iter(sites.callers.iter().filter_map(|it| Some((it, it.subject.as_ref()?))));
     // The order in which a node tries their rules.
     groups.sort_by_key(|it| it.0.role != roles::OPERATOR);
-
     for (place, (group, subject)) in groups.iter().enumerate() {
         let (name, matches) = (&group.name, |attributes: &[String]| subject.iter().all(|it| attributes.contains(it)));
         for (other, attributes) in groups[place + 1..].iter().filter(|it| ca(it.0) == ca(group)) {

@@ -35,6 +35,7 @@ pub struct Caller {
     pub country: String,
     pub ca: Option<PathBuf>,
     pub crl: Option<PathBuf>,
+    pub deny_serials: Option<Vec<String>>,
     pub subject: Option<Vec<String>>,
 }
 

@@ -7,14 +7,16 @@ use std::path::{Path, PathBuf};
 use data_encoding::{BASE64, HEXLOWER};
 use rustls_pki_types::{CertificateDer, pem::PemObject};
 
-use super::{Result, read, require, write};
+use super::{Result, plan::CALLER_CA_PREFIX, read, require, write};
 use crate::{
-    identity::{Identity, IdentityError, parse_certificate, peer_identity},
+    identity::{CrlVersions, Identity, IdentityError, keep_later_crls, parse_certificate, peer_identity},
     tls::NodeTlsSet,
 };
 
 /// It has one PEM file for each certificate. The first line has the identity that the nodes were last told to give it.
 pub const DIRECTORY: &str = "issued";
+/// Unlike the running nodes, one with an empty disk would accept an earlier CRL, or none.
+const CRL_VERSIONS: &str = "crl-versions.json";
 const PREFIX: &str = "Admitted as ";
 const NOBODY: &str = "nobody";
 
@@ -25,9 +27,14 @@ struct Entry {
     identity: String,
     chain: Chain,
     public_key: Vec<u8>,
+    is_current: bool,
 }
 
-pub struct IssuedCertificates(Vec<Entry>);
+#[derive(Default)]
+pub struct IssuedCertificates {
+    entries: Vec<Entry>,
+    crls: CrlVersions,
+}
 
 pub fn identity(country: &str, authority: &str, system: &str, role: &str) -> String {
     format!("{country}/{authority}/{system} ({role})")
@@ -38,7 +45,7 @@ fn identity_of(it: &Identity) -> String {
 }
 
 /// Tries both ports.
-fn identify(chain: &Chain, tls: &NodeTlsSet) -> std::result::Result<Identity, IdentityError> {
+fn identify(chain: &[CertificateDer<'_>], tls: &NodeTlsSet) -> std::result::Result<Identity, IdentityError> {
     peer_identity(chain, &tls.raft_anchors).or_else(|_| peer_identity(chain, &tls.client_anchors))
 }
 
@@ -52,7 +59,13 @@ impl Entry {
         let line = str::from_utf8(bytes)?.trim_start_matches('\u{feff}').lines().next().unwrap_or_default();
         let identity = line.strip_prefix(PREFIX).ok_or(format!("its first line must start with '{PREFIX}'"))?;
         let chain = CertificateDer::pem_slice_iter(bytes).collect::<std::result::Result<_, _>>()?;
-        Ok(Self { path: path.into(), identity: identity.trim().into(), public_key: public_key(&chain)?, chain })
+        Ok(Self {
+            path: path.into(),
+            identity: identity.trim().into(),
+            public_key: public_key(&chain)?,
+            chain,
+            is_current: false,
+        })
     }
 
     fn text(&self) -> String {
@@ -62,6 +75,19 @@ impl Entry {
             text += &format!("-----BEGIN CERTIFICATE-----\n{lines}-----END CERTIFICATE-----\n");
         }
         text
+    }
+
+    fn how_to_deny(&self, found: &Identity, tls: &NodeTlsSet) -> Result<String> {
+        // A deny list can name the issuer only if that is in the CA's file.
+        let certificate = parse_certificate(&self.chain[0])?;
+        let issuer = certificate.issuer().iter_common_name().last().filter(|_| identify(&self.chain[..1], tls).is_ok());
+        let entry =
+            found.serial.clone() + &String::from_iter(issuer.and_then(|it| Some(format!("@{}", it.as_str().ok()?))));
+        let list = match found.anchor.strip_prefix(CALLER_CA_PREFIX) {
+            Some(caller) => format!("the deny_serials of the caller '{caller}'"),
+            None => "settings.tls.cluster_deny_serials".into(),
+        };
+        Ok(format!("supply a crl that revokes it, or add {entry:?} to {list}"))
     }
 
     fn conflict(&self, identity: &str, remedy: &str) -> String {
@@ -77,7 +103,7 @@ impl Entry {
 impl IssuedCertificates {
     pub fn read(out: &Path) -> Result<Self> {
         let explain = |path: &Path, error: &dyn std::fmt::Display| {
-            format!("{}: {error}; restore this record of issued certificates from your copy", path.display())
+            format!("{}: {error}; restore this record of issued certificates from your latest copy", path.display())
         };
         let (directory, mut entries) = (out.join(DIRECTORY), Vec::new());
         for file in directory.read_dir().map_err(|error| explain(&directory, &error))? {
@@ -87,18 +113,20 @@ impl IssuedCertificates {
             }
         }
         entries.sort_by(|one, other| one.path.cmp(&other.path));
-        Ok(Self(entries))
+        let path = directory.join(CRL_VERSIONS);
+        let crls = std::fs::read(&path).map_err(|error| explain(&path, &error))?;
+        Ok(Self { entries, crls: serde_json::from_slice(&crls).map_err(|error| explain(&path, &error))? })
     }
 
     pub fn contains(&self, chain: &Chain) -> bool {
-        self.0.iter().any(|it| it.chain.first() == chain.first())
+        self.entries.iter().any(|it| it.chain.first() == chain.first())
     }
 
     /// Certificates are public, so the former holder of a key could use any new certificate for it.
     pub fn check_key(&self, name: &str, identity: &str, public_key: &[u8]) -> Result<()> {
-        let mut earlier = self.0.iter().filter(|it| it.public_key == public_key);
+        let mut earlier = self.entries.iter().filter(|it| it.public_key == public_key);
         let Some(first) = earlier.clone().next() else { return Ok(()) };
-        let remedy = format!("choose another name, or delete keys/{name}.key and signed/{name}.pem for a new key");
+        let remedy = format!("delete keys/{name}.key and signed/{name}.pem to get a new key");
         require(earlier.any(|it| it.identity == identity), first.conflict(identity, &remedy))
     }
 
@@ -109,38 +137,53 @@ impl IssuedCertificates {
         require(found == identity, format!("it identifies {found}, not {identity}; {remedy}"))?;
         let public_key = public_key(&chain)?;
         self.check_key(name, identity, &public_key)?;
-        if let Some(known) = self.0.iter_mut().find(|it| it.chain[0] == chain[0]) {
-            known.chain = chain;
+        if let Some(known) = self.entries.iter_mut().find(|it| it.chain[0] == chain[0]) {
+            (known.chain, known.is_current) = (chain, true);
             return Ok(());
         }
+        let is_revoked = |it: &Entry| {
+            matches!(identify(&it.chain, tls), Err(IdentityError::Revoked { .. } | IdentityError::Denied { .. }))
+        };
+        let has_revoked_key = self.entries.iter().filter(|it| it.public_key == public_key).any(is_revoked);
+        require(!has_revoked_key, format!("it has the key of a revoked certificate; delete it and keys/{name}.key"))?;
         // Unlike a serial number, the end of the signature also differs between CAs.
         let tag = HEXLOWER.encode(&chain[0][chain[0].len() - 8..]);
         let path = Path::new(DIRECTORY).join(format!("{name}-{tag}.pem"));
-        self.0.push(Entry { path, identity: found, chain, public_key });
+        self.entries.push(Entry { path, identity: found, chain, public_key, is_current: true });
         Ok(())
     }
 
     /// Fails unless `tls` rejects each certificate or keeps its identity. A rejected one must then stay rejected.
     pub fn update(&mut self, tls: &NodeTlsSet) -> Result<()> {
+        for anchor in tls.client_anchors.list() {
+            let remedy = format!("To go back on purpose, remove its entry from {DIRECTORY}/{CRL_VERSIONS}.");
+            anchor.check_crls(&self.crls).map_err(|error| format!("{error} as the description's crl. {remedy}"))?;
+        }
+        keep_later_crls(&mut self.crls, tls.client_anchors.crl_versions());
         let mut conflicts = Vec::new();
-        for entry in &mut self.0 {
+        for entry in &mut self.entries {
             match identify(&entry.chain, tls) {
                 Err(_) => entry.identity = NOBODY.into(),
                 Ok(found) if identity_of(&found) == entry.identity => {}
-                Ok(found) => {
-                    // The cluster's CA is the anchor `cluster` for nodes and operators, and `cluster-ca` for the rest.
-                    let list =
-                        if found.anchor.starts_with("cluster") { "cluster_deny_serials" } else { "deny_serials" };
-                    let remedy =
-                        format!("supply a crl that revokes it, or add \"{}\" to settings.tls.{list}", found.serial);
-                    conflicts.push(entry.conflict(&identity_of(&found), &remedy));
-                }
+                Ok(found) => conflicts.push(entry.conflict(&identity_of(&found), &entry.how_to_deny(&found, tls)?)),
             }
         }
         require(conflicts.is_empty(), conflicts.join("\n"))
     }
 
+    /// One line for each replaced certificate that the nodes still admit.
+    pub fn reminders(&self) -> String {
+        let replaced = self.entries.iter().filter(|it| !it.is_current && it.identity != NOBODY);
+        let advice = "Revoke it if its holder has left";
+        replaced
+            .map(|it| format!("The replaced certificate {} is still valid. {advice}.\n", it.path.display()))
+            .collect()
+    }
+
     pub fn write(&self, directory: &Path) -> Result<()> {
-        self.0.iter().try_for_each(|it| write(&directory.join(it.path.file_name().unwrap_or_default()), it.text()))
+        write(&directory.join(CRL_VERSIONS), serde_json::to_vec_pretty(&self.crls)?)?;
+        self.entries
+            .iter()
+            .try_for_each(|it| write(&directory.join(it.path.file_name().unwrap_or_default()), it.text()))
     }
 }

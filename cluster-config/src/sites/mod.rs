@@ -57,7 +57,7 @@ pub fn generate(description: &Path, out: &Path) -> Result<String> {
     let staging = out.join("staging");
     remove(&staging)?;
     let explain = |error| {
-        let remedy = "To replace a certificate, delete it in signed/, and its key in keys/ if it is revoked.";
+        let remedy = "To replace a certificate, as for another host or ca, delete it in signed/ and its key in keys/.";
         format!("{error}\nNo configuration was written. {remedy}").into()
     };
     let written = write_all(&plan, out, &staging, &mut issued).map_err(explain).and_then(|next| {
@@ -66,7 +66,7 @@ pub fn generate(description: &Path, out: &Path) -> Result<String> {
         // A removed node must not stay ready to install. Elsewhere, users add files, such as a caller's own key.
         remove(&out.join("nodes"))?;
         move_into(&staging, out)?;
-        Ok(next)
+        Ok(issued.reminders() + &next)
     });
     remove(&staging).and(written)
 }
@@ -76,7 +76,7 @@ fn claim(out: &Path, cluster: &str) -> Result<()> {
     let mark = out.join("cluster");
     if !out.read_dir().is_ok_and(|mut entries| entries.next().is_some()) {
         private_directory(&out.join("keys"))?;
-        private_directory(&out.join(issued::DIRECTORY))?;
+        IssuedCertificates::default().write(&out.join(issued::DIRECTORY))?;
         write_token_key(&out.join("keys").join(TOKEN_KEY))?;
         return write(&mark, cluster);
     }

@@ -22,6 +22,8 @@ use crate::{
 };
 
 pub const CLUSTER_CA: &str = "cluster-ca.pem";
+/// The files of another CA are named after its first caller.
+pub const CALLER_CA_PREFIX: &str = "ca-of-";
 pub const TOKEN_KEY: &str = "token.key";
 pub const OFFICER_POLICY: &str = "officers.toml";
 
@@ -175,20 +177,21 @@ impl Plan {
             if !entries.contains_key(&source) {
                 let (path, crl) = match source == ca {
                     true => (cluster_ca.clone(), cluster_crl.clone()),
-                    false => (self.carry(&source, &format!("ca-of-{}.pem", it.name))?, None),
+                    false => (
+                        self.carry(&source, &format!("{CALLER_CA_PREFIX}{}.pem", it.name))?,
+                        it.crl
+                            .map(|crl| self.carry(&crl, &format!("{CALLER_CA_PREFIX}{}.crl", it.name)))
+                            .transpose()?,
+                    ),
                 };
-                let (countries, roles, authorities, deny_serials, identities) = Default::default();
-                let (path, crl) = (path.into(), crl.map(PathBuf::from));
+                let (countries, roles, authorities, identities) = Default::default();
+                let (path, crl, deny_serials) = (path.into(), crl.map(PathBuf::from), it.deny_serials);
                 entries.insert(
                     source.clone(),
                     ClientCa { path, crl, countries, roles, authorities, deny_serials, identities },
                 );
             }
             let entry = entries.get_mut(&source).expect("it was inserted");
-            if let Some(crl) = it.crl {
-                require(entry.crl.is_none(), format!("name the crl of {} for one caller only", source.display()))?;
-                entry.crl = Some(self.carry(&crl, &format!("ca-of-{}.crl", it.name))?.into());
-            }
             let authorities = entry.authorities.get_or_insert_default();
             for (list, value) in
                 [(&mut entry.countries, it.country), (&mut entry.roles, it.role), (authorities, it.authority)]

@@ -1,6 +1,11 @@
 //! `alert-config generate`. A test of the operator's guide runs the generated cluster.
 
-use std::{fs, path::PathBuf};
+use std::{
+    fs,
+    path::PathBuf,
+    sync::atomic::{AtomicU64, Ordering},
+    time::{Duration, SystemTime},
+};
 
 use alert_cluster_config::{
     Config, NodeConfig,
@@ -68,10 +73,16 @@ impl Workspace {
     }
 
     fn sign(&self, name: &str, ca: &str) {
+        static NEXT: AtomicU64 = AtomicU64::new(100);
+        self.sign_as(name, ca, NEXT.fetch_add(1, Ordering::Relaxed));
+    }
+
+    fn sign_as(&self, name: &str, ca: &str, serial: u64) {
         let key = KeyPair::from_pem(&self.read(&format!("{ca}.key"))).unwrap();
         let issuer = Issuer::from_ca_cert_pem(&self.read(&format!("{ca}.pem")), key).unwrap();
-        let request =
+        let mut request =
             CertificateSigningRequestParams::from_pem(&self.read(&format!("out/requests/{name}.csr"))).unwrap();
+        request.params.serial_number = Some(serial.into());
         fs::write(self.path(&format!("out/signed/{name}.pem")), request.signed_by(&issuer).unwrap().pem()).unwrap();
     }
 }
@@ -91,6 +102,8 @@ fn a_wrong_description_is_explained_before_anything_is_written() {
         ("# officer_policy", "officer_policy", "rule 1: officer is 'staff'"),
         ("role = \"bureau\"", "role = 'bureau', subject = ['OU=Control Room']", "also matches 'control-room'"),
         ("Room\"] },", "Room\", 'CN=a'] }, { name = 'b', role = 'operator', subject = ['CN=a'] },", "narrow it"),
+        (BUREAU, "{ name = 'b', role = 'bureau', ca = 'fr.pem', crl = 'fr.crl' },", "the same crl"),
+        (BUREAU, "{ name = 'b', role = 'bureau', deny_serials = ['1'] },", "cluster_deny_serials"),
         ("id = 2", "id = 1", "node id 1 is used twice"),
         ("alerts2", "ALERTS1", "is used twice"),
         ("alerts2.example", "alerts2.example:7100", "not a host name"),
@@ -219,7 +232,7 @@ fn a_reused_name_needs_a_new_key_and_the_denial_of_every_earlier_certificate() {
     };
     let first = certificate();
     workspace.delete("signed/bureau.pem");
-    reissue().unwrap();
+    assert_eq!(reissue().unwrap().matches("is still valid").count(), 1);
     let old = [first, certificate()];
     assert!(old.iter().all(|it| workspace.role_of(it).is_some()), "a renewal locks nobody out");
 
@@ -227,14 +240,11 @@ fn a_reused_name_needs_a_new_key_and_the_denial_of_every_earlier_certificate() {
     workspace.generate(BUREAU, "").unwrap();
     assert!(workspace.generate("", "").unwrap_err().contains("delete keys/bureau.key"));
     let error = reissue().unwrap_err();
-    let serials = old.each_ref().map(|it| Issued::read(it.as_bytes()).unwrap().0.serial);
-    assert!(
-        serials.iter().all(|it| error.contains(&format!("{it:?} to settings.tls.cluster_deny_serials"))),
-        "{error}"
-    );
+    let serials = Vec::from_iter(error.split('"').skip(1).step_by(2));
+    assert!(serials.len() == 2 && error.contains("to settings.tls.cluster_deny_serials"), "{error}");
     let deny =
         |serials| workspace.generate("# [chart]", &format!("[settings.tls]\ncluster_deny_serials = {serials:?}"));
-    assert!(deny(&serials[..1]).unwrap_err().contains(&serials[1]));
+    assert!(deny(&serials[..1]).unwrap_err().contains(serials[1]));
     deny(&serials).unwrap();
     assert!(old.iter().all(|it| workspace.role_of(it).is_none()) && workspace.role_of(&certificate()).is_some());
     assert!(workspace.generate("", "").unwrap_err().contains("last admitted as nobody"));
@@ -249,7 +259,8 @@ fn a_callers_own_key_and_a_damaged_record_stop_the_generator() {
     assert!(workspace.generate("", "").unwrap_err().contains("bureau/client.key"));
     assert_eq!(workspace.read("out/callers/bureau/client.key"), own);
 
-    let record = workspace.path("out/issued").read_dir().unwrap().next().unwrap().unwrap().path();
+    let mut files = workspace.path("out/issued").read_dir().unwrap().map(|it| it.unwrap().path());
+    let record = files.find(|it| it.extension().unwrap() == "pem").unwrap();
     let text = fs::read_to_string(&record).unwrap();
     Issued::read(text.as_bytes()).expect("it can be revoked");
     for damaged in ["", &text[1..], &text[..20], &text[..200]] {
@@ -257,5 +268,38 @@ fn a_callers_own_key_and_a_damaged_record_stop_the_generator() {
         assert!(workspace.generate(BUREAU, "").unwrap_err().contains("restore this record"), "{damaged}");
     }
     fs::remove_dir_all(workspace.path("out/issued")).unwrap();
+    fs::create_dir(workspace.path("out/issued")).unwrap();
     assert!(workspace.generate(BUREAU, "").unwrap_err().contains("restore this record"));
+}
+
+#[test]
+fn revocations_stay_in_force_and_affect_only_their_own_ca() {
+    let workspace = Workspace::in_service();
+    let generate = |more: &str| workspace.generate(", subject = [\"CN=gate\"]", more);
+    let reissue = |serial| {
+        ["keys/france.key", "signed/france.pem"].into_iter().for_each(|it| workspace.delete(it));
+        generate("").unwrap();
+        workspace.sign_as("france", "fr", serial);
+    };
+    generate("").unwrap();
+    workspace.sign_as("node1", "issuing-ca", 1);
+    workspace.sign_as("france", "fr", 1);
+    generate("").unwrap();
+    let removed = workspace.read("out/signed/france.pem");
+    workspace.generate("", "").unwrap();
+    reissue(2);
+    let error = generate("").unwrap_err();
+    assert!(error.contains("add \"1@") && error.contains("the deny_serials of the caller 'france'"), "{error}");
+    let denied = format!(", deny_serials = [{:?}]", error.split('"').nth(1).unwrap());
+    generate(&denied).unwrap();
+    assert_eq!(workspace.role_of(&removed), None);
+
+    let ca = DevCa::open_or_create(workspace.0.path(), "fr").unwrap();
+    fs::write(workspace.path("fr.crl"), ca.crl(&[1, 2], SystemTime::now() + Duration::from_secs(3600)).unwrap())
+        .unwrap();
+    workspace.sign_as("france", "fr", 3);
+    assert!(generate(", crl = 'fr.crl'").unwrap_err().contains("the key of a revoked certificate"));
+    reissue(4);
+    generate(", crl = 'fr.crl'").unwrap();
+    assert!(generate(", deny_serials = ['1', '2']").unwrap_err().contains("or is missing"));
 }
