@@ -29,7 +29,7 @@ struct Key {
     /// `report_hit` does not say which query of a batch found the alert.
     query: Option<u64>,
     outcome: u64,
-    /// The whole hit and its context.
+    /// The whole hit, its context, and the holder of the token.
     content: u64,
 }
 
@@ -121,6 +121,13 @@ fn hash(value: impl Hash) -> u64 {
     BuildHasherDefault::<DefaultHasher>::new().hash_one(value)
 }
 
+/// The issuer and subject of a JSON Web Token. They stay the same when the token is renewed.
+fn holder_of(token: &str) -> Option<String> {
+    let payload = data_encoding::BASE64URL_NOPAD.decode(token.split('.').nth(1)?.as_bytes()).ok()?;
+    let claims: serde_json::Value = serde_json::from_slice(&payload).ok()?;
+    Some(format!("{} {}", claims.get("iss")?, claims.get("sub")?))
+}
+
 impl AlertClient {
     /// The typed API passes `query_key`, and the client then keeps the request id after an error. Otherwise the caller
     /// gets the id. If both had it, two reports could use it.
@@ -135,11 +142,12 @@ impl AlertClient {
             return self.call(request).await;
         };
         let sender = pb::CallContext { search_id: String::new(), request_id: None, ..context.clone() };
+        let officer = self.headers().officer_token.map(|current| current()).map(|it| holder_of(&it).unwrap_or(it));
         let key = Key {
             search_and_alert: hash((&hit.search_id, &hit.alert_id)),
             query: query_key.map(hash),
             outcome: hash(hit.outcome.as_ref().map(|it| &it.value)),
-            content: hash((sender.encode_to_vec(), hit.encode_to_vec())),
+            content: hash((sender.encode_to_vec(), hit.encode_to_vec(), officer)),
         };
         let (reports, session) = (self.unsettled_reports(), self.routing().random().bytes());
         let report = Report { key, session, first_sent: Instant::now(), dropped_at: None, is_corrected: false };

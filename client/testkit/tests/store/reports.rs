@@ -153,3 +153,25 @@ async fn only_a_correction_makes_a_repetition_another_hit_and_each_choice_is_log
     typed(Outcome::confirmed("Dover")).await.unwrap();
     assert_eq!(counts().await, (14, 6, 2), "a correction on the same candidate needs no acknowledgement");
 }
+
+#[tokio::test]
+async fn a_renewed_token_repeats_a_report_and_another_officers_token_does_not() {
+    let store = TestStore::start();
+    store.create(samples::stolen_passport("PT", NUMBER)).await;
+    let gate = store.searcher();
+    let result = gate.check(Query::document(NUMBER)).await.unwrap();
+    let hit = Some(result.candidates()[0].report(Outcome::confirmed("Dover")).await.unwrap());
+    let [first, renewed, other] = [
+        "e30.eyJpc3MiOiJpIiwic3ViIjoiYSIsImV4cCI6MX0.", // sub a, exp 1
+        "e30.eyJpc3MiOiJpIiwic3ViIjoiYSIsImV4cCI6Mn0.", // sub a, exp 2
+        "e30.eyJpc3MiOiJpIiwic3ViIjoiYiIsImV4cCI6MX0.", // sub b, exp 1
+    ]
+    .map(|token| gate.with_officer_token(move || token.into()));
+    let request = || pb::ReportHitRequest { context: None, hit: hit.clone() };
+
+    drop_when_stored(&store, 1, first.report_hit(request())).await;
+    for officer in [other, renewed] {
+        officer.report_hit(request()).await.unwrap();
+        assert_eq!(hits(&store).await, 3);
+    }
+}
