@@ -176,9 +176,23 @@ async fn a_token_names_the_officer_through_an_outage_and_a_rotation() {
     assert_eq!(reviews(&desk, &id), [1, 2].map(|it| format!("officer-{it} http://127.0.0.1:{port}")));
     assert!(post(&[one[0], two[1], one[2]].join("."), "/v1/search", query()).ends_with("503"));
 
+    let member = cluster.node(2).unwrap();
+    let keys_file = member.directories().unwrap()[0].join("provider-keys.json");
+    let mut withdrawn: serde_json::Value = serde_json::from_slice(&std::fs::read(&keys_file).unwrap()).unwrap();
     let mut rotated = Provider::start(port).unwrap();
-    search(&rotated.token("officer-1", "RS256")).await.unwrap();
+    let current = rotated.token("officer-1", "RS256");
+    search(&current).await.unwrap();
+    for node in cluster.nodes() {
+        until_readyz(&node, 200, "[ok] sign-in").await;
+    }
+    // A member saw the withdrawn key after node 1 stored its set, but before node 1 last confirmed that set.
+    let now_ms = std::time::UNIX_EPOCH.elapsed().unwrap().as_millis() as u64;
+    withdrawn[format!("http://127.0.0.1:{port}")]["seen_ms"] = now_ms.into();
+    std::fs::write(&keys_file, withdrawn.to_string()).unwrap();
     assert_eq!(search(&first).await.unwrap_err().code, codes::OFFICER_UNVERIFIED);
+    drop(rotated);
+    assert!(post(&first, "/v1/search", query()).ends_with("503"));
+    search(&current).await.unwrap();
     let found = Command::new("grep").args(["-rqFe", one[2]]).arg(cluster.directory()).status().unwrap();
     assert_eq!(found.code(), Some(1), "no node stores or logs a token");
 }
