@@ -2,14 +2,18 @@
 //!
 //! Identity rules match names. Without this record, a reused name or a broad `subject` would admit a former holder.
 
-use std::path::{Path, PathBuf};
+use std::{
+    collections::HashSet,
+    path::{Path, PathBuf},
+    time::Duration,
+};
 
 use data_encoding::{BASE64, HEXLOWER};
-use rustls_pki_types::{CertificateDer, pem::PemObject};
+use rustls_pki_types::{CertificateDer, UnixTime, pem::PemObject};
 
 use super::{Result, plan::CALLER_CA_PREFIX, read, require, write};
 use crate::{
-    identity::{CrlVersions, Identity, IdentityError, keep_later_crls, parse_certificate, peer_identity},
+    identity::{CrlVersions, Identity, IdentityError, expires_s, keep_later_crls, parse_certificate, peer_identity},
     tls::NodeTlsSet,
 };
 
@@ -77,6 +81,13 @@ impl Entry {
         text
     }
 
+    /// Checks at the time of expiry, because a node does not look up an expired certificate.
+    fn is_revoked(&self, tls: &NodeTlsSet) -> bool {
+        let last = UnixTime::since_unix_epoch(Duration::from_secs(expires_s(&self.chain).unwrap_or(0) as u64));
+        let found = tls.client_anchors.identify(&self.chain, last);
+        matches!(found, Err(IdentityError::Revoked { .. } | IdentityError::Denied { .. }))
+    }
+
     fn how_to_deny(&self, found: &Identity, tls: &NodeTlsSet) -> Result<String> {
         // A deny list can name the issuer only if that is in the CA's file.
         let certificate = parse_certificate(&self.chain[0])?;
@@ -126,7 +137,7 @@ impl IssuedCertificates {
     pub fn check_key(&self, name: &str, identity: &str, public_key: &[u8]) -> Result<()> {
         let mut earlier = self.entries.iter().filter(|it| it.public_key == public_key);
         let Some(first) = earlier.clone().next() else { return Ok(()) };
-        let remedy = format!("delete keys/{name}.key and signed/{name}.pem to get a new key");
+        let remedy = format!("delete keys/{name}.key and signed/{name}.pem, and deny the old certificate");
         require(earlier.any(|it| it.identity == identity), first.conflict(identity, &remedy))
     }
 
@@ -137,15 +148,12 @@ impl IssuedCertificates {
         require(found == identity, format!("it identifies {found}, not {identity}; {remedy}"))?;
         let public_key = public_key(&chain)?;
         self.check_key(name, identity, &public_key)?;
+        let has_revoked_key = self.entries.iter().any(|it| it.public_key == public_key && it.is_revoked(tls));
+        require(!has_revoked_key, "it has the key of a revoked certificate")?;
         if let Some(known) = self.entries.iter_mut().find(|it| it.chain[0] == chain[0]) {
             (known.chain, known.is_current) = (chain, true);
             return Ok(());
         }
-        let is_revoked = |it: &Entry| {
-            matches!(identify(&it.chain, tls), Err(IdentityError::Revoked { .. } | IdentityError::Denied { .. }))
-        };
-        let has_revoked_key = self.entries.iter().filter(|it| it.public_key == public_key).any(is_revoked);
-        require(!has_revoked_key, format!("it has the key of a revoked certificate; delete it and keys/{name}.key"))?;
         // Unlike a serial number, the end of the signature also differs between CAs.
         let tag = HEXLOWER.encode(&chain[0][chain[0].len() - 8..]);
         let path = Path::new(DIRECTORY).join(format!("{name}-{tag}.pem"));
@@ -161,11 +169,13 @@ impl IssuedCertificates {
         }
         keep_later_crls(&mut self.crls, tls.client_anchors.crl_versions());
         let mut conflicts = Vec::new();
+        // A holder can present the intermediate CAs of any other.
+        let intermediates: HashSet<_> = self.entries.iter().map(|it| it.chain[1..].to_vec()).collect();
         for entry in &mut self.entries {
-            match identify(&entry.chain, tls) {
-                Err(_) => entry.identity = NOBODY.into(),
-                Ok(found) if identity_of(&found) == entry.identity => {}
-                Ok(found) => conflicts.push(entry.conflict(&identity_of(&found), &entry.how_to_deny(&found, tls)?)),
+            match intermediates.iter().find_map(|it| identify(&[&entry.chain[..1], it].concat(), tls).ok()) {
+                None => entry.identity = NOBODY.into(),
+                Some(found) if identity_of(&found) == entry.identity => {}
+                Some(found) => conflicts.push(entry.conflict(&identity_of(&found), &entry.how_to_deny(&found, tls)?)),
             }
         }
         require(conflicts.is_empty(), conflicts.join("\n"))

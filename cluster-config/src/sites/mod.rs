@@ -30,6 +30,7 @@ type Result<T> = std::result::Result<T, Box<dyn std::error::Error>>;
 
 /// A description with every key explained.
 pub const SAMPLE: &str = include_str!("../../examples/sites.toml");
+const TO_REPLACE: &str = "To replace a certificate, as for another host, delete it in signed/ and its key in keys/.";
 const NOTICE: &str = "# Written by `alert-config generate`, which overwrites it. Change the description instead.\n";
 
 /// Validates a description, and reads the files that it names.
@@ -56,10 +57,7 @@ pub fn generate(description: &Path, out: &Path) -> Result<String> {
     // A wrong certificate must not leave a directory that looks ready to install.
     let staging = out.join("staging");
     remove(&staging)?;
-    let explain = |error| {
-        let remedy = "To replace a certificate, as for another host or ca, delete it in signed/ and its key in keys/.";
-        format!("{error}\nNo configuration was written. {remedy}").into()
-    };
+    let explain = |error| format!("{error}\nNo configuration was written.").into();
     let written = write_all(&plan, out, &staging, &mut issued).map_err(explain).and_then(|next| {
         // The record comes first, so that an interruption leaves no usable certificate out of it.
         move_into(&staging.join(issued::DIRECTORY), &out.join(issued::DIRECTORY))?;
@@ -102,7 +100,7 @@ fn write_nodes(plan: &Plan, out: &Path, staging: &Path) -> Result<Arc<NodeTlsSet
         let explain = |error: &dyn std::fmt::Display| {
             format!("{}: {}", node.name, plan.with_source_names(error.to_string(), &directory.join("tls")))
         };
-        let tls = NodeTls::open(&config).map_err(|error| explain(&error))?.current();
+        let tls = NodeTls::open(&config).map_err(|error| format!("{}\n{TO_REPLACE}", explain(&error)))?.current();
         tls.faults().iter().try_for_each(|fault| Err(explain(fault)))?;
         nodes.push(tls);
     }
@@ -113,8 +111,9 @@ fn write_all(plan: &Plan, out: &Path, staging: &Path, issued: &mut IssuedCertifi
     let tls = write_nodes(plan, out, staging)?;
     for holder in requests::holders(plan) {
         let credentials = Credentials::of(out, holder.name);
-        let added = issued.add(holder.name, &holder.identity, credentials.chain()?, &tls);
-        added.map_err(|error| format!("{}: {error}", credentials.certificate.display()))?;
+        let chain = credentials.chain().map_err(|error| format!("{error}\n{TO_REPLACE}"))?;
+        let added = issued.add(holder.name, &holder.identity, chain, &tls);
+        added.map_err(|error| format!("{}: {error}\n{TO_REPLACE}", credentials.certificate.display()))?;
     }
     issued.update(&tls)?;
     issued.write(&staging.join(issued::DIRECTORY))?;

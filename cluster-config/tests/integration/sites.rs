@@ -77,9 +77,13 @@ impl Workspace {
         self.sign_as(name, ca, NEXT.fetch_add(1, Ordering::Relaxed));
     }
 
-    fn sign_as(&self, name: &str, ca: &str, serial: u64) {
+    fn issuer(&self, ca: &str) -> Issuer<'static, KeyPair> {
         let key = KeyPair::from_pem(&self.read(&format!("{ca}.key"))).unwrap();
-        let issuer = Issuer::from_ca_cert_pem(&self.read(&format!("{ca}.pem")), key).unwrap();
+        Issuer::from_ca_cert_pem(&self.read(&format!("{ca}.pem")), key).unwrap()
+    }
+
+    fn sign_as(&self, name: &str, ca: &str, serial: u64) {
+        let issuer = self.issuer(ca);
         let mut request =
             CertificateSigningRequestParams::from_pem(&self.read(&format!("out/requests/{name}.csr"))).unwrap();
         request.params.serial_number = Some(serial.into());
@@ -298,8 +302,33 @@ fn revocations_stay_in_force_and_affect_only_their_own_ca() {
     fs::write(workspace.path("fr.crl"), ca.crl(&[1, 2], SystemTime::now() + Duration::from_secs(3600)).unwrap())
         .unwrap();
     workspace.sign_as("france", "fr", 3);
+    generate(&denied).unwrap();
     assert!(generate(", crl = 'fr.crl'").unwrap_err().contains("the key of a revoked certificate"));
     reissue(4);
     generate(", crl = 'fr.crl'").unwrap();
     assert!(generate(", deny_serials = ['1', '2']").unwrap_err().contains("or is missing"));
+}
+
+#[test]
+fn a_change_from_the_issuing_ca_to_its_root_readmits_nobody() {
+    let workspace = Workspace::in_service();
+    let (key, mut params) = (KeyPair::generate().unwrap(), rcgen::CertificateParams::default());
+    params.is_ca = rcgen::IsCa::Ca(rcgen::BasicConstraints::Unconstrained);
+    let issuing = params.signed_by(&key, &workspace.issuer("fr")).unwrap().pem();
+    fs::write(workspace.path("sub.pem"), &issuing).unwrap();
+    fs::write(workspace.path("sub.key"), key.serialize_pem()).unwrap();
+    let generate = |ca| workspace.generate("\"fr.pem\", subject = [\"CN=gate\"]", ca);
+    generate("'sub.pem'").unwrap();
+    workspace.sign("france", "sub");
+    generate("'sub.pem'").unwrap();
+    workspace.generate("", "").unwrap();
+
+    ["keys/france.key", "signed/france.pem"].into_iter().for_each(|it| workspace.delete(it));
+    generate("'fr.pem'").unwrap();
+    workspace.sign("france", "sub");
+    fs::write(workspace.path("out/signed/france.pem"), workspace.read("out/signed/france.pem") + &issuing).unwrap();
+    let error = generate("'fr.pem'").unwrap_err();
+    assert!(error.contains("last admitted as nobody"), "{error}");
+    let denied = format!("'fr.pem', deny_serials = [{:?}]", error.split('"').nth(1).unwrap());
+    generate(&denied).unwrap();
 }
