@@ -9,7 +9,7 @@ use std::{
 
 use alert_client::{codes, pb, typed::Query};
 use alert_cluster_config::dev_ca::{DevCa, Holder};
-use alert_harness::process::{LocalCluster, NodeProcess, not_run};
+use alert_harness::process::{LocalCluster, NodeProcess, not_run, wait_until};
 use serde_json::json;
 
 use crate::{
@@ -178,13 +178,13 @@ async fn a_token_names_the_officer_through_an_outage_and_a_rotation() {
 
     let member = cluster.node(2).unwrap();
     let keys_file = member.directories().unwrap()[0].join("provider-keys.json");
-    let mut withdrawn: serde_json::Value = serde_json::from_slice(&std::fs::read(&keys_file).unwrap()).unwrap();
+    let before = std::fs::read(&keys_file).unwrap();
+    let mut withdrawn: serde_json::Value = serde_json::from_slice(&before).unwrap();
     let mut rotated = Provider::start(port).unwrap();
     let current = rotated.token("officer-1", "RS256");
     search(&current).await.unwrap();
-    for node in cluster.nodes() {
-        until_readyz(&node, 200, "[ok] sign-in").await;
-    }
+    let is_stored = || async { Ok((std::fs::read(&keys_file)? != before).then_some(())) };
+    wait_until("the member to store the new keys", crate::stage::LIMIT, is_stored).await.unwrap();
     // A member saw the withdrawn key after node 1 stored its set, but before node 1 last confirmed that set.
     let now_ms = std::time::UNIX_EPOCH.elapsed().unwrap().as_millis() as u64;
     withdrawn[format!("http://127.0.0.1:{port}")]["seen_ms"] = now_ms.into();
