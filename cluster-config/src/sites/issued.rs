@@ -14,7 +14,7 @@ use rustls_pki_types::{CertificateDer, UnixTime, pem::PemObject};
 use super::{Result, plan::CALLER_CA_PREFIX, read, require, write};
 use crate::{
     identity::{CrlVersions, Identity, IdentityError, expires_s, keep_later_crls, parse_certificate, peer_identity},
-    tls::NodeTlsSet,
+    tls::{NodeTlsSet, read_certificates},
 };
 
 /// It has one PEM file for each certificate. The first line has the identity that the nodes were last told to give it.
@@ -56,6 +56,19 @@ fn identify(chain: &[CertificateDer<'_>], tls: &NodeTlsSet) -> std::result::Resu
 /// In DER form.
 fn public_key(chain: &Chain) -> Result<Vec<u8>> {
     Ok(parse_certificate(chain.first().ok_or("it holds no certificate")?)?.public_key().raw.to_vec())
+}
+
+/// Appends the CA among `files` that signed the end of `chain`. It is needed if its root is trusted later.
+pub fn with_issuer<'a>(mut chain: Chain, files: impl Iterator<Item = &'a Vec<u8>>) -> Result<Chain> {
+    let last = parse_certificate(chain.last().ok_or("it holds no certificate")?)?;
+    let mut cas = files.flat_map(|it| read_certificates(it).unwrap_or_default());
+    let issuer = cas.find(|ca| {
+        !chain.contains(ca)
+            && parse_certificate(ca)
+                .is_ok_and(|ca| ca.issuer() != ca.subject() && last.verify_signature(Some(ca.public_key())).is_ok())
+    });
+    chain.extend(issuer);
+    Ok(chain)
 }
 
 impl Entry {
@@ -170,9 +183,11 @@ impl IssuedCertificates {
         keep_later_crls(&mut self.crls, tls.client_anchors.crl_versions());
         let mut conflicts = Vec::new();
         // A holder can present the intermediate CAs of any other.
-        let intermediates: HashSet<_> = self.entries.iter().map(|it| it.chain[1..].to_vec()).collect();
+        let intermediates: HashSet<_> =
+            self.entries.iter().map(|it| it.chain[1..].to_vec()).chain([Vec::new()]).collect();
         for entry in &mut self.entries {
-            match intermediates.iter().find_map(|it| identify(&[&entry.chain[..1], it].concat(), tls).ok()) {
+            let admitted = intermediates.iter().filter_map(|it| identify(&[&entry.chain[..1], it].concat(), tls).ok());
+            match admitted.max_by_key(|found| identity_of(found) != entry.identity) {
                 None => entry.identity = NOBODY.into(),
                 Some(found) if identity_of(&found) == entry.identity => {}
                 Some(found) => conflicts.push(entry.conflict(&identity_of(&found), &entry.how_to_deny(&found, tls)?)),
@@ -184,10 +199,14 @@ impl IssuedCertificates {
     /// One line for each replaced certificate that the nodes still admit.
     pub fn reminders(&self) -> String {
         let replaced = self.entries.iter().filter(|it| !it.is_current && it.identity != NOBODY);
-        let advice = "Revoke it if its holder has left";
-        replaced
-            .map(|it| format!("The replaced certificate {} is still valid. {advice}.\n", it.path.display()))
-            .collect()
+        let remind = |old: &Entry| {
+            let advice = match self.entries.iter().any(|it| it.is_current && it.public_key == old.public_key) {
+                true => "It has the current one's key. If its holder has left, replace the key and revoke both",
+                false => "Revoke it if its holder has left",
+            };
+            format!("The replaced certificate {} is still valid. {advice}.\n", old.path.display())
+        };
+        replaced.map(remind).collect()
     }
 
     pub fn write(&self, directory: &Path) -> Result<()> {

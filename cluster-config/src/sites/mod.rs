@@ -112,6 +112,7 @@ fn write_all(plan: &Plan, out: &Path, staging: &Path, issued: &mut IssuedCertifi
     for holder in requests::holders(plan) {
         let credentials = Credentials::of(out, holder.name);
         let chain = credentials.chain().map_err(|error| format!("{error}\n{TO_REPLACE}"))?;
+        let chain = issued::with_issuer(chain, plan.files.values())?;
         let added = issued.add(holder.name, &holder.identity, chain, &tls);
         added.map_err(|error| format!("{}: {error}\n{TO_REPLACE}", credentials.certificate.display()))?;
     }

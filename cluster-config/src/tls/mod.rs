@@ -126,3 +126,9 @@ pub(crate) fn read_chain(
     use files::{Files, Named};
     Ok(Files::default().certified_key(Named::given(certificate, "certificate"), Named::given(key, "key"))?.cert)
 }
+
+/// The certificates in a file's content, in any form that a node reads.
+#[cfg(feature = "cli")]
+pub(crate) fn read_certificates(content: &[u8]) -> Result<Vec<rustls_pki_types::CertificateDer<'static>>, TlsError> {
+    files::Files::default().certificates(files::Named::in_memory(content, "ca"))
+}

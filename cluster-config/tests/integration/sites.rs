@@ -302,7 +302,7 @@ fn revocations_stay_in_force_and_affect_only_their_own_ca() {
     fs::write(workspace.path("fr.crl"), ca.crl(&[1, 2], SystemTime::now() + Duration::from_secs(3600)).unwrap())
         .unwrap();
     workspace.sign_as("france", "fr", 3);
-    generate(&denied).unwrap();
+    assert!(generate(&denied).unwrap().contains("replace the key and revoke both"));
     assert!(generate(", crl = 'fr.crl'").unwrap_err().contains("the key of a revoked certificate"));
     reissue(4);
     generate(", crl = 'fr.crl'").unwrap();
@@ -322,6 +322,7 @@ fn a_change_from_the_issuing_ca_to_its_root_readmits_nobody() {
     workspace.sign("france", "sub");
     generate("'sub.pem'").unwrap();
     workspace.generate("", "").unwrap();
+    assert!(generate("'fr.pem', subject = ['O=police']").unwrap_err().contains("last admitted as nobody"));
 
     ["keys/france.key", "signed/france.pem"].into_iter().for_each(|it| workspace.delete(it));
     generate("'fr.pem'").unwrap();
