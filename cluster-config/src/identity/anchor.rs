@@ -12,7 +12,8 @@ use rustls::{
 use rustls_pki_types::{CertificateDer, UnixTime};
 
 use super::{
-    Identity, IdentityError, IdentityRule, RecentCallers, Revocations, Subject, crl_order, mapping, roles, subject,
+    CrlVersions, Identity, IdentityError, IdentityRule, RecentCallers, Revocations, Subject, crl_issuer, crl_order,
+    mapping, roles, subject,
 };
 
 /// What an anchor may assert.
@@ -62,6 +63,7 @@ pub struct Anchor {
     name: String,
     binding: Binding,
     verifier: Arc<dyn ClientCertVerifier>,
+    certificates: Vec<CertificateDer<'static>>,
     /// Public keys of its certificates, to see that no two anchors share one.
     keys: BTreeSet<Vec<u8>>,
     revocations: Revocations,
@@ -94,6 +96,7 @@ impl Anchor {
             name,
             binding,
             verifier,
+            certificates: certificates.iter().map(|it| it.clone().into_owned()).collect(),
             keys,
             revocations: Revocations::default(),
             rules: Vec::new(),
@@ -115,9 +118,32 @@ impl Anchor {
         Self { rules, ..self }
     }
 
-    /// Fails if one of the `known` CRLs is of this CA, and it now has an earlier one or none.
-    pub(crate) fn check_crls(&self, known: &super::CrlVersions) -> Result<(), String> {
-        crl_order::check(&self.revocations.versions, known, &self.keys)
+    /// Fails if one of the `known` CRLs is of this CA, and it now has an earlier one or none. The CRL of a subordinate
+    /// CA may be in another entry, so `in_force` has those of all entries.
+    pub(crate) fn check_crls(&self, known: &CrlVersions, in_force: &CrlVersions) -> Result<(), String> {
+        crl_order::check(&self.revocations.versions, known, &self.keys)?;
+        for (scope, version) in known.iter().filter(|_| !self.is_direct) {
+            if let Some(chain) = crl_issuer::chain_for(version, self.binding.countries.as_ref())
+                && crl_order::of_same_key(in_force, scope).is_empty()
+                && self.revocations.accepts_ca(&chain, &self.certificates)
+            {
+                return Err(format!(
+                    "the CRL from '{}' is missing, but the CA '{}' still trusts that issuer; put its CRL and its \
+                     certificate in the CRL file",
+                    crl_order::issuer_of(scope),
+                    self.name
+                ));
+            }
+        }
+        Ok(())
+    }
+
+    fn crl_versions(&self) -> impl Iterator<Item = (String, String)> {
+        let countries = self.binding.countries.as_ref();
+        self.revocations
+            .versions
+            .iter()
+            .map(move |(scope, it)| (scope.clone(), crl_issuer::with_countries(it, countries)))
     }
 
     /// Its name in logs and in [`Identity::anchor`].
@@ -179,8 +205,14 @@ impl Anchors {
         lines
     }
 
-    pub(crate) fn crl_versions(&self) -> super::CrlVersions {
-        self.anchors.iter().flat_map(|anchor| anchor.revocations.versions.clone()).collect()
+    pub(crate) fn crl_versions(&self) -> CrlVersions {
+        self.anchors.iter().flat_map(Anchor::crl_versions).collect()
+    }
+
+    /// [`Anchor::check_crls`] for each anchor.
+    pub(crate) fn check_crls(&self, known: &CrlVersions) -> Result<(), String> {
+        let in_force = self.crl_versions();
+        self.anchors.iter().try_for_each(|it| it.check_crls(known, &in_force))
     }
 
     /// Who presented `chain` (its own certificate first) at `now`.
@@ -199,6 +231,13 @@ impl Anchors {
         // issued with it: without it in the chain, the chain would not have held.
         self.check_denied_anywhere(chain)?;
         anchor.revocations.check(chain)?;
+        // A later entry may be that of the issuing CA. Its holders must not avoid its revocations by sending a chain.
+        if !intermediates.is_empty() && anchor.verifier.verify_client_cert(certificate, &[], now).is_err() {
+            let mut later = left.clone();
+            while let Ok(other) = Self::voucher(&mut later, certificate, intermediates, now, &serial) {
+                other.revocations.check(chain)?;
+            }
+        }
         let needs_rule = anchor.needs_rule;
         while needs_rule && mapping::apply(&anchor.rules, &parsed).is_ok_and(|it| it.role.is_none()) {
             let unnamed = |_| IdentityError::Subject {

@@ -13,6 +13,7 @@
 
 mod anchor;
 mod callers;
+mod crl_issuer;
 mod crl_order;
 mod deny_list;
 mod error;

@@ -16,7 +16,7 @@ use x509_parser::{
 };
 
 use super::{
-    IdentityError,
+    IdentityError, crl_issuer,
     crl_order::{keep_later_crls, version_of},
     normal_serial,
     subject::{parse, serial_of, serial_text},
@@ -26,7 +26,7 @@ use super::{
 type ByIssuer = BTreeMap<Vec<u8>, BTreeSet<String>>;
 
 /// The version of each CRL, by its issuer's name, then `#`, the issuer's key and the CRL's scope. A version holds
-/// the CRL number and the time of issue.
+/// the CRL number, the time of issue, and an intermediate CA's certificate.
 pub type CrlVersions = BTreeMap<String, String>;
 
 /// The certificates that a CA has issued and that are no longer accepted.
@@ -42,7 +42,7 @@ pub struct Revocations {
     /// The DER name and public key of each CA that signed a complete CRL.
     covered: BTreeSet<(Vec<u8>, Vec<u8>)>,
     next_update_s: Option<i64>,
-    pub(super) versions: CrlVersions,
+    pub(crate) versions: CrlVersions,
 }
 
 impl Revocations {
@@ -57,9 +57,10 @@ impl Revocations {
         let signers = signers(roots, intermediates);
         for crl in parse_crls(crls)? {
             let signer = check_crl(&crl, &signers)?;
-            keep_later_crls(&mut self.versions, [(scope_of(&crl, &signer.1), version_of(&crl))]);
+            let version = crl_issuer::with_chain(version_of(&crl), &chain_of(signer, &signers));
+            keep_later_crls(&mut self.versions, [(scope_of(&crl, signer.public_key().raw), version)]);
             if is_complete(&crl) {
-                self.covered.insert(signer);
+                self.covered.insert(name_and_key(signer));
             }
             let serials = crl.iter_revoked_certificates().map(|entry| serial_text(entry.raw_serial()));
             self.revoked.entry(crl.issuer().as_raw().to_vec()).or_default().extend(serials);
@@ -120,6 +121,15 @@ impl Revocations {
             .filter(|root| !self.covered.contains(&name_and_key(root)))
             .map(|root| root.subject().to_string())
             .collect()
+    }
+
+    /// True if the first CA of `chain` leads to `roots`, and none on the way has expired or is revoked or denied.
+    pub(super) fn accepts_ca(&self, chain: &[CertificateDer<'_>], roots: &[CertificateDer<'_>]) -> bool {
+        let is_usable = |ca: X509Certificate<'_>| {
+            ca.validity().is_valid() && !is_listed(&self.revoked, &ca) && !is_listed(&self.denied, &ca)
+        };
+        let usable = Vec::from_iter(chain.iter().filter(|it| parse(it).is_ok_and(is_usable)).cloned());
+        signers(roots, &usable).iter().any(|it| chain.first().is_some_and(|first| it.as_raw() == &**first))
     }
 
     /// Refuses a chain that holds a revoked or denied certificate, or that a revoked CA has issued.
@@ -212,11 +222,18 @@ fn signers<'a>(roots: &'a [CertificateDer<'_>], intermediates: &'a [CertificateD
     signers
 }
 
-/// Returns the name and key of the CA that signed the CRL.
-fn check_crl(
+/// `ca` and its issuers among `all`, without a root.
+fn chain_of<'a>(ca: &X509Certificate<'a>, all: &[X509Certificate<'a>]) -> Vec<&'a [u8]> {
+    let chain = std::iter::successors(Some(ca), |child| all.iter().find(|it| has_issued(it, child)));
+    // Cross-signed CAs form a cycle.
+    chain.take(all.len()).take_while(|it| !has_issued(it, it)).map(X509Certificate::as_raw).collect()
+}
+
+/// Returns the CA that signed the CRL.
+fn check_crl<'a>(
     crl: &CertificateRevocationList<'_>,
-    signers: &[X509Certificate<'_>],
-) -> Result<(Vec<u8>, Vec<u8>), String> {
+    signers: &'a [X509Certificate<'a>],
+) -> Result<&'a X509Certificate<'a>, String> {
     let issuer = crl.issuer();
     let named: Vec<_> = signers.iter().filter(|signer| signer.subject().as_raw() == issuer.as_raw()).collect();
     if named.is_empty() {
@@ -247,6 +264,6 @@ fn check_crl(
         .find(|it| it.critical && (it.parsed_extension().unsupported() || it.parsed_extension().error().is_some()))
     {
         Some(it) => Err(format!("holds a CRL with the unknown critical extension {}, so it must not be used", it.oid)),
-        None => Ok(name_and_key(signer)),
+        None => Ok(signer),
     }
 }

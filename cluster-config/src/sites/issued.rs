@@ -8,10 +8,10 @@ use std::{
     time::Duration,
 };
 
-use data_encoding::{BASE64, HEXLOWER};
+use data_encoding::HEXLOWER;
 use rustls_pki_types::{CertificateDer, UnixTime, pem::PemObject};
 
-use super::{Result, plan::CALLER_CA_PREFIX, read, require, write};
+use super::{Result, pem, plan::CALLER_CA_PREFIX, read, require, write};
 use crate::{
     identity::{CrlVersions, Identity, IdentityError, expires_s, keep_later_crls, parse_certificate, peer_identity},
     tls::{NodeTlsSet, read_certificates},
@@ -86,12 +86,7 @@ impl Entry {
     }
 
     fn text(&self) -> String {
-        let mut text = format!("{PREFIX}{}\n", self.identity);
-        for certificate in &self.chain {
-            let lines = String::from_iter(certificate.chunks(48).map(|it| BASE64.encode(it) + "\n"));
-            text += &format!("-----BEGIN CERTIFICATE-----\n{lines}-----END CERTIFICATE-----\n");
-        }
-        text
+        format!("{PREFIX}{}\n{}", self.identity, pem(&self.chain))
     }
 
     /// Checks at the time of expiry, because a node does not look up an expired certificate.
@@ -176,10 +171,10 @@ impl IssuedCertificates {
 
     /// Fails unless `tls` rejects each certificate or keeps its identity. A rejected one must then stay rejected.
     pub fn update(&mut self, tls: &NodeTlsSet) -> Result<()> {
-        for anchor in tls.client_anchors.list() {
-            let remedy = format!("To go back on purpose, remove its entry from {DIRECTORY}/{CRL_VERSIONS}.");
-            anchor.check_crls(&self.crls).map_err(|error| format!("{error} as the description's crl. {remedy}"))?;
-        }
+        let remedy = format!("To go back on purpose, remove its entry from {DIRECTORY}/{CRL_VERSIONS}.");
+        tls.client_anchors
+            .check_crls(&self.crls)
+            .map_err(|error| format!("{error} (the description's crl). {remedy}"))?;
         keep_later_crls(&mut self.crls, tls.client_anchors.crl_versions());
         let mut conflicts = Vec::new();
         // A holder can present the intermediate CAs of any other.

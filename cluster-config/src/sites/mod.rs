@@ -12,7 +12,10 @@ mod package;
 mod plan;
 mod requests;
 
-use std::{fs, path::Path, sync::Arc};
+use std::{collections::BTreeSet, fs, path::Path, sync::Arc};
+
+use data_encoding::BASE64;
+use rustls_pki_types::CertificateDer;
 
 use self::{
     description::Target,
@@ -84,16 +87,16 @@ fn claim(out: &Path, cluster: &str) -> Result<()> {
     Err(format!("{} is not empty, and was not generated for {cluster}; choose another --out", out.display()).into())
 }
 
-/// Returns the trust settings that they share.
-fn write_nodes(plan: &Plan, out: &Path, staging: &Path) -> Result<Arc<NodeTlsSet>> {
-    let mut nodes = Vec::new();
+/// Returns the trust settings that they share, and warnings about them.
+fn write_nodes(plan: &Plan, out: &Path, staging: &Path) -> Result<(Arc<NodeTlsSet>, String)> {
+    let (mut nodes, mut warnings) = (Vec::new(), BTreeSet::new());
     for node in &plan.nodes {
         let (directory, credentials) = (staging.join("nodes").join(&node.name), Credentials::of(out, &node.name));
         plan.files.iter().try_for_each(|(name, bytes)| write(&directory.join("tls").join(name), bytes))?;
-        credentials.copy_to(&directory.join("tls/node"))?;
         write(&directory.join("node.toml"), format!("{NOTICE}{}", toml::to_string(&plan.node_config(node)?)?))?;
         let mut config = NodeConfig::load(&directory.join("node.toml"))?;
-        (config.tls.certificate, config.tls.key) = (Some(credentials.certificate), Some(credentials.key));
+        (config.tls.certificate, config.tls.key) =
+            (Some(credentials.certificate.clone()), Some(credentials.key.clone()));
         if let Some(host) = &plan.sites.load_balancer {
             config.advertise.client = Some(plan.address(host, 0));
         }
@@ -102,13 +105,17 @@ fn write_nodes(plan: &Plan, out: &Path, staging: &Path) -> Result<Arc<NodeTlsSet
         };
         let tls = NodeTls::open(&config).map_err(|error| format!("{}\n{TO_REPLACE}", explain(&error)))?.current();
         tls.faults().iter().try_for_each(|fault| Err(explain(fault)))?;
+        credentials.copy_to(&directory.join("tls/node"))?;
+        let too_broad = tls.cas.iter().flat_map(|it| it.sibling_warning.clone());
+        warnings
+            .extend(too_broad.map(|it| format!("Warning: {}\n", plan.with_source_names(it, &directory.join("tls")))));
         nodes.push(tls);
     }
-    Ok(nodes.swap_remove(0))
+    Ok((nodes.swap_remove(0), String::from_iter(warnings)))
 }
 
 fn write_all(plan: &Plan, out: &Path, staging: &Path, issued: &mut IssuedCertificates) -> Result<String> {
-    let tls = write_nodes(plan, out, staging)?;
+    let (tls, warnings) = write_nodes(plan, out, staging)?;
     for holder in requests::holders(plan) {
         let credentials = Credentials::of(out, holder.name);
         let chain = credentials.chain().map_err(|error| format!("{error}\n{TO_REPLACE}"))?;
@@ -126,10 +133,18 @@ fn write_all(plan: &Plan, out: &Path, staging: &Path, issued: &mut IssuedCertifi
             credentials.copy_to(&directory.join("client"))?;
         }
     }
-    match &plan.target {
+    let next = match &plan.target {
         Target::Package(package) => package::write(plan, package, out, staging),
         Target::Chart(chart) => chart::write(plan, chart, out, staging),
-    }
+    }?;
+    Ok(warnings + &next)
+}
+
+fn pem(certificates: &[CertificateDer<'_>]) -> String {
+    String::from_iter(certificates.iter().map(|certificate| {
+        let lines = String::from_iter(certificate.chunks(48).map(|it| BASE64.encode(it) + "\n"));
+        format!("-----BEGIN CERTIFICATE-----\n{lines}-----END CERTIFICATE-----\n")
+    }))
 }
 
 fn require(holds: bool, message: impl Into<String>) -> Result<()> {

@@ -6,6 +6,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
+use rustls_pki_types::CertificateDer;
 use toml::{Table, Value, toml};
 
 use super::{
@@ -16,7 +17,7 @@ use super::{
 use crate::{
     ClientConfig, Config, NodeConfig,
     client::{CallerSection, ClientTlsSection, ClusterSection},
-    identity::{IdentityRule, roles},
+    identity::{IdentityRule, parse_certificate, roles},
     node::ClientCa,
     officer_policy::PolicyFile,
 };
@@ -95,6 +96,9 @@ impl Plan {
         // Only a live source's files may hold a key. The cluster's CA file even goes to partners.
         let leaks = !name.starts_with("source-") && String::from_utf8_lossy(&content).contains("PRIVATE KEY");
         require(!leaks, format!("{} holds a private key; use a copy without it", source.display()))?;
+        // Callers' tools, such as curl, read only PEM.
+        let der = CertificateDer::from(&*content);
+        let content = if parse_certificate(&der).is_ok() { super::pem(&[der]).into() } else { content };
         self.files.insert(name.into(), content);
         self.sources.insert(name.into(), source);
         Ok(format!("tls/{name}"))

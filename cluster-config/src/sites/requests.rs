@@ -32,9 +32,9 @@ impl Credentials {
         Ok(read_chain(&self.certificate, &self.key)?)
     }
 
-    /// Writes `STEM.pem` and `STEM.key`.
+    /// Writes `STEM.pem` and `STEM.key`. Other TLS libraries need PEM form, with the holder's certificate first.
     pub fn copy_to(&self, stem: &Path) -> Result<()> {
-        super::write(&stem.with_extension("pem"), read(&self.certificate)?)?;
+        super::write(&stem.with_extension("pem"), super::pem(&self.chain()?))?;
         super::write(&stem.with_extension("key"), read(&self.key)?)
     }
 }

@@ -126,9 +126,7 @@ impl NodeTls {
 
     fn advance_crls(&self, set: &NodeTlsSet, known: CrlVersions) -> Result<CrlVersions, TlsError> {
         let mut newest = self.newest_crls.lock().unwrap_or_else(PoisonError::into_inner);
-        for anchor in set.client_anchors.list() {
-            anchor.check_crls(&known).and(anchor.check_crls(&newest)).map_err(TlsError::Unfit)?;
-        }
+        set.client_anchors.check_crls(&known).and(set.client_anchors.check_crls(&newest)).map_err(TlsError::Unfit)?;
         identity::keep_later_crls(&mut newest, known.into_iter().chain(set.client_anchors.crl_versions()));
         Ok(newest.clone())
     }

@@ -37,21 +37,26 @@ impl ClientCas {
         crls: &CrlVersions,
         before: Option<&Self>,
     ) -> Result<Self, TlsError> {
-        let (mut this, mut results) = (Self::default(), Vec::new());
+        let (mut this, mut unchecked, mut results) = (Self::default(), Vec::new(), Vec::new());
         for entry in &section.client_cas {
             let name = entry.path.file_stem().unwrap_or(entry.path.as_os_str()).to_string_lossy();
+            let file = Named::given(&entry.path, "client_cas");
+            let crl = entry.crl.as_deref().map(|path| Named::given(path, "client_cas.crl"));
             let source = CaSource {
                 name: &name,
-                file: Named::given(&entry.path, "client_cas"),
-                crl: entry.crl.as_deref().map(|path| Named::given(path, "client_cas.crl")),
+                file,
+                crl,
                 deny_serials: entry.deny_serials.as_deref().unwrap_or_default(),
                 rules: entry.identities.as_deref().unwrap_or_default(),
             };
-            let read = Ca::read(files, &source).and_then(|ca| {
+            unchecked.push((entry, crl.unwrap_or(file), Ca::read(files, &source)));
+        }
+        let all = unchecked.iter().flat_map(|it| &it.2).chain([cluster]);
+        let in_force = all.flat_map(|it| it.revocations.versions.clone()).collect();
+        for (entry, file, read) in unchecked {
+            let read = read.and_then(|ca| {
                 if !entry.is_national() {
-                    anchor(entry, &ca)?
-                        .check_crls(crls)
-                        .map_err(|reason| source.crl.unwrap_or(source.file).fault(reason))?;
+                    anchor(entry, &ca)?.check_crls(crls, &in_force).map_err(|reason| file.fault(reason))?;
                 }
                 Ok(ca)
             });

@@ -333,3 +333,27 @@ fn a_change_from_the_issuing_ca_to_its_root_readmits_nobody() {
     let denied = format!("'fr.pem', deny_serials = [{:?}]", error.split('"').nth(1).unwrap());
     generate(&denied).unwrap();
 }
+
+#[test]
+fn callers_get_pem_files_that_start_with_their_own_certificate() {
+    let workspace = Workspace::in_service();
+    let [ca, bureau, policy] =
+        ["issuing-ca.pem", "out/signed/bureau.pem", "out/signed/policy.pem"].map(|it| workspace.read(it));
+    let der = |pem: &str| CertificateDer::from_pem_slice(pem.as_bytes()).unwrap();
+    fs::write(workspace.path("ca.cer"), der(&ca)).unwrap();
+    fs::write(workspace.path("out/signed/bureau.pem"), der(&bureau)).unwrap();
+    fs::write(workspace.path("out/signed/policy.pem"), ca.clone() + &policy).unwrap();
+    workspace.generate("issuing-ca.pem", "ca.cer").unwrap();
+    let written = ["bureau/client", "policy/client", "france/cluster-ca"]
+        .map(|it| workspace.read(&format!("out/callers/{it}.pem")));
+    assert_eq!(written, [bureau, policy + &ca, ca]);
+}
+
+#[test]
+fn a_ca_file_that_trusts_sibling_cas_is_reported_once() {
+    let (workspace, root) = (Workspace::in_service(), DevCa::root("root").unwrap());
+    let chain = [root.intermediate("issuing", 2).unwrap().certificate_pem(), root.certificate_pem()].concat();
+    fs::write(workspace.path("chain.pem"), chain).unwrap();
+    assert!(!workspace.generate("", "").unwrap().contains("Warning"));
+    assert_eq!(workspace.generate("fr.pem", "chain.pem").unwrap().matches("chain.pem: is a chain file").count(), 1);
+}

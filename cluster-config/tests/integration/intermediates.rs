@@ -1,0 +1,133 @@
+//! The revocations of an intermediate CA stay in force while its root is trusted.
+
+use std::{
+    fs,
+    time::{Duration, SystemTime},
+};
+
+use alert_cluster_config::{
+    Config, NodeConfig,
+    dev_ca::{DevCa, Holder},
+    dev_cluster::DevCluster,
+    identity::{CrlVersions, peer_identity},
+    tls::NodeTls,
+};
+
+/// The issuing CA has the serial number 2, and has revoked 7.
+struct Pki {
+    directory: tempfile::TempDir,
+    root: DevCa,
+    issuing: DevCa,
+}
+
+fn role_in(country: &str) -> &'static str {
+    if country == "GB" { "search" } else { "partner" }
+}
+
+impl Pki {
+    fn new() -> Self {
+        let (directory, root) = (tempfile::tempdir().unwrap(), DevCa::root("root").unwrap());
+        DevCluster::on_loopback(directory.path(), 1, &["lon".into()], 7100).write().unwrap();
+        let issuing = root.intermediate("issuing", 2).unwrap();
+        let crl = |ca: &DevCa, serials| ca.crl(serials, SystemTime::now() + Duration::from_secs(3600)).unwrap();
+        let (of_root, of_issuing) = (crl(&root, &[]), crl(&issuing, &[7]));
+        for (name, text) in [
+            ("root.pem", root.certificate_pem()),
+            ("issuing.pem", issuing.certificate_pem()),
+            ("root.crl", &of_root),
+            ("issuing.crl", &of_issuing),
+            ("both.crl", &[&of_root, &of_issuing, issuing.certificate_pem()].concat()),
+            ("retired.crl", &crl(&root, &[2])),
+        ] {
+            fs::write(directory.path().join(name), text).unwrap();
+        }
+        Self { directory, root, issuing }
+    }
+
+    /// Each entry is a country, a CA and a CRL.
+    fn config(&self, entries: &[[&str; 3]]) -> NodeConfig {
+        let mut text = fs::read_to_string(self.directory.path().join("node1.toml")).unwrap();
+        for [country, ca, crl] in entries {
+            let keys = format!("countries = ['{country}']\nroles = ['{}']", role_in(country));
+            text += &format!("\n[[tls.client_cas]]\npath = '{ca}.pem'\ncrl = '{crl}.crl'\n{keys}");
+        }
+        let path = self.directory.path().join("node.toml");
+        fs::write(&path, text).unwrap();
+        NodeConfig::load(&path).unwrap()
+    }
+
+    fn open(&self, entries: &[[&str; 3]]) -> NodeTls {
+        NodeTls::open(&self.config(entries)).unwrap()
+    }
+
+    /// For the serial numbers 7 and 8.
+    fn admitted(&self, tls: &NodeTls, country: &str) -> [bool; 2] {
+        [7, 8].map(|serial| {
+            let holder = Holder { serial: Some(serial), ..Holder::client(role_in(country), country, "police", "desk") };
+            let own = self.issuing.issue(&holder).unwrap().certificate();
+            let chain = [own, self.issuing.certificate(), self.root.certificate()];
+            peer_identity(&chain, &tls.current().client_anchors).is_ok()
+        })
+    }
+}
+
+#[test]
+fn a_root_cannot_drop_the_crl_of_its_issuing_ca() {
+    let pki = Pki::new();
+    for country in ["GB", "DE"] {
+        for before in [[country, "root", "both"], [country, "issuing", "issuing"]] {
+            let (running, after) = (pki.open(&[before]), pki.config(&[[country, "root", "root"]]));
+            let (known, restarted) = (running.require_crls([].into()).unwrap(), NodeTls::open(&after).unwrap());
+            let errors = [running.reload_with(&after.tls).err(), restarted.require_crls(known).err()];
+            for (tls, error) in [&running, &restarted].into_iter().zip(errors) {
+                assert_eq!(error.is_some(), country == "GB", "a partner affects only itself");
+                assert!(error.is_some() || !pki.admitted(tls, country)[0]);
+                let message = error.map_or(tls.current().faults().concat(), |it| it.to_string());
+                assert!(message.contains("CN=issuing' is missing"), "{message}");
+            }
+            assert!(!pki.admitted(&running, country)[0]);
+            running.reload_with(&pki.config(&[[country, "root", "both"]]).tls).unwrap();
+            assert_eq!(pki.admitted(&running, country), [false, true]);
+        }
+    }
+}
+
+#[test]
+fn a_root_needs_no_crl_of_a_retired_or_foreign_ca() {
+    let pki = Pki::new();
+    let mut denied = pki.config(&[["GB", "root", "root"]]);
+    denied.tls.client_cas.last_mut().unwrap().deny_serials = Some(vec!["2@root".into()]);
+    for (before, after) in [
+        (["GB", "root", "both"], pki.config(&[["GB", "root", "retired"]])),
+        (["GB", "root", "both"], denied),
+        (["GB", "root", "both"], pki.config(&[])),
+        (["DE", "issuing", "issuing"], pki.config(&[["GB", "root", "root"]])),
+    ] {
+        let tls = pki.open(&[before]);
+        tls.reload_with(&after.tls).unwrap();
+        assert_eq!(pki.admitted(&tls, before[0]), [false; 2]);
+    }
+}
+
+#[test]
+fn a_holder_cannot_avoid_its_cas_entry_through_that_of_the_root() {
+    let pki = Pki::new();
+    for country in ["GB", "DE"] {
+        let (root, issuing) = ([country, "root", "root"], [country, "issuing", "issuing"]);
+        let tls = pki.open(&[]);
+        for entries in [[root, issuing], [issuing, root]] {
+            tls.reload_with(&pki.config(&entries).tls).unwrap();
+            assert_eq!((pki.admitted(&tls, country), tls.current().faults()), ([false, true], &[][..]));
+        }
+    }
+}
+
+#[test]
+fn the_crl_versions_of_release_0_3_0_get_their_issuers() {
+    let pki = Pki::new();
+    let start = |crl, stored| pki.open(&[["GB", "root", crl]]).require_crls(stored);
+    let versions = start("both", [].into()).unwrap().into_iter();
+    let released: CrlVersions = versions.map(|(scope, it)| (scope, it[..it.find(" issued").unwrap()].into())).collect();
+    start("root", released.clone()).expect("an upgrade stops no node");
+    assert!(start("root", start("both", released).unwrap()).is_err());
+}
