@@ -12,8 +12,7 @@ use rustls::{
 use rustls_pki_types::{CertificateDer, UnixTime};
 
 use super::{
-    CrlVersions, Identity, IdentityError, IdentityRule, RecentCallers, Revocations, Subject, crl_issuer, crl_order,
-    mapping, roles, subject,
+    Identity, IdentityError, IdentityRule, RecentCallers, Revocations, Subject, crl_order, mapping, roles, subject,
 };
 
 /// What an anchor may assert.
@@ -63,7 +62,6 @@ pub struct Anchor {
     name: String,
     binding: Binding,
     verifier: Arc<dyn ClientCertVerifier>,
-    certificates: Vec<CertificateDer<'static>>,
     /// Public keys of its certificates, to see that no two anchors share one.
     keys: BTreeSet<Vec<u8>>,
     revocations: Revocations,
@@ -96,7 +94,6 @@ impl Anchor {
             name,
             binding,
             verifier,
-            certificates: certificates.iter().map(|it| it.clone().into_owned()).collect(),
             keys,
             revocations: Revocations::default(),
             rules: Vec::new(),
@@ -118,32 +115,19 @@ impl Anchor {
         Self { rules, ..self }
     }
 
-    /// Fails if one of the `known` CRLs is of this CA, and it now has an earlier one or none. The CRL of a subordinate
-    /// CA may be in another entry, so `in_force` has those of all entries.
-    pub(crate) fn check_crls(&self, known: &CrlVersions, in_force: &CrlVersions) -> Result<(), String> {
-        crl_order::check(&self.revocations.versions, known, &self.keys)?;
-        for (scope, version) in known.iter().filter(|_| !self.is_direct) {
-            if let Some(chain) = crl_issuer::chain_for(version, self.binding.countries.as_ref())
-                && crl_order::of_same_key(in_force, scope).is_empty()
-                && self.revocations.accepts_ca(&chain, &self.certificates)
-            {
-                return Err(format!(
-                    "the CRL from '{}' is missing, but the CA '{}' still trusts that issuer; put its CRL and its \
-                     certificate in the CRL file",
-                    crl_order::issuer_of(scope),
-                    self.name
-                ));
-            }
-        }
-        Ok(())
+    /// Fails if one of the `known` CRLs is of this CA, and it now has an earlier one or none.
+    pub(crate) fn check_crls(&self, known: &super::CrlVersions) -> Result<(), String> {
+        crl_order::check(&self.revocations.versions, known, &self.keys)
     }
 
-    fn crl_versions(&self) -> impl Iterator<Item = (String, String)> {
-        let countries = self.binding.countries.as_ref();
-        self.revocations
-            .versions
-            .iter()
-            .map(move |(scope, it)| (scope.clone(), crl_issuer::with_countries(it, countries)))
+    fn needs_unchecked_ca(
+        &self,
+        certificate: &CertificateDer<'_>,
+        intermediates: &[CertificateDer<'_>],
+        now: UnixTime,
+    ) -> bool {
+        let checked = Vec::from_iter(intermediates.iter().filter(|it| !self.revocations.is_unchecked(it)).cloned());
+        checked.len() < intermediates.len() && self.verifier.verify_client_cert(certificate, &checked, now).is_err()
     }
 
     /// Its name in logs and in [`Identity::anchor`].
@@ -205,14 +189,8 @@ impl Anchors {
         lines
     }
 
-    pub(crate) fn crl_versions(&self) -> CrlVersions {
-        self.anchors.iter().flat_map(Anchor::crl_versions).collect()
-    }
-
-    /// [`Anchor::check_crls`] for each anchor.
-    pub(crate) fn check_crls(&self, known: &CrlVersions) -> Result<(), String> {
-        let in_force = self.crl_versions();
-        self.anchors.iter().try_for_each(|it| it.check_crls(known, &in_force))
+    pub(crate) fn crl_versions(&self) -> super::CrlVersions {
+        self.anchors.iter().flat_map(|anchor| anchor.revocations.versions.clone()).collect()
     }
 
     /// Who presented `chain` (its own certificate first) at `now`.
@@ -283,6 +261,10 @@ impl Anchors {
         for anchor in anchors {
             let intermediates = if anchor.is_direct { &[] } else { intermediates };
             match anchor.verifier.verify_client_cert(certificate, intermediates, now) {
+                Ok(_) if anchor.needs_unchecked_ca(certificate, intermediates, now) => {
+                    let reason = "the CRL of an intermediate CA in its chain was removed from this node".into();
+                    failure = IdentityError::Invalid { serial: serial.to_owned(), reason };
+                }
                 Ok(_) => return Ok(anchor),
                 // A bad signature: an authority of the same name with another key.
                 Err(TlsFault::InvalidCertificate(CertificateError::UnknownIssuer | CertificateError::BadSignature)) => {

@@ -16,13 +16,8 @@ pub(super) fn version_of(crl: &CertificateRevocationList<'_>) -> String {
     format!("{number}issued {:020}", crl.last_update().timestamp())
 }
 
-/// A version is a list of names and values, separated by spaces.
-pub(super) fn field<'a>(version: &'a str, name: &str) -> Option<&'a str> {
-    version.split(' ').skip_while(|word| *word != name).nth(1)
-}
-
 fn both<'a>(name: &str, versions: [&'a str; 2]) -> Option<(&'a str, &'a str)> {
-    let [one, other] = versions.map(|it| field(it, name));
+    let [one, other] = versions.map(|it| it.split(' ').skip_while(|word| *word != name).nth(1));
     one.zip(other)
 }
 
@@ -33,30 +28,21 @@ fn is_earlier(one: &str, other: &str) -> bool {
     one < other
 }
 
-/// Keeps the later version of each scope, or else that in `more`.
+/// Keeps the later version of each scope.
 pub(crate) fn keep_later_crls(known: &mut CrlVersions, more: impl IntoIterator<Item = (String, String)>) {
     for (scope, version) in more {
-        if known.get(&scope).is_none_or(|it| !is_earlier(&version, it)) {
+        if known.get(&scope).is_none_or(|it| is_earlier(it, &version)) {
             known.insert(scope, version);
         }
     }
 }
 
-pub(super) fn issuer_of(scope: &str) -> &str {
-    scope.rsplit_once('#').unwrap_or_default().0
-}
-
-/// Those `versions` that were signed with the key in `scope`.
-pub(super) fn of_same_key<'a>(versions: &'a CrlVersions, scope: &str) -> Vec<&'a String> {
-    let signer = format!("#{:.KEY_DIGITS$}", scope.rsplit_once('#').unwrap_or_default().1);
-    versions.iter().filter(|(it, _)| it.contains(&signer)).map(|(_, it)| it).collect()
-}
-
 /// `loaded` and `keys` are those of one CA, and `known` those of all.
 pub(super) fn check(loaded: &CrlVersions, known: &CrlVersions, keys: &BTreeSet<Vec<u8>>) -> Result<(), String> {
-    for (scope, version) in known {
+    for (scope, version) in known.iter().filter(|it| !super::records_intermediate(it.0)) {
         let (issuer, digits) = scope.rsplit_once('#').unwrap_or_default();
-        let others = of_same_key(loaded, scope);
+        let signer = format!("#{digits:.KEY_DIGITS$}");
+        let others = Vec::from_iter(loaded.iter().filter(|(it, _)| it.contains(&signer)).map(|(_, it)| it));
         let is_set_back = match loaded.get(scope) {
             Some(now) => is_earlier(now, version),
             None if others.is_empty() => keys.iter().any(|key| digits.contains(&HEXLOWER.encode(key))),

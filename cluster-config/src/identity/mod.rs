@@ -13,7 +13,6 @@
 
 mod anchor;
 mod callers;
-mod crl_issuer;
 mod crl_order;
 mod deny_list;
 mod error;
@@ -28,8 +27,11 @@ pub(crate) use crl_order::keep_later_crls;
 pub use deny_list::{DenyList, Issued};
 pub use error::IdentityError;
 pub use mapping::IdentityRule;
-pub(crate) use revocation::split_denied;
 pub use revocation::{CrlVersions, Revocations};
+pub(crate) use revocation::{
+    hierarchy::{TrustEntry, records_intermediate},
+    split_denied,
+};
 use rustls_pki_types::{CertificateDer, UnixTime};
 pub use subject::{Subject, caller_patterns, is_country, is_name, normal_serial};
 pub(crate) use subject::{is_ordinary_server, parse as parse_certificate};

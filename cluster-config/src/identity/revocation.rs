@@ -3,6 +3,8 @@
 //! A CRL's signature is verified once, when it is loaded. So a wrong file fails the start or the reload, and not every
 //! later handshake. A CRL stays in force after its next update is due: refusing every caller would be an outage.
 
+pub(super) mod hierarchy;
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use rustls_pki_types::{CertificateDer, CertificateRevocationListDer};
@@ -16,7 +18,7 @@ use x509_parser::{
 };
 
 use super::{
-    IdentityError, crl_issuer,
+    IdentityError,
     crl_order::{keep_later_crls, version_of},
     normal_serial,
     subject::{parse, serial_of, serial_text},
@@ -26,7 +28,7 @@ use super::{
 type ByIssuer = BTreeMap<Vec<u8>, BTreeSet<String>>;
 
 /// The version of each CRL, by its issuer's name, then `#`, the issuer's key and the CRL's scope. A version holds
-/// the CRL number, the time of issue, and an intermediate CA's certificate.
+/// the CRL number and the time of issue. Further keys record the intermediate CAs that signed them.
 pub type CrlVersions = BTreeMap<String, String>;
 
 /// The certificates that a CA has issued and that are no longer accepted.
@@ -42,7 +44,13 @@ pub struct Revocations {
     /// The DER name and public key of each CA that signed a complete CRL.
     covered: BTreeSet<(Vec<u8>, Vec<u8>)>,
     next_update_s: Option<i64>,
-    pub(crate) versions: CrlVersions,
+    pub(super) versions: CrlVersions,
+    /// The certificates in the CRL file.
+    intermediates: Vec<CertificateDer<'static>>,
+    /// Each intermediate CA that signed a CRL.
+    crl_issuers: Vec<hierarchy::Chain>,
+    /// The public keys of intermediate CAs whose CRL was removed.
+    unchecked_keys: BTreeSet<Vec<u8>>,
 }
 
 impl Revocations {
@@ -55,10 +63,11 @@ impl Revocations {
         intermediates: &[CertificateDer<'_>],
     ) -> Result<(), String> {
         let signers = signers(roots, intermediates);
+        self.intermediates.extend(intermediates.iter().map(|it| it.clone().into_owned()));
         for crl in parse_crls(crls)? {
             let signer = check_crl(&crl, &signers)?;
-            let version = crl_issuer::with_chain(version_of(&crl), &chain_of(signer, &signers));
-            keep_later_crls(&mut self.versions, [(scope_of(&crl, signer.public_key().raw), version)]);
+            self.crl_issuers.extend(hierarchy::chain_of(signer, &signers));
+            keep_later_crls(&mut self.versions, [(scope_of(&crl, signer.public_key().raw), version_of(&crl))]);
             if is_complete(&crl) {
                 self.covered.insert(name_and_key(signer));
             }
@@ -102,6 +111,7 @@ impl Revocations {
         }
         self.denied_holders.extend(other.denied_holders.clone());
         self.revoked_roots.extend(other.revoked_roots.clone());
+        self.unchecked_keys.extend(other.unchecked_keys.clone());
         keep_later_crls(&mut self.versions, other.versions.clone());
     }
 
@@ -121,15 +131,6 @@ impl Revocations {
             .filter(|root| !self.covered.contains(&name_and_key(root)))
             .map(|root| root.subject().to_string())
             .collect()
-    }
-
-    /// True if the first CA of `chain` leads to `roots`, and none on the way has expired or is revoked or denied.
-    pub(super) fn accepts_ca(&self, chain: &[CertificateDer<'_>], roots: &[CertificateDer<'_>]) -> bool {
-        let is_usable = |ca: X509Certificate<'_>| {
-            ca.validity().is_valid() && !is_listed(&self.revoked, &ca) && !is_listed(&self.denied, &ca)
-        };
-        let usable = Vec::from_iter(chain.iter().filter(|it| parse(it).is_ok_and(is_usable)).cloned());
-        signers(roots, &usable).iter().any(|it| chain.first().is_some_and(|first| it.as_raw() == &**first))
     }
 
     /// Refuses a chain that holds a revoked or denied certificate, or that a revoked CA has issued.
@@ -220,13 +221,6 @@ fn signers<'a>(roots: &'a [CertificateDer<'_>], intermediates: &'a [CertificateD
         signers.push(rest.swap_remove(at));
     }
     signers
-}
-
-/// `ca` and its issuers among `all`, without a root.
-fn chain_of<'a>(ca: &X509Certificate<'a>, all: &[X509Certificate<'a>]) -> Vec<&'a [u8]> {
-    let chain = std::iter::successors(Some(ca), |child| all.iter().find(|it| has_issued(it, child)));
-    // Cross-signed CAs form a cycle.
-    chain.take(all.len()).take_while(|it| !has_issued(it, it)).map(X509Certificate::as_raw).collect()
 }
 
 /// Returns the CA that signed the CRL.

@@ -13,8 +13,8 @@ use rustls_pki_types::{CertificateDer, UnixTime, pem::PemObject};
 
 use super::{Result, pem, plan::CALLER_CA_PREFIX, read, require, write};
 use crate::{
-    identity::{CrlVersions, Identity, IdentityError, expires_s, keep_later_crls, parse_certificate, peer_identity},
-    tls::{NodeTlsSet, read_certificates},
+    identity::{CrlVersions, Identity, IdentityError, expires_s, parse_certificate, peer_identity},
+    tls::{NodeTls, NodeTlsSet, read_certificates},
 };
 
 /// It has one PEM file for each certificate. The first line has the identity that the nodes were last told to give it.
@@ -169,13 +169,16 @@ impl IssuedCertificates {
         Ok(())
     }
 
+    /// Fails for an earlier or missing CRL, as a running node would.
+    pub fn advance_crls(&mut self, node: &NodeTls) -> Result<()> {
+        let explain =
+            |error| format!("{error}. To go back on purpose, remove its entries from {DIRECTORY}/{CRL_VERSIONS}.");
+        self.crls = node.require_crls(self.crls.clone()).map_err(|error| explain(error.to_string()))?;
+        node.current().faults().iter().try_for_each(|fault| Err(explain(fault.clone()).into()))
+    }
+
     /// Fails unless `tls` rejects each certificate or keeps its identity. A rejected one must then stay rejected.
     pub fn update(&mut self, tls: &NodeTlsSet) -> Result<()> {
-        let remedy = format!("To go back on purpose, remove its entry from {DIRECTORY}/{CRL_VERSIONS}.");
-        tls.client_anchors
-            .check_crls(&self.crls)
-            .map_err(|error| format!("{error} (the description's crl). {remedy}"))?;
-        keep_later_crls(&mut self.crls, tls.client_anchors.crl_versions());
         let mut conflicts = Vec::new();
         // A holder can present the intermediate CAs of any other.
         let intermediates: HashSet<_> =

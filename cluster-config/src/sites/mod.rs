@@ -88,7 +88,12 @@ fn claim(out: &Path, cluster: &str) -> Result<()> {
 }
 
 /// Returns the trust settings that they share, and warnings about them.
-fn write_nodes(plan: &Plan, out: &Path, staging: &Path) -> Result<(Arc<NodeTlsSet>, String)> {
+fn write_nodes(
+    plan: &Plan,
+    out: &Path,
+    staging: &Path,
+    issued: &mut IssuedCertificates,
+) -> Result<(Arc<NodeTlsSet>, String)> {
     let (mut nodes, mut warnings) = (Vec::new(), BTreeSet::new());
     for node in &plan.nodes {
         let (directory, credentials) = (staging.join("nodes").join(&node.name), Credentials::of(out, &node.name));
@@ -103,8 +108,10 @@ fn write_nodes(plan: &Plan, out: &Path, staging: &Path) -> Result<(Arc<NodeTlsSe
         let explain = |error: &dyn std::fmt::Display| {
             format!("{}: {}", node.name, plan.with_source_names(error.to_string(), &directory.join("tls")))
         };
-        let tls = NodeTls::open(&config).map_err(|error| format!("{}\n{TO_REPLACE}", explain(&error)))?.current();
+        let opened = NodeTls::open(&config).map_err(|error| format!("{}\n{TO_REPLACE}", explain(&error)))?;
+        let tls = opened.current();
         tls.faults().iter().try_for_each(|fault| Err(explain(fault)))?;
+        issued.advance_crls(&opened).map_err(|error| explain(&error))?;
         credentials.copy_to(&directory.join("tls/node"))?;
         let too_broad = tls.cas.iter().flat_map(|it| it.sibling_warning.clone());
         warnings
@@ -115,7 +122,7 @@ fn write_nodes(plan: &Plan, out: &Path, staging: &Path) -> Result<(Arc<NodeTlsSe
 }
 
 fn write_all(plan: &Plan, out: &Path, staging: &Path, issued: &mut IssuedCertificates) -> Result<String> {
-    let (tls, warnings) = write_nodes(plan, out, staging)?;
+    let (tls, warnings) = write_nodes(plan, out, staging, issued)?;
     for holder in requests::holders(plan) {
         let credentials = Credentials::of(out, holder.name);
         let chain = credentials.chain().map_err(|error| format!("{error}\n{TO_REPLACE}"))?;

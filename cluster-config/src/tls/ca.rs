@@ -6,7 +6,7 @@ use super::{
     TlsError,
     files::{Files, Named},
 };
-use crate::identity::{Anchor, Binding, IdentityRule, Revocations, parse_certificate};
+use crate::identity::{Anchor, Binding, IdentityRule, Revocations, TrustEntry, parse_certificate};
 
 /// The facts about a trusted CA that an operator must watch.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -71,6 +71,10 @@ impl Ca {
 
     pub fn shares_key_with(&self, other: &Self) -> bool {
         self.keys.iter().any(|key| other.keys.contains(key))
+    }
+
+    pub fn entry<'a>(&'a self, owners: &'a [String], is_national: bool) -> TrustEntry<'a> {
+        TrustEntry { owners, is_national, roots: &self.certificates, revocations: &self.revocations }
     }
 
     /// The trust anchor for one port.

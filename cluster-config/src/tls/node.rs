@@ -116,17 +116,23 @@ impl NodeTls {
     /// the newest versions known.
     pub fn require_crls(&self, earlier: CrlVersions) -> Result<CrlVersions, TlsError> {
         let section = self.section.lock().unwrap_or_else(PoisonError::into_inner);
-        self.advance_crls(&self.current(), earlier.clone()).or_else(|_| {
-            let set = NodeTlsSet::read(&section, &self.own, &earlier, None)?;
-            let newest = self.advance_crls(&set, earlier)?;
-            *self.current.write().unwrap_or_else(PoisonError::into_inner) = Arc::new(set);
-            Ok(newest)
-        })
+        let known = self.newest_crls.lock().unwrap_or_else(PoisonError::into_inner).clone();
+        // The current set was built without knowing such an intermediate CA.
+        let has_new_ca = earlier.keys().any(|it| identity::records_intermediate(it) && !known.contains_key(it));
+        if !has_new_ca && let Ok(newest) = self.advance_crls(&self.current(), earlier.clone()) {
+            return Ok(newest);
+        }
+        let set = NodeTlsSet::read(&section, &self.own, &earlier, None)?;
+        let newest = self.advance_crls(&set, earlier)?;
+        *self.current.write().unwrap_or_else(PoisonError::into_inner) = Arc::new(set);
+        Ok(newest)
     }
 
     fn advance_crls(&self, set: &NodeTlsSet, known: CrlVersions) -> Result<CrlVersions, TlsError> {
         let mut newest = self.newest_crls.lock().unwrap_or_else(PoisonError::into_inner);
-        set.client_anchors.check_crls(&known).and(set.client_anchors.check_crls(&newest)).map_err(TlsError::Unfit)?;
+        for anchor in set.client_anchors.list() {
+            anchor.check_crls(&known).and(anchor.check_crls(&newest)).map_err(TlsError::Unfit)?;
+        }
         identity::keep_later_crls(&mut newest, known.into_iter().chain(set.client_anchors.crl_versions()));
         Ok(newest.clone())
     }
@@ -205,13 +211,13 @@ impl NodeTlsSet {
         let mut other_token_keys = files.secrets(Named::required(&section.token_key, "token_key")?)?;
         let token_key = other_token_keys.remove(0);
 
-        let client_cas = ClientCas::read(&mut files, section, &cluster, crls, before.map(|it| &it.client_cas))?;
+        let mut client_cas = ClientCas::read(&mut files, section, &cluster, crls, before.map(|it| &it.client_cas))?;
         let cas = [&cluster]
             .into_iter()
             .chain(client_cas.loaded.iter().map(|it| &it.1))
             .map(|it| it.status.clone())
             .collect();
-        let (clients, nodes) = client_cas.anchors(section, cluster.clone())?;
+        let (clients, nodes) = client_cas.anchors(section, cluster.clone(), crls)?;
         let (mut faults, mut live_sources) = (client_cas.faults.clone(), BTreeMap::new());
         let source_entries = section.live_sources.clone().unwrap_or_default();
         for entry in &source_entries {

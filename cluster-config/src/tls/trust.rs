@@ -6,7 +6,7 @@ use super::{
     files::{Files, Named},
 };
 use crate::{
-    identity::{Anchor, Binding, CrlVersions, roles},
+    identity::{Anchor, Binding, CrlVersions, Revocations, normal_serial, roles},
     node::{ClientCa, TlsSection},
 };
 
@@ -37,26 +37,21 @@ impl ClientCas {
         crls: &CrlVersions,
         before: Option<&Self>,
     ) -> Result<Self, TlsError> {
-        let (mut this, mut unchecked, mut results) = (Self::default(), Vec::new(), Vec::new());
+        let (mut this, mut results) = (Self::default(), Vec::new());
         for entry in &section.client_cas {
             let name = entry.path.file_stem().unwrap_or(entry.path.as_os_str()).to_string_lossy();
-            let file = Named::given(&entry.path, "client_cas");
-            let crl = entry.crl.as_deref().map(|path| Named::given(path, "client_cas.crl"));
             let source = CaSource {
                 name: &name,
-                file,
-                crl,
+                file: Named::given(&entry.path, "client_cas"),
+                crl: entry.crl.as_deref().map(|path| Named::given(path, "client_cas.crl")),
                 deny_serials: entry.deny_serials.as_deref().unwrap_or_default(),
                 rules: entry.identities.as_deref().unwrap_or_default(),
             };
-            unchecked.push((entry, crl.unwrap_or(file), Ca::read(files, &source)));
-        }
-        let all = unchecked.iter().flat_map(|it| &it.2).chain([cluster]);
-        let in_force = all.flat_map(|it| it.revocations.versions.clone()).collect();
-        for (entry, file, read) in unchecked {
-            let read = read.and_then(|ca| {
+            let read = Ca::read(files, &source).and_then(|ca| {
                 if !entry.is_national() {
-                    anchor(entry, &ca)?.check_crls(crls, &in_force).map_err(|reason| file.fault(reason))?;
+                    anchor(entry, &ca)?
+                        .check_crls(crls)
+                        .map_err(|reason| source.crl.unwrap_or(source.file).fault(reason))?;
                 }
                 Ok(ca)
             });
@@ -91,23 +86,68 @@ impl ClientCas {
         Ok(this)
     }
 
+    /// A dropped CA may be subordinate to another of its country, and its revocations are unknown.
+    fn has_dropped_ca(&self, section: &TlsSection, countries: &[String]) -> bool {
+        let mut entries = section.client_cas.iter().filter(|it| it.countries.iter().any(|it| countries.contains(it)));
+        entries.any(|entry| self.loaded.iter().all(|it| it.0 != *entry))
+    }
+
+    /// Returns the revocations of the cluster CA, and then of each client CA, with the CRLs of related entries.
+    fn revocations(
+        &mut self,
+        section: &TlsSection,
+        cluster: &Ca,
+        known: &CrlVersions,
+    ) -> Result<Vec<Revocations>, TlsError> {
+        let mut all = vec![cluster.entry(std::slice::from_ref(&cluster.status.name), true)];
+        let mut files = vec![
+            Named::required(&section.cluster_crl, "cluster_crl")
+                .or(Named::required(&section.cluster_ca, "cluster_ca"))?,
+        ];
+        for (entry, ca) in &self.loaded {
+            all.push(ca.entry(&entry.countries, entry.is_national()));
+            files.push(Named::given(entry.crl.as_ref().unwrap_or(&entry.path), "client_cas"));
+        }
+        let denied = Vec::from_iter(section.deny_serials.iter().filter_map(|it| normal_serial(it)));
+        let mut merged = Vec::from_iter(all.iter().map(|it| it.with_related_crls(&all)));
+        for ((entry, file), merged) in all.iter().zip(files).zip(&mut merged) {
+            let Some(issuer) = entry.exclude_unchecked(merged, &all, known, &denied) else { continue };
+            let error = file.fault(format!(
+                "the CRL from '{issuer}' is missing, but its root is still trusted; put that CRL and its CA's \
+                 certificate in the CRL file, or revoke or deny that CA"
+            ));
+            if entry.is_national {
+                return Err(error);
+            }
+            if !self.has_dropped_ca(section, entry.owners) {
+                self.faults.push(format!("the CA of {} refuses an intermediate CA: {error}", entry.owners.join(", ")));
+            }
+        }
+        Ok(merged)
+    }
+
     /// Returns the anchors of the client port, and that of the Raft port. If the cluster CA also issues to callers,
     /// both entries need a rule for every holder, and each has the other's revocations.
-    pub fn anchors(&self, section: &TlsSection, mut cluster: Ca) -> Result<(Vec<Anchor>, Anchor), TlsError> {
+    pub fn anchors(
+        &mut self,
+        section: &TlsSection,
+        mut cluster: Ca,
+        known: &CrlVersions,
+    ) -> Result<(Vec<Anchor>, Anchor), TlsError> {
+        let mut revocations = self.revocations(section, &cluster, known)?;
+        cluster.revocations = revocations.remove(0);
         let mut clients = Vec::new();
-        let dropped = section.client_cas.iter().filter(|entry| self.loaded.iter().all(|it| it.0 != **entry));
-        let unchecked = Vec::from_iter(dropped.flat_map(|it| &it.countries));
-        for (entry, ca) in &self.loaded {
+
+        for ((entry, ca), mut revocations) in self.loaded.iter().zip(revocations) {
             let mut anchor = anchor(entry, ca)?;
-            // A dropped CA may be subordinate to this one, and its revocations are unknown.
-            anchor.is_direct = entry.countries.iter().any(|it| unchecked.contains(&it));
+            anchor.is_direct = self.has_dropped_ca(section, &entry.countries);
             anchor.needs_rule = section.names_nodes() && entry.identities.iter().flatten().any(|it| it.role.is_some());
             if section.names_nodes() && entry.is_national() && ca.shares_key_with(&cluster) {
-                cluster.revocations.include(&ca.revocations);
-                anchor = anchor.with_revocations(cluster.revocations.clone());
+                cluster.revocations.include(&revocations);
+                revocations = cluster.revocations.clone();
                 anchor.needs_rule = true;
             }
-            clients.push(anchor);
+            clients.push(anchor.with_revocations(revocations));
         }
         let [operators, nodes] = [Binding::operators(), Binding::nodes()].map(|binding| {
             let mut anchor = cluster.anchor(binding)?;

@@ -24,12 +24,22 @@ fn role_in(country: &str) -> &'static str {
     if country == "GB" { "search" } else { "partner" }
 }
 
+fn crl(ca: &DevCa, serials: &[u64]) -> String {
+    ca.crl(serials, SystemTime::now() + Duration::from_secs(3600)).unwrap()
+}
+
+fn admits(tls: &NodeTls, country: &str, serial: u64, issuer: &DevCa, sent: &[&DevCa]) -> bool {
+    let holder = Holder { serial: Some(serial), ..Holder::client(role_in(country), country, "police", "desk") };
+    let mut chain = vec![issuer.issue(&holder).unwrap().certificate()];
+    chain.extend(sent.iter().map(|it| it.certificate()));
+    peer_identity(&chain, &tls.current().client_anchors).is_ok()
+}
+
 impl Pki {
     fn new() -> Self {
         let (directory, root) = (tempfile::tempdir().unwrap(), DevCa::root("root").unwrap());
         DevCluster::on_loopback(directory.path(), 1, &["lon".into()], 7100).write().unwrap();
         let issuing = root.intermediate("issuing", 2).unwrap();
-        let crl = |ca: &DevCa, serials| ca.crl(serials, SystemTime::now() + Duration::from_secs(3600)).unwrap();
         let (of_root, of_issuing) = (crl(&root, &[]), crl(&issuing, &[7]));
         for (name, text) in [
             ("root.pem", root.certificate_pem()),
@@ -38,6 +48,7 @@ impl Pki {
             ("issuing.crl", &of_issuing),
             ("both.crl", &[&of_root, &of_issuing, issuing.certificate_pem()].concat()),
             ("retired.crl", &crl(&root, &[2])),
+            ("later.crl", &crl(&root, &[9])),
         ] {
             fs::write(directory.path().join(name), text).unwrap();
         }
@@ -60,14 +71,13 @@ impl Pki {
         NodeTls::open(&self.config(entries)).unwrap()
     }
 
+    fn write(&self, name: &str, text: &str) {
+        fs::write(self.directory.path().join(name), text).unwrap();
+    }
+
     /// For the serial numbers 7 and 8.
     fn admitted(&self, tls: &NodeTls, country: &str) -> [bool; 2] {
-        [7, 8].map(|serial| {
-            let holder = Holder { serial: Some(serial), ..Holder::client(role_in(country), country, "police", "desk") };
-            let own = self.issuing.issue(&holder).unwrap().certificate();
-            let chain = [own, self.issuing.certificate(), self.root.certificate()];
-            peer_identity(&chain, &tls.current().client_anchors).is_ok()
-        })
+        [7, 8].map(|serial| admits(tls, country, serial, &self.issuing, &[&self.issuing, &self.root]))
     }
 }
 
@@ -96,10 +106,13 @@ fn a_root_cannot_drop_the_crl_of_its_issuing_ca() {
 fn a_root_needs_no_crl_of_a_retired_or_foreign_ca() {
     let pki = Pki::new();
     let mut denied = pki.config(&[["GB", "root", "root"]]);
+    let mut denied_anywhere = denied.clone();
+    denied_anywhere.tls.deny_serials = vec!["02".into()];
     denied.tls.client_cas.last_mut().unwrap().deny_serials = Some(vec!["2@root".into()]);
     for (before, after) in [
         (["GB", "root", "both"], pki.config(&[["GB", "root", "retired"]])),
         (["GB", "root", "both"], denied),
+        (["GB", "root", "both"], denied_anywhere),
         (["GB", "root", "both"], pki.config(&[])),
         (["DE", "issuing", "issuing"], pki.config(&[["GB", "root", "root"]])),
     ] {
@@ -118,6 +131,11 @@ fn a_holder_cannot_avoid_its_cas_entry_through_that_of_the_root() {
         for entries in [[root, issuing], [issuing, root]] {
             tls.reload_with(&pki.config(&entries).tls).unwrap();
             assert_eq!((pki.admitted(&tls, country), tls.current().faults()), ([false, true], &[][..]));
+            let mut config = pki.config(&entries);
+            let own = config.tls.client_cas.iter_mut().find(|it| it.path.ends_with("issuing.pem"));
+            own.unwrap().deny_serials = Some(vec!["8".into()]);
+            tls.reload_with(&config.tls).unwrap();
+            assert_eq!(pki.admitted(&tls, country), [false; 2]);
         }
     }
 }
@@ -127,7 +145,47 @@ fn the_crl_versions_of_release_0_3_0_get_their_issuers() {
     let pki = Pki::new();
     let start = |crl, stored| pki.open(&[["GB", "root", crl]]).require_crls(stored);
     let versions = start("both", [].into()).unwrap().into_iter();
-    let released: CrlVersions = versions.map(|(scope, it)| (scope, it[..it.find(" issued").unwrap()].into())).collect();
+    let released: CrlVersions =
+        versions.filter_map(|(scope, it)| Some((scope, it.split_once(" issued")?.0.into()))).collect();
     start("root", released.clone()).expect("an upgrade stops no node");
     assert!(start("root", start("both", released).unwrap()).is_err());
+}
+
+#[test]
+fn a_partners_lost_or_bad_crl_holds_back_no_other_revocation() {
+    let (root, issuing) = (["DE", "root", "later"], ["DE", "issuing", "issuing"]);
+    for (after, admitted) in [(&[root][..], [false; 2]), (&[root, issuing], [false, true])] {
+        let pki = Pki::new();
+        let tls = pki.open(&[["DE", "root", "root"], issuing]);
+        pki.write("issuing.crl", "<html>");
+        tls.reload_with(&pki.config(after).tls).unwrap();
+        assert_eq!([9, 10].map(|serial| admits(&tls, "DE", serial, &pki.root, &[])), [false, true]);
+        assert_eq!((pki.admitted(&tls, "DE"), tls.current().faults().len()), (admitted, 1));
+        let restarted = pki.open(after);
+        restarted.require_crls(tls.require_crls([].into()).unwrap()).unwrap();
+        assert_eq!((pki.admitted(&restarted, "DE"), restarted.current().faults().len()), ([false; 2], 1));
+    }
+}
+
+#[test]
+fn only_the_true_issuer_revokes_a_ca_that_has_its_own_entry() {
+    let (pki, namesake) = (Pki::new(), DevCa::root("root").unwrap());
+    pki.write("namesake.pem", namesake.certificate_pem());
+    pki.write("namesake.crl", &crl(&namesake, &[2]));
+    for country in ["GB", "DE"] {
+        for (ca, crl, expected) in [("root", "root", true), ("root", "retired", false), ("namesake", "namesake", true)]
+        {
+            let tls = pki.open(&[["GB", "issuing", "issuing"], [country, ca, crl]]);
+            assert_eq!(admits(&tls, "GB", 8, &pki.issuing, &[]), expected, "{country} {crl}");
+        }
+    }
+}
+
+#[test]
+fn an_issuing_cas_entry_gets_its_crl_from_that_of_the_root() {
+    let pki = Pki::new();
+    let mut config = pki.config(&[["GB", "root", "both"], ["GB", "issuing", "issuing"]]);
+    config.tls.client_cas.last_mut().unwrap().crl = None;
+    let tls = NodeTls::open(&config).unwrap();
+    assert_eq!([7, 8].map(|serial| admits(&tls, "GB", serial, &pki.issuing, &[])), [false, true]);
 }

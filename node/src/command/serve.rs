@@ -50,10 +50,12 @@ pub fn check(config: &NodeConfig) -> Result<(), String> {
         File::open(path).err().map(|error| format!("tls.{field}: {}: {error}", path.display()))
     };
     let faults: Vec<String> = config.tls.files().filter_map(fault).collect();
-    if !faults.is_empty() {
+    let transport = Transport::open(config);
+    // If TLS loads without them, they are partners' files, and `check_partners` says so.
+    if !faults.is_empty() && !transport.as_ref().is_ok_and(|it| it.tls().is_some()) {
         return Err(faults.join("; "));
     }
-    let transport = Transport::open(config).map_err(|error| error.to_string())?;
+    let transport = transport.map_err(|error| error.to_string())?;
     transport
         .tls()
         .map(|tls| check_crls(tls, &config.storage.log_directory))
