@@ -202,3 +202,20 @@ async fn a_chain_file_is_reported_and_can_be_fixed_and_a_revoked_node_is_cut_off
     let error = search(&at_third).await.unwrap_err();
     assert!(error.code == codes::CERTIFICATE && error.message.to_lowercase().contains("revoked"), "{error}");
 }
+
+#[tokio::test]
+async fn the_check_says_that_a_partners_missing_file_affects_only_partners() {
+    let cluster = three().write().unwrap();
+    let node = cluster.node(1).unwrap();
+    for role in ["partner", "bureau"] {
+        node.configure(|config| {
+            let entry = config.tls.client_cas.iter_mut().find(|it| it.roles.iter().any(|it| it == role));
+            entry.unwrap().crl = Some(cluster.directory().join("absent.crl"));
+        })
+        .unwrap();
+        let checked = node.run_verb(&["--check"]).unwrap();
+        let error = String::from_utf8_lossy(&checked.stderr);
+        assert!(!checked.status.success() && error.contains("absent.crl"), "{error}");
+        assert_eq!(error.contains("only partners are affected"), role == "partner", "{error}");
+    }
+}

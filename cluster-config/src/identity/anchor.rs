@@ -11,9 +11,7 @@ use rustls::{
 };
 use rustls_pki_types::{CertificateDer, UnixTime};
 
-use super::{
-    Identity, IdentityError, IdentityRule, RecentCallers, Revocations, Subject, crl_order, mapping, roles, subject,
-};
+use super::{Identity, IdentityError, IdentityRule, RecentCallers, Revocations, Subject, mapping, roles, subject};
 
 /// What an anchor may assert.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -113,11 +111,6 @@ impl Anchor {
     #[must_use]
     pub fn with_rules(self, rules: Vec<IdentityRule>) -> Self {
         Self { rules, ..self }
-    }
-
-    /// Fails if one of the `known` CRLs is of this CA, and it now has an earlier one or none.
-    pub(crate) fn check_crls(&self, known: &super::CrlVersions) -> Result<(), String> {
-        crl_order::check(&self.revocations.versions, known, &self.keys)
     }
 
     fn needs_unchecked_ca(

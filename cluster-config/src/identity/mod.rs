@@ -29,7 +29,7 @@ pub use error::IdentityError;
 pub use mapping::IdentityRule;
 pub use revocation::{CrlVersions, Revocations};
 pub(crate) use revocation::{
-    hierarchy::{TrustEntry, records_intermediate},
+    hierarchy::{Combined, TrustEntry, combine},
     split_denied,
 };
 use rustls_pki_types::{CertificateDer, UnixTime};

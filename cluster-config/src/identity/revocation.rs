@@ -5,7 +5,10 @@
 
 pub(super) mod hierarchy;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+};
 
 use rustls_pki_types::{CertificateDer, CertificateRevocationListDer};
 use x509_parser::{
@@ -31,6 +34,19 @@ type ByIssuer = BTreeMap<Vec<u8>, BTreeSet<String>>;
 /// the CRL number and the time of issue. Further keys record the intermediate CAs that signed them.
 pub type CrlVersions = BTreeMap<String, String>;
 
+/// A CA's DER name and public key. They stay the same when its certificate is reissued.
+type NameAndKey = (Vec<u8>, Vec<u8>);
+
+/// A CRL whose signature is verified.
+#[derive(Debug)]
+struct Crl {
+    signer: NameAndKey,
+    chain: hierarchy::Chain,
+    scope: String,
+    version: String,
+    serials: Vec<String>,
+}
+
 /// The certificates that a CA has issued and that are no longer accepted.
 #[derive(Debug, Clone, Default)]
 pub struct Revocations {
@@ -47,10 +63,10 @@ pub struct Revocations {
     pub(super) versions: CrlVersions,
     /// The certificates in the CRL file.
     intermediates: Vec<CertificateDer<'static>>,
-    /// Each intermediate CA that signed a CRL.
-    crl_issuers: Vec<hierarchy::Chain>,
-    /// The public keys of intermediate CAs whose CRL was removed.
-    unchecked_keys: BTreeSet<Vec<u8>>,
+    /// Those in its own files.
+    crls: Vec<Arc<Crl>>,
+    /// The intermediate CAs whose CRL was removed.
+    unchecked: BTreeSet<NameAndKey>,
 }
 
 impl Revocations {
@@ -66,19 +82,29 @@ impl Revocations {
         self.intermediates.extend(intermediates.iter().map(|it| it.clone().into_owned()));
         for crl in parse_crls(crls)? {
             let signer = check_crl(&crl, &signers)?;
-            self.crl_issuers.extend(hierarchy::chain_of(signer, &signers));
-            keep_later_crls(&mut self.versions, [(scope_of(&crl, signer.public_key().raw), version_of(&crl))]);
             if is_complete(&crl) {
                 self.covered.insert(name_and_key(signer));
             }
-            let serials = crl.iter_revoked_certificates().map(|entry| serial_text(entry.raw_serial()));
-            self.revoked.entry(crl.issuer().as_raw().to_vec()).or_default().extend(serials);
+            let loaded = Crl {
+                signer: name_and_key(signer),
+                chain: hierarchy::chain_of(signer, &signers),
+                scope: scope_of(&crl, signer.public_key().raw),
+                version: version_of(&crl),
+                serials: crl.iter_revoked_certificates().map(|entry| serial_text(entry.raw_serial())).collect(),
+            };
+            self.apply(&loaded);
+            self.crls.push(Arc::new(loaded));
             let due_s = crl.next_update().map(|time| time.timestamp());
             self.next_update_s = self.next_update_s.into_iter().chain(due_s).min();
         }
         let is_revoked = |root: &&CertificateDer<'_>| parse(root).is_ok_and(|root| is_listed(&self.revoked, &root));
         self.revoked_roots = roots.iter().filter(is_revoked).map(|root| root.clone().into_owned()).collect();
         Ok(())
+    }
+
+    fn apply(&mut self, crl: &Crl) {
+        keep_later_crls(&mut self.versions, [(crl.scope.clone(), crl.version.clone())]);
+        self.revoked.entry(crl.signer.0.clone()).or_default().extend(crl.serials.iter().cloned());
     }
 
     /// Denies `SERIAL`, or `SERIAL@ISSUER` where the issuer is the common name of one of `roots`. The error is a
@@ -111,7 +137,7 @@ impl Revocations {
         }
         self.denied_holders.extend(other.denied_holders.clone());
         self.revoked_roots.extend(other.revoked_roots.clone());
-        self.unchecked_keys.extend(other.unchecked_keys.clone());
+        self.unchecked.extend(other.unchecked.clone());
         keep_later_crls(&mut self.versions, other.versions.clone());
     }
 
@@ -215,10 +241,18 @@ fn has_issued(issuer: &X509Certificate<'_>, certificate: &X509Certificate<'_>) -
 
 /// The roots, and the intermediate CAs that lead to them.
 fn signers<'a>(roots: &'a [CertificateDer<'_>], intermediates: &'a [CertificateDer<'_>]) -> Vec<X509Certificate<'a>> {
-    let mut signers: Vec<_> = roots.iter().filter_map(|root| parse(root).ok()).collect();
-    let mut rest: Vec<_> = intermediates.iter().filter_map(|der| parse(der).ok()).filter(|ca| ca.is_ca()).collect();
+    let [roots, intermediates] =
+        [roots, intermediates].map(|all| Vec::from_iter(all.iter().filter_map(|it| parse(it).ok())));
+    descendants(roots, intermediates.iter())
+}
+
+fn descendants<'a: 'b, 'b>(
+    mut signers: Vec<X509Certificate<'a>>,
+    cas: impl Iterator<Item = &'b X509Certificate<'a>>,
+) -> Vec<X509Certificate<'a>> {
+    let mut rest: Vec<_> = cas.filter(|ca| ca.is_ca()).collect();
     while let Some(at) = rest.iter().position(|ca| signers.iter().any(|signer| has_issued(signer, ca))) {
-        signers.push(rest.swap_remove(at));
+        signers.push(rest.swap_remove(at).clone());
     }
     signers
 }

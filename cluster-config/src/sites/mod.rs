@@ -113,9 +113,8 @@ fn write_nodes(
         tls.faults().iter().try_for_each(|fault| Err(explain(fault)))?;
         issued.advance_crls(&opened).map_err(|error| explain(&error))?;
         credentials.copy_to(&directory.join("tls/node"))?;
-        let too_broad = tls.cas.iter().flat_map(|it| it.sibling_warning.clone());
-        warnings
-            .extend(too_broad.map(|it| format!("Warning: {}\n", plan.with_source_names(it, &directory.join("tls")))));
+        let found = tls.cas.iter().flat_map(|it| &it.sibling_warning).chain(tls.revoked_cas()).cloned();
+        warnings.extend(found.map(|it| format!("Warning: {}\n", plan.with_source_names(it, &directory.join("tls")))));
         nodes.push(tls);
     }
     Ok((nodes.swap_remove(0), String::from_iter(warnings)))

@@ -73,8 +73,8 @@ impl Ca {
         self.keys.iter().any(|key| other.keys.contains(key))
     }
 
-    pub fn entry<'a>(&'a self, owners: &'a [String], is_national: bool) -> TrustEntry<'a> {
-        TrustEntry { owners, is_national, roots: &self.certificates, revocations: &self.revocations }
+    pub fn entry<'a>(&'a self, owners: &'a [String]) -> TrustEntry<'a> {
+        TrustEntry { owners, roots: &self.certificates, revocations: &self.revocations }
     }
 
     /// The trust anchor for one port.

@@ -69,8 +69,8 @@ pub struct NodeTls {
     own: Own,
     section: Mutex<TlsSection>,
     current: RwLock<Arc<NodeTlsSet>>,
-    /// The newest version of each CRL that was ever in force.
-    newest_crls: Mutex<CrlVersions>,
+    /// The CRL versions against which the current set was checked.
+    checked_crls: Mutex<CrlVersions>,
 }
 
 /// What this node's certificate has to say, from its start to its end.
@@ -95,7 +95,7 @@ impl NodeTls {
         };
         let set = NodeTlsSet::read(&config.tls, &own, &CrlVersions::new(), None)?;
         Ok(Self {
-            newest_crls: Mutex::new(set.client_anchors.crl_versions()),
+            checked_crls: Mutex::default(),
             own,
             section: Mutex::new(config.tls.clone()),
             current: RwLock::new(Arc::new(set)),
@@ -116,25 +116,20 @@ impl NodeTls {
     /// the newest versions known.
     pub fn require_crls(&self, earlier: CrlVersions) -> Result<CrlVersions, TlsError> {
         let section = self.section.lock().unwrap_or_else(PoisonError::into_inner);
-        let known = self.newest_crls.lock().unwrap_or_else(PoisonError::into_inner).clone();
-        // The current set was built without knowing such an intermediate CA.
-        let has_new_ca = earlier.keys().any(|it| identity::records_intermediate(it) && !known.contains_key(it));
-        if !has_new_ca && let Ok(newest) = self.advance_crls(&self.current(), earlier.clone()) {
-            return Ok(newest);
+        let mut checked = self.checked_crls.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut crls = checked.clone();
+        identity::keep_later_crls(&mut crls, earlier);
+        if crls != *checked {
+            let set = NodeTlsSet::read(&section, &self.own, &crls, None)?;
+            *self.current.write().unwrap_or_else(PoisonError::into_inner) = Arc::new(set);
         }
-        let set = NodeTlsSet::read(&section, &self.own, &earlier, None)?;
-        let newest = self.advance_crls(&set, earlier)?;
-        *self.current.write().unwrap_or_else(PoisonError::into_inner) = Arc::new(set);
-        Ok(newest)
+        *checked = self.with_current_crls(crls);
+        Ok(checked.clone())
     }
 
-    fn advance_crls(&self, set: &NodeTlsSet, known: CrlVersions) -> Result<CrlVersions, TlsError> {
-        let mut newest = self.newest_crls.lock().unwrap_or_else(PoisonError::into_inner);
-        for anchor in set.client_anchors.list() {
-            anchor.check_crls(&known).and(anchor.check_crls(&newest)).map_err(TlsError::Unfit)?;
-        }
-        identity::keep_later_crls(&mut newest, known.into_iter().chain(set.client_anchors.crl_versions()));
-        Ok(newest.clone())
+    fn with_current_crls(&self, mut crls: CrlVersions) -> CrlVersions {
+        identity::keep_later_crls(&mut crls, self.current().client_anchors.crl_versions());
+        crls
     }
 
     /// What a new connection uses.
@@ -158,12 +153,13 @@ impl NodeTls {
     pub fn reload_with(&self, section: &TlsSection) -> Result<Reload, TlsError> {
         // Held to the end: two reloads at a time must not leave the older one's files in use.
         let mut known = self.section.lock().unwrap_or_else(PoisonError::into_inner);
-        let crls = self.newest_crls.lock().unwrap_or_else(PoisonError::into_inner).clone();
+        let mut checked = self.checked_crls.lock().unwrap_or_else(PoisonError::into_inner);
+        let crls = self.with_current_crls(checked.clone());
         let set = NodeTlsSet::read(section, &self.own, &crls, Some(&self.current()))?;
         if set.files == self.current().files && *section == *known {
             return Ok(Reload::Unchanged);
         }
-        self.advance_crls(&set, CrlVersions::new())?;
+        *checked = crls;
         *self.current.write().unwrap_or_else(PoisonError::into_inner) = Arc::new(set);
         *known = section.clone();
         Ok(Reload::Changed)
@@ -191,6 +187,11 @@ impl NodeTlsSet {
         &self.faults
     }
 
+    /// One sentence for each revoked CA that is still in a CA file.
+    pub fn revoked_cas(&self) -> &[String] {
+        &self.client_cas.warnings
+    }
+
     fn read(section: &TlsSection, own: &Own, crls: &CrlVersions, before: Option<&Self>) -> Result<Self, TlsError> {
         let mut files = Files::default();
         let key = files.certified_key(
@@ -211,13 +212,13 @@ impl NodeTlsSet {
         let mut other_token_keys = files.secrets(Named::required(&section.token_key, "token_key")?)?;
         let token_key = other_token_keys.remove(0);
 
-        let mut client_cas = ClientCas::read(&mut files, section, &cluster, crls, before.map(|it| &it.client_cas))?;
+        let client_cas = ClientCas::read(&mut files, section, &cluster, crls, before.map(|it| &it.client_cas))?;
         let cas = [&cluster]
             .into_iter()
             .chain(client_cas.loaded.iter().map(|it| &it.1))
             .map(|it| it.status.clone())
             .collect();
-        let (clients, nodes) = client_cas.anchors(section, cluster.clone(), crls)?;
+        let (clients, nodes) = client_cas.anchors(section, cluster.clone())?;
         let (mut faults, mut live_sources) = (client_cas.faults.clone(), BTreeMap::new());
         let source_entries = section.live_sources.clone().unwrap_or_default();
         for entry in &source_entries {

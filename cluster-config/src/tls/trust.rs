@@ -6,7 +6,7 @@ use super::{
     files::{Files, Named},
 };
 use crate::{
-    identity::{Anchor, Binding, CrlVersions, Revocations, normal_serial, roles},
+    identity::{Anchor, Binding, Combined, CrlVersions, combine, normal_serial, roles},
     node::{ClientCa, TlsSection},
 };
 
@@ -16,6 +16,10 @@ pub(super) struct ClientCas {
     pub loaded: Vec<(ClientCa, Ca)>,
     /// One sentence for each partner whose files are not in force.
     pub faults: Vec<String>,
+    /// One sentence for each revoked CA that is still in a CA file.
+    pub warnings: Vec<String>,
+    /// For each of `loaded`, and then for the cluster CA.
+    combined: Vec<Combined>,
 }
 
 fn anchor(entry: &ClientCa, ca: &Ca) -> Result<Anchor, TlsError> {
@@ -28,6 +32,10 @@ fn anchor(entry: &ClientCa, ca: &Ca) -> Result<Anchor, TlsError> {
     Ok(anchor)
 }
 
+fn crl_file(entry: &ClientCa) -> Named<'_> {
+    entry.crl.as_deref().map_or(Named::given(&entry.path, "client_cas"), |path| Named::given(path, "client_cas.crl"))
+}
+
 impl ClientCas {
     /// A partner with a bad file keeps its CA from `before`, unless its entry has changed.
     pub fn read(
@@ -37,7 +45,7 @@ impl ClientCas {
         crls: &CrlVersions,
         before: Option<&Self>,
     ) -> Result<Self, TlsError> {
-        let (mut this, mut results) = (Self::default(), Vec::new());
+        let mut results = Vec::new();
         for entry in &section.client_cas {
             let name = entry.path.file_stem().unwrap_or(entry.path.as_os_str()).to_string_lossy();
             let source = CaSource {
@@ -47,19 +55,35 @@ impl ClientCas {
                 deny_serials: entry.deny_serials.as_deref().unwrap_or_default(),
                 rules: entry.identities.as_deref().unwrap_or_default(),
             };
-            let read = Ca::read(files, &source).and_then(|ca| {
-                if !entry.is_national() {
-                    anchor(entry, &ca)?
-                        .check_crls(crls)
-                        .map_err(|reason| source.crl.unwrap_or(source.file).fault(reason))?;
-                }
-                Ok(ca)
-            });
+            let read = Ca::read(files, &source).and_then(|ca| anchor(entry, &ca).map(|_| ca));
             results.push((entry, if entry.is_national() { Ok(read?) } else { read.map_err(|it| it.to_string()) }));
         }
-        let earlier = |entry| before.iter().flat_map(|it| &it.loaded).find(|(known, _)| known == entry).map(|it| &it.1);
+        let mut before = Vec::from_iter(before.iter().flat_map(|it| &it.loaded));
+        // Entries share CRLs, so a partner that falls back to its earlier files, or to none, can change another's.
+        loop {
+            let mut this = Self::select(&results, cluster, &before);
+            this.combine(section, cluster, crls);
+            let set_back = this.partners_set_back();
+            if set_back.is_empty() {
+                return this.report(section, cluster);
+            }
+            let reason_of = |entry: &ClientCa| set_back.iter().find(|it| it.0 == entry).map(|it| it.1.clone());
+            let mut has_refused_files = false;
+            for (entry, read) in &mut results {
+                if let Some(reason) = reason_of(entry).filter(|_| read.is_ok()) {
+                    (*read, has_refused_files) = (Err(reason), true);
+                }
+            }
+            before.retain(|it| has_refused_files || reason_of(&it.0).is_none());
+        }
+    }
+
+    /// Chooses between each entry's new files, its earlier ones, and none.
+    fn select(results: &[(&ClientCa, Result<Ca, String>)], cluster: &Ca, before: &[&(ClientCa, Ca)]) -> Self {
+        let mut this = Self::default();
+        let earlier = |entry| before.iter().find(|(known, _)| known == entry).map(|it| &it.1);
         let files = Vec::from_iter(results.iter().filter_map(|(entry, read)| Some((*entry, read.as_ref().ok()?))));
-        for (entry, read) in &results {
+        for (entry, read) in results {
             let rivals = files.iter().copied().chain(results.iter().filter_map(|it| Some((it.0, earlier(it.0)?))));
             let rivals = rivals.filter(|it| it.0 != *entry && !entry.is_national());
             // A key stays with the partner that already had it, unless a national CA or the cluster CA has it.
@@ -83,7 +107,7 @@ impl ClientCas {
                 }
             }
         }
-        Ok(this)
+        this
     }
 
     /// A dropped CA may be subordinate to another of its country, and its revocations are unknown.
@@ -92,50 +116,55 @@ impl ClientCas {
         entries.any(|entry| self.loaded.iter().all(|it| it.0 != *entry))
     }
 
-    /// Returns the revocations of the cluster CA, and then of each client CA, with the CRLs of related entries.
-    fn revocations(
-        &mut self,
-        section: &TlsSection,
-        cluster: &Ca,
-        known: &CrlVersions,
-    ) -> Result<Vec<Revocations>, TlsError> {
-        let mut all = vec![cluster.entry(std::slice::from_ref(&cluster.status.name), true)];
-        let mut files = vec![
-            Named::required(&section.cluster_crl, "cluster_crl")
-                .or(Named::required(&section.cluster_ca, "cluster_ca"))?,
-        ];
-        for (entry, ca) in &self.loaded {
-            all.push(ca.entry(&entry.countries, entry.is_national()));
-            files.push(Named::given(entry.crl.as_ref().unwrap_or(&entry.path), "client_cas"));
-        }
+    fn combine(&mut self, section: &TlsSection, cluster: &Ca, known: &CrlVersions) {
+        let national = ["national".to_owned()];
+        let clients =
+            self.loaded.iter().map(|(it, ca)| ca.entry(if it.is_national() { &national } else { &it.countries }));
         let denied = Vec::from_iter(section.deny_serials.iter().filter_map(|it| normal_serial(it)));
-        let mut merged = Vec::from_iter(all.iter().map(|it| it.with_related_crls(&all)));
-        for ((entry, file), merged) in all.iter().zip(files).zip(&mut merged) {
-            let Some(issuer) = entry.exclude_unchecked(merged, &all, known, &denied) else { continue };
-            let error = file.fault(format!(
-                "the CRL from '{issuer}' is missing, but its root is still trusted; put that CRL and its CA's \
-                 certificate in the CRL file, or revoke or deny that CA"
-            ));
-            if entry.is_national {
-                return Err(error);
-            }
-            if !self.has_dropped_ca(section, entry.owners) {
-                self.faults.push(format!("the CA of {} refuses an intermediate CA: {error}", entry.owners.join(", ")));
+        self.combined = combine(&Vec::from_iter(clients.chain([cluster.entry(&national)])), known, &denied);
+    }
+
+    /// The partners with an earlier or missing CRL, each with the reason.
+    fn partners_set_back(&self) -> Vec<(&ClientCa, String)> {
+        let partners = self.loaded.iter().map(|it| &it.0).zip(&self.combined).filter(|it| !it.0.is_national());
+        partners
+            .filter_map(|(entry, it)| Some((entry, crl_file(entry).fault(it.set_back.as_ref()?).to_string())))
+            .collect()
+    }
+
+    /// Fails for an earlier or lost CRL of the cluster or a national CA.
+    fn report(mut self, section: &TlsSection, cluster: &Ca) -> Result<Self, TlsError> {
+        let clients = self.loaded.iter().map(|(entry, ca)| (Some(entry).filter(|it| !it.is_national()), ca));
+        for ((partner, ca), combined) in clients.chain([(None, cluster)]).zip(&self.combined) {
+            let name = &ca.status.name;
+            self.warnings.extend(combined.revoked_cas.iter().map(|revoked| {
+                format!(
+                    "the file of the CA '{name}' holds '{revoked}', but that CA or one above it is revoked; remove \
+                     it from the file, or supply the reissued certificate"
+                )
+            }));
+            let lost = combined.lost_crl.as_ref().map(|issuer| {
+                format!(
+                    "the CRL from '{issuer}' is missing, but the CA '{name}' still trusts that issuer; put its CRL \
+                     and its certificate in the CRL file, or revoke or deny it"
+                )
+            });
+            if let Some(entry) = partner {
+                let lost = lost.filter(|_| !self.has_dropped_ca(section, &entry.countries));
+                let (countries, error) = (entry.countries.join(", "), lost.map(|it| crl_file(entry).fault(it)));
+                self.faults.extend(error.map(|it| format!("the CA of {countries} refuses an intermediate CA: {it}")));
+            } else if let Some(reason) = combined.set_back.clone().or(lost) {
+                return Err(TlsError::Unfit(reason));
             }
         }
-        Ok(merged)
+        Ok(self)
     }
 
     /// Returns the anchors of the client port, and that of the Raft port. If the cluster CA also issues to callers,
     /// both entries need a rule for every holder, and each has the other's revocations.
-    pub fn anchors(
-        &mut self,
-        section: &TlsSection,
-        mut cluster: Ca,
-        known: &CrlVersions,
-    ) -> Result<(Vec<Anchor>, Anchor), TlsError> {
-        let mut revocations = self.revocations(section, &cluster, known)?;
-        cluster.revocations = revocations.remove(0);
+    pub fn anchors(&self, section: &TlsSection, mut cluster: Ca) -> Result<(Vec<Anchor>, Anchor), TlsError> {
+        let mut revocations = self.combined.iter().map(|it| it.revocations.clone());
+        cluster.revocations = revocations.next_back().expect("the cluster CA is an entry");
         let mut clients = Vec::new();
 
         for ((entry, ca), mut revocations) in self.loaded.iter().zip(revocations) {

@@ -177,6 +177,7 @@ fn only_the_true_issuer_revokes_a_ca_that_has_its_own_entry() {
         {
             let tls = pki.open(&[["GB", "issuing", "issuing"], [country, ca, crl]]);
             assert_eq!(admits(&tls, "GB", 8, &pki.issuing, &[]), expected, "{country} {crl}");
+            assert_eq!(tls.current().revoked_cas().is_empty(), expected);
         }
     }
 }
@@ -187,5 +188,39 @@ fn an_issuing_cas_entry_gets_its_crl_from_that_of_the_root() {
     let mut config = pki.config(&[["GB", "root", "both"], ["GB", "issuing", "issuing"]]);
     config.tls.client_cas.last_mut().unwrap().crl = None;
     let tls = NodeTls::open(&config).unwrap();
+    tls.require_crls(pki.open(&[["GB", "root", "both"]]).require_crls([].into()).unwrap()).unwrap();
     assert_eq!([7, 8].map(|serial| admits(&tls, "GB", serial, &pki.issuing, &[])), [false, true]);
+}
+
+#[test]
+fn the_later_of_two_copies_of_a_crl_applies_and_cannot_be_withdrawn() {
+    for (above, below) in [("GB", "GB"), ("DE", "DE"), ("DE", "NL"), ("GB", "DE")] {
+        let (pki, entries) = (Pki::new(), [[above, "root", "both"], [below, "issuing", "issuing"]]);
+        let running = pki.open(&entries);
+        pki.write("issuing.crl", &crl(&pki.issuing, &[7, 8]));
+        running.reload().unwrap();
+        let restarted = pki.open(&entries);
+        restarted.require_crls(running.require_crls([].into()).unwrap()).unwrap();
+        for tls in [running, restarted] {
+            assert_eq!([8, 9].map(|serial| admits(&tls, above, serial, &pki.issuing, &[&pki.issuing])), [false, true]);
+            assert!(tls.current().faults().is_empty());
+            assert_eq!(tls.reload_with(&pki.config(&entries[..1]).tls).is_err(), above == "GB");
+            assert_eq!(pki.admitted(&tls, above), [false; 2]);
+        }
+    }
+}
+
+#[test]
+fn a_national_entrys_crl_also_guards_the_raft_port() {
+    let pki = Pki::new();
+    let cluster_ca = fs::read_to_string(pki.directory.path().join("ca/cluster.pem")).unwrap();
+    pki.write("ca/cluster.pem", &(cluster_ca + pki.root.certificate_pem()));
+    let tls = pki.open(&[["GB", "issuing", "issuing"]]);
+    assert!(tls.reload_with(&pki.config(&[]).tls).unwrap_err().to_string().contains("CN=issuing' is missing"));
+    let is_node = |serial| {
+        let holder = Holder { serial: Some(serial), ..Holder::node(2, "node2", "met", &["127.0.0.1"]) };
+        let chain = [pki.issuing.issue(&holder).unwrap().certificate(), pki.issuing.certificate()];
+        peer_identity(&chain, &tls.current().raft_anchors).is_ok()
+    };
+    assert_eq!([7, 8].map(is_node), [false, true]);
 }

@@ -62,7 +62,8 @@ pub fn check(config: &NodeConfig) -> Result<(), String> {
         .transpose()
         .map_err(|error| error.to_string())?;
     transport.check_partners().map_err(|error| error.to_string())?;
-    let trust = transport.tls().map(|tls| trust_warnings(&tls.current().cas, SystemClock.wall_ms()));
+    let trust = transport.tls().map(|tls| tls.current());
+    let trust = trust.map(|set| [set.revoked_cas(), &trust_warnings(&set.cas, SystemClock.wall_ms())].concat());
     ops::resources::raise_open_files_max();
     for warning in trust.into_iter().flatten().chain(preflight::limit_warnings(config)).chain(backup.warnings) {
         eprintln!("alertd: warning: {warning}");

@@ -1,15 +1,16 @@
 //! Keeps the CRLs of one PKI in force, whichever of its CAs a node trusts.
 //!
-//! A root admits the holders of all its intermediate CAs. So it needs their CRLs from other entries, and must stop
-//! admitting the holders of one whose CRL was removed.
+//! A CRL applies to every entry that trusts its signer, whichever file holds it. A root stops admitting the holders of
+//! an intermediate CA whose CRL was removed.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashSet};
 
 use data_encoding::BASE64;
 use rustls_pki_types::CertificateDer;
 use x509_parser::certificate::X509Certificate;
 
-use super::{CrlVersions, Revocations, has_issued, is_listed, parse, serial_of, signers};
+use super::{CrlVersions, NameAndKey, Revocations, descendants, has_issued, is_listed, name_and_key, parse, serial_of};
+use crate::identity::crl_order;
 
 /// Starts a key of [`CrlVersions`] that records an intermediate CA with a CRL. An owner and a [`Chain`] follow.
 const RECORD_PREFIX: &str = "intermediate ";
@@ -18,120 +19,137 @@ const RECORD_PREFIX: &str = "intermediate ";
 pub(super) type Chain = Vec<CertificateDer<'static>>;
 
 /// The cluster CA or a client CA.
-#[derive(Clone, Copy)]
 pub(crate) struct TrustEntry<'a> {
-    /// Its countries, or the name of the cluster CA.
+    /// A partner's countries, or one name for the cluster CA and all national CAs.
     pub owners: &'a [String],
-    /// Also true for the cluster CA.
-    pub is_national: bool,
     pub roots: &'a [CertificateDer<'static>],
     pub revocations: &'a Revocations,
 }
 
-pub(crate) fn records_intermediate(key: &str) -> bool {
+/// The result for one entry.
+#[derive(Debug)]
+pub(crate) struct Combined {
+    pub revocations: Revocations,
+    /// Set if it has an earlier CRL than a known one, or has lost that of a CA in its file. It is a sentence.
+    pub set_back: Option<String>,
+    /// The name of an excluded intermediate CA that a node without the record would accept.
+    pub lost_crl: Option<String>,
+    /// The names of the CAs in its file that another entry revokes.
+    pub revoked_cas: Vec<String>,
+}
+
+struct Record<'a> {
+    owner: &'a str,
+    name: &'a str,
+    ca: NameAndKey,
+    chain: Chain,
+}
+
+impl<'a> Record<'a> {
+    fn key(owner: &str, chain: &Chain) -> String {
+        chain.iter().fold(format!("{RECORD_PREFIX}{owner}"), |text, ca| text + " " + &BASE64.encode(ca))
+    }
+
+    fn parse(key: &'a str, name: &'a str) -> Option<Self> {
+        let (owner, chain) = key.strip_prefix(RECORD_PREFIX)?.split_once(' ')?;
+        let chain: Chain =
+            chain.split(' ').map(|it| Some(BASE64.decode(it.as_bytes()).ok()?.into())).collect::<Option<_>>()?;
+        let ca = name_and_key(&parse(&chain[0]).ok()?);
+        Some(Self { owner, name, ca, chain })
+    }
+}
+
+pub(in crate::identity) fn records_intermediate(key: &str) -> bool {
     key.starts_with(RECORD_PREFIX)
 }
 
-fn record(owner: &str, chain: &Chain) -> String {
-    chain.iter().fold(format!("{RECORD_PREFIX}{owner}"), |text, ca| text + " " + &BASE64.encode(ca))
-}
-
-fn recorded_chain(key: &str, owners: &[String]) -> Option<Chain> {
-    let (owner, chain) = key.strip_prefix(RECORD_PREFIX)?.split_once(' ')?;
-    owners.iter().find(|it| *it == owner)?;
-    chain.split(' ').map(|it| Some(BASE64.decode(it.as_bytes()).ok()?.into())).collect()
-}
-
-/// `None` for a root.
-pub(super) fn chain_of<'a>(ca: &X509Certificate<'a>, all: &[X509Certificate<'a>]) -> Option<Chain> {
+/// Empty for a root.
+pub(super) fn chain_of<'a>(ca: &X509Certificate<'a>, all: &[X509Certificate<'a>]) -> Chain {
     let chain = std::iter::successors(Some(ca), |child| all.iter().find(|it| has_issued(it, child)));
     // Cross-signed CAs form a cycle.
-    let chain = chain.take(all.len()).take_while(|it| !has_issued(it, it));
-    Some(Chain::from_iter(chain.map(|it| it.as_raw().to_vec().into()))).filter(|it| !it.is_empty())
-}
-
-fn key_of(ca: &CertificateDer<'_>) -> Vec<u8> {
-    parse(ca).map(|it| it.public_key().raw.to_vec()).unwrap_or_default()
+    chain.take(all.len()).take_while(|it| !has_issued(it, it)).map(|it| it.as_raw().to_vec().into()).collect()
 }
 
 impl TrustEntry<'_> {
-    /// Another country's CRL file is not trusted, because it could hold a CA of any name.
-    fn has_country_of(&self, other: &Self) -> bool {
-        self.is_national && other.is_national || self.owners.iter().any(|it| other.owners.contains(it))
+    fn has_owner_of(&self, other: &Self) -> bool {
+        self.owners.iter().any(|it| other.owners.contains(it))
     }
 
-    /// True if the key of `ca` is certified under this entry by those `cas` that are usable.
-    fn certifies(
+    fn parsed_roots(&self) -> impl Iterator<Item = X509Certificate<'_>> {
+        self.roots.iter().filter_map(|it| parse(it).ok())
+    }
+
+    /// Its own CAs, and those that they certify through the usable ones of `cas`.
+    fn trusted(
         &self,
-        ca: &CertificateDer<'_>,
-        cas: &Chain,
+        cas: &[X509Certificate<'_>],
         is_usable: impl Fn(&X509Certificate<'_>) -> bool,
-    ) -> bool {
-        let usable = Chain::from_iter(cas.iter().filter(|it| parse(it).is_ok_and(|it| is_usable(&it))).cloned());
-        let key = key_of(ca);
-        signers(self.roots, &usable).iter().any(|it| it.public_key().raw == key)
+    ) -> BTreeSet<NameAndKey> {
+        descendants(self.parsed_roots().collect(), cas.iter().filter(|it| is_usable(it)))
+            .iter()
+            .map(name_and_key)
+            .collect()
     }
 
-    /// The certificates of all CAs that the entries of its country know.
-    fn known_cas(&self, all: &[Self]) -> Chain {
-        let entries = all.iter().filter(|it| self.has_country_of(it));
-        entries.flat_map(|it| it.roots.iter().chain(&it.revocations.intermediates)).cloned().collect()
+    fn own_records(&self) -> impl Iterator<Item = (String, String)> {
+        self.revocations.crls.iter().flat_map(|crl| {
+            let name = crl.chain.first().and_then(|it| Some(parse(it).ok()?.subject().to_string()));
+            self.owners.iter().filter_map(move |owner| Some((Record::key(owner, &crl.chain), name.clone()?)))
+        })
     }
 
-    /// Its revocations, with the CRLs of the entries above and below it. Deny lists stay with their own entry.
-    pub fn with_related_crls(&self, all: &[Self]) -> Revocations {
-        let (mut merged, cas) = (self.revocations.clone(), self.known_cas(all));
-        let is_below = |low: &Self, high: &Self| low.roots.iter().any(|it| high.certifies(it, &cas, |_| true));
-        let others = all.iter().filter(|it| it.roots != self.roots);
-        let related = others.clone().filter(|it| self.has_country_of(it) && (is_below(self, it) || is_below(it, self)));
-        let related = Vec::from_iter(related);
-        for (issuer, serials) in related.iter().flat_map(|it| &it.revocations.revoked) {
-            merged.revoked.entry(issuer.clone()).or_default().extend(serials.clone());
-        }
-        for (root, parsed) in self.roots.iter().filter_map(|it| Some((it, parse(it).ok()?))) {
-            let has_revoked_issuer = related.iter().any(|it| {
-                it.certifies(root, &cas, |_| true) && !it.certifies(root, &cas, |ca| !is_listed(&merged.revoked, ca))
-            });
-            // Its own issuer may be another country's entry.
-            let mut revoking = others.clone().filter(|it| is_listed(&it.revocations.revoked, &parsed));
-            if has_revoked_issuer || revoking.any(|it| it.certifies(root, &vec![root.clone()], |_| true)) {
-                merged.revoked_roots.push(root.clone());
+    /// Only its owner's records count, so that no partner's file can exclude another's CA.
+    fn lost<'a>(&self, all: &[Self], records: &'a [Record<'a>]) -> Vec<&'a Record<'a>> {
+        let crls = all.iter().filter(|it| self.has_owner_of(it)).flat_map(|it| &it.revocations.crls);
+        let checked = BTreeSet::from_iter(crls.map(|it| &it.signer));
+        records.iter().filter(|it| self.owners.iter().any(|own| own == it.owner) && !checked.contains(&it.ca)).collect()
+    }
+}
+
+/// Returns the revocations in force for each of `entries`. `denied` is the deny list for all CAs.
+pub(crate) fn combine(entries: &[TrustEntry<'_>], known: &CrlVersions, denied: &[String]) -> Vec<Combined> {
+    let records = Vec::from_iter(known.iter().filter_map(|(key, name)| Record::parse(key, name)));
+    let files = entries.iter().flat_map(|it| it.roots.iter().chain(&it.revocations.intermediates));
+    let distinct: HashSet<_> = files.chain(records.iter().flat_map(|it| &it.chain)).collect();
+    let cas = Vec::from_iter(distinct.into_iter().filter_map(|it| parse(it).ok()));
+
+    let (mut results, mut revoked_under) = (Vec::new(), Vec::new());
+    for entry in entries {
+        let (mut revocations, trusted) = (entry.revocations.clone(), entry.trusted(&cas, |_| true));
+        let crls = entries.iter().flat_map(|it| &it.revocations.crls);
+        crls.filter(|it| trusted.contains(&it.signer)).for_each(|it| revocations.apply(it));
+        revocations.versions.extend(entry.own_records());
+        revoked_under.push(&trusted - &entry.trusted(&cas, |ca| !is_listed(&revocations.revoked, ca)));
+
+        let lost = entry.lost(entries, &records);
+        revocations.unchecked.extend(lost.iter().map(|it| it.ca.clone()));
+        let usable = entry.trusted(&cas, |ca| {
+            let is_denied = is_listed(&revocations.denied, ca) || denied.contains(&serial_of(ca));
+            ca.validity().is_valid() && !is_denied && !is_listed(&revocations.revoked, ca)
+        });
+        let lost_crl = lost.iter().find(|it| usable.contains(&it.ca)).map(|it| it.name.into());
+        let keys = entry.parsed_roots().map(|it| it.public_key().raw.to_vec()).collect();
+        let set_back = crl_order::check(&revocations.versions, known, &keys).err();
+        results.push(Combined { revocations, set_back, lost_crl, revoked_cas: Vec::new() });
+    }
+    for (entry, result) in entries.iter().zip(&mut results) {
+        for root in entry.parsed_roots() {
+            // Anyone can certify a CA and then revoke that certificate, so another owner must be its own issuer.
+            let may_revoke =
+                |it: &TrustEntry<'_>| entry.has_owner_of(it) || it.parsed_roots().any(|it| has_issued(&it, &root));
+            let ca = name_and_key(&root);
+            if entries.iter().zip(&revoked_under).any(|(other, revoked)| revoked.contains(&ca) && may_revoke(other)) {
+                result.revocations.revoked_roots.push(root.as_raw().to_vec().into());
+                result.revoked_cas.push(root.subject().to_string());
             }
         }
-        merged
     }
-
-    /// Records its intermediate CAs in `merged`, and excludes those in `known` whose CRL is gone. Returns the name of
-    /// one that a node without this record would accept. `denied` is the deny list for all CAs.
-    pub fn exclude_unchecked(
-        &self,
-        merged: &mut Revocations,
-        all: &[Self],
-        known: &CrlVersions,
-        denied: &[String],
-    ) -> Option<String> {
-        for chain in &self.revocations.crl_issuers {
-            let name = parse(&chain[0]).map(|it| it.subject().to_string()).unwrap_or_default();
-            merged.versions.extend(self.owners.iter().map(|owner| (record(owner, chain), name.clone())));
-        }
-        let issuers = all.iter().filter(|it| self.has_country_of(it)).flat_map(|it| &it.revocations.crl_issuers);
-        let checked = BTreeSet::from_iter(issuers.map(|it| &it[0]).chain(self.roots).map(key_of));
-        let recorded = known.iter().filter_map(|(key, name)| Some((recorded_chain(key, self.owners)?, name)));
-        let lost = Vec::from_iter(recorded.filter(|it| !checked.contains(&key_of(&it.0[0]))));
-        merged.unchecked_keys.extend(lost.iter().map(|it| key_of(&it.0[0])));
-
-        let cas = self.known_cas(all).into_iter().chain(lost.iter().flat_map(|it| it.0.clone())).collect();
-        let is_usable = |ca: &X509Certificate<'_>| {
-            let is_denied = is_listed(&merged.denied, ca) || denied.contains(&serial_of(ca));
-            ca.validity().is_valid() && !is_denied && !is_listed(&merged.revoked, ca)
-        };
-        lost.iter().find(|it| self.certifies(&it.0[0], &cas, is_usable)).map(|it| it.1.clone())
-    }
+    results
 }
 
 impl Revocations {
     /// True if `ca` is an intermediate CA whose CRL was removed.
     pub(in crate::identity) fn is_unchecked(&self, ca: &CertificateDer<'_>) -> bool {
-        !self.unchecked_keys.is_empty() && self.unchecked_keys.contains(&key_of(ca))
+        !self.unchecked.is_empty() && parse(ca).is_ok_and(|it| self.unchecked.contains(&name_and_key(&it)))
     }
 }
