@@ -224,3 +224,43 @@ fn a_national_entrys_crl_also_guards_the_raft_port() {
     };
     assert_eq!([7, 8].map(is_node), [false, true]);
 }
+
+#[test]
+fn a_revoked_ca_stays_revoked_without_its_root_until_a_later_crl_releases_it() {
+    let (pki, issuing) = (Pki::new(), ["DE", "issuing", "issuing"]);
+    let mut stored = CrlVersions::new();
+    for (text, expected) in
+        [(crl(&pki.root, &[2]), false), (crl(&pki.root, &[3, 4]), true), (crl(&pki.root, &[2, 3, 4]), false)]
+    {
+        for text in [&text, "<html>", &crl(&pki.root, &[])] {
+            pki.write("root.crl", text);
+            let tls = pki.open(&[["DE", "root", "root"], issuing]);
+            stored = tls.require_crls(stored).unwrap();
+            assert_eq!(admits(&tls, "DE", 8, &pki.issuing, &[]), expected);
+            tls.reload_with(&pki.config(&[issuing]).tls).unwrap();
+            assert_eq!(admits(&tls, "DE", 8, &pki.issuing, &[]), expected);
+        }
+    }
+}
+
+#[test]
+fn other_certificates_for_a_cas_key_do_not_change_its_state() {
+    let (pki, key) = (Pki::new(), rcgen::KeyPair::generate().unwrap());
+    let above = DevCa::open_or_create(pki.directory.path(), "above").unwrap();
+    let signer = rcgen::KeyPair::from_pem(&fs::read_to_string(pki.directory.path().join("above.key")).unwrap());
+    let issuer = rcgen::Issuer::from_ca_cert_pem(above.certificate_pem(), signer.unwrap()).unwrap();
+    let mut params = rcgen::CertificateParams::default();
+    params.is_ca = rcgen::IsCa::Ca(rcgen::BasicConstraints::Unconstrained);
+    let self_signed = params.self_signed(&key).unwrap().pem();
+    let [expired, revoked] = [(1_u64, 2000), (2, 4000)].map(|(serial, year)| {
+        (params.serial_number, params.not_after) = (Some(serial.into()), rcgen::date_time_ymd(year, 1, 1));
+        params.signed_by(&key, &issuer).unwrap().pem()
+    });
+    pki.write("above.crl", &(crl(&above, &[2]) + &expired + &revoked));
+    for (trusted, count) in [(revoked, 1), (self_signed, 0)] {
+        pki.write("below.pem", &trusted);
+        let mut config = pki.config(&[["GB", "above", "above"], ["GB", "below", "none"]]);
+        config.tls.client_cas.last_mut().unwrap().crl = None;
+        assert_eq!(NodeTls::open(&config).unwrap().current().revoked_cas().len(), count);
+    }
+}

@@ -3,7 +3,7 @@
 //! A CRL applies to every entry that trusts its signer, whichever file holds it. A root stops admitting the holders of
 //! an intermediate CA whose CRL was removed.
 
-use std::collections::{BTreeSet, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashSet};
 
 use data_encoding::BASE64;
 use rustls_pki_types::CertificateDer;
@@ -14,6 +14,10 @@ use crate::identity::crl_order;
 
 /// Starts a key of [`CrlVersions`] that records an intermediate CA with a CRL. An owner and a [`Chain`] follow.
 const RECORD_PREFIX: &str = "intermediate ";
+
+/// Starts a key of [`CrlVersions`] for a certificate in a CA file that another entry has revoked. The value counts its
+/// revocations and reinstatements, so an odd one means revoked.
+const REVOKED_PREFIX: &str = "revoked ";
 
 /// An intermediate CA and its known issuers, without the root.
 pub(super) type Chain = Vec<CertificateDer<'static>>;
@@ -60,7 +64,7 @@ impl<'a> Record<'a> {
 }
 
 pub(in crate::identity) fn records_intermediate(key: &str) -> bool {
-    key.starts_with(RECORD_PREFIX)
+    [RECORD_PREFIX, REVOKED_PREFIX].iter().any(|it| key.starts_with(it))
 }
 
 /// Empty for a root.
@@ -113,13 +117,17 @@ pub(crate) fn combine(entries: &[TrustEntry<'_>], known: &CrlVersions, denied: &
     let distinct: HashSet<_> = files.chain(records.iter().flat_map(|it| &it.chain)).collect();
     let cas = Vec::from_iter(distinct.into_iter().filter_map(|it| parse(it).ok()));
 
-    let (mut results, mut revoked_under) = (Vec::new(), Vec::new());
+    let (mut results, mut subordinates) = (Vec::new(), Vec::new());
     for entry in entries {
         let (mut revocations, trusted) = (entry.revocations.clone(), entry.trusted(&cas, |_| true));
         let crls = entries.iter().flat_map(|it| &it.revocations.crls);
         crls.filter(|it| trusted.contains(&it.signer)).for_each(|it| revocations.apply(it));
         revocations.versions.extend(entry.own_records());
-        revoked_under.push(&trusted - &entry.trusted(&cas, |ca| !is_listed(&revocations.revoked, ca)));
+        // A CRL need not list a CA's expired certificates.
+        let valid = entry.trusted(&cas, |ca| ca.validity().is_valid());
+        let unrevoked = entry.trusted(&cas, |ca| ca.validity().is_valid() && !is_listed(&revocations.revoked, ca));
+        let own = BTreeSet::from_iter(entry.parsed_roots().map(|it| name_and_key(&it)));
+        subordinates.push(valid.difference(&own).map(|it| (it.clone(), !unrevoked.contains(it))).collect());
 
         let lost = entry.lost(entries, &records);
         revocations.unchecked.extend(lost.iter().map(|it| it.ca.clone()));
@@ -132,19 +140,41 @@ pub(crate) fn combine(entries: &[TrustEntry<'_>], known: &CrlVersions, denied: &
         let set_back = crl_order::check(&revocations.versions, known, &keys).err();
         results.push(Combined { revocations, set_back, lost_crl, revoked_cas: Vec::new() });
     }
-    for (entry, result) in entries.iter().zip(&mut results) {
-        for root in entry.parsed_roots() {
-            // Anyone can certify a CA and then revoke that certificate, so another owner must be its own issuer.
-            let may_revoke =
-                |it: &TrustEntry<'_>| entry.has_owner_of(it) || it.parsed_roots().any(|it| has_issued(&it, &root));
-            let ca = name_and_key(&root);
-            if entries.iter().zip(&revoked_under).any(|(other, revoked)| revoked.contains(&ca) && may_revoke(other)) {
-                result.revocations.revoked_roots.push(root.as_raw().to_vec().into());
+    revoke_roots(entries, &subordinates, known, &mut results);
+    results
+}
+
+/// `subordinates` has the CAs below each entry, and whether it revokes them. A CA that is no longer below any entry
+/// keeps its last state.
+fn revoke_roots(
+    entries: &[TrustEntry<'_>],
+    subordinates: &[BTreeMap<NameAndKey, bool>],
+    known: &CrlVersions,
+    results: &mut [Combined],
+) {
+    let key_of = |root: &[u8]| format!("{REVOKED_PREFIX}{}", BASE64.encode(root));
+    let changes_of = |root: &[u8]| known.get(&key_of(root)).map_or(0, |it| it.parse().unwrap_or(1_u64));
+    let was_revoked = |root: &[u8]| changes_of(root) % 2 == 1;
+    for (entry, result) in entries.iter().zip(results) {
+        // A self-signed CA outlasts the revocation of a cross-certificate.
+        for root in entry.parsed_roots().filter(|it| !has_issued(it, it)) {
+            let (ca, der) = (name_and_key(&root), root.as_raw());
+            let verdicts = entries.iter().zip(subordinates).filter_map(|(other, below)| {
+                let is_revoked = *below.get(&ca)?;
+                // Anyone can certify a CA and then revoke that certificate, so another owner must be its own issuer.
+                let may_decide = entry.has_owner_of(other) || other.parsed_roots().any(|it| has_issued(&it, &root));
+                (may_decide && (is_revoked || !other.roots.iter().any(|it| was_revoked(it)))).then_some(is_revoked)
+            });
+            let is_revoked = verdicts.max().unwrap_or(was_revoked(der));
+            if is_revoked != was_revoked(der) {
+                result.revocations.versions.insert(key_of(der), format!("{:020}", changes_of(der) + 1));
+            }
+            if is_revoked {
+                result.revocations.revoked_roots.push(der.to_vec().into());
                 result.revoked_cas.push(root.subject().to_string());
             }
         }
     }
-    results
 }
 
 impl Revocations {
