@@ -113,7 +113,9 @@ fn write_nodes(
         tls.faults().iter().try_for_each(|fault| Err(explain(fault)))?;
         issued.advance_crls(&opened).map_err(|error| explain(&error))?;
         credentials.copy_to(&directory.join("tls/node"))?;
-        let found = tls.cas.iter().flat_map(|it| &it.sibling_warning).chain(tls.revoked_cas()).cloned();
+        // Only this set knows the revocations of earlier runs.
+        let recorded = opened.current();
+        let found = tls.cas.iter().flat_map(|it| &it.sibling_warning).chain(recorded.revoked_cas()).cloned();
         warnings.extend(found.map(|it| format!("Warning: {}\n", plan.with_source_names(it, &directory.join("tls")))));
         nodes.push(tls);
     }

@@ -357,3 +357,15 @@ fn a_ca_file_that_trusts_sibling_cas_is_reported_once() {
     assert!(!workspace.generate("", "").unwrap().contains("Warning"));
     assert_eq!(workspace.generate("fr.pem", "chain.pem").unwrap().matches("chain.pem: is a chain file").count(), 1);
 }
+
+#[test]
+fn a_revoked_ca_is_still_reported_after_its_root_is_removed() {
+    let (workspace, root) = (Workspace::in_service(), DevCa::root("root").unwrap());
+    let crl = root.crl(&[2], SystemTime::now() + Duration::from_secs(3600)).unwrap();
+    fs::write(workspace.path("root.pem"), root.certificate_pem().to_owned() + &crl).unwrap();
+    fs::write(workspace.path("fr.pem"), root.intermediate("issuing", 2).unwrap().certificate_pem()).unwrap();
+    for more in ["{ name = 'a', role = 'partner', country = 'FR', ca = 'root.pem', subject = ['CN=a'] },", ""] {
+        let report = workspace.generate(BUREAU, &format!("{BUREAU} {more}")).unwrap();
+        assert!(report.contains("or one above it is revoked"), "{report}");
+    }
+}
