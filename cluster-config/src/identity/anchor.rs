@@ -13,6 +13,9 @@ use rustls_pki_types::{CertificateDer, UnixTime};
 
 use super::{Identity, IdentityError, IdentityRule, RecentCallers, Revocations, Subject, mapping, roles, subject};
 
+/// The verifier follows a holder's certificate and at most six intermediate CAs.
+const CHAIN_MAX: usize = 7;
+
 /// What an anchor may assert.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Binding {
@@ -68,6 +71,8 @@ pub struct Anchor {
     pub(crate) needs_rule: bool,
     /// It admits no certificate of a subordinate CA.
     pub(crate) is_direct: bool,
+    /// It refuses all its holders, so that no later anchor admits them while its files are unusable.
+    pub(crate) is_closed: bool,
     /// For a subject without a country.
     pub(crate) country: Option<String>,
 }
@@ -97,6 +102,7 @@ impl Anchor {
             rules: Vec::new(),
             needs_rule: false,
             is_direct: false,
+            is_closed: false,
             country: None,
         })
     }
@@ -111,16 +117,6 @@ impl Anchor {
     #[must_use]
     pub fn with_rules(self, rules: Vec<IdentityRule>) -> Self {
         Self { rules, ..self }
-    }
-
-    fn needs_unchecked_ca(
-        &self,
-        certificate: &CertificateDer<'_>,
-        intermediates: &[CertificateDer<'_>],
-        now: UnixTime,
-    ) -> bool {
-        let checked = Vec::from_iter(intermediates.iter().filter(|it| !self.revocations.is_unchecked(it)).cloned());
-        checked.len() < intermediates.len() && self.verifier.verify_client_cert(certificate, &checked, now).is_err()
     }
 
     /// Its name in logs and in [`Identity::anchor`].
@@ -147,7 +143,7 @@ impl Anchors {
             return Err("a port needs at least one trusted CA".to_owned());
         }
         let mut owners: BTreeMap<&[u8], &str> = BTreeMap::new();
-        for anchor in &anchors {
+        for anchor in anchors.iter().filter(|it| !it.is_closed) {
             for key in &anchor.keys {
                 if let Some(other) = owners.insert(key, &anchor.name)
                     && !(anchor.needs_rule && other == anchors[0].name)
@@ -170,7 +166,7 @@ impl Anchors {
     /// One line for each fact that decides who is admitted, and as whom. Names and the order of files do not count.
     pub(crate) fn summary(&self) -> BTreeSet<String> {
         let mut lines = BTreeSet::from_iter(self.denied.iter().map(|serial| format!("deny {serial}")));
-        for anchor in &self.anchors {
+        for anchor in self.anchors.iter().filter(|it| !it.is_closed) {
             let keys = BTreeSet::from_iter(anchor.keys.iter().map(|key| data_encoding::HEXLOWER.encode(key)));
             let Binding { roles, countries, authorities } = &anchor.binding;
             let rules = crate::settings::shown(&anchor.rules).unwrap_or_default();
@@ -182,13 +178,18 @@ impl Anchors {
         lines
     }
 
-    pub(crate) fn crl_versions(&self) -> super::CrlVersions {
-        self.anchors.iter().flat_map(|anchor| anchor.revocations.versions.clone()).collect()
-    }
-
     /// Who presented `chain` (its own certificate first) at `now`.
     pub fn identify(&self, chain: &[CertificateDer<'_>], now: UnixTime) -> Result<Identity, IdentityError> {
-        let result = self.decide(chain, now);
+        let result = self.decide(chain, now).or_else(|error| match error {
+            IdentityError::UntrustedIssuer { .. } | IdentityError::Revoked { .. } | IdentityError::Denied { .. } => {
+                Err(error)
+            }
+            // The chain may lead past the holder's own anchor to another. The holder could have sent less of it.
+            _ => (1..chain.len().min(CHAIN_MAX))
+                .rev()
+                .find_map(|length| self.decide(&chain[..length], now).ok())
+                .ok_or(error),
+        });
         self.callers.iter().for_each(|callers| callers.note(chain, &result, now));
         result
     }
@@ -217,6 +218,10 @@ impl Anchors {
             };
             anchor = Self::voucher(&mut left, certificate, intermediates, now, &serial).map_err(unnamed)?;
             anchor.revocations.check(chain)?;
+        }
+        if anchor.is_closed {
+            let reason = format!("the files of the CA '{}' are unusable on this node", anchor.name);
+            return Err(IdentityError::Invalid { serial, reason });
         }
         let subject = Subject::mapped_in(certificate, &anchor.rules, anchor.country.as_deref())?;
         anchor.binding.check(&anchor.name, &subject)?;
@@ -254,10 +259,6 @@ impl Anchors {
         for anchor in anchors {
             let intermediates = if anchor.is_direct { &[] } else { intermediates };
             match anchor.verifier.verify_client_cert(certificate, intermediates, now) {
-                Ok(_) if anchor.needs_unchecked_ca(certificate, intermediates, now) => {
-                    let reason = "the CRL of an intermediate CA in its chain was removed from this node".into();
-                    failure = IdentityError::Invalid { serial: serial.to_owned(), reason };
-                }
                 Ok(_) => return Ok(anchor),
                 // A bad signature: an authority of the same name with another key.
                 Err(TlsFault::InvalidCertificate(CertificateError::UnknownIssuer | CertificateError::BadSignature)) => {

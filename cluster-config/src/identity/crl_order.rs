@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use data_encoding::HEXLOWER;
 use x509_parser::revocation_list::CertificateRevocationList;
 
-use super::{CrlVersions, revocation::hierarchy::records_intermediate};
+use super::CrlVersions;
 
 /// The hexadecimal length of the shortest public key, Ed25519. That much of a scope tells two keys apart.
 const KEY_DIGITS: usize = 88;
@@ -22,7 +22,7 @@ fn both<'a>(name: &str, versions: [&'a str; 2]) -> Option<(&'a str, &'a str)> {
 }
 
 /// Different numbers decide, and otherwise the times of issue do.
-fn is_earlier(one: &str, other: &str) -> bool {
+pub(super) fn is_earlier(one: &str, other: &str) -> bool {
     let numbers = both("number", [one, other]).filter(|(one, other)| one != other);
     let (one, other) = numbers.or(both("issued", [one, other])).unwrap_or((one, other));
     one < other
@@ -39,7 +39,7 @@ pub(crate) fn keep_later_crls(known: &mut CrlVersions, more: impl IntoIterator<I
 
 /// `loaded` and `keys` are those of one CA, and `known` those of all.
 pub(super) fn check(loaded: &CrlVersions, known: &CrlVersions, keys: &BTreeSet<Vec<u8>>) -> Result<(), String> {
-    for (scope, version) in known.iter().filter(|it| !records_intermediate(it.0)) {
+    for (scope, version) in known {
         let (issuer, digits) = scope.rsplit_once('#').unwrap_or_default();
         let signer = format!("#{digits:.KEY_DIGITS$}");
         let others = Vec::from_iter(loaded.iter().filter(|(it, _)| it.contains(&signer)).map(|(_, it)| it));

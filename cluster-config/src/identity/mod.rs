@@ -30,6 +30,7 @@ pub use mapping::IdentityRule;
 pub use revocation::{CrlVersions, Revocations};
 pub(crate) use revocation::{
     hierarchy::{Combined, TrustEntry, combine},
+    history::{History, Record},
     split_denied,
 };
 use rustls_pki_types::{CertificateDer, UnixTime};

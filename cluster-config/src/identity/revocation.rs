@@ -4,6 +4,7 @@
 //! later handshake. A CRL stays in force after its next update is due: refusing every caller would be an outage.
 
 pub(super) mod hierarchy;
+pub(super) mod history;
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -16,13 +17,13 @@ use x509_parser::{
     error::X509Error,
     objects::{oid_registry, oid2sn},
     oid_registry::OID_X509_EXT_DELTA_CRL_INDICATOR,
-    prelude::{FromDer, ParsedExtension},
+    prelude::{FromDer, ParsedExtension, SubjectPublicKeyInfo},
     revocation_list::CertificateRevocationList,
 };
 
 use super::{
     IdentityError,
-    crl_order::{keep_later_crls, version_of},
+    crl_order::version_of,
     normal_serial,
     subject::{parse, serial_of, serial_text},
 };
@@ -31,7 +32,7 @@ use super::{
 type ByIssuer = BTreeMap<Vec<u8>, BTreeSet<String>>;
 
 /// The version of each CRL, by its issuer's name, then `#`, the issuer's key and the CRL's scope. A version holds
-/// the CRL number and the time of issue. Further keys record the intermediate CAs that signed them.
+/// the CRL number and the time of issue. Further keys, without a `#`, hold their content and the CAs.
 pub type CrlVersions = BTreeMap<String, String>;
 
 /// A CA's DER name and public key. They stay the same when its certificate is reissued.
@@ -41,16 +42,25 @@ type NameAndKey = (Vec<u8>, Vec<u8>);
 #[derive(Debug)]
 struct Crl {
     signer: NameAndKey,
-    chain: hierarchy::Chain,
     scope: String,
     version: String,
-    serials: Vec<String>,
+    serials: BTreeSet<String>,
+}
+
+impl Crl {
+    fn lists(&self, certificate: &X509Certificate<'_>) -> bool {
+        self.signer.0 == certificate.issuer().as_raw() && has_serial(&self.serials, certificate)
+    }
+
+    fn is_from_issuer_of(&self, certificate: &X509Certificate<'_>) -> bool {
+        SubjectPublicKeyInfo::from_der(&self.signer.1)
+            .is_ok_and(|(_, key)| certificate.verify_signature(Some(&key)).is_ok())
+    }
 }
 
 /// The certificates that a CA has issued and that are no longer accepted.
 #[derive(Debug, Clone, Default)]
 pub struct Revocations {
-    revoked: ByIssuer,
     denied: ByIssuer,
     /// Holders' certificates that are denied under every issuer of this CA. Never an intermediate CA: its serial
     /// number comes from another issuer, and may equal a holder's.
@@ -60,13 +70,14 @@ pub struct Revocations {
     /// The DER name and public key of each CA that signed a complete CRL.
     covered: BTreeSet<(Vec<u8>, Vec<u8>)>,
     next_update_s: Option<i64>,
-    pub(super) versions: CrlVersions,
     /// The certificates in the CRL file.
     intermediates: Vec<CertificateDer<'static>>,
     /// Those in its own files.
     crls: Vec<Arc<Crl>>,
-    /// The intermediate CAs whose CRL was removed.
-    unchecked: BTreeSet<NameAndKey>,
+    /// Those of all entries and of the history. One applies if its signer is in `trusted` or in the peer's chain.
+    shared: Vec<Arc<Crl>>,
+    /// Its own CAs, and the known CAs below them that are still in use.
+    trusted: BTreeSet<NameAndKey>,
 }
 
 impl Revocations {
@@ -87,24 +98,23 @@ impl Revocations {
             }
             let loaded = Crl {
                 signer: name_and_key(signer),
-                chain: hierarchy::chain_of(signer, &signers),
                 scope: scope_of(&crl, signer.public_key().raw),
                 version: version_of(&crl),
                 serials: crl.iter_revoked_certificates().map(|entry| serial_text(entry.raw_serial())).collect(),
             };
-            self.apply(&loaded);
             self.crls.push(Arc::new(loaded));
             let due_s = crl.next_update().map(|time| time.timestamp());
             self.next_update_s = self.next_update_s.into_iter().chain(due_s).min();
         }
-        let is_revoked = |root: &&CertificateDer<'_>| parse(root).is_ok_and(|root| is_listed(&self.revoked, &root));
+        let is_revoked = |root: &&CertificateDer<'_>| parse(root).is_ok_and(|root| self.is_revoked(&root, &[]));
         self.revoked_roots = roots.iter().filter(is_revoked).map(|root| root.clone().into_owned()).collect();
         Ok(())
     }
 
-    fn apply(&mut self, crl: &Crl) {
-        keep_later_crls(&mut self.versions, [(crl.scope.clone(), crl.version.clone())]);
-        self.revoked.entry(crl.signer.0.clone()).or_default().extend(crl.serials.iter().cloned());
+    fn is_revoked(&self, certificate: &X509Certificate<'_>, chain: &[X509Certificate<'_>]) -> bool {
+        let applies = |signer| self.trusted.contains(signer) || chain.iter().any(|it| name_and_key(it) == *signer);
+        self.crls.iter().any(|it| it.lists(certificate))
+            || self.shared.iter().any(|it| it.lists(certificate) && applies(&it.signer))
     }
 
     /// Denies `SERIAL`, or `SERIAL@ISSUER` where the issuer is the common name of one of `roots`. The error is a
@@ -132,17 +142,18 @@ impl Revocations {
 
     /// Adds those of another entry for the same CA.
     pub(crate) fn include(&mut self, other: &Self) {
-        for (own, more) in [(&mut self.revoked, &other.revoked), (&mut self.denied, &other.denied)] {
-            more.iter().for_each(|(issuer, serials)| own.entry(issuer.clone()).or_default().extend(serials.clone()));
+        for (issuer, serials) in &other.denied {
+            self.denied.entry(issuer.clone()).or_default().extend(serials.clone());
         }
         self.denied_holders.extend(other.denied_holders.clone());
         self.revoked_roots.extend(other.revoked_roots.clone());
-        self.unchecked.extend(other.unchecked.clone());
-        keep_later_crls(&mut self.versions, other.versions.clone());
+        self.crls.extend(other.crls.clone());
     }
 
     pub(super) fn summary(&self) -> String {
-        format!("{:?} {:?} {:?}", self.revoked, self.denied, self.denied_holders)
+        let mut revoked = BTreeMap::<_, BTreeSet<&String>>::new();
+        self.crls.iter().for_each(|it| revoked.entry(&it.signer.0).or_default().extend(&it.serials));
+        format!("{revoked:?} {:?} {:?}", self.denied, self.denied_holders)
     }
 
     /// When the earliest update of a CRL is due, in seconds since 1970.
@@ -161,18 +172,18 @@ impl Revocations {
 
     /// Refuses a chain that holds a revoked or denied certificate, or that a revoked CA has issued.
     pub(super) fn check(&self, chain: &[CertificateDer<'_>]) -> Result<(), IdentityError> {
+        let chain = chain.iter().map(|it| parse(it)).collect::<Result<Vec<_>, _>>()?;
         for (position, certificate) in chain.iter().enumerate() {
-            let certificate = parse(certificate)?;
-            let serial = serial_of(&certificate);
-            if (position == 0 && self.denied_holders.contains(&serial)) || is_listed(&self.denied, &certificate) {
+            let serial = serial_of(certificate);
+            if (position == 0 && self.denied_holders.contains(&serial)) || is_listed(&self.denied, certificate) {
                 return Err(IdentityError::Denied { serial });
             }
-            if is_listed(&self.revoked, &certificate) {
+            if self.is_revoked(certificate, &chain) {
                 return Err(IdentityError::Revoked { serial });
             }
             for root in &self.revoked_roots {
                 let root = parse(root)?;
-                if has_issued(&root, &certificate) {
+                if has_issued(&root, certificate) {
                     return Err(IdentityError::Revoked { serial: serial_of(&root) });
                 }
             }
@@ -213,11 +224,14 @@ pub(crate) fn split_denied(entry: &str) -> Option<(String, Option<&str>)> {
 }
 
 fn is_listed(list: &ByIssuer, certificate: &X509Certificate<'_>) -> bool {
+    list.get(certificate.issuer().as_raw()).is_some_and(|serials| has_serial(serials, certificate))
+}
+
+fn has_serial(serials: &BTreeSet<String>, certificate: &X509Certificate<'_>) -> bool {
     // A root assigns its own serial number, and may have given the same one to a holder. A key-rollover certificate
     // also names itself as its issuer, but another key signed it, and it can be revoked.
     let is_root = || certificate.is_ca() && has_issued(certificate, certificate);
-    list.get(certificate.issuer().as_raw()).is_some_and(|serials| serials.contains(&serial_of(certificate)))
-        && !is_root()
+    serials.contains(&serial_of(certificate)) && !is_root()
 }
 
 fn name_and_key(ca: &X509Certificate<'_>) -> (Vec<u8>, Vec<u8>) {

@@ -115,7 +115,7 @@ fn write_nodes(
         credentials.copy_to(&directory.join("tls/node"))?;
         // Only this set knows the revocations of earlier runs.
         let recorded = opened.current();
-        let found = tls.cas.iter().flat_map(|it| &it.sibling_warning).chain(recorded.revoked_cas()).cloned();
+        let found = tls.cas.iter().filter_map(|it| it.sibling_warning.clone()).chain(recorded.warnings());
         warnings.extend(found.map(|it| format!("Warning: {}\n", plan.with_source_names(it, &directory.join("tls")))));
         nodes.push(tls);
     }

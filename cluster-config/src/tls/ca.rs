@@ -69,6 +69,10 @@ impl Ca {
         Ok(Self { certificates, status, revocations, rules: rules.to_vec(), keys })
     }
 
+    pub fn has_key_of(&self, ca: &CertificateDer<'_>) -> bool {
+        parse_certificate(ca).is_ok_and(|ca| self.keys.iter().any(|key| key == ca.public_key().raw))
+    }
+
     pub fn shares_key_with(&self, other: &Self) -> bool {
         self.keys.iter().any(|key| other.keys.contains(key))
     }

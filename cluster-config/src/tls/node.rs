@@ -128,7 +128,7 @@ impl NodeTls {
     }
 
     fn with_current_crls(&self, mut crls: CrlVersions) -> CrlVersions {
-        identity::keep_later_crls(&mut crls, self.current().client_anchors.crl_versions());
+        identity::keep_later_crls(&mut crls, self.current().client_cas.records.clone());
         crls
     }
 
@@ -187,9 +187,13 @@ impl NodeTlsSet {
         &self.faults
     }
 
-    /// One sentence for each revoked CA that is still in a CA file.
-    pub fn revoked_cas(&self) -> &[String] {
-        &self.client_cas.warnings
+    /// One sentence for each revoked CA that is still in a CA file, and for each CRL that is in force but in no file.
+    pub fn warnings(&self) -> Vec<String> {
+        [&self.client_cas.revoked_cas[..], self.lost_crls()].concat()
+    }
+
+    pub(crate) fn lost_crls(&self) -> &[String] {
+        &self.client_cas.lost_crls
     }
 
     fn read(section: &TlsSection, own: &Own, crls: &CrlVersions, before: Option<&Self>) -> Result<Self, TlsError> {

@@ -1,12 +1,16 @@
 //! Builds a node's trust anchors from its CAs. A partner's bad file affects only that partner.
 
+use std::borrow::Cow;
+
+use rustls_pki_types::CertificateDer;
+
 use super::{
     TlsError,
     ca::{Ca, CaSource},
     files::{Files, Named},
 };
 use crate::{
-    identity::{Anchor, Binding, Combined, CrlVersions, combine, normal_serial, roles},
+    identity::{Anchor, Binding, Combined, CrlVersions, History, Record, Revocations, combine, normal_serial, roles},
     node::{ClientCa, TlsSection},
 };
 
@@ -17,7 +21,13 @@ pub(super) struct ClientCas {
     /// One sentence for each partner whose files are not in force.
     pub faults: Vec<String>,
     /// One sentence for each revoked CA that is still in a CA file.
-    pub warnings: Vec<String>,
+    pub revoked_cas: Vec<String>,
+    /// One sentence for each CRL that is in force but in no file.
+    pub lost_crls: Vec<String>,
+    /// The additions to the history.
+    pub records: Vec<Record>,
+    /// The partners that admit nobody, with their CA certificates if those are known.
+    dropped: Vec<(ClientCa, Vec<CertificateDer<'static>>)>,
     /// For each of `loaded`, and then for the cluster CA.
     combined: Vec<Combined>,
 }
@@ -30,6 +40,22 @@ fn anchor(entry: &ClientCa, ca: &Ca) -> Result<Anchor, TlsError> {
     })?;
     anchor.country = entry.countries.first().filter(|_| entry.countries.len() == 1).cloned();
     Ok(anchor)
+}
+
+/// Stands in for a dropped partner, whose CA may be subordinate to that of another entry.
+fn closed_anchor(entry: &ClientCa, cas: &[CertificateDer<'_>]) -> Option<Anchor> {
+    let nobody = Binding { roles: [].into(), countries: None, authorities: None };
+    let (mut anchor, mut revocations) = (Anchor::new(name_of(entry), cas, nobody).ok()?, Revocations::default());
+    for serial in entry.deny_serials.iter().flatten() {
+        // This fails only for an issuer that is not among `cas`.
+        revocations.deny(serial, cas).ok();
+    }
+    anchor.is_closed = true;
+    Some(anchor.with_revocations(revocations))
+}
+
+fn name_of(entry: &ClientCa) -> Cow<'_, str> {
+    entry.path.file_stem().unwrap_or(entry.path.as_os_str()).to_string_lossy()
 }
 
 fn crl_file(entry: &ClientCa) -> Named<'_> {
@@ -47,7 +73,7 @@ impl ClientCas {
     ) -> Result<Self, TlsError> {
         let mut results = Vec::new();
         for entry in &section.client_cas {
-            let name = entry.path.file_stem().unwrap_or(entry.path.as_os_str()).to_string_lossy();
+            let name = name_of(entry);
             let source = CaSource {
                 name: &name,
                 file: Named::given(&entry.path, "client_cas"),
@@ -65,7 +91,8 @@ impl ClientCas {
             this.combine(section, cluster, crls);
             let set_back = this.partners_set_back();
             if set_back.is_empty() {
-                return this.report(section, cluster);
+                this.track_partners(files, cluster, History(crls));
+                return this.report(cluster);
             }
             let reason_of = |entry: &ClientCa| set_back.iter().find(|it| it.0 == entry).map(|it| it.1.clone());
             let mut has_refused_files = false;
@@ -103,6 +130,7 @@ impl ClientCas {
                     let kept = earlier(entry).and_then(|it| check(it).ok());
                     let effect = if kept.is_some() { "keeps its earlier files" } else { "admits nobody" };
                     this.faults.push(format!("the CA of {} {effect}: {error}", entry.countries.join(", ")));
+                    this.dropped.extend(kept.is_none().then(|| ((*entry).clone(), Vec::new())));
                     this.loaded.extend(kept);
                 }
             }
@@ -111,9 +139,33 @@ impl ClientCas {
     }
 
     /// A dropped CA may be subordinate to another of its country, and its revocations are unknown.
-    fn has_dropped_ca(&self, section: &TlsSection, countries: &[String]) -> bool {
-        let mut entries = section.client_cas.iter().filter(|it| it.countries.iter().any(|it| countries.contains(it)));
-        entries.any(|entry| self.loaded.iter().all(|it| it.0 != *entry))
+    fn has_dropped_ca(&self, countries: &[String]) -> bool {
+        self.dropped.iter().flat_map(|it| &it.0.countries).any(|it| countries.contains(it))
+    }
+
+    /// Records the CAs of the partners in force, and finds those of the dropped ones.
+    fn track_partners(&mut self, files: &mut Files, cluster: &Ca, history: History<'_>) {
+        // A path can be relative, so it is no part of the id. Entries with the same id share a record.
+        let id_of = |entry: &ClientCa| format!("{} {}", entry.countries.join(","), name_of(entry));
+        let is_free =
+            |ca: &CertificateDer<'_>| !self.loaded.iter().map(|it| &it.1).chain([cluster]).any(|it| it.has_key_of(ca));
+        for (entry, cas) in &mut self.dropped {
+            cas.extend(history.partner_cas(&id_of(entry)).into_iter().filter(is_free));
+            if cas.is_empty()
+                && let Ok((in_file, _)) = files.ca(Named::given(&entry.path, "client_cas"))
+            {
+                cas.extend(in_file.into_iter().filter(is_free));
+            }
+        }
+        for (entry, _) in self.loaded.iter().filter(|it| !it.0.is_national()) {
+            let mut cas = Vec::new();
+            if self.dropped.iter().any(|it| id_of(&it.0) == id_of(entry)) {
+                cas.extend(history.partner_cas(&id_of(entry)).into_iter().filter(is_free));
+            }
+            let same = self.loaded.iter().filter(|it| id_of(&it.0) == id_of(entry));
+            cas.extend(same.flat_map(|it| it.1.certificates.clone()));
+            self.records.extend(history.record_partner_cas(&id_of(entry), &cas));
+        }
     }
 
     fn combine(&mut self, section: &TlsSection, cluster: &Ca, known: &CrlVersions) {
@@ -121,7 +173,7 @@ impl ClientCas {
         let clients =
             self.loaded.iter().map(|(it, ca)| ca.entry(if it.is_national() { &national } else { &it.countries }));
         let denied = Vec::from_iter(section.deny_serials.iter().filter_map(|it| normal_serial(it)));
-        self.combined = combine(&Vec::from_iter(clients.chain([cluster.entry(&national)])), known, &denied);
+        self.combined = combine(&Vec::from_iter(clients.chain([cluster.entry(&national)])), History(known), &denied);
     }
 
     /// The partners with an earlier or missing CRL, each with the reason.
@@ -132,30 +184,26 @@ impl ClientCas {
             .collect()
     }
 
-    /// Fails for an earlier or lost CRL of the cluster or a national CA.
-    fn report(mut self, section: &TlsSection, cluster: &Ca) -> Result<Self, TlsError> {
-        let clients = self.loaded.iter().map(|(entry, ca)| (Some(entry).filter(|it| !it.is_national()), ca));
-        for ((partner, ca), combined) in clients.chain([(None, cluster)]).zip(&self.combined) {
+    /// Fails for an earlier or missing CRL of the cluster or a national CA.
+    fn report(mut self, cluster: &Ca) -> Result<Self, TlsError> {
+        for (ca, combined) in self.loaded.iter().map(|it| &it.1).chain([cluster]).zip(&mut self.combined) {
+            if let Some(reason) = combined.set_back.take() {
+                return Err(TlsError::Unfit(reason));
+            }
+            self.records.append(&mut combined.records);
             let name = &ca.status.name;
-            self.warnings.extend(combined.revoked_cas.iter().map(|revoked| {
+            self.revoked_cas.extend(combined.revoked_cas.iter().map(|revoked| {
                 format!(
                     "the file of the CA '{name}' holds '{revoked}', but that CA or one above it is revoked; remove \
                      it from the file, or supply the reissued certificate"
                 )
             }));
-            let lost = combined.lost_crl.as_ref().map(|issuer| {
+            self.lost_crls.extend(combined.lost_crls.iter().map(|issuer| {
                 format!(
-                    "the CRL from '{issuer}' is missing, but the CA '{name}' still trusts that issuer; put its CRL \
-                     and its certificate in the CRL file, or revoke or deny it"
+                    "the latest CRL from '{issuer}' is missing, but the CA '{name}' still trusts that issuer, so a \
+                     stored copy applies; put its CRL and its certificate in the CRL file, or revoke or deny it"
                 )
-            });
-            if let Some(entry) = partner {
-                let lost = lost.filter(|_| !self.has_dropped_ca(section, &entry.countries));
-                let (countries, error) = (entry.countries.join(", "), lost.map(|it| crl_file(entry).fault(it)));
-                self.faults.extend(error.map(|it| format!("the CA of {countries} refuses an intermediate CA: {it}")));
-            } else if let Some(reason) = combined.set_back.clone().or(lost) {
-                return Err(TlsError::Unfit(reason));
-            }
+            }));
         }
         Ok(self)
     }
@@ -167,9 +215,15 @@ impl ClientCas {
         cluster.revocations = revocations.next_back().expect("the cluster CA is an entry");
         let mut clients = Vec::new();
 
-        for ((entry, ca), mut revocations) in self.loaded.iter().zip(revocations) {
+        let mut loaded = self.loaded.iter().zip(revocations).peekable();
+        for entry in &section.client_cas {
+            let Some(((_, ca), mut revocations)) = loaded.next_if(|((it, _), _)| it == entry) else {
+                let dropped = self.dropped.iter().find(|it| it.0 == *entry);
+                clients.extend(dropped.and_then(|it| closed_anchor(entry, &it.1)));
+                continue;
+            };
             let mut anchor = anchor(entry, ca)?;
-            anchor.is_direct = self.has_dropped_ca(section, &entry.countries);
+            anchor.is_direct = self.has_dropped_ca(&entry.countries);
             anchor.needs_rule = section.names_nodes() && entry.identities.iter().flatten().any(|it| it.role.is_some());
             if section.names_nodes() && entry.is_national() && ca.shares_key_with(&cluster) {
                 cluster.revocations.include(&revocations);

@@ -14,8 +14,8 @@ use alert_cluster_config::{
 };
 
 /// The issuing CA has the serial number 2, and has revoked 7.
-struct Pki {
-    directory: tempfile::TempDir,
+pub(crate) struct Pki {
+    pub directory: tempfile::TempDir,
     root: DevCa,
     issuing: DevCa,
 }
@@ -24,11 +24,11 @@ fn role_in(country: &str) -> &'static str {
     if country == "GB" { "search" } else { "partner" }
 }
 
-fn crl(ca: &DevCa, serials: &[u64]) -> String {
+pub(crate) fn crl(ca: &DevCa, serials: &[u64]) -> String {
     ca.crl(serials, SystemTime::now() + Duration::from_secs(3600)).unwrap()
 }
 
-fn admits(tls: &NodeTls, country: &str, serial: u64, issuer: &DevCa, sent: &[&DevCa]) -> bool {
+pub(crate) fn admits(tls: &NodeTls, country: &str, serial: u64, issuer: &DevCa, sent: &[&DevCa]) -> bool {
     let holder = Holder { serial: Some(serial), ..Holder::client(role_in(country), country, "police", "desk") };
     let mut chain = vec![issuer.issue(&holder).unwrap().certificate()];
     chain.extend(sent.iter().map(|it| it.certificate()));
@@ -36,7 +36,7 @@ fn admits(tls: &NodeTls, country: &str, serial: u64, issuer: &DevCa, sent: &[&De
 }
 
 impl Pki {
-    fn new() -> Self {
+    pub fn new() -> Self {
         let (directory, root) = (tempfile::tempdir().unwrap(), DevCa::root("root").unwrap());
         DevCluster::on_loopback(directory.path(), 1, &["lon".into()], 7100).write().unwrap();
         let issuing = root.intermediate("issuing", 2).unwrap();
@@ -56,7 +56,7 @@ impl Pki {
     }
 
     /// Each entry is a country, a CA and a CRL.
-    fn config(&self, entries: &[[&str; 3]]) -> NodeConfig {
+    pub fn config(&self, entries: &[[&str; 3]]) -> NodeConfig {
         let mut text = fs::read_to_string(self.directory.path().join("node1.toml")).unwrap();
         for [country, ca, crl] in entries {
             let keys = format!("countries = ['{country}']\nroles = ['{}']", role_in(country));
@@ -67,11 +67,17 @@ impl Pki {
         NodeConfig::load(&path).unwrap()
     }
 
-    fn open(&self, entries: &[[&str; 3]]) -> NodeTls {
+    pub fn open(&self, entries: &[[&str; 3]]) -> NodeTls {
         NodeTls::open(&self.config(entries)).unwrap()
     }
 
-    fn write(&self, name: &str, text: &str) {
+    fn restart(&self, running: &NodeTls, entries: &[[&str; 3]]) -> NodeTls {
+        let restarted = self.open(entries);
+        restarted.require_crls(running.require_crls([].into()).unwrap()).unwrap();
+        restarted
+    }
+
+    pub fn write(&self, name: &str, text: &str) {
         fs::write(self.directory.path().join(name), text).unwrap();
     }
 
@@ -82,43 +88,64 @@ impl Pki {
 }
 
 #[test]
-fn a_root_cannot_drop_the_crl_of_its_issuing_ca() {
+fn a_dropped_crl_of_an_issuing_ca_stays_in_force_and_is_reported() {
     let pki = Pki::new();
     for country in ["GB", "DE"] {
-        for before in [[country, "root", "both"], [country, "issuing", "issuing"]] {
-            let (running, after) = (pki.open(&[before]), pki.config(&[[country, "root", "root"]]));
-            let (known, restarted) = (running.require_crls([].into()).unwrap(), NodeTls::open(&after).unwrap());
-            let errors = [running.reload_with(&after.tls).err(), restarted.require_crls(known).err()];
-            for (tls, error) in [&running, &restarted].into_iter().zip(errors) {
-                assert_eq!(error.is_some(), country == "GB", "a partner affects only itself");
-                assert!(error.is_some() || !pki.admitted(tls, country)[0]);
-                let message = error.map_or(tls.current().faults().concat(), |it| it.to_string());
-                assert!(message.contains("CN=issuing' is missing"), "{message}");
+        for before in [[country, "root", "both"], [country, "issuing", "issuing"], ["NL", "issuing", "issuing"]] {
+            let (running, after) = (pki.open(&[before]), [[country, "root", "root"]]);
+            running.reload_with(&pki.config(&after).tls).unwrap();
+            for tls in [pki.restart(&running, &after), running] {
+                assert_eq!(pki.admitted(&tls, country), [false, true]);
+                assert!(tls.current().warnings().concat().contains("CN=issuing' is missing"));
+                tls.reload_with(&pki.config(&[[country, "root", "both"]]).tls).unwrap();
+                assert_eq!((pki.admitted(&tls, country), tls.current().warnings()), ([false, true], vec![]));
             }
-            assert!(!pki.admitted(&running, country)[0]);
-            running.reload_with(&pki.config(&[[country, "root", "both"]]).tls).unwrap();
-            assert_eq!(pki.admitted(&running, country), [false, true]);
         }
     }
 }
 
 #[test]
-fn a_root_needs_no_crl_of_a_retired_or_foreign_ca() {
+fn a_partners_bad_file_gives_its_ca_no_rights_under_the_national_root() {
+    let (root, partner) = (["GB", "root", "root"], ["DE", "issuing", "issuing"]);
+    for (bad, has_history) in [("issuing.crl", true), ("issuing.pem", true), ("issuing.crl", false)] {
+        for entries in [[root, partner], [partner, root]] {
+            let pki = Pki::new();
+            let mut config = pki.config(&entries);
+            let own = config.tls.client_cas.iter_mut().find(|it| it.path.ends_with("issuing.pem"));
+            own.unwrap().deny_serials = Some(vec!["8".into()]);
+            let running = NodeTls::open(&config).unwrap();
+            pki.write(bad, "<html>");
+            let restarted = NodeTls::open(&config).unwrap();
+            if has_history {
+                restarted.require_crls(running.require_crls([].into()).unwrap()).unwrap();
+            }
+            for tls in [running, restarted] {
+                let admitted = [8, 9].map(|serial| admits(&tls, "GB", serial, &pki.issuing, &[&pki.issuing]));
+                assert_eq!(admitted, [false, entries[0] == root], "{bad} {entries:?}");
+            }
+        }
+    }
+}
+
+#[test]
+fn a_stored_crl_does_not_apply_to_the_successor_of_a_retired_ca() {
+    let pki = Pki::new();
+    let tls = pki.restart(&pki.open(&[["GB", "root", "both"]]), &[["GB", "root", "retired"]]);
+    let successor = pki.root.intermediate("issuing", 3).unwrap();
+    assert!(admits(&tls, "GB", 7, &successor, &[&successor]));
+}
+
+#[test]
+fn a_root_needs_no_crl_of_a_retired_ca() {
     let pki = Pki::new();
     let mut denied = pki.config(&[["GB", "root", "root"]]);
     let mut denied_anywhere = denied.clone();
     denied_anywhere.tls.deny_serials = vec!["02".into()];
     denied.tls.client_cas.last_mut().unwrap().deny_serials = Some(vec!["2@root".into()]);
-    for (before, after) in [
-        (["GB", "root", "both"], pki.config(&[["GB", "root", "retired"]])),
-        (["GB", "root", "both"], denied),
-        (["GB", "root", "both"], denied_anywhere),
-        (["GB", "root", "both"], pki.config(&[])),
-        (["DE", "issuing", "issuing"], pki.config(&[["GB", "root", "root"]])),
-    ] {
-        let tls = pki.open(&[before]);
+    for after in [pki.config(&[["GB", "root", "retired"]]), denied, denied_anywhere, pki.config(&[])] {
+        let tls = pki.open(&[["GB", "root", "both"]]);
         tls.reload_with(&after.tls).unwrap();
-        assert_eq!(pki.admitted(&tls, before[0]), [false; 2]);
+        assert_eq!((pki.admitted(&tls, "GB"), tls.current().warnings()), ([false; 2], vec![]));
     }
 }
 
@@ -141,29 +168,35 @@ fn a_holder_cannot_avoid_its_cas_entry_through_that_of_the_root() {
 }
 
 #[test]
-fn the_crl_versions_of_release_0_3_0_get_their_issuers() {
+fn the_crl_versions_of_release_0_3_0_get_their_content() {
     let pki = Pki::new();
     let start = |crl, stored| pki.open(&[["GB", "root", crl]]).require_crls(stored);
-    let versions = start("both", [].into()).unwrap().into_iter();
+    let versions = start("both", [].into()).unwrap().into_iter().filter(|it| it.0.contains('#'));
     let released: CrlVersions =
         versions.filter_map(|(scope, it)| Some((scope, it.split_once(" issued")?.0.into()))).collect();
     start("root", released.clone()).expect("an upgrade stops no node");
-    assert!(start("root", start("both", released).unwrap()).is_err());
+    pki.write("earlier.crl", &(crl(&pki.root, &[]) + &crl(&pki.issuing, &[]) + pki.issuing.certificate_pem()));
+    assert!(start("earlier", released.clone()).is_err());
+    let tls = pki.open(&[["GB", "root", "root"]]);
+    tls.require_crls(start("both", released).unwrap()).unwrap();
+    assert_eq!(pki.admitted(&tls, "GB"), [false, true]);
 }
 
 #[test]
 fn a_partners_lost_or_bad_crl_holds_back_no_other_revocation() {
     let (root, issuing) = (["DE", "root", "later"], ["DE", "issuing", "issuing"]);
-    for (after, admitted) in [(&[root][..], [false; 2]), (&[root, issuing], [false, true])] {
+    for (after, faults) in [(&[root][..], 0), (&[root, issuing], 1)] {
         let pki = Pki::new();
         let tls = pki.open(&[["DE", "root", "root"], issuing]);
         pki.write("issuing.crl", "<html>");
         tls.reload_with(&pki.config(after).tls).unwrap();
         assert_eq!([9, 10].map(|serial| admits(&tls, "DE", serial, &pki.root, &[])), [false, true]);
-        assert_eq!((pki.admitted(&tls, "DE"), tls.current().faults().len()), (admitted, 1));
-        let restarted = pki.open(after);
-        restarted.require_crls(tls.require_crls([].into()).unwrap()).unwrap();
-        assert_eq!((pki.admitted(&restarted, "DE"), restarted.current().faults().len()), ([false; 2], 1));
+        assert_eq!((pki.admitted(&tls, "DE"), tls.current().faults().len()), ([false, true], faults));
+        let restarted = pki.restart(&tls, after);
+        assert_eq!(
+            (pki.admitted(&restarted, "DE"), restarted.current().faults().len()),
+            ([false, faults == 0], faults)
+        );
     }
 }
 
@@ -177,7 +210,7 @@ fn only_the_true_issuer_revokes_a_ca_that_has_its_own_entry() {
         {
             let tls = pki.open(&[["GB", "issuing", "issuing"], [country, ca, crl]]);
             assert_eq!(admits(&tls, "GB", 8, &pki.issuing, &[]), expected, "{country} {crl}");
-            assert_eq!(tls.current().revoked_cas().is_empty(), expected);
+            assert_eq!(tls.current().warnings().is_empty(), expected);
         }
     }
 }
@@ -199,12 +232,10 @@ fn the_later_of_two_copies_of_a_crl_applies_and_cannot_be_withdrawn() {
         let running = pki.open(&entries);
         pki.write("issuing.crl", &crl(&pki.issuing, &[7, 8]));
         running.reload().unwrap();
-        let restarted = pki.open(&entries);
-        restarted.require_crls(running.require_crls([].into()).unwrap()).unwrap();
-        for tls in [running, restarted] {
+        for tls in [pki.restart(&running, &entries), running] {
             assert_eq!([8, 9].map(|serial| admits(&tls, above, serial, &pki.issuing, &[&pki.issuing])), [false, true]);
             assert!(tls.current().faults().is_empty());
-            assert_eq!(tls.reload_with(&pki.config(&entries[..1]).tls).is_err(), above == "GB");
+            assert_eq!(tls.reload_with(&pki.config(&entries[..1]).tls).is_err(), below == "GB");
             assert_eq!(pki.admitted(&tls, above), [false; 2]);
         }
     }
@@ -216,7 +247,8 @@ fn a_national_entrys_crl_also_guards_the_raft_port() {
     let cluster_ca = fs::read_to_string(pki.directory.path().join("ca/cluster.pem")).unwrap();
     pki.write("ca/cluster.pem", &(cluster_ca + pki.root.certificate_pem()));
     let tls = pki.open(&[["GB", "issuing", "issuing"]]);
-    assert!(tls.reload_with(&pki.config(&[]).tls).unwrap_err().to_string().contains("CN=issuing' is missing"));
+    tls.reload_with(&pki.config(&[]).tls).unwrap();
+    assert!(tls.current().warnings().concat().contains("CN=issuing' is missing"));
     let is_node = |serial| {
         let holder = Holder { serial: Some(serial), ..Holder::node(2, "node2", "met", &["127.0.0.1"]) };
         let chain = [pki.issuing.issue(&holder).unwrap().certificate(), pki.issuing.certificate()];
@@ -261,6 +293,6 @@ fn other_certificates_for_a_cas_key_do_not_change_its_state() {
         pki.write("below.pem", &trusted);
         let mut config = pki.config(&[["GB", "above", "above"], ["GB", "below", "none"]]);
         config.tls.client_cas.last_mut().unwrap().crl = None;
-        assert_eq!(NodeTls::open(&config).unwrap().current().revoked_cas().len(), count);
+        assert_eq!(NodeTls::open(&config).unwrap().current().warnings().len(), count);
     }
 }

@@ -1,5 +1,6 @@
 //! Configuration files, and certificates in real TLS handshakes.
 
+mod crl_model;
 mod intermediates;
 mod node_config;
 mod pki;

@@ -166,7 +166,7 @@ fn a_root_does_not_admit_the_holders_of_a_partner_ca_whose_crl_is_unreadable() {
     let tls = node.open(&format!("{entry}\npath = 'issuing'\ncrl = 'crl'\n{entry}\npath = 'root'")).unwrap();
     let holder = Holder::client("partner", "NL", "police", "desk");
     assert_eq!(identify(&tls, &root, &holder, &[]), "NL/police/desk/partner");
-    assert!(identify(&tls, &issuing, &holder, &[&issuing]).contains("trust"));
+    assert!(identify(&tls, &issuing, &holder, &[&issuing]).contains("are unusable on this node"));
 }
 
 #[test]

@@ -63,7 +63,7 @@ pub fn check(config: &NodeConfig) -> Result<(), String> {
         .map_err(|error| error.to_string())?;
     transport.check_partners().map_err(|error| error.to_string())?;
     let trust = transport.tls().map(|tls| tls.current());
-    let trust = trust.map(|set| [set.revoked_cas(), &trust_warnings(&set.cas, SystemClock.wall_ms())].concat());
+    let trust = trust.map(|set| [set.warnings(), trust_warnings(&set.cas, SystemClock.wall_ms())].concat());
     ops::resources::raise_open_files_max();
     for warning in trust.into_iter().flatten().chain(preflight::limit_warnings(config)).chain(backup.warnings) {
         eprintln!("alertd: warning: {warning}");

@@ -36,7 +36,7 @@ impl Duty<RaftNode> for Certificates {
             export(&set.cas, &mut self.gauges);
             check_callers(tls, node);
             let warnings =
-                [set.faults(), set.revoked_cas(), &trust_warnings(&set.cas, node.host().clock.wall_ms())].concat();
+                [set.faults(), &set.warnings(), &trust_warnings(&set.cas, node.host().clock.wall_ms())].concat();
             for warning in warnings.iter().filter(|warning| !self.warned.contains(*warning)) {
                 tracing::warn!("{warning}");
             }

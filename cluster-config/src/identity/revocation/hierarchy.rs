@@ -1,26 +1,22 @@
 //! Keeps the CRLs of one PKI in force, whichever of its CAs a node trusts.
 //!
-//! A CRL applies to every entry that trusts its signer, whichever file holds it. A root stops admitting the holders of
-//! an intermediate CA whose CRL was removed.
+//! A CRL stays in force for every entry until its signer issues a later one, whichever file held it. An entry's files
+//! are compared only with its owner's earlier files, so that no partner can make another's unusable.
 
-use std::collections::{BTreeMap, BTreeSet, HashSet};
+use std::{
+    collections::{BTreeMap, BTreeSet, HashSet},
+    sync::Arc,
+};
 
-use data_encoding::BASE64;
 use rustls_pki_types::CertificateDer;
 use x509_parser::certificate::X509Certificate;
 
-use super::{CrlVersions, NameAndKey, Revocations, descendants, has_issued, is_listed, name_and_key, parse, serial_of};
-use crate::identity::crl_order;
-
-/// Starts a key of [`CrlVersions`] that records an intermediate CA with a CRL. An owner and a [`Chain`] follow.
-const RECORD_PREFIX: &str = "intermediate ";
-
-/// Starts a key of [`CrlVersions`] for a certificate in a CA file that another entry has revoked. The value counts its
-/// revocations and reinstatements, so an odd one means revoked.
-const REVOKED_PREFIX: &str = "revoked ";
-
-/// An intermediate CA and its known issuers, without the root.
-pub(super) type Chain = Vec<CertificateDer<'static>>;
+use super::{
+    Crl, CrlVersions, NameAndKey, Revocations, descendants, has_issued,
+    history::{History, Record},
+    is_listed, name_and_key, parse, serial_of, signers,
+};
+use crate::identity::crl_order::{self, keep_later_crls};
 
 /// The cluster CA or a client CA.
 pub(crate) struct TrustEntry<'a> {
@@ -34,44 +30,14 @@ pub(crate) struct TrustEntry<'a> {
 #[derive(Debug)]
 pub(crate) struct Combined {
     pub revocations: Revocations,
-    /// Set if it has an earlier CRL than a known one, or has lost that of a CA in its file. It is a sentence.
+    /// Set if it has an earlier CRL than its owner had, or has lost that of a CA in its file. It is a sentence.
     pub set_back: Option<String>,
-    /// The name of an excluded intermediate CA that a node without the record would accept.
-    pub lost_crl: Option<String>,
+    /// The names of the CAs that it trusts, and whose latest CRL is only in the history.
+    pub lost_crls: BTreeSet<String>,
     /// The names of the CAs in its file that another entry revokes.
     pub revoked_cas: Vec<String>,
-}
-
-struct Record<'a> {
-    owner: &'a str,
-    name: &'a str,
-    ca: NameAndKey,
-    chain: Chain,
-}
-
-impl<'a> Record<'a> {
-    fn key(owner: &str, chain: &Chain) -> String {
-        chain.iter().fold(format!("{RECORD_PREFIX}{owner}"), |text, ca| text + " " + &BASE64.encode(ca))
-    }
-
-    fn parse(key: &'a str, name: &'a str) -> Option<Self> {
-        let (owner, chain) = key.strip_prefix(RECORD_PREFIX)?.split_once(' ')?;
-        let chain: Chain =
-            chain.split(' ').map(|it| Some(BASE64.decode(it.as_bytes()).ok()?.into())).collect::<Option<_>>()?;
-        let ca = name_and_key(&parse(&chain[0]).ok()?);
-        Some(Self { owner, name, ca, chain })
-    }
-}
-
-pub(in crate::identity) fn records_intermediate(key: &str) -> bool {
-    [RECORD_PREFIX, REVOKED_PREFIX].iter().any(|it| key.starts_with(it))
-}
-
-/// Empty for a root.
-pub(super) fn chain_of<'a>(ca: &X509Certificate<'a>, all: &[X509Certificate<'a>]) -> Chain {
-    let chain = std::iter::successors(Some(ca), |child| all.iter().find(|it| has_issued(it, child)));
-    // Cross-signed CAs form a cycle.
-    chain.take(all.len()).take_while(|it| !has_issued(it, it)).map(|it| it.as_raw().to_vec().into()).collect()
+    /// Its additions to the history.
+    pub records: Vec<Record>,
 }
 
 impl TrustEntry<'_> {
@@ -95,91 +61,98 @@ impl TrustEntry<'_> {
             .collect()
     }
 
-    fn own_records(&self) -> impl Iterator<Item = (String, String)> {
-        self.revocations.crls.iter().flat_map(|crl| {
-            let name = crl.chain.first().and_then(|it| Some(parse(it).ok()?.subject().to_string()));
-            self.owners.iter().filter_map(move |owner| Some((Record::key(owner, &crl.chain), name.clone()?)))
-        })
+    fn records(&self) -> Vec<Record> {
+        let Revocations { crls, intermediates, .. } = self.revocations;
+        let cas = signers(self.roots, intermediates).into_iter().filter(|it| !crls.is_empty() && !has_issued(it, it));
+        let cas = cas.map(|it| History::record_intermediate(it.as_raw()));
+        crls.iter().flat_map(|it| History::record_crl(it, self.owners)).chain(cas).collect()
     }
 
-    /// Only its owner's records count, so that no partner's file can exclude another's CA.
-    fn lost<'a>(&self, all: &[Self], records: &'a [Record<'a>]) -> Vec<&'a Record<'a>> {
+    /// Compares its owner's CRLs with that owner's earlier ones, and with the versions in `required`.
+    fn set_back(&self, all: &[Self], history: History<'_>, mut required: CrlVersions) -> Option<String> {
+        let keys = BTreeSet::from_iter(self.parsed_roots().map(|it| it.public_key().raw.to_vec()));
+        let is_own =
+            |crl: &Crl| keys.contains(&crl.signer.1) || self.revocations.crls.iter().any(|it| it.signer == crl.signer);
         let crls = all.iter().filter(|it| self.has_owner_of(it)).flat_map(|it| &it.revocations.crls);
-        let checked = BTreeSet::from_iter(crls.map(|it| &it.signer));
-        records.iter().filter(|it| self.owners.iter().any(|own| own == it.owner) && !checked.contains(&it.ca)).collect()
+        let mut loaded = CrlVersions::new();
+        keep_later_crls(&mut loaded, crls.filter(|it| is_own(it)).map(|it| (it.scope.clone(), it.version.clone())));
+        keep_later_crls(&mut required, self.owners.iter().flat_map(|it| history.versions_of(it)));
+        crl_order::check(&loaded, &required, &keys).err()
     }
+}
+
+fn has_version(crls: &[Arc<Crl>], scope: &str, version: &str) -> bool {
+    crls.iter().any(|it| it.scope == scope && !crl_order::is_earlier(&it.version, version))
 }
 
 /// Returns the revocations in force for each of `entries`. `denied` is the deny list for all CAs.
-pub(crate) fn combine(entries: &[TrustEntry<'_>], known: &CrlVersions, denied: &[String]) -> Vec<Combined> {
-    let records = Vec::from_iter(known.iter().filter_map(|(key, name)| Record::parse(key, name)));
+pub(crate) fn combine(entries: &[TrustEntry<'_>], history: History<'_>, denied: &[String]) -> Vec<Combined> {
     let files = entries.iter().flat_map(|it| it.roots.iter().chain(&it.revocations.intermediates));
-    let distinct: HashSet<_> = files.chain(records.iter().flat_map(|it| &it.chain)).collect();
-    let cas = Vec::from_iter(distinct.into_iter().filter_map(|it| parse(it).ok()));
+    let distinct: HashSet<_> = files.cloned().chain(history.intermediates()).collect();
+    let cas = Vec::from_iter(distinct.iter().filter_map(|it| parse(it).ok()));
+
+    let loaded = Vec::from_iter(entries.iter().flat_map(|it| it.revocations.crls.clone()));
+    let kept = Vec::from_iter(history.crls().filter(|it| !has_version(&loaded, &it.scope, &it.version)).map(Arc::new));
+    let all = [&loaded[..], &kept].concat();
+    // Release 0.3.0 stored neither the owner of a CRL nor its content.
+    let required = CrlVersions::from_iter(history.versions().filter(|it| !has_version(&all, &it.0, &it.1)));
+    // A CA can change the scopes of its CRLs.
+    let is_lost =
+        |crl: &Crl| loaded.iter().any(|it| it.scope == crl.scope) || loaded.iter().all(|it| it.signer != crl.signer);
 
     let (mut results, mut subordinates) = (Vec::new(), Vec::new());
     for entry in entries {
-        let (mut revocations, trusted) = (entry.revocations.clone(), entry.trusted(&cas, |_| true));
-        let crls = entries.iter().flat_map(|it| &it.revocations.crls);
-        crls.filter(|it| trusted.contains(&it.signer)).for_each(|it| revocations.apply(it));
-        revocations.versions.extend(entry.own_records());
+        let trusted = entry.trusted(&cas, |_| true);
+        let mut revocations = Revocations { shared: all.clone(), trusted, ..entry.revocations.clone() };
         // A CRL need not list a CA's expired certificates.
         let valid = entry.trusted(&cas, |ca| ca.validity().is_valid());
-        let unrevoked = entry.trusted(&cas, |ca| ca.validity().is_valid() && !is_listed(&revocations.revoked, ca));
-        let own = BTreeSet::from_iter(entry.parsed_roots().map(|it| name_and_key(&it)));
-        subordinates.push(valid.difference(&own).map(|it| (it.clone(), !unrevoked.contains(it))).collect());
+        let is_good = |ca: &X509Certificate<'_>| ca.validity().is_valid() && !revocations.is_revoked(ca, &[]);
+        let (own, good) = (entry.trusted(&[], |_| true), entry.trusted(&cas, is_good));
+        subordinates.push(valid.difference(&own).map(|it| (it.clone(), !good.contains(it))).collect());
 
-        let lost = entry.lost(entries, &records);
-        revocations.unchecked.extend(lost.iter().map(|it| it.ca.clone()));
-        let usable = entry.trusted(&cas, |ca| {
-            let is_denied = is_listed(&revocations.denied, ca) || denied.contains(&serial_of(ca));
-            ca.validity().is_valid() && !is_denied && !is_listed(&revocations.revoked, ca)
+        // A retired CA's successor may reuse its name and its serial numbers.
+        revocations.trusted = entry
+            .trusted(&cas, |ca| is_good(ca) && !is_listed(&revocations.denied, ca) && !denied.contains(&serial_of(ca)));
+        let lost = kept.iter().filter(|it| revocations.trusted.contains(&it.signer) && is_lost(it));
+        results.push(Combined {
+            lost_crls: lost.filter_map(|it| Some(it.scope.rsplit_once('#')?.0.into())).collect(),
+            revocations,
+            set_back: entry.set_back(entries, history, required.clone()),
+            revoked_cas: Vec::new(),
+            records: entry.records(),
         });
-        let lost_crl = lost.iter().find(|it| usable.contains(&it.ca)).map(|it| it.name.into());
-        let keys = entry.parsed_roots().map(|it| it.public_key().raw.to_vec()).collect();
-        let set_back = crl_order::check(&revocations.versions, known, &keys).err();
-        results.push(Combined { revocations, set_back, lost_crl, revoked_cas: Vec::new() });
     }
-    revoke_roots(entries, &subordinates, known, &mut results);
+    revoke_roots(entries, &subordinates, history, &mut results);
     results
 }
 
-/// `subordinates` has the CAs below each entry, and whether it revokes them. A CA that is no longer below any entry
-/// keeps its last state.
+/// `subordinates` has the CAs below each entry, and whether it revokes them. A CA on which no entry may decide keeps
+/// its last state, unless its issuer's CRL lists it.
 fn revoke_roots(
     entries: &[TrustEntry<'_>],
     subordinates: &[BTreeMap<NameAndKey, bool>],
-    known: &CrlVersions,
+    history: History<'_>,
     results: &mut [Combined],
 ) {
-    let key_of = |root: &[u8]| format!("{REVOKED_PREFIX}{}", BASE64.encode(root));
-    let changes_of = |root: &[u8]| known.get(&key_of(root)).map_or(0, |it| it.parse().unwrap_or(1_u64));
-    let was_revoked = |root: &[u8]| changes_of(root) % 2 == 1;
     for (entry, result) in entries.iter().zip(results) {
         // A self-signed CA outlasts the revocation of a cross-certificate.
         for root in entry.parsed_roots().filter(|it| !has_issued(it, it)) {
-            let (ca, der) = (name_and_key(&root), root.as_raw());
+            let (ca, der) = (name_and_key(&root), CertificateDer::from(root.as_raw()));
             let verdicts = entries.iter().zip(subordinates).filter_map(|(other, below)| {
                 let is_revoked = *below.get(&ca)?;
                 // Anyone can certify a CA and then revoke that certificate, so another owner must be its own issuer.
                 let may_decide = entry.has_owner_of(other) || other.parsed_roots().any(|it| has_issued(&it, &root));
-                (may_decide && (is_revoked || !other.roots.iter().any(|it| was_revoked(it)))).then_some(is_revoked)
+                let may_release = || !other.roots.iter().any(|it| history.is_revoked(it));
+                (may_decide && (is_revoked || may_release())).then_some(is_revoked)
             });
-            let is_revoked = verdicts.max().unwrap_or(was_revoked(der));
-            if is_revoked != was_revoked(der) {
-                result.revocations.versions.insert(key_of(der), format!("{:020}", changes_of(der) + 1));
-            }
-            if is_revoked {
-                result.revocations.revoked_roots.push(der.to_vec().into());
+            let verdict = verdicts.max();
+            result.records.extend(verdict.and_then(|it| history.record_revoked(&der, it)));
+            let Revocations { shared, revoked_roots, .. } = &mut result.revocations;
+            let is_listed = || shared.iter().any(|it| it.lists(&root) && it.is_from_issuer_of(&root));
+            if verdict.unwrap_or_else(|| history.is_revoked(&der) || is_listed()) && !revoked_roots.contains(&der) {
+                revoked_roots.push(der.into_owned());
                 result.revoked_cas.push(root.subject().to_string());
             }
         }
-    }
-}
-
-impl Revocations {
-    /// True if `ca` is an intermediate CA whose CRL was removed.
-    pub(in crate::identity) fn is_unchecked(&self, ca: &CertificateDer<'_>) -> bool {
-        !self.unchecked.is_empty() && parse(ca).is_ok_and(|it| self.unchecked.contains(&name_and_key(&it)))
     }
 }
