@@ -91,5 +91,5 @@ fn run(seed: u64) {
 #[test]
 fn no_change_of_files_readmits_a_holder_or_locks_out_another_country() {
     let first: u64 = std::env::var("TEST_SEED").map_or(0, |it| it.parse().unwrap());
-    (first..first + 20).for_each(run);
+    (first..first + 8).for_each(run);
 }

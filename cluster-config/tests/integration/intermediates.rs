@@ -2,6 +2,7 @@
 
 use std::{
     fs,
+    path::Path,
     time::{Duration, SystemTime},
 };
 
@@ -12,6 +13,7 @@ use alert_cluster_config::{
     identity::{CrlVersions, peer_identity},
     tls::NodeTls,
 };
+use rustls_pki_types::{CertificateDer, UnixTime, pem::PemObject};
 
 /// The issuing CA has the serial number 2, and has revoked 7.
 pub(crate) struct Pki {
@@ -295,4 +297,31 @@ fn other_certificates_for_a_cas_key_do_not_change_its_state() {
         config.tls.client_cas.last_mut().unwrap().crl = None;
         assert_eq!(NodeTls::open(&config).unwrap().current().warnings().len(), count);
     }
+}
+
+/// A node wrote the fixture with the entries GB `root`, DE `issuing` and NL `retired`. The root revokes `retired`.
+#[test]
+fn a_stored_history_opens_whole() {
+    let (pki, fixture) = (Pki::new(), Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/crl-history"));
+    let read = |name: &str| fs::read_to_string(fixture.join(name)).unwrap();
+    for name in ["root.pem", "root.crl", "earlier.crl", "retired.pem", "retired.crl"] {
+        pki.write(name, &read(name));
+    }
+    pki.write("issuing.pem", "<html>");
+    let start = |entries: &[[&str; 3]]| {
+        let tls = pki.open(entries);
+        tls.require_crls(serde_json::from_str(&read("crl-versions.json")).unwrap()).map(|_| tls.current())
+    };
+    let admitted = |entries| {
+        ["revoked.pem", "good.pem"].map(|name| {
+            let chain = Vec::from_iter(CertificateDer::pem_slice_iter(read(name).as_bytes()).map(Result::unwrap));
+            // In the year 2033.
+            let now = UnixTime::since_unix_epoch(Duration::from_secs(2_000_000_000));
+            start(entries).unwrap().client_anchors.identify(&chain, now).is_ok()
+        })
+    };
+    let entries = [["DE", "issuing", "issuing"], ["GB", "root", "root"]];
+    assert_eq!([admitted(&entries), admitted(&entries[1..])], [[false; 2], [false, true]]);
+    assert!(start(&[["GB", "root", "earlier"]]).is_err());
+    assert!(start(&[["NL", "retired", "retired"]]).unwrap().warnings().concat().contains("is revoked"));
 }
