@@ -11,7 +11,10 @@ use rustls::{
 };
 use rustls_pki_types::{CertificateDer, UnixTime};
 
-use super::{Identity, IdentityError, IdentityRule, RecentCallers, Revocations, Subject, mapping, roles, subject};
+use super::{
+    Identity, IdentityError, IdentityRule, RecentCallers, Revocations, Subject, mapping, revocation::has_issued, roles,
+    subject,
+};
 
 /// The verifier follows a holder's certificate and at most six intermediate CAs.
 const CHAIN_MAX: usize = 7;
@@ -65,6 +68,8 @@ pub struct Anchor {
     verifier: Arc<dyn ClientCertVerifier>,
     /// Public keys of its certificates, to see that no two anchors share one.
     keys: BTreeSet<Vec<u8>>,
+    /// The public keys of the self-signed ones.
+    root_keys: BTreeSet<Vec<u8>>,
     revocations: Revocations,
     rules: Vec<IdentityRule>,
     /// It admits only certificates to which a rule gives a role.
@@ -93,11 +98,13 @@ impl Anchor {
         let verifier = WebPkiClientVerifier::builder_with_provider(Arc::new(roots), crate::tls::provider())
             .build()
             .map_err(|error| format!("the CA '{name}' has no usable certificate: {error}"))?;
+        let parsed = certificates.iter().filter_map(|it| subject::parse(it).ok());
         Ok(Self {
             name,
             binding,
             verifier,
             keys,
+            root_keys: parsed.filter(|it| has_issued(it, it)).map(|it| it.public_key().raw.to_vec()).collect(),
             revocations: Revocations::default(),
             rules: Vec::new(),
             needs_rule: false,
@@ -163,11 +170,17 @@ impl Anchors {
         Self { shared, ..self }
     }
 
-    /// One line for each fact that decides who is admitted, and as whom. Names and the order of files do not count.
+    /// One line for each fact that decides who is admitted, and as whom. Names do not count, and the order counts
+    /// only for client CAs that overlap.
     pub(crate) fn summary(&self) -> BTreeSet<String> {
         let mut lines = BTreeSet::from_iter(self.denied.iter().map(|serial| format!("deny {serial}")));
-        for anchor in self.anchors.iter().filter(|it| !it.is_closed) {
-            let keys = BTreeSet::from_iter(anchor.keys.iter().map(|key| data_encoding::HEXLOWER.encode(key)));
+        let keys_of =
+            |anchor: &Anchor| BTreeSet::from_iter(anchor.keys.iter().map(|key| data_encoding::HEXLOWER.encode(key)));
+        for (position, anchor) in self.anchors.iter().enumerate().filter(|it| !it.1.is_closed) {
+            let keys = keys_of(anchor);
+            let earlier =
+                self.anchors[..position].iter().skip(1).filter(|it| it.revocations.overlaps(&anchor.revocations));
+            lines.extend(earlier.map(|it| format!("{:?} before {keys:?}", keys_of(it))));
             let Binding { roles, countries, authorities } = &anchor.binding;
             let rules = crate::settings::shown(&anchor.rules).unwrap_or_default();
             lines.insert(format!(
@@ -180,18 +193,21 @@ impl Anchors {
 
     /// Who presented `chain` (its own certificate first) at `now`.
     pub fn identify(&self, chain: &[CertificateDer<'_>], now: UnixTime) -> Result<Identity, IdentityError> {
-        let result = self.decide(chain, now).or_else(|error| match error {
-            IdentityError::UntrustedIssuer { .. } | IdentityError::Revoked { .. } | IdentityError::Denied { .. } => {
-                Err(error)
-            }
-            // The chain may lead past the holder's own anchor to another. The holder could have sent less of it.
-            _ => (1..chain.len().min(CHAIN_MAX))
-                .rev()
-                .find_map(|length| self.decide(&chain[..length], now).ok())
-                .ok_or(error),
-        });
+        let result = self.decide(chain, now).or_else(|error| self.decide_on_part(chain, now, &error).ok_or(error));
         self.callers.iter().for_each(|callers| callers.note(chain, &result, now));
         result
+    }
+
+    /// A chain may lead past the holder's own anchor to another. The holder could have sent less of it.
+    fn decide_on_part(&self, chain: &[CertificateDer<'_>], now: UnixTime, error: &IdentityError) -> Option<Identity> {
+        let may_cut = |at: &usize| match error {
+            IdentityError::UntrustedIssuer { .. } | IdentityError::Denied { .. } => false,
+            // A self-signed CA outlasts the revocation of a cross-certificate.
+            IdentityError::Revoked { .. } => subject::parse(&chain[*at])
+                .is_ok_and(|ca| self.anchors.iter().any(|it| it.root_keys.contains(ca.public_key().raw))),
+            _ => true,
+        };
+        (1..chain.len().min(CHAIN_MAX)).rev().filter(may_cut).find_map(|at| self.decide(&chain[..at], now).ok())
     }
 
     fn decide(&self, chain: &[CertificateDer<'_>], now: UnixTime) -> Result<Identity, IdentityError> {
@@ -211,12 +227,19 @@ impl Anchors {
             }
         }
         let needs_rule = anchor.needs_rule;
-        while needs_rule && mapping::apply(&anchor.rules, &parsed).is_ok_and(|it| it.role.is_none()) {
-            let unnamed = |_| IdentityError::Subject {
+        while needs_rule
+            && !anchor.is_closed
+            && mapping::apply(&anchor.rules, &parsed).is_ok_and(|it| it.role.is_none())
+        {
+            let unnamed = || IdentityError::Subject {
                 serial: serial.clone(),
                 what: "no identity rule that gives it a role".into(),
             };
-            anchor = Self::voucher(&mut left, certificate, intermediates, now, &serial).map_err(unnamed)?;
+            // A partner's CA gets no rights from a later entry.
+            if anchor.binding.roles.iter().eq([roles::PARTNER]) {
+                return Err(unnamed());
+            }
+            anchor = Self::voucher(&mut left, certificate, intermediates, now, &serial).map_err(|_| unnamed())?;
             anchor.revocations.check(chain)?;
         }
         if anchor.is_closed {

@@ -28,6 +28,10 @@ pub(super) fn is_earlier(one: &str, other: &str) -> bool {
     one < other
 }
 
+pub(super) fn is_issued_before(one: &str, other: &str) -> bool {
+    both("issued", [one, other]).is_some_and(|(one, other)| one < other)
+}
+
 /// Keeps the later version of each scope.
 pub(crate) fn keep_later_crls(known: &mut CrlVersions, more: impl IntoIterator<Item = (String, String)>) {
     for (scope, version) in more {
@@ -47,7 +51,7 @@ pub(super) fn check(loaded: &CrlVersions, known: &CrlVersions, keys: &BTreeSet<V
             Some(now) => is_earlier(now, version),
             None if others.is_empty() => keys.iter().any(|key| digits.contains(&HEXLOWER.encode(key))),
             // Each scope has its own numbers.
-            None => others.iter().all(|now| both("issued", [now, version]).is_some_and(|(now, before)| now < before)),
+            None => others.iter().all(|now| is_issued_before(now, version)),
         };
         if is_set_back {
             return Err(format!(

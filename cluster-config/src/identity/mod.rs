@@ -29,7 +29,7 @@ pub use error::IdentityError;
 pub use mapping::IdentityRule;
 pub use revocation::{CrlVersions, Revocations};
 pub(crate) use revocation::{
-    hierarchy::{Combined, TrustEntry, combine},
+    hierarchy::{Combined, TrustEntry, combine, is_above},
     history::{History, Record},
     split_denied,
 };

@@ -74,7 +74,8 @@ pub struct Revocations {
     intermediates: Vec<CertificateDer<'static>>,
     /// Those in its own files.
     crls: Vec<Arc<Crl>>,
-    /// Those of all entries and of the history. One applies if its signer is in `trusted` or in the peer's chain.
+    /// The latest of all entries and of the history, in place of `crls`.
+    /// One applies if its signer is in `trusted` or in the peer's chain.
     shared: Vec<Arc<Crl>>,
     /// Its own CAs, and the known CAs below them that are still in use.
     trusted: BTreeSet<NameAndKey>,
@@ -113,8 +114,10 @@ impl Revocations {
 
     fn is_revoked(&self, certificate: &X509Certificate<'_>, chain: &[X509Certificate<'_>]) -> bool {
         let applies = |signer| self.trusted.contains(signer) || chain.iter().any(|it| name_and_key(it) == *signer);
-        self.crls.iter().any(|it| it.lists(certificate))
-            || self.shared.iter().any(|it| it.lists(certificate) && applies(&it.signer))
+        if self.shared.is_empty() {
+            return self.crls.iter().any(|it| it.lists(certificate));
+        }
+        self.shared.iter().any(|it| it.lists(certificate) && applies(&it.signer))
     }
 
     /// Denies `SERIAL`, or `SERIAL@ISSUER` where the issuer is the common name of one of `roots`. The error is a
@@ -148,6 +151,7 @@ impl Revocations {
         self.denied_holders.extend(other.denied_holders.clone());
         self.revoked_roots.extend(other.revoked_roots.clone());
         self.crls.extend(other.crls.clone());
+        self.trusted.extend(other.trusted.clone());
     }
 
     pub(super) fn summary(&self) -> String {
@@ -248,7 +252,7 @@ fn is_complete(crl: &CertificateRevocationList<'_>) -> bool {
     })
 }
 
-fn has_issued(issuer: &X509Certificate<'_>, certificate: &X509Certificate<'_>) -> bool {
+pub(super) fn has_issued(issuer: &X509Certificate<'_>, certificate: &X509Certificate<'_>) -> bool {
     certificate.issuer().as_raw() == issuer.subject().as_raw()
         && certificate.verify_signature(Some(issuer.public_key())).is_ok()
 }

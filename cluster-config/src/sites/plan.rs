@@ -17,9 +17,10 @@ use super::{
 use crate::{
     ClientConfig, Config, NodeConfig,
     client::{CallerSection, ClientTlsSection, ClusterSection},
-    identity::{IdentityRule, parse_certificate, roles},
+    identity::{IdentityRule, is_above, parse_certificate, roles},
     node::ClientCa,
     officer_policy::PolicyFile,
+    tls::read_certificates,
 };
 
 pub const CLUSTER_CA: &str = "cluster-ca.pem";
@@ -102,6 +103,16 @@ impl Plan {
         self.files.insert(name.into(), content);
         self.sources.insert(name.into(), source);
         Ok(format!("tls/{name}"))
+    }
+
+    /// The first entry that a chain leads to decides. So partners come first, and CAs precede those above them.
+    fn rank(&self, entry: &ClientCa) -> [bool; 3] {
+        let parsed = |file: &Vec<u8>| read_certificates(file).unwrap_or_default();
+        let own =
+            self.files.iter().filter(|it| entry.path.ends_with(it.0)).flat_map(|it| parsed(it.1)).collect::<Vec<_>>();
+        let is_root = own.iter().any(|it| parse_certificate(it).is_ok_and(|it| it.issuer() == it.subject()));
+        let has_lower = self.files.values().flat_map(parsed).any(|lower| own.iter().any(|it| is_above(it, &lower)));
+        [entry.is_national(), is_root, has_lower]
     }
 
     fn carry_value(&mut self, path: Option<&mut Value>, name: &str) -> Result<()> {
@@ -206,7 +217,9 @@ impl Plan {
             }
             entry.identities.get_or_insert_default().push(rule);
         }
-        let (rules, entries) = (Value::try_from(cluster_rules)?, Value::try_from(Vec::from_iter(entries.values()))?);
+        let mut entries = Vec::from_iter(entries.into_values());
+        entries.sort_by_cached_key(|it| self.rank(it));
+        let (rules, entries) = (Value::try_from(cluster_rules)?, Value::try_from(entries)?);
         let mut tls = toml! {
             cluster_ca = cluster_ca
             token_key = token_key

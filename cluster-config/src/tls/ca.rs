@@ -115,8 +115,8 @@ fn chain_warning(file: Named<'_>, certificates: &[CertificateDer<'_>]) -> Option
     let (parent, child) = (child.issuer(), child.subject());
     let reason = format!(
         "is a chain file: '{parent}' issued '{child}'. Every certificate in the file is a trust root, so any other CA \
-         under '{parent}' can issue certificates with the same rights. Keep only the issuing CA in the file, and \
-         reload (docs/certificates.md)"
+         under '{parent}' can issue certificates with the same rights, and its holders may not reach a later entry. \
+         Keep only the issuing CA in the file, and reload (docs/certificates.md)"
     );
     Some(file.fault(reason).to_string())
 }

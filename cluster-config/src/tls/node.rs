@@ -174,7 +174,7 @@ impl NodeTlsSet {
 
     /// A text that is equal on nodes that admit the same callers with the same identities.
     pub fn trust_summary(&self) -> String {
-        Vec::from_iter(self.client_anchors.summary()).join("\n")
+        Vec::from_iter(self.client_anchors.summary().into_iter().chain(self.lost_crls().to_vec())).join("\n")
     }
 
     /// This node's own certificate.

@@ -1,5 +1,7 @@
 //! Builds a node's trust anchors from its CAs. A partner's bad file affects only that partner.
 
+mod partner_cas;
+
 use std::borrow::Cow;
 
 use rustls_pki_types::CertificateDer;
@@ -10,7 +12,7 @@ use super::{
     files::{Files, Named},
 };
 use crate::{
-    identity::{Anchor, Binding, Combined, CrlVersions, History, Record, Revocations, combine, normal_serial, roles},
+    identity::{Anchor, Binding, Combined, CrlVersions, History, Record, combine, normal_serial, roles},
     node::{ClientCa, TlsSection},
 };
 
@@ -40,18 +42,6 @@ fn anchor(entry: &ClientCa, ca: &Ca) -> Result<Anchor, TlsError> {
     })?;
     anchor.country = entry.countries.first().filter(|_| entry.countries.len() == 1).cloned();
     Ok(anchor)
-}
-
-/// Stands in for a dropped partner, whose CA may be subordinate to that of another entry.
-fn closed_anchor(entry: &ClientCa, cas: &[CertificateDer<'_>]) -> Option<Anchor> {
-    let nobody = Binding { roles: [].into(), countries: None, authorities: None };
-    let (mut anchor, mut revocations) = (Anchor::new(name_of(entry), cas, nobody).ok()?, Revocations::default());
-    for serial in entry.deny_serials.iter().flatten() {
-        // This fails only for an issuer that is not among `cas`.
-        revocations.deny(serial, cas).ok();
-    }
-    anchor.is_closed = true;
-    Some(anchor.with_revocations(revocations))
 }
 
 fn name_of(entry: &ClientCa) -> Cow<'_, str> {
@@ -89,9 +79,9 @@ impl ClientCas {
         loop {
             let mut this = Self::select(&results, cluster, &before);
             this.combine(section, cluster, crls);
-            let set_back = this.partners_set_back();
+            let set_back = [this.partners_set_back(), this.partners_widened(History(crls))].concat();
             if set_back.is_empty() {
-                this.track_partners(files, cluster, History(crls));
+                this.track_partners(files, section, cluster, History(crls));
                 return this.report(cluster);
             }
             let reason_of = |entry: &ClientCa| set_back.iter().find(|it| it.0 == entry).map(|it| it.1.clone());
@@ -143,31 +133,6 @@ impl ClientCas {
         self.dropped.iter().flat_map(|it| &it.0.countries).any(|it| countries.contains(it))
     }
 
-    /// Records the CAs of the partners in force, and finds those of the dropped ones.
-    fn track_partners(&mut self, files: &mut Files, cluster: &Ca, history: History<'_>) {
-        // A path can be relative, so it is no part of the id. Entries with the same id share a record.
-        let id_of = |entry: &ClientCa| format!("{} {}", entry.countries.join(","), name_of(entry));
-        let is_free =
-            |ca: &CertificateDer<'_>| !self.loaded.iter().map(|it| &it.1).chain([cluster]).any(|it| it.has_key_of(ca));
-        for (entry, cas) in &mut self.dropped {
-            cas.extend(history.partner_cas(&id_of(entry)).into_iter().filter(is_free));
-            if cas.is_empty()
-                && let Ok((in_file, _)) = files.ca(Named::given(&entry.path, "client_cas"))
-            {
-                cas.extend(in_file.into_iter().filter(is_free));
-            }
-        }
-        for (entry, _) in self.loaded.iter().filter(|it| !it.0.is_national()) {
-            let mut cas = Vec::new();
-            if self.dropped.iter().any(|it| id_of(&it.0) == id_of(entry)) {
-                cas.extend(history.partner_cas(&id_of(entry)).into_iter().filter(is_free));
-            }
-            let same = self.loaded.iter().filter(|it| id_of(&it.0) == id_of(entry));
-            cas.extend(same.flat_map(|it| it.1.certificates.clone()));
-            self.records.extend(history.record_partner_cas(&id_of(entry), &cas));
-        }
-    }
-
     fn combine(&mut self, section: &TlsSection, cluster: &Ca, known: &CrlVersions) {
         let national = ["national".to_owned()];
         let clients =
@@ -201,7 +166,8 @@ impl ClientCas {
             self.lost_crls.extend(combined.lost_crls.iter().map(|issuer| {
                 format!(
                     "the latest CRL from '{issuer}' is missing, but the CA '{name}' still trusts that issuer, so a \
-                     stored copy applies; put its CRL and its certificate in the CRL file, or revoke or deny it"
+                     stored copy applies, which a new or restored node lacks; put its CRL and its certificate in the \
+                     CRL file, or revoke or deny it"
                 )
             }));
         }
@@ -219,7 +185,7 @@ impl ClientCas {
         for entry in &section.client_cas {
             let Some(((_, ca), mut revocations)) = loaded.next_if(|((it, _), _)| it == entry) else {
                 let dropped = self.dropped.iter().find(|it| it.0 == *entry);
-                clients.extend(dropped.and_then(|it| closed_anchor(entry, &it.1)));
+                clients.extend(dropped.and_then(|it| partner_cas::closed_anchor(entry, &it.1)));
                 continue;
             };
             let mut anchor = anchor(entry, ca)?;

@@ -15,7 +15,7 @@ const NEVER_REVOKED: u64 = 999;
 /// The CRL version of each tier. Version N revokes the serial numbers 1 to N, and 0 means no CRL.
 type Versions = [u64; 3];
 
-fn three_tiers(directory: &Path) -> [DevCa; 3] {
+pub(crate) fn three_tiers(directory: &Path) -> [DevCa; 3] {
     let mut above = None;
     TIERS.map(|name| {
         let (mut params, key) = (CertificateParams::default(), KeyPair::generate().unwrap());
@@ -45,7 +45,7 @@ fn run(seed: u64) {
         downloaded.as_flattened_mut().iter_mut().for_each(|it| *it += random.random_range(0..2));
         let mut tiers = Vec::from_iter((0..3).filter(|_| random.random_bool(0.8)));
         tiers.shuffle(&mut random);
-        let mut of_de = [0; 3];
+        let (mut of_de, mut has_unknown_ca) = ([0; 3], false);
         for &tier in &tiers {
             let (is_de, mut text, mut versions) = (countries[tier] == "DE", String::new(), [0; 3]);
             for signer in tier..=random.random_range(tier..3) {
@@ -55,6 +55,7 @@ fn run(seed: u64) {
             }
             for (extension, text) in [("crl", text.as_str()), ("pem", cas[tier].certificate_pem())] {
                 let is_junk = is_de && random.random_bool(0.15);
+                has_unknown_ca |= is_junk && extension == "pem";
                 pki.write(&format!("{}.{extension}", TIERS[tier]), if is_junk { "<html>" } else { text });
             }
             raise(if is_de { &mut of_de } else { &mut in_force }, versions);
@@ -80,7 +81,11 @@ fn run(seed: u64) {
                 assert!(in_force[issuer] == 0 || !admits(in_force[issuer]), "{context}, and is readmitted");
                 // The first entry on the way decides.
                 let is_first = tiers.iter().find(|it| (tier..=issuer).contains(it)) == Some(&tier);
-                if is_first && sent >= issuer - tier && (countries[tier] != "DE" || faults.is_empty()) {
+                // An entry with an unreadable CA file may stand for a former CA of its country.
+                let may_be_closed =
+                    has_unknown_ca && (tier..=issuer).any(|it| countries[it] == "DE" && !tiers.contains(&it));
+                if is_first && !may_be_closed && sent >= issuer - tier && (countries[tier] != "DE" || faults.is_empty())
+                {
                     assert!(admits(NEVER_REVOKED), "{context}, and is locked out");
                 }
             }

@@ -18,8 +18,8 @@ use rustls_pki_types::{CertificateDer, UnixTime, pem::PemObject};
 /// The issuing CA has the serial number 2, and has revoked 7.
 pub(crate) struct Pki {
     pub directory: tempfile::TempDir,
-    root: DevCa,
-    issuing: DevCa,
+    pub root: DevCa,
+    pub issuing: DevCa,
 }
 
 fn role_in(country: &str) -> &'static str {
@@ -73,7 +73,7 @@ impl Pki {
         NodeTls::open(&self.config(entries)).unwrap()
     }
 
-    fn restart(&self, running: &NodeTls, entries: &[[&str; 3]]) -> NodeTls {
+    pub fn restart(&self, running: &NodeTls, entries: &[[&str; 3]]) -> NodeTls {
         let restarted = self.open(entries);
         restarted.require_crls(running.require_crls([].into()).unwrap()).unwrap();
         restarted
@@ -84,7 +84,7 @@ impl Pki {
     }
 
     /// For the serial numbers 7 and 8.
-    fn admitted(&self, tls: &NodeTls, country: &str) -> [bool; 2] {
+    pub fn admitted(&self, tls: &NodeTls, country: &str) -> [bool; 2] {
         [7, 8].map(|serial| admits(tls, country, serial, &self.issuing, &[&self.issuing, &self.root]))
     }
 }
@@ -101,29 +101,6 @@ fn a_dropped_crl_of_an_issuing_ca_stays_in_force_and_is_reported() {
                 assert!(tls.current().warnings().concat().contains("CN=issuing' is missing"));
                 tls.reload_with(&pki.config(&[[country, "root", "both"]]).tls).unwrap();
                 assert_eq!((pki.admitted(&tls, country), tls.current().warnings()), ([false, true], vec![]));
-            }
-        }
-    }
-}
-
-#[test]
-fn a_partners_bad_file_gives_its_ca_no_rights_under_the_national_root() {
-    let (root, partner) = (["GB", "root", "root"], ["DE", "issuing", "issuing"]);
-    for (bad, has_history) in [("issuing.crl", true), ("issuing.pem", true), ("issuing.crl", false)] {
-        for entries in [[root, partner], [partner, root]] {
-            let pki = Pki::new();
-            let mut config = pki.config(&entries);
-            let own = config.tls.client_cas.iter_mut().find(|it| it.path.ends_with("issuing.pem"));
-            own.unwrap().deny_serials = Some(vec!["8".into()]);
-            let running = NodeTls::open(&config).unwrap();
-            pki.write(bad, "<html>");
-            let restarted = NodeTls::open(&config).unwrap();
-            if has_history {
-                restarted.require_crls(running.require_crls([].into()).unwrap()).unwrap();
-            }
-            for tls in [running, restarted] {
-                let admitted = [8, 9].map(|serial| admits(&tls, "GB", serial, &pki.issuing, &[&pki.issuing]));
-                assert_eq!(admitted, [false, entries[0] == root], "{bad} {entries:?}");
             }
         }
     }

@@ -4,5 +4,6 @@ mod crl_model;
 mod intermediates;
 mod node_config;
 mod pki;
+mod shared_pki;
 mod sites;
 mod trust;

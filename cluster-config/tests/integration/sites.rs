@@ -369,3 +369,15 @@ fn a_revoked_ca_is_still_reported_after_its_root_is_removed() {
         assert!(report.contains("or one above it is revoked"), "{report}");
     }
 }
+
+#[test]
+fn a_partners_ca_gets_no_rights_from_the_national_ca_above_it() {
+    let workspace = Workspace::in_service();
+    let [_, national, partner] = crate::crl_model::three_tiers(workspace.0.path());
+    fs::rename(workspace.path("bottom.pem"), workspace.path("partner.pem")).unwrap();
+    let callers = "{ name = 'gb', role = 'search', ca = 'middle.pem', subject = ['CN=desk'] },
+        { name = 'de', role = 'partner', country = 'DE', authority = 'police', ca = 'partner.pem', subject = ['CN=de'] },";
+    workspace.generate(BUREAU, &[BUREAU, callers].concat()).unwrap();
+    let tls = NodeTls::open(&NodeConfig::load(&workspace.path("out/nodes/node1/node.toml")).unwrap()).unwrap();
+    assert_eq!([&national, &partner].map(|ca| crate::intermediates::admits(&tls, "GB", 1, ca, &[ca])), [true, false]);
+}

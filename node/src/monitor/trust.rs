@@ -83,7 +83,7 @@ impl WatchedFiles {
 pub fn check_crls(tls: &NodeTls, log_directory: &Path) -> Result<Option<CrlVersions>, TlsError> {
     let path = log_directory.join(CRL_VERSIONS);
     let failed = |error: &dyn std::fmt::Display| {
-        TlsError::Unfit(format!("{error} (delete {} to accept any CRL)", path.display()))
+        TlsError::Unfit(format!("{error} (delete {} to accept any CRL, and to forget the stored ones)", path.display()))
     };
     let stored: CrlVersions = match path.exists() {
         true => {

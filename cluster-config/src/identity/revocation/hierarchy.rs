@@ -85,20 +85,42 @@ fn has_version(crls: &[Arc<Crl>], scope: &str, version: &str) -> bool {
     crls.iter().any(|it| it.scope == scope && !crl_order::is_earlier(&it.version, version))
 }
 
+/// Leaves out an entry's CRLs of a scope if a later one is known, because that may release a hold.
+fn latest_in_files(entries: &[TrustEntry<'_>], stored: &[Arc<Crl>]) -> Vec<Arc<Crl>> {
+    let (files, mut latest) = (entries.iter().map(|it| &it.revocations.crls), CrlVersions::new());
+    keep_later_crls(
+        &mut latest,
+        files.clone().flatten().chain(stored).map(|it| (it.scope.clone(), it.version.clone())),
+    );
+    files.flat_map(|crls| crls.iter().filter(|it| has_version(crls, &it.scope, &latest[&it.scope]))).cloned().collect()
+}
+
+/// True if `upper` certifies `lower`, other than to roll over its own key.
+pub(crate) fn is_above(upper: &CertificateDer<'_>, lower: &CertificateDer<'_>) -> bool {
+    let both = parse(upper).ok().zip(parse(lower).ok());
+    both.is_some_and(|(upper, lower)| upper.subject() != lower.subject() && has_issued(&upper, &lower))
+}
+
 /// Returns the revocations in force for each of `entries`. `denied` is the deny list for all CAs.
 pub(crate) fn combine(entries: &[TrustEntry<'_>], history: History<'_>, denied: &[String]) -> Vec<Combined> {
     let files = entries.iter().flat_map(|it| it.roots.iter().chain(&it.revocations.intermediates));
     let distinct: HashSet<_> = files.cloned().chain(history.intermediates()).collect();
     let cas = Vec::from_iter(distinct.iter().filter_map(|it| parse(it).ok()));
 
-    let loaded = Vec::from_iter(entries.iter().flat_map(|it| it.revocations.crls.clone()));
-    let kept = Vec::from_iter(history.crls().filter(|it| !has_version(&loaded, &it.scope, &it.version)).map(Arc::new));
+    let mut kept = Vec::from_iter(history.crls().map(Arc::new));
+    let loaded = latest_in_files(entries, &kept);
+    kept.retain(|it| !has_version(&loaded, &it.scope, &it.version));
     let all = [&loaded[..], &kept].concat();
     // Release 0.3.0 stored neither the owner of a CRL nor its content.
     let required = CrlVersions::from_iter(history.versions().filter(|it| !has_version(&all, &it.0, &it.1)));
     // A CA can change the scopes of its CRLs.
-    let is_lost =
-        |crl: &Crl| loaded.iter().any(|it| it.scope == crl.scope) || loaded.iter().all(|it| it.signer != crl.signer);
+    let is_lost = |crl: &Crl| {
+        loaded
+            .iter()
+            .filter(|it| it.signer == crl.signer)
+            .all(|it| crl_order::is_issued_before(&it.version, &crl.version))
+            || entries.iter().flat_map(|it| &it.revocations.crls).any(|it| it.scope == crl.scope)
+    };
 
     let (mut results, mut subordinates) = (Vec::new(), Vec::new());
     for entry in entries {
@@ -154,5 +176,17 @@ fn revoke_roots(
                 result.revoked_cas.push(root.subject().to_string());
             }
         }
+    }
+}
+
+impl Revocations {
+    /// True if `ca` is one of its entry's CAs, or is known to be below one.
+    pub(crate) fn trusts(&self, ca: &CertificateDer<'_>) -> bool {
+        parse(ca).is_ok_and(|it| self.trusted.contains(&name_and_key(&it)))
+    }
+
+    /// True if both entries trust one CA.
+    pub(in crate::identity) fn overlaps(&self, other: &Self) -> bool {
+        !self.trusted.is_disjoint(&other.trusted)
     }
 }

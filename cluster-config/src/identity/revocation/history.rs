@@ -92,6 +92,10 @@ impl<'a> History<'a> {
         self.change(format!("revoked {}", encode(&[ca])), if is_revoked { "yes" } else { "" })
     }
 
+    pub fn partners(self) -> impl Iterator<Item = String> {
+        self.with_prefix("partner ".into()).filter_map(|it| String::from_utf8(it.0.concat()).ok())
+    }
+
     pub fn partner_cas(self, entry: &str) -> Vec<CertificateDer<'static>> {
         decode(self.state(&format!("partner {}", encode(&[entry]))).1).into_iter().map(Into::into).collect()
     }
