@@ -242,8 +242,8 @@ impl Anchors {
             anchor = Self::voucher(&mut left, certificate, intermediates, now, &serial).map_err(|_| unnamed())?;
             anchor.revocations.check(chain)?;
         }
-        if anchor.is_closed {
-            let reason = format!("the files of the CA '{}' are unusable on this node", anchor.name);
+        if anchor.is_closed || anchor.is_direct && anchor.verifier.verify_client_cert(certificate, &[], now).is_err() {
+            let reason = format!("files of the partner with the CA '{}' are unusable on this node", anchor.name);
             return Err(IdentityError::Invalid { serial, reason });
         }
         let subject = Subject::mapped_in(certificate, &anchor.rules, anchor.country.as_deref())?;
@@ -280,7 +280,6 @@ impl Anchors {
     ) -> Result<&'a Anchor, IdentityError> {
         let mut failure = IdentityError::UntrustedIssuer { serial: serial.to_owned() };
         for anchor in anchors {
-            let intermediates = if anchor.is_direct { &[] } else { intermediates };
             match anchor.verifier.verify_client_cert(certificate, intermediates, now) {
                 Ok(_) => return Ok(anchor),
                 // A bad signature: an authority of the same name with another key.

@@ -17,7 +17,7 @@ use x509_parser::{
     error::X509Error,
     objects::{oid_registry, oid2sn},
     oid_registry::OID_X509_EXT_DELTA_CRL_INDICATOR,
-    prelude::{FromDer, ParsedExtension, SubjectPublicKeyInfo},
+    prelude::{FromDer, ParsedExtension, ReasonCode, SubjectPublicKeyInfo},
     revocation_list::CertificateRevocationList,
 };
 
@@ -45,6 +45,8 @@ struct Crl {
     scope: String,
     version: String,
     serials: BTreeSet<String>,
+    /// Those of `serials` that are only on hold.
+    held: BTreeSet<String>,
 }
 
 impl Crl {
@@ -97,11 +99,15 @@ impl Revocations {
             if is_complete(&crl) {
                 self.covered.insert(name_and_key(signer));
             }
+            let held = crl
+                .iter_revoked_certificates()
+                .filter(|it| it.reason_code().is_some_and(|it| it.1 == ReasonCode::CertificateHold));
             let loaded = Crl {
                 signer: name_and_key(signer),
                 scope: scope_of(&crl, signer.public_key().raw),
                 version: version_of(&crl),
                 serials: crl.iter_revoked_certificates().map(|entry| serial_text(entry.raw_serial())).collect(),
+                held: held.map(|entry| serial_text(entry.raw_serial())).collect(),
             };
             self.crls.push(Arc::new(loaded));
             let due_s = crl.next_update().map(|time| time.timestamp());

@@ -79,7 +79,11 @@ fn run(seed: u64) {
                 let admits = |serial| admits(&running, countries[tier], serial, &cas[issuer], &chain);
                 let context = format!("{context}: a holder of tier {tier} from tier {issuer} sends {sent} CAs");
                 assert!(in_force[issuer] == 0 || !admits(in_force[issuer]), "{context}, and is readmitted");
-                // The first entry on the way decides.
+                // The first entry on the way decides, and a holder can send a shorter chain.
+                let mut deciders =
+                    (0..=sent).filter_map(|n| tiers.iter().find(|it| (issuer - n..=issuer).contains(it)));
+                let may_enter = has_unknown_ca || deciders.any(|it| countries[*it] == countries[tier]);
+                assert!(may_enter || !admits(NEVER_REVOKED), "{context}, and gets another entry's rights");
                 let is_first = tiers.iter().find(|it| (tier..=issuer).contains(it)) == Some(&tier);
                 // An entry with an unreadable CA file may stand for a former CA of its country.
                 let may_be_closed =

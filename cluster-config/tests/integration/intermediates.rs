@@ -302,3 +302,34 @@ fn a_stored_history_opens_whole() {
     assert!(start(&[["GB", "root", "earlier"]]).is_err());
     assert!(start(&[["NL", "retired", "retired"]]).unwrap().warnings().concat().contains("is revoked"));
 }
+
+#[test]
+fn a_crl_of_another_scope_releases_nobody_and_hides_no_loss() {
+    use rcgen::RevocationReason::{CertificateHold, KeyCompromise};
+    let pki = Pki::new();
+    let [top, middle, _] = crate::crl_model::three_tiers(pki.directory.path());
+    let key = rcgen::KeyPair::from_pem(&fs::read_to_string(pki.directory.path().join("middle.key")).unwrap());
+    let issuer = rcgen::Issuer::from_ca_cert_pem(middle.certificate_pem(), key.unwrap()).unwrap();
+    pki.write("top.crl", &(crl(&top, &[]) + &crl(&middle, &[]) + middle.certificate_pem()));
+    for (year, reason, warnings) in [(2000, KeyCompromise, 0), (2000, CertificateHold, 1), (3000, KeyCompromise, 1)] {
+        let issued = rcgen::date_time_ymd(year, 1, 1);
+        let distribution_point = rcgen::CrlDistributionPoint { uris: vec!["http://ca.example/1.crl".into()] };
+        let partition = rcgen::CertificateRevocationListParams {
+            this_update: issued,
+            next_update: rcgen::date_time_ymd(4000, 1, 1),
+            crl_number: 1.into(),
+            issuing_distribution_point: Some(rcgen::CrlIssuingDistributionPoint { distribution_point, scope: None }),
+            revoked_certs: vec![rcgen::RevokedCertParams {
+                serial_number: 7.into(),
+                revocation_time: issued,
+                reason_code: Some(reason),
+                invalidity_date: None,
+            }],
+            key_identifier_method: rcgen::KeyIdMethod::Sha256,
+        };
+        pki.write("middle.crl", &partition.signed_by(&issuer).unwrap().pem().unwrap());
+        let tls = pki.restart(&pki.open(&[["DE", "middle", "middle"]]), &[["GB", "top", "top"]]);
+        assert_eq!([7, 8].map(|serial| admits(&tls, "GB", serial, &middle, &[&middle])), [false, true]);
+        assert_eq!(tls.current().warnings().len(), warnings, "{year} {reason:?}");
+    }
+}

@@ -103,3 +103,14 @@ fn a_revoked_cross_certificate_locks_out_no_holder_of_a_trusted_root() {
         [("GB", 7), ("GB", 8), ("DE", 8)].map(|(country, serial)| admits(&tls, country, serial, &top, &[&cross]));
     assert_eq!(admitted, [false, true, false]);
 }
+
+#[test]
+fn a_partners_bad_file_gives_the_cas_below_its_other_entry_no_rights() {
+    let pki = Pki::new();
+    let [top, middle, bottom] = three_tiers(pki.directory.path());
+    pki.write("top.crl", &crl(&top, &[]));
+    pki.write("middle.crl", &crl(&middle, &[]));
+    let tls = pki.open(&[["DE", "middle", "middle"], ["DE", "missing", "missing"], ["GB", "top", "top"]]);
+    assert_eq!(["GB", "DE"].map(|it| admits(&tls, it, 8, &bottom, &[&bottom, &middle])), [false; 2]);
+    assert!(admits(&tls, "DE", 8, &middle, &[&middle]));
+}

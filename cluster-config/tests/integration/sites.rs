@@ -376,7 +376,7 @@ fn a_partners_ca_gets_no_rights_from_the_national_ca_above_it() {
     let [_, national, partner] = crate::crl_model::three_tiers(workspace.0.path());
     fs::rename(workspace.path("bottom.pem"), workspace.path("partner.pem")).unwrap();
     let callers = "{ name = 'gb', role = 'search', ca = 'middle.pem', subject = ['CN=desk'] },
-        { name = 'de', role = 'partner', country = 'DE', authority = 'police', ca = 'partner.pem', subject = ['CN=de'] },";
+        { name = 'de', role = 'partner', country = 'DE', authority = 'bka', ca = 'partner.pem', subject = ['CN=de'] },";
     workspace.generate(BUREAU, &[BUREAU, callers].concat()).unwrap();
     let tls = NodeTls::open(&NodeConfig::load(&workspace.path("out/nodes/node1/node.toml")).unwrap()).unwrap();
     assert_eq!([&national, &partner].map(|ca| crate::intermediates::admits(&tls, "GB", 1, ca, &[ca])), [true, false]);

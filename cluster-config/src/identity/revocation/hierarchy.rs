@@ -113,12 +113,11 @@ pub(crate) fn combine(entries: &[TrustEntry<'_>], history: History<'_>, denied: 
     let all = [&loaded[..], &kept].concat();
     // Release 0.3.0 stored neither the owner of a CRL nor its content.
     let required = CrlVersions::from_iter(history.versions().filter(|it| !has_version(&all, &it.0, &it.1)));
-    // A CA can change the scopes of its CRLs.
+    // A CA can change the scopes of its CRLs. A hold that then disappears is either released or in a missing partition.
     let is_lost = |crl: &Crl| {
-        loaded
-            .iter()
-            .filter(|it| it.signer == crl.signer)
-            .all(|it| crl_order::is_issued_before(&it.version, &crl.version))
+        let current = Vec::from_iter(loaded.iter().filter(|it| it.signer == crl.signer));
+        current.iter().all(|it| crl_order::is_issued_before(&it.version, &crl.version))
+            || crl.held.iter().any(|serial| current.iter().all(|it| !it.serials.contains(serial)))
             || entries.iter().flat_map(|it| &it.revocations.crls).any(|it| it.scope == crl.scope)
     };
 

@@ -6,7 +6,7 @@
 //! | Key | Value |
 //! |---|---|
 //! | `SCOPE` | the version of the latest CRL |
-//! | `crl SCOPE NAME KEY` | that version, and the revoked serial numbers |
+//! | `crl SCOPE NAME KEY` | that version, the revoked serial numbers, and those on hold if there are any |
 //! | `supplied OWNER SCOPE` | the version of the latest CRL in that owner's files |
 //! | `intermediate CERTIFICATE` | empty |
 //! | `revoked CERTIFICATE` | a change count, and whether another entry revokes that trusted CA |
@@ -51,8 +51,15 @@ impl<'a> History<'a> {
     pub(super) fn crls(self) -> impl Iterator<Item = Crl> {
         self.with_prefix("crl ".into()).filter_map(|(parts, value)| {
             let ([scope, name, key], (version, serials)) = (parts.try_into().ok()?, value.split_once(" serials ")?);
-            let serials = serials.split_terminator(',').map(Into::into).collect();
-            Some(Crl { signer: (name, key), scope: String::from_utf8(scope).ok()?, version: version.into(), serials })
+            let (serials, held) = serials.split_once(" held ").unwrap_or((serials, ""));
+            let [serials, held] = [serials, held].map(|it| it.split_terminator(',').map(Into::into).collect());
+            Some(Crl {
+                signer: (name, key),
+                scope: String::from_utf8(scope).ok()?,
+                version: version.into(),
+                serials,
+                held,
+            })
         })
     }
 
@@ -68,8 +75,9 @@ impl<'a> History<'a> {
     }
 
     pub(super) fn record_crl(crl: &Crl, owners: &[String]) -> impl Iterator<Item = Record> {
-        let Crl { signer: (name, key), scope, version, serials } = crl;
-        let serials = Vec::from_iter(serials.iter().map(String::as_str)).join(",");
+        let Crl { signer: (name, key), scope, version, serials, held } = crl;
+        let [serials, held] = [serials, held].map(|it| Vec::from_iter(it.iter().map(String::as_str)).join(","));
+        let serials = if held.is_empty() { serials } else { format!("{serials} held {held}") };
         let content =
             (format!("crl {}", encode(&[scope.as_bytes(), name, key])), format!("{version} serials {serials}"));
         let supplied = owners.iter().map(move |owner| format!("supplied {owner} {}", encode(&[scope])));
