@@ -61,6 +61,11 @@ impl Callers {
     }
 }
 
+/// hyper cancels a request that is still queued when a GOAWAY arrives, and tonic lacks gRPC's transparent retry.
+fn was_never_sent(error: &anyhow::Error) -> bool {
+    error.chain().filter_map(|it| it.downcast_ref()).any(hyper::Error::is_canceled)
+}
+
 /// Three of each kind, so that every node gets one: the Rust client, and gRPC and HTTP/1.1 without retries.
 async fn callers(cluster: &LocalCluster, balancer: &Balancer) -> Callers {
     let (config, mut callers) = (cluster.client_config("search").unwrap(), Callers::default());
@@ -81,7 +86,12 @@ async fn callers(cluster: &LocalCluster, balancer: &Balancer) -> Callers {
         let both = (pb::search_service_client::SearchServiceClient::new(channel.unwrap()), request.clone());
         callers.add(move || {
             let (mut client, request) = both.clone();
-            async move { Ok(client.search(request).await.map(drop)?) }
+            async move {
+                match client.search(request.clone()).await.map_err(anyhow::Error::from) {
+                    Err(error) if was_never_sent(&error) => Ok(client.search(request).await.map(drop)?),
+                    result => result.map(drop),
+                }
+            }
         });
     }
     for _ in 0..3 {
