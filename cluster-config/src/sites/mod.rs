@@ -110,7 +110,7 @@ fn write_nodes(
         };
         let opened = NodeTls::open(&config).map_err(|error| format!("{}\n{TO_REPLACE}", explain(&error)))?;
         let tls = opened.current();
-        tls.faults().iter().try_for_each(|fault| Err(explain(fault)))?;
+        tls.faults().iter().chain(&tls.risks()).try_for_each(|fault| Err(explain(fault)))?;
         issued.advance_crls(&opened).map_err(|error| explain(&error))?;
         credentials.copy_to(&directory.join("tls/node"))?;
         // Only this set knows the revocations of earlier runs.

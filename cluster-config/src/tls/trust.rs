@@ -1,5 +1,6 @@
 //! Builds a node's trust anchors from its CAs. A partner's bad file affects only that partner.
 
+mod exposure;
 mod partner_cas;
 
 use std::borrow::Cow;
@@ -26,6 +27,8 @@ pub(super) struct ClientCas {
     pub revoked_cas: Vec<String>,
     /// One sentence for each CRL that is in force but in no file.
     pub lost_crls: Vec<String>,
+    /// One sentence for each CA of a partner that has another entry's rights.
+    pub exposures: Vec<String>,
     /// The additions to the history.
     pub records: Vec<Record>,
     /// The partners that admit nobody, with their CA certificates if those are known.
@@ -82,6 +85,8 @@ impl ClientCas {
             let set_back = [this.partners_set_back(), this.partners_widened(History(crls))].concat();
             if set_back.is_empty() {
                 this.track_partners(files, section, cluster, History(crls));
+                this.records.extend(this.owner_records());
+                this.exposures = this.find_exposures(cluster, History(crls));
                 return this.report(cluster);
             }
             let reason_of = |entry: &ClientCa| set_back.iter().find(|it| it.0 == entry).map(|it| it.1.clone());

@@ -10,6 +10,7 @@ use crate::intermediates::{Pki, admits, crl};
 
 /// Each CA certifies the next.
 const TIERS: [&str; 3] = ["top", "middle", "bottom"];
+const COUNTRIES: [&str; 3] = ["GB", "DE", "NL"];
 const NEVER_REVOKED: u64 = 999;
 
 /// The CRL version of each tier. Version N revokes the serial numbers 1 to N, and 0 means no CRL.
@@ -38,7 +39,7 @@ fn run(seed: u64) {
     let (pki, mut random) = (Pki::new(), StdRng::seed_from_u64(seed));
     let cas = three_tiers(pki.directory.path());
     let crls = cas.each_ref().map(|ca| Vec::from_iter((0..=20).map(|last| crl(ca, &Vec::from_iter(1..=last)))));
-    let countries = TIERS.map(|_| ["GB", "DE", "NL"][random.random_range(0..3)]);
+    let countries = TIERS.map(|_| COUNTRIES[random.random_range(0..3)]);
     let (mut downloaded, mut in_force) = ([[1; 3]; 2], [0; 3]);
     let (mut running, mut stored) = (pki.open(&[]), CrlVersions::new());
     for step in 1..=10 {
@@ -72,6 +73,18 @@ fn run(seed: u64) {
         assert!(faults.iter().all(|it| it.starts_with("the CA of DE")), "{context}: {faults:?}");
         if faults.is_empty() {
             raise(&mut in_force, of_de);
+        }
+        for &tier in tiers.iter().filter(|it| countries[**it] != "GB" && faults.is_empty()) {
+            let chain = Vec::from_iter(cas[..=tier].iter().rev());
+            let is_admitted_as = |country| {
+                (0..=tier + 1).any(|sent| admits(&running, country, NEVER_REVOKED, &cas[tier], &chain[..sent]))
+            };
+            let has_foreign_rights = COUNTRIES.iter().any(|it| *it != countries[tier] && is_admitted_as(it));
+            let start = format!("'CN={}' (serial", TIERS[tier]);
+            let is_reported = running.current().warnings().iter().any(|it| it.starts_with(&start));
+            // A node sees that the top CA is above the bottom one only once it has had the middle one.
+            let may_be_unknown = tier == 2 && !tiers.contains(&1) && !is_reported;
+            assert!(may_be_unknown || is_reported == has_foreign_rights, "{context}: tier {tier}, {is_reported}");
         }
         for (&tier, issuer) in tiers.iter().flat_map(|tier| (*tier..3).map(move |it| (tier, it))) {
             for sent in 0..=issuer {

@@ -100,7 +100,10 @@ fn a_dropped_crl_of_an_issuing_ca_stays_in_force_and_is_reported() {
                 assert_eq!(pki.admitted(&tls, country), [false, true]);
                 assert!(tls.current().warnings().concat().contains("CN=issuing' is missing"));
                 tls.reload_with(&pki.config(&[[country, "root", "both"]]).tls).unwrap();
-                assert_eq!((pki.admitted(&tls, country), tls.current().warnings()), ([false, true], vec![]));
+                assert_eq!(pki.admitted(&tls, country), [false, true]);
+                let warnings = tls.current().warnings();
+                assert_eq!(warnings.len(), usize::from(before[0] == "NL"));
+                assert!(warnings.iter().all(|it| it.contains("a former CA of NL")), "{warnings:?}");
             }
         }
     }
@@ -330,6 +333,7 @@ fn a_crl_of_another_scope_releases_nobody_and_hides_no_loss() {
         pki.write("middle.crl", &partition.signed_by(&issuer).unwrap().pem().unwrap());
         let tls = pki.restart(&pki.open(&[["DE", "middle", "middle"]]), &[["GB", "top", "top"]]);
         assert_eq!([7, 8].map(|serial| admits(&tls, "GB", serial, &middle, &[&middle])), [false, true]);
-        assert_eq!(tls.current().warnings().len(), warnings, "{year} {reason:?}");
+        let others = tls.current().warnings().into_iter().filter(|it| !it.contains("a former CA of DE"));
+        assert_eq!(others.count(), warnings, "{year} {reason:?}");
     }
 }

@@ -114,3 +114,71 @@ fn a_partners_bad_file_gives_the_cas_below_its_other_entry_no_rights() {
     assert_eq!(["GB", "DE"].map(|it| admits(&tls, it, 8, &bottom, &[&bottom, &middle])), [false; 2]);
     assert!(admits(&tls, "DE", 8, &middle, &[&middle]));
 }
+
+/// The warnings about CAs with another entry's rights.
+fn exposures(tls: &NodeTls) -> Vec<String> {
+    tls.current().warnings().into_iter().filter(|it| it.contains("can issue certificates with the rights")).collect()
+}
+
+#[test]
+fn a_partners_ca_with_the_rights_of_an_earlier_entry_is_reported() {
+    let pki = Pki::new();
+    for (above, is_foreign) in [("GB", true), ("NL", true), ("DE", false)] {
+        let root = [above, "root", "root"];
+        assert_eq!(exposures(&pki.open(&[PARTNER, root])), [""; 0]);
+        let found = exposures(&pki.open(&[root, PARTNER]));
+        let expected = "'O=development only, CN=issuing' (serial 02), a CA of DE, can issue certificates with the rights \
+                        of the CA 'root' above it; list the partner's entry first";
+        assert_eq!(found, Vec::from_iter(is_foreign.then_some(expected)));
+    }
+    let cluster_ca = fs::read_to_string(pki.directory.path().join("ca/cluster.pem")).unwrap();
+    pki.write("ca/cluster.pem", &(cluster_ca + pki.root.certificate_pem()));
+    assert!(exposures(&pki.open(&[PARTNER])).concat().contains("the rights of the CA 'cluster'"));
+}
+
+#[test]
+fn a_partners_former_ca_is_reported_until_it_is_revoked_denied_or_listed() {
+    let pki = Pki::new();
+    let without_crls = |entries: &[_]| {
+        let mut config = pki.config(entries);
+        config.tls.client_cas.iter_mut().for_each(|it| it.crl = None);
+        config
+    };
+    let mut denied = without_crls(&[ROOT]);
+    denied.tls.client_cas.last_mut().unwrap().deny_serials = Some(vec!["02@root".into()]);
+    let settled = [pki.config(&[["GB", "root", "retired"]]), denied, without_crls(&[ROOT, ["GB", "issuing", ""]])];
+    let next = pki.root.intermediate("next", 3).unwrap();
+    // The partner is removed, or rotates its CA.
+    for (after, file) in [(&[ROOT][..], &pki.issuing), (&[PARTNER, ROOT], &next)] {
+        for settled in &settled {
+            pki.write("issuing.pem", pki.issuing.certificate_pem());
+            let running = NodeTls::open(&without_crls(&[PARTNER, ROOT])).unwrap();
+            pki.write("issuing.pem", file.certificate_pem());
+            running.reload_with(&without_crls(after).tls).unwrap();
+            let restarted = NodeTls::open(&without_crls(after)).unwrap();
+            restarted.require_crls(running.require_crls([].into()).unwrap()).unwrap();
+            pki.write("issuing.pem", pki.issuing.certificate_pem());
+            for tls in [running, restarted] {
+                assert!(exposures(&tls).concat().contains("CN=issuing' (serial 02), a former CA of DE"));
+                tls.reload_with(&settled.tls).unwrap();
+                assert!(!exposures(&tls).concat().contains("CN=issuing"));
+            }
+        }
+    }
+}
+
+#[test]
+fn neither_a_bad_file_nor_a_corrected_chain_file_makes_a_former_ca() {
+    let pki = Pki::new();
+    let [top, middle, bottom] = three_tiers(pki.directory.path());
+    pki.write("top.crl", &(crl(&top, &[]) + middle.certificate_pem()));
+    pki.write("bottom.crl", &crl(&bottom, &[]));
+    pki.write("bottom.pem", &[bottom.certificate_pem(), middle.certificate_pem()].concat());
+    let entries = [["DE", "bottom", "bottom"], ["GB", "top", "top"]];
+    let running = pki.open(&entries);
+    for file in [bottom.certificate_pem(), "<html>"] {
+        pki.write("bottom.pem", file);
+        running.reload().unwrap();
+        assert_eq!([exposures(&running), exposures(&pki.restart(&running, &entries))].concat(), [""; 0]);
+    }
+}

@@ -381,3 +381,23 @@ fn a_partners_ca_gets_no_rights_from_the_national_ca_above_it() {
     let tls = NodeTls::open(&NodeConfig::load(&workspace.path("out/nodes/node1/node.toml")).unwrap()).unwrap();
     assert_eq!([&national, &partner].map(|ca| crate::intermediates::admits(&tls, "GB", 1, ca, &[ca])), [true, false]);
 }
+
+#[test]
+fn a_partners_ca_under_the_cluster_ca_or_left_under_a_root_is_refused() {
+    let (workspace, root) = (Workspace::in_service(), DevCa::root("root").unwrap());
+    let mut params = rcgen::CertificateParams::default();
+    params.is_ca = rcgen::IsCa::Ca(rcgen::BasicConstraints::Unconstrained);
+    let below = params.signed_by(&KeyPair::generate().unwrap(), &workspace.issuer("issuing-ca")).unwrap();
+    fs::write(workspace.path("below.pem"), below.pem()).unwrap();
+    assert!(workspace.generate("fr.pem", "below.pem").unwrap_err().contains("the rights of the CA 'cluster'"));
+
+    fs::write(workspace.path("root.pem"), root.certificate_pem()).unwrap();
+    fs::write(workspace.path("de.pem"), root.intermediate("issuing", 2).unwrap().certificate_pem()).unwrap();
+    let generate = |denied: &str, partner: &str| {
+        let national = format!("{{ name = 'gb', role = 'search', ca = 'root.pem', subject = ['CN=gb']{denied} }},");
+        workspace.generate(BUREAU, &[BUREAU, &national, partner].concat())
+    };
+    generate("", "{ name = 'de', role = 'partner', country = 'DE', ca = 'de.pem', subject = ['CN=de'] },").unwrap();
+    assert!(generate("", "").unwrap_err().contains("a former CA of DE"));
+    assert!(!generate(", deny_serials = ['02@root']", "").unwrap().contains("Warning"));
+}

@@ -64,7 +64,7 @@ impl TrustEntry<'_> {
     fn records(&self) -> Vec<Record> {
         let Revocations { crls, intermediates, .. } = self.revocations;
         let cas = signers(self.roots, intermediates).into_iter().filter(|it| !crls.is_empty() && !has_issued(it, it));
-        let cas = cas.map(|it| History::record_intermediate(it.as_raw()));
+        let cas = cas.map(|it| History::record_intermediate(it.as_raw(), &[]));
         crls.iter().flat_map(|it| History::record_crl(it, self.owners)).chain(cas).collect()
     }
 

@@ -8,7 +8,7 @@
 //! | `SCOPE` | the version of the latest CRL |
 //! | `crl SCOPE NAME KEY` | that version, the revoked serial numbers, and those on hold if there are any |
 //! | `supplied OWNER SCOPE` | the version of the latest CRL in that owner's files |
-//! | `intermediate CERTIFICATE` | empty |
+//! | `intermediate CERTIFICATE` | the countries of a partner whose file held it, or empty |
 //! | `revoked CERTIFICATE` | a change count, and whether another entry revokes that trusted CA |
 //! | `partner ENTRY` | a change count, and the CA certificates that were last in force |
 
@@ -88,8 +88,14 @@ impl<'a> History<'a> {
         self.with_prefix("intermediate ".into()).flat_map(|it| it.0).map(Into::into)
     }
 
-    pub(super) fn record_intermediate(ca: &[u8]) -> Record {
-        (format!("intermediate {}", encode(&[ca])), String::new())
+    /// The CAs that were in a partner's file, with its countries.
+    pub fn owned_cas(self) -> impl Iterator<Item = (CertificateDer<'static>, Vec<String>)> {
+        let owned = self.with_prefix("intermediate ".into()).filter(|it| !it.1.is_empty());
+        owned.map(|(ca, countries)| (ca.concat().into(), countries.split(',').map(Into::into).collect()))
+    }
+
+    pub fn record_intermediate(ca: &[u8], countries: &[String]) -> Record {
+        (format!("intermediate {}", encode(&[ca])), countries.join(","))
     }
 
     pub(super) fn is_revoked(self, ca: &[u8]) -> bool {
