@@ -104,6 +104,13 @@ async fn one_certificate_is_one_officer() {
     for shown in ["OFFICER VERIFIED BY WHY", "Zoë (PC 1) nobody", "officer-2 certificate"] {
         assert!(table().contains(shown), "{}", table());
     }
+    let request = ["subject-access", "--name", "Anna Maria Eriksson", "--born", "1974-08-12", "--to", "out"];
+    desk.done("subject-access", Form::Json, &request);
+    let accesses = crate::subject_access::files(&desk, "out").map(|it| it["accesses"].as_array().unwrap().clone());
+    let verified_by = |officer| {
+        accesses.concat().iter().find(|it| it["officer"] == officer).unwrap().get("officerVerifiedBy").cloned()
+    };
+    assert_eq!(["Zoë (PC 1)", "officer-2"].map(verified_by), [None, Some(json!("certificate"))]);
 
     desk.file("officers.toml", "rules = [{ callers = 'GG/*/*', roles = ['bureau'], officer = 'certificate' }]");
     until_readyz(&cluster.node(1).unwrap(), 200, "GG/*/*, which no client CA may certify").await;

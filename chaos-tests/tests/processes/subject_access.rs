@@ -18,7 +18,7 @@ fn person(surname: &str) -> pb::Alert {
     .unwrap()
 }
 
-fn files(desk: &Desk<'_>, directory: &str) -> [Value; 2] {
+pub fn files(desk: &Desk<'_>, directory: &str) -> [Value; 2] {
     ["report.json", "restricted.json"]
         .map(|name| serde_json::from_slice(&std::fs::read(desk.path(directory).join(name)).unwrap()).unwrap())
 }

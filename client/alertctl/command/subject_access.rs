@@ -330,7 +330,7 @@ impl Inquiry<'_> {
 /// Who called, when and for what purpose. It has no results, no free text and no other person's query.
 fn row(record: &pb::AuditRecord) -> Value {
     let (caller, context) = (record.caller.clone().unwrap_or_default(), record.context.clone().unwrap_or_default());
-    json!({
+    let mut row = json!({
         "at": field_ms(&record.at).map(iso_text),
         "country": caller.country.unwrap_or_default().code,
         "authority": caller.authority,
@@ -338,5 +338,9 @@ fn row(record: &pb::AuditRecord) -> Value {
         "purpose": context.purpose.unwrap_or_default().value,
         "operation": record.operation,
         "outcome": record.outcome,
-    })
+    });
+    if !record.officer_verified_by.is_empty() {
+        row["officerVerifiedBy"] = record.officer_verified_by.clone().into();
+    }
+    row
 }
