@@ -14,7 +14,7 @@ use alert_harness::{
     audit_log,
     process::{LocalCluster, NodeProcess, wait_until},
     traffic::create,
-    upgrade::fixture::{DIRECTORIES, Expected},
+    upgrade::fixture::{BARRED_NODE, DIRECTORIES, Expected},
 };
 use alert_proto::v1 as pb;
 use alert_synth::known;
@@ -22,6 +22,7 @@ use alert_synth::known;
 use crate::{
     desk::{Desk, Form},
     exchange::until_shown,
+    health::until_readyz,
     stage::{LIMIT, bureau},
 };
 
@@ -113,6 +114,22 @@ async fn the_sealed_audit_files_and_the_followed_source_of_0_3_0_open_whole() {
     // The partner is gone, so a search must not be complete.
     let search = format!("search number 999999999 --node {address}");
     until_shown(&desk, "search", &search, "DE-ALERTS is out of date").await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_node_that_0_4_0_barred_does_not_rejoin() {
+    let (cluster, place) = (cluster(BARRED_NODE), tempfile::tempdir().unwrap());
+    let [node, barred] = [1, BARRED_NODE].map(|id| cluster.node(id).unwrap());
+    let expected = Expected::unpack(&fixtures().nth(4).unwrap(), place.path()).unwrap();
+    copy_directories(place.path(), &node);
+    let seeds = Vec::from_iter(cluster.nodes().iter().map(|it| it.config().unwrap().raft_address()));
+    for it in [&node, &barred] {
+        it.configure(|config| config.cluster.initial_members = seeds.clone()).unwrap();
+        it.set_environment("ALERTD_REJOIN", "true");
+    }
+    assert_has_everything(&cluster, &node, &expected).await;
+    barred.start().unwrap();
+    until_readyz(&barred, 503, "an operator has removed this node").await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -140,6 +140,13 @@ impl LocalCluster {
         self.adopt(id, path)
     }
 
+    /// Kills a node, and leaves it out of [`Self::nodes`]. Its number stays taken.
+    pub(crate) fn discard_node(&self, id: u64) -> anyhow::Result<()> {
+        self.node(id)?.kill()?;
+        self.nodes.lock().unwrap_or_else(PoisonError::into_inner).remove(&id);
+        Ok(())
+    }
+
     /// Lets everything run on and stay after this is dropped; for a cluster that was built with [`Keep::Running`].
     pub fn leave_running(self) -> PathBuf {
         self.directory.clone()

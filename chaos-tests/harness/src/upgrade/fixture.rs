@@ -4,7 +4,7 @@
 //! `expected.json`. From release 0.2.0 on, it also holds a `store/` with an encrypted backup and an audit archive, their
 //! `identity`, a partner's `copy.sqlite`, and the `token.key` of its cursor. The keys protect nothing else. From
 //! 0.3.0 on, the store also has a shipped log with one more alert, the state has a followed source with hits in both
-//! directions, and `audit/` has a sealed file.
+//! directions, and `audit/` has a sealed file. From 0.4.0 on, the state has a verified submission and a barred node.
 
 use std::{fs, path::Path, process::Command, time::Duration};
 
@@ -15,6 +15,7 @@ use anyhow::{Context, ensure};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
+pub use super::access::BARRED_NODE;
 use super::{Release, manager, succeed};
 use crate::{
     audit_log,
@@ -65,6 +66,8 @@ pub(super) enum Question {
     Turns,
     MissingAlerts,
     DecisionReviews,
+    /// The answer is whether an unverified officer may approve the alert.
+    ClaimedApproval(String),
 }
 
 impl Question {
@@ -151,6 +154,13 @@ impl Question {
                 let answer = bureau.decision_reviews(Default::default()).await;
                 answer.map(|answer| json::to_value(&pb::DecisionReviews { answer: None, ..answer }))
             }
+            Self::ClaimedApproval(id) => {
+                let second = bureau.with_defaults(|defaults| defaults.officer_ref = "second-officer".into());
+                match second.approve(pb::ApproveRequest { alert_id: id.clone(), ..Default::default() }).await {
+                    Err(error) if error.to_string().contains("verified in the same way") => Ok(false.into()),
+                    answer => answer.map(|_| true.into()),
+                }
+            }
             Self::LiveSources => {
                 let request = pb::GetRulesRequest { kind: pb::RuleKind::LiveSources.into(), ..Default::default() };
                 client("policy")?.rules(request).await.map(|answer| json::to_value(&answer.rules.unwrap_or_default()))
@@ -186,7 +196,11 @@ pub async fn write(release: &Release, file: &Path) -> anyhow::Result<()> {
     let (node, place) = (cluster.node(1)?, tempfile::tempdir()?);
     let path = |name: &str| place.path().join(name).display().to_string();
     let alertctl = async |client, arguments: &[&str]| succeed(release.alertctl(&cluster, client, arguments).await?);
+    let help = succeed(Command::new(release.program("alertd")).arg("--help").output()?)?;
+    // This goes first, because a restart empties the write-ahead logs.
+    let approval = if help.contains("--officer-policy") { Some(super::access::fill(&cluster).await?) } else { None };
     let (mut questions, receipt, disclosed) = fill(&cluster).await?;
+    questions.extend(approval);
     questions.extend(fill_feature_version_2(&cluster).await?);
     questions.extend(fill_feature_version_3(&cluster).await?);
     let partner = release.start(LocalCluster::builder().nodes(1).home("DE").partners(&["GB"])).await?;

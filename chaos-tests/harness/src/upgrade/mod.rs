@@ -3,7 +3,9 @@
 //! * [`rolling`]: `make upgrade-test`
 //! * [`fixture`]: data that a release wrote, and the check that a later build finds all of it
 //! * `exchange`: the part of that data that needs a partner state
+//! * `access`: the part that needs an officer policy and a second node
 
+mod access;
 mod exchange;
 pub mod fixture;
 pub mod rolling;
