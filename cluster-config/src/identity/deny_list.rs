@@ -29,7 +29,7 @@ impl Issued {
         let der = chain.next().and_then(Result::ok).unwrap_or_else(|| file.to_vec().into());
         let certificate = parse(&der).map_err(|_| "is not a certificate in PEM or DER form")?;
         if certificate.is_ca() {
-            return Err("starts with the certificate of a CA; remove a CA from the nodes' configuration instead".into());
+            return Err("starts with the certificate of a CA; for a CA, use a CRL or a deny list on every node".into());
         }
         let is_chain = chain.all(|next| next.is_ok_and(|der| parse(&der).is_ok_and(|it| it.is_ca())));
         if !is_chain || certificate.as_raw().len() != der.len() {

@@ -169,13 +169,12 @@ impl IssuedCertificates {
         Ok(())
     }
 
-    /// Fails for an earlier or missing CRL, or a partner's former CA that is still trusted. A new node would know only
-    /// the generated files.
+    /// Fails for an earlier or missing CRL, because a new node would know only the generated files.
     pub fn advance_crls(&mut self, node: &NodeTls) -> Result<()> {
         let explain = |error| format!("{error}. To go back on purpose, put {{}} in {DIRECTORY}/{CRL_VERSIONS}.");
         self.crls = node.require_crls(self.crls.clone()).map_err(|error| explain(error.to_string()))?;
         let set = node.current();
-        set.faults().iter().chain(&set.risks()).try_for_each(|fault| Err(explain(fault.clone()).into()))
+        set.faults().iter().chain(set.lost_crls()).try_for_each(|fault| Err(explain(fault.clone()).into()))
     }
 
     /// Fails unless `tls` rejects each certificate or keeps its identity. A rejected one must then stay rejected.

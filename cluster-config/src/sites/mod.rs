@@ -1,6 +1,7 @@
 //! Generates the files of a production cluster from a short description of its sites.
 //!
 //! * `description`: the input; `checks`: its validation; `plan`: the configuration that follows from it
+//! * `order`: the order of its client CAs
 //! * `requests`: keys and signing requests; `issued`: the record of their certificates
 //! * `package`, `chart`: the files that only one target needs
 
@@ -8,6 +9,7 @@ mod chart;
 mod checks;
 mod description;
 mod issued;
+mod order;
 mod package;
 mod plan;
 mod requests;
@@ -110,11 +112,12 @@ fn write_nodes(
         };
         let opened = NodeTls::open(&config).map_err(|error| format!("{}\n{TO_REPLACE}", explain(&error)))?;
         let tls = opened.current();
-        tls.faults().iter().chain(&tls.risks()).try_for_each(|fault| Err(explain(fault)))?;
+        tls.faults().iter().try_for_each(|fault| Err(explain(fault)))?;
         issued.advance_crls(&opened).map_err(|error| explain(&error))?;
         credentials.copy_to(&directory.join("tls/node"))?;
         // Only this set knows the revocations of earlier runs.
         let recorded = opened.current();
+        recorded.exposures().iter().try_for_each(|exposure| Err(explain(exposure)))?;
         let found = tls.cas.iter().filter_map(|it| it.sibling_warning.clone()).chain(recorded.warnings());
         warnings.extend(found.map(|it| format!("Warning: {}\n", plan.with_source_names(it, &directory.join("tls")))));
         nodes.push(tls);

@@ -17,7 +17,7 @@ use super::{
 use crate::{
     ClientConfig, Config, NodeConfig,
     client::{CallerSection, ClientTlsSection, ClusterSection},
-    identity::{IdentityRule, is_above, parse_certificate, roles},
+    identity::{IdentityRule, parse_certificate, roles},
     node::ClientCa,
     officer_policy::PolicyFile,
     tls::read_certificates,
@@ -105,14 +105,10 @@ impl Plan {
         Ok(format!("tls/{name}"))
     }
 
-    /// The first entry that a chain leads to decides. So partners come first, and CAs precede those above them.
-    fn rank(&self, entry: &ClientCa) -> [bool; 3] {
-        let parsed = |file: &Vec<u8>| read_certificates(file).unwrap_or_default();
-        let own =
-            self.files.iter().filter(|it| entry.path.ends_with(it.0)).flat_map(|it| parsed(it.1)).collect::<Vec<_>>();
-        let is_root = own.iter().any(|it| parse_certificate(it).is_ok_and(|it| it.issuer() == it.subject()));
-        let has_lower = self.files.values().flat_map(parsed).any(|lower| own.iter().any(|it| is_above(it, &lower)));
-        [entry.is_national(), is_root, has_lower]
+    /// The certificates in those carried files whose name is `wanted`.
+    fn certificates(&self, wanted: impl Fn(&str) -> bool) -> Vec<CertificateDer<'static>> {
+        let files = self.files.iter().filter(|it| wanted(it.0));
+        files.flat_map(|it| read_certificates(it.1).unwrap_or_default()).collect()
     }
 
     fn carry_value(&mut self, path: Option<&mut Value>, name: &str) -> Result<()> {
@@ -217,8 +213,8 @@ impl Plan {
             }
             entry.identities.get_or_insert_default().push(rule);
         }
-        let mut entries = Vec::from_iter(entries.into_values());
-        entries.sort_by_cached_key(|it| self.rank(it));
+        let with_cas = entries.into_values().map(|it| (it.clone(), self.certificates(|name| it.path.ends_with(name))));
+        let entries = super::order::order(with_cas.collect(), &self.certificates(|_| true));
         let (rules, entries) = (Value::try_from(cluster_rules)?, Value::try_from(entries)?);
         let mut tls = toml! {
             cluster_ca = cluster_ca

@@ -174,7 +174,7 @@ impl NodeTlsSet {
 
     /// A text that is equal on nodes that admit the same callers with the same identities.
     pub fn trust_summary(&self) -> String {
-        Vec::from_iter(self.client_anchors.summary().into_iter().chain(self.client_cas.lost_crls.clone())).join("\n")
+        Vec::from_iter(self.client_anchors.summary().into_iter().chain(self.lost_crls().to_vec())).join("\n")
     }
 
     /// This node's own certificate.
@@ -190,12 +190,15 @@ impl NodeTlsSet {
     /// One sentence for each revoked CA that is still in a CA file, each CRL that is in force but in no file, and each
     /// CA of a partner that has another entry's rights.
     pub fn warnings(&self) -> Vec<String> {
-        [self.client_cas.revoked_cas.clone(), self.risks()].concat()
+        [&self.client_cas.revoked_cas[..], self.lost_crls(), self.exposures()].concat()
     }
 
-    /// The warnings under which a node with these files admits too much.
-    pub(crate) fn risks(&self) -> Vec<String> {
-        [&self.client_cas.lost_crls[..], &self.client_cas.exposures].concat()
+    pub(crate) fn lost_crls(&self) -> &[String] {
+        &self.client_cas.lost_crls
+    }
+
+    pub(crate) fn exposures(&self) -> &[String] {
+        &self.client_cas.exposures
     }
 
     fn read(section: &TlsSection, own: &Own, crls: &CrlVersions, before: Option<&Self>) -> Result<Self, TlsError> {

@@ -80,8 +80,8 @@ fn run(seed: u64) {
                 (0..=tier + 1).any(|sent| admits(&running, country, NEVER_REVOKED, &cas[tier], &chain[..sent]))
             };
             let has_foreign_rights = COUNTRIES.iter().any(|it| *it != countries[tier] && is_admitted_as(it));
-            let start = format!("'CN={}' (serial", TIERS[tier]);
-            let is_reported = running.current().warnings().iter().any(|it| it.starts_with(&start));
+            let report = format!("CN={}', a CA of", TIERS[tier]);
+            let is_reported = running.current().warnings().iter().any(|it| it.contains(&report));
             // A node sees that the top CA is above the bottom one only once it has had the middle one.
             let may_be_unknown = tier == 2 && !tiers.contains(&1) && !is_reported;
             assert!(may_be_unknown || is_reported == has_foreign_rights, "{context}: tier {tier}, {is_reported}");

@@ -127,7 +127,7 @@ fn a_partners_ca_with_the_rights_of_an_earlier_entry_is_reported() {
         let root = [above, "root", "root"];
         assert_eq!(exposures(&pki.open(&[PARTNER, root])), [""; 0]);
         let found = exposures(&pki.open(&[root, PARTNER]));
-        let expected = "'O=development only, CN=issuing' (serial 02), a CA of DE, can issue certificates with the rights \
+        let expected = "'O=development only, CN=issuing', a CA of DE, can issue certificates with the rights \
                         of the CA 'root' above it; list the partner's entry first";
         assert_eq!(found, Vec::from_iter(is_foreign.then_some(expected)));
     }
@@ -159,7 +159,7 @@ fn a_partners_former_ca_is_reported_until_it_is_revoked_denied_or_listed() {
             restarted.require_crls(running.require_crls([].into()).unwrap()).unwrap();
             pki.write("issuing.pem", pki.issuing.certificate_pem());
             for tls in [running, restarted] {
-                assert!(exposures(&tls).concat().contains("CN=issuing' (serial 02), a former CA of DE"));
+                assert!(exposures(&tls).concat().contains("CN=issuing', a former CA of DE"));
                 tls.reload_with(&settled.tls).unwrap();
                 assert!(!exposures(&tls).concat().contains("CN=issuing"));
             }
@@ -168,17 +168,42 @@ fn a_partners_former_ca_is_reported_until_it_is_revoked_denied_or_listed() {
 }
 
 #[test]
-fn neither_a_bad_file_nor_a_corrected_chain_file_makes_a_former_ca() {
+fn a_former_ca_is_reported_after_a_renaming_and_with_its_whole_chain() {
     let pki = Pki::new();
     let [top, middle, bottom] = three_tiers(pki.directory.path());
-    pki.write("top.crl", &(crl(&top, &[]) + middle.certificate_pem()));
-    pki.write("bottom.crl", &crl(&bottom, &[]));
-    pki.write("bottom.pem", &[bottom.certificate_pem(), middle.certificate_pem()].concat());
-    let entries = [["DE", "bottom", "bottom"], ["GB", "top", "top"]];
-    let running = pki.open(&entries);
-    for file in [bottom.certificate_pem(), "<html>"] {
-        pki.write("bottom.pem", file);
-        running.reload().unwrap();
-        assert_eq!([exposures(&running), exposures(&pki.restart(&running, &entries))].concat(), [""; 0]);
+    pki.write("top.crl", &crl(&top, &[]));
+    let config = |entries: &[_]| {
+        let mut config = pki.config(entries);
+        config.tls.client_cas.iter_mut().filter(|it| it.path.ends_with("de.pem")).for_each(|it| it.crl = None);
+        config
+    };
+    let entries = [["DE", "de", ""], ["GB", "top", "top"]];
+    let key = |name| KeyPair::from_pem(&fs::read_to_string(pki.directory.path().join(name)).unwrap()).unwrap();
+    let mut params = CertificateParams::default();
+    params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
+    let issuer = Issuer::from_ca_cert_pem(top.certificate_pem(), key("top.key")).unwrap();
+    let renamed = params.signed_by(&key("middle.key"), &issuer).unwrap().pem();
+    let chain = [bottom.certificate_pem(), middle.certificate_pem()].concat();
+    for (before, after, count) in [(middle.certificate_pem(), &entries[..], 1), (&chain, &entries[1..], 2)] {
+        pki.write("de.pem", before);
+        let (tls, mut after) = (NodeTls::open(&config(&entries)).unwrap(), config(after));
+        pki.write("de.pem", &renamed);
+        tls.reload_with(&after.tls).unwrap();
+        let found = exposures(&tls);
+        assert_eq!(found.len(), count, "{found:?}");
+        let advised = found.iter().find(|it| it.contains("CN=middle', a former CA")).unwrap().split('"').nth(1);
+        after.tls.client_cas.last_mut().unwrap().deny_serials = Some(vec![advised.unwrap().into()]);
+        tls.reload_with(&after.tls).unwrap();
+        assert_eq!(exposures(&tls), [""; 0]);
+        assert!(!admits(&tls, "GB", 8, &middle, &[&middle]));
     }
+}
+
+#[test]
+fn a_bad_file_makes_no_former_ca() {
+    let (pki, entries) = (Pki::new(), [PARTNER, ROOT]);
+    let running = pki.open(&entries);
+    pki.write("issuing.pem", "<html>");
+    running.reload().unwrap();
+    assert_eq!([exposures(&running), exposures(&pki.restart(&running, &entries))].concat(), [""; 0]);
 }

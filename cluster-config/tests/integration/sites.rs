@@ -398,6 +398,28 @@ fn a_partners_ca_under_the_cluster_ca_or_left_under_a_root_is_refused() {
         workspace.generate(BUREAU, &[BUREAU, &national, partner].concat())
     };
     generate("", "{ name = 'de', role = 'partner', country = 'DE', ca = 'de.pem', subject = ['CN=de'] },").unwrap();
-    assert!(generate("", "").unwrap_err().contains("a former CA of DE"));
+    let error = generate("", "").unwrap_err();
+    assert!(error.contains("a former CA of DE") && error.contains("\"02@root\"") && !error.contains("{}"), "{error}");
     assert!(!generate(", deny_serials = ['02@root']", "").unwrap().contains("Warning"));
+}
+
+#[test]
+fn partners_are_ordered_by_ancestry_whatever_their_files_are_called() {
+    let workspace = Workspace::in_service();
+    let tiers = crate::crl_model::three_tiers(workspace.0.path());
+    let other_root = DevCa::root("other").unwrap();
+    for (name, ca) in ["a", "b", "c"].iter().zip(&tiers) {
+        // The last partner is rotating from a root of its own.
+        let former = if *name == "c" { other_root.certificate_pem() } else { "" };
+        fs::write(workspace.path(&format!("{name}.pem")), [former, ca.certificate_pem()].concat()).unwrap();
+    }
+    let callers = [("a", "NL"), ("b", "BE"), ("c", "LU")].map(|(name, country)| {
+        format!(
+            "{{ name = '{name}', role = 'partner', country = '{country}', ca = '{name}.pem', subject = ['CN=a'] }},"
+        )
+    });
+    workspace.generate(BUREAU, &[BUREAU, &callers.concat()].concat()).unwrap();
+    let config = NodeConfig::load(&workspace.path("out/nodes/node1/node.toml")).unwrap();
+    let countries = config.tls.client_cas.iter().map(|it| it.countries.concat());
+    assert_eq!(Vec::from_iter(countries.filter(|it| it != "FR")), ["LU", "BE", "NL", "GB"]);
 }

@@ -51,11 +51,6 @@ impl ClientCas {
             .collect()
     }
 
-    /// True if no entry in force has the key of `ca`.
-    pub(super) fn is_free(&self, ca: &CertificateDer<'_>, cluster: &Ca) -> bool {
-        !self.loaded.iter().map(|it| &it.1).chain([cluster]).any(|it| it.has_key_of(ca))
-    }
-
     /// Records the CAs of the partners in force, and finds those of the dropped ones.
     pub(super) fn track_partners(
         &mut self,
@@ -64,9 +59,9 @@ impl ClientCas {
         cluster: &Ca,
         history: History<'_>,
     ) {
-        let (mut dropped, mut records) = (std::mem::take(&mut self.dropped), Vec::new());
-        let is_free = |ca: &CertificateDer<'_>| self.is_free(ca, cluster);
-        for (entry, cas) in &mut dropped {
+        let is_free =
+            |ca: &CertificateDer<'_>| !self.loaded.iter().map(|it| &it.1).chain([cluster]).any(|it| it.has_key_of(ca));
+        for (entry, cas) in &mut self.dropped {
             *cas = history.partner_cas(&id_of(entry));
             let in_file = files.ca(Named::given(&entry.path, "client_cas")).map(|it| it.0).unwrap_or_default();
             // A file with another entry's key may be that entry's chain.
@@ -85,13 +80,11 @@ impl ClientCas {
         }
         for id in self.loaded.iter().filter(|it| !it.0.is_national()).map(|it| id_of(&it.0)) {
             let mut cas = Vec::new();
-            if dropped.iter().any(|it| id_of(&it.0) == id) {
+            if self.dropped.iter().any(|it| id_of(&it.0) == id) {
                 cas.extend(history.partner_cas(&id).into_iter().filter(is_free));
             }
             cas.extend(self.loaded.iter().filter(|it| id_of(&it.0) == id).flat_map(|it| it.1.certificates.clone()));
-            records.extend(history.record_partner_cas(&id, &cas));
+            self.records.extend(history.record_partner_cas(&id, &cas));
         }
-        self.dropped = dropped;
-        self.records.extend(records);
     }
 }
