@@ -21,7 +21,7 @@ pub fn order(mut entries: Vec<(ClientCa, Cas)>, known: &Cas) -> Vec<ClientCa> {
             let mut others = left.iter().filter(|it| it.0.is_national() == entry.is_national());
             !others.any(|it| it.2.iter().any(|ca| below.contains(ca)))
         };
-        // No order suits files that are above each other. The node's check then refuses them.
+        // No order suits files that are above each other. The generator then refuses them.
         ordered.push(left.remove(left.iter().position(is_lowest).unwrap_or(0)).0);
     }
     ordered

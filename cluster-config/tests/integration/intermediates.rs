@@ -302,6 +302,7 @@ fn a_stored_history_opens_whole() {
     };
     let entries = [["DE", "issuing", "issuing"], ["GB", "root", "root"]];
     assert_eq!([admitted(&entries), admitted(&entries[1..])], [[false; 2], [false, true]]);
+    assert!(start(&entries[1..]).unwrap().warnings().concat().contains("CN=issuing', a former CA of DE"));
     assert!(start(&[["GB", "root", "earlier"]]).is_err());
     assert!(start(&[["NL", "retired", "retired"]]).unwrap().warnings().concat().contains("is revoked"));
 }
