@@ -10,6 +10,7 @@ use std::{
     time::Duration,
 };
 
+use alert_cluster_config::identity::first_id;
 use alert_core::{
     pb,
     state::{View, family::Family},
@@ -135,11 +136,7 @@ impl Observer {
                 }
             }
             if let Ok(status) = admin.brief_status() {
-                let members = status
-                    .members
-                    .iter()
-                    .map(|member| alert_cluster_config::identity::first_id(member.node_id))
-                    .collect();
+                let members = status.members.iter().map(|member| first_id(member.node_id)).collect();
                 self.identity(id, &status);
                 self.seen.lock().members.insert(id, members);
                 if status.role == "leader" {
@@ -280,6 +277,12 @@ impl Observer {
         self.seen.lock().membership.iter().find(|member| member.node_id == raft_id).map(|member| member.kind.clone())
     }
 
+    /// True if the last leader listed this machine's node as a voter. The plan cannot tell: a join that times out
+    /// leaves a learner.
+    pub(crate) fn is_voter(&self, id: u64) -> bool {
+        self.seen.lock().membership.iter().any(|member| first_id(member.node_id) == id && member.kind == "voter")
+    }
+
     /// Looks at every node in every step, until told otherwise.
     pub fn look_closely(&self, closely: bool) {
         self.closely.store(closely, Relaxed);
@@ -385,4 +388,27 @@ fn held_state(node: u64, store: &StateStore) -> Option<HeldState> {
         families.insert(family, held);
     }
     Some(HeldState { node, index, families })
+}
+
+#[cfg(test)]
+mod tests {
+    use alert_cluster_config::identity::REJOIN_ID_STEP;
+
+    use super::*;
+
+    #[test]
+    fn voters_follow_the_leaders_membership() {
+        let observer = Observer::new(SimTime::default(), Timeline::new(|| 0));
+        let voters_after = |members: &[(u64, &str)]| {
+            let status =
+                |&(node_id, kind): &(u64, &str)| pb::MemberStatus { node_id, kind: kind.into(), ..Default::default() };
+            observer.stages(&Vec::from_iter(members.iter().map(status)));
+            Vec::from_iter((1..=4).filter(|id| observer.is_voter(*id)))
+        };
+        assert_eq!(voters_after(&[(1, "voter"), (2, "voter"), (3, "learner")]), [1, 2]);
+        // Node 4 replaces node 1, and node 3 is never promoted.
+        assert_eq!(voters_after(&[(2, "voter"), (3, "learner"), (4, "voter")]), [2, 4]);
+        assert_eq!(voters_after(&[(2 + REJOIN_ID_STEP, "learner"), (4, "voter")]), [4]);
+        assert_eq!(voters_after(&[(2 + REJOIN_ID_STEP, "voter"), (4, "voter")]), [2, 4]);
+    }
 }

@@ -260,12 +260,12 @@ fn liveness(world: &mut World, nemesis: &mut Nemesis, plan: &Plan, findings: &mu
         // Writers still write, so that the members are never all at one index.
         converged = world.step_until(Duration::from_secs(90), |world| stands(world, nemesis, WRITES_UNDER_WAY))?;
         if converged {
-            handover::to_a_laggard(world, &standing_voters(world, nemesis), findings)?;
+            handover::to_a_laggard(world, &standing_voters(world), findings)?;
         }
     }
     if writes && converged {
         converged = world.step_until(Duration::from_secs(90), |world| stands(world, nemesis, WRITES_UNDER_WAY))?;
-        let voters = standing_voters(world, nemesis);
+        let voters = standing_voters(world);
         if converged && voters.len() >= minority::VOTERS_MIN {
             minority::check_read(world, &voters, findings)?;
         }
@@ -281,7 +281,7 @@ fn liveness(world: &mut World, nemesis: &mut Nemesis, plan: &Plan, findings: &mu
     if let Some(loss) = plan.disk_loss.filter(|_| plan.mistake.is_none() && writes && converged) {
         converged = world.step_until(Duration::from_secs(90), |world| stands(world, nemesis, WRITES_UNDER_WAY))?;
         let members = standing_members(world);
-        let voters = standing_voters(world, nemesis).len();
+        let voters = standing_voters(world).len();
         if let Some(victim) = world.pick(&members).filter(|_| converged && voters >= 3) {
             loss.check(world, victim, &members, findings)?;
         }
@@ -377,8 +377,8 @@ fn standing_members(world: &World) -> Vec<u64> {
         .collect()
 }
 
-fn standing_voters(world: &World, nemesis: &Nemesis) -> Vec<u64> {
-    standing_members(world).into_iter().filter(|id| !nemesis.is_learner(*id)).collect()
+fn standing_voters(world: &World) -> Vec<u64> {
+    standing_members(world).into_iter().filter(|id| world.observer.is_voter(*id)).collect()
 }
 
 /// Clocks move in steps of a millisecond, and drift by less than half of one in a second.

@@ -27,7 +27,7 @@ impl Nemesis {
         if self.leaves || matches!(self.condemned, Condemned::Lacks(_)) {
             return None;
         }
-        let voters = aim.members.iter().filter(|id| !self.is_learner(**id)).count();
+        let voters = aim.members.iter().filter(|id| world.observer.is_voter(**id)).count();
         let order = if kind == Kind::Remove && voters > VOTERS_MIN {
             Order::Remove(aim.victim)
         } else {

@@ -73,11 +73,6 @@ impl Nemesis {
         self.plan.faults.contains(&kind)
     }
 
-    /// True for a member that never votes.
-    pub fn is_learner(&self, id: u64) -> bool {
-        id > self.plan.voters && id <= self.plan.voters + self.plan.learners
-    }
-
     /// Kinds that have not taken effect.
     pub fn missing(&self) -> Vec<Kind> {
         self.tally.without_effect(&self.plan.faults).collect()
