@@ -13,7 +13,10 @@ use super::{
     family::{Family, sys},
     writer::Writer,
 };
-use crate::{codec, pb};
+use crate::{
+    codec,
+    pb::{self, rules::Rules},
+};
 
 /// The highest level that this release knows.
 pub const COMMAND_LEVEL: u32 = 4;
@@ -43,41 +46,90 @@ pub const RUNS_LEVEL: u32 = 4;
 /// The feature version from which a lapsed agreement can be renewed until its purge deadline.
 pub(super) const RENEWAL_LEVEL: u32 = 4;
 
+// No match here has a wildcard, so that a new command does not compile until it has a feature version.
+#[deny(clippy::wildcard_enum_match_arm, clippy::match_wildcard_for_single_variants)]
 impl Command {
-    /// The feature version that introduced it.
+    /// The feature version that introduced it, or that of a command inside it if that is higher.
     pub fn level(&self) -> u32 {
         // No recursion: in some optimised builds, Rust 1.95 compiles `inner.level().max(3)` to 3 for every command.
-        let (mut command, mut least) = (self, 0);
-        while let Self::Audited { command: inner, .. } = command {
-            (command, least) = (inner, OUTBOX_LEVEL);
+        let (mut command, mut level) = (self, self.own_level());
+        while let Self::Audited { command: inner, .. } | Self::InRun { command: inner, .. } = command {
+            (command, level) = (inner, level.max(inner.own_level()));
         }
-        least.max(match command {
+        level
+    }
+
+    /// Ignores a command inside it.
+    fn own_level(&self) -> u32 {
+        match self {
+            Self::Create { .. }
+            | Self::Update { .. }
+            | Self::Import { .. }
+            | Self::Submit { .. }
+            | Self::Approve { .. }
+            | Self::Reject { .. }
+            | Self::Extend { .. }
+            | Self::Restrict { .. }
+            | Self::LiftRestriction { .. }
+            | Self::Cancel { .. }
+            | Self::Erase { .. }
+            | Self::WithdrawConsent { .. }
+            | Self::TransferOwner { .. }
+            | Self::Link { .. }
+            | Self::Unlink { .. }
+            | Self::Due
+            | Self::PutAgreement { .. }
+            | Self::SetAgreementState { .. }
+            | Self::ReportHit { .. }
+            | Self::HitMessage { .. }
+            | Self::AcknowledgeFeed { .. }
+            | Self::AnchorAudit { .. }
+            | Self::CompactFeed { .. }
+            | Self::Tick
+            | Self::PutAttachmentChunk { .. }
+            | Self::SealAttachment { .. }
+            | Self::Found { .. }
+            | Self::SwitchNormaliser { .. }
+            | Self::Enable { .. } => 0,
+            // It is a cluster's first command, and enables its own feature version.
+            Self::FoundAbroad { .. } => 0,
             Self::MarkHash | Self::ConfirmHash { .. } | Self::SetTime { .. } | Self::RetireAudit { .. } => 1,
-            Self::PutRules { rules, .. } if lists_live_sources(rules) => LIVE_SOURCES_LEVEL,
+            Self::PutRules { rules, .. } => match pb::Rules::decode(rules.as_slice()).ok().and_then(|it| it.rules) {
+                Some(Rules::LiveSources(_)) => LIVE_SOURCES_LEVEL,
+                Some(
+                    Rules::CodeLists(_)
+                    | Rules::Retention(_)
+                    | Rules::Compatibility(_)
+                    | Rules::SearchProfile(_)
+                    | Rules::MinimumFields(_),
+                )
+                | None => 0,
+            },
             Self::PutSource { .. } | Self::ForgetSource { .. } => SOURCE_RECORDS_LEVEL,
             Self::ReportLoss { .. } | Self::RevokeCertificate { .. } | Self::AcceptLoss { .. } => 3,
             Self::Exchange(command) => match **command {
+                ExchangeCommand::PutRules { .. }
+                | ExchangeCommand::Receive { .. }
+                | ExchangeCommand::ReportRemoteHit { .. }
+                | ExchangeCommand::SyncHit { .. }
+                | ExchangeCommand::NoteHitChanges { .. }
+                | ExchangeCommand::RegisterCopy { .. }
+                | ExchangeCommand::ProvePurge { .. } => EXCHANGE_LEVEL,
                 ExchangeCommand::NoteTerms { .. }
                 | ExchangeCommand::CloseReview { .. }
                 | ExchangeCommand::PutLinks { .. }
                 | ExchangeCommand::RecoverHit { .. }
                 | ExchangeCommand::NoteComparison { .. }
                 | ExchangeCommand::ReportComparison { .. } => OWNERS_RECORD_LEVEL,
-                _ => EXCHANGE_LEVEL,
             },
-            Self::TrimOutbox { .. } => OUTBOX_LEVEL,
+            Self::Audited { .. } | Self::TrimOutbox { .. } => OUTBOX_LEVEL,
             Self::PutSourceGap { .. } => SOURCE_GAPS_LEVEL,
             Self::InRun { .. } | Self::Undo { .. } | Self::PutChangeLimit { .. } | Self::NoteStore { .. } => RUNS_LEVEL,
             Self::VerifiedReview { .. } | Self::BarRejoin { .. } => 4,
             Self::DueFirst { .. } => DUE_FIRST_LEVEL,
             Self::PutClusterQuota { .. } | Self::ReserveQuota { .. } => CLUSTER_QUOTA_LEVEL,
-            _ => 0,
-        })
+        }
     }
-}
-
-fn lists_live_sources(rules: &[u8]) -> bool {
-    pb::Rules::decode(rules).is_ok_and(|rules| matches!(rules.rules, Some(pb::rules::Rules::LiveSources(_))))
 }
 
 /// The level that the store uses.
