@@ -8,16 +8,13 @@ use std::{
     time::{Duration, Instant},
 };
 
-use alert_chaos::{
-    clients::value_of,
-    model::{Call, Change, Expects, History, Level, Operation, Outcome},
-};
 use alert_client::{AlertClient, Error, pb};
+use alert_history::{Call, Change, Expects, History, Level, Operation, Outcome};
 use alert_synth::known;
 use rand::{Rng, SeedableRng, rngs::StdRng};
 use tokio::task::JoinSet;
 
-use crate::stage::Stage;
+use super::stage::Stage;
 
 /// More would keep the checker from its end.
 pub const CALLS_PER_ALERT: usize = 300;
@@ -165,6 +162,12 @@ fn record(name: &str, id: &str, value: u64) -> pb::Alert {
     let core = alert.core.get_or_insert_default();
     core.decision = Some(pb::DecisionReference { reference: format!("W-{value}"), ..Default::default() });
     alert
+}
+
+/// The value that [`record`] was given; 0 for any other alert.
+fn value_of(alert: &pb::Alert) -> u64 {
+    let decision = alert.core.as_ref().and_then(|core| core.decision.as_ref());
+    decision.and_then(|decision| decision.reference.strip_prefix("W-")?.parse().ok()).unwrap_or(0)
 }
 
 /// Creates the next alert of a group; `None` when it did not come to be, as far as is known.

@@ -2,14 +2,14 @@
 
 use std::time::Duration;
 
-use alert_chaos::model::Operation;
 use alert_client::pb;
 use alert_harness::process::{LocalCluster, wait_until};
+use alert_history::Operation;
 use alert_synth::known;
 use futures::{StreamExt, stream};
 use rand::{Rng, SeedableRng, rngs::StdRng};
 
-use crate::{
+use super::{
     clients::{Crew, Mix},
     stage::{PATIENCE, Stage, judge, work_goes_on},
 };

@@ -2,7 +2,7 @@
 
 use std::{path::Path, time::Duration};
 
-use crate::{
+use super::{
     clients::{Crew, Mix},
     stage::{PATIENCE, Stage, judge, work_goes_on},
 };

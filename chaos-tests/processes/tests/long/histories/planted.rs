@@ -2,7 +2,7 @@
 
 use std::{cmp::Reverse, collections::BTreeMap};
 
-use alert_chaos::model::{Call, Change, Expects, History, Level, Operation, Outcome};
+use alert_history::{Call, Change, Expects, History, Level, Operation, Outcome};
 
 /// Of an alert's calls, what lies are made of.
 struct Truth<'a> {

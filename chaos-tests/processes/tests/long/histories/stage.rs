@@ -2,14 +2,11 @@
 
 use std::{path::PathBuf, time::Duration};
 
-use alert_chaos::{
-    model::History,
-    validate::{CheckerBounds, Findings, Verdict, check_levels, check_linearizable},
-};
 use alert_client::{AlertClient, AlertClientBuilder};
 use alert_harness::process::{ClusterBuilder, Links, LocalCluster, wait_until};
+use alert_history::{CheckerBounds, Findings, History, Verdict, check_levels, check_linearizable};
 
-use crate::{
+use super::{
     clients::{CALLS_PER_ALERT, Notes},
     planted::lies,
 };

@@ -17,7 +17,7 @@ use alert_harness::{
 use alert_synth::known;
 use tokio::{sync::watch, task::JoinSet, time::sleep};
 
-use crate::stage::{PATIENCE, Stage};
+use super::stage::{PATIENCE, Stage};
 
 /// A lost node is out of favour after this.
 const SECOND: Duration = Duration::from_secs(1);

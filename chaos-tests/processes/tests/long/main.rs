@@ -1,0 +1,3 @@
+//! The long tier of the tests with real processes.
+
+mod histories;
