@@ -13,7 +13,8 @@ fn main() -> Result<(), Box<dyn Error>> {
         for entry in fs::read_dir(&directory)? {
             let path = entry?.path();
             let path = if path.is_dir() { path.join("main.rs") } else { path };
-            if path.extension().is_some_and(|extension| extension == "rs") {
+            // The directory of the Python examples has no main.rs.
+            if path.is_file() && path.extension().is_some_and(|extension| extension == "rs") {
                 modules.push(format!("#[path = {path:?}] mod example_{};\n", modules.len()));
             }
         }
