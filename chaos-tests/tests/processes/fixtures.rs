@@ -6,6 +6,7 @@ use std::{
     process::Command,
 };
 
+use alert_client::{AlertClient, codes};
 use alert_core::state::{
     COMMAND_LEVEL,
     family::{FIRST_LAYOUT_VERSION, LAYOUT_VERSION},
@@ -14,7 +15,12 @@ use alert_harness::{
     audit_log,
     process::{LocalCluster, NodeProcess, wait_until},
     traffic::create,
-    upgrade::fixture::{BARRED_NODE, DIRECTORIES, Expected},
+    upgrade::{
+        exchange::{self, BLOCKED, CERTIFIED, THEIRS},
+        fixture::{BARRED_NODE, DIRECTORIES, Expected},
+        runs::{MISTAKEN, OVERWRITTEN},
+        trust,
+    },
 };
 use alert_proto::v1 as pb;
 use alert_synth::known;
@@ -114,6 +120,82 @@ async fn the_sealed_audit_files_and_the_followed_source_of_0_3_0_open_whole() {
     // The partner is gone, so a search must not be complete.
     let search = format!("search number 999999999 --node {address}");
     until_shown(&desk, "search", &search, "DE-ALERTS is out of date").await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_runs_decisions_audit_archive_and_trust_history_of_0_4_0_are_in_force() {
+    let cluster = cluster(1);
+    let (desk, node) = (Desk::new(&cluster), cluster.node(1).unwrap());
+    let expected = Expected::unpack(&fixtures().nth(4).unwrap(), &desk.path("")).unwrap();
+    assert!(expected.written_by.starts_with("alertd 0.4.0 (938f1ec"), "{}", expected.written_by);
+    copy_directories(&desk.path(""), &node);
+    let cas = desk.path("trust");
+    trust::configure(&node, &cas, &cas.join(trust::LATEST_CRL)).unwrap();
+    assert_has_everything(&cluster, &node, &expected).await;
+
+    let bureau = bureau(&cluster).at_node(node.client_address().unwrap());
+    let [officer, revoked] = [trust::VALID, trust::REVOKED].map(|it| trust::client(&cluster, &node, &cas, it).unwrap());
+    assert_decisions_hold(&bureau, &officer).await;
+    assert_run_can_be_undone(&bureau, &officer).await;
+
+    // Most of these records are in a sealed file.
+    let [store, identity] = ["store", "identity"].map(|name| desk.path(name).display().to_string());
+    let who_saw = ["audit", "who-saw", audit_log::ALERT, "--offline", "--store", &store, "--identity", &identity];
+    let found = desk.run("auditor", &[&who_saw[..], &["-o", "json"]].concat()).json();
+    assert_eq!(found["records"].as_array().unwrap().len() as u64, audit_log::SIGHTINGS);
+
+    // The CRL that lists this certificate is in no file, only in the history. The officer has the same CA.
+    wait_until("the revoked certificate to be refused", LIMIT, || async {
+        let error = revoked.search(exchange::search(THEIRS)).await.expect_err("the certificate is revoked");
+        Ok((error.code == codes::CERTIFICATE).then_some(()))
+    })
+    .await
+    .unwrap();
+    node.kill().unwrap();
+    trust::configure(&node, &cas, &cas.join(trust::EARLIER_CRL)).unwrap();
+    node.start().unwrap();
+    assert_eq!(node.wait_ended(LIMIT).await.unwrap().code(), Some(1));
+    assert!(node.log_tail(1).contains("is older than one that was in force"), "{}", node.log_tail(1));
+}
+
+/// The candidates for the passport of a synthetic person, after every acknowledged write.
+async fn candidates(officer: &AlertClient, person: u64) -> Vec<pb::Candidate> {
+    let read = Some(pb::ReadOptions { level: pb::ReadLevel::Linearizable.into(), ..Default::default() });
+    let found = officer.search(pb::SearchRequest { read, ..exchange::search(person) }).await.unwrap();
+    found.sources.into_iter().flat_map(|source| source.candidates).collect()
+}
+
+async fn assert_decisions_hold(bureau: &AlertClient, officer: &AlertClient) {
+    for (person, action) in [(CERTIFIED, "arrest"), (THEIRS, "locate-and-report")] {
+        assert_eq!(candidates(officer, person).await[0].action, Some(pb::Code::new("action", action)));
+    }
+    assert_eq!(candidates(officer, BLOCKED).await, []);
+    let reviews = bureau.decision_reviews(Default::default()).await.unwrap().reviews;
+    assert!(matches!(&reviews[..], [review] if !review.blocked_like.is_empty()), "{reviews:?}");
+
+    // The alert that the block has caught is released, and the first one stays blocked.
+    let caught = reviews[0].record.clone().unwrap().info.unwrap().id;
+    let lift = pb::LiftRestrictionRequest { alert_id: caught.clone(), restriction_number: 1, ..Default::default() };
+    bureau.lift_restriction(lift).await.unwrap();
+    assert_eq!(Vec::from_iter(candidates(officer, BLOCKED).await.into_iter().map(|it| it.alert_id)), [caught]);
+    assert_eq!(bureau.decision_reviews(Default::default()).await.unwrap().reviews, []);
+}
+
+async fn assert_run_can_be_undone(bureau: &AlertClient, officer: &AlertClient) {
+    let runs = bureau.runs(Default::default()).await.unwrap().runs;
+    let counts = runs.iter().flat_map(|run| &run.counts).map(|it| (it.created, it.overwritten));
+    assert_eq!(Vec::from_iter(counts), [(1, 1), (1, 0), (1, 0)]);
+    let persons = [OVERWRITTEN, MISTAKEN[0], MISTAKEN[1]];
+    for (person, count) in persons.into_iter().zip([0, 1, 1]) {
+        assert_eq!(candidates(officer, person).await.len(), count, "person {person} before the undo");
+    }
+    let undone = bureau.undo(pb::UndoRequest { run_id: runs[0].id.clone(), ..Default::default() }).await.unwrap();
+    let mut statuses = Vec::from_iter(undone.outcomes.iter().map(pb::UndoOutcome::status));
+    statuses.sort();
+    assert_eq!(statuses, [pb::UndoStatus::Cancelled, pb::UndoStatus::Restored]);
+    for (person, count) in persons.into_iter().zip([1, 0, 0]) {
+        assert_eq!(candidates(officer, person).await.len(), count, "person {person} after the undo");
+    }
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

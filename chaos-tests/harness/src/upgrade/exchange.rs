@@ -1,8 +1,8 @@
-//! The exchange state of a fixture: a followed source, and hits in both directions.
+//! The exchange state of a fixture: a followed source, our decisions about its alerts, and hits in both directions.
 
 use std::time::Duration;
 
-use alert_client::{json, pb};
+use alert_client::{AlertClient, json, pb};
 use alert_synth::plain;
 use anyhow::Context;
 
@@ -17,12 +17,16 @@ use crate::{
 };
 
 const LIMIT: Duration = Duration::from_secs(60);
-/// The numbers of the synthetic persons that each state seeks.
+// The numbers of the synthetic persons that each state seeks.
 const OURS: u64 = 101;
-const THEIRS: u64 = 102;
-const BLOCKED: u64 = 103;
+/// A followed alert without a decision.
+pub const THEIRS: u64 = 102;
+/// A followed alert that our bureau has blocked. The block has caught the owner's second alert on this person.
+pub const BLOCKED: u64 = 103;
 const ERASED: u64 = 104;
 const IN_RUN: u64 = 105;
+/// A followed alert that our bureau has certified for arrest.
+pub const CERTIFIED: u64 = 107;
 
 /// Makes `home` and `partner` follow each other, and then stops the partner. One hit is received, one is delivered, and
 /// one waits for delivery. Returns the questions about them.
@@ -60,7 +64,8 @@ pub(super) async fn fill(home: &LocalCluster, partner: &LocalCluster) -> anyhow:
     Ok(questions)
 }
 
-/// Adds the owner's photo and link, a block that has caught a second alert, a missing alert, comparisons and a run.
+/// Adds the owner's photo and link, a block that has caught a second alert, a missing alert, comparisons, a certificate
+/// and a run.
 async fn fill_feature_version_4(
     home: &LocalCluster,
     partner: &LocalCluster,
@@ -103,12 +108,31 @@ async fn fill_feature_version_4(
     })
     .await?;
     let photo = Question::Attachment { alert_id: photo.alert_id, content_hash: photo.content_hash };
-    // No question is about the run, because it expires with the feed.
+    issue(CERTIFIED, "CERTIFIED").await?;
+    certify(&bureau, &find(home, CERTIFIED).await?.alert_id).await?;
     create(&bureau.with_new_run().0, states::owned_by(home, plain::person(IN_RUN, "IN-RUN".into()))).await?;
-    Ok(vec![photo, Question::Turns, Question::MissingAlerts, Question::DecisionReviews])
+    let [blocked, certified] = [BLOCKED, CERTIFIED].map(|number| Question::Search(json::to_value(&search(number))));
+    Ok(vec![photo, blocked, certified, Question::Turns, Question::MissingAlerts, Question::DecisionReviews])
 }
 
-fn search(number: u64) -> pb::SearchRequest {
+/// Makes a foreign request for arrest a power of arrest here.
+async fn certify(bureau: &AlertClient, alert_id: &str) -> anyhow::Result<()> {
+    let record = bureau.get(pb::GetRequest::new(alert_id)).await?.record.context("the followed alert")?;
+    let (mut alert, info) = (record.alert.unwrap_or_default(), record.info.unwrap_or_default());
+    alert.action.get_or_insert_default().local_effects.push(pb::LocalEffect {
+        jurisdiction: Some(pb::Code::new("jurisdiction", "uk-wide")),
+        action: Some(pb::Code::new("action", "arrest")),
+        legal_basis: "s.74A".into(),
+        certified_by: "desk".into(),
+        certified_at: info.created_at,
+        ..Default::default()
+    });
+    bureau.update(pb::UpdateRequest { alert: Some(alert), expected_version: info.version, context: None }).await?;
+    Ok(())
+}
+
+/// The search for the passport of a synthetic person.
+pub fn search(number: u64) -> pb::SearchRequest {
     pb::SearchRequest::new(pb::Query::document(plain::passport(number)))
 }
 

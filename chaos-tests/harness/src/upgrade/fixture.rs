@@ -4,7 +4,8 @@
 //! `expected.json`. From release 0.2.0 on, it also holds a `store/` with an encrypted backup and an audit archive, their
 //! `identity`, a partner's `copy.sqlite`, and the `token.key` of its cursor. The keys protect nothing else. From
 //! 0.3.0 on, the store also has a shipped log with one more alert, the state has a followed source with hits in both
-//! directions, and `audit/` has a sealed file. From 0.4.0 on, the state has a verified submission and a barred node.
+//! directions, and `audit/` has a sealed file. From 0.4.0 on, the state has a verified submission, a barred node,
+//! import runs and decisions about followed alerts, and `log/` has the history of the CAs in `trust/`.
 
 use std::{fs, path::Path, process::Command, time::Duration};
 
@@ -40,8 +41,12 @@ pub struct Expected {
     /// The release's `alertd --version`. It is empty before 0.3.0.
     #[serde(default)]
     pub written_by: String,
-    answers: Vec<(Question, Value)>,
+    answers: Answers,
 }
+
+/// Questions, each with the answer that one build gave.
+#[derive(Serialize, Deserialize)]
+pub(super) struct Answers(Vec<(Question, Value)>);
 
 /// A question to the store.
 #[derive(Debug, Serialize, Deserialize)]
@@ -66,6 +71,7 @@ pub(super) enum Question {
     Turns,
     MissingAlerts,
     DecisionReviews,
+    Runs,
     /// The answer is whether an unverified officer may approve the alert.
     ClaimedApproval(String),
 }
@@ -154,6 +160,9 @@ impl Question {
                 let answer = bureau.decision_reviews(Default::default()).await;
                 answer.map(|answer| json::to_value(&pb::DecisionReviews { answer: None, ..answer }))
             }
+            Self::Runs => {
+                bureau.runs(Default::default()).await.map(|answer| answer.runs.iter().map(json::to_value).collect())
+            }
             Self::ClaimedApproval(id) => {
                 let second = bureau.with_defaults(|defaults| defaults.officer_ref = "second-officer".into());
                 match second.approve(pb::ApproveRequest { alert_id: id.clone(), ..Default::default() }).await {
@@ -182,11 +191,31 @@ impl Expected {
 
     /// Checks that `node` gives every answer that the release gave. Returns how many there are.
     pub async fn check(&self, cluster: &LocalCluster, node: &NodeProcess) -> anyhow::Result<usize> {
-        for (question, expected) in &self.answers {
+        self.answers.check(cluster, node).await
+    }
+}
+
+impl Answers {
+    pub(super) async fn record(
+        questions: Vec<Question>,
+        cluster: &LocalCluster,
+        node: &NodeProcess,
+    ) -> anyhow::Result<Self> {
+        let mut answers = Vec::new();
+        for question in questions {
             let answer = question.ask(cluster, node).await?;
-            ensure!(answer == *expected, "{question:?} was answered with {answer}, and by the release with {expected}");
+            answers.push((question, answer));
         }
-        Ok(self.answers.len())
+        Ok(Self(answers))
+    }
+
+    /// Checks that `node` gives the same answers. Returns how many there are.
+    pub(super) async fn check(&self, cluster: &LocalCluster, node: &NodeProcess) -> anyhow::Result<usize> {
+        for (question, expected) in &self.0 {
+            let answer = question.ask(cluster, node).await?;
+            ensure!(answer == *expected, "{question:?} was answered with {answer}, and earlier with {expected}");
+        }
+        Ok(self.0.len())
     }
 }
 
@@ -197,23 +226,24 @@ pub async fn write(release: &Release, file: &Path) -> anyhow::Result<()> {
     let path = |name: &str| place.path().join(name).display().to_string();
     let alertctl = async |client, arguments: &[&str]| succeed(release.alertctl(&cluster, client, arguments).await?);
     let help = succeed(Command::new(release.program("alertd")).arg("--help").output()?)?;
+    let is_0_4_0_or_later = help.contains("--officer-policy");
     // This goes first, because a restart empties the write-ahead logs.
-    let approval = if help.contains("--officer-policy") { Some(super::access::fill(&cluster).await?) } else { None };
+    let approval = if is_0_4_0_or_later { Some(super::access::fill(&cluster).await?) } else { None };
     let (mut questions, receipt, disclosed) = fill(&cluster).await?;
     questions.extend(approval);
     questions.extend(fill_feature_version_2(&cluster).await?);
     questions.extend(fill_feature_version_3(&cluster).await?);
     let partner = release.start(LocalCluster::builder().nodes(1).home("DE").partners(&["GB"])).await?;
     questions.extend(super::exchange::fill(&cluster, &partner).await?);
+    if is_0_4_0_or_later {
+        questions.push(super::runs::fill(&cluster).await?);
+        super::trust::fill(&cluster, &node, &place.path().join("trust")).await?;
+    }
     alertctl("partner-fr", &["copy", "--once", &path("copy.sqlite")]).await?;
     fs::copy(node.config()?.tls.token_key.context("the token key")?, path("token.key"))?;
     // A search may be up to a second stale.
     tokio::time::sleep(Duration::from_secs(2)).await;
-    let mut answers = Vec::new();
-    for question in questions {
-        let answer = question.ask(&cluster, &node).await?;
-        answers.push((question, answer));
-    }
+    let answers = Answers::record(questions, &cluster, &node).await?;
     let written_by = succeed(Command::new(release.program("alertd")).arg("--version").output()?)?.trim().to_owned();
     fs::write(
         place.path().join("expected.json"),
@@ -266,17 +296,7 @@ async fn fill(cluster: &LocalCluster) -> anyhow::Result<(Vec<Question>, String, 
     }
     cluster.client("operator")?.admin().trigger_snapshot().await?;
 
-    questions.push(attach_photo(&bureau, &ids[0]).await?);
-    questions.push(Question::Versions(ids[0].clone()));
-    let reason = Some(pb::Code::new("deletion-reason", "located"));
-    bureau.cancel(pb::CancelRequest { alert_id: ids[1].clone(), reason, ..Default::default() }).await?;
-    bureau
-        .erase(pb::EraseRequest { alert_id: ids[2].clone(), ground: "court order".into(), ..Default::default() })
-        .await?;
-    let kind = Some(pb::Code::new("link-kind", "same-case"));
-    bureau
-        .link(pb::LinkRequest { alert_a: ids[3].clone(), alert_b: ids[4].clone(), kind, ..Default::default() })
-        .await?;
+    questions.extend(change_alerts(&bureau, &ids).await?);
 
     let search_id = "01890000-0000-7000-8000-000000000001".to_owned();
     let context = Some(pb::CallContext { search_id: search_id.clone(), ..Default::default() });
@@ -289,6 +309,21 @@ async fn fill(cluster: &LocalCluster) -> anyhow::Result<(Vec<Question>, String, 
     questions.push(Question::Hit(hit.id));
     questions.extend(ids.into_iter().map(Question::Record));
     Ok((questions, found.answer.unwrap_or_default().receipt, van))
+}
+
+/// Changes the first five alerts: one gets a photo, one is cancelled, one is erased, and two are linked.
+pub(super) async fn change_alerts(bureau: &AlertClient, ids: &[String]) -> anyhow::Result<[Question; 2]> {
+    let photo = attach_photo(bureau, &ids[0]).await?;
+    let reason = Some(pb::Code::new("deletion-reason", "located"));
+    bureau.cancel(pb::CancelRequest { alert_id: ids[1].clone(), reason, ..Default::default() }).await?;
+    bureau
+        .erase(pb::EraseRequest { alert_id: ids[2].clone(), ground: "court order".into(), ..Default::default() })
+        .await?;
+    let kind = Some(pb::Code::new("link-kind", "same-case"));
+    bureau
+        .link(pb::LinkRequest { alert_a: ids[3].clone(), alert_b: ids[4].clone(), kind, ..Default::default() })
+        .await?;
+    Ok([photo, Question::Versions(ids[0].clone())])
 }
 
 /// Writes a source record, a live source, and an ended agreement with a received source. Returns the questions about them.

@@ -1,14 +1,19 @@
 //! Upgrades from a released build.
 //!
 //! * [`rolling`]: `make upgrade-test`
+//! * `reversal`: its scenario from release 0.4.0 on, which also takes the whole cluster back
 //! * [`fixture`]: data that a release wrote, and the check that a later build finds all of it
-//! * `exchange`: the part of that data that needs a partner state
+//! * [`exchange`]: the part of that data that needs a partner state
 //! * `access`: the part that needs an officer policy and a second node
+//! * [`runs`], [`trust`]: its import runs and its trust history
 
 mod access;
-mod exchange;
+pub mod exchange;
 pub mod fixture;
+mod reversal;
 pub mod rolling;
+pub mod runs;
+pub mod trust;
 
 use std::{
     fs,
@@ -21,7 +26,7 @@ use anyhow::{Context, ensure};
 
 use crate::process::{Binaries, ClusterBuilder, LocalCluster, NodeProcess};
 
-/// The programs of an older build.
+/// The programs of one build.
 pub struct Release {
     directory: PathBuf,
 }

@@ -1,61 +1,56 @@
 //! Upgrades a three-node cluster one node at a time, under reads and writes, as `docs/upgrading.md` describes.
 
-use std::time::Duration;
+use std::{process::Command, time::Duration};
 
 use alert_client::pb;
 use alert_synth::known;
 use anyhow::{Context, ensure};
 
-use super::{Release, manager, succeed};
+use super::{Release, manager, reversal, succeed};
 use crate::{
     process::{Binaries, LocalCluster, NodeProcess, wait_until},
-    traffic,
+    traffic::{self, Acknowledged, Stream},
 };
 
-const LIMIT: Duration = Duration::from_secs(120);
+pub(super) const LIMIT: Duration = Duration::from_secs(120);
 const CALL_EVERY: Duration = Duration::from_millis(25);
 /// Calls of each kind between two steps.
 const CALLS: usize = 80;
 const MISTYPED_SOURCE: [&str; 3] = ["audit", "who-saw", "ABRAOD:17"];
+/// The versions that releases before 0.4.0 report. They have older storage layouts, so their upgrade is not reversible.
+const IRREVERSIBLE: [&str; 2] = [" 0.1.0", " 0.3.0"];
 /// A well-formed id that no alert has.
 const UNKNOWN_ALERT: &str = "01890000-0000-7000-8000-000000000000";
 
 /// Prints each step.
 ///
 /// # Errors
-/// A call failed, a write was lost, the nodes' states differ, or the old `alertctl` does not work.
+/// A call failed, a write was lost, the nodes' states differ, the old `alertctl` does not work, or the cluster cannot
+/// go back to a release from 0.4.0 on.
 pub async fn run(old: &Release) -> anyhow::Result<()> {
-    let new = Binaries::find()?.alertd;
+    let new = Release::in_directory(&Binaries::find()?.alertd.with_file_name("."))?;
+    let version = succeed(Command::new(old.program("alertctl")).arg("--version").output()?)?;
+    if IRREVERSIBLE.iter().any(|it| version.contains(it)) {
+        run_irreversible(old, &new, &version).await
+    } else {
+        reversal::run(old, &new).await
+    }
+}
+
+/// The first start converts a node's data, so one member goes back by being replaced. `version` is the old build's.
+async fn run_irreversible(old: &Release, new: &Release, version: &str) -> anyhow::Result<()> {
     let cluster = old.start(LocalCluster::builder().nodes(3)).await?;
-    let bureau = manager(&cluster, "bureau")?;
-    let mut van = known::stolen_van().alert;
-    van.core.get_or_insert_default().owner.get_or_insert_default().authority = Some(pb::Code::new("authority", "nca"));
-    let van = traffic::create(&bureau, van).await?.alert_id;
-    let writes = traffic::writes(bureau.clone(), "upgrade", CALL_EVERY);
-    let searches = traffic::searches(cluster.client("search")?, CALL_EVERY);
+    let van = create_van(&cluster).await?;
+    let load = Load::start(&cluster, "upgrade")?;
     let operator = cluster.client("operator")?;
     println!("Three nodes of the old build are running.");
 
     let switch = async |node: &NodeProcess| {
-        writes.more(CALLS, LIMIT).await?;
-        searches.more(CALLS, LIMIT).await?;
+        load.more().await?;
         node.terminate(LIMIT).await?;
-        node.set_program(&new);
-        node.set_environment("ALERTD_HOLD_FEATURE_VERSION", "true");
-        node.start()?;
-        node.wait_ready().await?;
-        old_alertctl_works(old, &cluster, &node.client_address()?, &van).await?;
-        transfer_between_all(&cluster).await?;
-        // The new build leads followers of the old one.
-        if cluster.wait_leader().await? != node.id() {
-            operator.admin().transfer_leader(node.id()).await?;
-        }
-        operator.admin().at(node.client_address()?).trigger_snapshot().await?;
-        anyhow::Ok(())
+        start_as(new, old, &cluster, node, &van).await
     };
     let (first, previous) = (cluster.node(1)?, old.program("alertd"));
-    let current = Release::in_directory(&new.with_file_name("."))?;
-    let version = succeed(old.alertctl(&cluster, "auditor", &["--version"]).await?)?;
     // Releases 0.1.0 and 0.2.0 both report this version.
     let is_before_0_3_0 = version.contains(" 0.1.0");
     let [when_old, when_mixed] = if !is_before_0_3_0 {
@@ -66,9 +61,9 @@ pub async fn run(old: &Release) -> anyhow::Result<()> {
         // Nodes of release 0.1.0 have no live sources, and refuse every SOURCE:ID.
         [(1, "not a hyphenated UUID"), (5, "MISSING")]
     };
-    mistyped_source_gives(&current, &cluster, when_old).await?;
+    mistyped_source_gives(new, &cluster, when_old).await?;
     switch(&first).await?;
-    mistyped_source_gives(&current, &cluster, when_mixed).await?;
+    mistyped_source_gives(new, &cluster, when_mixed).await?;
     let before = operator.admin().at(first.client_address()?).versions().await?;
     let has_new_features = before.feature_version < before.feature_version_supported;
     ensure!(!has_new_features || operator.admin().finalise_upgrade().await.is_err(), "finalised beside an old node");
@@ -90,36 +85,97 @@ pub async fn run(old: &Release) -> anyhow::Result<()> {
         switch(&node).await?;
         println!("Node {} runs the new build, and the old alertctl works against it.", node.id());
         // Without node 3, a majority needs node 2, which is upgraded first, and node 4, which is upgraded last.
-        let middle = cluster.node(3)?;
-        if cluster.wait_leader().await? != middle.id() {
-            operator.admin().transfer_leader(middle.id()).await?;
-        }
-        middle.kill()?;
-        writes.more(CALLS, LIMIT).await?;
-        println!("The leader was killed, and node {} was elected.", cluster.wait_leader().await?);
-        middle.start()?;
-        middle.wait_ready().await?;
+        kill_leader(&cluster, &load).await?;
     }
     let finalised = operator.admin().finalise_upgrade().await?;
     ensure!(finalised.previous_feature_version == before.feature_version, "the feature version was not held");
     println!("The upgrade is finalised at feature version {}.", finalised.feature_version);
-    writes.more(CALLS, LIMIT).await?;
+    load.more().await?;
+    load.finish(&cluster, &mut Vec::new()).await
+}
 
-    let (writes, searches) = (writes.stop().await?, searches.stop().await?);
-    ensure!(
-        writes.failed.is_empty() && searches.failed.is_empty(),
-        "calls failed: {:?} {:?}",
-        writes.failed,
-        searches.failed
-    );
-    let (index, hash) = cluster.wait_same_state().await?;
-    traffic::held_by_every_node(&cluster, &bureau, &writes.acknowledged).await?;
-    println!(
-        "{} writes and {} searches, none failed. Every node has every write, and state hash {hash} at log index {index}.",
-        writes.acknowledged.len(),
-        searches.good.len()
-    );
+/// Streams of writes and searches, none of which may fail.
+pub(super) struct Load {
+    writes: Stream,
+    searches: Stream,
+}
+
+impl Load {
+    /// `name` must be new to the cluster, because the alerts' references have it.
+    pub(super) fn start(cluster: &LocalCluster, name: &str) -> anyhow::Result<Self> {
+        let writes = traffic::writes(manager(cluster, "bureau")?, name, CALL_EVERY);
+        Ok(Self { writes, searches: traffic::searches(cluster.client("search")?, CALL_EVERY) })
+    }
+
+    /// Waits for [`CALLS`] more responses of each kind.
+    pub(super) async fn more(&self) -> anyhow::Result<()> {
+        self.writes.more(CALLS, LIMIT).await?;
+        self.searches.more(CALLS, LIMIT).await
+    }
+
+    /// Stops, and adds its writes to `acknowledged`. Checks that no call failed, and that every node has all of them.
+    pub(super) async fn finish(
+        self,
+        cluster: &LocalCluster,
+        acknowledged: &mut Vec<Acknowledged>,
+    ) -> anyhow::Result<()> {
+        let (writes, searches) = (self.writes.stop().await?, self.searches.stop().await?);
+        ensure!(
+            writes.failed.is_empty() && searches.failed.is_empty(),
+            "calls failed: {:?} {:?}",
+            writes.failed,
+            searches.failed
+        );
+        println!("{} writes and {} searches, none failed.", writes.acknowledged.len(), searches.good.len());
+        acknowledged.extend(writes.acknowledged);
+        let (index, hash) = cluster.wait_same_state().await?;
+        traffic::held_by_every_node(cluster, &manager(cluster, "bureau")?, acknowledged).await?;
+        println!("Every node has all {} writes, and state hash {hash} at log index {index}.", acknowledged.len());
+        Ok(())
+    }
+}
+
+/// Creates the alert that the old `alertctl` reads, and returns its id.
+pub(super) async fn create_van(cluster: &LocalCluster) -> anyhow::Result<String> {
+    let mut van = known::stolen_van().alert;
+    van.core.get_or_insert_default().owner.get_or_insert_default().authority = Some(pb::Code::new("authority", "nca"));
+    Ok(traffic::create(&manager(cluster, "bureau")?, van).await?.alert_id)
+}
+
+/// Starts the stopped `node` with `build`, holding the feature version. It then serves the `alertctl` of `old`, follows
+/// each other node, leads them, and takes a snapshot.
+pub(super) async fn start_as(
+    build: &Release,
+    old: &Release,
+    cluster: &LocalCluster,
+    node: &NodeProcess,
+    van: &str,
+) -> anyhow::Result<()> {
+    node.set_program(&build.program("alertd"));
+    node.set_environment("ALERTD_HOLD_FEATURE_VERSION", "true");
+    node.start()?;
+    node.wait_ready().await?;
+    old_alertctl_works(old, cluster, &node.client_address()?, van).await?;
+    transfer_between_all(cluster).await?;
+    let operator = cluster.client("operator")?;
+    if cluster.wait_leader().await? != node.id() {
+        operator.admin().transfer_leader(node.id()).await?;
+    }
+    operator.admin().at(node.client_address()?).trigger_snapshot().await?;
     Ok(())
+}
+
+/// Kills node 3 as the leader, and restarts it once the others have taken writes.
+pub(super) async fn kill_leader(cluster: &LocalCluster, load: &Load) -> anyhow::Result<()> {
+    let node = cluster.node(3)?;
+    if cluster.wait_leader().await? != node.id() {
+        cluster.client("operator")?.admin().transfer_leader(node.id()).await?;
+    }
+    node.kill()?;
+    load.writes.more(CALLS, LIMIT).await?;
+    println!("The leader was killed, and node {} was elected.", cluster.wait_leader().await?);
+    node.start()?;
+    node.wait_ready().await
 }
 
 /// Transfers leadership from each running node to each other one. A transfer must take one election.
