@@ -54,6 +54,10 @@ impl Clock {
         Self(Instant::now())
     }
 
+    pub(crate) fn started(self) -> Instant {
+        self.0
+    }
+
     pub fn now_us(self) -> u64 {
         self.0.elapsed().as_micros() as u64
     }

@@ -1,7 +1,7 @@
 //! Local clusters of real `alertd` processes, for tests, benchmarks and the demo. It does not link the node.
 //!
 //! * [`process`]: starts, kills, pauses and inspects nodes, and injects disk and network faults
-//! * [`traffic`]: open-loop streams of writes and searches
+//! * [`traffic`]: open-loop streams of writes and searches, and the client that records call histories
 //! * [`stand_ins`]: the example adapter and a second cluster, as live sources
 //! * [`upgrade`]: rolling upgrades from a release, and fixtures of its data
 //! * [`demo`]: the program behind `make demo`

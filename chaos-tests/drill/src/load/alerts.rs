@@ -38,9 +38,13 @@ pub fn alert(authority: &str, reference: &str, id: &str, value: u64) -> pb::Aler
     alert
 }
 
-/// The source of a record. Its version is the value that [`alert`] was given.
-pub fn source_of(record: &pb::AlertRecord) -> Option<&pb::Source> {
-    record.alert.as_ref()?.core.as_ref()?.source.as_ref()
+/// The value that [`alert`] was given.
+pub fn value_of(alert: &pb::Alert) -> u64 {
+    source_of(alert).map_or(0, |source| source.source_version)
+}
+
+fn source_of(alert: &pb::Alert) -> Option<&pb::Source> {
+    alert.core.as_ref()?.source.as_ref()
 }
 
 /// Alternates between the number in the drill alerts and a fictitious name. Neither must find a drill alert.
@@ -59,7 +63,8 @@ pub fn shows_a_drill_alert(response: &pb::SearchResponse) -> bool {
 pub async fn drill_alerts(bureau: &AlertClient, run: Option<&str>) -> anyhow::Result<Vec<String>> {
     let prefix = run.map_or_else(|| format!("{SOURCE_SYSTEM}-"), |run| format!("{SOURCE_SYSTEM}-{run}-"));
     let is_marked = |record: &pb::AlertRecord| {
-        source_of(record).is_some_and(|source| source.system == SOURCE_SYSTEM && source.reference.starts_with(&prefix))
+        let source = record.alert.as_ref().and_then(source_of);
+        source.is_some_and(|source| source.system == SOURCE_SYSTEM && source.reference.starts_with(&prefix))
     };
     let (states, sources) = (vec![pb::AlertState::Draft as i32], vec![SOURCE_SYSTEM.to_owned()]);
     let filter = Some(pb::AlertFilter { states, sources, ..Default::default() });

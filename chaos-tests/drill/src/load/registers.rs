@@ -3,10 +3,9 @@
 //! An alert has one write in flight at most. So a conflict proves a lost write, and the checker's search stays small.
 //! A write that finds every alert busy creates a new one, which keeps the load open-loop.
 
-use std::time::Duration;
-
 use alert_client::{AlertClient, Error, pb};
-use alert_history::{Call, Change, Expects, History, Level, Operation, Outcome};
+use alert_harness::traffic::Recorder;
+use alert_history::{History, Level, Outcome};
 use parking_lot::Mutex;
 
 use super::alerts;
@@ -26,7 +25,6 @@ pub struct Register {
 
 #[derive(Debug, Default)]
 struct State {
-    history: History,
     /// Every alert whose creation was acknowledged.
     created: Vec<Register>,
     creations_sent: usize,
@@ -41,34 +39,27 @@ struct State {
 pub struct Registers {
     run: String,
     authority: String,
-    clock: Clock,
+    recorder: Recorder,
     state: Mutex<State>,
 }
 
 impl Registers {
     pub fn new(run: &str, authority: &str, clock: Clock) -> Self {
-        Self { run: run.to_owned(), authority: authority.to_owned(), clock, state: Mutex::default() }
+        let recorder = Recorder::new(clock.started(), alerts::value_of);
+        Self { run: run.to_owned(), authority: authority.to_owned(), recorder, state: Mutex::default() }
     }
 
     /// Updates an idle alert, or creates one.
     pub async fn write(&self, bureau: &AlertClient) -> Result<(), Error> {
         let Register { reference, id, version } = self.take_idle();
-        let value = u64::from(self.next_number());
-        let alert = Some(alerts::alert(&self.authority, &reference, &id, value));
-        let called_us = self.clock.now_us();
-        let (expects, result) = if version == 0 {
-            (Expects::Absent, bureau.create(pb::CreateRequest { alert, as_draft: true, context: None }).await)
+        let number = self.next_number();
+        let alert = Some(alerts::alert(&self.authority, &reference, &id, number.into()));
+        let client = self.recorder.client(bureau, number, &reference);
+        let (outcome, result) = if version == 0 {
+            client.create(pb::CreateRequest { alert, as_draft: true, context: None }).await
         } else {
-            let request = pb::UpdateRequest { alert, expected_version: version, context: None };
-            (Expects::Version(version), bureau.update(request).await)
+            client.update(pb::UpdateRequest { alert, expected_version: version, context: None }).await
         };
-        let outcome = match &result {
-            Ok(response) => Outcome::Written { version: response.version },
-            Err(error) if error.maybe_applied => Outcome::Unknown,
-            Err(error) if error.code == "VERSION_CONFLICT" || error.is_not_found() => Outcome::Conflict,
-            Err(_) => Outcome::Refused,
-        };
-        self.record(&reference, None, called_us, Call::Write { expects, change: Change::Set(value) }, outcome);
         let mut state = self.state.lock();
         match &result {
             Ok(response) => {
@@ -105,24 +96,9 @@ impl Registers {
 
     /// Reads an alert at one node. A failed read proves nothing and is not recorded.
     pub async fn read(&self, bureau: &AlertClient, node: &Member, alert: &Register, level: Level) -> Result<(), Error> {
-        let request =
-            pb::GetRequest { alert_id: alert.id.clone(), read: Some(level.read_options()), ..Default::default() };
-        let called_us = self.clock.now_us();
-        let outcome = match bureau.at_node(&node.address).get(request).await {
-            Ok(response) => {
-                let record = response.record.unwrap_or_default();
-                let staleness = response.answer.and_then(|answer| Duration::try_from(answer.staleness_bound?).ok());
-                Outcome::Found {
-                    value: alerts::source_of(&record).map_or(0, |source| source.source_version),
-                    version: record.info.map_or(0, |info| info.version),
-                    staleness_us: staleness.map(|staleness| staleness.as_micros() as u64),
-                }
-            }
-            Err(error) if error.is_not_found() => Outcome::Absent { staleness_us: None },
-            Err(error) => return Err(error),
-        };
-        self.record(&alert.reference, Some(node.id), called_us, Call::Read { level }, outcome);
-        Ok(())
+        let api = bureau.at_node(&node.address);
+        let client = self.recorder.client(&api, self.next_number(), &alert.reference);
+        client.read(&alert.id, level, Some(node.id)).await.map(drop)
     }
 
     pub fn created(&self) -> Vec<Register> {
@@ -130,7 +106,7 @@ impl Registers {
     }
 
     pub fn history(&self) -> History {
-        self.state.lock().history.clone()
+        self.recorder.history()
     }
 
     /// Erases all alerts of this run, and returns their number.
@@ -143,17 +119,10 @@ impl Registers {
         alerts::erase(bureau, ids).await
     }
 
+    /// Calls do not wait for each other, so each counts as a client of its own. A write uses the number as its value.
     fn next_number(&self) -> u32 {
         let mut state = self.state.lock();
         state.calls += 1;
         state.calls
-    }
-
-    fn record(&self, alert: &str, node: Option<u64>, called_us: u64, call: Call, outcome: Outcome) {
-        let returned_us = (outcome != Outcome::Unknown).then(|| self.clock.now_us());
-        // Calls do not wait for each other, so each counts as a client of its own.
-        let (client, alert) = (self.next_number(), alert.to_owned());
-        let operation = Operation { client, called_us, returned_us, node, alert, call, outcome };
-        self.state.lock().history.operations.push(operation);
     }
 }

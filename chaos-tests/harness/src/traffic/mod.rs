@@ -3,11 +3,14 @@
 //! * [`Stream`]: starts calls at a fixed interval without waiting for responses, so that an outage is measured in full
 //! * [`writes`], [`searches`]: the standard write and search streams
 //! * [`held_by_every_node`]: reads each acknowledged write from each node
+//! * [`Recorder`]: records writes and reads as a history, for the checkers of `alert-history`
 
 mod held;
+mod recorder;
 mod stream;
 
 pub use held::held_by_every_node;
+pub use recorder::{Recorder, RecordingClient};
 pub use stream::{Answers, Stream, longest_gap, percentile};
 
 use std::time::Duration;

@@ -10,8 +10,8 @@ use futures::{StreamExt, stream};
 use rand::{Rng, SeedableRng, rngs::StdRng};
 
 use super::{
-    clients::{Crew, Mix},
     stage::{PATIENCE, Stage, judge, work_goes_on},
+    workload::{Crew, Mix},
 };
 
 const MIX: Mix = Mix { writes: 50, session_reads: 0, bounded_reads: 0 };
@@ -124,7 +124,7 @@ async fn calls_make_sense_while_a_node_installs_a_snapshot() {
     })
     .await
     .unwrap();
-    let started_us = crew.notes.now_us();
+    let started_us = crew.notes.recorder.now_us();
     node.start().unwrap();
     wait_until("the snapshot on the node", PATIENCE, || async {
         let Ok(status) = stage.cluster.status(behind).await else { return Ok(None) };
@@ -132,7 +132,7 @@ async fn calls_make_sense_while_a_node_installs_a_snapshot() {
     })
     .await
     .unwrap();
-    let installed_us = crew.notes.now_us();
+    let installed_us = crew.notes.recorder.now_us();
     node.wait_ready().await.unwrap();
     work_goes_on(&crew.notes, WORK).await;
     let meanwhile = started_us..installed_us;
@@ -145,7 +145,7 @@ async fn calls_make_sense_while_a_node_installs_a_snapshot() {
     wait_until("reads at the node", PATIENCE, || async {
         let answered = |one: &Operation| one.node == Some(behind) && one.is_answered_read();
         let later = |one: &Operation| one.called_us > installed_us && answered(one);
-        Ok(crew.notes.history().operations.iter().any(later).then_some(()))
+        Ok(crew.notes.recorder.history().operations.iter().any(later).then_some(()))
     })
     .await
     .unwrap();
@@ -169,7 +169,7 @@ async fn linearizable_reads_are_answered_by_every_node_a_learner_too() {
     learner.wait_ready().await.unwrap();
     let crew = Crew::start(&stage, MIX, seed).await;
     wait_until("answers of every node", Duration::from_secs(60), || async {
-        let history = crew.notes.history();
+        let history = crew.notes.recorder.history();
         let answered: std::collections::BTreeSet<u64> =
             history.operations.iter().filter(|one| one.is_answered_read()).filter_map(|one| one.node).collect();
         Ok((answered.len() == 4).then_some(()))

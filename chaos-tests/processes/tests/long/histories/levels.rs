@@ -3,8 +3,8 @@
 use std::{path::Path, time::Duration};
 
 use super::{
-    clients::{Crew, Mix},
     stage::{PATIENCE, Stage, judge, work_goes_on},
+    workload::{Crew, Mix},
 };
 use alert_client::pb;
 use alert_harness::process::{LocalCluster, not_run, wait_until};

@@ -7,8 +7,8 @@ use alert_harness::process::{ClusterBuilder, Links, LocalCluster, wait_until};
 use alert_history::{CheckerBounds, Findings, History, Verdict, check_levels, check_linearizable};
 
 use super::{
-    clients::{CALLS_PER_ALERT, Notes},
     planted::lies,
+    workload::{CALLS_PER_ALERT, Notes},
 };
 
 /// What is waited for comes within this, on a machine that does other things too.

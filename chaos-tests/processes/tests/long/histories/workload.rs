@@ -1,4 +1,4 @@
-//! Concurrent clients that each write and read one alert at a time, and record the results.
+//! Closed-loop clients that contend for the same alerts, through the harness's recording client.
 
 use std::{
     sync::{
@@ -9,7 +9,8 @@ use std::{
 };
 
 use alert_client::{AlertClient, Error, pb};
-use alert_history::{Call, Change, Expects, History, Level, Operation, Outcome};
+use alert_harness::traffic::Recorder;
+use alert_history::{Call, History, Level, Operation, Outcome};
 use alert_synth::known;
 use rand::{Rng, SeedableRng, rngs::StdRng};
 use tokio::task::JoinSet;
@@ -37,26 +38,12 @@ pub struct Refusal {
 }
 
 /// What all clients saw.
-#[derive(Clone)]
 pub struct Notes {
-    begun: Instant,
-    history: Arc<Mutex<History>>,
-    refusals: Arc<Mutex<Vec<Refusal>>>,
+    pub recorder: Recorder,
+    refusals: Mutex<Vec<Refusal>>,
 }
 
 impl Notes {
-    pub fn new() -> Self {
-        Self { begun: Instant::now(), history: Arc::default(), refusals: Arc::default() }
-    }
-
-    pub fn now_us(&self) -> u64 {
-        self.begun.elapsed().as_micros() as u64
-    }
-
-    pub fn add(&self, operation: Operation) {
-        self.lock().operations.push(operation);
-    }
-
     fn refused(&self, refusal: Refusal) {
         self.refusals.lock().unwrap_or_else(PoisonError::into_inner).push(refusal);
     }
@@ -66,21 +53,11 @@ impl Notes {
         self.refusals.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
-    pub fn history(&self) -> History {
-        self.lock().clone()
-    }
-
     /// Acknowledged writes and answered linearizable reads.
     pub fn counts(&self) -> (usize, usize) {
-        let history = self.lock();
-        let writes = history.operations.iter().filter(|operation| operation.is_acknowledged()).count();
         let linearizable = Call::Read { level: Level::Linearizable };
-        let reads = history.operations.iter().filter(|one| one.call == linearizable && one.is_answered_read()).count();
-        (writes, reads)
-    }
-
-    fn lock(&self) -> std::sync::MutexGuard<'_, History> {
-        self.history.lock().unwrap_or_else(PoisonError::into_inner)
+        let reads = self.recorder.count(|one| one.call == linearizable && one.is_answered_read());
+        (self.recorder.count(Operation::is_acknowledged), reads)
     }
 }
 
@@ -94,7 +71,7 @@ pub struct Mix {
 
 /// Clients that work until they are told to stop.
 pub struct Crew {
-    pub notes: Notes,
+    pub notes: Arc<Notes>,
     stop: Arc<AtomicBool>,
     clients: JoinSet<()>,
 }
@@ -102,7 +79,7 @@ pub struct Crew {
 impl Crew {
     /// Starts three groups of five.
     pub async fn start(stage: &Stage, mix: Mix, seed: u64) -> Self {
-        let notes = Notes::new();
+        let notes = Arc::new(Notes { recorder: Recorder::new(Instant::now(), value_of), refusals: Mutex::default() });
         let stop = Arc::new(AtomicBool::new(false));
         let mut clients = JoinSet::new();
         for group in 0..GROUPS {
@@ -133,7 +110,7 @@ impl Crew {
         while let Some(ended) = self.clients.join_next().await {
             ended.unwrap();
         }
-        self.notes.history()
+        self.notes.recorder.history()
     }
 }
 
@@ -172,13 +149,10 @@ fn value_of(alert: &pb::Alert) -> u64 {
 
 /// Creates the next alert of a group; `None` when it did not come to be, as far as is known.
 async fn create(api: &AlertClient, notes: &Notes, client: u32, seed: u64, group: u64, serial: u64) -> Option<Current> {
-    let name = format!("history-{seed}-{group}-{serial}-{}", notes.now_us());
+    let name = format!("history-{seed}-{group}-{serial}-{}", notes.recorder.now_us());
     let request = pb::CreateRequest { alert: Some(record(&name, "", 1)), ..Default::default() };
-    let called_us = notes.now_us();
-    let result = api.create(request).await;
-    let call = Call::Write { expects: Expects::Absent, change: Change::Set(1) };
-    let outcome = write_outcome(&result);
-    note(notes, client, called_us, None, &name, call, outcome);
+    let (_, result) = notes.recorder.client(api, client, &name).create(request).await;
+    assert_possible(&result);
     let answer = result.ok()?;
     let version = answer.version;
     Some(Current { name, id: answer.alert_id, serial, version, calls: 1, next_value: 2 })
@@ -187,7 +161,7 @@ async fn create(api: &AlertClient, notes: &Notes, client: u32, seed: u64, group:
 struct Client {
     api: AlertClient,
     nodes: Vec<String>,
-    notes: Notes,
+    notes: Arc<Notes>,
     random: StdRng,
     number: u32,
     group: u64,
@@ -260,7 +234,6 @@ impl Client {
     }
 
     async fn write(&mut self, alert: &Current, value: u64) -> Outcome {
-        let call = Call::Write { expects: Expects::Version(alert.version), change: Change::Set(value) };
         let request = pb::UpdateRequest {
             alert: Some(record(&alert.name, &alert.id, value)),
             expected_version: alert.version,
@@ -268,36 +241,23 @@ impl Client {
         };
         // Not only the leader is asked: each node sends a write on.
         let api = self.sometimes_one_node();
-        let called_us = self.notes.now_us();
-        let outcome = write_outcome(&api.update(request).await);
-        note(&self.notes, self.number, called_us, None, &alert.name, call, outcome);
+        let (outcome, result) = self.notes.recorder.client(&api, self.number, &alert.name).update(request).await;
+        assert_possible(&result);
         outcome
     }
 
     async fn read(&mut self, alert: &Current, level: Level) -> Outcome {
-        let request =
-            pb::GetRequest { alert_id: alert.id.clone(), read: Some(level.read_options()), ..Default::default() };
         let api = self.sometimes_one_node();
-        let called_us = self.notes.now_us();
-        let (outcome, node) = match api.get(request).await {
-            Ok(answer) => {
-                let context = answer.answer.unwrap_or_default();
-                let label = context.staleness_bound.and_then(|bound| Duration::try_from(bound).ok());
-                let node = context.node.strip_prefix("node").and_then(|number| number.parse().ok());
-                (found(answer.record, label.map(|label| label.as_micros() as u64)), node)
-            }
-            Err(error) if error.is_not_found() => (Outcome::Absent { staleness_us: None }, None),
-            Err(error) => {
-                assert!(error.retryable, "a read that should have been possible: {error}");
-                let node = error.node.as_deref().and_then(|address| self.number_of(address));
-                // A call that was refused until its deadline says so in its cause.
-                let code = error.cause.as_ref().map_or(&error.code, |cause| &cause.code).clone();
-                self.notes.refused(Refusal { called_us, node, code });
-                (Outcome::Refused, node)
-            }
-        };
-        note(&self.notes, self.number, called_us, node, &alert.name, Call::Read { level }, outcome);
-        outcome
+        let called_us = self.notes.recorder.now_us();
+        let result = self.notes.recorder.client(&api, self.number, &alert.name).read(&alert.id, level, None).await;
+        result.unwrap_or_else(|error| {
+            assert!(error.retryable, "a read that should have been possible: {error}");
+            let node = error.node.as_deref().and_then(|address| self.number_of(address));
+            // A call that was refused until its deadline says so in its cause.
+            let code = error.cause.as_ref().map_or(&error.code, |cause| &cause.code).clone();
+            self.notes.refused(Refusal { called_us, node, code });
+            Outcome::Refused
+        })
     }
 
     /// The node's number: addresses are in the order of numbers.
@@ -315,27 +275,10 @@ impl Client {
     }
 }
 
-fn found(record: Option<pb::AlertRecord>, staleness_us: Option<u64>) -> Outcome {
-    let record = record.unwrap_or_default();
-    let info = record.info.unwrap_or_default();
-    let value = record.alert.as_ref().map_or(0, value_of);
-    Outcome::Found { version: info.version, value, staleness_us }
-}
-
-fn write_outcome(result: &Result<pb::WriteResponse, Error>) -> Outcome {
-    match result {
-        Ok(answer) => Outcome::Written { version: answer.version },
-        Err(error) if error.maybe_applied => Outcome::Unknown,
-        Err(error) if error.code == "VERSION_CONFLICT" => Outcome::Conflict,
-        Err(error) => {
-            assert!(error.retryable, "a write that should have been possible: {error}");
-            Outcome::Refused
-        }
+/// A write may fail only with an unknown outcome, a version conflict or a retryable error.
+fn assert_possible(result: &Result<pb::WriteResponse, Error>) {
+    if let Err(error) = result {
+        let is_expected = error.maybe_applied || error.code == "VERSION_CONFLICT" || error.retryable;
+        assert!(is_expected, "a write that should have been possible: {error}");
     }
-}
-
-fn note(notes: &Notes, client: u32, called_us: u64, node: Option<u64>, alert: &str, call: Call, outcome: Outcome) {
-    let returned_us = (outcome != Outcome::Unknown).then(|| notes.now_us());
-    let alert = alert.to_owned();
-    notes.add(Operation { client, called_us, returned_us, node, alert, call, outcome });
 }
