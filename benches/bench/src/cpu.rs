@@ -28,15 +28,6 @@ fn process_us(pid: u32) -> Option<u64> {
     Some((ticks(11)? + ticks(12)?) * TICK_US)
 }
 
-/// Resident memory of processes, in bytes.
-pub fn resident_bytes(pids: &[u32]) -> u64 {
-    let of = |pid: &u32| {
-        let statm = fs::read_to_string(format!("/proc/{pid}/statm")).ok()?;
-        statm.split_whitespace().nth(1)?.parse::<u64>().ok()
-    };
-    pids.iter().filter_map(of).sum::<u64>() * 4096
-}
-
 /// The highest resident memory of a process since its start, in bytes.
 pub fn peak_bytes(pid: u32) -> Option<u64> {
     let status = fs::read_to_string(format!("/proc/{pid}/status")).ok()?;

@@ -3,7 +3,7 @@
 //! * [`floor`]: hardware baselines
 //! * [`load`], [`mix`], [`commands::load`]: load generators, workloads and `alert-bench load`
 //! * [`compare`]: comparisons with etcd, PostgreSQL and plain RocksDB
-//! * [`commands::grow`]: cost by store size
+//! * [`commands::routing`]: load balancing and hedging
 //! * [`hot`], [`commands::counters`]: in-memory hot paths, and counts of instructions, allocations and fsyncs
 //! * [`target`], [`cpu`], [`machine`], [`report`]: the cluster under test, resource use, hardware details and reports
 

@@ -1,24 +1,17 @@
 //! `alert-bench`: measures the store, and compares it with other systems and hardware baselines.
 
-use std::{
-    path::{Path, PathBuf},
-    time::Duration,
-};
+use std::{path::PathBuf, time::Duration};
 
 use alert_bench::{
     commands::{
         audit, counters, exchange, failover,
-        grow::{self, GrowOptions},
         load::{self, Level, LoadOptions, Mix},
-        national, reconcile,
-        searches::{self, SearchesOptions},
-        slow, undo,
+        national, reconcile, routing, slow, undo,
     },
     compare::{self, Against, CompareOptions, builds},
     floor,
     target::Target,
 };
-use alert_synth::kinds::Stored;
 use clap::{Args, Parser, Subcommand};
 
 /// The load generator shares the cores with the nodes. The C allocator would take a tenth of them in an import.
@@ -84,25 +77,8 @@ enum Command {
         #[arg(long)]
         cluster: Option<PathBuf>,
     },
-    /// Measures each kind of search at the given store sizes.
-    Searches {
-        /// Store sizes to measure, as PERSONS+OBJECTS, in increasing order.
-        #[arg(long, value_delimiter = ',', default_value = "100000+100000,1000000+1000000")]
-        stored: Vec<Stored>,
-        #[arg(long, default_value_t = 16)]
-        clients: usize,
-        #[arg(long, default_value_t = 8)]
-        connections: usize,
-        /// Repeat each measurement while importing this many alerts per second.
-        #[arg(long, default_value_t = 0.0)]
-        importing: f64,
-        #[arg(long, default_value_t = 1)]
-        nodes: u64,
-        /// Use a running cluster, given the directory with its client configuration files. It must already hold the
-        /// alerts given by `--stored`.
-        #[arg(long)]
-        cluster: Option<PathBuf>,
-    },
+    /// Measures how one client spreads its searches over the nodes, and hedging with a slow follower.
+    Routing(routing::Options),
     /// Runs the same workloads on the store, etcd, PostgreSQL and plain RocksDB.
     Compare {
         #[arg(long, value_enum, value_delimiter = ',', default_value = "writes,reads,persons,import")]
@@ -150,15 +126,6 @@ enum Command {
         #[arg(long, default_value_t = 30, value_parser = clap::value_parser!(u32).range(1..))]
         rounds: u32,
     },
-    /// Measures how costs scale with the size of the store.
-    Grow {
-        /// Store sizes to measure, in alerts.
-        #[arg(long, value_delimiter = ',', default_value = "100000,1000000,10000000")]
-        sizes: Vec<u64>,
-        /// Percentage of alerts that are person alerts.
-        #[arg(long, default_value_t = 17)]
-        persons_per_hundred: u64,
-    },
     /// Loads a store of national size, and runs everyday work and failures on it under load. It can resume.
     National(national::Options),
     /// Counts fsyncs, ReadIndex requests, allocations and bytes per operation.
@@ -184,16 +151,14 @@ async fn main() -> anyhow::Result<()> {
     let report = match command {
         Command::Floor => floor::report(&data, time).await?,
         Command::Load { mix, levels, persons, objects, clients, rates, connections, importing, nodes, cluster } => {
-            let target = target(cluster, nodes, &data).await?;
+            let target = match cluster {
+                Some(configs) => Target::existing(&configs)?,
+                None => Target::start(nodes, Some(&data)).await?,
+            };
             let options = LoadOptions { mix, levels, persons, objects, clients, rates, connections, importing, time };
             load::run(&target, &data, &options).await?
         }
-        Command::Searches { stored, clients, connections, importing, nodes, cluster } => {
-            let is_filled = cluster.is_some();
-            let target = target(cluster, nodes, &data).await?;
-            let options = SearchesOptions { stored, is_filled, clients, connections, importing, time };
-            searches::run(&target, &data, &options).await?
-        }
+        Command::Routing(options) => routing::run(&data, &options, time).await?,
         Command::Compare { against, clients, readers, connections, rounds, persons, objects } => {
             let options = CompareOptions { against, clients, readers, connections, rounds, time, persons, objects };
             compare::run(&data, &options).await?
@@ -205,21 +170,10 @@ async fn main() -> anyhow::Result<()> {
         Command::Undo => undo::run().await?,
         Command::Slow => slow::run(&data).await?,
         Command::Failover { rounds } => failover::run(&data, rounds).await?,
-        Command::Grow { sizes, persons_per_hundred } => {
-            grow::run(&data, &GrowOptions { sizes, persons_per_hundred, time }).await?
-        }
         Command::National(options) => national::run(&data, &options, time).await?,
         Command::Counters => counters::counters(&data, time).await?,
         Command::Instructions { check } => counters::instructions(check)?,
     };
     report.write(&common.out)?;
     Ok(())
-}
-
-/// The cluster whose files are in `running`, or a new one.
-async fn target(running: Option<PathBuf>, nodes: u64, data: &Path) -> anyhow::Result<Target> {
-    match running {
-        Some(configs) => Target::existing(&configs),
-        None => Target::start(nodes, Some(data)).await,
-    }
 }

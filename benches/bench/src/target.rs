@@ -55,9 +55,7 @@ impl Target {
             let usual = StorageSection::default();
             config.storage.block_cache_mib = cache.max(usual.block_cache_mib);
             config.storage.write_buffer_mib = usual.write_buffer_mib;
-            // One caller makes the load of a country here; what its quota leaves is not what is measured.
-            config.limits.caller_calls_per_s = CALLS_PER_S_UNLIMITED;
-            config.limits.caller_burst_calls = CALLS_PER_S_UNLIMITED;
+            lift_quota(config);
             // Older builds refuse this role.
             config.tls.client_cas.iter_mut().for_each(|ca| ca.roles.retain(|role| role != roles::SUBJECT_ACCESS));
         };
@@ -236,6 +234,12 @@ impl Target {
             .await?;
         Ok(id)
     }
+}
+
+/// One caller generates the load of a whole country here, so its quota must not limit the measurement.
+pub(crate) fn lift_quota(config: &mut NodeConfig) {
+    config.limits.caller_calls_per_s = CALLS_PER_S_UNLIMITED;
+    config.limits.caller_burst_calls = CALLS_PER_S_UNLIMITED;
 }
 
 fn config_of(directory: &Path, name: &str) -> anyhow::Result<ClientConfig> {

@@ -9,7 +9,7 @@ use crate::{
     cpu,
     floor::{self, Floor},
     load::{Outcome, Work, closed, in_ms, open},
-    mix::{Border, Feed, Import, Passengers, Subjects, Write},
+    mix::{Border, Import, Passengers, Subjects, Write},
     report::{Cell, Plot, Report, Series, Table},
     row,
     target::{Records, Target},
@@ -28,8 +28,6 @@ pub enum Mix {
     Import,
     /// Lists of 300 passengers.
     PassengerLists,
-    /// Writes, each timed until it appears in the feed.
-    Feed,
 }
 
 /// The read level of a search.
@@ -136,7 +134,6 @@ pub async fn run(target: &Target, directory: &Path, options: &LoadOptions) -> an
             Mix::WritePersons => Write::new(target, &records, Subjects::Persons, connections)?.work(),
             Mix::Import => Import::new(target, &records, connections)?.work(),
             Mix::PassengerLists => Passengers::new(target, &records, connections)?.work(),
-            Mix::Feed => Feed::new(target, &records, connections)?.work(),
         };
         let mut best = 0.0;
         for &clients in &options.clients {
@@ -184,13 +181,11 @@ pub async fn run(target: &Target, directory: &Path, options: &LoadOptions) -> an
             let calls = Floor::of_calls(&floors);
             Floor { per_second: calls.per_second * units_per_operation(mix), ..calls }
         }
-        Mix::Write | Mix::WritePersons | Mix::Import | Mix::Feed => Floor::of_records(&floors),
+        Mix::Write | Mix::WritePersons | Mix::Import => Floor::of_records(&floors),
     };
     report.table(table.beside("completed/s", floor));
     report.table(parts);
-    report
-        .plots
-        .push(Plot::lines("Latency by rate (open loop)", "offered per second", "ms", curves).logarithmic(false, true));
+    report.plots.push(Plot::lines("Latency by rate (open loop)", "offered per second", "ms", curves).logarithmic());
     if is_search {
         report.note(
             "Assumed: 40 % plate or VIN, 40 % passport MRZ (document and holder), 15 % name and date, 5 % other \
@@ -211,7 +206,7 @@ pub async fn run(target: &Target, directory: &Path, options: &LoadOptions) -> an
 }
 
 /// An import at a steady rate while something else is measured.
-pub struct Beside {
+struct Beside {
     import: Option<Arc<dyn Work>>,
     alerts_per_second: f64,
     time: Duration,
@@ -222,7 +217,7 @@ impl Beside {
     ///
     /// # Errors
     /// A client's files are missing.
-    pub fn new(
+    fn new(
         target: &Target,
         records: &Records,
         connections: usize,
@@ -235,7 +230,7 @@ impl Beside {
     }
 
     /// With how many alerts a second were imported meanwhile.
-    pub async fn run<T>(&self, first: u64, measured: impl Future<Output = T>) -> (T, Option<f64>) {
+    async fn run<T>(&self, first: u64, measured: impl Future<Output = T>) -> (T, Option<f64>) {
         let Some(import) = &self.import else { return (measured.await, None) };
         let streams = self.alerts_per_second / units_per_operation(Mix::Import);
         let (measured, imported) = tokio::join!(measured, open(import, streams, first, WARM_UP, self.time));
@@ -258,7 +253,7 @@ fn units_per_operation(mix: Mix) -> f64 {
 
 /// A run with the processor time of one of its units, client and servers, in microseconds; not a number where the
 /// servers were not started here.
-pub async fn measured(target: &Target, run: impl Future<Output = Outcome>) -> (Outcome, f64) {
+async fn measured(target: &Target, run: impl Future<Output = Outcome>) -> (Outcome, f64) {
     let mut pids = target.pids();
     if !pids.is_empty() {
         pids.push(std::process::id());

@@ -5,7 +5,7 @@ use std::{sync::Arc, time::Duration};
 use crate::{
     commands::load::measured_of,
     floor::Floor,
-    load::{Work, closed},
+    load::{Work, closed, median},
     report::Table,
     row,
 };
@@ -151,16 +151,6 @@ pub(super) fn table(title: &str, results: &[(&str, Vec<Round>)], base: Option<us
     let none = None::<f64>;
     table.push(row![floor.name, floor.per_second, none, none, none, 1.0, none, none, none, none]);
     table.with_bars("per second")
-}
-
-/// The value in the middle; the mean of both where there are two.
-fn median(mut values: Vec<f64>) -> f64 {
-    values.sort_by(f64::total_cmp);
-    match values.len() {
-        0 => f64::NAN,
-        count if count % 2 == 1 => values[count / 2],
-        count => (values[count / 2 - 1] + values[count / 2]) / 2.0,
-    }
 }
 
 #[cfg(test)]

@@ -28,11 +28,6 @@ impl Floor {
         Self { name: "empty calls, 64 at once", per_second: floors.calls_eight_connections }
     }
 
-    /// Of files that are sent, in MiB a second.
-    pub fn of_copies(floors: &Floors) -> Self {
-        Self { name: "files over one connection", per_second: floors.copy_bytes_per_second / 1_048_576.0 }
-    }
-
     /// Of records that are written and synced many at a time.
     pub fn of_records(floors: &Floors) -> Self {
         Self { name: "RocksDB write + sync", per_second: BATCH_RECORDS * floors.rocks_syncs_per_second }

@@ -1,5 +1,5 @@
-//! Runs the core's hot paths on an in-memory store, for micro-benchmarks, instruction counts and allocation counts. The
-//! code is the same as in a node, without disk or network.
+//! Runs the core's hot paths on an in-memory store, for instruction counts and allocation counts. The code is the same
+//! as in a node, without disk or network.
 
 mod store;
 

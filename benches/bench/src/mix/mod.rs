@@ -5,10 +5,8 @@
 //! * [`Write`]: creates one alert per call
 //! * [`Import`]: creates alerts through import streams
 //! * [`Passengers`]: one batch search per list of 300 passengers
-//! * [`Feed`]: writes while partners' copies follow the feed
 
 mod border;
-mod feed;
 mod http;
 mod import;
 mod passengers;
@@ -17,7 +15,6 @@ mod write;
 
 pub use border::Border;
 pub(crate) use border::SEARCHES_PER_WRITE;
-pub use feed::Feed;
 pub use import::Import;
 pub use passengers::{PASSENGERS, Passengers};
 pub use searches::Searches;

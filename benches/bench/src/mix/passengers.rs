@@ -26,17 +26,10 @@ impl Passengers {
     /// Over `connections` clients.
     ///
     /// # Errors
-    /// A client's files are missing.
+    /// A client's files are missing, or no query was generated.
     pub fn new(target: &Target, records: &Records, connections: usize) -> anyhow::Result<Self> {
         let questions = Questions::new(records.generator(), 0, 13).only(|query| !query.mrz.is_empty());
-        Self::of(target, questions.into_strangers(), connections)
-    }
-
-    /// The same with these passengers, again and again.
-    ///
-    /// # Errors
-    /// A client's files are missing, or there is nobody to ask for.
-    pub fn of(target: &Target, queries: Vec<pb::Query>, connections: usize) -> anyhow::Result<Self> {
+        let queries = questions.into_strangers();
         anyhow::ensure!(!queries.is_empty(), "no passenger queries were generated");
         Ok(Self { clients: target.clients(roles::SEARCH, connections)?, queries })
     }

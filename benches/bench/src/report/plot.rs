@@ -1,5 +1,7 @@
 //! Renders plots as SVG.
 
+use std::ops::Range;
+
 use plotters::{
     coord::ranged1d::{AsRangedCoord, ValueFormatter},
     prelude::*,
@@ -35,7 +37,6 @@ pub struct Plot {
     pub title: String,
     pub x: String,
     pub y: String,
-    pub is_log_x: bool,
     pub is_log_y: bool,
     pub series: Vec<Series>,
 }
@@ -43,14 +44,13 @@ pub struct Plot {
 impl Plot {
     /// With linear axes.
     pub fn lines(title: impl Into<String>, x: &str, y: &str, series: Vec<Series>) -> Self {
-        Self { title: title.into(), x: x.into(), y: y.into(), is_log_x: false, is_log_y: false, series }
+        Self { title: title.into(), x: x.into(), y: y.into(), is_log_y: false, series }
     }
 
-    /// With logarithmic axes: for sizes and latencies that span orders of magnitude.
+    /// With a logarithmic y axis, for latencies that span orders of magnitude.
     #[must_use]
-    pub fn logarithmic(mut self, x: bool, y: bool) -> Self {
-        (self.is_log_x, self.is_log_y) = (x, y);
-        self
+    pub fn logarithmic(self) -> Self {
+        Self { is_log_y: true, ..self }
     }
 
     fn range(&self, is_log: bool, of: impl Fn(&(f64, f64)) -> f64) -> Option<(f64, f64)> {
@@ -65,21 +65,15 @@ impl Plot {
 
     /// The picture; `None` without a point to draw.
     pub(super) fn svg(&self) -> Option<String> {
-        let (x, y) = (self.range(self.is_log_x, |point| point.0)?, self.range(self.is_log_y, |point| point.1)?);
-        let drawn = match (self.is_log_x, self.is_log_y) {
-            (false, false) => self.draw(x.0..x.1, y.0..y.1),
-            (true, false) => self.draw((x.0..x.1).log_scale(), y.0..y.1),
-            (false, true) => self.draw(x.0..x.1, (y.0..y.1).log_scale()),
-            (true, true) => self.draw((x.0..x.1).log_scale(), (y.0..y.1).log_scale()),
-        };
+        let (x, y) = (self.range(false, |point| point.0)?, self.range(self.is_log_y, |point| point.1)?);
+        let drawn =
+            if self.is_log_y { self.draw(x.0..x.1, (y.0..y.1).log_scale()) } else { self.draw(x.0..x.1, y.0..y.1) };
         drawn.ok()
     }
 
-    fn draw<X, Y>(&self, x: X, y: Y) -> Result<String, Box<dyn std::error::Error>>
+    fn draw<Y>(&self, x: Range<f64>, y: Y) -> Result<String, Box<dyn std::error::Error>>
     where
-        X: AsRangedCoord<Value = f64>,
         Y: AsRangedCoord<Value = f64>,
-        X::CoordDescType: ValueFormatter<f64>,
         Y::CoordDescType: ValueFormatter<f64>,
     {
         let mut svg = String::new();
@@ -101,9 +95,11 @@ impl Plot {
                 .draw()
                 .map_err(|error| error.to_string())?;
             for (series, colour) in self.series.iter().zip(COLOURS.iter().cycle().copied()) {
-                let points = series.points.iter().copied().filter(|(x, y)| {
-                    x.is_finite() && y.is_finite() && (!self.is_log_x || *x > 0.0) && (!self.is_log_y || *y > 0.0)
-                });
+                let points = series
+                    .points
+                    .iter()
+                    .copied()
+                    .filter(|(x, y)| x.is_finite() && y.is_finite() && (!self.is_log_y || *y > 0.0));
                 chart
                     .draw_series(LineSeries::new(points, colour.stroke_width(2)).point_size(3))
                     .map_err(|error| error.to_string())?
