@@ -6,38 +6,30 @@
 //! * [`recovery`]: guards against lost disks, restores and rollbacks
 //! * [`cluster`]: members, leader placement and administration; `jobs`: background jobs on the state
 //! * `officers`: the officer policy, and OpenID Connect tokens
-//! * [`api`]: gRPC services; [`raft`]: consensus; [`audit`]: the audit log
-//! * [`backend`]: the traits that `api` calls
-//! * [`storage`]: the engine, the Raft log, the state, checkpoints and backups
-//! * [`net`]: TLS connections
-//! * [`ops`]: logs, metrics and the ops port
-//! * [`health`]: conditions and their effects, and the supervisor of tasks
-//! * [`seam`]: time, files, threads and connections behind traits; [`limits`]: constants
+//! * [`audit`]: the audit log
+//!
+//! The layers below are crates of their own, re-exported here: [`api`], [`raft`], [`storage`], and the modules of
+//! `alert-runtime`.
 
-pub mod api;
 pub mod assembly;
 pub mod audit;
-pub mod backend;
 pub mod cluster;
 pub mod command;
-pub mod health;
 mod jobs;
-pub mod limits;
 #[cfg(feature = "backup")]
 pub mod maintenance;
 pub mod monitor;
-pub mod net;
 #[cfg(feature = "rocksdb")]
 mod officers;
-pub mod ops;
 pub mod preflight;
 pub mod raft;
 pub mod recovery;
-pub mod seam;
 #[cfg(feature = "rocksdb")]
 pub mod server;
-pub mod storage;
 
+pub use alert_api as api;
+pub use alert_runtime::{backend, health, limits, net, ops, seam};
+pub use alert_storage as storage;
 // The paths of earlier releases.
 pub use command::init as formation;
 #[cfg(feature = "rocksdb")]

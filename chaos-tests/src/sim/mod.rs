@@ -19,7 +19,7 @@ mod reboot;
 pub mod rejoin;
 mod restores;
 mod run;
-#[path = "../../../node/src/raft/tests/shaping.rs"]
+#[path = "../../../node/tests/scenarios/raft/shaping.rs"]
 mod shaping;
 mod time;
 mod world;

@@ -13,7 +13,7 @@ mod multiplex;
 mod observed;
 mod present;
 mod routing;
-#[path = "../../../node/src/raft/tests/shaping.rs"]
+#[path = "../../../node/tests/scenarios/raft/shaping.rs"]
 mod shaping;
 mod streams;
 mod tls;

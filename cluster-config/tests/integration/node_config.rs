@@ -388,7 +388,8 @@ fn code_below(directory: &std::path::Path) -> String {
 #[test]
 fn every_key_of_a_node_is_read_where_the_node_is_put_together() {
     let root = std::path::Path::new(".");
-    let mut code = code_below(&root.join("../node/src"));
+    let folders = ["src", "api/src", "raft/src", "runtime/src", "storage/src"];
+    let mut code = folders.map(|folder| code_below(&root.join("../node").join(folder))).concat();
     // What this crate does for the node itself: TLS, Raft's timers, and the addresses that others are told.
     code += &code_below(&root.join("src/tls"));
     for file in ["raft_times.rs", "mod.rs"] {

@@ -56,7 +56,8 @@ pub struct Extras {
     /// Wraps the store that the services use. The test kit injects faults there.
     pub wrap_store: Option<WrapStore>,
     /// Tests play other releases.
-    pub(crate) release: Release,
+    #[doc(hidden)]
+    pub release: Release,
 }
 
 /// A node that is open and takes part in consensus; it serves what its owner hands it ports for.
@@ -136,7 +137,7 @@ impl Assembly {
             options,
         };
         let api = Api::with_health(parts, health, writes_waiting_max);
-        api.set_gate(gate.clone());
+        api.set_gate(Box::new(gate.clone()));
         if awaits_load {
             api.await_load();
         }

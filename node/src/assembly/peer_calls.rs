@@ -10,8 +10,7 @@ use crate::{
     api::Api,
     audit::AuditLog,
     backend::{AdminBackend, AdminError},
-    cluster::Admin,
-    cluster::store_id,
+    cluster::{Admin, store_id},
     jobs::{audit_anchor, reindex},
     raft::{
         service::PeerHandler,

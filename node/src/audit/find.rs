@@ -12,7 +12,6 @@ use alert_core::{
     audit::{PROPOSED, Question, merge_attempts},
     pb,
 };
-
 use prost::Message;
 
 use super::{SeamDisk, files, sealing::Sealing};

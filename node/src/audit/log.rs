@@ -289,7 +289,7 @@ impl AuditBackend for AuditLog {
     fn closed_logs(&self) -> Vec<ClosedLog> {
         let closed = |log: &Held| {
             let (it, sequence) = log.former.clone().zip(log.closed_at)?;
-            Some(ClosedLog { node_id: it.node_id, incarnation: it.incarnation, sequence, members: log.members.clone() })
+            Some(ClosedLog::new(it.node_id, it.incarnation, sequence, log.members.clone()))
         };
         self.former.iter().filter_map(closed).collect()
     }

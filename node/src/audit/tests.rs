@@ -16,6 +16,7 @@ use alert_core::{
     audit::{ASKED_BYTES_MAX, ASKED_IN_VAIN_BYTES_MAX, Anchor, Chain},
     pb,
 };
+use alert_test_support::filler::{Filler, fields_of, fields_set};
 use prost::Message;
 use prost_reflect::DynamicMessage;
 use tokio::{sync::mpsc, time::timeout};
@@ -24,7 +25,6 @@ use super::{AuditLog, AuditOptions, OpenError};
 use crate::{
     backend::{AuditBackend, AuditEntry, AuditPage, AuditQuestion, AuditSink, Receipt},
     limits,
-    raft::tests::filler::{Filler, fields_of, fields_set},
     seam::{Blocking, Clock, Host, Lane, SystemClock, Threads},
 };
 

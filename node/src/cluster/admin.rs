@@ -16,7 +16,7 @@ use tokio::time::{Instant, sleep, sleep_until, timeout_at};
 
 use super::{cluster_checks::ClusterChecks, join, placement::Placement, report::Reporter, upgrade};
 use crate::{
-    backend::{AdminBackend, AdminError, BoxFuture, Deadline, Level, ProposeError, Store},
+    backend::{AdminBackend, AdminError, BoxFuture, Deadline, Level, Store},
     health::{Condition, Effect},
     raft::{RaftNode, propose::store_proposal},
     storage::types::{LogId, NodeId},
@@ -39,6 +39,19 @@ pub struct Admin {
     pub(crate) checks: Arc<ClusterChecks>,
     pub(crate) placement: Arc<Placement>,
     pub(super) bars_removed: bool,
+}
+
+/// For scenario tests.
+#[cfg(debug_assertions)]
+#[doc(hidden)]
+impl Admin {
+    pub fn node(&self) -> &RaftNode {
+        &self.node
+    }
+
+    pub async fn report(&self) -> pb::NodeReport {
+        self.reporter.report().await
+    }
 }
 
 fn failed(error: impl std::fmt::Display) -> AdminError {
@@ -383,14 +396,4 @@ pub(crate) async fn propose_loss(node: &RaftNode, command: Command, deadline: De
 
 async fn within<T>(deadline: Deadline, action: impl Future<Output = Result<T, AdminError>>) -> Result<T, AdminError> {
     timeout_at(deadline, action).await.unwrap_or(Err(AdminError::DeadlineExceeded))
-}
-
-impl From<ProposeError> for AdminError {
-    fn from(error: ProposeError) -> Self {
-        match error {
-            ProposeError::NotLeader { hint } => Self::NotLeader { hint },
-            ProposeError::MaybeApplied => Self::Unsettled,
-            error => Self::NotReady(error.to_string()),
-        }
-    }
 }

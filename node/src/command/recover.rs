@@ -15,7 +15,7 @@ use super::guard::{
     Members, {self},
 };
 use crate::{
-    maintenance::s3_options,
+    maintenance::{s3_options, signing_key},
     net::Transport,
     seam::Host,
     server::{data_directories, raft_options, rocks_engines},
@@ -164,7 +164,7 @@ async fn read_later_log(config: &NodeConfig, identity: &[PathBuf], survey: &Surv
     let location =
         config.backup.store.as_ref().ok_or_else(|| anyhow!("--identity needs backup.store in the configuration"))?;
     let (store, identities) = (Store::open(location, &s3_options(&config.backup))?, Identities::read(identity)?);
-    let (key, positions) = (Transport::open(config)?.signing_key(&config.node.cluster_id), store.positions().await?);
+    let (key, positions) = (signing_key(&Transport::open(config)?, &config.node.cluster_id), store.positions().await?);
     let mut later = LaterLog { epochs: Vec::new(), is_complete: positions.contains_key(&survey.epoch) };
     for (&epoch, position) in positions.range(survey.epoch..) {
         let known =

@@ -15,7 +15,7 @@ use super::{
     record::recorded,
 };
 use crate::{
-    maintenance::{selection::Selection, staging},
+    maintenance::{selection::Selection, signing_key, staging},
     net::Transport,
     seam::{Host, RealFiles},
     server::{audit_options, data_directories, raft_options, rocks_engines},
@@ -118,7 +118,7 @@ impl Restore {
             problems.note(self.local_members(config))
         } else {
             problems.note(staging::staging_directory(config, &self.encrypted));
-            let key = problems.note(Transport::open(config)).map(|it| it.signing_key(&config.node.cluster_id));
+            let key = problems.note(Transport::open(config)).map(|it| signing_key(&it, &config.node.cluster_id));
             let (location, mut found) = (self.from.to_string_lossy(), Vec::new());
             selection = problems.note(Selection::survey(config, &location, &self.encrypted, key, &mut found).await);
             problems.0.extend(found.iter().map(ToString::to_string));

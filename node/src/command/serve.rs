@@ -9,15 +9,15 @@ use tokio::signal::unix::{Signal, SignalKind, signal};
 use super::options_file;
 use crate::{
     health::Condition,
-    monitor::trust::{WatchedFiles, check_crls},
-    monitor::trust_warnings,
+    monitor::{
+        trust::{WatchedFiles, check_crls},
+        trust_warnings,
+    },
     net::Transport,
     ops::{self, metric, otlp::Exporter},
     preflight,
-    seam::RealFiles,
-    seam::{Clock, SystemClock},
-    server::{Server, StartOptions},
-    server::{ServerError, disks},
+    seam::{Clock, RealFiles, SystemClock},
+    server::{Server, ServerError, StartOptions, disks},
 };
 
 /// A failed reload is repeated this often, because a certificate may not be valid yet.

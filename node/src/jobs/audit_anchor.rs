@@ -6,6 +6,7 @@ use std::time::Duration;
 use alert_core::state::command::Command;
 use tokio::{sync::watch, time::timeout};
 
+pub use crate::raft::transport::wire::AuditHead;
 use crate::{
     backend::Deadline,
     health::{Duty, Round},
@@ -13,9 +14,6 @@ use crate::{
     raft::{RaftNode, limits::ANCHOR_PATIENCE, propose::store_proposal, transport::wire},
     storage::types::NodeId,
 };
-
-/// Sequence and hash of the last durable record of an audit log.
-pub type AuditHead = (u64, [u8; 32]);
 
 /// Proposes the head whenever it has moved.
 pub(super) struct Anchors {

@@ -211,7 +211,7 @@ impl Maintenance {
     }
 
     fn signing_key(&self) -> SigningKey {
-        self.transport.signing_key(&self.config.node.cluster_id)
+        signing_key(&self.transport, &self.config.node.cluster_id)
     }
 
     /// A restore would have every write that was acknowledged before this time.
@@ -292,4 +292,9 @@ impl MaintenanceBackend for Maintenance {
     fn diagnostics(&self) -> pb::DiagnosticsResponse {
         diagnostics::collect(&self.config, &self.health, (self.metrics)())
     }
+}
+
+/// The key that signs a cluster's backups and log positions.
+pub(crate) fn signing_key(transport: &Transport, cluster_id: &str) -> SigningKey {
+    SigningKey::derive(&transport.token_key(cluster_id)).accepting(&transport.other_token_keys())
 }

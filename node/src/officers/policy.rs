@@ -11,7 +11,10 @@ use anyhow::{Context, Error};
 
 use super::provider::Provider;
 use crate::{
-    api::{ApiError, Callers, OfficerPolicy, Verified},
+    api::{
+        ApiError, Callers,
+        internal::{OfficerPolicy, Verified},
+    },
     backend::BoxFuture,
 };
 

@@ -14,7 +14,7 @@ use tokio::{
 
 use super::token::{Keys, Refusal};
 use crate::{
-    api::{ApiError, ErrorCode, Verified},
+    api::{ApiError, ErrorCode, internal::Verified},
     ops::https,
 };
 

@@ -118,6 +118,12 @@ pub(super) async fn import(
         seconds(time),
         thousands((total as f64 / time.as_secs_f64().max(0.001)) as u64)
     ));
+    if cfg!(debug_assertions) {
+        stage.line(
+            "This is a development build: barely optimised, and with extra checks. All nodes share this machine.",
+        );
+        stage.line("So no time in this demo is a benchmark. docs/performance.md has the figures of release builds.");
+    }
     if counts.rejected > 0 || counts.created != total {
         bail!("the import did not create every alert; first errors: {}", counts.reasons.join("; "));
     }

@@ -161,7 +161,8 @@ impl Question {
                 answer.map(|answer| json::to_value(&pb::DecisionReviews { answer: None, ..answer }))
             }
             Self::Runs => {
-                bureau.runs(Default::default()).await.map(|answer| answer.runs.iter().map(json::to_value).collect())
+                let answer = bureau.runs(Default::default()).await;
+                answer.map(|answer| json::to_value(&answer)["runs"].take())
             }
             Self::ClaimedApproval(id) => {
                 let second = bureau.with_defaults(|defaults| defaults.officer_ref = "second-officer".into());

@@ -1,0 +1,70 @@
+//! Previews, the change limit and the undo, through `alertctl`.
+
+use alert_harness::process::LocalCluster;
+
+use crate::desk::{Desk, Ran, until_shown};
+
+fn list(desk: &Desk<'_>, rows: &[(u32, &str)]) -> String {
+    let rows = rows.iter().map(|(number, name)| format!("M/{number},missing,{name},Pat,09/05/1983,+44 20 7946 0100\n"));
+    desk.file(
+        "list.csv",
+        format!("Reference,Category,Surname,Forenames,Date of birth,Contact phone\n{}", String::from_iter(rows)),
+    )
+}
+
+#[track_caller]
+fn says(ran: Ran, code: i32, text: &str) -> Ran {
+    assert!(ran.code == code && ran.talk.contains(text), "{text}: {ran:?}");
+    ran
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_mistaken_import_or_sync_is_shown_limited_and_undone_through_a_follower() {
+    let cluster = LocalCluster::builder().start().await.unwrap();
+    let desk = Desk::new(&cluster);
+    until_shown(&desk, "bureau", "undo", "RUN").await;
+    let leader = cluster.client("operator").unwrap().admin().status().await.unwrap().leader_id;
+    let follower = cluster.node(leader % 3 + 1).unwrap().client_address().unwrap();
+    let bureau = |arguments: &[&str]| desk.run("bureau", &[arguments, &["--node", &follower]].concat());
+    let run_of = |ran: Ran| says(ran, 0, "To undo this run").talk.split_whitespace().last().unwrap().to_owned();
+    let names = || {
+        let all = bureau(&["export"]).data;
+        ["Harrowgill", "Sampleton", "Oxenbourne", "Quillfeather"].map(|name| all.contains(name))
+    };
+
+    bureau(&["import", &list(&desk, &[(1, "Harrowgill")])]);
+    let mistaken = list(&desk, &[(1, "Sampleton"), (2, "Sampleton")]);
+    says(bureau(&["import", "--check", &mistaken]), 0, "CHANGED SUBJECT M/1");
+    let run = run_of(says(bureau(&["import", &mistaken]), 0, "the subject of 1 alerts has changed"));
+    bureau(&["import", &list(&desk, &[(3, "Oxenbourne")])]);
+    says(bureau(&["undo", &run, "--dry-run"]), 0, "Harrowgill");
+    assert_eq!(names(), [false, true, true, false]);
+    for expected in [[1, 1, 0], [0, 0, 2]] {
+        let done = bureau(&["undo", &run, "--yes", "-o", "json"]).json();
+        assert_eq!(["cancelled", "restored", "alreadyUndone"].map(|it| done[it].as_u64().unwrap()), expected);
+    }
+    assert_eq!(names(), [true, false, true, false]);
+    desk.run("auditor", &["audit", "asked", "--authority", "nca"]).shows(&["  undo "]);
+
+    let erased = desk.file("erased", alert_client::json::to_string(&alert_synth::plain::person(1, "V1".to_owned())));
+    bureau(&["import", &erased]);
+    let found =
+        bureau(&["search", "number", &alert_synth::plain::passport(1), "--read-level", "linearizable", "-o", "json"])
+            .json();
+    crate::encrypted_backup::erase(&cluster, found["sources"][0]["candidates"][0]["alertId"].as_str().unwrap()).await;
+    says(bureau(&["import", "--check", &erased]), 0, "an import would REJECT");
+
+    let sync = ["sync", &list(&desk, &[(4, "Quillfeather")]), "--source", "UK", "--yes"];
+    desk.run("policy", &["rules", "limit", "1"]);
+    says(bureau(&[&sync[..], &["--dry-run"]].concat()), 0, "would be REFUSED");
+    says(bureau(&sync), 1, "the change limit is 1; nothing changed");
+    let agreement = desk.file("terms.json", include_str!("../../../../client/examples/agreement.json"));
+    let preview = desk.run("policy", &["agreement", "put", &agreement, "--dry-run", "-o", "json"]);
+    assert_eq!(preview.json()["disclosed"], "2");
+    desk.refused("policy", &["agreement", "put", &agreement], 1, "the change limit is 1");
+    desk.run("policy", &["rules", "limit", "0"]);
+    let run = run_of(bureau(&sync));
+    assert_eq!(names(), [false, false, false, true]);
+    assert_eq!(bureau(&["undo", &run, "--yes"]).code, 0);
+    assert_eq!(names(), [true, false, true, false]);
+}

@@ -1,3 +1,0 @@
-//! The long tier of the tests with real processes.
-
-mod histories;

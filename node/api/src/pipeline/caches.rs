@@ -1,0 +1,107 @@
+//! In-memory caches shared between requests. All are derived from the state and can be dropped at any time.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+};
+
+use alert_core::{
+    alert::{Label, LabelId, RuleSet, Sight, Viewer},
+    search::LabelSource,
+    state::{Meta, Origin, RuleCache, View, ViewError, read_label},
+};
+use parking_lot::{Mutex, RwLock};
+
+use super::{sights::Sights, viewers::Viewers};
+use crate::errors::{ApiError, ApiResult};
+
+/// Rules by the revision at which they last changed; labels by number.
+#[derive(Default)]
+pub struct Caches {
+    rules: Mutex<RuleCache>,
+    /// A label's number is given once and never changes, so what was read once stays true until the store is restored
+    /// from a backup: hence the epoch.
+    labels: RwLock<(u64, BTreeMap<LabelId, Arc<Label>>)>,
+    origins: Mutex<Origins>,
+    pub viewers: Viewers,
+}
+
+/// The origins of the first `labels` labels of an epoch.
+#[derive(Default)]
+struct Origins {
+    epoch: u64,
+    labels: LabelId,
+    origins: Arc<BTreeSet<Origin>>,
+}
+
+impl Caches {
+    /// The rules in force in `view`.
+    pub fn rules(&self, view: &dyn View, meta: &Meta) -> ApiResult<Arc<RuleSet>> {
+        self.rules.lock().get(view, meta)?.ok_or_else(ApiError::not_founded)
+    }
+
+    /// Every origin that an alert has ever had in `view`, and perhaps some of a newer state.
+    pub fn origins(&self, epoch: u64, view: &dyn View, meta: &Meta) -> ApiResult<Arc<BTreeSet<Origin>>> {
+        let mut known = self.origins.lock();
+        if known.epoch != epoch {
+            *known = Origins { epoch, ..Origins::default() };
+        }
+        for id in known.labels..meta.next_label {
+            let origin = Origin::from(&*read_label(view, id)?);
+            if !known.origins.contains(&origin) {
+                Arc::make_mut(&mut known.origins).insert(origin);
+            }
+            known.labels = id + 1;
+        }
+        Ok(Arc::clone(&known.origins))
+    }
+
+    /// Labels as `view` knows them.
+    pub fn labels<'a>(&'a self, epoch: u64, view: &'a dyn View, sights: &'a Sights) -> Labels<'a> {
+        Labels { cache: self, epoch, view, sights }
+    }
+}
+
+/// Labels of one view, through the cache.
+pub struct Labels<'a> {
+    cache: &'a Caches,
+    epoch: u64,
+    view: &'a dyn View,
+    sights: &'a Sights,
+}
+
+impl Labels<'_> {
+    /// The sorted numbers of the labels of `meta`'s state that pass `test`.
+    pub fn select(&self, meta: &Meta, test: impl Fn(&Label) -> bool) -> Result<Vec<LabelId>, ViewError> {
+        (0..meta.next_label).filter_map(|id| self.get(id).map(|label| test(&label).then_some(id)).transpose()).collect()
+    }
+
+    /// One label.
+    pub fn get(&self, id: LabelId) -> Result<Arc<Label>, ViewError> {
+        {
+            let labels = self.cache.labels.read();
+            if labels.0 == self.epoch
+                && let Some(label) = labels.1.get(&id)
+            {
+                return Ok(Arc::clone(label));
+            }
+        }
+        let label = read_label(self.view, id)?;
+        let mut labels = self.cache.labels.write();
+        if labels.0 != self.epoch {
+            *labels = (self.epoch, BTreeMap::new());
+        }
+        labels.1.insert(id, Arc::clone(&label));
+        Ok(label)
+    }
+}
+
+impl LabelSource for Labels<'_> {
+    fn label(&self, id: LabelId) -> Result<Arc<Label>, ViewError> {
+        self.get(id)
+    }
+
+    fn sight(&self, viewer: &Viewer, id: LabelId) -> Result<Sight, ViewError> {
+        self.sights.get(viewer, id, || Ok(viewer.sight(&*self.get(id)?)))
+    }
+}

@@ -1,0 +1,121 @@
+//! Requests forwarded by another node. They are authorised again, as the caller that the forwarding node reports. The
+//! Raft port accepts them only over a connection with a node certificate.
+
+use std::time::Duration;
+
+use alert_core::{codec, pb};
+use alert_proto::TraceContext;
+use alert_runtime::{
+    backend::{Deadline, ForwardedCaller, Leadership},
+    limits::CALL_DEADLINE_MAX,
+};
+use bytes::Bytes;
+use prost::Message;
+use tonic::Status;
+
+use super::unary::{Api, Operate, Origin, Route};
+use crate::errors::{ApiError, ErrorCode};
+
+macro_rules! dispatch {
+    ($api:ident, $request:ident, $origin:ident: $($message:ident)*) => {
+        match $request.method.as_str() {
+            $(method if method == <$message as Operate>::OPERATION.method => {
+                match $message::decode($request.message) {
+                    Ok(message) => $api.unary_from(*$origin, Box::new(message)).await
+                        .map(|reply| Bytes::from(reply.value.encode_to_vec())),
+                    Err(_) => Err(ApiError::new(ErrorCode::RequestInvalid, "failed to decode the request").into()),
+                }
+            })*
+            _ => Err(ApiError::new(ErrorCode::Unimplemented, "this call cannot be forwarded").into()),
+        }
+    };
+}
+
+impl Api {
+    /// Answers a call that another node sent on. Never sends it on again: if this node does not lead, it says so and
+    /// the other node looks for the leader anew.
+    pub async fn handle_forwarded(&self, request: pb::ForwardRequest) -> pb::ForwardResponse {
+        let answer: Result<Bytes, Status> = match codec::decode::<ForwardedCaller>(&request.caller) {
+            Err(_) => {
+                Err(ApiError::new(ErrorCode::Unauthenticated, "failed to decode the caller of the forwarded request")
+                    .into())
+            }
+            Ok(_) if !matches!(*self.store().leadership().borrow(), Leadership::Me { .. }) => {
+                Err(ApiError::plain(ErrorCode::NotLeader).into())
+            }
+            Ok(peer) => {
+                let left = Duration::from_millis(u64::try_from(request.deadline_ms).unwrap_or(0));
+                let deadline = Deadline::now() + left.min(CALL_DEADLINE_MAX);
+                let trace = TraceContext::from_message(&request.message);
+                let run = pb::RunMetadata::decode(&*request.message).ok().and_then(|it| it.run_id.parse().ok());
+                let officer = Message::decode(&*request.message).unwrap_or_default();
+                let origin = Origin { trace, run, officer, route: Route::Forwarded, ..Origin::new(peer, deadline) };
+                self.dispatch(request, Box::new(origin)).await
+            }
+        };
+        match answer {
+            Ok(message) => pb::ForwardResponse { message, ..Default::default() },
+            Err(status) => pb::ForwardResponse {
+                code: status.code() as u32,
+                error: status.message().into(),
+                error_details: Bytes::copy_from_slice(status.details()),
+                ..Default::default()
+            },
+        }
+    }
+
+    async fn dispatch(&self, request: pb::ForwardRequest, origin: Box<Origin>) -> Result<Bytes, Status> {
+        use pb::*;
+
+        use super::cluster_quota::ReserveQuota;
+        dispatch! { self, request, origin:
+            CreateRequest UpdateRequest SubmitRequest ApproveRequest RejectRequest ExtendRequest RestrictRequest
+            LiftRestrictionRequest CancelRequest EraseRequest WithdrawConsentRequest LinkRequest UnlinkRequest
+            TransferOwnerRequest ImportRequest AcknowledgeRequest ReportHitRequest AnswerHitRequest ConverseRequest
+            ConfirmPurgeRequest PutExchangeRulesRequest RegisterCopyRequest ConfirmCopyPurgeRequest
+            PutAgreementRequest SuspendAgreementRequest ResumeAgreementRequest EndAgreementRequest PutRulesRequest
+            PutAttachmentRequest RetireAuditRequest PutSourceRequest PutSourceGapRequest
+            RevokeCertificateRequest PutClusterQuotaRequest CloseDecisionReviewRequest ReserveQuota
+            ReportComparisonRequest UndoRequest PutChangeLimitRequest
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use alert_core::alert::{Caller, Role};
+    use alert_runtime::backend::forward_request;
+
+    use super::*;
+
+    #[test]
+    fn bytes_of_a_forwarded_call_do_not_change() {
+        let caller =
+            Caller { country: "GB".into(), authority: "nca".into(), system: "desk".into(), role: Role::Bureau };
+        let caller = ForwardedCaller { caller, certificate_serial: "0a1b".into() };
+        let deadline = Deadline::now() + Duration::from_secs(5);
+        let request = forward_request("/m", Bytes::from_static(b"xyz"), &caller, deadline);
+        assert_eq!(request.caller[..], *b"\x01\x02GB\x03nca\x04desk\x02\x040a1b");
+        assert_eq!(codec::decode::<ForwardedCaller>(&request.caller).unwrap(), caller);
+        // The rest is a message of the contract, whose shape the stored descriptors keep.
+        assert_eq!((request.method.as_str(), &request.message[..]), ("/m", &b"xyz"[..]));
+        assert!((4_900..=5_000).contains(&request.deadline_ms), "{}", request.deadline_ms);
+    }
+
+    #[test]
+    fn roles_keep_their_numbers() {
+        let roles = [
+            Role::Node,
+            Role::Operator,
+            Role::Bureau,
+            Role::Search,
+            Role::SearchOpen,
+            Role::Partner,
+            Role::Auditor,
+            Role::Policy,
+        ];
+        for (role, number) in roles.into_iter().zip(0..) {
+            assert_eq!(codec::encode(&role), [1, number], "{role:?}");
+        }
+    }
+}

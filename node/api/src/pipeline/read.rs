@@ -1,0 +1,426 @@
+//! The read path: read level, agreement, viewer and response context.
+
+use std::{pin::pin, sync::Arc, task::Poll, time::Duration};
+
+use alert_core::{
+    alert::{Agreement, Gate, Role, RuleSet, Viewer, canonicalise, rules::lists},
+    mutants::Mutant,
+    pb,
+    search::Normaliser,
+    state::normaliser_in_force,
+};
+use alert_proto::{Gap, reflect::Reflect};
+use alert_runtime::{
+    backend::{AuditEntry, Leadership, Level, ReadError, ReadHandle, Receipt},
+    limits::{BOUND_MAX, SERVED_STALENESS_MAX, WORK_STALENESS_MAX},
+};
+use futures::FutureExt;
+
+use super::{frame::SharedToken, gaps::StateGap, redact::known, sights::Sights, terms, unary::Api, viewers::Rights};
+use crate::{
+    admission::Class,
+    errors::{ApiError, ApiResult, ErrorCode, duration},
+    request::{
+        call::Call,
+        operations::{DefaultLevel, GapScope, Kind},
+    },
+    tokens::TokenKind,
+};
+
+/// A state to answer from, and who looks at it.
+#[derive(Clone)]
+pub struct Reading {
+    pub handle: ReadHandle,
+    /// As it was served.
+    pub level: pb::ReadLevel,
+    /// Outside the promise of one second: for national callers who asked for whatever is here, or whom policy rather gives
+    /// an old answer than none.
+    may_be_old: bool,
+    pub viewer: Arc<Viewer>,
+    pub(super) sights: Arc<Sights>,
+    /// Present for partners.
+    pub agreement: Option<Arc<pb::Agreement>>,
+    pub(super) has_cluster_quota: bool,
+    pub rules: Arc<RuleSet>,
+    /// See [`Rights::gates`].
+    pub gates: Arc<[Gate]>,
+    /// The one in force in this state: queries are read by it, and no other.
+    pub normaliser: Normaliser,
+    /// The later of the replicated time and this node's clock, milliseconds since 1970: for checks of what callers write. What is
+    /// shown goes by the replicated time, which is the same on every node.
+    pub now_ms: u64,
+    /// From when the state is, milliseconds since 1970: the time of the newest proof, or where there is none the last
+    /// replicated time.
+    pub as_of_ms: u64,
+    pub(crate) gaps: Vec<StateGap>,
+    /// Set if the reads of a frame share this state.
+    token: Option<SharedToken>,
+}
+
+impl Reading {
+    /// A copy of `message` with its codes and countries in their canonical spelling. The request itself stays as it
+    /// was sent, for the audit log and the deduplication table.
+    pub(crate) fn canonical<M: Reflect + Clone>(&self, message: &M) -> M {
+        let mut message = message.clone();
+        canonicalise(&mut message, &self.rules);
+        message
+    }
+}
+
+/// What a caller asks for.
+#[derive(Debug, Clone, Copy)]
+struct Asked {
+    level: Level,
+    /// It named a level that needs a quorum: it gets that or is refused.
+    insists: bool,
+}
+
+impl Api {
+    /// Waits for the read level, then finds out who looks.
+    #[doc(hidden)]
+    pub async fn reading(&self, call: &Call, options: Option<&pb::ReadOptions>) -> ApiResult<Reading> {
+        let asked = self.level(call, options)?;
+        self.reading_or_old(call, asked.level, asked).await
+    }
+
+    /// The state for one more piece of an answer that comes in pieces: a new one each time, so that what was cancelled or
+    /// suspended meanwhile is not given out.
+    pub(crate) async fn reading_on(&self, call: &Call, options: Option<&pb::ReadOptions>) -> ApiResult<Reading> {
+        let asked = self.level(call, options)?;
+        let level = match asked.level {
+            Level::Local => Level::Local,
+            _ => Level::Bounded(WORK_STALENESS_MAX),
+        };
+        self.reading_or_old(call, level, asked).await
+    }
+
+    async fn reading_or_old(&self, call: &Call, level: Level, asked: Asked) -> ApiResult<Reading> {
+        match self.reading_at(call, level).await {
+            Err(error) if error.code == ErrorCode::NoQuorum && !asked.insists && self.old_is_allowed(call) => {
+                let level = match asked.level {
+                    Level::Session { .. } => asked.level,
+                    _ => Level::Local,
+                };
+                let handle = ReadHandle { without_quorum: true, ..self.state(call, level).await? };
+                Ok(Reading { may_be_old: true, ..self.look(call, handle, level)? })
+            }
+            other => other,
+        }
+    }
+
+    /// The same at a level that is given. Whatever the level, the state is proven young: for all but national callers who
+    /// ask for the local one.
+    #[doc(hidden)]
+    pub async fn reading_at(&self, call: &Call, level: Level) -> ApiResult<Reading> {
+        let level = match level {
+            Level::Bounded(bound) => Level::Bounded(bound.min(SERVED_STALENESS_MAX)),
+            level => level,
+        };
+        let (handle, token) = if let (Some(frame), Level::Linearizable | Level::Bounded(_)) = (&call.frame, level) {
+            let (handle, token) = self.wait_for_state(call, frame.read(self, level, call.deadline)).await?;
+            (handle, Some(token))
+        } else {
+            let mut handle = self.state(call, level).await?;
+            if matches!(level, Level::Session { .. }) && !self.is_young(&handle) {
+                handle = self.state(call, Level::Bounded(SERVED_STALENESS_MAX)).await?;
+            }
+            (handle, None)
+        };
+        let mut reading = self.look(call, handle, level)?;
+        reading.token = token;
+        self.charge(call, &mut reading).await?;
+        Ok(reading)
+    }
+
+    /// A state at `level`.
+    async fn state(&self, call: &Call, level: Level) -> ApiResult<ReadHandle> {
+        self.wait_for_state(call, self.store().read(level, call.deadline)).await
+    }
+
+    /// A read that has to wait for its state counts among those that wait.
+    async fn wait_for_state<T>(&self, call: &Call, read: impl Future<Output = Result<T, ReadError>>) -> ApiResult<T> {
+        let mut read = pin!(read);
+        match futures::poll!(&mut read) {
+            Poll::Ready(read) => Ok(read?),
+            Poll::Pending => {
+                let _stage = call.trace.stage("wait for state");
+                let _waits = self.admission().enter(Class::Linearizable, call.account())?;
+                Ok(read.await?)
+            }
+        }
+    }
+
+    /// Proven young enough to be served under the promise of one second.
+    pub(crate) fn is_young(&self, handle: &ReadHandle) -> bool {
+        handle.age_at(self.host().clock.boot()).is_some_and(|age| age <= SERVED_STALENESS_MAX)
+    }
+
+    /// The newest state of this node in place of one that has grown too old to begin work on. Where there is none at once, or queries
+    /// are read otherwise in it, the old one may yet be in time.
+    pub(crate) fn renewed(&self, call: &Call, reading: Reading) -> ApiResult<Reading> {
+        let age = reading.handle.age_at(self.host().clock.boot());
+        if reading.may_be_old || age.is_some_and(|age| age <= WORK_STALENESS_MAX) {
+            return Ok(reading);
+        }
+        let level = Level::Bounded(WORK_STALENESS_MAX);
+        let Some(Ok(handle)) = self.store().read(level, call.deadline).now_or_never() else { return Ok(reading) };
+        let newer = self.look(call, handle, level)?;
+        let may_replace =
+            newer.handle.meta.revision >= reading.handle.meta.revision && newer.normaliser == reading.normaliser;
+        Ok(if may_replace { Reading { level: reading.level, ..newer } } else { reading })
+    }
+
+    /// Without a quorum, national callers may be given what is here, by policy.
+    fn old_is_allowed(&self, call: &Call) -> bool {
+        self.options().local_without_quorum && !call.is_partner()
+    }
+
+    /// What the caller asks for.
+    fn level(&self, call: &Call, options: Option<&pb::ReadOptions>) -> ApiResult<Asked> {
+        let none = pb::ReadOptions::default();
+        let options = options.unwrap_or(&none);
+        let asked = pb::ReadLevel::try_from(options.level)
+            .map_err(|_| ApiError::field("read.level", "OUT_OF_RANGE", "unknown read level"))?;
+        let level = match asked {
+            pb::ReadLevel::Unspecified => match call.operation.kind {
+                Kind::Read(DefaultLevel::Bounded) => Level::Bounded(self.options().bounded_default),
+                _ => Level::Linearizable,
+            },
+            pb::ReadLevel::Linearizable => Level::Linearizable,
+            pb::ReadLevel::Session => {
+                let revision = self.sealer().open(TokenKind::Session, &self.store().cluster(), &options.token)?;
+                Level::Session { revision }
+            }
+            pb::ReadLevel::Bounded => Level::Bounded(match options.bound.as_ref() {
+                None => self.options().bounded_default,
+                Some(asked) => bound(asked)?,
+            }),
+            pb::ReadLevel::Local if call.is_partner() => {
+                return Err(ApiError::new(ErrorCode::LevelNotAllowed, "partners may not use the local read level"));
+            }
+            pb::ReadLevel::Local => Level::Local,
+        };
+        let insists = matches!(asked, pb::ReadLevel::Linearizable | pb::ReadLevel::Bounded);
+        Ok(Asked { level, insists })
+    }
+
+    /// Who looks at `handle`: for a partner, under which agreement, if it is in force.
+    pub(crate) fn look(&self, call: &Call, handle: ReadHandle, level: Level) -> ApiResult<Reading> {
+        let meta = &handle.meta;
+        let clock = &self.host().clock;
+        let now_ms = meta.time_ms.max(clock.wall_ms());
+        let age = handle.age_at(clock.boot());
+        let as_of_ms = age.map_or(meta.time_ms, |age| now_ms.saturating_sub(age.as_millis() as u64));
+        let rules = self.caches().rules(&*handle.view, meta)?;
+        let normaliser = normaliser_in_force(&rules, self.store().normalisers())?;
+        let purpose = rules.resolve(lists::PURPOSE, call.context.purpose());
+        // Whoever keeps the lists must be able to mend them.
+        if call.caller().role != Role::Policy {
+            known("context.purpose", lists::PURPOSE, purpose, &rules)?;
+        }
+        // An agreement's suspension counts everywhere within a second of its acknowledgement.
+        if call.is_partner() && !self.is_young(&handle) {
+            let message =
+                "this node cannot confirm that its state is fresh enough to serve a partner; retry on another node";
+            return Err(ApiError::new(ErrorCode::NoQuorum, message));
+        }
+        let Rights { mut viewer, sights, agreement, has_cluster_quota, gates } =
+            self.caches().viewers.rights(call, self.store().cluster().epoch, &handle, &rules, purpose)?;
+        if let Some(stored) = agreement.as_deref()
+            && !call.operation.outlives_agreement()
+        {
+            terms::check_in_force(stored, viewer.agreement(), purpose, [meta.time_ms, now_ms])?;
+        }
+        if call.operation.is_bulk() && !rules.allows_bulk_copy(call.caller()) {
+            viewer = Arc::new(terms::without_bulk_right(call, &handle, &viewer, agreement.as_deref())?);
+        }
+        if let Some(scope) = call.scope.get() {
+            viewer = Arc::new(Viewer::clone(&viewer).within(scope));
+        }
+        if Mutant::FilterSkippedOnFollower.is_planted()
+            && !matches!(*self.store().leadership().borrow(), Leadership::Me { .. })
+        {
+            let mut caller = call.caller().clone();
+            caller.role = Role::Search;
+            viewer = Arc::new(Viewer::of_authority(caller, agreement.as_deref().map(Agreement::new), &rules));
+        }
+        let mut reading = Reading {
+            handle,
+            level: served(level),
+            may_be_old: agreement.is_none() && level == Level::Local,
+            viewer,
+            sights,
+            gates,
+            agreement,
+            has_cluster_quota,
+            rules,
+            normaliser,
+            now_ms,
+            as_of_ms,
+            gaps: Vec::new(),
+            token: None,
+        };
+        let scope = call.operation.gap_scope();
+        reading.gaps = self.gaps(scope, &reading)?;
+        if reading.handle.without_quorum && scope != GapScope::None {
+            call.note_gap(Gap::no_quorum(&self.store().node().name));
+        }
+        reading.gaps.iter().for_each(|it| call.note_gap(it.gap.clone()));
+        Ok(reading)
+    }
+
+    /// The one-second promise, kept to the last step: however long the work and the audit record took, an answer from a
+    /// state that may be older by now does not leave.
+    pub(crate) fn check_leaves(&self, reading: &Reading) -> ApiResult<()> {
+        if reading.may_be_old {
+            return Ok(());
+        }
+        if !self.is_young(&reading.handle) {
+            let message = "the state became stale while the response was being prepared; retry";
+            return Err(ApiError::new(ErrorCode::Behind, message));
+        }
+        Ok(())
+    }
+
+    /// Makes the audit record durable and gives the context of the answer, which may leave now.
+    pub(crate) async fn disclose(
+        &self,
+        call: &Call,
+        reading: &Reading,
+        disclosed: Vec<pb::AuditDisclosure>,
+    ) -> ApiResult<pb::AnswerContext> {
+        // Counts and settings say nothing of an alert, and may take their time.
+        let shows = call.is_partner() || !disclosed.is_empty();
+        // Boxed, so that the future of a number search stays small.
+        let newer = if shows { self.revalidated(call, reading, &disclosed)?.map(Box::new) } else { None };
+        let valid_in = newer.as_deref().unwrap_or(reading);
+        if shows {
+            self.check_leaves(valid_in)?;
+        }
+        // What it took so far may tell; how long the audit log takes does not.
+        self.keep_step(call).await;
+        let receipt = self.audit(call, disclosed, reading.handle.meta.revision, tonic::Code::Ok).await?;
+        if shows {
+            self.check_leaves(valid_in)?;
+            if let Some(proven_at) = valid_in.handle.proven_at.filter(|_| !reading.may_be_old) {
+                call.fresh_until.get_or_init(|| proven_at + SERVED_STALENESS_MAX);
+            }
+        }
+        Ok(self.context_of(call, reading, receipt))
+    }
+
+    /// The whole context of an answer from `reading`.
+    pub(crate) fn context_of(&self, call: &Call, reading: &Reading, receipt: Receipt) -> pb::AnswerContext {
+        let versions = reading.rules.versions();
+        let revision = reading.handle.meta.revision;
+        pb::AnswerContext {
+            level: reading.level as i32,
+            staleness_bound: match reading.level {
+                pb::ReadLevel::Local => None,
+                _ => reading.handle.age_at(self.host().clock.boot()).map(duration),
+            },
+            rules: Some(pb::RuleVersions {
+                search_profile: versions.search_profile,
+                normaliser: reading.normaliser.version().into(),
+                agreement: reading.agreement.as_ref().map_or(0, |agreement| agreement.version),
+                code_lists: versions.code_lists,
+            }),
+            without_quorum: reading.handle.without_quorum,
+            ..self.context_with(call, revision, receipt, reading.token.as_ref())
+        }
+    }
+
+    /// The part of the context that every answer has.
+    pub(crate) fn answer_context(&self, call: &Call, revision: u64, receipt: Receipt) -> pb::AnswerContext {
+        self.context_with(call, revision, receipt, None)
+    }
+
+    fn context_with(
+        &self,
+        call: &Call,
+        revision: u64,
+        receipt: Receipt,
+        token: Option<&SharedToken>,
+    ) -> pb::AnswerContext {
+        let (cluster, node) = (self.store().cluster(), self.store().node());
+        let seal = || self.sealer().seal(TokenKind::Session, &cluster, revision);
+        pb::AnswerContext {
+            token: token.map_or_else(seal, |shared| shared.get_or_init(seal).clone()),
+            cluster: cluster.cluster_id,
+            epoch: cluster.epoch,
+            lineage: self.store().lineage(),
+            // Gaps would tell a partner of changes that it may not see.
+            revision: if call.is_partner() { 0 } else { revision },
+            node: node.name,
+            data_centre: node.data_centre,
+            receipt: self.receipt_for(call, &receipt),
+            ..Default::default()
+        }
+    }
+
+    /// One attempt in the audit log.
+    pub(crate) async fn audit(
+        &self,
+        call: &Call,
+        disclosed: Vec<pb::AuditDisclosure>,
+        revision: u64,
+        outcome: tonic::Code,
+    ) -> ApiResult<Receipt> {
+        let _stage = call.trace.stage("audit");
+        call.begin_audit();
+        let entry = self.audit_entry(call, disclosed, revision, outcome);
+        Ok(match &call.frame {
+            Some(frame) => frame.record(entry).await?,
+            None => self.audit_sink().record(entry).await?,
+        })
+    }
+
+    /// What the audit log is told of a call.
+    pub(crate) fn audit_entry(
+        &self,
+        call: &Call,
+        disclosed: Vec<pb::AuditDisclosure>,
+        revision: u64,
+        outcome: tonic::Code,
+    ) -> AuditEntry {
+        AuditEntry {
+            search_id: call.context.search_id,
+            at_ms: self.host().clock.wall_ms(),
+            caller: call.caller().clone(),
+            certificate_serial: call.peer.certificate_serial.clone(),
+            context: call.context.message.clone(),
+            operation: call.operation.name,
+            asked: call.asked_for_audit.as_ref().unwrap_or(&call.asked).clone(),
+            disclosed,
+            revision,
+            outcome,
+            officer_verified_by: self.verified_by(&call.officer),
+            may_have_changed: call.operation.may_have_changed(),
+        }
+    }
+
+    /// A refused attempt. Nothing is disclosed, so a log that cannot be written keeps no error back.
+    pub(crate) async fn audit_refusal(&self, call: &Call, error: &ApiError) {
+        if call.begin_audit()
+            && let Err(error) = self.audit(call, Vec::new(), 0, error.code.row().grpc).await
+        {
+            tracing::error!(code = error.code.row().name, "failed to write the audit record of a rejected request");
+        }
+    }
+}
+
+fn served(level: Level) -> pb::ReadLevel {
+    match level {
+        Level::Linearizable => pb::ReadLevel::Linearizable,
+        Level::Session { .. } => pb::ReadLevel::Session,
+        Level::Bounded(_) => pb::ReadLevel::Bounded,
+        Level::Local => pb::ReadLevel::Local,
+    }
+}
+
+fn bound(bound: &prost_types::Duration) -> ApiResult<Duration> {
+    Duration::try_from(*bound)
+        .ok()
+        .filter(|bound| !bound.is_zero() && *bound <= BOUND_MAX)
+        .ok_or_else(|| ApiError::field("read.bound", "OUT_OF_RANGE", "must be above zero and at most one hour"))
+}

@@ -1,0 +1,183 @@
+//! Serves the connections of the client port and the HTTP port.
+//!
+//! A load balancer chooses a node only for a new connection. So a node that cannot serve, or is about to stop, sends
+//! its callers away: with GOAWAY over HTTP/2, and with `Connection: close` over HTTP/1.1. Calls in flight go on.
+
+use std::{convert::Infallible, future::pending, io, pin::pin, sync::OnceLock, time::Duration};
+
+use alert_core::alert::{Caller, Role};
+use alert_runtime::{
+    health::Effect,
+    limits::{
+        CONNECTION_WINDOW_BYTES, HTTP_HEADER_BYTES_MAX, HTTP_IDLE_TIMEOUT, KEEPALIVE_INTERVAL, KEEPALIVE_TIMEOUT,
+        SHUTDOWN_GRACE, STREAM_WINDOW_BYTES,
+    },
+    ops::metric,
+    seam::{Listener, low_priority_runtime, requeued},
+};
+use futures::{FutureExt, TryFutureExt};
+use http::{HeaderValue, Request, Response, Version, header::CONNECTION};
+use hyper::{body::Incoming, service::service_fn};
+use hyper_util::{
+    rt::{TokioExecutor, TokioIo, TokioTimer},
+    server::conn::auto::Builder,
+};
+use tokio::{
+    runtime::Handle,
+    task::JoinSet,
+    time::{Instant, sleep, sleep_until, timeout},
+};
+use tonic::body::Body;
+use tower::{Service, ServiceExt};
+
+use super::{
+    admission::Account,
+    pipeline::unary::Api,
+    request::peer::{PeerStream, peer_stream},
+};
+
+/// A new connection is kept for a twentieth of the time that the node has sent callers away, within these bounds. At
+/// first the balancer has not noticed. Later callers have chosen this node, and would only come back.
+const STAY: (Duration, Duration) = (Duration::from_millis(200), Duration::from_secs(4));
+
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum Protocol {
+    Grpc,
+    Http,
+}
+
+pub(super) trait Routes:
+    Service<Request<Body>, Response = Response<Body>, Error = Infallible, Future: Send>
+{
+}
+impl<S: Service<Request<Body>, Response = Response<Body>, Error = Infallible, Future: Send>> Routes for S {}
+
+/// Serves until [`Api::stop`], then waits at most [`SHUTDOWN_GRACE`] for the requests in flight.
+pub(super) async fn serve<S: Routes + Clone + Send + Sync + 'static>(
+    api: &Api,
+    mut listener: Box<dyn Listener>,
+    protocol: Protocol,
+    service_for: impl Fn(&Caller) -> S,
+) -> io::Result<()> {
+    let mut connections = JoinSet::new();
+    while let Some(stream) = api.stopping().run_until_cancelled(accept(api, &mut *listener)).await {
+        while connections.try_join_next().is_some() {}
+        let stream = stream?;
+        let caller = &stream.rider().peer.0.caller;
+        let runtime = if caller.role == Role::Partner { low_priority_runtime() } else { Handle::current() };
+        connections.spawn_on(serve_connection(api.clone(), protocol, service_for(caller), stream), &runtime);
+    }
+    drop(listener);
+    // Dropping the set closes the connections that are left.
+    let _ = timeout(SHUTDOWN_GRACE, async { while connections.join_next().await.is_some() {} }).await;
+    Ok(())
+}
+
+/// Accepts the next connection that gets a slot.
+async fn accept(api: &Api, listener: &mut dyn Listener) -> io::Result<PeerStream> {
+    loop {
+        let accepted = listener.accept().await?;
+        match api.connections().take(Account::from(&accepted.peer.caller)) {
+            Ok(permit) => return Ok(peer_stream(accepted, permit)),
+            // Closed at once: the caller goes to another node.
+            Err(why) => {
+                metrics::counter!(metric::OVERLOADS, "class" => why.class()).increment(1);
+                tracing::warn!(remote = accepted.remote_address, caller = %accepted.peer.caller, "{why}");
+            }
+        }
+    }
+}
+
+async fn serve_connection<S: Routes + Clone + Send + Sync + 'static>(
+    api: Api,
+    protocol: Protocol,
+    service: S,
+    stream: PeerStream,
+) {
+    let (peer, opened_at, first) = (stream.rider().peer.clone(), Instant::now(), OnceLock::new());
+    // These roles ask about this very node, above all when it does not serve.
+    let may_move = !matches!(peer.0.caller.role, Role::Operator | Role::Auditor);
+    let service = service_fn(|mut request: Request<Incoming>| {
+        let (version, _) = first.get_or_init(|| (request.version(), request.uri().authority().cloned()));
+        let is_http1 = *version < Version::HTTP_2;
+        let health = (is_http1 && may_move).then(|| api.health().clone());
+        request.extensions_mut().insert(peer.clone());
+        service.clone().oneshot(request.map(Body::new)).map_ok(|mut response| {
+            // Closing an idle connection instead would fail a request that is already on its way.
+            if health.is_some_and(|health| health.has(Effect::SendAway)) {
+                response.headers_mut().insert(CONNECTION, HeaderValue::from_static("close"));
+            }
+            response
+        })
+    });
+    let calls_max = api.options().calls_per_connection_max;
+    let builder = match protocol {
+        // The multiplexed stream never ends, so it must not take the slot of a call.
+        Protocol::Grpc => builder(calls_max.saturating_add(1)).http2_only(),
+        Protocol::Http => builder(calls_max),
+    };
+    let mut connection = pin!(builder.serve_connection(TokioIo::new(stream), service));
+    // hyper's timers start only once the first bytes have shown the HTTP version.
+    let unused = async {
+        sleep(HTTP_IDLE_TIMEOUT).await;
+        protocol == Protocol::Http && first.get().is_none()
+    };
+    let sent_away = async {
+        loop {
+            let since = api.health().sends_away().await;
+            sleep_until(opened_at + (since.elapsed() / 20).clamp(STAY.0, STAY.1)).await;
+            let would_move = match first.get() {
+                Some((_, Some(authority))) if is_own_address(&api, authority.as_str()) => return pending().await,
+                Some((version, _)) => *version == Version::HTTP_2,
+                None => protocol == Protocol::Grpc && (opened_at <= since || opened_at.elapsed() >= STAY.1),
+            };
+            if may_move && would_move && api.health().has(Effect::SendAway) {
+                return;
+            }
+            sleep(STAY.0).await;
+        }
+    };
+    let serving = match protocol {
+        // Calls that finish together then share one TLS record and system call.
+        Protocol::Grpc => requeued(&mut connection).left_future(),
+        Protocol::Http => (&mut connection).right_future(),
+    };
+    let result = tokio::select! {
+        biased;
+        result = serving => result,
+        true = unused => return,
+        _ = api.stopping().run_until_cancelled(sent_away) => {
+            connection.as_mut().graceful_shutdown();
+            connection.await
+        }
+    };
+    if let Err(error) = result {
+        tracing::debug!(%error, "a caller's connection failed");
+    }
+}
+
+/// A caller that named this node alone would only come back, and its handshakes would prolong an overload.
+fn is_own_address(api: &Api, authority: &str) -> bool {
+    let named = api.store().topology().nodes.into_iter().filter(|node| node.client_address == authority);
+    named.map(|node| node.node_id).eq([api.store().node().node_id])
+}
+
+fn builder(streams_max: u32) -> Builder<TokioExecutor> {
+    let mut builder = Builder::new(TokioExecutor::new());
+    builder
+        .http1()
+        .timer(TokioTimer::new())
+        .header_read_timeout(HTTP_IDLE_TIMEOUT)
+        .max_buf_size(HTTP_HEADER_BYTES_MAX as usize);
+    builder
+        .http2()
+        .timer(TokioTimer::new())
+        .max_header_list_size(HTTP_HEADER_BYTES_MAX)
+        .max_concurrent_streams(streams_max)
+        .max_pending_accept_reset_streams(streams_max as usize)
+        .initial_connection_window_size(CONNECTION_WINDOW_BYTES)
+        .initial_stream_window_size(STREAM_WINDOW_BYTES)
+        .keep_alive_interval(KEEPALIVE_INTERVAL)
+        .keep_alive_timeout(KEEPALIVE_TIMEOUT);
+    builder
+}

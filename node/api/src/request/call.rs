@@ -1,0 +1,281 @@
+//! One request in flight: its caller, operation, purpose and deadline.
+
+use std::{
+    sync::{
+        Arc, OnceLock,
+        atomic::{AtomicBool, Ordering},
+    },
+    time::Duration,
+};
+
+use alert_core::{
+    alert::{AlertId, Caller, Role},
+    pb::{CallContext, RunMetadata},
+    state::command::RequestKey,
+};
+use alert_proto::{Gap, TraceContext};
+use alert_runtime::{
+    backend::{Deadline, ForwardedCaller},
+    limits::ANSWER_STEP,
+    ops::trace::Trace,
+};
+use parking_lot::Mutex;
+use tokio::sync::OnceCell;
+use tonic::Request;
+use tracing::Span;
+
+use super::{
+    context::{Context, PublicRequest},
+    officer::Officer,
+    operations::{Operation, SEARCH},
+    peer::Peer,
+};
+use crate::{
+    admission::{Account, CallerKey, Now},
+    errors::{ApiError, ApiResult, ErrorCode},
+    pipeline::frame::Frame,
+};
+
+/// The import or sync that a request says it is part of.
+pub fn run_of<M>(request: &Request<M>) -> ApiResult<Option<AlertId>> {
+    let malformed = || ApiError::field(RunMetadata::HEADER, "MALFORMED", "the header must be a hyphenated UUID");
+    let value = request.metadata().get(RunMetadata::HEADER);
+    value.map(|it| it.to_str().ok().and_then(|it| it.parse().ok()).ok_or_else(malformed)).transpose()
+}
+
+/// A call that was let in: its role opens the operation and its context is complete.
+#[derive(Debug)]
+pub struct Call {
+    pub operation: &'static Operation,
+    pub peer: ForwardedCaller,
+    pub officer: Officer,
+    pub context: Context,
+    pub deadline: Deadline,
+    /// The request without its context, encoded.
+    pub asked: Vec<u8>,
+    /// The same for the audit log, where that leaves something out.
+    pub asked_for_audit: Option<Vec<u8>>,
+    /// Calls that it counts as under an agreement's quota: as its operation says; a batch its queries; a step of a stream
+    /// nothing.
+    pub counts_as: u32,
+    /// Set for a read on a multiplexed stream.
+    pub frame: Option<Arc<Frame>>,
+    /// Set on a multiplexed stream: when the call's frame arrived.
+    pub(crate) quota_time: Option<Now>,
+    pub trace: Trace,
+    /// From the header `alertstore-run`.
+    pub run: Option<AlertId>,
+    /// Set for a search on behalf of a partner's officer.
+    pub scope: OnceLock<Box<alert_core::pb::CallerScope>>,
+    /// Set once alerts are disclosed: the time since boot after which the response must not leave the node.
+    pub fresh_until: OnceLock<Duration>,
+    /// Set once a write is proposed with its audit record.
+    pub carried: OnceLock<crate::pipeline::audited::Carried>,
+    /// Set once a write's intent record is durable.
+    pub intent: OnceCell<alert_runtime::backend::Receipt>,
+    gaps: Mutex<Vec<Gap>>,
+    came: Deadline,
+    caller_key: CallerKey,
+    account: Account,
+    audited: AtomicBool,
+    counted: AtomicBool,
+}
+
+impl Call {
+    /// Lets a call in, or says why not. Takes the context out of `message`.
+    pub fn enter<M: PublicRequest>(
+        operation: &'static Operation,
+        peer: ForwardedCaller,
+        deadline: Deadline,
+        message: &mut M,
+    ) -> ApiResult<Self> {
+        let context = Self::check(operation, &peer.caller, message)?;
+        Ok(Self::admitted(operation, peer, context, deadline, message))
+    }
+
+    /// A refused message keeps its context.
+    fn check<M: PublicRequest>(operation: &Operation, caller: &Caller, message: &mut M) -> ApiResult<Context> {
+        operation.permit(caller)?;
+        let mut context = message.take_context();
+        Context::check(operation, caller, &mut context)
+            .inspect_err(|_| message.set_context(context.unwrap_or_default()))
+    }
+
+    fn admitted<M: PublicRequest>(
+        operation: &'static Operation,
+        peer: ForwardedCaller,
+        context: Context,
+        deadline: Deadline,
+        message: &M,
+    ) -> Self {
+        let counts_as = operation.counts_as(context.message.relayed);
+        Self { counts_as, ..Self::new(operation, peer, context, deadline, message) }
+    }
+
+    fn new<M: PublicRequest>(
+        operation: &'static Operation,
+        peer: ForwardedCaller,
+        context: Context,
+        deadline: Deadline,
+        message: &M,
+    ) -> Self {
+        let account = Account::new(&peer.caller, &context.message.agreement_id);
+        Self {
+            operation,
+            account,
+            context,
+            deadline,
+            asked: message.encode_to_vec(),
+            asked_for_audit: message.for_audit(),
+            counts_as: 0,
+            scope: OnceLock::new(),
+            frame: None,
+            quota_time: None,
+            trace: Trace::default(),
+            run: None,
+            officer: Officer::default(),
+            gaps: Mutex::default(),
+            came: Deadline::now(),
+            caller_key: account.key_of(&peer.caller),
+            peer,
+            audited: AtomicBool::new(false),
+            fresh_until: OnceLock::new(),
+            carried: OnceLock::new(),
+            intent: OnceCell::new(),
+            counted: AtomicBool::new(false),
+        }
+    }
+
+    /// [`Call::enter`] within a new span, whose parent is the caller's. It verifies the officer, and records a refusal.
+    pub async fn enter_traced<M: PublicRequest>(
+        api: &crate::Api,
+        operation: &'static Operation,
+        peer: ForwardedCaller,
+        mut officer: Officer,
+        deadline: Deadline,
+        parent: Option<TraceContext>,
+        message: &mut M,
+    ) -> ApiResult<Self> {
+        let trace = Trace::call(operation.method, peer.caller.role.name(), parent);
+        let checked = api.verify_officer(operation, &peer.caller, &mut officer, deadline).await.and_then(|name| {
+            if let Some(officer_ref) = name
+                && let Some(context) = message.take_context()
+            {
+                message.set_context(CallContext { officer_ref, ..context });
+            }
+            Self::check(operation, &peer.caller, message)
+        });
+        let context = checked.inspect_err(|error| {
+            trace.fail(error.code.row().name);
+            api.refuse_entry(operation, &peer, &officer, message, error);
+        })?;
+        Ok(Self { trace, officer, ..Self::admitted(operation, peer, context, deadline, message) })
+    }
+
+    /// One step of a stream: the same caller and context, another deadline and question.
+    pub fn step<M: PublicRequest>(&self, deadline: Deadline, message: &M) -> Self {
+        let step = Self::new(self.operation, self.peer.clone(), self.context.clone(), deadline, message);
+        Self {
+            scope: self.scope.clone(),
+            trace: self.trace.clone(),
+            run: self.run,
+            officer: self.officer.clone(),
+            ..step
+        }
+    }
+
+    /// The same step with another question.
+    pub fn about<M: PublicRequest>(&self, message: &M) -> Self {
+        Self { came: self.came, ..self.step(self.deadline, message) }
+    }
+
+    /// The gaps of every state that was read for this call.
+    pub(crate) fn gaps(&self) -> Vec<Gap> {
+        self.gaps.lock().clone()
+    }
+
+    pub(crate) fn note_gap(&self, gap: Gap) {
+        let mut gaps = self.gaps.lock();
+        if !gaps.iter().any(|known| known.is_same(&gap)) {
+            gaps.push(gap);
+        }
+    }
+
+    /// Who pays for the shared resources that it uses.
+    pub fn account(&self) -> Account {
+        self.account
+    }
+
+    /// Who calls, as a key for rate limits and caches.
+    pub fn caller_key(&self) -> CallerKey {
+        self.caller_key
+    }
+
+    /// Who calls.
+    pub fn caller(&self) -> &Caller {
+        &self.peer.caller
+    }
+
+    /// True for partners: sealed tokens, no revisions, agreements, no local reads.
+    pub fn is_partner(&self) -> bool {
+        self.caller().role == Role::Partner
+    }
+
+    /// When the next whole [`ANSWER_STEP`] since it came is over.
+    pub fn next_step(&self) -> Deadline {
+        next_step(self.frame.as_ref().map_or(self.came, |frame| frame.arrived()))
+    }
+
+    /// Makes a retry of this change have one effect: the request id with a hash of the method and of what was asked.
+    /// Nothing for calls that are keyed by their content.
+    pub fn request_key(&self) -> Option<RequestKey> {
+        if !self.operation.needs_request_id() {
+            return None;
+        }
+        let (session, sequence) = self.context.request?;
+        let mut hasher = blake3::Hasher::new();
+        hasher.update(self.operation.method.as_bytes());
+        hasher.update(&[0]);
+        hasher.update(&self.asked);
+        let content_hash = *hasher.finalize().as_bytes().first_chunk().expect("a BLAKE3 hash is longer than 16 bytes");
+        Some(RequestKey { session, sequence, content_hash })
+    }
+
+    /// True the first time: each answer or refusal has one attempt in the audit log.
+    pub fn begin_audit(&self) -> bool {
+        !self.audited.swap(true, Ordering::Relaxed)
+    }
+
+    /// True the first time: however many states are read for it, it counts once under its agreement.
+    pub fn begin_count(&self) -> bool {
+        !self.counted.swap(true, Ordering::Relaxed)
+    }
+
+    /// Formatting a span costs a good part of an exact search. These calls get one only to log a rejection.
+    pub fn defers_span(&self) -> bool {
+        self.frame.is_some() || self.operation.name == SEARCH.name && self.trace.context().is_none()
+    }
+
+    /// For logs: no personal data.
+    pub fn span(&self) -> Span {
+        tracing::info_span!(
+            "call",
+            operation = self.operation.name,
+            caller = %self.caller(),
+            search_id = %self.context.search_id,
+            traceparent = self.trace.context().map(tracing::field::display),
+        )
+    }
+}
+
+/// The end of the current [`ANSWER_STEP`], counted from `arrived`.
+pub fn next_step(arrived: Deadline) -> Deadline {
+    let steps = arrived.elapsed().as_micros() / ANSWER_STEP.as_micros() + 1;
+    arrived + ANSWER_STEP * steps as u32
+}
+
+/// Who is at the other end of the connection that `request` came over.
+pub fn peer_of<T>(request: &Request<T>) -> ApiResult<ForwardedCaller> {
+    let peer = request.extensions().get::<Peer>().ok_or_else(|| ApiError::plain(ErrorCode::Unauthenticated))?;
+    Ok(ForwardedCaller { caller: peer.0.caller.clone(), certificate_serial: peer.0.certificate_serial.clone() })
+}

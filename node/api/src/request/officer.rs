@@ -1,0 +1,99 @@
+//! The officer behind a call: claimed by the caller, or verified under the node's policy.
+
+use std::fmt;
+
+use alert_core::alert::Caller;
+use alert_runtime::backend::{BoxFuture, Deadline, Level};
+use tonic::Request;
+
+use super::operations::{APPROVE, Operation, SUBMIT};
+use crate::{
+    Api,
+    errors::{ApiError, ApiResult, ErrorCode},
+};
+
+/// Decides how each caller's officers are verified.
+pub trait OfficerPolicy: Send + Sync {
+    /// Returns `None` if this caller may claim its officer. `token` is empty if the call has none.
+    fn verify<'a>(&'a self, caller: &'a Caller, token: &'a str) -> BoxFuture<'a, ApiResult<Option<Verified>>>;
+
+    /// True if only verified officers may submit and approve alerts.
+    fn guards_reviews(&self) -> bool;
+}
+
+pub struct Verified {
+    pub name: String,
+    /// "certificate", or the issuer of a token and its claim.
+    pub by: String,
+}
+
+/// The evidence for a call's officer. A node appends it to a request that it forwards. It is never decoded from a
+/// client's message.
+#[derive(Clone, prost::Message)]
+#[prost(skip_debug)]
+pub struct Officer {
+    /// Kept until it is verified, because the leader may get its policy before this node does.
+    #[prost(string, tag = "2044")]
+    token: String,
+    /// Empty while the officer is only claimed.
+    #[prost(string, tag = "2045")]
+    pub verified_by: String,
+}
+
+impl fmt::Debug for Officer {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.debug_struct("Officer").field("verified_by", &self.verified_by).finish_non_exhaustive()
+    }
+}
+
+impl Officer {
+    pub const HEADER: &str = "authorization";
+
+    pub fn of<M>(request: &Request<M>) -> Self {
+        let header = request.metadata().get(Self::HEADER).and_then(|it| it.to_str().ok()?.split_once(' '));
+        let token = header.filter(|it| it.0.eq_ignore_ascii_case("bearer")).map_or("", |it| it.1.trim());
+        Self { token: token.into(), verified_by: String::new() }
+    }
+
+    pub fn is_verified(&self) -> bool {
+        !self.verified_by.is_empty()
+    }
+}
+
+impl Api {
+    /// Returns the name that replaces the claimed one.
+    pub(super) async fn verify_officer(
+        &self,
+        operation: &Operation,
+        caller: &Caller,
+        officer: &mut Officer,
+        deadline: Deadline,
+    ) -> ApiResult<Option<String>> {
+        let Some(policy) = self.officer_policy().get().filter(|_| !officer.is_verified()) else { return Ok(None) };
+        let verified = policy.verify(caller, &officer.token).await?;
+        if operation.is_one_of(&[&SUBMIT, &APPROVE]) && policy.guards_reviews() {
+            let refuse = |why| {
+                Err(ApiError::new(ErrorCode::OfficerUnverified, format!("a review needs verified officers, but {why}")))
+            };
+            if verified.is_none() {
+                return refuse("the officer policy does not verify this caller");
+            }
+            if !self.store().has_runs() {
+                // This node may only be behind, as during a rejoin.
+                self.store().read(Level::Linearizable, deadline).await?;
+            }
+            if !self.store().has_runs() {
+                return refuse("the upgrade to feature version 4 is not finished");
+            }
+        }
+        Ok(verified.map(|Verified { name, by }| {
+            *officer = Officer { token: String::new(), verified_by: by };
+            name
+        }))
+    }
+
+    /// For an audit record. Before feature version 4, a member's copy of the record might lose the field.
+    pub(crate) fn verified_by(&self, officer: &Officer) -> String {
+        if officer.is_verified() && self.store().has_runs() { officer.verified_by.clone() } else { String::new() }
+    }
+}

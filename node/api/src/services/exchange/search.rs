@@ -1,0 +1,42 @@
+//! A search on behalf of a partner's officer.
+
+use alert_core::{alert::Partition, pb};
+
+use crate::{
+    errors::{ApiError, ApiResult},
+    pipeline::{
+        redact::parse_id,
+        unary::{Api, Operate},
+    },
+    request::{call::Call, operations, operations::Operation},
+    services::search::{LocalResult, check_size},
+};
+
+impl Operate for pb::ScopedSearchRequest {
+    const OPERATION: &'static Operation = &operations::SCOPED_SEARCH;
+    type Reply = pb::ScopedSearchResponse;
+
+    async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
+        let (Some(search), Some(scope)) = (&self.search, &self.scope) else {
+            return Err(ApiError::field("scope", "REQUIRED", "the search and the scope are required"));
+        };
+        check_size(call, search)?;
+        call.scope.get_or_init(|| Box::new(scope.clone()));
+        let reading = api.reading(call, search.read.as_ref()).await?;
+        let LocalResult { reading, sources, disclosed, .. } = api.search_here(call, search, reading).await?;
+        let mut limits = Vec::new();
+        for candidate in sources.iter().flat_map(|source| &source.candidates) {
+            let seen = api.find_or_refuse(&reading, parse_id("alert_id", &candidate.alert_id)?)?;
+            let label = api.labels(&reading).get(seen.stored.header.label)?;
+            limits.push(pb::CandidateLimits {
+                alert_id: candidate.alert_id.clone(),
+                is_covert: label.partition == Partition::Covert,
+                handling: label.handling.iter().cloned().collect(),
+                purposes: label.purposes.iter().cloned().collect(),
+            });
+        }
+        let quota = reading.agreement.as_ref().and_then(|agreement| agreement.quota);
+        let answer = Some(api.disclose(call, &reading, disclosed).await?);
+        Ok(pb::ScopedSearchResponse { answer, sources, limits, quota, is_scoped: true })
+    }
+}

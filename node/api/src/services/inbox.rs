@@ -1,0 +1,114 @@
+//! The hits that wait for a reply, most urgent first.
+
+use std::collections::BTreeMap;
+
+use alert_core::{
+    alert::{AlertId, Sight, subject_name, time::from_ms},
+    limits::PAGE_RECORDS_MAX,
+    pb::{self, inbox_service_server::InboxService},
+    state::{HitStatus, Hits, hit_subject, read_version, scan_hits},
+};
+use alert_runtime::limits::ANSWER_BYTES_MAX;
+use prost::Message;
+
+use super::{hits::given, service};
+use crate::{
+    admission::Class,
+    errors::{ApiError, ApiResult},
+    pipeline::{
+        read::Reading,
+        redact::{Seen, parse_id},
+        unary::{Api, Operate},
+        worker::Gone,
+    },
+    request::{call::Call, operations, operations::Operation},
+};
+
+const IDS_MAX: usize = 100;
+
+service! {
+    InboxService {
+        get(GetInboxRequest) -> Inbox;
+    }
+}
+
+impl Operate for pb::GetInboxRequest {
+    const OPERATION: &'static Operation = &operations::GET_INBOX;
+    type Reply = pb::Inbox;
+
+    async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
+        if self.hit_ids.len() > IDS_MAX {
+            return Err(ApiError::field("hit_ids", "TOO_MANY", format!("at most {IDS_MAX} ids are allowed")));
+        }
+        let ids: Vec<_> = self.hit_ids.iter().map(|id| parse_id("hit_ids", id)).collect::<ApiResult<_>>()?;
+        let (reading, finder) = (api.reading(call, self.read.as_ref()).await?, api.clone());
+        let limit = if self.limit == 0 { PAGE_RECORDS_MAX } else { PAGE_RECORDS_MAX.min(self.limit as usize) };
+        let work = move |state: &Reading, gone: &Gone| finder.inbox(state, &ids, limit, gone);
+        let (reading, inbox) = api.work_on(call, Class::Batch, reading, work).await?;
+        let disclosed = inbox.entries.iter().flat_map(|it| &it.hit).map(given).collect();
+        Ok(pb::Inbox { answer: Some(api.disclose(call, &reading, disclosed).await?), ..inbox })
+    }
+}
+
+fn abridged(hit: pb::Hit) -> pb::Hit {
+    let report = hit.report.map(|it| pb::HitReport {
+        place: it.place,
+        time: it.time,
+        contact: it.contact,
+        ..Default::default()
+    });
+    pb::Hit { report, conversation: Vec::new(), receipt: String::new(), reason_not_possible: String::new(), ..hit }
+}
+
+impl Api {
+    fn inbox(&self, reading: &Reading, ids: &[AlertId], limit: usize, gone: &Gone) -> ApiResult<pb::Inbox> {
+        let (view, mut ranked) = (&*reading.handle.view, BTreeMap::new());
+        let mut rank = |id| -> ApiResult<bool> {
+            gone.check()?;
+            if let Some((hit, _)) = self.find_hit(reading, id)? {
+                let status = HitStatus::read(view, id)?;
+                ranked.insert((status.rank(&hit, &reading.rules), id), (abridged(hit), status));
+            }
+            if ranked.len() > limit + 1 {
+                ranked.pop_last();
+            }
+            Ok(true)
+        };
+        match ids {
+            [] => scan_hits(view, Hits::Unanswered(&reading.viewer), None, rank)?,
+            ids => ids.iter().try_for_each(|id| rank(*id).map(drop))?,
+        }
+        let (mut entries, mut bytes) = (Vec::new(), 0);
+        while entries.len() < limit
+            && bytes < ANSWER_BYTES_MAX
+            && let Some((_, (hit, status))) = ranked.pop_first()
+        {
+            let alert = self.alert_seen(reading, &hit)?.unwrap_or_default();
+            let (subject, core) = (subject_name(&alert, &reading.rules), alert.core.unwrap_or_default());
+            let entry = pb::InboxEntry {
+                turn: status.turn(&hit).into(),
+                due_at: status.due_ms(&hit).map(from_ms),
+                is_urgent: HitStatus::is_urgent(&hit, &reading.rules),
+                officer: status.officer,
+                subject,
+                category: core.category,
+                owner: core.owner,
+                hit: Some(hit),
+            };
+            bytes += entry.encoded_len();
+            entries.push(entry);
+        }
+        Ok(pb::Inbox { answer: None, entries, is_truncated: !ranked.is_empty() })
+    }
+
+    /// The redacted version that a hit is about, if the viewer sees both it and the current one.
+    fn alert_seen(&self, reading: &Reading, hit: &pb::Hit) -> ApiResult<Option<pb::Alert>> {
+        let id = hit_subject(&hit.alert_id);
+        let stored = self.find(reading, id)?.and(read_version(&*reading.handle.view, id, hit.version_seen)?);
+        let Some(stored) = stored else { return Ok(None) };
+        match self.sight(reading, &stored.header)? {
+            Sight::Hidden => Ok(None),
+            sight => Ok(self.record(reading, &Seen { id, sight, stored })?.alert),
+        }
+    }
+}

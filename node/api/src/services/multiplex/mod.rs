@@ -1,0 +1,260 @@
+//! The multiplexed stream: many unary calls over one HTTP/2 stream. See `multiplex.proto` for the protocol.
+//!
+//! The transport polls [`CallStream`] only while the client reads its results, and only then are new calls read. The
+//! calls run on tasks of their own, so a client that stops reading holds no admission slot or worker thread. Dropping
+//! the stream cancels its calls.
+
+mod group;
+mod methods;
+
+use std::{
+    collections::{BTreeMap, VecDeque, btree_map::Entry},
+    mem,
+    sync::Arc,
+    time::Duration,
+};
+
+use alert_core::pb::{
+    multiplex_service_server::MultiplexService,
+    {self},
+};
+use alert_runtime::{
+    backend::{BoxFuture, Deadline},
+    health::Effect,
+    limits::{
+        FRAME_GROUP_READS_MAX, FRAMED_REQUEST_BYTES_MAX, FRAMES_MERGED_MAX, PADDED_GROUP_READS_MAX, RESULT_FRAME_BYTES,
+        RETRY_AFTER_MIN,
+    },
+    ops::metric,
+    seam::requeue,
+};
+use futures::{FutureExt, StreamExt, future::AbortHandle, stream};
+use prost::Message;
+use tokio::{sync::mpsc, task::JoinSet};
+use tonic::{Request, Response, Status, Streaming};
+
+use self::{
+    group::{Accepted, Caller, failure},
+    methods::{METHODS, Method},
+};
+use super::Reply;
+use crate::{
+    admission::{Now, StreamSlot},
+    errors::{ApiError, ApiResult, ErrorCode},
+    pipeline::{
+        stream::AnswerStream,
+        unary::{Api, Expiring},
+    },
+    request::{call::peer_of, deadline, peer::Peer},
+};
+
+#[tonic::async_trait]
+impl MultiplexService for Api {
+    type OpenStream = AnswerStream<pb::ResultFrame>;
+
+    async fn open(&self, request: Request<Streaming<pb::CallFrame>>) -> Reply<Self::OpenStream> {
+        let calls = CallStream::new(self, request)?;
+        let terms = pb::MultiplexTerms {
+            methods: METHODS.iter().map(|method| method.operation.method.to_owned()).collect(),
+            calls_max: self.options().calls_per_connection_max,
+            request_bytes_max: FRAMED_REQUEST_BYTES_MAX as u32,
+        };
+        let first = pb::ResultFrame { terms: Some(terms), results: Vec::new() };
+        let results = stream::try_unfold(Box::new(calls), |mut calls| async {
+            Ok(calls.next_frame().await?.map(|frame| (frame, calls)))
+        });
+        Ok(Response::new(Box::pin(stream::iter([Ok(first)]).chain(results))))
+    }
+}
+
+struct CallStream {
+    caller: Arc<Caller>,
+    calls_max: usize,
+    frames: Streaming<pb::CallFrame>,
+    /// False once the client has closed its side.
+    is_reading: bool,
+    stopping: BoxFuture<'static, ()>,
+    is_stopping: bool,
+    /// Calls whose results have not been passed to the transport, by id.
+    in_flight: BTreeMap<u64, AbortHandle>,
+    groups: JoinSet<()>,
+    finished: mpsc::UnboundedReceiver<Vec<Expiring<pb::FramedResult>>>,
+    /// Results for the next frames.
+    ready: VecDeque<Expiring<pb::FramedResult>>,
+    _slot: StreamSlot,
+}
+
+impl CallStream {
+    fn new(api: &Api, request: Request<Streaming<pb::CallFrame>>) -> ApiResult<Self> {
+        let peer = peer_of(&request)?;
+        let connection = request.extensions().get::<Peer>().expect("`peer_of` found it");
+        // The client then sends unary calls, which follow a GOAWAY to the next connection.
+        if api.stopping().is_cancelled() || api.health().has(Effect::SendAway) {
+            return Err(ApiError::plain(ErrorCode::Stopping));
+        }
+        let _slot = api.admission().enter_multiplexed(connection)?;
+        let (results, finished) = mpsc::unbounded_channel();
+        Ok(Self {
+            caller: Arc::new(Caller { api: api.clone(), peer, results }),
+            calls_max: api.options().calls_per_connection_max as usize,
+            frames: request.into_inner(),
+            is_reading: true,
+            stopping: api.stopping().clone().run_until_cancelled_owned(api.health().sends_away()).map(drop).boxed(),
+            is_stopping: false,
+            in_flight: BTreeMap::new(),
+            groups: JoinSet::new(),
+            finished,
+            ready: VecDeque::new(),
+            _slot,
+        })
+    }
+
+    /// Starts the calls that arrive until there are results to send.
+    async fn next_frame(&mut self) -> Result<Option<pb::ResultFrame>, Status> {
+        while self.ready.is_empty() {
+            if self.in_flight.is_empty() && !self.is_reading {
+                return Ok(None);
+            }
+            if self.in_flight.is_empty() && self.is_stopping {
+                return Err(ApiError::plain(ErrorCode::Stopping).into());
+            }
+            tokio::select! {
+                biased;
+                () = &mut self.stopping, if !self.is_stopping => self.is_stopping = true,
+                Some(results) = self.finished.recv() => self.collect(results).await,
+                Some(ended) = self.groups.join_next() => ended.map_err(ApiError::internal)?,
+                frame = self.frames.message(), if self.is_reading => {
+                    self.receive(frame?)?;
+                    // A flood of empty frames must not occupy the thread.
+                    tokio::task::coop::consume_budget().await;
+                }
+            }
+        }
+        Ok(Some(self.pack()))
+    }
+
+    async fn collect(&mut self, results: Vec<Expiring<pb::FramedResult>>) {
+        self.ready.extend(results);
+        if self.ready.len() < self.in_flight.len() {
+            // One fsync finishes many groups. Those that are runnable now can share this frame.
+            requeue().await;
+        }
+        while let Ok(more) = self.finished.try_recv() {
+            self.ready.extend(more);
+        }
+    }
+
+    fn pack(&mut self) -> pb::ResultFrame {
+        let (mut results, mut bytes) = (Vec::with_capacity(self.ready.len()), 0);
+        let now = self.caller.api.host().clock.boot();
+        while bytes < RESULT_FRAME_BYTES
+            && let Some(Expiring { value: mut result, fresh_until, .. }) = self.ready.pop_front()
+        {
+            if fresh_until.is_some_and(|until| now > until) {
+                let message = "the result became stale while it waited for the caller to read the stream; retry";
+                result = failure(result.id, &ApiError::new(ErrorCode::Behind, message).into()).value;
+            }
+            bytes += result.encoded_len();
+            self.in_flight.remove(&result.id);
+            results.push(result);
+        }
+        pb::ResultFrame { terms: None, results }
+    }
+
+    /// Starts the calls of a frame, and of the frames that have already arrived behind it.
+    fn receive(&mut self, mut next: Option<pb::CallFrame>) -> Result<(), Status> {
+        let (arrived, quota_time) = (Deadline::now(), self.caller.api.now());
+        let (mut reads, mut frames, mut calls) = (Vec::new(), 0, 0);
+        loop {
+            let Some(frame) = next else {
+                self.is_reading = false;
+                break;
+            };
+            frames += 1;
+            calls += frame.calls.len() as u64;
+            self.accept(frame, arrived, quota_time, &mut reads)?;
+            if frames == FRAMES_MERGED_MAX as u64 || !self.ready.is_empty() {
+                break;
+            }
+            let Some(frame) = self.frames.message().now_or_never() else { break };
+            next = frame?;
+        }
+        if !reads.is_empty() {
+            self.start(arrived, reads);
+        }
+        metrics::counter!(metric::MULTIPLEXED_FRAMES).increment(frames);
+        metrics::counter!(metric::MULTIPLEXED_CALLS).increment(calls);
+        Ok(())
+    }
+
+    /// Starts the writes and full groups of reads. Leaves the remaining reads in `reads`.
+    ///
+    /// # Errors
+    /// The frame violates the protocol, which ends the stream.
+    fn accept(
+        &mut self,
+        frame: pb::CallFrame,
+        arrived: Deadline,
+        quota_time: Now,
+        reads: &mut Vec<Accepted>,
+    ) -> ApiResult<()> {
+        if frame.calls.len() > self.calls_max {
+            let message = format!("{} calls in one frame; at most {} are allowed", frame.calls.len(), self.calls_max);
+            return Err(ApiError::field("calls", "TOO_MANY", message));
+        }
+        let longest = self.caller.api.options().deadline_max;
+        let group_max = if self.caller.is_padded() { PADDED_GROUP_READS_MAX } else { FRAME_GROUP_READS_MAX };
+        for call in frame.calls {
+            let method = self.admit(&call);
+            let Entry::Vacant(place) = self.in_flight.entry(call.id) else {
+                return Err(ApiError::field("calls.id", "DUPLICATE", format!("call {} is already in flight", call.id)));
+            };
+            let (handle, cancellation) = AbortHandle::new_pair();
+            place.insert(handle);
+            let method = match method {
+                Ok(method) => method,
+                Err(error) => {
+                    self.ready.push_back(failure(call.id, &error.into()));
+                    continue;
+                }
+            };
+            let timeout = (call.timeout_us > 0).then(|| Duration::from_micros(call.timeout_us));
+            let deadline = deadline::after(arrived, timeout, longest);
+            let call = Accepted { id: call.id, method, deadline, quota_time, request: call.request, cancellation };
+            if !call.is_read() {
+                // Validating a record takes long enough to delay the other calls of a group.
+                self.start(arrived, vec![call]);
+                continue;
+            }
+            reads.push(call);
+            if reads.len() == group_max {
+                self.start(arrived, mem::take(reads));
+            }
+        }
+        frame.cancelled.iter().filter_map(|id| self.in_flight.get(id)).for_each(AbortHandle::abort);
+        Ok(())
+    }
+
+    /// Checks a call against the stream's terms.
+    fn admit(&self, call: &pb::FramedCall) -> ApiResult<&'static Method> {
+        if self.is_stopping {
+            return Err(ApiError::plain(ErrorCode::Stopping));
+        }
+        if self.in_flight.len() >= self.calls_max {
+            metrics::counter!(metric::OVERLOADS, "class" => "multiplexed").increment(1);
+            let message = format!("the stream already has {} calls in flight; wait for a result", self.calls_max);
+            let error = ApiError::new(ErrorCode::Overloaded, message);
+            return Err(Box::new(ApiError { retry_after: Some(RETRY_AFTER_MIN), ..*error }));
+        }
+        if call.request.len() > FRAMED_REQUEST_BYTES_MAX {
+            let message = format!("exceeds {FRAMED_REQUEST_BYTES_MAX} bytes; send it as a unary call");
+            return Err(ApiError::field("calls.request", "TOO_LARGE", message));
+        }
+        let unknown = || ApiError::field("calls.method", "OUT_OF_RANGE", "is not a position in the stream's terms");
+        METHODS.get(call.method as usize).ok_or_else(unknown)
+    }
+
+    fn start(&mut self, arrived: Deadline, calls: Vec<Accepted>) {
+        self.groups.spawn(group::run(Arc::clone(&self.caller), arrived, calls));
+    }
+}

@@ -1,0 +1,255 @@
+//! Search, the first of two steps: returns ranked candidates. The response gives the outcome for each source, so that
+//! "no hit" is never confused with "not fully searched".
+
+use alert_core::{
+    alert::{
+        fault::{TOO_LARGE, TOO_LONG, TOO_MANY},
+        time::{civil_date, from_ms},
+        validate::validate,
+    },
+    limits,
+    pb::{
+        search_service_server::SearchService,
+        {self},
+    },
+    search::{
+        Batch, SearchAnswer, SearchLimits,
+        candidate::{
+            CandidateScope, {self},
+        },
+        query::{
+            ParsedQuery, {self},
+        },
+        {self},
+    },
+};
+use alert_proto::Findings;
+use prost::Message as _;
+use tonic::{Request, Streaming};
+
+use super::Reply;
+use crate::{
+    admission::Class,
+    errors::{ApiError, ApiResult, ErrorCode, fault},
+    live,
+    pipeline::{
+        read::Reading,
+        stream::AnswerStream,
+        unary::{Api, Operate},
+        worker::Gone,
+    },
+    request::{call::Call, operations, operations::Operation},
+};
+
+#[tonic::async_trait]
+impl SearchService for Api {
+    async fn search(&self, request: Request<pb::SearchRequest>) -> Reply<pb::SearchResponse> {
+        self.unary(request).await
+    }
+
+    type SearchBatchStream = AnswerStream<pb::SearchBatchResponse>;
+
+    async fn search_batch(
+        &self,
+        request: Request<Streaming<pb::SearchBatchRequest>>,
+    ) -> Reply<Self::SearchBatchStream> {
+        self.batch_stream(request).await
+    }
+}
+
+impl Operate for pb::SearchRequest {
+    const OPERATION: &'static Operation = &operations::SEARCH;
+    type Reply = pb::SearchResponse;
+
+    async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
+        check_size(call, self)?;
+        let reading = api.reading(call, self.read.as_ref()).await?;
+        if live::applies(call, &reading) {
+            // Boxed, so that the future of a search without live sources stays small.
+            return Box::pin(api.search_with_live_sources(call, self, reading)).await;
+        }
+        let LocalResult { reading, sources, disclosed, warnings } = api.search_here(call, self, reading).await?;
+        let answer = api.disclose(call, &reading, disclosed).await?;
+        Ok(pb::SearchResponse { answer: Some(answer), sources, warnings })
+    }
+}
+
+pub(super) fn check_size(call: &Call, request: &pb::SearchRequest) -> ApiResult<()> {
+    // Of a question that is long enough the audit log would keep a hash, and nobody could tell who was sought.
+    let (bytes, most) = (call.asked.len(), limits::SEARCH_BYTES_MAX);
+    if bytes > most {
+        let message = format!("{bytes} bytes; at most {most} are allowed");
+        return Err(ApiError::faulty(ErrorCode::QueryInvalid, vec![fault("request", TOO_LARGE, message)]));
+    }
+    let most = limits::LIST_ITEMS_MAX;
+    if request.sources.len() > most {
+        return Err(ApiError::field("sources", "TOO_MANY", format!("at most {most} sources are allowed")));
+    }
+    Ok(())
+}
+
+impl Operate for pb::CheckDuplicatesRequest {
+    const OPERATION: &'static Operation = &operations::CHECK_DUPLICATES;
+    type Reply = pb::CheckDuplicatesResponse;
+
+    async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
+        let alert =
+            self.alert.as_ref().ok_or_else(|| ApiError::field("alert", "REQUIRED", "the record is required"))?;
+        let reading = api.reading(call, self.read.as_ref()).await?;
+        // One beyond the limits of records could be compared for hours.
+        let mut faults = validate(alert, &reading.rules, reading.now_ms);
+        // Behind a list full of faults that block there may be others: then all of them count.
+        if faults.len() < limits::FAULTS_MAX || faults.iter().any(|fault| fault.warning) {
+            faults.retain(|fault| [TOO_LARGE, TOO_LONG, TOO_MANY].contains(&fault.code.as_str()));
+        }
+        ApiError::unless_valid(ErrorCode::RecordInvalid, "alert", faults)?;
+        let (asker, alert) = (api.clone(), reading.canonical(alert));
+        let (reading, (sources, disclosed)) = api
+            .work_on(call, Class::Search, reading, move |state, gone| {
+                let found = gone.watch(&*state.handle.view, |view| {
+                    search::duplicates(
+                        view,
+                        &alert,
+                        state.normaliser,
+                        &state.viewer,
+                        &asker.labels(state),
+                        state.rules.search_profile(),
+                    )
+                })?;
+                let mut disclosed = Vec::new();
+                Ok((source_answers(state, found, &mut disclosed)?, disclosed))
+            })
+            .await?;
+
+        let answer = api.disclose(call, &reading, disclosed).await?;
+        Ok(pb::CheckDuplicatesResponse { answer: Some(answer), sources })
+    }
+}
+
+/// The pivot of two-digit years is replicated time, so that every node reads a zone in the same way.
+pub(crate) fn parsed(reading: &Reading, query: Option<&pb::Query>) -> ApiResult<ParsedQuery> {
+    let query = query.ok_or_else(|| ApiError::field("query", "REQUIRED", "the query is required"))?;
+    // An oversized query is left for the parser to refuse.
+    let canonical = (query.encoded_len() <= limits::QUERY_BYTES_MAX).then(|| reading.canonical(query));
+    let query = canonical.as_ref().unwrap_or(query);
+    let mut parsed = query::parse(query, civil_date(reading.handle.meta.time_ms).year, reading.normaliser)
+        .map_err(|faults| ApiError::faulty(ErrorCode::QueryInvalid, faults))?;
+    parsed.read_codes(&reading.rules);
+    parsed.warnings.extend(live::not_asked::by_query(reading, query));
+    parsed.warnings.extend(live::not_asked::by_purpose(reading));
+    Ok(parsed)
+}
+
+/// The result of a search of this store, and the state that it came from.
+pub(crate) struct LocalResult {
+    pub reading: Reading,
+    pub sources: Vec<pb::SourceAnswer>,
+    pub disclosed: Vec<pb::AuditDisclosure>,
+    pub warnings: Vec<pb::Fault>,
+}
+
+impl Api {
+    /// Searches this store.
+    pub(crate) async fn search_here(
+        &self,
+        call: &Call,
+        request: &pb::SearchRequest,
+        reading: Reading,
+    ) -> ApiResult<LocalResult> {
+        let parsed = parsed(&reading, request.query.as_ref())?;
+        let mut warnings = parsed.warnings.clone();
+        let (reading, (sources, disclosed, second_look)) = if parsed.persons.is_empty() {
+            // A few look-ups: less than it costs to change threads.
+            let answers =
+                self.answers(&reading, &request.sources, &parsed, request.max_candidates, &Gone::default())?;
+            (reading, answers)
+        } else {
+            let (asker, sources, max_candidates) = (self.clone(), request.sources.clone(), request.max_candidates);
+            let work =
+                move |state: &Reading, gone: &Gone| asker.answers(state, &sources, &parsed, max_candidates, gone);
+            // Boxed, so that the future of a number search stays small.
+            Box::pin(self.work_on(call, Class::Search, reading, work)).await?
+        };
+        warnings.extend(second_look.map(left_out_warning));
+        Ok(LocalResult { reading, sources, disclosed, warnings })
+    }
+
+    /// One answer for each source: this store's own, and "not entitled" for those asked for that it does not hold.
+    /// Also returns [`Batch::needs_second_look`].
+    fn answers(
+        &self,
+        reading: &Reading,
+        asked: &[String],
+        query: &ParsedQuery,
+        max_candidates: u32,
+        gone: &Gone,
+    ) -> ApiResult<(Vec<pb::SourceAnswer>, Vec<pb::AuditDisclosure>, Option<bool>)> {
+        let (mut answers, mut disclosed, mut second_look) = (Vec::new(), Vec::new(), None);
+        if asked.is_empty() || asked.iter().any(|source| source.eq_ignore_ascii_case(reading.rules.own_source())) {
+            let (labels, profile) = (self.labels(reading), reading.rules.search_profile());
+            let found = gone.watch(&*reading.handle.view, |view| {
+                let mut batch = Batch::new(view, query.normaliser, &reading.viewer, &labels, profile)?;
+                let found = batch.search(query, SearchLimits { max_candidates, except: None });
+                second_look = batch.needs_second_look();
+                found
+            })?;
+            answers = source_answers(reading, found, &mut disclosed)?;
+        }
+        for source in asked.iter().filter(|source| !source.eq_ignore_ascii_case(reading.rules.own_source())) {
+            answers.push(pb::SourceAnswer {
+                source: source.clone(),
+                as_of: Some(from_ms(reading.as_of_ms)),
+                status: pb::SourceStatus::NotEntitled as i32,
+                ..Default::default()
+            });
+        }
+        Ok((answers, disclosed, second_look))
+    }
+}
+
+/// Says whether the persons that were left out are worth a second look.
+pub(crate) fn left_out_warning(needs_second_look: bool) -> pb::Fault {
+    let (code, message) = match needs_second_look {
+        true => (Findings::SECOND_LOOK, "a person who was left out is worth a second look"),
+        false => (Findings::CHANCE_NAMESAKES, "the persons left out are probably chance namesakes"),
+    };
+    pb::Fault { warning: true, ..fault("", code, message) }
+}
+
+/// This store's result, and one for each gap. The candidates are noted for the audit log.
+pub(crate) fn source_answers(
+    reading: &Reading,
+    found: SearchAnswer,
+    disclosed: &mut Vec<pb::AuditDisclosure>,
+) -> ApiResult<Vec<pb::SourceAnswer>> {
+    let agreement = reading.viewer.agreement();
+    // The category is no field to have a right to: an agreement names the categories that it covers.
+    let may_have =
+        |field: &str| field == "category" || agreement.is_none_or(|agreement| agreement.candidate_field(field));
+    let now_ms = reading.handle.meta.time_ms;
+    let scope = CandidateScope { viewer: &reading.viewer, rules: &reading.rules, now_ms, may_have: &may_have };
+    let mut candidates = Vec::with_capacity(found.found.len());
+    for found in &found.found {
+        let candidate = candidate::to_proto(found, &scope)?;
+        disclosed.push(pb::AuditDisclosure {
+            alert_id: candidate.alert_id.clone(),
+            version: candidate.version,
+            what: "candidate".into(),
+        });
+        candidates.push(candidate);
+    }
+    let status = match found.truncation {
+        None => pb::SourceStatus::Complete,
+        Some(_) => pb::SourceStatus::Truncated,
+    };
+    let own = pb::SourceAnswer {
+        source: reading.rules.own_source().into(),
+        as_of: Some(from_ms(reading.as_of_ms)),
+        status: status as i32,
+        truncation: found.truncation,
+        candidates,
+        reason: String::new(),
+        coincidences: found.coincidences,
+    };
+    Ok([own].into_iter().chain(reading.gaps.iter().map(|gap| gap.to_source())).collect())
+}

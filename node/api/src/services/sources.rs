@@ -1,0 +1,172 @@
+//! Source records.
+
+use std::time::Duration;
+
+use alert_core::{
+    alert::{MissingEntry, Role, SourceRecord, SourceSync, rules::lists, time::from_ms},
+    limits::{CODE_BYTES_MAX, LIST_ITEMS_MAX},
+    pb::{self, source_gap_service_server::SourceGapService, source_service_server::SourceService},
+    state::{SOURCE_GAPS_LEVEL, SOURCE_RECORDS_LEVEL, command::Command, read_command_level},
+};
+
+use super::service;
+use crate::{
+    errors::{ApiError, ApiResult, ErrorCode, duration},
+    pipeline::{
+        read::Reading,
+        redact::time_ms,
+        unary::{Api, Operate},
+    },
+    request::{call::Call, operations, operations::Operation},
+};
+
+service! {
+    SourceService {
+        put(PutSourceRequest) -> PutSourceResponse;
+        list(ListSourcesRequest) -> ListSourcesResponse;
+    }
+}
+
+impl Operate for pb::PutSourceRequest {
+    const OPERATION: &'static Operation = &operations::PUT_SOURCE;
+    type Reply = pb::PutSourceResponse;
+
+    async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
+        let here = api.here(call).await?;
+        let judged = command(self, &here).map(|command| (command, Vec::new()));
+        let (done, _) = api.propose_judged(call, &here, judged).await?;
+        Ok(pb::PutSourceResponse { answer: Some(api.written(call, &done).await?) })
+    }
+}
+
+service! {
+    SourceGapService {
+        put(PutSourceGapRequest) -> PutSourceResponse;
+    }
+}
+
+impl Operate for pb::PutSourceGapRequest {
+    const OPERATION: &'static Operation = &operations::PUT_SOURCE_GAP;
+    type Reply = pb::PutSourceResponse;
+
+    async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
+        let here = api.here(call).await?;
+        let (done, _) = api.propose_judged(call, &here, gap_command(self, &here).map(|it| (it, Vec::new()))).await?;
+        Ok(pb::PutSourceResponse { answer: Some(api.written(call, &done).await?) })
+    }
+}
+
+fn gap_command(request: &pb::PutSourceGapRequest, here: &Reading) -> ApiResult<Command> {
+    let pb::PutSourceGapRequest { missing, replaces, .. } = *request;
+    let sync = request.sync.map(from_proto).transpose()?;
+    if sync.is_some_and(|sync| sync.rejected != missing) {
+        return Err(ApiError::field("sync.rejected", "INVALID", "must equal missing"));
+    }
+    if missing == 0 && sync.is_none() {
+        return Err(ApiError::field("missing", "OUT_OF_RANGE", "must be at least 1"));
+    }
+    if request.source.eq_ignore_ascii_case(alert_proto::Gap::INITIAL_LOAD) {
+        return Err(ApiError::field("source", "INVALID", "this name is reserved"));
+    }
+    if request.entries.len() > LIST_ITEMS_MAX {
+        return Err(ApiError::field("entries", "TOO_MANY", format!("at most {LIST_ITEMS_MAX} are allowed")));
+    }
+    let entries = request
+        .entries
+        .iter()
+        .map(|alert| Some(MissingEntry::of(here.canonical(alert), &here.rules)))
+        .chain(request.entries.is_empty().then_some(None))
+        .filter(|_| missing > 0)
+        .collect();
+    let system = system(&request.source, here)?;
+    if read_command_level(&*here.handle.view)? >= SOURCE_GAPS_LEVEL {
+        return Ok(Command::PutSourceGap { system, missing, entries, replaces, sync });
+    }
+    let record = own_record(&system, here);
+    let last = record.map_or(SourceSync { list_date_ms: None, entries: 0, rejected: 0 }, |it| it.sync);
+    let replace = replaces.is_some();
+    let sync = match sync {
+        Some(sync) => Some(SourceSync { rejected: if replace { missing } else { missing.max(last.rejected) }, ..sync }),
+        None if last.rejected > 0 => None,
+        None if record.is_some_and(|it| it.is_stale(here.now_ms)) => {
+            return Err(ApiError::new(ErrorCode::Unimplemented, "this needs feature version 4: upgrade every node"));
+        }
+        None => Some(SourceSync { rejected: missing, ..last }),
+    };
+    Ok(Command::PutSource { system, sync, max_age_ms: None })
+}
+
+fn own_record<'a>(system: &str, here: &'a Reading) -> Option<&'a SourceRecord> {
+    let authority = &here.viewer.caller().authority;
+    here.rules.sources().iter().find(|it| it.system.eq_ignore_ascii_case(system) && it.authority == *authority)
+}
+
+fn from_proto(pb::SourceSync { list_date, entries, rejected }: pb::SourceSync) -> ApiResult<SourceSync> {
+    Ok(SourceSync { list_date_ms: time_ms("sync.list_date", &list_date)?, entries, rejected })
+}
+
+fn system(source: &str, here: &Reading) -> ApiResult<String> {
+    let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b"-_./:+".contains(&byte);
+    if !(1..=CODE_BYTES_MAX).contains(&source.len()) || !source.bytes().all(is_plain) {
+        let message = format!("must be 1 to {CODE_BYTES_MAX} letters, digits or - _ . / : +");
+        return Err(ApiError::field("source", "BAD_FORMAT", message));
+    }
+    Ok(here.rules.resolve(lists::SOURCE_SYSTEM, source).to_owned())
+}
+
+fn command(request: &pb::PutSourceRequest, here: &Reading) -> ApiResult<Command> {
+    let system = system(&request.source, here)?;
+    if request.forget == (request.sync.is_some() || request.max_age.is_some()) {
+        return Err(ApiError::field("forget", "INVALID", "give either forget, or a sync or a maximum age"));
+    }
+    if request.forget {
+        return Ok(Command::ForgetSource { system });
+    }
+    let mut sync = request.sync.map(from_proto).transpose()?;
+    // The state machine does this itself once no node is older.
+    if let (Some(sync), Some(record)) = (&mut sync, own_record(&system, here))
+        && read_command_level(&*here.handle.view)? < SOURCE_GAPS_LEVEL
+    {
+        *sync = record.keeping_gap(*sync);
+    }
+    let max_age_ms = request.max_age.map(|age| {
+        let ms = Duration::try_from(age).ok().and_then(|age| u64::try_from(age.as_nanos().div_ceil(1_000_000)).ok());
+        ms.ok_or_else(|| ApiError::field("max_age", "OUT_OF_RANGE", "is negative or too long"))
+    });
+    Ok(Command::PutSource { system, sync, max_age_ms: max_age_ms.transpose()? })
+}
+
+impl Operate for pb::ListSourcesRequest {
+    const OPERATION: &'static Operation = &operations::LIST_SOURCES;
+    type Reply = pb::ListSourcesResponse;
+
+    async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
+        let reading = api.reading(call, self.read.as_ref()).await?;
+        let caller = reading.viewer.caller();
+        let mut sources = Vec::new();
+        for record in reading.rules.sources() {
+            let is_own = caller.role == Role::Bureau && caller.authority == record.authority;
+            if is_own || matches!(caller.role, Role::Policy | Role::Operator) || api.relies_on(&reading, record)? {
+                // The counts include alerts that other callers may not see.
+                let with_counts = is_own || caller.role == Role::Policy;
+                sources.push(to_proto(record, reading.now_ms, with_counts));
+            }
+        }
+        let is_enabled = read_command_level(&*reading.handle.view)? >= SOURCE_RECORDS_LEVEL;
+        let answer = Some(api.disclose(call, &reading, Vec::new()).await?);
+        Ok(pb::ListSourcesResponse { answer, sources, is_enabled })
+    }
+}
+
+fn to_proto(record: &SourceRecord, now_ms: u64, with_counts: bool) -> pb::SourceRecord {
+    let SourceSync { list_date_ms, entries, rejected } = record.sync;
+    let (entries, rejected) = if with_counts { (entries, rejected) } else { (0, 0) };
+    pb::SourceRecord {
+        source: record.system.clone(),
+        authority: record.authority.clone(),
+        last_sync: Some(pb::SourceSync { list_date: list_date_ms.map(from_ms), entries, rejected }),
+        synced_at: record.complete_at_ms().map(from_ms),
+        max_age: (record.max_age_ms > 0).then(|| duration(Duration::from_millis(record.max_age_ms))),
+        is_stale: record.is_stale(now_ms) || record.complete_at_ms().is_none(),
+    }
+}

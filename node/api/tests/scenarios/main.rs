@@ -1,0 +1,38 @@
+//! Service scenarios: real tonic clients and servers over in-memory connections, with the real state machine and no
+//! consensus.
+
+mod administration;
+mod admission;
+mod agreements;
+mod attachments;
+mod calls;
+mod costs;
+mod exchange;
+mod fairness;
+mod fake;
+mod forwarding;
+mod http;
+mod import_export;
+mod live_sources;
+mod multiplex;
+mod partners;
+mod reading;
+mod refusals;
+mod serving;
+mod sources;
+mod spelling;
+mod statistics;
+mod watching;
+mod world;
+mod writing;
+
+use alert_api::detail_of;
+use alert_core::{
+    alert::{Caller, Role},
+    pb,
+};
+use alert_synth::plain;
+use alert_test_support::requests::*;
+use fake::{FakeAudit, FakeStore};
+use tonic::{Response, Status};
+use world::World;

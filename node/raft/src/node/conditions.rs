@@ -1,0 +1,103 @@
+//! Detects the conditions of consensus.
+
+use std::time::Duration;
+
+use alert_core::{mutants::NamedMutant, state::read_loss};
+use alert_runtime::{backend::Store, health::Condition};
+use futures::FutureExt;
+use openraft::async_runtime::WatchReceiver;
+
+use super::RaftNode;
+
+/// A clock that differs from this node's by this much fails its check.
+const SKEW_MAX_MS: u64 = 1000;
+/// A node whose state is this stale has served no search for a second. An election takes less.
+const CUT_OFF_AFTER: Duration = Duration::from_secs(2);
+
+impl RaftNode {
+    /// `serves_without_quorum`: the policy lets a cut-off node answer some callers.
+    #[doc(hidden)]
+    pub fn detect_conditions(&self, serves_without_quorum: bool) {
+        let (health, peers, membership) = (self.health(), self.peers(), self.view().membership());
+        // A diverged node must live until it has marked its disk and reported its loss.
+        if let Some(fault) = self.fault().filter(|_| !health.is_raised(Condition::LogDiverged)) {
+            health.raise(Condition::ConsensusStopped, format!("consensus has stopped: {fault}"));
+        }
+        let configs = membership.membership().get_joint_config();
+        let votes = configs.iter().all(|voters| voters.contains(&self.id()));
+        let waits = !votes && self.hello().advertisements.own().is_some_and(|own| own.wants_vote);
+        let waits = waits && !NamedMutant::READY_BEFORE_VOTING.is_planted();
+        health.set(Condition::AwaitsPromotion, waits.then_some("this node was added as a voter, but does not vote"));
+
+        let (leader, term) = (self.view().leader_id(), self.0.raft.metrics().borrow_watched().current_term);
+        let detail = match leader {
+            None => "no leader is known".to_owned(),
+            Some(id) if id == self.id() => format!("this node is the leader in term {term}"),
+            Some(id) => format!("node {id} is the leader in term {term}"),
+        };
+        health.report(Condition::NoLeader, leader.is_none(), detail);
+        if leader != Some(self.id()) {
+            health.clear(Condition::HashesDiffer);
+        }
+        let cut_off = match self.state_age() {
+            Some(age) if serves_without_quorum || age < CUT_OFF_AFTER => None,
+            Some(age) => Some(format!("no quorum has confirmed this node's state for {} s", age.as_secs())),
+            None => Some("no quorum has confirmed this node's state yet".into()),
+        };
+        health.check(Condition::CutOff, cut_off, "confirmed by a quorum");
+        let late = || self.no_quorum().unwrap_or_else(|| self.0.pump.last_failure());
+        health.set(Condition::QuorumLate, self.0.pump.without_quorum().then(late));
+        health.check(Condition::NoReads, self.0.reads.check_ready().err().map(|error| error.to_string()), "");
+        health.check(
+            Condition::TimeWrong,
+            self.view().time_guard().problem(),
+            "the replicated time follows the clocks",
+        );
+        health.set(Condition::PossibleLoss, self.possible_loss());
+        health.set(Condition::QuorumLacksSpace, self.disk_shortage());
+
+        let link = |id| (id, !peers.reachable(id), peers.last_fault(id));
+        health.report_members(Condition::MemberUnreachable, self.other_members().into_iter().map(link).collect());
+        let skew =
+            |(id, ms): (u64, i64)| (id, ms.unsigned_abs() >= SKEW_MAX_MS, format!("{ms} ms ahead of this node's"));
+        health.report_members(Condition::ClockSkew, self.0.clocks.skews_ms().into_iter().map(skew).collect());
+    }
+
+    /// True if this node's log or a member says that it was removed.
+    #[doc(hidden)]
+    pub fn was_removed(&self) -> bool {
+        let refusal = crate::transport::handshake::HelloError::Removed { node_id: self.id() }.to_string();
+        let used =
+            self.storage().state.read().ok().and_then(|view| alert_storage::node_ids::read_used_node_ids(&view).ok());
+        used.is_some_and(|it| it.get(&self.id()) == Some(&self.options().node.incarnation))
+            && (self.view().membership().membership().get_node(&self.id()).is_none()
+                || self.0.pump.last_failure().contains(&refusal)
+                || self.other_members().into_iter().any(|id| self.peers().last_fault(id).contains(&refusal)))
+    }
+
+    /// The period whose writes may be lost, until an operator accepts that.
+    pub fn possible_loss(&self) -> Option<String> {
+        let loss = read_loss(&self.storage().state.read().ok()?).ok()??;
+        Some(format!("{loss}; no search is complete until 'alertctl cluster accept-loss'"))
+    }
+
+    /// True if a read would be served now, and a quorum has lately confirmed the leader.
+    #[doc(hidden)]
+    pub fn is_serving(&self) -> bool {
+        self.0.reads.check_ready().is_ok() && !self.0.pump.without_quorum()
+    }
+
+    /// What this node reaches, if that is no quorum.
+    pub(super) fn no_quorum(&self) -> Option<String> {
+        self.changes().no_quorum().filter(|_| self.0.pump.without_quorum())
+    }
+
+    /// Why openraft has stopped.
+    fn fault(&self) -> Option<String> {
+        let mut metrics = self.0.raft.metrics();
+        let state = metrics.borrow_and_update().running_state.clone();
+        // A panic leaves the last metrics unchanged, and closes their channel.
+        let has_panicked = matches!(metrics.changed().now_or_never(), Some(Err(_)));
+        state.err().map(|fatal| fatal.to_string()).or_else(|| has_panicked.then(|| "it panicked".into()))
+    }
+}

@@ -1,0 +1,155 @@
+//! Measures the link to one peer: its round trip, and whether a large message is still arriving.
+
+use std::{collections::VecDeque, convert::Infallible, future::pending, pin::pin, sync::Arc, time::Duration};
+
+use alert_core::pb::{self, peer_link_service_client::PeerLinkServiceClient};
+use parking_lot::Mutex;
+use serde::{Deserialize, Serialize};
+use tokio::time::{Instant, sleep, timeout_at};
+use tonic::{Code, Streaming};
+
+use super::{channel::Channel, held::Held, wire};
+
+const PING_INTERVAL: Duration = Duration::from_millis(500);
+/// The round trip is the median of this many pings, so that one hiccup changes nothing.
+const SAMPLES: usize = 3;
+/// Fewer bytes between two reports may be only keep-alives.
+const PROGRESS_BYTES_MIN: u64 = 1024;
+
+/// The results of pinging one peer.
+#[derive(Debug, Clone, Copy)]
+#[non_exhaustive]
+pub struct Measured {
+    pub round_trip: Duration,
+    /// See `PeerPong.leader_latency_us`.
+    pub leader_latency: Option<Duration>,
+    /// `None` from a release before 0.3.0.
+    pub condition: Option<pb::PeerCondition>,
+    /// `None` from a release before 0.4.0.
+    #[doc(hidden)]
+    pub offer: Option<Offer>,
+    #[doc(hidden)]
+    pub wants_to_stop: bool,
+}
+
+/// The header of a pong that carries an [`Offer`].
+pub(crate) const OFFER_HEADER: &str = "alertstore-offer-bin";
+
+/// The header of a pong that says whether the node waits to stop.
+pub(crate) const STOP_HEADER: &str = "alertstore-stop-bin";
+
+/// What a node's conditions say about leading. Lower is better.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[doc(hidden)]
+pub enum Fitness {
+    Fit,
+    Impaired,
+    /// It refuses calls, but may have to lead for that to end.
+    Refusing,
+    Unfit,
+}
+
+/// How good a leader a node would be.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[doc(hidden)]
+pub struct Offer {
+    pub fitness: Fitness,
+    /// Of a write under its leadership; `None` if it is not known.
+    pub latency: Option<Duration>,
+}
+
+pub(super) async fn ping_once(client: &mut PeerLinkServiceClient<Channel>) -> Option<(pb::PeerPong, Measured)> {
+    let sent_at = Instant::now();
+    let (headers, pong, _) = match client.ping(pb::PeerPing {}).await {
+        Ok(pong) => pong.into_parts(),
+        // The refusal of an older release takes one round trip too.
+        Err(status) => (status.code() == Code::Unimplemented).then(Default::default)?,
+    };
+    let leader_latency = pong.leader_latency_us.map(Duration::from_micros);
+    let measured = Measured {
+        round_trip: sent_at.elapsed(),
+        leader_latency,
+        condition: pong.condition,
+        offer: wire::header(&headers, OFFER_HEADER),
+        wants_to_stop: wire::header(&headers, STOP_HEADER) == Some(true),
+    };
+    Some((pong, measured))
+}
+
+/// Pings the peer until dropped, and publishes the results in `measured` and `held`.
+pub(super) async fn ping(
+    mut client: PeerLinkServiceClient<Channel>,
+    measured: &Mutex<Option<Measured>>,
+    held: &Held,
+) -> Infallible {
+    let mut samples = VecDeque::new();
+    loop {
+        let answer = ping_once(&mut client).await;
+        *measured.lock() = answer.map(|(pong, now)| {
+            held.merge(pong.held);
+            samples.push_front(now.round_trip);
+            samples.truncate(SAMPLES);
+            Measured { round_trip: median(&samples), ..now }
+        });
+        sleep(PING_INTERVAL).await;
+    }
+}
+
+/// The lower median; zero without samples.
+pub fn median(samples: &VecDeque<Duration>) -> Duration {
+    let mut sorted = Vec::from(samples.clone());
+    sorted.sort();
+    sorted.get(sorted.len().saturating_sub(1) / 2).copied().unwrap_or_default()
+}
+
+/// A peer's reports of the bytes that it has received on one connection. An older release sends none.
+pub(super) type Reports = Option<Streaming<pb::PeerReceived>>;
+
+/// Call this before the connection carries data, or the request could wait behind a large message.
+pub(super) async fn request_reports(mut client: PeerLinkServiceClient<Channel>) -> Reports {
+    client.received(pb::PeerReceivedRequest {}).await.ok().map(tonic::Response::into_inner)
+}
+
+/// When a connection last made progress. Clones share it.
+#[derive(Clone)]
+pub struct Progress(Arc<Mutex<Instant>>);
+
+impl Default for Progress {
+    fn default() -> Self {
+        Self(Arc::new(Mutex::new(Instant::now())))
+    }
+}
+
+impl Progress {
+    /// Records progress now.
+    pub fn note(&self) {
+        *self.0.lock() = Instant::now();
+    }
+
+    /// Waits for `work`, however long it takes. Returns `None` after `limit` without progress.
+    pub async fn unless_stalled<T>(&self, limit: Duration, work: impl Future<Output = T>) -> Option<T> {
+        let mut work = pin!(work);
+        loop {
+            let since = *self.0.lock();
+            match timeout_at(since + limit, &mut work).await {
+                Ok(done) => return Some(done),
+                Err(_) if *self.0.lock() == since => return None,
+                Err(_) => {}
+            }
+        }
+    }
+
+    /// Counts the bytes that the peer receives as progress, until dropped.
+    pub(super) async fn follow(&self, reports: Reports) -> Infallible {
+        if let Some(mut reports) = reports {
+            let mut before = 0;
+            while let Ok(Some(pb::PeerReceived { bytes })) = reports.message().await {
+                if bytes.saturating_sub(before) >= PROGRESS_BYTES_MIN {
+                    self.note();
+                }
+                before = bytes;
+            }
+        }
+        pending().await
+    }
+}

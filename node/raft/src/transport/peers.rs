@@ -1,0 +1,460 @@
+//! Keeps connections open to every other member. Each peer has four, so that heartbeats never wait behind entries,
+//! entries never wait behind a snapshot, and none of them waits behind a forwarded request.
+
+use std::{
+    collections::BTreeMap,
+    future::ready,
+    sync::{Arc, Mutex},
+    time::Duration,
+};
+
+use alert_core::pb::{
+    PeerPong, RaftHello, peer_link_service_client::PeerLinkServiceClient, raft_service_client::RaftServiceClient,
+};
+use alert_runtime::{
+    health::Phase,
+    seam::{Connector, PeerTarget},
+};
+use alert_storage::types::{Node, NodeId};
+use arc_swap::ArcSwap;
+use futures::{StreamExt, future::OptionFuture, stream::FuturesUnordered};
+use http::Uri;
+use thiserror::Error;
+use tokio::{
+    sync::{mpsc, watch},
+    task::JoinHandle,
+    time::{Instant, sleep, timeout},
+};
+
+use super::{
+    append_stream::AppendLink,
+    channel::Channel,
+    handshake::Hello,
+    link::{
+        Measured, Progress, Reports, {self},
+    },
+    wire::FEATURE_VERSION_HEADER,
+};
+use crate::{
+    limits::{DIAL_PAUSE, RAFT_MESSAGE_BYTES_MAX},
+    options::Timings,
+};
+
+/// What a connection is for.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum ConnectionKind {
+    /// Log entries.
+    Append,
+    /// Heartbeats, votes, transfer of the leadership.
+    Control,
+    /// Snapshots.
+    Snapshot,
+    /// Forwarded calls and read indexes.
+    Forward,
+}
+
+impl ConnectionKind {
+    const ALL: [Self; 4] = [Self::Append, Self::Control, Self::Snapshot, Self::Forward];
+}
+
+/// Why a peer cannot be talked to.
+#[derive(Debug, Clone, PartialEq, Eq, Error)]
+pub enum PeerError {
+    #[error("node {0} is not a member")]
+    Unknown(NodeId),
+    #[error("no connection to node {node_id}: {reason}")]
+    Unreachable { node_id: NodeId, reason: String },
+}
+
+/// A connection that has said hello.
+#[derive(Clone)]
+pub struct Connection {
+    channel: Channel,
+    origin: Uri,
+    /// Set on [`ConnectionKind::Append`].
+    pub append: Option<AppendLink>,
+    /// The highest feature version that the peer lets a leader enable automatically.
+    pub command_level: u32,
+    /// The highest feature version that the peer's release supports.
+    pub command_level_supported: u32,
+    /// The newest wire version that both ends speak.
+    pub wire_version: u32,
+    /// Follows the bytes that the peer receives, on [`ConnectionKind::Append`] and [`ConnectionKind::Snapshot`].
+    pub progress: Progress,
+}
+
+impl Connection {
+    /// A client on it.
+    pub fn client(&self) -> RaftServiceClient<Channel> {
+        client(self.channel.clone(), self.origin.clone())
+    }
+
+    /// A client of the link service on it.
+    pub fn link_client(&self) -> PeerLinkServiceClient<Channel> {
+        PeerLinkServiceClient::with_origin(self.channel.clone(), self.origin.clone())
+    }
+
+    /// Measures the link until the connection ends.
+    async fn run(&self, kind: ConnectionKind, reports: Reports, state: &PeerState, hello: &Hello) {
+        let measuring = async {
+            match kind {
+                ConnectionKind::Control => link::ping(self.link_client(), &state.measured, &hello.held).await,
+                _ => self.progress.follow(reports).await,
+            }
+        };
+        tokio::select! {
+            biased;
+            () = self.channel.closed() => {}
+            Some(()) = OptionFuture::from(self.append.as_ref().map(AppendLink::ended)) => {}
+            never = measuring => match never {},
+        }
+    }
+}
+
+fn client(channel: Channel, origin: Uri) -> RaftServiceClient<Channel> {
+    RaftServiceClient::with_origin(channel, origin)
+        .max_decoding_message_size(RAFT_MESSAGE_BYTES_MAX)
+        .max_encoding_message_size(RAFT_MESSAGE_BYTES_MAX)
+}
+
+/// What the four connections to a peer share.
+struct PeerState {
+    node: ArcSwap<Node>,
+    last_contact: Mutex<Option<Instant>>,
+    last_fault: Mutex<String>,
+    measured: parking_lot::Mutex<Option<Measured>>,
+}
+
+struct Peer {
+    state: Arc<PeerState>,
+    connections: BTreeMap<ConnectionKind, watch::Receiver<Option<Connection>>>,
+    tasks: Vec<JoinHandle<()>>,
+}
+
+impl Drop for Peer {
+    fn drop(&mut self) {
+        self.tasks.iter().for_each(JoinHandle::abort);
+    }
+}
+
+struct Inner {
+    hello: Arc<Hello>,
+    connector: Arc<dyn Connector>,
+    timings: Timings,
+    came_up: mpsc::UnboundedSender<NodeId>,
+    table: Mutex<BTreeMap<NodeId, Arc<Peer>>>,
+}
+
+/// The pool. Clones share it.
+#[derive(Clone)]
+pub struct Peers(Arc<Inner>);
+
+impl Peers {
+    /// An empty pool. `came_up` hears of each peer whose entries can flow again.
+    pub fn new(
+        hello: Arc<Hello>,
+        connector: Arc<dyn Connector>,
+        timings: Timings,
+        came_up: mpsc::UnboundedSender<NodeId>,
+    ) -> Self {
+        Self(Arc::new(Inner { hello, connector, timings, came_up, table: Mutex::default() }))
+    }
+
+    /// Starts connecting to a peer, unless that is under way. Comes back at once.
+    pub fn ensure(&self, node_id: NodeId, node: &Node) {
+        if node_id == self.0.hello.node_id() {
+            return;
+        }
+        let mut table = self.0.table.lock().expect("held in this function only");
+        table.entry(node_id).or_insert_with(|| self.0.start(node_id, node));
+    }
+
+    /// The members in effect: new ones are connected to, new addresses taken up, others dropped.
+    pub fn set_members(&self, members: &BTreeMap<NodeId, Node>) {
+        {
+            let mut table = self.0.table.lock().expect("held in this block only");
+            table.retain(|id, _| members.contains_key(id));
+            for (id, peer) in table.iter() {
+                if let Some(node) = members.get(id).filter(|node| **node != **peer.state.node.load()) {
+                    peer.state.node.store(Arc::new((*node).clone()));
+                }
+            }
+        }
+        members.iter().for_each(|(id, node)| self.ensure(*id, node));
+    }
+
+    /// Opens connections outside the pool.
+    pub fn connector(&self) -> &dyn Connector {
+        &*self.0.connector
+    }
+
+    /// Ends every connection.
+    pub fn close(&self) {
+        self.0.table.lock().expect("held for this line only").clear();
+    }
+
+    fn peer(&self, node_id: NodeId) -> Result<Arc<Peer>, PeerError> {
+        let table = self.0.table.lock().expect("held for this line only");
+        table.get(&node_id).cloned().ok_or(PeerError::Unknown(node_id))
+    }
+
+    /// A connection to `node_id`, waiting up to `patience` for one to come up.
+    ///
+    /// # Errors
+    /// No such peer, or no connection in time.
+    pub async fn connection(
+        &self,
+        node_id: NodeId,
+        kind: ConnectionKind,
+        patience: Duration,
+    ) -> Result<Connection, PeerError> {
+        let peer = self.peer(node_id)?;
+        let mut up = peer.connections[&kind].clone();
+        let connection = match timeout(patience, up.wait_for(Option::is_some)).await {
+            Ok(Ok(connection)) => connection.clone(),
+            Ok(Err(_)) | Err(_) => None,
+        };
+        connection.ok_or_else(|| {
+            let reason = peer.state.last_fault.lock().expect("held for this line only").clone();
+            PeerError::Unreachable { node_id, reason }
+        })
+    }
+
+    /// A client on the [`ConnectionKind::Forward`] connection. It waits as [`Self::connection`] does.
+    #[doc(hidden)]
+    pub async fn client(&self, node_id: NodeId, wait: Duration) -> Result<RaftServiceClient<Channel>, String> {
+        let connection = self.connection(node_id, ConnectionKind::Forward, wait).await;
+        Ok(connection.map_err(|error| error.to_string())?.client())
+    }
+
+    /// A peer answered something just now.
+    pub fn note_contact(&self, node_id: NodeId) {
+        if let Ok(peer) = self.peer(node_id) {
+            *peer.state.last_contact.lock().expect("held for this line only") = Some(Instant::now());
+        }
+    }
+
+    /// When a peer last answered.
+    pub fn last_contact(&self, node_id: NodeId) -> Option<Instant> {
+        let peer = self.peer(node_id).ok()?;
+        *peer.state.last_contact.lock().expect("held for this line only")
+    }
+
+    /// Breaks off what entries are on their way to a peer; its stream begins anew after a pause.
+    pub fn break_off_appends(&self, node_id: NodeId) {
+        let Ok(peer) = self.peer(node_id) else { return };
+        let connection = peer.connections[&ConnectionKind::Append].borrow();
+        if let Some(link) = connection.as_ref().and_then(|it| it.append.as_ref()) {
+            link.give_up();
+        }
+    }
+
+    /// True while the control connection to a peer stands.
+    pub fn reachable(&self, node_id: NodeId) -> bool {
+        self.peer(node_id).is_ok_and(|peer| peer.connections[&ConnectionKind::Control].borrow().is_some())
+    }
+
+    /// The latest measurements of a connected peer.
+    pub fn measured(&self, node_id: NodeId) -> Option<Measured> {
+        self.peer(node_id).ok()?.state.measured.lock().filter(|_| self.reachable(node_id))
+    }
+
+    /// Pings a peer now, which updates what it reports; `None` if it does not answer within `limit`.
+    pub(crate) async fn ping(&self, node_id: NodeId, limit: Duration) -> Option<PeerPong> {
+        let connection = self.connection(node_id, ConnectionKind::Control, Duration::ZERO).await.ok()?;
+        let (pong, now) = timeout(limit, link::ping_once(&mut connection.link_client())).await.ok()??;
+        self.note_contact(node_id);
+        let peer = self.peer(node_id).ok()?;
+        let mut measured = peer.state.measured.lock();
+        *measured = Some(Measured { round_trip: measured.unwrap_or(now).round_trip, ..now });
+        Some(pong)
+    }
+
+    /// The round trip to a peer; zero if it is not known.
+    pub fn round_trip(&self, node_id: NodeId) -> Duration {
+        self.measured(node_id).map_or(Duration::ZERO, |measured| measured.round_trip)
+    }
+
+    /// How long any call to this peer waits for its reply.
+    pub fn reply_timeout(&self, node_id: NodeId) -> Duration {
+        self.0.timings.no_progress + self.round_trip(node_id)
+    }
+
+    /// The round trip in which this node reaches a majority of `voters`; `None` if it reaches none.
+    pub fn quorum_round_trip(&self, voters: impl Iterator<Item = NodeId>) -> Option<Duration> {
+        let round_trip = |id| match self.measured(id) {
+            _ if id == self.0.hello.node_id() => Duration::ZERO,
+            measured => measured.map_or(Duration::MAX, |measured| measured.round_trip),
+        };
+        let mut round_trips: Vec<_> = voters.map(round_trip).collect();
+        round_trips.sort();
+        round_trips.get(round_trips.len() / 2).copied().filter(|round_trip| *round_trip < Duration::MAX)
+    }
+
+    /// Why the last attempt to connect to a peer failed; empty when none did.
+    pub fn last_fault(&self, node_id: NodeId) -> String {
+        self.peer(node_id)
+            .map(|peer| peer.state.last_fault.lock().expect("held for this line only").clone())
+            .unwrap_or_default()
+    }
+
+    /// Asks a node outside the membership who it is: its hello.
+    ///
+    /// # Errors
+    /// It cannot be reached, or is refused.
+    pub async fn interview(&self, node_id: NodeId, address: &str) -> Result<RaftHello, PeerError> {
+        let dialled = timeout(self.0.timings.connect_max(), self.0.dial(node_id, address.to_owned(), "")).await;
+        let (_, _, hello) = dialled
+            .unwrap_or_else(|_| Err(timed_out(address)))
+            .map_err(|reason| PeerError::Unreachable { node_id, reason })?;
+        Ok(hello)
+    }
+}
+
+impl Inner {
+    fn start(self: &Arc<Self>, node_id: NodeId, node: &Node) -> Arc<Peer> {
+        let state = Arc::new(PeerState {
+            node: ArcSwap::from_pointee(node.clone()),
+            last_contact: Mutex::default(),
+            last_fault: Mutex::default(),
+            measured: Default::default(),
+        });
+        let mut connections = BTreeMap::new();
+        let mut tasks = Vec::new();
+        for kind in ConnectionKind::ALL {
+            let (up, receiver) = watch::channel(None);
+            connections.insert(kind, receiver);
+            let (inner, state) = (self.clone(), state.clone());
+            tasks.push(
+                self.hello
+                    .health
+                    .task("peer connection", Phase::Exit)
+                    .spawn(async move { inner.keep_up(node_id, kind, &state, &up).await }),
+            );
+        }
+        Arc::new(Peer { state, connections, tasks })
+    }
+
+    /// Connects, says hello, publishes the connection, waits for its end; for as long as the peer is a member.
+    async fn keep_up(
+        &self,
+        node_id: NodeId,
+        kind: ConnectionKind,
+        state: &PeerState,
+        up: &watch::Sender<Option<Connection>>,
+    ) {
+        let mut pause = DIAL_PAUSE.0;
+        let (mut failures, mut last_address) = (0, String::new());
+        let mut attempts = FuturesUnordered::new();
+        loop {
+            // The membership in effect knows the newest address and incarnation.
+            let mut node = self.hello.member(node_id).unwrap_or_else(|| (**state.node.load()).clone());
+            node.raft_address = self.hello.advertisements.raft_address(node_id, &node, failures);
+            // A slow attempt goes on beside the next one, because over a long link every attempt is slow.
+            attempts.push(timeout(self.timings.connect_max(), self.connect(node_id, kind, node.clone())));
+            let mut finished = attempts.by_ref().filter_map(|attempt| ready(attempt.ok()));
+            let outcome = timeout(self.timings.connect, finished.next()).await.ok().flatten();
+            let is_slow = outcome.is_none();
+            match outcome.unwrap_or_else(|| Err(timed_out(&node.raft_address))) {
+                Ok((connection, driver, reports)) => {
+                    attempts.clear();
+                    (pause, failures) = (DIAL_PAUSE.0, 0);
+                    *state.last_contact.lock().expect("held for this line only") = Some(Instant::now());
+                    state.last_fault.lock().expect("held for this line only").clear();
+                    tracing::debug!(node_id, ?kind, address = node.raft_address, "connected to a peer");
+                    up.send_replace(Some(connection.clone()));
+                    if kind == ConnectionKind::Append {
+                        // Nobody listens any more when the node stops.
+                        let _ = self.came_up.send(node_id);
+                    }
+                    connection.run(kind, reports, state, &self.hello).await;
+                    up.send_replace(None);
+                    drop(driver);
+                    tracing::info!(node_id, ?kind, "lost the connection to a peer");
+                }
+                Err(reason) => {
+                    failures += 1;
+                    let mut last = state.last_fault.lock().expect("held for these lines only");
+                    // Two addresses that fail in turn are logged once each.
+                    if *last != reason && (failures <= 2 || node.raft_address == last_address) {
+                        tracing::warn!(node_id, ?kind, reason, "cannot connect to a peer");
+                    }
+                    *last = reason;
+                    last_address = node.raft_address;
+                }
+            }
+            if !is_slow {
+                sleep(pause).await;
+            }
+            pause = (pause * 2).min(DIAL_PAUSE.1);
+        }
+    }
+
+    async fn connect(
+        &self,
+        node_id: NodeId,
+        kind: ConnectionKind,
+        node: Node,
+    ) -> Result<(Connection, DriverGuard, Reports), String> {
+        let (mut connection, driver, _) = self.dial(node_id, node.raft_address.clone(), &node.incarnation).await?;
+        let append = (kind == ConnectionKind::Append)
+            .then(|| AppendLink::open(connection.client(), connection.progress.clone(), self.timings.no_progress));
+        let reports = matches!(kind, ConnectionKind::Append | ConnectionKind::Snapshot)
+            .then(|| link::request_reports(connection.link_client()));
+        let (append, reports) = tokio::join!(OptionFuture::from(append), OptionFuture::from(reports));
+        connection.append = append.transpose().map_err(|status| status.message().to_owned())?;
+        Ok((connection, driver, reports.flatten()))
+    }
+
+    /// Connects and says hello.
+    async fn dial(
+        &self,
+        node_id: NodeId,
+        address: String,
+        incarnation: &str,
+    ) -> Result<(Connection, DriverGuard, RaftHello), String> {
+        let stream = self
+            .connector
+            .connect(PeerTarget { node_id, address: address.clone() })
+            .await
+            .map_err(|error| format!("{address}: {error}"))?;
+        let (channel, driver) =
+            Channel::open(stream, self.timings.no_progress).await.map_err(|error| format!("{address}: {error}"))?;
+        let driver = DriverGuard(driver);
+        let origin: Uri = format!("http://node-{node_id}").parse().expect("a name with a number is a URI");
+        let said = self.hello.say(node_id, incarnation);
+        let mut request = tonic::Request::new(said.clone());
+        self.hello.add_held(node_id, request.metadata_mut());
+        let answer = client(channel.clone(), origin.clone()).hello(request).await;
+        let (headers, answer, _) = answer.map_err(|status| status.message().to_owned())?.into_parts();
+        let supported = headers.get(FEATURE_VERSION_HEADER).and_then(|value| value.to_str().ok()?.parse().ok());
+        self.hello.check_answer(&said, &answer).map_err(|error| error.to_string())?;
+        if !incarnation.is_empty() {
+            self.hello.check_held(&headers).map_err(|error| error.to_string())?;
+        }
+        let wire_version = super::handshake::wire_version(&answer).map_err(|error| error.to_string())?;
+        let connection = Connection {
+            channel,
+            origin,
+            append: None,
+            progress: Progress::default(),
+            command_level: answer.command_level,
+            command_level_supported: supported.unwrap_or(answer.command_level),
+            wire_version,
+        };
+        Ok((connection, driver, answer))
+    }
+}
+
+fn timed_out(address: &str) -> String {
+    format!("{address}: the connection attempt timed out")
+}
+
+/// Ends a connection's driver when the connection is given up.
+struct DriverGuard(tokio::task::AbortHandle);
+
+impl Drop for DriverGuard {
+    fn drop(&mut self) {
+        self.0.abort();
+    }
+}

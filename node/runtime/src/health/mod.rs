@@ -1,0 +1,16 @@
+//! What a node may do, and the tasks that it runs.
+//!
+//! * `table`: every [`Condition`], with its check and its effects
+//! * `registry`: the conditions that are raised now. Detectors raise and clear them; all other code asks for an effect.
+//! * `supervisor`: starts, restarts and stops every long-lived [`Task`]
+
+mod registry;
+mod supervisor;
+mod table;
+#[cfg(test)]
+mod tests;
+
+pub use registry::{Health, check_lines};
+#[doc(hidden)]
+pub use supervisor::{Duty, Phase, Round};
+pub use table::{Condition, Effect};

@@ -1,0 +1,254 @@
+//! The conditions of one node, and the list of checks for `/readyz`, the status, the console and the metrics.
+
+use std::{
+    collections::BTreeMap,
+    sync::{
+        Arc,
+        atomic::{AtomicU64, Ordering},
+    },
+    time::Duration,
+};
+
+use alert_core::pb::Check;
+use parking_lot::Mutex;
+use tokio::{sync::watch, time::Instant};
+
+use super::{Condition, Effect, supervisor::Supervisor};
+
+/// A load balancer that checks less often would not notice a drain in time.
+const POLL_GAP_MAX: Duration = Duration::from_millis(2500);
+
+/// The conditions and tasks of one node. Clones share them.
+#[derive(Debug, Clone, Default)]
+pub struct Health(pub(super) Arc<Shared>);
+
+#[derive(Debug, Default)]
+pub(super) struct Shared {
+    findings: Mutex<Findings>,
+    /// One bit for each raised condition.
+    raised: [AtomicU64; 2],
+    changes: watch::Sender<u128>,
+    is_ready: watch::Sender<bool>,
+    sends_away_since: watch::Sender<Option<Instant>>,
+    polled_at: Mutex<Option<Instant>>,
+    pub supervisor: Supervisor,
+}
+
+/// By condition and member. The member is 0 for a condition of this node.
+type Findings = BTreeMap<(Condition, u64), Finding>;
+
+#[derive(Debug)]
+struct Finding {
+    is_raised: bool,
+    detail: String,
+    expires: Option<Instant>,
+}
+
+impl Health {
+    /// Raises a condition, or lists its check as passing. Returns true if this call raised it.
+    pub fn report(&self, condition: Condition, is_raised: bool, detail: impl Into<String>) -> bool {
+        self.put(condition, Finding { is_raised, detail: detail.into(), expires: None })
+    }
+
+    /// Returns true unless it was raised before. Callers see the reason for a refusal, so that names no address.
+    pub fn raise(&self, condition: Condition, reason: impl Into<String>) -> bool {
+        self.report(condition, true, reason)
+    }
+
+    /// [`Self::raise`] for a condition that ends unless it is seen again within `time`.
+    #[doc(hidden)]
+    pub fn raise_for(&self, condition: Condition, reason: String, time: Duration) -> bool {
+        self.put(condition, Finding { is_raised: true, detail: reason, expires: Some(Instant::now() + time) })
+    }
+
+    /// For tests: raises a condition so that its detector does not clear it.
+    #[cfg(any(test, debug_assertions))]
+    #[doc(hidden)]
+    pub fn pin(&self, condition: Condition) {
+        self.report_members(condition, vec![(99, true, "pinned".into())]);
+    }
+
+    /// Clears the conditions of [`Self::raise_for`] that have ended.
+    #[doc(hidden)]
+    pub fn expire(&self) {
+        self.change(|all| all.retain(|_, it| it.expires.is_none_or(|at| Instant::now() <= at)));
+    }
+
+    /// Records a request for `/readyz`.
+    #[doc(hidden)]
+    pub fn note_poll(&self) {
+        *self.0.polled_at.lock() = Some(Instant::now());
+    }
+
+    /// Whether a load balancer seems to check this node.
+    #[doc(hidden)]
+    pub fn is_polled(&self) -> bool {
+        self.0.polled_at.lock().is_some_and(|at| at.elapsed() < POLL_GAP_MAX)
+    }
+
+    /// Clears a condition, and no longer lists it.
+    pub fn clear(&self, condition: Condition) {
+        self.change(|all| all.remove(&(condition, 0)));
+    }
+
+    /// Raises a condition, or clears it with `None`.
+    pub fn set(&self, condition: Condition, reason: Option<impl Into<String>>) {
+        match reason {
+            Some(reason) => drop(self.raise(condition, reason)),
+            None => self.clear(condition),
+        }
+    }
+
+    /// Raises a condition if there is a `problem`, and otherwise lists it as `passing`.
+    #[doc(hidden)]
+    pub fn check(&self, condition: Condition, problem: Option<String>, passing: &str) {
+        self.report(condition, problem.is_some(), problem.unwrap_or_else(|| passing.into()));
+    }
+
+    /// [`Self::report`] for each member. Other members are no longer listed.
+    #[doc(hidden)]
+    pub fn report_members(&self, condition: Condition, members: Vec<(u64, bool, String)>) {
+        self.change(|all| {
+            all.retain(|(other, _), _| *other != condition);
+            for (id, is_raised, detail) in members {
+                all.insert((condition, id), Finding { is_raised, detail, expires: None });
+            }
+        });
+    }
+
+    /// True while a condition with this effect is raised.
+    pub fn has(&self, effect: Effect) -> bool {
+        self.raised() & effect.mask() != 0
+    }
+
+    /// True while this condition is raised.
+    pub fn is_raised(&self, condition: Condition) -> bool {
+        self.raised() & condition.bit() != 0
+    }
+
+    /// The reason of a raised condition.
+    pub fn reason(&self, condition: Condition) -> Option<String> {
+        self.first(condition.bit()).map(|(_, reason)| reason)
+    }
+
+    /// The reason of the first raised condition with this effect.
+    pub fn cause(&self, effect: Effect) -> Option<String> {
+        self.first(effect.mask()).map(|(_, reason)| reason)
+    }
+
+    /// Why the node refuses calls, in words that any caller may see.
+    #[doc(hidden)]
+    pub fn refusal(&self) -> Option<String> {
+        self.first(Effect::RefuseCalls.mask()).map(|(condition, reason)| match condition {
+            Condition::StateDamaged => "its state is damaged".into(),
+            Condition::UnknownDisk => "its disk was wiped or replaced".into(),
+            _ => reason,
+        })
+    }
+
+    /// Waits until `find` gives a result. It is called whenever a condition is raised or cleared.
+    #[doc(hidden)]
+    pub async fn until<T>(&self, find: impl Fn(&Self) -> Option<T>) -> T {
+        let mut changes = self.0.changes.subscribe();
+        loop {
+            match find(self) {
+                Some(found) => return found,
+                None => changes.changed().await.expect("this registry holds the sender"),
+            }
+        }
+    }
+
+    /// Waits for a condition with this effect, and returns its reason.
+    pub async fn wait_for(&self, effect: Effect) -> String {
+        self.until(|health| health.cause(effect)).await
+    }
+
+    /// True unless the process must exit, with the checks that decide that.
+    pub fn live(&self) -> (bool, Vec<Check>) {
+        let all = self.0.findings.lock();
+        (!self.has(Effect::Exit), checks(&all, Effect::Exit.mask()))
+    }
+
+    /// The readiness, with all checks. A node is not ready before its first check.
+    pub fn ready(&self) -> (bool, Vec<Check>) {
+        let all = self.0.findings.lock();
+        (*self.0.is_ready.borrow(), checks(&all, u128::MAX))
+    }
+
+    /// The readiness, as it changes.
+    pub fn watch_ready(&self) -> watch::Receiver<bool> {
+        self.0.is_ready.subscribe()
+    }
+
+    /// Waits until callers are sent away, and returns since when they are.
+    #[doc(hidden)]
+    pub fn sends_away(&self) -> impl Future<Output = Instant> + use<> {
+        let since = self.0.sends_away_since.clone();
+        async move { since.subscribe().wait_for(Option::is_some).await.ok().and_then(|since| *since).expect("it is set") }
+    }
+
+    fn raised(&self) -> u128 {
+        let [low, high] = self.0.raised.each_ref().map(|it| u128::from(it.load(Ordering::Acquire)));
+        high << u64::BITS | low
+    }
+
+    fn first(&self, mask: u128) -> Option<(Condition, String)> {
+        if self.raised() & mask == 0 {
+            return None;
+        }
+        let all = self.0.findings.lock();
+        let found = all.iter().find(|((condition, _), it)| it.is_raised && condition.bit() & mask != 0);
+        found.map(|((condition, _), it)| (*condition, it.detail.clone()))
+    }
+
+    fn put(&self, condition: Condition, finding: Finding) -> bool {
+        let is_raised = finding.is_raised;
+        self.change(|all| all.insert((condition, 0), finding)).is_none_or(|before| !before.is_raised) && is_raised
+    }
+
+    fn change<T>(&self, change: impl FnOnce(&mut Findings) -> T) -> T {
+        let mut all = self.0.findings.lock();
+        let result = change(&mut all);
+        let raised = all.iter().filter(|(_, it)| it.is_raised).fold(0u128, |bits, (key, _)| bits | key.0.bit());
+        if self.raised() != raised {
+            self.0.raised[0].store(raised as u64, Ordering::Release);
+            self.0.raised[1].store((raised >> u64::BITS) as u64, Ordering::Release);
+            self.0.changes.send_replace(raised);
+            let now = self.has(Effect::SendAway).then(Instant::now);
+            if self.0.sends_away_since.borrow().is_some() != now.is_some() {
+                self.0.sends_away_since.send_replace(now);
+            }
+        }
+        let is_ready = !all.is_empty() && !self.has(Effect::Unready);
+        self.0.is_ready.send_if_modified(|before| std::mem::replace(before, is_ready) != is_ready);
+        result
+    }
+}
+
+/// Conditions with the same check share it. It has the worst result, with the reason of each failure.
+fn checks(all: &Findings, mask: u128) -> Vec<Check> {
+    let mut checks: Vec<Check> = Vec::new();
+    for ((condition, member), finding) in all.iter().filter(|(key, _)| key.0.bit() & mask != 0) {
+        let name = condition.check().replace('N', &member.to_string());
+        let own = match finding.is_raised && condition.effects().contains(&Effect::Warn) {
+            true => Check::warn(&name, &finding.detail),
+            false => Check { name, ok: !finding.is_raised, detail: finding.detail.clone() },
+        };
+        match checks.iter_mut().find(|check| check.name == own.name) {
+            Some(same) if same.ok && finding.is_raised => *same = own,
+            Some(same) if !own.ok && !same.detail.contains(&own.detail) => same.detail += &format!("; {}", own.detail),
+            Some(_) => {}
+            None => checks.push(own),
+        }
+    }
+    checks
+}
+
+/// One line for each check.
+pub fn check_lines(checks: &[Check]) -> String {
+    let line = |check: &Check| match check.warning() {
+        Some(risk) => format!("[WARNING] {}: {risk}\n", check.name),
+        None => format!("[{}] {}: {}\n", if check.ok { "ok" } else { "FAILED" }, check.name, check.detail),
+    };
+    checks.iter().map(line).collect()
+}

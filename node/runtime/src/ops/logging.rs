@@ -1,0 +1,130 @@
+//! Logs: text for people, JSON for machines, to standard error.
+
+use std::{thread, time::Duration};
+
+use alert_cluster_config::node::LogFormat;
+use tracing_subscriber::{EnvFilter, filter::LevelFilter, fmt, layer::SubscriberExt, util::SubscriberInitExt};
+
+use super::{
+    repeats::{self, Repeats},
+    stderr::{self, QueuedStderr},
+};
+
+/// How often suppressed and dropped lines are looked for.
+const REPORT_INTERVAL: Duration = Duration::from_secs(1);
+
+/// The modules that `alert_node` re-exports, and the targets of their log lines.
+const MOVED_TARGETS: [(&str, &str); 8] = [
+    ("alert_node::api", "alert_api"),
+    ("alert_node::raft", "alert_raft"),
+    ("alert_node::storage", "alert_storage"),
+    ("alert_node::backend", "alert_runtime::backend"),
+    ("alert_node::health", "alert_runtime::health"),
+    ("alert_node::net", "alert_runtime::net"),
+    ("alert_node::ops", "alert_runtime::ops"),
+    ("alert_node::seam", "alert_runtime::seam"),
+];
+
+/// Reads the filter of a configuration.
+pub fn log_filter(filter: &str) -> Result<EnvFilter, String> {
+    // A word that is no level would be taken for the name of a module, and all others would be silent.
+    let is_no_level = |part: &&str| !part.contains('=') && part.parse::<LevelFilter>().is_err();
+    if let Some(word) = filter.split(',').find(is_no_level) {
+        return Err(format!(
+            "log filter '{filter}': '{word}' is not a log level; use off, error, warn, info, debug or trace, or \
+             alert_node=debug for one module"
+        ));
+    }
+    EnvFilter::try_new(with_moved_targets(filter)).map_err(|error| format!("log filter '{filter}': {error}"))
+}
+
+/// Repeats each directive about `alert_node` for the crates that its path covers.
+fn with_moved_targets(filter: &str) -> String {
+    let mut directives: Vec<_> = filter
+        .split(',')
+        .map(|directive| directive.split_at(directive.find(['[', '=']).unwrap_or(0)))
+        .filter(|(target, _)| target.starts_with("alert_node"))
+        .collect();
+    // Of two directives about one target the later wins, so the more specific one goes last.
+    directives.sort_by_key(|(target, _)| target.len());
+    let mut moved = String::new();
+    for (target, rest) in directives {
+        for (released, present) in MOVED_TARGETS {
+            // A target matches by prefix.
+            if let Some(below) = target.strip_prefix(released).or(released.starts_with(target).then_some("")) {
+                moved += &format!("{present}{below}{rest},");
+            }
+        }
+    }
+    moved + filter
+}
+
+/// Starts logging for the process. `filter` is a directive such as `info` or `alert_node=debug,openraft=warn`.
+pub fn init_logging(format: LogFormat, filter: &str) -> Result<(), String> {
+    let registry = tracing_subscriber::registry().with(log_filter(filter)?).with(Repeats);
+    let layer = fmt::layer().with_writer(|| QueuedStderr);
+    match format {
+        LogFormat::Text => registry.with(layer.with_ansi(false)).try_init(),
+        LogFormat::Json => registry.with(layer.json().flatten_event(true)).try_init(),
+    }
+    .map_err(|error| format!("failed to start logging: {error}"))?;
+    let reporter = thread::Builder::new().name("alert-logging".into());
+    let started = stderr::start().and_then(|()| reporter.spawn(report_omitted_lines));
+    started.map(drop).map_err(|error| format!("failed to start logging: {error}"))
+}
+
+/// Writes the lines that are still queued, and then `last_line`. Call it before the process exits. It returns within
+/// seconds even if standard error is blocked.
+pub fn finish_logging(last_line: Option<&str>) {
+    repeats::summarise(true);
+    stderr::close(last_line);
+}
+
+fn report_omitted_lines() {
+    loop {
+        thread::sleep(REPORT_INTERVAL);
+        repeats::summarise(false);
+        let count = stderr::take_dropped();
+        if count > 0 {
+            tracing::warn!(count, "dropped log lines because standard error was blocked");
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use tracing::{Level, enabled, subscriber::with_default};
+
+    use super::*;
+
+    #[test]
+    fn a_filter_about_alert_node_covers_the_crates_that_it_re_exports() {
+        let debugged = |filter| {
+            with_default(tracing_subscriber::registry().with(log_filter(filter).unwrap()), || {
+                [
+                    enabled!(target: "alert_node::jobs", Level::DEBUG),
+                    enabled!(target: "alert_raft::read", Level::DEBUG),
+                    enabled!(target: "alert_raft::propose", Level::DEBUG),
+                    enabled!(target: "alert_runtime::net::accept", Level::DEBUG),
+                    enabled!(target: "openraft", Level::DEBUG),
+                ]
+            })
+        };
+        assert_eq!(debugged("info,alert_node=debug"), [true, true, true, true, false]);
+        assert_eq!(debugged("info,alert_node::raft::read=debug"), [false, true, false, false, false]);
+        assert_eq!(debugged("alert_node::raft=warn,alert_node=debug"), [true, false, false, true, false]);
+        assert_eq!(debugged("alert_raft=warn,alert_node=debug"), [true, false, false, true, false]);
+        assert_eq!(debugged("debug,alert_node::net=off"), [true, true, true, false, true]);
+    }
+
+    #[test]
+    fn a_mistyped_level_is_refused_and_not_taken_for_a_module() {
+        for good in ["info", "WARN", "alert_node=debug,openraft=warn", "info,openraft=off"] {
+            log_filter(good).unwrap();
+        }
+        for (filter, word) in [("inof", "inof"), ("openraft=warn,verbose", "verbose"), ("warn, info", " info")] {
+            let refused = log_filter(filter).unwrap_err();
+            assert!(refused.starts_with(&format!("log filter '{filter}': '{word}' is not a log level")), "{refused}");
+        }
+    }
+}

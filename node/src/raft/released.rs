@@ -1,6 +1,0 @@
-//! The paths of release 0.3.0.
-
-pub use crate::{
-    cluster::admin,
-    recovery::{readmit as rejoin, survivors},
-};

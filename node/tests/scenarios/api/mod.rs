@@ -1,0 +1,12 @@
+//! Service scenarios on real consensus. Those that need no consensus are in `alert-api`.
+
+#[path = "../../../api/tests/scenarios/calls.rs"]
+mod calls;
+mod catching_up;
+mod cluster;
+mod conditions;
+mod copies;
+mod levels;
+mod promise;
+
+use alert_test_support::requests::*;
